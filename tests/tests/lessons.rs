@@ -1,7 +1,7 @@
 //! Plays every lesson: what its cards say can be seen, its solutions achieve its tasks, and other attempts do not.
 
 use mini_raft_core::judge::Standing;
-use mini_raft_core::lesson::{Answer, Lesson, Question, Task, builtin, library};
+use mini_raft_core::lesson::{Lesson, Question, RightAnswer, Task, builtin, library};
 use mini_raft_core::raft::{EntryId, NodeId};
 use mini_raft_core::run::Run;
 use mini_raft_core::scenario::Step;
@@ -109,14 +109,14 @@ fn every_prediction_has_an_answer() {
         let answer = lesson.answer();
         let says_something = match &answer {
             None => false,
-            Some(Answer::Choice(_)) => true,
-            Some(Answer::Number(number)) => *number > 0,
-            Some(Answer::Nodes(nodes)) => {
+            Some(RightAnswer::Choice(_)) => true,
+            Some(RightAnswer::Number(number)) => *number > 0,
+            Some(RightAnswer::Nodes(nodes)) => {
                 !nodes.is_empty() && nodes.len() < lesson.start.scenario.setup.nodes as usize
             }
-            Some(Answer::Entries(_, entries)) => !entries.is_empty(),
-            Some(Answer::Choices(places)) => !places.is_empty(),
-            Some(Answer::Marks(marks)) => !marks.is_empty(),
+            Some(RightAnswer::Entries(_, entries)) => !entries.is_empty(),
+            Some(RightAnswer::Choices(places)) => !places.is_empty(),
+            Some(RightAnswer::Marks(marks)) => !marks.is_empty(),
         };
         assert!(says_something, "{stem}: {answer:?}");
         assert!(
@@ -126,23 +126,23 @@ fn every_prediction_has_an_answer() {
     }
 }
 
-fn answer(stem: &str) -> Answer {
+fn answer(stem: &str) -> RightAnswer {
     builtin(stem).and_then(|builtin| builtin.lesson().answer()).unwrap_or_else(|| panic!("{stem}"))
 }
 
 /// What the lessons explain is what happens in their runs.
 #[test]
 fn the_answers_are_those_that_the_lessons_explain() {
-    let nodes = |ids: &[u32]| Answer::Nodes(ids.iter().copied().map(NodeId).collect());
+    let nodes = |ids: &[u32]| RightAnswer::Nodes(ids.iter().copied().map(NodeId).collect());
     let chosen = |stem: &str| match (answer(stem), &builtin(stem).unwrap().lesson().prediction.answer) {
-        (Answer::Choice(place), Question::Choices(choices)) => choices[place].say.clone(),
+        (RightAnswer::Choice(place), Question::Choices(choices)) => choices[place].say.clone(),
         other => panic!("{stem}: {other:?}"),
     };
     assert_eq!(answer("01_first_leader"), nodes(&[1]));
-    assert_eq!(answer("02_committed"), Answer::Number(2));
+    assert_eq!(answer("02_committed"), RightAnswer::Number(2));
     assert_eq!(chosen("03_two_leaders"), "No.");
-    assert_eq!(answer("04_split_vote"), Answer::Number(1));
-    assert_eq!(answer("05_entries_that_vanish"), Answer::Entries(NodeId(0), vec![EntryId::new(1, 3)]));
+    assert_eq!(answer("04_split_vote"), RightAnswer::Number(1));
+    assert_eq!(answer("05_entries_that_vanish"), RightAnswer::Entries(NodeId(0), vec![EntryId::new(1, 3)]));
     assert_eq!(answer("06_who_may_win"), nodes(&[1, 3, 4]));
     assert_eq!(chosen("07_majority_not_enough"), "Yes.");
     assert_eq!(chosen("08_last_word"), "Yes, with node-2.");

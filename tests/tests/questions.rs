@@ -1,7 +1,7 @@
 //! The sheets of questions between the lessons: each question has an answer, and the answer is what happens in runs.
 
 use mini_raft_core::kv::{ClientId, Op};
-use mini_raft_core::lesson::{Answer, Lesson, Logs, Mark, Question, builtin, library, sheets};
+use mini_raft_core::lesson::{Lesson, Logs, Mark, Question, RightAnswer, builtin, library, sheets};
 use mini_raft_core::raft::{EntryId, Index, Log, NodeId};
 use mini_raft_core::run::Run;
 use mini_raft_core::scenario;
@@ -21,11 +21,11 @@ fn every_question_has_an_answer_that_is_not_trivial() {
         run.run_until(lesson.start.at, &mut Vec::new());
         let question = &lesson.prediction.answer;
         let (right, all) = match (lesson.answer(), question) {
-            (Some(Answer::Choice(_)), Question::Choices(choices)) => (1, choices.len()),
-            (Some(Answer::Choices(right)), Question::Several(choices)) => (right.len(), choices.len()),
-            (Some(Answer::Choices(right)), Question::Logs(logs)) => (right.len(), logs.logs.len()),
-            (Some(Answer::Nodes(right)), _) => (right.len(), question.marks(run.world()).len()),
-            (Some(Answer::Marks(right)), _) => (right.len(), question.marks(run.world()).len()),
+            (Some(RightAnswer::Choice(_)), Question::Choices(choices)) => (1, choices.len()),
+            (Some(RightAnswer::Choices(right)), Question::Several(choices)) => (right.len(), choices.len()),
+            (Some(RightAnswer::Choices(right)), Question::Logs(logs)) => (right.len(), logs.logs.len()),
+            (Some(RightAnswer::Nodes(right)), _) => (right.len(), question.marks(run.world()).len()),
+            (Some(RightAnswer::Marks(right)), _) => (right.len(), question.marks(run.world()).len()),
             other => panic!("{name}: {other:?}"),
         };
         assert!(right > 0 && right < all, "{name}: {right} of {all}: {:?}", lesson.answer());
@@ -51,23 +51,23 @@ fn the_answers_are_those_that_the_sheets_explain() {
     let entries = |ids: &[(u64, u64)]| -> Vec<Mark> {
         ids.iter().map(|(term, index)| Mark::Entry(EntryId::new(*term, *index))).collect()
     };
-    let nodes = |ids: &[u32]| Answer::Nodes(ids.iter().copied().map(NodeId).collect());
+    let nodes = |ids: &[u32]| RightAnswer::Nodes(ids.iter().copied().map(NodeId).collect());
     let after_a_crash = [entries(&[(1, 3)]), vec![Mark::CommitIndex(Index(2))]].concat();
     let expected = [
-        ("single-logs", Answer::Choices(vec![0, 2, 4])),
-        ("logs-beside-a-leader", Answer::Choices(vec![0, 2, 4])),
-        ("two-of-five", Answer::Choice(0)),
-        ("entries-of-a-minority", Answer::Marks(entries(&[(1, 4), (1, 5)]))),
-        ("a-crashed-leaders-entry", Answer::Choice(0)),
-        ("next-index", Answer::Choice(0)),
+        ("single-logs", RightAnswer::Choices(vec![0, 2, 4])),
+        ("logs-beside-a-leader", RightAnswer::Choices(vec![0, 2, 4])),
+        ("two-of-five", RightAnswer::Choice(0)),
+        ("entries-of-a-minority", RightAnswer::Marks(entries(&[(1, 4), (1, 5)]))),
+        ("a-crashed-leaders-entry", RightAnswer::Choice(0)),
+        ("next-index", RightAnswer::Choice(0)),
         ("highest-term", nodes(&[1, 2])),
-        ("safe-to-execute", Answer::Marks(entries(&[(2, 2), (2, 3), (4, 4)]))),
-        ("isolated-leader", Answer::Choices(vec![0, 2])),
-        ("executed-again", Answer::Choice(0)),
-        ("after-a-crash", Answer::Marks(after_a_crash)),
-        ("stubborn-candidate", Answer::Choice(0)),
+        ("safe-to-execute", RightAnswer::Marks(entries(&[(2, 2), (2, 3), (4, 4)]))),
+        ("isolated-leader", RightAnswer::Choices(vec![0, 2])),
+        ("executed-again", RightAnswer::Choice(0)),
+        ("after-a-crash", RightAnswer::Marks(after_a_crash)),
+        ("stubborn-candidate", RightAnswer::Choice(0)),
     ];
-    let found: Vec<(String, Option<Answer>)> =
+    let found: Vec<(String, Option<RightAnswer>)> =
         questions().into_iter().map(|(name, lesson)| (name, lesson.answer())).collect();
     let expected = expected.map(|(name, answer)| (name.to_owned(), Some(answer)));
     assert_eq!(found, expected);

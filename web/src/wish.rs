@@ -6,7 +6,7 @@ mod request;
 mod rules;
 
 pub use self::cluster_reply::ClusterReply;
-pub use self::lesson::{LessonWish, Place};
+pub use self::lesson::{LessonWish, Unit};
 pub use self::request::{Operation, RequestWish};
 pub use self::rules::RulesWish;
 

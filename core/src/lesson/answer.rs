@@ -11,7 +11,7 @@ use crate::time::Micros;
 
 /// The answer to a [`Question`].
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Answer {
+pub enum RightAnswer {
     /// The place of the right choice.
     Choice(usize),
     /// The number.
@@ -30,28 +30,28 @@ impl Lesson {
     /// The right answer of the prediction; `None` if the run of the lesson does not decide it.
     ///
     /// This plays the run, which takes some milliseconds.
-    pub fn answer(&self) -> Option<Answer> {
+    pub fn answer(&self) -> Option<RightAnswer> {
         match &self.prediction.answer {
             Question::Choices(choices) => match self.right(choices)[..] {
-                [right] => Some(Answer::Choice(right)),
+                [right] => Some(RightAnswer::Choice(right)),
                 _ => None,
             },
-            Question::Several(choices) => Some(Answer::Choices(self.right(choices))),
-            Question::Logs(logs) => {
-                Some(Answer::Choices((0..logs.logs.len()).filter(|place| logs.can_exist(*place)).collect()))
-            }
-            question @ Question::CouldBeLost(_) => Some(Answer::Marks(self.could_be_lost(question))),
-            question @ Question::Forgotten(node) => Some(Answer::Marks(self.forgotten(question, *node))),
+            Question::Several(choices) => Some(RightAnswer::Choices(self.right(choices))),
+            Question::Logs(logs) => Some(RightAnswer::Choices(
+                (0..logs.logs.len()).filter(|place| logs.can_exist(*place)).collect(),
+            )),
+            question @ Question::CouldBeLost(_) => Some(RightAnswer::Marks(self.could_be_lost(question))),
+            question @ Question::Forgotten(node) => Some(RightAnswer::Marks(self.forgotten(question, *node))),
             Question::Number { count, before } => {
                 let mut events = self.events();
                 let is_end = |event: &Event| before.as_ref().is_some_and(|before| is_like(before, event));
                 if let Some(end) = events.iter().position(is_end) {
                     events.truncate(end);
                 }
-                Some(Answer::Number(events.iter().filter(|event| is_like(count, event)).count() as u64))
+                Some(RightAnswer::Number(events.iter().filter(|event| is_like(count, event)).count() as u64))
             }
-            Question::Nodes(wanted) => Some(Answer::Nodes(nodes(wanted, &self.events()))),
-            Question::Removed(node) => Some(Answer::Entries(*node, self.removed(*node))),
+            Question::Nodes(wanted) => Some(RightAnswer::Nodes(nodes(wanted, &self.events()))),
+            Question::Removed(node) => Some(RightAnswer::Entries(*node, self.removed(*node))),
             Question::CouldWin(at) => {
                 // Later steps of the lesson would disturb the elections.
                 let mut steps = self.moments();
@@ -59,7 +59,7 @@ impl Lesson {
                 let mut run = Run::new(self.start.scenario.setup.clone(), steps, &mut Vec::new());
                 run.run_until(*at, &mut Vec::new());
                 let nodes = run.world().machines().iter().map(Machine::id);
-                Some(Answer::Nodes(nodes.filter(|node| could_win(run.clone(), *node)).collect()))
+                Some(RightAnswer::Nodes(nodes.filter(|node| could_win(run.clone(), *node)).collect()))
             }
         }
     }

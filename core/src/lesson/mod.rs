@@ -14,7 +14,7 @@ mod read;
 mod tests;
 mod trial;
 
-pub use answer::Answer;
+pub use answer::RightAnswer;
 pub use library::{Builtin, builtin, library, sheets};
 pub use logs::Logs;
 pub use trial::Mark;

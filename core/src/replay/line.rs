@@ -28,7 +28,7 @@ pub(super) struct Head {
 
 /// The node and the term of an event.
 #[derive(Deserialize)]
-pub(super) struct Place {
+pub(super) struct NodeAndTerm {
     pub(super) node: NodeId,
     pub(super) term: Term,
 }

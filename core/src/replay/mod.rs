@@ -15,7 +15,7 @@ use std::sync::Arc;
 
 use serde::Deserialize;
 
-use self::line::{Head, Line, Place, Recorded, Start};
+use self::line::{Head, Line, NodeAndTerm, Recorded, Start};
 pub use self::simulated::{Simulated, simulated};
 use crate::raft::{Entry, Message, NodeId, Payload as EntryPayload, Term};
 use crate::scenario::limits;
@@ -139,7 +139,7 @@ impl Reader {
             // The fact that follows says the same, with more details.
             "role" | "config" => Ok(()),
             ev => {
-                let Place { node, term } = line.part()?;
+                let NodeAndTerm { node, term } = line.part()?;
                 let kind = self.known(node, line.event(ev)?)?;
                 let cause = self.cause(&kind);
                 self.happens(Event { seq: 0, at, cause, node: Some(node), term, kind })

@@ -41,7 +41,7 @@ fn step(found: &Found<'_>, frame: &Frame, mistakes: &mut Mistakes) -> Option<Ste
         .and_then(|found| found.millis((Micros::ZERO, frame.until), mistakes));
     let names = Action::ALL.iter().map(|action| (action.as_str(), *action));
     let action = object.required("do", mistakes)?.choice("action", names, mistakes)?;
-    let reader = Reader { object, frame };
+    let reader = StepReader { object, frame };
     let command = reader.command(action, mistakes);
     reader.object.refuse_others(mistakes);
     Some(Step { at: at?, command: command? })
@@ -80,12 +80,12 @@ pub(crate) fn network_change(object: &Object<'_>, mistakes: &mut Mistakes) -> Ne
 }
 
 /// Reads the fields of a step.
-struct Reader<'v, 'f> {
+struct StepReader<'v, 'f> {
     object: Object<'v>,
     frame: &'f Frame,
 }
 
-impl Reader<'_, '_> {
+impl StepReader<'_, '_> {
     fn command(&self, action: Action, mistakes: &mut Mistakes) -> Option<Command> {
         Some(match action {
             Action::Crash => Command::Crash { node: self.node("node", mistakes)? },

@@ -57,12 +57,12 @@ pub(crate) mod applied {
     struct Applied {
         #[serde(flatten, with = "Plain")]
         id: EntryId,
-        command: Option<store::Command>,
+        command: Option<store::CommandBytes>,
     }
 
     pub(crate) fn serialize<S: Serializer>(entry: &Entry, serializer: S) -> Result<S::Ok, S::Error> {
         let command = match &entry.payload {
-            EntryPayload::Command(bytes) => Some(store::Command(bytes.clone())),
+            EntryPayload::Command(bytes) => Some(store::CommandBytes(bytes.clone())),
             EntryPayload::Noop | EntryPayload::Configuration(_) => None,
         };
         Applied { id: entry.id(), command }.serialize(serializer)
@@ -71,7 +71,7 @@ pub(crate) mod applied {
     pub(crate) fn deserialize<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Entry, D::Error> {
         let Applied { id: EntryId { term, index }, command } = Applied::deserialize(deserializer)?;
         let payload =
-            command.map_or(EntryPayload::Noop, |store::Command(bytes)| EntryPayload::Command(bytes));
+            command.map_or(EntryPayload::Noop, |store::CommandBytes(bytes)| EntryPayload::Command(bytes));
         Ok(Entry { term, index, payload })
     }
 }
@@ -209,12 +209,12 @@ pub(crate) mod payload {
         client: &'a ClientId,
         request: u64,
         #[serde(flatten)]
-        answer: Answer<'a>,
+        answer: AnswerForm<'a>,
     }
 
     #[derive(Serialize)]
     #[serde(untagged)]
-    enum Answer<'a> {
+    enum AnswerForm<'a> {
         Done { ok: bool, result: Came<'a>, index: Index },
         Expired { ok: bool, error: &'static str, expired_us: Micros, index: Index },
         TooLong { ok: bool, error: &'static str, index: Index },
@@ -222,22 +222,22 @@ pub(crate) mod payload {
         Unknown { ok: bool, error: &'static str },
     }
 
-    impl Answer<'_> {
-        fn of(answer: &ClientAnswer) -> Answer<'_> {
+    impl AnswerForm<'_> {
+        fn of(answer: &ClientAnswer) -> AnswerForm<'_> {
             match *answer {
                 ClientAnswer::Done { outcome: Outcome::Expired(now), index } => {
-                    Answer::Expired { ok: false, error: "session-expired", expired_us: now, index }
+                    AnswerForm::Expired { ok: false, error: "session-expired", expired_us: now, index }
                 }
                 ClientAnswer::Done { outcome: Outcome::TooLong, index } => {
-                    Answer::TooLong { ok: false, error: "too-long", index }
+                    AnswerForm::TooLong { ok: false, error: "too-long", index }
                 }
                 ClientAnswer::Done { ref outcome, index } => {
-                    Answer::Done { ok: true, result: Came::of(Some(outcome)), index }
+                    AnswerForm::Done { ok: true, result: Came::of(Some(outcome)), index }
                 }
                 ClientAnswer::NotLeader { leader } => {
-                    Answer::NotLeader { ok: false, error: "not-leader", leader }
+                    AnswerForm::NotLeader { ok: false, error: "not-leader", leader }
                 }
-                ClientAnswer::Unknown => Answer::Unknown { ok: false, error: "unknown" },
+                ClientAnswer::Unknown => AnswerForm::Unknown { ok: false, error: "unknown" },
             }
         }
     }
@@ -252,7 +252,8 @@ pub(crate) mod payload {
                 Request { kind, client, request: *request, op, since_us: *since }.serialize(serializer)
             }
             Payload::Reply { client, request, answer } => {
-                Reply { kind, client, request: *request, answer: Answer::of(answer) }.serialize(serializer)
+                Reply { kind, client, request: *request, answer: AnswerForm::of(answer) }
+                    .serialize(serializer)
             }
         }
     }

@@ -18,7 +18,7 @@ use super::request::{self, ForwardOnly, options_of, read_body, without_body};
 use crate::node::{Consistency, NodeFailure, Query, Read, ReadResult};
 use crate::platform::spawn_blocking;
 use crate::store::command::{KEY_MAX, VALUE_MAX};
-use crate::store::{Command, Fingerprint, Op, Outcome, Page, RequestKey};
+use crate::store::{Fingerprint, Op, Page, RequestKey, StoreCommand, WriteResult};
 
 /// Maximum and default number of keys in one page of a list.
 const PAGE_MAX: usize = 1000;
@@ -107,7 +107,7 @@ impl Encoded {
     fn of(key: Option<String>, op: Op<'_>) -> Encoded {
         let request = key.map(|key| (key, Fingerprint::of(&op)));
         // The leader's actor sets the time.
-        let command = Command { at_ms: 0, request: request_key(request.as_ref()), op }.encode();
+        let command = StoreCommand { at_ms: 0, request: request_key(request.as_ref()), op }.encode();
         Encoded { request, command }
     }
 }
@@ -129,21 +129,21 @@ async fn write(app: &App, head: &Parts, encoded: Encoded) -> Result<Response, Pr
     };
     app.counters.wrote(began.elapsed());
     let mut response = match written.outcome {
-        Outcome::Created { mod_index } => etag::put_on(StatusCode::CREATED.into_response(), mod_index),
-        Outcome::Replaced { mod_index } => etag::put_on(StatusCode::OK.into_response(), mod_index),
-        Outcome::Deleted { existed: true } => StatusCode::NO_CONTENT.into_response(),
-        Outcome::Deleted { existed: false } => not_found().into_response(),
-        Outcome::PreconditionFailed { current: None } => {
+        WriteResult::Created { mod_index } => etag::put_on(StatusCode::CREATED.into_response(), mod_index),
+        WriteResult::Replaced { mod_index } => etag::put_on(StatusCode::OK.into_response(), mod_index),
+        WriteResult::Deleted { existed: true } => StatusCode::NO_CONTENT.into_response(),
+        WriteResult::Deleted { existed: false } => not_found().into_response(),
+        WriteResult::PreconditionFailed { current: None } => {
             precondition_failed("there is no such key".to_owned()).into_response()
         }
-        Outcome::PreconditionFailed { current: Some(index) } => another_version(index),
-        Outcome::IdempotencyConflict => Problem::new(
+        WriteResult::PreconditionFailed { current: Some(index) } => another_version(index),
+        WriteResult::IdempotencyConflict => Problem::new(
             StatusCode::UNPROCESSABLE_ENTITY,
             "idempotency_conflict",
             "this Idempotency-Key was used for another request: use a new one for each request",
         )
         .into_response(),
-        Outcome::Malformed => Problem::new(
+        WriteResult::Malformed => Problem::new(
             StatusCode::INTERNAL_SERVER_ERROR,
             "malformed_entry",
             "the entry in the log is no command: nothing was done",

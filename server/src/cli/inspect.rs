@@ -14,7 +14,7 @@ use super::{FAILED, Format, pipe};
 use crate::cluster::manifest::Manifest;
 use crate::shell::shell_word;
 use crate::storage::{Inspection, Problem};
-use crate::store::{Command, Condition, Op};
+use crate::store::{Condition, Op, StoreCommand};
 
 /// Maximum number of characters of a value in the output for people.
 const VALUE_SHOWN: usize = 60;
@@ -166,11 +166,11 @@ fn payload_in_words(payload: &Payload) -> String {
     match payload {
         Payload::Noop => "empty, the first of its term".to_owned(),
         Payload::Configuration(configuration) => members(configuration),
-        Payload::Command(command) => match Command::decode(command) {
-            Ok(Command { op: Op::Put { key, value, condition }, .. }) => {
+        Payload::Command(command) => match StoreCommand::decode(command) {
+            Ok(StoreCommand { op: Op::Put { key, value, condition }, .. }) => {
                 format!("put {}{}: {}", harmless(key), condition_in_words(&condition), bytes_in_words(value))
             }
-            Ok(Command { op: Op::Delete { key, condition }, .. }) => {
+            Ok(StoreCommand { op: Op::Delete { key, condition }, .. }) => {
                 format!("delete {}{}", harmless(key), condition_in_words(&condition))
             }
             // A later version may have written it.
@@ -262,7 +262,7 @@ fn entry_json(entry: &Entry) -> Value {
             value["kind"] = json!("command");
             value["bytes"] = json!(command.len());
             value["base64"] = json!(BASE64.encode(command));
-            let op = Command::decode(command).map(|command| command.op);
+            let op = StoreCommand::decode(command).map(|command| command.op);
             if let Ok(Op::Put { condition, .. } | Op::Delete { condition, .. }) = &op
                 && let words = condition_in_words(condition)
                 && !words.is_empty()

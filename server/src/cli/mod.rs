@@ -56,11 +56,11 @@ First steps:
 )]
 struct Cli {
     #[command(subcommand)]
-    command: Command,
+    command: Subcommands,
 }
 
 #[derive(Debug, Subcommand)]
-enum Command {
+enum Subcommands {
     Lab(lab::Args),
     Start(start::StartArgs),
     Stop(start::StopArgs),
@@ -106,33 +106,33 @@ pub fn run() -> ExitCode {
         Err(error) => return ExitCode::from(complaint::tell_of_command_line(&error)),
     };
     let result = match cli.command {
-        Command::Lab(args) => lab::run(&args),
-        Command::Start(args) => start::start(&args),
-        Command::Stop(args) => start::stop(&args),
-        Command::Status(args) => status::run(&args),
-        Command::Watch(args) => watch::run(&args),
-        Command::Demo(args) => demo::run(&args),
-        Command::Set(args) => kv::set(&args),
-        Command::Get(args) => kv::get(&args),
-        Command::Delete(args) => kv::delete(&args),
-        Command::Cas(args) => kv::cas::run(&args),
-        Command::List(args) => kv::list::run(&args),
-        Command::Restore(args) => kv::restore::run(&args),
-        Command::Members(args) => members::run(&args),
-        Command::Transfer(args) => members::transfer(&args),
-        Command::Snapshot(args) => members::snapshot(&args),
-        Command::Bench(args) => bench::run(&args),
-        Command::Health(args) => status::health(&args),
-        Command::Inspect(args) => inspect::run(&args),
-        Command::Chaos(args) => chaos::run(&args),
-        Command::Record(args) => record::run(&args),
-        Command::Secret(args) => secret::run(&args),
-        Command::Sim(args) => sim::run(&args),
-        Command::Check(args) => check::run(&args),
-        Command::Mutants(args) => mutants::run(&args),
-        Command::Rules(args) => rules::run(&args),
-        Command::Completions(args) => completions::run(&args),
-        Command::Node(args) => node::run(&args),
+        Subcommands::Lab(args) => lab::run(&args),
+        Subcommands::Start(args) => start::start(&args),
+        Subcommands::Stop(args) => start::stop(&args),
+        Subcommands::Status(args) => status::run(&args),
+        Subcommands::Watch(args) => watch::run(&args),
+        Subcommands::Demo(args) => demo::run(&args),
+        Subcommands::Set(args) => kv::set(&args),
+        Subcommands::Get(args) => kv::get(&args),
+        Subcommands::Delete(args) => kv::delete(&args),
+        Subcommands::Cas(args) => kv::cas::run(&args),
+        Subcommands::List(args) => kv::list::run(&args),
+        Subcommands::Restore(args) => kv::restore::run(&args),
+        Subcommands::Members(args) => members::run(&args),
+        Subcommands::Transfer(args) => members::transfer(&args),
+        Subcommands::Snapshot(args) => members::snapshot(&args),
+        Subcommands::Bench(args) => bench::run(&args),
+        Subcommands::Health(args) => status::health(&args),
+        Subcommands::Inspect(args) => inspect::run(&args),
+        Subcommands::Chaos(args) => chaos::run(&args),
+        Subcommands::Record(args) => record::run(&args),
+        Subcommands::Secret(args) => secret::run(&args),
+        Subcommands::Sim(args) => sim::run(&args),
+        Subcommands::Check(args) => check::run(&args),
+        Subcommands::Mutants(args) => mutants::run(&args),
+        Subcommands::Rules(args) => rules::run(&args),
+        Subcommands::Completions(args) => completions::run(&args),
+        Subcommands::Node(args) => node::run(&args),
     };
     result.unwrap_or_else(|error| {
         let code = exit::code_of(&error);

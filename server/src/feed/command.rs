@@ -2,7 +2,7 @@
 
 use serde::{Serialize, Serializer};
 
-use crate::store::{Applied, Command, Condition, Op, Outcome};
+use crate::store::{Applied, Condition, Op, StoreCommand, WriteResult};
 
 /// A command. HTTP clients have no names of their own, so the client is always `http`.
 #[derive(Serialize)]
@@ -40,7 +40,7 @@ enum If<'a> {
 
 /// Appends the command; `null` if the bytes are not a command.
 pub(super) fn asked(out: &mut String, bytes: &[u8]) {
-    let Ok(command) = Command::decode(bytes) else { return out.push_str("null") };
+    let Ok(command) = StoreCommand::decode(bytes) else { return out.push_str("null") };
     let condition = match command.op.condition() {
         Condition::None => None,
         Condition::IfMatchAny => Some(If::Match(None)),
@@ -61,14 +61,14 @@ pub(super) fn asked(out: &mut String, bytes: &[u8]) {
 
 /// The `result` of a command: whether its condition held; null if it has none.
 pub(super) fn result(bytes: &[u8], applied: &Applied) -> Option<bool> {
-    let command = Command::decode(bytes).ok()?;
+    let command = StoreCommand::decode(bytes).ok()?;
     let conditional = *command.op.condition() != Condition::None;
     match applied.outcome {
-        Outcome::Created { .. } | Outcome::Replaced { .. } | Outcome::Deleted { .. } => {
+        WriteResult::Created { .. } | WriteResult::Replaced { .. } | WriteResult::Deleted { .. } => {
             conditional.then_some(true)
         }
-        Outcome::PreconditionFailed { .. } => Some(false),
-        Outcome::IdempotencyConflict | Outcome::Malformed => None,
+        WriteResult::PreconditionFailed { .. } => Some(false),
+        WriteResult::IdempotencyConflict | WriteResult::Malformed => None,
     }
 }
 
@@ -76,8 +76,8 @@ pub(super) fn result(bytes: &[u8], applied: &Applied) -> Option<bool> {
 pub(super) fn left_out(applied: &Applied) -> Option<&'static str> {
     match applied.outcome {
         _ if applied.repeated => Some("repeated"),
-        Outcome::IdempotencyConflict => Some("conflict"),
-        Outcome::Malformed => Some("malformed"),
+        WriteResult::IdempotencyConflict => Some("conflict"),
+        WriteResult::Malformed => Some("malformed"),
         _ => None,
     }
 }
@@ -116,7 +116,7 @@ mod tests {
     fn put(value: &[u8], condition: Condition, key: Option<&'static str>) -> Vec<u8> {
         let op = Op::Put { key: "k", value, condition };
         let request = key.map(|key| RequestKey { key, fingerprint: Fingerprint::of(&op) });
-        Command { at_ms: 7, request, op }.encode()
+        StoreCommand { at_ms: 7, request, op }.encode()
     }
 
     fn told(bytes: &[u8]) -> String {
@@ -145,7 +145,7 @@ mod tests {
             assert_eq!(told(&bytes), expected);
         }
         let op = Op::Delete { key: "k", condition: Condition::IfMatchAny };
-        let delete = Command { at_ms: 7, request: None, op }.encode();
+        let delete = StoreCommand { at_ms: 7, request: None, op }.encode();
         let expected =
             r#"{"client":"http","request":null,"op":"delete-if","key":"k","if":{"match":"*"},"at_ms":7}"#;
         assert_eq!(told(&delete), expected);

@@ -8,7 +8,7 @@ use tokio::sync::{OwnedSemaphorePermit, oneshot};
 use super::repeats::Mark;
 use super::status::Status;
 use crate::feed::View;
-use crate::store::{Outcome, Page, Record};
+use crate::store::{Page, Record, WriteResult};
 
 /// Answers one request and frees its slot. The slot stays taken after the client disconnects, because the request is
 /// still being processed.
@@ -161,7 +161,7 @@ pub struct Written {
     /// The log entry of the command.
     pub entry: EntryId,
     /// The result of the command.
-    pub outcome: Outcome,
+    pub outcome: WriteResult,
 }
 
 /// Why the actor declined a request.

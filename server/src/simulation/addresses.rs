@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use mini_raft_core::raft::NodeId;
 
-use super::network::Place;
+use super::network::MachineId;
 use super::plan::Plan;
 use crate::settings::{Limits, LogFormat, NodeSettings, Peer, PublicNames, defaults};
 use crate::wire::Secret;
@@ -17,7 +17,7 @@ pub(super) fn url_of(node: usize) -> String {
 }
 
 /// The machine at `host:port`.
-pub(super) fn place_of(authority: &str) -> Option<Place> {
+pub(super) fn place_of(authority: &str) -> Option<MachineId> {
     authority.strip_prefix("node-")?.strip_suffix(":8000")?.parse().ok()
 }
 

@@ -14,7 +14,7 @@ use tokio::sync::{mpsc, oneshot};
 use super::addresses::{place_of, settings_of};
 use super::disk::{Disk, Failure, Loss};
 use super::machine::{DiskSpeed, End, Parts, Process};
-use super::network::{Link, Listening, Network, Place, RECORDER};
+use super::network::{Link, Listening, MachineId, Network, RECORDER};
 use super::plan::{CLIENTS, Fault, Plan};
 use super::story::Story;
 use crate::node::{Directory, Surroundings, serve};
@@ -173,14 +173,14 @@ impl Cluster {
             Later::Resume(node) => self.nodes[node].is_paused = false,
             Later::Mend(links) => {
                 for (from, to) in links {
-                    self.network.set_link(from as Place, to as Place, Link::default());
+                    self.network.set_link(from as MachineId, to as MachineId, Link::default());
                 }
             }
             Later::MakeRoom(node) => self.nodes[node].disk.make_room(),
             Later::SpeedUp(node) => self.set_disk_speed(node, self.plan.disk_speed),
             Later::SetClock(node) => self.nodes[node].rate = 1000,
             Later::Reset { node, pause_ms, until_ms } => {
-                self.network.reset(node as Place);
+                self.network.reset(node as MachineId);
                 if self.now_ms + pause_ms < until_ms {
                     self.decide_in(pause_ms, Later::Reset { node, pause_ms, until_ms });
                 }
@@ -257,7 +257,11 @@ impl Cluster {
             }
             Fault::Cut { links, for_ms } => {
                 for (from, to) in &links {
-                    self.network.set_link(*from as Place, *to as Place, Link { is_cut: true, delay_ms: 0 });
+                    self.network.set_link(
+                        *from as MachineId,
+                        *to as MachineId,
+                        Link { is_cut: true, delay_ms: 0 },
+                    );
                 }
                 self.decide_in(for_ms, Later::Mend(links));
             }
@@ -265,7 +269,11 @@ impl Cluster {
                 let others = (0..self.nodes.len()).chain([CLIENTS]).filter(|other| *other != node);
                 let links: Vec<_> = others.flat_map(|other| [(node, other), (other, node)]).collect();
                 for (from, to) in &links {
-                    self.network.set_link(*from as Place, *to as Place, Link { is_cut: false, delay_ms });
+                    self.network.set_link(
+                        *from as MachineId,
+                        *to as MachineId,
+                        Link { is_cut: false, delay_ms },
+                    );
                 }
                 self.decide_in(for_ms, Later::Mend(links));
             }
@@ -317,7 +325,7 @@ impl Cluster {
         let node = &mut self.nodes[number];
         node.disk.freeze();
         (node.process, node.stop, node.fate, node.is_paused) = (None, None, None, false);
-        self.network.stop_listening(number as Place);
+        self.network.stop_listening(number as MachineId);
     }
 
     /// Cuts the power of the nodes that share the fate of this one.
@@ -331,7 +339,7 @@ impl Cluster {
                 self.nodes[node].disk = self.nodes[node].disk.after_power_failure(loss);
                 continue;
             }
-            self.network.cut_power(node as Place);
+            self.network.cut_power(node as MachineId);
             self.end_process(node);
             self.nodes[node].disk = self.nodes[node].disk.after_power_failure(loss);
             if breaks_disk && node == first {
@@ -366,7 +374,7 @@ impl Cluster {
                 // An operator reads the message, and follows it.
                 self.story.tell(
                     self.now_ms,
-                    number as Place,
+                    number as MachineId,
                     "refused",
                     [why.to_string().len() as u64, 0, 0],
                 );
@@ -387,7 +395,7 @@ impl Cluster {
         if self.nodes[number].process.is_some() {
             return;
         }
-        let place = number as Place;
+        let place = number as MachineId;
         let (to, arriving) = mpsc::unbounded_channel();
         let muted = Arc::default();
         self.network.listen(place, Listening { to, muted: Arc::clone(&muted) });
@@ -444,7 +452,7 @@ impl Cluster {
 
     /// The parts of a machine for all clients.
     pub(super) fn client_machine(&self) -> Parts {
-        self.machine_at(CLIENTS as Place)
+        self.machine_at(CLIENTS as MachineId)
     }
 
     /// The parts of a machine that records the run.
@@ -453,7 +461,7 @@ impl Cluster {
     }
 
     /// The parts of a machine without a node.
-    fn machine_at(&self, place: Place) -> Parts {
+    fn machine_at(&self, place: MachineId) -> Parts {
         Parts {
             place,
             network: self.network.clone(),

@@ -17,7 +17,7 @@ use tokio::task::JoinHandle;
 use tokio::time::{advance, sleep};
 
 use super::disk::Disk;
-use super::network::{Network, Place};
+use super::network::{MachineId, Network};
 use super::story::Story;
 use crate::platform::{self, Connecting, Machine};
 
@@ -26,10 +26,10 @@ pub(super) type DiskSpeed = (u64, u64);
 
 /// What a process sees of its machine.
 pub(super) struct Host {
-    place: Place,
+    place: MachineId,
     network: Network,
     /// Finds the machine for `host:port`.
-    find: fn(&str) -> Option<Place>,
+    find: fn(&str) -> Option<MachineId>,
     rng: RefCell<Rng>,
     disk: Disk,
     pub(super) disk_speed: Cell<DiskSpeed>,
@@ -128,9 +128,9 @@ pub(super) enum End<T> {
 
 /// The parts of a machine that outlast its process.
 pub(super) struct Parts {
-    pub(super) place: Place,
+    pub(super) place: MachineId,
     pub(super) network: Network,
-    pub(super) find: fn(&str) -> Option<Place>,
+    pub(super) find: fn(&str) -> Option<MachineId>,
     pub(super) disk: Disk,
     pub(super) disk_speed: DiskSpeed,
     /// Determines all random numbers of this process.

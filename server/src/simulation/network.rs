@@ -23,10 +23,10 @@ use super::story::Story;
 use crate::platform::Pipe;
 
 /// A machine, by its number.
-pub(super) type Place = u64;
+pub(super) type MachineId = u64;
 
 /// The machine that records a run. It is a guest: the run is the same without it.
-pub(super) const RECORDER: Place = 1001;
+pub(super) const RECORDER: MachineId = 1001;
 
 /// Maximum number of bytes that are on their way, or wait to be read, in one direction of a connection.
 const WINDOW: usize = 128 << 10;
@@ -44,12 +44,12 @@ struct State {
     now_ms: u64,
     /// The least and the greatest time that bytes travel, beyond one millisecond.
     travel_ms: (u64, u64),
-    links: BTreeMap<(Place, Place), Link>,
-    without_power: BTreeSet<Place>,
-    listeners: BTreeMap<Place, Listening>,
+    links: BTreeMap<(MachineId, MachineId), Link>,
+    without_power: BTreeSet<MachineId>,
+    listeners: BTreeMap<MachineId, Listening>,
     connections: BTreeMap<u64, [End; 2]>,
     /// How many connections each machine has asked for.
-    asked: BTreeMap<Place, u64>,
+    asked: BTreeMap<MachineId, u64>,
     /// When something arrives: the time, the connection, and the end that sent it.
     agenda: BTreeSet<(u64, u64, usize)>,
     story: Story,
@@ -76,7 +76,7 @@ pub(super) struct Link {
 /// One end of a connection: what it has sent, and what has arrived for it.
 #[derive(Debug, Default)]
 struct End {
-    place: Place,
+    place: MachineId,
     /// The process has not closed it.
     is_open: bool,
     /// The other end has answered.
@@ -154,7 +154,7 @@ impl Network {
     }
 
     /// Changes the link from one machine to another.
-    pub(super) fn set_link(&self, from: Place, to: Place, link: Link) {
+    pub(super) fn set_link(&self, from: MachineId, to: MachineId, link: Link) {
         self.state().links.insert((from, to), link);
     }
 
@@ -164,19 +164,19 @@ impl Network {
     }
 
     /// Hands the connections to this machine, which has power, to a process.
-    pub(super) fn listen(&self, place: Place, process: Listening) {
+    pub(super) fn listen(&self, place: MachineId, process: Listening) {
         let mut state = self.state();
         state.without_power.remove(&place);
         state.listeners.insert(place, process);
     }
 
     /// Refuses connections to this machine: no process listens any more.
-    pub(super) fn stop_listening(&self, place: Place) {
+    pub(super) fn stop_listening(&self, place: MachineId) {
         self.state().listeners.remove(&place);
     }
 
     /// Takes a machine away, with its connections. Nothing answers the other ends.
-    pub(super) fn cut_power(&self, place: Place) {
+    pub(super) fn cut_power(&self, place: MachineId) {
         let mut state = self.state();
         state.without_power.insert(place);
         state.listeners.remove(&place);
@@ -190,7 +190,7 @@ impl Network {
     }
 
     /// Breaks all connections of this machine, as a firewall does that forgets them. Both ends notice it.
-    pub(super) fn reset(&self, place: Place) {
+    pub(super) fn reset(&self, place: MachineId) {
         let mut state = self.state();
         let is_struck = |ends: &[End; 2]| {
             ends.iter().any(|end| end.place == place) && ends.iter().all(|end| end.place != RECORDER)
@@ -206,8 +206,8 @@ impl Network {
     /// Opens a connection between two machines. `muted` tells that the process has died, although its tasks still run.
     pub(super) async fn connect(
         self,
-        from: Place,
-        to: Option<Place>,
+        from: MachineId,
+        to: Option<MachineId>,
         silence_max_ms: u64,
         muted: Arc<AtomicBool>,
     ) -> io::Result<Box<dyn Pipe>> {
@@ -244,7 +244,7 @@ impl State {
         &mut self.connections.get_mut(&id).expect("a connection stays until both ends are closed")[end]
     }
 
-    fn link(&self, from: Place, to: Place) -> Link {
+    fn link(&self, from: MachineId, to: MachineId) -> Link {
         self.links.get(&(from, to)).copied().unwrap_or_default()
     }
 

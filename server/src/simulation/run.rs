@@ -20,7 +20,7 @@ const END_MAX_MS: u64 = 400_000;
 
 /// The result of a run.
 #[derive(Clone, Debug, Default)]
-pub struct Outcome {
+pub struct RunReport {
     /// What went wrong.
     pub problems: Vec<String>,
     /// How often each kind of fault has struck.
@@ -38,7 +38,7 @@ pub struct Outcome {
 }
 
 /// Plays a run.
-pub fn play(plan: &Plan, story: &Story) -> Outcome {
+pub fn play(plan: &Plan, story: &Story) -> RunReport {
     play_before(plan, story, &mut None)
 }
 
@@ -46,10 +46,10 @@ pub fn play(plan: &Plan, story: &Story) -> Outcome {
 ///
 /// # Errors
 /// When the recorder fails.
-pub fn record(plan: &Plan) -> anyhow::Result<(Outcome, Gathering)> {
+pub fn record(plan: &Plan) -> anyhow::Result<(RunReport, Gathering)> {
     let mut witness = Some(Witness::default());
-    let outcome = play_before(plan, &Story::default(), &mut witness);
-    Ok((outcome, witness.and_then(Witness::end).context("the recorder failed")?))
+    let report = play_before(plan, &Story::default(), &mut witness);
+    Ok((report, witness.and_then(Witness::end).context("the recorder failed")?))
 }
 
 /// The process that records a run.
@@ -83,7 +83,7 @@ impl Witness {
     }
 }
 
-fn play_before(plan: &Plan, story: &Story, witness: &mut Option<Witness>) -> Outcome {
+fn play_before(plan: &Plan, story: &Story, witness: &mut Option<Witness>) -> RunReport {
     let mut cluster = Cluster::start(plan.clone(), story.clone());
     let seen = Arc::new(Mutex::new(Seen::default()));
     let (heal, healed) = watch::channel(false);
@@ -127,7 +127,7 @@ fn play_before(plan: &Plan, story: &Story, witness: &mut Option<Witness>) -> Out
         let judged = judged(seen.recorder.by_key());
         problems.extend(judged.broken.iter().map(|(key, what)| format!("{key} is not linearizable: {what}")));
     }
-    Outcome {
+    RunReport {
         problems,
         struck: std::mem::take(&mut cluster.struck),
         simulated_ms: cluster.now_ms,
@@ -174,9 +174,9 @@ mod tests {
 
     #[test]
     fn a_cluster_without_faults_serves_its_clients() {
-        let outcome = play(&short(1).without_faults(), &Story::default());
-        assert_eq!(outcome.problems, [""; 0]);
-        assert!(outcome.acknowledged > 10, "{outcome:?}");
+        let report = play(&short(1).without_faults(), &Story::default());
+        assert_eq!(report.problems, [""; 0]);
+        assert!(report.acknowledged > 10, "{report:?}");
     }
 
     #[test]
@@ -191,8 +191,8 @@ mod tests {
     #[test]
     fn a_recorded_run_is_the_same() {
         let plan = short(2);
-        let (outcome, gathering) = record(&plan).expect("a recording");
-        assert_eq!(outcome.hash, play(&plan, &Story::default()).hash);
+        let (report, gathering) = record(&plan).expect("a recording");
+        assert_eq!(report.hash, play(&plan, &Story::default()).hash);
         assert_eq!(gathering.silent().count(), 0);
     }
 

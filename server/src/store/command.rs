@@ -22,7 +22,7 @@ const TIME: std::ops::Range<usize> = 1..9;
 
 /// A client's request, as the log stores it.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Command<'a> {
+pub struct StoreCommand<'a> {
     /// The cluster's time when a leader proposed it, in milliseconds; see [`ClusterClock`](super::ClusterClock).
     pub at_ms: u64,
     /// Identifies the request, if it must not be executed twice.
@@ -122,7 +122,7 @@ impl<'a> Op<'a> {
     }
 }
 
-impl<'a> Command<'a> {
+impl<'a> StoreCommand<'a> {
     /// Encodes the command as the payload of a log entry.
     pub fn encode(&self) -> Vec<u8> {
         let room = match &self.op {
@@ -136,7 +136,7 @@ impl<'a> Command<'a> {
     }
 
     /// Decodes a command, and checks all limits.
-    pub fn decode(bytes: &'a [u8]) -> Result<Command<'a>, BadCommand> {
+    pub fn decode(bytes: &'a [u8]) -> Result<StoreCommand<'a>, BadCommand> {
         let wrong = |what: &str| BadCommand(what.to_owned());
         let (&[version], rest) = bytes.split_first_chunk().ok_or_else(|| wrong("it is empty"))?;
         if version != VERSION {
@@ -145,7 +145,7 @@ impl<'a> Command<'a> {
         let (at_ms, rest) = rest.split_first_chunk().ok_or_else(|| wrong("it ends in its time"))?;
         let ((request, op), rest): ((Option<RequestKey<'a>>, Op<'a>), &[u8]) =
             postcard::take_from_bytes(rest).map_err(|error| BadCommand(error.to_string()))?;
-        let command = Command { at_ms: u64::from_be_bytes(*at_ms), request, op };
+        let command = StoreCommand { at_ms: u64::from_be_bytes(*at_ms), request, op };
         match command.complaint(rest) {
             None => Ok(command),
             Some(complaint) => Err(wrong(complaint)),

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use bytes::Bytes;
 use serde::{Deserialize, Serialize};
 
-use super::command::{Command, Op};
+use super::command::{Op, StoreCommand};
 use super::hash::Hasher;
 use super::history::{Change, ValueChange};
 use super::requests::{REQUESTS_BYTES_MAX, REQUESTS_MAX, Requests};
@@ -17,7 +17,7 @@ pub const PAGE_BYTES_MAX: usize = 4 << 20;
 
 /// The result of a command.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub enum Outcome {
+pub enum WriteResult {
     /// The key was created, with this index as its tag.
     Created {
         /// The index of the command.
@@ -44,16 +44,16 @@ pub enum Outcome {
     Malformed,
 }
 
-impl Outcome {
+impl WriteResult {
     pub(super) fn hash(&self, hash: Hasher) -> Hasher {
         match *self {
-            Outcome::Created { mod_index } => hash.number(1).number(mod_index),
-            Outcome::Replaced { mod_index } => hash.number(2).number(mod_index),
-            Outcome::Deleted { existed } => hash.number(3).number(existed.into()),
-            Outcome::PreconditionFailed { current: None } => hash.number(4),
-            Outcome::PreconditionFailed { current: Some(index) } => hash.number(5).number(index),
-            Outcome::IdempotencyConflict => hash.number(6),
-            Outcome::Malformed => hash.number(7),
+            WriteResult::Created { mod_index } => hash.number(1).number(mod_index),
+            WriteResult::Replaced { mod_index } => hash.number(2).number(mod_index),
+            WriteResult::Deleted { existed } => hash.number(3).number(existed.into()),
+            WriteResult::PreconditionFailed { current: None } => hash.number(4),
+            WriteResult::PreconditionFailed { current: Some(index) } => hash.number(5).number(index),
+            WriteResult::IdempotencyConflict => hash.number(6),
+            WriteResult::Malformed => hash.number(7),
         }
     }
 }
@@ -62,7 +62,7 @@ impl Outcome {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Applied {
     /// The result of the command.
-    pub outcome: Outcome,
+    pub outcome: WriteResult,
     /// Whether the request was executed before. The outcome is then the remembered one.
     pub repeated: bool,
     /// The change that the command made, if any.
@@ -159,7 +159,7 @@ impl Store {
     /// remember its request. Repeated requests, and commands without an `Idempotency-Key`, need no room.
     pub fn lacks_room_for(&self, command: &[u8], now_ms: u64) -> bool {
         let is_new = || {
-            let asked = Command::decode(command).ok().and_then(|command| command.request);
+            let asked = StoreCommand::decode(command).ok().and_then(|command| command.request);
             asked.is_some_and(|asked| self.state.requests.get(asked.key).is_none())
         };
         self.state.requests.are_full(now_ms, self.requests_bytes_max) && is_new()
@@ -173,8 +173,8 @@ impl Store {
     pub fn apply(&mut self, index: u64, command: &[u8]) -> Applied {
         assert!(index > self.state.applied_index, "entry {index} is applied out of order");
         self.state.applied_index = index;
-        let Ok(command) = Command::decode(command) else {
-            return Applied { outcome: Outcome::Malformed, repeated: false, change: None };
+        let Ok(command) = StoreCommand::decode(command) else {
+            return Applied { outcome: WriteResult::Malformed, repeated: false, change: None };
         };
         // The cluster's time never goes back, even if a new leader's clock is behind.
         self.state.time_ms = self.state.time_ms.max(command.at_ms);
@@ -185,13 +185,13 @@ impl Store {
     }
 
     /// Executes the command, unless its request was executed before.
-    fn once(&mut self, index: u64, command: &Command<'_>) -> Applied {
+    fn once(&mut self, index: u64, command: &StoreCommand<'_>) -> Applied {
         let Some(asked) = command.request else {
             return self.run(index, &command.op);
         };
         let applied = match self.state.requests.get(asked.key) {
             Some(done) if done.fingerprint != asked.fingerprint => {
-                return Applied { outcome: Outcome::IdempotencyConflict, repeated: false, change: None };
+                return Applied { outcome: WriteResult::IdempotencyConflict, repeated: false, change: None };
             }
             Some(done) => Applied { outcome: done.outcome.clone(), repeated: true, change: None },
             None => self.run(index, &command.op),
@@ -203,7 +203,7 @@ impl Store {
     fn run(&mut self, index: u64, op: &Op<'_>) -> Applied {
         let current = self.get(op.key()).map(|record| record.mod_index);
         if !op.condition().holds(current) {
-            let outcome = Outcome::PreconditionFailed { current };
+            let outcome = WriteResult::PreconditionFailed { current };
             return Applied { outcome, repeated: false, change: None };
         }
         let key: Arc<str> = op.key().into();
@@ -212,14 +212,14 @@ impl Store {
                 let value = Bytes::copy_from_slice(value);
                 let record = Record { value: value.clone(), mod_index: index };
                 let outcome = match self.state.put(Arc::clone(&key), record) {
-                    None => Outcome::Created { mod_index: index },
-                    Some(_) => Outcome::Replaced { mod_index: index },
+                    None => WriteResult::Created { mod_index: index },
+                    Some(_) => WriteResult::Replaced { mod_index: index },
                 };
                 (outcome, Some(ValueChange::Put(value)))
             }
             Op::Delete { .. } => {
                 let existed = self.state.delete(&key).is_some();
-                (Outcome::Deleted { existed }, existed.then_some(ValueChange::Deleted))
+                (WriteResult::Deleted { existed }, existed.then_some(ValueChange::Deleted))
             }
         };
         let change = value.map(|value| Arc::new(Change { index, key, value }));

@@ -13,7 +13,7 @@ use std::sync::Arc;
 
 use super::command::{Fingerprint, RequestKey};
 use super::hash::Hasher;
-use super::machine::Outcome;
+use super::machine::WriteResult;
 use super::shared_map::SharedMap;
 
 /// How long a request is remembered after its last use, in milliseconds of the cluster's time.
@@ -37,7 +37,7 @@ const REQUEST_BYTES: usize = 200;
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Request {
     pub(super) fingerprint: Fingerprint,
-    pub(super) outcome: Outcome,
+    pub(super) outcome: WriteResult,
     /// The index of the last log entry with this request. No two requests have the same index.
     pub(super) used_index: u64,
     /// The cluster's time at that entry.
@@ -85,7 +85,7 @@ impl Requests {
     pub(super) fn remember(
         &mut self,
         asked: RequestKey<'_>,
-        outcome: Outcome,
+        outcome: WriteResult,
         used_index: u64,
         used_ms: u64,
     ) {

@@ -13,7 +13,7 @@ use bytes::Bytes;
 use serde::{Deserialize, Serialize};
 
 use super::command::{Fingerprint, KEY_MAX, REQUEST_KEY_MAX, VALUE_MAX, as_bytes};
-use super::machine::{Outcome, Record, State};
+use super::machine::{Record, State, WriteResult};
 use super::requests::Request;
 
 const MAGIC: &[u8; 4] = b"MRKV";
@@ -71,7 +71,7 @@ struct RecordForm<'a> {
 struct RequestForm<'a> {
     key: &'a str,
     fingerprint: Fingerprint,
-    outcome: Outcome,
+    outcome: WriteResult,
     used_index: u64,
     used_ms: u64,
 }

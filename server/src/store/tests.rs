@@ -17,12 +17,12 @@ fn delete(key: &str, condition: Condition) -> Op<'_> {
 }
 
 fn plain(op: Op<'_>) -> Vec<u8> {
-    Command { at_ms: 0, request: None, op }.encode()
+    StoreCommand { at_ms: 0, request: None, op }.encode()
 }
 
 fn asked(at_ms: u64, key: &str, op: Op<'_>) -> Vec<u8> {
     let request = RequestKey { key, fingerprint: Fingerprint::of(&op) };
-    Command { at_ms, request: Some(request), op }.encode()
+    StoreCommand { at_ms, request: Some(request), op }.encode()
 }
 
 #[test]
@@ -30,18 +30,18 @@ fn puts_and_deletes_come_to_what_http_says() {
     let mut store = Store::new();
     let mut run = |index, op| store.apply(index, &plain(op)).outcome;
     let none = || Condition::None;
-    assert_eq!(run(1, put("a", b"1", none())), Outcome::Created { mod_index: 1 });
-    assert_eq!(run(4, put("a", b"2", none())), Outcome::Replaced { mod_index: 4 });
-    assert_eq!(run(5, delete("a", none())), Outcome::Deleted { existed: true });
-    assert_eq!(run(6, delete("a", none())), Outcome::Deleted { existed: false });
-    assert_eq!(run(7, put("", b"", none())), Outcome::Malformed);
+    assert_eq!(run(1, put("a", b"1", none())), WriteResult::Created { mod_index: 1 });
+    assert_eq!(run(4, put("a", b"2", none())), WriteResult::Replaced { mod_index: 4 });
+    assert_eq!(run(5, delete("a", none())), WriteResult::Deleted { existed: true });
+    assert_eq!(run(6, delete("a", none())), WriteResult::Deleted { existed: false });
+    assert_eq!(run(7, put("", b"", none())), WriteResult::Malformed);
 }
 
 #[test]
 fn a_condition_that_does_not_hold_changes_nothing_and_names_what_is() {
     let mut store = Store::new();
     store.apply(1, &plain(put("a", b"1", Condition::IfNoneMatchAny)));
-    let failed = |current| Outcome::PreconditionFailed { current };
+    let failed = |current| WriteResult::PreconditionFailed { current };
     let cases = [
         (put("a", b"x", Condition::IfNoneMatchAny), failed(Some(1))),
         (put("a", b"x", Condition::IfMatch(vec![7, 9])), failed(Some(1))),
@@ -57,16 +57,16 @@ fn a_condition_that_does_not_hold_changes_nothing_and_names_what_is() {
     }
     assert_eq!((store.get("a").cloned(), store.len()), (before, 1));
     let applied = store.apply(10, &plain(put("a", b"2", Condition::IfMatch(vec![9, 1]))));
-    assert_eq!(applied.outcome, Outcome::Replaced { mod_index: 10 });
+    assert_eq!(applied.outcome, WriteResult::Replaced { mod_index: 10 });
     let applied = store.apply(11, &plain(delete("a", Condition::IfMatchAny)));
-    assert_eq!(applied.outcome, Outcome::Deleted { existed: true });
+    assert_eq!(applied.outcome, WriteResult::Deleted { existed: true });
 }
 
 #[test]
 fn a_retried_request_is_done_once_and_answered_again() {
     let mut store = Store::new();
     let first = store.apply(1, &asked(0, "r1", put("a", b"1", Condition::None)));
-    assert_eq!((&first.outcome, first.repeated), (&Outcome::Created { mod_index: 1 }, false));
+    assert_eq!((&first.outcome, first.repeated), (&WriteResult::Created { mod_index: 1 }, false));
     store.apply(2, &plain(put("a", b"2", Condition::None)));
     let again = store.apply(3, &asked(9, "r1", put("a", b"1", Condition::None)));
     assert_eq!((again.outcome, again.repeated, again.change), (first.outcome, true, None));
@@ -87,10 +87,10 @@ fn another_request_under_the_same_key_is_a_conflict() {
     ];
     for (index, op) in (2..).zip(others) {
         let applied = store.apply(index, &asked(0, "r1", op));
-        assert_eq!((applied.outcome, applied.repeated), (Outcome::IdempotencyConflict, false));
+        assert_eq!((applied.outcome, applied.repeated), (WriteResult::IdempotencyConflict, false));
     }
     let again = store.apply(9, &asked(0, "r1", put("a", b"1", Condition::None)));
-    assert_eq!(again.outcome, Outcome::Created { mod_index: 1 });
+    assert_eq!(again.outcome, WriteResult::Created { mod_index: 1 });
 }
 
 /// A failed request that is retried gets its first answer again, even if its condition would hold by now.
@@ -98,7 +98,7 @@ fn another_request_under_the_same_key_is_a_conflict() {
 fn a_failed_request_stays_failed_when_it_is_retried() {
     let mut store = Store::new();
     let request = || asked(0, "r1", put("a", b"1", Condition::IfMatchAny));
-    let failed = Outcome::PreconditionFailed { current: None };
+    let failed = WriteResult::PreconditionFailed { current: None };
     assert_eq!(store.apply(1, &request()).outcome, failed);
     store.apply(2, &plain(put("a", b"2", Condition::None)));
     assert_eq!(store.apply(3, &request()).outcome, failed);
@@ -113,7 +113,8 @@ fn a_request_is_forgotten_ten_minutes_after_its_last_use() {
     assert!(store.apply(2, &request(ttl - 1)).repeated);
     assert!(store.apply(3, &request(2 * ttl - 2)).repeated, "the retry was a use");
     assert!(!store.apply(4, &request(3 * ttl - 2)).repeated);
-    store.apply(5, &Command { at_ms: 9 * ttl, request: None, op: delete("a", Condition::None) }.encode());
+    store
+        .apply(5, &StoreCommand { at_ms: 9 * ttl, request: None, op: delete("a", Condition::None) }.encode());
     assert_eq!(store.requests_len(), 0);
     assert!(!store.apply(6, &request(0)).repeated);
     assert_eq!(store.time_ms(), 9 * ttl, "time does not go back");
@@ -225,14 +226,14 @@ fn a_leader_stamps_a_command_last() {
     let op = put("a", b"1", Condition::None);
     let mut bytes = plain(op.clone());
     stamp(&mut bytes, 77);
-    assert_eq!(Command::decode(&bytes), Ok(Command { at_ms: 77, request: None, op }));
+    assert_eq!(StoreCommand::decode(&bytes), Ok(StoreCommand { at_ms: 77, request: None, op }));
 }
 
 #[test]
 fn limits_are_kept_to_the_byte() {
     let (key, value, request) = ("k".repeat(KEY_MAX), vec![0; VALUE_MAX], "r".repeat(REQUEST_KEY_MAX));
     let tags = Condition::IfMatch(vec![1; TAGS_MAX]);
-    assert!(Command::decode(&asked(0, &request, put(&key, &value, tags))).is_ok());
+    assert!(StoreCommand::decode(&asked(0, &request, put(&key, &value, tags))).is_ok());
     let (longer_key, longer_value) = ([&key, "k"].concat(), vec![0; VALUE_MAX + 1]);
     let longer_request = [&request, "r"].concat();
     let too_much = [
@@ -249,7 +250,7 @@ fn limits_are_kept_to_the_byte() {
         vec![1, 0, 0],
     ];
     for bytes in too_much {
-        let read = Command::decode(&bytes);
+        let read = StoreCommand::decode(&bytes);
         assert!(matches!(read, Err(BadCommand(_))), "{} bytes: {read:?}", bytes.len());
     }
 }
@@ -311,7 +312,7 @@ fn log(steps: &[Step]) -> Vec<Vec<u8>> {
         };
         match &request {
             Some(request) => asked(at_ms, request, op),
-            None => Command { at_ms, request: None, op }.encode(),
+            None => StoreCommand { at_ms, request: None, op }.encode(),
         }
     };
     steps.iter().map(&mut encode).collect()
@@ -321,23 +322,23 @@ fn log(steps: &[Step]) -> Vec<Vec<u8>> {
 #[derive(Default)]
 struct Model {
     values: BTreeMap<String, (Vec<u8>, u64)>,
-    requests: BTreeMap<String, (Fingerprint, Outcome, u64)>,
+    requests: BTreeMap<String, (Fingerprint, WriteResult, u64)>,
     now_ms: u64,
 }
 
 impl Model {
-    fn apply(&mut self, index: u64, bytes: &[u8]) -> (Outcome, bool) {
-        let command = Command::decode(bytes).expect("a command");
+    fn apply(&mut self, index: u64, bytes: &[u8]) -> (WriteResult, bool) {
+        let command = StoreCommand::decode(bytes).expect("a command");
         self.now_ms = self.now_ms.max(command.at_ms);
         let known =
-            |(_, _, used_ms): &(Fingerprint, Outcome, u64)| used_ms + REQUEST_REMEMBERED_MS > self.now_ms;
+            |(_, _, used_ms): &(Fingerprint, WriteResult, u64)| used_ms + REQUEST_REMEMBERED_MS > self.now_ms;
         self.requests.retain(|_, request| known(request));
         let Some(RequestKey { key, fingerprint }) = command.request else {
             return (self.run(index, &command.op), false);
         };
         let done = self.requests.get(key).cloned();
         let (outcome, repeated) = match done {
-            Some((other, ..)) if other != fingerprint => return (Outcome::IdempotencyConflict, false),
+            Some((other, ..)) if other != fingerprint => return (WriteResult::IdempotencyConflict, false),
             Some((_, outcome, _)) => (outcome, true),
             None => (self.run(index, &command.op), false),
         };
@@ -345,17 +346,17 @@ impl Model {
         (outcome, repeated)
     }
 
-    fn run(&mut self, index: u64, op: &Op<'_>) -> Outcome {
+    fn run(&mut self, index: u64, op: &Op<'_>) -> WriteResult {
         let current = self.values.get(op.key()).map(|(_, index)| *index);
         match op {
-            op if !op.condition().holds(current) => Outcome::PreconditionFailed { current },
+            op if !op.condition().holds(current) => WriteResult::PreconditionFailed { current },
             Op::Put { key, value, .. } => {
                 match self.values.insert((*key).to_owned(), (value.to_vec(), index)) {
-                    None => Outcome::Created { mod_index: index },
-                    Some(_) => Outcome::Replaced { mod_index: index },
+                    None => WriteResult::Created { mod_index: index },
+                    Some(_) => WriteResult::Replaced { mod_index: index },
                 }
             }
-            Op::Delete { key, .. } => Outcome::Deleted { existed: self.values.remove(*key).is_some() },
+            Op::Delete { key, .. } => WriteResult::Deleted { existed: self.values.remove(*key).is_some() },
         }
     }
 }
@@ -434,13 +435,13 @@ proptest! {
             }
             let before = (store.len(), store.requests_len());
             let applied = store.apply(index, &command);
-            match Command::decode(&command) {
+            match StoreCommand::decode(&command) {
                 Ok(read) => {
                     let written = read.encode();
-                    prop_assert_eq!(Command::decode(&written), Ok(read));
+                    prop_assert_eq!(StoreCommand::decode(&written), Ok(read));
                 }
                 Err(_) => {
-                    prop_assert_eq!(applied.outcome, Outcome::Malformed);
+                    prop_assert_eq!(applied.outcome, WriteResult::Malformed);
                     prop_assert_eq!((store.len(), store.requests_len()), before);
                 }
             }

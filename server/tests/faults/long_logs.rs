@@ -8,7 +8,7 @@ use mini_raft_core::raft::{Entry, HardState, Index, NodeId, Payload, Term, Write
 use mini_raft_server::client::Request;
 use mini_raft_server::cluster::manifest::Manifest;
 use mini_raft_server::storage::{Identity, Options, Storage};
-use mini_raft_server::store::{Command, Condition, Op};
+use mini_raft_server::store::{Condition, Op, StoreCommand};
 use rustix::process::{Pid, Signal, kill_process};
 use serde_json::Value;
 
@@ -27,7 +27,7 @@ fn write_log(dir: &Path, cluster: &str, node: NodeId, voters: &[NodeId]) {
     let entry = |index: u64| {
         let (key, value) = (format!("key-{}", index % KEYS), index.to_string());
         let op = Op::Put { key: &key, value: value.as_bytes(), condition: Condition::None };
-        let command = Command { at_ms: index, request: None, op }.encode();
+        let command = StoreCommand { at_ms: index, request: None, op }.encode();
         Entry { term: Term(1), index: Index(index), payload: Payload::Command(command.into()) }
     };
     let hard_state = HardState { current_term: Term(1), voted_for: Some(NodeId(0)), forgetful: None };

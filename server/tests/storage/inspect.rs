@@ -83,7 +83,7 @@ fn inspect_shows_what_clients_have_written() {
         Op::Delete { key: "color", condition: Condition::IfMatchAny },
     ];
     for (index, op) in (1..).zip(ops) {
-        let bytes = store::Command { at_ms: 0, request: None, op }.encode();
+        let bytes = store::StoreCommand { at_ms: 0, request: None, op }.encode();
         apply(&mut storage, &Step::Write(vec![command(1, index, &bytes)])).expect("it is written");
     }
     storage.close().expect("it is written");

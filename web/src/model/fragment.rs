@@ -10,7 +10,7 @@
 use mini_raft_core::scenario::limits;
 use mini_raft_core::time::Micros;
 
-use crate::wish::Place;
+use crate::wish::Unit;
 
 /// The panels that `embed` may name; the stage is always shown.
 pub const PANELS: [&str; 4] = ["stage", "logs", "side", "top"];
@@ -40,7 +40,7 @@ pub struct Fragment<'f> {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct LessonLink {
     /// The lesson or the question.
-    pub place: Place,
+    pub unit: Unit,
     /// The step, counted from 0; `None` for the one at which the student left the lesson.
     pub step: Option<usize>,
 }
@@ -71,22 +71,21 @@ fn parts(text: &str) -> Result<Fragment<'_>, String> {
                 fragment.moment = Some(Micros(moment.ok_or_else(fault)?));
             }
             "lesson" | "questions" => {
-                let place = |number: &str| number.parse::<usize>().ok()?.checked_sub(1);
+                let position = |number: &str| number.parse::<usize>().ok()?.checked_sub(1);
                 let (first, second) = value.split_once('.').unwrap_or((value, "1"));
-                let both = place(first).zip(place(second));
+                let both = position(first).zip(position(second));
                 let (first, second) =
                     both.ok_or_else(|| format!("{name}: expected a number, as in 3 or 3.2"))?;
                 fragment.lesson = Some(match name {
-                    "lesson" => LessonLink {
-                        place: Place::Lesson(first),
-                        step: value.contains('.').then_some(second),
-                    },
-                    _ => LessonLink { place: Place::Question { sheet: first, question: second }, step: None },
+                    "lesson" => {
+                        LessonLink { unit: Unit::Lesson(first), step: value.contains('.').then_some(second) }
+                    }
+                    _ => LessonLink { unit: Unit::Question { sheet: first, question: second }, step: None },
                 });
             }
             "practice" => {
                 let number = value.parse().map_err(|_| "practice: expected a number, as in 17")?;
-                fragment.lesson = Some(LessonLink { place: Place::Practice(number), step: None });
+                fragment.lesson = Some(LessonLink { unit: Unit::Practice(number), step: None });
             }
             "embed" => {
                 let panels: Vec<&str> = value.split(',').filter(|panel| !panel.is_empty()).collect();
@@ -112,12 +111,12 @@ pub fn link(scenario: &str, moment: Micros) -> String {
 }
 
 /// The link to this step of a lesson, or to a question.
-pub fn lesson_link(place: Place, step: usize) -> String {
-    match place {
-        Place::Lesson(lesson) => format!("#lesson={}.{}", lesson + 1, step + 1),
-        Place::Question { sheet, question } => format!("#questions={}.{}", sheet + 1, question + 1),
-        Place::Practice(number) => format!("#practice={number}"),
-        Place::Own => String::new(),
+pub fn lesson_link(unit: Unit, step: usize) -> String {
+    match unit {
+        Unit::Lesson(lesson) => format!("#lesson={}.{}", lesson + 1, step + 1),
+        Unit::Question { sheet, question } => format!("#questions={}.{}", sheet + 1, question + 1),
+        Unit::Practice(number) => format!("#practice={number}"),
+        Unit::Own => String::new(),
     }
 }
 
@@ -147,11 +146,11 @@ mod tests {
     #[test]
     fn a_lesson_and_its_steps_have_short_links() {
         let lesson = |fragment: &str| parse(fragment).and_then(Result::ok).and_then(|found| found.lesson);
-        let third = Place::Lesson(2);
-        assert_eq!(lesson("#lesson=3"), Some(LessonLink { place: third, step: None }));
-        assert_eq!(lesson(&lesson_link(third, 1)), Some(LessonLink { place: third, step: Some(1) }));
-        for place in [Place::Question { sheet: 1, question: 4 }, Place::Practice(17)] {
-            assert_eq!(lesson(&lesson_link(place, 0)), Some(LessonLink { place, step: None }));
+        let third = Unit::Lesson(2);
+        assert_eq!(lesson("#lesson=3"), Some(LessonLink { unit: third, step: None }));
+        assert_eq!(lesson(&lesson_link(third, 1)), Some(LessonLink { unit: third, step: Some(1) }));
+        for unit in [Unit::Question { sheet: 1, question: 4 }, Unit::Practice(17)] {
+            assert_eq!(lesson(&lesson_link(unit, 0)), Some(LessonLink { unit, step: None }));
         }
         assert!(parse("#lesson=3.2&projector").and_then(Result::ok).is_some_and(|found| found.projector));
     }

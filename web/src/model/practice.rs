@@ -5,7 +5,7 @@
 //! only if the overlays give the same answer, and if some of the possible marks are right and some are wrong.
 
 use mini_raft_core::kv::ClientId;
-use mini_raft_core::lesson::{Answer, Lesson, Mark, Prediction, Question, Start};
+use mini_raft_core::lesson::{Lesson, Mark, Prediction, Question, RightAnswer, Start};
 use mini_raft_core::raft::NodeId;
 use mini_raft_core::run::Run;
 use mini_raft_core::scenario::{Scenario, Step};
@@ -124,7 +124,7 @@ fn at_moment(kind: Kind, scenario: &Scenario, run: &Run) -> Option<Lesson> {
             let steps = crash.into_iter().map(|command| Step { at, command }).collect();
             let (ask, because) = (words::could_win(leader), words::VOTES);
             let lesson = lesson(scenario, steps, at, Question::CouldWin(at), ask, because);
-            (lesson.answer() == Some(Answer::Nodes(winners))).then_some(lesson)
+            (lesson.answer() == Some(RightAnswer::Nodes(winners))).then_some(lesson)
         }
         Kind::Entries => {
             let safe = safe_up_to(world);
@@ -171,7 +171,7 @@ fn good(
         return None;
     }
     let lesson = lesson(scenario, Vec::new(), at, question, ask, because);
-    (lesson.answer() == Some(Answer::Marks(right))).then_some(lesson)
+    (lesson.answer() == Some(RightAnswer::Marks(right))).then_some(lesson)
 }
 
 /// The running machines, the leader last: more can be wrong with the others.
@@ -219,8 +219,8 @@ mod tests {
             let timeline = lesson.begin(&mut Vec::new());
             let marks = lesson.prediction.answer.marks(timeline.present().world()).len();
             let right = match lesson.answer() {
-                Some(Answer::Nodes(nodes)) => nodes.len(),
-                Some(Answer::Marks(marks)) => marks.len(),
+                Some(RightAnswer::Nodes(nodes)) => nodes.len(),
+                Some(RightAnswer::Marks(marks)) => marks.len(),
                 other => panic!("{number}: {other:?}"),
             };
             assert!(right > 0 && right < marks, "{number}: {right} of {marks}");

@@ -4,7 +4,7 @@ use super::Turn;
 
 /// A lesson, or a question that stands alone.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Place {
+pub enum Unit {
     /// The lesson at this position of the course.
     Lesson(usize),
     /// A question between two lessons.
@@ -24,7 +24,7 @@ pub enum Place {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum LessonWish {
     /// Opens a lesson where the student left it, or a question.
-    Open(Place),
+    Open(Unit),
     /// Closes the card of the lesson. The run stays.
     Leave,
     /// Shows the run of the lesson again, after another one.

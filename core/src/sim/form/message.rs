@@ -140,17 +140,17 @@ mod command {
 
     #[derive(Serialize, Deserialize)]
     struct Form {
-        command: Option<store::Command>,
+        command: Option<store::CommandBytes>,
     }
 
     pub(super) fn serialize<S: Serializer>(bytes: &Bytes, serializer: S) -> Result<S::Ok, S::Error> {
-        Form { command: Some(store::Command(bytes.clone())) }.serialize(serializer)
+        Form { command: Some(store::CommandBytes(bytes.clone())) }.serialize(serializer)
     }
 
     /// Reads a command; null, for bytes that are no command, becomes an empty one.
     pub(super) fn deserialize<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Bytes, D::Error> {
         let Form { command } = Form::deserialize(deserializer)?;
-        Ok(command.map_or_else(|| Bytes::from([]), |store::Command(bytes)| bytes))
+        Ok(command.map_or_else(|| Bytes::from([]), |store::CommandBytes(bytes)| bytes))
     }
 }
 

@@ -9,16 +9,16 @@ use crate::kv::{self, ClientId, Op};
 use crate::raft::Bytes;
 
 /// The command of a log entry. The serializer decides how its bytes are written.
-pub(crate) struct Command(pub(crate) Bytes);
+pub(crate) struct CommandBytes(pub(crate) Bytes);
 
-impl Serialize for Command {
+impl Serialize for CommandBytes {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         serializer.serialize_bytes(&self.0)
     }
 }
 
-impl<'de> Deserialize<'de> for Command {
-    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Command, D::Error> {
+impl<'de> Deserialize<'de> for CommandBytes {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<CommandBytes, D::Error> {
         let Asked { client, op, key, value, condition } = Asked::deserialize(deserializer)?;
         let value = || value.map(Arc::from).ok_or_else(|| serde::de::Error::missing_field("value"));
         let op = match op {
@@ -27,7 +27,7 @@ impl<'de> Deserialize<'de> for Command {
             Does::Delete | Does::DeleteIf => Op::Delete { key },
         };
         // Clients of the HTTP API have no names, and their requests have no numbers.
-        Ok(Command(kv::Command { client, request: 0, op, stamp: None }.encode()))
+        Ok(CommandBytes(kv::Command { client, request: 0, op, stamp: None }.encode()))
     }
 }
 

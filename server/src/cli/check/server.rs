@@ -20,7 +20,7 @@ use super::report::columns;
 use crate::cluster::private;
 use crate::recording;
 use crate::simulation::plan::Plan;
-use crate::simulation::run::{self, Outcome, play, smallest};
+use crate::simulation::run::{self, RunReport, play, smallest};
 use crate::simulation::story::Story;
 
 /// All runs together.
@@ -39,18 +39,18 @@ struct Sum {
 }
 
 impl Sum {
-    fn add(&mut self, seed: u64, outcome: Outcome) {
+    fn add(&mut self, seed: u64, report: RunReport) {
         self.runs += 1;
-        self.simulated_ms += outcome.simulated_ms;
-        self.answered += outcome.answered;
-        self.acknowledged += outcome.acknowledged;
-        self.served_after_ms_max = self.served_after_ms_max.max(outcome.served_after_ms);
-        self.hash ^= Rng::stream(outcome.hash.0, seed).next_u64();
-        for (name, count) in outcome.struck {
+        self.simulated_ms += report.simulated_ms;
+        self.answered += report.answered;
+        self.acknowledged += report.acknowledged;
+        self.served_after_ms_max = self.served_after_ms_max.max(report.served_after_ms);
+        self.hash ^= Rng::stream(report.hash.0, seed).next_u64();
+        for (name, count) in report.struck {
             *self.struck.entry(name).or_default() += count;
         }
-        if !outcome.problems.is_empty() {
-            self.failures.insert(seed, outcome.problems);
+        if !report.problems.is_empty() {
+            self.failures.insert(seed, report.problems);
         }
     }
 
@@ -63,13 +63,13 @@ impl Sum {
 /// Plays the run with this seed, and prints everything that happens in it.
 pub(super) fn tell(seed: u64) -> anyhow::Result<ExitCode> {
     let (plan, story) = (Plan::draw(seed), Story::in_words());
-    let outcome = play(&plan, &story);
+    let report = play(&plan, &story);
     let mut text = story.take_lines().join("\n");
     text.push_str("\n\nfaults:\n");
     strikes(&plan).iter().for_each(|strike| text.push_str(&format!("  {strike}\n")));
-    outcome.problems.iter().for_each(|problem| text.push_str(&format!("{}\n", harmless(problem))));
+    report.problems.iter().for_each(|problem| text.push_str(&format!("{}\n", harmless(problem))));
     pipe::to_stdout(&text)?;
-    Ok(if outcome.problems.is_empty() { ExitCode::SUCCESS } else { ExitCode::from(FAILED) })
+    Ok(if report.problems.is_empty() { ExitCode::SUCCESS } else { ExitCode::from(FAILED) })
 }
 
 /// Plays the runs with these seeds, and prints a report.
@@ -88,7 +88,7 @@ pub(super) fn run(
     let file = record.map(open).transpose()?;
     let began = Instant::now();
     let bar = progress::of_runs(seeds.end - seeds.start);
-    let (next, (sender, outcomes)) = (AtomicU64::new(seeds.start), mpsc::channel());
+    let (next, (sender, reports)) = (AtomicU64::new(seeds.start), mpsc::channel());
     let sum = thread::scope(|scope| {
         for number in 0..jobs {
             let (sender, next) = (sender.clone(), &next);
@@ -107,8 +107,8 @@ pub(super) fn run(
         }
         drop(sender);
         let mut sum = Sum::default();
-        for (seed, outcome) in outcomes {
-            sum.add(seed, outcome);
+        for (seed, report) in reports {
+            sum.add(seed, report);
             bar.set_position(sum.runs);
         }
         anyhow::Ok(sum)
@@ -123,9 +123,9 @@ pub(super) fn run(
     });
     if let Some(file) = file {
         let first = sum.failures.first_key_value().map_or(seeds.start, |(seed, _)| *seed);
-        let (outcome, gathering) = run::record(&smallest.clone().unwrap_or_else(|| Plan::draw(first)))?;
+        let (report, gathering) = run::record(&smallest.clone().unwrap_or_else(|| Plan::draw(first)))?;
         anyhow::ensure!(
-            outcome.problems.is_empty() == sum.failures.is_empty(),
+            report.problems.is_empty() == sum.failures.is_empty(),
             "a recorded run must be the same as without a recorder, but this one is not"
         );
         recording::write(gathering, BufWriter::new(file)).context("cannot write the recording")?;

@@ -8,7 +8,7 @@ use self::view::{ItemView, course_view};
 use crate::browser;
 use crate::state::{Choices, Pace, use_choices, use_run, use_wishes};
 use crate::ui::Modal;
-use crate::wish::{LessonWish, Place, Wish};
+use crate::wish::{LessonWish, Unit, Wish};
 
 /// How long a lesson takes, and what happens in it.
 const ABOUT: &str = "Each lesson takes a few minutes. You try something, predict what will happen, watch it, and then solve a \
@@ -34,7 +34,7 @@ fn Contents() -> impl IntoView {
     let items = Memo::new(move |_| view.read().items.clone());
     let open = use_open_lesson();
     let next = move |_| view.read_untracked().next.into_iter().for_each(open);
-    let practice = move |_| open(Place::Practice(view.read_untracked().practice));
+    let practice = move |_| open(Unit::Practice(view.read_untracked().practice));
     view! {
         <div class="help-scroll" tabindex="0" data-scrolls="">
             <p>{ABOUT}</p>
@@ -65,11 +65,11 @@ fn Contents() -> impl IntoView {
 #[component]
 fn Item(item: ItemView) -> impl IntoView {
     let open = use_open_lesson();
-    let ItemView { place, title, line, state, is_open } = item;
-    let is_sheet = !matches!(place, Place::Lesson(_));
+    let ItemView { unit, title, line, state, is_open } = item;
+    let is_sheet = !matches!(unit, Unit::Lesson(_));
     view! {
         <li data-sheet=is_sheet.to_string()>
-            <button type="button" aria-current=is_open.then_some("true") on:click=move |_| open(place)>
+            <button type="button" aria-current=is_open.then_some("true") on:click=move |_| open(unit)>
                 <b>{title}</b>
                 <small data-state=state.name()>{state.words()}</small>
                 <span class="note">{line}</span>
@@ -79,10 +79,10 @@ fn Item(item: ItemView) -> impl IntoView {
 }
 
 /// Returns a function that opens a lesson or a question and closes the dialog.
-fn use_open_lesson() -> impl Fn(Place) + Copy + 'static {
+fn use_open_lesson() -> impl Fn(Unit) + Copy + 'static {
     let (wishes, choices) = (use_wishes(), use_choices());
-    move |place| {
-        wishes.send(Wish::Lesson(LessonWish::Open(place)));
+    move |unit| {
+        wishes.send(Wish::Lesson(LessonWish::Open(unit)));
         choices.course_open.set(false);
         browser::focus_once_drawn(".lesson-next");
     }

@@ -3,7 +3,7 @@
 use mini_raft_core::lesson::{Lesson, Sheet};
 
 use crate::session::{Course, Progress, Session};
-use crate::wish::Place;
+use crate::wish::Unit;
 
 /// The list.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -11,7 +11,7 @@ pub(super) struct CourseView {
     /// The lessons and the sheets of questions in their order.
     pub(super) items: Vec<ItemView>,
     /// The lesson or the question to begin or to go on with.
-    pub(super) next: Option<Place>,
+    pub(super) next: Option<Unit>,
     /// The name of the button that does so.
     pub(super) go_on: String,
     /// The number of the next random question.
@@ -24,7 +24,7 @@ pub(super) struct CourseView {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct ItemView {
     /// Where it begins or goes on.
-    pub(super) place: Place,
+    pub(super) unit: Unit,
     /// Its title.
     pub(super) title: String,
     /// Its question; after the lesson, what the student knows now.
@@ -69,44 +69,44 @@ impl State {
 /// Returns the list of lessons.
 pub(super) fn course_view(session: &Session) -> CourseView {
     let course = session.course();
-    let open = course.open().map(|open| open.place);
+    let open = course.open().map(|open| open.unit);
     let mut items = Vec::new();
     for (at, (name, lesson)) in course.lessons().iter().enumerate() {
-        items.push(lesson_item(lesson, &course.progress_in(name), Place::Lesson(at), open));
+        items.push(lesson_item(lesson, &course.progress_in(name), Unit::Lesson(at), open));
         let sheets = course.sheets().iter().enumerate().filter(|(_, (_, sheet))| sheet.after == at + 1);
-        items.extend(sheets.map(|(place, (_, sheet))| sheet_item(course, place, sheet, open)));
+        items.extend(sheets.map(|(position, (_, sheet))| sheet_item(course, position, sheet, open)));
     }
     let is_next = |item: &&ItemView| item.state != State::Done;
     let next =
         items.iter().find(|item| item.is_open).or_else(|| items.iter().find(is_next)).or(items.first());
-    let lessons = || items.iter().filter(|item| matches!(item.place, Place::Lesson(_)));
+    let lessons = || items.iter().filter(|item| matches!(item.unit, Unit::Lesson(_)));
     let done = lessons().filter(|item| item.state == State::Done).count();
     CourseView {
         go_on: next.map(go_on).unwrap_or_default(),
-        next: next.map(|item| item.place),
+        next: next.map(|item| item.unit),
         practice: course.next_practice(),
         told: format!("{done} of {} done", lessons().count()),
         items,
     }
 }
 
-fn lesson_item(lesson: &Lesson, progress: &Progress, place: Place, open: Option<Place>) -> ItemView {
+fn lesson_item(lesson: &Lesson, progress: &Progress, unit: Unit, open: Option<Unit>) -> ItemView {
     let state = match progress.solved.len() {
         solved if solved >= lesson.tasks.len() => State::Done,
         0 if *progress == Progress::default() => State::New,
         _ => State::Begun,
     };
     ItemView {
-        place,
+        unit,
         title: lesson.title.clone(),
         // A lesson that is not done shows its question, because its idea would give the answer away.
         line: if state == State::Done { lesson.idea.clone() } else { lesson.prediction.ask.clone() },
         state,
-        is_open: open == Some(place),
+        is_open: open == Some(unit),
     }
 }
 
-fn sheet_item(course: &Course, sheet: usize, of: &Sheet, open: Option<Place>) -> ItemView {
+fn sheet_item(course: &Course, sheet: usize, of: &Sheet, open: Option<Unit>) -> ItemView {
     let answers = course.answers(sheet);
     let is_answered = |progress: &&Progress| progress.said.is_some();
     let answered = answers.iter().filter(is_answered).count();
@@ -116,14 +116,14 @@ fn sheet_item(course: &Course, sheet: usize, of: &Sheet, open: Option<Place>) ->
         answered if answered == answers.len() => State::Done,
         _ => State::Begun,
     };
-    let is_open = matches!(open, Some(Place::Question { sheet: open, .. }) if open == sheet);
+    let is_open = matches!(open, Some(Unit::Question { sheet: open, .. }) if open == sheet);
     let first_open = answers.iter().position(|progress| progress.said.is_none()).unwrap_or_default();
     let question = match open {
-        Some(Place::Question { question, .. }) if is_open => question,
+        Some(Unit::Question { question, .. }) if is_open => question,
         _ => first_open,
     };
     ItemView {
-        place: Place::Question { sheet, question },
+        unit: Unit::Question { sheet, question },
         title: of.title.clone(),
         line: match state {
             State::New => {
@@ -138,8 +138,8 @@ fn sheet_item(course: &Course, sheet: usize, of: &Sheet, open: Option<Place>) ->
 
 fn go_on(item: &ItemView) -> String {
     let verb = if item.state == State::New { "Begin" } else { "Go on with" };
-    match item.place {
-        Place::Lesson(place) => format!("{verb} lesson {}", place + 1),
+    match item.unit {
+        Unit::Lesson(position) => format!("{verb} lesson {}", position + 1),
         _ => format!("{verb} the {}", item.title.to_lowercase()),
     }
 }

@@ -13,7 +13,7 @@ use crate::browser;
 use crate::session::Session;
 use crate::state::{Choices, Pace, mark_page, use_choices, use_run, use_shared, use_wishes};
 use crate::text::moments::{Part, parts};
-use crate::wish::{LessonWish, Place, Wish};
+use crate::wish::{LessonWish, Unit, Wish};
 
 /// Shows the offer to learn or the current step of the tour in the first scenario, and the description of any other
 /// scenario.
@@ -65,7 +65,7 @@ fn Offer() -> impl IntoView {
     let (wishes, newcomer) = (use_wishes(), use_choices().newcomer);
     let begin = move |_| {
         newcomer.set(false);
-        wishes.send(Wish::Lesson(LessonWish::Open(Place::Lesson(0))));
+        wishes.send(Wish::Lesson(LessonWish::Open(Unit::Lesson(0))));
         browser::focus_once_drawn(".lesson-next");
     };
     let decline = move |_| {

@@ -8,7 +8,7 @@ use leptos::html;
 use leptos::prelude::*;
 use wasm_bindgen::JsCast;
 
-use self::question::{Answer, Question};
+use self::question::{AnswerCard, Question};
 use self::view::{AnswerView, LessonView, StateView, StepView, lesson_view};
 use crate::browser;
 use crate::state::{Pace, use_choices, use_run, use_wishes};
@@ -140,7 +140,7 @@ fn Current(view: Signal<LessonView>) -> impl IntoView {
             <ul class="lesson-rules">{move || lines(rules.get())}</ul>
             <ol class="lesson-hints" aria-live="polite">{move || lines(hints.get())}</ol>
             <div role="status">
-                {move || answer.get().map(|answer| view! { <Answer answer/> })}
+                {move || answer.get().map(|answer| view! { <AnswerCard answer/> })}
                 {move || view! { <State state=state.get()/> }}
             </div>
         </div>

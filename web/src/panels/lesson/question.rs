@@ -77,7 +77,7 @@ fn Log(terms: String) -> impl IntoView {
 
 /// The prediction, and what the run has shown.
 #[component]
-pub(super) fn Answer(answer: AnswerView) -> impl IntoView {
+pub(super) fn AnswerCard(answer: AnswerView) -> impl IntoView {
     let send = use_send();
     let AnswerView { said, is_right, told, wrong } = answer;
     let show = |place| {

@@ -7,7 +7,7 @@ use super::words;
 use crate::model::fragment::lesson_link;
 use crate::session::{Course, Open, Part, Progress, Session, choices};
 use crate::text::lesson::log;
-use crate::wish::Place;
+use crate::wish::Unit;
 
 /// The card.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -108,15 +108,15 @@ pub(super) fn lesson_view(session: &Session) -> Option<LessonView> {
     let is_solved = matches!(part, Part::Task(task) if progress.solved.contains(&task));
     let is_open_question = part == Part::Question && progress.said.is_none();
     let question = &lesson.prediction.answer;
-    let (steps, at) = match open.place {
-        Place::Question { sheet, question } => (questions(course, sheet), question),
-        Place::Practice(_) => (Vec::new(), 0),
+    let (steps, at) = match open.unit {
+        Unit::Question { sheet, question } => (questions(course, sheet), question),
+        Unit::Practice(_) => (Vec::new(), 0),
         _ => (parts.iter().map(|part| step(*part, &progress)).collect(), progress.at),
     };
     let is_lone = lesson.cards.is_empty();
     Some(LessonView {
-        link: lesson_link(open.place, progress.at),
-        place: place(course, open.place),
+        link: lesson_link(open.unit, progress.at),
+        place: place(course, open.unit),
         title: lesson.title.clone(),
         is_away: !session.shows_lesson(),
         steps,
@@ -154,35 +154,35 @@ pub(super) fn lesson_view(session: &Session) -> Option<LessonView> {
             Part::Question => is_lone && progress.said.is_some() && !lesson.steps.is_empty(),
             Part::Idea => false,
         },
-        next: match (open.place, course.next()) {
+        next: match (open.unit, course.next()) {
             _ if progress.at + 1 < parts.len() => words::NEXT,
             (_, None) => words::ALL_LESSONS,
-            (_, Some(Place::Lesson(_))) => words::NEXT_LESSON,
-            (Place::Lesson(_), Some(_)) => words::QUESTIONS,
+            (_, Some(Unit::Lesson(_))) => words::NEXT_LESSON,
+            (Unit::Lesson(_), Some(_)) => words::QUESTIONS,
             _ => words::NEXT_QUESTION,
         },
     })
 }
 
 /// Returns what the open lesson or question is.
-fn place(course: &Course, place: Place) -> String {
-    match place {
-        Place::Lesson(place) => words::place(place, course.lessons().len()),
-        Place::Question { sheet, question } => words::question(question, course.questions(sheet).len()),
-        Place::Practice(number) => words::practice(number),
-        Place::Own => words::OWN.to_owned(),
+fn place(course: &Course, unit: Unit) -> String {
+    match unit {
+        Unit::Lesson(position) => words::place(position, course.lessons().len()),
+        Unit::Question { sheet, question } => words::question(question, course.questions(sheet).len()),
+        Unit::Practice(number) => words::practice(number),
+        Unit::Own => words::OWN.to_owned(),
     }
 }
 
 /// Returns the questions of a sheet as steps.
 fn questions(course: &Course, sheet: usize) -> Vec<StepView> {
-    let question = |(place, progress): (usize, Progress)| {
+    let question = |(position, progress): (usize, Progress)| {
         let (state, done) = match progress {
             Progress { said: None, .. } => ("", "false"),
             Progress { missed: true, .. } => (", missed", "missed"),
             _ => (", right", "true"),
         };
-        let number = (place + 1).to_string();
+        let number = (position + 1).to_string();
         StepView { name: format!("{} {number}{state}", words::QUESTION), sign: number, done }
     };
     course.answers(sheet).into_iter().enumerate().map(question).collect()

@@ -1,7 +1,7 @@
 //! Makes a lesson of the run on the screen: what happened to it from the first step by hand on becomes the solution.
 
 use mini_raft_core::kv::Op;
-use mini_raft_core::lesson::{Answer, Lesson};
+use mini_raft_core::lesson::{Lesson, RightAnswer};
 use mini_raft_core::run::Run;
 use mini_raft_core::scenario::{Check, EntryIs, LeaderIs, Scenario, Step};
 use mini_raft_core::sim::{Command, Event, EventKind, Target};
@@ -278,8 +278,8 @@ fn is_worth_asking(lesson: &Lesson) -> bool {
     let nodes = lesson.start.scenario.setup.nodes as usize;
     match lesson.answer() {
         None => false,
-        Some(Answer::Nodes(right)) => !right.is_empty() && right.len() < nodes,
-        Some(Answer::Entries(_, entries)) => !entries.is_empty(),
+        Some(RightAnswer::Nodes(right)) => !right.is_empty() && right.len() < nodes,
+        Some(RightAnswer::Entries(_, entries)) => !entries.is_empty(),
         Some(_) => true,
     }
 }

@@ -12,7 +12,7 @@ use super::marks::{Wrong, in_words, wrong_marks};
 use crate::model::practice;
 use crate::session::Download;
 use crate::text::lesson as words;
-use crate::wish::Place;
+use crate::wish::Unit;
 
 /// Number of new random questions after which one that was answered wrong comes again.
 const MISSED_EVERY: u64 = 3;
@@ -80,7 +80,7 @@ pub enum Part {
 /// The open lesson.
 pub struct Open {
     /// Its position in the course.
-    pub place: Place,
+    pub unit: Unit,
     /// The lesson itself.
     pub lesson: Lesson,
     /// Its parts, in their order. The position of a part is the number of a step.
@@ -183,52 +183,52 @@ impl Course {
 
     /// The name of the open lesson in the progress. None if its progress is not kept.
     fn name(&self) -> Option<String> {
-        match self.open.as_ref()?.place {
-            Place::Lesson(place) => Some(self.lessons()[place].0.to_owned()),
-            Place::Question { sheet, question } => {
+        match self.open.as_ref()?.unit {
+            Unit::Lesson(position) => Some(self.lessons()[position].0.to_owned()),
+            Unit::Question { sheet, question } => {
                 Some(question_name(self.sheets()[sheet].0, &self.questions(sheet).get(question)?.0))
             }
-            Place::Practice(_) | Place::Own => None,
+            Unit::Practice(_) | Unit::Own => None,
         }
     }
 
     /// What comes after the open lesson or question.
-    pub fn next(&self) -> Option<Place> {
-        let lesson = |place| (place < self.lessons().len()).then_some(Place::Lesson(place));
-        match self.open.as_ref()?.place {
-            Place::Lesson(place) => {
-                let sheet = self.sheets().iter().position(|(_, sheet)| sheet.after == place + 1);
-                sheet.map(|sheet| Place::Question { sheet, question: 0 }).or(lesson(place + 1))
+    pub fn next(&self) -> Option<Unit> {
+        let lesson = |position| (position < self.lessons().len()).then_some(Unit::Lesson(position));
+        match self.open.as_ref()?.unit {
+            Unit::Lesson(position) => {
+                let sheet = self.sheets().iter().position(|(_, sheet)| sheet.after == position + 1);
+                sheet.map(|sheet| Unit::Question { sheet, question: 0 }).or(lesson(position + 1))
             }
-            Place::Question { sheet, question } if question + 1 < self.questions(sheet).len() => {
-                Some(Place::Question { sheet, question: question + 1 })
+            Unit::Question { sheet, question } if question + 1 < self.questions(sheet).len() => {
+                Some(Unit::Question { sheet, question: question + 1 })
             }
-            Place::Question { sheet, .. } => lesson(self.sheets()[sheet].1.after),
-            Place::Practice(number) => Some(Place::Practice(self.practice_after(number))),
-            Place::Own => None,
+            Unit::Question { sheet, .. } => lesson(self.sheets()[sheet].1.after),
+            Unit::Practice(number) => Some(Unit::Practice(self.practice_after(number))),
+            Unit::Own => None,
         }
     }
 
     /// The question before the open one.
-    pub fn previous(&self) -> Option<Place> {
-        match self.open.as_ref()?.place {
-            Place::Question { sheet, question } => {
-                Some(Place::Question { sheet, question: question.checked_sub(1)? })
+    pub fn previous(&self) -> Option<Unit> {
+        match self.open.as_ref()?.unit {
+            Unit::Question { sheet, question } => {
+                Some(Unit::Question { sheet, question: question.checked_sub(1)? })
             }
-            Place::Practice(number) if number > 1 => Some(Place::Practice(number - 1)),
+            Unit::Practice(number) if number > 1 => Some(Unit::Practice(number - 1)),
             _ => None,
         }
     }
 
-    /// The lesson or the question at this place; `None` if there is none.
-    fn lesson_at(&self, place: Place) -> Option<Lesson> {
-        match place {
-            Place::Lesson(place) => self.lessons().get(place).map(|(_, lesson)| lesson.clone()),
-            Place::Question { sheet, question } => {
+    /// The lesson or the question; `None` if there is none.
+    fn lesson_at(&self, unit: Unit) -> Option<Lesson> {
+        match unit {
+            Unit::Lesson(position) => self.lessons().get(position).map(|(_, lesson)| lesson.clone()),
+            Unit::Question { sheet, question } => {
                 self.questions(sheet).get(question).map(|(_, lesson)| lesson.clone())
             }
-            Place::Practice(number) => Some(practice::question(number)),
-            Place::Own => None,
+            Unit::Practice(number) => Some(practice::question(number)),
+            Unit::Own => None,
         }
     }
 
@@ -241,28 +241,28 @@ impl Course {
     }
 
     /// Opens a lesson or a question. Returns false if it was open, so that its run exists.
-    pub(super) fn enter(&mut self, place: Place) -> bool {
+    pub(super) fn enter(&mut self, unit: Unit) -> bool {
         self.is_left = false;
-        if self.open.as_ref().is_some_and(|open| open.place == place) {
+        if self.open.as_ref().is_some_and(|open| open.unit == unit) {
             return false;
         }
-        let Some(lesson) = self.lesson_at(place) else { return false };
-        self.open_lesson(place, lesson);
+        let Some(lesson) = self.lesson_at(unit) else { return false };
+        self.open_lesson(unit, lesson);
         true
     }
 
     /// Opens a lesson that somebody has made, from the beginning.
     pub(super) fn enter_own(&mut self, lesson: Lesson) {
         self.is_left = false;
-        self.open_lesson(Place::Own, lesson);
+        self.open_lesson(Unit::Own, lesson);
     }
 
-    fn open_lesson(&mut self, place: Place, lesson: Lesson) {
+    fn open_lesson(&mut self, unit: Unit, lesson: Lesson) {
         // The run of the previous lesson now belongs to this one, so it is replaced and not kept.
         let run_number = self.open.as_ref().map_or(0, |open| open.run_number);
         self.passing = Progress::default();
         self.open = Some(Open {
-            place,
+            unit,
             right: String::new(),
             wrong: Vec::new(),
             parts: parts(&lesson),
@@ -326,9 +326,9 @@ impl Course {
         });
         self.find_out();
         let Some(open) = &self.open else { return };
-        let (place, right) = (open.place, open.right.clone());
+        let (unit, right) = (open.unit, open.right.clone());
         self.note(|progress| progress.missed = progress.said.as_ref() != Some(&right));
-        if let Place::Practice(number) = place {
+        if let Unit::Practice(number) = unit {
             self.saved.practice = self.saved.practice.max(number);
             self.saved.practice_missed.retain(|missed| *missed != number);
             self.saved.practice_missed.extend(self.passing.missed.then_some(number));

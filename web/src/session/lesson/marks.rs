@@ -1,6 +1,6 @@
 //! The possible answers of a question in words, and what was wrong in an answer.
 
-use mini_raft_core::lesson::{Answer, Lesson, Mark, Question};
+use mini_raft_core::lesson::{Lesson, Mark, Question, RightAnswer};
 use mini_raft_core::raft::EntryId;
 use mini_raft_core::scenario::Step;
 use mini_raft_core::sim::World;
@@ -34,19 +34,19 @@ pub fn choices(question: &Question, world: &World) -> Vec<String> {
 }
 
 /// Returns the parts of an answer in words.
-pub(super) fn in_words(question: &Question, answer: &Answer) -> Vec<String> {
+pub(super) fn in_words(question: &Question, answer: &RightAnswer) -> Vec<String> {
     let say = |place: &usize| match question {
         Question::Choices(choices) | Question::Several(choices) => choices[*place].say.clone(),
         Question::Logs(logs) => texts::log(&logs.logs[*place]),
         _ => String::new(),
     };
     match answer {
-        Answer::Choice(place) => vec![say(place)],
-        Answer::Choices(places) => places.iter().map(say).collect(),
-        Answer::Number(number) => vec![number.to_string()],
-        Answer::Nodes(nodes) => nodes.iter().map(ToString::to_string).collect(),
-        Answer::Entries(_, entries) => entries.iter().map(entry_name).collect(),
-        Answer::Marks(marks) => marks.iter().map(name).collect(),
+        RightAnswer::Choice(place) => vec![say(place)],
+        RightAnswer::Choices(places) => places.iter().map(say).collect(),
+        RightAnswer::Number(number) => vec![number.to_string()],
+        RightAnswer::Nodes(nodes) => nodes.iter().map(ToString::to_string).collect(),
+        RightAnswer::Entries(_, entries) => entries.iter().map(entry_name).collect(),
+        RightAnswer::Marks(marks) => marks.iter().map(name).collect(),
     }
 }
 

@@ -19,7 +19,7 @@ pub use self::marks::{Wrong, choices};
 use super::Session;
 use crate::model::fragment::LessonLink;
 use crate::text;
-use crate::wish::{LessonWish, Place, Turn};
+use crate::wish::{LessonWish, Turn, Unit};
 
 impl Session {
     /// The lessons, and the student's progress.
@@ -77,19 +77,19 @@ impl Session {
     pub(super) fn learn(&mut self, wish: LessonWish) {
         self.refusal = None;
         match wish {
-            LessonWish::Open(place) => self.open_lesson(place, None),
+            LessonWish::Open(unit) => self.open_lesson(unit, None),
             LessonWish::Leave => self.course.leave(),
             LessonWish::Return => self.return_to_lesson(),
-            LessonWish::GoTo(step) => match self.course.open().map(|open| open.place) {
+            LessonWish::GoTo(step) => match self.course.open().map(|open| open.unit) {
                 // The steps of a sheet are its questions.
-                Some(Place::Question { sheet, .. }) => {
-                    self.open_lesson(Place::Question { sheet, question: step }, None);
+                Some(Unit::Question { sheet, .. }) => {
+                    self.open_lesson(Unit::Question { sheet, question: step }, None);
                 }
                 _ => self.go_to_step(step),
             },
             LessonWish::Turn(Turn::Next) => self.go_to_step(self.course.progress().at + 1),
             LessonWish::Turn(Turn::Previous) => match self.course.previous() {
-                Some(place) => self.open_lesson(place, None),
+                Some(unit) => self.open_lesson(unit, None),
                 None => self.go_to_step(self.course.progress().at.saturating_sub(1)),
             },
             LessonWish::Answer(said) => {
@@ -102,7 +102,7 @@ impl Session {
             LessonWish::Hint => self.course.give_hint(),
             LessonWish::StartOver => self.begin_lesson_run(),
             LessonWish::Show => self.show_how(),
-            LessonWish::ShowMark(place) => self.show_mark(place),
+            LessonWish::ShowMark(position) => self.show_mark(position),
             LessonWish::Try(text) => {
                 // The dialog lists the mistakes, and offers only a lesson without any.
                 let _ = self.open_own_lesson(&text);
@@ -119,17 +119,17 @@ impl Session {
 
     /// Opens the step that a link names.
     pub(super) fn open_lesson_link(&mut self, link: LessonLink) -> Result<(), String> {
-        let is_there = match link.place {
-            Place::Lesson(lesson) if lesson >= self.course.lessons().len() => {
+        let is_there = match link.unit {
+            Unit::Lesson(lesson) if lesson >= self.course.lessons().len() => {
                 return Err(text::lesson::no_such_lesson(self.course.lessons().len()));
             }
-            Place::Question { sheet, question } => question < self.course.questions(sheet).len(),
+            Unit::Question { sheet, question } => question < self.course.questions(sheet).len(),
             _ => true,
         };
         if !is_there {
             return Err(text::lesson::NO_SUCH_QUESTION.to_owned());
         }
-        self.open_lesson(link.place, link.step);
+        self.open_lesson(link.unit, link.step);
         Ok(())
     }
 
@@ -145,10 +145,10 @@ impl Session {
     }
 
     /// Opens a lesson, at this step or where the student left it, or a question.
-    fn open_lesson(&mut self, place: Place, step: Option<usize>) {
+    fn open_lesson(&mut self, unit: Unit, step: Option<usize>) {
         // Otherwise, the result of the search would later replace the lesson.
         self.end_hunt();
-        let is_new = self.course.enter(place);
+        let is_new = self.course.enter(unit);
         let at = step.unwrap_or(self.course.progress().at);
         self.course.go_to(at);
         if is_new || step.is_some() {

@@ -14,7 +14,7 @@ fn learn(session: &mut Session, wish: LessonWish) {
 /// Opens a lesson at a step.
 fn opened(lesson: usize, step: usize) -> Session {
     let mut session = session();
-    learn(&mut session, LessonWish::Open(Place::Lesson(lesson)));
+    learn(&mut session, LessonWish::Open(Unit::Lesson(lesson)));
     learn(&mut session, LessonWish::GoTo(step));
     session
 }
@@ -83,7 +83,7 @@ fn any_way_to_the_goal_solves_a_task_and_the_progress_is_kept() {
     let mut other = opened(0, 0);
     assert!(other.course.restore(&saved) && !other.course.restore("{}"));
     assert_eq!(other.course().saved(), saved);
-    learn(&mut other, LessonWish::Open(Place::Lesson(0)));
+    learn(&mut other, LessonWish::Open(Unit::Lesson(0)));
     assert_eq!(other.course().progress(), session.course().progress());
 }
 
@@ -99,7 +99,7 @@ fn a_student_returns_to_the_lesson_from_another_run() {
     assert_eq!(session.world().event_count(), events, "it is as it was left");
     learn(&mut session, LessonWish::Leave);
     assert!(session.course().open().is_none());
-    learn(&mut session, LessonWish::Open(Place::Lesson(0)));
+    learn(&mut session, LessonWish::Open(Unit::Lesson(0)));
     assert_eq!(session.world().event_count(), events);
 }
 
@@ -113,9 +113,9 @@ fn a_link_opens_a_step_as_if_the_steps_before_had_been_done() {
     assert!(session.notice().title.contains("there are only"), "{}", session.notice().title);
 }
 
-fn ask(place: Place) -> Session {
+fn ask(unit: Unit) -> Session {
     let mut session = session();
-    learn(&mut session, LessonWish::Open(place));
+    learn(&mut session, LessonWish::Open(unit));
     session
 }
 
@@ -123,21 +123,21 @@ fn ask(place: Place) -> Session {
 fn choose(session: &mut Session, places: &[usize]) {
     let open = session.course().open().expect("a question is open");
     let all = choices(&open.lesson.prediction.answer, session.world());
-    learn(session, LessonWish::Answer(places.iter().map(|place| all[*place].clone()).collect()));
+    learn(session, LessonWish::Answer(places.iter().map(|position| all[*position].clone()).collect()));
 }
 
 #[test]
 fn a_missed_question_is_on_the_next_sheet_again_and_the_progress_has_all_answers() {
-    let first = Place::Question { sheet: 0, question: 0 };
+    let first = Unit::Question { sheet: 0, question: 0 };
     let mut session = ask(first);
-    assert!(session.is_asked() && session.course().next() == Some(Place::Question { sheet: 0, question: 1 }));
+    assert!(session.is_asked() && session.course().next() == Some(Unit::Question { sheet: 0, question: 1 }));
     let count = session.course().questions(1).len();
     choose(&mut session, &[1]);
     assert!(session.course().progress().missed && session.course().progress().seen);
     assert_eq!(session.course().questions(1).len(), count + 1);
 
     let saved = session.course().saved();
-    let mut other = ask(Place::Lesson(0));
+    let mut other = ask(Unit::Lesson(0));
     assert!(other.course.restore(&saved));
     assert_eq!(other.course().questions(1).len(), count + 1);
     let old = r#"{"mini_raft_progress":1,"lessons":{"01_first_leader":{"at":2,"said":"node-1","seen":true,"solved":[0]}}}"#;
@@ -147,24 +147,24 @@ fn a_missed_question_is_on_the_next_sheet_again_and_the_progress_has_all_answers
 
 #[test]
 fn a_sheet_comes_after_its_lesson_and_leads_to_the_next() {
-    let mut session = ask(Place::Lesson(4));
+    let mut session = ask(Unit::Lesson(4));
     let last = session.course().open().expect("it is open").parts.len() - 1;
     learn(&mut session, LessonWish::GoTo(last));
-    let places = |session: &Session| session.course().open().map(|open| open.place);
+    let places = |session: &Session| session.course().open().map(|open| open.unit);
     learn(&mut session, LessonWish::Turn(Turn::Next));
-    assert_eq!(places(&session), Some(Place::Question { sheet: 0, question: 0 }));
+    assert_eq!(places(&session), Some(Unit::Question { sheet: 0, question: 0 }));
     learn(&mut session, LessonWish::GoTo(4));
-    assert_eq!(places(&session), Some(Place::Question { sheet: 0, question: 4 }));
+    assert_eq!(places(&session), Some(Unit::Question { sheet: 0, question: 4 }));
     learn(&mut session, LessonWish::Turn(Turn::Previous));
-    assert_eq!(places(&session), Some(Place::Question { sheet: 0, question: 3 }));
+    assert_eq!(places(&session), Some(Unit::Question { sheet: 0, question: 3 }));
     learn(&mut session, LessonWish::Turn(Turn::Next));
     learn(&mut session, LessonWish::Turn(Turn::Next));
-    assert_eq!(places(&session), Some(Place::Lesson(5)));
+    assert_eq!(places(&session), Some(Unit::Lesson(5)));
 }
 
 #[test]
 fn a_missed_random_question_comes_back_until_it_is_right() {
-    let mut session = ask(Place::Practice(2));
+    let mut session = ask(Unit::Practice(2));
     choose(&mut session, &[]);
     let mut numbers = Vec::new();
     for _ in 0..6 {
@@ -172,18 +172,18 @@ fn a_missed_random_question_comes_back_until_it_is_right() {
         let open = session.course().open().expect("it is open");
         let right =
             marks::in_words(&open.lesson.prediction.answer, &open.lesson.answer().expect("an answer"));
-        numbers.push(open.place);
+        numbers.push(open.unit);
         learn(&mut session, LessonWish::Answer(right));
         assert!(!session.course().progress().missed);
     }
-    assert_eq!(numbers, [3, 2, 4, 5, 6, 7].map(Place::Practice));
+    assert_eq!(numbers, [3, 2, 4, 5, 6, 7].map(Unit::Practice));
 }
 
 /// Each kind of random question. What shows a mistake can be played, and the run then stops.
 #[test]
 fn a_wrong_mark_is_answered_with_a_branch() {
     for number in 1..=3 {
-        let mut session = ask(Place::Practice(number));
+        let mut session = ask(Unit::Practice(number));
         choose(&mut session, &[]);
         let wrong = session.course().open().expect("it is open").wrong.clone();
         assert!(
