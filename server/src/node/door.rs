@@ -275,9 +275,9 @@ impl PeerDoor {
             own.turn_away(peer, hello.disk_id);
             return Ok(self.0.opener.reply_without_session(opened, hello, known_disk));
         }
-        // A peer with an empty or lost disk is not held to its promises. They stay known, because its old disk may come
-        // back.
-        let refusal = match hello.fresh || hello.forgetful {
+        // A peer that lost its disk is not held to its promises. They stay known, because its old disk may come back.
+        // An empty log alone is no excuse: a copy of the known disk may be from before its first entry.
+        let refusal = match (hello.fresh && has_another_disk) || hello.forgetful {
             true => None,
             false => self.younger_than_promised(own, peer, hello).await,
         };
