@@ -16,7 +16,7 @@ use super::watchers::{self, Watched, watch};
 use crate::chaos::history::Recorder;
 use crate::chaos::run::{equal_in_the_end, read_back};
 use crate::chaos::workload::{Pace, Workload};
-use crate::client::kv::Condition;
+use crate::client::kv::{Condition, Written};
 use crate::client::{Client, NodeUrl, PeerUrl};
 
 /// How long the cluster may take to serve clients after the last fault has ended.
@@ -143,11 +143,12 @@ fn look(watched: &Mutex<Watched>) -> MutexGuard<'_, Watched> {
 async fn watched_to_the_end(mut client: Client, watchers: &[Arc<Mutex<Watched>>]) -> Vec<String> {
     const LAST: &str = "the last change";
     let key = format!("{PREFIX}end");
-    if let Err(why) = client.set(&key, LAST.into(), &Condition::Always).await {
-        return vec![format!("the last change is not made: {why}")];
-    }
+    let index = match client.set(&key, LAST.into(), &Condition::Always).await {
+        Ok(Some(Written { mod_index: Some(index), .. })) => index,
+        other => return vec![format!("the last change is not made: {other:?}")],
+    };
     let deadline = Instant::now() + RECOVERY_MAX;
-    while !watchers.iter().all(|watched| look(watched).has_seen(LAST)) {
+    while !watchers.iter().all(|watched| look(watched).knows_of(index)) {
         if Instant::now() > deadline {
             return vec!["a watcher does not see the last change".to_owned()];
         }

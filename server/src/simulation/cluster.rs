@@ -3,8 +3,9 @@
 //! Time goes on in slices of one millisecond. In each, every process runs on its own; then the network delivers what has
 //! arrived. Nothing arrives in the slice in which it was sent, so the order of the processes does not matter.
 
+mod strike;
+
 use std::collections::BTreeMap;
-use std::io::ErrorKind;
 use std::process::ExitCode;
 use std::sync::Arc;
 
@@ -12,16 +13,17 @@ use mini_raft_core::rng::Rng;
 use tokio::sync::{mpsc, oneshot};
 
 use super::addresses::{place_of, settings_of};
-use super::disk::{Disk, Failure, Loss};
-use super::machine::{DiskSpeed, End, Parts, Process};
+use super::disk::{Disk, Loss};
+use super::fault::CLIENTS;
+use super::machine::{DiskSpeed, End, Parts, Process, Processor};
 use super::network::{Link, Listening, MachineId, Network, RECORDER};
-use super::plan::{CLIENTS, Fault, Plan};
+use super::plan::Plan;
 use super::story::Story;
 use crate::node::{Directory, Surroundings, serve};
 use crate::platform::Listener;
 
-/// How long a power failure waits for the operation of the disk at which it should strike.
-const POWER_LATEST_MS: u64 = 2000;
+/// Part of the last words of a node whose disk the others refuse.
+const ADVICE_TO_EMPTY: &str = "Empty the data directory";
 
 type NodeProcess = Process<anyhow::Result<ExitCode>>;
 
@@ -186,7 +188,9 @@ impl Cluster {
                 }
             }
             Later::Restore(node, for_ms) => {
-                if let Some(copy) = self.nodes[node].copy.take().filter(|_| self.is_up(node)) {
+                // A leader acknowledges no entries, so nobody can tell that its disk lacks some (docs/operations.md).
+                let can_be_noticed = self.is_up(node) && !self.has_voted_for_itself(node);
+                if let Some(copy) = self.nodes[node].copy.take().filter(|_| can_be_noticed) {
                     self.end_process(node);
                     self.nodes[node].disk = copy.after_kill();
                     self.nodes[node].has_lost_disk = true;
@@ -201,116 +205,11 @@ impl Cluster {
         self.nodes[node].process.is_some() && self.nodes[node].fate.is_none()
     }
 
-    fn strike(&mut self, fault: Fault) {
-        for node in &mut self.nodes {
-            // A few operations do not matter, such as the removal of a file that nobody reads.
-            if let Some(Fate::DiskError(at)) = node.fate
-                && node.disk.operations() > at + 20
-            {
-                node.fate = None;
-            }
-        }
-        // What is down already, or will be, is left alone.
-        let is_possible = match &fault {
-            Fault::Power { nodes, .. } => self.is_up(nodes[0]),
-            Fault::Cut { .. }
-            | Fault::Delay { .. }
-            | Fault::Reset { .. }
-            | Fault::Clock { .. }
-            | Fault::SlowDisk { .. } => true,
-            Fault::Kill { node, .. }
-            | Fault::Restart { node, .. }
-            | Fault::Pause { node, .. }
-            | Fault::DiskError { node, .. }
-            | Fault::FullDisk { node, .. }
-            | Fault::Wipe { node, .. }
-            | Fault::Restore { node, .. } => self.is_up(*node) && !self.nodes[*node].is_paused,
-        };
-        if !is_possible {
-            return;
-        }
-        *self.struck.entry(fault.name()).or_default() += 1;
-        self.story.tell(self.now_ms, 0, fault.name(), [0; 3]);
-        match fault {
-            Fault::Power { nodes, operations, loss, breaks_disk, for_ms } => {
-                let first = nodes[0];
-                let node = &mut self.nodes[first];
-                node.disk.fail_at(node.disk.operations() + operations, Failure::Death);
-                node.fate = Some(Fate::Power { nodes, loss, breaks_disk, for_ms });
-                self.decide_in(POWER_LATEST_MS, Later::CutPower(first));
-            }
-            Fault::Kill { node, for_ms } => {
-                self.end_process(node);
-                self.nodes[node].disk = self.nodes[node].disk.after_kill();
-                self.decide_in(for_ms, Later::Start(node));
-            }
-            Fault::Restart { node, for_ms } => {
-                self.nodes[node].away_ms = for_ms;
-                if let Some(stop) = self.nodes[node].stop.take() {
-                    // A process that has just ended needs no telling.
-                    let _ = stop.send(());
-                }
-            }
-            Fault::Pause { node, for_ms } => {
-                self.nodes[node].is_paused = true;
-                self.decide_in(for_ms, Later::Resume(node));
-            }
-            Fault::Cut { links, for_ms } => {
-                for (from, to) in &links {
-                    self.network.set_link(
-                        *from as MachineId,
-                        *to as MachineId,
-                        Link { is_cut: true, delay_ms: 0 },
-                    );
-                }
-                self.decide_in(for_ms, Later::Mend(links));
-            }
-            Fault::Delay { node, delay_ms, for_ms } => {
-                let others = (0..self.nodes.len()).chain([CLIENTS]).filter(|other| *other != node);
-                let links: Vec<_> = others.flat_map(|other| [(node, other), (other, node)]).collect();
-                for (from, to) in &links {
-                    self.network.set_link(
-                        *from as MachineId,
-                        *to as MachineId,
-                        Link { is_cut: false, delay_ms },
-                    );
-                }
-                self.decide_in(for_ms, Later::Mend(links));
-            }
-            Fault::DiskError { node, operations, for_ms } => {
-                let struck = &mut self.nodes[node];
-                let at = struck.disk.operations() + operations;
-                struck.disk.fail_at(at, Failure::Error(ErrorKind::Other));
-                struck.fate = Some(Fate::DiskError(at));
-                struck.away_ms = for_ms;
-            }
-            Fault::FullDisk { node, for_ms } => {
-                let disk = &self.nodes[node].disk;
-                disk.fail_at(disk.operations(), Failure::Full);
-                self.decide_in(for_ms, Later::MakeRoom(node));
-            }
-            Fault::SlowDisk { node, speed, for_ms } => {
-                self.set_disk_speed(node, speed);
-                self.decide_in(for_ms, Later::SpeedUp(node));
-            }
-            Fault::Clock { node, rate, for_ms } => {
-                self.nodes[node].rate = rate;
-                self.decide_in(for_ms, Later::SetClock(node));
-            }
-            Fault::Wipe { node, for_ms } => {
-                self.end_process(node);
-                self.nodes[node].disk = new_disk();
-                self.nodes[node].has_lost_disk = true;
-                self.decide_in(for_ms, Later::Start(node));
-            }
-            Fault::Restore { node, age_ms, for_ms } => {
-                self.nodes[node].copy = Some(self.nodes[node].disk.copy());
-                self.decide_in(age_ms, Later::Restore(node, for_ms));
-            }
-            Fault::Reset { node, pause_ms, for_ms } => {
-                self.carry_out(Later::Reset { node, pause_ms, until_ms: self.now_ms + for_ms });
-            }
-        }
+    /// Whether the node is, or may be, the leader of its term.
+    fn has_voted_for_itself(&self, node: usize) -> bool {
+        let state = self.nodes[node].disk.files().read("state.json").ok().flatten().unwrap_or_default();
+        serde_json::from_slice::<serde_json::Value>(&state)
+            .is_ok_and(|state| state["voted_for"] == format!("node-{node}"))
     }
 
     fn set_disk_speed(&mut self, node: usize, speed: DiskSpeed) {
@@ -370,12 +269,12 @@ impl Cluster {
             End::Returned(Ok(_)) if was_told_to => {}
             // There is no room for what a start has to write.
             End::Returned(Err(_)) if node.disk.is_full() => {}
-            End::Returned(Err(why)) if node.has_lost_disk => {
+            End::Returned(Err(why)) if node.has_lost_disk && why.to_string().contains(ADVICE_TO_EMPTY) => {
                 // An operator reads the message, and follows it.
                 self.story.tell(
                     self.now_ms,
                     number as MachineId,
-                    "refused",
+                    "disk refused",
                     [why.to_string().len() as u64, 0, 0],
                 );
                 self.end_process(number);
@@ -422,6 +321,7 @@ impl Cluster {
             find: place_of,
             disk: node.disk.clone(),
             disk_speed: node.disk_speed,
+            processor: self.plan.processor,
             seed: Rng::stream(self.plan.seed, (place + 1) << 32 | node.starts).next_u64(),
             story: self.story.clone(),
         };
@@ -468,6 +368,7 @@ impl Cluster {
             find: place_of,
             disk: Disk::new(),
             disk_speed: (0, 0),
+            processor: Processor::IDLE,
             seed: Rng::stream(self.plan.seed, place).next_u64(),
             story: self.story.clone(),
         }

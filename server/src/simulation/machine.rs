@@ -24,6 +24,21 @@ use crate::platform::{self, Connecting, Machine};
 /// The speed of a disk: the least and the greatest time of a write, in milliseconds.
 pub(super) type DiskSpeed = (u64, u64);
 
+/// How much other work a machine has.
+#[derive(Clone, Copy, Debug)]
+pub struct Processor {
+    /// The greatest time that work on another thread takes, in milliseconds.
+    work_max_ms: u64,
+    /// The probability that a long piece of work is interrupted where it can be.
+    interruption: f64,
+}
+
+impl Processor {
+    pub(super) const IDLE: Processor = Processor { work_max_ms: 3, interruption: 0.1 };
+    /// Here, a snapshot takes as long as a large one would, so elections and faults happen meanwhile.
+    pub(super) const BUSY: Processor = Processor { work_max_ms: 300, interruption: 0.9 };
+}
+
 /// What a process sees of its machine.
 pub(super) struct Host {
     place: MachineId,
@@ -33,6 +48,7 @@ pub(super) struct Host {
     rng: RefCell<Rng>,
     disk: Disk,
     pub(super) disk_speed: Cell<DiskSpeed>,
+    processor: Processor,
     /// Why the process has ended itself.
     aborted: RefCell<Option<String>>,
     muted: Arc<AtomicBool>,
@@ -83,11 +99,11 @@ impl Machine for Host {
     }
 
     fn work_span(&self) -> Duration {
-        self.draw_ms(0, 3)
+        self.draw_ms(0, self.processor.work_max_ms)
     }
 
     fn is_busy(&self) -> bool {
-        self.rng.borrow_mut().chance(0.1)
+        self.rng.borrow_mut().chance(self.processor.interruption)
     }
 
     fn disk_span(&self) -> Duration {
@@ -133,6 +149,7 @@ pub(super) struct Parts {
     pub(super) find: fn(&str) -> Option<MachineId>,
     pub(super) disk: Disk,
     pub(super) disk_speed: DiskSpeed,
+    pub(super) processor: Processor,
     /// Determines all random numbers of this process.
     pub(super) seed: u64,
     pub(super) story: Story,
@@ -145,7 +162,7 @@ impl<T: Send + 'static> Process<T> {
         F: Future<Output = T> + Send + 'static,
     {
         keep_panics();
-        let Parts { place, network, find, disk, disk_speed, seed, story } = parts;
+        let Parts { place, network, find, disk, disk_speed, processor, seed, story } = parts;
         let host = Rc::new(Host {
             place,
             network,
@@ -153,6 +170,7 @@ impl<T: Send + 'static> Process<T> {
             rng: RefCell::new(Rng::new(seed)),
             disk,
             disk_speed: Cell::new(disk_speed),
+            processor,
             aborted: RefCell::default(),
             muted,
             story,

@@ -4,6 +4,7 @@
 //! | module | purpose |
 //! |---|---|
 //! | [`plan`] | draws a cluster and its faults from a seed |
+//! | [`fault`] | the faults, and their descriptions |
 //! | [`mod@run`] | plays a run, and says what went wrong |
 //! | `cluster` | the nodes, their faults and the time |
 //! | `addresses` | the addresses and settings of the nodes |
@@ -16,7 +17,7 @@
 //! | `watchers` | clients that watch for changes, and what they must see |
 //! | [`story`] | the hash of all events |
 //!
-//! # Why so
+//! # Design
 //! The nodes run on tokio, whose clock can stand still. What else they ask of the system is in [`crate::platform`]. The
 //! code between it and the core is that of real nodes, with hyper's connections and axum's router.
 //!
@@ -24,6 +25,7 @@
 //! no process could be paused or have a slower clock than the others.
 
 pub mod disk;
+pub mod fault;
 pub mod plan;
 pub mod run;
 pub mod story;

@@ -3,10 +3,8 @@
 use mini_raft_core::rng::Rng;
 
 use super::disk::Loss;
-use super::machine::DiskSpeed;
-
-/// The machine of all clients, among the numbers of the nodes.
-pub const CLIENTS: usize = 1000;
+use super::fault::{CLIENTS, Fault};
+use super::machine::{DiskSpeed, Processor};
 
 /// A run.
 #[derive(Clone, Debug)]
@@ -19,6 +17,8 @@ pub struct Plan {
     pub travel_ms: (u64, u64),
     /// The speed of all disks.
     pub disk_speed: DiskSpeed,
+    /// How busy the processors of the nodes are.
+    pub processor: Processor,
     /// Size of a segment of the log, in bytes.
     pub segment_bytes: u64,
     /// Number of log entries between two snapshots.
@@ -46,162 +46,62 @@ pub struct Strike {
     pub fault: Fault,
 }
 
-/// A fault. Each ends by itself after `for_ms`; nodes are numbers.
-#[derive(Clone, Debug)]
-pub enum Fault {
-    /// The power of these nodes fails, when the disk of the first one begins its next operation but `operations`.
-    Power {
-        /// The nodes.
-        nodes: Vec<usize>,
-        /// How many operations the disk still does.
-        operations: usize,
-        /// What happens to data that was not synced.
-        loss: Loss,
-        /// Whether the disk of the first node does not survive.
-        breaks_disk: bool,
-        /// How long there is no power.
-        for_ms: u64,
-    },
-    /// The process is killed. Its machine goes on.
-    Kill {
-        /// The node.
-        node: usize,
-        /// How long it does not run.
-        for_ms: u64,
-    },
-    /// The process is told to stop, and started again.
-    Restart {
-        /// The node.
-        node: usize,
-        /// How long it does not run.
-        for_ms: u64,
-    },
-    /// The process does not run for a while, and does not notice.
-    Pause {
-        /// The node.
-        node: usize,
-        /// How long.
-        for_ms: u64,
-    },
-    /// All connections of this machine break, again and again.
-    Reset {
-        /// The node.
-        node: usize,
-        /// How long until the next time.
-        pause_ms: u64,
-        /// How long.
-        for_ms: u64,
-    },
-    /// Nothing gets from the first machine to the second of each pair.
-    Cut {
-        /// The links.
-        links: Vec<(usize, usize)>,
-        /// How long.
-        for_ms: u64,
-    },
-    /// What this machine sends and receives is delayed.
-    Delay {
-        /// The node.
-        node: usize,
-        /// The greatest delay.
-        delay_ms: u64,
-        /// How long.
-        for_ms: u64,
-    },
-    /// An operation of the disk fails, the next one but `operations`. The process ends, and starts again on a system that
-    /// believes that everything is on disk.
-    DiskError {
-        /// The node.
-        node: usize,
-        /// How many operations the disk still does.
-        operations: usize,
-        /// How long it does not run.
-        for_ms: u64,
-    },
-    /// The disk is full.
-    FullDisk {
-        /// The node.
-        node: usize,
-        /// How long.
-        for_ms: u64,
-    },
-    /// The disk is slow.
-    SlowDisk {
-        /// The node.
-        node: usize,
-        /// Its speed.
-        speed: DiskSpeed,
-        /// How long.
-        for_ms: u64,
-    },
-    /// The clock of the node runs at another rate.
-    Clock {
-        /// The node.
-        node: usize,
-        /// Its rate, in thousandths.
-        rate: u64,
-        /// How long.
-        for_ms: u64,
-    },
-    /// The node loses its data directory, and starts again with the same flags.
-    Wipe {
-        /// The node.
-        node: usize,
-        /// How long it does not run.
-        for_ms: u64,
-    },
-    /// The node gets back its data directory as it is now.
-    Restore {
-        /// The node.
-        node: usize,
-        /// When: so old is the copy then.
-        age_ms: u64,
-        /// How long it does not run.
-        for_ms: u64,
-    },
+/// The kinds of faults from which a run chooses.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum FaultKind {
+    Power,
+    Kill,
+    Restart,
+    RollingRestart,
+    Pause,
+    Cut,
+    Delay,
+    Reset,
+    DiskError,
+    FullDisk,
+    SlowDisk,
+    Clock,
+    ClockJump,
+    Wipe,
+    Restore,
 }
 
-/// The names of all faults.
-pub const FAULTS: [&str; 13] = [
-    "power failure",
-    "kill",
-    "restart",
-    "pause",
-    "cut",
-    "delay",
-    "failed disk operation",
-    "full disk",
-    "slow disk",
-    "clock",
-    "lost disk",
-    "old disk",
-    "reset",
-];
+impl FaultKind {
+    const ALL: [FaultKind; 15] = [
+        Self::Power,
+        Self::Kill,
+        Self::Restart,
+        Self::RollingRestart,
+        Self::Pause,
+        Self::Cut,
+        Self::Delay,
+        Self::Reset,
+        Self::DiskError,
+        Self::FullDisk,
+        Self::SlowDisk,
+        Self::Clock,
+        Self::ClockJump,
+        Self::Wipe,
+        Self::Restore,
+    ];
 
-/// The place of an old disk in [`FAULTS`].
-const OLD_DISK: u64 = 11;
-/// Such a disk is refused for certain only while all nodes run that know more than it does, and hear its node
-/// (docs/operations.md, fault 21). These faults end no process and cut no link.
-const BESIDE_OLD_DISK: [u64; 6] = [5, 7, 8, 9, OLD_DISK, 12];
+    /// An old copy of a disk is refused for certain only while all nodes that know more run and hear its node
+    /// (docs/operations.md, fault 21). These faults end no other process and disturb no link.
+    const BESIDE_RESTORE: [FaultKind; 4] = [Self::FullDisk, Self::SlowDisk, Self::Clock, Self::Restore];
 
-impl Fault {
-    /// Its name in [`FAULTS`].
-    pub fn name(&self) -> &'static str {
-        FAULTS[match self {
-            Fault::Power { .. } => 0,
-            Fault::Kill { .. } => 1,
-            Fault::Restart { .. } => 2,
-            Fault::Pause { .. } => 3,
-            Fault::Cut { .. } => 4,
-            Fault::Delay { .. } => 5,
-            Fault::DiskError { .. } => 6,
-            Fault::FullDisk { .. } => 7,
-            Fault::SlowDisk { .. } => 8,
-            Fault::Clock { .. } => 9,
-            Fault::Wipe { .. } => 10,
-            Fault::Restore { .. } => 11,
-            Fault::Reset { .. } => 12,
-        }]
+    /// Draws a few kinds, so that some combinations become frequent in a run.
+    fn draw_some(rng: &mut Rng) -> Vec<FaultKind> {
+        let chance = |kind: &FaultKind| match kind {
+            Self::Restore => 0.1,
+            // Only a power failure shows what is really on a disk.
+            Self::Power => 0.6,
+            _ => 0.3,
+        };
+        let mut kinds: Vec<_> = Self::ALL.into_iter().filter(|kind| rng.chance(chance(kind))).collect();
+        if kinds.contains(&Self::Restore) {
+            kinds.retain(|kind| Self::BESIDE_RESTORE.contains(kind));
+        }
+        kinds
     }
 }
 
@@ -217,6 +117,7 @@ impl Plan {
             nodes,
             travel_ms: (0, *pick(&mut rng, &[0, 1, 5, 20])),
             disk_speed,
+            processor: *pick(&mut rng, &[Processor::IDLE, Processor::BUSY]),
             segment_bytes: 4096 << rng.below(6),
             snapshot_every: *pick(&mut rng, &[10, 50, 300, 10_000]),
             pause_ms: *pick(&mut rng, &[(10, 150), (10, 150), (1, 40)]),
@@ -229,40 +130,25 @@ impl Plan {
         // A cluster needs a moment to begin. Some runs see a fault in that moment, too.
         let mut at_ms = if rng.chance(0.2) { rng.between(0, 1500) } else { rng.between(1500, 4000) };
         let mut may_lose_a_disk = true;
-        // Each run has a few kinds of faults, so that some combinations become frequent.
-        let chance = |kind: &u64| if *kind == OLD_DISK { 0.1 } else { 0.4 };
-        let mut kinds: Vec<u64> = (0..FAULTS.len() as u64).filter(|kind| rng.chance(chance(kind))).collect();
-        if kinds.contains(&OLD_DISK) {
-            kinds.retain(|kind| BESIDE_OLD_DISK.contains(kind));
-        }
+        let kinds = FaultKind::draw_some(&mut rng);
+        let gap_max_ms = *pick(&mut rng, &[1000, 3000]);
         let mut node = rng.below(nodes as u64) as usize;
         while at_ms < faulty_ms && !kinds.is_empty() {
             let kind = *pick(&mut rng, &kinds);
-            // Many a fault shows only when another one strikes the same node afterwards.
+            // Many faults show only when another one strikes the same node afterwards.
             if rng.chance(0.6) {
                 node = rng.below(nodes as u64) as usize;
             }
             let fault = draw_fault(kind, node, nodes, &mut rng);
+            let strike = Strike { at_ms, fault };
+            plan.strikes.extend(draw_sequel(kind, &strike, nodes, &mut rng));
             // Data is safe only while a majority keeps its disks.
-            let loses_a_disk = matches!(
-                fault,
-                Fault::Wipe { .. } | Fault::Restore { .. } | Fault::Power { breaks_disk: true, .. }
-            );
-            if let Fault::DiskError { node, for_ms, .. } = fault
-                && rng.chance(0.6)
-            {
-                // What the failed operation left out shows only after a power failure.
-                let at_ms = at_ms + for_ms + rng.between(20, 2000);
-                let (operations, loss) = (rng.below(12) as usize, Loss::All);
-                let nodes = vec![node];
-                let fault = Fault::Power { nodes, operations, loss, breaks_disk: false, for_ms: 200 };
-                plan.strikes.push(Strike { at_ms, fault });
+            if !strike.fault.loses_a_disk() || std::mem::take(&mut may_lose_a_disk) {
+                plan.strikes.push(strike);
             }
-            if !loses_a_disk || std::mem::take(&mut may_lose_a_disk) {
-                plan.strikes.push(Strike { at_ms, fault });
-            }
-            at_ms += if rng.chance(0.3) { rng.between(0, 100) } else { rng.between(200, 3000) };
+            at_ms += if rng.chance(0.3) { rng.between(0, 100) } else { rng.between(200, gap_max_ms) };
         }
+        plan.strikes.retain(|strike| strike.at_ms < faulty_ms);
         plan.strikes.sort_by_key(|strike| strike.at_ms);
         // While a node is removed, no other one may lose its disk: two of three could not be replaced.
         plan.is_operated = may_lose_a_disk && rng.chance(0.4);
@@ -275,42 +161,73 @@ impl Plan {
     }
 }
 
-fn draw_fault(kind: u64, node: usize, nodes: usize, rng: &mut Rng) -> Fault {
+/// Draws the faults that follow this one.
+fn draw_sequel(kind: FaultKind, first: &Strike, nodes: usize, rng: &mut Rng) -> Vec<Strike> {
+    let (node, later_ms) = match first.fault {
+        Fault::Restart { node, for_ms } if kind == FaultKind::RollingRestart => {
+            let step_ms = for_ms + rng.between(100, 1500);
+            let restart = |turn| Strike {
+                at_ms: first.at_ms + turn as u64 * step_ms,
+                fault: Fault::Restart { node: (node + turn) % nodes, for_ms },
+            };
+            return (1..nodes).map(restart).collect();
+        }
+        // What the failed operation left out shows only after a power failure.
+        Fault::DiskError { node, for_ms, .. } if rng.chance(0.6) => (node, for_ms + rng.between(20, 2000)),
+        // A second power failure strikes while the node repairs what the first one left.
+        Fault::Power { ref nodes, for_ms, .. } if rng.chance(0.4) => (nodes[0], rng.between(0, for_ms + 500)),
+        _ => return Vec::new(),
+    };
+    let (operations, loss) = (rng.below(24) as usize, draw_loss(rng));
+    let fault = Fault::Power { nodes: vec![node], operations, loss, breaks_disk: false, for_ms: 200 };
+    vec![Strike { at_ms: first.at_ms + later_ms, fault }]
+}
+
+fn draw_loss(rng: &mut Rng) -> Loss {
+    match rng.below(8) {
+        0 => Loss::Nothing,
+        1 => Loss::All,
+        2 => Loss::Names,
+        3 => Loss::Bytes,
+        4 | 5 => Loss::TailOfLastWrite(rng.below(16) as usize),
+        _ => Loss::Some(rng.next_u64()),
+    }
+}
+
+fn draw_fault(kind: FaultKind, node: usize, nodes: usize, rng: &mut Rng) -> Fault {
     let for_ms = if rng.chance(0.5) { rng.between(1, 300) } else { rng.between(300, 5000) };
     let operations_max = if rng.chance(0.5) { 12 } else { 200 };
     let operations = rng.below(operations_max) as usize;
     match kind {
-        0 => {
+        FaultKind::Power => {
             let mut others: Vec<usize> = (0..nodes).filter(|other| *other != node).collect();
             let count = *pick(rng, &[0, 0, nodes / 2, nodes - 1, nodes - 1]);
             while others.len() > count {
                 let place = rng.below(others.len() as u64) as usize;
                 others.remove(place);
             }
-            let loss = match rng.below(6) {
-                0 => Loss::Nothing,
-                1 => Loss::All,
-                2 => Loss::Names,
-                3 => Loss::Bytes,
-                4 => Loss::TailOfLastWrite(rng.below(16) as usize),
-                _ => Loss::Some(rng.next_u64()),
-            };
+            let loss = draw_loss(rng);
             // Disks that have run for years may not start again.
             let breaks_disk = others.len() == nodes - 1 && rng.chance(0.3);
             Fault::Power { nodes: [vec![node], others].concat(), operations, loss, breaks_disk, for_ms }
         }
-        1 => Fault::Kill { node, for_ms },
-        2 => Fault::Restart { node, for_ms },
-        3 => Fault::Pause { node, for_ms },
-        4 => Fault::Cut { links: draw_links(node, nodes, rng), for_ms },
-        5 => Fault::Delay { node, delay_ms: rng.between(5, 400), for_ms },
-        6 => Fault::DiskError { node, operations, for_ms },
-        7 => Fault::FullDisk { node, for_ms },
-        8 => Fault::SlowDisk { node, speed: (rng.between(20, 100), rng.between(100, 2500)), for_ms },
-        9 => Fault::Clock { node, rate: *pick(rng, &[500, 900, 990, 1010, 1100, 2000]), for_ms },
-        10 => Fault::Wipe { node, for_ms },
-        OLD_DISK => Fault::Restore { node, age_ms: rng.between(500, 6000), for_ms },
-        _ => Fault::Reset { node, pause_ms: rng.between(10, 500), for_ms },
+        FaultKind::Kill => Fault::Kill { node, for_ms },
+        FaultKind::Restart | FaultKind::RollingRestart => Fault::Restart { node, for_ms },
+        FaultKind::Pause => Fault::Pause { node, for_ms },
+        FaultKind::Cut => Fault::Cut { links: draw_links(node, nodes, rng), for_ms },
+        FaultKind::Delay => Fault::Delay { node, delay_ms: rng.between(5, 400), for_ms },
+        FaultKind::DiskError => Fault::DiskError { node, operations, for_ms },
+        FaultKind::FullDisk => Fault::FullDisk { node, for_ms },
+        FaultKind::SlowDisk => {
+            Fault::SlowDisk { node, speed: (rng.between(20, 100), rng.between(100, 2500)), for_ms }
+        }
+        FaultKind::Clock => {
+            Fault::Clock { node, rate: *pick(rng, &[500, 900, 990, 1010, 1100, 2000]), for_ms }
+        }
+        FaultKind::ClockJump => Fault::ClockJump { node, by_ms: for_ms * 4 },
+        FaultKind::Wipe => Fault::Wipe { node, for_ms },
+        FaultKind::Restore => Fault::Restore { node, age_ms: rng.between(500, 6000), for_ms },
+        FaultKind::Reset => Fault::Reset { node, pause_ms: rng.between(10, 500), for_ms },
     }
 }
 

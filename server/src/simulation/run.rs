@@ -31,6 +31,8 @@ pub struct RunReport {
     pub answered: u64,
     /// How many acknowledged writes were read back.
     pub acknowledged: u64,
+    /// How many keys have a history for which the check of linearizability gave up.
+    pub undecided: u64,
     /// How long the cluster took to serve after the faults, in milliseconds.
     pub served_after_ms: u64,
     /// The hash of all events, and their number.
@@ -123,8 +125,10 @@ fn play_before(plan: &Plan, story: &Story, witness: &mut Option<Witness>) -> Run
     let seen = std::mem::take(&mut *seen.lock().unwrap_or_else(PoisonError::into_inner));
     let mut problems = std::mem::take(&mut cluster.problems);
     problems.extend(seen.problems);
+    let mut undecided = 0;
     if ended {
         let judged = judged(seen.recorder.by_key());
+        undecided = judged.undecided.len() as u64;
         problems.extend(judged.broken.iter().map(|(key, what)| format!("{key} is not linearizable: {what}")));
     }
     RunReport {
@@ -133,6 +137,7 @@ fn play_before(plan: &Plan, story: &Story, witness: &mut Option<Witness>) -> Run
         simulated_ms: cluster.now_ms,
         answered: seen.answered,
         acknowledged: seen.acknowledged,
+        undecided,
         served_after_ms: seen.served_after_ms,
         hash: story.hash(),
     }
@@ -166,6 +171,9 @@ pub fn smallest(plan: &Plan, fails: impl Fn(&Plan) -> bool) -> Plan {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::simulation::fault::Fault;
+    use crate::simulation::machine::Processor;
+    use crate::simulation::plan::Strike;
 
     /// A run in which faults strike for a few seconds only.
     fn short(seed: u64) -> Plan {
@@ -177,6 +185,22 @@ mod tests {
         let report = play(&short(1).without_faults(), &Story::default());
         assert_eq!(report.problems, [""; 0]);
         assert!(report.acknowledged > 10, "{report:?}");
+    }
+
+    /// Such a copy has an empty log. If it passed for a new disk, its vote could elect a leader that lacks acknowledged
+    /// writes.
+    #[test]
+    fn a_copy_from_before_the_first_election_is_refused() {
+        let is_refused = |node| {
+            let strikes =
+                vec![Strike { at_ms: 300, fault: Fault::Restore { node, age_ms: 2000, for_ms: 50 } }];
+            let plan = Plan { strikes, processor: Processor::IDLE, is_operated: false, ..short(1) };
+            let story = Story::in_words();
+            assert_eq!(play(&plan, &story).problems, [""; 0]);
+            story.take_lines().iter().any(|line| line.contains(&format!("machine {node}: disk refused")))
+        };
+        // One of the two may lead, and is spared then.
+        assert!(is_refused(0) || is_refused(1));
     }
 
     #[test]

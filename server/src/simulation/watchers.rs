@@ -60,9 +60,9 @@ impl Watched {
         span.changes.insert(index, change);
     }
 
-    /// Whether the change with this value was seen.
-    pub(super) fn has_seen(&self, value: &str) -> bool {
-        self.spans.iter().flat_map(|span| span.changes.values().rev()).any(|change| change["value"] == value)
+    /// Whether it has seen the change with this index, or was told that it missed it.
+    pub(super) fn knows_of(&self, index: u64) -> bool {
+        self.spans.iter().any(|span| span.after >= index || span.changes.contains_key(&index))
     }
 }
 

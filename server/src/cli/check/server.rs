@@ -30,6 +30,7 @@ struct Sum {
     simulated_ms: u64,
     answered: u64,
     acknowledged: u64,
+    undecided: u64,
     served_after_ms_max: u64,
     struck: BTreeMap<&'static str, u64>,
     /// The same for the same runs, in whatever order they end.
@@ -44,6 +45,7 @@ impl Sum {
         self.simulated_ms += report.simulated_ms;
         self.answered += report.answered;
         self.acknowledged += report.acknowledged;
+        self.undecided += report.undecided;
         self.served_after_ms_max = self.served_after_ms_max.max(report.served_after_ms);
         self.hash ^= Rng::stream(report.hash.0, seed).next_u64();
         for (name, count) in report.struck {
@@ -144,7 +146,7 @@ fn replay(seed: u64) -> String {
 
 /// The faults of a run, one in each line.
 fn strikes(plan: &Plan) -> Vec<String> {
-    plan.strikes.iter().map(|strike| format!("{} ms: {:?}", strike.at_ms, strike.fault)).collect()
+    plan.strikes.iter().map(|strike| format!("{} ms: {}", strike.at_ms, strike.fault)).collect()
 }
 
 fn as_json(sum: &Sum, smallest: Option<&Plan>, seeds: &Range<u64>, jobs: usize, elapsed: Duration) -> String {
@@ -156,6 +158,7 @@ fn as_json(sum: &Sum, smallest: Option<&Plan>, seeds: &Range<u64>, jobs: usize, 
         "simulated_seconds": sum.simulated_ms as f64 / 1000.0,
         "answered": sum.answered,
         "acknowledged": sum.acknowledged,
+        "undecided": sum.undecided,
         "served_after_ms_max": sum.served_after_ms_max,
         "faults": sum.struck,
         "hash": format!("{:016x}", sum.hash),
@@ -182,6 +185,9 @@ fn as_text(sum: &Sum, smallest: Option<&Plan>, jobs: usize, elapsed: Duration, s
         thousands(sum.acknowledged),
         thousands(sum.served_after_ms_max),
     ));
+    if sum.undecided > 0 {
+        text.push_str(&format!("the check of linearizability gave up on {} keys\n", sum.undecided));
+    }
     let struck: Vec<_> = sum.struck.iter().map(|(name, count)| ((*name).to_owned(), *count)).collect();
     text.push_str(&format!("\n{}\n{}\n", style.bold("faults"), columns(&struck)));
     for (seed, problems) in &sum.failures {

@@ -1,0 +1,222 @@
+//! The faults that can strike a simulated cluster, and their descriptions.
+
+use std::fmt;
+
+use super::disk::Loss;
+use super::machine::DiskSpeed;
+
+/// The machine of all clients, among the numbers of the nodes.
+pub const CLIENTS: usize = 1000;
+
+/// A fault. Each ends by itself after `for_ms`; nodes are numbers.
+#[derive(Clone, Debug)]
+pub enum Fault {
+    /// The power of these nodes fails, after the disk of the first one has done `operations` more.
+    Power {
+        /// The nodes.
+        nodes: Vec<usize>,
+        /// How many operations the disk still does.
+        operations: usize,
+        /// What happens to data that was not synced.
+        loss: Loss,
+        /// Whether the disk of the first node does not survive.
+        breaks_disk: bool,
+        /// How long there is no power.
+        for_ms: u64,
+    },
+    /// The process is killed. Its machine goes on.
+    Kill {
+        /// The node.
+        node: usize,
+        /// How long it does not run.
+        for_ms: u64,
+    },
+    /// The process is told to stop, and started again.
+    Restart {
+        /// The node.
+        node: usize,
+        /// How long it does not run.
+        for_ms: u64,
+    },
+    /// The process does not run for a while, and does not notice.
+    Pause {
+        /// The node.
+        node: usize,
+        /// How long.
+        for_ms: u64,
+    },
+    /// All connections of this machine break, again and again.
+    Reset {
+        /// The node.
+        node: usize,
+        /// How long until the next time.
+        pause_ms: u64,
+        /// How long.
+        for_ms: u64,
+    },
+    /// Nothing gets from the first machine to the second of each pair.
+    Cut {
+        /// The links.
+        links: Vec<(usize, usize)>,
+        /// How long.
+        for_ms: u64,
+    },
+    /// What this machine sends and receives is delayed.
+    Delay {
+        /// The node.
+        node: usize,
+        /// The greatest delay.
+        delay_ms: u64,
+        /// How long.
+        for_ms: u64,
+    },
+    /// An operation of the disk fails after `operations` more. The process ends, and starts again on a system that
+    /// believes that everything is on disk.
+    DiskError {
+        /// The node.
+        node: usize,
+        /// How many operations the disk still does.
+        operations: usize,
+        /// How long it does not run.
+        for_ms: u64,
+    },
+    /// The disk is full.
+    FullDisk {
+        /// The node.
+        node: usize,
+        /// How long.
+        for_ms: u64,
+    },
+    /// The disk is slow.
+    SlowDisk {
+        /// The node.
+        node: usize,
+        /// Its speed.
+        speed: DiskSpeed,
+        /// How long.
+        for_ms: u64,
+    },
+    /// The clock of the node runs at another rate.
+    Clock {
+        /// The node.
+        node: usize,
+        /// Its rate, in thousandths.
+        rate: u64,
+        /// How long.
+        for_ms: u64,
+    },
+    /// The clock of the node jumps ahead, as after a virtual machine has moved. A monotonic clock never goes back.
+    ClockJump {
+        /// The node.
+        node: usize,
+        /// How far.
+        by_ms: u64,
+    },
+    /// The node loses its data directory, and starts again with the same flags.
+    Wipe {
+        /// The node.
+        node: usize,
+        /// How long it does not run.
+        for_ms: u64,
+    },
+    /// The node gets back its data directory as it is now.
+    Restore {
+        /// The node.
+        node: usize,
+        /// The age of the copy when the node gets it.
+        age_ms: u64,
+        /// How long it does not run.
+        for_ms: u64,
+    },
+}
+
+impl Fault {
+    /// The name under which reports count it.
+    pub fn name(&self) -> &'static str {
+        match self {
+            Fault::Power { .. } => "power failure",
+            Fault::Kill { .. } => "kill",
+            Fault::Restart { .. } => "restart",
+            Fault::Pause { .. } => "pause",
+            Fault::Cut { .. } => "cut",
+            Fault::Delay { .. } => "delay",
+            Fault::DiskError { .. } => "failed disk operation",
+            Fault::FullDisk { .. } => "full disk",
+            Fault::SlowDisk { .. } => "slow disk",
+            Fault::Clock { .. } => "clock drift",
+            Fault::ClockJump { .. } => "clock jump",
+            Fault::Wipe { .. } => "lost disk",
+            Fault::Restore { .. } => "old disk",
+            Fault::Reset { .. } => "reset",
+        }
+    }
+
+    /// Whether a node loses data that it has synced.
+    pub(super) fn loses_a_disk(&self) -> bool {
+        matches!(self, Fault::Wipe { .. } | Fault::Restore { .. } | Fault::Power { breaks_disk: true, .. })
+    }
+}
+
+impl fmt::Display for Fault {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Fault::Power { nodes, operations, loss, breaks_disk, for_ms } => {
+                let names = nodes.iter().map(|node| name_of(*node)).collect::<Vec<_>>().join(", ");
+                write!(
+                    f,
+                    "the power of {names} fails for {for_ms} ms, after {operations} disk operations; "
+                )?;
+                write!(f, "of the unsynced data, {}", lost(*loss))?;
+                f.write_str(if *breaks_disk { "; the first node loses its disk" } else { "" })
+            }
+            Fault::Kill { node, for_ms } => write!(f, "node-{node} is killed, and starts {for_ms} ms later"),
+            Fault::Restart { node, for_ms } => write!(f, "node-{node} stops, and starts {for_ms} ms later"),
+            Fault::Pause { node, for_ms } => write!(f, "node-{node} is paused for {for_ms} ms"),
+            Fault::Reset { node, pause_ms, for_ms } => {
+                write!(f, "the connections of node-{node} break every {pause_ms} ms, for {for_ms} ms")
+            }
+            Fault::Cut { links, for_ms } => {
+                let link = |(from, to): &(usize, usize)| format!("{} > {}", name_of(*from), name_of(*to));
+                let links: Vec<String> = links.iter().map(link).collect();
+                write!(f, "these links are cut for {for_ms} ms: {}", links.join(", "))
+            }
+            Fault::Delay { node, delay_ms, for_ms } => {
+                write!(f, "the traffic of node-{node} is up to {delay_ms} ms late, for {for_ms} ms")
+            }
+            Fault::DiskError { node, operations, for_ms } => {
+                write!(f, "the disk of node-{node} reports an error after {operations} operations; ")?;
+                write!(f, "the node starts {for_ms} ms later")
+            }
+            Fault::FullDisk { node, for_ms } => write!(f, "the disk of node-{node} is full for {for_ms} ms"),
+            Fault::SlowDisk { node, speed: (low, high), for_ms } => {
+                write!(f, "each write of node-{node} takes {low} to {high} ms, for {for_ms} ms")
+            }
+            Fault::Clock { node, rate, for_ms } => {
+                write!(f, "the clock of node-{node} runs at {} % for {for_ms} ms", rate / 10)
+            }
+            Fault::ClockJump { node, by_ms } => write!(f, "the clock of node-{node} jumps {by_ms} ms ahead"),
+            Fault::Wipe { node, for_ms } => {
+                write!(f, "node-{node} loses its disk, and starts {for_ms} ms later")
+            }
+            Fault::Restore { node, age_ms, for_ms } => {
+                write!(f, "the disk of node-{node} is copied; {age_ms} ms later the node is killed, ")?;
+                write!(f, "and after another {for_ms} ms it starts from the copy")
+            }
+        }
+    }
+}
+
+fn name_of(machine: usize) -> String {
+    if machine == CLIENTS { "clients".to_owned() } else { format!("node-{machine}") }
+}
+
+fn lost(loss: Loss) -> &'static str {
+    match loss {
+        Loss::Nothing => "nothing is lost",
+        Loss::All => "everything is lost",
+        Loss::Names => "the names of files are lost",
+        Loss::Bytes => "the contents of files are lost",
+        Loss::TailOfLastWrite(_) => "the end of the last write is lost",
+        Loss::Some(_) => "some sectors and names are lost",
+    }
+}
