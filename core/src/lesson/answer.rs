@@ -83,15 +83,18 @@ impl Lesson {
         (0..choices.len()).filter(|place| run.judges()[*place].holds()).collect()
     }
 
+    /// The events from the beginning of the lesson on.
     fn events(&self) -> Vec<Event> {
         let mut events = Vec::new();
         self.run().run_until(self.until, &mut events);
+        events.retain(|event| event.at >= self.start.at);
         events
     }
 
-    /// The entries that a node removes from its log.
+    /// The entries that a node removes from its log during the lesson.
     fn removed(&self, node: NodeId) -> Vec<EntryId> {
         let (mut run, mut events, mut removed) = (self.run(), Vec::new(), Vec::new());
+        run.run_until(self.start.at, &mut Vec::new());
         while run.next_at().is_some_and(|at| at <= self.until) {
             let log = run.world().machine(node).and_then(Machine::node).map(|node| node.log().clone());
             run.step(&mut events);

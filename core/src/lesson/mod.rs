@@ -13,6 +13,7 @@ mod read;
 #[cfg(test)]
 mod tests;
 mod trial;
+mod verify;
 
 pub use answer::RightAnswer;
 pub use library::{Builtin, builtin, library, sheets};
@@ -26,9 +27,6 @@ use crate::scenario::{Action, Check, EventLike, Mistakes, Scenario, Step};
 use crate::sim::{Command, Event};
 use crate::time::Micros;
 use crate::timeline::Timeline;
-
-/// Maximum number of events in a run of a lesson from elsewhere.
-const EVENTS_MAX: usize = 300_000;
 
 /// A lesson.
 #[derive(Clone, Debug, PartialEq)]
@@ -173,30 +171,6 @@ impl Lesson {
     /// Returns every mistake that could be found, each with its place.
     pub fn from_json(text: &str) -> Result<Lesson, Mistakes> {
         read::lesson(text)
-    }
-
-    /// Checks that the lesson's runs are short enough to be played at once, because a lesson may come from anybody.
-    ///
-    /// # Errors
-    /// Returns a mistake if a run has too many events.
-    pub fn check_length(&self) -> Result<(), Mistakes> {
-        let own = self.tasks.iter().filter_map(|task| Some((task.start.as_ref()?, task.until)));
-        for (start, until) in std::iter::once((&self.start, self.until)).chain(own) {
-            let mut events = Vec::new();
-            let mut run = Run::new(start.scenario.setup.clone(), start.scenario.moments(), &mut events);
-            let mut count = 0;
-            while run.next_at().is_some_and(|at| at <= until) {
-                events.clear();
-                run.step(&mut events);
-                count += events.len();
-                if count > EVENTS_MAX {
-                    let mut mistakes = Mistakes::default();
-                    mistakes.add("until_ms", format!("more than {EVENTS_MAX} events happen until then"));
-                    return Err(mistakes);
-                }
-            }
-        }
-        Ok(())
     }
 
     /// Returns the run at the moment at which the lesson begins. From that moment on judges watch it, now, after every

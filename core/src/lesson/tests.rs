@@ -66,3 +66,19 @@ fn a_lesson_begins_with_its_judges() {
     assert!(matches!(lesson.task(0, run), Some(Standing::Met(_))));
     assert_eq!((lesson.card(3, run), lesson.task(1, run)), (None, None));
 }
+
+#[test]
+fn mistakes_that_show_only_in_a_run_are_told_with_their_places() {
+    let places = |lesson: &Lesson| -> Vec<String> {
+        lesson.verify().err().into_iter().flat_map(|mistakes| mistakes.0).map(|it| it.place).collect()
+    };
+    let mut lesson = Lesson::from_json(RIGHT).expect("it is right");
+    assert_eq!(places(&lesson), [""; 0]);
+    let choice = Choice { say: "Yes.".to_owned(), when: Check::Leaders(1) };
+    lesson.prediction.answer = Question::Choices(vec![choice.clone(), choice]);
+    lesson.tasks[0].solution.clear();
+    assert_eq!(places(&lesson), ["prediction.answer.choices", "tasks[0].solution"]);
+    lesson.until = Micros::from_millis(3_600_000);
+    lesson.tasks[0].until = lesson.until;
+    assert_eq!(places(&lesson), ["until_ms", "tasks[0].until_ms"]);
+}

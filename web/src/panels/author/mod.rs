@@ -10,7 +10,7 @@ use crate::browser;
 use crate::session::{Fitting, LessonForm, Material, Session};
 use crate::state::{Pace, use_choices, use_run, use_wishes};
 use crate::ui::{Copied, Modal};
-use crate::wish::{LessonWish, Wish};
+use crate::wish::Wish;
 
 /// What the dialog is for.
 const ABOUT: &str = "What you have done by hand becomes the solution of a task. Fill in what your students read. They can open \
@@ -22,6 +22,11 @@ const FIRST: &str = "You have done nothing by hand in this run yet. Choose a sce
 /// What to do if the goal is not reached yet.
 const PLAY_ON: &str = "What you did by hand has had no effect yet that could be the goal of a task. Play on until your \
                        students would have solved the task, and come back.";
+
+/// What to do if the run has too many events.
+const TOO_LONG: &str = "This run is too long for a lesson. Begin it anew, and do your steps earlier.";
+/// The name of the lesson's file.
+const FILE: &str = "lesson.json";
 
 /// The dialog, open while `choices.author_open` is true.
 #[component]
@@ -38,6 +43,7 @@ fn Contents() -> impl IntoView {
     view! {
         <div class="help-scroll" tabindex="0" data-scrolls="">
             {match (material.steps.as_slice(), material.goals.as_slice()) {
+                _ if material.is_too_long => view! { <p>{TOO_LONG}</p> }.into_any(),
                 ([], _) => view! { <p>{FIRST}</p> }.into_any(),
                 (_, []) => view! { <p>{PLAY_ON}</p> }.into_any(),
                 _ => view! { <Form material/> }.into_any(),
@@ -48,7 +54,7 @@ fn Contents() -> impl IntoView {
 
 #[component]
 fn Form(material: Material) -> impl IntoView {
-    let Material { steps, goals, answers } = material;
+    let Material { steps, goals, answers, .. } = material;
     // The texts stay from the last time. What was chosen then may not fit the run any more.
     let form = use_choices().author_form;
     let choose = |chosen: &mut String, from: &[Fitting]| {
@@ -129,10 +135,10 @@ fn Finished(form: RwSignal<LessonForm>) -> impl IntoView {
         _ => String::new(),
     });
     let try_it = move |_| {
-        wishes.send(Wish::Lesson(LessonWish::Try(draft.get_untracked().0)));
+        wishes.send(Wish::OpenFile { name: FILE.to_owned(), text: draft.get_untracked().0 });
         open.set(false);
     };
-    let save = move |_| browser::download("lesson.json", "application/json", &draft.read_untracked().0);
+    let save = move |_| browser::download(FILE, "application/json", &draft.read_untracked().0);
     view! {
         <section>
             <h3>"The lesson"</h3>

@@ -65,6 +65,6 @@ pub(super) fn told(is_right: bool, is_lone: bool, right: &str, because: &str) ->
     match (is_right, is_lone) {
         (true, _) => format!("That is right. {because}"),
         (false, true) => format!("The right answer is: {right}. {because}"),
-        (false, false) => format!("If nobody interferes, it is: {right}. {because}"),
+        (false, false) => format!("In the lesson's run, the answer is: {right}. {because}"),
     }
 }

@@ -1,10 +1,11 @@
 //! Makes a lesson of the run on the screen: what happened to it from the first step by hand on becomes the solution.
 
 use mini_raft_core::kv::Op;
-use mini_raft_core::lesson::{Lesson, RightAnswer};
+use mini_raft_core::lesson::{Lesson, Mark, RightAnswer, Start};
+use mini_raft_core::raft::NodeId;
 use mini_raft_core::run::Run;
 use mini_raft_core::scenario::{Check, EntryIs, LeaderIs, Scenario, Step};
-use mini_raft_core::sim::{Command, Event, EventKind, Target};
+use mini_raft_core::sim::{Command, Target};
 use mini_raft_core::time::Micros;
 use serde::Serialize;
 
@@ -56,12 +57,13 @@ pub struct Material {
     pub goals: Vec<Fitting>,
     /// The kinds of answers that are not trivial.
     pub answers: Vec<Fitting>,
+    /// Whether the run has too many events for a lesson.
+    pub is_too_long: bool,
 }
 
 /// The part of a lesson that comes from the run.
 struct Stem {
-    scenario: Scenario,
-    at: Micros,
+    start: Start,
     solution: Vec<Step>,
     until: Micros,
 }
@@ -70,7 +72,7 @@ impl Session {
     /// What this run offers for a lesson.
     pub fn material(&self) -> Material {
         let Some(stem) = self.stem() else { return Material::default() };
-        let goals = stem.goals();
+        let Some(goals) = stem.goals() else { return Material { is_too_long: true, ..Material::default() } };
         let form = LessonForm {
             goal: goals.first().map(|goal| goal.json.clone()).unwrap_or_default(),
             ..LessonForm::sample()
@@ -83,6 +85,7 @@ impl Session {
             steps: stem.solution.iter().map(|step| text::steps::step(step.at, &step.command)).collect(),
             answers: stem.answers().into_iter().filter(fits).collect(),
             goals,
+            is_too_long: false,
         }
     }
 
@@ -124,13 +127,17 @@ impl Session {
         scenario.steps.retain(|step| step.at <= at);
         scenario.until = scenario.until.max(at);
         let end = end.max(last + AFTERMATH);
-        Some(Stem { scenario, at, solution, until: Micros::from_millis(end.0.div_ceil(1_000)) })
+        Some(Stem {
+            start: Start { scenario, at },
+            solution,
+            until: Micros::from_millis(end.0.div_ceil(1_000)),
+        })
     }
 }
 
 impl LessonForm {
     /// A form in which every text is filled in.
-    fn sample() -> LessonForm {
+    pub(super) fn sample() -> LessonForm {
         let text = || "…".to_owned();
         LessonForm {
             title: text(),
@@ -146,19 +153,9 @@ impl LessonForm {
 }
 
 impl Stem {
-    /// The run with these steps, at its end, with judges for these conditions.
-    fn run(&self, steps: &[Step], checks: Vec<Check>, events: &mut Vec<Event>) -> Run {
-        let mut moments = self.scenario.moments();
-        moments.extend(steps.iter().map(|step| (step.at, step.command.clone())));
-        let mut run = Run::new(self.scenario.setup.clone(), moments, events);
-        run.watch_from(self.at, checks);
-        run.run_until(self.until, events);
-        run
-    }
-
-    /// The conditions that the solution achieves, and doing nothing does not.
-    fn goals(&self) -> Vec<Fitting> {
-        let solved = self.run(&self.solution, Vec::new(), &mut Vec::new());
+    /// The conditions that the solution achieves, and doing nothing does not. `None` if the run is too long.
+    fn goals(&self) -> Option<Vec<Fitting>> {
+        let solved = self.start.play(&self.solution, Vec::new(), self.until)?;
         let mut goals: Vec<(String, Check)> = Vec::new();
         if let Some(leader) = solved.world().leader() {
             goals.push((words::leads(leader), Check::Leader(LeaderIs::Node(leader))));
@@ -186,30 +183,25 @@ impl Stem {
             goals.push((words::broken(property), broken));
         }
         let checks: Vec<Check> = goals.iter().map(|(_, check)| check.clone()).collect();
-        let solved = self.run(&self.solution, checks.clone(), &mut Vec::new());
-        let idle = self.run(&[], checks, &mut Vec::new());
+        let solved = self.start.play(&self.solution, checks.clone(), self.until)?;
+        let idle = self.start.play(&[], checks, self.until)?;
         let is_met = |run: &Run, place: usize| run.judges()[place].met_at().is_some();
         let fits = |(place, _): &(usize, (String, Check))| is_met(&solved, *place) && !is_met(&idle, *place);
         let goals = goals.into_iter().enumerate().filter(fits);
-        goals.map(|(_, (name, check))| Fitting { name, json: json(&check) }).collect()
+        Some(goals.map(|(_, (name, check))| Fitting { name, json: json(&check) }).collect())
     }
 
     /// The kinds of answers that a question about this run may have.
     fn answers(&self) -> Vec<Fitting> {
-        let mut events = Vec::new();
-        self.run(&self.solution, Vec::new(), &mut events);
         let fitting = |name: &str, json: String| Fitting { name: name.to_owned(), json };
         let mut answers = vec![
             fitting(words::YES_OR_NO, String::new()),
             fitting(words::WHO_LEADS, r#"{ "nodes": { "ev": "role", "role": "leader" } }"#.to_owned()),
-            fitting(words::WHO_COULD_WIN, format!(r#"{{ "could_win_at_ms": {} }}"#, self.at.0 / 1_000)),
+            fitting(words::WHO_COULD_WIN, format!(r#"{{ "could_win_at_ms": {} }}"#, self.start.at.0 / 1_000)),
         ];
-        let removes = |event: &Event| event.node.filter(|_| matches!(event.kind, EventKind::Truncate { .. }));
-        let mut nodes: Vec<_> = events.iter().filter_map(removes).collect();
-        nodes.sort_unstable();
-        nodes.dedup();
+        let nodes = (0..self.start.scenario.setup.nodes).map(NodeId);
         let removed = |node| fitting(&words::removed(node), format!(r#"{{ "removed": "{node}" }}"#));
-        answers.extend(nodes.into_iter().map(removed));
+        answers.extend(nodes.map(removed));
         answers
     }
 
@@ -222,7 +214,7 @@ impl Stem {
         let said: Vec<String> = cards.iter().map(|card| format!(r#"{{ "say": {} }}"#, json(card))).collect();
         let goal = if form.goal.is_empty() { "{}" } else { &form.goal };
         let answer = if form.answer.is_empty() { yes_or_no(goal) } else { form.answer.clone() };
-        let (at, until) = (self.at.0 / 1_000, self.until.0 / 1_000);
+        let (at, until) = (self.start.at.0 / 1_000, self.until.0 / 1_000);
         let solution = json(&self.solution);
         format!(
             r#"{{
@@ -255,7 +247,7 @@ impl Stem {
             version = Lesson::VERSION,
             title = json(&form.title.trim()),
             idea = json(&form.idea.trim()),
-            scenario = self.scenario.to_json(),
+            scenario = self.start.scenario.to_json(),
             cards = said.join(", "),
             before = cards.len() + 1,
             ask = json(&form.ask.trim()),
@@ -268,6 +260,8 @@ impl Stem {
 
 /// The answer to the question whether this will come true.
 fn yes_or_no(goal: &str) -> String {
+    // Choices are judged at the end of the run, when the goal may be false again. A sequence remembers that it was true.
+    let goal = format!(r#"{{ "then": [{goal}] }}"#);
     format!(
         r#"{{ "choices": [{{ "say": "Yes.", "when": {goal} }}, {{ "say": "No.", "when": {{ "not": {goal} }} }}] }}"#
     )
@@ -279,7 +273,12 @@ fn is_worth_asking(lesson: &Lesson) -> bool {
     match lesson.answer() {
         None => false,
         Some(RightAnswer::Nodes(right)) => !right.is_empty() && right.len() < nodes,
-        Some(RightAnswer::Entries(_, entries)) => !entries.is_empty(),
+        Some(RightAnswer::Entries(_, entries)) if entries.is_empty() => false,
+        Some(RightAnswer::Entries(_, entries)) => {
+            // A student can mark only the entries that are there at the beginning.
+            let marks = lesson.prediction.answer.marks(lesson.begin(&mut Vec::new()).present().world());
+            entries.iter().all(|entry| marks.contains(&Mark::Entry(*entry)))
+        }
         Some(_) => true,
     }
 }

@@ -103,10 +103,6 @@ impl Session {
             LessonWish::StartOver => self.begin_lesson_run(),
             LessonWish::Show => self.show_how(),
             LessonWish::ShowMark(position) => self.show_mark(position),
-            LessonWish::Try(text) => {
-                // The dialog lists the mistakes, and offers only a lesson without any.
-                let _ = self.open_own_lesson(&text);
-            }
             LessonWish::Restore(text) => {
                 self.course.restore(&text);
             }
@@ -136,8 +132,7 @@ impl Session {
     /// Opens the lesson of a file or a link.
     pub(super) fn open_own_lesson(&mut self, text: &str) -> Result<(), Mistakes> {
         let lesson = Lesson::from_json(text)?;
-        lesson.check_length()?;
-        self.end_hunt();
+        lesson.verify()?;
         self.course.enter_own(lesson);
         self.begin_lesson_run();
         self.play_as_fast(self.speed_of_lesson());

@@ -1,6 +1,7 @@
 //! What a student does with lessons, tested without a browser.
 
 use mini_raft_core::judge::Standing;
+use mini_raft_core::lesson::RightAnswer;
 
 use super::*;
 use crate::session::tests::{play_until, session};
@@ -238,4 +239,24 @@ fn what_was_done_by_hand_becomes_a_lesson() {
     assert!(!is_met(&session));
     learn(&mut session, LessonWish::Show);
     play_until(&mut session, "the solution", is_met);
+}
+
+/// A goal may be true only for a while, and the leader from before the lesson does not *become* the leader in it.
+#[test]
+fn the_answers_of_a_teachers_lesson_are_about_what_happens_in_it() {
+    let mut session = session();
+    play_until(&mut session, "a leader", |session| session.now() > Micros::from_millis(500));
+    let first = session.world().leader().expect("a leader");
+    session.grant(Wish::Act(Act::Crash(first.0)));
+    play_until(&mut session, "another leader", |session| session.world().leader().is_some());
+    let material = session.material();
+    let named = |all: &[Fitting], name| all.iter().find(|it| it.name == name).expect(name).json.clone();
+    let right = |question| {
+        let goal = named(&material.goals, text::author::NO_LEADER);
+        let form = LessonForm { goal, answer: named(&material.answers, question), ..LessonForm::sample() };
+        Lesson::from_json(&session.draft(&form).0).expect("a lesson").answer()
+    };
+    assert_eq!(right(text::author::YES_OR_NO), Some(RightAnswer::Choice(0)));
+    let second = session.world().leader().expect("a leader");
+    assert_eq!(right(text::author::WHO_LEADS), Some(RightAnswer::Nodes(vec![second])));
 }
