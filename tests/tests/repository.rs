@@ -1,6 +1,6 @@
 //! Rules for all files of the repository, whatever their subject.
 
-use mini_raft_tests::files::files_below;
+use mini_raft_tests::files::{files_below, root};
 
 const TEXTS: &[&str] = &[
     ".rs", ".toml", ".md", ".mjs", ".js", ".css", ".html", ".svg", ".sh", ".json", ".yml", ".txt", ".tla",
@@ -87,4 +87,24 @@ fn lines_where(text: &str, what: &str, is_wrong: impl Fn(&str) -> bool) -> Vec<(
 
 fn has_word(line: &str, word: &str) -> bool {
     line.split(|sign: char| !sign.is_alphanumeric() && sign != '_').any(|piece| piece == word)
+}
+
+/// The tests have no Docker, systemd or Kubernetes, so they can only keep these settings from getting lost.
+#[test]
+fn deployed_nodes_restart_within_limits_and_images_hold_no_data() {
+    let image = concat!("image: mini-raft:", env!("CARGO_PKG_VERSION"));
+    for (path, settings) in [
+        ("docker-compose.yml", &["restart: unless-stopped"][..]),
+        ("docs/deploy/mini-raft.service", &["StartLimitIntervalSec=", "StartLimitBurst="]),
+        ("docs/deploy/statefulset.yaml", &[image, "imagePullPolicy: IfNotPresent", "kind: NetworkPolicy"]),
+        (".dockerignore", &[".mini-raft", "client-token", "peer-secret"]),
+    ] {
+        let text = std::fs::read_to_string(root().join(path)).expect(path);
+        for setting in settings {
+            assert!(
+                text.lines().any(|line| line.trim_start().starts_with(setting)),
+                "{path} lacks {setting}"
+            );
+        }
+    }
 }
