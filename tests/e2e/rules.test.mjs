@@ -33,3 +33,16 @@ pageTest("A student breaks a rule, and sees why it is there", async ({ page, ope
   await openPage(hash);
   await card.getByRole("button", { name: "See it break" }).waitFor();
 });
+
+pageTest("Without the rule of Figure 8, the run goes on until somebody is harmed", { fragment: "#break=commit-only-current-term" }, async ({ page }) => {
+  const card = page.locator(".case");
+  for (const name of ["See it break", "Go on to the harm", "See it break"]) {
+    await card.getByRole("button", { name, exact: true }).click();
+  }
+  await card.getByText(/This breaks a law: state machine safety/i).waitFor();
+});
+
+pageTest("The worker finds a run that lacks two rules", { fragment: "#break=one-vote-per-term,commit-majority" }, async ({ page }) => {
+  await page.locator(".case").getByRole("button", { name: "See it break" }).click();
+  await eventually(page, "a law is broken", () => document.querySelector("[data-checks]").dataset.violations !== "0");
+});

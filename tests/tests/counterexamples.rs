@@ -59,6 +59,13 @@ fn what_is_stored_goes_wrong_only_without_its_rule() {
     assert!(wrong.is_empty(), "{}", wrong.join("\n"));
 }
 
+/// An early acknowledgement harms only if a crash follows within milliseconds, which runs from the start hardly ever hit.
+#[test]
+fn the_search_for_harm_goes_on_where_the_law_broke() {
+    let found = (0..300).find_map(|seed| search(&[Rule::AckAfterSync], Aim::Harm, seed)).expect("harm");
+    assert!(explain(&found.0, Aim::Harm).is_some_and(|why| why.is_visible()));
+}
+
 /// A person may play on after the law has broken. A failed assertion would end the page.
 #[test]
 fn every_run_can_go_on() {
@@ -85,8 +92,19 @@ fn is_explained(why: &Explanation) -> bool {
         && promised_at <= why.at
 }
 
+/// Whether the page offers such a counterexample. It offers the harm after a broken law that nobody sees.
+fn is_wanted(rule: Rule, aim: Aim) -> bool {
+    match aim {
+        Aim::Law => rule.breaks() != Breaks::Pace,
+        Aim::Harm => {
+            let why = stored(rule, Aim::Law).and_then(|scenario| explain(&scenario, Aim::Law));
+            why.is_some_and(|why| why.broken.is_some() && !why.is_visible())
+        }
+    }
+}
+
 fn smallest(rule: Rule, aim: Aim) -> Option<Scenario> {
-    if aim == Aim::Harm && matches!(rule.breaks(), Breaks::Liveness | Breaks::Pace) {
+    if !is_wanted(rule, aim) {
         return None;
     }
     let found = (0..SEEDS_MAX).filter_map(|seed| search(&[rule], aim, seed)).take(CHOICE);

@@ -4,6 +4,7 @@
 //! would have said no. From then on, servers make promises that they would not have made with the rule, and sooner or
 //! later one of these promises is broken.
 
+mod aftermath;
 mod search;
 mod stored;
 

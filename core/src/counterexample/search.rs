@@ -1,6 +1,7 @@
 //! Searches for counterexamples with random scenarios.
 
-use super::{Aim, is_visible};
+use super::aftermath::continued;
+use super::{Aim, is_visible, stored};
 use crate::check::Property;
 use crate::raft::{Breaks, Index, Rule};
 use crate::scenario::{Check, Expect, Scenario};
@@ -9,7 +10,12 @@ use crate::swarm::{Exercise, Finding, Wrong, draw, examine, minimize};
 /// Runs the random scenario of this seed without the rules. Returns the scenario and its problem, if it shows what the
 /// rules prevent.
 pub fn search(rules: &[Rule], aim: Aim, seed: u64) -> Option<(Scenario, Finding)> {
-    let mut scenario = draw(seed);
+    // Harm is most likely right after a law has broken. Every fourth run begins anew, to find other ways.
+    let broken = rules.first().filter(|_| aim == Aim::Harm && !seed.is_multiple_of(4));
+    let mut scenario = match broken.and_then(|rule| stored(*rule, Aim::Law)) {
+        Some(scenario) => continued(scenario, seed),
+        None => draw(seed),
+    };
     scenario.setup.without = rules.to_vec();
     if rules.contains(&Rule::OneChangeAtATime) && !rules.contains(&Rule::ChangeNeedsMajority) {
         // This additional safeguard refuses most of the changes that do harm without the rule.

@@ -67,6 +67,7 @@ impl Session {
         self.play_as_fast(speed);
         self.show(branches, history);
         self.course.follow_run(run_number, self.run_number());
+        self.rules.follow_run(run_number, self.run_number());
         self.fresh.clear();
         self.set_playing(false);
         self.event_count = self.branches.timeline().event_count();

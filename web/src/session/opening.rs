@@ -57,6 +57,8 @@ impl Session {
 
     /// Replaces the run on the screen, and resets what the user has selected in the old one.
     pub(super) fn show(&mut self, branches: Branches, history: History) {
+        // Otherwise, the result of a search would later replace this run.
+        self.end_hunt();
         self.reset_run_info();
         (self.recording, self.live) = (None, None);
         self.gone_messages = GoneMessages::default();

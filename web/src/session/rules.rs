@@ -34,6 +34,15 @@ pub(super) struct Rules {
     hunt: Option<Hunt>,
 }
 
+impl Rules {
+    /// Notes that a run has returned to the screen under a new number.
+    pub(super) fn follow_run(&mut self, old: u64, new: u64) {
+        if let Some(case) = self.case.as_mut().filter(|case| case.run_number == old) {
+            case.run_number = new;
+        }
+    }
+}
+
 /// A run that goes wrong because rules are left out.
 pub struct Case {
     /// The rules.
@@ -44,6 +53,8 @@ pub struct Case {
     pub why: Explanation,
     /// The value of `break` in the link to it: the name of the rule if it is the stored one, else the whole scenario.
     pub link: String,
+    /// Whether a run is stored in which somebody is harmed. If not, only a search can find one.
+    pub is_harm_stored: bool,
     run_number: u64,
     /// The same steps with all rules.
     kept: Timeline,
@@ -122,7 +133,6 @@ impl Session {
         };
         match stored {
             Some(scenario) => {
-                self.end_hunt();
                 self.show_case(scenario, aim);
             }
             None => self.begin_hunt(rules.to_vec(), aim),
@@ -134,6 +144,7 @@ impl Session {
         let Some(why) = explain(&scenario, aim) else { return false };
         let rules = rules_of(&scenario);
         let is_stored = matches!(rules[..], [rule] if stored(rule, aim).as_ref() == Some(&scenario));
+        let is_harm_stored = matches!(rules[..], [rule] if stored(rule, Aim::Harm).is_some());
         let link = match rules[..] {
             [rule] if is_stored && aim == Aim::Law => rule.name().to_owned(),
             _ => to_link(&scenario).unwrap_or_default(),
@@ -145,7 +156,15 @@ impl Session {
         // The scenario ends where the law breaks, but the user may want to see what comes of it.
         let until = if why.broken.is_some() { scenario.until + GOES_ON_FOR } else { scenario.until };
         self.load_scenario(Scenario { until: until.min(limits::SPAN), ..scenario });
-        self.rules.case = Some(Case { rules, aim, why, link, run_number: self.run_number(), kept: with_all });
+        self.rules.case = Some(Case {
+            rules,
+            aim,
+            why,
+            link,
+            is_harm_stored,
+            run_number: self.run_number(),
+            kept: with_all,
+        });
         self.stand_before_it_breaks();
         true
     }
@@ -185,6 +204,7 @@ impl Session {
         // The card of a lesson would hide that of the search, and there is only one worker.
         self.course.leave();
         self.look_ahead(OddsWish::Stop);
+        self.rules.case.take_if(|case| case.rules != rules);
         let first = self.rules.hunt.as_ref().map_or(FIRST_SEED, |hunt| hunt.next);
         let hunt = Hunt::from(first, rules, aim);
         self.give_task(WorkerTask::Answer(hunt.question()));

@@ -119,19 +119,17 @@ fn Hunt(hunt: Signal<HuntView>) -> impl IntoView {
     let send = use_send();
     let now = || window().performance().map_or(0.0, |clock| clock.now());
     let (began_ms, first) = (now(), hunt.read_untracked().runs);
-    let told = move || {
-        let HuntView { runs, told, is_looking } = hunt.get();
+    let told = Memo::new(move |_| hunt.read().told.clone());
+    // The numbers change many times a second, so they stand outside the live region.
+    let progress = move || {
+        let HuntView { runs, is_looking, .. } = *hunt.read();
         let seconds = (now() - began_ms) / 1_000.0;
         let rate = (runs - first.min(runs)) as f64 / seconds.max(0.1);
-        if is_looking {
-            format!("{told} {} runs, {} a second", count(runs), count(rate as u64))
-        } else {
-            told
-        }
+        is_looking.then(|| format!(" {} runs, {} a second", count(runs), count(rate as u64)))
     };
     view! {
-        <div class="case-hunt" role="status">
-            <span>{told}</span>
+        <div class="case-hunt">
+            <span><span role="status">{move || told.get()}</span>{progress}</span>
             <button
                 type="button"
                 hidden=move || !hunt.read().is_looking

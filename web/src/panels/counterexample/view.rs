@@ -86,7 +86,8 @@ fn next(case: &Case, is_broken: bool) -> Option<(&'static str, Wish)> {
     }
     let rules: Vec<String> = case.rules.iter().map(|rule: &Rule| rule.name().to_owned()).collect();
     let may_harm = case.aim == Aim::Law && case.why.broken.is_some() && !case.why.is_visible();
-    may_harm.then_some((words::HARM, Wish::Rules(RulesWish::Open { rules, harm: true })))
+    let label = if case.is_harm_stored { words::HARM } else { words::SEARCH_FOR_HARM };
+    may_harm.then_some((label, Wish::Rules(RulesWish::Open { rules, harm: true })))
 }
 
 /// Returns the explanation: where the rule would have said no, the promise that was made because it did not, and the

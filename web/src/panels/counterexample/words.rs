@@ -25,6 +25,8 @@ pub(super) fn stuck(missing: &str) -> String {
 /// The labels of the button that goes on.
 pub(super) const BREAK: &str = "See it break";
 pub(super) const HARM: &str = "Go on to the harm";
+/// The same, if no such run is stored.
+pub(super) const SEARCH_FOR_HARM: &str = "Search for harm";
 pub(super) const AGAIN: &str = "Once more";
 
 /// Label of what happens without the rule and with it.

@@ -1,5 +1,6 @@
 //! What the list of rules shows.
 
+use mini_raft_core::counterexample::{Aim, stored};
 use mini_raft_core::raft::{Breaks, Rule};
 
 use super::shelf::SHELF;
@@ -39,15 +40,13 @@ pub(super) fn groups() -> Vec<GroupView> {
         question: question(*rule),
         about: rule.about(),
         section: rule.section(),
-        is_shown: rule.breaks() != Breaks::Pace,
+        is_shown: rule.breaks() != Breaks::Pace || stored(*rule, Aim::Law).is_some(),
     };
     SHELF.iter().map(|(title, rules)| GroupView { title, items: rules.iter().map(item).collect() }).collect()
 }
 
 #[cfg(test)]
 mod tests {
-    use mini_raft_core::counterexample::{Aim, stored};
-
     use super::*;
 
     /// Every rule is in the list once, and those that can be chosen have a counterexample.

@@ -4,7 +4,7 @@ use mini_raft_core::raft::Breaks;
 
 use super::*;
 use crate::session::tests::session;
-use crate::wish::{OddsWish, Wish};
+use crate::wish::{Act, OddsWish, Wish};
 
 fn open(session: &mut Session, rules: &[&str], harm: bool) {
     let rules = rules.iter().map(|rule| (*rule).to_owned()).collect();
@@ -91,4 +91,34 @@ fn the_same_steps_with_the_rule_stand_beside_the_run() {
     assert!(session.compared(compare.branch).is_some_and(|kept| kept.end() > session.now()));
     session.grant(Wish::LoadScenario(1));
     assert_eq!(session.compare(), None);
+}
+
+/// Otherwise, its result would later replace the run that the user has chosen meanwhile.
+#[test]
+fn another_run_ends_the_search() {
+    let mut session = session();
+    open(&mut session, &["one-vote-per-term", "commit-majority"], false);
+    session.grant(Wish::LoadScenario(1));
+    assert!(session.hunt().is_some_and(|hunt| !hunt.is_looking));
+    assert_eq!(session.take_worker_task(), Some(WorkerTask::Stop));
+}
+
+#[test]
+fn a_search_without_other_rules_closes_the_explanation() {
+    let mut session = session();
+    open(&mut session, &["log-up-to-date"], false);
+    session.grant(Wish::Rules(RulesWish::Search));
+    assert!(session.case().is_some());
+    open(&mut session, &["one-vote-per-term", "commit-majority"], false);
+    assert!(session.case().is_none());
+}
+
+#[test]
+fn the_explanation_returns_with_its_run() {
+    let mut session = session();
+    open(&mut session, &["log-up-to-date"], false);
+    session.grant(Wish::Act(Act::Crash(1)));
+    session.grant(Wish::LoadScenario(1));
+    session.grant(Wish::ReturnToKept);
+    assert!(session.case().is_some());
 }
