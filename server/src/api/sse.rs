@@ -34,6 +34,11 @@ pub(super) fn last_event_id(headers: &HeaderMap) -> Option<&str> {
     headers.get("last-event-id")?.to_str().ok().filter(|id| !id.is_empty())
 }
 
+/// Whether the client accepts nothing but a stream of events, as an `EventSource` does.
+pub(super) fn accepts_only_events(headers: &HeaderMap) -> bool {
+    headers.get("accept").is_some_and(|types| types == "text/event-stream")
+}
+
 /// An event with an id only: the current position in the stream. A browser does not show an event without data to the
 /// page, but remembers the id. When it reconnects, the stream continues after that position.
 pub(super) fn position(id: impl ToString) -> Event {

@@ -54,12 +54,11 @@ pub(super) async fn watch(State(app): State<App>, uri: Uri, headers: HeaderMap) 
     let place = app.watchers.clone().try_acquire_owned().map_err(|_| sse::no_place("watchers"))?;
     let watch = |from| app.node.watch(prefix.clone(), from).map_err(|failure| app.problem(failure, &uri));
     let (watcher, first) = match (watch(from)?, last_seen) {
-        // A browser that reconnects gives up at any status but 200, and does not show that status to the page. So the
+        // An `EventSource` gives up at any status but 200, and does not show that status to the page. So the
         // stream itself says that changes are missing, and continues with new ones.
-        (Err(Compacted { oldest }), Some(index)) => {
+        (Err(Compacted { oldest }), _) if last_seen.is_some() || sse::accepts_only_events(&headers) => {
             let watcher = watch(None)?;
-            let first =
-                watcher.as_ref().ok().map(|now| lagged(index.saturating_add(1), oldest, now.position()));
+            let first = watcher.as_ref().ok().map(|now| lagged(from.unwrap_or(1), oldest, now.position()));
             (watcher, first)
         }
         // The last id is not an index, so it is unknown which changes the client has missed.

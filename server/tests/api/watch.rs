@@ -35,6 +35,9 @@ async fn a_browser_that_comes_back_too_late_is_told_so_in_the_stream() {
     let again = node.listen("/v1/watch", &format!("Last-Event-ID: {}\r\n", lagged.id)).next();
     assert_eq!(again, Heard { id: lagged.id, ..Heard::default() }, "told once");
 
+    let first_visit = node.listen("/v1/watch?from=2", "Accept: text/event-stream\r\n").next();
+    assert!(first_visit.name == "lagged" && first_visit.data.starts_with(r#"{"from":2,"#), "{first_visit:?}");
+
     let plain = node.get("/v1/watch?from=2", &[]).await;
     assert_eq!((plain.status.as_u16(), &*code_of(&plain)), (410, "compacted"));
 }
