@@ -6,6 +6,7 @@
 # Nodes never encrypt their traffic. Without a client token, anybody who reaches the port has full access: see
 # docs/operations.md. So publish it to this machine alone, as in --publish 127.0.0.1:8000:8000, or name a file with a
 # token in MINI_RAFT_CLIENT_TOKEN_FILE.
+# The peer secret protects only the messages between nodes.
 
 # The same version as in rust-toolchain.toml; otherwise rustup would download that one too.
 FROM rust:1.95.0-bookworm AS build

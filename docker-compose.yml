@@ -19,6 +19,7 @@
 # machine alone. To require a token, create a file client-token like peer-secret
 # above, and remove the "#" from the lines with client-token and CLIENT_TOKEN
 # below.
+# The peer secret protects only the messages between nodes.
 ---
 name: mini-raft
 

@@ -8,6 +8,7 @@
 # Pods in the same namespace with the label mini-raft-client: "true" reach the nodes at http://mini-raft:8000. Nodes never
 # encrypt their traffic. Without a client token, these pods have full access: see docs/operations.md. To require a token,
 # add --from-file=client-token=FILE to the secret, and remove the "#" before MINI_RAFT_CLIENT_TOKEN_FILE.
+# The peer secret protects only the messages between nodes.
 
 apiVersion: v1
 kind: Service

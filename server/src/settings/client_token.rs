@@ -109,6 +109,7 @@ mod tests {
             let text = std::fs::read_to_string(&file).expect("a text").replace("\n#", "");
             let says = |what: &str| text.contains(what);
             assert!(says("Without a client token,") && says("full access"), "{}", file.display());
+            assert!(says("peer secret protects only"), "{}", file.display());
         }
     }
 }
