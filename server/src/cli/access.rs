@@ -8,6 +8,7 @@ use data_encoding::BASE64;
 
 use crate::client::{Authorities, Http, NodeUrl, Token};
 use crate::cluster::{token_flag, token_in};
+use crate::shell::shell_word;
 
 /// The flag for the token of the clients.
 #[derive(Clone, Debug, clap::Args)]
@@ -50,6 +51,19 @@ impl Access {
     pub(super) fn keep_only(&mut self, is_given: impl Fn(&str) -> bool) {
         self.token.client_token_file.take_if(|_| !is_given("client_token_file"));
         self.proxy_login_file.take_if(|_| !is_given("proxy_login_file"));
+    }
+
+    /// The flags that give another command the same access, each after a space.
+    pub(super) fn arguments(&self) -> String {
+        let flags = [
+            ("client-token-file", &self.token.client_token_file),
+            ("ca-file", &self.ca_file),
+            ("proxy-login-file", &self.proxy_login_file),
+        ];
+        let argument = |(flag, file): (&str, &Option<PathBuf>)| {
+            Some(format!(" --{flag} {}", shell_word(file.as_ref()?)))
+        };
+        flags.into_iter().filter_map(argument).collect()
     }
 
     /// Creates connections to these nodes. If no file with a token is named, `usual` returns the token.

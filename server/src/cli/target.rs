@@ -150,12 +150,13 @@ impl Target {
         Err(CallFailure::Unavailable(why.join("; ")).into())
     }
 
-    /// The argument with which another command works with this cluster; empty for the default one.
+    /// The arguments with which another command works with this cluster; empty for the default one.
     pub(super) fn argument(&self) -> String {
-        self.dir_argument().unwrap_or_else(|| {
+        let cluster = self.dir_argument().unwrap_or_else(|| {
             let urls: Vec<String> = self.url.iter().map(NodeUrl::to_string).collect();
             format!(" --url {}", urls.join(","))
-        })
+        });
+        cluster + &self.access.arguments()
     }
 
     /// Like `argument`, for a cluster that can be started here; `None` for a cluster that is given by URL.

@@ -195,6 +195,15 @@ mod tests {
     }
 
     #[test]
+    fn a_suggested_command_has_the_same_access() {
+        let target =
+            target(&["--url", "https://proxy", "--client-token-file", "my token", "--ca-file", "ca.pem"]);
+        let nodes = vec![node(0, ""), node(1, r#","forgetful":true"#), node(2, "")];
+        let text = as_text(&ClusterView { nodes }, &target, Style::plain(), 200);
+        assert!(text.contains(" --client-token-file 'my token' --ca-file ca.pem"), "{text}");
+    }
+
+    #[test]
     fn every_line_fits_a_terminal_of_80_columns() {
         let lost = r#","forgetful":true"#;
         let loading = r#","chaos":true,"loading":{"doing":"applying","done":1,"total":4}"#;
