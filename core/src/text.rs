@@ -21,6 +21,25 @@ pub fn steers(char: char) -> bool {
         )
 }
 
+/// Escapes characters that would control a terminal in text that is JSON already. They occur only in strings, where an
+/// escape is allowed. Line breaks stay: JSON has them only outside strings.
+pub fn escaped_json(json: &str) -> String {
+    let hide = |char| steers(char) && char != '\n';
+    if !json.contains(hide) {
+        return json.to_owned();
+    }
+    let mut escaped = String::with_capacity(json.len() + 8);
+    for char in json.chars() {
+        if hide(char) {
+            // All these characters fit into the four digits of such an escape.
+            escaped.push_str(&format!("\\u{:04x}", u32::from(char)));
+        } else {
+            escaped.push(char);
+        }
+    }
+    escaped
+}
+
 /// Shows a text from outside in a message: in quotation marks, on one line, and without characters that
 /// [steer](steers).
 ///

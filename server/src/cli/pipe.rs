@@ -2,7 +2,7 @@
 
 use std::io::{self, ErrorKind, IsTerminal, Write};
 
-use super::text::escaped_json;
+use mini_raft_core::text::escaped_json;
 
 /// Writes everything until the reader closes the pipe, then discards the rest without an error.
 pub(super) struct UntilClosed<W> {

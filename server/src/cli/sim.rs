@@ -9,13 +9,12 @@ use mini_raft_core::play::{Report, play};
 use mini_raft_core::scenario::{self, Scenario, limits};
 use mini_raft_core::sim::Event;
 use mini_raft_core::sim::event::Violation;
+use mini_raft_core::text::escaped_json;
 use mini_raft_core::time::Micros;
 use mini_raft_core::trace::{Summary, TraceWriter};
 
 use super::progress::Progress;
-use super::text::{
-    Style, counted, escaped_json, hang, harmless, pad, width_of_stderr, width_of_stdout, wrap,
-};
+use super::text::{Style, counted, hang, harmless, pad, width_of_stderr, width_of_stdout, wrap};
 use super::{FAILED, Format, input, pipe};
 
 /// Run a scenario in the simulator.

@@ -2,7 +2,7 @@
 
 use std::io::{IsTerminal, stderr, stdout};
 
-use mini_raft_core::text::steers;
+use mini_raft_core::text::{escaped_json, steers};
 use serde::Serialize;
 
 /// The style of a text: with or without colour.
@@ -149,25 +149,6 @@ pub(super) fn json_text(value: &impl Serialize) -> String {
 /// Like [`json_text`], in one line.
 pub(super) fn json_line(value: &impl Serialize) -> String {
     escaped_json(&format!("{}\n", serde_json::to_string(value).expect("the value has a JSON form")))
-}
-
-/// Escapes characters that would control a terminal in text that is JSON already. They occur only in strings, where an
-/// escape is allowed. Line breaks stay: JSON has them only outside strings.
-pub(super) fn escaped_json(json: &str) -> String {
-    let hide = |char| steers(char) && char != '\n';
-    if !json.contains(hide) {
-        return json.to_owned();
-    }
-    let mut escaped = String::with_capacity(json.len() + 8);
-    for char in json.chars() {
-        if hide(char) {
-            // All these characters fit into the four digits of such an escape.
-            escaped.push_str(&format!("\\u{:04x}", u32::from(char)));
-        } else {
-            escaped.push(char);
-        }
-    }
-    escaped
 }
 
 /// Formats 12345678 as `12,345,678`.

@@ -2,6 +2,7 @@
 
 use std::io::{self, Write};
 
+use mini_raft_core::text::escaped_json;
 use serde_json::json;
 
 use super::gather::{Gathering, LINES_MAX, NodeStory};
@@ -112,11 +113,25 @@ struct Lines<W> {
 
 impl<W: Write> Lines<W> {
     fn line(&mut self, line: &str) -> io::Result<()> {
+        // Clients wrote the keys and values, and somebody may print the file.
+        let line = escaped_json(line);
         for byte in line.bytes().chain([b'\n']) {
             self.hash = (self.hash ^ u64::from(byte)).wrapping_mul(0x0000_0100_0000_01b3);
         }
         self.lines += 1;
         self.out.write_all(line.as_bytes())?;
         self.out.write_all(b"\n")
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_recorded_value_cannot_steer_a_terminal() {
+        let mut file = Lines { out: Vec::new(), hash: 0, lines: 0 };
+        file.line("{\"value\":\"a\u{202e}b\u{9b}\"}").expect("memory takes it");
+        assert_eq!(file.out, b"{\"value\":\"a\\u202eb\\u009b\"}\n");
     }
 }
