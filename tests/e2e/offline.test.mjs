@@ -16,6 +16,9 @@ pageTest("After one visit, the page opens even if its server does not respond or
   });
   site.stall();
   await openPage();
+  // The page asks who serves it. The stalled server would never answer.
+  const asked = () => fetch("./", { method: "HEAD", signal: AbortSignal.timeout(30_000) }).then(({ ok }) => ok);
+  assert.ok(await page.evaluate(asked), "the page waits for the network a second time");
   await site.close();
   await assert.rejects(fetch(url), "the host is still there");
 

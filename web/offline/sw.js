@@ -31,6 +31,8 @@ addEventListener("fetch", (event) => {
   // The page has two URLs: the folder, and index.html in it.
   url.pathname = url.pathname.replace(/\/index\.html$/, "/");
   const isPart = kept.has(url.href) || /-[0-9a-f]{16}(_bg)?\.\w+$/.test(url.pathname);
+  // The page asks who serves it before it starts. It must not wait for a weak network a second time.
+  if (event.request.method === "HEAD" && isPart && isNetworkLate) return event.respondWith(fromCacheFirst(url));
   if (event.request.method !== "GET" || !isPart) return;
   event.respondWith(event.request.mode === "navigate" ? fromNetworkFirst(event.request, url) : fromCacheFirst(url));
 });
@@ -38,11 +40,15 @@ addEventListener("fetch", (event) => {
 /** Timeout for the network, in milliseconds. After it, the cached page is shown. */
 const PATIENCE_MS = 3_000;
 
+/** Whether the last request for the page ran into that timeout. */
+let isNetworkLate = false;
+
 async function fromNetworkFirst(request, url) {
   // Makes the browser ask the server whether the page in its HTTP cache is up to date.
   const asked = fetch(request, { cache: "no-cache" });
   const late = new Promise((resolve) => setTimeout(resolve, PATIENCE_MS));
-  const answer = await Promise.race([asked, late]).catch(() => {});
+  const answer = await Promise.race([asked, late]).catch(() => null);
+  isNetworkLate = answer === undefined;
   return answer ?? (await caches.match(url, { cacheName, ignoreVary: true })) ?? asked;
 }
 
