@@ -141,3 +141,19 @@ pageTest("A message is drawn where it can be clicked, in the colours of the them
   const isOther = `!(${drawnMessage})().colours.some((colour) => ${JSON.stringify(colours)}.includes(colour))`;
   await eventuallyTold(page, "it has other colours", isOther);
 });
+
+pageTest("Entries that are not applied show the colour of their term", { fragment: "#s=commit_figure8_old_term_not_counted&t=109000" }, async ({ page }) => {
+  const band = (entry) => page.locator(`[data-log="${entry}"]`).evaluate((cell) => getComputedStyle(cell).backgroundImage);
+  assert.notEqual(await band("node-0:2"), await band("node-4:2"));
+});
+
+pageTest("The top bar fits beside the buttons of a real node", { open: false }, async ({ page, url, openPage }) => {
+  await page.route(url, (route) => (route.request().method() === "HEAD" ? route.fulfill({ headers: { "served-by": "node-0" } }) : route.continue()));
+  await page.route("**/v1/**", (route) => route.fulfill({ json: {} }));
+  await openPage("#s=default");
+  await page.getByRole("button", { name: "Watch the cluster" }).waitFor();
+  for (const width of [1536, 1440, 1280]) {
+    await page.setViewportSize({ width, height: 768 });
+    assert.equal(await page.evaluate(() => document.documentElement.scrollWidth), width);
+  }
+});

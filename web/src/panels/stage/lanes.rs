@@ -58,6 +58,10 @@ fn Lane(stage: Signal<StageView>, focused: RwSignal<(u32, u32)>, from: u32, to: 
     let is_selected = move || view.get().is_some_and(|lane| lane.selected);
     let way = Memo::new(move |_| stage.read().geometry.lane(End::Node(from), End::Node(to)));
     let path = move || line(way.read().from, way.read().to);
+    let arrow = move || {
+        let (from, to) = (way.read().from, way.read().to);
+        format!("{} rotate({:.0})", translate(to), (to.y - from.y).atan2(to.x - from.x).to_degrees())
+    };
     let is_cause = move || causes.read().ways.binary_search(&(from, to)).is_ok().then_some("true");
     let toggle = move |_| {
         wishes.act(if untrack(is_cut) { Act::Heal { from, to } } else { Act::Cut { from, to } });
@@ -85,6 +89,7 @@ fn Lane(stage: Signal<StageView>, focused: RwSignal<(u32, u32)>, from: u32, to: 
             <path class="lane-hit" d=path></path>
             <path class="lane-inside" d=path></path>
             <path class="lane-line" d=path></path>
+            <path class="lane-arrow" d="M0 0L-8 3.5V-3.5Z" transform=arrow></path>
             <path
                 class="lane-cross"
                 d="M-5 -5L5 5M5 -5L-5 5"
