@@ -183,3 +183,18 @@ pageTest("On a phone the card is above the ring, and both are seen", { ...PHONE,
   assert.equal(await page.evaluate(() => document.documentElement.scrollWidth > innerWidth), false);
   assert.deepEqual(await accessibilityFindings(page), []);
 });
+
+pageTest("On a laptop, all choices of a question and its button are in sight", { viewport: { width: 1366, height: 850 }, open: false }, async ({ page, openPage }) => {
+  for (const [link, text] of [["#questions=1.1", "Each row"], ["#questions=1.2", "A leader has this log"]]) {
+    await openPage(link);
+    await says(page, text);
+    assert.equal(await page.locator(".lesson-now").evaluate((now) => now.scrollHeight - now.clientHeight), 0, link);
+  }
+});
+
+pageTest("On a projector, a lesson has the button that it asks for", { fragment: "#lesson=3.4&projector" }, async ({ page }) => {
+  await page.locator("[data-projector]").waitFor();
+  await says(page, "Heal the links");
+  await page.getByRole("button", { name: "Heal all" }).click();
+  await playUntilDone(page);
+});

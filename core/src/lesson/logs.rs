@@ -19,15 +19,23 @@ impl Logs {
     }
 }
 
-/// Log Matching (§5.3): if two logs have an entry with the same index and term, they agree in all entries before it.
+/// All entries of a term come from one leader, so two logs with this term agree in everything before it. Log Matching
+/// (§5.3) follows from that.
 fn match_up(one: &[u64], other: &[u64]) -> bool {
-    let last = one.iter().zip(other).rposition(|(one, other)| one == other);
-    last.is_none_or(|last| one[..last] == other[..last])
+    let start = |log: &[u64], term| log.iter().position(|other| other == term);
+    let mut starts = one.iter().filter_map(|term| start(one, term).zip(start(other, term)));
+    starts.all(|(ours, theirs)| one[..ours] == other[..theirs])
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_term_begins_at_the_same_index_in_every_log() {
+        let logs = Logs { logs: vec![vec![1, 1, 3], vec![1, 1, 2, 3]], beside: Some(vec![1, 1, 2, 3, 3]) };
+        assert_eq!([logs.can_exist(0), logs.can_exist(1)], [false, true]);
+    }
 
     #[test]
     fn terms_never_fall_and_no_entry_is_missing() {

@@ -21,6 +21,11 @@ pub fn leads(node: NodeId) -> String {
     format!("{node} leads")
 }
 
+/// Returns the goal that this leader is replaced.
+pub fn replaced(leader: NodeId) -> String {
+    format!("another server than {leader} leads")
+}
+
 /// Returns the goal that the leader has executed this command.
 pub fn applied(key: &str, value: &str) -> String {
     format!("the leader has applied {key} = {value}")

@@ -3,8 +3,8 @@
 use leptos::prelude::*;
 use web_sys::SubmitEvent;
 
-use super::use_send;
 use super::view::{AnswerView, QuestionView};
+use super::{use_send, words};
 use crate::browser;
 use crate::model::hue;
 use crate::wish::LessonWish;
@@ -92,7 +92,7 @@ pub(super) fn AnswerCard(answer: AnswerView) -> impl IntoView {
     });
     view! {
         <div class="lesson-answer" data-right=is_right.map(|is_right| is_right.to_string())>
-            <p>"You said: " <b>{said.trim_end_matches('.').to_owned()}</b> ". " {told}</p>
+            <p>"You said: " <b>{words::within_a_sentence(&said)}</b> ". " {told}</p>
             <ul class="lesson-wrong">{wrong.collect_view()}</ul>
         </div>
     }

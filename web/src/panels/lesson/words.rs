@@ -59,9 +59,14 @@ pub(super) fn rule(forbidden: &Forbidden) -> String {
     format!("Not allowed here: {}. {}", forbidden.act, forbidden.why)
 }
 
+/// Removes the full stops from a list of choices.
+pub(super) fn within_a_sentence(choices: &str) -> String {
+    choices.trim_end_matches('.').replace("., ", "; ")
+}
+
 /// Returns the result of a prediction, or of a question that stands alone.
 pub(super) fn told(is_right: bool, is_lone: bool, right: &str, because: &str) -> String {
-    let right = right.trim_end_matches('.');
+    let right = within_a_sentence(right);
     match (is_right, is_lone) {
         (true, _) => format!("That is right. {because}"),
         (false, true) => format!("The right answer is: {right}. {because}"),

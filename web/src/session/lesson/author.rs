@@ -157,6 +157,11 @@ impl Stem {
     fn goals(&self) -> Option<Vec<Fitting>> {
         let solved = self.start.play(&self.solution, Vec::new(), self.until)?;
         let mut goals: Vec<(String, Check)> = Vec::new();
+        // This goal comes first, because it depends on chance who wins an election.
+        if let Some(first) = self.start.play(&[], Vec::new(), self.start.at)?.world().leader() {
+            let is_gone = Check::Not(Box::new(Check::Leader(LeaderIs::Node(first))));
+            goals.push((words::replaced(first), Check::All(vec![Check::Leader(LeaderIs::Someone), is_gone])));
+        }
         if let Some(leader) = solved.world().leader() {
             goals.push((words::leads(leader), Check::Leader(LeaderIs::Node(leader))));
         }

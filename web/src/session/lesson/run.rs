@@ -3,7 +3,7 @@
 use mini_raft_core::judge::Standing;
 use mini_raft_core::lesson::Lesson;
 use mini_raft_core::scenario::{Scenario, Step, limits};
-use mini_raft_core::sim::Event;
+use mini_raft_core::sim::{Event, Setup};
 use mini_raft_core::time::Micros;
 use mini_raft_core::timeline::Timeline;
 
@@ -19,8 +19,29 @@ const AFTERMATH: Micros = Micros::from_millis(200);
 impl Session {
     /// Begins the run anew, at the moment at which the student needs it for the current step.
     pub(super) fn begin_lesson_run(&mut self) {
+        if let Some(lesson) = self.course.open().map(|open| open.lesson.clone()) {
+            self.begin_run_of(&lesson);
+        }
+    }
+
+    /// Begins the current task anew with these settings, because other timers are one way to a goal. Returns false if
+    /// more than the timers differs, or if the task begins after steps that need the original ones.
+    pub(in crate::session) fn begin_task_with(&mut self, setup: &Setup) -> bool {
+        let open = self.course.open().filter(|_| self.shows_lesson());
+        let (Some(open), Some(Part::Task(task))) = (open, self.course.part()) else { return false };
+        let mut lesson = open.lesson.clone();
+        let scenario = &mut lesson.tasks[task].start.as_mut().unwrap_or(&mut lesson.start).scenario;
+        scenario.setup.config.election_timeout = setup.config.election_timeout;
+        scenario.setup.config.heartbeat = setup.config.heartbeat;
+        let fits = scenario.setup == *setup && scenario.steps.is_empty();
+        if fits {
+            self.begin_run_of(&lesson);
+        }
+        fits
+    }
+
+    fn begin_run_of(&mut self, lesson: &Lesson) {
         let (Some(open), Some(part)) = (self.course.open(), self.course.part()) else { return };
-        let lesson = &open.lesson;
         let mut events = Vec::new();
         let (timeline, start, task) = match part {
             Part::Task(task) => {
@@ -65,7 +86,9 @@ impl Session {
         let Some(open) = self.course.open() else { return false };
         match self.course.part() {
             Some(Part::Task(task)) => {
-                open.begun_for != Some(task) && !self.course.progress().solved.contains(&task)
+                let can_go_on =
+                    open.begun_for == Some(task) && !matches!(self.standing(), Some(Standing::Failed(_)));
+                !can_go_on && !self.course.progress().solved.contains(&task)
             }
             _ if open.own_run_of.is_some() => true,
             Some(part @ (Part::Card(_) | Part::Question)) => {

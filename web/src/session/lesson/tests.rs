@@ -250,6 +250,7 @@ fn the_answers_of_a_teachers_lesson_are_about_what_happens_in_it() {
     session.grant(Wish::Act(Act::Crash(first.0)));
     play_until(&mut session, "another leader", |session| session.world().leader().is_some());
     let material = session.material();
+    assert_eq!(material.goals[0].name, text::author::replaced(first));
     let named = |all: &[Fitting], name| all.iter().find(|it| it.name == name).expect(name).json.clone();
     let right = |question| {
         let goal = named(&material.goals, text::author::NO_LEADER);

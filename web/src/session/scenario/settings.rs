@@ -32,6 +32,7 @@ impl Session {
         let mut scenario = self.scenarios[self.current].clone();
         scenario.setup.seed = self.seed;
         match with_settings(&scenario, typed) {
+            Ok(scenario) if self.begin_task_with(&scenario.setup) => {}
             Ok(scenario) => {
                 let speed = self.speed;
                 self.load_scenario(scenario);
@@ -93,6 +94,8 @@ mod tests {
     use mini_raft_core::raft::Rule;
 
     use super::*;
+    use crate::session::tests::{play_until, session};
+    use crate::wish::Wish;
 
     fn scenario() -> Scenario {
         let text = r#"{"version":1,"name":"mine","nodes":5,"until_ms":9,
@@ -105,6 +108,22 @@ mod tests {
         let field = SETTINGS.iter().position(|setting| setting.place == place).expect("a setting");
         value.clone_into(&mut values[field]);
         with_settings(&scenario(), values)
+    }
+
+    /// Servers that are far apart need longer timers, and only a new run can have them.
+    #[test]
+    fn longer_timers_solve_the_task_with_slow_messages() {
+        let mut session = session();
+        session.grant(Wish::OpenLink("#lesson=4.6".to_owned()));
+        let mut values = session.run_info.settings.values.clone();
+        for (value, setting) in values.iter_mut().zip(SETTINGS.iter()) {
+            if setting.place.contains("election_timeout") {
+                value.push('0');
+            }
+        }
+        session.grant(Wish::Configure(values));
+        session.grant(Wish::Play);
+        play_until(&mut session, "it is solved", |session| session.course().progress().solved == [1]);
     }
 
     #[test]
