@@ -25,6 +25,7 @@ pageTest("A student breaks a rule, and sees why it is there", async ({ page, ope
   const comparison = page.locator("[data-compare]");
   await comparison.getByText("With the rule", { exact: true }).waitFor();
   await comparison.getByText("Without the rule", { exact: true }).waitFor();
+  await comparison.locator(".compare-role[data-differs]", { hasText: "voted for" }).first().waitFor();
   await comparison.getByRole("button", { name: "Close" }).click();
 
   await press("Find another");

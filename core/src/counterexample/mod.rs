@@ -14,7 +14,7 @@ pub use stored::{name, stored};
 use crate::check::Property;
 use crate::raft::{AppendOutcome, Body, Fact, RoleName};
 use crate::run::Run;
-use crate::scenario::Scenario;
+use crate::scenario::{Check, Scenario};
 use crate::sim::event::Payload;
 use crate::sim::{Event, EventKind, Setup};
 use crate::swarm::{Exercise, Wrong, examine};
@@ -49,8 +49,8 @@ pub struct Explanation {
     pub promise: Option<Event>,
     /// The violation of a law. `None` if the cluster only makes no progress.
     pub broken: Option<Event>,
-    /// The progress that is missing, in words. Empty if a law breaks.
-    pub missing: String,
+    /// The expected progress that is missing. `None` if a law breaks.
+    pub missing: Option<Check>,
     /// When the law breaks, or when the progress is missed.
     pub at: Micros,
 }
@@ -74,12 +74,12 @@ pub fn explain(scenario: &Scenario, aim: Aim) -> Option<Explanation> {
     let without = play(scenario, scenario.setup.clone(), is_it);
     let broken = without.last().filter(|event| is_it(event)).cloned();
     let (at, missing) = match &broken {
-        Some(broken) => (broken.at, String::new()),
+        Some(broken) => (broken.at, None),
         None if aim == Aim::Harm || scenario.expect.is_empty() => return None,
         None => {
             let found = examine(scenario, &mut Exercise::default());
             let stuck = found.filter(|finding| finding.wrong == Wrong::Stuck)?;
-            (stuck.at, stuck.detail)
+            (stuck.at, unmet_at(scenario, stuck.at))
         }
     };
     let with = play(scenario, kept(&scenario.setup), |event| event.at > at);
@@ -89,7 +89,7 @@ pub fn explain(scenario: &Scenario, aim: Aim) -> Option<Explanation> {
     let (ours, theirs) = refused.unwrap_or_else(|| parted(&without[parting..], &with[parting..]));
     // Without progress, no promise is broken.
     let promise =
-        ours.filter(|_| missing.is_empty()).and_then(|ours| promise(&without, ours, &with[parting..]));
+        ours.filter(|_| broken.is_some()).and_then(|ours| promise(&without, ours, &with[parting..]));
     Some(Explanation {
         promise: promise.cloned(),
         without: ours.cloned(),
@@ -98,6 +98,14 @@ pub fn explain(scenario: &Scenario, aim: Aim) -> Option<Explanation> {
         missing,
         at,
     })
+}
+
+/// Returns the first expectation for this moment that is not met.
+fn unmet_at(scenario: &Scenario, at: Micros) -> Option<Check> {
+    let mut run = Run::new(scenario.setup.clone(), scenario.moments(), &mut Vec::new());
+    run.run_until(at, &mut Vec::new());
+    let due = scenario.expect.iter().filter(|expect| expect.at.unwrap_or(scenario.until) == at);
+    due.flat_map(|expect| &expect.checks).find(|check| check.judge(run.world(), &[]).is_err()).cloned()
 }
 
 /// Returns the first vote or acknowledgement that a server gives without the rules, and refuses with them.
@@ -115,7 +123,10 @@ fn refused<'e>(without: &'e [Event], with: &'e [Event]) -> Option<(Option<&'e Ev
         (
             EventKind::Fact(Fact::AppendAccepted { leader: ours, prev_log: our_log, .. }),
             EventKind::Fact(Fact::AppendRefused { leader: theirs, prev_log: their_log, .. }),
-        ) => (ours, our_log) == (theirs, their_log),
+        ) => {
+            // Later, the logs of the two runs differ anyway, so a refusal says nothing about the rule.
+            granted.at == without[0].at && (ours, our_log) == (theirs, their_log)
+        }
         _ => false,
     };
     without.iter().find_map(|granted| {

@@ -227,7 +227,14 @@ impl Session {
             return self.open_own_lesson(&text).map_err(wrong);
         }
         if let Some(link) = parsed.broken {
-            return self.open_case_link(link).map_err(refused);
+            self.open_case_link(link).map_err(refused)?;
+            if self.case().is_some() {
+                if let Some(moment) = parsed.moment.filter(|moment| *moment != self.now()) {
+                    self.run_to(moment);
+                }
+                self.set_playing(parsed.plays);
+            }
+            return Ok(());
         }
         let Some(linked) = parsed.scenario else {
             // An embedded page waits until the user starts playback.

@@ -39,7 +39,7 @@ pub fn fact(node: NodeId, fact: &Fact) -> String {
         }
         Fact::VoteCounted { voter, pre_vote, votes, needed } => {
             let vote = if *pre_vote { "pre-vote" } else { "vote" };
-            format!("{node} counts the {vote} of {voter}: it has {votes}, and {needed} are a majority.")
+            format!("{node} counts the {vote} of {voter}: it has {votes}, and a majority is {needed}.")
         }
         Fact::VoteDenied { voter, pre_vote } => {
             let vote = if *pre_vote { "pre-vote" } else { "vote" };
@@ -106,7 +106,7 @@ pub fn fact(node: NodeId, fact: &Fact) -> String {
             format!("{node} goes back from {from} to {to} to find where the log of {follower} matches{skip}.")
         }
         Fact::Committed { from, to, holders, needed } => format!(
-            "{node} commits {}: {} hold it on disk, and {needed} are a majority.",
+            "{node} commits {}: it is on disk at {}, and a majority is {needed}.",
             entries(from.next(), *to),
             names(holders),
         ),
@@ -165,7 +165,10 @@ pub fn fact(node: NodeId, fact: &Fact) -> String {
             names(configuration.voters()),
         ),
         Fact::ConfigurationInUse { index, configuration } => {
-            format!("{node} uses the configuration of entry {index}: {} vote.", names(configuration.voters()))
+            format!(
+                "{node} uses the configuration of entry {index}, in which {} may vote.",
+                names(configuration.voters())
+            )
         }
         Fact::CaughtUp { servers, up_to } => {
             format!("{node} lets {} vote from now on: they have caught up, to entry {up_to}.", names(servers),)
@@ -191,10 +194,10 @@ fn reason(why: &RoleReason) -> String {
     match why {
         RoleReason::ElectionTimeout => "its election timer ran out".to_owned(),
         RoleReason::PreVoteWon { votes, needed } => {
-            format!("{votes} would vote for it, and {needed} are a majority")
+            format!("{votes} would vote for it, and a majority is {needed}")
         }
         RoleReason::ElectionWon { votes, needed } => {
-            format!("it has {votes} votes, and {needed} are a majority")
+            format!("it has {}, and a majority is {needed}", plural(u64::from(*votes), "vote", "votes"))
         }
         RoleReason::HigherTerm { from, term, handed_to: None } => {
             format!("{from} is in term {term}, which is higher")
@@ -209,7 +212,7 @@ fn reason(why: &RoleReason) -> String {
                 missing => format!(", and not from {}", names(missing)),
             };
             format!(
-                "within an election timeout it heard from {heard}, itself included{missing}; {needed} are a majority"
+                "within an election timeout it heard from {heard}, itself included{missing}; a majority is {needed}"
             )
         }
         RoleReason::Removed { index } => {
@@ -297,7 +300,7 @@ mod tests {
         );
         assert_eq!(
             fact,
-            "node-1 commits entry 14: node-1, node-2 and node-4 hold it on disk, and 3 are a majority."
+            "node-1 commits entry 14: it is on disk at node-1, node-2 and node-4, and a majority is 3."
         );
     }
 }

@@ -111,8 +111,13 @@ fn about(first: Option<&Difference>) -> String {
     }
 }
 
-fn side(SideView { name, at, leader }: &SideView, sign: &'static str) -> impl IntoView + use<> {
-    view! { <div><dt>{sign}</dt><dd><b>{name.clone()}</b>{format!("{at}, {leader}")}</dd></div> }
+fn side(SideView { name, at, leader, broken }: &SideView, sign: &'static str) -> impl IntoView + use<> {
+    view! {
+        <div>
+            <dt>{sign}</dt>
+            <dd><b>{name.clone()}</b>{format!("{at}, {leader}")}<span class="compare-broken">{broken.clone()}</span></dd>
+        </div>
+    }
 }
 
 fn logs(view: &CompareView) -> impl IntoView + use<> {

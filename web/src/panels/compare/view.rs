@@ -50,6 +50,8 @@ pub(super) struct SideView {
     pub(super) at: String,
     /// The leader at that moment, in a few words.
     pub(super) leader: String,
+    /// The laws that are broken so far.
+    pub(super) broken: String,
 }
 
 /// The logs of one node in the two branches.
@@ -102,6 +104,8 @@ pub(super) fn compare_view(session: &Session) -> Option<CompareView> {
     let (at, other_at) = if wish.at_ends { (present.end(), other.end()) } else { (now, now) };
     let theirs = other.at(other_at);
     let ours = (at != now).then(|| present.at(at));
+    let broken =
+        [ours.as_ref().map_or(session.checks(), |run| run.checks()).broken(), theirs.checks().broken()];
     let ours = ours.as_ref().map_or(session.world(), |run| run.world());
     let names = text::branches::names(branches);
     let name = |id| names.iter().find(|(other, _)| *other == id).map(|(_, name)| name.clone());
@@ -112,6 +116,9 @@ pub(super) fn compare_view(session: &Session) -> Option<CompareView> {
         for (side, name) in view.sides.iter_mut().zip(RULES) {
             name.clone_into(&mut side.name);
         }
+    }
+    for (side, broken) in view.sides.iter_mut().zip(broken) {
+        side.broken = broken.iter().map(|law| format!(" ✗ {}", text::property(law))).collect();
     }
     (view.branch, view.at_ends) = (wish.branch, wish.at_ends);
     Some(view)
@@ -149,6 +156,7 @@ fn compare_view_of(ours: &World, theirs: &World) -> CompareView {
 fn side(world: &World) -> SideView {
     SideView {
         name: String::new(),
+        broken: String::new(),
         at: text::moment(world.now()),
         leader: world.leading().map_or_else(
             || "no leader".to_owned(),
@@ -170,7 +178,10 @@ fn node_pair(id: NodeId, worlds: [&World; 2]) -> NodePair {
 /// Describes what a machine does: `leader 3` in term 3, or `crashed`.
 fn role(machine: &Machine) -> String {
     match machine.node().filter(|_| machine.status() == Status::Running) {
-        Some(node) => format!("{} {}", node.role(), node.current_term()),
+        Some(node) => {
+            let vote = node.voted_for().map(|vote| format!(", voted for {vote}")).unwrap_or_default();
+            format!("{} {}{vote}", node.role(), node.current_term())
+        }
         None => machine.status().as_str().to_owned(),
     }
 }

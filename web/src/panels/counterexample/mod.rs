@@ -1,5 +1,6 @@
 //! The card beside the ring that explains what goes wrong without a rule, and shows the search for another run.
 
+mod consequence;
 mod view;
 mod words;
 

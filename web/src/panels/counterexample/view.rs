@@ -1,9 +1,10 @@
 //! What the card shows: why the run goes wrong, in three sentences.
 
 use mini_raft_core::counterexample::{Aim, Explanation};
-use mini_raft_core::raft::Rule;
+use mini_raft_core::raft::{Breaks, Rule};
 use mini_raft_core::sim::{Event, EventKind};
 
+use super::consequence::consequence;
 use super::words;
 use crate::session::{Case, Session};
 use crate::text;
@@ -70,7 +71,7 @@ pub(super) fn case_view(session: &Session) -> Option<CaseView> {
     Some(CaseView {
         title: words::title(rules),
         rule: words::rules(rules),
-        cards: case.map(|case| cards(&case.why)).unwrap_or_default(),
+        cards: case.map(|case| cards(&case.rules, &case.why)).unwrap_or_default(),
         next: case.and_then(|case| next(case, session.is_broken())),
         link: case
             .filter(|case| !case.link.is_empty())
@@ -92,11 +93,11 @@ fn next(case: &Case, is_broken: bool) -> Option<(&'static str, Wish)> {
 
 /// Returns the explanation: where the rule would have said no, the promise that was made because it did not, and the
 /// harm.
-fn cards(why: &Explanation) -> Vec<CardView> {
+fn cards(rules: &[Rule], why: &Explanation) -> Vec<CardView> {
     let parted_at = why.parted_at();
     let told = |event: &Option<Event>| match event {
         None => words::NOTHING.to_owned(),
-        Some(event) if event.at == parted_at => text::event(event),
+        Some(event) if event.at == parted_at => words::in_detail(event),
         Some(event) => words::later(event),
     };
     let see = |event: &Event| Wish::JumpTo { at_us: event.at.0, event: event.seq };
@@ -110,12 +111,17 @@ fn cards(why: &Explanation) -> Vec<CardView> {
         ],
         see: why.without.as_ref().map_or(Wish::Seek { at_us: parted_at.0 }, see),
     }];
-    cards.extend(why.promise.as_ref().map(|made| CardView {
-        title: promise,
-        at: text::moment(made.at),
-        lines: vec![words::promise(made)],
-        see: see(made),
-    }));
+    // What a rule for clients protects is an answer, not a vote or an acknowledgement.
+    let is_for_clients = rules.iter().all(|rule| rule.breaks() == Breaks::Client);
+    let made =
+        why.promise.as_ref().filter(|made| !is_for_clients || matches!(made.kind, EventKind::Return { .. }));
+    let consequences = rules.iter().map(|rule| consequence(*rule).to_owned());
+    cards.push(CardView {
+        title: if made.is_some() { promise } else { words::WHAT_FOLLOWS },
+        at: text::moment(made.map_or(parted_at, |made| made.at)),
+        lines: made.map(words::promise).into_iter().chain(consequences).collect(),
+        see: made.map_or(Wish::Seek { at_us: parted_at.0 }, see),
+    });
     let harmed = match why.broken.as_ref().map(|event| &event.kind) {
         Some(EventKind::Violation(violation)) => {
             vec![
@@ -123,7 +129,7 @@ fn cards(why: &Explanation) -> Vec<CardView> {
                 format!("This breaks a law: {}.", text::property(violation.property)),
             ]
         }
-        _ => vec![words::stuck(&why.missing)],
+        _ => vec![words::stuck(why.missing.as_ref())],
     };
     cards.push(CardView {
         title: words::harm(why.broken.is_some(), why.is_visible()),
@@ -137,7 +143,6 @@ fn cards(why: &Explanation) -> Vec<CardView> {
 #[cfg(test)]
 mod tests {
     use mini_raft_core::counterexample::{explain, stored};
-    use mini_raft_core::raft::Breaks;
 
     use super::*;
 
@@ -148,7 +153,11 @@ mod tests {
             for aim in [Aim::Law, Aim::Harm] {
                 let Some(scenario) = stored(*rule, aim) else { continue };
                 let why = explain(&scenario, aim).unwrap_or_else(|| panic!("{rule} goes wrong"));
-                let cards = cards(&why);
+                let cards = cards(&[*rule], &why);
+                assert_eq!(cards.len(), 3, "{rule}");
+                let [without, with] =
+                    [0, 1].map(|line| cards[0].lines[line].split_once(':').map(|parts| parts.1));
+                assert_ne!(without, with, "{rule}");
                 let promised_at = why.promise.as_ref().map_or(why.at, |promise| promise.at);
                 assert!(why.parted_at() <= promised_at && promised_at <= why.at, "{rule}");
                 assert_eq!(cards.last().map(|card| &*card.at), Some(&*text::moment(why.at)), "{rule}");
@@ -157,7 +166,6 @@ mod tests {
                     assert_eq!(rule.breaks(), Breaks::Liveness, "{rule}");
                     continue;
                 };
-                assert!(cards.len() == 3 || why.promise.is_none(), "{rule}");
                 let harm = &cards[cards.len() - 1].lines[0];
                 let names_a_node = violation.nodes.iter().any(|node| harm.contains(&node.to_string()));
                 let names_a_client = harm.contains("'s request ");

@@ -1,12 +1,17 @@
 //! The texts of the card.
 
+use mini_raft_core::kv::Outcome;
 use mini_raft_core::raft::{AppendOutcome, Body, Fact, Rule};
+use mini_raft_core::scenario::{Check, LeaderIs};
 use mini_raft_core::sim::{Event, EventKind, Payload};
 
 use crate::text;
 
 /// The titles of the first two sentences.
 pub(super) const TITLES: [&str; 2] = ["Here, the rule would have said no", "So a server made a promise"];
+
+/// The title of the second sentence if no promise is made.
+pub(super) const WHAT_FOLLOWS: &str = "What follows from that";
 
 /// Returns the title of the last sentence.
 pub(super) fn harm(breaks_a_law: bool, is_visible: bool) -> &'static str {
@@ -17,9 +22,14 @@ pub(super) fn harm(breaks_a_law: bool, is_visible: bool) -> &'static str {
     }
 }
 
-/// Says what is missing although all faults are over.
-pub(super) fn stuck(missing: &str) -> String {
-    format!("All faults are over, but the cluster does not recover: {missing}.")
+/// Says which progress is missing.
+pub(super) fn stuck(missing: Option<&Check>) -> String {
+    let missing = match missing {
+        Some(Check::Leader(LeaderIs::Node(node))) => format!("{node} has not taken over the leadership"),
+        Some(Check::Leader(_)) => "nobody leads".to_owned(),
+        _ => "a new write is not applied".to_owned(),
+    };
+    format!("The last fault was seconds ago, but {missing}.")
 }
 
 /// The labels of the button that goes on.
@@ -35,6 +45,40 @@ pub(super) const WITH: &str = "With it:";
 
 /// Stands for the event in a run in which nothing happens at this point.
 pub(super) const NOTHING: &str = "nothing happens, or it happens later.";
+
+/// Describes an event with the values that its usual sentence leaves out: two runs may differ only in them.
+pub(super) fn in_detail(event: &Event) -> String {
+    let detail = match &event.kind {
+        EventKind::Send { payload, .. } => match &**payload {
+            Payload::Peer(message) => detail_of(&message.body),
+            _ => String::new(),
+        },
+        EventKind::Fact(Fact::ReadByLease { lease_until, .. }) => {
+            format!(" It ends at {}.", text::moment(*lease_until))
+        }
+        EventKind::Apply { outcome: Some(Outcome::Expired(now)), .. } => {
+            format!(" It takes the time to be {now}.")
+        }
+        _ => String::new(),
+    };
+    text::event(event) + &detail
+}
+
+fn detail_of(body: &Body) -> String {
+    match body {
+        Body::AppendEntries(append) => {
+            format!(" It asks whether the log has entry {}.", append.prev_log.index)
+        }
+        Body::AppendEntriesReply(reply) => match reply.outcome {
+            AppendOutcome::Success { match_index } => {
+                format!(" It confirms the log up to entry {match_index}.")
+            }
+            AppendOutcome::Failure { .. } => String::new(),
+        },
+        Body::InstallSnapshot(install) => format!(" It has {} bytes.", install.data.len()),
+        _ => String::new(),
+    }
+}
 
 /// Describes what happens only later.
 pub(super) fn later(event: &Event) -> String {

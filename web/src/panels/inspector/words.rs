@@ -68,7 +68,7 @@ pub fn campaign(campaign: &Campaign) -> String {
     granted.insert(granted.partition_point(|voter| voter < node), *node);
     let (one, many) = if *pre_vote { ("pre-vote", "pre-votes") } else { ("vote", "votes") };
     let mut text = format!(
-        "{asked} at {at}, and got {} ({}); {needed} are a majority.",
+        "{asked} at {at}, and got {} ({}); a majority is {needed}.",
         plural(granted.len() as u64, one, many),
         names(&granted),
     );
@@ -162,7 +162,7 @@ mod tests {
         });
         assert_eq!(
             text,
-            "It asked for votes at 3.482 s, and got 2 votes (node-2 and node-3); 3 are a majority. \
+            "It asked for votes at 3.482 s, and got 2 votes (node-2 and node-3); a majority is 3. \
              node-0 refused: it gave its vote of this term to node-1. \
              The request did not reach node-1, since the link is cut. \
              The answer of node-4 did not arrive, lost by chance."

@@ -38,9 +38,11 @@ fn a_counterexample_has_a_link() {
         open(&mut session, &["log-up-to-date"], harm);
         let (link, now) = (session.case().expect("it is stored").link.clone(), session.now());
         assert_eq!(link == "log-up-to-date", !harm);
+        session.look_at_share();
+        let shared = session.share().fragment.clone();
         session.grant(Wish::LoadScenario(1));
         assert!(session.case().is_none());
-        session.grant(Wish::OpenLink(format!("#break={link}")));
+        session.grant(Wish::OpenLink(shared));
         assert_eq!((session.case().map(|case| &*case.link), session.now()), (Some(&*link), now));
     }
     session.grant(Wish::OpenLink("#break=log-up-to-date,no-rule".to_owned()));

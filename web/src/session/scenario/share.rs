@@ -78,6 +78,10 @@ impl Session {
             (_, Err(too_long)) => share.trouble = text::share::too_long(too_long),
             (Ok(_), Ok(link)) => share.fragment = fragment::link(&link, moment),
         }
+        // The link to an unchanged counterexample opens its explanation, too.
+        if let Some(case) = self.case().filter(|case| !case.link.is_empty() && !self.was_changed()) {
+            share.fragment = format!("#break={}&t={}", case.link, moment.0);
+        }
         self.run_info.share = share;
     }
 

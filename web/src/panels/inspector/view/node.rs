@@ -273,7 +273,7 @@ fn why_not_leader(world: &World, node: &Node<Switchable>) -> Why {
     let needed = node.configuration().quorum() as u64;
     let pre_vote = node.role() == RoleName::PreCandidate;
     let mut answer = format!(
-        "It has {} ({}), and {needed} are a majority.",
+        "It has {} ({}), and a majority is {needed}.",
         text::plural(
             granted.len() as u64,
             if pre_vote { "pre-vote" } else { "vote" },

@@ -42,7 +42,7 @@ fn a_leader_is_shown_as_the_guide_draws_it() {
     assert_eq!(value(&view, "State machine", "city").as_deref(), Some("“Oslo”"));
     assert_eq!(view.peers.len(), 4);
     assert!(view.peers.iter().all(|peer| (peer.next_index, peer.match_index) == (3, 2)));
-    assert!(answer(&view).contains("becomes the leader of term 1: it has 3 votes, and 3 are a majority."));
+    assert!(answer(&view).contains("becomes the leader of term 1: it has 3 votes, and a majority is 3."));
 }
 
 /// Lesson 1 sends students there.
@@ -156,7 +156,7 @@ fn a_candidate_says_whose_votes_it_has() {
     assert_eq!(view.heading, "Pre-candidate in term 0");
     assert!(
         answer(&view)
-            .starts_with(&format!("It has 1 pre-vote ({node}), and 3 are a majority. No answer yet from")),
+            .starts_with(&format!("It has 1 pre-vote ({node}), and a majority is 3. No answer yet from")),
         "{}",
         answer(&view)
     );
@@ -228,7 +228,7 @@ fn an_event_says_its_rule_its_cause_and_what_it_led_to() {
     assert_eq!(why.rule.map(|rule| rule.section), Some("§5.2"));
     let cause = &view.related[0];
     assert_eq!(cause.how, BECAUSE);
-    assert!(cause.text.ends_with("it has 3, and 3 are a majority."), "{}", cause.text);
+    assert!(cause.text.ends_with("it has 3, and a majority is 3."), "{}", cause.text);
     assert_eq!(view.related.iter().filter(|related| related.how == BECAUSE).count(), 3, "each vote");
     let back = inspect(&sample, Selection::Event(cause.event));
     assert!(back.related.iter().any(|related| related.how == LED_TO && related.event == elected.seq));
