@@ -163,15 +163,12 @@ impl Client {
     }
 
     /// If the client knows only this node, asks it for the others. A node that was removed names no leader, but still knows
-    /// them. If the node has another address than the one that the client uses, a proxy or a tunnel may lie between them,
-    /// and the client does not bypass it.
+    /// them.
     async fn learn_nodes_from(&mut self, node: &NodeUrl, within: Duration) {
         if self.nodes.len() > 1 || node.is_proxy() {
             return;
         }
-        if let Ok(known) = nodes_known_to(&self.http, node, within.min(SIGN_OF_LIFE_MAX)).await
-            && known.iter().any(|known| known.url == *node)
-        {
+        if let Ok(known) = nodes_known_to(&self.http, node, within.min(SIGN_OF_LIFE_MAX)).await {
             self.nodes.extend(known.into_iter().map(|known| known.url).filter(|url| url != node));
         }
     }
