@@ -37,7 +37,7 @@ const CORE: &[(&str, &[&str])] = &[
     ("play", &["raft", "sim", "scenario", "trace", "run", "timeline", "json", "time"]),
     ("swarm", &["raft", "kv", "sim", "scenario", "run", "rng", "time"]),
     // It explains what the random search finds.
-    ("counterexample", &["raft", "sim", "check", "scenario", "run", "swarm", "time"]),
+    ("counterexample", &["raft", "kv", "rng", "sim", "check", "scenario", "run", "swarm", "time"]),
     // A judge compares events with lines of a trace.
     ("judge", &["raft", "kv", "sim", "scenario", "trace", "run", "time"]),
     ("lesson", &["raft", "sim", "scenario", "judge", "run", "timeline", "time"]),
