@@ -5,7 +5,7 @@ import assert from "node:assert/strict";
 
 import { eventuallyTold, pageTest } from "./harness.mjs";
 
-const options = { allow: [/ERR_CONNECTION_REFUSED/] };
+const options = { allow: [/ERR_CONNECTION_(REFUSED|RESET)|ERR_EMPTY_RESPONSE/] };
 
 pageTest("After one visit, the page opens even if its server does not respond or is down", options, async (given) => {
   const { page, site, url, openPage } = given;

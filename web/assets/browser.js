@@ -125,9 +125,11 @@ window.browser = (() => {
   const isOnThisMachine = /^(localhost|.+\.localhost|127\.[\d.]+|\[::1\])$/.test(location.hostname);
   let node = "";
   let chaos = false;
-  const askWhoServes = async () => {
+  const askWhoServes = async (cache = "default") => {
     if (!navigator.onLine && !isOnThisMachine) return;
-    const { headers } = await fetch("./", { method: "HEAD" });
+    const { headers, status } = await fetch("./", { method: "HEAD", cache });
+    // On a weak network, the service worker answers from its cache. The page starts with that, and asks again.
+    if (status === 203 && cache === "default") askWhoServes("no-store").catch(() => {});
     node = headers.get("served-by") ?? "";
     chaos = headers.has("raft-chaos");
     if (node) dispatchEvent(new Event("mini-raft-node"));

@@ -32,7 +32,8 @@ addEventListener("fetch", (event) => {
   url.pathname = url.pathname.replace(/\/index\.html$/, "/");
   const isPart = kept.has(url.href) || /-[0-9a-f]{16}(_bg)?\.\w+$/.test(url.pathname);
   // The page asks who serves it before it starts. It must not wait for a weak network a second time.
-  if (event.request.method === "HEAD" && isPart && isNetworkLate) return event.respondWith(fromCacheFirst(url));
+  const mayBeOld = event.request.method === "HEAD" && event.request.cache !== "no-store";
+  if (mayBeOld && isPart && isNetworkLate) return event.respondWith(cachedHeaders(url));
   if (event.request.method !== "GET" || !isPart) return;
   event.respondWith(event.request.mode === "navigate" ? fromNetworkFirst(event.request, url) : fromCacheFirst(url));
 });
@@ -50,6 +51,11 @@ async function fromNetworkFirst(request, url) {
   const answer = await Promise.race([asked, late]).catch(() => null);
   isNetworkLate = answer === undefined;
   return answer ?? (await caches.match(url, { cacheName, ignoreVary: true })) ?? asked;
+}
+
+/** The status 203 says that these headers may be out of date. */
+async function cachedHeaders(url) {
+  return new Response(null, { status: 203, headers: (await fromCacheFirst(url)).headers });
 }
 
 async function fromCacheFirst(url) {

@@ -229,8 +229,8 @@ impl Session {
         if let Some(link) = parsed.broken {
             self.open_case_link(link).map_err(refused)?;
             if self.case().is_some() {
-                if let Some(moment) = parsed.moment.filter(|moment| *moment != self.now()) {
-                    self.run_to(moment);
+                if parsed.moment.is_some_and(|moment| moment != self.now() && !self.run_to(moment)) {
+                    self.show_notice(NoticeView::short(Tone::Plain, text::share::LINK_TOO_FAR));
                 }
                 self.set_playing(parsed.plays);
             }

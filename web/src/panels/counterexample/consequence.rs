@@ -81,7 +81,9 @@ pub(super) fn consequence(rule: Rule) -> &'static str {
         Rule::LearnersVoteWhenAsked => {
             "Candidates need the new voter, which can learn of its vote only from a leader."
         }
-        Rule::SnapshotCarriesConfiguration => "The server no longer knows who the voters are.",
+        Rule::SnapshotCarriesConfiguration => {
+            "The server forgets every change of members, and counts majorities among the wrong ones."
+        }
         Rule::SnapshotCarriesSessions => {
             "The server forgets which requests are done, and treats a retry unlike the others."
         }

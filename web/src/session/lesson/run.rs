@@ -91,6 +91,13 @@ impl Session {
                 !can_go_on && !self.course.progress().solved.contains(&task)
             }
             _ if open.own_run_of.is_some() => true,
+            // The student has changed the timers for a task.
+            Some(Part::Card(_) | Part::Question)
+                if self.shows_lesson()
+                    && self.scenarios[self.current].setup != open.lesson.start.scenario.setup =>
+            {
+                true
+            }
             Some(part @ (Part::Card(_) | Part::Question)) => {
                 let run = self.branches.timeline().present();
                 let stands = |card| open.lesson.card(card, run);
