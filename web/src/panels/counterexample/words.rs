@@ -59,6 +59,9 @@ pub(super) fn in_detail(event: &Event) -> String {
         EventKind::Apply { outcome: Some(Outcome::Expired(now)), .. } => {
             format!(" It takes the time to be {now}.")
         }
+        EventKind::Apply { digest, .. } => {
+            format!(" Its keys and values now have the checksum {:04x}.", digest & 0xffff)
+        }
         _ => String::new(),
     };
     text::event(event) + &detail
