@@ -148,6 +148,10 @@ impl Plan {
             }
             at_ms += if rng.chance(0.3) { rng.between(0, 100) } else { rng.between(200, gap_max_ms) };
         }
+        let mut storm = Rng::stream(seed, 2);
+        if storm.chance(0.2) {
+            plan.strikes = draw_disk_storm(faulty_ms, nodes, &mut storm);
+        }
         plan.strikes.retain(|strike| strike.at_ms < faulty_ms);
         plan.strikes.sort_by_key(|strike| strike.at_ms);
         // While a node is removed, no other one may lose its disk: two of three could not be replaced.
@@ -159,6 +163,32 @@ impl Plan {
     pub fn without_faults(self) -> Plan {
         Plan { strikes: Vec::new(), ..self }
     }
+}
+
+/// Draws short power failures and disk errors, several a second. A missing sync shows only if one of them hits the right
+/// operation, and other runs have too few for that.
+fn draw_disk_storm(faulty_ms: u64, nodes: usize, rng: &mut Rng) -> Vec<Strike> {
+    let (mut strikes, mut at_ms, mut node) = (Vec::new(), 1500, 0);
+    while at_ms < faulty_ms {
+        // The others keep the cluster writing.
+        if rng.chance(0.15) {
+            node = rng.below(nodes as u64) as usize;
+        }
+        let (operations, for_ms) = (rng.below(40) as usize, rng.between(1, 30));
+        let fault = match rng.chance(0.3) {
+            true => Fault::DiskError { node, operations, for_ms },
+            false => Fault::Power {
+                nodes: vec![node],
+                operations,
+                loss: draw_loss(rng),
+                breaks_disk: false,
+                for_ms,
+            },
+        };
+        strikes.push(Strike { at_ms, fault });
+        at_ms += rng.between(20, 300);
+    }
+    strikes
 }
 
 /// Draws the faults that follow this one.
