@@ -61,9 +61,15 @@ function leads(page, term) {
 
 async function goesBackInTime(page) {
   await page.click('button[aria-label="Pause"]');
+  await page.until("the run is paused", () => document.querySelector('[data-clock][data-playing="false"]'));
+  // A drag ends where the history does. On a fast machine, that is still near the start of the timeline.
+  const known = await page.run(() => {
+    const { endUs, toUs } = document.querySelector("[data-timeline]").dataset;
+    return endUs / toUs;
+  });
   // Drags twice: if the first drag selected text, the second one would drag this text.
-  for (const part of [0.4, 0.2]) {
-    await page.drag(".time-track", 0.5, part);
+  for (const part of [0.6 * known, 0.3 * known]) {
+    await page.drag(".time-track", 0.9 * known, part);
     await page.until(`the present is at ${part}`, (part) => {
       const [clock, { dataset }] = document.querySelectorAll("[data-clock], [data-timeline]");
       return Math.abs(clock.dataset.timeUs / dataset.toUs - part) < 0.02;

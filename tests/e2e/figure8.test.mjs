@@ -69,6 +69,8 @@ for (const { way, options, press } of WAYS) {
     await comparison.locator('[data-first-difference="node-0:2"]').waitFor();
     await press(page, comparison.getByRole("button", { name: "Close" }));
     await comparison.waitFor({ state: "hidden" });
+    // The focus returns in a later frame, and would take the next key away from its button.
+    await page.locator(".branches-open:focus").waitFor();
 
     // Share the branch. The link opens the same moment of the same run.
     await press(page, button("Share and save"));

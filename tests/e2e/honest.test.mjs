@@ -27,6 +27,8 @@ pageTest("After a click on a button, the space bar pauses the run, and does not 
   await page.getByRole("button", { name: "Send", exact: true }).click();
   await page.keyboard.press("Shift+Tab");
   await page.keyboard.press("Tab");
+  // The request may move the clock by a microsecond.
+  await frame(page);
   const before = await time(page);
   await page.keyboard.press("Space");
   await frame(page);

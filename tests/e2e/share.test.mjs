@@ -27,6 +27,9 @@ async function openShare(page) {
 
 async function openScenarios(page) {
   await page.getByRole("button", { name: "Library, script and files" }).click();
+  // The dialog gets its script in a later frame, which would mix with a text that is typed meanwhile.
+  await eventually(page, "the script", () => document.querySelector("#scenarios textarea")?.value);
+  await frame(page);
   return page.getByRole("dialog", { name: "Scenarios" });
 }
 
@@ -200,6 +203,9 @@ pageTest("At the end of a scenario, the page lists the expectations that did not
   const dialog = await openScenarios(page);
   await dialog.getByRole("textbox", { name: "Script of this run" }).fill(text);
   await dialog.getByRole("button", { name: "Run this script" }).click();
+  // The open dialog blocks the slider, and the scenario sets its own speed.
+  await dialog.waitFor({ state: "hidden" });
+  await frame(page);
   await speed(page, 80);
   await page.getByText("The scenario ends at 0.800 s: 1 of 2 expectations did not come true.").waitFor();
   await page.getByText("✕ at 0.800 s").waitFor();
