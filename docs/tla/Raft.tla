@@ -4,7 +4,18 @@
 (*                                                                               *)
 (* It says what a server may do, never when: timers, retries, leases, PreVote    *)
 (* and the order of messages decide which of the steps below is taken.           *)
-(* docs/testing.md tells what is left out and why.                               *)
+(*                                                                               *)
+(* It also leaves out:                                                           *)
+(* - heartbeats, CheckQuorum and transfers, which only decide when a step        *)
+(*   happens;                                                                    *)
+(* - reads, sessions and the state machine, which the histories of clients       *)
+(*   check;                                                                      *)
+(* - learners, except that they get entries;                                     *)
+(* - how a leader chooses the entries to send next;                              *)
+(* - chunks of snapshots: the last one installs the snapshot;                    *)
+(* - lost disks and rules left out: the checker skips scenarios with them;       *)
+(* - messages without effect, which count as lost;                               *)
+(* - liveness.                                                                   *)
 
 EXTENDS Naturals, Sequences, FiniteSets
 

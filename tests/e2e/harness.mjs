@@ -7,6 +7,26 @@
 //
 // A static server serves the page under a path. Each test also fails if the page writes an error to the console, throws
 // an exception, fails to load a file, or sends a request to another host.
+//
+// Tests and scripts may rely on these attributes of the page:
+//
+// | Element | Attributes |
+// |---|---|
+// | node | `data-node="node-0"`, `data-role` (`follower`, `pre-candidate`, `candidate`, `leader`, `down`, `paused`), `data-term`, `data-commit`, `data-last-index` |
+// | link | `data-link="node-0:node-1"`, `data-cut` |
+// | message | `data-message` (its id), `data-kind`, `data-from`, `data-to`, `data-motion`: `flying`, `held`, `lost` |
+// | log entry | `data-log="node-0:7"`, `data-term`, `data-state`: `unsynced`, `appended`, `committed`, `applied` |
+// | key in a state machine | `data-kv="node-0:city"` |
+// | clock | `data-clock`, `data-time-us`, `data-playing` |
+// | the run on the screen | `data-source`: `simulation`, `recording` or `live`; `data-lost="true"` while the node that reports a live cluster is silent |
+// | timeline | `data-timeline`, `data-from-us`, `data-to-us` (the visible span), `data-end-us` (the end of what is known); in it a slider named *Moment* |
+// | marks on the timeline, one SVG path for each kind | `data-mark`: `election`, `crash`, `restart`, `wipe`, `pause`, `cut`, `heal`, `violation` |
+// | bar of another branch; a click returns to it | `data-branch` (its name), `data-from-us`, `data-to-us` |
+// | row in the list of branches | `data-branch-row` (its name), `data-present` |
+// | space-time diagram | `data-diagram`, `data-from-us`, `data-to-us`; `data-lit` while the causes of the selected event are highlighted |
+// | operations in the diagram, one SVG path for each outcome | `data-look`: `read`, `write`, `open`, `rejected`, `unknown`, or `broken` (fits into no order of all operations) |
+// | odds | `data-odds`, `data-count` (futures); in it `data-chart`: `leader`, `commit`, `availability`, `broken`; an element with `data-seed` opens that future |
+// | comparison of two branches | `data-compare`; in it `data-first-difference="node-2:7"` (node, index), and `data-first` on the cells where two logs begin to differ |
 
 import assert from "node:assert/strict";
 import { readFile } from "node:fs/promises";

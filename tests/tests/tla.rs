@@ -264,7 +264,7 @@ fn a_changed_trace_is_rejected_where_it_was_changed() {
     assert_eq!(judge("changed", &behaviour), Verdict::Rejected(place));
 }
 
-/// The checker judges the whole library, except the scenarios that `docs/testing.md` lists.
+/// The checker judges the whole library, except scenarios that lose a disk or leave out a rule.
 #[test]
 fn the_library_is_judged() {
     let stems: Vec<&str> = judged().map(|(stem, _)| stem).collect();

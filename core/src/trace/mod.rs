@@ -13,6 +13,8 @@
 //! - `events` counts the lines before `end`. `hash` is the FNV-1a hash (64 bits, 16 hexadecimal digits) of all their
 //!   bytes, including the newline of each line: start with 14695981039346656037; for every byte, exclusive-or it in,
 //!   then multiply by 1099511628211, modulo 2^64.
+//!
+//! Two traces with equal hashes describe equal runs.
 
 pub mod parts;
 

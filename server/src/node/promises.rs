@@ -5,6 +5,8 @@
 //! promise was on the peer's stable storage when the peer made it. This node writes its record to disk some time later,
 //! with the next note of how far its log reaches. So after a restart it does not enforce the promises that it had not
 //! written yet.
+//!
+//! A leader acknowledges no entries, so its peers cannot detect a copy of its disk from its own term.
 
 use std::collections::BTreeMap;
 use std::sync::{MutexGuard, PoisonError};

@@ -1,4 +1,7 @@
 //! Decides when a snapshot is due (§7): after a number of entries or bytes.
+//!
+//! The limit in bytes is 64 MiB of writes, or more if the last snapshot was larger. A leader waits longer while a
+//! follower needs the log.
 
 use mini_raft_core::raft::NodeId;
 

@@ -86,7 +86,7 @@ impl FaultKind {
     ];
 
     /// An old copy of a disk is refused for certain only while all nodes that know more run and hear its node
-    /// (docs/operations.md, fault 21). These faults end no other process and disturb no link.
+    /// (docs/operations.md, Old copies). These faults end no other process and disturb no link.
     const BESIDE_RESTORE: [FaultKind; 4] = [Self::FullDisk, Self::SlowDisk, Self::Clock, Self::Restore];
 
     /// Draws a few kinds, so that some combinations become frequent in a run.

@@ -1,4 +1,11 @@
 //! Reserves disk space for a file that is written later.
+//!
+//! A node reserves each segment of its log in advance, so a full disk shows when a segment is full and the next one
+//! finds no room. Without room for a snapshot, the log continues. Reserved room does not help on a file system that
+//! copies on write.
+//!
+//! A write that found no room waits, and later writes wait behind it, including votes. So no node can be elected while
+//! the disks of a majority are full. A restart drops the waiting write, which nobody has acknowledged.
 
 use std::fs::File;
 use std::io;

@@ -1,7 +1,15 @@
-//! Clusters of real processes, and those faults of `docs/operations.md` that can be caused on one machine.
+//! Clusters of real processes, and those faults of `tests/data/faults.txt` that can be caused on one machine.
 //!
 //! Each test has its own cluster. As many tests run at a time as there are cores, because most of them wait most of the
 //! time. No test measures time: each waits for a state, with a generous deadline.
+//!
+//! Clients write and read registers, extend chains by compare-and-set, and write keys once, to read them back at the
+//! end.
+//!
+//! In most tests, the nodes themselves cut and slow down their links. In one, the kernel drops packets between Linux
+//! network namespaces; another fills a small file system in memory. Where the system does not allow that, these two are
+//! skipped. The hidden flag `--inject-disk-faults FILE` makes the disk of a node slow, full or broken:
+//! `server/src/storage/faults.rs` documents the file.
 
 mod busy;
 mod chaos_command;

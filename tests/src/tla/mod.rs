@@ -110,7 +110,7 @@ pub fn judged() -> impl Iterator<Item = (&'static str, Scenario)> {
     )
 }
 
-/// Whether a server loses its disk. The specification does not cover this: see `docs/testing.md`.
+/// Whether a server loses its disk. The specification does not cover this: see `docs/tla/Raft.tla`.
 pub fn loses_a_disk(scenario: &Scenario) -> bool {
     scenario.steps.iter().any(|step| matches!(step.command, Command::Wipe { .. }))
 }

@@ -32,7 +32,7 @@ pub struct Course {
     is_left: bool,
 }
 
-/// The progress, as a file has it.
+/// The progress, as a file has it. Files of earlier versions lack `practice`, `practice_missed` and `missed`.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 struct Saved {
     /// The version of the form.
@@ -52,13 +52,13 @@ struct Saved {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct Progress {
-    /// The current step.
+    /// The current step, counted from 0.
     pub at: usize,
     /// The prediction, in words.
     pub said: Option<String>,
     /// Whether the run has shown the answer.
     pub seen: bool,
-    /// The tasks that are solved.
+    /// The tasks that are solved, counted from 0.
     pub solved: Vec<usize>,
     /// Whether the answer was wrong.
     pub missed: bool,
