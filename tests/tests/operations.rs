@@ -1,5 +1,5 @@
-//! Checks that the manual for operators and authors of clients is complete. `docs/operations.md` must have every fault
-//! of `tests/data/faults.txt`, which names the tests of each; `docs/http-api.md` must have the code of every error.
+//! Checks that every fault of `tests/data/faults.txt` has its effect and its tests, and that `docs/http-api.md` has the
+//! code of every error.
 
 use mini_raft_tests::files::{files_below, root};
 
@@ -8,23 +8,22 @@ fn read(path: &str) -> String {
 }
 
 #[test]
-fn every_fault_has_tests_and_a_row() {
+fn every_fault_has_an_effect_and_tests() {
     let sources: Vec<String> = ["core/src", "server/src", "server/tests", "tests/tests"]
         .iter()
         .flat_map(|folder| files_below(folder, &[".rs"]))
         .map(|file| file.text)
         .collect();
-    let (faults, page) = (read("tests/data/faults.txt"), read("docs/operations.md"));
+    let faults = read("tests/data/faults.txt");
     let mut wrong = Vec::new();
-    let mut count = 0;
-    for (number, fault) in (1..).zip(faults.split("\n\n")) {
-        let mut lines = fault.lines();
-        let name = lines.next().and_then(|line| line.strip_prefix(&format!("{number} ")));
-        let name = name.unwrap_or_else(|| panic!("the faults are not numbered one after the other: {fault}"));
-        if !page.contains(&format!("{} {name} | ", start_of(number))) {
-            wrong.push(format!("docs/operations.md has no row {number} for {name:?}"));
+    // The first paragraph describes the file.
+    for (number, fault) in (1..).zip(faults.split("\n\n").skip(1)) {
+        assert!(fault.starts_with(&format!("{number} ")), "this fault should have number {number}: {fault}");
+        let (effect, tests): (Vec<&str>, Vec<&str>) =
+            fault.lines().skip(1).map(str::trim).partition(|line| line.starts_with('>'));
+        if effect.is_empty() {
+            wrong.push(format!("fault {number} does not say what happens"));
         }
-        let tests: Vec<&str> = lines.map(str::trim).collect();
         if tests.is_empty() {
             wrong.push(format!("fault {number} has no test"));
         }
@@ -33,15 +32,8 @@ fn every_fault_has_tests_and_a_row() {
                 wrong.push(format!("fault {number}: there is no test {test}"));
             }
         }
-        count = number;
     }
     assert!(wrong.is_empty(), "{}", wrong.join("\n"));
-    assert!(!page.contains(&start_of(count + 1)), "a fault of docs/operations.md has no tests");
-}
-
-/// Returns the beginning of a fault's row. Links lead to its anchor: `#fault-21`.
-fn start_of(number: usize) -> String {
-    format!("\n| <a id=\"fault-{number}\"></a>{number}.")
 }
 
 /// Whether the source has a test with this name.

@@ -16,18 +16,11 @@ struct Row {
     line: usize,
     file: String,
     function: String,
-    /// The test of a rule without a switch. For the others, the table of switches has the test.
-    test: Option<String>,
+    test: String,
     /// The target of the link to a script or scenario.
     shown_by: String,
     switch: Option<String>,
-}
-
-/// A row of the table of switches.
-struct Switch {
-    line: usize,
-    name: String,
-    test: String,
+    /// What follows the switch in its cell: the seed and the broken property, if the search found one.
     seed: String,
 }
 
@@ -57,29 +50,20 @@ fn rows_of<const COLUMNS: usize>(page: &str) -> Vec<(usize, [&str; COLUMNS])> {
     rows
 }
 
-/// Returns the rows of the tables of rules. Each has a rule with its switch below, a section, the code, and the script
-/// or scenario that shows the rule.
+/// Returns the rows of the tables of rules. Each has a rule with its switch and seed below, a section, the code, and
+/// the script or scenario that shows the rule, followed by the unit test if that has another name.
 fn rows() -> Vec<Row> {
     let page = page();
     let rows = rows_of(&page).into_iter().map(|(line, [rule, _section, code, shown_by])| {
         let [file, function] = &quoted(code)[..] else {
             panic!("line {line}: the code is a file and a function")
         };
-        let switch = rule.split_once("<br>").and_then(|(_, switch)| quoted(switch).pop());
+        let below = rule.split_once("<br>").map_or("", |(_, below)| below);
+        let switch = quoted(below).pop();
+        let seed = below.rsplit('`').next().unwrap_or_default().to_owned();
         let test = quoted(shown_by).pop().unwrap_or_else(|| panic!("line {line}: no test is named"));
-        let test = Some(test).filter(|_| switch.is_none());
         let shown_by = shown_by.split(['(', ')']).nth(1).unwrap_or_default().to_owned();
-        Row { line, file: file.clone(), function: function.clone(), test, shown_by, switch }
-    });
-    rows.collect()
-}
-
-/// Returns the rows of the table of switches.
-fn switches() -> Vec<Switch> {
-    let page = page();
-    let rows = rows_of(&page).into_iter().map(|(line, [switch, test, seed])| {
-        let one = |cell| quoted(cell).pop().unwrap_or_else(|| panic!("line {line}: a name is missing"));
-        Switch { line, name: one(switch), test: one(test), seed: seed.to_owned() }
+        Row { line, file: file.clone(), function: function.clone(), test, shown_by, switch, seed }
     });
     rows.collect()
 }
@@ -113,8 +97,7 @@ fn every_function_and_test_named_exists() {
             "line {line}: {file} has no function {function}"
         );
     }
-    let of_rules = rows.into_iter().filter_map(|row| Some((row.line, row.test?)));
-    for (line, test) in of_rules.chain(switches().into_iter().map(|row| (row.line, row.test))) {
+    for Row { line, test, .. } in rows {
         assert!(!bodies(&sources, &test).is_empty(), "line {line}: there is no test {test}");
     }
 }
@@ -140,8 +123,8 @@ fn every_script_and_scenario_named_exists() {
 #[test]
 fn every_test_beside_a_switch_leaves_its_rule_out() {
     let sources = sources();
-    for Switch { line, name, test, .. } in switches() {
-        let rule: Rule = name.parse().expect("a rule");
+    for Row { line, switch, test, .. } in rows() {
+        let Some(rule) = switch.map(|name| name.parse::<Rule>().expect("a rule")) else { continue };
         let variant = format!("Rule::{rule:?}");
         let names_rule = |body: &&str| body.contains(&variant) || body.contains(&format!("\"{rule}\""));
         assert!(
@@ -173,10 +156,8 @@ fn every_script_and_scenario_beside_a_switch_notices_when_its_rule_is_left_out()
 }
 
 #[test]
-fn every_switch_stands_below_its_rule_and_in_the_table() {
+fn every_switch_stands_below_its_rule() {
     let below: Vec<String> = rows().into_iter().filter_map(|row| row.switch).collect();
-    let listed: Vec<String> = switches().into_iter().map(|row| row.name).collect();
-    assert_eq!(below, listed, "the table has the order of the rules");
     for name in &below {
         assert!(name.parse::<Rule>().is_ok(), "there is no rule {name}");
     }
@@ -189,25 +170,21 @@ fn every_switch_stands_below_its_rule_and_in_the_table() {
 #[test]
 fn every_seed_is_that_of_the_search() {
     let found = mutants::rows();
-    let cell = |name: &str| {
-        let row = found.iter().find(|row| row.rule == name);
-        row.and_then(|row| Some(format!("{}: {}", row.seed?, row.wrong))).unwrap_or_default()
+    let seed_of = |row: &Row| {
+        let found = found.iter().find(|found| row.switch.as_ref() == Some(&found.rule));
+        found.and_then(|found| Some(format!(" ({}: {})", found.seed?, found.wrong))).unwrap_or_default()
     };
-    let stale: Vec<Switch> = switches().into_iter().filter(|row| row.seed != cell(&row.name)).collect();
+    let stale: Vec<Row> = rows().into_iter().filter(|row| row.seed != seed_of(row)).collect();
     if std::env::var_os("UPDATE_GOLDENFILES").is_none() {
         let lines: Vec<usize> = stale.iter().map(|row| row.line).collect();
         assert!(lines.is_empty(), "{PAGE}: the seeds of the lines {lines:?} are old: run `make mutants`");
         return;
     }
     let mut lines: Vec<String> = page().lines().map(str::to_owned).collect();
-    for Switch { line, name, .. } in stale {
-        let mut cells: Vec<&str> = lines[line - 1].split('|').collect();
-        let seed = match cell(&name) {
-            empty if empty.is_empty() => " ".to_owned(),
-            seed => format!(" {seed} "),
-        };
-        cells[3] = &seed;
-        lines[line - 1] = cells.join("|");
+    for row in &stale {
+        let line = &mut lines[row.line - 1];
+        // The first cell ends with the switch's closing backtick and the seed.
+        *line = line.replacen(&format!("`{} |", row.seed), &format!("`{} |", seed_of(row)), 1);
     }
     fs::write(root().join(PAGE), lines.join("\n") + "\n").expect("the page can be written");
 }
