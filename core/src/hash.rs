@@ -30,23 +30,23 @@ impl Fnv1a {
 ///
 /// It distinguishes contents that differ by accident, but does not protect against deliberate collisions.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct Hasher {
+pub(crate) struct FieldHasher {
     state: Fnv1a,
 }
 
-impl Hasher {
-    pub(crate) fn new() -> Hasher {
-        Hasher { state: Fnv1a::new() }
+impl FieldHasher {
+    pub(crate) fn new() -> FieldHasher {
+        FieldHasher { state: Fnv1a::new() }
     }
 
     /// Adds a field and its length to the hash, so that `ab`, `c` differs from `a`, `bc`.
-    pub(crate) fn field(self, bytes: &[u8]) -> Hasher {
-        Hasher { state: self.state.bytes(bytes) }.number(bytes.len() as u64)
+    pub(crate) fn field(self, bytes: &[u8]) -> FieldHasher {
+        FieldHasher { state: self.state.bytes(bytes) }.number(bytes.len() as u64)
     }
 
     /// Adds a number to the hash.
-    pub(crate) fn number(self, number: u64) -> Hasher {
-        Hasher { state: self.state.bytes(&number.to_le_bytes()) }
+    pub(crate) fn number(self, number: u64) -> FieldHasher {
+        FieldHasher { state: self.state.bytes(&number.to_le_bytes()) }
     }
 
     /// Returns the hash.
@@ -71,7 +71,7 @@ mod tests {
 
     #[test]
     fn where_a_field_ends_counts() {
-        let hash = |fields: [&[u8]; 2]| Hasher::new().field(fields[0]).field(fields[1]).finish();
+        let hash = |fields: [&[u8]; 2]| FieldHasher::new().field(fields[0]).field(fields[1]).finish();
         assert_ne!(hash([b"ab", b"c"]), hash([b"a", b"bc"]));
     }
 }

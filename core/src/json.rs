@@ -11,8 +11,8 @@ use serde_json::ser::{CharEscape, Formatter};
 
 use crate::time::Micros;
 
-/// Appends a command as a JSON value; null if the bytes are no command.
-pub(crate) type CommandForm = fn(&mut String, &[u8]);
+/// Appends what a command asks for, as a JSON value; null for bytes that are no command.
+pub type CommandForm = fn(&mut String, &[u8]);
 
 /// Converts a value to JSON. Byte arrays are commands, which `command` writes.
 pub(crate) fn told(value: &impl Serialize, command: CommandForm) -> String {

@@ -10,10 +10,10 @@ use std::sync::Arc;
 #[derive(Clone, Debug)]
 pub(crate) struct LongMap<K, V> {
     /// The parts in order. No part is empty.
-    parts: Vec<Part<K, V>>,
+    parts: Vec<Bucket<K, V>>,
 }
 
-type Part<K, V> = Arc<Vec<(K, V)>>;
+type Bucket<K, V> = Arc<Vec<(K, V)>>;
 
 /// Maximum number of keys in a part.
 const PART_MAX: usize = 64;
@@ -112,7 +112,7 @@ impl<K: Ord + Clone, V: Clone> LongMap<K, V> {
     where
         K: Borrow<Q>,
     {
-        let begins_before = |part: &Part<K, V>| part[0].0.borrow() <= key;
+        let begins_before = |part: &Bucket<K, V>| part[0].0.borrow() <= key;
         let part = self.parts.partition_point(begins_before).saturating_sub(1);
         let entries = self.parts.get(part).map_or(&[][..], |part| part);
         (part, entries.binary_search_by(|(other, _)| other.borrow().cmp(key)))

@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use crate::kv::ClientId;
 use crate::raft::{Fact, Index, RoleName};
-use crate::sim::event::{Event, EventKind, Payload};
+use crate::sim::event::{Event, EventKind, NetworkPayload};
 use crate::time::Micros;
 
 /// The length of the window in seconds, including the current one.
@@ -205,8 +205,8 @@ fn start_of(second: u64) -> Micros {
     Micros(second.saturating_mul(SECOND.0))
 }
 
-fn is_peer(payload: &Payload) -> bool {
-    matches!(payload, Payload::Peer(_))
+fn is_peer(payload: &NetworkPayload) -> bool {
+    matches!(payload, NetworkPayload::Peer(_))
 }
 
 impl Counts {
@@ -324,7 +324,7 @@ mod tests {
 
         fn message(&mut self, millis: u64, dropped: bool) {
             let message = Message { from: NodeId(0), to: NodeId(1), term: Term(1), body: Body::TimeoutNow };
-            let payload = Arc::new(Payload::Peer(message));
+            let payload = Arc::new(NetworkPayload::Peer(message));
             let (from, to) = (Endpoint::Node(NodeId(0)), Endpoint::Node(NodeId(1)));
             let kind = if dropped {
                 EventKind::Drop { message: 0, from, to, payload, why: DropReason::Lost }

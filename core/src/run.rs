@@ -8,7 +8,7 @@ mod wishes;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use wishes::Wishes;
+use wishes::OpenWishes;
 
 use crate::check::Checks;
 use crate::judge::{Judge, Standing};
@@ -26,20 +26,20 @@ pub struct Run {
     /// The steps with their times: first those already done, then those still to come.
     steps: Arc<Vec<(Micros, Command)>>,
     /// The origin of each step.
-    origins: Arc<Vec<Origin>>,
+    origins: Arc<Vec<StepOrigin>>,
     /// How many steps are done.
     done: usize,
     /// How many steps and items of the agenda are done.
     items: u64,
     /// The time of the last item of the agenda that is done.
     last_item_at: Option<Micros>,
-    wishes: Wishes,
+    wishes: OpenWishes,
     judges: Vec<Judge>,
 }
 
 /// The origin of a step.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Origin {
+enum StepOrigin {
     /// The scenario, at this place.
     Scenario(usize),
     /// A person. The number is that of the deed, from 1.
@@ -67,7 +67,7 @@ impl Run {
         let checks = Checks::new(&setup);
         let (origins, steps) = in_order
             .into_iter()
-            .map(|((at, place), command)| (Origin::Scenario(place), (at, command)))
+            .map(|((at, place), command)| (StepOrigin::Scenario(place), (at, command)))
             .unzip();
         let first = events.len();
         let mut run = Run {
@@ -79,7 +79,7 @@ impl Run {
             done: 0,
             items: 0,
             last_item_at: None,
-            wishes: Wishes::default(),
+            wishes: OpenWishes::default(),
             judges: Vec::new(),
         };
         run.check(first, None, events);
@@ -97,7 +97,7 @@ impl Run {
             done: 0,
             items: 0,
             last_item_at: None,
-            wishes: Wishes::default(),
+            wishes: OpenWishes::default(),
             judges: Vec::new(),
         }
     }
@@ -206,7 +206,7 @@ impl Run {
     /// The last deed of a person so far.
     pub fn last_deed(&self) -> Option<Deed> {
         let past = &self.origins[..self.done];
-        let last = past.iter().rposition(|origin| matches!(origin, Origin::Person(_)))?;
+        let last = past.iter().rposition(|origin| matches!(origin, StepOrigin::Person(_)))?;
         let place =
             past[..last].iter().rposition(|origin| *origin != past[last]).map_or(0, |before| before + 1);
         let commands = self.steps[place..=last].iter().map(|(_, command)| command.clone()).collect();
@@ -224,8 +224,8 @@ impl Run {
     /// journal.
     pub fn act(&mut self, commands: &[Command], events: &mut Vec<Event>) -> Result<(), String> {
         let number = self.origins[..self.done].iter().fold(0, |most, origin| match origin {
-            Origin::Person(number) => most.max(*number),
-            Origin::Scenario(_) => most,
+            StepOrigin::Person(number) => most.max(*number),
+            StepOrigin::Scenario(_) => most,
         });
         commands.iter().try_for_each(|command| self.obey(command, number + 1, events))
     }
@@ -253,7 +253,7 @@ impl Run {
         let first = events.len();
         self.world.command(command, events)?;
         Arc::make_mut(&mut self.steps).insert(self.done, (at, command.clone()));
-        Arc::make_mut(&mut self.origins).insert(self.done, Origin::Person(number));
+        Arc::make_mut(&mut self.origins).insert(self.done, StepOrigin::Person(number));
         self.done += 1;
         self.items += 1;
         self.check(first, Some(self.done - 1), events);
@@ -300,7 +300,8 @@ impl Run {
 
     /// Removes a person's later actions. The scenario's steps stay.
     pub(crate) fn forget_later_actions(&mut self) {
-        let is_kept = |place: usize| place < self.done || matches!(self.origins[place], Origin::Scenario(_));
+        let is_kept =
+            |place: usize| place < self.done || matches!(self.origins[place], StepOrigin::Scenario(_));
         let kept: Vec<usize> = (0..self.steps.len()).filter(|place| is_kept(*place)).collect();
         if kept.len() < self.steps.len() {
             let steps = kept.iter().map(|place| self.steps[*place].clone()).collect();
@@ -318,8 +319,8 @@ impl Run {
         self.done += 1;
         // A saved run has a person's actions as steps of its scenario. Both runs must report a refusal with the same event.
         let step = match origin {
-            Origin::Scenario(step) => step,
-            Origin::Person(_) => self.done - 1,
+            StepOrigin::Scenario(step) => step,
+            StepOrigin::Person(_) => self.done - 1,
         };
         if let Err(why) = self.world.command(command, events) {
             self.world.add_event(None, EventKind::Skipped { step, why }, events);

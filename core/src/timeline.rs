@@ -49,7 +49,7 @@ const STEP_MAX: Micros = Micros::from_millis(60_000);
 pub struct Timeline {
     present: Run,
     /// The furthest position that the run has reached.
-    end: Mark,
+    end: RunPosition,
     /// The older checkpoints, by time. The first is the start of the run.
     old: Vec<Arc<Run>>,
     old_interval: u64,
@@ -62,7 +62,7 @@ pub struct Timeline {
 
 /// A position in a run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-struct Mark {
+struct RunPosition {
     at: Micros,
     items: u64,
     events: u64,
@@ -81,7 +81,7 @@ impl Timeline {
 
     fn of_run(present: Run) -> Timeline {
         Timeline {
-            end: Mark::of(&present),
+            end: RunPosition::of(&present),
             old: vec![Arc::new(present.clone())],
             old_interval: OLD_INTERVAL_EVENTS,
             recent: Vec::new(),
@@ -302,7 +302,7 @@ impl Timeline {
         }
         self.give_up_future();
         self.present = run;
-        self.end = Mark::of(&self.present);
+        self.end = RunPosition::of(&self.present);
         self.handed = self.end.events;
         Ok(())
     }
@@ -313,7 +313,7 @@ impl Timeline {
         self.old.retain(|run| run.items() <= items);
         self.recent.retain(|run| run.items() <= items);
         self.present.forget_later_actions();
-        self.end = Mark::of(&self.present);
+        self.end = RunPosition::of(&self.present);
         self.handed = self.end.events;
     }
 
@@ -361,8 +361,8 @@ impl Timeline {
     }
 
     fn extend_end(&mut self) {
-        let Mark { at, items, events } = Mark::of(&self.present);
-        self.end = Mark {
+        let RunPosition { at, items, events } = RunPosition::of(&self.present);
+        self.end = RunPosition {
             at: self.end.at.max(at),
             items: self.end.items.max(items),
             events: self.end.events.max(events),
@@ -409,8 +409,8 @@ impl Timeline {
     }
 }
 
-impl Mark {
-    fn of(run: &Run) -> Mark {
-        Mark { at: run.now(), items: run.items(), events: run.world().event_count() }
+impl RunPosition {
+    fn of(run: &Run) -> RunPosition {
+        RunPosition { at: run.now(), items: run.items(), events: run.world().event_count() }
     }
 }

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use mini_raft_core::scenario::{Scenario, library};
 use mini_raft_core::sim::event::MessageKind;
-use mini_raft_core::sim::{Event, EventKind, Payload, World};
+use mini_raft_core::sim::{Event, EventKind, NetworkPayload, World};
 use mini_raft_core::swarm;
 use mini_raft_server::wire::codec::{decode, decode_json, encode, encode_json};
 
@@ -40,7 +40,7 @@ fn carry_all(scenario: &Scenario, carried: &mut BTreeMap<&'static str, u64>) {
     loop {
         for Event { kind, .. } in events.drain(..) {
             let EventKind::Send { payload, .. } = kind else { continue };
-            let Payload::Peer(message) = &*payload else { continue };
+            let NetworkPayload::Peer(message) = &*payload else { continue };
             assert_eq!(decode(&encode(message)).as_ref(), Ok(message));
             assert_eq!(decode_json(encode_json(message).as_bytes()).as_ref(), Ok(message));
             *carried.entry(payload.kind().as_str()).or_default() += 1;

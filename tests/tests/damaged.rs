@@ -6,7 +6,7 @@
 
 use std::sync::Arc;
 
-use mini_raft_core::kv::{self, ClientId, Command, Op};
+use mini_raft_core::kv::{self, ClientId, KvCommand, Op};
 use mini_raft_core::replay::Reader;
 use mini_raft_core::run::Run;
 use mini_raft_core::scenario::{Scenario, library};
@@ -63,7 +63,7 @@ proptest! {
     fn a_damaged_snapshot_is_refused_or_sound(clients in 0u64..40, damage in Damage::some()) {
         let _alone = memory::alone();
         let bytes = damaged(&snapshot(clients), &damage);
-        if let Ok(machine) = memory::bounded_by(&ALLOCATOR, bytes.len(), || kv::Machine::restore(&bytes)) {
+        if let Ok(machine) = memory::bounded_by(&ALLOCATOR, bytes.len(), || kv::KvMachine::restore(&bytes)) {
             prop_assert_eq!(&*machine.snapshot(), &bytes[..]);
         }
     }
@@ -71,7 +71,7 @@ proptest! {
 
 /// Returns the snapshot of a state machine with sessions for this many clients.
 fn snapshot(clients: u64) -> Vec<u8> {
-    let mut machine = kv::Machine::new();
+    let mut machine = kv::KvMachine::new();
     for client in 0..clients {
         let (key, value) = (format!("key-{}", client % 7).into(), format!("value {client}").into());
         let op = match client % 3 {
@@ -80,7 +80,7 @@ fn snapshot(clients: u64) -> Vec<u8> {
             _ => Op::Cas { key, expected: None, value },
         };
         let command =
-            Command { client: ClientId::new(&format!("c{client}")), request: client, op, stamp: None };
+            KvCommand { client: ClientId::new(&format!("c{client}")), request: client, op, stamp: None };
         machine.apply(&command.encode());
     }
     machine.snapshot().to_vec()

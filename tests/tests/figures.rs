@@ -6,7 +6,7 @@ use std::sync::Arc;
 use mini_raft_core::kv::Outcome;
 use mini_raft_core::raft::{Body, EntryId, Fact, NodeId, Term};
 use mini_raft_core::sim::event::{MessageKind, SnapshotOrigin};
-use mini_raft_core::sim::{Endpoint, EventKind, Payload};
+use mini_raft_core::sim::{Endpoint, EventKind, NetworkPayload};
 use mini_raft_core::time::Micros;
 use mini_raft_tests::played::Played;
 
@@ -113,7 +113,9 @@ fn transfer_does_not_wait_for_a_timeout() {
 fn retried_command_is_in_the_log_twice() {
     let played = Played::to_end("client_retry_applied_once");
     let attempts = played.events.iter().filter(|event| match &event.kind {
-        EventKind::Deliver { payload, .. } => matches!(&**payload, Payload::Request { request: 1, .. }),
+        EventKind::Deliver { payload, .. } => {
+            matches!(&**payload, NetworkPayload::Request { request: 1, .. })
+        }
         _ => false,
     });
     assert!(attempts.count() >= 2);
@@ -176,7 +178,7 @@ fn aligned_timers_split_the_vote() {
     let played = Played::to_end("election_split_vote_resolves");
     let candidates = played.events.iter().filter(|event| match &event.kind {
         EventKind::Send { payload, to: Endpoint::Node(NodeId(0)), .. } => {
-            matches!(&**payload, Payload::Peer(message)
+            matches!(&**payload, NetworkPayload::Peer(message)
                 if matches!(message.body, Body::RequestVote(_)) && message.term == Term(1))
         }
         _ => false,

@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 use mini_raft_core::metrics::{Metrics, WINDOW_SECONDS};
 use mini_raft_core::raft::{Fact, Index, NodeId, RoleName, Term};
 use mini_raft_core::sim::event::SnapshotOrigin;
-use mini_raft_core::sim::{Event, EventKind, Payload};
+use mini_raft_core::sim::{Event, EventKind, NetworkPayload};
 use mini_raft_core::time::Micros;
 use mini_raft_tests::played::{Played, builtin};
 
@@ -217,8 +217,8 @@ fn test_metrics_tracking() {
     assert!(view.operations > 300 && view.elections_in_all >= 2 && view.dropped > 50);
 }
 
-fn is_peer(payload: &Payload) -> bool {
-    matches!(payload, Payload::Peer(_))
+fn is_peer(payload: &NetworkPayload) -> bool {
+    matches!(payload, NetworkPayload::Peer(_))
 }
 
 fn became_leader(event: &Event) -> bool {

@@ -33,7 +33,7 @@ pub use message::{message, message_fields, message_name};
 
 use self::number::fill;
 
-use mini_raft_core::kv::{ClientId, Command, Op};
+use mini_raft_core::kv::{ClientId, KvCommand, Op};
 use mini_raft_core::raft::{EntryId, Index, NodeId, Payload, RoleName, Term};
 use mini_raft_core::sim::command::Target;
 use mini_raft_core::time::Micros;
@@ -243,7 +243,7 @@ pub fn payload_label(payload: &Payload) -> String {
     match payload {
         Payload::Noop => "no-op".to_owned(),
         Payload::Configuration(_) => "config".to_owned(),
-        Payload::Command(bytes) => Command::decode(bytes)
+        Payload::Command(bytes) => KvCommand::decode(bytes)
             .map_or_else(|_| plural(bytes.len() as u64, "byte", "bytes"), |command| op_label(&command.op)),
     }
 }
@@ -255,7 +255,7 @@ pub fn payload(payload: &Payload) -> String {
             format!("configuration: {} vote", names(configuration.voters()))
         }
         Payload::Noop => "no-op: the entry with which a leader begins its term".to_owned(),
-        Payload::Command(bytes) => Command::decode(bytes).map_or_else(
+        Payload::Command(bytes) => KvCommand::decode(bytes).map_or_else(
             |_| format!("a command of {}", plural(bytes.len() as u64, "byte", "bytes")),
             |command| op(&command.op),
         ),

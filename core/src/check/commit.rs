@@ -5,8 +5,8 @@ use std::sync::Arc;
 
 use super::lineage::Lineage;
 use super::property::Property;
-use super::report::Report;
-use super::server::{Server, Servers};
+use super::report::EventViolations;
+use super::server::{KnownServer, KnownServers};
 use crate::raft::{Configuration, EntryId, Fact, Index, NodeId, RoleName, Term};
 use crate::sim::event::{Event, EventKind, SnapshotOrigin};
 
@@ -48,9 +48,9 @@ impl Commits {
     pub(super) fn observe(
         &mut self,
         event: &Event,
-        servers: &Servers,
+        servers: &KnownServers,
         lineage: &Lineage,
-        report: &mut Report<'_>,
+        report: &mut EventViolations<'_>,
     ) {
         let Some(node) = event.node else {
             return;
@@ -93,7 +93,7 @@ impl Commits {
         term: Term,
         log_end: EntryId,
         lineage: &Lineage,
-        report: &mut Report<'_>,
+        report: &mut EventViolations<'_>,
     ) {
         let Some((earlier, committed)) = self.by_term.range(..term).next_back() else {
             return;
@@ -106,11 +106,11 @@ impl Commits {
     fn commits(
         &mut self,
         leader: NodeId,
-        server: Server,
+        server: KnownServer,
         index: Index,
-        servers: &Servers,
+        servers: &KnownServers,
         lineage: &Lineage,
-        report: &mut Report<'_>,
+        report: &mut EventViolations<'_>,
     ) {
         let term = server.role_term;
         let Some(entry) = lineage.at(server.log_end, index) else {
@@ -146,9 +146,9 @@ impl Commits {
         &self,
         leader: NodeId,
         entry: EntryId,
-        servers: &Servers,
+        servers: &KnownServers,
         lineage: &Lineage,
-        report: &mut Report<'_>,
+        report: &mut EventViolations<'_>,
     ) {
         // A disk that was wiped counts with the log that it had before.
         let holds = |id: NodeId| {
@@ -185,7 +185,7 @@ fn incomplete(
     earlier: Term,
     committed: EntryId,
     common: Index,
-    report: &mut Report<'_>,
+    report: &mut EventViolations<'_>,
 ) {
     let first = common.next();
     let missing = if first == committed.index {
@@ -201,7 +201,7 @@ fn incomplete(
     );
 }
 
-fn never_back(node: NodeId, what: &str, before: Index, after: Index, report: &mut Report<'_>) {
+fn never_back(node: NodeId, what: &str, before: Index, after: Index, report: &mut EventViolations<'_>) {
     if after < before {
         report.broken(
             Property::CommitMonotonic,
@@ -212,7 +212,7 @@ fn never_back(node: NodeId, what: &str, before: Index, after: Index, report: &mu
     }
 }
 
-fn applies(node: NodeId, before: Index, index: Index, report: &mut Report<'_>) {
+fn applies(node: NodeId, before: Index, index: Index, report: &mut EventViolations<'_>) {
     if index != before.next() {
         report.broken(
             Property::CommitMonotonic,

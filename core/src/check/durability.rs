@@ -6,14 +6,14 @@ use std::collections::BTreeMap;
 use super::commit::Commits;
 use super::lineage::Lineage;
 use super::property::Property;
-use super::report::Report;
-use super::server::{Server, Servers};
+use super::report::EventViolations;
+use super::server::{KnownServer, KnownServers};
 use crate::raft::{AppendOutcome, Body, EntryId, HardState, Index, Message, NodeId, Term};
-use crate::sim::event::{Endpoint, Event, EventKind, Payload};
+use crate::sim::event::{Endpoint, Event, EventKind, NetworkPayload};
 
 /// The known state of each server's disk, besides the end of its log.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Durability {
+pub(super) struct DurabilityCheck {
     votes: BTreeMap<NodeId, Votes>,
     /// The truncations that each server has made in memory, but perhaps not on its disk yet.
     may_lose: BTreeMap<NodeId, Cuts>,
@@ -39,14 +39,14 @@ struct Votes {
 /// The number of remembered votes of each server. A server that was paused may still send old votes.
 const VOTES_REMEMBERED: usize = 128;
 
-impl Durability {
+impl DurabilityCheck {
     pub(super) fn observe(
         &mut self,
         event: &Event,
-        servers: &Servers,
+        servers: &KnownServers,
         lineage: &Lineage,
         commits: &Commits,
-        report: &mut Report<'_>,
+        report: &mut EventViolations<'_>,
     ) {
         let Some(node) = event.node else {
             return;
@@ -62,7 +62,7 @@ impl Durability {
                 votes.forgotten = votes.forgotten.max(Term(current_term.0.saturating_sub(1)));
             }
             EventKind::Send { to: Endpoint::Node(to), payload, .. } => {
-                let Payload::Peer(message) = &**payload else {
+                let NetworkPayload::Peer(message) = &**payload else {
                     return;
                 };
                 self.tells(node, *to, message, report);
@@ -116,7 +116,7 @@ impl Durability {
         }
     }
 
-    fn tells(&self, voter: NodeId, candidate: NodeId, message: &Message, report: &mut Report<'_>) {
+    fn tells(&self, voter: NodeId, candidate: NodeId, message: &Message, report: &mut EventViolations<'_>) {
         let Body::RequestVoteReply(reply) = &message.body else {
             return;
         };
@@ -136,7 +136,7 @@ impl Durability {
         }
     }
 
-    fn finds_vote(&self, node: NodeId, found: HardState, report: &mut Report<'_>) {
+    fn finds_vote(&self, node: NodeId, found: HardState, report: &mut EventViolations<'_>) {
         let last = self.votes.get(&node).and_then(|votes| votes.by_term.last_key_value());
         let Some((term, candidate)) = last else {
             return;
@@ -166,7 +166,13 @@ pub(super) fn acknowledged(body: &Body) -> Option<Index> {
     }
 }
 
-fn acknowledges(node: NodeId, server: Server, index: Index, lineage: &Lineage, report: &mut Report<'_>) {
+fn acknowledges(
+    node: NodeId,
+    server: KnownServer,
+    index: Index,
+    lineage: &Lineage,
+    report: &mut EventViolations<'_>,
+) {
     let durable = lineage.common(server.log_end, server.disk_end);
     if durable < index {
         report.broken(
@@ -181,12 +187,12 @@ fn acknowledges(node: NodeId, server: Server, index: Index, lineage: &Lineage, r
 /// Checks that committed entries do not disappear from a disk, unless they were truncated before.
 fn loses(
     node: NodeId,
-    server: Server,
+    server: KnownServer,
     last: EntryId,
     kept: Option<Index>,
     lineage: &Lineage,
     committed: EntryId,
-    report: &mut Report<'_>,
+    report: &mut EventViolations<'_>,
 ) {
     let before = lineage.common(server.disk_end, committed);
     let before = kept.map_or(before, |kept| kept.min(before));
@@ -203,7 +209,13 @@ fn loses(
     }
 }
 
-fn finds_log(node: NodeId, server: Server, last: EntryId, lineage: &Lineage, report: &mut Report<'_>) {
+fn finds_log(
+    node: NodeId,
+    server: KnownServer,
+    last: EntryId,
+    lineage: &Lineage,
+    report: &mut EventViolations<'_>,
+) {
     let found = lineage.common(last, server.disk_end);
     // The disk may or may not have made the truncations that were made in memory.
     let kept = server.disk_end.index.min(server.uncut);

@@ -3,9 +3,9 @@
 use std::collections::BTreeMap;
 
 use super::property::Property;
-use super::report::Report;
+use super::report::EventViolations;
 use crate::raft::{Body, Fact, HardState, NodeId, RoleName, Term};
-use crate::sim::event::{Endpoint, Event, EventKind, Payload};
+use crate::sim::event::{Endpoint, Event, EventKind, NetworkPayload};
 
 /// The leaders and votes of each term, and the term of each server.
 ///
@@ -17,12 +17,12 @@ use crate::sim::event::{Endpoint, Event, EventKind, Payload};
 pub(super) struct Elections {
     leaders: BTreeMap<Term, NodeId>,
     votes: BTreeMap<(Term, NodeId), NodeId>,
-    terms: BTreeMap<NodeId, Terms>,
+    terms: BTreeMap<NodeId, ServerTerms>,
 }
 
 /// The terms of one server.
 #[derive(Clone, Copy, Debug, Default)]
-struct Terms {
+struct ServerTerms {
     /// The last term in which the server was seen since it started.
     current: Term,
     /// The last term in which the server made a promise that must survive a crash: a vote or an acknowledgement.
@@ -33,7 +33,7 @@ struct Terms {
 const TERMS_REMEMBERED: usize = 512;
 
 impl Elections {
-    pub(super) fn observe(&mut self, event: &Event, report: &mut Report<'_>) {
+    pub(super) fn observe(&mut self, event: &Event, report: &mut EventViolations<'_>) {
         let Some(node) = event.node else {
             return;
         };
@@ -54,7 +54,7 @@ impl Elections {
                 self.promises(node, *term);
             }
             EventKind::Send { to: Endpoint::Node(to), payload, .. } => {
-                let Payload::Peer(message) = &**payload else {
+                let NetworkPayload::Peer(message) = &**payload else {
                     return;
                 };
                 match &message.body {
@@ -91,7 +91,7 @@ impl Elections {
         self.is_in(node, event.term, report);
     }
 
-    fn leads(&mut self, node: NodeId, term: Term, report: &mut Report<'_>) {
+    fn leads(&mut self, node: NodeId, term: Term, report: &mut EventViolations<'_>) {
         let leader = *self.leaders.entry(term).or_insert(node);
         if leader != node {
             report.broken(
@@ -106,7 +106,7 @@ impl Elections {
         }
     }
 
-    fn votes(&mut self, voter: NodeId, term: Term, candidate: NodeId, report: &mut Report<'_>) {
+    fn votes(&mut self, voter: NodeId, term: Term, candidate: NodeId, report: &mut EventViolations<'_>) {
         let first = *self.votes.entry((term, voter)).or_insert(candidate);
         if first != candidate {
             report.broken(
@@ -129,7 +129,7 @@ impl Elections {
         terms.promised = terms.promised.max(term);
     }
 
-    fn is_in(&mut self, node: NodeId, term: Term, report: &mut Report<'_>) {
+    fn is_in(&mut self, node: NodeId, term: Term, report: &mut EventViolations<'_>) {
         let terms = self.terms.entry(node).or_default();
         if term < terms.current {
             report.broken(
@@ -142,7 +142,7 @@ impl Elections {
         terms.current = term;
     }
 
-    fn restarts(&mut self, node: NodeId, found: HardState, report: &mut Report<'_>) {
+    fn restarts(&mut self, node: NodeId, found: HardState, report: &mut EventViolations<'_>) {
         let terms = self.terms.entry(node).or_default();
         if found.current_term < terms.promised {
             report.broken(

@@ -3,12 +3,14 @@
 use std::sync::Arc;
 
 use super::Checks;
-use crate::kv::{ClientId, Command, Machine, Op, Outcome};
+use crate::kv::{ClientId, KvCommand, KvMachine, Op, Outcome};
 use crate::raft::{
     AppendEntriesReply, AppendOutcome, Body, Entry, EntryId, Fact, HardState, Incarnation, Index,
-    InstallSnapshotReply, Message, NodeId, Payload as EntryPayload, RoleName, RoleReason, Term, VoteReply,
+    InstallSnapshotReply, Message, NodeId, Payload, RoleName, RoleReason, Term, VoteReply,
 };
-use crate::sim::event::{ClientAnswer, ClientError, Endpoint, Event, EventKind, Payload, SnapshotOrigin};
+use crate::sim::event::{
+    ClientAnswer, ClientError, Endpoint, Event, EventKind, NetworkPayload, SnapshotOrigin,
+};
 use crate::sim::setup::Setup;
 use crate::time::Micros;
 
@@ -21,7 +23,7 @@ pub(super) struct History {
     next_seq: u64,
     node_terms: [u64; 3],
     /// The state machine of each server, which [`applies`](History::applies) runs.
-    pub(super) machines: [Machine; 3],
+    pub(super) machines: [KvMachine; 3],
 }
 
 /// An entry by term and index.
@@ -102,7 +104,7 @@ impl History {
     }
 
     /// The server appends an entry with a command to its log.
-    pub(super) fn appends_command(&mut self, node: u32, id: Id, command: &Command) -> &mut History {
+    pub(super) fn appends_command(&mut self, node: u32, id: Id, command: &KvCommand) -> &mut History {
         self.on(node, EventKind::Append { entries: Arc::from([entry(id, command)]) })
     }
 
@@ -131,7 +133,7 @@ impl History {
     }
 
     /// The server applies a command to its state machine.
-    pub(super) fn applies(&mut self, node: u32, id: Id, command: &Command) -> &mut History {
+    pub(super) fn applies(&mut self, node: u32, id: Id, command: &KvCommand) -> &mut History {
         let machine = &mut self.machines[node as usize];
         let outcome = Some(machine.apply(&command.encode()));
         let digest = machine.digest();
@@ -139,7 +141,7 @@ impl History {
     }
 
     /// The server applies a command to its state machine without regard to sessions.
-    pub(super) fn applies_without_session(&mut self, node: u32, id: Id, command: &Command) -> &mut History {
+    pub(super) fn applies_without_session(&mut self, node: u32, id: Id, command: &KvCommand) -> &mut History {
         let machine = &mut self.machines[node as usize];
         let outcome = Some(machine.apply_with(&command.encode(), false));
         let digest = machine.digest();
@@ -187,7 +189,7 @@ impl History {
     pub(super) fn says(&mut self, from: u32, to: u32, body: Body) -> &mut History {
         let term = Term(self.node_terms[from as usize]);
         let message = Message { from: NodeId(from), to: NodeId(to), term, body };
-        self.sends(from, Endpoint::Node(NodeId(to)), Payload::Peer(message))
+        self.sends(from, Endpoint::Node(NodeId(to)), NetworkPayload::Peer(message))
     }
 
     /// The server tells a client the outcome of its request.
@@ -200,7 +202,7 @@ impl History {
     ) -> &mut History {
         let client = ClientId::new(client);
         let answer = ClientAnswer::Done { outcome, index: Index(1) };
-        self.sends(node, Endpoint::Client(client.clone()), Payload::Reply { client, request, answer })
+        self.sends(node, Endpoint::Client(client.clone()), NetworkPayload::Reply { client, request, answer })
     }
 
     /// A client begins an operation.
@@ -221,7 +223,7 @@ impl History {
         self.on(0, EventKind::Return { client, request, op: op.clone(), result, served_by })
     }
 
-    fn sends(&mut self, from: u32, to: Endpoint, payload: Payload) -> &mut History {
+    fn sends(&mut self, from: u32, to: Endpoint, payload: NetworkPayload) -> &mut History {
         let kind = EventKind::Send {
             message: self.next_seq,
             from: Endpoint::Node(NodeId(from)),
@@ -246,7 +248,7 @@ impl History {
         let hard_state =
             HardState { current_term: Term(term), voted_for: voted_for.map(NodeId), forgetful: None };
         let kind = EventKind::Restart { hard_state, last: id(last), snapshot_index: Index::ZERO };
-        self.machines[node as usize] = Machine::new();
+        self.machines[node as usize] = KvMachine::new();
         self.in_term(node, term).on(node, kind)
     }
 
@@ -260,9 +262,9 @@ impl History {
 }
 
 /// Returns the command with which `client` appends `value` to the key `log`, as its request `request`.
-pub(super) fn append(client: &str, request: u64, value: &str) -> Command {
+pub(super) fn append(client: &str, request: u64, value: &str) -> KvCommand {
     let op = Op::Append { key: "log".into(), value: value.into() };
-    Command { client: ClientId::new(client), request, op, stamp: None }
+    KvCommand { client: ClientId::new(client), request, op, stamp: None }
 }
 
 fn id((term, index): Id) -> EntryId {
@@ -270,9 +272,9 @@ fn id((term, index): Id) -> EntryId {
 }
 
 fn noop((term, index): Id) -> Entry {
-    Entry { term: Term(term), index: Index(index), payload: EntryPayload::Noop }
+    Entry { term: Term(term), index: Index(index), payload: Payload::Noop }
 }
 
-fn entry((term, index): Id, command: &Command) -> Entry {
-    Entry { term: Term(term), index: Index(index), payload: EntryPayload::Command(command.encode()) }
+fn entry((term, index): Id, command: &KvCommand) -> Entry {
+    Entry { term: Term(term), index: Index(index), payload: Payload::Command(command.encode()) }
 }

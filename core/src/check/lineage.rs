@@ -11,20 +11,20 @@
 use std::collections::BTreeMap;
 
 use super::sequence::Sequence;
-use crate::hash::Hasher;
+use crate::hash::FieldHasher;
 use crate::raft::{Entry, EntryId, Index, NodeId, Payload, Term};
 
 /// The known entries of all logs.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Lineage {
-    terms: BTreeMap<Term, Line>,
+    terms: BTreeMap<Term, TermEntries>,
     /// Whether logs had entries before the recording began.
     began_late: bool,
 }
 
 /// The entries of one term.
 #[derive(Clone, Debug)]
-struct Line {
+struct TermEntries {
     first: Index,
     /// The entry before the first one. It has a lower term, or the same term if the beginning of the term was not
     /// recorded.
@@ -72,7 +72,7 @@ impl Lineage {
             let origin = if has_ancestors { before } else { EntryId::ZERO };
             let mut contents = Sequence::starting_at(entry.index.0);
             contents.push(content(&entry.payload));
-            let line = Line { first: entry.index, before: origin, contents };
+            let line = TermEntries { first: entry.index, before: origin, contents };
             self.terms.insert(entry.term, line);
             return if in_order { Ok(()) } else { Err(Mismatch::OutOfOrder) };
         };
@@ -153,7 +153,7 @@ impl Lineage {
     }
 }
 
-impl Line {
+impl TermEntries {
     /// Returns the entry before the one at `index`, if this term has one there.
     fn before_index(&self, term: Term, index: Index) -> Option<EntryId> {
         let previous = EntryId { term, index: index.prev() };
@@ -168,12 +168,12 @@ impl Line {
 /// Returns a hash of an entry's content.
 pub(super) fn content(payload: &Payload) -> u64 {
     match payload {
-        Payload::Noop => Hasher::new().number(0).finish(),
-        Payload::Command(command) => Hasher::new().number(1).field(command).finish(),
+        Payload::Noop => FieldHasher::new().number(0).finish(),
+        Payload::Command(command) => FieldHasher::new().number(1).field(command).finish(),
         Payload::Configuration(configuration) => {
             let sets = [configuration.voters(), configuration.outgoing(), configuration.learners()];
             let numbers = sets.into_iter().flat_map(|set| std::iter::once(set.len() as u64).chain(ids(set)));
-            numbers.fold(Hasher::new().number(2), Hasher::number).finish()
+            numbers.fold(FieldHasher::new().number(2), FieldHasher::number).finish()
         }
     }
 }

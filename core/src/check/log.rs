@@ -2,13 +2,18 @@
 
 use super::lineage::{Lineage, Mismatch};
 use super::property::Property;
-use super::report::Report;
-use super::server::{Server, Servers};
+use super::report::EventViolations;
+use super::server::{KnownServer, KnownServers};
 use crate::raft::{Entry, EntryId, Index, NodeId};
 use crate::sim::event::{Event, EventKind, SnapshotOrigin};
 
 /// Checks a change of a log, and records new entries.
-pub(super) fn observe(event: &Event, servers: &Servers, lineage: &mut Lineage, report: &mut Report<'_>) {
+pub(super) fn observe(
+    event: &Event,
+    servers: &KnownServers,
+    lineage: &mut Lineage,
+    report: &mut EventViolations<'_>,
+) {
     let Some(node) = event.node else {
         return;
     };
@@ -38,7 +43,7 @@ pub(super) fn observe(event: &Event, servers: &Servers, lineage: &mut Lineage, r
 }
 
 /// Returns the first index that this event removes from a log, and how it does so; `None` if it removes nothing.
-fn loss(server: Server, kind: &EventKind, lineage: &Lineage) -> Option<(Index, String)> {
+fn loss(server: KnownServer, kind: &EventKind, lineage: &Lineage) -> Option<(Index, String)> {
     let end = server.log_end;
     match kind {
         EventKind::Truncate { from } if *from <= end.index => {
@@ -59,7 +64,13 @@ fn loss(server: Server, kind: &EventKind, lineage: &Lineage) -> Option<(Index, S
 }
 
 /// Records the entries that follow `before` in a log.
-fn append(node: NodeId, before: EntryId, entries: &[Entry], lineage: &mut Lineage, report: &mut Report<'_>) {
+fn append(
+    node: NodeId,
+    before: EntryId,
+    entries: &[Entry],
+    lineage: &mut Lineage,
+    report: &mut EventViolations<'_>,
+) {
     let mut before = before;
     for entry in entries {
         if let Err(mismatch) = lineage.add(before, entry) {

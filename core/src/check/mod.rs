@@ -30,20 +30,24 @@ mod state;
 mod history;
 
 pub use property::Property;
-pub use report::Status;
+pub use report::PropertyStatus;
 
 use crate::raft::{Configuration, Index};
 use crate::sim::event::{Event, EventKind, Violation};
 use crate::sim::setup::{LOG_ENTRIES_MAX, Setup};
 
 use commit::Commits;
-use durability::Durability;
+use durability::DurabilityCheck;
 use election::Elections;
 use lineage::Lineage;
 use linearizability::Histories;
-use report::{Report, Reports};
-use server::Servers;
+use report::{EventViolations, Reports};
+use server::KnownServers;
 use state::States;
+
+/// The former name of [`PropertyStatus`].
+#[deprecated(note = "use `PropertyStatus`")]
+pub type Status = PropertyStatus;
 
 /// The number of entries before the last committed one whose content and outcome the checks remember.
 const ENTRIES_REMEMBERED: u64 = 2 * LOG_ENTRIES_MAX;
@@ -51,11 +55,11 @@ const ENTRIES_REMEMBERED: u64 = 2 * LOG_ENTRIES_MAX;
 /// All checks, and the violations found so far.
 #[derive(Clone, Debug)]
 pub struct Checks {
-    servers: Servers,
+    servers: KnownServers,
     lineage: Lineage,
     elections: Elections,
     commits: Commits,
-    durability: Durability,
+    durability: DurabilityCheck,
     states: States,
     histories: Histories,
     reports: Reports,
@@ -66,11 +70,11 @@ impl Checks {
     pub fn new(setup: &Setup) -> Checks {
         let configuration = Configuration::of_size(setup.nodes);
         Checks {
-            servers: Servers::new(&configuration),
+            servers: KnownServers::new(&configuration),
             lineage: Lineage::default(),
             elections: Elections::default(),
             commits: Commits::new(configuration),
-            durability: Durability::default(),
+            durability: DurabilityCheck::default(),
             states: States::default(),
             histories: Histories::default(),
             reports: Reports::default(),
@@ -89,13 +93,13 @@ impl Checks {
     /// Takes the next event and returns the violations that it shows.
     ///
     /// Pass every event of the run, in the order of [`Event::seq`]. Events that are violations themselves are ignored.
-    /// For each property, only the first [`Status::REPORTED_MAX`] violations are returned, but all are counted.
+    /// For each property, only the first [`PropertyStatus::REPORTED_MAX`] violations are returned, but all are counted.
     pub fn observe(&mut self, event: &Event) -> Vec<Violation> {
         if matches!(event.kind, EventKind::Violation(_)) {
             return Vec::new();
         }
         let judges_histories = self.judges(Property::Linearizability);
-        let mut report = Report::new(&mut self.reports, event.seq);
+        let mut report = EventViolations::new(&mut self.reports, event.seq);
         // Each check sees the servers as they were before the event.
         self.elections.observe(event, &mut report);
         log::observe(event, &self.servers, &mut self.lineage, &mut report);
@@ -132,7 +136,7 @@ impl Checks {
     }
 
     /// Returns how often a property was violated so far.
-    pub fn status(&self, property: Property) -> Status {
+    pub fn status(&self, property: Property) -> PropertyStatus {
         self.reports.status(property)
     }
 
@@ -172,9 +176,9 @@ mod tests {
         history.leads(0, 1).appends(0, &[(1, 1)]);
         let mut branch = history.checks().clone();
         history.leads(1, 1);
-        assert_eq!(branch.status(Property::ElectionSafety), Status::default());
+        assert_eq!(branch.status(Property::ElectionSafety), PropertyStatus::default());
         let status = history.checks().status(Property::ElectionSafety);
-        assert_eq!(status, Status { violations: 1, first: Some(2) });
+        assert_eq!(status, PropertyStatus { violations: 1, first: Some(2) });
         assert!(branch.violations().is_empty());
         let violation = history.checks().violations()[0].1.clone();
         let told = Event {
@@ -213,7 +217,7 @@ mod tests {
         }
         assert_eq!(history.checks().status(Property::ElectionSafety).violations, 50);
         let kept = history.checks().violations().len() as u64;
-        assert_eq!(kept, Status::REPORTED_MAX);
+        assert_eq!(kept, PropertyStatus::REPORTED_MAX);
         assert_eq!(history.broken(), ["election-safety"]);
         assert!(Property::ALL.iter().any(|property| history.checks().status(*property).holds()));
     }

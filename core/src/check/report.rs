@@ -6,14 +6,14 @@ use crate::sim::event::Violation;
 
 /// The number of violations of a property, and the first one.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct Status {
+pub struct PropertyStatus {
     /// The number of violations, including those that were not reported.
     pub violations: u64,
     /// The number of the event that showed the first violation.
     pub first: Option<u64>,
 }
 
-impl Status {
+impl PropertyStatus {
     /// The maximum number of reported violations of one property. One violation often causes others at every later
     /// step, and the first ones show the cause.
     pub const REPORTED_MAX: u64 = 20;
@@ -28,7 +28,7 @@ impl Status {
 #[derive(Clone, Debug, Default)]
 pub(super) struct Reports {
     violations: Vec<(u64, Violation)>,
-    statuses: [Status; Property::ALL.len()],
+    statuses: [PropertyStatus; Property::ALL.len()],
 }
 
 impl Reports {
@@ -36,21 +36,21 @@ impl Reports {
         &self.violations
     }
 
-    pub(super) fn status(&self, property: Property) -> Status {
+    pub(super) fn status(&self, property: Property) -> PropertyStatus {
         self.statuses[property as usize]
     }
 }
 
 /// The violations that one event shows.
-pub(super) struct Report<'a> {
+pub(super) struct EventViolations<'a> {
     reports: &'a mut Reports,
     event_seq: u64,
     before: usize,
 }
 
-impl<'a> Report<'a> {
-    pub(super) fn new(reports: &'a mut Reports, event_seq: u64) -> Report<'a> {
-        Report { before: reports.violations.len(), reports, event_seq }
+impl<'a> EventViolations<'a> {
+    pub(super) fn new(reports: &'a mut Reports, event_seq: u64) -> EventViolations<'a> {
+        EventViolations { before: reports.violations.len(), reports, event_seq }
     }
 
     /// Records a violation. `detail` is a sentence with the evidence.
@@ -64,7 +64,7 @@ impl<'a> Report<'a> {
         let status = &mut self.reports.statuses[property as usize];
         status.violations += 1;
         status.first.get_or_insert(self.event_seq);
-        if status.violations <= Status::REPORTED_MAX {
+        if status.violations <= PropertyStatus::REPORTED_MAX {
             let violation = Violation {
                 property: property.name(),
                 detail,

@@ -8,13 +8,13 @@ use crate::sim::event::{Event, EventKind, SnapshotOrigin};
 
 /// The known state of all servers.
 #[derive(Clone, Debug)]
-pub(super) struct Servers {
-    by_id: BTreeMap<NodeId, Server>,
+pub(super) struct KnownServers {
+    by_id: BTreeMap<NodeId, KnownServer>,
 }
 
 /// The known state of one server.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Server {
+pub(super) struct KnownServer {
     pub(super) role: RoleName,
     /// The term in which the server has this role.
     pub(super) role_term: Term,
@@ -36,9 +36,9 @@ pub(super) struct Server {
     pub(super) older_snapshot_index: Index,
 }
 
-impl Servers {
-    pub(super) fn new(configuration: &Configuration) -> Servers {
-        Servers { by_id: configuration.voters().iter().map(|id| (*id, Server::EMPTY)).collect() }
+impl KnownServers {
+    pub(super) fn new(configuration: &Configuration) -> KnownServers {
+        KnownServers { by_id: configuration.voters().iter().map(|id| (*id, KnownServer::EMPTY)).collect() }
     }
 
     /// Returns whether the server's state is unknown, because it has no event in the recording yet.
@@ -47,19 +47,20 @@ impl Servers {
     }
 
     /// Returns the known state of a server. A server without events is empty.
-    pub(super) fn get(&self, id: NodeId) -> Server {
-        self.by_id.get(&id).copied().unwrap_or(Server::EMPTY)
+    pub(super) fn get(&self, id: NodeId) -> KnownServer {
+        self.by_id.get(&id).copied().unwrap_or(KnownServer::EMPTY)
     }
 
-    pub(super) fn iter(&self) -> impl Iterator<Item = (NodeId, &Server)> {
+    pub(super) fn iter(&self) -> impl Iterator<Item = (NodeId, &KnownServer)> {
         self.by_id.iter().map(|(id, server)| (*id, server))
     }
 
     /// Returns the last entry that every server has compacted, and that the log on each disk has in common with the
     /// committed log. No server will ever go back before it.
     pub(super) fn compacted(&self, committed: EntryId, lineage: &Lineage) -> EntryId {
-        let kept =
-            |server: &Server| server.older_snapshot_index.min(lineage.common(server.disk_end, committed));
+        let kept = |server: &KnownServer| {
+            server.older_snapshot_index.min(lineage.common(server.disk_end, committed))
+        };
         let index = self.by_id.values().map(kept).min().unwrap_or(Index::ZERO);
         lineage.at(committed, index).unwrap_or(EntryId::ZERO)
     }
@@ -67,13 +68,13 @@ impl Servers {
     /// Updates the known state with an event.
     pub(super) fn update(&mut self, event: &Event, lineage: &Lineage) {
         if let Some(id) = event.node {
-            self.by_id.entry(id).or_insert(Server::EMPTY).update(&event.kind, lineage);
+            self.by_id.entry(id).or_insert(KnownServer::EMPTY).update(&event.kind, lineage);
         }
     }
 }
 
-impl Server {
-    const EMPTY: Server = Server {
+impl KnownServer {
+    const EMPTY: KnownServer = KnownServer {
         role: RoleName::Follower,
         role_term: Term::ZERO,
         log_end: EntryId::ZERO,
@@ -130,7 +131,7 @@ impl Server {
                 let log_end = node.last_log();
                 let on_disk =
                     node.entries.iter().rev().map(Entry::id).find(|id| id.index <= node.durable_index);
-                *self = Server {
+                *self = KnownServer {
                     role: node.role,
                     role_term: node.hard_state.current_term,
                     log_end,
@@ -154,7 +155,7 @@ impl Server {
                 self.older_snapshot_index = *snapshot_index;
             }
             EventKind::Wipe => {
-                *self = Server { wiped_end: self.wiped_end.max(self.disk_end), ..Server::EMPTY };
+                *self = KnownServer { wiped_end: self.wiped_end.max(self.disk_end), ..KnownServer::EMPTY };
             }
             _ => {}
         }

@@ -4,21 +4,21 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::lineage::content;
 use super::property::Property;
-use super::report::Report;
+use super::report::EventViolations;
 use super::sequence::Sequence;
-use crate::kv::{ClientId, Command, Machine, Outcome};
-use crate::raft::{Entry, Index, NodeId, Payload as EntryPayload, Term};
-use crate::sim::event::{ClientAnswer, Event, EventKind, Payload};
+use crate::kv::{ClientId, KvCommand, KvMachine, Outcome};
+use crate::raft::{Entry, Index, NodeId, Payload, Term};
+use crate::sim::event::{ClientAnswer, Event, EventKind, NetworkPayload};
 
 /// The first server to apply an index defines the expected entry and its outcome there. A separate state machine
 /// recognizes retried requests, and knows their first outcome.
 #[derive(Clone, Debug)]
 pub(super) struct States {
-    machine: Machine,
+    machine: KvMachine,
     /// The last applied request of each client and its outcome. They are never forgotten.
     last: BTreeMap<ClientId, (u64, Outcome)>,
     /// The applied entries, by index.
-    applied: Sequence<Applied>,
+    applied: Sequence<AppliedEntry>,
     /// The digest of each server's state, if it is known.
     digests: BTreeMap<NodeId, u64>,
     /// The servers whose state differs from that of the others. This is reported once, until their state is the same
@@ -28,7 +28,7 @@ pub(super) struct States {
 
 /// An applied entry and its outcome.
 #[derive(Clone, Debug)]
-struct Applied {
+struct AppliedEntry {
     by: NodeId,
     term: Term,
     content: u64,
@@ -52,7 +52,7 @@ struct Retry {
 impl Default for States {
     fn default() -> States {
         States {
-            machine: Machine::new(),
+            machine: KvMachine::new(),
             last: BTreeMap::new(),
             applied: Sequence::starting_at(1),
             digests: BTreeMap::new(),
@@ -62,7 +62,7 @@ impl Default for States {
 }
 
 impl States {
-    pub(super) fn observe(&mut self, event: &Event, report: &mut Report<'_>) {
+    pub(super) fn observe(&mut self, event: &Event, report: &mut EventViolations<'_>) {
         let Some(node) = event.node else {
             return;
         };
@@ -72,7 +72,7 @@ impl States {
                 self.digests.insert(node, *digest);
             }
             EventKind::Send { payload, .. } => {
-                if let Payload::Reply { client, request, answer: ClientAnswer::Done { outcome, .. } } =
+                if let NetworkPayload::Reply { client, request, answer: ClientAnswer::Done { outcome, .. } } =
                     &**payload
                 {
                     self.tells(node, client, *request, outcome, report);
@@ -110,7 +110,7 @@ impl States {
         entry: &Entry,
         outcome: Option<&Outcome>,
         digest: u64,
-        report: &mut Report<'_>,
+        report: &mut EventViolations<'_>,
     ) {
         let index = entry.index.0;
         let before = self
@@ -119,7 +119,7 @@ impl States {
             .or_else(|| self.applied.get(index.saturating_sub(1)).map(|applied| &applied.digest))
             .copied();
         if index == self.applied.end() {
-            let applied = Applied {
+            let applied = AppliedEntry {
                 by: node,
                 term: entry.term,
                 content: content(&entry.payload),
@@ -144,11 +144,11 @@ impl States {
 
     /// Applies the entry to the separate state machine. Returns the request if it is a repeated one.
     fn apply(&mut self, entry: &Entry) -> Option<Retry> {
-        let EntryPayload::Command(bytes) = &entry.payload else {
+        let Payload::Command(bytes) = &entry.payload else {
             return None;
         };
-        let command = Command::decode(bytes).ok().filter(|command| command.request > 0);
-        let Some(Command { client, request, .. }) = command else {
+        let command = KvCommand::decode(bytes).ok().filter(|command| command.request > 0);
+        let Some(KvCommand { client, request, .. }) = command else {
             // A request without a number cannot be told from its repetition.
             return None;
         };
@@ -165,7 +165,14 @@ impl States {
 
     /// Checks that a client is told the outcome that its request had when it was applied. Reads are not checked,
     /// because they are not in the log.
-    fn tells(&self, node: NodeId, client: &ClientId, request: u64, told: &Outcome, report: &mut Report<'_>) {
+    fn tells(
+        &self,
+        node: NodeId,
+        client: &ClientId,
+        request: u64,
+        told: &Outcome,
+        report: &mut EventViolations<'_>,
+    ) {
         if matches!(told, Outcome::Value(_) | Outcome::Expired(_)) {
             return;
         }
@@ -188,7 +195,7 @@ impl States {
 }
 
 /// Returns whether others applied the same entry at this index, so that only the outcome can differ.
-fn is_state_alone(entry: &Entry, applied: &Applied) -> bool {
+fn is_state_alone(entry: &Entry, applied: &AppliedEntry) -> bool {
     applied.term == entry.term && applied.content == content(&entry.payload)
 }
 
@@ -199,7 +206,7 @@ fn compare(
     outcome: Option<&Outcome>,
     digest: u64,
     before: Option<u64>,
-    applied: &Applied,
+    applied: &AppliedEntry,
 ) -> Option<(Property, String)> {
     let id = entry.id();
     let by = applied.by;
@@ -242,11 +249,11 @@ fn compare(
 #[cfg(test)]
 mod tests {
     use super::super::history::{History, append};
-    use crate::kv::{ClientId, Command, Op, Outcome};
+    use crate::kv::{ClientId, KvCommand, Op, Outcome};
 
-    fn swap(request: u64, expected: Option<&str>, value: &str) -> Command {
+    fn swap(request: u64, expected: Option<&str>, value: &str) -> KvCommand {
         let op = Op::Cas { key: "k".into(), expected: expected.map(Into::into), value: value.into() };
-        Command { client: ClientId::new("c1"), request, op, stamp: None }
+        KvCommand { client: ClientId::new("c1"), request, op, stamp: None }
     }
 
     /// Two servers that apply different entries at the same index violate state-machine-safety.

@@ -15,7 +15,7 @@ use crate::check::Property;
 use crate::raft::{AppendOutcome, Body, Fact, RoleName};
 use crate::run::Run;
 use crate::scenario::{Check, Scenario};
-use crate::sim::event::Payload;
+use crate::sim::event::NetworkPayload;
 use crate::sim::{Event, EventKind, Setup};
 use crate::swarm::{Exercise, Wrong, examine};
 use crate::time::Micros;
@@ -211,7 +211,7 @@ fn play(scenario: &Scenario, setup: Setup, is_last: impl Fn(&Event) -> bool) -> 
 fn is_promise(event: &Event) -> bool {
     match &event.kind {
         EventKind::Send { payload, .. } => match &**payload {
-            Payload::Peer(message) => match &message.body {
+            NetworkPayload::Peer(message) => match &message.body {
                 Body::RequestVoteReply(reply) => reply.vote_granted,
                 Body::AppendEntriesReply(reply) => matches!(reply.outcome, AppendOutcome::Success { .. }),
                 _ => false,

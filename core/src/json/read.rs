@@ -9,7 +9,7 @@ use crate::text::Quoted;
 
 /// Why a text is not valid JSON.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) struct Fault {
+pub(crate) struct SyntaxError {
     /// The line, from 1.
     pub(crate) line: usize,
     /// The column of that line at which the reader stopped, in characters, from 1.
@@ -20,7 +20,7 @@ pub(crate) struct Fault {
 
 /// Reads a text that is one JSON value and nothing else. Skips a byte-order mark at the start, which some editors
 /// write.
-pub(crate) fn parse(text: &str) -> Result<Value, Fault> {
+pub(crate) fn parse(text: &str) -> Result<Value, SyntaxError> {
     let text = text.strip_prefix('\u{feff}').unwrap_or(text);
     let error = match serde_json::from_str(text) {
         Ok(Strict(value)) => return Ok(value),
@@ -39,7 +39,7 @@ pub(crate) fn parse(text: &str) -> Result<Value, Fault> {
     };
     let line = read.matches('\n').count() + 1;
     let column = read.rsplit('\n').next().unwrap_or_default().chars().count() + 1;
-    Err(Fault { line, column, problem })
+    Err(SyntaxError { line, column, problem })
 }
 
 /// Recognizes common mistakes at the position where the reader stopped.
@@ -166,7 +166,7 @@ mod tests {
             ("{“a”: 1}", "1:2 JSON has its texts in straight double quotes, as in \"text\""),
             ("{\"a\": 'b'}", "1:7 JSON has its texts in straight double quotes, as in \"text\""),
         ] {
-            let Fault { line, column, problem } = parse(text).expect_err("this is no JSON");
+            let SyntaxError { line, column, problem } = parse(text).expect_err("this is no JSON");
             assert_eq!(format!("{line}:{column} {problem}"), expected);
         }
         let fault = parse(&"[".repeat(100_000)).expect_err("it is too deep");
@@ -176,7 +176,7 @@ mod tests {
     #[test]
     fn a_byte_order_mark_is_skipped_and_counts_as_no_column() {
         assert_eq!(parse("\u{feff}[]"), Ok(Value::Array(Vec::new())));
-        let Fault { line, column, .. } = parse("\u{feff}[").expect_err("it has no end");
+        let SyntaxError { line, column, .. } = parse("\u{feff}[").expect_err("it has no end");
         assert_eq!((line, column), (1, 2));
         assert!(parse("\u{feff}\u{feff}[]").is_err() && parse("[\u{feff}]").is_err());
     }

@@ -15,7 +15,7 @@ mod tests;
 use std::sync::Arc;
 
 pub use part::is_like;
-use part::{Part, View};
+use part::{CheckPart, Evidence};
 
 use crate::scenario::{Check, Unmet};
 use crate::sim::{Event, World};
@@ -27,7 +27,7 @@ pub struct Judge {
     check: Arc<Check>,
     /// The judge sees nothing before this moment.
     from: Micros,
-    whole: Part,
+    whole: CheckPart,
     /// When the check was true for the first time.
     met_at: Option<Micros>,
 }
@@ -46,7 +46,7 @@ pub enum Standing {
 impl Judge {
     /// A judge that sees what happens from this moment on.
     pub fn new(check: Check, from: Micros) -> Judge {
-        Judge { check: Arc::new(check), from, whole: Part::new(from), met_at: None }
+        Judge { check: Arc::new(check), from, whole: CheckPart::new(from), met_at: None }
     }
 
     /// When the check was true for the first time, if it has been.
@@ -65,7 +65,7 @@ impl Judge {
         if at < self.from {
             return;
         }
-        self.whole.update(&self.check, &View { at, world, broken, events });
+        self.whole.update(&self.check, &Evidence { at, world, broken, events });
         if self.met_at.is_none() && self.whole.holds() {
             self.met_at = Some(self.whole.since());
         }

@@ -8,7 +8,7 @@ use crate::trace;
 
 /// Everything that a judge can see at one moment of a run.
 #[derive(Clone, Copy)]
-pub(super) struct View<'a> {
+pub(super) struct Evidence<'a> {
     pub(super) at: Micros,
     pub(super) world: &'a World,
     /// The names of the properties that were broken so far.
@@ -19,7 +19,7 @@ pub(super) struct View<'a> {
 
 /// What is known of one part of a check.
 #[derive(Clone, Debug)]
-pub(super) struct Part {
+pub(super) struct CheckPart {
     /// The part sees nothing before this moment.
     began: Micros,
     /// Whether it has seen nothing yet.
@@ -28,7 +28,7 @@ pub(super) struct Part {
     /// The moment from which `truth` has had its present value.
     since: Micros,
     /// The parts of which this part consists. For a sequence, these are only the parts that have begun.
-    parts: Vec<Part>,
+    parts: Vec<CheckPart>,
 }
 
 /// Whether something is true, and whether that can change.
@@ -51,9 +51,9 @@ impl Truth {
     }
 }
 
-impl Part {
-    pub(super) fn new(began: Micros) -> Part {
-        Part { began, is_new: true, truth: Truth::default(), since: began, parts: Vec::new() }
+impl CheckPart {
+    pub(super) fn new(began: Micros) -> CheckPart {
+        CheckPart { began, is_new: true, truth: Truth::default(), since: began, parts: Vec::new() }
     }
 
     pub(super) fn holds(&self) -> bool {
@@ -68,7 +68,7 @@ impl Part {
         self.since
     }
 
-    pub(super) fn update(&mut self, check: &Check, view: &View<'_>) {
+    pub(super) fn update(&mut self, check: &Check, view: &Evidence<'_>) {
         if self.truth.is_settled {
             return;
         }
@@ -80,7 +80,7 @@ impl Part {
     }
 
     /// Returns whether the check is true now, and the moment since when, in case that has changed.
-    fn look(&mut self, check: &Check, view: &View<'_>) -> (Truth, Micros) {
+    fn look(&mut self, check: &Check, view: &Evidence<'_>) -> (Truth, Micros) {
         match check {
             Check::Event(wanted) => {
                 let happened = view.events.iter().any(|event| is_like(wanted, event));
@@ -98,19 +98,19 @@ impl Part {
                 let parts = self.update_all(list, view);
                 let is_lost = parts.iter().any(|part| part.is_settled() && !part.holds());
                 let truth = Truth {
-                    holds: parts.iter().all(Part::holds),
-                    is_settled: is_lost || parts.iter().all(Part::is_settled),
+                    holds: parts.iter().all(CheckPart::holds),
+                    is_settled: is_lost || parts.iter().all(CheckPart::is_settled),
                 };
-                (truth, parts.iter().map(Part::since).max().unwrap_or(view.at))
+                (truth, parts.iter().map(CheckPart::since).max().unwrap_or(view.at))
             }
             Check::Any(list) => {
                 let parts = self.update_all(list, view);
                 let is_won = parts.iter().any(|part| part.is_settled() && part.holds());
                 let truth = Truth {
-                    holds: parts.iter().any(Part::holds),
-                    is_settled: is_won || parts.iter().all(Part::is_settled),
+                    holds: parts.iter().any(CheckPart::holds),
+                    is_settled: is_won || parts.iter().all(CheckPart::is_settled),
                 };
-                let true_since = parts.iter().filter(|part| part.holds()).map(Part::since).min();
+                let true_since = parts.iter().filter(|part| part.holds()).map(CheckPart::since).min();
                 (truth, true_since.unwrap_or(view.at))
             }
             Check::Then(list) => self.look_at_sequence(list, view),
@@ -127,11 +127,11 @@ impl Part {
         }
     }
 
-    fn look_at_sequence(&mut self, list: &[Check], view: &View<'_>) -> (Truth, Micros) {
+    fn look_at_sequence(&mut self, list: &[Check], view: &Evidence<'_>) -> (Truth, Micros) {
         let (mut view, mut began) = (*view, self.began);
         for (place, check) in list.iter().enumerate() {
             if place == self.parts.len() {
-                self.parts.push(Part::new(began));
+                self.parts.push(CheckPart::new(began));
             }
             let is_last_begun = place + 1 == self.parts.len();
             let part = &mut self.parts[place];
@@ -148,16 +148,16 @@ impl Part {
         (Truth::FOREVER, began)
     }
 
-    fn look_within(&mut self, guard: &Check, check: &Check, view: &View<'_>) -> (Truth, Micros) {
+    fn look_within(&mut self, guard: &Check, check: &Check, view: &Evidence<'_>) -> (Truth, Micros) {
         let mut view = *view;
         if self.parts.is_empty() {
-            self.parts = vec![Part::new(self.began); 2];
+            self.parts = vec![CheckPart::new(self.began); 2];
         }
         let [guarding, within] = &mut self.parts[..] else { return (Truth::default(), view.at) };
         let mut goes_on = guarding.holds();
         guarding.update(guard, &view);
         if guarding.is_settled() && !guarding.holds() {
-            *guarding = Part::new(view.at);
+            *guarding = CheckPart::new(view.at);
             view.events = &[];
             guarding.update(guard, &view);
             goes_on = false;
@@ -166,7 +166,7 @@ impl Part {
             return (Truth::default(), view.at);
         }
         if !goes_on {
-            *within = Part::new(guarding.since);
+            *within = CheckPart::new(guarding.since);
             view.events = &[];
         }
         within.update(check, &view);
@@ -174,9 +174,9 @@ impl Part {
     }
 
     /// Shows the parts of a part everything that there is to see.
-    fn update_all(&mut self, list: &[Check], view: &View<'_>) -> &[Part] {
+    fn update_all(&mut self, list: &[Check], view: &Evidence<'_>) -> &[CheckPart] {
         if self.parts.is_empty() {
-            self.parts = vec![Part::new(self.began); list.len()];
+            self.parts = vec![CheckPart::new(self.began); list.len()];
         }
         for (part, check) in self.parts.iter_mut().zip(list) {
             part.update(check, view);

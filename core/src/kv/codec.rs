@@ -6,7 +6,7 @@
 
 use std::sync::Arc;
 
-use super::command::{ClientId, Command, Op, Outcome, Stamp};
+use super::command::{ClientId, KvCommand, Op, Outcome, Stamp};
 use crate::raft::Bytes;
 use crate::time::Micros;
 
@@ -47,10 +47,10 @@ pub enum DecodeError {
     Order,
 }
 
-impl Command {
+impl KvCommand {
     /// Returns the bytes of this command for the log.
     pub fn encode(&self) -> Bytes {
-        let mut writer = Writer::new();
+        let mut writer = Encoder::new();
         writer.text(&self.client.0);
         writer.number(self.request);
         let tag = match &self.op {
@@ -84,7 +84,7 @@ impl Command {
     /// # Errors
     ///
     /// Returns an error if the bytes are not a valid command.
-    pub fn decode(bytes: &[u8]) -> Result<Command, DecodeError> {
+    pub fn decode(bytes: &[u8]) -> Result<KvCommand, DecodeError> {
         let mut reader = CommandReader::new(bytes)?;
         let client = ClientId(reader.text()?);
         let request = reader.number()?;
@@ -106,18 +106,18 @@ impl Command {
             _ => return Err(DecodeError::Tag { of: "operation", tag }),
         };
         reader.finish()?;
-        Ok(Command { client, request, op, stamp })
+        Ok(KvCommand { client, request, op, stamp })
     }
 }
 
 /// Writes values one after the other.
-pub(super) struct Writer {
+pub(super) struct Encoder {
     bytes: Vec<u8>,
 }
 
-impl Writer {
-    pub(super) fn new() -> Writer {
-        Writer { bytes: vec![VERSION] }
+impl Encoder {
+    pub(super) fn new() -> Encoder {
+        Encoder { bytes: vec![VERSION] }
     }
 
     pub(super) fn tag(&mut self, tag: u8) {
@@ -306,24 +306,24 @@ pub(super) mod tests {
 
     /// Returns commands of few clients, with few keys and small request numbers, so that many concern the same request
     /// or key.
-    pub(in crate::kv) fn command() -> impl Strategy<Value = Command> {
+    pub(in crate::kv) fn command() -> impl Strategy<Value = KvCommand> {
         let client = "c[1-3]".prop_map(|name| ClientId::new(&name));
         (client, prop_oneof![1..5u64, any::<u64>()], op(), proptest::option::of(stamp()))
-            .prop_map(|(client, request, op, stamp)| Command { client, request, op, stamp })
+            .prop_map(|(client, request, op, stamp)| KvCommand { client, request, op, stamp })
     }
 
     proptest! {
         /// An encoded command decodes to the same command.
         #[test]
         fn command_round_trip(command in command()) {
-            prop_assert_eq!(Command::decode(&command.encode()), Ok(command));
+            prop_assert_eq!(KvCommand::decode(&command.encode()), Ok(command));
         }
 
         /// Each command has only one valid form.
         #[test]
         fn command_has_one_form(bytes in proptest::collection::vec(any::<u8>(), 0..40)) {
             let versioned = [&[VERSION], &bytes[..]].concat();
-            if let Ok(command) = Command::decode(&versioned) {
+            if let Ok(command) = KvCommand::decode(&versioned) {
                 prop_assert_eq!(&command.encode()[..], &versioned[..]);
             }
         }
@@ -333,10 +333,10 @@ pub(super) mod tests {
         fn damaged_command_is_not_the_same(command in command(), at in any::<prop::sample::Index>(), mask in 1..=255u8) {
             let bytes = command.encode();
             let at = at.index(bytes.len());
-            prop_assert!(Command::decode(&bytes[..at]).is_err());
+            prop_assert!(KvCommand::decode(&bytes[..at]).is_err());
             let mut changed = bytes.to_vec();
             changed[at] ^= mask;
-            prop_assert_ne!(Command::decode(&changed), Ok(command));
+            prop_assert_ne!(KvCommand::decode(&changed), Ok(command));
         }
     }
 
@@ -354,7 +354,7 @@ pub(super) mod tests {
             Outcome::Expired(Micros(1_000)),
             Outcome::TooLong,
         ] {
-            let mut writer = Writer::new();
+            let mut writer = Encoder::new();
             writer.outcome(&outcome);
             let bytes = writer.into_bytes();
             let mut reader = CommandReader::new(&bytes).expect("it begins with the version");
@@ -369,7 +369,7 @@ pub(super) mod tests {
     fn a_hostile_length_is_refused() {
         // The client's name claims 2^63 bytes.
         let bytes = [VERSION, 0x80, 0x80, 0x80, 0x80, 0x80, 0x80, 0x80, 0x80, 0x80, 0x01];
-        assert_eq!(Command::decode(&bytes), Err(DecodeError::Truncated));
+        assert_eq!(KvCommand::decode(&bytes), Err(DecodeError::Truncated));
     }
 
     #[test]
@@ -378,7 +378,7 @@ pub(super) mod tests {
         assert_eq!(number(&[0]), Ok(0));
         assert_eq!(number(&[0x80, 0]), Err(DecodeError::Number));
         assert_eq!(number(&[0xff; 10]), Err(DecodeError::Number));
-        let mut greatest = Writer { bytes: Vec::new() };
+        let mut greatest = Encoder { bytes: Vec::new() };
         greatest.number(u64::MAX);
         assert_eq!(number(&greatest.bytes), Ok(u64::MAX));
         *greatest.bytes.last_mut().unwrap() = 2;
@@ -387,11 +387,11 @@ pub(super) mod tests {
 
     #[test]
     fn each_fault_has_its_name() {
-        assert_eq!(Command::decode(&[]), Err(DecodeError::Truncated));
-        assert_eq!(Command::decode(&[7]), Err(DecodeError::Version(7)));
-        assert_eq!(Command::decode(&[VERSION, 1, 0xff]), Err(DecodeError::Utf8));
+        assert_eq!(KvCommand::decode(&[]), Err(DecodeError::Truncated));
+        assert_eq!(KvCommand::decode(&[7]), Err(DecodeError::Version(7)));
+        assert_eq!(KvCommand::decode(&[VERSION, 1, 0xff]), Err(DecodeError::Utf8));
         let tag = DecodeError::Tag { of: "operation", tag: 9 };
-        assert_eq!(Command::decode(&[VERSION, 0, 1, 9]), Err(tag));
-        assert_eq!(Command::decode(&[VERSION, 0, 1, 0, 0, 5, 5]), Err(DecodeError::Trailing(2)));
+        assert_eq!(KvCommand::decode(&[VERSION, 0, 1, 9]), Err(tag));
+        assert_eq!(KvCommand::decode(&[VERSION, 0, 1, 0, 0, 5, 5]), Err(DecodeError::Trailing(2)));
     }
 }

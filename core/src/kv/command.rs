@@ -102,7 +102,7 @@ pub(crate) fn appended(before: Option<&Arc<str>>, more: &Arc<str>) -> Option<Arc
 /// A command in the log: an operation with its client and request number, so that a retried request is applied only
 /// once (§8).
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-pub struct Command {
+pub struct KvCommand {
     /// The client.
     pub client: ClientId,
     /// The number of the client's request, from 1. A retry has the same number.

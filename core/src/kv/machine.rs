@@ -3,9 +3,9 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use super::codec::{CommandReader, DecodeError, Writer};
-use super::command::{ClientId, Command, Op, Outcome, Stamp, appended};
-use crate::hash::Hasher;
+use super::codec::{CommandReader, DecodeError, Encoder};
+use super::command::{ClientId, KvCommand, Op, Outcome, Stamp, appended};
+use crate::hash::FieldHasher;
 use crate::long_map::LongMap;
 use crate::raft::Bytes;
 use crate::time::Micros;
@@ -15,7 +15,7 @@ use crate::time::Micros;
 /// A clone shares its memory with the original. A later change copies only the keys near the changed one, and the
 /// sessions.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Machine {
+pub struct KvMachine {
     values: LongMap<Arc<str>, Arc<str>>,
     sessions: Arc<BTreeMap<ClientId, Session>>,
     /// The time of the log: the greatest time of all stamps. It stays 0 if sessions are kept forever.
@@ -36,10 +36,10 @@ pub struct Session {
     pub used_at: Micros,
 }
 
-impl Machine {
+impl KvMachine {
     /// Creates a machine without keys and sessions.
-    pub fn new() -> Machine {
-        Machine::default()
+    pub fn new() -> KvMachine {
+        KvMachine::default()
     }
 
     /// Applies a committed command, once for each request of a client (§8).
@@ -54,10 +54,10 @@ impl Machine {
         self.apply_with(command, true)
     }
 
-    /// Does the same as [`apply`](Machine::apply) if `remember` is `true`. Otherwise, it ignores sessions and applies a
-    /// retried request again, for runs without the rule `request-applied-once`.
+    /// Does the same as [`apply`](KvMachine::apply) if `remember` is `true`. Otherwise, it ignores sessions and applies
+    /// a retried request again, for runs without the rule `request-applied-once`.
     pub fn apply_with(&mut self, command: &[u8], remember: bool) -> Outcome {
-        let Ok(Command { client, request, op, stamp }) = Command::decode(command) else {
+        let Ok(KvCommand { client, request, op, stamp }) = KvCommand::decode(command) else {
             return Outcome::Malformed;
         };
         if !remember {
@@ -118,13 +118,13 @@ impl Machine {
 
     /// Returns a machine with the same keys and values, but without sessions, for runs without the rule
     /// `snapshot-carries-sessions`.
-    pub fn without_sessions(&self) -> Machine {
-        Machine { sessions: Arc::default(), ..self.clone() }
+    pub fn without_sessions(&self) -> KvMachine {
+        KvMachine { sessions: Arc::default(), ..self.clone() }
     }
 
     /// Returns the whole state as bytes. Equal states give equal bytes.
     pub fn snapshot(&self) -> Bytes {
-        let mut writer = Writer::new();
+        let mut writer = Encoder::new();
         writer.number(self.values.len() as u64);
         for (key, value) in self.values.iter() {
             writer.text(key);
@@ -143,12 +143,12 @@ impl Machine {
         writer.into_bytes()
     }
 
-    /// Creates a machine from the bytes of its [`snapshot`](Machine::snapshot).
+    /// Creates a machine from the bytes of its [`snapshot`](KvMachine::snapshot).
     ///
     /// # Errors
     ///
     /// Returns an error if the bytes are not a valid snapshot.
-    pub fn restore(snapshot: &[u8]) -> Result<Machine, DecodeError> {
+    pub fn restore(snapshot: &[u8]) -> Result<KvMachine, DecodeError> {
         let mut reader = CommandReader::new(snapshot)?;
         let mut values: LongMap<Arc<str>, _> = LongMap::default();
         for _ in 0..reader.number()? {
@@ -174,7 +174,7 @@ impl Machine {
             comes_after(Some(&Micros::ZERO), &time)?;
         }
         reader.finish()?;
-        Ok(Machine {
+        Ok(KvMachine {
             digest: values.iter().fold(0, |sum: u64, (key, value)| sum.wrapping_add(hash(key, value))),
             values,
             sessions: Arc::new(sessions),
@@ -244,7 +244,7 @@ impl Machine {
 }
 
 fn hash(key: &str, value: &str) -> u64 {
-    Hasher::new().field(key.as_bytes()).field(value.as_bytes()).finish()
+    FieldHasher::new().field(key.as_bytes()).field(value.as_bytes()).finish()
 }
 
 /// Checks that the keys of a snapshot are in order, each once.

@@ -37,14 +37,14 @@ use super::{Lesson, Sheet};
 
 /// A lesson of the library, or a sheet.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Builtin {
+pub struct BuiltinLesson {
     /// The file's name without `.json`: what links call it.
     pub stem: &'static str,
     /// The whole file.
     pub json: &'static str,
 }
 
-impl Builtin {
+impl BuiltinLesson {
     /// The lesson in the file.
     pub fn lesson(&self) -> Lesson {
         Lesson::from_json(self.json).unwrap_or_else(|mistakes| panic!("{}: {mistakes}", self.stem))
@@ -53,7 +53,7 @@ impl Builtin {
 
 /// Every sheet with questions, with the name of its file, in the order of the course.
 pub fn sheets() -> Vec<(&'static str, Sheet)> {
-    let sheet = |builtin: &Builtin| match Sheet::from_json(builtin.json) {
+    let sheet = |builtin: &BuiltinLesson| match Sheet::from_json(builtin.json) {
         Ok(sheet) => (builtin.stem, sheet),
         Err(mistakes) => panic!("{}: {mistakes}", builtin.stem),
     };
@@ -61,22 +61,22 @@ pub fn sheets() -> Vec<(&'static str, Sheet)> {
 }
 
 /// Every lesson of the library, in the order of the course.
-pub fn library() -> &'static [Builtin] {
+pub fn library() -> &'static [BuiltinLesson] {
     LIBRARY
 }
 
 /// The lesson of this name, if there is one.
-pub fn builtin(stem: &str) -> Option<&'static Builtin> {
+pub fn builtin(stem: &str) -> Option<&'static BuiltinLesson> {
     LIBRARY.iter().find(|builtin| builtin.stem == stem)
 }
 
 macro_rules! library {
     ($($stem:literal,)*) => {
-        &[$(Builtin { stem: $stem, json: include_str!(concat!("../../../lessons/", $stem, ".json")) },)*]
+        &[$(BuiltinLesson { stem: $stem, json: include_str!(concat!("../../../lessons/", $stem, ".json")) },)*]
     };
 }
 
-const LIBRARY: &[Builtin] = library![
+const LIBRARY: &[BuiltinLesson] = library![
     "01_first_leader",
     "02_committed",
     "03_two_leaders",
@@ -94,4 +94,4 @@ const LIBRARY: &[Builtin] = library![
     "15_break_it",
 ];
 
-const SHEETS: &[Builtin] = library!["05_questions", "08_questions", "14_questions",];
+const SHEETS: &[BuiltinLesson] = library!["05_questions", "08_questions", "14_questions",];

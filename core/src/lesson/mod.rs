@@ -16,7 +16,7 @@ mod trial;
 mod verify;
 
 pub use answer::RightAnswer;
-pub use library::{Builtin, builtin, library, sheets};
+pub use library::{BuiltinLesson, builtin, library, sheets};
 pub use logs::Logs;
 pub use trial::Mark;
 
@@ -36,7 +36,7 @@ pub struct Lesson {
     /// What the student knows afterwards, in one sentence. It is shown at the end.
     pub idea: String,
     /// The run in which it begins.
-    pub start: Start,
+    pub start: StartingPoint,
     /// What to do and to look at, in this order. A question of a [`Sheet`] has none.
     pub cards: Vec<Card>,
     /// What is asked on the way.
@@ -51,7 +51,7 @@ pub struct Lesson {
 
 /// A run, and the moment at which it is handed to the student.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Start {
+pub struct StartingPoint {
     /// The scenario, without what it would do after that moment.
     pub scenario: Scenario,
     /// The moment.
@@ -139,7 +139,7 @@ pub struct Task {
     /// It is achieved when this is true for the first time.
     pub when: Check,
     /// The run in which it begins, if not that of the lesson.
-    pub start: Option<Start>,
+    pub start: Option<StartingPoint>,
     /// Acts that are not allowed, because they would miss the point.
     pub forbid: Vec<Forbidden>,
     /// Up to three hints, each of which says more than the one before.
@@ -230,7 +230,7 @@ impl Sheet {
     }
 }
 
-impl Start {
+impl StartingPoint {
     fn begin(&self, checks: Vec<Check>, events: &mut Vec<Event>) -> Timeline {
         let mut timeline = Timeline::new(self.scenario.setup.clone(), self.scenario.moments(), events);
         timeline.watch_from(self.at, checks);

@@ -1,6 +1,6 @@
 //! From JSON to a lesson or a sheet of questions.
 
-use super::{Card, Choice, Forbidden, Lesson, Logs, Prediction, Question, Sheet, Start, Task};
+use super::{Card, Choice, Forbidden, Lesson, Logs, Prediction, Question, Sheet, StartingPoint, Task};
 use crate::raft::NodeId;
 use crate::scenario::descent::{self, Found, Mistakes, Object};
 use crate::scenario::read::Frame;
@@ -104,7 +104,7 @@ fn whole(root: &Found<'_>, mistakes: &mut Mistakes) -> Option<Lesson> {
 }
 
 /// The run that `scenario` names or contains, up to `at_ms`.
-fn start(object: &Object<'_>, mistakes: &mut Mistakes) -> Option<Start> {
+fn start(object: &Object<'_>, mistakes: &mut Mistakes) -> Option<StartingPoint> {
     let at = object.required("at_ms", mistakes);
     let at = at.and_then(|found| found.millis((Micros::ZERO, limits::SPAN), mistakes));
     let found = object.required("scenario", mistakes)?;
@@ -126,11 +126,11 @@ fn start(object: &Object<'_>, mistakes: &mut Mistakes) -> Option<Start> {
     let at = at?;
     scenario.steps.retain(|step| step.at <= at);
     (scenario.expect, scenario.key_moments) = (Vec::new(), Vec::new());
-    Some(Start { scenario, at })
+    Some(StartingPoint { scenario, at })
 }
 
 /// What steps and conditions must fit: the nodes of the scenario, and `until_ms` of this object.
-fn frame(start: &Start, object: &Object<'_>, mistakes: &mut Mistakes) -> Frame {
+fn frame(start: &StartingPoint, object: &Object<'_>, mistakes: &mut Mistakes) -> Frame {
     let until = object.required("until_ms", mistakes);
     let until = until.and_then(|found| found.millis((start.at, limits::SPAN), mistakes));
     Frame { nodes: start.scenario.setup.nodes, until: until.unwrap_or(limits::SPAN) }
@@ -220,7 +220,7 @@ fn choice(found: &Found<'_>, frame: &Frame, mistakes: &mut Mistakes) -> Option<C
     Some(Choice { say: say?, when: when? })
 }
 
-fn task(found: &Found<'_>, lesson: &Start, mistakes: &mut Mistakes) -> Option<Task> {
+fn task(found: &Found<'_>, lesson: &StartingPoint, mistakes: &mut Mistakes) -> Option<Task> {
     let object = found.object(mistakes)?;
     let has_start = object.optional("scenario").is_some();
     let own = if has_start { Some(start(&object, mistakes)?) } else { None };

@@ -7,7 +7,7 @@ use crate::run::Run;
 use crate::scenario::Step;
 use crate::sim::command::MessageFilter;
 use crate::sim::event::MessageKind;
-use crate::sim::{Command, Machine, Payload, Status, Target, World};
+use crate::sim::{Command, Machine, NetworkPayload, Status, Target, World};
 use crate::time::Micros;
 
 /// Number of times that a node asks for votes before it counts as one that cannot win. If its term is old, it loses the
@@ -80,7 +80,7 @@ impl Trial {
             return false;
         }
         let node = |machine: &Machine| Target::Node(machine.id());
-        let is_append = |payload: &Payload| payload.kind() == MessageKind::AppendEntries;
+        let is_append = |payload: &NetworkPayload| payload.kind() == MessageKind::AppendEntries;
         let under_way = world.flights().filter(|flight| is_append(&flight.payload)).count() as u32;
         let kind = Some(MessageKind::AppendEntries);
         let lost = MessageFilter { kind, from: None, to: None, count: under_way, id: None };

@@ -1,6 +1,6 @@
 //! Finds the mistakes of a lesson that show only when it is played.
 
-use super::{Lesson, Start};
+use super::{Lesson, StartingPoint};
 use crate::run::Run;
 use crate::scenario::{Check, Mistakes, Step};
 use crate::time::Micros;
@@ -36,7 +36,7 @@ impl Lesson {
     }
 }
 
-impl Start {
+impl StartingPoint {
     /// Plays these steps, with a judge for each check. Returns the run at its end, or `None` if it has too many events.
     pub fn play(&self, steps: &[Step], checks: Vec<Check>, until: Micros) -> Option<Run> {
         let mut moments = self.scenario.moments();

@@ -11,7 +11,7 @@ use super::ids::{Incarnation, NodeId};
 /// Every decision that needs a majority asks this type. In a joint configuration, it needs a majority of the new voters
 /// and one of the old voters (§6).
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(try_from = "Parts")]
+#[serde(try_from = "UncheckedConfiguration")]
 pub struct Configuration {
     voters: Vec<NodeId>,
     outgoing: Vec<NodeId>,
@@ -21,21 +21,21 @@ pub struct Configuration {
 
 /// The fields of a configuration as read, before they are checked.
 #[derive(Deserialize)]
-#[serde(deny_unknown_fields)]
-struct Parts {
+#[serde(deny_unknown_fields, expecting = "struct Parts")]
+struct UncheckedConfiguration {
     voters: Vec<NodeId>,
     outgoing: Vec<NodeId>,
     learners: Vec<NodeId>,
     admitted: Vec<(NodeId, Incarnation)>,
 }
 
-impl TryFrom<Parts> for Configuration {
+impl TryFrom<UncheckedConfiguration> for Configuration {
     type Error = &'static str;
 
     /// Refuses a configuration that is not in its canonical form. Its writer has made a mistake, which must not be
     /// corrected silently.
     fn try_from(
-        Parts { voters, outgoing, learners, admitted }: Parts,
+        UncheckedConfiguration { voters, outgoing, learners, admitted }: UncheckedConfiguration,
     ) -> Result<Configuration, &'static str> {
         let as_written = Configuration { voters, outgoing, learners, admitted };
         let Configuration { voters, outgoing, learners, admitted } = as_written.clone();

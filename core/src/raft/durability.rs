@@ -20,7 +20,7 @@ pub(super) struct Durability {
     index: Index,
     last_id: WriteId,
     staged: Staged,
-    pending: Vec<Pending>,
+    pending: Vec<PendingWrite>,
     held: Vec<(WriteId, Held)>,
 }
 
@@ -45,7 +45,7 @@ impl Staged {
 }
 
 #[derive(Clone, Debug)]
-struct Pending {
+struct PendingWrite {
     id: WriteId,
     /// The index up to which the log is on stable storage once this write is complete. It is lowered if the log is
     /// truncated meanwhile.
@@ -158,7 +158,7 @@ impl Durability {
         };
         let covered = write.snapshot.as_ref().map_or(Index::ZERO, |snapshot| snapshot.last_included.index);
         let written_to = write.entries.last().map_or(covered, |entry| entry.index.max(covered));
-        self.pending.push(Pending {
+        self.pending.push(PendingWrite {
             id: write.id,
             last_index: written_to,
             written_to,

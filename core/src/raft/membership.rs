@@ -15,7 +15,7 @@ use super::io::{Answer, Output, ProposalId, Refusal};
 use super::node::Node;
 use super::progress::Progress;
 use super::quorum::Majority;
-use super::role::{Change, Role};
+use super::role::{ChangeUnderWay, Role};
 use super::rules::{Rule, Rules};
 use crate::time::Micros;
 
@@ -192,7 +192,7 @@ impl<R: Rules> Node<R> {
             let asked_in_round = if asks_again { leader.reads.next_round(now) } else { 0 };
             let target = Arc::new(target);
             leader.change =
-                Some(Change { proposal, target, give_up_at, asked_in_round, goal, goal_set_at: now });
+                Some(ChangeUnderWay { proposal, target, give_up_at, asked_in_round, goal, goal_set_at: now });
         }
         if asks_again {
             self.send_round(out);

@@ -35,11 +35,11 @@ pub(super) struct Reads {
     /// Reads that no round covers yet: the leader has not committed in its term, or a round is under way.
     unstarted: Vec<Requester>,
     /// Reads that wait for replies to their round, in the order of rounds.
-    waiting: Vec<Waiting>,
+    waiting: Vec<UnconfirmedRead>,
 }
 
 #[derive(Clone, Copy, Debug)]
-struct Waiting {
+struct UnconfirmedRead {
     requester: Requester,
     read_index: Index,
     round: u64,
@@ -79,7 +79,7 @@ impl Reads {
     /// Begins a round that will confirm all reads that have arrived so far.
     pub(super) fn start_round(&mut self, commit_index: Index, now: Micros) {
         let round = self.next_round(now);
-        let waiting = |requester| Waiting { requester, read_index: commit_index, round };
+        let waiting = |requester| UnconfirmedRead { requester, read_index: commit_index, round };
         self.waiting.extend(self.unstarted.drain(..).map(waiting));
     }
 
@@ -87,7 +87,7 @@ impl Reads {
     pub(super) fn confirm(&mut self, round: u64) -> Vec<Confirmed> {
         self.forget_begun_before(round);
         let count = self.waiting.iter().take_while(|waiting| waiting.round <= round).count();
-        let confirmed = |Waiting { requester, read_index, .. }| Confirmed { requester, read_index };
+        let confirmed = |UnconfirmedRead { requester, read_index, .. }| Confirmed { requester, read_index };
         self.waiting.drain(..count).map(confirmed).collect()
     }
 

@@ -15,31 +15,31 @@ use super::rules::{Rule, Rules};
 
 /// The entries sent to one follower, and their first index. The next follower that needs the same entries shares them.
 #[derive(Default)]
-struct Shared(Option<(Index, Arc<[Entry]>)>);
+struct SharedEntries(Option<(Index, Arc<[Entry]>)>);
 
-impl Shared {
+impl SharedEntries {
     /// Starts with the entries that were just appended, if they fit into one message: most followers need exactly
     /// these.
-    fn appended(entries: Arc<[Entry]>, config: &Config) -> Shared {
+    fn appended(entries: Arc<[Entry]>, config: &Config) -> SharedEntries {
         let bytes: u64 = entries.iter().map(Entry::command_bytes).sum();
         let is_one_message = entries.len() as u64 <= u64::from(config.max_entries_per_append.max(1))
             && (bytes <= config.max_bytes_per_append || entries.len() == 1);
-        Shared(entries.first().filter(|_| is_one_message).map(|entry| (entry.index, entries.clone())))
+        SharedEntries(entries.first().filter(|_| is_one_message).map(|entry| (entry.index, entries.clone())))
     }
 }
 
 impl<R: Rules> Node<R> {
     /// Sends every follower the entries that it lacks, as far as its window allows.
     pub(super) fn replicate_to_all(&mut self, out: &mut Output) {
-        self.replicate_to_all_sharing(Shared::default(), out);
+        self.replicate_to_all_sharing(SharedEntries::default(), out);
     }
 
     /// Does the same as `replicate_to_all`, just after these entries were appended.
     pub(super) fn replicate_appended(&mut self, entries: Arc<[Entry]>, out: &mut Output) {
-        self.replicate_to_all_sharing(Shared::appended(entries, &self.config), out);
+        self.replicate_to_all_sharing(SharedEntries::appended(entries, &self.config), out);
     }
 
-    fn replicate_to_all_sharing(&mut self, mut shared: Shared, out: &mut Output) {
+    fn replicate_to_all_sharing(&mut self, mut shared: SharedEntries, out: &mut Output) {
         for to in self.followers() {
             self.replicate_sharing(to, &mut shared, out);
         }
@@ -51,10 +51,10 @@ impl<R: Rules> Node<R> {
         if self.progress_of(to).is_none_or(|progress| progress.next_index > self.log.last().index) {
             return;
         }
-        self.replicate_sharing(to, &mut Shared::default(), out);
+        self.replicate_sharing(to, &mut SharedEntries::default(), out);
     }
 
-    fn replicate_sharing(&mut self, to: NodeId, shared: &mut Shared, out: &mut Output) {
+    fn replicate_sharing(&mut self, to: NodeId, shared: &mut SharedEntries, out: &mut Output) {
         while let Some(progress) = self.progress_of(to) {
             let next_index = progress.next_index;
             if next_index > self.log.last().index || !progress.may_send(&self.config) {
@@ -156,7 +156,7 @@ impl<R: Rules> Node<R> {
         }
     }
 
-    fn send_entries(&mut self, to: NodeId, next_index: Index, shared: &mut Shared, out: &mut Output) {
+    fn send_entries(&mut self, to: NodeId, next_index: Index, shared: &mut SharedEntries, out: &mut Output) {
         let entries = match &shared.0 {
             Some((first, entries)) if *first == next_index => entries.clone(),
             _ => self.cut_message(next_index),

@@ -94,14 +94,14 @@ pub(super) struct Leader {
     /// leader has no lease any more.
     pub(super) timeout_now_sent: bool,
     /// The change of the configuration under way, if this leader began it.
-    pub(super) change: Option<Change>,
+    pub(super) change: Option<ChangeUnderWay>,
     /// The number of bytes of commands in the log that are not committed yet.
     pub(super) uncommitted_bytes: u64,
 }
 
 /// A change of the configuration under way (§6).
 #[derive(Clone, Debug)]
-pub(super) struct Change {
+pub(super) struct ChangeUnderWay {
     pub(super) proposal: ProposalId,
     pub(super) target: Arc<Configuration>,
     pub(super) give_up_at: Micros,

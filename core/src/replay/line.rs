@@ -5,8 +5,8 @@ use serde::de::DeserializeOwned;
 use serde_json::Value;
 
 use super::Source;
-use super::sight::View;
-use crate::json::read::{Fault, parse};
+use super::sight::SeenState;
+use crate::json::read::{SyntaxError, parse};
 use crate::raft::{NodeId, Term};
 use crate::sim::EventKind;
 use crate::time::Micros;
@@ -16,11 +16,12 @@ use crate::time::Micros;
 const COUNT_MAX: u64 = 1 << 53;
 
 /// A line whose numbers and node names are plausible.
-pub(super) struct Line(Value);
+pub(super) struct RecordedLine(Value);
 
 /// The fields that every line has.
 #[derive(Deserialize)]
-pub(super) struct Head {
+#[serde(expecting = "struct Head")]
+pub(super) struct CommonFields {
     #[serde(rename = "t_us")]
     pub(super) at: Micros,
     pub(super) ev: String,
@@ -35,7 +36,8 @@ pub(super) struct NodeAndTerm {
 
 /// The first line of a recording, or of a later part of it.
 #[derive(Deserialize)]
-pub(super) struct Start {
+#[serde(expecting = "struct Start")]
+pub(super) struct StartLine {
     pub(super) version: u64,
     #[serde(default)]
     pub(super) recorded: Recorded,
@@ -48,16 +50,16 @@ pub(super) struct Recorded {
     pub(super) began_ms: Option<u64>,
 }
 
-impl Line {
+impl RecordedLine {
     /// Reads a line of a recording with this many nodes.
-    pub(super) fn read(text: &str, nodes: u32) -> Result<Line, String> {
-        let value =
-            parse(text).map_err(|Fault { column, problem, .. }| format!("column {column}: {problem}"))?;
+    pub(super) fn read(text: &str, nodes: u32) -> Result<RecordedLine, String> {
+        let value = parse(text)
+            .map_err(|SyntaxError { column, problem, .. }| format!("column {column}: {problem}"))?;
         match value.as_object() {
             Some(fields) => fields.iter().try_for_each(|(name, value)| can_be(name, value, nodes))?,
             None => return Err("the line is no object".to_owned()),
         }
-        Ok(Line(value))
+        Ok(RecordedLine(value))
     }
 
     /// Reads some of the line's fields.
@@ -69,7 +71,7 @@ impl Line {
     // See `Reader::line`.
     #[inline]
     pub(super) fn event(&self, ev: &str) -> Result<EventKind, String> {
-        if ev == "view" { self.part::<View>()?.sight() } else { self.part() }
+        if ev == "view" { self.part::<SeenState>()?.sight() } else { self.part() }
     }
 }
 

@@ -15,12 +15,12 @@ use std::sync::Arc;
 
 use serde::Deserialize;
 
-use self::line::{Head, Line, NodeAndTerm, Recorded, Start};
+use self::line::{CommonFields, NodeAndTerm, Recorded, RecordedLine, StartLine};
 pub use self::simulated::{Simulated, simulated};
-use crate::raft::{Entry, Message, NodeId, Payload as EntryPayload, Term};
+use crate::raft::{Entry, Message, NodeId, Payload, Term};
 use crate::scenario::limits;
 use crate::sim::event::DropReason;
-use crate::sim::{Endpoint, Event, EventKind, Payload, Record, World};
+use crate::sim::{Endpoint, Event, EventKind, NetworkPayload, Record, World};
 use crate::time::Micros;
 use crate::trace;
 
@@ -115,8 +115,9 @@ impl Reader {
     // rest of this crate for speed.
     #[inline]
     pub fn line(&mut self, text: &str) -> Result<(), String> {
-        let line = Line::read(text, if self.has_begun { self.record.nodes() } else { limits::NODES })?;
-        let Head { at, ev } = line.part()?;
+        let line =
+            RecordedLine::read(text, if self.has_begun { self.record.nodes() } else { limits::NODES })?;
+        let CommonFields { at, ev } = line.part()?;
         if ev == "start" {
             return self.begin(line.part()?);
         }
@@ -148,8 +149,8 @@ impl Reader {
     }
 
     /// Begins a recording, or continues it after a break. Then the nodes must be the same.
-    fn begin(&mut self, start: Start) -> Result<(), String> {
-        let Start { version, recorded: Recorded { nodes: sources, began_ms } } = start;
+    fn begin(&mut self, start: StartLine) -> Result<(), String> {
+        let StartLine { version, recorded: Recorded { nodes: sources, began_ms } } = start;
         if version != trace::VERSION {
             return Err(format!("it has version {version}, and this program reads {}", trace::VERSION));
         }
@@ -188,7 +189,7 @@ impl Reader {
                 let node = self.world.machine(id).and_then(|machine| machine.node());
                 let in_log = node.and_then(|node| node.log().get(entry.index)).cloned();
                 let entry = in_log.filter(|known| known.id() == entry.id()).unwrap_or(entry);
-                let is_command = matches!(entry.payload, EntryPayload::Command(_));
+                let is_command = matches!(entry.payload, Payload::Command(_));
                 EventKind::Apply { entry, outcome: outcome.filter(|_| is_command), digest }
             }
             EventKind::Send { message, from, to, payload } => {
@@ -304,10 +305,10 @@ impl Reader {
 }
 
 /// Returns the message with the sender and receiver of its event.
-fn between(from: &Endpoint, to: &Endpoint, payload: &Payload) -> Result<Arc<Payload>, String> {
+fn between(from: &Endpoint, to: &Endpoint, payload: &NetworkPayload) -> Result<Arc<NetworkPayload>, String> {
     match (from, to, payload) {
-        (Endpoint::Node(from), Endpoint::Node(to), Payload::Peer(message)) => {
-            Ok(Arc::new(Payload::Peer(Message { from: *from, to: *to, ..message.clone() })))
+        (Endpoint::Node(from), Endpoint::Node(to), NetworkPayload::Peer(message)) => {
+            Ok(Arc::new(NetworkPayload::Peer(Message { from: *from, to: *to, ..message.clone() })))
         }
         _ => Err(format!("{from} and {to} are not two nodes")),
     }

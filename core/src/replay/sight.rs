@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use serde::Deserialize;
 
-use crate::kv::{Machine, Op};
+use crate::kv::{KvMachine, Op};
 use crate::raft::{
     Configuration, Entry, EntryId, HardState, Index, NodeId, Progress, ProgressState, RoleName, Sight, Term,
 };
@@ -14,7 +14,8 @@ use crate::time::Micros;
 
 /// The state that a real node reports, as far as the page shows it.
 #[derive(Deserialize)]
-pub(super) struct View {
+#[serde(expecting = "struct View")]
+pub(super) struct SeenState {
     #[serde(flatten, with = "form::OnDisk")]
     hard_state: HardState,
     role: RoleName,
@@ -30,12 +31,13 @@ pub(super) struct View {
     #[serde(flatten, with = "message::configuration")]
     configuration: Arc<Configuration>,
     votes_granted: Vec<NodeId>,
-    progress: Vec<Follower>,
-    keys: Vec<Key>,
+    progress: Vec<SeenFollower>,
+    keys: Vec<SeenKey>,
 }
 
 #[derive(Deserialize)]
-struct Follower {
+#[serde(expecting = "struct Follower")]
+struct SeenFollower {
     id: NodeId,
     match_index: Index,
     next_index: Index,
@@ -43,13 +45,14 @@ struct Follower {
 }
 
 #[derive(Deserialize)]
-struct Key {
+#[serde(expecting = "struct Key")]
+struct SeenKey {
     key: Arc<str>,
     #[serde(flatten)]
-    value: store::Value,
+    value: store::ValueForm,
 }
 
-impl View {
+impl SeenState {
     /// Converts the line to an event.
     ///
     /// # Errors
@@ -71,8 +74,8 @@ impl View {
         if let Some(problem) = impossible(&node) {
             return Err(problem);
         }
-        let mut kv = Machine::new();
-        for Key { key, value } in self.keys {
+        let mut kv = KvMachine::new();
+        for SeenKey { key, value } in self.keys {
             kv.run(Op::Set { key, value: value.into() });
         }
         Ok(EventKind::Sight { node: Arc::new(node), kv: Arc::new(kv) })
@@ -94,7 +97,7 @@ fn impossible(sight: &Sight) -> Option<String> {
         .then(|| format!("its log ends with {last}, and it has more"))
 }
 
-fn progress(told: Follower) -> (NodeId, Progress) {
+fn progress(told: SeenFollower) -> (NodeId, Progress) {
     let state = match told.state.as_str() {
         "replicate" => ProgressState::Replicate { inflight: Vec::new() },
         // The line does not say which snapshot is under way.

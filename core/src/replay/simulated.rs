@@ -1,7 +1,7 @@
 //! The trace of a simulation. It begins with its scenario, which reproduces the run.
 
 use crate::hash::Fnv1a;
-use crate::json::read::{Fault, parse};
+use crate::json::read::{SyntaxError, parse};
 use crate::scenario::{Mistake, Mistakes, Scenario, of_value};
 use crate::trace::Summary;
 
@@ -40,7 +40,7 @@ pub fn simulated(text: &str) -> Option<Result<Simulated, Mistakes>> {
 fn scenario(first: &str) -> Result<Scenario, Mistakes> {
     let wrong = |place: String, problem: String| Mistakes(vec![Mistake { place, problem }]);
     let value = parse(first)
-        .map_err(|Fault { column, problem, .. }| wrong(format!("line 1, column {column}"), problem))?;
+        .map_err(|SyntaxError { column, problem, .. }| wrong(format!("line 1, column {column}"), problem))?;
     match value.get("scenario") {
         Some(scenario) => of_value(scenario),
         None => Err(wrong("line 1".to_owned(), "it has no scenario".to_owned())),

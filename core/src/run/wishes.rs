@@ -5,7 +5,7 @@ use crate::sim::{Command, Event, EventKind, Target};
 
 /// The kind of request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Wish {
+enum WishKind {
     Members,
     Transfer(Target),
     Election,
@@ -13,8 +13,8 @@ enum Wish {
 
 /// A request that has not failed so far.
 #[derive(Clone, Copy, Debug)]
-struct Open {
-    wish: Wish,
+struct OpenWish {
+    wish: WishKind,
     /// The server that got the request.
     node: NodeId,
     /// The number of the event with which it began.
@@ -25,9 +25,9 @@ struct Open {
 
 /// The requests that may still fail.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Wishes(Vec<Open>);
+pub(super) struct OpenWishes(Vec<OpenWish>);
 
-impl Wishes {
+impl OpenWishes {
     /// Handles the next event; `step` is the step that caused it, if one did. If the event shows that a request has
     /// failed, returns the place of the request's step and the reason.
     pub(super) fn observe(&mut self, event: &Event, step: Option<usize>) -> Option<(usize, String)> {
@@ -35,22 +35,22 @@ impl Wishes {
         match &event.kind {
             EventKind::Fault(command) => {
                 let wish = match command {
-                    Command::Members { .. } => Wish::Members,
-                    Command::Transfer { to } => Wish::Transfer(*to),
-                    Command::Timeout { .. } => Wish::Election,
+                    Command::Members { .. } => WishKind::Members,
+                    Command::Transfer { to } => WishKind::Transfer(*to),
+                    Command::Timeout { .. } => WishKind::Election,
                     _ => return None,
                 };
                 // A server that accepts another change has finished the one before.
-                self.0.retain(|open| open.node != node || open.wish != wish || wish != Wish::Members);
-                self.0.push(Open { wish, node, seq: event.seq, step: step? });
+                self.0.retain(|open| open.node != node || open.wish != wish || wish != WishKind::Members);
+                self.0.push(OpenWish { wish, node, seq: event.seq, step: step? });
             }
             EventKind::Fact(Fact::RoleChanged { from: RoleName::Leader, .. }) | EventKind::Crash { .. } => {
                 self.0.retain(|open| open.node != node);
             }
             EventKind::Fact(fact) => {
                 let (wish, why) = refused(node, fact)?;
-                let is_it = |open: &Open| {
-                    let caused = wish != Wish::Election || event.cause == Some(open.seq);
+                let is_it = |open: &OpenWish| {
+                    let caused = wish != WishKind::Election || event.cause == Some(open.seq);
                     open.node == node && open.wish == wish && caused
                 };
                 let place = self.0.iter().position(is_it)?;
@@ -63,18 +63,18 @@ impl Wishes {
 }
 
 /// Returns the refused request and the reason, if this fact is a refusal.
-fn refused(node: NodeId, fact: &Fact) -> Option<(Wish, String)> {
+fn refused(node: NodeId, fact: &Fact) -> Option<(WishKind, String)> {
     Some(match fact {
         Fact::ChangeRefused { refusal } => {
-            (Wish::Members, format!("{node} does not change the cluster: {refusal}"))
+            (WishKind::Members, format!("{node} does not change the cluster: {refusal}"))
         }
         Fact::TransferAborted { to, why } => {
-            let wish = Wish::Transfer(Target::Node(*to));
+            let wish = WishKind::Transfer(Target::Node(*to));
             (wish, format!("{node} does not hand leadership over to {to}: {why}"))
         }
         Fact::ElectionNotStarted { lost_disk } => {
             let why = if *lost_disk { "lost its disk" } else { "has no vote" };
-            (Wish::Election, format!("{node} starts no election: it {why}"))
+            (WishKind::Election, format!("{node} starts no election: it {why}"))
         }
         _ => return None,
     })

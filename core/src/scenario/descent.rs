@@ -8,7 +8,7 @@ use serde_json::{Map, Value};
 
 use super::limits;
 use crate::json;
-use crate::json::read::{Fault, parse as read};
+use crate::json::read::{SyntaxError, parse as read};
 use crate::text::Quoted;
 use crate::time::Micros;
 
@@ -60,7 +60,7 @@ pub(crate) fn parse(text: &str) -> Result<Value, Mistakes> {
         mistakes.add("", problem);
         return Err(mistakes);
     }
-    read(text).map_err(|Fault { line, column, problem }| {
+    read(text).map_err(|SyntaxError { line, column, problem }| {
         mistakes.add(format!("line {line}, column {column}"), problem);
         mistakes
     })

@@ -408,7 +408,7 @@ impl EntryIs {
             return true;
         }
         let Payload::Command(bytes) = payload else { return false };
-        let Ok(kv::Command { op, .. }) = kv::Command::decode(bytes) else { return false };
+        let Ok(kv::KvCommand { op, .. }) = kv::KvCommand::decode(bytes) else { return false };
         self.key.as_ref().is_none_or(|key| **key == **op.key())
             && self.value.as_ref().is_none_or(|value| op.value().is_some_and(|it| **it == **value))
     }

@@ -7,7 +7,7 @@ use crate::time::Micros;
 
 /// What a world does when an item of its agenda is due.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Item {
+pub(super) enum AgendaItem {
     /// A node's deadline has come.
     Timer(NodeId),
     /// A disk has finished a sync.
@@ -22,12 +22,12 @@ pub(super) enum Item {
 
 /// Identifies an item on the agenda, for its removal.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) struct Slot {
+pub(super) struct AgendaSlot {
     at: Micros,
     order: u64,
 }
 
-impl Slot {
+impl AgendaSlot {
     /// When the item is due.
     pub(super) fn at(self) -> Micros {
         self.at
@@ -37,21 +37,21 @@ impl Slot {
 /// The agenda of a world. The order of items is total, so a run is deterministic.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Agenda {
-    items: LongMap<Slot, Item>,
+    items: LongMap<AgendaSlot, AgendaItem>,
     next_order: u64,
 }
 
 impl Agenda {
     /// Adds an item, after all others of the same moment.
-    pub(super) fn add(&mut self, at: Micros, item: Item) -> Slot {
-        let slot = Slot { at, order: self.next_order };
+    pub(super) fn add(&mut self, at: Micros, item: AgendaItem) -> AgendaSlot {
+        let slot = AgendaSlot { at, order: self.next_order };
         self.next_order += 1;
         self.items.insert(slot, item);
         slot
     }
 
     /// Removes an item. Does nothing if the item is no longer on the agenda.
-    pub(super) fn remove(&mut self, slot: Slot) {
+    pub(super) fn remove(&mut self, slot: AgendaSlot) {
         self.items.remove(&slot);
     }
 
@@ -61,7 +61,7 @@ impl Agenda {
     }
 
     /// Removes the next item and returns it with its time.
-    pub(super) fn pop(&mut self) -> Option<(Micros, Item)> {
+    pub(super) fn pop(&mut self) -> Option<(Micros, AgendaItem)> {
         self.items.pop_first().map(|(slot, item)| (slot.at, item))
     }
 }
@@ -73,16 +73,20 @@ mod tests {
     #[test]
     fn earlier_first_and_at_one_moment_in_the_order_of_asking() {
         let mut agenda = Agenda::default();
-        agenda.add(Micros(5), Item::Flight(1));
-        let removed = agenda.add(Micros(3), Item::Flight(2));
-        agenda.add(Micros(5), Item::Flight(3));
-        agenda.add(Micros(4), Item::Flight(4));
+        agenda.add(Micros(5), AgendaItem::Flight(1));
+        let removed = agenda.add(Micros(3), AgendaItem::Flight(2));
+        agenda.add(Micros(5), AgendaItem::Flight(3));
+        agenda.add(Micros(4), AgendaItem::Flight(4));
         agenda.remove(removed);
         assert_eq!(agenda.next_at(), Some(Micros(4)));
         let order: Vec<_> = std::iter::from_fn(|| agenda.pop()).collect();
         assert_eq!(
             order,
-            [(Micros(4), Item::Flight(4)), (Micros(5), Item::Flight(1)), (Micros(5), Item::Flight(3))]
+            [
+                (Micros(4), AgendaItem::Flight(4)),
+                (Micros(5), AgendaItem::Flight(1)),
+                (Micros(5), AgendaItem::Flight(3))
+            ]
         );
         agenda.remove(removed);
     }

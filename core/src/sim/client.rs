@@ -4,10 +4,10 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use super::agenda::Slot;
+use super::agenda::AgendaSlot;
 use super::event::{ClientError, Event};
 use super::setup::{ClientSetup, Mix};
-use super::streams::{self, Purpose};
+use super::streams::{self, StreamPurpose};
 use crate::kv::{ClientId, Op, Outcome};
 use crate::raft::{Index, NodeId};
 use crate::rng::Rng;
@@ -35,7 +35,7 @@ pub struct Client {
     pub(super) last: Option<Finished>,
     /// When the next operation of its schedule is due. In the past if an operation under way delays it.
     pub(super) next_own_at: Option<Micros>,
-    pub(super) retry: Option<Slot>,
+    pub(super) retry: Option<AgendaSlot>,
 }
 
 /// An operation that has no result yet.
@@ -123,7 +123,7 @@ impl Client {
     /// A client that sends only what [`Command::Request`](super::Command::Request) asks for.
     pub(super) fn by_hand(seed: u64, id: ClientId) -> Client {
         Client {
-            rng: streams::client(seed, Purpose::Client, &id),
+            rng: streams::client(seed, StreamPurpose::Client, &id),
             id,
             setup: None,
             requests: 0,
@@ -141,7 +141,7 @@ impl Client {
 
     /// Restarts the client's random numbers from this seed.
     pub(super) fn reseed(&mut self, seed: u64) {
-        self.rng = streams::client(seed, Purpose::Client, &self.id);
+        self.rng = streams::client(seed, StreamPurpose::Client, &self.id);
     }
 
     /// The client's name.

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use super::setup::DiskSetup;
-use super::streams::{self, Purpose};
+use super::streams::{self, StreamPurpose};
 use crate::raft::{
     Entry, EntryId, HardState, Index, Log, NodeId, Persistent, Snapshot, Term, Write, WriteId,
 };
@@ -16,7 +16,7 @@ pub struct Disk {
     hard_state: HardState,
     log: Log,
     /// Writes that are not durable yet, the oldest first. The sync under way covers the first `syncing` of them.
-    pending: Vec<Pending>,
+    pending: Vec<UnsyncedWrite>,
     syncing: usize,
     sync_done_at: Option<Micros>,
     sync: (Micros, Micros),
@@ -30,7 +30,7 @@ pub struct Disk {
 
 /// A write that is not durable yet.
 #[derive(Clone, Debug)]
-struct Pending {
+struct UnsyncedWrite {
     write: Write,
     /// The event that led to it.
     cause: Option<u64>,
@@ -60,16 +60,16 @@ impl Disk {
             sync_done_at: None,
             sync: setup.sync,
             fails: false,
-            rng: streams::node(seed, Purpose::Disk, id, 0),
+            rng: streams::node(seed, StreamPurpose::Disk, id, 0),
             keep: setup.keep,
-            survival: streams::node(seed, Purpose::Survival, id, 0),
+            survival: streams::node(seed, StreamPurpose::Survival, id, 0),
         }
     }
 
     /// Restarts the disk's random numbers from this seed.
     pub(super) fn reseed(&mut self, seed: u64, id: NodeId) {
-        self.rng = streams::node(seed, Purpose::Disk, id, 0);
-        self.survival = streams::node(seed, Purpose::Survival, id, 0);
+        self.rng = streams::node(seed, StreamPurpose::Disk, id, 0);
+        self.survival = streams::node(seed, StreamPurpose::Survival, id, 0);
     }
 
     /// The durable term and vote.
@@ -155,7 +155,7 @@ impl Disk {
 
     /// Adds a write, which waits for the next sync.
     pub(super) fn write(&mut self, write: Write, cause: Option<u64>) {
-        self.pending.push(Pending { write, cause });
+        self.pending.push(UnsyncedWrite { write, cause });
     }
 
     /// Syncs all pending writes together (group commit), unless a sync is under way or nothing is pending. Returns when
@@ -194,8 +194,8 @@ impl Disk {
     pub(super) fn finish_sync(&mut self) -> Option<Synced> {
         self.sync_done_at.take()?;
         let mut synced: Option<Synced> = None;
-        let done: Vec<Pending> = self.pending.drain(..std::mem::take(&mut self.syncing)).collect();
-        for Pending { write, cause } in done {
+        let done: Vec<UnsyncedWrite> = self.pending.drain(..std::mem::take(&mut self.syncing)).collect();
+        for UnsyncedWrite { write, cause } in done {
             let synced =
                 synced.get_or_insert(Synced { last: write.id, votes: Vec::new(), log_end: None, cause });
             synced.last = write.id;
@@ -216,7 +216,7 @@ impl Disk {
         let mut votes = Vec::new();
         let keep = self.keep;
         while !self.pending.is_empty() && self.survival.chance(keep) {
-            let Pending { write, .. } = self.pending.remove(0);
+            let UnsyncedWrite { write, .. } = self.pending.remove(0);
             votes.extend(self.take(write));
         }
         votes
@@ -253,7 +253,7 @@ impl Disk {
     /// `last`.
     pub(super) fn told_synced(&mut self, last: EntryId) {
         while self.log.last() != last && !self.pending.is_empty() {
-            let Pending { write, .. } = self.pending.remove(0);
+            let UnsyncedWrite { write, .. } = self.pending.remove(0);
             self.take(write);
         }
     }

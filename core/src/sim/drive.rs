@@ -2,10 +2,10 @@
 
 use std::mem;
 
-use super::agenda::Item;
+use super::agenda::AgendaItem;
 use super::disk::Synced;
-use super::event::{ClientAnswer, Endpoint, Event, EventKind, Payload, SnapshotOrigin};
-use super::machine::{self, Asked, Waiting};
+use super::event::{ClientAnswer, Endpoint, Event, EventKind, NetworkPayload, SnapshotOrigin};
+use super::machine::{self, RequestInProgress, WaitingInput};
 use super::setup::LOG_ENTRIES_MAX;
 use super::world::{EventOrigin, World};
 use crate::kv::{self, Op, Outcome};
@@ -41,7 +41,13 @@ impl World {
     }
 
     /// Passes a client's request to a running server.
-    pub(super) fn ask(&mut self, id: NodeId, asked: Asked, cause: Option<u64>, events: &mut Vec<Event>) {
+    pub(super) fn ask(
+        &mut self,
+        id: NodeId,
+        asked: RequestInProgress,
+        cause: Option<u64>,
+        events: &mut Vec<Event>,
+    ) {
         let session_timeout = self.setup.config.session_timeout;
         let local = self.machines[id.0 as usize].to_local(self.now);
         let Some(process) = &mut self.machine_mut(id).process else {
@@ -55,7 +61,7 @@ impl World {
         } else {
             let stamp = session_timeout.map(|timeout| kv::Stamp { now: local, timeout, since: asked.since });
             let (client, op) = (asked.client.clone(), asked.op.clone());
-            let command = kv::Command { client, request: asked.request, op, stamp };
+            let command = kv::KvCommand { client, request: asked.request, op, stamp };
             process.asked.insert(ask, asked);
             Input::Propose(vec![Proposal { id: ProposalId(ask), command: command.encode() }])
         };
@@ -82,7 +88,7 @@ impl World {
         if let Some(slot) = armed {
             self.agenda.remove(slot);
         }
-        self.machine_mut(id).timer = due.map(|at| self.agenda.add(at, Item::Timer(id)));
+        self.machine_mut(id).timer = due.map(|at| self.agenda.add(at, AgendaItem::Timer(id)));
     }
 
     /// Ends a sync: its writes are durable, or have failed. A paused process learns of this when it resumes; its next
@@ -93,7 +99,7 @@ impl World {
         if machine.disk.sync_has_failed() {
             let process = self.machine_mut(id).process.as_mut();
             return match process.and_then(|process| process.waiting.as_mut()) {
-                Some(waiting) => waiting.push(Waiting::WriteFailed),
+                Some(waiting) => waiting.push(WaitingInput::WriteFailed),
                 None => self.write_fails(id, events),
             };
         }
@@ -102,7 +108,7 @@ impl World {
         };
         let process = self.machine_mut(id).process.as_mut();
         match process.and_then(|process| process.waiting.as_mut()) {
-            Some(waiting) => waiting.push(Waiting::Synced(synced)),
+            Some(waiting) => waiting.push(WaitingInput::Synced(synced)),
             None => self.writes_are_done(id, synced, events),
         }
     }
@@ -198,7 +204,7 @@ impl World {
         self.begin_sync(id);
         for message in out.messages.drain(..) {
             let (from, to) = (Endpoint::Node(message.from), Endpoint::Node(message.to));
-            self.send(from, to, Payload::Peer(message), origin, events);
+            self.send(from, to, NetworkPayload::Peer(message), origin, events);
         }
         let origin = self.settle_snapshot_and_commit(id, before, origin, out, events);
         let applied = self.apply(id, origin, out, events);
@@ -224,7 +230,7 @@ impl World {
     fn begin_sync(&mut self, id: NodeId) {
         let now = self.now;
         if let Some(at) = self.machine_mut(id).disk.begin_sync(now) {
-            self.machine_mut(id).sync = Some(self.agenda.add(at, Item::Sync(id)));
+            self.machine_mut(id).sync = Some(self.agenda.add(at, AgendaItem::Sync(id)));
         }
     }
 
@@ -329,9 +335,9 @@ impl World {
             }
             Answer::ReadRefused { read, refusal } => (process.asked.remove(&read.0), refused(refusal)),
         };
-        if let Some(Asked { client, request, .. }) = asked {
+        if let Some(RequestInProgress { client, request, .. }) = asked {
             let to = Endpoint::Client(client.clone());
-            let reply = Payload::Reply { client, request, answer };
+            let reply = NetworkPayload::Reply { client, request, answer };
             self.send(Endpoint::Node(id), to, reply, origin, events);
         }
     }
@@ -353,7 +359,7 @@ fn restamped(command: &raft::Bytes, now: Micros, rules: &impl Rules) -> Option<r
     if by_log && refused {
         return None;
     }
-    let mut command = kv::Command::decode(command).ok()?;
+    let mut command = kv::KvCommand::decode(command).ok()?;
     let stamp = command.stamp.as_mut()?;
     if !by_log {
         stamp.now = now;

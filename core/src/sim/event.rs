@@ -80,7 +80,7 @@ pub enum EventKind {
         /// The outcome of the entry's command; `None` for an entry without one.
         #[serde(flatten, with = "form::outcome")]
         outcome: Option<Outcome>,
-        /// The digest of the state after the entry: [`Machine::digest`](crate::kv::Machine::digest).
+        /// The digest of the state after the entry: [`KvMachine::digest`](crate::kv::KvMachine::digest).
         #[serde(with = "form::digits")]
         digest: u64,
     },
@@ -104,7 +104,7 @@ pub enum EventKind {
         to: Endpoint,
         /// The content.
         #[serde(flatten, with = "form::payload")]
-        payload: Arc<Payload>,
+        payload: Arc<NetworkPayload>,
     },
     /// A message arrived.
     Deliver {
@@ -117,7 +117,7 @@ pub enum EventKind {
         to: Endpoint,
         /// The content.
         #[serde(flatten, with = "form::payload")]
-        payload: Arc<Payload>,
+        payload: Arc<NetworkPayload>,
     },
     /// A message was lost, and will not arrive.
     #[serde(skip_deserializing)]
@@ -131,7 +131,7 @@ pub enum EventKind {
         to: Endpoint,
         /// The content.
         #[serde(flatten, with = "form::payload")]
-        payload: Arc<Payload>,
+        payload: Arc<NetworkPayload>,
         /// The reason.
         why: DropReason,
     },
@@ -147,7 +147,7 @@ pub enum EventKind {
         /// The node.
         node: Arc<Sight>,
         /// Its keys and values, as far as the recording has them.
-        kv: Arc<kv::Machine>,
+        kv: Arc<kv::KvMachine>,
     },
     /// A node's process started.
     Restart {
@@ -262,7 +262,7 @@ impl fmt::Display for Endpoint {
 
 /// The content of a message on the simulated network.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Payload {
+pub enum NetworkPayload {
     /// A message between servers.
     Peer(Message),
     /// A client's request.
@@ -390,10 +390,14 @@ const ENVELOPE_BYTES: u64 = 256;
 /// Approximate size of an entry without its command.
 const ENTRY_BYTES: u64 = 64;
 
-impl Payload {
+/// The former name of [`NetworkPayload`], deprecated. It is a re-export, because `use` cannot import variants through
+/// a type alias.
+pub use NetworkPayload as Payload;
+
+impl NetworkPayload {
     /// Approximate size in memory.
     pub(super) fn bytes(&self) -> u64 {
-        let Payload::Peer(message) = self else { return ENVELOPE_BYTES };
+        let NetworkPayload::Peer(message) = self else { return ENVELOPE_BYTES };
         let carried = match &message.body {
             Body::AppendEntries(append) => {
                 append.entries.iter().map(|entry| ENTRY_BYTES + entry.command_bytes()).sum()
@@ -407,9 +411,9 @@ impl Payload {
     /// The kind of this message.
     pub fn kind(&self) -> MessageKind {
         match self {
-            Payload::Peer(message) => MessageKind::of(&message.body),
-            Payload::Request { .. } => MessageKind::ClientRequest,
-            Payload::Reply { .. } => MessageKind::ClientReply,
+            NetworkPayload::Peer(message) => MessageKind::of(&message.body),
+            NetworkPayload::Request { .. } => MessageKind::ClientRequest,
+            NetworkPayload::Reply { .. } => MessageKind::ClientReply,
         }
     }
 }

@@ -5,9 +5,9 @@ use std::sync::Arc;
 
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
-use super::event::{ClientAnswer, ClientError, MessageKind, Payload};
+use super::event::{ClientAnswer, ClientError, MessageKind, NetworkPayload};
 use crate::kv::{ClientId, Op, Outcome};
-use crate::raft::{Body, Entry, EntryId, HardState, Index, Message, NodeId, Payload as EntryPayload, Term};
+use crate::raft::{Body, Entry, EntryId, HardState, Index, Message, NodeId, Payload, Term};
 use crate::time::Micros;
 
 pub(crate) mod message;
@@ -62,16 +62,15 @@ pub(crate) mod applied {
 
     pub(crate) fn serialize<S: Serializer>(entry: &Entry, serializer: S) -> Result<S::Ok, S::Error> {
         let command = match &entry.payload {
-            EntryPayload::Command(bytes) => Some(store::CommandBytes(bytes.clone())),
-            EntryPayload::Noop | EntryPayload::Configuration(_) => None,
+            Payload::Command(bytes) => Some(store::CommandBytes(bytes.clone())),
+            Payload::Noop | Payload::Configuration(_) => None,
         };
         Applied { id: entry.id(), command }.serialize(serializer)
     }
 
     pub(crate) fn deserialize<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Entry, D::Error> {
         let Applied { id: EntryId { term, index }, command } = Applied::deserialize(deserializer)?;
-        let payload =
-            command.map_or(EntryPayload::Noop, |store::CommandBytes(bytes)| EntryPayload::Command(bytes));
+        let payload = command.map_or(Payload::Noop, |store::CommandBytes(bytes)| Payload::Command(bytes));
         Ok(Entry { term, index, payload })
     }
 }
@@ -242,16 +241,19 @@ pub(crate) mod payload {
         }
     }
 
-    pub(crate) fn serialize<S: Serializer>(payload: &Arc<Payload>, serializer: S) -> Result<S::Ok, S::Error> {
+    pub(crate) fn serialize<S: Serializer>(
+        payload: &Arc<NetworkPayload>,
+        serializer: S,
+    ) -> Result<S::Ok, S::Error> {
         let kind = payload.kind();
         match &**payload {
-            Payload::Peer(Message { from: _, to: _, term: _, body }) => {
+            NetworkPayload::Peer(Message { from: _, to: _, term: _, body }) => {
                 message::BodyForm::serialize(body, serializer)
             }
-            Payload::Request { client, request, op, since } => {
+            NetworkPayload::Request { client, request, op, since } => {
                 Request { kind, client, request: *request, op, since_us: *since }.serialize(serializer)
             }
-            Payload::Reply { client, request, answer } => {
+            NetworkPayload::Reply { client, request, answer } => {
                 Reply { kind, client, request: *request, answer: AnswerForm::of(answer) }
                     .serialize(serializer)
             }
@@ -259,7 +261,9 @@ pub(crate) mod payload {
     }
 
     /// Reads a message between servers: real nodes report no others.
-    pub(crate) fn deserialize<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Arc<Payload>, D::Error> {
+    pub(crate) fn deserialize<'de, D: Deserializer<'de>>(
+        deserializer: D,
+    ) -> Result<Arc<NetworkPayload>, D::Error> {
         #[derive(Deserialize)]
         struct Form {
             msg_term: Term,
@@ -267,6 +271,6 @@ pub(crate) mod payload {
             body: Body,
         }
         let Form { msg_term: term, body } = Form::deserialize(deserializer)?;
-        Ok(Arc::new(Payload::Peer(Message { from: NodeId(0), to: NodeId(0), term, body })))
+        Ok(Arc::new(NetworkPayload::Peer(Message { from: NodeId(0), to: NodeId(0), term, body })))
     }
 }

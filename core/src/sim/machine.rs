@@ -2,11 +2,11 @@
 
 use std::collections::BTreeMap;
 
-use super::agenda::Slot;
+use super::agenda::AgendaSlot;
 use super::clock::Clock;
 use super::disk::{Disk, Synced};
 use super::setup::{NodeSetup, Setup};
-use super::streams::{self, Purpose};
+use super::streams::{self, StreamPurpose};
 use crate::kv::{self, ClientId, Op};
 use crate::raft::{
     ClockDrift, Config, Configuration, HardState, Incarnation, Index, Input, Node, NodeId, Output,
@@ -52,26 +52,26 @@ pub struct Machine {
     /// How many times a process has started on this server.
     pub(super) boots: u64,
     /// The node's deadline on the agenda.
-    pub(super) timer: Option<Slot>,
+    pub(super) timer: Option<AgendaSlot>,
     /// The end of the sync under way on the agenda.
-    pub(super) sync: Option<Slot>,
+    pub(super) sync: Option<AgendaSlot>,
 }
 
 /// A server's process: everything that a crash loses.
 #[derive(Clone, Debug)]
 pub(super) struct Process {
     pub(super) node: Node<Switchable>,
-    pub(super) kv: kv::Machine,
+    pub(super) kv: kv::KvMachine,
     /// The proposals and reads that have no answer yet, by their ids.
-    pub(super) asked: BTreeMap<u64, Asked>,
+    pub(super) asked: BTreeMap<u64, RequestInProgress>,
     next_ask: u64,
     /// While the process is paused: the inputs that wait for it, the oldest first.
-    pub(super) waiting: Option<Vec<Waiting>>,
+    pub(super) waiting: Option<Vec<WaitingInput>>,
 }
 
 /// A client's request that this server is processing.
 #[derive(Clone, Debug)]
-pub(super) struct Asked {
+pub(super) struct RequestInProgress {
     pub(super) client: ClientId,
     pub(super) request: u64,
     pub(super) op: Op,
@@ -80,7 +80,7 @@ pub(super) struct Asked {
 
 /// An input that waits for a paused process.
 #[derive(Clone, Debug)]
-pub(super) enum Waiting {
+pub(super) enum WaitingInput {
     /// A message, by its id.
     Message(u64),
     /// Writes that the disk has synced.
@@ -91,10 +91,10 @@ pub(super) enum Waiting {
 
 /// What a process leaves when it ends.
 #[derive(Clone, Debug)]
-pub(super) struct Ended {
+pub(super) struct EndedProcess {
     pub(super) lost: Option<Index>,
     pub(super) term: Term,
-    pub(super) waiting: Vec<Waiting>,
+    pub(super) waiting: Vec<WaitingInput>,
 }
 
 impl Machine {
@@ -141,7 +141,7 @@ impl Machine {
     }
 
     /// The state machine; `None` when crashed.
-    pub fn kv(&self) -> Option<&kv::Machine> {
+    pub fn kv(&self) -> Option<&kv::KvMachine> {
         self.process.as_ref().map(|process| &process.kv)
     }
 
@@ -243,31 +243,31 @@ impl Machine {
         self.boots += 1;
         let rules = Switchable::without(setup.without.iter().copied());
         let node = Node::new(config, rules, self.disk.persistent(), self.to_local(now), out);
-        let kv = out.restore.take().map_or_else(kv::Machine::new, |snapshot| restored(&snapshot.data));
+        let kv = out.restore.take().map_or_else(kv::KvMachine::new, |snapshot| restored(&snapshot.data));
         self.process = Some(Box::new(Process::new(node, kv)));
     }
 
     /// Ends the process, if there is one. Writes that were not synced are lost, except those that
     /// [`DiskSetup::keep`](super::DiskSetup::keep) lets survive.
-    pub(super) fn end(&mut self) -> Option<Ended> {
+    pub(super) fn end(&mut self) -> Option<EndedProcess> {
         let process = self.process.take()?;
         let survivors = self.disk.keep_some();
         let lost = self.disk.first_unsynced();
         self.disk.lose_pending();
         let (term, waiting) = (process.node.current_term(), process.waiting.unwrap_or_default());
         for waiting in &waiting {
-            if let Waiting::Synced(synced) = waiting {
+            if let WaitingInput::Synced(synced) = waiting {
                 self.untold.extend(synced.votes.iter().map(|(vote, _)| *vote));
             }
         }
         self.untold.extend(survivors);
-        Some(Ended { lost, term, waiting })
+        Some(EndedProcess { lost, term, waiting })
     }
 }
 
 impl Process {
     /// A running process without requests.
-    pub(super) fn new(node: Node<Switchable>, kv: kv::Machine) -> Process {
+    pub(super) fn new(node: Node<Switchable>, kv: kv::KvMachine) -> Process {
         Process { node, kv, asked: BTreeMap::new(), next_ask: 0, waiting: None }
     }
 
@@ -280,10 +280,10 @@ impl Process {
 
 /// The seed of a node's election timeouts. Each start of the node has another one.
 fn election_seed(seed: u64, id: NodeId, boot: u64) -> u64 {
-    streams::node(seed, Purpose::Election, id, boot).next_u64()
+    streams::node(seed, StreamPurpose::Election, id, boot).next_u64()
 }
 
 /// Restores the state machine from a snapshot that a server of this world has taken.
-pub(super) fn restored(snapshot: &[u8]) -> kv::Machine {
-    kv::Machine::restore(snapshot).expect("a snapshot is what a state machine wrote")
+pub(super) fn restored(snapshot: &[u8]) -> kv::KvMachine {
+    kv::KvMachine::restore(snapshot).expect("a snapshot is what a state machine wrote")
 }

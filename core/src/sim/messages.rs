@@ -2,9 +2,9 @@
 
 use std::sync::Arc;
 
-use super::agenda::Item;
-use super::event::{DropReason, Endpoint, Event, EventKind, MessageKind, Payload};
-use super::machine::{Asked, Status, Waiting};
+use super::agenda::AgendaItem;
+use super::event::{DropReason, Endpoint, Event, EventKind, MessageKind, NetworkPayload};
+use super::machine::{RequestInProgress, Status, WaitingInput};
 use super::network::Flight;
 use super::world::{EventOrigin, World};
 use crate::raft::{Input, NodeId};
@@ -42,7 +42,7 @@ impl World {
         &mut self,
         from: Endpoint,
         to: Endpoint,
-        payload: Payload,
+        payload: NetworkPayload,
         origin: EventOrigin,
         events: &mut Vec<Event>,
     ) {
@@ -124,15 +124,19 @@ impl World {
             EventKind::Deliver { message, from: from.clone(), to: to.clone(), payload: payload.clone() };
         let delivered = self.emit(origin, kind, events);
         match (&*payload, &from, &to) {
-            (Payload::Peer(message), _, Endpoint::Node(to)) => {
+            (NetworkPayload::Peer(message), _, Endpoint::Node(to)) => {
                 self.drive(*to, Input::Message(message.clone()), Some(delivered), events);
             }
-            (Payload::Request { client, request, op, since }, _, Endpoint::Node(to)) => {
+            (NetworkPayload::Request { client, request, op, since }, _, Endpoint::Node(to)) => {
                 let (client, op) = (client.clone(), op.clone());
-                let asked = Asked { client, request: *request, op, since: *since };
+                let asked = RequestInProgress { client, request: *request, op, since: *since };
                 self.ask(*to, asked, Some(delivered), events);
             }
-            (Payload::Reply { request, answer, .. }, Endpoint::Node(from), Endpoint::Client(client)) => {
+            (
+                NetworkPayload::Reply { request, answer, .. },
+                Endpoint::Node(from),
+                Endpoint::Client(client),
+            ) => {
                 self.client_hears(client, *from, *request, answer, delivered, events);
             }
             _ => unreachable!("a message for the wrong kind of receiver"),
@@ -248,7 +252,7 @@ impl World {
         }
         if !flight.held() && !flight.waiting {
             let at = flight.ends_at().max(self.now);
-            flight.slot = Some(self.agenda.add(at, Item::Flight(message)));
+            flight.slot = Some(self.agenda.add(at, AgendaItem::Flight(message)));
         }
     }
 
@@ -288,8 +292,8 @@ impl World {
             slot: None,
             ..flight.clone()
         };
-        if let Payload::Request { client, request, .. } | Payload::Reply { client, request, .. } =
-            &*flight.payload
+        if let NetworkPayload::Request { client, request, .. }
+        | NetworkPayload::Reply { client, request, .. } = &*flight.payload
         {
             // A server may refuse one of two equal requests and accept the other. Of two equal refusals, the client may
             // receive the second after the same server has accepted another attempt.
@@ -306,7 +310,7 @@ impl World {
         }
         let process = self.machine_mut(id).process.as_mut();
         if let Some(waiting) = process.and_then(|process| process.waiting.as_mut()) {
-            waiting.push(Waiting::Message(message));
+            waiting.push(WaitingInput::Message(message));
         }
     }
 

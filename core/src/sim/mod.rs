@@ -27,7 +27,7 @@ mod undergo;
 pub use client::{Client, Finished, Operation};
 pub use command::{Command, Target};
 pub use disk::Disk;
-pub use event::{DropReason, Endpoint, Event, EventKind, Payload};
+pub use event::{DropReason, Endpoint, Event, EventKind, NetworkPayload, Payload};
 pub use machine::{Machine, Status};
 pub use network::{Flight, Link, Network};
 pub use record::Record;

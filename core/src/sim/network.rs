@@ -4,11 +4,11 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use super::agenda::Slot;
+use super::agenda::AgendaSlot;
 use super::command::NetworkChange;
-use super::event::{DropReason, Endpoint, Payload};
+use super::event::{DropReason, Endpoint, NetworkPayload};
 use super::setup::NetworkSetup;
-use super::streams::{self, Purpose};
+use super::streams::{self, StreamPurpose};
 use crate::kv::ClientId;
 use crate::raft::NodeId;
 use crate::rng::Rng;
@@ -44,7 +44,7 @@ pub struct Flight {
     /// The receiver.
     pub to: Endpoint,
     /// The content.
-    pub payload: Arc<Payload>,
+    pub payload: Arc<NetworkPayload>,
     /// When it was sent. A hold or a delay shifts this time, so that [`progress`](Flight::progress) does not jump.
     pub sent_at: Micros,
     /// When it arrives, unless something happens to it.
@@ -62,7 +62,7 @@ pub struct Flight {
     /// The latency of a copy of the message, if there is one.
     pub(super) copy_latency: Micros,
     /// The arrival or loss on the agenda.
-    pub(super) slot: Option<Slot>,
+    pub(super) slot: Option<AgendaSlot>,
 }
 
 impl Flight {
@@ -123,7 +123,7 @@ pub struct Network {
     links: Vec<Lane>,
     /// The settings for links of new servers, and for messages to and from clients.
     default: NetworkSetup,
-    clients: BTreeMap<ClientId, Connection>,
+    clients: BTreeMap<ClientId, ClientConnections>,
 }
 
 /// A link with its random numbers and its load.
@@ -131,19 +131,19 @@ pub struct Network {
 struct Lane {
     link: Link,
     streams: Streams,
-    load: Load,
+    load: NetworkLoad,
 }
 
 /// The connections between one client and all servers.
 #[derive(Clone, Debug)]
-struct Connection {
+struct ClientConnections {
     streams: Streams,
-    load: Load,
+    load: NetworkLoad,
 }
 
 /// The messages that are under way or wait at the receiver.
 #[derive(Clone, Copy, Debug, Default)]
-pub(super) struct Load {
+pub(super) struct NetworkLoad {
     messages: u32,
     bytes: u64,
 }
@@ -190,7 +190,7 @@ impl Network {
                 self.links.push(lane.unwrap_or_else(|| Lane {
                     link,
                     streams: Streams::new(|purpose| streams::link(seed, purpose, NodeId(from), NodeId(to))),
-                    load: Load::default(),
+                    load: NetworkLoad::default(),
                 }));
             }
         }
@@ -297,7 +297,7 @@ impl Network {
         self.load(&flight.from, &flight.to).put_down(flight.bytes);
     }
 
-    fn load(&mut self, from: &Endpoint, to: &Endpoint) -> &mut Load {
+    fn load(&mut self, from: &Endpoint, to: &Endpoint) -> &mut NetworkLoad {
         match (from, to) {
             (Endpoint::Node(from), Endpoint::Node(to)) => {
                 let place = self.place(*from, *to).expect("a message between servers that exist");
@@ -309,11 +309,11 @@ impl Network {
         }
     }
 
-    fn connection(&mut self, client: &ClientId) -> &mut Connection {
+    fn connection(&mut self, client: &ClientId) -> &mut ClientConnections {
         let seed = self.seed;
-        self.clients.entry(client.clone()).or_insert_with(|| Connection {
+        self.clients.entry(client.clone()).or_insert_with(|| ClientConnections {
             streams: Streams::new(|purpose| streams::client(seed, purpose, client)),
-            load: Load::default(),
+            load: NetworkLoad::default(),
         })
     }
 
@@ -322,7 +322,7 @@ impl Network {
     }
 }
 
-impl Load {
+impl NetworkLoad {
     pub(super) fn take_up(&mut self, bytes: u64) -> bool {
         let is_first = self.messages == 0;
         self.messages += 1;
@@ -337,11 +337,11 @@ impl Load {
 }
 
 impl Streams {
-    fn new(stream: impl Fn(Purpose) -> Rng) -> Streams {
+    fn new(stream: impl Fn(StreamPurpose) -> Rng) -> Streams {
         Streams {
-            latency: stream(Purpose::Latency),
-            loss: stream(Purpose::Loss),
-            duplication: stream(Purpose::Duplication),
+            latency: stream(StreamPurpose::Latency),
+            loss: stream(StreamPurpose::Loss),
+            duplication: stream(StreamPurpose::Duplication),
         }
     }
 

@@ -3,7 +3,7 @@
 use super::client::QueuedOperation;
 use super::command::{Command, LinkTargets, MessageFilter, Target, TimerMove};
 use super::event::{DropReason, Endpoint, Event, EventKind};
-use super::machine::{Ended, Machine, Status, Waiting};
+use super::machine::{EndedProcess, Machine, Status, WaitingInput};
 use super::messages::{Handling, Pattern};
 use super::world::{EventOrigin, World};
 use crate::raft::{HardState, Input, MembershipChange, NodeId, ProposalId, RoleName};
@@ -127,7 +127,7 @@ impl World {
 
     pub(super) fn crash(&mut self, id: NodeId, events: &mut Vec<Event>) -> Result<(), String> {
         let machine = self.machine_mut(id);
-        let Some(Ended { lost, term, waiting }) = machine.end() else {
+        let Some(EndedProcess { lost, term, waiting }) = machine.end() else {
             return Err(format!("{id} is down already"));
         };
         let slots = [machine.timer.take(), machine.sync.take()];
@@ -137,7 +137,7 @@ impl World {
         let origin = EventOrigin { term, ..self.on(id, None) };
         let crashed = self.emit(origin, EventKind::Crash { lost }, events);
         for waiting in waiting {
-            if let Waiting::Message(message) = waiting {
+            if let WaitingInput::Message(message) = waiting {
                 self.drop_flight(message, DropReason::Down, Some(crashed), events);
             }
         }
@@ -196,9 +196,9 @@ impl World {
         self.emit(self.on(id, None), EventKind::Resume, events);
         for waiting in waiting {
             match waiting {
-                Waiting::Message(message) => self.deliver(message, events),
-                Waiting::Synced(synced) => self.writes_are_done(id, synced, events),
-                Waiting::WriteFailed => self.write_fails(id, events),
+                WaitingInput::Message(message) => self.deliver(message, events),
+                WaitingInput::Synced(synced) => self.writes_are_done(id, synced, events),
+                WaitingInput::WriteFailed => self.write_fails(id, events),
             }
         }
         self.arm_timer(id);

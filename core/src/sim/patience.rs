@@ -1,8 +1,8 @@
 //! What clients do: begin operations, follow hints to the leader, wait, retry, and finally give up.
 
-use super::agenda::Item;
+use super::agenda::AgendaItem;
 use super::client::{Client, ClientPlace, Finished, Operation, QueuedOperation};
-use super::event::{ClientAnswer, ClientError, Endpoint, Event, EventKind, Payload};
+use super::event::{ClientAnswer, ClientError, Endpoint, Event, EventKind, NetworkPayload};
 use super::world::{EventOrigin, World};
 use crate::kv::{ClientId, Op, Outcome};
 use crate::raft::{Index, NodeId};
@@ -159,7 +159,7 @@ impl World {
             let to = this.whom_to_ask(nodes);
             let next = now + every.max(Micros(1));
             this.next_own_at = Some(next);
-            self.agenda.add(next, Item::NextOperation(client));
+            self.agenda.add(next, AgendaItem::NextOperation(client));
             self.begin(client, QueuedOperation { op, to, once: false }, events);
         }
     }
@@ -198,7 +198,7 @@ impl World {
         operation.awaiting = true;
         let (request, op, once, since) =
             (operation.request, operation.op.clone(), operation.once, this.since);
-        let payload = Payload::Request { client: id.clone(), request, op, since };
+        let payload = NetworkPayload::Request { client: id.clone(), request, op, since };
         let origin = EventOrigin { cause: Some(cause), ..EventOrigin::default() };
         self.send(Endpoint::Client(id), Endpoint::Node(to), payload, origin, events);
         let patience = if once {
@@ -238,7 +238,7 @@ impl World {
             self.agenda.remove(slot);
         }
         let at = (now + span).min(give_up_at).max(now);
-        self.client_mut(client).retry = Some(self.agenda.add(at, Item::Retry(client)));
+        self.client_mut(client).retry = Some(self.agenda.add(at, AgendaItem::Retry(client)));
     }
 
     fn finish(

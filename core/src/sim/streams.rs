@@ -6,7 +6,7 @@ use crate::rng::Rng;
 
 /// What the numbers of a stream decide.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Purpose {
+pub(super) enum StreamPurpose {
     /// The latency of messages.
     Latency,
     /// Whether a message is lost, and where.
@@ -26,17 +26,17 @@ pub(super) enum Purpose {
 }
 
 /// The stream for messages from one server to another.
-pub(super) fn link(seed: u64, purpose: Purpose, from: NodeId, to: NodeId) -> Rng {
+pub(super) fn link(seed: u64, purpose: StreamPurpose, from: NodeId, to: NodeId) -> Rng {
     stream(seed, purpose, u64::from(from.0) << 16 | u64::from(to.0))
 }
 
 /// The stream for a server. `boot` counts its starts, for purposes that need another stream after each one.
-pub(super) fn node(seed: u64, purpose: Purpose, id: NodeId, boot: u64) -> Rng {
+pub(super) fn node(seed: u64, purpose: StreamPurpose, id: NodeId, boot: u64) -> Rng {
     stream(seed, purpose, u64::from(id.0) << 32 | boot)
 }
 
 /// The stream for a client. It depends only on the client's name, not on when the client was created.
-pub(super) fn client(seed: u64, purpose: Purpose, id: &ClientId) -> Rng {
+pub(super) fn client(seed: u64, purpose: StreamPurpose, id: &ClientId) -> Rng {
     // FNV-1a, 64 bits.
     let hash = id.0.bytes().fold(0xcbf2_9ce4_8422_2325_u64, |hash, byte| {
         (hash ^ u64::from(byte)).wrapping_mul(0x0100_0000_01b3)
@@ -45,11 +45,11 @@ pub(super) fn client(seed: u64, purpose: Purpose, id: &ClientId) -> Rng {
 }
 
 /// The stream for the world as a whole.
-pub(super) fn world(seed: u64, purpose: Purpose) -> Rng {
+pub(super) fn world(seed: u64, purpose: StreamPurpose) -> Rng {
     stream(seed, purpose, u64::MAX)
 }
 
-fn stream(seed: u64, purpose: Purpose, number: u64) -> Rng {
+fn stream(seed: u64, purpose: StreamPurpose, number: u64) -> Rng {
     let of_purpose = Rng::stream(seed, purpose as u64).next_u64();
     Rng::stream(of_purpose, number)
 }
@@ -61,17 +61,17 @@ mod tests {
     #[test]
     fn every_purpose_link_node_boot_and_client_draws_by_itself() {
         let mut first_draws: Vec<u64> = [
-            link(1, Purpose::Latency, NodeId(0), NodeId(1)),
-            link(1, Purpose::Latency, NodeId(1), NodeId(0)),
-            link(1, Purpose::Loss, NodeId(0), NodeId(1)),
-            link(2, Purpose::Latency, NodeId(0), NodeId(1)),
-            node(1, Purpose::Election, NodeId(0), 0),
-            node(1, Purpose::Election, NodeId(0), 1),
-            node(1, Purpose::Election, NodeId(1), 0),
-            client(1, Purpose::Client, &ClientId::new("c1")),
-            client(1, Purpose::Client, &ClientId::new("c2")),
-            client(1, Purpose::Latency, &ClientId::new("c1")),
-            world(1, Purpose::Timers),
+            link(1, StreamPurpose::Latency, NodeId(0), NodeId(1)),
+            link(1, StreamPurpose::Latency, NodeId(1), NodeId(0)),
+            link(1, StreamPurpose::Loss, NodeId(0), NodeId(1)),
+            link(2, StreamPurpose::Latency, NodeId(0), NodeId(1)),
+            node(1, StreamPurpose::Election, NodeId(0), 0),
+            node(1, StreamPurpose::Election, NodeId(0), 1),
+            node(1, StreamPurpose::Election, NodeId(1), 0),
+            client(1, StreamPurpose::Client, &ClientId::new("c1")),
+            client(1, StreamPurpose::Client, &ClientId::new("c2")),
+            client(1, StreamPurpose::Latency, &ClientId::new("c1")),
+            world(1, StreamPurpose::Timers),
         ]
         .iter_mut()
         .map(Rng::next_u64)

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use super::client::{Client, Operation};
 use super::command::{Command, LinkTargets, Target};
 use super::disk::Disk;
-use super::event::{Endpoint, Event, EventKind, Payload, SnapshotOrigin};
+use super::event::{Endpoint, Event, EventKind, NetworkPayload, SnapshotOrigin};
 use super::machine::{Machine, Process};
 use super::network::Flight;
 use super::record::Record;
@@ -143,7 +143,7 @@ impl World {
                 machine.is_seen(
                     nodes,
                     &found(nodes, *hard_state, *last, *snapshot_index),
-                    &kv::Machine::new(),
+                    &kv::KvMachine::new(),
                 );
                 // A node cuts links only for the lifetime of its process.
                 (0..nodes).for_each(|to| self.network.set_cut(id, NodeId(to), false));
@@ -185,8 +185,8 @@ impl World {
     }
 
     /// Updates a leader's `match_index` for a follower, if this message is a reply that contains one.
-    fn sees_answer(&mut self, payload: &Payload) {
-        let Payload::Peer(Message { from, to, term, body }) = payload else { return };
+    fn sees_answer(&mut self, payload: &NetworkPayload) {
+        let NetworkPayload::Peer(Message { from, to, term, body }) = payload else { return };
         let match_index = match body {
             Body::AppendEntriesReply(reply) => match reply.outcome {
                 AppendOutcome::Success { match_index } => match_index,
@@ -206,7 +206,7 @@ impl World {
         message: u64,
         from: &Endpoint,
         to: &Endpoint,
-        payload: &Arc<Payload>,
+        payload: &Arc<NetworkPayload>,
     ) {
         let arrival = self.record().and_then(|record| record.arrival(message));
         let flight = Flight {
@@ -225,7 +225,7 @@ impl World {
             slot: None,
         };
         self.flights.insert(message, flight);
-        if let Payload::Peer(Message { from, to, body: Body::AppendEntries(append), .. }) = &**payload
+        if let NetworkPayload::Peer(Message { from, to, body: Body::AppendEntries(append), .. }) = &**payload
             && let Some(last) = append.entries.last()
             && let Some(process) = self.machines.get_mut(from.0 as usize).and_then(|it| it.process.as_mut())
         {
@@ -252,7 +252,7 @@ fn found(nodes: u32, hard_state: HardState, last: EntryId, snapshot_index: Index
 }
 
 impl Machine {
-    fn is_seen(&mut self, nodes: u32, sight: &Sight, kv: &kv::Machine) {
+    fn is_seen(&mut self, nodes: u32, sight: &Sight, kv: &kv::KvMachine) {
         let config = Config::new(self.id(), Configuration::of_size(nodes));
         let node = Node::seen(config, Switchable::without([]), sight);
         self.disk.is_seen(sight.hard_state, node.log().clone(), sight.durable_index);
@@ -317,7 +317,7 @@ impl Process {
                 disk.told_snapshot(node.log().clone());
                 if *origin == SnapshotOrigin::Installed {
                     // The record does not contain the snapshot's data. A `Sight` of the node's new state follows.
-                    self.kv = kv::Machine::new();
+                    self.kv = kv::KvMachine::new();
                 }
             }
             EventKind::Pause => self.waiting = Some(Vec::new()),
@@ -331,7 +331,7 @@ impl Process {
 /// Returns the operation that reproduces a command's effect on the keys; `None` if it had none or its outcome is
 /// unknown.
 fn change(command: &[u8], outcome: Option<&Outcome>) -> Option<Op> {
-    let op = kv::Command::decode(command).ok()?.op;
+    let op = kv::KvCommand::decode(command).ok()?.op;
     match (op, outcome?) {
         (op, Outcome::Done) => Some(op),
         (Op::Cas { key, value, .. }, Outcome::Swapped(true)) => Some(Op::Set { key, value }),

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use super::agenda::{Agenda, Item};
+use super::agenda::{Agenda, AgendaItem};
 use super::client::{Client, ClientPlace};
 use super::command::Command;
 use super::event::{Event, EventKind};
@@ -10,7 +10,7 @@ use super::machine::{Machine, Status};
 use super::messages::Order;
 use super::network::{Flight, Network};
 use super::setup::Setup;
-use super::streams::{self, Purpose};
+use super::streams::{self, StreamPurpose};
 use super::undergo::Playback;
 use crate::long_map::LongMap;
 use crate::raft::{EntryId, Node, NodeId, Output, RoleName, Switchable, Term};
@@ -67,7 +67,7 @@ impl World {
             orders: Vec::new(),
             clients: Vec::new(),
             seed: setup.seed,
-            timers: streams::world(setup.seed, Purpose::Timers),
+            timers: streams::world(setup.seed, StreamPurpose::Timers),
             next_event: 0,
             committed: EntryId::ZERO,
             playback: None,
@@ -113,11 +113,11 @@ impl World {
         assert!(at >= self.now, "the agenda holds something from the past");
         self.now = at;
         match item {
-            Item::Timer(id) => self.timer_is_due(id, events),
-            Item::Sync(id) => self.sync_is_done(id, events),
-            Item::Flight(message) => self.flight_ends(message, events),
-            Item::NextOperation(client) => self.next_operation(client, events),
-            Item::Retry(client) => self.retry(client, events),
+            AgendaItem::Timer(id) => self.timer_is_due(id, events),
+            AgendaItem::Sync(id) => self.sync_is_done(id, events),
+            AgendaItem::Flight(message) => self.flight_ends(message, events),
+            AgendaItem::NextOperation(client) => self.next_operation(client, events),
+            AgendaItem::Retry(client) => self.retry(client, events),
         }
         true
     }
@@ -266,7 +266,7 @@ impl World {
     /// Restarts all random numbers from this seed.
     pub(super) fn reseed(&mut self, seed: u64) {
         self.seed = seed;
-        self.timers = streams::world(seed, Purpose::Timers);
+        self.timers = streams::world(seed, StreamPurpose::Timers);
         self.network.reseed(seed);
         self.machines.iter_mut().for_each(|machine| machine.reseed(seed));
         self.clients.iter_mut().for_each(|client| client.reseed(seed));
@@ -275,7 +275,7 @@ impl World {
     pub(super) fn add_client(&mut self, client: Client) -> ClientPlace {
         let place = ClientPlace(self.clients.len());
         if let Some(at) = client.next_own_at {
-            self.agenda.add(at, Item::NextOperation(place));
+            self.agenda.add(at, AgendaItem::NextOperation(place));
         }
         self.clients.push(client);
         place

@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use super::theme::{Theme, pick};
+use super::theme::{RunTheme, pick};
 use crate::kv::{ClientId, Op};
 use crate::raft::NodeId;
 use crate::rng::Rng;
@@ -15,7 +15,7 @@ use crate::time::Micros;
 
 /// A kind of fault, or of another command to the cluster.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Kind {
+pub(super) enum SwarmFaultKind {
     Crash,
     CrashLeader,
     Pause,
@@ -47,29 +47,29 @@ pub(super) enum Kind {
 }
 
 /// The kinds that are drawn by themselves, each with its description and the kind that repairs it.
-const KINDS: [(Kind, &str, Option<Kind>); 22] = [
-    (Kind::Crash, "crashes", Some(Kind::Restart)),
-    (Kind::CrashLeader, "crashes of the leader", Some(Kind::Restart)),
-    (Kind::Pause, "pauses", Some(Kind::Resume)),
-    (Kind::Cut, "cut links", Some(Kind::HealLink)),
-    (Kind::Halves, "partitions", Some(Kind::Heal)),
-    (Kind::LeaderAway, "leaders cut off", Some(Kind::Heal)),
-    (Kind::Coup, "leaders cut off as they change", Some(Kind::Heal)),
-    (Kind::Network, "bad networks", None),
-    (Kind::Link, "bad links", None),
-    (Kind::Disk, "slow disks", None),
-    (Kind::DiskFails, "writes that fail", Some(Kind::Restart)),
-    (Kind::Clock, "clocks that drift", None),
-    (Kind::Timeout, "election timeouts", None),
-    (Kind::Timers, "election timers moved", None),
-    (Kind::Snapshot, "snapshots", None),
-    (Kind::Transfer, "transfers of leadership", None),
-    (Kind::Drop, "lost messages", None),
-    (Kind::Hold, "messages held back", Some(Kind::Release)),
-    (Kind::Duplicate, "messages twice", None),
-    (Kind::Members, "changes of membership", None),
-    (Kind::Rift, "leaders cut off as members change", Some(Kind::Heal)),
-    (Kind::Ask, "clients that ask any server", None),
+const KINDS: [(SwarmFaultKind, &str, Option<SwarmFaultKind>); 22] = [
+    (SwarmFaultKind::Crash, "crashes", Some(SwarmFaultKind::Restart)),
+    (SwarmFaultKind::CrashLeader, "crashes of the leader", Some(SwarmFaultKind::Restart)),
+    (SwarmFaultKind::Pause, "pauses", Some(SwarmFaultKind::Resume)),
+    (SwarmFaultKind::Cut, "cut links", Some(SwarmFaultKind::HealLink)),
+    (SwarmFaultKind::Halves, "partitions", Some(SwarmFaultKind::Heal)),
+    (SwarmFaultKind::LeaderAway, "leaders cut off", Some(SwarmFaultKind::Heal)),
+    (SwarmFaultKind::Coup, "leaders cut off as they change", Some(SwarmFaultKind::Heal)),
+    (SwarmFaultKind::Network, "bad networks", None),
+    (SwarmFaultKind::Link, "bad links", None),
+    (SwarmFaultKind::Disk, "slow disks", None),
+    (SwarmFaultKind::DiskFails, "writes that fail", Some(SwarmFaultKind::Restart)),
+    (SwarmFaultKind::Clock, "clocks that drift", None),
+    (SwarmFaultKind::Timeout, "election timeouts", None),
+    (SwarmFaultKind::Timers, "election timers moved", None),
+    (SwarmFaultKind::Snapshot, "snapshots", None),
+    (SwarmFaultKind::Transfer, "transfers of leadership", None),
+    (SwarmFaultKind::Drop, "lost messages", None),
+    (SwarmFaultKind::Hold, "messages held back", Some(SwarmFaultKind::Release)),
+    (SwarmFaultKind::Duplicate, "messages twice", None),
+    (SwarmFaultKind::Members, "changes of membership", None),
+    (SwarmFaultKind::Rift, "leaders cut off as members change", Some(SwarmFaultKind::Heal)),
+    (SwarmFaultKind::Ask, "clients that ask any server", None),
 ];
 
 /// Number of servers that are created during a run with changes of membership.
@@ -88,18 +88,18 @@ pub(super) enum Disks {
 
 /// Which faults may happen in a run.
 #[derive(Clone, Debug)]
-pub(super) struct Plan {
+pub(super) struct FaultPlan {
     /// The kinds of faults, each with its weight.
-    kinds: Vec<(Kind, u64)>,
+    kinds: Vec<(SwarmFaultKind, u64)>,
     rhythm: (Micros, Micros),
     disks: Disks,
 }
 
-impl Plan {
-    pub(super) fn draw(theme: Theme, setup: &Setup, rng: &mut Rng) -> Plan {
+impl FaultPlan {
+    pub(super) fn draw(theme: RunTheme, setup: &Setup, rng: &mut Rng) -> FaultPlan {
         let kinds = match theme.kinds() {
-            [] => Plan::any_kinds(rng),
-            base => Plan::most_kinds(base, rng),
+            [] => FaultPlan::any_kinds(rng),
+            base => FaultPlan::most_kinds(base, rng),
         };
         let rhythm = theme.rhythm(rng);
         let changes_members = changes_members(&kinds);
@@ -109,11 +109,11 @@ impl Plan {
             7 | 8 => Disks::Kept,
             _ => Disks::ManyLost,
         };
-        Plan { kinds, rhythm, disks }
+        FaultPlan { kinds, rhythm, disks }
     }
 
     /// Draws most of these kinds, with random weights, and all kinds that repair others.
-    fn most_kinds(base: &[(Kind, u64)], rng: &mut Rng) -> Vec<(Kind, u64)> {
+    fn most_kinds(base: &[(SwarmFaultKind, u64)], rng: &mut Rng) -> Vec<(SwarmFaultKind, u64)> {
         let mut kinds = Vec::new();
         for (kind, weight) in base {
             let undoes = !KINDS.iter().any(|(drawn, ..)| drawn == kind);
@@ -125,8 +125,8 @@ impl Plan {
     }
 
     /// Draws any of the kinds, with random weights, and the kinds that repair them.
-    fn any_kinds(rng: &mut Rng) -> Vec<(Kind, u64)> {
-        let mut kinds: Vec<(Kind, u64)> = Vec::new();
+    fn any_kinds(rng: &mut Rng) -> Vec<(SwarmFaultKind, u64)> {
+        let mut kinds: Vec<(SwarmFaultKind, u64)> = Vec::new();
         let share = [0.25, 0.5, 0.75][rng.below(3) as usize];
         for (kind, _, undone_by) in KINDS {
             if rng.chance(share) {
@@ -141,7 +141,7 @@ impl Plan {
             }
         }
         if kinds.is_empty() {
-            kinds = vec![(Kind::CrashLeader, 1), (Kind::Restart, 1)];
+            kinds = vec![(SwarmFaultKind::CrashLeader, 1), (SwarmFaultKind::Restart, 1)];
         }
         kinds
     }
@@ -165,13 +165,13 @@ impl Plan {
     }
 }
 
-fn changes_members(kinds: &[(Kind, u64)]) -> bool {
-    kinds.iter().any(|(kind, _)| matches!(kind, Kind::Members | Kind::Rift))
+fn changes_members(kinds: &[(SwarmFaultKind, u64)]) -> bool {
+    kinds.iter().any(|(kind, _)| matches!(kind, SwarmFaultKind::Members | SwarmFaultKind::Rift))
 }
 
-impl fmt::Display for Plan {
+impl fmt::Display for FaultPlan {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let has = |wanted: Kind| self.kinds.iter().any(|(kind, _)| *kind == wanted);
+        let has = |wanted: SwarmFaultKind| self.kinds.iter().any(|(kind, _)| *kind == wanted);
         let words = KINDS.iter().filter(|(kind, ..)| has(*kind)).map(|(_, words, _)| *words);
         let disks = match self.disks {
             Disks::Kept => None,
@@ -183,7 +183,7 @@ impl fmt::Display for Plan {
 }
 
 /// Draws the steps until `end`, at random moments.
-pub(super) fn draw(setup: &Setup, plan: &Plan, end: Micros, rng: &mut Rng) -> Vec<(Micros, Command)> {
+pub(super) fn draw(setup: &Setup, plan: &FaultPlan, end: Micros, rng: &mut Rng) -> Vec<(Micros, Command)> {
     let mut steps = Vec::new();
     let (mut asked, mut ordered) = (0, 0);
     // A single server sends too few messages to use up commands that wait for later messages.
@@ -196,19 +196,21 @@ pub(super) fn draw(setup: &Setup, plan: &Plan, end: Micros, rng: &mut Rng) -> Ve
         steps.push((at, Command::Members { add, remove, learners }));
     }
     let has_leases = setup.config.lease_drift_percent.is_some();
-    if plan.kinds.iter().any(|(kind, _)| *kind == Kind::Clock) && (has_leases || rng.chance(0.5)) {
+    if plan.kinds.iter().any(|(kind, _)| *kind == SwarmFaultKind::Clock) && (has_leases || rng.chance(0.5)) {
         let nodes = (0..setup.nodes).map(|id| Target::Node(NodeId(id)));
         steps.extend(nodes.map(|node| (at, Command::Clock { node, rate: drifting(setup, rng) })));
     }
     while at < end && steps.len() < STEPS_MAX {
         match pick(&plan.kinds, rng) {
-            Kind::Ask if asked == ASKED_MAX => {}
-            Kind::Ask => {
+            SwarmFaultKind::Ask if asked == ASKED_MAX => {}
+            SwarmFaultKind::Ask => {
                 asked += 1;
                 steps.push((at, ask(setup, asked, rng)));
             }
-            Kind::LeaderAway => steps.extend(leader_away(setup, plan, rng).into_iter().map(|cut| (at, cut))),
-            Kind::Coup => {
+            SwarmFaultKind::LeaderAway => {
+                steps.extend(leader_away(setup, plan, rng).into_iter().map(|cut| (at, cut)))
+            }
+            SwarmFaultKind::Coup => {
                 let node = any_server(setup, plan, rng);
                 let begin =
                     if rng.chance(0.5) { Command::Timeout { node } } else { Command::Transfer { to: node } };
@@ -217,7 +219,7 @@ pub(super) fn draw(setup: &Setup, plan: &Plan, end: Micros, rng: &mut Rng) -> Ve
                 let soon = at + rng.span(Micros(way.0 / 2), way + way + setup.disk.sync.1);
                 steps.extend(leader_away(setup, plan, rng).into_iter().map(|cut| (soon, cut)));
             }
-            Kind::Rift => {
+            SwarmFaultKind::Rift => {
                 steps.push((at, members(setup, plan, rng)));
                 let round = setup.network.latency.1 + setup.network.latency.1 + setup.disk.sync.1;
                 let soon = at + rng.span(Micros::ZERO, round + round);
@@ -225,14 +227,18 @@ pub(super) fn draw(setup: &Setup, plan: &Plan, end: Micros, rng: &mut Rng) -> Ve
             }
             // With a slow clock on the leader and fast ones elsewhere, the leader is the last to learn that it was
             // replaced.
-            Kind::Clock if rng.chance(0.5) => {
+            SwarmFaultKind::Clock if rng.chance(0.5) => {
                 let quick = plan.all(setup).map(|node| Command::Clock { node, rate: drift(setup, 1.0) });
                 let slow = Command::Clock { node: Target::Leader, rate: drift(setup, -1.0) };
                 steps.extend(quick.chain([slow]).map(|command| (at, command)));
             }
-            Kind::Drop | Kind::Hold | Kind::Duplicate if ordered == ordered_max => {}
+            SwarmFaultKind::Drop | SwarmFaultKind::Hold | SwarmFaultKind::Duplicate
+                if ordered == ordered_max => {}
             kind => {
-                ordered += usize::from(matches!(kind, Kind::Drop | Kind::Hold | Kind::Duplicate));
+                ordered += usize::from(matches!(
+                    kind,
+                    SwarmFaultKind::Drop | SwarmFaultKind::Hold | SwarmFaultKind::Duplicate
+                ));
                 steps.push((at, step(setup, plan, kind, rng)));
             }
         }
@@ -270,7 +276,7 @@ fn admission(node: Target, lost_at: Micros, rng: &mut Rng) -> [(Micros, Command)
 
 /// Cuts the leader's links to all or some other servers. Often, the others still reach each other and elect a new
 /// leader.
-fn leader_away(setup: &Setup, plan: &Plan, rng: &mut Rng) -> Vec<Command> {
+fn leader_away(setup: &Setup, plan: &FaultPlan, rng: &mut Rng) -> Vec<Command> {
     let (share, both) = ([0.5, 1.0, 1.0][rng.below(3) as usize], rng.chance(0.7));
     let heal = rng.chance(0.6).then_some(Command::Heal { link: None });
     let mut others: Vec<Target> = plan.all(setup).collect();
@@ -301,7 +307,7 @@ const STEPS_MAX: usize = limits::STEPS - 100;
 /// Maximum number of drawn requests. The rest of the operations that a scenario may request is for the end of the run.
 const ASKED_MAX: usize = limits::OPERATIONS - 40;
 
-fn step(setup: &Setup, plan: &Plan, kind: Kind, rng: &mut Rng) -> Command {
+fn step(setup: &Setup, plan: &FaultPlan, kind: SwarmFaultKind, rng: &mut Rng) -> Command {
     let node = any_target(setup, plan, rng);
     let mut other = any_target(setup, plan, rng);
     if node == other {
@@ -309,51 +315,51 @@ fn step(setup: &Setup, plan: &Plan, kind: Kind, rng: &mut Rng) -> Command {
         other = if node == Target::Leader { Target::Follower } else { Target::Leader };
     }
     match kind {
-        Kind::Crash => Command::Crash { node },
-        Kind::CrashLeader => Command::Crash { node: Target::Leader },
-        Kind::Restart => Command::Restart { node: any_server(setup, plan, rng) },
-        Kind::Pause => Command::Pause { node },
-        Kind::Resume => Command::Resume { node: any_server(setup, plan, rng) },
-        Kind::Cut => Command::Cut { from: node, to: other, both: rng.chance(0.5) },
-        Kind::HealLink if rng.chance(0.5) => {
+        SwarmFaultKind::Crash => Command::Crash { node },
+        SwarmFaultKind::CrashLeader => Command::Crash { node: Target::Leader },
+        SwarmFaultKind::Restart => Command::Restart { node: any_server(setup, plan, rng) },
+        SwarmFaultKind::Pause => Command::Pause { node },
+        SwarmFaultKind::Resume => Command::Resume { node: any_server(setup, plan, rng) },
+        SwarmFaultKind::Cut => Command::Cut { from: node, to: other, both: rng.chance(0.5) },
+        SwarmFaultKind::HealLink if rng.chance(0.5) => {
             Command::Heal { link: Some(LinkTargets { from: node, to: other, both: true }) }
         }
-        Kind::HealLink | Kind::Heal => Command::Heal { link: None },
-        Kind::Halves => Command::Partition { groups: halves(setup, plan, rng) },
-        Kind::LeaderAway | Kind::Coup | Kind::Rift => {
+        SwarmFaultKind::HealLink | SwarmFaultKind::Heal => Command::Heal { link: None },
+        SwarmFaultKind::Halves => Command::Partition { groups: halves(setup, plan, rng) },
+        SwarmFaultKind::LeaderAway | SwarmFaultKind::Coup | SwarmFaultKind::Rift => {
             Command::Cut { from: Target::Leader, to: other, both: true }
         }
-        Kind::Network => Command::Network { from: None, to: None, change: bad_network(rng) },
-        Kind::Link => Command::Network {
+        SwarmFaultKind::Network => Command::Network { from: None, to: None, change: bad_network(rng) },
+        SwarmFaultKind::Link => Command::Network {
             from: rng.chance(0.7).then_some(node),
             to: rng.chance(0.7).then_some(other),
             change: bad_network(rng),
         },
-        Kind::Disk => Command::Disk {
+        SwarmFaultKind::Disk => Command::Disk {
             node,
             sync: Some((Micros(200), Micros(rng.between(1_000, 200_000)))),
             fails: false,
         },
-        Kind::DiskFails => Command::Disk { node, sync: None, fails: true },
-        Kind::Clock => Command::Clock { node, rate: drifting(setup, rng) },
-        Kind::Timeout => Command::Timeout { node: any_server(setup, plan, rng) },
-        Kind::Timers => {
+        SwarmFaultKind::DiskFails => Command::Disk { node, sync: None, fails: true },
+        SwarmFaultKind::Clock => Command::Clock { node, rate: drifting(setup, rng) },
+        SwarmFaultKind::Timeout => Command::Timeout { node: any_server(setup, plan, rng) },
+        SwarmFaultKind::Timers => {
             Command::Timers { how: if rng.chance(0.5) { TimerMove::Spread } else { TimerMove::Align } }
         }
-        Kind::Snapshot => Command::Snapshot { node },
-        Kind::Transfer => Command::Transfer { to: node },
-        Kind::Drop => Command::Drop(some_messages(node, other, rng)),
-        Kind::Hold => Command::Hold(some_messages(node, other, rng)),
-        Kind::Release => {
+        SwarmFaultKind::Snapshot => Command::Snapshot { node },
+        SwarmFaultKind::Transfer => Command::Transfer { to: node },
+        SwarmFaultKind::Drop => Command::Drop(some_messages(node, other, rng)),
+        SwarmFaultKind::Hold => Command::Hold(some_messages(node, other, rng)),
+        SwarmFaultKind::Release => {
             Command::Release(MessageFilter { kind: None, from: None, to: None, count: 1_000, id: None })
         }
-        Kind::Duplicate => Command::Duplicate(some_messages(node, other, rng)),
-        Kind::Members => members(setup, plan, rng),
-        Kind::Ask => ask(setup, 1, rng),
+        SwarmFaultKind::Duplicate => Command::Duplicate(some_messages(node, other, rng)),
+        SwarmFaultKind::Members => members(setup, plan, rng),
+        SwarmFaultKind::Ask => ask(setup, 1, rng),
     }
 }
 
-fn halves(setup: &Setup, plan: &Plan, rng: &mut Rng) -> Vec<Vec<Target>> {
+fn halves(setup: &Setup, plan: &FaultPlan, rng: &mut Rng) -> Vec<Vec<Target>> {
     let servers = plan.servers(setup);
     if servers > 1 && rng.chance(0.5) {
         // The leader, with a few others.
@@ -398,7 +404,7 @@ fn ask(setup: &Setup, number: usize, rng: &mut Rng) -> Command {
     Command::Request { client, op: Op::Get { key }, to: any_node(setup, rng), once: false }
 }
 
-fn members(setup: &Setup, plan: &Plan, rng: &mut Rng) -> Command {
+fn members(setup: &Setup, plan: &FaultPlan, rng: &mut Rng) -> Command {
     let (mut add, mut remove, mut learners) = (Vec::new(), Vec::new(), Vec::new());
     if rng.chance(0.3) {
         // Every server is named, so that the new voters may be entirely different from the old ones.
@@ -441,11 +447,11 @@ fn any_node(setup: &Setup, rng: &mut Rng) -> Target {
 }
 
 /// Draws a server, including those that are created during the run.
-fn any_server(setup: &Setup, plan: &Plan, rng: &mut Rng) -> Target {
+fn any_server(setup: &Setup, plan: &FaultPlan, rng: &mut Rng) -> Target {
     Target::Node(NodeId(rng.below(u64::from(plan.servers(setup))) as u32))
 }
 
-fn any_target(setup: &Setup, plan: &Plan, rng: &mut Rng) -> Target {
+fn any_target(setup: &Setup, plan: &FaultPlan, rng: &mut Rng) -> Target {
     match rng.below(10) {
         0 | 1 => Target::Leader,
         2 => Target::Follower,

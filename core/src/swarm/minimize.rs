@@ -32,7 +32,7 @@ pub fn minimize(scenario: &Scenario, finding: &Finding, runs_max: u64) -> Minimi
         Wrong::Stuck => Some(until - RECOVERY),
         _ => None,
     };
-    let mut search = Search { best, runs_max, kept_from };
+    let mut search = Minimizer { best, runs_max, kept_from };
     search.end_early();
     loop {
         let before = search.best.scenario.clone();
@@ -46,7 +46,7 @@ pub fn minimize(scenario: &Scenario, finding: &Finding, runs_max: u64) -> Minimi
     }
 }
 
-struct Search {
+struct Minimizer {
     best: Minimized,
     runs_max: u64,
     /// For a run without progress: when the faults end. The steps from then on must stay, because they repair the
@@ -54,7 +54,7 @@ struct Search {
     kept_from: Option<Micros>,
 }
 
-impl Search {
+impl Minimizer {
     /// Keeps a scenario if it still fails in the same way. Returns whether it does.
     fn try_one(&mut self, mut scenario: Scenario) -> bool {
         if self.best.runs >= self.runs_max || scenario == self.best.scenario {

@@ -34,8 +34,8 @@ use crate::sim::event::MessageKind;
 use crate::sim::{Command, NetworkSetup, Setup, Target};
 use crate::time::Micros;
 
-use faults::{Disks, Plan};
-use theme::Theme;
+use faults::{Disks, FaultPlan};
+use theme::RunTheme;
 
 /// The random number stream from which scenarios are drawn.
 const STREAM: u64 = 0x5a7a;
@@ -66,11 +66,11 @@ const ALIVE: (&str, &str) = ("alive", "yes");
 /// Draws the scenario of this seed.
 pub fn draw(seed: u64) -> Scenario {
     let mut rng = Rng::stream(seed, STREAM);
-    let theme = Theme::draw(&mut rng);
+    let theme = RunTheme::draw(&mut rng);
     let mut setup = world::draw(seed, &mut rng);
     theme.shape(&mut setup, &mut rng);
     let healed_at = FAULTS_END_AT[rng.below(FAULTS_END_AT.len() as u64) as usize];
-    let plan = Plan::draw(theme, &setup, &mut rng);
+    let plan = FaultPlan::draw(theme, &setup, &mut rng);
     let mut moments = faults::draw(&setup, &plan, healed_at, &mut rng);
     moments.extend(heal(&setup, &plan).into_iter().map(|command| (healed_at, command)));
     for (number, after) in (1..).zip(PROBES_AFTER) {
@@ -94,7 +94,7 @@ pub fn draw(seed: u64) -> Scenario {
 }
 
 /// Returns the commands that repair everything.
-fn heal(setup: &Setup, plan: &Plan) -> Vec<Command> {
+fn heal(setup: &Setup, plan: &FaultPlan) -> Vec<Command> {
     let NetworkSetup { latency, loss, duplicate } = NetworkSetup::default();
     let change = NetworkChange { latency: Some(latency), loss: Some(loss), duplicate: Some(duplicate) };
     let every_message = MessageFilter { kind: None, from: None, to: None, count: 10_000, id: None };
@@ -125,7 +125,7 @@ fn probe(setup: &Setup, number: u32) -> Vec<Command> {
 
 /// Draws a server to which a transfer of leadership must succeed: a voter that keeps its disk and catches up in time.
 /// `None` if there is none, or if a command may still drop or hold its `TimeoutNow` message.
-fn heir(setup: &Setup, plan: &Plan, moments: &[(Micros, Command)], rng: &mut Rng) -> Option<NodeId> {
+fn heir(setup: &Setup, plan: &FaultPlan, moments: &[(Micros, Command)], rng: &mut Rng) -> Option<NodeId> {
     let heir = NodeId(rng.below(u64::from(setup.nodes)) as u32);
     let waits_for_it = |(_, command): &(Micros, Command)| match command {
         Command::Drop(filter) | Command::Hold(filter) => filter.kind == Some(MessageKind::TimeoutNow),
@@ -137,13 +137,13 @@ fn heir(setup: &Setup, plan: &Plan, moments: &[(Micros, Command)], rng: &mut Rng
 
 /// Whether all servers stay in the cluster and catch up in time. With a small window, a server that lost everything may
 /// not.
-fn catch_up(setup: &Setup, plan: &Plan) -> bool {
+fn catch_up(setup: &Setup, plan: &FaultPlan) -> bool {
     let window = setup.config.max_entries_per_append * setup.config.max_inflight;
     !plan.changes_members() && window >= WINDOW_MIN
 }
 
 /// Returns the expectations for the end of the run.
-fn recovery(setup: &Setup, plan: &Plan, heir: Option<NodeId>) -> Vec<Expect> {
+fn recovery(setup: &Setup, plan: &FaultPlan, heir: Option<NodeId>) -> Vec<Expect> {
     let config = &setup.config;
     // Too few servers may remember their votes and acknowledgements, and then the cluster rightly stops. And if voters
     // do not withhold their votes, removed servers may disrupt the others for ever (thesis 4.2.3).

@@ -1,13 +1,13 @@
 //! The theme of a run: which faults it combines, how fast they follow each other, and in what kind of world.
 
-use super::faults::Kind;
+use super::faults::SwarmFaultKind;
 use crate::rng::Rng;
 use crate::sim::{Mix, Setup};
 use crate::time::Micros;
 
 /// The main subject of a run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Theme {
+pub(super) enum RunTheme {
     /// Any faults, with any weights.
     Anything,
     /// Constant elections, and late messages of old terms.
@@ -21,8 +21,13 @@ pub(super) enum Theme {
 }
 
 /// The themes with their weights, which add up to twelve.
-const THEMES: [(Theme, u64); 5] =
-    [(Theme::Anything, 3), (Theme::Storm, 3), (Theme::Churn, 3), (Theme::Reads, 2), (Theme::Leases, 1)];
+const THEMES: [(RunTheme, u64); 5] = [
+    (RunTheme::Anything, 3),
+    (RunTheme::Storm, 3),
+    (RunTheme::Churn, 3),
+    (RunTheme::Reads, 2),
+    (RunTheme::Leases, 1),
+];
 
 /// Ranges of the time between two steps, in milliseconds, from frantic to calm.
 const RHYTHMS: [(u64, u64); 5] = [(1, 30), (2, 80), (5, 150), (10, 500), (50, 1_200)];
@@ -30,61 +35,61 @@ const RHYTHMS: [(u64, u64); 5] = [(1, 30), (2, 80), (5, 150), (10, 500), (50, 1_
 /// Possible drifts of clocks in runs about leases, in percent.
 const DRIFTS: [u32; 4] = [0, 20, 40, 50];
 
-impl Theme {
-    pub(super) fn draw(rng: &mut Rng) -> Theme {
+impl RunTheme {
+    pub(super) fn draw(rng: &mut Rng) -> RunTheme {
         pick(&THEMES, rng)
     }
 
     /// The kinds of faults, each with its weight; empty for any.
-    pub(super) fn kinds(self) -> &'static [(Kind, u64)] {
+    pub(super) fn kinds(self) -> &'static [(SwarmFaultKind, u64)] {
         match self {
-            Theme::Anything => &[],
-            Theme::Storm => &[
-                (Kind::Crash, 1),
-                (Kind::CrashLeader, 1),
-                (Kind::Restart, 4),
-                (Kind::Timeout, 4),
-                (Kind::LeaderAway, 2),
-                (Kind::Coup, 2),
-                (Kind::Halves, 2),
-                (Kind::Cut, 1),
-                (Kind::Heal, 2),
-                (Kind::Disk, 1),
-                (Kind::Duplicate, 1),
-                (Kind::Hold, 2),
-                (Kind::Release, 1),
+            RunTheme::Anything => &[],
+            RunTheme::Storm => &[
+                (SwarmFaultKind::Crash, 1),
+                (SwarmFaultKind::CrashLeader, 1),
+                (SwarmFaultKind::Restart, 4),
+                (SwarmFaultKind::Timeout, 4),
+                (SwarmFaultKind::LeaderAway, 2),
+                (SwarmFaultKind::Coup, 2),
+                (SwarmFaultKind::Halves, 2),
+                (SwarmFaultKind::Cut, 1),
+                (SwarmFaultKind::Heal, 2),
+                (SwarmFaultKind::Disk, 1),
+                (SwarmFaultKind::Duplicate, 1),
+                (SwarmFaultKind::Hold, 2),
+                (SwarmFaultKind::Release, 1),
             ],
-            Theme::Churn => &[
-                (Kind::Members, 3),
-                (Kind::Rift, 3),
-                (Kind::LeaderAway, 2),
-                (Kind::Coup, 3),
-                (Kind::Halves, 2),
-                (Kind::Heal, 3),
-                (Kind::CrashLeader, 1),
-                (Kind::Restart, 2),
-                (Kind::Timeout, 2),
+            RunTheme::Churn => &[
+                (SwarmFaultKind::Members, 3),
+                (SwarmFaultKind::Rift, 3),
+                (SwarmFaultKind::LeaderAway, 2),
+                (SwarmFaultKind::Coup, 3),
+                (SwarmFaultKind::Halves, 2),
+                (SwarmFaultKind::Heal, 3),
+                (SwarmFaultKind::CrashLeader, 1),
+                (SwarmFaultKind::Restart, 2),
+                (SwarmFaultKind::Timeout, 2),
             ],
-            Theme::Reads => &[
-                (Kind::Ask, 8),
-                (Kind::LeaderAway, 2),
-                (Kind::Coup, 2),
-                (Kind::Heal, 2),
-                (Kind::Transfer, 1),
-                (Kind::Clock, 1),
-                (Kind::Hold, 1),
-                (Kind::Release, 1),
-                (Kind::Timeout, 1),
+            RunTheme::Reads => &[
+                (SwarmFaultKind::Ask, 8),
+                (SwarmFaultKind::LeaderAway, 2),
+                (SwarmFaultKind::Coup, 2),
+                (SwarmFaultKind::Heal, 2),
+                (SwarmFaultKind::Transfer, 1),
+                (SwarmFaultKind::Clock, 1),
+                (SwarmFaultKind::Hold, 1),
+                (SwarmFaultKind::Release, 1),
+                (SwarmFaultKind::Timeout, 1),
             ],
-            Theme::Leases => &[
-                (Kind::Ask, 6),
-                (Kind::LeaderAway, 3),
-                (Kind::Coup, 1),
-                (Kind::Heal, 1),
-                (Kind::Transfer, 1),
-                (Kind::Clock, 2),
-                (Kind::Hold, 1),
-                (Kind::Release, 1),
+            RunTheme::Leases => &[
+                (SwarmFaultKind::Ask, 6),
+                (SwarmFaultKind::LeaderAway, 3),
+                (SwarmFaultKind::Coup, 1),
+                (SwarmFaultKind::Heal, 1),
+                (SwarmFaultKind::Transfer, 1),
+                (SwarmFaultKind::Clock, 2),
+                (SwarmFaultKind::Hold, 1),
+                (SwarmFaultKind::Release, 1),
             ],
         }
     }
@@ -92,11 +97,11 @@ impl Theme {
     /// Draws the range of the time between two steps.
     pub(super) fn rhythm(self, rng: &mut Rng) -> (Micros, Micros) {
         let rhythms = match self {
-            Theme::Anything => &RHYTHMS[1..],
-            Theme::Storm => &RHYTHMS[..2],
-            Theme::Churn => &RHYTHMS[1..4],
-            Theme::Reads => &RHYTHMS[..3],
-            Theme::Leases => &RHYTHMS[1..4],
+            RunTheme::Anything => &RHYTHMS[1..],
+            RunTheme::Storm => &RHYTHMS[..2],
+            RunTheme::Churn => &RHYTHMS[1..4],
+            RunTheme::Reads => &RHYTHMS[..3],
+            RunTheme::Leases => &RHYTHMS[1..4],
         };
         let (shortest, longest) = rhythms[rng.below(rhythms.len() as u64) as usize];
         (Micros::from_millis(shortest), Micros::from_millis(longest))
@@ -106,8 +111,8 @@ impl Theme {
     pub(super) fn shape(self, setup: &mut Setup, rng: &mut Rng) {
         let config = &mut setup.config;
         match self {
-            Theme::Anything => {}
-            Theme::Storm => {
+            RunTheme::Anything => {}
+            RunTheme::Storm => {
                 setup.nodes = [3, 4, 5, 5, 5, 7][rng.below(6) as usize];
                 config.max_entries_per_append = rng.between(1, 2) as u32;
                 config.max_inflight = rng.between(1, 3) as u32;
@@ -115,14 +120,14 @@ impl Theme {
                 config.pre_vote = rng.chance(0.2);
                 setup.clients.truncate(2);
             }
-            Theme::Churn => {
+            RunTheme::Churn => {
                 setup.nodes = [1, 2, 3, 3, 3, 4][rng.below(6) as usize];
                 config.check_quorum = rng.chance(0.3);
                 config.pre_vote = rng.chance(0.3);
                 setup.network.latency.1 = setup.network.latency.1.min(Micros(30_000));
                 setup.clients.truncate(2);
             }
-            Theme::Reads => {
+            RunTheme::Reads => {
                 setup.nodes = [2, 3, 3, 3, 5][rng.below(5) as usize];
                 config.check_quorum = rng.chance(0.5);
                 // The new leader comes soon, while the old one still answers reads.
@@ -131,7 +136,7 @@ impl Theme {
                 }
                 read_often(setup);
             }
-            Theme::Leases => {
+            RunTheme::Leases => {
                 setup.nodes = [3, 3, 3, 5][rng.below(4) as usize];
                 config.check_quorum = true;
                 config.lease_drift_percent = Some(DRIFTS[rng.below(DRIFTS.len() as u64) as usize]);

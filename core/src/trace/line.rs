@@ -9,7 +9,7 @@ use crate::json;
 use crate::kv;
 use crate::raft::{Configuration, Fact, Index, NodeId, RoleName, Term};
 use crate::sim::form::message;
-use crate::sim::{Event, EventKind, Payload};
+use crate::sim::{Event, EventKind, NetworkPayload};
 
 /// The facts that have lines in a trace. All other facts are left out.
 #[derive(Serialize)]
@@ -71,8 +71,8 @@ pub fn add_event(
         | EventKind::Deliver { payload, .. }
         | EventKind::Drop { payload, .. } => {
             let term = match &**payload {
-                Payload::Peer(message) => message.term,
-                Payload::Request { .. } | Payload::Reply { .. } => Term::ZERO,
+                NetworkPayload::Peer(message) => message.term,
+                NetworkPayload::Request { .. } | NetworkPayload::Reply { .. } => Term::ZERO,
             };
             let (kind, fields) = behind(rest, r#""kind":""#);
             add(format_args!(r#"{kind},"msg_term":{term}"#));
@@ -99,7 +99,7 @@ pub(super) fn behind<'t>(text: &'t str, field: &str) -> (&'t str, &'t str) {
 
 /// Appends a command with its operation and its client, or null if the bytes are no command.
 fn command(out: &mut String, bytes: &[u8]) {
-    match kv::Command::decode(bytes) {
+    match kv::KvCommand::decode(bytes) {
         Ok(command) => out.push_str(&json::text(&command)),
         Err(_) => out.push_str("null"),
     }

@@ -8,11 +8,9 @@ use serde::{Serialize, Serializer};
 pub use super::line::add_event;
 use super::line::behind;
 use crate::json;
+pub use crate::json::CommandForm;
 use crate::raft::{Configuration, Entry, Message};
 use crate::sim::form::message::{self, BodyForm};
-
-/// Appends what a command asks for, as a JSON value; null for bytes that are no command.
-pub type CommandForm = fn(&mut String, &[u8]);
 
 /// Adds a message to a JSON object that already has fields: `kind`, `msg_term` and the message's own fields.
 pub fn add_message(out: &mut String, told: &Message, command: CommandForm) {

@@ -10,6 +10,14 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
+/// Released types that have a new name: the former name, and today's.
+const RENAMED: &[(&str, &str)] = &[
+    ("Command", "KvCommand"),
+    ("Machine", "KvMachine"),
+    ("Payload", "NetworkPayload"),
+    ("Status", "PropertyStatus"),
+];
+
 #[test]
 fn the_released_interface_of_core_is_still_there() {
     let folder = target().join("released-api");
@@ -17,20 +25,38 @@ fn the_released_interface_of_core_is_still_there() {
     let lines: String = now.iter().map(|item| format!("{item}\n")).collect();
     fs::write(folder.join("public-items.txt"), lines).expect("the target can be written");
 
+    let kept: BTreeSet<String> = now.iter().map(|item| with_former_names(item)).collect();
     let releases = fs::read_dir(root().join("tests/data/released")).expect("there is data of releases");
     for release in releases {
         let list = release.expect("an entry").path().join("public-items.txt");
         let released =
             fs::read_to_string(&list).unwrap_or_else(|error| panic!("{}: {error}", list.display()));
-        let missing: Vec<&str> = released.lines().filter(|item| !now.contains(*item)).collect();
+        let missing: Vec<&str> = released
+            .lines()
+            .filter(|item| !now.contains(*item) && !(kept.contains(*item) && is_reachable(item, &now)))
+            .collect();
         assert!(
             missing.is_empty(),
             "these items of {} were removed, renamed or changed, so programs that use them no longer compile:\n  {}\n\
-             Bring them back; a deprecated alias is enough.",
+             Bring them back; for a renamed type, a deprecated alias and a line in RENAMED are enough.",
             list.display(),
             missing.join("\n  ")
         );
     }
+}
+
+/// Returns an item as a release before the renaming lists it. rustdoc lists no fields or methods under an alias.
+fn with_former_names(item: &str) -> String {
+    RENAMED.iter().fold(item.to_string(), |item, (former, new)| item.replace(new, former))
+}
+
+/// Whether the released path of a renamed type is an alias now. A re-export is listed as the type itself, so it needs
+/// no such check. True for fields, methods and all other items, which are reached through their type.
+fn is_reachable(item: &str, now: &BTreeSet<String>) -> bool {
+    let Some(path) = item.strip_prefix("pub struct ").or_else(|| item.strip_prefix("pub enum ")) else {
+        return true;
+    };
+    now.iter().any(|alias| with_former_names(alias) == format!("pub type {path} = {path}"))
 }
 
 fn root() -> PathBuf {

@@ -4,7 +4,7 @@
 use std::collections::BTreeSet;
 
 use mini_raft_core::raft::{Entry, Fact, RoleReason};
-use mini_raft_core::sim::{Event, EventKind, Payload};
+use mini_raft_core::sim::{Event, EventKind, NetworkPayload};
 
 use super::message::{Commands, Message, Server};
 use super::recording::{Part, Recording};
@@ -30,7 +30,7 @@ pub(super) fn messages(recording: &Recording, commands: &mut Commands) -> BTreeS
         needed.extend(delivered(events, commands).filter(|_| changes));
         for event in events {
             if let EventKind::Send { payload, .. } = &event.kind
-                && let Payload::Peer(message) = &**payload
+                && let NetworkPayload::Peer(message) = &**payload
             {
                 let message = Message::of(message, commands);
                 needed.extend(is_replication(&message).then_some(message));
@@ -70,8 +70,8 @@ fn facts(events: &[Event]) -> impl Iterator<Item = &Fact> {
 pub(super) fn delivered(events: &[Event], commands: &mut Commands) -> Option<Message> {
     match &events.first()?.kind {
         EventKind::Deliver { payload, .. } => match &**payload {
-            Payload::Peer(message) => Some(Message::of(message, commands)),
-            Payload::Request { .. } | Payload::Reply { .. } => None,
+            NetworkPayload::Peer(message) => Some(Message::of(message, commands)),
+            NetworkPayload::Request { .. } | NetworkPayload::Reply { .. } => None,
         },
         _ => None,
     }
@@ -81,10 +81,10 @@ pub(super) fn delivered(events: &[Event], commands: &mut Commands) -> Option<Mes
 pub(super) fn ack_at_once(events: &[Event], commands: &mut Commands) -> Option<Message> {
     events.iter().find_map(|event| match &event.kind {
         EventKind::Send { payload, .. } => match &**payload {
-            Payload::Peer(message) => {
+            NetworkPayload::Peer(message) => {
                 Some(Message::of(message, commands)).filter(|message| matches!(message, Message::Ack { .. }))
             }
-            Payload::Request { .. } | Payload::Reply { .. } => None,
+            NetworkPayload::Request { .. } | NetworkPayload::Reply { .. } => None,
         },
         _ => None,
     })

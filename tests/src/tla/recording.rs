@@ -5,7 +5,7 @@ use std::fmt;
 use mini_raft_core::raft::{Entry, EntryId, NodeId, RoleName, WriteId};
 use mini_raft_core::run::Run;
 use mini_raft_core::scenario::Scenario;
-use mini_raft_core::sim::{Event, EventKind, Machine, Payload};
+use mini_raft_core::sim::{Event, EventKind, Machine, NetworkPayload};
 
 use super::message::Server;
 
@@ -203,8 +203,8 @@ fn phase(kind: &EventKind) -> Option<u32> {
         EventKind::Fact(_) => Some(1),
         EventKind::Truncate { .. } | EventKind::Append { .. } => Some(2),
         EventKind::Send { payload, .. } | EventKind::Drop { payload, .. } => match **payload {
-            Payload::Peer(_) => Some(3),
-            Payload::Request { .. } | Payload::Reply { .. } => None,
+            NetworkPayload::Peer(_) => Some(3),
+            NetworkPayload::Request { .. } | NetworkPayload::Reply { .. } => None,
         },
         EventKind::Snapshot { .. } => Some(4),
         EventKind::Commit { .. } => Some(5),

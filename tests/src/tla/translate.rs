@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use mini_raft_core::raft::{Configuration, EntryId, Fact, NodeId, RoleName};
-use mini_raft_core::sim::{Event, EventKind, Payload};
+use mini_raft_core::sim::{Event, EventKind, NetworkPayload};
 use mini_raft_core::time::Micros;
 
 use super::Step;
@@ -276,7 +276,7 @@ impl Translation {
     fn sends(&mut self, id: NodeId, events: &[Event]) {
         for event in events {
             let EventKind::Send { payload, .. } = &event.kind else { continue };
-            let Payload::Peer(message) = &**payload else { continue };
+            let NetworkPayload::Peer(message) = &**payload else { continue };
             let message = Message::of(message, &mut self.commands);
             if message.is_promise() {
                 if self.is_modelled(&message) && self.shown.insert(message.clone()) {
@@ -319,7 +319,7 @@ impl Translation {
             EventKind::Deliver { payload, .. } | EventKind::Drop { payload, .. } => (payload, -1),
             _ => return,
         };
-        let Payload::Peer(message) = &**payload else { return };
+        let NetworkPayload::Peer(message) = &**payload else { return };
         let message = Message::of(message, &mut self.commands);
         if !self.is_modelled(&message) {
             return;

@@ -9,7 +9,7 @@
 //! events, although nearly every event of a few round trips ago could have had some influence. Its size is limited.
 
 use mini_raft_core::raft::{Body, Fact, Message, NodeId, RoleName, RoleReason};
-use mini_raft_core::sim::{Command, DropReason, Endpoint, Event, EventKind, Payload, Target};
+use mini_raft_core::sim::{Command, DropReason, Endpoint, Event, EventKind, NetworkPayload, Target};
 
 use super::past::Past;
 
@@ -355,7 +355,7 @@ fn explains(why: &EventKind, what: &EventKind) -> bool {
     let leads = |fact: &Fact| matches!(fact, Fact::RoleChanged { to: RoleName::Leader, .. });
     match what {
         EventKind::Send { payload, .. } => match &**payload {
-            Payload::Peer(Message { body, to, .. }) => match body {
+            NetworkPayload::Peer(Message { body, to, .. }) => match body {
                 Body::PreVote(_) => {
                     matches!(why, Fact::RoleChanged { .. } | Fact::ElectionTimedOut { .. })
                 }
@@ -387,11 +387,11 @@ fn explains(why: &EventKind, what: &EventKind) -> bool {
                     matches!(why, Fact::ReadConfirmed { .. } | Fact::ReadByLease { .. })
                 }
             },
-            Payload::Reply { .. } => matches!(
+            NetworkPayload::Reply { .. } => matches!(
                 why,
                 Fact::ReadConfirmed { .. } | Fact::ReadByLease { .. } | Fact::ProposalRefused { .. }
             ),
-            Payload::Request { .. } => false,
+            NetworkPayload::Request { .. } => false,
         },
         EventKind::Append { .. } => {
             matches!(why, Fact::Proposed { .. } | Fact::AppendAccepted { .. }) || leads(why)

@@ -3,7 +3,7 @@
 use std::collections::VecDeque;
 
 use mini_raft_core::raft::{AppendOutcome, Body, Fact, NodeId};
-use mini_raft_core::sim::{Endpoint, Event, EventKind, Payload};
+use mini_raft_core::sim::{Endpoint, Event, EventKind, NetworkPayload};
 use mini_raft_core::time::Micros;
 
 use super::calls::Calls;
@@ -195,7 +195,7 @@ impl DiagramData {
         &self.calls
     }
 
-    fn begin(&mut self, event: &Event, id: u64, ends: (&Endpoint, &Endpoint), payload: &Payload) {
+    fn begin(&mut self, event: &Event, id: u64, ends: (&Endpoint, &Endpoint), payload: &NetworkPayload) {
         let message = SentMessage {
             id,
             from: self.line(ends.0),
@@ -264,8 +264,8 @@ impl DiagramData {
     }
 }
 
-fn weight(payload: &Payload) -> Weight {
-    let Payload::Peer(message) = payload else { return Weight::Full };
+fn weight(payload: &NetworkPayload) -> Weight {
+    let NetworkPayload::Peer(message) = payload else { return Weight::Full };
     match &message.body {
         Body::AppendEntries(append) if append.entries.is_empty() => Weight::Light,
         Body::AppendEntriesReply(reply) if matches!(reply.outcome, AppendOutcome::Success { .. }) => {

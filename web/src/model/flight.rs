@@ -3,7 +3,7 @@
 use mini_raft_core::kv::{Op, Outcome};
 use mini_raft_core::raft::{AppendOutcome, Body, Message};
 use mini_raft_core::sim::event::ClientAnswer;
-use mini_raft_core::sim::{Endpoint, Payload, World};
+use mini_raft_core::sim::{Endpoint, NetworkPayload, World};
 
 use super::geometry::{End, Geometry, Segment};
 use super::hue;
@@ -140,7 +140,7 @@ pub(crate) fn ends(world: &World, from: &Endpoint, to: &Endpoint) -> Option<(End
 }
 
 /// Returns the appearance of a message.
-pub fn face(from: &Endpoint, to: &Endpoint, payload: &Payload) -> Face {
+pub fn face(from: &Endpoint, to: &Endpoint, payload: &NetworkPayload) -> Face {
     let (from, to) = (from.to_string(), to.to_string());
     let shape = shape(payload);
     let mut label = format!("{} from {from} to {to}", message_name(payload));
@@ -155,20 +155,20 @@ pub fn face(from: &Endpoint, to: &Endpoint, payload: &Payload) -> Face {
 }
 
 /// The hue of a message's term; none for a client's message.
-pub fn hue_of(payload: &Payload) -> Option<u8> {
+pub fn hue_of(payload: &NetworkPayload) -> Option<u8> {
     match payload {
-        Payload::Peer(message) => hue(shown_term(message)),
-        Payload::Request { .. } | Payload::Reply { .. } => None,
+        NetworkPayload::Peer(message) => hue(shown_term(message)),
+        NetworkPayload::Request { .. } | NetworkPayload::Reply { .. } => None,
     }
 }
 
-fn shape(payload: &Payload) -> Shape {
+fn shape(payload: &NetworkPayload) -> Shape {
     let message = match payload {
-        Payload::Peer(message) => message,
-        Payload::Request { op, .. } => {
+        NetworkPayload::Peer(message) => message,
+        NetworkPayload::Request { op, .. } => {
             return Shape::Pill { words: op_words(op), request: true };
         }
-        Payload::Reply { answer, .. } => {
+        NetworkPayload::Reply { answer, .. } => {
             return Shape::Pill { words: answer_words(answer), request: false };
         }
     };

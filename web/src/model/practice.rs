@@ -5,7 +5,7 @@
 //! only if the overlays give the same answer, and if some of the possible marks are right and some are wrong.
 
 use mini_raft_core::kv::ClientId;
-use mini_raft_core::lesson::{Lesson, Mark, Prediction, Question, RightAnswer, Start};
+use mini_raft_core::lesson::{Lesson, Mark, Prediction, Question, RightAnswer, StartingPoint};
 use mini_raft_core::raft::NodeId;
 use mini_raft_core::run::Run;
 use mini_raft_core::scenario::{Scenario, Step};
@@ -197,7 +197,7 @@ fn lesson(
     Lesson {
         title: words::title(&answer).to_owned(),
         idea: because.clone(),
-        start: Start { scenario, at },
+        start: StartingPoint { scenario, at },
         cards: Vec::new(),
         prediction: Prediction { before: 1, ask, answer, because },
         tasks: Vec::new(),

@@ -3,7 +3,7 @@
 
 use std::sync::Arc;
 
-use mini_raft_core::sim::{DropReason, Endpoint, Event, EventKind, Payload, World};
+use mini_raft_core::sim::{DropReason, Endpoint, Event, EventKind, NetworkPayload, World};
 
 use crate::model::{Face, Geometry, Motion, PlacedFlight, Point, ends, face};
 
@@ -28,7 +28,7 @@ struct GoneMessage {
     id: u64,
     from: Endpoint,
     to: Endpoint,
-    payload: Arc<Payload>,
+    payload: Arc<NetworkPayload>,
     /// The part of its way after which the message was lost, from 0 to 1. Used if `seen` is unknown.
     part: f64,
     /// Whether the message has arrived, and its way is shown now.

@@ -2,7 +2,7 @@
 
 use mini_raft_core::kv::Outcome;
 use mini_raft_core::raft::{AppendOutcome, Body, Message};
-use mini_raft_core::sim::Payload;
+use mini_raft_core::sim::NetworkPayload;
 use mini_raft_core::sim::event::ClientAnswer;
 
 use super::event::does;
@@ -12,14 +12,14 @@ use super::{entries, is_you, log_end, node_or_none, op, outcome, payload_label, 
 const ENTRIES_MAX: usize = 8;
 
 /// Returns the short name of a message: `AppendEntries with 2 entries`, `heartbeat`, `vote granted`.
-pub fn message_name(payload: &Payload) -> String {
+pub fn message_name(payload: &NetworkPayload) -> String {
     match payload {
-        Payload::Peer(message) => peer_name(message),
-        Payload::Request { client, op: asked, .. } if is_you(client) => {
+        NetworkPayload::Peer(message) => peer_name(message),
+        NetworkPayload::Request { client, op: asked, .. } if is_you(client) => {
             format!("your request: {}", op(asked))
         }
-        Payload::Request { client, op: asked, .. } => format!("request of {client}: {}", op(asked)),
-        Payload::Reply { client, answer, .. } => match answer {
+        NetworkPayload::Request { client, op: asked, .. } => format!("request of {client}: {}", op(asked)),
+        NetworkPayload::Reply { client, answer, .. } => match answer {
             ClientAnswer::Done { .. } => format!("answer to {client}"),
             ClientAnswer::NotLeader { .. } => format!("“not the leader” to {client}"),
             ClientAnswer::Unknown => format!("“cannot tell” to {client}"),
@@ -28,13 +28,13 @@ pub fn message_name(payload: &Payload) -> String {
 }
 
 /// Describes the content of a message in a sentence.
-pub fn message(payload: &Payload) -> String {
+pub fn message(payload: &NetworkPayload) -> String {
     match payload {
-        Payload::Peer(message) => peer(message),
-        Payload::Request { client, op: asked, .. } => {
+        NetworkPayload::Peer(message) => peer(message),
+        NetworkPayload::Request { client, op: asked, .. } => {
             format!("{} to {}.", does(client, "ask", "asks"), op(asked))
         }
-        Payload::Reply { client, answer, .. } => match answer {
+        NetworkPayload::Reply { client, answer, .. } => match answer {
             ClientAnswer::Done { outcome: came_to, index } => {
                 format!("Tells {client} that it is done at index {index}: {}.", outcome(came_to))
             }
@@ -52,13 +52,13 @@ pub fn message(payload: &Payload) -> String {
 }
 
 /// Returns the names and values of all fields of a message.
-pub fn message_fields(payload: &Payload) -> Vec<(&'static str, String)> {
+pub fn message_fields(payload: &NetworkPayload) -> Vec<(&'static str, String)> {
     match payload {
-        Payload::Peer(message) => peer_fields(message),
-        Payload::Request { client, request, op: asked, .. } => {
+        NetworkPayload::Peer(message) => peer_fields(message),
+        NetworkPayload::Request { client, request, op: asked, .. } => {
             vec![("client", client.to_string()), ("request", request.to_string()), ("operation", op(asked))]
         }
-        Payload::Reply { client, request, answer } => {
+        NetworkPayload::Reply { client, request, answer } => {
             let mut fields = vec![("client", client.to_string()), ("request", request.to_string())];
             match answer {
                 ClientAnswer::Done { outcome: came_to, index } => {
@@ -239,12 +239,12 @@ fn peer_fields(message: &Message) -> Vec<(&'static str, String)> {
 
 #[cfg(test)]
 mod tests {
-    use mini_raft_core::raft::{AppendEntries, Entry, EntryId, Index, NodeId, Payload as EntryPayload, Term};
+    use mini_raft_core::raft::{AppendEntries, Entry, EntryId, Index, NodeId, Payload, Term};
 
     use super::*;
 
-    fn append(entries: Vec<Entry>) -> Payload {
-        Payload::Peer(Message {
+    fn append(entries: Vec<Entry>) -> NetworkPayload {
+        NetworkPayload::Peer(Message {
             from: NodeId(1),
             to: NodeId(2),
             term: Term(4),
@@ -266,7 +266,7 @@ mod tests {
 
     #[test]
     fn every_field_of_an_append_is_there_in_the_papers_words() {
-        let payload = append(vec![Entry { term: Term(4), index: Index(13), payload: EntryPayload::Noop }]);
+        let payload = append(vec![Entry { term: Term(4), index: Index(13), payload: Payload::Noop }]);
         assert_eq!(message_name(&payload), "AppendEntries with 1 entry");
         assert_eq!(message(&payload), "node-1 sends entry 13, to follow entry 12 of term 3.");
         let fields: Vec<String> =
@@ -288,7 +288,7 @@ mod tests {
     #[test]
     fn a_long_list_of_entries_is_cut_and_counted() {
         let entries = (13..33)
-            .map(|index| Entry { term: Term(4), index: Index(index), payload: EntryPayload::Noop })
+            .map(|index| Entry { term: Term(4), index: Index(index), payload: Payload::Noop })
             .collect();
         let fields = message_fields(&append(entries));
         assert_eq!(fields.iter().filter(|(name, _)| *name == "entries[]").count(), 9);

@@ -33,7 +33,7 @@ pub(super) enum Judgement {
 
 /// An operation of a client.
 #[derive(Debug)]
-pub(super) struct Operation {
+pub(super) struct KeyOperation {
     pub(super) client: ClientId,
     pub(super) request: u64,
     pub(super) op: Op,
@@ -41,7 +41,7 @@ pub(super) struct Operation {
 
 /// The history of one key.
 #[derive(Clone, Debug)]
-pub(super) struct Key {
+pub(super) struct KeyHistory {
     /// The operations under way. Each keeps its position.
     under_way: Vec<Option<UnderWay>>,
     /// All possible states of the key. It is empty if the state is unknown: after an outcome that nothing explains, and
@@ -55,7 +55,7 @@ pub(super) struct Key {
 
 #[derive(Clone, Debug)]
 struct UnderWay {
-    operation: Arc<Operation>,
+    operation: Arc<KeyOperation>,
     /// The number of operations that had ended before this one began.
     began_after: u64,
     /// Whether the client has given up waiting.
@@ -73,12 +73,12 @@ struct Possibility {
     /// means that it may have failed.
     seen: Vec<(usize, Option<Arc<str>>)>,
     /// The last changes of the order, the newest last.
-    last: [Option<Arc<Operation>>; TOLD],
+    last: [Option<Arc<KeyOperation>>; TOLD],
 }
 
 /// How an operation ended, which an order must explain.
 #[derive(Clone, Copy)]
-enum End<'a> {
+enum OperationEnd<'a> {
     /// The operation had this outcome.
     Answered(&'a Outcome),
     /// The operation did not take effect.
@@ -87,14 +87,14 @@ enum End<'a> {
     Over,
 }
 
-impl Default for Key {
-    fn default() -> Key {
-        Key { under_way: Vec::new(), possible: vec![Possibility::of(None)], ended: 0, blind: false }
+impl Default for KeyHistory {
+    fn default() -> KeyHistory {
+        KeyHistory { under_way: Vec::new(), possible: vec![Possibility::of(None)], ended: 0, blind: false }
     }
 }
 
-impl Key {
-    pub(super) fn begins(&mut self, operation: Operation) -> Judgement {
+impl KeyHistory {
+    pub(super) fn begins(&mut self, operation: KeyOperation) -> Judgement {
         let place = self.under_way.iter().position(Option::is_none).unwrap_or(self.under_way.len());
         if self.blind || place == UNDER_WAY_MAX {
             self.possible.clear();
@@ -137,7 +137,7 @@ impl Key {
     pub(super) fn answered(&mut self, client: &ClientId, request: u64, outcome: &Outcome) -> Judgement {
         match outcome {
             Outcome::Done | Outcome::Value(_) | Outcome::Swapped(_) => {
-                self.ends(client, request, End::Answered(outcome))
+                self.ends(client, request, OperationEnd::Answered(outcome))
             }
             // The outcome is forgotten: the operation may have taken effect before, or not.
             Outcome::Stale | Outcome::Malformed | Outcome::Expired(_) => self.over(client, request),
@@ -147,21 +147,21 @@ impl Key {
 
     /// Records that the operation certainly did not take effect.
     pub(super) fn rejected(&mut self, client: &ClientId, request: u64) -> Judgement {
-        self.ends(client, request, End::Rejected)
+        self.ends(client, request, OperationEnd::Rejected)
     }
 
     /// Records that the operation will not take effect any more, if it has not yet.
     pub(super) fn over(&mut self, client: &ClientId, request: u64) -> Judgement {
-        self.ends(client, request, End::Over)
+        self.ends(client, request, OperationEnd::Over)
     }
 
-    fn ends(&mut self, client: &ClientId, request: u64, end: End<'_>) -> Judgement {
+    fn ends(&mut self, client: &ClientId, request: u64, end: OperationEnd<'_>) -> Judgement {
         let Some(place) = self.place(client, request) else { return Judgement::Explained };
         let ended = self.ended;
         self.ended += 1;
         if self.possible.is_empty() {
             if let Some(UnderWay { began_after, .. }) = self.under_way[place].take()
-                && let End::Answered(Outcome::Value(value)) = end
+                && let OperationEnd::Answered(Outcome::Value(value)) = end
                 && began_after == ended
                 && !self.blind
                 && self.under_way.iter().flatten().all(|it| it.never_answered)
@@ -180,9 +180,9 @@ impl Key {
     }
 
     /// Keeps only the possible states that explain how the operation at this position ended.
-    fn search(&mut self, place: usize, end: End<'_>) -> Judgement {
+    fn search(&mut self, place: usize, end: OperationEnd<'_>) -> Judgement {
         let mut to_try = std::mem::take(&mut self.possible);
-        if let End::Over = end {
+        if let OperationEnd::Over = end {
             // If the operation never takes effect, no other operation need have taken effect before.
             to_try.iter().filter(|it| it.done & 1 << place == 0).for_each(|it| self.add(it.clone()));
         }
@@ -217,21 +217,26 @@ impl Key {
 
     /// Returns the possible state after this end, if `before` explains it. Also returns whether the end could be
     /// explained by other operations that took effect first.
-    fn explains(&self, before: &Possibility, place: usize, end: End<'_>) -> (Option<Possibility>, bool) {
+    fn explains(
+        &self,
+        before: &Possibility,
+        place: usize,
+        end: OperationEnd<'_>,
+    ) -> (Option<Possibility>, bool) {
         let is_done = before.done & 1 << place != 0;
         let saw =
             |value: &Option<Arc<str>>| before.seen.iter().any(|(of, seen)| *of == place && seen == value);
         let as_it_is = |explains: bool| explains.then(|| before.clone());
         match end {
-            End::Rejected => (as_it_is(!is_done), false),
-            End::Over if is_done => (as_it_is(true), false),
-            End::Over => (self.change(before, place), true),
-            End::Answered(Outcome::Value(value)) => (as_it_is(saw(value)), !saw(value)),
-            End::Answered(Outcome::Swapped(false)) => {
+            OperationEnd::Rejected => (as_it_is(!is_done), false),
+            OperationEnd::Over if is_done => (as_it_is(true), false),
+            OperationEnd::Over => (self.change(before, place), true),
+            OperationEnd::Answered(Outcome::Value(value)) => (as_it_is(saw(value)), !saw(value)),
+            OperationEnd::Answered(Outcome::Swapped(false)) => {
                 (as_it_is(!is_done && saw(&None)), !is_done && !saw(&None))
             }
-            End::Answered(_) if is_done => (as_it_is(true), false),
-            End::Answered(_) => (self.change(before, place), true),
+            OperationEnd::Answered(_) if is_done => (as_it_is(true), false),
+            OperationEnd::Answered(_) => (self.change(before, place), true),
         }
     }
 
@@ -267,7 +272,7 @@ impl Key {
     }
 
     /// Returns whether a later request of the same client has taken effect: servers then ignore this one (thesis 6.3).
-    fn is_too_late(&self, before: &Possibility, operation: &Operation) -> bool {
+    fn is_too_late(&self, before: &Possibility, operation: &KeyOperation) -> bool {
         self.under_way.iter().enumerate().any(|(other, it)| {
             before.done & 1 << other != 0
                 && it.as_ref().is_some_and(|it| {
@@ -312,7 +317,7 @@ impl Key {
 
     /// Returns the evidence: the outcome of the operation, the possible outcomes, and an order that explains all
     /// earlier operations.
-    fn why(&self, place: usize, end: End<'_>, tried: &[Possibility]) -> String {
+    fn why(&self, place: usize, end: OperationEnd<'_>, tried: &[Possibility]) -> String {
         let Some(UnderWay { operation, .. }) = &self.under_way[place] else { return String::new() };
         let mut values: Vec<String> = Vec::new();
         for possibility in tried {
@@ -327,13 +332,13 @@ impl Key {
         }
         values.truncate(TOLD);
         let came_to = match end {
-            End::Answered(outcome) => format!("came to {outcome}"),
-            End::Rejected | End::Over => "was rejected".to_owned(),
+            OperationEnd::Answered(outcome) => format!("came to {outcome}"),
+            OperationEnd::Rejected | OperationEnd::Over => "was rejected".to_owned(),
         };
         let others = self.under_way.iter().flatten().count() - 1;
         let values = values.join(" or ");
         let mut why = match end {
-            End::Answered(Outcome::Value(_)) => {
+            OperationEnd::Answered(Outcome::Value(_)) => {
                 format!("{operation} {came_to} and should have seen {values}")
             }
             _ => format!("{operation} {came_to}, but the key held {values}"),
@@ -370,7 +375,7 @@ impl Possibility {
     }
 }
 
-impl fmt::Display for Operation {
+impl fmt::Display for KeyOperation {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{}'s request {} ", self.client, self.request)?;
         match &self.op {

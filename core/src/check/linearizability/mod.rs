@@ -12,19 +12,19 @@ mod key;
 use std::sync::Arc;
 
 use super::property::Property;
-use super::report::Report;
+use super::report::EventViolations;
 use crate::kv::{ClientId, Op, Outcome};
 use crate::raft::{Index, NodeId};
 use crate::sim::event::{ClientError, Event, EventKind};
 use crate::text::Quoted;
 
-use key::{Judgement, Key, Operation};
+use key::{Judgement, KeyHistory, KeyOperation};
 
 /// The histories of all keys.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Histories {
     /// The history of each key, sorted by its name.
-    keys: Vec<(Arc<str>, Arc<Key>)>,
+    keys: Vec<(Arc<str>, Arc<KeyHistory>)>,
     /// Changes that were never answered and may still take effect.
     doubtful: Vec<Doubtful>,
     undecided: u64,
@@ -39,10 +39,10 @@ struct Doubtful {
 }
 
 impl Histories {
-    pub(super) fn observe(&mut self, event: &Event, report: &mut Report<'_>) {
+    pub(super) fn observe(&mut self, event: &Event, report: &mut EventViolations<'_>) {
         match &event.kind {
             EventKind::Invoke { client, request, op } => {
-                let operation = Operation { client: client.clone(), request: *request, op: op.clone() };
+                let operation = KeyOperation { client: client.clone(), request: *request, op: op.clone() };
                 let judgement = self.key(op.key()).begins(operation);
                 self.judged(op.key(), judgement, None, report);
             }
@@ -76,7 +76,7 @@ impl Histories {
         request: u64,
         op: &Op,
         outcome: &Outcome,
-        report: &mut Report<'_>,
+        report: &mut EventViolations<'_>,
     ) -> Judgement {
         if !matches!(op, Op::Get { .. }) {
             let is_over = |it: &Doubtful| it.client == *client;
@@ -95,7 +95,7 @@ impl Histories {
         key: &str,
         judgement: Judgement,
         served_by: Option<(NodeId, Index)>,
-        report: &mut Report<'_>,
+        report: &mut EventViolations<'_>,
     ) {
         match judgement {
             Judgement::Explained => {}
@@ -108,11 +108,11 @@ impl Histories {
         }
     }
 
-    fn key(&mut self, name: &Arc<str>) -> &mut Key {
+    fn key(&mut self, name: &Arc<str>) -> &mut KeyHistory {
         let place = match self.keys.binary_search_by(|(other, _)| other.cmp(name)) {
             Ok(place) => place,
             Err(place) => {
-                self.keys.insert(place, (name.clone(), Arc::new(Key::default())));
+                self.keys.insert(place, (name.clone(), Arc::new(KeyHistory::default())));
                 place
             }
         };

@@ -23,16 +23,16 @@ fn cas(request: u64, expected: Option<&str>, value: &str) -> Bytes {
 }
 
 fn encode(client: &str, request: u64, op: Op) -> Bytes {
-    Command { client: ClientId::new(client), request, op, stamp: None }.encode()
+    KvCommand { client: ClientId::new(client), request, op, stamp: None }.encode()
 }
 
-fn value(machine: &Machine, key: &str) -> Option<String> {
+fn value(machine: &KvMachine, key: &str) -> Option<String> {
     machine.get(key).map(|value| value.to_string())
 }
 
 #[test]
 fn each_operation_does_what_it_says() {
-    let mut machine = Machine::new();
+    let mut machine = KvMachine::new();
     assert_eq!(machine.apply(&set("c1", 1, "city", "Oslo")), Outcome::Done);
     assert_eq!(value(&machine, "city").as_deref(), Some("Oslo"));
     assert_eq!(machine.apply(&cas(2, Some("Rome"), "Bern")), Outcome::Swapped(false));
@@ -56,7 +56,7 @@ fn each_operation_does_what_it_says() {
 /// A retried request is applied once and gets its first outcome again. An older request is stale.
 #[test]
 fn a_retry_is_applied_once() {
-    let mut machine = Machine::new();
+    let mut machine = KvMachine::new();
     machine.apply(&append("c1", 1, "a"));
     assert_eq!(machine.apply(&append("c1", 1, "a")), Outcome::Done);
     // The number identifies the request, even if the retry has other content.
@@ -72,13 +72,13 @@ fn a_retry_is_applied_once() {
 /// snapshot, and when there is room again.
 #[test]
 fn an_append_beyond_the_limit_changes_nothing() {
-    let mut machine = Machine::new();
+    let mut machine = KvMachine::new();
     machine.apply(&set("c1", 1, "log", &"a".repeat(APPENDED_BYTES_MAX - 2)));
     assert_eq!(machine.apply(&append("c1", 2, "é")), Outcome::Done);
     let full = machine.clone();
     assert_eq!(machine.apply(&append("c2", 1, "b")), Outcome::TooLong);
     assert_eq!((machine.get("log"), machine.digest()), (full.get("log"), full.digest()));
-    let mut restored = Machine::restore(&machine.snapshot()).expect("its own snapshot");
+    let mut restored = KvMachine::restore(&machine.snapshot()).expect("its own snapshot");
     restored.apply(&set("c1", 3, "log", ""));
     assert_eq!(restored.apply(&append("c2", 1, "b")), Outcome::TooLong);
     assert_eq!(restored.apply(&append("c2", 2, "b")), Outcome::Done);
@@ -88,7 +88,7 @@ fn an_append_beyond_the_limit_changes_nothing() {
 /// A retried compare-and-set gets its first outcome again, even if it would now have another.
 #[test]
 fn a_retry_is_told_the_first_outcome() {
-    let mut machine = Machine::new();
+    let mut machine = KvMachine::new();
     machine.apply(&set("c2", 1, "city", "Oslo"));
     let swap = cas(1, Some("Oslo"), "Rome");
     assert_eq!(machine.apply(&swap), Outcome::Swapped(true));
@@ -97,9 +97,9 @@ fn a_retry_is_told_the_first_outcome() {
 
 #[test]
 fn a_retry_is_applied_once_after_a_snapshot() {
-    let mut machine = Machine::new();
+    let mut machine = KvMachine::new();
     machine.apply(&append("c1", 4, "a"));
-    let mut restored = Machine::restore(&machine.snapshot()).unwrap();
+    let mut restored = KvMachine::restore(&machine.snapshot()).unwrap();
     assert_eq!(restored.apply(&append("c1", 4, "a")), Outcome::Done);
     assert_eq!(restored.apply(&append("c1", 3, "x")), Outcome::Stale);
     assert_eq!(value(&restored, "log").as_deref(), Some("a"));
@@ -111,7 +111,7 @@ fn a_retry_is_applied_once_after_a_snapshot() {
 /// Without the rule `request-applied-once` a retry is applied again.
 #[test]
 fn without_sessions_a_retry_is_applied_again() {
-    let mut machine = Machine::new();
+    let mut machine = KvMachine::new();
     machine.apply_with(&append("c1", 1, "a"), false);
     machine.apply_with(&append("c1", 1, "a"), false);
     assert_eq!(value(&machine, "log").as_deref(), Some("aa"));
@@ -122,14 +122,14 @@ fn without_sessions_a_retry_is_applied_again() {
 fn stamped(client: &str, request: u64, now: u64, since: Option<u64>) -> Bytes {
     let stamp = Stamp { now: Micros(now), timeout: Micros(100), since: since.map(Micros) };
     let op = Op::Append { key: "log".into(), value: client.into() };
-    Command { client: ClientId::new(client), request, op, stamp: Some(stamp) }.encode()
+    KvCommand { client: ClientId::new(client), request, op, stamp: Some(stamp) }.encode()
 }
 
 /// Thesis 6.3: a request that arrives after its session has expired is refused, whatever its number. So is a request of
 /// an unknown client. With the time of the log from this refusal, the client can open a new session.
 #[test]
 fn a_late_retry_is_refused_once_its_session_has_expired() {
-    let mut machine = Machine::new();
+    let mut machine = KvMachine::new();
     assert_eq!(machine.apply(&stamped("a", 1, 10, None)), Outcome::Expired(Micros(10)));
     assert_eq!(machine.apply(&stamped("a", 1, 20, Some(10))), Outcome::Done);
     assert_eq!(machine.apply(&stamped("a", 1, 119, Some(10))), Outcome::Done, "a retry in time");
@@ -144,11 +144,11 @@ fn a_late_retry_is_refused_once_its_session_has_expired() {
 /// A session expires when it is unused for the timeout. The next command, of any client, then removes it.
 #[test]
 fn sessions_that_are_not_used_are_forgotten() {
-    let mut machine = Machine::new();
+    let mut machine = KvMachine::new();
     for (client, now) in [("a", 10), ("b", 50), ("b", 90)] {
         machine.apply(&stamped(client, now, now, Some(now)));
     }
-    let clients = |machine: &Machine| -> Vec<String> {
+    let clients = |machine: &KvMachine| -> Vec<String> {
         machine.sessions().map(|(client, _)| client.to_string()).collect()
     };
     machine.apply(&stamped("c", 1, 109, Some(100)));
@@ -160,18 +160,18 @@ fn sessions_that_are_not_used_are_forgotten() {
 /// The time of the log never goes back, even if another leader's clock is behind.
 #[test]
 fn the_time_of_the_log_never_goes_back() {
-    let mut machine = Machine::new();
+    let mut machine = KvMachine::new();
     machine.apply(&stamped("a", 1, 500, Some(500)));
     assert_eq!(machine.apply(&stamped("b", 1, 30, Some(30))), Outcome::Expired(Micros(500)));
     assert_eq!(machine.apply(&stamped("b", 1, 40, Some(500))), Outcome::Done);
-    let mut restored = Machine::restore(&machine.snapshot()).unwrap();
+    let mut restored = KvMachine::restore(&machine.snapshot()).unwrap();
     assert_eq!(restored, machine);
     assert_eq!(restored.apply(&stamped("c", 1, 50, None)), Outcome::Expired(Micros(500)));
 }
 
 #[test]
 fn a_clone_is_not_changed_by_the_original() {
-    let mut machine = Machine::new();
+    let mut machine = KvMachine::new();
     machine.apply(&set("c1", 1, "city", "Oslo"));
     let before = machine.clone();
     machine.apply(&set("c1", 2, "city", "Rome"));
@@ -182,7 +182,7 @@ fn a_clone_is_not_changed_by_the_original() {
 /// The digest depends only on the present keys and values, not on the commands that led to them.
 #[test]
 fn the_digest_is_of_the_state() {
-    let (mut one, mut two) = (Machine::new(), Machine::new());
+    let (mut one, mut two) = (KvMachine::new(), KvMachine::new());
     assert_eq!(one.digest(), 0);
     one.apply(&set("c1", 1, "a", "1"));
     one.apply(&set("c1", 2, "b", "2"));
@@ -200,11 +200,11 @@ fn the_digest_is_of_the_state() {
 #[test]
 fn a_snapshot_out_of_order_or_with_a_hostile_count_is_refused() {
     let twice = [1, 2, 1, b'k', 0, 1, b'k', 0, 0];
-    assert_eq!(Machine::restore(&twice), Err(DecodeError::Order));
+    assert_eq!(KvMachine::restore(&twice), Err(DecodeError::Order));
     let no_time = [1, 0, 0, 0];
-    assert_eq!(Machine::restore(&no_time), Err(DecodeError::Order));
+    assert_eq!(KvMachine::restore(&no_time), Err(DecodeError::Order));
     let many = [1, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0x7f];
-    assert_eq!(Machine::restore(&many), Err(DecodeError::Truncated));
+    assert_eq!(KvMachine::restore(&many), Err(DecodeError::Truncated));
 }
 
 proptest! {
@@ -215,13 +215,13 @@ proptest! {
         log in proptest::collection::vec(command(), 0..40),
         more in proptest::collection::vec(command(), 0..10),
     ) {
-        let (mut one, mut two) = (Machine::new(), Machine::new());
+        let (mut one, mut two) = (KvMachine::new(), KvMachine::new());
         for command in &log {
             let bytes = command.encode();
             prop_assert_eq!(one.apply(&bytes), two.apply(&bytes));
         }
         prop_assert_eq!(one.snapshot(), two.snapshot());
-        let mut restored = Machine::restore(&one.snapshot()).unwrap();
+        let mut restored = KvMachine::restore(&one.snapshot()).unwrap();
         prop_assert_eq!(&restored, &one);
         for command in &more {
             let bytes = command.encode();
@@ -233,7 +233,7 @@ proptest! {
     /// Every command sent twice in a row has the same effect as when sent once.
     #[test]
     fn twice_is_once(log in proptest::collection::vec(command(), 0..40)) {
-        let (mut once, mut twice) = (Machine::new(), Machine::new());
+        let (mut once, mut twice) = (KvMachine::new(), KvMachine::new());
         for command in &log {
             let bytes = command.encode();
             let outcome = once.apply(&bytes);
@@ -249,12 +249,12 @@ proptest! {
     fn hostile_bytes_never_panic(bytes in proptest::collection::vec(any::<u8>(), 0..60)) {
         let versioned = [&[super::super::codec::VERSION], &bytes[..]].concat();
         for bytes in [&bytes, &versioned] {
-            let mut machine = Machine::new();
-            if Command::decode(bytes).is_err() {
+            let mut machine = KvMachine::new();
+            if KvCommand::decode(bytes).is_err() {
                 prop_assert_eq!(machine.apply(bytes), Outcome::Malformed);
-                prop_assert_eq!(&machine, &Machine::new());
+                prop_assert_eq!(&machine, &KvMachine::new());
             }
-            if let Ok(restored) = Machine::restore(bytes) {
+            if let Ok(restored) = KvMachine::restore(bytes) {
                 prop_assert_eq!(&restored.snapshot()[..], &bytes[..]);
             }
         }

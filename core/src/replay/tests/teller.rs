@@ -4,16 +4,16 @@ use std::fmt::Write;
 
 use serde_json::json;
 
-use crate::kv::{Command, Op, Outcome};
-use crate::raft::{Entry, Index, NodeId, Payload as EntryPayload, ProgressState};
+use crate::kv::{KvCommand, Op, Outcome};
+use crate::raft::{Entry, Index, NodeId, Payload, ProgressState};
 use crate::sim::event::SnapshotOrigin;
-use crate::sim::{Event, EventKind, Machine, Payload, World};
+use crate::sim::{Event, EventKind, Machine, NetworkPayload, World};
 use crate::time::Micros;
 use crate::trace::parts;
 
 /// Writes a command as a real node's store does.
 fn store_command(out: &mut String, bytes: &[u8]) {
-    let Ok(Command { op, .. }) = Command::decode(bytes) else { return out.push_str("null") };
+    let Ok(KvCommand { op, .. }) = KvCommand::decode(bytes) else { return out.push_str("null") };
     let (name, value) = match &op {
         Op::Delete { .. } => ("delete", None),
         Op::Cas { value, .. } => ("set-if", Some(value)),
@@ -38,8 +38,8 @@ pub(super) struct Done(std::collections::BTreeMap<(crate::kv::ClientId, u64), In
 
 impl Done {
     pub(super) fn is_repeated(&mut self, entry: &Entry) -> bool {
-        let EntryPayload::Command(bytes) = &entry.payload else { return false };
-        let Ok(Command { client, request, .. }) = Command::decode(bytes) else { return false };
+        let Payload::Command(bytes) = &entry.payload else { return false };
+        let Ok(KvCommand { client, request, .. }) = KvCommand::decode(bytes) else { return false };
         *self.0.entry((client, request)).or_insert(entry.index) < entry.index
     }
 }
@@ -90,7 +90,7 @@ pub(super) fn told(event: &Event, world: &World, done: &mut Done) -> Option<Stri
         EventKind::Apply { entry, outcome, digest } => Some(line(event, "apply", |out| {
             add(out, format_args!(r#","index":{},"entry_term":{},"command":"#, entry.index, entry.term));
             match &entry.payload {
-                EntryPayload::Command(bytes) => store_command(out, bytes),
+                Payload::Command(bytes) => store_command(out, bytes),
                 _ => out.push_str("null"),
             }
             if done.is_repeated(entry) {
@@ -110,7 +110,7 @@ pub(super) fn told(event: &Event, world: &World, done: &mut Done) -> Option<Stri
             )
         }
         EventKind::Send { message, payload, .. } | EventKind::Deliver { message, payload, .. } => {
-            let Payload::Peer(peer) = &**payload else { return None };
+            let NetworkPayload::Peer(peer) = &**payload else { return None };
             let ev = if matches!(event.kind, EventKind::Send { .. }) { "send" } else { "deliver" };
             Some(line(event, ev, |out| {
                 add(out, format_args!(r#","id":{message},"from":"{}","to":"{}""#, peer.from, peer.to));

@@ -19,28 +19,32 @@ impl Serialize for CommandBytes {
 
 impl<'de> Deserialize<'de> for CommandBytes {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<CommandBytes, D::Error> {
-        let Asked { client, op, key, value, condition } = Asked::deserialize(deserializer)?;
+        let StoreCommandForm { client, op, key, value, condition } =
+            StoreCommandForm::deserialize(deserializer)?;
         let value = || value.map(Arc::from).ok_or_else(|| serde::de::Error::missing_field("value"));
         let op = match op {
             Does::Set => Op::Set { key, value: value()? },
-            Does::SetIf => Op::Cas { key, value: value()?, expected: condition.and_then(If::in_words) },
+            Does::SetIf => {
+                Op::Cas { key, value: value()?, expected: condition.and_then(ConditionForm::in_words) }
+            }
             Does::Delete | Does::DeleteIf => Op::Delete { key },
         };
         // Clients of the HTTP API have no names, and their requests have no numbers.
-        Ok(CommandBytes(kv::Command { client, request: 0, op, stamp: None }.encode()))
+        Ok(CommandBytes(kv::KvCommand { client, request: 0, op, stamp: None }.encode()))
     }
 }
 
 /// A command of a real node's store.
 #[derive(Deserialize)]
-struct Asked {
+#[serde(expecting = "struct Asked")]
+struct StoreCommandForm {
     client: ClientId,
     op: Does,
     key: Arc<str>,
     #[serde(flatten)]
-    value: Option<Value>,
+    value: Option<ValueForm>,
     #[serde(rename = "if")]
-    condition: Option<If>,
+    condition: Option<ConditionForm>,
 }
 
 #[derive(Deserialize)]
@@ -54,18 +58,18 @@ enum Does {
 
 /// A value: text as it is, other bytes as base64.
 #[derive(Deserialize)]
-pub(crate) enum Value {
+pub(crate) enum ValueForm {
     #[serde(rename = "value")]
     Text(Arc<str>),
     #[serde(rename = "value_base64")]
     Base64(String),
 }
 
-impl From<Value> for Arc<str> {
-    fn from(value: Value) -> Arc<str> {
+impl From<ValueForm> for Arc<str> {
+    fn from(value: ValueForm) -> Arc<str> {
         match value {
-            Value::Text(text) => text,
-            Value::Base64(digits) => Arc::from(["base64:", &digits].concat()),
+            ValueForm::Text(text) => text,
+            ValueForm::Base64(digits) => Arc::from(["base64:", &digits].concat()),
         }
     }
 }
@@ -73,11 +77,12 @@ impl From<Value> for Arc<str> {
 /// A condition. It names the entry that must have written the current value, instead of the value itself; `*` matches
 /// any value.
 #[derive(Deserialize)]
-struct If {
+#[serde(expecting = "struct If")]
+struct ConditionForm {
     r#match: Option<serde_json::Value>,
 }
 
-impl If {
+impl ConditionForm {
     /// Describes the expected value in words; `None` if the key must not exist.
     fn in_words(self) -> Option<Arc<str>> {
         Some(match self.r#match?.get(0) {

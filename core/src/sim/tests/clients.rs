@@ -5,7 +5,7 @@ use crate::kv::{ClientId, Op, Outcome};
 use crate::raft::{NodeId, Rule};
 use crate::sim::command::NetworkChange;
 use crate::sim::event::{ClientAnswer, ClientError, MessageKind};
-use crate::sim::{ClientSetup, Command, EventKind, Mix, Payload, Target};
+use crate::sim::{ClientSetup, Command, EventKind, Mix, NetworkPayload, Target};
 use crate::time::Micros;
 
 fn results(lab: &Lab) -> Vec<Result<Outcome, ClientError>> {
@@ -104,7 +104,7 @@ fn a_retried_request_is_applied_once() {
             .iter()
             .filter_map(|event| match &event.kind {
                 EventKind::Send { payload, .. } => match &**payload {
-                    Payload::Request { request, .. } => Some(*request),
+                    NetworkPayload::Request { request, .. } => Some(*request),
                     _ => None,
                 },
                 _ => None,
@@ -199,7 +199,7 @@ fn hints_are_followed() {
     let hints = lab.count(|kind| match kind {
         EventKind::Deliver { payload, .. } => matches!(
             &**payload,
-            Payload::Reply { answer: ClientAnswer::NotLeader { leader: hint }, .. } if *hint == Some(leader)
+            NetworkPayload::Reply { answer: ClientAnswer::NotLeader { leader: hint }, .. } if *hint == Some(leader)
         ),
         _ => false,
     });

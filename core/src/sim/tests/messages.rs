@@ -4,7 +4,7 @@ use super::lab::{Lab, busy_client, kind};
 use crate::raft::{NodeId, RoleName};
 use crate::sim::command::{LinkTargets, MessageFilter, NetworkChange};
 use crate::sim::event::MessageKind;
-use crate::sim::network::{LINK_BYTES_MAX, LINK_MESSAGES_MAX, Load};
+use crate::sim::network::{LINK_BYTES_MAX, LINK_MESSAGES_MAX, NetworkLoad};
 use crate::sim::{Command, DropReason, Endpoint, EventKind, Target};
 use crate::time::Micros;
 
@@ -326,7 +326,7 @@ fn a_paused_server_keeps_so_much_waiting() {
 /// The bytes on a link are bounded, but a single larger message is still sent.
 #[test]
 fn a_link_holds_so_many_bytes() {
-    let mut load = Load::default();
+    let mut load = NetworkLoad::default();
     assert!(load.take_up(2 * LINK_BYTES_MAX), "the first one");
     assert!(!load.take_up(1));
     load.put_down(2 * LINK_BYTES_MAX);

@@ -6,8 +6,8 @@ use super::*;
 use crate::kv::{ClientId, Op, Outcome};
 use crate::raft::{
     AppendEntries, AppendEntriesReply, AppendOutcome, Body, Entry, EntryId, HardState, Incarnation,
-    InstallSnapshot, InstallSnapshotReply, Message, Payload as EntryPayload, ReadId, ReadIndex,
-    ReadIndexReply, RequestVote, RoleReason, Servers, VoteReply,
+    InstallSnapshot, InstallSnapshotReply, Message, Payload, ReadId, ReadIndex, ReadIndexReply, RequestVote,
+    RoleReason, Servers, VoteReply,
 };
 use crate::sim::event::{ClientAnswer, ClientError, SnapshotOrigin, Violation};
 use crate::sim::{Command, DropReason, Target};
@@ -39,13 +39,13 @@ fn check(cases: impl IntoIterator<Item = (String, &'static str)>) {
     }
 }
 
-fn entry(term: u64, index: u64, payload: EntryPayload) -> Entry {
+fn entry(term: u64, index: u64, payload: Payload) -> Entry {
     Entry { term: Term(term), index: Index(index), payload }
 }
 
-fn set(request: u64) -> kv::Command {
+fn set(request: u64) -> kv::KvCommand {
     let op = Op::Set { key: "k".into(), value: "v".into() };
-    kv::Command { client: ClientId::new("c1"), request, op, stamp: None }
+    kv::KvCommand { client: ClientId::new("c1"), request, op, stamp: None }
 }
 
 /// Returns a configuration with three voters, of which node-2 had lost its disk, and a learner. node-0 is leaving.
@@ -109,10 +109,10 @@ fn a_configuration_names_its_servers_and_its_entry() {
 #[test]
 fn what_happens_to_a_log_is_told_with_indexes_and_terms() {
     let entries = vec![
-        entry(5, 7, EntryPayload::Noop),
-        entry(5, 8, EntryPayload::Command(set(3).encode())),
-        entry(5, 9, EntryPayload::Command(vec![255].into())),
-        entry(5, 10, EntryPayload::Configuration(Arc::new(joint()))),
+        entry(5, 7, Payload::Noop),
+        entry(5, 8, Payload::Command(set(3).encode())),
+        entry(5, 9, Payload::Command(vec![255].into())),
+        entry(5, 10, Payload::Configuration(Arc::new(joint()))),
     ];
     let told = [
         r#"{"index":7,"term":5,"kind":"noop"}"#.to_owned(),
@@ -139,12 +139,12 @@ fn what_happens_to_a_log_is_told_with_indexes_and_terms() {
 fn an_applied_entry_has_its_command_and_what_it_came_to() {
     let applied =
         |payload, outcome| on_node(EventKind::Apply { entry: entry(4, 6, payload), outcome, digest: 0xab });
-    let of_set = |outcome| applied(EntryPayload::Command(set(3).encode()), Some(outcome));
+    let of_set = |outcome| applied(Payload::Command(set(3).encode()), Some(outcome));
     let (noop, command) = (
         r#"apply,"index":6,"entry_term":4,"command":null,"result":null,"digest":"00000000000000ab"}"#,
         r#"apply,"index":6,"entry_term":4,"command":{"client":"c1","request":3,"op":"set","key":"k","value":"v"},"#,
     );
-    assert_eq!(applied(EntryPayload::Noop, None), noop);
+    assert_eq!(applied(Payload::Noop, None), noop);
     for (outcome, result) in [
         (Outcome::Done, "null"),
         (Outcome::Stale, "null"),
@@ -157,9 +157,9 @@ fn an_applied_entry_has_its_command_and_what_it_came_to() {
         assert_eq!(of_set(outcome), format!(r#"{command}"result":{result},"digest":"00000000000000ab"}}"#));
     }
     let stamp = kv::Stamp { now: Micros(9), timeout: Micros(5), since: Some(Micros(2)) };
-    let stamped = kv::Command { stamp: Some(stamp), ..set(3) };
+    let stamped = kv::KvCommand { stamp: Some(stamp), ..set(3) };
     assert_eq!(
-        applied(EntryPayload::Command(stamped.encode()), Some(Outcome::Expired(Micros(9)))),
+        applied(Payload::Command(stamped.encode()), Some(Outcome::Expired(Micros(9)))),
         r#"apply,"index":6,"entry_term":4,"command":{"client":"c1","request":3,"op":"set","key":"k","value":"v","at_us":9,"timeout_us":5,"since_us":2},"result":{"expired_us":9},"digest":"00000000000000ab"}"#
     );
 }
@@ -188,7 +188,7 @@ fn a_process_that_ends_and_starts_tells_what_its_disk_holds() {
 fn messages_between_servers_have_the_names_of_the_paper() {
     let told = |body| {
         let message = Message { from: NodeId(0), to: NodeId(1), term: Term(4), body };
-        let payload = Arc::new(Payload::Peer(message));
+        let payload = Arc::new(NetworkPayload::Peer(message));
         let line =
             elsewhere(EventKind::Send { message: 7, from: NodeId(0).into(), to: NodeId(1).into(), payload });
         let start = r#"send,"id":7,"from":"node-0","to":"node-1","kind":"#;
@@ -199,7 +199,7 @@ fn messages_between_servers_have_the_names_of_the_paper() {
     let vote_reply = VoteReply { campaign_term: Term(5), vote_granted: true };
     let append = AppendEntries {
         prev_log: EntryId::new(3, 9),
-        entries: Arc::new([entry(4, 10, EntryPayload::Noop)]),
+        entries: Arc::new([entry(4, 10, Payload::Noop)]),
         leader_commit: Index(8),
         round: 2,
     };
@@ -279,8 +279,12 @@ fn messages_between_servers_have_the_names_of_the_paper() {
 #[test]
 fn messages_of_clients_have_no_term_and_a_lost_one_says_why() {
     let client = ClientId::new("c1");
-    let request =
-        Payload::Request { client: client.clone(), request: 3, op: Op::Get { key: "k".into() }, since: None };
+    let request = NetworkPayload::Request {
+        client: client.clone(),
+        request: 3,
+        op: Op::Get { key: "k".into() },
+        since: None,
+    };
     let dropped = |why| {
         let (from, to) = (crate::sim::Endpoint::Client(client.clone()), NodeId(1).into());
         elsewhere(EventKind::Drop { message: 7, from, to, payload: Arc::new(request.clone()), why })
@@ -300,7 +304,7 @@ fn messages_of_clients_have_no_term_and_a_lost_one_says_why() {
         );
     }
     let answered = |answer| {
-        let payload = Arc::new(Payload::Reply { client: client.clone(), request: 3, answer });
+        let payload = Arc::new(NetworkPayload::Reply { client: client.clone(), request: 3, answer });
         let (from, to) = (NodeId(1).into(), crate::sim::Endpoint::Client(client.clone()));
         let line = elsewhere(EventKind::Deliver { message: 7, from, to, payload });
         let start = r#"deliver,"id":7,"from":"node-1","to":"c1","kind":"client-reply","msg_term":0,"client":"c1","request":3,"#;

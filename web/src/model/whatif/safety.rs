@@ -25,7 +25,7 @@
 use mini_raft_core::raft::{
     Body, Configuration, EntryId, Index, Log, Message, Node, NodeId, RoleName, Switchable, Term,
 };
-use mini_raft_core::sim::{Machine, Payload, World};
+use mini_raft_core::sim::{Machine, NetworkPayload, World};
 
 use crate::model::log::{committed_up_to, log_of, running};
 
@@ -93,7 +93,7 @@ impl<'a> Stock<'a> {
             messages: world
                 .flights()
                 .filter_map(|flight| match &*flight.payload {
-                    Payload::Peer(Message { from, term, body, .. }) if !leads(*from, *term) => {
+                    NetworkPayload::Peer(Message { from, term, body, .. }) if !leads(*from, *term) => {
                         Some((*term, body))
                     }
                     _ => None,
@@ -197,7 +197,7 @@ fn may_win(world: &World, logs: &[(NodeId, Vec<Log>)], candidate: &Node<Switchab
     let (id, term, last) = (candidate.id(), candidate.current_term(), candidate.log().last());
     let is_on_its_way = |voter: NodeId| {
         world.flights().any(|flight| match &*flight.payload {
-            Payload::Peer(Message { from, to, body: Body::RequestVoteReply(reply), .. }) => {
+            NetworkPayload::Peer(Message { from, to, body: Body::RequestVoteReply(reply), .. }) => {
                 (*from, *to, reply.campaign_term, reply.vote_granted) == (voter, id, term, true)
             }
             _ => false,

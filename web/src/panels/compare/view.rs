@@ -219,7 +219,7 @@ fn key_pairs(ids: &BTreeSet<NodeId>, worlds: [&World; 2]) -> Vec<KeyPair> {
     let keys: BTreeSet<Arc<str>> =
         machines.iter().flatten().flatten().flat_map(|kv| kv.iter().map(|(key, _)| key.clone())).collect();
     let pair = |key: Arc<str>| {
-        let value = |kv: &Option<_>| kv.as_ref().and_then(|kv: &mini_raft_core::kv::Machine| kv.get(&key));
+        let value = |kv: &Option<_>| kv.as_ref().and_then(|kv: &mini_raft_core::kv::KvMachine| kv.get(&key));
         let values = machines.iter().map(|[ours, theirs]| [value(ours), value(theirs)]).collect();
         KeyPair { key, values }
     };

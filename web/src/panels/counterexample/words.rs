@@ -3,7 +3,7 @@
 use mini_raft_core::kv::Outcome;
 use mini_raft_core::raft::{AppendOutcome, Body, Fact, Rule};
 use mini_raft_core::scenario::{Check, LeaderIs};
-use mini_raft_core::sim::{Event, EventKind, Payload};
+use mini_raft_core::sim::{Event, EventKind, NetworkPayload};
 
 use crate::text;
 
@@ -50,7 +50,7 @@ pub(super) const NOTHING: &str = "nothing happens, or it happens later.";
 pub(super) fn in_detail(event: &Event) -> String {
     let detail = match &event.kind {
         EventKind::Send { payload, .. } => match &**payload {
-            Payload::Peer(message) => detail_of(&message.body),
+            NetworkPayload::Peer(message) => detail_of(&message.body),
             _ => String::new(),
         },
         EventKind::Fact(Fact::ReadByLease { lease_until, .. }) => {
@@ -92,7 +92,7 @@ pub(super) fn later(event: &Event) -> String {
 pub(super) fn promise(made: &Event) -> String {
     match &made.kind {
         EventKind::Send { payload, .. } => match &**payload {
-            Payload::Peer(message) => match &message.body {
+            NetworkPayload::Peer(message) => match &message.body {
                 Body::RequestVoteReply(reply) => {
                     format!(
                         "{} promises {} its vote of term {}.",

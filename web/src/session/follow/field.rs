@@ -1,7 +1,7 @@
 //! Finds the event that last changed a field of a node.
 
 use mini_raft_core::raft::{Body, Fact, HardState, Message, NodeId, RoleName};
-use mini_raft_core::sim::{Endpoint, Event, EventKind, Payload, World};
+use mini_raft_core::sim::{Endpoint, Event, EventKind, NetworkPayload, World};
 
 use crate::model::past::Past;
 use crate::wish::{FieldName, NodeField};
@@ -70,7 +70,7 @@ fn advances_match(kind: &EventKind, of: NodeId) -> bool {
 fn moves_next(kind: &EventKind, of: NodeId) -> bool {
     match kind {
         EventKind::Send { to, payload, .. } if *to == Endpoint::Node(of) => {
-            matches!(&**payload, Payload::Peer(Message { body: Body::AppendEntries(append), .. })
+            matches!(&**payload, NetworkPayload::Peer(Message { body: Body::AppendEntries(append), .. })
                 if !append.entries.is_empty())
         }
         EventKind::Fact(Fact::NextIndexBacked { follower, .. }) => *follower == of,

@@ -1,7 +1,7 @@
 //! Makes a lesson of the run on the screen: what happened to it from the first step by hand on becomes the solution.
 
 use mini_raft_core::kv::Op;
-use mini_raft_core::lesson::{Lesson, Mark, RightAnswer, Start};
+use mini_raft_core::lesson::{Lesson, Mark, RightAnswer, StartingPoint};
 use mini_raft_core::raft::NodeId;
 use mini_raft_core::run::Run;
 use mini_raft_core::scenario::{Check, EntryIs, LeaderIs, Scenario, Step};
@@ -63,7 +63,7 @@ pub struct Material {
 
 /// The part of a lesson that comes from the run.
 struct Stem {
-    start: Start,
+    start: StartingPoint,
     solution: Vec<Step>,
     until: Micros,
 }
@@ -128,7 +128,7 @@ impl Session {
         scenario.until = scenario.until.max(at);
         let end = end.max(last + AFTERMATH);
         Some(Stem {
-            start: Start { scenario, at },
+            start: StartingPoint { scenario, at },
             solution,
             until: Micros::from_millis(end.0.div_ceil(1_000)),
         })

@@ -3,7 +3,7 @@
 use mini_raft_core::raft::{
     Body, Clause, Fact, Message, Node, NodeId, RoleName, RoleReason, Switchable, Term,
 };
-use mini_raft_core::sim::{Endpoint, Event, EventKind, Payload, World};
+use mini_raft_core::sim::{Endpoint, Event, EventKind, NetworkPayload, World};
 
 use super::{Past, Why};
 use crate::panels::inspector::words::{self, Campaign, VoterReply};
@@ -147,8 +147,8 @@ impl CampaignRecord<'_> {
         }
     }
 
-    fn asks(&self, from: &Endpoint, to: &Endpoint, payload: &Payload, voter: NodeId) -> bool {
-        let Payload::Peer(Message { body, .. }) = payload else { return false };
+    fn asks(&self, from: &Endpoint, to: &Endpoint, payload: &NetworkPayload, voter: NodeId) -> bool {
+        let NetworkPayload::Peer(Message { body, .. }) = payload else { return false };
         let request = match body {
             Body::RequestVote(request) if !self.pre_vote => request,
             Body::PreVote(request) if self.pre_vote => request,
@@ -157,8 +157,8 @@ impl CampaignRecord<'_> {
         *from == Endpoint::Node(self.id) && *to == Endpoint::Node(voter) && request.campaign_term == self.term
     }
 
-    fn answers(&self, from: &Endpoint, to: &Endpoint, payload: &Payload, voter: NodeId) -> bool {
-        let Payload::Peer(Message { body, .. }) = payload else { return false };
+    fn answers(&self, from: &Endpoint, to: &Endpoint, payload: &NetworkPayload, voter: NodeId) -> bool {
+        let NetworkPayload::Peer(Message { body, .. }) = payload else { return false };
         let reply = match body {
             Body::RequestVoteReply(reply) if !self.pre_vote => reply,
             Body::PreVoteReply(reply) if self.pre_vote => reply,

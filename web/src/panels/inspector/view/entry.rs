@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use mini_raft_core::kv::Command;
+use mini_raft_core::kv::KvCommand;
 use mini_raft_core::raft::{
     AppendOutcome, Body, Clause, Entry, EntryId, Index, Message, Node, NodeId, Payload, Rule, Switchable,
 };
@@ -234,7 +234,7 @@ fn about(entry: &Entry) -> Section {
         Field::new("command", text::payload(&entry.payload)),
     ];
     if let Payload::Command(bytes) = &entry.payload
-        && let Ok(command) = Command::decode(bytes)
+        && let Ok(command) = KvCommand::decode(bytes)
     {
         fields.push(Field::new("client", &command.client));
         fields.push(Field::new("request", command.request));
@@ -347,7 +347,7 @@ fn lack(world: &World, leader: &Node<Switchable>, voter: NodeId, id: EntryId) ->
 /// Returns whether a reply is in flight in which `voter` tells the leader that it holds the entry at `index`.
 fn answers(world: &World, voter: NodeId, leader: &Node<Switchable>, index: Index) -> bool {
     world.flights().any(|flight| match &*flight.payload {
-        sim::Payload::Peer(Message { from, to, term, body: Body::AppendEntriesReply(reply) }) => {
+        sim::NetworkPayload::Peer(Message { from, to, term, body: Body::AppendEntriesReply(reply) }) => {
             let ends = (*from, *to, *term) == (voter, leader.id(), leader.current_term());
             ends && matches!(reply.outcome, AppendOutcome::Success { match_index } if match_index >= index)
         }

@@ -1,7 +1,7 @@
 //! The inspector of an event: what happened, the rule behind it, its chain of causes, and its effects.
 
 use mini_raft_core::raft::{Body, Clause, Fact, Message};
-use mini_raft_core::sim::{Event, EventKind, Payload};
+use mini_raft_core::sim::{Event, EventKind, NetworkPayload};
 
 use super::{BECAUSE, ChainView, Field, InspectorView, Past, RelatedView, Section, Why};
 use crate::model::causes::{Root, because, chain};
@@ -86,8 +86,10 @@ pub(super) fn rule(past: Past, event: &Event) -> Option<Clause> {
     }
 }
 
-fn brings_entries(payload: &Payload) -> bool {
-    let Payload::Peer(Message { body: Body::AppendEntries(append), .. }) = payload else { return false };
+fn brings_entries(payload: &NetworkPayload) -> bool {
+    let NetworkPayload::Peer(Message { body: Body::AppendEntries(append), .. }) = payload else {
+        return false;
+    };
     !append.entries.is_empty()
 }
 

@@ -1,7 +1,7 @@
 //! The inspector of a message: all its fields, with the names from the paper, and why it was sent.
 
 use mini_raft_core::raft::Term;
-use mini_raft_core::sim::{Event, EventKind, Flight, Payload, World};
+use mini_raft_core::sim::{Event, EventKind, Flight, NetworkPayload, World};
 use mini_raft_core::time::Micros;
 
 use super::{Field, InspectorView, Past, Section, Why};
@@ -69,9 +69,11 @@ fn reason(past: Past, sent: &Event) -> Option<String> {
     Some(format!("It was sent because of this{when}: {}", text::event(cause)))
 }
 
-fn term_of(payload: &Payload) -> Option<u64> {
+fn term_of(payload: &NetworkPayload) -> Option<u64> {
     match payload {
-        Payload::Peer(message) => Some(message.term).filter(|term| *term > Term::ZERO).map(|term| term.0),
-        Payload::Request { .. } | Payload::Reply { .. } => None,
+        NetworkPayload::Peer(message) => {
+            Some(message.term).filter(|term| *term > Term::ZERO).map(|term| term.0)
+        }
+        NetworkPayload::Request { .. } | NetworkPayload::Reply { .. } => None,
     }
 }
