@@ -10,7 +10,7 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use mini_raft_core::raft::{Entry, Index, NodeId, Payload, Term, Write, WriteId};
-use mini_raft_server::storage::{Identity, Options, Storage};
+use mini_raft_server::storage::{DirectoryOwner, Storage, StorageOptions};
 
 /// How long each line is measured.
 const SPAN: Duration = Duration::from_secs(4);
@@ -48,8 +48,8 @@ fn through_storage(
     count: u64,
     bytes: usize,
 ) -> Result<Vec<Duration>, Box<dyn std::error::Error>> {
-    let identity = Identity { cluster: "speed".to_owned(), node: NodeId(0) };
-    let (mut storage, _) = Storage::open(dir, &identity, Options::default())?;
+    let identity = DirectoryOwner { cluster: "speed".to_owned(), node: NodeId(0) };
+    let (mut storage, _) = Storage::open(dir, &identity, StorageOptions::default())?;
     let payload = Payload::Command(vec![7; bytes].into());
     let mut next = 1;
     let mut times = Vec::new();

@@ -11,7 +11,7 @@ use serde::{Deserialize, Serialize};
 use super::problem::Problem;
 use super::request::{ForwardOnly, json_of, options_of};
 use super::{App, newcomers};
-use crate::node::{Declined, NodeFailure, Status};
+use crate::node::{ActorStatus, Declined, NodeFailure};
 
 /// Maximum delay on the network of the last message from a node that has died.
 const ON_THE_WAY_MAX: Duration = Duration::from_millis(100);
@@ -80,7 +80,7 @@ pub(super) async fn members(State(app): State<App>, request: Request) -> Result<
 }
 
 /// Explains why the core refuses a change that can never succeed.
-fn bad_change(before: &Status, change: &MembershipChange) -> Problem {
+fn bad_change(before: &ActorStatus, change: &MembershipChange) -> Problem {
     let MembershipChange { add, remove, learners } = change;
     let mut named: Vec<NodeId> = [add, remove, learners].into_iter().flatten().copied().collect();
     named.sort_unstable();

@@ -12,7 +12,7 @@ use serde::Deserialize;
 use super::App;
 use super::problem::Problem;
 use super::request::json_of;
-use crate::node::{Direction, LinkFault};
+use crate::node::{Direction, InjectedLinkFault};
 
 /// The longest pause or delay.
 const SPAN_MAX_MS: u64 = 60_000;
@@ -57,19 +57,19 @@ struct Nothing {}
 
 async fn cut(State(app): State<App>, request: Request) -> Result<StatusCode, Problem> {
     let Links { peers, direction } = json_of(request).await?;
-    app.door.links().set(&app.known(peers)?, LinkFault::Cut(direction));
+    app.door.links().set(&app.known(peers)?, InjectedLinkFault::Cut(direction));
     Ok(StatusCode::NO_CONTENT)
 }
 
 async fn heal(State(app): State<App>, request: Request) -> Result<StatusCode, Problem> {
     let Links { peers, direction: _ } = json_of(request).await?;
-    app.door.links().set(&app.known(peers)?, LinkFault::None);
+    app.door.links().set(&app.known(peers)?, InjectedLinkFault::None);
     Ok(StatusCode::NO_CONTENT)
 }
 
 async fn delay(State(app): State<App>, request: Request) -> Result<StatusCode, Problem> {
     let Delay { peers, ms } = json_of(request).await?;
-    app.door.links().set(&app.known(peers)?, LinkFault::Delay(span(ms)?));
+    app.door.links().set(&app.known(peers)?, InjectedLinkFault::Delay(span(ms)?));
     Ok(StatusCode::NO_CONTENT)
 }
 

@@ -21,7 +21,7 @@ use serde::Deserialize;
 use super::problem::Problem;
 use super::request::{options_of, read_body};
 use super::{App, forward, sse};
-use crate::client::PeerUrl;
+use crate::client::ReportedPeer;
 use crate::recording;
 use crate::store::command::VALUE_MAX;
 
@@ -35,7 +35,7 @@ const EVENTS: &str = "events";
 
 #[derive(Debug, Default, Deserialize)]
 #[serde(deny_unknown_fields)]
-struct Options {
+struct ClusterEventsOptions {
     #[serde(default)]
     from: Option<String>,
 }
@@ -46,7 +46,7 @@ pub(super) async fn events(
     uri: Uri,
     headers: HeaderMap,
 ) -> Result<Response, Problem> {
-    let Options { from } = options_of(&uri)?;
+    let ClusterEventsOptions { from } = options_of(&uri)?;
     let from = sse::last_event_id(&headers).map(str::to_owned).or(from).unwrap_or_default();
     let after = places(&from).ok_or_else(|| {
         Problem::bad_request(format!("from={from:?} is not the id of an event of the whole cluster"))
@@ -54,7 +54,7 @@ pub(super) async fn events(
     let place = app.followers.clone().try_acquire_owned();
     let place = Arc::new(place.map_err(|_| sse::no_place("readers of the whole cluster"))?);
     let nodes = app.peers().filter_map(|(id, url)| {
-        let node = PeerUrl { id: id.to_string(), url: url.parse().ok()? };
+        let node = ReportedPeer { id: id.to_string(), url: url.parse().ok()? };
         let after = after.iter().find(|(of, _)| *of == node.id).map(|(_, event)| (*event).to_owned());
         Some((node, after))
     });
@@ -63,7 +63,7 @@ pub(super) async fn events(
         Problem::new(StatusCode::TOO_MANY_REQUESTS, "overloaded", "the system has no thread for it now")
     })?;
     let events = stream::unfold((parts, place), |(mut parts, place)| async {
-        let recording::Part { id, lines } = parts.recv().await?;
+        let recording::LineBatch { id, lines } = parts.recv().await?;
         let event = Event::default().data(lines);
         let event = if id.is_empty() { event } else { event.id(id) };
         Some((Ok::<_, Infallible>(event), (parts, place)))

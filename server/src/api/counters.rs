@@ -8,7 +8,7 @@ use hdrhistogram::Histogram;
 use serde::Serialize;
 use tokio::time::Instant;
 
-use crate::node::Status;
+use crate::node::ActorStatus;
 
 /// Latencies are measured over one to two periods of this length.
 const SPAN: Duration = Duration::from_secs(30);
@@ -18,7 +18,7 @@ const LATENCY_US_MAX: u64 = 60_000_000;
 
 /// Counts since the start of the process, and recent latencies.
 #[derive(Debug)]
-pub(super) struct Counters {
+pub(super) struct ApiCounters {
     writes: AtomicU64,
     reads: AtomicU64,
     write_us: Mutex<Recent>,
@@ -49,16 +49,16 @@ pub(super) struct CountersView {
     write_us_p99: Option<u64>,
 }
 
-impl Default for Counters {
-    fn default() -> Counters {
+impl Default for ApiCounters {
+    fn default() -> ApiCounters {
         let histogram =
             || Histogram::new_with_bounds(1, LATENCY_US_MAX, 2).expect("these are bounds of a histogram");
         let recent = Recent { now: histogram(), before: histogram(), since: Instant::now() };
-        Counters { writes: AtomicU64::new(0), reads: AtomicU64::new(0), write_us: Mutex::new(recent) }
+        ApiCounters { writes: AtomicU64::new(0), reads: AtomicU64::new(0), write_us: Mutex::new(recent) }
     }
 }
 
-impl Counters {
+impl ApiCounters {
     /// Counts an applied write, and records its latency.
     pub(super) fn wrote(&self, took: Duration) {
         self.writes.fetch_add(1, Ordering::Relaxed);
@@ -72,7 +72,7 @@ impl Counters {
         self.reads.fetch_add(1, Ordering::Relaxed);
     }
 
-    pub(super) fn view(&self, status: &Status, (syncs, sync_us): (u64, u64)) -> CountersView {
+    pub(super) fn view(&self, status: &ActorStatus, (syncs, sync_us): (u64, u64)) -> CountersView {
         let mut recent = self.write_us.lock().unwrap_or_else(PoisonError::into_inner);
         recent.turn();
         CountersView {
@@ -119,7 +119,7 @@ mod tests {
 
     #[test]
     fn latencies_are_told_as_they_were() {
-        let counters = Counters::default();
+        let counters = ApiCounters::default();
         for ms in 1..=100 {
             counters.wrote(Duration::from_millis(ms));
         }

@@ -9,7 +9,7 @@ use crate::store::command::TAGS_MAX;
 
 /// The result of checking a read's conditions against the current version.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Verdict {
+pub(super) enum ConditionalRead {
     /// The client gets the current version.
     Send,
     /// `If-None-Match` names the current version: the client has it already.
@@ -45,16 +45,16 @@ pub(super) fn condition_of(headers: &HeaderMap) -> Result<Condition, Problem> {
 
 /// Checks `If-Match` and `If-None-Match` of a read, in this order (RFC 9110, 13.2.2). `current` is the tag of the
 /// current version, without its quotes.
-pub(super) fn judge(headers: &HeaderMap, current: &str) -> Result<Verdict, Problem> {
+pub(super) fn judge(headers: &HeaderMap, current: &str) -> Result<ConditionalRead, Problem> {
     let current = current.as_bytes();
     let if_match = Tags::of(headers, header::IF_MATCH)?;
     let if_none_match = Tags::of(headers, header::IF_NONE_MATCH)?;
     if if_match.is_some_and(|tags| !tags.have(|tag| tag.is_strongly(current))) {
-        Ok(Verdict::PreconditionFailed)
+        Ok(ConditionalRead::PreconditionFailed)
     } else if if_none_match.is_some_and(|tags| tags.have(|tag| tag.is_weakly(current))) {
-        Ok(Verdict::NotModified)
+        Ok(ConditionalRead::NotModified)
     } else {
-        Ok(Verdict::Send)
+        Ok(ConditionalRead::Send)
     }
 }
 
@@ -200,20 +200,20 @@ mod tests {
     #[test]
     fn a_reader_is_told_what_it_has_and_what_is_not_there_any_more() {
         let verdict = |pairs: &[(HeaderName, &str)]| judge(&headers(pairs), "7").ok();
-        assert_eq!(verdict(&[]), Some(Verdict::Send));
+        assert_eq!(verdict(&[]), Some(ConditionalRead::Send));
         for has in ["\"7\"", "W/\"7\"", "\"6\", W/\"7\"", "*"] {
-            assert_eq!(verdict(&[(header::IF_NONE_MATCH, has)]), Some(Verdict::NotModified), "{has}");
+            assert_eq!(verdict(&[(header::IF_NONE_MATCH, has)]), Some(ConditionalRead::NotModified), "{has}");
         }
-        assert_eq!(verdict(&[(header::IF_NONE_MATCH, "\"6\"")]), Some(Verdict::Send));
+        assert_eq!(verdict(&[(header::IF_NONE_MATCH, "\"6\"")]), Some(ConditionalRead::Send));
         for asks_for in ["\"7\"", "\"6\", \"7\"", "*"] {
-            assert_eq!(verdict(&[(header::IF_MATCH, asks_for)]), Some(Verdict::Send), "{asks_for}");
+            assert_eq!(verdict(&[(header::IF_MATCH, asks_for)]), Some(ConditionalRead::Send), "{asks_for}");
         }
         for is_gone in ["\"6\"", "W/\"7\""] {
             let asked = (header::IF_MATCH, is_gone);
-            assert_eq!(verdict(&[asked]), Some(Verdict::PreconditionFailed), "{is_gone}");
+            assert_eq!(verdict(&[asked]), Some(ConditionalRead::PreconditionFailed), "{is_gone}");
         }
         let both = [(header::IF_MATCH, "\"6\""), (header::IF_NONE_MATCH, "\"7\"")];
-        assert_eq!(verdict(&both), Some(Verdict::PreconditionFailed), "If-Match comes first");
+        assert_eq!(verdict(&both), Some(ConditionalRead::PreconditionFailed), "If-Match comes first");
         assert_eq!(verdict(&[(header::IF_NONE_MATCH, "7")]), None);
     }
 

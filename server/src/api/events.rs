@@ -23,7 +23,7 @@ const LINES_AT_ONCE: usize = 64;
 
 #[derive(Debug, Default, Deserialize)]
 #[serde(deny_unknown_fields)]
-struct Options {
+struct EventsOptions {
     #[serde(default)]
     from: Option<String>,
 }
@@ -68,7 +68,7 @@ pub(super) async fn events(
     uri: Uri,
     headers: HeaderMap,
 ) -> Result<Response, Problem> {
-    let Options { from } = options_of(&uri)?;
+    let EventsOptions { from } = options_of(&uri)?;
     let last_seen = sse::last_event_id(&headers).map(str::to_owned);
     let from = match last_seen.or(from) {
         None => From::View,
@@ -77,7 +77,7 @@ pub(super) async fn events(
         })?,
     };
     let reader = app.feed.reader().ok_or_else(|| sse::no_place("readers of the feed"))?;
-    let mut follower = Follower {
+    let mut follower = EventStream {
         next: from.seq(app.feed.boot()),
         reader,
         node: app.node.clone(),
@@ -93,7 +93,7 @@ pub(super) async fn events(
 }
 
 /// The state of one client's event stream.
-struct Follower {
+struct EventStream {
     reader: FeedReader,
     node: NodeHandle,
     stopping: watch::Receiver<bool>,
@@ -103,7 +103,7 @@ struct Follower {
     ended: bool,
 }
 
-impl Follower {
+impl EventStream {
     fn events(self) -> impl Stream<Item = Result<Event, Infallible>> {
         stream::unfold(self, |mut follower| async {
             while follower.ready.is_empty() {

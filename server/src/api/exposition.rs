@@ -5,7 +5,7 @@ use axum::http::{HeaderMap, header};
 
 /// A text format.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Format {
+pub(super) enum MetricsFormat {
     /// The text format of Prometheus, 0.0.4.
     Classic,
     /// OpenMetrics 1.0.0.
@@ -13,40 +13,44 @@ pub(super) enum Format {
 }
 
 /// How strongly a client prefers a media type: the weight, then how specifically the client names the type.
-type Wish = (f32, u8);
+type Preference = (f32, u8);
 
-impl Format {
+impl MetricsFormat {
     /// OpenMetrics if `Accept` prefers it, by its weights (RFC 9110, 12.5.1).
-    pub(super) fn asked_for(headers: &HeaderMap) -> Format {
+    pub(super) fn asked_for(headers: &HeaderMap) -> MetricsFormat {
         let lines = headers.get_all(header::ACCEPT).iter().filter_map(|line| line.to_str().ok());
         let ranges: Vec<&str> = lines.flat_map(|line| line.split(',')).collect();
         let open_metrics = wish_for("application/openmetrics-text", "1.0.0", &ranges);
         let classic = wish_for("text/plain", "0.0.4", &ranges);
         // Weight 0 means that the client does not accept the format.
-        if open_metrics.0 > 0.0 && open_metrics > classic { Format::OpenMetrics } else { Format::Classic }
+        if open_metrics.0 > 0.0 && open_metrics > classic {
+            MetricsFormat::OpenMetrics
+        } else {
+            MetricsFormat::Classic
+        }
     }
 
     /// The value of the header `Content-Type`.
     pub(super) fn content_type(self) -> &'static str {
         match self {
-            Format::Classic => "text/plain; version=0.0.4; charset=utf-8",
-            Format::OpenMetrics => "application/openmetrics-text; version=1.0.0; charset=utf-8",
+            MetricsFormat::Classic => "text/plain; version=0.0.4; charset=utf-8",
+            MetricsFormat::OpenMetrics => "application/openmetrics-text; version=1.0.0; charset=utf-8",
         }
     }
 
     /// Converts a text from OpenMetrics to this format.
     pub(super) fn text_of(self, open_metrics: String) -> String {
         match self {
-            Format::Classic => classic(&open_metrics),
-            Format::OpenMetrics => open_metrics,
+            MetricsFormat::Classic => classic(&open_metrics),
+            MetricsFormat::OpenMetrics => open_metrics,
         }
     }
 }
 
 /// Returns how strongly these media ranges prefer this type. The most specific range decides:
 /// `text/*;q=0.1, text/plain` gives `text/plain` the weight 1.
-fn wish_for(media_type: &str, version: &str, ranges: &[&str]) -> Wish {
-    let wish_of = |range: &&str| -> Option<Wish> {
+fn wish_for(media_type: &str, version: &str, ranges: &[&str]) -> Preference {
+    let wish_of = |range: &&str| -> Option<Preference> {
         let range = range.to_ascii_lowercase();
         let mut parts = range.split(';').map(str::trim);
         let named = parts.next()?;
@@ -97,9 +101,9 @@ mod tests {
 
     use super::*;
 
-    fn format(accept: &[&str]) -> Format {
+    fn format(accept: &[&str]) -> MetricsFormat {
         let lines = accept.iter().map(|line| (header::ACCEPT, HeaderValue::from_str(line).expect("a value")));
-        Format::asked_for(&lines.collect())
+        MetricsFormat::asked_for(&lines.collect())
     }
 
     #[test]
@@ -112,7 +116,7 @@ mod tests {
             "Application/OpenMetrics-Text; Version=\"1.0.0\"; Q=0.5, text/*; q=0.4",
             "application/openmetrics-text, */*",
         ] {
-            assert_eq!(format(&[accept]), Format::OpenMetrics, "{accept}");
+            assert_eq!(format(&[accept]), MetricsFormat::OpenMetrics, "{accept}");
         }
         for accept in [
             "*/*",
@@ -124,10 +128,10 @@ mod tests {
             "text/html, application/xhtml+xml, application/xml;q=0.9, */*;q=0.8",
             "nonsense;;=, /",
         ] {
-            assert_eq!(format(&[accept]), Format::Classic, "{accept}");
+            assert_eq!(format(&[accept]), MetricsFormat::Classic, "{accept}");
         }
-        assert_eq!(format(&[]), Format::Classic);
-        assert_eq!(format(&["text/plain;q=0.5", "application/openmetrics-text"]), Format::OpenMetrics);
+        assert_eq!(format(&[]), MetricsFormat::Classic);
+        assert_eq!(format(&["text/plain;q=0.5", "application/openmetrics-text"]), MetricsFormat::OpenMetrics);
     }
 
     #[test]
@@ -137,7 +141,7 @@ mod tests {
             took_seconds_sum 0.5\n# EOF\n";
         let classic = "# HELP served_total Requests served.\n# TYPE served_total counter\nserved_total{path=\"/#\"} 3\n\
             # HELP took_seconds How long.\n# TYPE took_seconds histogram\ntook_seconds_sum 0.5\n";
-        assert_eq!(Format::Classic.text_of(open_metrics.to_owned()), classic);
-        assert_eq!(Format::OpenMetrics.text_of(open_metrics.to_owned()), open_metrics);
+        assert_eq!(MetricsFormat::Classic.text_of(open_metrics.to_owned()), classic);
+        assert_eq!(MetricsFormat::OpenMetrics.text_of(open_metrics.to_owned()), open_metrics);
     }
 }

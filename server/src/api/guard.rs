@@ -9,7 +9,7 @@ use axum::middleware::Next;
 use axum::response::{IntoResponse, Response};
 
 use super::problem::Problem;
-use super::{App, Identity};
+use super::{ApiIdentity, App};
 
 /// Serves only requests that [`refused`] allows.
 pub(super) async fn check(State(app): State<App>, request: Request, next: Next) -> Response {
@@ -60,7 +60,7 @@ fn is_health_check(request: &Request) -> bool {
     matches!(path, "/livez" | "/readyz") || (path == "/" && request.method() == Method::OPTIONS)
 }
 
-fn refusal(node: &Identity, request: &Request) -> Option<String> {
+fn refusal(node: &ApiIdentity, request: &Request) -> Option<String> {
     let headers = request.headers();
     let host = headers.get(header::HOST).map(|host| host.to_str().unwrap_or_default());
     if let Some(host) = host.filter(|host| !is_own_host(host, node)) {
@@ -97,7 +97,7 @@ fn opens_page(request: &Request) -> bool {
 }
 
 /// IP addresses are always allowed: DNS rebinding needs a name.
-fn is_own_host(host: &str, node: &Identity) -> bool {
+fn is_own_host(host: &str, node: &ApiIdentity) -> bool {
     if host.parse::<SocketAddr>().is_ok() {
         return true;
     }
@@ -128,8 +128,8 @@ mod tests {
     use super::*;
     use crate::settings::PublicNames;
 
-    fn node() -> Identity {
-        Identity {
+    fn node() -> ApiIdentity {
+        ApiIdentity {
             id: NodeId(0),
             cluster: "c".to_owned(),
             urls: BTreeMap::new(),
@@ -200,7 +200,7 @@ mod tests {
         assert!(["localhost", "127.0.0.1"].iter().all(|host| compose.has_host(host)), "{compose:?}");
         let names = names_in("docs/deploy/statefulset.yaml");
         let names = names.replace("$(NAMESPACE)", "ns").replace("$(MINI_RAFT_ID)", "node-0");
-        let node = Identity {
+        let node = ApiIdentity {
             hosts: vec!["node-0.mini-raft".to_owned()],
             public: PublicNames::of(&names),
             ..node()

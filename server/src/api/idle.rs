@@ -22,7 +22,7 @@ pub(super) const IDLE_TIMEOUT: Duration = Duration::from_secs(620);
 
 /// What is known of the bytes that a connection has read.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Reads(Arc<ReadState>);
+pub(super) struct SharedReadState(Arc<ReadState>);
 
 #[derive(Debug, Default)]
 struct ReadState {
@@ -34,7 +34,7 @@ struct ReadState {
     had_body: AtomicBool,
 }
 
-impl Reads {
+impl SharedReadState {
     /// Notes a read of these bytes.
     pub(super) fn add(&self, bytes: &[u8]) {
         self.0.count.fetch_add(1, Ordering::Relaxed);
@@ -67,7 +67,7 @@ impl Reads {
 /// connection if that ends first.
 #[derive(Clone, Debug)]
 pub(super) struct HeadersTimer {
-    pub(super) reads: Reads,
+    pub(super) reads: SharedReadState,
     pub(super) slots: ClientSlots,
 }
 
@@ -151,7 +151,7 @@ mod tests {
     use super::*;
 
     fn timer(slots: usize) -> HeadersTimer {
-        HeadersTimer { reads: Reads::default(), slots: ClientSlots::new(slots) }
+        HeadersTimer { reads: SharedReadState::default(), slots: ClientSlots::new(slots) }
     }
 
     #[tokio::test]

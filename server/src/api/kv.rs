@@ -11,14 +11,14 @@ use serde::{Deserialize, Serialize};
 use tokio::time::Instant;
 
 use super::App;
-use super::etag::{self, Verdict, condition_of};
+use super::etag::{self, ConditionalRead, condition_of};
 use super::idempotency;
 use super::problem::Problem;
 use super::request::{self, ForwardOnly, options_of, read_body, without_body};
-use crate::node::{Consistency, NodeFailure, Query, Read, ReadResult};
+use crate::node::{CompletedRead, Consistency, NodeFailure, Query, ReadResult};
 use crate::platform::spawn_blocking;
 use crate::store::command::{KEY_MAX, VALUE_MAX};
-use crate::store::{Fingerprint, Op, Page, RequestKey, StoreCommand, WriteResult};
+use crate::store::{Fingerprint, RecordPage, RequestKey, StoreCommand, StoreOp, WriteResult};
 
 /// Maximum and default number of keys in one page of a list.
 const PAGE_MAX: usize = 1000;
@@ -74,7 +74,7 @@ pub(super) async fn put(State(app): State<App>, request: Request) -> Result<Resp
     let value = read_body(body, VALUE_MAX).await?;
     let request = idempotency::key_of(&head.headers)?.map(str::to_owned);
     let is_large = value.len() > LARGE;
-    let encode = move || Encoded::of(request, Op::Put { key: &key, value: &value, condition });
+    let encode = move || Encoded::of(request, StoreOp::Put { key: &key, value: &value, condition });
     let encoded = if is_large {
         // This fails only if the process is ending.
         let ended = |_| app.problem(NodeFailure::Ended { maybe_done: false }, &head.uri);
@@ -93,7 +93,7 @@ pub(super) async fn delete(State(app): State<App>, request: Request) -> Result<R
     let condition = condition_of(&head.headers)?;
     without_body(body).await?;
     let request = idempotency::key_of(&head.headers)?.map(str::to_owned);
-    write(&app, &head, Encoded::of(request, Op::Delete { key: &key, condition })).await
+    write(&app, &head, Encoded::of(request, StoreOp::Delete { key: &key, condition })).await
 }
 
 /// A write, encoded for the log.
@@ -104,7 +104,7 @@ struct Encoded {
 }
 
 impl Encoded {
-    fn of(key: Option<String>, op: Op<'_>) -> Encoded {
+    fn of(key: Option<String>, op: StoreOp<'_>) -> Encoded {
         let request = key.map(|key| (key, Fingerprint::of(&op)));
         // The leader's actor sets the time.
         let command = StoreCommand { at_ms: 0, request: request_key(request.as_ref()), op }.encode();
@@ -162,15 +162,18 @@ pub(super) async fn get(State(app): State<App>, request: Request) -> Result<Resp
     // Every node refuses a malformed condition, also a follower that would redirect the client.
     etag::judge(&head.headers, "")?;
     without_body(body).await?;
-    let Read { applied, term, found } = read(&app, &head.uri, query, options.consistency.as_deref()).await?;
+    let CompletedRead { applied, term, found } =
+        read(&app, &head.uri, query, options.consistency.as_deref()).await?;
     let mut response = match found {
         ReadResult::Key(Some(record)) => match etag::judge(&head.headers, &record.mod_index.to_string())? {
-            Verdict::Send => {
+            ConditionalRead::Send => {
                 let kind = [(header::CONTENT_TYPE, "application/octet-stream")];
                 etag::put_on((kind, Body::from(record.value)).into_response(), record.mod_index)
             }
-            Verdict::NotModified => etag::put_on(StatusCode::NOT_MODIFIED.into_response(), record.mod_index),
-            Verdict::PreconditionFailed => another_version(record.mod_index),
+            ConditionalRead::NotModified => {
+                etag::put_on(StatusCode::NOT_MODIFIED.into_response(), record.mod_index)
+            }
+            ConditionalRead::PreconditionFailed => another_version(record.mod_index),
         },
         ReadResult::Key(None) | ReadResult::Page(_) => not_found().into_response(),
     };
@@ -189,7 +192,8 @@ pub(super) async fn list(State(app): State<App>, request: Request) -> Result<Res
     }
     let after = options.cursor.as_deref().map(cursor::read).transpose()?;
     let query = Query::Prefix { prefix: options.prefix, after, limit };
-    let Read { applied, term, found } = read(&app, &head.uri, query, options.consistency.as_deref()).await?;
+    let CompletedRead { applied, term, found } =
+        read(&app, &head.uri, query, options.consistency.as_deref()).await?;
     let page = match found {
         ReadResult::Page(page) => PageView::of(&page),
         ReadResult::Key(_) => PageView::default(),
@@ -199,7 +203,12 @@ pub(super) async fn list(State(app): State<App>, request: Request) -> Result<Res
     Ok(response)
 }
 
-async fn read(app: &App, uri: &Uri, query: Query, consistency: Option<&str>) -> Result<Read, Problem> {
+async fn read(
+    app: &App,
+    uri: &Uri,
+    query: Query,
+    consistency: Option<&str>,
+) -> Result<CompletedRead, Problem> {
     let consistency = match consistency {
         None | Some("linearizable") => Consistency::Linearizable,
         Some("lease") => Consistency::Lease,
@@ -222,13 +231,13 @@ async fn read(app: &App, uri: &Uri, query: Query, consistency: Option<&str>) -> 
 /// A page of keys as JSON.
 #[derive(Debug, Default, Serialize)]
 struct PageView {
-    items: Vec<ItemView>,
+    items: Vec<KeyItemView>,
     next_cursor: Option<String>,
 }
 
 /// A key and its value as JSON. The value is a text if it is valid UTF-8, else base64.
 #[derive(Debug, Serialize)]
-struct ItemView {
+struct KeyItemView {
     key: String,
     #[serde(skip_serializing_if = "Option::is_none")]
     value: Option<String>,
@@ -238,11 +247,16 @@ struct ItemView {
 }
 
 impl PageView {
-    fn of(page: &Page) -> PageView {
+    fn of(page: &RecordPage) -> PageView {
         let items = page.items.iter().map(|(key, record)| {
             let text = std::str::from_utf8(&record.value).ok().map(str::to_owned);
             let base64 = text.is_none().then(|| data_encoding::BASE64.encode(&record.value));
-            ItemView { key: key.to_string(), value: text, value_base64: base64, mod_index: record.mod_index }
+            KeyItemView {
+                key: key.to_string(),
+                value: text,
+                value_base64: base64,
+                mod_index: record.mod_index,
+            }
         });
         PageView { items: items.collect(), next_cursor: page.next.as_deref().map(cursor::write) }
     }

@@ -11,7 +11,7 @@ use std::time::Duration;
 use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
 use tokio::sync::Semaphore;
 
-use crate::platform::Stream;
+use crate::platform::Socket;
 
 /// How many connections may linger at once; further ones close immediately.
 pub(super) const LINGERING_MAX: usize = 128;
@@ -30,7 +30,7 @@ impl LingeringClose {
     }
 
     /// Ends the sending side, then drains what the client still sends, within limits, until the client closes too.
-    pub(super) async fn close(&self, mut stream: Stream) {
+    pub(super) async fn close(&self, mut stream: Socket) {
         let Ok(_permit) = self.0.try_acquire() else { return };
         // This fails if the connection has ended already.
         if poll_fn(|context| Pin::new(&mut stream).poll_shutdown(context)).await.is_err() {
@@ -41,7 +41,7 @@ impl LingeringClose {
     }
 }
 
-async fn drain(stream: &mut Stream) {
+async fn drain(stream: &mut Socket) {
     let (mut left, mut discarded) = (DRAIN_BYTES_MAX, vec![0; 16 << 10]);
     while left > 0 {
         let mut buffer = ReadBuf::new(&mut discarded);

@@ -17,11 +17,11 @@ use prometheus_client::registry::{Registry, Unit};
 use tokio::time::Instant;
 
 use super::App;
-use super::exposition::Format;
+use super::exposition::MetricsFormat;
 
 /// The number of requests, and how long they took.
 #[derive(Clone, Debug)]
-pub(super) struct Requests {
+pub(super) struct RequestMetrics {
     served: Family<RequestLabels, Counter>,
     duration: Family<RouteLabels, Histogram>,
 }
@@ -55,15 +55,15 @@ impl RejectedFrames {
     }
 }
 
-impl Default for Requests {
-    fn default() -> Requests {
+impl Default for RequestMetrics {
+    fn default() -> RequestMetrics {
         // From a tenth of a millisecond to three seconds.
         let histogram: fn() -> Histogram = || Histogram::new(exponential_buckets(0.0001, 2.0, 16));
-        Requests { served: Family::default(), duration: Family::new_with_constructor(histogram) }
+        RequestMetrics { served: Family::default(), duration: Family::new_with_constructor(histogram) }
     }
 }
 
-impl Requests {
+impl RequestMetrics {
     /// Counts a request, and measures how long it takes. The label is the route, never the key, because the number of
     /// keys is unlimited.
     pub(super) async fn counted(
@@ -105,7 +105,7 @@ pub(super) async fn count(State(app): State<App>, request: Request, next: Next) 
 /// `GET /metrics`.
 pub(super) async fn metrics(State(app): State<App>, headers: HeaderMap) -> Response {
     let mut registry = Registry::default();
-    let Requests { served, duration } = &app.requests;
+    let RequestMetrics { served, duration } = &app.requests;
     registry.register("http_requests", "Requests served", served.clone());
     let about = "How long requests took";
     registry.register_with_unit("http_request_duration", about, Unit::Seconds, duration.clone());
@@ -142,6 +142,6 @@ pub(super) async fn metrics(State(app): State<App>, headers: HeaderMap) -> Respo
     }
     let mut text = String::new();
     encode(&mut text, &registry).expect("a text takes whatever is written into it");
-    let format = Format::asked_for(&headers);
+    let format = MetricsFormat::asked_for(&headers);
     ([(header::CONTENT_TYPE, format.content_type())], format.text_of(text)).into_response()
 }

@@ -50,7 +50,7 @@ use mini_raft_core::raft::NodeId;
 use tokio::sync::{Semaphore, watch as watch_channel};
 use tokio::time::Instant;
 
-use self::counters::{Counters, CountersView};
+use self::counters::{ApiCounters, CountersView};
 use self::problem::Problem;
 use crate::client::connections;
 use crate::feed::Feed;
@@ -59,32 +59,32 @@ use crate::platform::Connector;
 use crate::settings::{ClientToken, NodeSettings, PublicNames};
 
 pub(crate) use page::lab_router;
-pub use serve::{Server, serve};
+pub use serve::{HttpServer, serve};
 
 /// Maximum time to find out why a request timed out. Its client has already waited for the whole timeout.
 const LOOK_MAX: Duration = Duration::from_millis(50);
 
 /// The state that all handlers share. Clones are cheap.
 #[derive(Clone)]
-pub struct App(Arc<Shared>);
+pub struct App(Arc<AppState>);
 
 impl std::ops::Deref for App {
-    type Target = Shared;
+    type Target = AppState;
 
-    fn deref(&self) -> &Shared {
+    fn deref(&self) -> &AppState {
         &self.0
     }
 }
 
 /// See [`App`].
-pub struct Shared {
-    identity: Identity,
+pub struct AppState {
+    identity: ApiIdentity,
     served_by: HeaderValue,
     node: NodeHandle,
     door: PeerDoor,
     gauge: Arc<DiskGauge>,
-    counters: Counters,
-    requests: metrics::Requests,
+    counters: ApiCounters,
+    requests: metrics::RequestMetrics,
     rejected_frames: metrics::RejectedFrames,
     watchers: Arc<Semaphore>,
     followers: Arc<Semaphore>,
@@ -98,7 +98,7 @@ pub struct Shared {
 }
 
 /// The parts of the process that the handlers use.
-pub struct Parts {
+pub struct ApiParts {
     /// Sends requests to the actor of the node.
     pub node: NodeHandle,
     /// Authenticates peers.
@@ -113,7 +113,7 @@ pub struct Parts {
 
 /// This node and the other nodes of its cluster.
 #[derive(Clone, Debug)]
-struct Identity {
+struct ApiIdentity {
     /// This node.
     id: NodeId,
     /// The cluster's name.
@@ -130,10 +130,10 @@ struct Identity {
 
 impl App {
     /// The state of a node with these settings.
-    pub fn new(settings: &NodeSettings, parts: Parts) -> App {
-        let Parts { node, door, gauge, feed, stopping } = parts;
-        App(Arc::new(Shared {
-            identity: Identity {
+    pub fn new(settings: &NodeSettings, parts: ApiParts) -> App {
+        let ApiParts { node, door, gauge, feed, stopping } = parts;
+        App(Arc::new(AppState {
+            identity: ApiIdentity {
                 id: settings.id,
                 cluster: settings.cluster.to_string(),
                 urls: settings.peers.iter().map(|peer| (peer.id, peer.url.to_string())).collect(),
@@ -146,8 +146,8 @@ impl App {
             node,
             door,
             gauge,
-            counters: Counters::default(),
-            requests: metrics::Requests::default(),
+            counters: ApiCounters::default(),
+            requests: metrics::RequestMetrics::default(),
             rejected_frames: metrics::RejectedFrames::default(),
             watchers: Arc::new(Semaphore::new(settings.limits.watchers)),
             followers: Arc::new(Semaphore::new(cluster::FOLLOWERS_MAX)),

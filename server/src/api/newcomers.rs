@@ -18,7 +18,7 @@ use tokio::time::{Instant, sleep, timeout};
 use super::App;
 use super::problem::Problem;
 use crate::client::innermost;
-use crate::node::{Declined, NodeFailure, Status};
+use crate::node::{ActorStatus, Declined, NodeFailure};
 
 /// How long a new voter may take to answer.
 const ANSWER_SPAN_MAX: Duration = Duration::from_secs(1);
@@ -93,11 +93,11 @@ pub(super) async fn change_after_another(
     }
 }
 
-async fn status_if_leading(app: &App) -> Option<Status> {
+async fn status_if_leading(app: &App) -> Option<ActorStatus> {
     app.node.status().await.ok().filter(|status| status.role == RoleName::Leader)
 }
 
-fn is_voter(status: &Status, id: NodeId) -> bool {
+fn is_voter(status: &ActorStatus, id: NodeId) -> bool {
     status.voters.contains(&id) || status.outgoing.contains(&id)
 }
 

@@ -8,7 +8,7 @@ use data_encoding::HEXLOWER;
 use rust_embed::{EmbeddedFile, RustEmbed};
 
 use super::App;
-use super::etag::{self, Verdict};
+use super::etag::{self, ConditionalRead};
 use super::problem::Problem;
 
 // Defines `Dist`, the files of the built page. `build.rs` generates this code, because it knows where they are.
@@ -78,14 +78,14 @@ fn respond(asked: &HeaderMap, path: &str, file: EmbeddedFile, encoding: Option<&
         (header::VARY, "accept-encoding".to_owned()),
     ];
     match etag::judge(asked, &tag) {
-        Ok(Verdict::NotModified) => return (StatusCode::NOT_MODIFIED, headers).into_response(),
-        Ok(Verdict::PreconditionFailed) => {
+        Ok(ConditionalRead::NotModified) => return (StatusCode::NOT_MODIFIED, headers).into_response(),
+        Ok(ConditionalRead::PreconditionFailed) => {
             let detail = "this file of the page has changed";
             return Problem::new(StatusCode::PRECONDITION_FAILED, "precondition_failed", detail)
                 .into_response();
         }
         // A malformed condition is ignored: the client gets the file.
-        Ok(Verdict::Send) | Err(_) => {}
+        Ok(ConditionalRead::Send) | Err(_) => {}
     }
     let mut response = (headers, [(header::CONTENT_TYPE, kind_of(path))], file.data).into_response();
     if let Some(encoding) = encoding {

@@ -26,10 +26,10 @@ pub(super) enum Effect {
 
 /// An error in the form that clients receive.
 #[derive(Clone, Debug)]
-pub(super) struct Problem(Box<Parts>);
+pub(super) struct Problem(Box<ProblemFields>);
 
 #[derive(Clone, Debug, Serialize)]
-struct Parts {
+struct ProblemFields {
     r#type: &'static str,
     title: &'static str,
     #[serde(serialize_with = "code_of")]
@@ -55,7 +55,7 @@ struct Parts {
 impl Problem {
     /// Creates a problem with this status and code, for a request that took no effect.
     pub(super) fn new(status: StatusCode, code: &'static str, detail: impl Into<String>) -> Problem {
-        Problem(Box::new(Parts {
+        Problem(Box::new(ProblemFields {
             r#type: "about:blank",
             title: status.canonical_reason().unwrap_or("Error"),
             status,

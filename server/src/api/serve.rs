@@ -15,7 +15,7 @@ use tokio::sync::watch;
 
 use super::App;
 use super::front::Front;
-use super::idle::{HeadersTimer, IDLE_TIMEOUT, Reads};
+use super::idle::{HeadersTimer, IDLE_TIMEOUT, SharedReadState};
 use super::lingering_close::LingeringClose;
 use super::open_files;
 use super::slots::Slots;
@@ -35,12 +35,12 @@ const SHUTDOWN_TIMEOUT: Duration = Duration::from_secs(3);
 
 /// A server that accepts connections.
 #[derive(Debug)]
-pub struct Server {
+pub struct HttpServer {
     stop: watch::Sender<bool>,
     task: tokio::task::JoinHandle<()>,
 }
 
-impl Server {
+impl HttpServer {
     /// Stops accepting connections, answers the open requests, and ends.
     pub async fn stop(self) {
         // The task holds the other end until it ends.
@@ -49,8 +49,8 @@ impl Server {
     }
 }
 
-/// Serves all endpoints on this listener until [`Server::stop`], on at most `connections_max` connections at once.
-pub fn serve(listener: Listener, app: App, connections_max: usize) -> Server {
+/// Serves all endpoints on this listener until [`HttpServer::stop`], on at most `connections_max` connections at once.
+pub fn serve(listener: Listener, app: App, connections_max: usize) -> HttpServer {
     open_files::make_room(connections_max);
     if let Listener::Tcp(listener) = &listener
         && let Err(error) = detect_dead_clients(listener)
@@ -59,7 +59,7 @@ pub fn serve(listener: Listener, app: App, connections_max: usize) -> Server {
     }
     let (stop, stopped) = watch::channel(false);
     let task = tokio::spawn(accept(listener, Front::new(app), Slots::new(connections_max), stopped));
-    Server { stop, task }
+    HttpServer { stop, task }
 }
 
 /// Sets the options on the listener; its connections inherit them.
@@ -92,7 +92,7 @@ async fn accept(mut listener: Listener, front: Front, slots: Slots, mut stopped:
         let (front, watcher) = (front.clone(), graceful.watcher());
         tokio::spawn(async move {
             let Some(slot) = slots.take(&stream).await else { return };
-            let timer = HeadersTimer { reads: Reads::default(), slots: slots.clients };
+            let timer = HeadersTimer { reads: SharedReadState::default(), slots: slots.clients };
             let reads = timer.reads.clone();
             let (stream, returned_stream) = WriteTimeout::new(stream, WRITE_TIMEOUT, reads.clone());
             let service = service_fn(|request: Request<Incoming>| {

@@ -8,7 +8,7 @@ use hyper::StatusCode;
 use hyper::header::{CONNECTION, HeaderValue};
 use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 
-use crate::platform::Stream;
+use crate::platform::Socket;
 
 /// Maximum number of reserved slots. A connection gets one if its first bytes request a peer's path or a health check.
 const RESERVED_MAX: usize = 64;
@@ -20,7 +20,7 @@ const FIRST_BYTES_TIMEOUT: Duration = Duration::from_millis(500);
 
 /// What a connection may use its slot for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Purpose {
+enum SlotPurpose {
     Any,
     /// The requests of a peer.
     Peer,
@@ -28,15 +28,15 @@ enum Purpose {
     HealthCheck,
 }
 
-impl Purpose {
+impl SlotPurpose {
     /// Which reserved slots a connection with these first bytes may use.
-    fn of(first: &[u8]) -> Option<Purpose> {
+    fn of(first: &[u8]) -> Option<SlotPurpose> {
         let begins = |prefix: &str| first.starts_with(prefix.as_bytes());
         let probes = ["GET /livez", "GET /readyz", "HEAD /livez", "HEAD /readyz", "OPTIONS / "];
         if begins("POST /raft/") {
-            Some(Purpose::Peer)
+            Some(SlotPurpose::Peer)
         } else if probes.into_iter().any(begins) {
-            Some(Purpose::HealthCheck)
+            Some(SlotPurpose::HealthCheck)
         } else {
             None
         }
@@ -44,19 +44,19 @@ impl Purpose {
 }
 
 /// The slot of a connection. Dropping it frees the slot.
-pub(super) struct Slot {
-    purpose: Purpose,
+pub(super) struct ConnectionSlot {
+    purpose: SlotPurpose,
     _permit: OwnedSemaphorePermit,
 }
 
-impl Slot {
+impl ConnectionSlot {
     /// Adds `Connection: close` to an answer after which the connection has no further right to its slot. Only a
     /// client that has proved to be a peer gets 200 on a peer's path.
     pub(super) fn close_if_done(&self, mut answer: Response) -> Response {
         let is_done = match self.purpose {
-            Purpose::Any => false,
-            Purpose::Peer => answer.status() != StatusCode::OK,
-            Purpose::HealthCheck => true,
+            SlotPurpose::Any => false,
+            SlotPurpose::Peer => answer.status() != StatusCode::OK,
+            SlotPurpose::HealthCheck => true,
         };
         if is_done {
             answer.headers_mut().insert(CONNECTION, HeaderValue::from_static("close"));
@@ -133,17 +133,17 @@ impl Slots {
 
     /// Takes a slot for this connection, if one is free. When only reserved slots are left, the connection's first
     /// bytes decide whether it may use one.
-    pub(super) async fn take(&self, stream: &Stream) -> Option<Slot> {
+    pub(super) async fn take(&self, stream: &Socket) -> Option<ConnectionSlot> {
         if let Some(permit) = self.clients.take() {
-            return Some(Slot { purpose: Purpose::Any, _permit: permit });
+            return Some(ConnectionSlot { purpose: SlotPurpose::Any, _permit: permit });
         }
         let _unidentified = self.unidentified.clone().try_acquire_owned().ok()?;
         let mut first = [0; 16];
         let peeked = tokio::time::timeout(FIRST_BYTES_TIMEOUT, stream.peek(&mut first)).await;
         let count = peeked.ok()?.ok()?;
-        let purpose = Purpose::of(&first[..count])?;
-        let reserved = if purpose == Purpose::Peer { &self.peers } else { &self.health_checks };
-        Some(Slot { purpose, _permit: reserved.clone().try_acquire_owned().ok()? })
+        let purpose = SlotPurpose::of(&first[..count])?;
+        let reserved = if purpose == SlotPurpose::Peer { &self.peers } else { &self.health_checks };
+        Some(ConnectionSlot { purpose, _permit: reserved.clone().try_acquire_owned().ok()? })
     }
 }
 
@@ -165,11 +165,11 @@ mod tests {
     #[test]
     fn the_first_bytes_say_who_may_use_a_reserved_slot() {
         for probe in ["GET /livez HTTP/1", "HEAD /readyz HTT", "OPTIONS / HTTP/1"] {
-            assert_eq!(Purpose::of(probe.as_bytes()), Some(Purpose::HealthCheck), "{probe}");
+            assert_eq!(SlotPurpose::of(probe.as_bytes()), Some(SlotPurpose::HealthCheck), "{probe}");
         }
-        assert_eq!(Purpose::of(b"POST /raft/v1/he"), Some(Purpose::Peer));
+        assert_eq!(SlotPurpose::of(b"POST /raft/v1/he"), Some(SlotPurpose::Peer));
         for other in ["GET /v1/kv/a HTT", "OPTIONS /v1/kv/a", "GET /", ""] {
-            assert_eq!(Purpose::of(other.as_bytes()), None, "{other}");
+            assert_eq!(SlotPurpose::of(other.as_bytes()), None, "{other}");
         }
     }
 }

@@ -12,13 +12,13 @@ use super::problem::Problem;
 use super::request::options_of;
 use super::{App, CountersView};
 use crate::client;
-use crate::node::{Doing, Loading, NodeFailure, Status};
+use crate::node::{ActorStatus, Doing, Loading, NodeFailure};
 
 /// The answer to `GET /v1/status`.
 #[derive(Debug, Serialize)]
 struct StatusView {
     #[serde(flatten)]
-    status: Status,
+    status: ActorStatus,
     cluster: String,
     leader_url: Option<String>,
     peers: Vec<PeerView>,
@@ -51,9 +51,9 @@ pub(super) async fn status(State(app): State<App>, uri: Uri) -> Result<Response,
 }
 
 /// Returns the node's status, also while the node still reads its data directory.
-async fn how_it_is(app: &App, uri: &Uri) -> Result<Status, Problem> {
+async fn how_it_is(app: &App, uri: &Uri) -> Result<ActorStatus, Problem> {
     match app.node.status().await {
-        Err(NodeFailure::Loading(loading)) => Ok(Status::while_loading(app.id(), loading)),
+        Err(NodeFailure::Loading(loading)) => Ok(ActorStatus::while_loading(app.id(), loading)),
         status => status.map_err(|failure| app.problem(failure, uri)),
     }
 }
@@ -65,7 +65,7 @@ pub(super) fn how_far(loading: Loading) -> String {
         Doing::Reading => "reading",
         Doing::Applying => "applying",
     };
-    client::Loading { doing: doing.to_owned(), done, total }.in_words()
+    client::ReportedLoading { doing: doing.to_owned(), done, total }.in_words()
 }
 
 /// `GET /livez`: the process runs and answers requests.

@@ -19,14 +19,14 @@ use super::request::options_of;
 use super::{App, sse};
 use crate::client::view::status_of;
 use crate::node::Watcher;
-use crate::store::{Change, Compacted, ValueChange};
+use crate::store::{Compacted, KeyChange, ValueChange};
 
 /// Timeout for asking the leader for its status.
 const LEADER_SPAN_MAX: Duration = Duration::from_secs(2);
 
 #[derive(Debug, Default, Deserialize)]
 #[serde(deny_unknown_fields)]
-struct Options {
+struct WatchOptions {
     #[serde(default)]
     prefix: String,
     /// The index from which the client wants changes.
@@ -47,7 +47,7 @@ struct ChangeView<'a> {
 }
 
 pub(super) async fn watch(State(app): State<App>, uri: Uri, headers: HeaderMap) -> Result<Response, Problem> {
-    let Options { prefix, from } = options_of(&uri)?;
+    let WatchOptions { prefix, from } = options_of(&uri)?;
     let last_id = sse::last_event_id(&headers);
     let last_seen = last_id.and_then(|id| id.parse::<u64>().ok());
     let from = last_seen.map(|index| index.saturating_add(1)).or(from);
@@ -139,7 +139,7 @@ fn lagged(from: u64, oldest: u64, next: u64) -> Event {
     sse::position(next.saturating_sub(1)).event("lagged").data(data)
 }
 
-fn event_of(change: &Arc<Change>) -> Event {
+fn event_of(change: &Arc<KeyChange>) -> Event {
     let value = match &change.value {
         ValueChange::Put(value) => Some(value),
         ValueChange::Deleted => None,

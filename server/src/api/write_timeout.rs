@@ -12,7 +12,7 @@ use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
 use tokio::sync::oneshot;
 use tokio::time::{Sleep, sleep};
 
-use super::idle::Reads;
+use super::idle::SharedReadState;
 
 /// A stream that returns an error when no written byte is accepted for `timeout`.
 #[derive(Debug)]
@@ -22,14 +22,18 @@ pub(super) struct WriteTimeout<S> {
     /// Receives the stream when this is dropped.
     return_to: Option<oneshot::Sender<S>>,
     timeout: Duration,
-    reads: Reads,
+    reads: SharedReadState,
     /// Runs while a write waits.
     timer: Option<Pin<Box<Sleep>>>,
 }
 
 impl<S> WriteTimeout<S> {
     /// Wraps a stream, and notes its reads. The receiver gets the stream back when the wrapper is dropped.
-    pub(super) fn new(stream: S, timeout: Duration, reads: Reads) -> (WriteTimeout<S>, oneshot::Receiver<S>) {
+    pub(super) fn new(
+        stream: S,
+        timeout: Duration,
+        reads: SharedReadState,
+    ) -> (WriteTimeout<S>, oneshot::Receiver<S>) {
         let (return_to, returned_stream) = oneshot::channel();
         let wrapper =
             WriteTimeout { stream: Some(stream), return_to: Some(return_to), timeout, reads, timer: None };
@@ -131,7 +135,7 @@ mod tests {
     #[tokio::test]
     async fn a_write_fails_only_when_the_client_reads_nothing() {
         let (near, far) = UnixStream::pair().expect("sockets");
-        let (mut stream, _) = WriteTimeout::new(near, Duration::from_millis(1), Reads::default());
+        let (mut stream, _) = WriteTimeout::new(near, Duration::from_millis(1), SharedReadState::default());
         let failure = loop {
             if let Err(failure) = write(&mut stream).await {
                 break failure;
@@ -143,7 +147,7 @@ mod tests {
         let reader = tokio::spawn(async move {
             while far.readable().await.is_ok() && !matches!(far.try_read(&mut [0; 4096]), Ok(0)) {}
         });
-        let (mut stream, _) = WriteTimeout::new(near, Duration::from_secs(60), Reads::default());
+        let (mut stream, _) = WriteTimeout::new(near, Duration::from_secs(60), SharedReadState::default());
         for _ in 0..200 {
             write(&mut stream).await.expect("the client reads, sooner or later");
         }

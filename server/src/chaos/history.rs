@@ -31,7 +31,7 @@ pub enum Happening {
 
 /// An operation with its beginning and its end, both as places in the history of its key.
 #[derive(Clone, Debug)]
-pub struct Operation {
+pub struct RecordedOperation {
     /// Its client.
     pub client: u32,
     /// What it does.
@@ -44,7 +44,7 @@ pub struct Operation {
 
 /// Records what all clients of a run do.
 #[derive(Debug, Default)]
-pub struct Recorder {
+pub struct HistoryRecorder {
     happenings: Mutex<Vec<Happening>>,
     clients: AtomicU32,
 }
@@ -53,7 +53,7 @@ pub struct Recorder {
 #[derive(Debug)]
 pub struct Begun(usize);
 
-impl Recorder {
+impl HistoryRecorder {
     /// Returns a name that no client had before.
     pub fn new_client(&self) -> u32 {
         self.clients.fetch_add(1, Ordering::Relaxed)
@@ -73,7 +73,7 @@ impl Recorder {
     }
 
     /// All operations so far, by key, each key's in the order in which they began.
-    pub fn by_key(&self) -> BTreeMap<Arc<str>, Vec<Operation>> {
+    pub fn by_key(&self) -> BTreeMap<Arc<str>, Vec<RecordedOperation>> {
         let happenings = self.happenings.lock().unwrap_or_else(PoisonError::into_inner);
         let mut results = BTreeMap::new();
         for (place, happening) in happenings.iter().enumerate() {
@@ -81,11 +81,11 @@ impl Recorder {
                 results.insert(*begun, (place, result.clone()));
             }
         }
-        let mut keys: BTreeMap<Arc<str>, Vec<Operation>> = BTreeMap::new();
+        let mut keys: BTreeMap<Arc<str>, Vec<RecordedOperation>> = BTreeMap::new();
         for (begins, happening) in happenings.iter().enumerate() {
             if let Happening::Begins { client, op } = happening {
                 let ends = results.remove(&begins);
-                let operation = Operation { client: *client, op: op.clone(), begins, ends };
+                let operation = RecordedOperation { client: *client, op: op.clone(), begins, ends };
                 keys.entry(op.key().clone()).or_default().push(operation);
             }
         }

@@ -8,11 +8,11 @@ use mini_raft_core::raft::Term;
 use mini_raft_core::sim::{Event, EventKind, Setup};
 use mini_raft_core::time::Micros;
 
-use super::history::Operation;
+use super::history::RecordedOperation;
 
 /// The verdict on the history of a key.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Verdict {
+pub enum HistoryVerdict {
     /// An order of the operations explains it.
     Linearizable,
     /// No order explains it. The text says what cannot be explained.
@@ -22,25 +22,25 @@ pub enum Verdict {
 }
 
 /// Judges the operations on one key.
-pub fn judge(operations: &[Operation]) -> Verdict {
+pub fn judge(operations: &[RecordedOperation]) -> HistoryVerdict {
     let mut checks = Checks::new(&Setup::default());
     for event in events(operations) {
         checks.observe(&event);
     }
     match checks.status(Property::Linearizability).holds() {
-        true if checks.undecided() > 0 => Verdict::Undecided,
-        true => Verdict::Linearizable,
+        true if checks.undecided() > 0 => HistoryVerdict::Undecided,
+        true => HistoryVerdict::Linearizable,
         false => {
             let first = checks.violations().first();
-            Verdict::Broken(first.map_or_else(String::new, |(_, violation)| violation.detail.clone()))
+            HistoryVerdict::Broken(first.map_or_else(String::new, |(_, violation)| violation.detail.clone()))
         }
     }
 }
 
 /// The beginnings and ends of the operations, in the order of time, in the form that the checks need.
-fn events(operations: &[Operation]) -> Vec<Event> {
+fn events(operations: &[RecordedOperation]) -> Vec<Event> {
     let mut kinds = Vec::with_capacity(2 * operations.len());
-    for Operation { client, op, begins, ends } in operations {
+    for RecordedOperation { client, op, begins, ends } in operations {
         let (client, request) = (ClientId::new(&format!("c{client}")), *begins as u64);
         kinds.push((*begins, EventKind::Invoke { client: client.clone(), request, op: op.clone() }));
         if let Some((place, result)) = ends {
@@ -61,7 +61,7 @@ mod tests {
     use mini_raft_core::kv::{Op, Outcome};
     use mini_raft_core::sim::event::ClientError;
 
-    use super::super::history::Recorder;
+    use super::super::history::HistoryRecorder;
     use super::*;
 
     fn set(value: &str) -> Op {
@@ -76,18 +76,18 @@ mod tests {
         Ok(Outcome::Value(value.map(Arc::from)))
     }
 
-    fn verdict(recorder: &Recorder) -> Verdict {
+    fn verdict(recorder: &HistoryRecorder) -> HistoryVerdict {
         judge(&recorder.by_key()["k"])
     }
 
     #[test]
     fn an_acknowledged_write_that_a_later_read_misses_is_a_break() {
-        let recorder = Recorder::default();
+        let recorder = HistoryRecorder::default();
         let write = recorder.begin(1, set("a"));
         recorder.end(write, Ok(Outcome::Done));
         let read = recorder.begin(2, get());
         recorder.end(read, found(None));
-        assert!(matches!(verdict(&recorder), Verdict::Broken(_)));
+        assert!(matches!(verdict(&recorder), HistoryVerdict::Broken(_)));
     }
 
     #[test]
@@ -98,23 +98,23 @@ mod tests {
             (ClientError::Rejected, None, true),
             (ClientError::Rejected, Some("a"), false),
         ] {
-            let recorder = Recorder::default();
+            let recorder = HistoryRecorder::default();
             let write = recorder.begin(1, set("a"));
             recorder.end(write, Err(ending));
             let read = recorder.begin(2, get());
             recorder.end(read, found(shown));
-            assert_eq!(verdict(&recorder) == Verdict::Linearizable, fine, "{ending:?} {shown:?}");
+            assert_eq!(verdict(&recorder) == HistoryVerdict::Linearizable, fine, "{ending:?} {shown:?}");
         }
     }
 
     #[test]
     fn two_compare_and_sets_of_one_value_cannot_both_have_been_done() {
-        let recorder = Recorder::default();
+        let recorder = HistoryRecorder::default();
         for (client, value) in [(1, "a"), (2, "b")] {
             let op = Op::Cas { key: "k".into(), expected: None, value: value.into() };
             let swap = recorder.begin(client, op);
             recorder.end(swap, Ok(Outcome::Swapped(true)));
         }
-        assert!(matches!(verdict(&recorder), Verdict::Broken(_)));
+        assert!(matches!(verdict(&recorder), HistoryVerdict::Broken(_)));
     }
 }

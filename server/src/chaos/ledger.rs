@@ -5,7 +5,7 @@ use std::sync::{Mutex, PoisonError};
 
 /// What the client of a key was told.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum WriteResult {
+pub enum ToldResult {
     /// The key is written.
     Done,
     /// The key is not written, and will not be.
@@ -17,7 +17,7 @@ pub enum WriteResult {
 /// The value that each key should have, and what its client was told.
 #[derive(Debug, Default)]
 pub struct Ledger {
-    keys: Mutex<BTreeMap<String, (String, WriteResult)>>,
+    keys: Mutex<BTreeMap<String, (String, ToldResult)>>,
 }
 
 /// The result of a comparison.
@@ -33,7 +33,7 @@ pub struct Account {
 
 impl Ledger {
     /// Notes the value that a key should have, and what its client was told.
-    pub fn note(&self, key: String, value: String, told: WriteResult) {
+    pub fn note(&self, key: String, value: String, told: ToldResult) {
         self.keys.lock().unwrap_or_else(PoisonError::into_inner).insert(key, (value, told));
     }
 
@@ -44,14 +44,14 @@ impl Ledger {
         for (key, (value, told)) in keys.iter() {
             let is_there = found.get(key).is_some_and(|found| found == value.as_bytes());
             match told {
-                WriteResult::Done => {
+                ToldResult::Done => {
                     account.acknowledged += 1;
                     if !is_there {
                         account.lost.push(key.clone());
                     }
                 }
-                WriteResult::Refused if found.contains_key(key) => account.invented.push(key.clone()),
-                WriteResult::Refused | WriteResult::Unknown => {}
+                ToldResult::Refused if found.contains_key(key) => account.invented.push(key.clone()),
+                ToldResult::Refused | ToldResult::Unknown => {}
             }
         }
         account.invented.extend(found.keys().filter(|key| !keys.contains_key(*key)).cloned());
@@ -67,11 +67,11 @@ mod tests {
     fn what_is_lost_or_came_from_nowhere_is_named() {
         let ledger = Ledger::default();
         for (key, told) in [
-            ("kept", WriteResult::Done),
-            ("gone", WriteResult::Done),
-            ("changed", WriteResult::Done),
-            ("refused", WriteResult::Refused),
-            ("maybe", WriteResult::Unknown),
+            ("kept", ToldResult::Done),
+            ("gone", ToldResult::Done),
+            ("changed", ToldResult::Done),
+            ("refused", ToldResult::Refused),
+            ("maybe", ToldResult::Unknown),
         ] {
             ledger.note(key.to_owned(), "v".to_owned(), told);
         }

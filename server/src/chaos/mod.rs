@@ -26,6 +26,6 @@ pub mod workload;
 
 mod watch;
 
-pub use nemesis::FaultKind;
-pub use report::Report;
-pub use run::{Plan, run};
+pub use nemesis::ChaosFaultKind;
+pub use report::ChaosReport;
+pub use run::{ChaosPlan, run};

@@ -11,8 +11,8 @@ use serde::Serialize;
 use serde_json::json;
 use tokio::time::{Instant, sleep};
 
-use crate::client::{Http, Request};
-use crate::cluster::Cluster;
+use crate::client::{ApiRequest, Http};
+use crate::cluster::LocalCluster;
 use crate::cluster::process::Signal;
 
 /// How long a node may take to cut or heal a link: one that was killed a moment ago has to start first.
@@ -23,7 +23,7 @@ const ASK_EVERY: Duration = Duration::from_millis(50);
 /// The kinds of faults.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, clap::ValueEnum)]
 #[serde(rename_all = "snake_case")]
-pub enum FaultKind {
+pub enum ChaosFaultKind {
     /// Processes are killed at once, as in a power failure, and started again.
     Kill,
     /// Processes are paused for longer than an election timeout, and then continue.
@@ -32,16 +32,17 @@ pub enum FaultKind {
     Partition,
 }
 
-impl FaultKind {
+impl ChaosFaultKind {
     /// All of them.
-    pub const ALL: [FaultKind; 3] = [FaultKind::Kill, FaultKind::Pause, FaultKind::Partition];
+    pub const ALL: [ChaosFaultKind; 3] =
+        [ChaosFaultKind::Kill, ChaosFaultKind::Pause, ChaosFaultKind::Partition];
 }
 
 /// One fault: what it does to whom, and for how long.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Fault {
+pub struct ChaosFault {
     /// Its kind.
-    pub kind: FaultKind,
+    pub kind: ChaosFaultKind,
     /// In words, for people: `the leader and two more`, `a ring`.
     pub what: String,
     /// The nodes that are killed or stopped, or that cut their links.
@@ -62,7 +63,7 @@ struct Cut {
 
 /// How links can be cut. The victim is the leader most of the time.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Shape {
+pub enum PartitionShape {
     /// Two halves, of which the smaller has the victim.
     Halves,
     /// The victim hears nobody.
@@ -75,42 +76,50 @@ pub enum Shape {
     Bridge,
 }
 
-impl Shape {
+impl PartitionShape {
     /// All of them.
-    pub const ALL: [Shape; 5] = [Shape::Halves, Shape::Deaf, Shape::Mute, Shape::Ring, Shape::Bridge];
+    pub const ALL: [PartitionShape; 5] = [
+        PartitionShape::Halves,
+        PartitionShape::Deaf,
+        PartitionShape::Mute,
+        PartitionShape::Ring,
+        PartitionShape::Bridge,
+    ];
 }
 
-impl Fault {
+impl ChaosFault {
     /// Draws a fault of one of these kinds. It strikes the leader, if one is known, more often than by chance, and
     /// always with `at_leader`.
     pub fn draw(
-        kinds: &[FaultKind],
+        kinds: &[ChaosFaultKind],
         nodes: &[String],
         leader: Option<&str>,
         at_leader: bool,
         rng: &mut Rng,
-    ) -> Fault {
+    ) -> ChaosFault {
         let kind = kinds[rng.below(kinds.len() as u64) as usize];
         let order = shuffled(nodes, leader, at_leader, rng);
         match kind {
-            FaultKind::Kill => Fault::kill(&order[..how_many(nodes.len(), rng)], leader, rng),
-            FaultKind::Pause => {
+            ChaosFaultKind::Kill => ChaosFault::kill(&order[..how_many(nodes.len(), rng)], leader, rng),
+            ChaosFaultKind::Pause => {
                 let lasts = Duration::from_millis(rng.between(1_200, 2_600));
-                Fault::pause(&order[..1], leader, lasts)
+                ChaosFault::pause(&order[..1], leader, lasts)
             }
-            FaultKind::Partition => {
+            ChaosFaultKind::Partition => {
                 // In a small cluster, a ring or a bridge has all links, so it would cut nothing.
-                let shapes: Vec<Shape> =
-                    Shape::ALL.into_iter().filter(|shape| !cuts(*shape, &order).is_empty()).collect();
+                let shapes: Vec<PartitionShape> = PartitionShape::ALL
+                    .into_iter()
+                    .filter(|shape| !cuts(*shape, &order).is_empty())
+                    .collect();
                 let shape = shapes[rng.below(shapes.len() as u64) as usize];
-                Fault::partition(shape, &order, Duration::from_millis(rng.between(1_000, 2_500)))
+                ChaosFault::partition(shape, &order, Duration::from_millis(rng.between(1_000, 2_500)))
             }
         }
     }
 
-    fn kill(targets: &[String], leader: Option<&str>, rng: &mut Rng) -> Fault {
-        Fault {
-            kind: FaultKind::Kill,
+    fn kill(targets: &[String], leader: Option<&str>, rng: &mut Rng) -> ChaosFault {
+        ChaosFault {
+            kind: ChaosFaultKind::Kill,
             what: format!("kill -9 of {}", named(targets, leader)),
             targets: targets.to_vec(),
             cuts: Vec::new(),
@@ -119,9 +128,9 @@ impl Fault {
     }
 
     /// A fault that stops these nodes for a while.
-    pub fn pause(targets: &[String], leader: Option<&str>, lasts: Duration) -> Fault {
-        Fault {
-            kind: FaultKind::Pause,
+    pub fn pause(targets: &[String], leader: Option<&str>, lasts: Duration) -> ChaosFault {
+        ChaosFault {
+            kind: ChaosFaultKind::Pause,
             what: format!("stop of {} for {} ms", named(targets, leader), lasts.as_millis()),
             targets: targets.to_vec(),
             cuts: Vec::new(),
@@ -131,33 +140,41 @@ impl Fault {
 
     /// A fault that cuts the links between these nodes in this shape for a while. The first node is the victim, if the
     /// shape has one.
-    pub fn partition(shape: Shape, order: &[String], lasts: Duration) -> Fault {
+    pub fn partition(shape: PartitionShape, order: &[String], lasts: Duration) -> ChaosFault {
         let cuts = cuts(shape, order);
         let minority = (order.len() - 1) / 2;
         let what = match shape {
-            Shape::Halves => format!("partition: {} from the others", order[..minority.max(1)].join(", ")),
-            Shape::Deaf => format!("partition: {} hears nobody", order[0]),
-            Shape::Mute => format!("partition: nobody hears {}", order[0]),
-            Shape::Ring => format!("partition: a ring of {}", order.join(", ")),
-            Shape::Bridge => format!("partition: only {} hears both sides", order[minority]),
+            PartitionShape::Halves => {
+                format!("partition: {} from the others", order[..minority.max(1)].join(", "))
+            }
+            PartitionShape::Deaf => format!("partition: {} hears nobody", order[0]),
+            PartitionShape::Mute => format!("partition: nobody hears {}", order[0]),
+            PartitionShape::Ring => format!("partition: a ring of {}", order.join(", ")),
+            PartitionShape::Bridge => format!("partition: only {} hears both sides", order[minority]),
         };
         let targets = cuts.iter().map(|cut| cut.node.clone()).collect::<BTreeSet<_>>();
-        Fault { kind: FaultKind::Partition, what, targets: targets.into_iter().collect(), cuts, lasts }
+        ChaosFault {
+            kind: ChaosFaultKind::Partition,
+            what,
+            targets: targets.into_iter().collect(),
+            cuts,
+            lasts,
+        }
     }
 
     /// Makes the fault strike.
     ///
     /// # Errors
     /// When a process cannot be signalled, or a node does not cut its links.
-    pub async fn strike(&self, cluster: &mut Cluster, http: &Http) -> anyhow::Result<()> {
+    pub async fn strike(&self, cluster: &mut LocalCluster, http: &Http) -> anyhow::Result<()> {
         match self.kind {
-            FaultKind::Kill => cluster.kill_together(&self.targets).await?,
-            FaultKind::Pause => {
+            ChaosFaultKind::Kill => cluster.kill_together(&self.targets).await?,
+            ChaosFaultKind::Pause => {
                 for id in &self.targets {
                     cluster.signal(id, Signal::Stop)?;
                 }
             }
-            FaultKind::Partition => {
+            ChaosFaultKind::Partition => {
                 for Cut { node, peers, direction } in &self.cuts {
                     let wish = json!({ "peers": peers, "direction": direction });
                     ask(cluster, http, node, "cut", &wish).await?;
@@ -172,13 +189,13 @@ impl Fault {
     /// # Errors
     /// The first process that cannot be started or signalled, or the first node that does not heal its links. The fault
     /// is ended on all other nodes all the same.
-    pub async fn undo(&self, cluster: &mut Cluster, http: &Http) -> anyhow::Result<()> {
+    pub async fn undo(&self, cluster: &mut LocalCluster, http: &Http) -> anyhow::Result<()> {
         let mut result = Ok(());
         for id in &self.targets {
             let undone = match self.kind {
-                FaultKind::Kill => cluster.spawn(id),
-                FaultKind::Pause => cluster.signal(id, Signal::Continue),
-                FaultKind::Partition => ask(cluster, http, id, "heal", &json!({})).await,
+                ChaosFaultKind::Kill => cluster.spawn(id),
+                ChaosFaultKind::Pause => cluster.signal(id, Signal::Continue),
+                ChaosFaultKind::Partition => ask(cluster, http, id, "heal", &json!({})).await,
             };
             result = result.and(undone);
         }
@@ -190,7 +207,7 @@ impl Fault {
 ///
 /// # Errors
 /// If those of a node cannot; the error says which node, and what to do.
-pub async fn can_cut_links(cluster: &Cluster, http: &Http) -> anyhow::Result<()> {
+pub async fn can_cut_links(cluster: &LocalCluster, http: &Http) -> anyhow::Result<()> {
     for node in cluster.nodes() {
         ask(cluster, http, &node.id, "heal", &json!({})).await?;
     }
@@ -198,7 +215,7 @@ pub async fn can_cut_links(cluster: &Cluster, http: &Http) -> anyhow::Result<()>
 }
 
 /// Ends whatever fault there may be: makes all nodes run and hear each other, as far as possible.
-pub async fn restore(cluster: &mut Cluster, http: &Http) {
+pub async fn restore(cluster: &mut LocalCluster, http: &Http) {
     for node in cluster.nodes() {
         // An error means that there was nothing to end here, or that it cannot be ended.
         if cluster.runs(&node.id) {
@@ -211,7 +228,7 @@ pub async fn restore(cluster: &mut Cluster, http: &Http) {
 }
 
 async fn ask(
-    cluster: &Cluster,
+    cluster: &LocalCluster,
     http: &Http,
     node: &str,
     what: &str,
@@ -219,7 +236,7 @@ async fn ask(
 ) -> anyhow::Result<()> {
     let nodes = cluster.nodes();
     let url = &nodes.iter().find(|other| other.id == node).context("no such node")?.url;
-    let request = Request::post(format!("/v1/chaos/{what}"), wish);
+    let request = ApiRequest::post(format!("/v1/chaos/{what}"), wish);
     let deadline = Instant::now() + ANSWER_MAX;
     let reply = loop {
         match http.ask(url, &request, ANSWER_MAX).await {
@@ -238,18 +255,18 @@ async fn ask(
     }
 }
 
-fn cuts(shape: Shape, order: &[String]) -> Vec<Cut> {
+fn cuts(shape: PartitionShape, order: &[String]) -> Vec<Cut> {
     let minority = ((order.len() - 1) / 2).max(1);
     let cut = |node: &String, peers: Vec<String>, direction| Cut { node: node.clone(), peers, direction };
     let others = |node: &String| order.iter().filter(|other| *other != node).cloned().collect::<Vec<_>>();
     match shape {
-        Shape::Halves => {
+        PartitionShape::Halves => {
             let (few, many) = order.split_at(minority);
             few.iter().map(|node| cut(node, many.to_vec(), "both")).collect()
         }
-        Shape::Deaf => vec![cut(&order[0], others(&order[0]), "in")],
-        Shape::Mute => vec![cut(&order[0], others(&order[0]), "out")],
-        Shape::Ring => {
+        PartitionShape::Deaf => vec![cut(&order[0], others(&order[0]), "in")],
+        PartitionShape::Mute => vec![cut(&order[0], others(&order[0]), "out")],
+        PartitionShape::Ring => {
             let size = order.len();
             let far = |place: usize| {
                 let apart = |other: usize| (other + size - place) % size;
@@ -259,7 +276,7 @@ fn cuts(shape: Shape, order: &[String]) -> Vec<Cut> {
             let all = order.iter().enumerate().map(|(place, node)| cut(node, far(place), "both"));
             all.filter(|cut| !cut.peers.is_empty()).collect()
         }
-        Shape::Bridge => {
+        PartitionShape::Bridge => {
             let (one, other) = (&order[..minority], &order[(minority + 1).min(order.len())..]);
             one.iter()
                 .map(|node| cut(node, other.to_vec(), "both"))
@@ -310,7 +327,7 @@ mod tests {
     }
 
     /// Which pairs still hear each other.
-    fn pairs(shape: Shape, count: usize) -> Vec<(usize, usize)> {
+    fn pairs(shape: PartitionShape, count: usize) -> Vec<(usize, usize)> {
         let (order, cuts) = (nodes(count), cuts(shape, &nodes(count)));
         let is_cut = |a: &String, b: &String| cuts.iter().any(|cut| cut.node == *a && cut.peers.contains(b));
         let all = (0..count).flat_map(|a| (a + 1..count).map(move |b| (a, b)));
@@ -319,33 +336,37 @@ mod tests {
 
     #[test]
     fn each_partition_has_the_shape_that_it_is_called_after() {
-        assert_eq!(pairs(Shape::Halves, 5), [(0, 1), (2, 3), (2, 4), (3, 4)]);
-        assert_eq!(pairs(Shape::Ring, 5), [(0, 1), (0, 4), (1, 2), (2, 3), (3, 4)]);
-        assert_eq!(pairs(Shape::Bridge, 5), [(0, 1), (0, 2), (1, 2), (2, 3), (2, 4), (3, 4)]);
-        assert_eq!(pairs(Shape::Deaf, 3), [(1, 2)]);
-        assert_eq!(pairs(Shape::Halves, 3), [(1, 2)]);
-        assert_eq!(pairs(Shape::Ring, 3).len(), 3, "in a ring of three all are neighbours");
+        assert_eq!(pairs(PartitionShape::Halves, 5), [(0, 1), (2, 3), (2, 4), (3, 4)]);
+        assert_eq!(pairs(PartitionShape::Ring, 5), [(0, 1), (0, 4), (1, 2), (2, 3), (3, 4)]);
+        assert_eq!(pairs(PartitionShape::Bridge, 5), [(0, 1), (0, 2), (1, 2), (2, 3), (2, 4), (3, 4)]);
+        assert_eq!(pairs(PartitionShape::Deaf, 3), [(1, 2)]);
+        assert_eq!(pairs(PartitionShape::Halves, 3), [(1, 2)]);
+        assert_eq!(pairs(PartitionShape::Ring, 3).len(), 3, "in a ring of three all are neighbours");
     }
 
     #[test]
     fn all_kinds_and_numbers_of_victims_are_drawn() {
         let (nodes, mut rng) = (nodes(5), Rng::new(7));
-        let faults: Vec<Fault> =
-            (0..200).map(|_| Fault::draw(&FaultKind::ALL, &nodes, Some("node-2"), false, &mut rng)).collect();
-        for kind in FaultKind::ALL {
+        let faults: Vec<ChaosFault> = (0..200)
+            .map(|_| ChaosFault::draw(&ChaosFaultKind::ALL, &nodes, Some("node-2"), false, &mut rng))
+            .collect();
+        for kind in ChaosFaultKind::ALL {
             assert!(faults.iter().any(|fault| fault.kind == kind), "{kind:?}");
         }
         for victims in [1, 3, 5] {
-            let of = |fault: &&Fault| fault.kind == FaultKind::Kill && fault.targets.len() == victims;
+            let of =
+                |fault: &&ChaosFault| fault.kind == ChaosFaultKind::Kill && fault.targets.len() == victims;
             assert!(faults.iter().any(|fault| of(&fault)), "{victims}");
         }
         for _ in 0..50 {
-            let fault = Fault::draw(&[FaultKind::Pause], &nodes, Some("node-2"), true, &mut rng);
+            let fault = ChaosFault::draw(&[ChaosFaultKind::Pause], &nodes, Some("node-2"), true, &mut rng);
             assert_eq!(fault.targets, ["node-2"], "where it must strike the leader");
         }
-        let again: Vec<Fault> = {
+        let again: Vec<ChaosFault> = {
             let mut rng = Rng::new(7);
-            (0..200).map(|_| Fault::draw(&FaultKind::ALL, &nodes, Some("node-2"), false, &mut rng)).collect()
+            (0..200)
+                .map(|_| ChaosFault::draw(&ChaosFaultKind::ALL, &nodes, Some("node-2"), false, &mut rng))
+                .collect()
         };
         assert_eq!(faults, again, "a seed draws the same faults");
     }

@@ -5,14 +5,14 @@ use std::time::Duration;
 
 use serde::Serialize;
 
-use super::nemesis::{Fault, FaultKind};
+use super::nemesis::{ChaosFault, ChaosFaultKind};
 
 /// A run with fewer acknowledged writes than this has shown nothing.
 const WRITES_MIN: u64 = 100;
 
 /// What a run did, and what was wrong.
 #[derive(Clone, Debug, Default, Serialize)]
-pub struct Report {
+pub struct ChaosReport {
     /// Whether nothing was wrong, and the run has shown something.
     pub ok: bool,
     /// All that was wrong, in sentences.
@@ -58,7 +58,7 @@ pub struct Struck {
     /// When, from the start of the clients.
     pub at_ms: u64,
     /// Its kind.
-    pub kind: FaultKind,
+    pub kind: ChaosFaultKind,
     /// In words.
     pub what: String,
     /// How many operations of clients ended while it lasted, in whatever way.
@@ -92,7 +92,7 @@ pub struct ReadBack {
 }
 
 impl Struck {
-    pub(super) fn new(at: Duration, fault: &Fault) -> Struck {
+    pub(super) fn new(at: Duration, fault: &ChaosFault) -> Struck {
         Struck {
             at_ms: at.as_millis() as u64,
             kind: fault.kind,
@@ -103,9 +103,9 @@ impl Struck {
     }
 }
 
-impl Report {
+impl ChaosReport {
     /// Adds what the numbers say is wrong, and decides whether the run was good.
-    pub(super) fn close(mut self) -> Report {
+    pub(super) fn close(mut self) -> ChaosReport {
         let mut wrong = |what: String| self.problems.push(what);
         if !self.read_back.lost.is_empty() {
             wrong(format!("acknowledged writes are lost: {}", some_of(&self.read_back.lost)));
@@ -163,23 +163,29 @@ fn some_of(keys: &[String]) -> String {
 mod tests {
     use super::*;
 
-    fn good() -> Report {
+    fn good() -> ChaosReport {
         let operations = Operations { writes: WRITES_MIN, reads: 1, ..Operations::default() };
         let struck = |operations| Struck {
             at_ms: 1,
-            kind: FaultKind::Kill,
+            kind: ChaosFaultKind::Kill,
             what: String::new(),
             operations,
             served_after_ms: 1,
         };
         let faults = vec![struck(0), struck(1)];
-        Report { operations, faults, leader_changes: 1, nodes_equal: Some(true), ..Report::default() }
+        ChaosReport {
+            operations,
+            faults,
+            leader_changes: 1,
+            nodes_equal: Some(true),
+            ..ChaosReport::default()
+        }
     }
 
     #[test]
     fn a_run_is_good_only_if_it_lost_nothing_and_showed_something() {
         assert!(good().close().ok);
-        let bad: [fn(&mut Report); 9] = [
+        let bad: [fn(&mut ChaosReport); 9] = [
             |report| report.read_back.lost.push("k".to_owned()),
             |report| report.read_back.invented.push("k".to_owned()),
             |report| report.linearizability.undecided.push("k".to_owned()),

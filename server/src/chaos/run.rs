@@ -9,16 +9,16 @@ use futures_util::StreamExt;
 use mini_raft_core::rng::Rng;
 use tokio::time::{Instant, sleep};
 
-use super::history::{Operation, Recorder};
-use super::judge::{Verdict, judge};
-use super::nemesis::{Fault, FaultKind};
-use super::report::{Judged, Operations, ReadBack, Report, Struck};
+use super::history::{HistoryRecorder, RecordedOperation};
+use super::judge::{HistoryVerdict, judge};
+use super::nemesis::{ChaosFault, ChaosFaultKind};
+use super::report::{ChaosReport, Judged, Operations, ReadBack, Struck};
 use super::watch::Watch;
-use super::workload::{Pace, Tally, Workload};
-use crate::client::kv::Condition;
+use super::workload::{OperationTally, Workload, WorkloadPace};
+use crate::client::kv::WriteCondition;
 use crate::client::view::ClusterView;
-use crate::client::{Client, Http, PeerUrl};
-use crate::cluster::Cluster;
+use crate::client::{ClusterClient, Http, ReportedPeer};
+use crate::cluster::LocalCluster;
 
 /// How long a cluster may take to serve clients after a fault has ended, and to hold the same data on all nodes.
 const RECOVERY_MAX: Duration = Duration::from_secs(60);
@@ -33,9 +33,9 @@ const LOG_LINES: usize = 20;
 
 /// What a run has to do.
 #[derive(Clone, Debug)]
-pub struct Plan {
+pub struct ChaosPlan {
     /// Which faults strike.
-    pub kinds: Vec<FaultKind>,
+    pub kinds: Vec<ChaosFaultKind>,
     /// The least time that it takes.
     pub span: Duration,
     /// The least number of processes that it kills.
@@ -48,7 +48,7 @@ pub struct Plan {
 
 /// How far a run has come.
 #[derive(Clone, Debug)]
-pub struct Moment<'a> {
+pub struct ChaosProgress<'a> {
     /// From the start of the clients.
     pub since_start: Duration,
     /// Writes acknowledged so far.
@@ -63,9 +63,9 @@ pub struct Moment<'a> {
 #[derive(Debug)]
 pub struct Ran {
     /// Its report.
-    pub report: Report,
+    pub report: ChaosReport,
     /// What the clients did and saw, for further checks.
-    pub recorder: Arc<Recorder>,
+    pub recorder: Arc<HistoryRecorder>,
 }
 
 /// Runs the plan on a cluster whose nodes all run. Afterwards all nodes run and hear each other again, as far as
@@ -76,19 +76,19 @@ pub struct Ran {
 /// # Errors
 /// When the cluster is not ready at the start.
 pub async fn run(
-    cluster: &mut Cluster,
-    plan: &Plan,
-    progress: &mut dyn FnMut(&Moment<'_>),
+    cluster: &mut LocalCluster,
+    plan: &ChaosPlan,
+    progress: &mut dyn FnMut(&ChaosProgress<'_>),
 ) -> anyhow::Result<Ran> {
     cluster.until_ready(Instant::now() + RECOVERY_MAX, &mut |_| {}).await?;
     let client = cluster.client(RECOVERY_MAX)?;
-    let mut load = Workload::start(&client, &plan.prefix, plan.seed, Pace::FAST);
-    let mut run = Run {
+    let mut load = Workload::start(&client, &plan.prefix, plan.seed, WorkloadPace::FAST);
+    let mut run = ChaosRun {
         watch: Watch::start(client.http().clone(), cluster.nodes()),
         client,
         tally: load.tally.clone(),
         began: Instant::now(),
-        report: Report { seed: plan.seed, ..Report::default() },
+        report: ChaosReport { seed: plan.seed, ..ChaosReport::default() },
     };
     let suffered = run.suffer(cluster, plan, progress).await;
     run.report.duration_ms = run.began.elapsed().as_millis() as u64;
@@ -119,21 +119,21 @@ pub async fn run(
     Ok(Ran { report: run.report.close(), recorder: load.recorder.clone() })
 }
 
-struct Run {
-    client: Client,
+struct ChaosRun {
+    client: ClusterClient,
     watch: Watch,
-    tally: Arc<Tally>,
+    tally: Arc<OperationTally>,
     began: Instant,
-    report: Report,
+    report: ChaosReport,
 }
 
-impl Run {
+impl ChaosRun {
     /// Lets faults strike, one after the other, until the plan is fulfilled.
     async fn suffer(
         &mut self,
-        cluster: &mut Cluster,
-        plan: &Plan,
-        progress: &mut dyn FnMut(&Moment<'_>),
+        cluster: &mut LocalCluster,
+        plan: &ChaosPlan,
+        progress: &mut dyn FnMut(&ChaosProgress<'_>),
     ) -> anyhow::Result<()> {
         let ids: Vec<String> = cluster.nodes().into_iter().map(|node| node.id).collect();
         let mut rng = Rng::stream(plan.seed, u64::MAX);
@@ -147,7 +147,7 @@ impl Run {
             if to_come.is_empty() {
                 to_come.clone_from(&plan.kinds);
             }
-            let fault = Fault::draw(&to_come, &ids, seen.leader.as_deref(), at_leader, &mut rng);
+            let fault = ChaosFault::draw(&to_come, &ids, seen.leader.as_deref(), at_leader, &mut rng);
             to_come.retain(|kind| *kind != fault.kind);
             self.tell(progress, &fault.what);
             let mut struck = Struck::new(self.began.elapsed(), &fault);
@@ -162,7 +162,7 @@ impl Run {
             let over = Instant::now();
             self.served(cluster, &format!("no client was served after {}", fault.what)).await?;
             struck.served_after_ms = over.elapsed().as_millis() as u64;
-            if fault.kind == FaultKind::Kill {
+            if fault.kind == ChaosFaultKind::Kill {
                 self.report.kills += fault.targets.len() as u64;
             }
             self.report.faults.push(struck);
@@ -174,10 +174,10 @@ impl Run {
     /// Checks the data that the cluster holds in the end.
     async fn examine(
         &mut self,
-        cluster: &Cluster,
-        plan: &Plan,
+        cluster: &LocalCluster,
+        plan: &ChaosPlan,
         load: &Workload,
-        progress: &mut dyn FnMut(&Moment<'_>),
+        progress: &mut dyn FnMut(&ChaosProgress<'_>),
     ) -> anyhow::Result<()> {
         self.tell(progress, "waiting until all nodes hold the same");
         self.report.nodes_equal = Some(equal_in_the_end(self.client.http(), &cluster.nodes()).await);
@@ -189,7 +189,7 @@ impl Run {
     }
 
     /// Waits until a few more writes are acknowledged.
-    async fn served(&self, cluster: &mut Cluster, else_what: &str) -> anyhow::Result<()> {
+    async fn served(&self, cluster: &mut LocalCluster, else_what: &str) -> anyhow::Result<()> {
         const ENOUGH: u64 = 5;
         let (before, deadline) = (self.tally.writes(), Instant::now() + RECOVERY_MAX);
         while self.tally.writes() < before + ENOUGH {
@@ -207,14 +207,14 @@ impl Run {
         Ok(())
     }
 
-    fn tell(&self, progress: &mut dyn FnMut(&Moment<'_>), what: &str) {
+    fn tell(&self, progress: &mut dyn FnMut(&ChaosProgress<'_>), what: &str) {
         let (writes, faults) = (self.tally.writes(), self.report.faults.len());
-        progress(&Moment { since_start: self.began.elapsed(), writes, faults, what });
+        progress(&ChaosProgress { since_start: self.began.elapsed(), writes, faults, what });
     }
 }
 
 /// Waits until all nodes have applied the same entries and hold the same data. Returns whether they did so in time.
-pub async fn equal_in_the_end(http: &Http, nodes: &[PeerUrl]) -> bool {
+pub async fn equal_in_the_end(http: &Http, nodes: &[ReportedPeer]) -> bool {
     let deadline = Instant::now() + RECOVERY_MAX;
     loop {
         let view = ClusterView::of(http, nodes, ANSWER_MAX).await;
@@ -234,7 +234,7 @@ pub async fn equal_in_the_end(http: &Http, nodes: &[PeerUrl]) -> bool {
 ///
 /// # Errors
 /// When the cluster does not serve.
-pub async fn read_back(mut client: Client, prefix: &str) -> anyhow::Result<BTreeMap<String, Vec<u8>>> {
+pub async fn read_back(mut client: ClusterClient, prefix: &str) -> anyhow::Result<BTreeMap<String, Vec<u8>>> {
     let mut found = BTreeMap::new();
     for prefix in Workload::prefixes_of_unique_keys(prefix) {
         let mut cursor: Option<String> = None;
@@ -253,14 +253,14 @@ pub async fn read_back(mut client: Client, prefix: &str) -> anyhow::Result<BTree
 }
 
 /// Judges the histories of all keys.
-pub fn judged(keys: BTreeMap<Arc<str>, Vec<Operation>>) -> Judged {
+pub fn judged(keys: BTreeMap<Arc<str>, Vec<RecordedOperation>>) -> Judged {
     let mut judged = Judged { keys: keys.len() as u64, ..Judged::default() };
     for (key, operations) in keys {
         judged.operations += operations.len() as u64;
         match judge(&operations) {
-            Verdict::Linearizable => {}
-            Verdict::Broken(what) => drop(judged.broken.insert(key.to_string(), what)),
-            Verdict::Undecided => judged.undecided.push(key.to_string()),
+            HistoryVerdict::Linearizable => {}
+            HistoryVerdict::Broken(what) => drop(judged.broken.insert(key.to_string(), what)),
+            HistoryVerdict::Undecided => judged.undecided.push(key.to_string()),
         }
     }
     judged
@@ -270,7 +270,7 @@ pub fn judged(keys: BTreeMap<Arc<str>, Vec<Operation>>) -> Judged {
 ///
 /// # Errors
 /// When the cluster does not serve.
-pub async fn sweep(cluster: &Cluster, prefix: &str) -> anyhow::Result<()> {
+pub async fn sweep(cluster: &LocalCluster, prefix: &str) -> anyhow::Result<()> {
     let client = cluster.client(RECOVERY_MAX)?;
     loop {
         let page = client.clone().list(prefix, 1000, None).await?;
@@ -279,7 +279,7 @@ pub async fn sweep(cluster: &Cluster, prefix: &str) -> anyhow::Result<()> {
         }
         let removals = page.items.iter().map(|item| {
             let mut client = client.clone();
-            async move { client.delete(&item.key, &Condition::Always).await }
+            async move { client.delete(&item.key, &WriteCondition::Always).await }
         });
         let results: Vec<_> = futures_util::stream::iter(removals).buffer_unordered(SWEEPERS).collect().await;
         results.into_iter().collect::<Result<Vec<_>, _>>()?;

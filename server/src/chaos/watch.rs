@@ -7,7 +7,7 @@ use std::time::Duration;
 use tokio::task::JoinHandle;
 
 use crate::client::view::ClusterView;
-use crate::client::{Http, PeerUrl};
+use crate::client::{Http, ReportedPeer};
 
 /// How often all nodes are asked, and how long one may take to answer.
 const LOOK_EVERY: Duration = Duration::from_millis(100);
@@ -30,7 +30,7 @@ pub(super) struct Observations {
 }
 
 impl Watch {
-    pub(super) fn start(http: Http, nodes: Vec<PeerUrl>) -> Watch {
+    pub(super) fn start(http: Http, nodes: Vec<ReportedPeer>) -> Watch {
         let seen = Arc::new(Mutex::new(Observations::default()));
         let task = tokio::spawn(look(http, nodes, seen.clone()));
         Watch { seen, task }
@@ -47,7 +47,7 @@ impl Drop for Watch {
     }
 }
 
-async fn look(http: Http, nodes: Vec<PeerUrl>, seen: Arc<Mutex<Observations>>) {
+async fn look(http: Http, nodes: Vec<ReportedPeer>, seen: Arc<Mutex<Observations>>) {
     loop {
         let view = ClusterView::of(&http, &nodes, ANSWER_MAX).await;
         {

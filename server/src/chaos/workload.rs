@@ -15,23 +15,23 @@ use mini_raft_core::sim::event::ClientError;
 use tokio::sync::watch;
 use tokio::task::JoinSet;
 
-use super::history::Recorder;
-use super::ledger::{Ledger, WriteResult};
-use crate::client::kv::{Condition, Consistency, path_of};
-use crate::client::{CallFailure, Client, Effect, NodeUrl, Request};
+use super::history::HistoryRecorder;
+use super::ledger::{Ledger, ToldResult};
+use crate::client::kv::{RequestedConsistency, WriteCondition, path_of};
+use crate::client::{ApiRequest, CallFailure, ClusterClient, NodeUrl, ReportedEffect};
 
 /// How many clients there are, and how long each waits between two operations.
 #[derive(Clone, Copy, Debug)]
-pub struct Pace {
+pub struct WorkloadPace {
     /// Maximum number of clients in a group.
     pub clients_max: u64,
     /// The least and the greatest time between two operations, in milliseconds.
     pub pause_ms: (u64, u64),
 }
 
-impl Pace {
+impl WorkloadPace {
     /// For real nodes, which it keeps busy.
-    pub const FAST: Pace = Pace { clients_max: u64::MAX, pause_ms: (2, 12) };
+    pub const FAST: WorkloadPace = WorkloadPace { clients_max: u64::MAX, pause_ms: (2, 12) };
 }
 
 /// How long a client waits for its answer.
@@ -41,18 +41,18 @@ const OPERATIONS_A_KEY: u64 = 250;
 /// Number of operations with an unknown outcome after which a group takes a new key: each doubles the possible orders.
 const DOUBTS_A_KEY: u64 = 2;
 /// The groups: what their clients do, and how many there are of them.
-const GROUPS: [(Role, u64); 6] = [
-    (Role::Register, 5),
-    (Role::Register, 5),
-    (Role::Chain, 4),
-    (Role::Chain, 4),
-    (Role::Unique, 2),
-    (Role::Unique, 2),
+const GROUPS: [(ClientRole, u64); 6] = [
+    (ClientRole::Register, 5),
+    (ClientRole::Register, 5),
+    (ClientRole::Chain, 4),
+    (ClientRole::Chain, 4),
+    (ClientRole::Unique, 2),
+    (ClientRole::Unique, 2),
 ];
 
 /// What a client does.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Role {
+enum ClientRole {
     /// Reads, writes and deletes one key.
     Register,
     /// Reads one key, and writes it if it is unchanged: a lost write breaks the chain.
@@ -63,7 +63,7 @@ enum Role {
 
 /// Counts operations by their outcome.
 #[derive(Debug, Default)]
-pub struct Tally {
+pub struct OperationTally {
     writes: AtomicU64,
     unmet: AtomicU64,
     reads: AtomicU64,
@@ -71,7 +71,7 @@ pub struct Tally {
     unknown: AtomicU64,
 }
 
-impl Tally {
+impl OperationTally {
     /// How many operations have ended, in whatever way.
     pub fn ended(&self) -> u64 {
         self.writes() + self.unmet() + self.reads() + self.refused() + self.unknown()
@@ -111,18 +111,18 @@ impl Tally {
 #[derive(Debug)]
 pub struct Workload {
     /// What they did and saw.
-    pub recorder: Arc<Recorder>,
+    pub recorder: Arc<HistoryRecorder>,
     /// The keys that were written once.
     pub ledger: Arc<Ledger>,
     /// How many operations there were.
-    pub tally: Arc<Tally>,
+    pub tally: Arc<OperationTally>,
     stop: watch::Sender<bool>,
     workers: JoinSet<()>,
 }
 
 impl Workload {
     /// Starts clients of the same cluster as `like`. Their keys all begin with `prefix`. Must be called on a runtime.
-    pub fn start(like: &Client, prefix: &str, seed: u64, pace: Pace) -> Workload {
+    pub fn start(like: &ClusterClient, prefix: &str, seed: u64, pace: WorkloadPace) -> Workload {
         let (stop, stopped) = watch::channel(false);
         let mut load = Workload {
             recorder: Arc::default(),
@@ -132,16 +132,16 @@ impl Workload {
             workers: JoinSet::new(),
         };
         for (number, (role, clients)) in (0u32..).zip(GROUPS) {
-            let group = Arc::new(Group::new(role, format!("{prefix}{number}")));
+            let group = Arc::new(ClientGroup::new(role, format!("{prefix}{number}")));
             for _ in 0..clients.min(pace.clients_max) {
                 let id = load.recorder.new_client();
-                let worker = Worker {
+                let worker = WorkloadClient {
                     id,
                     // A write without an idempotency key is not repeated if it may have been done. Both kinds are
                     // tested.
                     keyed: id.is_multiple_of(2),
                     written: 0,
-                    client: Client::over(like.http().anew(), like.nodes().to_vec(), PATIENCE),
+                    client: ClusterClient::over(like.http().anew(), like.nodes().to_vec(), PATIENCE),
                     nodes: like.nodes().to_vec(),
                     rng: Rng::stream(seed, u64::from(id)),
                     group: group.clone(),
@@ -158,7 +158,7 @@ impl Workload {
 
     /// The prefixes of the keys that are written once, in a run whose keys all begin with `prefix`.
     pub fn prefixes_of_unique_keys(prefix: &str) -> Vec<String> {
-        let unique = (0..).zip(GROUPS).filter(|(_, (role, _))| *role == Role::Unique);
+        let unique = (0..).zip(GROUPS).filter(|(_, (role, _))| *role == ClientRole::Unique);
         unique.map(|(number, _): (u32, _)| format!("{prefix}{number}-")).collect()
     }
 
@@ -171,22 +171,22 @@ impl Workload {
 
 /// Clients that share a key.
 #[derive(Debug)]
-struct Group {
-    role: Role,
+struct ClientGroup {
+    role: ClientRole,
     name: String,
-    turn: Mutex<Turn>,
+    turn: Mutex<GroupKey>,
 }
 
 #[derive(Debug, Default)]
-struct Turn {
+struct GroupKey {
     key: u64,
     operations: u64,
     doubts: u64,
 }
 
-impl Group {
-    fn new(role: Role, name: String) -> Group {
-        Group { role, name, turn: Mutex::default() }
+impl ClientGroup {
+    fn new(role: ClientRole, name: String) -> ClientGroup {
+        ClientGroup { role, name, turn: Mutex::default() }
     }
 
     /// Returns the key for the next operation.
@@ -194,7 +194,7 @@ impl Group {
         let mut turn = self.turn.lock().unwrap_or_else(PoisonError::into_inner);
         turn.operations += 1;
         if turn.operations > OPERATIONS_A_KEY || turn.doubts >= DOUBTS_A_KEY {
-            *turn = Turn { key: turn.key + 1, operations: 1, doubts: 0 };
+            *turn = GroupKey { key: turn.key + 1, operations: 1, doubts: 0 };
         }
         format!("{}-{}", self.name, turn.key).into()
     }
@@ -204,27 +204,27 @@ impl Group {
     }
 }
 
-struct Worker {
+struct WorkloadClient {
     id: u32,
     keyed: bool,
     written: u64,
-    client: Client,
+    client: ClusterClient,
     nodes: Vec<NodeUrl>,
     rng: Rng,
-    group: Arc<Group>,
+    group: Arc<ClientGroup>,
     pause_ms: (u64, u64),
-    recorder: Arc<Recorder>,
+    recorder: Arc<HistoryRecorder>,
     ledger: Arc<Ledger>,
-    tally: Arc<Tally>,
+    tally: Arc<OperationTally>,
 }
 
-impl Worker {
+impl WorkloadClient {
     async fn run(mut self, stopped: watch::Receiver<bool>) {
         while !*stopped.borrow() {
             match self.group.role {
-                Role::Register => self.use_register().await,
-                Role::Chain => self.prolong_chain().await,
-                Role::Unique => self.write_unique().await,
+                ClientRole::Register => self.use_register().await,
+                ClientRole::Chain => self.prolong_chain().await,
+                ClientRole::Unique => self.write_unique().await,
             }
             tokio::time::sleep(Duration::from_millis(self.rng.between(self.pause_ms.0, self.pause_ms.1)))
                 .await;
@@ -238,13 +238,13 @@ impl Worker {
             5..=8 => {
                 let value = self.next_value();
                 let begun = self.recorder.begin(self.id, Op::Set { key: key.clone(), value: value.clone() });
-                let result = self.write(&key, &value, &Condition::Always).await.map(|_| Outcome::Done);
+                let result = self.write(&key, &value, &WriteCondition::Always).await.map(|_| Outcome::Done);
                 self.recorder.end(begun, result.clone());
                 self.after(&result);
             }
             _ => {
                 let begun = self.recorder.begin(self.id, Op::Delete { key: key.clone() });
-                let deleted = self.client.delete(&key, &Condition::Always).await;
+                let deleted = self.client.delete(&key, &WriteCondition::Always).await;
                 let result = deleted.map(|_| Outcome::Done).map_err(ending);
                 self.recorder.end(begun, result.clone());
                 self.after(&result);
@@ -256,8 +256,8 @@ impl Worker {
         let key = self.group.key();
         let Ok(found) = self.read(&key).await else { return };
         let (expected, condition) = match found {
-            Some((value, etag)) => (Some(value), Condition::Unchanged(etag)),
-            None => (None, Condition::Absent),
+            Some((value, etag)) => (Some(value), WriteCondition::Unchanged(etag)),
+            None => (None, WriteCondition::Absent),
         };
         let value = self.next_value();
         let op = Op::Cas { key: key.clone(), expected, value: value.clone() };
@@ -270,11 +270,11 @@ impl Worker {
     async fn write_unique(&mut self) {
         let value = self.next_value();
         let key = format!("{}-{value}", self.group.name);
-        let result = self.write(&key, &value, &Condition::Always).await.map(|_| Outcome::Done);
+        let result = self.write(&key, &value, &WriteCondition::Always).await.map(|_| Outcome::Done);
         let told = match &result {
-            Ok(_) => WriteResult::Done,
-            Err(ClientError::Rejected) => WriteResult::Refused,
-            Err(ClientError::Unknown) => WriteResult::Unknown,
+            Ok(_) => ToldResult::Done,
+            Err(ClientError::Rejected) => ToldResult::Refused,
+            Err(ClientError::Unknown) => ToldResult::Unknown,
         };
         self.ledger.note(key, value.to_string(), told);
         self.after(&result);
@@ -285,7 +285,7 @@ impl Worker {
         let node = self.rng.below(self.nodes.len() as u64) as usize;
         self.client.prefer(&self.nodes[node]);
         let begun = self.recorder.begin(self.id, Op::Get { key: key.clone() });
-        match self.client.get(key, Consistency::Linearizable).await {
+        match self.client.get(key, RequestedConsistency::Linearizable).await {
             Ok(found) => {
                 let found =
                     found.map(|found| (Arc::<str>::from(String::from_utf8_lossy(&found.value)), found.etag));
@@ -304,7 +304,12 @@ impl Worker {
     }
 
     /// Writes a value, and returns whether the condition was true.
-    async fn write(&mut self, key: &str, value: &str, condition: &Condition) -> Result<bool, ClientError> {
+    async fn write(
+        &mut self,
+        key: &str,
+        value: &str,
+        condition: &WriteCondition,
+    ) -> Result<bool, ClientError> {
         let value = Bytes::copy_from_slice(value.as_bytes());
         if self.keyed {
             return self
@@ -314,7 +319,7 @@ impl Worker {
                 .map(|written| written.is_some())
                 .map_err(ending);
         }
-        let request = condition.on(Request::write_once(Method::PUT, path_of(key), value));
+        let request = condition.on(ApiRequest::write_once(Method::PUT, path_of(key), value));
         match self.client.call(&request).await {
             Ok(_) => Ok(true),
             Err(CallFailure::Refused(problem))
@@ -349,7 +354,9 @@ impl Worker {
 /// Only a refusal by a node, or a request that never left this machine, certainly had no effect.
 fn ending(failure: CallFailure) -> ClientError {
     match failure {
-        CallFailure::Refused(problem) if problem.outcome == Effect::NotApplied => ClientError::Rejected,
+        CallFailure::Refused(problem) if problem.outcome == ReportedEffect::NotApplied => {
+            ClientError::Rejected
+        }
         CallFailure::Unavailable(_) => ClientError::Rejected,
         CallFailure::Refused(_) | CallFailure::Unknown(_) => ClientError::Unknown,
     }

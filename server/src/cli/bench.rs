@@ -11,11 +11,11 @@ use indicatif::{ProgressBar, ProgressStyle};
 use serde::Serialize;
 use tokio::task::JoinSet;
 
-use super::target::{Asked, duration};
+use super::target::{TimedTarget, duration};
 use super::text::{harmless, json_text};
-use super::{FAILED, Format, pipe, runtime};
-use crate::client::Client;
-use crate::client::kv::{Condition, Consistency};
+use super::{FAILED, OutputFormat, pipe, runtime};
+use crate::client::ClusterClient;
+use crate::client::kv::{RequestedConsistency, WriteCondition};
 
 /// Maximum latency that is recorded, in microseconds. Longer ones count as this one.
 const LATENCY_US_MAX: u64 = 60_000_000;
@@ -60,11 +60,11 @@ pub(super) struct Args {
     value_bytes: u32,
 
     #[command(flatten)]
-    asked: Asked,
+    asked: TimedTarget,
 
     /// How to print the result.
-    #[arg(long, value_enum, default_value_t = Format::Text)]
-    format: Format,
+    #[arg(long, value_enum, default_value_t = OutputFormat::Text)]
+    format: OutputFormat,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
@@ -76,7 +76,7 @@ enum Work {
 
 /// The result of the measurement.
 #[derive(Debug, Serialize)]
-struct Report {
+struct BenchReport {
     clients: u32,
     seconds: f64,
     requests: u64,
@@ -108,7 +108,7 @@ pub(super) fn run(args: &Args) -> anyhow::Result<ExitCode> {
     bar.finish_and_clear();
 
     let ms = |us: u64| us as f64 / 1e3;
-    let report = Report {
+    let report = BenchReport {
         clients: args.clients,
         seconds,
         requests: latencies.len(),
@@ -122,17 +122,21 @@ pub(super) fn run(args: &Args) -> anyhow::Result<ExitCode> {
         max_ms: ms(latencies.max()),
     };
     pipe::to_stdout(&match args.format {
-        Format::Json => json_text(&report),
-        Format::Text => text(&report),
+        OutputFormat::Json => json_text(&report),
+        OutputFormat::Text => text(&report),
     })?;
     Ok(if report.requests == 0 { ExitCode::from(FAILED) } else { ExitCode::SUCCESS })
 }
 
-async fn load(args: &Args, client: &Client, bar: &ProgressBar) -> anyhow::Result<(Histogram<u64>, Failures)> {
+async fn load(
+    args: &Args,
+    client: &ClusterClient,
+    bar: &ProgressBar,
+) -> anyhow::Result<(Histogram<u64>, Failures)> {
     let until = tokio::time::Instant::now() + args.span;
     let mut clients = JoinSet::new();
     for number in 0..args.clients {
-        clients.spawn(one_client(client.anew(), Load::of(args, number), until));
+        clients.spawn(one_client(client.anew(), ClientLoad::of(args, number), until));
     }
     let mut all = histogram()?;
     let mut failures = Failures::default();
@@ -155,7 +159,7 @@ async fn load(args: &Args, client: &Client, bar: &ProgressBar) -> anyhow::Result
 
 /// The work of one client.
 #[derive(Clone, Copy)]
-struct Load {
+struct ClientLoad {
     work: Work,
     keys: u64,
     value_bytes: u32,
@@ -163,9 +167,9 @@ struct Load {
     first: u64,
 }
 
-impl Load {
-    fn of(args: &Args, number: u32) -> Load {
-        Load {
+impl ClientLoad {
+    fn of(args: &Args, number: u32) -> ClientLoad {
+        ClientLoad {
             work: args.work,
             keys: args.keys,
             value_bytes: args.value_bytes,
@@ -175,8 +179,8 @@ impl Load {
 }
 
 async fn one_client(
-    mut client: Client,
-    load: Load,
+    mut client: ClusterClient,
+    load: ClientLoad,
     until: tokio::time::Instant,
 ) -> anyhow::Result<(Histogram<u64>, Failures)> {
     let (mut latencies, mut failures) = (histogram()?, Failures::default());
@@ -189,9 +193,9 @@ async fn one_client(
         let writes = load.work == Work::Write || (load.work == Work::Mixed && turn.is_multiple_of(2));
         let began = Instant::now();
         let done = if writes {
-            client.set(&key, value.clone(), &Condition::Always).await.map(drop)
+            client.set(&key, value.clone(), &WriteCondition::Always).await.map(drop)
         } else {
-            client.get(&key, Consistency::Linearizable).await.map(drop)
+            client.get(&key, RequestedConsistency::Linearizable).await.map(drop)
         };
         match done {
             Ok(()) => latencies.saturating_record(began.elapsed().as_micros() as u64),
@@ -215,8 +219,8 @@ fn progress(span: Duration) -> ProgressBar {
     bar.with_style(style)
 }
 
-fn text(report: &Report) -> String {
-    let Report { clients, seconds, requests, failures, requests_per_second, .. } = report;
+fn text(report: &BenchReport) -> String {
+    let BenchReport { clients, seconds, requests, failures, requests_per_second, .. } = report;
     let mut text = format!(
         "{requests} requests of {clients} clients in {seconds:.1} s: {requests_per_second:.0} a second, {failures} failed\n\
          latency in ms: mean {:.2}, p50 {:.2}, p90 {:.2}, p99 {:.2}, greatest {:.2}\n",

@@ -11,11 +11,11 @@ use super::interrupt::{Interrupted, interrupted};
 use super::start::this_program;
 use super::target::duration;
 use super::text::{Style, counted, harmless, harmless_lines, json_text, thousands};
-use super::{FAILED, Format, pipe, progress, runtime};
+use super::{FAILED, OutputFormat, pipe, progress, runtime};
 use crate::chaos::nemesis::{can_cut_links, restore};
-use crate::chaos::run::{Moment, sweep};
-use crate::chaos::{FaultKind, Plan, Report, run as run_plan};
-use crate::cluster::{Cluster, Shape, Started, flags_must_be_right};
+use crate::chaos::run::{ChaosProgress, sweep};
+use crate::chaos::{ChaosFaultKind, ChaosPlan, ChaosReport, run as run_plan};
+use crate::cluster::{ClusterShape, LocalCluster, Started, flags_must_be_right};
 use crate::shell::shell_word;
 
 /// Timeout for starting a cluster that this command creates itself.
@@ -57,15 +57,15 @@ pub(super) struct Args {
 
     /// The kinds of faults, separated by commas [default: all that the cluster allows].
     #[arg(long, value_name = "KIND", value_delimiter = ',', value_enum)]
-    faults: Vec<FaultKind>,
+    faults: Vec<ChaosFaultKind>,
 
     /// This number determines the faults and their order, but not their exact times [default: a random number].
     #[arg(long, value_name = "NUMBER")]
     seed: Option<u64>,
 
     /// How to print the report.
-    #[arg(long, value_enum, default_value_t = Format::Text)]
-    format: Format,
+    #[arg(long, value_enum, default_value_t = OutputFormat::Text)]
+    format: OutputFormat,
 }
 
 pub(super) fn run(args: &Args) -> anyhow::Result<ExitCode> {
@@ -75,7 +75,7 @@ pub(super) fn run(args: &Args) -> anyhow::Result<ExitCode> {
     };
     let report = match &args.dir {
         Some(dir) => {
-            let mut cluster = Cluster::open(dir, &this_program()?)?;
+            let mut cluster = LocalCluster::open(dir, &this_program()?)?;
             if let Some(down) = cluster.nodes().into_iter().find(|node| !cluster.runs(&node.id)) {
                 bail!("{} does not run: `mini-raft start --dir {}` first", down.id, shell_word(dir));
             }
@@ -85,8 +85,9 @@ pub(super) fn run(args: &Args) -> anyhow::Result<ExitCode> {
             let dir = tempfile::tempdir()?;
             let flags = [vec!["--enable-chaos".to_owned()], args.token.node_flags()].concat();
             flags_must_be_right(&flags)?;
-            let shape = Shape { nodes: Some(5), base_port: Some(0), flags };
-            let mut cluster = Cluster::open_or_create(&dir.path().join("cluster"), &shape, &this_program()?)?;
+            let shape = ClusterShape { nodes: Some(5), base_port: Some(0), flags };
+            let mut cluster =
+                LocalCluster::open_or_create(&dir.path().join("cluster"), &shape, &this_program()?)?;
             let result = runtime::block_on(async {
                 let bar = progress::of_waiting("starting five nodes");
                 let started = cluster.start(START_MAX, &mut |_| {}).await.and_then(Started::complete);
@@ -99,16 +100,21 @@ pub(super) fn run(args: &Args) -> anyhow::Result<ExitCode> {
         }
     };
     pipe::to_stdout(&match args.format {
-        Format::Json => json_text(&report),
-        Format::Text => as_text(&report, Style::of_stdout()),
+        OutputFormat::Json => json_text(&report),
+        OutputFormat::Text => as_text(&report, Style::of_stdout()),
     })?;
     Ok(if report.ok { ExitCode::SUCCESS } else { ExitCode::from(FAILED) })
 }
 
-async fn suffer(cluster: &mut Cluster, args: &Args, seed: u64, is_foreign: bool) -> anyhow::Result<Report> {
+async fn suffer(
+    cluster: &mut LocalCluster,
+    args: &Args,
+    seed: u64,
+    is_foreign: bool,
+) -> anyhow::Result<ChaosReport> {
     let http = cluster.http()?;
     let can_cut = match can_cut_links(cluster, &http).await {
-        Err(error) if args.faults.contains(&FaultKind::Partition) => return Err(error),
+        Err(error) if args.faults.contains(&ChaosFaultKind::Partition) => return Err(error),
         result => result.is_ok(),
     };
     if can_cut {
@@ -116,17 +122,17 @@ async fn suffer(cluster: &mut Cluster, args: &Args, seed: u64, is_foreign: bool)
     }
     let kinds = match (args.faults.is_empty(), can_cut) {
         (false, _) => args.faults.clone(),
-        (true, true) => FaultKind::ALL.to_vec(),
-        (true, false) => vec![FaultKind::Kill, FaultKind::Pause],
+        (true, true) => ChaosFaultKind::ALL.to_vec(),
+        (true, false) => vec![ChaosFaultKind::Kill, ChaosFaultKind::Pause],
     };
-    if !can_cut && args.faults.is_empty() && args.format == Format::Text {
+    if !can_cut && args.faults.is_empty() && args.format == OutputFormat::Text {
         pipe::to_stderr("note: no links are cut: the nodes were started without --enable-chaos\n")?;
     }
     let interrupted = interrupted()?;
     let prefix = format!("chaos-{:08x}/", random_seed()? as u32);
-    let plan = Plan { kinds, span: args.span, kills: 0, seed, prefix };
+    let plan = ChaosPlan { kinds, span: args.span, kills: 0, seed, prefix };
     let bar = progress::of_waiting("waiting for the cluster");
-    let mut tell = |moment: &Moment<'_>| bar.set_message(how_far(moment));
+    let mut tell = |moment: &ChaosProgress<'_>| bar.set_message(how_far(moment));
     let ran = tokio::select! {
         ran = run_plan(cluster, &plan, &mut tell) => ran,
         () = interrupted => Err(Interrupted("nothing was verified").into()),
@@ -155,13 +161,13 @@ fn random_seed() -> anyhow::Result<u64> {
     Ok(u64::from(u32::from_le_bytes(bytes)))
 }
 
-fn how_far(moment: &Moment<'_>) -> String {
+fn how_far(moment: &ChaosProgress<'_>) -> String {
     let writes = counted(moment.writes, "write", "writes");
     let faults = counted(moment.faults as u64, "fault", "faults");
     format!("{writes} acknowledged, {faults}; {}", harmless(moment.what))
 }
 
-fn as_text(report: &Report, style: Style) -> String {
+fn as_text(report: &ChaosReport, style: Style) -> String {
     let seconds = report.duration_ms as f64 / 1000.0;
     let operations = &report.operations;
     let mut lines = vec![
@@ -189,17 +195,17 @@ fn as_text(report: &Report, style: Style) -> String {
     lines.iter().map(|line| format!("{line}\n")).collect()
 }
 
-fn faults_as_text(report: &Report) -> String {
+fn faults_as_text(report: &ChaosReport) -> String {
     let of = |kind| report.faults.iter().filter(|fault| fault.kind == kind).count() as u64;
     let mut waits: Vec<u64> = report.faults.iter().map(|fault| fault.served_after_ms).collect();
     waits.sort_unstable();
     let (median, longest) = (waits.get(waits.len() / 2), waits.last());
     format!(
         "{} ({} processes), {}, {}; {}; served again after {} ms at the median, {} ms at most",
-        counted(of(FaultKind::Kill), "kill", "kills"),
+        counted(of(ChaosFaultKind::Kill), "kill", "kills"),
         report.kills,
-        counted(of(FaultKind::Pause), "pause", "pauses"),
-        counted(of(FaultKind::Partition), "partition", "partitions"),
+        counted(of(ChaosFaultKind::Pause), "pause", "pauses"),
+        counted(of(ChaosFaultKind::Partition), "partition", "partitions"),
         counted(report.leader_changes, "change of the leader", "changes of the leader"),
         thousands(median.copied().unwrap_or(0)),
         thousands(longest.copied().unwrap_or(0)),

@@ -1,6 +1,6 @@
 //! The exit codes of the commands that talk to a cluster.
 
-use crate::client::{CallFailure, Effect, Problem};
+use crate::client::{CallFailure, ReportedEffect, ReportedProblem};
 
 use super::interrupt::{INTERRUPTED, Interrupted};
 use super::{BAD_INPUT, FAILED, pipe};
@@ -42,18 +42,18 @@ pub(super) fn code_of(error: &anyhow::Error) -> u8 {
     }
 }
 
-fn code_of_problem(problem: &Problem) -> u8 {
+fn code_of_problem(problem: &ReportedProblem) -> u8 {
     match (problem.status, problem.outcome) {
         // The cluster would refuse the same change again.
-        (_, Effect::NotApplied) if problem.code == "bad_change" => BAD_INPUT,
+        (_, ReportedEffect::NotApplied) if problem.code == "bad_change" => BAD_INPUT,
         // An answer without a code does not come from a node, and says nothing about a key.
         (404 | 412, _) if !problem.code.is_empty() => FAILED,
         // Another change is in progress, or a former leader has refused: a later attempt may succeed.
-        (409 | 429, Effect::NotApplied) => UNAVAILABLE,
+        (409 | 429, ReportedEffect::NotApplied) => UNAVAILABLE,
         // A status of success here comes from another program, which is not a node.
-        (200..=299 | 400..=499 | 501, Effect::NotApplied) => BAD_INPUT,
-        (_, Effect::NotApplied) => UNAVAILABLE,
-        (_, Effect::Unknown) => UNKNOWN,
+        (200..=299 | 400..=499 | 501, ReportedEffect::NotApplied) => BAD_INPUT,
+        (_, ReportedEffect::NotApplied) => UNAVAILABLE,
+        (_, ReportedEffect::Unknown) => UNKNOWN,
     }
 }
 
@@ -61,7 +61,7 @@ fn code_of_problem(problem: &Problem) -> u8 {
 mod tests {
     use super::*;
 
-    fn problem(status: u16, outcome: &str) -> Problem {
+    fn problem(status: u16, outcome: &str) -> ReportedProblem {
         let json = format!(r#"{{"status":{status},"code":"some","outcome":"{outcome}"}}"#);
         serde_json::from_str(&json).expect("a problem")
     }
@@ -81,7 +81,7 @@ mod tests {
         for (status, outcome, code) in cases {
             assert_eq!(code_of_problem(&problem(status, outcome)), code, "{status}");
         }
-        let of_another_program = Problem { code: String::new(), ..problem(404, "not_applied") };
+        let of_another_program = ReportedProblem { code: String::new(), ..problem(404, "not_applied") };
         assert_eq!(code_of_problem(&of_another_program), BAD_INPUT);
     }
 }

@@ -10,11 +10,11 @@ use serde_json::{Value, json};
 
 use super::kv::insert_value;
 use super::text::{Style, counted, harmless, json_text, thousands};
-use super::{FAILED, Format, pipe};
+use super::{FAILED, OutputFormat, pipe};
 use crate::cluster::manifest::Manifest;
 use crate::shell::shell_word;
-use crate::storage::{Inspection, Problem};
-use crate::store::{Condition, Op, StoreCommand};
+use crate::storage::{Inspection, StorageProblem};
+use crate::store::{Condition, StoreCommand, StoreOp};
 
 /// Maximum number of characters of a value in the output for people.
 const VALUE_SHOWN: usize = 60;
@@ -44,8 +44,8 @@ pub(super) struct Args {
     entries: Option<u64>,
 
     /// How to print it.
-    #[arg(long, value_enum, default_value_t = Format::Text)]
-    format: Format,
+    #[arg(long, value_enum, default_value_t = OutputFormat::Text)]
+    format: OutputFormat,
 }
 
 pub(super) fn run(args: &Args) -> anyhow::Result<ExitCode> {
@@ -62,8 +62,8 @@ pub(super) fn run(args: &Args) -> anyhow::Result<ExitCode> {
         &inspection.entries[inspection.entries.len() - count..]
     });
     let text = match args.format {
-        Format::Json => json_text(&as_json(args, &inspection, asked)),
-        Format::Text => as_text(Style::of_stdout(), &inspection, asked),
+        OutputFormat::Json => json_text(&as_json(args, &inspection, asked)),
+        OutputFormat::Text => as_text(Style::of_stdout(), &inspection, asked),
     };
     pipe::to_stdout(&text)?;
     let is_whole = inspection.problems.is_empty() && inspection.survivable.is_empty();
@@ -167,10 +167,10 @@ fn payload_in_words(payload: &Payload) -> String {
         Payload::Noop => "empty, the first of its term".to_owned(),
         Payload::Configuration(configuration) => members(configuration),
         Payload::Command(command) => match StoreCommand::decode(command) {
-            Ok(StoreCommand { op: Op::Put { key, value, condition }, .. }) => {
+            Ok(StoreCommand { op: StoreOp::Put { key, value, condition }, .. }) => {
                 format!("put {}{}: {}", harmless(key), condition_in_words(&condition), bytes_in_words(value))
             }
-            Ok(StoreCommand { op: Op::Delete { key, condition }, .. }) => {
+            Ok(StoreCommand { op: StoreOp::Delete { key, condition }, .. }) => {
                 format!("delete {}{}", harmless(key), condition_in_words(&condition))
             }
             // A later version may have written it.
@@ -263,18 +263,20 @@ fn entry_json(entry: &Entry) -> Value {
             value["bytes"] = json!(command.len());
             value["base64"] = json!(BASE64.encode(command));
             let op = StoreCommand::decode(command).map(|command| command.op);
-            if let Ok(Op::Put { condition, .. } | Op::Delete { condition, .. }) = &op
+            if let Ok(StoreOp::Put { condition, .. } | StoreOp::Delete { condition, .. }) = &op
                 && let words = condition_in_words(condition)
                 && !words.is_empty()
             {
                 value["condition"] = json!(words.trim_start());
             }
             match op {
-                Ok(Op::Put { key, value: bytes, .. }) => {
+                Ok(StoreOp::Put { key, value: bytes, .. }) => {
                     (value["op"], value["key"]) = (json!("put"), json!(key));
                     insert_value(value.as_object_mut().expect("it is an object"), bytes);
                 }
-                Ok(Op::Delete { key, .. }) => (value["op"], value["key"]) = (json!("delete"), json!(key)),
+                Ok(StoreOp::Delete { key, .. }) => {
+                    (value["op"], value["key"]) = (json!("delete"), json!(key))
+                }
                 // A later version may have written it.
                 Err(_) => {}
             }
@@ -295,7 +297,7 @@ fn configuration_json(configuration: &Configuration) -> Value {
     })
 }
 
-fn problem_json(problem: &Problem) -> Value {
+fn problem_json(problem: &StorageProblem) -> Value {
     json!({
         "kind": problem.kind.name(),
         "file": problem.file.display().to_string(),

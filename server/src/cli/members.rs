@@ -5,9 +5,9 @@ use std::time::Duration;
 
 use serde_json::json;
 
-use super::target::{Asked, STATUS_MAX, Target, duration};
+use super::target::{ClusterTarget, STATUS_MAX, TimedTarget, duration};
 use super::text::{harmless, json_text};
-use super::{Format, exit, pipe, runtime};
+use super::{OutputFormat, exit, pipe, runtime};
 use crate::client::CallFailure;
 use crate::client::admin::{Members, MembersChange};
 use crate::client::view::ClusterView;
@@ -39,15 +39,15 @@ pub(super) struct Args {
     learner: Vec<String>,
 
     #[command(flatten)]
-    target: Target,
+    target: ClusterTarget,
 
     /// Give up after this time, for example 60 (seconds), 500ms or 2m. A new voter must first catch up with the log.
     #[arg(long, value_name = "TIME", default_value = "60", value_parser = duration)]
     timeout: Duration,
 
     /// How to print them.
-    #[arg(long, value_enum, default_value_t = Format::Text)]
-    format: Format,
+    #[arg(long, value_enum, default_value_t = OutputFormat::Text)]
+    format: OutputFormat,
 }
 
 /// Transfer the leadership to another node, without waiting for an election timeout.
@@ -64,11 +64,11 @@ pub(super) struct TransferArgs {
     to: Option<String>,
 
     #[command(flatten)]
-    asked: Asked,
+    asked: TimedTarget,
 
     /// How to print the result.
-    #[arg(long, value_enum, default_value_t = Format::Text)]
-    format: Format,
+    #[arg(long, value_enum, default_value_t = OutputFormat::Text)]
+    format: OutputFormat,
 }
 
 /// Make a node take a snapshot, and drop the part of its log that the snapshot covers.
@@ -84,11 +84,11 @@ pub(super) struct SnapshotArgs {
     node: Option<String>,
 
     #[command(flatten)]
-    asked: Asked,
+    asked: TimedTarget,
 
     /// How to print the result.
-    #[arg(long, value_enum, default_value_t = Format::Text)]
-    format: Format,
+    #[arg(long, value_enum, default_value_t = OutputFormat::Text)]
+    format: OutputFormat,
 }
 
 pub(super) fn run(args: &Args) -> anyhow::Result<ExitCode> {
@@ -108,8 +108,8 @@ pub(super) fn transfer(args: &TransferArgs) -> anyhow::Result<ExitCode> {
     let mut client = args.asked.client()?;
     let now = runtime::block_on(async { Ok(client.transfer(args.to.as_deref()).await?) })?;
     exit::print_done(&match args.format {
-        Format::Json => json_text(&now),
-        Format::Text => format!("{} leads in term {}\n", harmless(&now.leader), now.term),
+        OutputFormat::Json => json_text(&now),
+        OutputFormat::Text => format!("{} leads in term {}\n", harmless(&now.leader), now.term),
     })?;
     Ok(ExitCode::SUCCESS)
 }
@@ -129,8 +129,10 @@ pub(super) fn snapshot(args: &SnapshotArgs) -> anyhow::Result<ExitCode> {
         Ok((id, client.snapshot(&url).await?))
     })?;
     exit::print_done(&match args.format {
-        Format::Json => json_text(&json!({ "node": id, "index": snapshot.index, "term": snapshot.term })),
-        Format::Text => {
+        OutputFormat::Json => {
+            json_text(&json!({ "node": id, "index": snapshot.index, "term": snapshot.term }))
+        }
+        OutputFormat::Text => {
             format!(
                 "{} has a snapshot up to entry {}, which is of term {}\n",
                 harmless(&id),
@@ -143,7 +145,7 @@ pub(super) fn snapshot(args: &SnapshotArgs) -> anyhow::Result<ExitCode> {
 }
 
 /// The voters and the learners, as the leader sees them; without a leader, as the node with the longest log does.
-async fn who_belongs(target: &Target) -> anyhow::Result<(Vec<String>, Vec<String>)> {
+async fn who_belongs(target: &ClusterTarget) -> anyhow::Result<(Vec<String>, Vec<String>)> {
     let view = look(target).await?;
     let source = view.leader().or_else(|| view.answers().max_by_key(|status| status.last_index));
     match source {
@@ -156,21 +158,21 @@ async fn who_belongs(target: &Target) -> anyhow::Result<(Vec<String>, Vec<String
     }
 }
 
-async fn look(target: &Target) -> anyhow::Result<ClusterView> {
+async fn look(target: &ClusterTarget) -> anyhow::Result<ClusterView> {
     let http = target.http()?;
     let nodes = target.nodes(&http).await?;
     Ok(ClusterView::of(&http, &nodes, STATUS_MAX).await)
 }
 
 fn print_members(
-    format: Format,
+    format: OutputFormat,
     voters: &[String],
     learners: &[String],
     index: Option<u64>,
 ) -> anyhow::Result<ExitCode> {
     let text = match format {
-        Format::Json => json_text(&json!({ "voters": voters, "learners": learners, "index": index })),
-        Format::Text => {
+        OutputFormat::Json => json_text(&json!({ "voters": voters, "learners": learners, "index": index })),
+        OutputFormat::Text => {
             let listed = |nodes: &[String]| harmless(&nodes.join(", "));
             let learners = if learners.is_empty() { "none".to_owned() } else { listed(learners) };
             let by = index.map_or(String::new(), |index| format!("changed by entry {index} of the log\n"));

@@ -92,7 +92,7 @@ enum Subcommands {
 
 /// How results are printed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
-enum Format {
+enum OutputFormat {
     /// For people.
     Text,
     /// For programs: JSON. Later versions keep its form.

@@ -12,7 +12,7 @@ use mini_raft_core::raft::{Breaks, Rule};
 use mini_raft_core::swarm::{Finding, draw_without, minimize, unmask};
 use serde_json::{Value, json};
 
-use super::{FAILED, Format, pipe, progress, rules};
+use super::{FAILED, OutputFormat, pipe, progress, rules};
 
 /// Maximum number of runs for finding the smallest scenario of one rule.
 const MINIMIZE_RUNS_MAX: u64 = 1_500;
@@ -51,8 +51,8 @@ pub(super) struct Args {
     output: Option<PathBuf>,
 
     /// How to print what was found; as text it is a table in Markdown.
-    #[arg(long, value_enum, default_value_t = Format::Text)]
-    format: Format,
+    #[arg(long, value_enum, default_value_t = OutputFormat::Text)]
+    format: OutputFormat,
 }
 
 /// The failure that was found without a rule.
@@ -72,8 +72,8 @@ pub(super) fn run(args: &Args) -> anyhow::Result<ExitCode> {
     let found = find_all(&rules, args.seeds, jobs, |done| bar.set_position(done))?;
     bar.finish_and_clear();
     let text = match args.format {
-        Format::Text => as_markdown(&rules, &found, args.seeds),
-        Format::Json => as_json(&rules, &found),
+        OutputFormat::Text => as_markdown(&rules, &found, args.seeds),
+        OutputFormat::Json => as_json(&rules, &found),
     };
     match &args.output {
         Some(file) => std::fs::write(file, text)

@@ -13,7 +13,7 @@ const PATIENCE: Duration = Duration::from_secs(1);
 const EVENTS_A_LOOK: u32 = 4_096;
 
 /// The progress of a simulated run.
-pub(super) struct Progress {
+pub(super) struct RunProgress {
     until: Micros,
     started_at: Instant,
     events: u32,
@@ -21,11 +21,11 @@ pub(super) struct Progress {
     bar: Option<ProgressBar>,
 }
 
-impl Progress {
+impl RunProgress {
     /// Creates the progress of a run that ends at `until`.
-    pub(super) fn new(until: Micros) -> Progress {
+    pub(super) fn new(until: Micros) -> RunProgress {
         let bar = stderr().is_terminal().then(ProgressBar::hidden);
-        Progress { until, started_at: Instant::now(), events: 0, bar }
+        RunProgress { until, started_at: Instant::now(), events: 0, bar }
     }
 
     /// Notes that the run has reached this moment.

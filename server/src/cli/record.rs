@@ -13,9 +13,9 @@ use serde_json::json;
 use tokio::sync::watch;
 
 use super::interrupt::interrupted;
-use super::target::{Target, duration};
+use super::target::{ClusterTarget, duration};
 use super::text::{counted, harmless, json_line};
-use super::{Format, pipe, progress, runtime};
+use super::{OutputFormat, pipe, progress, runtime};
 use crate::client::CallFailure;
 use crate::cluster::private;
 use crate::recording::{Count, Gathering, gather, write};
@@ -37,7 +37,7 @@ Exit status:
   3  no node sent its events")]
 pub(super) struct Args {
     #[command(flatten)]
-    target: Target,
+    target: ClusterTarget,
 
     /// How long to record, for example 10 (seconds), 500ms or 2m [default: until Ctrl-C].
     #[arg(long = "for", value_name = "TIME", value_parser = duration)]
@@ -49,8 +49,8 @@ pub(super) struct Args {
 
     /// How to print the summary at the end. Text goes to standard error. JSON goes to standard output, or to standard
     /// error if the record is on standard output.
-    #[arg(long, value_enum, default_value_t = Format::Text)]
-    format: Format,
+    #[arg(long, value_enum, default_value_t = OutputFormat::Text)]
+    format: OutputFormat,
 }
 
 pub(super) fn run(args: &Args) -> anyhow::Result<ExitCode> {
@@ -64,7 +64,7 @@ pub(super) fn run(args: &Args) -> anyhow::Result<ExitCode> {
     let gathering = runtime::block_on(record(args))?;
     let silent: Vec<(String, String)> =
         gathering.silent().map(|(node, why)| (node.id.to_string(), why.to_owned())).collect();
-    if args.format == Format::Text {
+    if args.format == OutputFormat::Text {
         for (node, why) in &silent {
             pipe::to_stderr(&format!("note: {} sent no events: {}\n", harmless(node), harmless(why)))?;
         }
@@ -76,13 +76,13 @@ pub(super) fn run(args: &Args) -> anyhow::Result<ExitCode> {
     let summary =
         write(gathering, BufWriter::new(out)).with_context(|| format!("cannot write to {}", args.output))?;
     match args.format {
-        Format::Text => pipe::to_stderr(&format!(
+        OutputFormat::Text => pipe::to_stderr(&format!(
             "recorded {} of {}{}\n",
             counted(summary.events, "line", "lines"),
             counted(summary.nodes, "node", "nodes"),
             if silent.is_empty() { String::new() } else { format!(", {} silent", silent.len()) },
         ))?,
-        Format::Json => {
+        OutputFormat::Json => {
             let silent: BTreeMap<String, String> = silent.into_iter().collect();
             let told = json!({ "lines": summary.events, "nodes": summary.nodes, "silent": silent });
             let tell = if args.output == "-" { pipe::to_stderr } else { pipe::to_stdout };

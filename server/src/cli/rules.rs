@@ -7,7 +7,7 @@ use mini_raft_core::raft::{Breaks, Rule};
 use serde_json::json;
 
 use super::text::{Style, pad};
-use super::{Format, pipe};
+use super::{OutputFormat, pipe};
 
 /// List the rules of Raft that a scenario can leave out.
 ///
@@ -23,14 +23,14 @@ Exit status:
   2  the command line is wrong")]
 pub(super) struct Args {
     /// How to print them.
-    #[arg(long, value_enum, default_value_t = Format::Text)]
-    format: Format,
+    #[arg(long, value_enum, default_value_t = OutputFormat::Text)]
+    format: OutputFormat,
 }
 
 pub(super) fn run(args: &Args) -> anyhow::Result<ExitCode> {
     let text = match args.format {
-        Format::Json => as_json(),
-        Format::Text => as_text(Style::of_stdout()),
+        OutputFormat::Json => as_json(),
+        OutputFormat::Text => as_text(Style::of_stdout()),
     };
     pipe::to_stdout(&text)?;
     Ok(ExitCode::SUCCESS)

@@ -13,9 +13,9 @@ use mini_raft_core::text::escaped_json;
 use mini_raft_core::time::Micros;
 use mini_raft_core::trace::{Summary, TraceWriter};
 
-use super::progress::Progress;
+use super::progress::RunProgress;
 use super::text::{Style, counted, hang, harmless, pad, width_of_stderr, width_of_stdout, wrap};
-use super::{FAILED, Format, input, pipe};
+use super::{FAILED, OutputFormat, input, pipe};
 
 /// Run a scenario in the simulator.
 ///
@@ -53,8 +53,8 @@ pub(super) struct Args {
     trace: Option<String>,
 
     /// How to print the report.
-    #[arg(long, value_enum, default_value_t = Format::Text)]
-    format: Format,
+    #[arg(long, value_enum, default_value_t = OutputFormat::Text)]
+    format: OutputFormat,
 
     /// List the built-in scenarios and do nothing else.
     #[arg(long)]
@@ -85,11 +85,11 @@ pub(super) fn run(args: &Args) -> anyhow::Result<ExitCode> {
     let (report, summary) = simulate(&scenario, args.trace.as_deref())?;
     let trace_on_stdout = args.trace.as_deref() == Some("-");
     let text = match args.format {
-        Format::Json => escaped_json(&(report.to_json(&scenario, summary) + "\n")),
-        Format::Text if trace_on_stdout => {
+        OutputFormat::Json => escaped_json(&(report.to_json(&scenario, summary) + "\n")),
+        OutputFormat::Text if trace_on_stdout => {
             as_text(&scenario, &report, summary, Style::of_stderr(), width_of_stderr())
         }
-        Format::Text => as_text(&scenario, &report, summary, Style::of_stdout(), width_of_stdout()),
+        OutputFormat::Text => as_text(&scenario, &report, summary, Style::of_stdout(), width_of_stdout()),
     };
     match trace_on_stdout {
         true => pipe::to_stderr(&text)?,
@@ -115,7 +115,7 @@ fn until(text: &str) -> anyhow::Result<Micros> {
 /// Plays the scenario. Hashes every line of its trace, and writes the lines to `trace` if that is given.
 fn simulate(scenario: &Scenario, trace: Option<&str>) -> anyhow::Result<(Report, Summary)> {
     let mut file = trace.map(Destination::open).transpose()?;
-    let mut progress = Progress::new(scenario.until);
+    let mut progress = RunProgress::new(scenario.until);
     let mut lines = String::new();
     let mut writer = TraceWriter::start(scenario, &mut lines);
     let mut failure = None;

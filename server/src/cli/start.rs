@@ -9,10 +9,10 @@ use serde_json::json;
 
 use super::target::{DIR, dir_argument, duration};
 use super::text::{Style, harmless, harmless_lines, json_text};
-use super::{FAILED, Format, complaint, pipe, progress, runtime};
-use crate::client::PeerUrl;
-use crate::cluster::{Cluster, Shape, Started, TOKEN_FLAG, flags_must_be_right, token_flag};
-use crate::storage::{Inspection, Problem, ProblemKind};
+use super::{FAILED, OutputFormat, complaint, pipe, progress, runtime};
+use crate::client::ReportedPeer;
+use crate::cluster::{ClusterShape, LocalCluster, Started, TOKEN_FLAG, flags_must_be_right, token_flag};
+use crate::storage::{Inspection, ProblemKind, StorageProblem};
 
 /// Start a cluster of processes on this machine.
 ///
@@ -62,8 +62,8 @@ pub(super) struct StartArgs {
     timeout: Duration,
 
     /// How to print the result.
-    #[arg(long, value_enum, default_value_t = Format::Text)]
-    format: Format,
+    #[arg(long, value_enum, default_value_t = OutputFormat::Text)]
+    format: OutputFormat,
 
     /// More flags of `mini-raft node`, for every node. Later starts use them again, until you give other flags. The
     /// token stays even then, and --enable-chaos applies to this start only.
@@ -95,8 +95,8 @@ pub(super) struct StopArgs {
     timeout: Duration,
 
     /// How to print the result.
-    #[arg(long, value_enum, default_value_t = Format::Text)]
-    format: Format,
+    #[arg(long, value_enum, default_value_t = OutputFormat::Text)]
+    format: OutputFormat,
 }
 
 pub(super) fn start(args: &StartArgs) -> anyhow::Result<ExitCode> {
@@ -129,8 +129,8 @@ fn try_to_start(args: &StartArgs) -> anyhow::Result<()> {
         !(args.no_client_token && names_token),
         "--no-client-token and {TOKEN_FLAG} contradict each other"
     );
-    let shape = Shape { nodes: args.nodes, base_port: args.base_port, flags: args.flags.clone() };
-    let mut cluster = Cluster::open_or_create(&args.dir, &shape, &this_program()?)?;
+    let shape = ClusterShape { nodes: args.nodes, base_port: args.base_port, flags: args.flags.clone() };
+    let mut cluster = LocalCluster::open_or_create(&args.dir, &shape, &this_program()?)?;
     if args.no_client_token {
         cluster.ask_for_no_token()?;
     }
@@ -147,17 +147,18 @@ fn try_to_start(args: &StartArgs) -> anyhow::Result<()> {
     bar.finish_and_clear();
     let started = started.map_err(|error| with_what_not_to_do(error, &cluster))?;
     pipe::to_stdout(&match args.format {
-        Format::Json => started_as_json(&cluster, &started),
-        Format::Text => started_as_text(&cluster, &started, &args.dir, Style::of_stdout()),
+        OutputFormat::Json => started_as_json(&cluster, &started),
+        OutputFormat::Text => started_as_text(&cluster, &started, &args.dir, Style::of_stdout()),
     })?;
-    let is_old = |node: &PeerUrl| !started.started.contains(&node.id);
+    let is_old = |node: &ReportedPeer| !started.started.contains(&node.id);
     if has_new_flags && cluster.nodes().iter().any(is_old) {
         let stop = format!("mini-raft stop{}", dir_argument(&args.dir));
         pipe::to_stderr(&format!(
             "note: nodes that ran already keep their old flags: run `{stop}`, then start the cluster again\n"
         ))?;
     }
-    let lost_disk = started.view.answers().filter(|status| status.forgetful && args.format == Format::Text);
+    let lost_disk =
+        started.view.answers().filter(|status| status.forgetful && args.format == OutputFormat::Text);
     for id in lost_disk.map(|status| harmless(&status.id)) {
         let admit = format!("mini-raft members --add {id}{}", dir_argument(&args.dir));
         pipe::to_stderr(&format!(
@@ -165,7 +166,7 @@ fn try_to_start(args: &StartArgs) -> anyhow::Result<()> {
         ))?;
     }
     // A program finds the failed nodes in the JSON result.
-    for failed in started.failed.iter().filter(|_| args.format == Format::Text) {
+    for failed in started.failed.iter().filter(|_| args.format == OutputFormat::Text) {
         pipe::to_stderr(&format!("warning: {} is left out: {}\n", failed.id, harmless_lines(&failed.why)))?;
     }
     Ok(())
@@ -173,10 +174,11 @@ fn try_to_start(args: &StartArgs) -> anyhow::Result<()> {
 
 /// Adds a warning to the error if half of the nodes or more have damaged data. The error of each damaged node advises
 /// the user to empty its directory, which is wrong if the other nodes are not a majority.
-fn with_what_not_to_do(error: anyhow::Error, cluster: &Cluster) -> anyhow::Error {
+fn with_what_not_to_do(error: anyhow::Error, cluster: &LocalCluster) -> anyhow::Error {
     let nodes = cluster.nodes();
-    let is_lost = |problem: &Problem| matches!(problem.kind, ProblemKind::Damaged | ProblemKind::Missing);
-    let is_damaged = |node: &&PeerUrl| {
+    let is_lost =
+        |problem: &StorageProblem| matches!(problem.kind, ProblemKind::Damaged | ProblemKind::Missing);
+    let is_damaged = |node: &&ReportedPeer| {
         Inspection::of(&cluster.data_of(&node.id)).is_ok_and(|found| found.problems.iter().any(is_lost))
     };
     let damaged = nodes.iter().filter(is_damaged).count();
@@ -193,7 +195,7 @@ fn with_what_not_to_do(error: anyhow::Error, cluster: &Cluster) -> anyhow::Error
     )
 }
 
-fn started_as_json(cluster: &Cluster, started: &Started) -> String {
+fn started_as_json(cluster: &LocalCluster, started: &Started) -> String {
     json_text(&json!({
         "dir": cluster.dir(),
         "leader": started.view.leader().map(|leader| &leader.id),
@@ -204,7 +206,7 @@ fn started_as_json(cluster: &Cluster, started: &Started) -> String {
     }))
 }
 
-fn started_as_text(cluster: &Cluster, started: &Started, dir: &Path, style: Style) -> String {
+fn started_as_text(cluster: &LocalCluster, started: &Started, dir: &Path, style: Style) -> String {
     let mut text = String::new();
     for node in cluster.nodes() {
         let is_new = started.started.contains(&node.id);
@@ -229,18 +231,18 @@ fn started_as_text(cluster: &Cluster, started: &Started, dir: &Path, style: Styl
 }
 
 fn try_to_stop(args: &StopArgs) -> anyhow::Result<()> {
-    let mut cluster = Cluster::open(&args.dir, &this_program()?)?;
+    let mut cluster = LocalCluster::open(&args.dir, &this_program()?)?;
     let bar = progress::of_waiting("stopping");
     let stopped = runtime::block_on(cluster.stop(args.timeout));
     bar.finish_and_clear();
     let stopped = stopped?;
     pipe::to_stdout(&match args.format {
-        Format::Json => json_text(&json!({
+        OutputFormat::Json => json_text(&json!({
             "stopped": stopped.stopped,
             "killed": stopped.killed,
             "not_running": stopped.not_running,
         })),
-        Format::Text => {
+        OutputFormat::Text => {
             let lines = [
                 ("stopped", &stopped.stopped),
                 ("did not end when asked, killed", &stopped.killed),

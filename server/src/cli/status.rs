@@ -9,11 +9,11 @@ use std::time::Duration;
 use serde_json::{Value, json};
 
 use super::access::Access;
-use super::target::{STATUS_MAX, Target, duration};
+use super::target::{ClusterTarget, STATUS_MAX, duration};
 use super::text::{Style, harmless, json_text, width_of_stdout};
-use super::{FAILED, Format, pipe, runtime};
-use crate::client::view::{ClusterView, Health, Membership, NodeView};
-use crate::client::{NodeUrl, Request};
+use super::{FAILED, OutputFormat, pipe, runtime};
+use crate::client::view::{ClusterHealth, ClusterView, Membership, NodeAnswer};
+use crate::client::{ApiRequest, NodeUrl};
 
 /// Show the state of every node of a cluster.
 ///
@@ -32,11 +32,11 @@ Exit status:
   3  no node at --url answers")]
 pub(super) struct Args {
     #[command(flatten)]
-    target: Target,
+    target: ClusterTarget,
 
     /// How to print it.
-    #[arg(long, value_enum, default_value_t = Format::Text)]
-    format: Format,
+    #[arg(long, value_enum, default_value_t = OutputFormat::Text)]
+    format: OutputFormat,
 }
 
 /// Check whether a node is alive, for example as the health check of a container.
@@ -67,8 +67,8 @@ pub(super) struct HealthArgs {
     timeout: Duration,
 
     /// How to print it.
-    #[arg(long, value_enum, default_value_t = Format::Text)]
-    format: Format,
+    #[arg(long, value_enum, default_value_t = OutputFormat::Text)]
+    format: OutputFormat,
 }
 
 pub(super) fn run(args: &Args) -> anyhow::Result<ExitCode> {
@@ -78,8 +78,8 @@ pub(super) fn run(args: &Args) -> anyhow::Result<ExitCode> {
         Ok(ClusterView::of(&http, &nodes, STATUS_MAX).await)
     })?;
     pipe::to_stdout(&match args.format {
-        Format::Json => json_text(&as_json(&view, &args.target)),
-        Format::Text => table::as_text(&view, &args.target, Style::of_stdout(), width_of_stdout()),
+        OutputFormat::Json => json_text(&as_json(&view, &args.target)),
+        OutputFormat::Text => table::as_text(&view, &args.target, Style::of_stdout(), width_of_stdout()),
     })?;
     Ok(ExitCode::SUCCESS)
 }
@@ -88,7 +88,7 @@ pub(super) fn health(args: &HealthArgs) -> anyhow::Result<ExitCode> {
     let path = if args.ready { "/readyz" } else { "/livez" };
     let answer = runtime::block_on(async {
         let http = args.access.http(std::slice::from_ref(&args.url), || Ok(None))?;
-        Ok(http.ask(&args.url, &Request::get(path.to_owned()), args.timeout).await)
+        Ok(http.ask(&args.url, &ApiRequest::get(path.to_owned()), args.timeout).await)
     })?;
     let trouble = match answer {
         Ok(reply) if reply.status.is_success() && reply.body.trim_ascii() == b"ok" => None,
@@ -99,11 +99,11 @@ pub(super) fn health(args: &HealthArgs) -> anyhow::Result<ExitCode> {
         Err(why) => Some(why),
     };
     match args.format {
-        Format::Json => {
+        OutputFormat::Json => {
             let value = json!({ "url": args.url, "ok": trouble.is_none(), "why": trouble });
             pipe::to_stdout(&json_text(&value))?;
         }
-        Format::Text => match &trouble {
+        OutputFormat::Text => match &trouble {
             None => pipe::to_stdout("ok\n")?,
             Some(why) => pipe::to_stderr(&format!("error: {}\n", harmless(why)))?,
         },
@@ -117,17 +117,17 @@ fn first_line(body: &[u8]) -> String {
 }
 
 /// The state of a cluster, for programs.
-pub(super) fn as_json(view: &ClusterView, target: &Target) -> Value {
+pub(super) fn as_json(view: &ClusterView, target: &ClusterTarget) -> Value {
     let nodes: Vec<Value> = view.nodes.iter().map(|node| node_as_json(node, view, target)).collect();
     json!({
         "leader": view.leader().map(|leader| &leader.id),
         "term": view.term(),
-        "healthy": view.health() == Health::Healthy,
+        "healthy": view.health() == ClusterHealth::Healthy,
         "nodes": nodes,
     })
 }
 
-fn node_as_json(node: &NodeView, view: &ClusterView, target: &Target) -> Value {
+fn node_as_json(node: &NodeAnswer, view: &ClusterView, target: &ClusterTarget) -> Value {
     let status = node.status.as_ref().ok();
     json!({
         "id": node.node.id,

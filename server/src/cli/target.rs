@@ -10,9 +10,9 @@ use clap::{ArgMatches, FromArgMatches};
 
 use super::access::Access;
 use crate::client::view::nodes_known_to;
-use crate::client::{CallFailure, Client, Http, NodeUrl, PeerUrl};
+use crate::client::{CallFailure, ClusterClient, Http, NodeUrl, ReportedPeer};
 pub(super) use crate::cluster::manifest::USUAL_DIR as DIR;
-use crate::cluster::manifest::{Manifest, Member};
+use crate::cluster::manifest::{Manifest, ManifestNode};
 use crate::shell::shell_word;
 use crate::storage::has_lost_an_earlier_disk;
 
@@ -21,7 +21,7 @@ pub(super) const STATUS_MAX: Duration = Duration::from_secs(1);
 
 /// A cluster on this machine or elsewhere.
 #[derive(Clone, Debug)]
-pub(super) struct Target(TargetArgs);
+pub(super) struct ClusterTarget(TargetArgs);
 
 /// What the command line and the environment say about it.
 #[derive(Clone, Debug, clap::Args)]
@@ -41,16 +41,16 @@ pub(super) struct TargetArgs {
 
 /// The cluster, and how long to wait for it.
 #[derive(Clone, Debug, clap::Args)]
-pub(super) struct Asked {
+pub(super) struct TimedTarget {
     #[command(flatten)]
-    pub(super) target: Target,
+    pub(super) target: ClusterTarget,
 
     /// Give up after this time, for example 5 (seconds), 500ms or 2m.
     #[arg(long, value_name = "TIME", default_value = "5", value_parser = duration)]
     timeout: Duration,
 }
 
-impl clap::Args for Target {
+impl clap::Args for ClusterTarget {
     fn augment_args(command: clap::Command) -> clap::Command {
         TargetArgs::augment_args(command).mut_arg("client_token_file", |token| {
             token.help("The file with the token that the nodes ask for [default: what the cluster in --dir was started with]")
@@ -62,26 +62,26 @@ impl clap::Args for Target {
     }
 }
 
-impl FromArgMatches for Target {
+impl FromArgMatches for ClusterTarget {
     /// A `--dir` on the command line takes precedence over a URL in the environment, and over the
     /// token or login for that URL.
-    fn from_arg_matches(matches: &ArgMatches) -> Result<Target, clap::Error> {
+    fn from_arg_matches(matches: &ArgMatches) -> Result<ClusterTarget, clap::Error> {
         let mut args = TargetArgs::from_arg_matches(matches)?;
         let is_given = |id: &str| matches.value_source(id) == Some(ValueSource::CommandLine);
         if is_given("dir") && !is_given("url") && !args.url.is_empty() {
             args.url.clear();
             args.access.keep_only(is_given);
         }
-        Ok(Target(args))
+        Ok(ClusterTarget(args))
     }
 
     fn update_from_arg_matches(&mut self, matches: &ArgMatches) -> Result<(), clap::Error> {
-        *self = Target::from_arg_matches(matches)?;
+        *self = ClusterTarget::from_arg_matches(matches)?;
         Ok(())
     }
 }
 
-impl Deref for Target {
+impl Deref for ClusterTarget {
     type Target = TargetArgs;
 
     fn deref(&self) -> &TargetArgs {
@@ -89,7 +89,7 @@ impl Deref for Target {
     }
 }
 
-impl Target {
+impl ClusterTarget {
     /// Names the cluster by its URL or directory.
     pub(super) fn name(&self) -> String {
         match self.url.first() {
@@ -118,25 +118,25 @@ impl Target {
     pub(super) fn urls(&self) -> anyhow::Result<Vec<NodeUrl>> {
         if self.url.is_empty() {
             let nodes = self.manifest()?.nodes;
-            Ok(nodes.iter().filter(|member| !member.is_replaced()).map(Member::url).collect())
+            Ok(nodes.iter().filter(|member| !member.is_replaced()).map(ManifestNode::url).collect())
         } else {
             Ok(self.url.clone())
         }
     }
 
     /// Creates a client of the cluster, whose calls take at most `timeout`.
-    pub(super) fn client(&self, timeout: Duration) -> anyhow::Result<Client> {
+    pub(super) fn client(&self, timeout: Duration) -> anyhow::Result<ClusterClient> {
         // After this check, the client below has at least one node to ask.
-        if self.url.is_empty() && !self.manifest()?.nodes.iter().any(Member::is_running) {
+        if self.url.is_empty() && !self.manifest()?.nodes.iter().any(ManifestNode::is_running) {
             let start = format!("`mini-raft start{}`", dir_argument(&self.dir));
             let why = format!("no node of the {} runs: {start} starts it", self.name());
             return Err(CallFailure::Unavailable(why).into());
         }
-        Ok(Client::over(self.http()?, self.urls()?, timeout))
+        Ok(ClusterClient::over(self.http()?, self.urls()?, timeout))
     }
 
     /// All nodes: those in the directory, or those that a node at a given URL knows.
-    pub(super) async fn nodes(&self, http: &Http) -> anyhow::Result<Vec<PeerUrl>> {
+    pub(super) async fn nodes(&self, http: &Http) -> anyhow::Result<Vec<ReportedPeer>> {
         if self.url.is_empty() {
             return Ok(self.manifest()?.urls());
         }
@@ -186,9 +186,9 @@ impl Target {
     }
 }
 
-impl Asked {
+impl TimedTarget {
     /// Creates a client of the cluster.
-    pub(super) fn client(&self) -> anyhow::Result<Client> {
+    pub(super) fn client(&self) -> anyhow::Result<ClusterClient> {
         self.target.client(self.timeout)
     }
 }

@@ -4,10 +4,10 @@
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 
-use super::request::Request;
+use super::request::ApiRequest;
 use super::retry::CallFailure;
 use super::url::NodeUrl;
-use super::{Client, NodeStatus};
+use super::{ClusterClient, NodeStatus};
 
 /// A membership change, which is made as a whole (§6).
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
@@ -34,7 +34,8 @@ pub struct Members {
 
 /// The leader and its term.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Leadership {
+#[serde(expecting = "struct Leadership")]
+pub struct ReportedLeader {
     /// The leader.
     pub leader: String,
     /// Its term.
@@ -43,20 +44,21 @@ pub struct Leadership {
 
 /// The part of the log that a snapshot covers.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Snapshot {
+#[serde(expecting = "struct Snapshot")]
+pub struct ReportedSnapshot {
     /// The index of the last entry that the snapshot covers.
     pub index: u64,
     /// The term of that entry.
     pub term: u64,
 }
 
-impl Client {
+impl ClusterClient {
     /// Returns the status of the first node that answers.
     ///
     /// # Errors
     /// When no node answers.
     pub async fn status(&mut self) -> Result<NodeStatus, CallFailure> {
-        self.call(&Request::get("/v1/status".to_owned())).await?.json()
+        self.call(&ApiRequest::get("/v1/status".to_owned())).await?.json()
     }
 
     /// Changes the members of the cluster.
@@ -64,27 +66,27 @@ impl Client {
     /// # Errors
     /// [`CallFailure`] says whether the request was refused, had no effect, or may have taken effect.
     pub async fn change_members(&mut self, change: &MembersChange) -> Result<Members, CallFailure> {
-        self.call(&Request::post("/v1/members".to_owned(), &json!(change))).await?.json()
+        self.call(&ApiRequest::post("/v1/members".to_owned(), &json!(change))).await?.json()
     }
 
     /// Hands the leadership to this node, or to any that has the whole log.
     ///
     /// # Errors
     /// [`CallFailure`] says whether the request was refused, had no effect, or may have taken effect.
-    pub async fn transfer(&mut self, to: Option<&str>) -> Result<Leadership, CallFailure> {
+    pub async fn transfer(&mut self, to: Option<&str>) -> Result<ReportedLeader, CallFailure> {
         let wish = match to {
             Some(node) => json!({ "to": node }),
             None => json!({}),
         };
-        self.call(&Request::post("/v1/transfer".to_owned(), &wish)).await?.json()
+        self.call(&ApiRequest::post("/v1/transfer".to_owned(), &wish)).await?.json()
     }
 
     /// Makes the node at this URL take a snapshot and drop the part of its log that the snapshot covers.
     ///
     /// # Errors
     /// [`CallFailure`] says whether the request was refused, had no effect, or may have taken effect.
-    pub async fn snapshot(&self, node: &NodeUrl) -> Result<Snapshot, CallFailure> {
-        let mut alone = Client { nodes: vec![node.clone()], at: 0, ..self.clone() };
-        alone.call(&Request::post("/v1/snapshot".to_owned(), &json!({}))).await?.json()
+    pub async fn snapshot(&self, node: &NodeUrl) -> Result<ReportedSnapshot, CallFailure> {
+        let mut alone = ClusterClient { nodes: vec![node.clone()], at: 0, ..self.clone() };
+        alone.call(&ApiRequest::post("/v1/snapshot".to_owned(), &json!({}))).await?.json()
     }
 }

@@ -9,7 +9,7 @@ use hyper::body::Incoming;
 use tokio::time::timeout;
 
 use super::http::{Http, Silence};
-use super::request::{Request, percent_encoded};
+use super::request::{ApiRequest, percent_encoded};
 use super::url::NodeUrl;
 
 /// Timeout for the beginning of a node's answer.
@@ -22,7 +22,7 @@ const LINE_BYTES_MAX: usize = 64 << 20;
 
 /// An open feed of a node.
 #[derive(Debug)]
-pub struct Feed {
+pub struct FeedSubscription {
     body: Incoming,
     waiting: BytesMut,
     /// The length of the part of `waiting` that is known to contain no line break.
@@ -65,22 +65,26 @@ struct StreamEvent {
     data: String,
 }
 
-impl Feed {
+impl FeedSubscription {
     /// Follows this node. The feed continues after the event with the id `from`, or begins with the node's first event
     /// if `from` is `start`. Without `from`, it begins with a view of the node's current state.
     ///
     /// # Errors
     /// Says why there is no feed.
-    pub async fn open(http: &Http, node: &NodeUrl, from: Option<&str>) -> Result<Feed, NoFeed> {
-        Feed::open_at(http, node, "/v1/events", from).await
+    pub async fn open(http: &Http, node: &NodeUrl, from: Option<&str>) -> Result<FeedSubscription, NoFeed> {
+        FeedSubscription::open_at(http, node, "/v1/events", from).await
     }
 
     /// Follows the whole cluster through this node. Each [`FeedItem::Line`] contains several lines.
     ///
     /// # Errors
     /// Says why there is no feed.
-    pub async fn open_cluster(http: &Http, node: &NodeUrl, from: Option<&str>) -> Result<Feed, NoFeed> {
-        Feed::open_at(http, node, "/v1/cluster/events", from).await
+    pub async fn open_cluster(
+        http: &Http,
+        node: &NodeUrl,
+        from: Option<&str>,
+    ) -> Result<FeedSubscription, NoFeed> {
+        FeedSubscription::open_at(http, node, "/v1/cluster/events", from).await
     }
 
     /// Watches the changes of all keys that begin with `prefix`. The stream continues after the event with the id
@@ -93,13 +97,13 @@ impl Feed {
         node: &NodeUrl,
         prefix: &str,
         last_event_id: Option<&str>,
-    ) -> Result<Feed, NoFeed> {
-        let request = Request::get(format!("/v1/watch?prefix={}", percent_encoded(prefix)));
+    ) -> Result<FeedSubscription, NoFeed> {
+        let request = ApiRequest::get(format!("/v1/watch?prefix={}", percent_encoded(prefix)));
         let request = match last_event_id {
             Some(id) => request.with("last-event-id", id),
             None => request,
         };
-        Feed::send(http, node, request).await
+        FeedSubscription::send(http, node, request).await
     }
 
     /// The id of the last complete event, with or without data. A stream that is opened again continues after it.
@@ -107,12 +111,17 @@ impl Feed {
         &self.position
     }
 
-    async fn open_at(http: &Http, node: &NodeUrl, path: &str, from: Option<&str>) -> Result<Feed, NoFeed> {
+    async fn open_at(
+        http: &Http,
+        node: &NodeUrl,
+        path: &str,
+        from: Option<&str>,
+    ) -> Result<FeedSubscription, NoFeed> {
         let query = from.map(|from| format!("?from={}", percent_encoded(from))).unwrap_or_default();
-        Feed::send(http, node, Request::get(format!("{path}{query}"))).await
+        FeedSubscription::send(http, node, ApiRequest::get(format!("{path}{query}"))).await
     }
 
-    async fn send(http: &Http, node: &NodeUrl, request: Request) -> Result<Feed, NoFeed> {
+    async fn send(http: &Http, node: &NodeUrl, request: ApiRequest) -> Result<FeedSubscription, NoFeed> {
         let Ok(begun) = timeout(BEGIN_MAX, http.send(node, &request)).await else {
             return Err(NoFeed::Failed(format!("{node} did not begin within {} s", BEGIN_MAX.as_secs())));
         };
@@ -133,7 +142,7 @@ impl Feed {
             }
         }
         let body = response.into_body();
-        Ok(Feed {
+        Ok(FeedSubscription {
             body,
             waiting: BytesMut::new(),
             searched: 0,

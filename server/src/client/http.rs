@@ -13,7 +13,7 @@ use hyper_util::client::legacy::connect::{Connect, HttpConnector};
 use hyper_util::client::legacy::{self, Client};
 use hyper_util::rt::{TokioExecutor, TokioTimer};
 
-use super::request::Request;
+use super::request::ApiRequest;
 use super::tls::{self, Authorities};
 use super::token::Token;
 use super::url::NodeUrl;
@@ -121,14 +121,14 @@ impl Http {
     ///
     /// # Errors
     /// Says why there is no answer `within` this time.
-    pub async fn ask(&self, node: &NodeUrl, request: &Request, within: Duration) -> Result<Reply, String> {
+    pub async fn ask(&self, node: &NodeUrl, request: &ApiRequest, within: Duration) -> Result<Reply, String> {
         self.exchange(node, request, within).await.map_err(|silence| silence.why().to_owned())
     }
 
     pub(super) async fn exchange(
         &self,
         node: &NodeUrl,
-        request: &Request,
+        request: &ApiRequest,
         within: Duration,
     ) -> Result<Reply, Silence> {
         let answer = tokio::time::timeout(within, self.exchange_unbounded(node, request)).await;
@@ -136,7 +136,7 @@ impl Http {
         answer.unwrap_or_else(|_| Err(late()))
     }
 
-    async fn exchange_unbounded(&self, node: &NodeUrl, request: &Request) -> Result<Reply, Silence> {
+    async fn exchange_unbounded(&self, node: &NodeUrl, request: &ApiRequest) -> Result<Reply, Silence> {
         let (head, body) = self.send(node, request).await?.into_parts();
         let broken = |error| Silence::MaybeSent(format!("the answer of {node} broke off: {error}"));
         let body = Limited::new(body, BODY_BYTES_MAX).collect().await.map_err(broken)?.to_bytes();
@@ -148,7 +148,7 @@ impl Http {
     pub(super) async fn send(
         &self,
         node: &NodeUrl,
-        request: &Request,
+        request: &ApiRequest,
     ) -> Result<Response<Incoming>, Silence> {
         let mut message = hyper::Request::builder()
             .method(request.method.clone())

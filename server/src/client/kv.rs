@@ -6,9 +6,9 @@ use hyper::Method;
 use hyper::header::{ETAG, HeaderMap};
 use serde::Deserialize;
 
-use super::Client;
+use super::ClusterClient;
 use super::http::Reply;
-use super::request::{Request, percent_encoded};
+use super::request::{ApiRequest, percent_encoded};
 use super::retry::CallFailure;
 
 /// The error code for a key that does not exist. A 404 without this code does not come from a node.
@@ -16,7 +16,7 @@ const NOT_FOUND: &str = "not_found";
 
 /// Which writes a read may miss.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Consistency {
+pub enum RequestedConsistency {
     /// None: the read sees every write that was complete before the read began.
     Linearizable,
     /// None, as long as the clocks of the nodes run at nearly the same rate. The leader answers
@@ -28,7 +28,7 @@ pub enum Consistency {
 
 /// The condition under which a key is written.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Condition {
+pub enum WriteCondition {
     /// No condition.
     Always,
     /// The key does not exist.
@@ -39,7 +39,7 @@ pub enum Condition {
 
 /// The result of a read.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct KeyValue {
+pub struct FetchedValue {
     /// The value.
     pub value: Bytes,
     /// The ETag, with its quotes: the index of the log entry that wrote the value.
@@ -50,7 +50,7 @@ pub struct KeyValue {
 
 /// The result of a write.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Written {
+pub struct WriteReceipt {
     /// Whether the key did not exist before.
     pub created: bool,
     /// The index of the write's log entry, if the answer contains it.
@@ -72,9 +72,10 @@ pub struct Served {
 
 /// One page of a list of keys, in order.
 #[derive(Clone, Debug, Deserialize)]
-pub struct Page {
+#[serde(expecting = "struct Page")]
+pub struct KeyPage {
     /// The keys of this page.
-    pub items: Vec<Item>,
+    pub items: Vec<KeyItem>,
     /// The cursor for the next page; `None` on the last page.
     #[serde(default)]
     pub next_cursor: Option<String>,
@@ -82,7 +83,8 @@ pub struct Page {
 
 /// A key with its value.
 #[derive(Clone, Debug, Deserialize)]
-pub struct Item {
+#[serde(expecting = "struct Item")]
+pub struct KeyItem {
     /// The key.
     pub key: String,
     /// The value, if it is text.
@@ -96,17 +98,17 @@ pub struct Item {
     pub mod_index: u64,
 }
 
-impl Consistency {
+impl RequestedConsistency {
     fn name(self) -> &'static str {
         match self {
-            Consistency::Linearizable => "linearizable",
-            Consistency::Lease => "lease",
-            Consistency::Stale => "stale",
+            RequestedConsistency::Linearizable => "linearizable",
+            RequestedConsistency::Lease => "lease",
+            RequestedConsistency::Stale => "stale",
         }
     }
 }
 
-impl Item {
+impl KeyItem {
     /// The value as bytes; `None` if the answer contains neither form of it.
     pub fn bytes(&self) -> Option<Vec<u8>> {
         match (&self.value, &self.value_base64) {
@@ -117,7 +119,7 @@ impl Item {
     }
 }
 
-impl Client {
+impl ClusterClient {
     /// Reads a key; `None` if it does not exist.
     ///
     /// # Errors
@@ -125,16 +127,16 @@ impl Client {
     pub async fn get(
         &mut self,
         key: &str,
-        consistency: Consistency,
-    ) -> Result<Option<KeyValue>, CallFailure> {
+        consistency: RequestedConsistency,
+    ) -> Result<Option<FetchedValue>, CallFailure> {
         let path = format!("{}?consistency={}", path_of(key), consistency.name());
-        let reply = match self.call(&Request::get(path)).await {
+        let reply = match self.call(&ApiRequest::get(path)).await {
             Ok(reply) => reply,
             Err(CallFailure::Refused(problem)) if problem.code == NOT_FOUND => return Ok(None),
             Err(failure) => return Err(failure),
         };
         let (etag, served) = (etag(&reply.headers).unwrap_or_default(), Served::of(&reply));
-        Ok(Some(KeyValue { value: reply.body, etag, served }))
+        Ok(Some(FetchedValue { value: reply.body, etag, served }))
     }
 
     /// Writes a key; `None` if the condition is not true.
@@ -145,9 +147,9 @@ impl Client {
         &mut self,
         key: &str,
         value: Bytes,
-        condition: &Condition,
-    ) -> Result<Option<Written>, CallFailure> {
-        let request = condition.on(Request::write(Method::PUT, path_of(key), value));
+        condition: &WriteCondition,
+    ) -> Result<Option<WriteReceipt>, CallFailure> {
+        let request = condition.on(ApiRequest::write(Method::PUT, path_of(key), value));
         self.write(&request, condition).await
     }
 
@@ -155,8 +157,12 @@ impl Client {
     ///
     /// # Errors
     /// [`CallFailure`] says whether the write was refused, had no effect, or may have taken effect.
-    pub async fn delete(&mut self, key: &str, condition: &Condition) -> Result<Option<Written>, CallFailure> {
-        let request = condition.on(Request::write(Method::DELETE, path_of(key), Bytes::new()));
+    pub async fn delete(
+        &mut self,
+        key: &str,
+        condition: &WriteCondition,
+    ) -> Result<Option<WriteReceipt>, CallFailure> {
+        let request = condition.on(ApiRequest::write(Method::DELETE, path_of(key), Bytes::new()));
         match self.write(&request, condition).await {
             Err(CallFailure::Refused(problem)) if problem.code == NOT_FOUND => Ok(None),
             result => result,
@@ -172,40 +178,40 @@ impl Client {
         prefix: &str,
         limit: u64,
         cursor: Option<&str>,
-    ) -> Result<Page, CallFailure> {
-        self.list_with(prefix, limit, cursor, Consistency::Linearizable).await
+    ) -> Result<KeyPage, CallFailure> {
+        self.list_with(prefix, limit, cursor, RequestedConsistency::Linearizable).await
     }
 
-    /// Like [`Client::list`], with another consistency.
+    /// Like [`ClusterClient::list`], with another consistency.
     ///
     /// # Errors
-    /// Like [`Client::list`].
+    /// Like [`ClusterClient::list`].
     pub async fn list_with(
         &mut self,
         prefix: &str,
         limit: u64,
         cursor: Option<&str>,
-        consistency: Consistency,
-    ) -> Result<Page, CallFailure> {
+        consistency: RequestedConsistency,
+    ) -> Result<KeyPage, CallFailure> {
         let mut path = format!("/v1/kv?limit={limit}&prefix={}", percent_encoded(prefix));
-        if consistency != Consistency::Linearizable {
+        if consistency != RequestedConsistency::Linearizable {
             path.push_str(&format!("&consistency={}", consistency.name()));
         }
         if let Some(cursor) = cursor {
             path.push_str(&format!("&cursor={}", percent_encoded(cursor)));
         }
-        self.call(&Request::get(path)).await?.json()
+        self.call(&ApiRequest::get(path)).await?.json()
     }
 
     async fn write(
         &mut self,
-        request: &Request,
-        condition: &Condition,
-    ) -> Result<Option<Written>, CallFailure> {
+        request: &ApiRequest,
+        condition: &WriteCondition,
+    ) -> Result<Option<WriteReceipt>, CallFailure> {
         match self.call(request).await {
-            Ok(reply) => Ok(Some(Written::of(&reply))),
+            Ok(reply) => Ok(Some(WriteReceipt::of(&reply))),
             Err(CallFailure::Refused(problem))
-                if problem.status == 412 && *condition != Condition::Always =>
+                if problem.status == 412 && *condition != WriteCondition::Always =>
             {
                 Ok(None)
             }
@@ -214,28 +220,32 @@ impl Client {
     }
 }
 
-impl Condition {
+impl WriteCondition {
     /// Adds this condition to a request.
-    pub(crate) fn on(&self, request: Request) -> Request {
+    pub(crate) fn on(&self, request: ApiRequest) -> ApiRequest {
         match self {
-            Condition::Always => request,
-            Condition::Absent => request.with("if-none-match", "*"),
-            Condition::Unchanged(etag) => request.with("if-match", etag.as_str()),
+            WriteCondition::Always => request,
+            WriteCondition::Absent => request.with("if-none-match", "*"),
+            WriteCondition::Unchanged(etag) => request.with("if-match", etag.as_str()),
         }
     }
 }
 
-impl KeyValue {
+impl FetchedValue {
     /// The index of the log entry that wrote the value, if the ETag contains it.
     pub fn mod_index(&self) -> Option<u64> {
         index_of(&self.etag)
     }
 }
 
-impl Written {
-    fn of(reply: &Reply) -> Written {
+impl WriteReceipt {
+    fn of(reply: &Reply) -> WriteReceipt {
         let mod_index = etag(&reply.headers).and_then(|tag| index_of(&tag));
-        Written { created: reply.status == hyper::StatusCode::CREATED, mod_index, served: Served::of(reply) }
+        WriteReceipt {
+            created: reply.status == hyper::StatusCode::CREATED,
+            mod_index,
+            served: Served::of(reply),
+        }
     }
 }
 

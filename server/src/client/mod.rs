@@ -1,10 +1,10 @@
 //! A client of a cluster: finds the leader, retries only what is safe.
 //!
-//! A [`Client`] knows the URLs of some nodes and asks one of them. It learns from the answers who leads (a redirect, or
-//! a problem that names the leader), and retries until it has an answer or its time is over. Each [`Request`] says when
-//! it may be retried: a read always; a write with an idempotency key always, because the cluster applies it only once;
-//! any other write only if the failed attempt certainly had no effect. When the client gives up, [`CallFailure`] says
-//! whether the request certainly had no effect, or may have had one.
+//! A [`ClusterClient`] knows the URLs of some nodes and asks one of them. It learns from the answers who leads (a
+//! redirect, or a problem that names the leader), and retries until it has an answer or its time is over. Each
+//! [`ApiRequest`] says when it may be retried: a read always; a write with an idempotency key always, because the
+//! cluster applies it only once; any other write only if the failed attempt certainly had no effect. When the client
+//! gives up, [`CallFailure`] says whether the request certainly had no effect, or may have had one.
 //!
 //! [`Http`] sends every request of this program's clients, adds the cluster's token to it, and checks the certificate
 //! of a proxy. [`kv`] has the operations on keys, [`admin`] those on the cluster, [`view`] asks all nodes for their
@@ -29,17 +29,17 @@ use std::time::Duration;
 
 pub use http::{Http, Reply};
 pub(crate) use http::{connections, innermost};
-pub use problem::{Effect, Problem};
-pub use request::{Repeat, Request};
+pub use problem::{ReportedEffect, ReportedProblem};
+pub use request::{ApiRequest, Repeat};
 pub use retry::{CallFailure, REPEAT_SPAN};
-pub use status::{Counters, Loading, NodeStatus, PeerUrl, Progress};
+pub use status::{NodeStatus, ReportedCounters, ReportedLoading, ReportedPeer, ReportedProgress};
 pub use tls::{Authorities, NoAuthorities};
 pub use token::{NotAToken, Token};
 pub use url::{NodeUrl, NotAUrl};
 
 /// Asks a cluster, one request after another. Clones share their connections.
 #[derive(Clone, Debug)]
-pub struct Client {
+pub struct ClusterClient {
     http: Http,
     nodes: Vec<NodeUrl>,
     /// The index in `nodes` of the node to ask next: the leader, as far as this client knows.
@@ -47,27 +47,27 @@ pub struct Client {
     timeout: Duration,
 }
 
-impl Client {
+impl ClusterClient {
     /// Creates a client of the cluster with nodes at these URLs. A call takes at most `timeout`, with all its attempts.
     ///
     /// # Panics
     /// If `nodes` is empty.
-    pub fn new(nodes: Vec<NodeUrl>, timeout: Duration) -> Client {
-        Client::over(Http::new(), nodes, timeout)
+    pub fn new(nodes: Vec<NodeUrl>, timeout: Duration) -> ClusterClient {
+        ClusterClient::over(Http::new(), nodes, timeout)
     }
 
-    /// Like [`new`](Client::new), with these connections.
+    /// Like [`new`](ClusterClient::new), with these connections.
     ///
     /// # Panics
     /// If `nodes` is empty.
-    pub fn over(http: Http, nodes: Vec<NodeUrl>, timeout: Duration) -> Client {
+    pub fn over(http: Http, nodes: Vec<NodeUrl>, timeout: Duration) -> ClusterClient {
         assert!(!nodes.is_empty(), "a client has no node to ask");
-        Client { http, nodes, at: 0, timeout }
+        ClusterClient { http, nodes, at: 0, timeout }
     }
 
     /// Returns a client of the same cluster that opens its own connections.
-    pub fn anew(&self) -> Client {
-        Client { http: self.http.anew(), ..self.clone() }
+    pub fn anew(&self) -> ClusterClient {
+        ClusterClient { http: self.http.anew(), ..self.clone() }
     }
 
     /// The nodes that this client knows: those that it was created with, and leaders that answers have named.

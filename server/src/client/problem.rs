@@ -8,7 +8,7 @@ use super::url::NodeUrl;
 
 /// An answer that is an error: `application/problem+json` (RFC 9457) with the fields of this project.
 #[derive(Clone, Debug, Serialize, Deserialize)]
-pub struct Problem {
+pub struct ReportedProblem {
     /// The HTTP status.
     #[serde(default)]
     pub status: u16,
@@ -23,7 +23,7 @@ pub struct Problem {
     pub detail: String,
     /// Whether the request may have taken effect.
     #[serde(default)]
-    pub outcome: Effect,
+    pub outcome: ReportedEffect,
     /// The node that answered.
     #[serde(default)]
     pub node: Option<String>,
@@ -44,7 +44,7 @@ pub struct Problem {
 /// Whether a request that failed had an effect.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub enum Effect {
+pub enum ReportedEffect {
     /// The request certainly had no effect, and never will.
     NotApplied,
     /// The request may have taken effect, or may still do so.
@@ -52,23 +52,24 @@ pub enum Effect {
     Unknown,
 }
 
-impl Problem {
+impl ReportedProblem {
     /// Reads an answer with an error status. An answer without a problem document comes from a proxy, or from a
     /// program that is not a node.
-    pub(super) fn of(reply: &Reply) -> Problem {
-        let document = serde_json::from_slice(&reply.body).ok().filter(|it: &Problem| !it.code.is_empty());
-        let mut problem = document.unwrap_or_else(|| Problem::of_a_stranger(reply.status));
+    pub(super) fn of(reply: &Reply) -> ReportedProblem {
+        let document =
+            serde_json::from_slice(&reply.body).ok().filter(|it: &ReportedProblem| !it.code.is_empty());
+        let mut problem = document.unwrap_or_else(|| ReportedProblem::of_a_stranger(reply.status));
         problem.status = reply.status.as_u16();
         problem
     }
 
     /// Creates the problem for an answer that did not come from a node.
-    pub(super) fn of_a_stranger(status: StatusCode) -> Problem {
+    pub(super) fn of_a_stranger(status: StatusCode) -> ReportedProblem {
         // A status of success, or of a server error, may come from a proxy that hides a node's answer.
         let may_be_done =
             status.is_success() || status.is_server_error() && status != StatusCode::NOT_IMPLEMENTED;
-        let outcome = if may_be_done { Effect::Unknown } else { Effect::NotApplied };
-        Problem {
+        let outcome = if may_be_done { ReportedEffect::Unknown } else { ReportedEffect::NotApplied };
+        ReportedProblem {
             status: status.as_u16(),
             code: String::new(),
             title: status.canonical_reason().unwrap_or("unknown status").to_owned(),
@@ -85,7 +86,7 @@ impl Problem {
     }
 
     /// Adds the address to an answer that did not come from a node, and so names none.
-    pub(super) fn at_address(mut self, address: &NodeUrl) -> Problem {
+    pub(super) fn at_address(mut self, address: &NodeUrl) -> ReportedProblem {
         if self.code.is_empty() {
             self.detail = format!("{address}: {}", self.detail);
         }

@@ -10,7 +10,7 @@ use crate::platform;
 
 /// A request that any node of the cluster may receive.
 #[derive(Clone, Debug)]
-pub struct Request {
+pub struct ApiRequest {
     /// The HTTP method.
     pub method: Method,
     /// The path and the query, each part percent-encoded.
@@ -34,28 +34,34 @@ pub enum Repeat {
     IfNotApplied,
 }
 
-impl Request {
+impl ApiRequest {
     /// Creates a read.
-    pub fn get(path: String) -> Request {
-        Request { method: Method::GET, path, headers: Vec::new(), body: Bytes::new(), repeat: Repeat::Read }
+    pub fn get(path: String) -> ApiRequest {
+        ApiRequest {
+            method: Method::GET,
+            path,
+            headers: Vec::new(),
+            body: Bytes::new(),
+            repeat: Repeat::Read,
+        }
     }
 
     /// Creates a write with a new idempotency key.
-    pub fn write(method: Method, path: String, body: Bytes) -> Request {
+    pub fn write(method: Method, path: String, body: Bytes) -> ApiRequest {
         let headers = vec![("idempotency-key", random_key())];
-        Request { method, path, headers, body, repeat: Repeat::Keyed }
+        ApiRequest { method, path, headers, body, repeat: Repeat::Keyed }
     }
 
     /// Creates a write without an idempotency key. It is retried only if the previous attempt certainly had no effect.
-    pub fn write_once(method: Method, path: String, body: Bytes) -> Request {
-        Request { method, path, headers: Vec::new(), body, repeat: Repeat::IfNotApplied }
+    pub fn write_once(method: Method, path: String, body: Bytes) -> ApiRequest {
+        ApiRequest { method, path, headers: Vec::new(), body, repeat: Repeat::IfNotApplied }
     }
 
     /// Creates a `POST` request with a JSON body and without an idempotency key.
-    pub fn post(path: String, body: &serde_json::Value) -> Request {
+    pub fn post(path: String, body: &serde_json::Value) -> ApiRequest {
         let headers = vec![("content-type", "application/json".to_owned())];
         let body = Bytes::from(body.to_string());
-        Request { method: Method::POST, path, headers, body, repeat: Repeat::IfNotApplied }
+        ApiRequest { method: Method::POST, path, headers, body, repeat: Repeat::IfNotApplied }
     }
 
     /// Whether the request is about keys. Every result of such a request names a log entry in the header `Raft-Index`.
@@ -64,23 +70,23 @@ impl Request {
     }
 
     /// Makes a follower redirect the client if only the leader can answer.
-    pub(super) fn not_forwarded(self) -> Request {
+    pub(super) fn not_forwarded(self) -> ApiRequest {
         self.with_option("forward=false")
     }
 
     /// Makes a follower forward the request if only the leader can answer.
-    pub(super) fn forwarded(self) -> Request {
+    pub(super) fn forwarded(self) -> ApiRequest {
         self.with_option("forward=true")
     }
 
-    fn with_option(mut self, option: &str) -> Request {
+    fn with_option(mut self, option: &str) -> ApiRequest {
         self.path.push(if self.path.contains('?') { '&' } else { '?' });
         self.path.push_str(option);
         self
     }
 
     /// Adds a header.
-    pub fn with(mut self, name: &'static str, value: impl Into<String>) -> Request {
+    pub fn with(mut self, name: &'static str, value: impl Into<String>) -> ApiRequest {
         self.headers.push((name, value.into()));
         self
     }
@@ -124,8 +130,8 @@ mod tests {
 
     #[test]
     fn two_writes_have_two_keys() {
-        let key = |request: Request| request.headers[0].1.clone();
-        let write = || Request::write(Method::PUT, "/".to_owned(), Bytes::new());
+        let key = |request: ApiRequest| request.headers[0].1.clone();
+        let write = || ApiRequest::write(Method::PUT, "/".to_owned(), Bytes::new());
         assert_ne!(key(write()), key(write()));
     }
 }

@@ -8,10 +8,10 @@ use hyper::header::LOCATION;
 use rustix::time::{ClockId, clock_gettime};
 use tokio::time::Instant;
 
-use super::Client;
+use super::ClusterClient;
 use super::http::{Reply, Silence};
-use super::problem::{Effect, Problem};
-use super::request::{Repeat, Request};
+use super::problem::{ReportedEffect, ReportedProblem};
+use super::request::{ApiRequest, Repeat};
 use super::status::NodeStatus;
 use super::troubles::Troubles;
 use super::url::NodeUrl;
@@ -52,7 +52,7 @@ const OF_THE_STATE_MACHINE: [&str; 3] = ["precondition_failed", "not_found", "id
 pub enum CallFailure {
     /// The cluster refused the request.
     #[error("{}", .0.text())]
-    Refused(Box<Problem>),
+    Refused(Box<ReportedProblem>),
     /// The request certainly had no effect, and never will.
     #[error("{0}")]
     Unavailable(String),
@@ -62,7 +62,7 @@ pub enum CallFailure {
 }
 
 /// What to do after one attempt.
-enum Next {
+enum AfterAttempt {
     Done(Reply),
     Fail(CallFailure),
     /// Ask this node, which is said to lead. If it does not, go on in the order of the nodes.
@@ -75,19 +75,19 @@ enum Next {
 
 /// A moment on a clock that continues while this machine is suspended, as the time since the machine started.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-struct Moment(Duration);
+struct BootInstant(Duration);
 
-impl Moment {
-    fn now() -> Moment {
+impl BootInstant {
+    fn now() -> BootInstant {
         if let Some(uptime) = simulated_uptime() {
-            return Moment(uptime);
+            return BootInstant(uptime);
         }
         #[cfg(target_os = "linux")]
         let clock = ClockId::Boottime;
         // On other systems, this clock continues while the machine is suspended.
         #[cfg(not(target_os = "linux"))]
         let clock = ClockId::Monotonic;
-        Moment(clock_gettime(clock).try_into().expect("no machine starts before its clock"))
+        BootInstant(clock_gettime(clock).try_into().expect("no machine starts before its clock"))
     }
 }
 
@@ -95,26 +95,26 @@ impl Moment {
 struct Attempts {
     troubles: Troubles,
     /// The start of the current attempt.
-    began: Moment,
+    began: BootInstant,
     /// The start of the first attempt that may have taken effect.
-    doubt_since: Option<Moment>,
+    doubt_since: Option<BootInstant>,
     /// Redirects since the last node that was asked in the order of the nodes.
     redirects: u32,
     pauses: u32,
 }
 
-impl Client {
+impl ClusterClient {
     /// Sends the request until a node answers with a status from 200 to 299, or the time is over.
     ///
     /// # Errors
     /// [`CallFailure`] says whether the request was refused, had no effect, or may have taken effect.
-    pub async fn call(&mut self, request: &Request) -> Result<Reply, CallFailure> {
-        let (began, mut attempts) = (Instant::now(), Attempts::beginning(Moment::now()));
+    pub async fn call(&mut self, request: &ApiRequest) -> Result<Reply, CallFailure> {
+        let (began, mut attempts) = (Instant::now(), Attempts::beginning(BootInstant::now()));
         // The last node that was asked in the order of the nodes. Redirects do not change it, so the client asks every
         // node it knows, even if some name a wrong leader for ever.
         let mut turn = self.at;
         loop {
-            attempts.began = Moment::now();
+            attempts.began = BootInstant::now();
             let left = attempts.time_left(self.timeout.saturating_sub(began.elapsed()), attempts.began);
             if attempts.are_over(left) {
                 return Err(attempts.give_up(began.elapsed().min(self.timeout), &self.nodes));
@@ -125,14 +125,18 @@ impl Client {
             let next = match answer {
                 Ok(reply) if reply.status == StatusCode::UNAUTHORIZED => {
                     let detail = format!("{node} does not let you in: {}", self.http.unauthorized(&node));
-                    Next::Fail(attempts.refused(Problem { detail, node: None, ..Problem::of(&reply) }))
+                    AfterAttempt::Fail(attempts.refused(ReportedProblem {
+                        detail,
+                        node: None,
+                        ..ReportedProblem::of(&reply)
+                    }))
                 }
                 Ok(reply) if request.is_about_keys() && !reply.is_about_keys() => {
                     attempts.after_stranger(&node, reply.status, request.repeat, self.nodes.len())
                 }
                 Ok(reply) => attempts.after_reply(&node, reply, request.repeat),
                 Err(Silence::Mistrusted(why)) if self.nodes.len() == 1 => {
-                    Next::Fail(attempts.unavailable(why))
+                    AfterAttempt::Fail(attempts.unavailable(why))
                 }
                 Err(silence) => {
                     let was_short = left < self.timeout / PARTS_FOR_A_SIGN;
@@ -140,21 +144,21 @@ impl Client {
                 }
             };
             let pause = match next {
-                Next::Done(reply) => return Ok(reply),
-                Next::Fail(failure) => return Err(failure),
-                Next::Ask(leader) if attempts.redirects < REDIRECTS_MAX => {
+                AfterAttempt::Done(reply) => return Ok(reply),
+                AfterAttempt::Fail(failure) => return Err(failure),
+                AfterAttempt::Ask(leader) if attempts.redirects < REDIRECTS_MAX => {
                     self.prefer(&leader);
                     attempts.redirects += 1;
                     continue;
                 }
-                Next::Wait(pause) => pause,
+                AfterAttempt::Wait(pause) => pause,
                 go_on => {
                     if has_answered {
                         self.learn_nodes_from(&node, self.timeout.saturating_sub(began.elapsed())).await;
                     }
                     turn = (turn + 1) % self.nodes.len();
                     (self.at, attempts.redirects) = (turn, 0);
-                    if let Next::GoOn(pause) = go_on { pause } else { None }
+                    if let AfterAttempt::GoOn(pause) = go_on { pause } else { None }
                 }
             };
             let pause = pause.unwrap_or_else(|| attempts.next_pause()).min(PAUSE_MAX);
@@ -175,10 +179,15 @@ impl Client {
 
     /// Makes one attempt. The system accepts a request for a paused process too, which may process it after it resumes.
     /// So a request that may be sent only once is preceded by a check that the node responds.
-    async fn attempt(&self, node: &NodeUrl, request: &Request, within: Duration) -> Result<Reply, Silence> {
+    async fn attempt(
+        &self,
+        node: &NodeUrl,
+        request: &ApiRequest,
+        within: Duration,
+    ) -> Result<Reply, Silence> {
         let began = Instant::now();
         if request.repeat == Repeat::IfNotApplied {
-            let sign = Request::get("/version".to_owned());
+            let sign = ApiRequest::get("/version".to_owned());
             let sign = self.http.exchange(node, &sign, within.min(SIGN_OF_LIFE_MAX)).await;
             sign.map_err(|silence| match silence {
                 Silence::MaybeSent(why) => Silence::NotSent(why),
@@ -216,7 +225,7 @@ impl Client {
     /// blocked as a whole or in part, so this asks for the status, which needs all parts of the node. If the node is
     /// still loading its data, this notes its progress in `loading`.
     async fn silence_of(&self, node: &NodeUrl, loading: &OnceLock<String>) {
-        let sign = Request::get("/v1/status".to_owned());
+        let sign = ApiRequest::get("/v1/status".to_owned());
         loop {
             tokio::time::sleep(self.timeout / PARTS_BEFORE_DOUBT).await;
             let Ok(reply) = self.http.exchange(node, &sign, self.timeout / PARTS_FOR_A_SIGN).await else {
@@ -235,13 +244,13 @@ fn in_doubt(why: &str) -> CallFailure {
 }
 
 impl Attempts {
-    fn beginning(began: Moment) -> Attempts {
+    fn beginning(began: BootInstant) -> Attempts {
         Attempts { troubles: Troubles::default(), began, doubt_since: None, redirects: 0, pauses: 0 }
     }
 
     /// How much of `patience` is left for further attempts. After an attempt that may have taken effect, retries must
     /// end before the cluster forgets the idempotency key.
-    fn time_left(&self, patience: Duration, now: Moment) -> Duration {
+    fn time_left(&self, patience: Duration, now: BootInstant) -> Duration {
         self.doubt_since
             .map_or(patience, |since| patience.min(REPEAT_SPAN.saturating_sub(now.0.saturating_sub(since.0))))
     }
@@ -259,11 +268,11 @@ impl Attempts {
         }
     }
 
-    fn after_reply(&mut self, node: &NodeUrl, reply: Reply, repeat: Repeat) -> Next {
+    fn after_reply(&mut self, node: &NodeUrl, reply: Reply, repeat: Repeat) -> AfterAttempt {
         if reply.status.is_success() {
-            return Next::Done(reply);
+            return AfterAttempt::Done(reply);
         }
-        let problem = Problem::of(&reply).at_address(node);
+        let problem = ReportedProblem::of(&reply).at_address(node);
         if reply.status.is_redirection() {
             return self.after_redirect(node, &reply, problem);
         }
@@ -279,69 +288,75 @@ impl Attempts {
         let is_passing = reply.status.is_server_error() && !is_full && !is_no_node
             || reply.status == StatusCode::TOO_MANY_REQUESTS;
         if !is_passing && !is_under_way && !is_in_the_way {
-            return Next::Fail(self.refused(problem));
+            return AfterAttempt::Fail(self.refused(problem));
         }
         self.troubles.said(node, problem.text());
-        if problem.outcome == Effect::Unknown || is_under_way {
+        if problem.outcome == ReportedEffect::Unknown || is_under_way {
             if repeat == Repeat::IfNotApplied {
-                return Next::Fail(in_doubt(&problem.text()));
+                return AfterAttempt::Fail(in_doubt(&problem.text()));
             }
             self.doubt(repeat);
         }
         match problem.leader_url.filter(|_| !node.is_proxy()) {
-            Some(leader) if leader == *node => Next::Wait(pause),
-            Some(leader) => Next::Ask(leader),
-            None if is_under_way || is_in_the_way => Next::Wait(pause),
-            None => Next::GoOn(pause),
+            Some(leader) if leader == *node => AfterAttempt::Wait(pause),
+            Some(leader) => AfterAttempt::Ask(leader),
+            None if is_under_way || is_in_the_way => AfterAttempt::Wait(pause),
+            None => AfterAttempt::GoOn(pause),
         }
     }
 
     /// Handles an answer that did not come from a node. The other addresses may be right.
-    fn after_stranger(&mut self, node: &NodeUrl, status: StatusCode, repeat: Repeat, nodes: usize) -> Next {
-        let mut problem = Problem::of_a_stranger(status).at_address(node);
+    fn after_stranger(
+        &mut self,
+        node: &NodeUrl,
+        status: StatusCode,
+        repeat: Repeat,
+        nodes: usize,
+    ) -> AfterAttempt {
+        let mut problem = ReportedProblem::of_a_stranger(status).at_address(node);
         if repeat == Repeat::Read {
-            problem.outcome = Effect::NotApplied;
+            problem.outcome = ReportedEffect::NotApplied;
         }
         if nodes == 1 {
-            return Next::Fail(self.refused(problem));
+            return AfterAttempt::Fail(self.refused(problem));
         }
-        if problem.outcome == Effect::Unknown {
+        if problem.outcome == ReportedEffect::Unknown {
             if repeat == Repeat::IfNotApplied {
-                return Next::Fail(in_doubt(&problem.text()));
+                return AfterAttempt::Fail(in_doubt(&problem.text()));
             }
             self.doubt(repeat);
         }
         self.troubles.said(node, problem.text());
-        Next::GoOn(None)
+        AfterAttempt::GoOn(None)
     }
 
     /// Handles a redirect: the request had no effect yet.
-    fn after_redirect(&mut self, node: &NodeUrl, reply: &Reply, problem: Problem) -> Next {
+    fn after_redirect(&mut self, node: &NodeUrl, reply: &Reply, problem: ReportedProblem) -> AfterAttempt {
         let location = reply.headers.get(LOCATION).and_then(|value| value.to_str().ok());
         match location.map(NodeUrl::of_location) {
             // A node behind the proxy was unable to forward the request to the leader.
             Some(_) if node.is_proxy() && !problem.code.is_empty() => {
                 self.troubles.said(node, problem.text());
-                Next::GoOn(None)
+                AfterAttempt::GoOn(None)
             }
             // The proxy itself redirects, perhaps to a login page, which must not receive the token.
-            Some(_) if node.is_proxy() => Next::Fail(self.refused(problem)),
+            Some(_) if node.is_proxy() => AfterAttempt::Fail(self.refused(problem)),
             Some(Ok(leader)) => {
                 self.troubles.said(node, format!("the leader is said to be at {leader}"));
-                Next::Ask(leader)
+                AfterAttempt::Ask(leader)
             }
             Some(Err(error)) => {
                 self.troubles.said(node, format!("it redirects to an address that cannot be used: {error}"));
-                Next::GoOn(None)
+                AfterAttempt::GoOn(None)
             }
-            None => Next::Fail(self.refused(problem)),
+            None => AfterAttempt::Fail(self.refused(problem)),
         }
     }
 
     /// Returns what a refusal of the current attempt means for the whole request. The refusal is certain if no earlier
     /// attempt can have taken effect, or if it comes from the state machine, which remembers the result for the
     /// idempotency key. Otherwise the outcome is unknown.
-    fn refused(&self, problem: Problem) -> CallFailure {
+    fn refused(&self, problem: ReportedProblem) -> CallFailure {
         if self.doubt_since.is_some() && !OF_THE_STATE_MACHINE.contains(&problem.code.as_str()) {
             let text = problem.text();
             return CallFailure::Unknown(format!(
@@ -359,17 +374,23 @@ impl Attempts {
 
     /// Handles a missing answer. If the attempt was short, the node's earlier answer remains the reported reason,
     /// because the node had no time to repeat it.
-    fn after_silence(&mut self, node: &NodeUrl, silence: &Silence, repeat: Repeat, was_short: bool) -> Next {
+    fn after_silence(
+        &mut self,
+        node: &NodeUrl,
+        silence: &Silence,
+        repeat: Repeat,
+        was_short: bool,
+    ) -> AfterAttempt {
         if !(was_short && matches!(silence, Silence::MaybeSent(_)) && self.troubles.has_said(node)) {
             self.troubles.silent(node, silence.why().to_owned());
         }
         if let Silence::MaybeSent(why) = silence {
             if repeat == Repeat::IfNotApplied {
-                return Next::Fail(in_doubt(why));
+                return AfterAttempt::Fail(in_doubt(why));
             }
             self.doubt(repeat);
         }
-        Next::GoOn(None)
+        AfterAttempt::GoOn(None)
     }
 
     fn give_up(self, after: Duration, nodes: &[NodeUrl]) -> CallFailure {
@@ -390,15 +411,15 @@ mod tests {
 
     #[test]
     fn the_clock_goes_on() {
-        let before = Moment::now();
-        assert!((0..1_000_000).any(|_| Moment::now() > before));
+        let before = BootInstant::now();
+        assert!((0..1_000_000).any(|_| BootInstant::now() > before));
     }
 
     #[test]
     fn a_last_attempt_without_time_for_an_answer_is_not_made() {
         let node = "http://127.0.0.1:1".parse().expect("a URL");
         let short = LAST_ATTEMPT_MIN / 2;
-        let mut attempts = Attempts::beginning(Moment::now());
+        let mut attempts = Attempts::beginning(BootInstant::now());
         assert!(!attempts.are_over(short), "the first is made, however short the time");
         attempts.troubles.said(&node, "no leader".to_owned());
         assert!(attempts.are_over(short) && !attempts.are_over(LAST_ATTEMPT_MIN));
@@ -409,7 +430,7 @@ mod tests {
     #[test]
     fn a_reason_outlasts_a_last_attempt_without_time_for_an_answer() {
         let node = "http://127.0.0.1:1".parse().expect("a URL");
-        let mut attempts = Attempts::beginning(Moment::now());
+        let mut attempts = Attempts::beginning(BootInstant::now());
         attempts.troubles.said(&node, "the disk is full".to_owned());
         let silence = Silence::MaybeSent("it did not answer".to_owned());
         attempts.after_silence(&node, &silence, Repeat::Keyed, true);
@@ -421,7 +442,7 @@ mod tests {
     /// Otherwise the cluster could have forgotten the idempotency key, and apply the request twice.
     #[test]
     fn what_may_have_been_done_is_not_repeated_when_the_cluster_may_have_forgotten_it() {
-        let at = |seconds| Moment(Duration::from_secs(seconds));
+        let at = |seconds| BootInstant(Duration::from_secs(seconds));
         let (short, long) = (Duration::from_secs(20), Duration::from_secs(3600));
         let node = "http://127.0.0.1:1".parse().expect("a URL");
         let mut attempts = Attempts::beginning(at(0));

@@ -42,7 +42,7 @@ pub struct NodeStatus {
     pub learners: Vec<String>,
     /// The nodes in this node's settings.
     #[serde(default)]
-    pub peers: Vec<PeerUrl>,
+    pub peers: Vec<ReportedPeer>,
     /// Whether it can serve clients, by itself or through the leader.
     #[serde(default)]
     pub ready: bool,
@@ -69,21 +69,22 @@ pub struct NodeStatus {
     pub stopping: bool,
     /// How much of its data a starting node has loaded; `None` when all is loaded.
     #[serde(default)]
-    pub loading: Option<Loading>,
+    pub loading: Option<ReportedLoading>,
     /// Whether its clients may cut it off, pause it and crash it (`/v1/chaos`).
     #[serde(default)]
     pub chaos: bool,
     /// Counters since the node's process started.
     #[serde(default)]
-    pub counters: Counters,
+    pub counters: ReportedCounters,
     /// The replication progress of each follower. Only the leader knows it.
     #[serde(default)]
-    pub progress: Vec<Progress>,
+    pub progress: Vec<ReportedProgress>,
 }
 
 /// How much of its data a starting node has loaded.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Loading {
+#[serde(expecting = "struct Loading")]
+pub struct ReportedLoading {
     /// What it does: `reading` its data directory, or `applying` its log.
     pub doing: String,
     /// How much is done.
@@ -92,7 +93,7 @@ pub struct Loading {
     pub total: u64,
 }
 
-impl Loading {
+impl ReportedLoading {
     /// Describes the progress, as in "reading its data, 40 %".
     pub fn in_words(&self) -> String {
         let what = match self.doing.as_str() {
@@ -111,7 +112,8 @@ impl Loading {
 
 /// The name and the URL of a node.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct PeerUrl {
+#[serde(expecting = "struct PeerUrl")]
+pub struct ReportedPeer {
     /// Its name.
     pub id: String,
     /// Its URL.
@@ -120,8 +122,8 @@ pub struct PeerUrl {
 
 /// Counters since the node's process started.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-#[serde(default)]
-pub struct Counters {
+#[serde(default, expecting = "struct Counters")]
+pub struct ReportedCounters {
     /// Writes of clients that were applied, also those whose condition was not true.
     pub writes: u64,
     /// Reads of clients that were answered, also those of keys that do not exist.
@@ -146,7 +148,8 @@ pub struct Counters {
 
 /// The replication progress of a follower, as the leader knows it (Figure 2).
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Progress {
+#[serde(expecting = "struct Progress")]
+pub struct ReportedProgress {
     /// The follower.
     pub id: String,
     /// The index of the last entry that the follower is known to have.

@@ -4,10 +4,10 @@ use super::url::NodeUrl;
 
 /// The last failure of each node that was asked, the newest at the end.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Troubles(Vec<(NodeUrl, Trouble)>);
+pub(super) struct Troubles(Vec<(NodeUrl, NodeTrouble)>);
 
 #[derive(Clone, Debug)]
-enum Trouble {
+enum NodeTrouble {
     /// The node answered, but did not do what was asked.
     Said(String),
     /// The node did not answer.
@@ -17,12 +17,12 @@ enum Trouble {
 impl Troubles {
     /// Records what the node answered.
     pub(super) fn said(&mut self, node: &NodeUrl, what: String) {
-        self.put(node, Trouble::Said(what));
+        self.put(node, NodeTrouble::Said(what));
     }
 
     /// Records why the node did not answer.
     pub(super) fn silent(&mut self, node: &NodeUrl, why: String) {
-        self.put(node, Trouble::Silent(why));
+        self.put(node, NodeTrouble::Silent(why));
     }
 
     /// Whether the last failure of this node was an answer.
@@ -35,7 +35,7 @@ impl Troubles {
         self.0.is_empty()
     }
 
-    fn put(&mut self, node: &NodeUrl, trouble: Trouble) {
+    fn put(&mut self, node: &NodeUrl, trouble: NodeTrouble) {
         self.0.retain(|(other, _)| other != node);
         self.0.push((node.clone(), trouble));
     }
@@ -59,18 +59,18 @@ impl Troubles {
     }
 }
 
-impl Trouble {
+impl NodeTrouble {
     fn said(&self) -> Option<&String> {
         match self {
-            Trouble::Said(what) => Some(what),
-            Trouble::Silent(_) => None,
+            NodeTrouble::Said(what) => Some(what),
+            NodeTrouble::Silent(_) => None,
         }
     }
 
     fn silence(&self) -> Option<&String> {
         match self {
-            Trouble::Said(_) => None,
-            Trouble::Silent(why) => Some(why),
+            NodeTrouble::Said(_) => None,
+            NodeTrouble::Silent(why) => Some(why),
         }
     }
 }

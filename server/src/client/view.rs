@@ -6,9 +6,9 @@ use futures_util::future::join_all;
 use hyper::StatusCode;
 
 use super::http::Http;
-use super::problem::Problem;
-use super::request::Request;
-use super::status::{Loading, NodeStatus, PeerUrl};
+use super::problem::ReportedProblem;
+use super::request::ApiRequest;
+use super::status::{NodeStatus, ReportedLoading, ReportedPeer};
 use super::url::NodeUrl;
 
 /// The answers of all nodes. They were asked at the same time, but answered at different moments. So a difference
@@ -16,14 +16,14 @@ use super::url::NodeUrl;
 #[derive(Clone, Debug)]
 pub struct ClusterView {
     /// The nodes, in the order in which the caller named them.
-    pub nodes: Vec<NodeView>,
+    pub nodes: Vec<NodeAnswer>,
 }
 
 /// One node and its answer.
 #[derive(Clone, Debug)]
-pub struct NodeView {
+pub struct NodeAnswer {
     /// The name of the node, and the URL at which it was asked.
-    pub node: PeerUrl,
+    pub node: ReportedPeer,
     /// The status of the node, or why there is none.
     pub status: Result<NodeStatus, String>,
 }
@@ -61,7 +61,7 @@ impl Membership {
 
 /// Whether a cluster can serve requests.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Health {
+pub enum ClusterHealth {
     /// It has a leader that is ready. Every member answers, follows the leader, and has not lost its disk.
     Healthy,
     /// It has a leader that is ready. But some member does not answer, does not follow the leader, or has lost its disk
@@ -71,23 +71,23 @@ pub enum Health {
     Down,
 }
 
-impl Health {
+impl ClusterHealth {
     /// The name that users see.
     pub fn name(self) -> &'static str {
         match self {
-            Health::Healthy => "healthy",
-            Health::Degraded => "degraded",
-            Health::Down => "down",
+            ClusterHealth::Healthy => "healthy",
+            ClusterHealth::Degraded => "degraded",
+            ClusterHealth::Down => "down",
         }
     }
 }
 
 impl ClusterView {
     /// Asks all these nodes for their status.
-    pub async fn of(http: &Http, nodes: &[PeerUrl], within: Duration) -> ClusterView {
+    pub async fn of(http: &Http, nodes: &[ReportedPeer], within: Duration) -> ClusterView {
         let nodes = join_all(nodes.iter().map(|node| async {
             let status = status_of(http, &node.url, within).await;
-            NodeView { node: node.clone(), status }
+            NodeAnswer { node: node.clone(), status }
         }));
         ClusterView { nodes: nodes.await }
     }
@@ -125,12 +125,12 @@ impl ClusterView {
     }
 
     /// Whether the cluster can serve requests.
-    pub fn health(&self) -> Health {
+    pub fn health(&self) -> ClusterHealth {
         let forgets = self.answers().any(|status| status.forgetful);
         match self.leader() {
-            Some(leader) if leader.ready && self.all_follow() && !forgets => Health::Healthy,
-            Some(leader) if leader.ready => Health::Degraded,
-            _ => Health::Down,
+            Some(leader) if leader.ready && self.all_follow() && !forgets => ClusterHealth::Healthy,
+            Some(leader) if leader.ready => ClusterHealth::Degraded,
+            _ => ClusterHealth::Down,
         }
     }
 
@@ -143,11 +143,11 @@ impl ClusterView {
     /// Like [`has_lost_its_majority`](ClusterView::has_lost_its_majority), for a caller that knows which of the silent
     /// nodes have lost their disks.
     pub fn has_lost_its_majority_if(&self, has_lost_its_disk: impl Fn(&str) -> bool) -> bool {
-        let has_vote = |node: &&NodeView| {
+        let has_vote = |node: &&NodeAnswer| {
             self.membership(&node.node.id).is_none_or(|membership| membership == Membership::Voter)
         };
-        let voters: Vec<&NodeView> = self.nodes.iter().filter(has_vote).collect();
-        let has_lost = |node: &&&NodeView| match &node.status {
+        let voters: Vec<&NodeAnswer> = self.nodes.iter().filter(has_vote).collect();
+        let has_lost = |node: &&&NodeAnswer| match &node.status {
             Ok(status) => status.forgetful,
             Err(_) => has_lost_its_disk(&node.node.id),
         };
@@ -175,7 +175,7 @@ impl ClusterView {
     }
 
     /// The nodes that are still loading their data, each with its progress.
-    pub fn loading(&self) -> impl Iterator<Item = (&str, &Loading)> {
+    pub fn loading(&self) -> impl Iterator<Item = (&str, &ReportedLoading)> {
         self.answers().filter_map(|status| Some((status.id.as_str(), status.loading.as_ref()?)))
     }
 
@@ -185,7 +185,7 @@ impl ClusterView {
     }
 
     /// The node with this name.
-    pub fn node(&self, id: &str) -> Option<&NodeView> {
+    pub fn node(&self, id: &str) -> Option<&NodeAnswer> {
         self.nodes.iter().find(|node| node.node.id == id)
     }
 
@@ -200,12 +200,12 @@ impl ClusterView {
 /// # Errors
 /// Says why there is no status.
 pub async fn status_of(http: &Http, node: &NodeUrl, within: Duration) -> Result<NodeStatus, String> {
-    let reply = http.ask(node, &Request::get("/v1/status".to_owned()), within).await?;
+    let reply = http.ask(node, &ApiRequest::get("/v1/status".to_owned()), within).await?;
     if reply.status == StatusCode::UNAUTHORIZED {
         return Err(format!("{node} does not let you in: {}", http.unauthorized(node)));
     }
     if !reply.status.is_success() {
-        return Err(format!("{node} does not report its status: {}", Problem::of(&reply).text()));
+        return Err(format!("{node} does not report its status: {}", ReportedProblem::of(&reply).text()));
     }
     serde_json::from_slice(&reply.body)
         .map_err(|error| format!("the program that answers at {node} is no node of mini-raft: {error}"))
@@ -216,13 +216,17 @@ pub async fn status_of(http: &Http, node: &NodeUrl, within: Duration) -> Result<
 ///
 /// # Errors
 /// Says why the node did not name them.
-pub async fn nodes_known_to(http: &Http, url: &NodeUrl, within: Duration) -> Result<Vec<PeerUrl>, String> {
+pub async fn nodes_known_to(
+    http: &Http,
+    url: &NodeUrl,
+    within: Duration,
+) -> Result<Vec<ReportedPeer>, String> {
     let status = status_of(http, url, within).await?;
     let mut nodes = status.peers;
     if url.is_proxy() {
         nodes.iter_mut().for_each(|node| node.url = url.behind_proxy(&node.id));
     } else if !nodes.iter().any(|node| node.id == status.id) {
-        nodes.push(PeerUrl { id: status.id, url: url.clone() });
+        nodes.push(ReportedPeer { id: status.id, url: url.clone() });
     }
     nodes.sort_by(|a, b| (a.id.len(), &a.id).cmp(&(b.id.len(), &b.id)));
     Ok(nodes)
@@ -232,13 +236,13 @@ pub async fn nodes_known_to(http: &Http, url: &NodeUrl, within: Duration) -> Res
 mod tests {
     use super::*;
 
-    fn node(id: &str, role: &str, last_index: u64) -> NodeView {
+    fn node(id: &str, role: &str, last_index: u64) -> NodeAnswer {
         let status = format!(
             r#"{{"id":"{id}","role":"{role}","term":3,"commit_index":{last_index},"last_applied":{last_index},
                 "last_index":{last_index},"voters":["node-0"],"learners":["node-1"]}}"#
         );
-        NodeView {
-            node: PeerUrl { id: id.to_owned(), url: NodeUrl::local(8000) },
+        NodeAnswer {
+            node: ReportedPeer { id: id.to_owned(), url: NodeUrl::local(8000) },
             status: Ok(serde_json::from_str(&status).expect("a status")),
         }
     }
@@ -247,7 +251,7 @@ mod tests {
     #[test]
     fn each_node_is_called_what_it_is_to_the_cluster() {
         let nodes = [("node-0", "leader", 9), ("node-1", "follower", 9), ("node-2", "follower", 7)];
-        let mut nodes: Vec<NodeView> = nodes.map(|(id, role, last)| node(id, role, last)).into();
+        let mut nodes: Vec<NodeAnswer> = nodes.map(|(id, role, last)| node(id, role, last)).into();
         nodes.push(node("node-3", "follower", 0));
         let view = ClusterView { nodes };
         let names = ["node-0", "node-1", "node-2", "node-3", "node-4"].map(|id| view.membership(id));

@@ -9,9 +9,9 @@ use anyhow::{Context, bail};
 use serde::{Deserialize, Serialize};
 use tempfile::NamedTempFile;
 
-use super::process::Process;
+use super::process::OsProcess;
 use super::{flags, stop_command};
-use crate::client::{NodeUrl, PeerUrl, Token};
+use crate::client::{NodeUrl, ReportedPeer, Token};
 use crate::shell::shell_word;
 
 /// Version of the file's format. A file with another version is refused.
@@ -35,22 +35,22 @@ pub struct Manifest {
     /// Additional flags of `mini-raft node`, for every node.
     pub flags: Vec<String>,
     /// The nodes, in the order of their numbers.
-    pub nodes: Vec<Member>,
+    pub nodes: Vec<ManifestNode>,
 }
 
 /// One node of the cluster.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(deny_unknown_fields)]
-pub struct Member {
+#[serde(deny_unknown_fields, expecting = "struct Member")]
+pub struct ManifestNode {
     /// The name of the node.
     pub id: String,
     /// The port on 127.0.0.1 where the node listens.
     pub port: u16,
     /// The last process that was started for the node, whether or not it still runs.
-    pub process: Option<Process>,
+    pub process: Option<OsProcess>,
 }
 
-impl Member {
+impl ManifestNode {
     /// The URL of the node.
     pub fn url(&self) -> NodeUrl {
         NodeUrl::local(self.port)
@@ -58,7 +58,7 @@ impl Member {
 
     /// Whether the node's process runs.
     pub fn is_running(&self) -> bool {
-        self.process.as_ref().is_some_and(Process::is_running)
+        self.process.as_ref().is_some_and(OsProcess::is_running)
     }
 
     /// Whether another program listens on the node's port.
@@ -75,7 +75,7 @@ impl Member {
 impl Manifest {
     /// Describes a new cluster with one node for each of these ports.
     pub(super) fn new(cluster: String, ports: &[u16]) -> Manifest {
-        let member = |(number, &port)| Member { id: format!("node-{number}"), port, process: None };
+        let member = |(number, &port)| ManifestNode { id: format!("node-{number}"), port, process: None };
         let nodes = ports.iter().enumerate().map(member).collect();
         Manifest { version: VERSION, cluster, formed: false, flags: Vec::new(), nodes }
     }
@@ -168,7 +168,7 @@ impl Manifest {
                  none: give that file again with --config, or the file of the token with --client-token-file"
             );
         }
-        if before != after && self.nodes.iter().any(Member::is_running) {
+        if before != after && self.nodes.iter().any(ManifestNode::is_running) {
             bail!(
                 "the running nodes require another token from clients, or none: stop them with {}, then start them \
                  with this one",
@@ -187,7 +187,7 @@ impl Manifest {
         if matches!(self.client_token(), Ok(None)) {
             return Ok(());
         }
-        if self.nodes.iter().any(Member::is_running) {
+        if self.nodes.iter().any(ManifestNode::is_running) {
             bail!("running nodes keep their token: stop them with {} first", stop_command(dir));
         }
         self.flags.retain(|flag| !flag.starts_with(flags::TOKEN));
@@ -198,22 +198,22 @@ impl Manifest {
     }
 
     /// The nodes with their URLs.
-    pub fn urls(&self) -> Vec<PeerUrl> {
-        self.nodes.iter().map(|member| PeerUrl { id: member.id.clone(), url: member.url() }).collect()
+    pub fn urls(&self) -> Vec<ReportedPeer> {
+        self.nodes.iter().map(|member| ReportedPeer { id: member.id.clone(), url: member.url() }).collect()
     }
 
     /// The node with this name.
-    pub fn member(&self, id: &str) -> Option<&Member> {
+    pub fn member(&self, id: &str) -> Option<&ManifestNode> {
         self.nodes.iter().find(|member| member.id == id)
     }
 
-    pub(super) fn member_mut(&mut self, id: &str) -> Option<&mut Member> {
+    pub(super) fn member_mut(&mut self, id: &str) -> Option<&mut ManifestNode> {
         self.nodes.iter_mut().find(|member| member.id == id)
     }
 
     /// The nodes in the form that `mini-raft node --peers` takes.
     pub(super) fn peers_argument(&self) -> String {
-        let peer = |member: &Member| format!("{}={}", member.id, member.url());
+        let peer = |member: &ManifestNode| format!("{}={}", member.id, member.url());
         self.nodes.iter().map(peer).collect::<Vec<_>>().join(",")
     }
 }
@@ -227,7 +227,7 @@ mod tests {
         let dir = tempfile::tempdir().expect("a directory");
         let mut manifest = Manifest::new("c".to_owned(), &[8000, 8001]);
         manifest.member_mut("node-1").expect("it is there").process =
-            Some(Process { pid: 1, started: "then".to_owned() });
+            Some(OsProcess { pid: 1, started: "then".to_owned() });
         manifest.save(dir.path()).expect("it is written");
         assert_eq!(Manifest::load(dir.path()).expect("it is read"), manifest);
         assert_eq!(manifest.peers_argument(), "node-0=http://127.0.0.1:8000,node-1=http://127.0.0.1:8001");

@@ -28,22 +28,22 @@ use std::time::{Duration, Instant};
 use anyhow::{Context, bail};
 use data_encoding::HEXLOWER;
 
-use crate::client::{Authorities, Client, Http, NodeUrl, PeerUrl};
+use crate::client::{Authorities, ClusterClient, Http, NodeUrl, ReportedPeer};
 use crate::settings::secret_file;
 use crate::shell::shell_word;
-use manifest::{Manifest, Member};
-use process::{Process, Signal};
+use manifest::{Manifest, ManifestNode};
+use process::{OsProcess, Signal};
 
 /// The variable that names the file with a client's token. A node without a flag for its token reads the variable, too.
 const TOKEN_VARIABLE: &str = "MINI_RAFT_CLIENT_TOKEN_FILE";
 
 pub use flags::{TOKEN as TOKEN_FLAG, must_be_right as flags_must_be_right, token_flag, token_in};
-pub use start::{Failed, Shape, Started};
+pub use start::{ClusterShape, Failed, Started};
 pub use stop::Stopped;
 
 /// A cluster in a directory. The directory is locked, so no other command can work with the cluster meanwhile.
 #[derive(Debug)]
-pub struct Cluster {
+pub struct LocalCluster {
     dir: PathBuf,
     manifest: Manifest,
     /// The program that runs a node, when started as `PROGRAM node …`.
@@ -60,21 +60,21 @@ pub struct Cluster {
     _lock: File,
 }
 
-impl Cluster {
+impl LocalCluster {
     /// Opens the cluster in this directory. `program` runs its nodes.
     ///
     /// # Errors
     /// If there is no cluster, or another command works with it.
-    pub fn open(dir: &Path, program: &Path) -> anyhow::Result<Cluster> {
+    pub fn open(dir: &Path, program: &Path) -> anyhow::Result<LocalCluster> {
         let manifest = Manifest::load(dir)?;
-        Ok(Cluster::with(manifest, dir, program, lock(dir)?))
+        Ok(LocalCluster::with(manifest, dir, program, lock(dir)?))
     }
 
     /// Opens the cluster in this directory, or creates one of this shape if there is none. Starts no node.
     ///
     /// # Errors
     /// If the existing cluster has another shape, or the directory cannot be used.
-    pub fn open_or_create(dir: &Path, shape: &Shape, program: &Path) -> anyhow::Result<Cluster> {
+    pub fn open_or_create(dir: &Path, shape: &ClusterShape, program: &Path) -> anyhow::Result<LocalCluster> {
         let in_dir = || format!("cannot use the directory {}", dir.display());
         // Checks the ports before it creates anything, so that a cluster that cannot start leaves nothing behind.
         let new_ports = if Manifest::exists(dir) { None } else { Some(shape.free_ports()?) };
@@ -100,14 +100,14 @@ impl Cluster {
             manifest.give_flags(kept, dir)?;
         }
         manifest.save(dir)?;
-        Ok(Cluster { flags: once, ..Cluster::with(manifest, dir, program, lock) })
+        Ok(LocalCluster { flags: once, ..LocalCluster::with(manifest, dir, program, lock) })
     }
 
-    fn with(manifest: Manifest, dir: &Path, program: &Path, lock: File) -> Cluster {
+    fn with(manifest: Manifest, dir: &Path, program: &Path, lock: File) -> LocalCluster {
         let (dir, program) = (dir.to_owned(), program.to_owned());
         let (children, log_begins) = (Vec::new(), BTreeMap::new());
         let (flags, is_first_start) = (Vec::new(), false);
-        Cluster { dir, manifest, program, children, log_begins, flags, is_first_start, _lock: lock }
+        LocalCluster { dir, manifest, program, children, log_begins, flags, is_first_start, _lock: lock }
     }
 
     /// Makes nodes require the token in this file of clients, from their next start on, whichever command starts them.
@@ -147,7 +147,7 @@ impl Cluster {
     }
 
     /// The nodes with their URLs.
-    pub fn nodes(&self) -> Vec<PeerUrl> {
+    pub fn nodes(&self) -> Vec<ReportedPeer> {
         self.manifest.urls()
     }
 
@@ -160,8 +160,8 @@ impl Cluster {
     ///
     /// # Errors
     /// If the token cannot be read.
-    pub fn client(&self, timeout: Duration) -> anyhow::Result<Client> {
-        Ok(Client::over(self.http()?, self.urls(), timeout))
+    pub fn client(&self, timeout: Duration) -> anyhow::Result<ClusterClient> {
+        Ok(ClusterClient::over(self.http()?, self.urls(), timeout))
     }
 
     /// Returns connections to the nodes that send this token.
@@ -266,7 +266,7 @@ impl Cluster {
             .spawn()
             .with_context(|| format!("cannot start {}", self.program.display()))?;
         let process =
-            Process::of_pid(child.id()).with_context(|| format!("cannot see the process of {id}"))?;
+            OsProcess::of_pid(child.id()).with_context(|| format!("cannot see the process of {id}"))?;
         self.children.push(child);
         self.log_begins.insert(id.to_owned(), log_begins);
         self.manifest.member_mut(id).expect("it was there").process = Some(process);
@@ -294,7 +294,7 @@ impl Cluster {
         self.dir.join(format!("{id}.log"))
     }
 
-    fn member(&self, id: &str) -> anyhow::Result<&Member> {
+    fn member(&self, id: &str) -> anyhow::Result<&ManifestNode> {
         self.manifest.member(id).with_context(|| {
             let ids: Vec<_> = self.manifest.nodes.iter().map(|member| member.id.as_str()).collect();
             format!("there is no node {id} here, only {}", ids.join(", "))
@@ -356,7 +356,7 @@ fn random_hex(bytes: usize) -> anyhow::Result<String> {
 }
 
 /// Fails if the port of this node is in use. The node cannot get another port, because a cluster keeps its ports.
-fn must_be_free(member: &Member) -> anyhow::Result<()> {
+fn must_be_free(member: &ManifestNode) -> anyhow::Result<()> {
     let mend = "end that one, or start a new cluster in another --dir with another --base-port";
     port_must_be_free(&member.id, member.port, mend)
 }

@@ -9,8 +9,8 @@ use serde::{Deserialize, Serialize};
 
 /// A process, running or not.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(deny_unknown_fields)]
-pub struct Process {
+#[serde(deny_unknown_fields, expecting = "struct Process")]
+pub struct OsProcess {
     /// The pid. It belongs to this process only while the process runs.
     pub pid: u32,
     /// When the process began: the boot of the machine, and the clock ticks since then. No other process ever has the
@@ -31,14 +31,14 @@ pub enum Signal {
     Continue,
 }
 
-impl Process {
+impl OsProcess {
     /// The process that now has this pid.
     ///
     /// # Errors
     /// If no process has this pid.
-    pub fn of_pid(pid: u32) -> io::Result<Process> {
+    pub fn of_pid(pid: u32) -> io::Result<OsProcess> {
         let (started, _) = look_up(pid)?;
-        Ok(Process { pid, started })
+        Ok(OsProcess { pid, started })
     }
 
     /// Whether the process still runs; a paused process does. A zombie, whose parent has not yet collected its exit
@@ -131,7 +131,7 @@ mod tests {
     #[test]
     fn a_process_runs_until_it_is_killed_also_if_nobody_takes_note() {
         let mut child = sleeper();
-        let process = Process::of_pid(child.id()).expect("it runs");
+        let process = OsProcess::of_pid(child.id()).expect("it runs");
         assert!(process.is_running());
         assert!(process.signal(Signal::Stop).expect("it may be signalled"));
         assert!(process.is_running());
@@ -144,8 +144,8 @@ mod tests {
     #[test]
     fn a_pid_that_was_given_again_is_not_signalled() {
         let mut child = sleeper();
-        let process = Process::of_pid(child.id()).expect("it runs");
-        let before = Process { started: "another boot+1".to_owned(), ..process.clone() };
+        let process = OsProcess::of_pid(child.id()).expect("it runs");
+        let before = OsProcess { started: "another boot+1".to_owned(), ..process.clone() };
         assert!(!before.is_running());
         assert!(!before.signal(Signal::Kill).expect("nobody is signalled"));
         assert!(process.is_running());

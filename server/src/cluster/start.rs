@@ -11,9 +11,9 @@ use tokio::time::{Instant, sleep};
 
 use super::manifest::Manifest;
 use super::process::Signal;
-use super::{Cluster, must_be_free, port_must_be_free, stop_command};
-use crate::client::view::{ClusterView, Health, LOST_MAJORITY, NodeView};
-use crate::client::{Loading, NodeStatus, PeerUrl, Request};
+use super::{LocalCluster, must_be_free, port_must_be_free, stop_command};
+use crate::client::view::{ClusterHealth, ClusterView, LOST_MAJORITY, NodeAnswer};
+use crate::client::{ApiRequest, NodeStatus, ReportedLoading, ReportedPeer};
 
 /// Delay between two checks whether the nodes serve requests.
 const LOOK_EVERY: Duration = Duration::from_millis(50);
@@ -28,7 +28,7 @@ const LOG_LINES: usize = 12;
 
 /// What a user asks for when a cluster is created or started. An existing cluster keeps what is `None` here.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Shape {
+pub struct ClusterShape {
     /// Number of nodes; 5 by default.
     pub nodes: Option<u16>,
     /// Port of the first node; the other nodes use the ports after it. The default is 8000, and 0 selects any free
@@ -73,16 +73,16 @@ impl Started {
 
 /// The time limit for nodes that start. A node with a long log takes a while, so the limit is extended as long as such
 /// a node makes progress.
-struct Patience {
+struct StartDeadline {
     within: Duration,
     deadline: Instant,
     /// The progress of each node that is loading its data.
-    loaded: Vec<(String, Loading)>,
+    loaded: Vec<(String, ReportedLoading)>,
 }
 
-impl Patience {
-    fn beginning(within: Duration, now: Instant) -> Patience {
-        Patience { within, deadline: now + within, loaded: Vec::new() }
+impl StartDeadline {
+    fn beginning(within: Duration, now: Instant) -> StartDeadline {
+        StartDeadline { within, deadline: now + within, loaded: Vec::new() }
     }
 
     /// Whether the time is over. If a node has made progress since the last call, the time begins again.
@@ -104,7 +104,7 @@ struct Attempt {
     is_for_rescue: bool,
 }
 
-impl Cluster {
+impl LocalCluster {
     /// Starts every node that does not run, and waits until a leader is ready and all nodes follow it. `within` limits
     /// the time; it begins again whenever a node has loaded more of its data from the disk. If a node is just about to
     /// end, this waits for its end and starts it again. `progress` gets a description of the state in between.
@@ -159,7 +159,7 @@ impl Cluster {
     /// Fails if a running node refuses the cluster's token. The token's file may have changed since the node was
     /// started.
     async fn running_nodes_must_let_us_in(&self) -> anyhow::Result<()> {
-        let (http, status) = (self.http()?, Request::get("/v1/status".to_owned()));
+        let (http, status) = (self.http()?, ApiRequest::get("/v1/status".to_owned()));
         for member in self.manifest.nodes.iter().filter(|member| member.is_running()) {
             let reply = http.ask(&member.url(), &status, ANSWER_MAX).await;
             if reply.is_ok_and(|reply| reply.status == StatusCode::UNAUTHORIZED) {
@@ -181,19 +181,19 @@ impl Cluster {
         progress: &mut dyn FnMut(&str),
     ) -> anyhow::Result<ClusterView> {
         let http = self.http()?;
-        let mut patience = Patience::beginning(within, Instant::now());
+        let mut patience = StartDeadline::beginning(within, Instant::now());
         self.others_must_be_a_majority(attempt)?;
         loop {
             self.start_what_does_not_run(attempt)?;
             self.others_must_be_a_majority(attempt)?;
             // If a node's port is in use, another program would answer. So this node is not asked.
-            let is_left_out = |node: &PeerUrl| attempt.failed.iter().any(|failed| failed.id == node.id);
-            let (left_out, nodes): (Vec<PeerUrl>, Vec<PeerUrl>) =
+            let is_left_out = |node: &ReportedPeer| attempt.failed.iter().any(|failed| failed.id == node.id);
+            let (left_out, nodes): (Vec<ReportedPeer>, Vec<ReportedPeer>) =
                 self.nodes().into_iter().partition(is_left_out);
             let mut view = ClusterView::of(&http, &nodes, ANSWER_MAX).await;
-            let silent = |node| NodeView { node, status: Err("it is left out".to_owned()) };
+            let silent = |node| NodeAnswer { node, status: Err("it is left out".to_owned()) };
             view.nodes.extend(left_out.into_iter().map(silent));
-            let is_down = view.health() == Health::Down;
+            let is_down = view.health() == ClusterHealth::Down;
             let late = late(&view, &attempt.failed);
             if !is_down && late.is_empty() {
                 return Ok(view);
@@ -276,7 +276,7 @@ impl Cluster {
     }
 }
 
-impl Shape {
+impl ClusterShape {
     /// Returns the ports of a new cluster. Fails if another program uses one of them.
     pub(super) fn free_ports(&self) -> anyhow::Result<Vec<u16>> {
         let ports = self.ports()?;
@@ -346,7 +346,7 @@ fn in_words(failed: &[Failed]) -> String {
 /// Returns the nodes that do not answer, are about to end, are still loading, or do not follow the leader although they
 /// should. Skips those in `left_out`.
 fn late(view: &ClusterView, left_out: &[Failed]) -> Vec<Failed> {
-    let why = |node: &NodeView| match &node.status {
+    let why = |node: &NodeAnswer| match &node.status {
         Err(why) => Some(why.clone()),
         Ok(status) if status.stopping => Some("it is about to end".to_owned()),
         Ok(NodeStatus { loading: Some(loading), .. }) => Some(format!("it is still {}", loading.in_words())),
@@ -364,7 +364,7 @@ fn how_far(view: &ClusterView) -> String {
     if !full.is_empty() {
         return format!("there is no room on the disk of {}", full.join(", "));
     }
-    let loading: Vec<(&str, &Loading)> = view.loading().collect();
+    let loading: Vec<(&str, &ReportedLoading)> = view.loading().collect();
     match loading.as_slice() {
         [] => {}
         [(id, loading)] => return format!("{id} is {}", loading.in_words()),
@@ -397,12 +397,15 @@ fn what_is_missing(view: &ClusterView) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::client::{NodeUrl, PeerUrl};
+    use crate::client::{NodeUrl, ReportedPeer};
 
     #[test]
     fn ports_follow_each_other_and_free_ones_differ() {
-        let shape =
-            |nodes, base_port| Shape { nodes: Some(nodes), base_port: Some(base_port), ..Shape::default() };
+        let shape = |nodes, base_port| ClusterShape {
+            nodes: Some(nodes),
+            base_port: Some(base_port),
+            ..ClusterShape::default()
+        };
         assert_eq!(shape(3, 9000).ports().expect("ports"), [9000, 9001, 9002]);
         assert_eq!(shape(1, 65535).ports().expect("ports"), [65535]);
         assert!(shape(2, 65535).ports().is_err());
@@ -420,16 +423,16 @@ mod tests {
             r#"{{"id":"node-0","role":"follower","term":0,"commit_index":0,"last_applied":0,"last_index":0{}}}"#,
             loading.unwrap_or_default()
         );
-        let node = PeerUrl { id: "node-0".to_owned(), url: NodeUrl::local(1) };
+        let node = ReportedPeer { id: "node-0".to_owned(), url: NodeUrl::local(1) };
         ClusterView {
-            nodes: vec![NodeView { node, status: Ok(serde_json::from_str(&status).expect("a status")) }],
+            nodes: vec![NodeAnswer { node, status: Ok(serde_json::from_str(&status).expect("a status")) }],
         }
     }
 
     #[test]
     fn a_node_is_waited_for_as_long_as_it_loads_more() {
         let (began, within) = (Instant::now(), Duration::from_secs(30));
-        let mut patience = Patience::beginning(within, began);
+        let mut patience = StartDeadline::beginning(within, began);
         let mut ends = |spans: u32, loaded| patience.ends(&view(loaded), began + within * spans);
         assert!((0..20).all(|done| !ends(done, Some(done.into()))));
         assert!(ends(20, Some(19)), "it stands still");
@@ -445,7 +448,9 @@ mod tests {
     fn a_cluster_that_exists_keeps_its_shape() {
         let manifest = Manifest::new("c".to_owned(), &[9000, 9001, 9002]);
         let fits = |nodes, base_port| {
-            Shape { nodes, base_port, ..Shape::default() }.must_fit(&manifest, Path::new("d")).is_ok()
+            ClusterShape { nodes, base_port, ..ClusterShape::default() }
+                .must_fit(&manifest, Path::new("d"))
+                .is_ok()
         };
         assert!(fits(None, None) && fits(Some(3), None) && fits(Some(3), Some(9000)));
         assert!(!fits(Some(5), None) && !fits(None, Some(8000)));

@@ -5,7 +5,7 @@ use std::time::Duration;
 use anyhow::bail;
 use tokio::time::{Instant, sleep};
 
-use super::Cluster;
+use super::LocalCluster;
 use super::process::Signal;
 
 /// Delay between two checks whether a process has ended.
@@ -24,7 +24,7 @@ pub struct Stopped {
     pub not_running: Vec<String>,
 }
 
-impl Cluster {
+impl LocalCluster {
     /// Stops every node with SIGTERM, and kills those that still run after `grace`.
     ///
     /// # Errors

@@ -2,21 +2,21 @@
 
 use serde::{Serialize, Serializer};
 
-use crate::store::{Applied, Condition, Op, StoreCommand, WriteResult};
+use crate::store::{ApplyEffect, Condition, StoreCommand, StoreOp, WriteResult};
 
 /// A command. HTTP clients have no names of their own, so the client is always `http`.
 #[derive(Serialize)]
-struct Asked<'a> {
+struct FeedCommand<'a> {
     client: &'static str,
     /// The `Idempotency-Key`. Without one, a repeated request cannot be told from a new one.
     request: Option<&'a str>,
     op: &'static str,
     key: &'a str,
     #[serde(flatten)]
-    value: Option<Value<'a>>,
+    value: Option<FeedValue<'a>>,
     /// Only with `set-if` and `delete-if`.
     #[serde(rename = "if", skip_serializing_if = "Option::is_none")]
-    condition: Option<If<'a>>,
+    condition: Option<FeedCondition<'a>>,
     at_ms: u64,
 }
 
@@ -26,11 +26,11 @@ const VALUE_BYTES_MAX: usize = 4 << 10;
 
 /// A value: text if it is UTF-8, else base64. Of a large value, only its size and its checksum are written.
 #[derive(Clone, Copy)]
-pub(super) struct Value<'a>(pub(super) &'a [u8]);
+pub(super) struct FeedValue<'a>(pub(super) &'a [u8]);
 
 #[derive(Serialize)]
 #[serde(rename_all = "snake_case")]
-enum If<'a> {
+enum FeedCondition<'a> {
     /// The key must have been last changed at one of these indexes. Without indexes, which is written `*`, it must
     /// exist.
     Match(#[serde(serialize_with = "tags")] Option<&'a [u64]>),
@@ -43,24 +43,24 @@ pub(super) fn asked(out: &mut String, bytes: &[u8]) {
     let Ok(command) = StoreCommand::decode(bytes) else { return out.push_str("null") };
     let condition = match command.op.condition() {
         Condition::None => None,
-        Condition::IfMatchAny => Some(If::Match(None)),
-        Condition::IfMatch(tags) => Some(If::Match(Some(tags))),
-        Condition::IfNoneMatchAny => Some(If::NoneMatch("*")),
+        Condition::IfMatchAny => Some(FeedCondition::Match(None)),
+        Condition::IfMatch(tags) => Some(FeedCondition::Match(Some(tags))),
+        Condition::IfNoneMatchAny => Some(FeedCondition::NoneMatch("*")),
     };
     let (op, value) = match (&command.op, &condition) {
-        (Op::Put { value, .. }, None) => ("set", Some(Value(value))),
-        (Op::Put { value, .. }, Some(_)) => ("set-if", Some(Value(value))),
-        (Op::Delete { .. }, None) => ("delete", None),
-        (Op::Delete { .. }, Some(_)) => ("delete-if", None),
+        (StoreOp::Put { value, .. }, None) => ("set", Some(FeedValue(value))),
+        (StoreOp::Put { value, .. }, Some(_)) => ("set-if", Some(FeedValue(value))),
+        (StoreOp::Delete { .. }, None) => ("delete", None),
+        (StoreOp::Delete { .. }, Some(_)) => ("delete-if", None),
     };
     let request = command.request.map(|request| request.key);
     let (key, at_ms) = (command.op.key(), command.at_ms);
-    let asked = Asked { client: "http", request, op, key, value, condition, at_ms };
+    let asked = FeedCommand { client: "http", request, op, key, value, condition, at_ms };
     out.push_str(&serde_json::to_string(&asked).expect("a command has texts for keys"));
 }
 
 /// The `result` of a command: whether its condition held; null if it has none.
-pub(super) fn result(bytes: &[u8], applied: &Applied) -> Option<bool> {
+pub(super) fn result(bytes: &[u8], applied: &ApplyEffect) -> Option<bool> {
     let command = StoreCommand::decode(bytes).ok()?;
     let conditional = *command.op.condition() != Condition::None;
     match applied.outcome {
@@ -73,7 +73,7 @@ pub(super) fn result(bytes: &[u8], applied: &Applied) -> Option<bool> {
 }
 
 /// Why an applied command had no effect, if that was not because of its condition; `None` for any other command.
-pub(super) fn left_out(applied: &Applied) -> Option<&'static str> {
+pub(super) fn left_out(applied: &ApplyEffect) -> Option<&'static str> {
     match applied.outcome {
         _ if applied.repeated => Some("repeated"),
         WriteResult::IdempotencyConflict => Some("conflict"),
@@ -82,7 +82,7 @@ pub(super) fn left_out(applied: &Applied) -> Option<&'static str> {
     }
 }
 
-impl Serialize for Value<'_> {
+impl Serialize for FeedValue<'_> {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         use serde::ser::SerializeMap;
         let mut map = serializer.serialize_map(Some(1))?;
@@ -114,7 +114,7 @@ mod tests {
     use crate::store::{Fingerprint, RequestKey, Store};
 
     fn put(value: &[u8], condition: Condition, key: Option<&'static str>) -> Vec<u8> {
-        let op = Op::Put { key: "k", value, condition };
+        let op = StoreOp::Put { key: "k", value, condition };
         let request = key.map(|key| RequestKey { key, fingerprint: Fingerprint::of(&op) });
         StoreCommand { at_ms: 7, request, op }.encode()
     }
@@ -144,7 +144,7 @@ mod tests {
         for (bytes, expected) in cases {
             assert_eq!(told(&bytes), expected);
         }
-        let op = Op::Delete { key: "k", condition: Condition::IfMatchAny };
+        let op = StoreOp::Delete { key: "k", condition: Condition::IfMatchAny };
         let delete = StoreCommand { at_ms: 7, request: None, op }.encode();
         let expected =
             r#"{"client":"http","request":null,"op":"delete-if","key":"k","if":{"match":"*"},"at_ms":7}"#;

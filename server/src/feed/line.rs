@@ -11,11 +11,11 @@ use super::{FrameId, command};
 
 /// A line that is being written.
 #[derive(Debug)]
-pub(super) struct Line(String);
+pub(super) struct LineBuilder(String);
 
 /// What every line begins with.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Head {
+pub(super) struct LineHead {
     /// Microseconds since the node finished reading its data directory.
     pub(super) t_us: u64,
     pub(super) seq: u64,
@@ -23,26 +23,26 @@ pub(super) struct Head {
     pub(super) term: Term,
 }
 
-impl Line {
-    pub(super) fn new(head: Head, ev: &str) -> Line {
-        let Head { t_us, seq, node, term } = head;
-        Line(format!(r#"{{"t_us":{t_us},"seq":{seq},"ev":"{ev}","node":"{node}","term":{}"#, term.0))
+impl LineBuilder {
+    pub(super) fn new(head: LineHead, ev: &str) -> LineBuilder {
+        let LineHead { t_us, seq, node, term } = head;
+        LineBuilder(format!(r#"{{"t_us":{t_us},"seq":{seq},"ev":"{ev}","node":"{node}","term":{}"#, term.0))
     }
 
     /// Makes a line about an event that the simulator's traces have, too.
-    pub(super) fn of(Head { t_us, seq, node, term }: Head, kind: &EventKind) -> Line {
+    pub(super) fn of(LineHead { t_us, seq, node, term }: LineHead, kind: &EventKind) -> LineBuilder {
         let mut line = format!(r#"{{"t_us":{t_us},"seq":{seq}"#);
         parts::add_event(&mut line, Some((node, term)), kind, command::asked);
-        Line(line)
+        LineBuilder(line)
     }
 
-    pub(super) fn with(mut self, name: &str, value: impl Serialize) -> Line {
+    pub(super) fn with(mut self, name: &str, value: impl Serialize) -> LineBuilder {
         let json = serde_json::to_string(&value).expect("a value of a line has texts for keys");
         self.add(name).push_str(&json);
         self
     }
 
-    pub(super) fn with_entries<'a>(mut self, entries: impl IntoIterator<Item = &'a Entry>) -> Line {
+    pub(super) fn with_entries<'a>(mut self, entries: impl IntoIterator<Item = &'a Entry>) -> LineBuilder {
         let out = self.add("entries");
         out.push('[');
         for (place, entry) in entries.into_iter().enumerate() {
@@ -55,7 +55,7 @@ impl Line {
         self
     }
 
-    pub(super) fn with_command(mut self, command: Option<&[u8]>) -> Line {
+    pub(super) fn with_command(mut self, command: Option<&[u8]>) -> LineBuilder {
         let out = self.add("command");
         match command {
             Some(bytes) => command::asked(out, bytes),
@@ -64,19 +64,19 @@ impl Line {
         self
     }
 
-    pub(super) fn with_message(mut self, message: &Message, frame: FrameId) -> Line {
+    pub(super) fn with_message(mut self, message: &Message, frame: FrameId) -> LineBuilder {
         self = self.with("id", frame.to_string()).with("from", message.from).with("to", message.to);
         parts::add_message(&mut self.0, message, command::asked);
         self
     }
 
-    pub(super) fn with_configuration(mut self, configuration: &Configuration) -> Line {
+    pub(super) fn with_configuration(mut self, configuration: &Configuration) -> LineBuilder {
         parts::add_configuration(&mut self.0, configuration);
         self
     }
 
     /// Adds the fact's name and values, and the rule behind it.
-    pub(super) fn with_fact(mut self, fact: &Fact) -> Line {
+    pub(super) fn with_fact(mut self, fact: &Fact) -> LineBuilder {
         let json = serde_json::to_string(fact).expect("a fact has texts for keys");
         let fields = json.strip_prefix('{').and_then(|json| json.strip_suffix('}'));
         self.0.push(',');
@@ -106,12 +106,12 @@ mod tests {
     use super::*;
     use crate::wire::BootId;
 
-    fn line(ev: &str) -> Line {
-        Line::new(Head { t_us: 12, seq: 3, node: NodeId(1), term: Term(5) }, ev)
+    fn line(ev: &str) -> LineBuilder {
+        LineBuilder::new(LineHead { t_us: 12, seq: 3, node: NodeId(1), term: Term(5) }, ev)
     }
 
     /// The line without what every line begins with.
-    fn rest(line: Line) -> String {
+    fn rest(line: LineBuilder) -> String {
         let line = line.end();
         line.strip_prefix(r#"{"t_us":12,"seq":3,"ev":"x","node":"node-1","term":5"#)
             .expect("its head")

@@ -20,7 +20,7 @@ use std::fmt;
 
 use crate::wire::BootId;
 
-pub use recorder::Recorder;
+pub use recorder::FeedRecorder;
 pub use ring::{Feed, FeedReader, Missed};
 
 /// Identifies a message between two nodes, on both of them, by the frame that carries it.
@@ -40,7 +40,7 @@ impl fmt::Display for FrameId {
 
 /// The current state of a node.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct View {
+pub struct FeedView {
     /// The state, as a line.
     pub line: String,
     /// The number of the last line before it. Later lines tell what has happened since.

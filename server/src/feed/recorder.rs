@@ -12,9 +12,9 @@ use mini_raft_core::sim::EventKind;
 use mini_raft_core::sim::event::SnapshotOrigin;
 use tokio::time::Instant;
 
-use super::line::{Head, Line};
-use super::{Feed, FrameId, View, command, view};
-use crate::store::{Applied, Store};
+use super::line::{LineBuilder, LineHead};
+use super::{Feed, FeedView, FrameId, command, view};
+use crate::store::{ApplyEffect, Store};
 
 /// How long recording goes on after the process has started, so that a reader that connects again sees how it started.
 const AFTER_START: Duration = Duration::from_secs(2);
@@ -23,7 +23,7 @@ const AFTER_READERS: Duration = Duration::from_secs(10);
 
 /// Records the lines of the feed. While it is off, it remembers only which terms and votes are not on disk yet.
 #[derive(Debug)]
-pub struct Recorder {
+pub struct FeedRecorder {
     feed: Arc<Feed>,
     id: NodeId,
     epoch: Instant,
@@ -52,7 +52,7 @@ struct Before {
     write_done: Option<WriteId>,
 }
 
-impl Recorder {
+impl FeedRecorder {
     /// Starts to record a new node. The first line tells what the node found on its disk. `epoch` is the zero of its
     /// time, `durable` the term and the vote on its disk, and `out` its first output.
     pub fn start(
@@ -61,8 +61,8 @@ impl Recorder {
         durable: HardState,
         node: &Node<Paper>,
         out: &Output,
-    ) -> Recorder {
-        let mut recorder = Recorder {
+    ) -> FeedRecorder {
+        let mut recorder = FeedRecorder {
             feed,
             id: node.id(),
             epoch,
@@ -79,7 +79,7 @@ impl Recorder {
         };
         let (last, snapshot) = (node.log().last(), node.log().snapshot_id());
         let found = EventKind::Restart { hard_state: durable, last, snapshot_index: snapshot.index };
-        let restart = Line::of(recorder.head(durable.current_term), &found)
+        let restart = LineBuilder::of(recorder.head(durable.current_term), &found)
             .with("snapshot_term", snapshot.term)
             .with("boot", format!("{:016x}", recorder.feed.boot().0));
         recorder.add(restart);
@@ -97,12 +97,12 @@ impl Recorder {
 
     /// Returns the current state of the node, and records from now on. The store has applied the log up to `applied`,
     /// which may be less than the core has handed out.
-    pub fn view(&mut self, node: &Node<Paper>, applied: Index, store: &Store) -> View {
+    pub fn view(&mut self, node: &Node<Paper>, applied: Index, store: &Store) -> FeedView {
         self.on = true;
-        let head = Head { t_us: self.now_us(), seq: self.seq, node: self.id, term: node.current_term() };
-        let line = Line::new(head, "view");
+        let head = LineHead { t_us: self.now_us(), seq: self.seq, node: self.id, term: node.current_term() };
+        let line = LineBuilder::new(head, "view");
         let line = view::describe(line, self.feed.boot(), node, applied, store, self.durable);
-        View { line: line.end(), seq: self.seq }
+        FeedView { line: line.end(), seq: self.seq }
     }
 
     /// Records a message that has arrived, just before the core gets it.
@@ -152,7 +152,13 @@ impl Recorder {
     }
 
     /// Records an applied entry. `applied` has the result of its command.
-    pub fn applied(&mut self, node: &Node<Paper>, entry: &Entry, applied: Option<&Applied>, store: &Store) {
+    pub fn applied(
+        &mut self,
+        node: &Node<Paper>,
+        entry: &Entry,
+        applied: Option<&ApplyEffect>,
+        store: &Store,
+    ) {
         if !self.on {
             return;
         }
@@ -273,21 +279,21 @@ impl Recorder {
 
     /// Adds an event that the simulator's traces have, too.
     fn tell(&mut self, node: &Node<Paper>, kind: &EventKind) {
-        let line = Line::of(self.head(node.current_term()), kind);
+        let line = LineBuilder::of(self.head(node.current_term()), kind);
         self.add(line);
     }
 
     /// Begins the next line.
-    fn line(&self, ev: &str, term: Term) -> Line {
-        Line::new(self.head(term), ev)
+    fn line(&self, ev: &str, term: Term) -> LineBuilder {
+        LineBuilder::new(self.head(term), ev)
     }
 
     /// What the next line begins with.
-    fn head(&self, term: Term) -> Head {
-        Head { t_us: self.now_us(), seq: self.seq + 1, node: self.id, term }
+    fn head(&self, term: Term) -> LineHead {
+        LineHead { t_us: self.now_us(), seq: self.seq + 1, node: self.id, term }
     }
 
-    fn add(&mut self, line: Line) {
+    fn add(&mut self, line: LineBuilder) {
         self.seq += 1;
         self.lines.push(line.end());
     }

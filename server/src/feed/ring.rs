@@ -17,7 +17,7 @@ const BYTES_MAX: usize = 32 << 20;
 #[derive(Debug)]
 pub struct Feed {
     boot: BootId,
-    ring: Mutex<Ring>,
+    ring: Mutex<LineRing>,
     last: watch::Sender<u64>,
     places: Arc<Semaphore>,
 }
@@ -38,7 +38,7 @@ pub struct FeedReader {
 }
 
 #[derive(Debug)]
-struct Ring {
+struct LineRing {
     /// The number of the oldest line that is kept.
     first: u64,
     lines: VecDeque<Arc<str>>,
@@ -55,7 +55,7 @@ impl Feed {
     fn keeping(boot: BootId, lines_max: usize) -> Arc<Feed> {
         Arc::new(Feed {
             boot,
-            ring: Mutex::new(Ring { first: 1, lines: VecDeque::new(), bytes: 0, lines_max }),
+            ring: Mutex::new(LineRing { first: 1, lines: VecDeque::new(), bytes: 0, lines_max }),
             last: watch::Sender::new(0),
             places: Arc::new(Semaphore::new(READERS_MAX)),
         })
@@ -96,7 +96,7 @@ impl Feed {
         (ring.first, ring.bytes) = (next, 0);
     }
 
-    fn ring(&self) -> MutexGuard<'_, Ring> {
+    fn ring(&self) -> MutexGuard<'_, LineRing> {
         self.ring.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
@@ -128,7 +128,7 @@ impl FeedReader {
     }
 }
 
-impl Ring {
+impl LineRing {
     fn next(&self) -> u64 {
         self.first + self.lines.len() as u64
     }

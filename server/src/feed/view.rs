@@ -10,8 +10,8 @@
 use mini_raft_core::raft::{Entry, EntryId, HardState, Index, Node, NodeId, Paper, ProgressState, Term};
 use serde::Serialize;
 
-use super::command::Value;
-use super::line::Line;
+use super::command::FeedValue;
+use super::line::LineBuilder;
 use crate::store::Store;
 use crate::wire::BootId;
 
@@ -29,13 +29,13 @@ struct Vote {
 }
 
 #[derive(Serialize)]
-struct Timer {
+struct FeedTimer {
     started_us: u64,
     deadline_us: u64,
 }
 
 #[derive(Serialize)]
-struct Follower {
+struct FeedFollower {
     id: NodeId,
     match_index: Index,
     next_index: Index,
@@ -43,22 +43,22 @@ struct Follower {
 }
 
 #[derive(Serialize)]
-struct Key<'a> {
+struct FeedKey<'a> {
     key: &'a str,
     #[serde(flatten)]
-    value: Value<'a>,
+    value: FeedValue<'a>,
     mod_index: u64,
 }
 
 /// Adds the whole state to a line. `durable` is the term and the vote on disk.
 pub(super) fn describe(
-    line: Line,
+    line: LineBuilder,
     boot: BootId,
     node: &Node<Paper>,
     applied: Index,
     store: &Store,
     durable: HardState,
-) -> Line {
+) -> LineBuilder {
     let log = node.log();
     let entries = last_entries(node);
     let before = entries.first().map_or(log.last(), |first| {
@@ -68,10 +68,10 @@ pub(super) fn describe(
     let vote = durable.voted_for.map(|candidate| Vote { term: durable.current_term, candidate });
     let timer = node
         .election_timer()
-        .map(|timer| Timer { started_us: timer.started_at.0, deadline_us: timer.deadline.0 });
-    let progress: Vec<Follower> = node
+        .map(|timer| FeedTimer { started_us: timer.started_at.0, deadline_us: timer.deadline.0 });
+    let progress: Vec<FeedFollower> = node
         .progress()
-        .map(|(id, progress)| Follower {
+        .map(|(id, progress)| FeedFollower {
             id,
             match_index: progress.match_index,
             next_index: progress.next_index,
@@ -83,10 +83,10 @@ pub(super) fn describe(
         })
         .collect();
     let page = store.list("", None, KEYS_MAX);
-    let keys: Vec<Key<'_>> = page
+    let keys: Vec<FeedKey<'_>> = page
         .items
         .iter()
-        .map(|(key, record)| Key { key, value: Value(&record.value), mod_index: record.mod_index })
+        .map(|(key, record)| FeedKey { key, value: FeedValue(&record.value), mod_index: record.mod_index })
         .collect();
     line.with("boot", format!("{:016x}", boot.0))
         .with("role", node.role())

@@ -16,19 +16,19 @@ use tokio::task::yield_now;
 use tokio::time::{Instant, sleep};
 
 use super::applying::Committed;
-use super::changes::Changes;
-use super::disk::Disk;
+use super::changes::SharedChanges;
+use super::disk::DiskHandle;
 use super::groups::{Gathered, WaitingRead};
-use super::handle::Leadership;
+use super::handle::LeadershipWatch;
 use super::inbox::{Arrival, Arrivals, Inbox};
 use super::log_on_disk::LogOnDisk;
-use super::peers::Peers;
+use super::peers::PeerQueues;
 use super::promises::Promises;
 use super::reasons::LeaderContact;
 use super::snapshot_due::SnapshotDue;
 use super::transfers::{STALL_MAX, Transfers};
-use super::wish::{ActorRequest, Asker, Declined, Standing, Written};
-use crate::feed::Recorder;
+use super::wish::{ActorRequest, Asker, CompletedWrite, Declined, DiskStanding};
+use crate::feed::FeedRecorder;
 use crate::storage::Drafter;
 use crate::store::{ClusterClock, Store};
 
@@ -39,9 +39,9 @@ pub(super) struct Actor {
     pub(super) node: Node<Paper>,
     pub(super) store: Store,
     pub(super) committed: Committed,
-    pub(super) disk: Disk,
+    pub(super) disk: DiskHandle,
     pub(super) log_on_disk: LogOnDisk,
-    pub(super) peers: Peers,
+    pub(super) peers: PeerQueues,
     pub(super) promises: Promises,
     pub(super) arrivals: Arrivals,
     pub(super) inbox: Inbox,
@@ -52,17 +52,17 @@ pub(super) struct Actor {
     pub(super) drafter: Drafter,
     pub(super) snapshot_due: SnapshotDue,
     pub(super) out: Output,
-    pub(super) waiting: Waiting,
+    pub(super) waiting: UnansweredRequests,
     pub(super) gathered: Gathered,
     pub(super) stopping: Option<Instant>,
     /// Pause after the current turn: an injected fault.
     pub(super) pause: Option<Duration>,
     /// Clock that stamps commands, and the term in which it was started.
     pub(super) cluster_clock: Option<(Term, ClusterClock)>,
-    pub(super) changes: Changes,
-    pub(super) recorder: Recorder,
+    pub(super) changes: SharedChanges,
+    pub(super) recorder: FeedRecorder,
     /// Publishes the current leader to the rest of the process.
-    pub(super) leadership: Leadership,
+    pub(super) leadership: LeadershipWatch,
     /// Role, term and leader as last reported in the process log.
     pub(super) told: (RoleName, Term, Option<NodeId>),
     /// How often this node has stood for election since it started.
@@ -73,16 +73,16 @@ pub(super) struct Actor {
 
 /// Requests that the actor has not answered yet.
 #[derive(Default)]
-pub(super) struct Waiting {
+pub(super) struct UnansweredRequests {
     last_id: u64,
-    pub(super) writes: BTreeMap<ProposalId, Asker<Result<Written, Declined>>>,
+    pub(super) writes: BTreeMap<ProposalId, Asker<Result<CompletedWrite, Declined>>>,
     pub(super) changes: BTreeMap<ProposalId, Asker<Result<EntryId, Declined>>>,
     pub(super) reads: BTreeMap<ReadId, Vec<WaitingRead>>,
     pub(super) transfers: Transfers,
     pub(super) snapshots: Vec<Asker<Result<EntryId, Declined>>>,
 }
 
-impl Waiting {
+impl UnansweredRequests {
     pub(super) fn next_id(&mut self) -> u64 {
         self.last_id += 1;
         self.last_id
@@ -177,7 +177,7 @@ impl Actor {
             }
             Arrival::DiskLost(peer) => self.promises.disk_lost(peer, self.node.current_term()),
             Arrival::Standing { answer } => {
-                let _ = answer.send(Standing {
+                let _ = answer.send(DiskStanding {
                     term: self.node.current_term(),
                     last_log: self.log_on_disk.end(),
                     forgetful: self.node.forgets().is_some(),

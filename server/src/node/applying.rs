@@ -15,7 +15,7 @@ use tokio::time::Instant;
 use super::actor::Actor;
 use super::inbox::Arrival;
 use super::loading::{Doing, Loading};
-use super::wish::{Declined, Written};
+use super::wish::{CompletedWrite, Declined};
 use crate::platform;
 use crate::store::Store;
 
@@ -142,7 +142,7 @@ impl Actor {
         self.recorder.applied(&self.node, entry, Some(&applied), &self.store);
         let writer = self.committed.writers.pop_front_if(|(index, _)| *index == entry.index);
         if let Some(waiter) = writer.and_then(|(_, proposal)| self.waiting.writes.remove(&proposal)) {
-            waiter.tell(Ok(Written { entry: entry.id(), outcome: applied.outcome }));
+            waiter.tell(Ok(CompletedWrite { entry: entry.id(), outcome: applied.outcome }));
         }
         let changed = applied.change.is_some();
         applied.change.into_iter().for_each(|change| self.changes.push(change));

@@ -28,7 +28,7 @@ use mini_raft_core::raft::NodeId;
 use tokio::task::JoinSet;
 use tokio::time::{sleep, timeout};
 
-use super::disk::Disk;
+use super::disk::DiskHandle;
 use super::door::PeerDoor;
 use crate::settings::NodeSettings;
 use crate::storage::Recovered;
@@ -57,7 +57,7 @@ pub(super) async fn settle(
     settings: &NodeSettings,
     recovered: &Recovered,
     door: &PeerDoor,
-    disk: &Disk,
+    disk: &DiskHandle,
 ) -> Birth {
     let Recovered { born, fresh, first_voters: recorded, .. } = recovered;
     // A node that joins a cluster does not found one.
@@ -181,7 +181,7 @@ struct Founder {
 
 /// What the answer to a hello means for this node.
 #[derive(Debug, PartialEq, Eq)]
-pub(super) enum Verdict {
+pub(super) enum HelloVerdict {
     /// The node goes on as before.
     GoOn,
     /// This disk is certain to be the node's first, in a cluster that began with these voters.
@@ -197,17 +197,17 @@ impl Probation {
 
     /// Counts a peer's answer to a hello. `others` is the number of all other nodes; `knows_another` says whether the
     /// peer knows another disk of this node.
-    pub(super) fn hear(&self, peer: NodeId, others: usize, knows_another: bool) -> Verdict {
+    pub(super) fn hear(&self, peer: NodeId, others: usize, knows_another: bool) -> HelloVerdict {
         let mut founder = self.0.lock().unwrap_or_else(PoisonError::into_inner);
-        let Some(Founder { vouchers, .. }) = &mut *founder else { return Verdict::GoOn };
+        let Some(Founder { vouchers, .. }) = &mut *founder else { return HelloVerdict::GoOn };
         if knows_another {
-            return Verdict::Failed;
+            return HelloVerdict::Failed;
         }
         vouchers.insert(peer);
         if vouchers.len() < certain(others) {
-            return Verdict::GoOn;
+            return HelloVerdict::GoOn;
         }
-        founder.take().map_or(Verdict::GoOn, |founder| Verdict::Passed(founder.first_voters))
+        founder.take().map_or(HelloVerdict::GoOn, |founder| HelloVerdict::Passed(founder.first_voters))
     }
 }
 
@@ -228,13 +228,13 @@ mod tests {
     #[test]
     fn a_founder_passes_when_most_of_the_others_know_no_other_disk() {
         let (probation, voters) = (Probation::default(), vec![NodeId(0), NodeId(1)]);
-        assert_eq!(probation.hear(NodeId(1), 4, true), Verdict::GoOn, "it is no founder");
+        assert_eq!(probation.hear(NodeId(1), 4, true), HelloVerdict::GoOn, "it is no founder");
         probation.begin(voters.clone(), BTreeSet::from([NodeId(1)]));
-        assert_eq!(probation.hear(NodeId(1), 4, false), Verdict::GoOn, "the same peer again");
-        assert_eq!(probation.hear(NodeId(2), 4, false), Verdict::GoOn);
-        assert_eq!(probation.hear(NodeId(3), 4, true), Verdict::Failed);
-        assert_eq!(probation.hear(NodeId(3), 4, true), Verdict::Failed, "also when it is asked again");
-        assert_eq!(probation.hear(NodeId(4), 4, false), Verdict::Passed(voters));
-        assert_eq!(probation.hear(NodeId(3), 4, true), Verdict::GoOn, "nothing that counted was lost");
+        assert_eq!(probation.hear(NodeId(1), 4, false), HelloVerdict::GoOn, "the same peer again");
+        assert_eq!(probation.hear(NodeId(2), 4, false), HelloVerdict::GoOn);
+        assert_eq!(probation.hear(NodeId(3), 4, true), HelloVerdict::Failed);
+        assert_eq!(probation.hear(NodeId(3), 4, true), HelloVerdict::Failed, "also when it is asked again");
+        assert_eq!(probation.hear(NodeId(4), 4, false), HelloVerdict::Passed(voters));
+        assert_eq!(probation.hear(NodeId(3), 4, true), HelloVerdict::GoOn, "nothing that counted was lost");
     }
 }

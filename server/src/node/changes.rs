@@ -5,39 +5,42 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use tokio::sync::watch;
 
-use crate::store::{Change, Compacted, History};
+use crate::store::{ChangeHistory, Compacted, KeyChange};
 
 /// The latest changes, shared by the actor and all watchers. Clones share the same history.
 #[derive(Clone, Debug)]
-pub(super) struct Changes {
-    history: Arc<Mutex<History>>,
+pub(super) struct SharedChanges {
+    history: Arc<Mutex<ChangeHistory>>,
     more: watch::Sender<()>,
 }
 
 /// A position in the changes of the store, which advances as they are read.
 #[derive(Debug)]
 pub struct Watcher {
-    changes: Changes,
+    changes: SharedChanges,
     more: watch::Receiver<()>,
     prefix: String,
     /// The first index that the watcher has not seen.
     next: u64,
 }
 
-impl Changes {
+impl SharedChanges {
     /// Starts an empty history. Changes before `oldest` are unknown.
-    pub(super) fn beginning_at(oldest: u64) -> Changes {
-        Changes { history: Arc::new(Mutex::new(History::beginning_at(oldest))), more: watch::Sender::new(()) }
+    pub(super) fn beginning_at(oldest: u64) -> SharedChanges {
+        SharedChanges {
+            history: Arc::new(Mutex::new(ChangeHistory::beginning_at(oldest))),
+            more: watch::Sender::new(()),
+        }
     }
 
-    pub(super) fn push(&self, change: Arc<Change>) {
+    pub(super) fn push(&self, change: Arc<KeyChange>) {
         self.history().push(change);
     }
 
     /// Starts a new history after a snapshot has replaced the store. The changes that led to the snapshot are unknown,
     /// and a watcher that still needs them gets an error.
     pub(super) fn begin_anew(&self, oldest: u64) {
-        *self.history() = History::beginning_at(oldest);
+        *self.history() = ChangeHistory::beginning_at(oldest);
     }
 
     /// Wakes the watchers after new changes.
@@ -56,7 +59,7 @@ impl Changes {
         Ok(Watcher { changes: self.clone(), more, prefix, next })
     }
 
-    fn history(&self) -> MutexGuard<'_, History> {
+    fn history(&self) -> MutexGuard<'_, ChangeHistory> {
         self.history.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
@@ -66,7 +69,7 @@ impl Watcher {
     ///
     /// # Errors
     /// If the watcher has missed changes that are no longer kept.
-    pub async fn next(&mut self) -> Result<Vec<Arc<Change>>, Compacted> {
+    pub async fn next(&mut self) -> Result<Vec<Arc<KeyChange>>, Compacted> {
         loop {
             self.more.mark_unchanged();
             let part = self.changes.history().since(self.next, &self.prefix)?;
@@ -100,8 +103,8 @@ mod tests {
     use super::*;
     use crate::store::ValueChange;
 
-    fn change(index: u64) -> Arc<Change> {
-        Arc::new(Change { index, key: "k".into(), value: ValueChange::Deleted })
+    fn change(index: u64) -> Arc<KeyChange> {
+        Arc::new(KeyChange { index, key: "k".into(), value: ValueChange::Deleted })
     }
 
     async fn seen(watcher: &mut Watcher) -> Vec<u64> {
@@ -110,7 +113,7 @@ mod tests {
 
     #[tokio::test]
     async fn who_watches_sees_each_change_once_and_waits_for_more() {
-        let changes = Changes::beginning_at(1);
+        let changes = SharedChanges::beginning_at(1);
         changes.push(change(1));
         let (mut now, mut before) = (
             changes.watch(String::new(), None).expect("known"),
@@ -129,7 +132,7 @@ mod tests {
     /// A reader that has seen changes on another node does not get them again from a node that is behind.
     #[tokio::test]
     async fn an_index_that_is_not_applied_yet_is_waited_for() {
-        let changes = Changes::beginning_at(1);
+        let changes = SharedChanges::beginning_at(1);
         let mut ahead = changes.watch(String::new(), Some(5)).expect("known");
         for index in 1..=6 {
             changes.push(change(index));
@@ -140,7 +143,7 @@ mod tests {
     /// The changes that led to a snapshot are unknown. To a watcher it must not look as if there had been none.
     #[tokio::test]
     async fn who_watches_while_a_snapshot_comes_hears_that_changes_are_missing() {
-        let changes = Changes::beginning_at(1);
+        let changes = SharedChanges::beginning_at(1);
         let mut watcher = changes.watch(String::new(), None).expect("known");
         changes.push(change(1));
         assert_eq!(seen(&mut watcher).await, [1]);

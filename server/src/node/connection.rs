@@ -24,13 +24,13 @@ const ANSWER_SPAN_MAX: Duration = Duration::from_secs(1);
 /// given up.
 pub(super) const SEND_SPAN_MAX: Duration = Duration::from_secs(2);
 
-pub(super) struct Connection {
+pub(super) struct PeerConnection {
     sender: SendRequest<BoxBody<Bytes, Infallible>>,
     authority: String,
 }
 
-impl Connection {
-    pub(super) async fn open(authority: &str) -> Result<Connection> {
+impl PeerConnection {
+    pub(super) async fn open(authority: &str) -> Result<PeerConnection> {
         // A peer that is cut off acknowledges nothing. Without the second timeout, TCP would keep the connection for
         // minutes, with ever longer intervals between retransmissions. After the network heals, data would wait for the
         // next one.
@@ -39,7 +39,7 @@ impl Connection {
         let (sender, connection) = handshake(TokioIo::new(stream)).await?;
         // If the connection breaks, the requests on it fail and report that.
         tokio::spawn(async move { drop(connection.await) });
-        Ok(Connection { sender, authority: authority.to_owned() })
+        Ok(PeerConnection { sender, authority: authority.to_owned() })
     }
 
     /// Whether the peer has closed it.

@@ -10,8 +10,8 @@ use mini_raft_core::raft::{NodeId, Write, WriteId};
 use tokio::sync::oneshot;
 use tokio::time::Instant;
 
-use crate::platform::{self, Jobs, Queue, pause_thread, start_worker, work_of_disk};
-use crate::storage::{Draft, Storage, WriteError};
+use crate::platform::{self, JobQueue, Jobs, pause_thread, start_worker, work_of_disk};
+use crate::storage::{SnapshotDraft, Storage, WriteError};
 
 /// Idle time after which the storage notes how far the log reaches. A busy client's next write comes long before that,
 /// so no write has to wait for the note.
@@ -29,7 +29,7 @@ enum Job {
     /// Make these writes durable, together with all others that are waiting.
     Write(Vec<Write>),
     /// Use this file for a snapshot that is in one of the next writes.
-    Adopt(Draft),
+    Adopt(SnapshotDraft),
     /// Remember the disk of a peer, unless one is known already. The answer is the disk that was known before, if any.
     RememberPeer { peer: NodeId, disk_id: u64, answer: oneshot::Sender<Option<u64>> },
     /// Record that this disk takes part in a cluster that began with these voters. `certain` says whether the disk is
@@ -41,7 +41,7 @@ enum Job {
 
 /// Gives jobs to the disk thread.
 #[derive(Clone, Debug)]
-pub(super) struct Disk {
+pub(super) struct DiskHandle {
     jobs: Jobs<Job>,
     closed: Arc<AtomicBool>,
     gauge: Arc<DiskGauge>,
@@ -57,7 +57,7 @@ struct Closed;
 /// The disk thread has ended, because the process is about to end.
 #[derive(Debug, thiserror::Error)]
 #[error("this node is stopping")]
-pub(super) struct Ended;
+pub(super) struct DiskThreadEnded;
 
 /// What the disk thread reports about itself while it works.
 #[derive(Debug)]
@@ -119,19 +119,19 @@ impl DiskGauge {
     }
 }
 
-impl Disk {
+impl DiskHandle {
     /// Starts the thread, which reports about itself in `gauge`. It calls `done` with the last write of each group,
     /// when the group is durable.
     pub(super) fn start(
         storage: Storage,
         gauge: Arc<DiskGauge>,
         done: impl Fn(WriteId) + Send + 'static,
-    ) -> std::io::Result<(Disk, platform::Worker)> {
+    ) -> std::io::Result<(DiskHandle, platform::Worker)> {
         let known_peers = Arc::new(Mutex::new(storage.peer_disks()));
         let closed = Arc::new(AtomicBool::new(false));
         let (closed_too, gauge_too, peers_too) = (closed.clone(), gauge.clone(), known_peers.clone());
         let (jobs, thread) = start_worker("disk", move |queue| {
-            let worker = Worker {
+            let worker = DiskWorker {
                 storage,
                 queue,
                 closed: closed_too,
@@ -142,7 +142,7 @@ impl Disk {
             };
             worker.run()
         })?;
-        Ok((Disk { jobs, closed, gauge, known_peers }, thread))
+        Ok((DiskHandle { jobs, closed, gauge, known_peers }, thread))
     }
 
     pub(super) fn gauge(&self) -> &Arc<DiskGauge> {
@@ -155,19 +155,23 @@ impl Disk {
     }
 
     /// Passes on the file of a snapshot that is in one of the next writes.
-    pub(super) fn adopt(&self, draft: Draft) {
+    pub(super) fn adopt(&self, draft: SnapshotDraft) {
         self.send(Job::Adopt(draft));
     }
 
     /// Remembers the disk of a peer, unless one is known already, and returns the disk that was known before. For a
     /// known peer the answer comes from memory, so a full or slow disk does not keep it from connecting.
-    pub(super) async fn remember_peer(&self, peer: NodeId, disk_id: u64) -> Result<Option<u64>, Ended> {
+    pub(super) async fn remember_peer(
+        &self,
+        peer: NodeId,
+        disk_id: u64,
+    ) -> Result<Option<u64>, DiskThreadEnded> {
         if let Some(known) = known(&self.known_peers, peer) {
             return Ok(Some(known));
         }
         let (answer, known) = oneshot::channel();
         self.send(Job::RememberPeer { peer, disk_id, answer });
-        known.await.map_err(|_| Ended)
+        known.await.map_err(|_| DiskThreadEnded)
     }
 
     /// Records durably that this disk takes part in a cluster that began with these voters, and that it is certain to
@@ -200,9 +204,9 @@ impl Disk {
     }
 }
 
-struct Worker<F> {
+struct DiskWorker<F> {
     storage: Storage,
-    queue: Queue<Job>,
+    queue: JobQueue<Job>,
     /// Whether the node is stopping, and no longer waits for room on a full disk.
     closed: Arc<AtomicBool>,
     gauge: Arc<DiskGauge>,
@@ -216,7 +220,7 @@ fn known(peers: &KnownPeers, peer: NodeId) -> Option<u64> {
     peers.lock().expect("nobody panics with it").get(&peer).copied()
 }
 
-impl<F: Fn(WriteId) + Send> Worker<F> {
+impl<F: Fn(WriteId) + Send> DiskWorker<F> {
     async fn run(mut self) {
         if let Err(Closed) = self.work().await
             && let Err(error) = self.storage.close()

@@ -12,20 +12,21 @@ use mini_raft_core::raft::{NodeId, Payload, Persistent};
 use tokio::sync::{oneshot, watch};
 use tokio::time::Instant;
 
-use super::birth::{Probation, Verdict};
-use super::connection::Connection;
-use super::disk::{Disk, Ended};
+use super::birth::{HelloVerdict, Probation};
+use super::connection::PeerConnection;
+use super::disk::{DiskHandle, DiskThreadEnded};
 use super::handle::NodeHandle;
-use super::links::Links;
+use super::links::LinkFaults;
 use super::promises::Promises;
 use super::refusals::{Refused, RejectionLog};
-use super::wish::Standing;
+use super::wish::DiskStanding;
 use crate::feed::FrameId;
 use crate::platform::{self, spawn_blocking};
 use crate::settings::NodeSettings;
 use crate::storage::Recovered;
 use crate::wire::{
-    Body, BootId, Hello, HelloAnswer, HelloReply, Identity, Nonce, Opened, Opener, Rejected, Sealed, Sealer,
+    BootId, FrameContent, Hello, HelloAnswer, HelloReply, Nonce, Opened, Opener, PeerIdentity, Rejected,
+    Sealed, Sealer,
 };
 
 /// Frames with more bytes than this are sealed and opened on another thread: they would keep the main thread, which
@@ -41,7 +42,7 @@ struct Door {
     opener: Opener,
     peers: BTreeMap<NodeId, PeerAddress>,
     node: NodeHandle,
-    links: Links,
+    links: LinkFaults,
     /// Empty while the data directory is being read.
     own_disk: OnceLock<OwnDisk>,
     refused: watch::Sender<Option<String>>,
@@ -53,10 +54,10 @@ struct Door {
 
 /// What this node knows from its disk: about the disk itself, and about its peers.
 struct OwnDisk {
-    disk: Disk,
+    disk: DiskHandle,
     disk_id: u64,
     fresh: bool,
-    standing_at_start: Standing,
+    standing_at_start: DiskStanding,
     /// Whether the node came back without its earlier disk, and was not admitted anew before this start. Its hellos
     /// then say `forgetful` until the next start, even if it is admitted meanwhile.
     came_back: AtomicBool,
@@ -89,11 +90,11 @@ pub enum Received {
 
 /// An open stream of frames from a peer.
 #[derive(Debug)]
-pub struct Stream {
+pub struct FrameStream {
     followed: oneshot::Receiver<Infallible>,
 }
 
-impl Stream {
+impl FrameStream {
     /// Waits until the peer has opened another stream.
     pub async fn followed(&mut self) {
         // Nothing is ever sent: the wait ends when the sender is dropped.
@@ -103,8 +104,8 @@ impl Stream {
 
 impl PeerDoor {
     /// Creates the door, which answers hellos only after [`open`](Self::open).
-    pub(super) fn new(settings: &NodeSettings, node: NodeHandle, links: Links) -> Result<PeerDoor> {
-        let identity = Identity {
+    pub(super) fn new(settings: &NodeSettings, node: NodeHandle, links: LinkFaults) -> Result<PeerDoor> {
+        let identity = PeerIdentity {
             cluster: settings.cluster.clone(),
             id: settings.id,
             boot: BootId(random()?.max(1)),
@@ -132,7 +133,7 @@ impl PeerDoor {
     ///
     /// # Panics
     /// If it is called twice.
-    pub(super) fn open(&self, recovered: &Recovered, disk: Disk, promises: Promises) {
+    pub(super) fn open(&self, recovered: &Recovered, disk: DiskHandle, promises: Promises) {
         let persistent = &recovered.persistent;
         let snapshot = persistent.snapshot.as_ref().map(|snapshot| snapshot.last_included);
         let last = persistent.entries.last().map(|entry| entry.id()).or(snapshot).unwrap_or_default();
@@ -140,7 +141,7 @@ impl PeerDoor {
             disk,
             disk_id: recovered.disk_id,
             fresh: recovered.fresh,
-            standing_at_start: Standing {
+            standing_at_start: DiskStanding {
                 term: persistent.hard_state.current_term,
                 last_log: last,
                 forgetful: persistent.hard_state.forgetful.is_some(),
@@ -160,7 +161,7 @@ impl PeerDoor {
     }
 
     /// The injected faults of this node's links.
-    pub fn links(&self) -> &Links {
+    pub fn links(&self) -> &LinkFaults {
         &self.0.links
     }
 
@@ -206,11 +207,11 @@ impl PeerDoor {
     }
 
     /// Opens a stream for the peer that made this seal, and ends its earlier stream: a peer has at most one.
-    pub fn begin_stream(&self, seal: &str) -> Result<Stream, Rejected> {
+    pub fn begin_stream(&self, seal: &str) -> Result<FrameStream, Rejected> {
         let peer = self.0.opener.open_stream(seal)?;
         let (end, followed) = oneshot::channel();
         lock(&self.0.streams).insert(peer, end);
-        Ok(Stream { followed })
+        Ok(FrameStream { followed })
     }
 
     /// Verifies and handles a frame that claims to come from a peer.
@@ -224,11 +225,11 @@ impl PeerDoor {
             self.0.opener.open(&frame)?
         };
         match &opened.body {
-            Body::Message(_) => {
+            FrameContent::Message(_) => {
                 self.deliver(opened);
                 Ok(Received::Message)
             }
-            Body::Hello(hello) => {
+            FrameContent::Hello(hello) => {
                 let Some(own) = self.0.own_disk.get() else {
                     return Ok(Received::Loading);
                 };
@@ -248,7 +249,7 @@ impl PeerDoor {
 
     fn deliver(&self, opened: Opened) {
         let Opened { from, boot, counter, body, .. } = opened;
-        if let Body::Message(message) = body
+        if let FrameContent::Message(message) = body
             && !self.0.links.loses_from(from)
         {
             self.0.node.deliver(message, FrameId { boot, counter });
@@ -259,7 +260,7 @@ impl PeerDoor {
     ///
     /// The disk of a new peer is remembered before the answer: a node that comes later with another disk under this id
     /// has lost one. A replayed hello can only make this node remember a disk that the peer really had.
-    async fn answer(&self, own: &OwnDisk, opened: &Opened, hello: &Hello) -> Result<Sealed, Ended> {
+    async fn answer(&self, own: &OwnDisk, opened: &Opened, hello: &Hello) -> Result<Sealed, DiskThreadEnded> {
         let peer = opened.from;
         let known_disk = own.disk.remember_peer(peer, hello.disk_id).await?;
         let has_another_disk = known_disk.is_some_and(|known| known != hello.disk_id);
@@ -294,9 +295,9 @@ impl PeerDoor {
     }
 
     /// Connects to a peer and exchanges hellos. Frames that are sealed from now on belong to the new session.
-    pub(super) async fn connect(&self, peer: NodeId) -> Result<(Connection, HelloReply)> {
+    pub(super) async fn connect(&self, peer: NodeId) -> Result<(PeerConnection, HelloReply)> {
         let PeerAddress { sealer, authority } = self.0.peers.get(&peer).context("no such peer")?;
-        let mut connection = Connection::open(authority).await?;
+        let mut connection = PeerConnection::open(authority).await?;
         let hello = self.hello().await?;
         let (status, body) = connection.ask("hello", sealer.hello(&hello).frame()).await?;
         if status != StatusCode::OK {
@@ -315,9 +316,9 @@ impl PeerDoor {
     }
 
     /// Opens one more connection to a peer, for frames of the current session.
-    pub(super) async fn connect_within_session(&self, peer: NodeId) -> Result<Connection> {
+    pub(super) async fn connect_within_session(&self, peer: NodeId) -> Result<PeerConnection> {
         let address = self.0.peers.get(&peer).context("no such peer")?;
-        Connection::open(&address.authority).await
+        PeerConnection::open(&address.authority).await
     }
 
     /// Handles a peer's answer that says which disk of this node it knows.
@@ -325,13 +326,13 @@ impl PeerDoor {
         let Some(own) = self.0.own_disk.get() else { return Ok(()) };
         let knows_another = known_disk.is_some_and(|known| known != own.disk_id);
         match own.probation.hear(peer, self.0.peers.len(), knows_another) {
-            Verdict::GoOn => {}
-            Verdict::Passed(first_voters) => {
+            HelloVerdict::GoOn => {}
+            HelloVerdict::Passed(first_voters) => {
                 let disk = own.disk.clone();
                 // This runs in the background, so that a full or slow disk does not keep the node from connecting.
                 tokio::spawn(async move { disk.born(first_voters).await });
             }
-            Verdict::Failed => {
+            HelloVerdict::Failed => {
                 let why = format!(
                     "{peer} knows another disk of this node, which was lost: because of --new-cluster, this node began \
                      with its new disk before {peer} could say so"
@@ -346,7 +347,7 @@ impl PeerDoor {
     async fn hello(&self) -> Result<Hello> {
         let own_disk = self.0.own_disk.get().context("the data directory is still being read")?;
         let OwnDisk { disk_id, fresh, standing_at_start, ref came_back, .. } = *own_disk;
-        let Standing { term, last_log, forgetful } =
+        let DiskStanding { term, last_log, forgetful } =
             self.0.node.standing().await.unwrap_or(standing_at_start);
         let forgetful = forgetful || came_back.load(Ordering::Acquire);
         Ok(Hello { nonce: Nonce(random_bytes()?), disk_id, fresh, term, last_log, forgetful })

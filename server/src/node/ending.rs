@@ -5,7 +5,7 @@ use std::time::Duration;
 use mini_raft_core::raft::{Input, RoleName};
 use tokio::time::Instant;
 
-use super::actor::{Actor, Waiting};
+use super::actor::{Actor, UnansweredRequests};
 use super::wish::Declined;
 
 impl Actor {
@@ -29,14 +29,15 @@ impl Actor {
         let patience = Duration::from_micros(self.node.config().election_timeout_max.0) * 2;
         let alone = self.node.configuration().voters().len() <= 1;
         let led = self.node.role() == RoleName::Leader && !alone;
-        let Waiting { writes, changes, reads, transfers, .. } = &self.waiting;
+        let UnansweredRequests { writes, changes, reads, transfers, .. } = &self.waiting;
         let all_know = writes.is_empty() && changes.is_empty() && reads.is_empty() && transfers.is_empty();
         (!led && all_know) || since.elapsed() > patience
     }
 
     /// Answers the requests that still wait, because this node will not learn what becomes of them.
     pub(super) fn take_leave(&mut self) {
-        let Waiting { writes, changes, reads, transfers, snapshots, .. } = std::mem::take(&mut self.waiting);
+        let UnansweredRequests { writes, changes, reads, transfers, snapshots, .. } =
+            std::mem::take(&mut self.waiting);
         // These commands may be in a log, and may still be committed.
         for (_, asker) in writes {
             asker.tell(Err(Declined::Unknown));

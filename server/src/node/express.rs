@@ -8,7 +8,7 @@ use hyper::StatusCode;
 use mini_raft_core::raft::NodeId;
 use tokio::sync::mpsc::{Receiver, Sender, channel};
 
-use super::connection::Connection;
+use super::connection::PeerConnection;
 use super::door::PeerDoor;
 use super::links::Passage;
 use super::outbox::Numbered;
@@ -44,7 +44,7 @@ impl Express {
     }
 
     /// Sends a question on this connection or a new one, and returns the connection if it can be used again.
-    async fn ask(&self, connection: Option<Connection>, question: Numbered) -> Option<Connection> {
+    async fn ask(&self, connection: Option<PeerConnection>, question: Numbered) -> Option<PeerConnection> {
         let mut connection = match connection.filter(|open| !open.is_closed()) {
             Some(open) => open,
             None => self.door.connect_within_session(self.peer).await.ok()?,

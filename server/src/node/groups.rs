@@ -9,14 +9,14 @@ use tokio::task::yield_now;
 use tokio::time::Instant;
 
 use super::actor::Actor;
-use super::wish::{Asker, Consistency, Declined, Query, Read, ReadResult, Written};
+use super::wish::{Asker, CompletedRead, CompletedWrite, Consistency, Declined, Query, ReadResult};
 use crate::store::{ClusterClock, command};
 
 /// Maximum time for which a group waits for more requests.
 const GATHERING_MAX: Duration = Duration::from_millis(1);
 
 /// A query, and the reader that waits for its answer.
-pub(super) type WaitingRead = (Query, Asker<Result<Read, Declined>>);
+pub(super) type WaitingRead = (Query, Asker<Result<CompletedRead, Declined>>);
 
 /// Requests that were not passed to the core yet.
 #[derive(Default)]
@@ -57,7 +57,7 @@ impl Actor {
         }
     }
 
-    pub(super) fn propose(&mut self, mut command: Vec<u8>, answer: Asker<Result<Written, Declined>>) {
+    pub(super) fn propose(&mut self, mut command: Vec<u8>, answer: Asker<Result<CompletedWrite, Declined>>) {
         if self.stopping.is_some() {
             answer.tell(Err(Declined::Stopping));
             return;
@@ -98,7 +98,7 @@ impl Actor {
         &mut self,
         query: Query,
         consistency: Consistency,
-        answer: Asker<Result<Read, Declined>>,
+        answer: Asker<Result<CompletedRead, Declined>>,
     ) {
         match consistency {
             Consistency::Stale => answer.tell(Ok(self.look(&query))),
@@ -110,13 +110,13 @@ impl Actor {
     }
 
     /// Answers a query from the store as it is now.
-    pub(super) fn look(&self, query: &Query) -> Read {
+    pub(super) fn look(&self, query: &Query) -> CompletedRead {
         let found = match query {
             Query::Key(key) => ReadResult::Key(self.store.get(key).cloned()),
             Query::Prefix { prefix, after, limit } => {
                 ReadResult::Page(self.store.list(prefix, after.as_deref(), *limit))
             }
         };
-        Read { applied: self.committed.applied(), term: self.node.current_term(), found }
+        CompletedRead { applied: self.committed.applied(), term: self.node.current_term(), found }
     }
 }

@@ -8,13 +8,15 @@ use mini_raft_core::raft::{EntryId, MembershipChange, Message, NodeId, Term};
 use tokio::sync::oneshot::error::RecvError;
 use tokio::sync::{Semaphore, oneshot, watch};
 
-use super::changes::{Changes, Watcher};
+use super::changes::{SharedChanges, Watcher};
 use super::inbox::{Arrival, Inbox};
 use super::loading::{Loading, ReadingGauge};
 use super::repeats::Repeats;
-use super::status::Status;
-use super::wish::{ActorRequest, Asker, Consistency, Declined, Query, Read, Standing, Written};
-use crate::feed::{FrameId, View};
+use super::status::ActorStatus;
+use super::wish::{
+    ActorRequest, Asker, CompletedRead, CompletedWrite, Consistency, Declined, DiskStanding, Query,
+};
+use crate::feed::{FeedView, FrameId};
 use crate::store::{Compacted, RequestKey};
 
 /// Maximum number of peers' messages that wait for the actor. Further ones are dropped, as on a bad network.
@@ -68,16 +70,18 @@ pub enum Missing {
 
 /// The time limit of a request, and what to report when it is over.
 #[derive(Clone, Copy, Debug)]
-struct Patience {
+struct RequestTimeLimit {
     span_max: Duration,
     missing: Missing,
     maybe_done: bool,
 }
 
 /// For requests that go through the log.
-const WRITE: Patience = Patience { span_max: WISH_SPAN_MAX, missing: Missing::Majority, maybe_done: true };
+const WRITE: RequestTimeLimit =
+    RequestTimeLimit { span_max: WISH_SPAN_MAX, missing: Missing::Majority, maybe_done: true };
 /// For requests that the actor answers at once.
-const GLANCE: Patience = Patience { span_max: WISH_SPAN_MAX, missing: Missing::Moment, maybe_done: false };
+const GLANCE: RequestTimeLimit =
+    RequestTimeLimit { span_max: WISH_SPAN_MAX, missing: Missing::Moment, maybe_done: false };
 
 /// Sends requests and messages to the actor. Clones are cheap.
 #[derive(Clone, Debug)]
@@ -89,15 +93,15 @@ pub struct NodeHandle {
     questions: Arc<Semaphore>,
     peer_backlog: Arc<Semaphore>,
     repeats: Repeats,
-    leadership: Leadership,
-    changes: Changes,
+    leadership: LeadershipWatch,
+    changes: SharedChanges,
 }
 
 /// The term and the leader, as last reported by the actor. Clones share the same value.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Leadership(watch::Sender<(Term, Option<NodeId>)>);
+pub(super) struct LeadershipWatch(watch::Sender<(Term, Option<NodeId>)>);
 
-impl Leadership {
+impl LeadershipWatch {
     pub(super) fn tell(&self, term: Term, leader: Option<NodeId>) {
         self.0.send_replace((term, leader));
     }
@@ -117,8 +121,8 @@ impl NodeHandle {
             questions: Arc::new(Semaphore::new(QUESTIONS_MAX)),
             peer_backlog: Arc::new(Semaphore::new(PEER_BACKLOG_MAX)),
             repeats: Repeats::default(),
-            leadership: Leadership::default(),
-            changes: Changes::beginning_at(1),
+            leadership: LeadershipWatch::default(),
+            changes: SharedChanges::beginning_at(1),
         }
     }
 
@@ -135,12 +139,12 @@ impl NodeHandle {
     }
 
     /// Where the actor publishes the term and the leader.
-    pub(super) fn leadership_board(&self) -> Leadership {
+    pub(super) fn leadership_board(&self) -> LeadershipWatch {
         self.leadership.clone()
     }
 
     /// Where the actor adds the changes of the store.
-    pub(super) fn changes(&self) -> Changes {
+    pub(super) fn changes(&self) -> SharedChanges {
         self.changes.clone()
     }
 
@@ -165,7 +169,7 @@ impl NodeHandle {
     }
 
     /// Puts a command through the log.
-    pub async fn write(&self, command: Vec<u8>) -> Result<Written, NodeFailure> {
+    pub async fn write(&self, command: Vec<u8>) -> Result<CompletedWrite, NodeFailure> {
         let wish = |answer| ActorRequest::Write { command, answer };
         self.ask(&self.waiting, WRITE, wish).await?.map_err(NodeFailure::Declined)
     }
@@ -176,7 +180,7 @@ impl NodeHandle {
         &self,
         request: RequestKey<'_>,
         command: Vec<u8>,
-    ) -> Result<Written, NodeFailure> {
+    ) -> Result<CompletedWrite, NodeFailure> {
         if !self.takes_part() {
             return Err(self.not_yet());
         }
@@ -190,29 +194,33 @@ impl NodeHandle {
     }
 
     /// Reads from the store.
-    pub async fn read(&self, query: Query, consistency: Consistency) -> Result<Read, NodeFailure> {
-        let patience = Patience { span_max: WISH_SPAN_MAX, missing: Missing::Majority, maybe_done: false };
+    pub async fn read(&self, query: Query, consistency: Consistency) -> Result<CompletedRead, NodeFailure> {
+        let patience =
+            RequestTimeLimit { span_max: WISH_SPAN_MAX, missing: Missing::Majority, maybe_done: false };
         let wish = |answer| ActorRequest::Read { query, consistency, answer };
         self.ask(&self.waiting, patience, wish).await?.map_err(NodeFailure::Declined)
     }
 
     /// Changes the membership (§6).
     pub async fn change_members(&self, change: MembershipChange) -> Result<EntryId, NodeFailure> {
-        let patience = Patience { span_max: CHANGE_SPAN_MAX, missing: Missing::Majority, maybe_done: true };
+        let patience =
+            RequestTimeLimit { span_max: CHANGE_SPAN_MAX, missing: Missing::Majority, maybe_done: true };
         let wish = |answer| ActorRequest::Members { change, answer };
         self.ask(&self.questions, patience, wish).await?.map_err(NodeFailure::Declined)
     }
 
     /// Hands leadership over (thesis 3.10).
     pub async fn transfer(&self, to: Option<NodeId>) -> Result<(NodeId, Term), NodeFailure> {
-        let patience = Patience { span_max: WISH_SPAN_MAX, missing: Missing::Leader, maybe_done: true };
+        let patience =
+            RequestTimeLimit { span_max: WISH_SPAN_MAX, missing: Missing::Leader, maybe_done: true };
         let wish = |answer| ActorRequest::Transfer { to, answer };
         self.ask(&self.questions, patience, wish).await?.map_err(NodeFailure::Declined)
     }
 
     /// Takes a snapshot now (§7).
     pub async fn take_snapshot(&self) -> Result<EntryId, NodeFailure> {
-        let patience = Patience { span_max: CHANGE_SPAN_MAX, missing: Missing::Snapshot, maybe_done: true };
+        let patience =
+            RequestTimeLimit { span_max: CHANGE_SPAN_MAX, missing: Missing::Snapshot, maybe_done: true };
         let wish = |answer| ActorRequest::Snapshot { answer };
         self.ask(&self.questions, patience, wish).await?.map_err(NodeFailure::Declined)
     }
@@ -231,12 +239,12 @@ impl NodeHandle {
     }
 
     /// The current state of the node for the feed, which records from now on.
-    pub async fn view(&self) -> Result<View, NodeFailure> {
+    pub async fn view(&self) -> Result<FeedView, NodeFailure> {
         self.ask(&self.questions, GLANCE, |answer| ActorRequest::View { answer }).await
     }
 
     /// The status of the node.
-    pub async fn status(&self) -> Result<Status, NodeFailure> {
+    pub async fn status(&self) -> Result<ActorStatus, NodeFailure> {
         self.ask(&self.questions, GLANCE, |answer| ActorRequest::Status { answer }).await
     }
 
@@ -277,7 +285,7 @@ impl NodeHandle {
     }
 
     /// What this node tells its peers about its disk; `None` before the actor runs.
-    pub(super) async fn standing(&self) -> Option<Standing> {
+    pub(super) async fn standing(&self) -> Option<DiskStanding> {
         if !self.takes_part() {
             return None;
         }
@@ -296,7 +304,7 @@ impl NodeHandle {
     async fn ask<T>(
         &self,
         places: &Arc<Semaphore>,
-        patience: Patience,
+        patience: RequestTimeLimit,
         wish: impl FnOnce(Asker<T>) -> ActorRequest,
     ) -> Result<T, NodeFailure> {
         if !self.takes_part() {
@@ -309,9 +317,9 @@ impl NodeHandle {
     }
 }
 
-impl Patience {
+impl RequestTimeLimit {
     async fn wait_for<T>(self, said: impl Future<Output = Result<T, RecvError>>) -> Result<T, NodeFailure> {
-        let Patience { span_max, missing, maybe_done } = self;
+        let RequestTimeLimit { span_max, missing, maybe_done } = self;
         match tokio::time::timeout(span_max, said).await {
             Ok(Ok(said)) => Ok(said),
             Ok(Err(_)) => Err(NodeFailure::Ended { maybe_done }),

@@ -4,9 +4,9 @@ use mini_raft_core::raft::{EntryId, Index, Message, NodeId, Term, WriteId};
 use tokio::sync::mpsc::{UnboundedReceiver, UnboundedSender, unbounded_channel};
 use tokio::sync::{OwnedSemaphorePermit, oneshot};
 
-use super::wish::{ActorRequest, Standing};
+use super::wish::{ActorRequest, DiskStanding};
 use crate::feed::FrameId;
-use crate::storage::Draft;
+use crate::storage::SnapshotDraft;
 use crate::store::Store;
 
 /// An input of the actor.
@@ -19,7 +19,7 @@ pub(super) enum Arrival {
     /// This write and those before it are durable.
     WriteDone(WriteId),
     /// The file of a snapshot is durable, but not in use yet. `None` if there was no room for it.
-    SnapshotDrafted(Option<Draft>),
+    SnapshotDrafted(Option<SnapshotDraft>),
     /// A thread has restored the store from the snapshot that ends at `index` and has this many bytes.
     Restored { index: Index, store: Box<Store>, bytes: u64 },
     /// A peer has started, with this term and last log entry. The answer has a reason to refuse the peer, if that is
@@ -28,7 +28,7 @@ pub(super) enum Arrival {
     /// A peer has come back without the disk on which it made its promises.
     DiskLost(NodeId),
     /// Asks what this node tells its peers about its disk.
-    Standing { answer: oneshot::Sender<Standing> },
+    Standing { answer: oneshot::Sender<DiskStanding> },
     /// The process should end: hand leadership over, then stop.
     Stop,
 }

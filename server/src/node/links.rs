@@ -23,7 +23,7 @@ pub enum Direction {
 
 /// An injected fault of a link.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum LinkFault {
+pub enum InjectedLinkFault {
     /// The link works.
     None,
     /// Messages are lost.
@@ -34,18 +34,18 @@ pub enum LinkFault {
 
 /// The faults of all links of this node. Clones share the same faults.
 #[derive(Clone, Debug, Default)]
-pub struct Links {
+pub struct LinkFaults {
     any: Arc<AtomicBool>,
-    faults: Arc<RwLock<BTreeMap<NodeId, LinkFault>>>,
+    faults: Arc<RwLock<BTreeMap<NodeId, InjectedLinkFault>>>,
 }
 
-impl Links {
+impl LinkFaults {
     /// Sets the fault of the links to these peers.
-    pub fn set(&self, peers: &[NodeId], fault: LinkFault) {
+    pub fn set(&self, peers: &[NodeId], fault: InjectedLinkFault) {
         let mut faults = self.faults.write().unwrap_or_else(PoisonError::into_inner);
         for peer in peers {
             match fault {
-                LinkFault::None => faults.remove(peer),
+                InjectedLinkFault::None => faults.remove(peer),
                 fault => faults.insert(*peer, fault),
             };
         }
@@ -54,24 +54,24 @@ impl Links {
 
     /// Whether messages from this peer are lost.
     pub fn loses_from(&self, peer: NodeId) -> bool {
-        matches!(self.of(peer), LinkFault::Cut(Direction::Both | Direction::In))
+        matches!(self.of(peer), InjectedLinkFault::Cut(Direction::Both | Direction::In))
     }
 
     /// What happens to messages to this peer.
     pub(super) fn to(&self, peer: NodeId) -> Passage {
         match self.of(peer) {
-            LinkFault::Cut(Direction::Both | Direction::Out) => Passage::Lost,
-            LinkFault::Delay(delay) => Passage::After(delay),
-            LinkFault::None | LinkFault::Cut(Direction::In) => Passage::Now,
+            InjectedLinkFault::Cut(Direction::Both | Direction::Out) => Passage::Lost,
+            InjectedLinkFault::Delay(delay) => Passage::After(delay),
+            InjectedLinkFault::None | InjectedLinkFault::Cut(Direction::In) => Passage::Now,
         }
     }
 
-    fn of(&self, peer: NodeId) -> LinkFault {
+    fn of(&self, peer: NodeId) -> InjectedLinkFault {
         if !self.any.load(Ordering::Acquire) {
-            return LinkFault::None;
+            return InjectedLinkFault::None;
         }
         let faults = self.faults.read().unwrap_or_else(PoisonError::into_inner);
-        faults.get(&peer).copied().unwrap_or(LinkFault::None)
+        faults.get(&peer).copied().unwrap_or(InjectedLinkFault::None)
     }
 }
 
@@ -89,16 +89,16 @@ mod tests {
 
     #[test]
     fn a_link_is_cut_one_way_or_both_and_heals() {
-        let (links, peer) = (Links::default(), NodeId(3));
+        let (links, peer) = (LinkFaults::default(), NodeId(3));
         assert_eq!((links.loses_from(peer), links.to(peer)), (false, Passage::Now));
-        links.set(&[peer], LinkFault::Cut(Direction::Out));
+        links.set(&[peer], InjectedLinkFault::Cut(Direction::Out));
         assert_eq!((links.loses_from(peer), links.to(peer)), (false, Passage::Lost));
-        links.set(&[peer], LinkFault::Cut(Direction::In));
+        links.set(&[peer], InjectedLinkFault::Cut(Direction::In));
         assert_eq!((links.loses_from(peer), links.to(peer)), (true, Passage::Now));
-        links.set(&[peer], LinkFault::Cut(Direction::Both));
+        links.set(&[peer], InjectedLinkFault::Cut(Direction::Both));
         assert_eq!((links.loses_from(peer), links.to(peer)), (true, Passage::Lost));
         assert_eq!(links.to(NodeId(4)), Passage::Now, "another peer's link is as it was");
-        links.set(&[peer], LinkFault::None);
+        links.set(&[peer], InjectedLinkFault::None);
         assert_eq!((links.loses_from(peer), links.to(peer)), (false, Passage::Now));
     }
 }

@@ -12,7 +12,7 @@ use tokio::time::Instant;
 
 use crate::platform::spawn_thread;
 use crate::settings::NodeSettings;
-use crate::storage::{Faults, Files, Identity, Options, Recovered, Refusal, Storage};
+use crate::storage::{DirectoryOwner, Faults, Files, Recovered, Storage, StorageOptions, UnusableDirectory};
 use crate::store::Store;
 
 /// A node's progress with the log that it starts with.
@@ -75,17 +75,17 @@ impl Directory {
     fn open(
         self,
         dir: &Path,
-        identity: &Identity,
+        identity: &DirectoryOwner,
         gauge: &ReadingGauge,
-    ) -> Result<(Storage, Recovered), Refusal> {
-        let options = Options { bytes_read: gauge.bytes_read.clone(), ..Options::default() };
+    ) -> Result<(Storage, Recovered), UnusableDirectory> {
+        let options = StorageOptions { bytes_read: gauge.bytes_read.clone(), ..StorageOptions::default() };
         match self {
             Directory::Real(faults) => {
                 gauge.bytes.store(bytes_in(dir), Ordering::Relaxed);
-                Storage::open(dir, identity, Options { faults, ..options })
+                Storage::open(dir, identity, StorageOptions { faults, ..options })
             }
             Directory::Simulated { files, segment_bytes } => {
-                Storage::open_in(files, identity, Options { segment_bytes, ..options })
+                Storage::open_in(files, identity, StorageOptions { segment_bytes, ..options })
             }
         }
     }
@@ -107,7 +107,7 @@ pub(super) async fn load(
     gauge: &ReadingGauge,
 ) -> Result<Loaded> {
     let (dir, gauge) = (settings.data.clone(), gauge.clone());
-    let identity = Identity { cluster: settings.cluster.to_string(), node: settings.id };
+    let identity = DirectoryOwner { cluster: settings.cluster.to_string(), node: settings.id };
     let (done, loaded) = oneshot::channel();
     let read = move || {
         // This fails if the node was told to stop meanwhile, and nothing waits for the result.
@@ -117,7 +117,7 @@ pub(super) async fn load(
     loaded.await.context("the data directory was not read")?
 }
 
-fn read(dir: &Path, identity: &Identity, directory: Directory, gauge: &ReadingGauge) -> Result<Loaded> {
+fn read(dir: &Path, identity: &DirectoryOwner, directory: Directory, gauge: &ReadingGauge) -> Result<Loaded> {
     let began = Instant::now();
     let (storage, recovered) = directory.open(dir, identity, gauge)?;
     for note in &recovered.notes {

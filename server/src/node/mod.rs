@@ -68,10 +68,10 @@ mod wish;
 
 pub use changes::Watcher;
 pub use disk::DiskGauge;
-pub use door::{PeerDoor, Received, Stream};
+pub use door::{FrameStream, PeerDoor, Received};
 pub use handle::{Missing, NodeFailure, NodeHandle};
-pub use links::{Direction, LinkFault, Links};
+pub use links::{Direction, InjectedLinkFault, LinkFaults};
 pub use loading::{Directory, Doing, Loading};
 pub use run::{Surroundings, run, serve};
-pub use status::{PeerProgress, Status};
-pub use wish::{Consistency, Declined, Query, Read, ReadResult, Written};
+pub use status::{ActorStatus, PeerProgress};
+pub use wish::{CompletedRead, CompletedWrite, Consistency, Declined, Query, ReadResult};

@@ -36,11 +36,11 @@ const PAUSE_MAX: Duration = Duration::from_millis(500);
 const LASTED: Duration = Duration::from_secs(1);
 
 /// The queues of messages to all peers.
-pub(super) struct Peers {
+pub(super) struct PeerQueues {
     door: PeerDoor,
     queues: BTreeMap<NodeId, Outbox>,
     express: BTreeMap<NodeId, Sender<Numbered>>,
-    tally: Arc<Tally>,
+    tally: Arc<MessageTally>,
 }
 
 fn is_large(message: &Message) -> bool {
@@ -54,29 +54,29 @@ fn is_large(message: &Message) -> bool {
 
 /// How many messages there were for peers, and how many of them never left this node.
 #[derive(Debug, Default)]
-struct Tally {
+struct MessageTally {
     messages: AtomicU64,
     lost: AtomicU64,
 }
 
-impl Tally {
+impl MessageTally {
     fn lose(&self, messages: u64) {
         self.lost.fetch_add(messages, Ordering::Relaxed);
     }
 }
 
-impl Peers {
+impl PeerQueues {
     /// Starts the tasks for all peers.
-    pub(super) fn start(door: &PeerDoor) -> Peers {
-        let tally = Arc::<Tally>::default();
+    pub(super) fn start(door: &PeerDoor) -> PeerQueues {
+        let tally = Arc::<MessageTally>::default();
         let link = |peer| {
             let (outbox, messages) = outbox();
             let (door, tally, refusals) = (door.clone(), tally.clone(), RefusalLog::default());
-            tokio::spawn(Link { peer, door, messages, tally, refusals }.run());
+            tokio::spawn(PeerLink { peer, door, messages, tally, refusals }.run());
             (peer, outbox)
         };
         let express = |peer| (peer, Express::start(peer, door.clone()));
-        Peers {
+        PeerQueues {
             door: door.clone(),
             queues: door.others().map(link).collect(),
             express: door.others().map(express).collect(),
@@ -120,11 +120,11 @@ impl Peers {
     }
 }
 
-struct Link {
+struct PeerLink {
     peer: NodeId,
     door: PeerDoor,
     messages: Messages,
-    tally: Arc<Tally>,
+    tally: Arc<MessageTally>,
     refusals: RefusalLog,
 }
 
@@ -134,7 +134,7 @@ struct Piece {
     messages: u64,
 }
 
-impl Link {
+impl PeerLink {
     async fn run(mut self) {
         let mut pause = PAUSE_MIN;
         let mut told = false;
@@ -266,7 +266,7 @@ mod tests {
 
     use super::super::handle::NodeHandle;
     use super::super::inbox::inbox;
-    use super::super::links::Links;
+    use super::super::links::LinkFaults;
     use super::*;
     use crate::settings::{NodeArgs, NodeSettings};
 
@@ -298,7 +298,8 @@ mod tests {
         };
         let settings = NodeSettings::load(&args).expect("settings");
         let (inbox, _events) = inbox();
-        let door = PeerDoor::new(&settings, NodeHandle::new(inbox, 1), Links::default()).expect("a door");
+        let door =
+            PeerDoor::new(&settings, NodeHandle::new(inbox, 1), LinkFaults::default()).expect("a door");
         let body = Body::AppendEntries(AppendEntries {
             prev_log: EntryId::ZERO,
             entries: [].into(),
@@ -306,7 +307,7 @@ mod tests {
             round: 1,
         });
         let question = Message { from: NodeId(0), to: NodeId(1), term: Term(1), body };
-        Peers::start(&door).ask(question, |_, _| {});
+        PeerQueues::start(&door).ask(question, |_, _| {});
         let asked = async {
             loop {
                 let (mut stream, _) = listener.accept().await.expect("a connection");

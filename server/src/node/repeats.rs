@@ -13,14 +13,14 @@ use futures_util::future::Shared;
 use tokio::sync::{Semaphore, oneshot};
 
 use super::handle::NodeFailure;
-use super::wish::{Asker, Declined, Written};
+use super::wish::{Asker, CompletedWrite, Declined};
 use crate::store::{Fingerprint, RequestKey};
 
 /// The actor's answer to a request, shared by all clients that wait for it.
-pub(super) type Said = Shared<oneshot::Receiver<Result<Written, Declined>>>;
+pub(super) type Said = Shared<oneshot::Receiver<Result<CompletedWrite, Declined>>>;
 
 /// Sends the actor's answer to a write.
-type WriteAsker = Asker<Result<Written, Declined>>;
+type WriteAsker = Asker<Result<CompletedWrite, Declined>>;
 
 type ByKey = Arc<Mutex<BTreeMap<String, (Fingerprint, Said)>>>;
 
@@ -30,7 +30,7 @@ pub(super) struct Repeats(ByKey);
 
 /// Keeps a request in progress until this is dropped.
 #[derive(Debug)]
-pub(super) struct Mark {
+pub(super) struct InProgressGuard {
     requests: ByKey,
     key: String,
 }
@@ -52,12 +52,12 @@ impl Repeats {
         let (answer, said) = oneshot::channel();
         let said = said.shared();
         requests.insert(request.key.to_owned(), (request.fingerprint, said.clone()));
-        let mark = Mark { requests: self.0.clone(), key: request.key.to_owned() };
+        let mark = InProgressGuard { requests: self.0.clone(), key: request.key.to_owned() };
         Ok((said, Some(Asker::of_request(answer, place, mark))))
     }
 }
 
-impl Drop for Mark {
+impl Drop for InProgressGuard {
     fn drop(&mut self) {
         lock(&self.requests).remove(&self.key);
     }

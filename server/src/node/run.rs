@@ -15,23 +15,23 @@ use tokio::signal::unix::{SignalKind, signal};
 use tokio::sync::watch;
 use tokio::time::Instant;
 
-use super::actor::{Actor, Waiting};
+use super::actor::{Actor, UnansweredRequests};
 use super::applying::Committed;
 use super::birth::{self, Birth};
-use super::disk::{Disk, DiskGauge};
+use super::disk::{DiskGauge, DiskHandle};
 use super::door::{PeerDoor, random};
 use super::groups::Gathered;
 use super::handle::NodeHandle;
 use super::inbox::{Arrival, inbox};
-use super::links::Links;
+use super::links::LinkFaults;
 use super::loading::{Directory, Loaded, load};
 use super::log_on_disk::LogOnDisk;
-use super::peers::Peers;
+use super::peers::PeerQueues;
 use super::promises::Promises;
 use super::reasons::LeaderContact;
 use super::snapshot_due::SnapshotDue;
 use crate::api;
-use crate::feed::{Feed, Recorder};
+use crate::feed::{Feed, FeedRecorder};
 use crate::platform::Listener;
 use crate::settings::NodeSettings;
 use crate::storage::{Faults, Presence, Recovered};
@@ -94,12 +94,12 @@ pub async fn serve(
     let (inbox, arrivals) = inbox();
     let handle = NodeHandle::new(inbox.clone(), settings.limits.proposals);
     let gauge = Arc::<DiskGauge>::default();
-    let door = PeerDoor::new(&settings, handle.clone(), Links::default())?;
+    let door = PeerDoor::new(&settings, handle.clone(), LinkFaults::default())?;
     let (streams_end, stopping) = watch::channel(false);
     let feed = Feed::new(door.boot());
     let app = api::App::new(
         &settings,
-        api::Parts {
+        api::ApiParts {
             node: handle.clone(),
             door: door.clone(),
             gauge: gauge.clone(),
@@ -137,7 +137,7 @@ pub async fn serve(
         move |id| inbox.put(Arrival::WriteDone(id))
     };
     let (drafter, promises) = (storage.drafter(), Promises::of(storage.promises()));
-    let (disk, disk_thread) = Disk::start(storage, gauge, done).context("no thread for the disk")?;
+    let (disk, disk_thread) = DiskHandle::start(storage, gauge, done).context("no thread for the disk")?;
     door.open(&recovered, disk.clone(), promises.clone());
     handle.reading().finish();
 
@@ -150,7 +150,7 @@ pub async fn serve(
             return Ok(ExitCode::SUCCESS);
         }
     };
-    let peers = Peers::start(&door);
+    let peers = PeerQueues::start(&door);
     let config = config_of(&settings, &recovered, birth)?;
     let (mut out, epoch, found) = (Output::default(), Instant::now(), recovered.persistent.hard_state);
     let snapshot_bytes = recovered.persistent.snapshot.as_ref().map_or(0, |it| it.data.len() as u64);
@@ -161,7 +161,7 @@ pub async fn serve(
     let changes = handle.changes();
     changes.begin_anew(store.applied_index() + 1);
     let committed = Committed::after(node.last_applied(), node.log().last().index);
-    let recorder = Recorder::start(feed, epoch, found, &node, &out);
+    let recorder = FeedRecorder::start(feed, epoch, found, &node, &out);
     let told = (node.role(), node.current_term(), node.leader());
     let leadership = handle.leadership_board();
     leadership.tell(told.1, told.2);
@@ -181,7 +181,7 @@ pub async fn serve(
         drafter,
         snapshot_due: SnapshotDue::new(settings.id, settings.snapshot_every, snapshot_bytes),
         out,
-        waiting: Waiting::default(),
+        waiting: UnansweredRequests::default(),
         gathered: Gathered::default(),
         stopping: None,
         pause: None,

@@ -12,7 +12,7 @@ use super::actor::Actor;
 use super::inbox::Arrival;
 use super::wish::{Asker, Declined};
 use crate::platform::spawn_thread;
-use crate::storage::{Draft, WriteError};
+use crate::storage::{SnapshotDraft, WriteError};
 
 impl Actor {
     pub(super) fn snapshot_wanted(&mut self, answer: Asker<Result<EntryId, Declined>>) {
@@ -66,7 +66,7 @@ impl Actor {
     }
 
     /// Handles a snapshot whose file is durable; `None` if there was no room for it.
-    pub(super) fn snapshot_drafted(&mut self, draft: Option<Draft>) {
+    pub(super) fn snapshot_drafted(&mut self, draft: Option<SnapshotDraft>) {
         let Some(draft) = draft else { return self.no_snapshot(Declined::DiskFull) };
         let Snapshot { last_included, data, .. } = &**draft.snapshot();
         let (index, data) = (last_included.index, data.clone());

@@ -8,7 +8,7 @@ use super::loading::Loading;
 
 /// The state of a node at one moment.
 #[derive(Clone, Debug, Serialize)]
-pub struct Status {
+pub struct ActorStatus {
     /// This node.
     pub id: NodeId,
     /// Its role.
@@ -81,10 +81,10 @@ pub struct PeerProgress {
     pub forgetful: bool,
 }
 
-impl Status {
+impl ActorStatus {
     /// The status of a node that is still reading its data directory, and does not know its contents yet.
-    pub fn while_loading(id: NodeId, loading: Loading) -> Status {
-        Status {
+    pub fn while_loading(id: NodeId, loading: Loading) -> ActorStatus {
+        ActorStatus {
             id,
             role: RoleName::Follower,
             term: Term::ZERO,
@@ -134,13 +134,13 @@ impl Actor {
         }
     }
 
-    pub(super) fn status(&self) -> Status {
+    pub(super) fn status(&self) -> ActorStatus {
         let node = &self.node;
         let configuration = node.configuration();
         let disk_full = self.disk.gauge().is_full();
         let (forgetful, caught_up) = (node.forgets().is_some(), self.committed.has_caught_up());
         let (messages, messages_lost) = self.peers.messages_and_lost();
-        Status {
+        ActorStatus {
             id: node.id(),
             role: node.role(),
             term: node.current_term(),

@@ -5,10 +5,10 @@ use std::sync::Arc;
 use mini_raft_core::raft::{EntryId, Index, MembershipChange, NodeId, Refusal, Term};
 use tokio::sync::{OwnedSemaphorePermit, oneshot};
 
-use super::repeats::Mark;
-use super::status::Status;
-use crate::feed::View;
-use crate::store::{Page, Record, WriteResult};
+use super::repeats::InProgressGuard;
+use super::status::ActorStatus;
+use crate::feed::FeedView;
+use crate::store::{KeyRecord, RecordPage, WriteResult};
 
 /// Answers one request and frees its slot. The slot stays taken after the client disconnects, because the request is
 /// still being processed.
@@ -16,7 +16,7 @@ use crate::store::{Page, Record, WriteResult};
 pub(super) struct Asker<T> {
     answer: oneshot::Sender<T>,
     _place: OwnedSemaphorePermit,
-    _mark: Option<Mark>,
+    _mark: Option<InProgressGuard>,
 }
 
 impl<T> Asker<T> {
@@ -30,7 +30,7 @@ impl<T> Asker<T> {
     pub(super) fn of_request(
         answer: oneshot::Sender<T>,
         place: OwnedSemaphorePermit,
-        mark: Mark,
+        mark: InProgressGuard,
     ) -> Asker<T> {
         Asker { answer, _place: place, _mark: Some(mark) }
     }
@@ -50,7 +50,7 @@ pub(super) enum ActorRequest {
         /// The encoded command, to which the actor adds the time.
         command: Vec<u8>,
         /// The result of the command.
-        answer: Asker<Result<Written, Declined>>,
+        answer: Asker<Result<CompletedWrite, Declined>>,
     },
     /// A read from the store.
     Read {
@@ -59,7 +59,7 @@ pub(super) enum ActorRequest {
         /// How fresh it must be.
         consistency: Consistency,
         /// What was read.
-        answer: Asker<Result<Read, Declined>>,
+        answer: Asker<Result<CompletedRead, Declined>>,
     },
     /// A change of the membership (§6).
     Members {
@@ -84,12 +84,12 @@ pub(super) enum ActorRequest {
     /// The current state of the node, for the feed.
     View {
         /// The state.
-        answer: Asker<View>,
+        answer: Asker<FeedView>,
     },
     /// The status of the node.
     Status {
         /// The status.
-        answer: Asker<Status>,
+        answer: Asker<ActorStatus>,
     },
     /// An injected fault: the actor does nothing for this time.
     Pause(std::time::Duration),
@@ -97,7 +97,7 @@ pub(super) enum ActorRequest {
 
 /// What this node tells its peers about its disk.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Standing {
+pub(super) struct DiskStanding {
     /// Its `current_term`.
     pub(super) term: Term,
     /// The last entry of its log on stable storage.
@@ -124,7 +124,7 @@ pub enum Query {
 
 /// The result of a read.
 #[derive(Debug)]
-pub struct Read {
+pub struct CompletedRead {
     /// The last entry that the store had applied.
     pub applied: Index,
     /// The term of the node that answered.
@@ -137,9 +137,9 @@ pub struct Read {
 #[derive(Debug)]
 pub enum ReadResult {
     /// The value of a key.
-    Key(Option<Record>),
+    Key(Option<KeyRecord>),
     /// A page of keys.
-    Page(Page),
+    Page(RecordPage),
 }
 
 /// How fresh a read must be.
@@ -157,7 +157,7 @@ pub enum Consistency {
 
 /// A command that was applied.
 #[derive(Clone, Debug)]
-pub struct Written {
+pub struct CompletedWrite {
     /// The log entry of the command.
     pub entry: EntryId,
     /// The result of the command.

@@ -24,7 +24,7 @@ pub type Connecting = Pin<Box<dyn Future<Output = io::Result<Box<dyn Pipe>>> + S
 
 /// One end of a connection.
 #[derive(Debug)]
-pub enum Stream {
+pub enum Socket {
     /// A connection of the operating system.
     Tcp(TcpStream),
     /// A simulated one.
@@ -44,16 +44,16 @@ pub enum Listener {
 ///
 /// # Errors
 /// When the other end cannot be reached.
-pub async fn connect(authority: &str, silence_max: Duration) -> io::Result<Stream> {
+pub async fn connect(authority: &str, silence_max: Duration) -> io::Result<Socket> {
     let simulated = machine().map(|machine| machine.connect(authority, silence_max));
     if let Some(connecting) = simulated {
-        return connecting.await.map(Stream::Simulated);
+        return connecting.await.map(Socket::Simulated);
     }
     let stream = TcpStream::connect(authority).await?;
     stream.set_nodelay(true)?;
     #[cfg(target_os = "linux")]
     rustix::net::sockopt::set_tcp_user_timeout(&stream, silence_max.as_millis() as u32)?;
-    Ok(Stream::Tcp(stream))
+    Ok(Socket::Tcp(stream))
 }
 
 impl Listener {
@@ -61,55 +61,55 @@ impl Listener {
     ///
     /// # Errors
     /// When the system gives none.
-    pub async fn accept(&mut self) -> io::Result<Stream> {
+    pub async fn accept(&mut self) -> io::Result<Socket> {
         match self {
             Listener::Tcp(listener) => {
                 let (stream, _) = listener.accept().await?;
                 // Small answers should not wait for more data. If this fails, they are only slower.
                 let _ = stream.set_nodelay(true);
-                Ok(Stream::Tcp(stream))
+                Ok(Socket::Tcp(stream))
             }
             Listener::Simulated(arriving) => match arriving.recv().await {
-                Some(pipe) => Ok(Stream::Simulated(pipe)),
+                Some(pipe) => Ok(Socket::Simulated(pipe)),
                 None => std::future::pending().await,
             },
         }
     }
 }
 
-impl Stream {
+impl Socket {
     /// Reads the next bytes, and leaves them to be read again.
     ///
     /// # Errors
     /// When the connection is broken.
     pub async fn peek(&self, bytes: &mut [u8]) -> io::Result<usize> {
         match self {
-            Stream::Tcp(stream) => stream.peek(bytes).await,
-            Stream::Simulated(pipe) => {
+            Socket::Tcp(stream) => stream.peek(bytes).await,
+            Socket::Simulated(pipe) => {
                 std::future::poll_fn(|context| pipe.poll_peek(context, &mut ReadBuf::new(bytes))).await
             }
         }
     }
 }
 
-impl AsyncRead for Stream {
+impl AsyncRead for Socket {
     fn poll_read(
         self: Pin<&mut Self>,
         context: &mut Context<'_>,
         buffer: &mut ReadBuf<'_>,
     ) -> Poll<io::Result<()>> {
         match self.get_mut() {
-            Stream::Tcp(stream) => Pin::new(stream).poll_read(context, buffer),
-            Stream::Simulated(pipe) => Pin::new(pipe).poll_read(context, buffer),
+            Socket::Tcp(stream) => Pin::new(stream).poll_read(context, buffer),
+            Socket::Simulated(pipe) => Pin::new(pipe).poll_read(context, buffer),
         }
     }
 }
 
-impl AsyncWrite for Stream {
+impl AsyncWrite for Socket {
     fn poll_write(self: Pin<&mut Self>, context: &mut Context<'_>, bytes: &[u8]) -> Poll<io::Result<usize>> {
         match self.get_mut() {
-            Stream::Tcp(stream) => Pin::new(stream).poll_write(context, bytes),
-            Stream::Simulated(pipe) => Pin::new(pipe).poll_write(context, bytes),
+            Socket::Tcp(stream) => Pin::new(stream).poll_write(context, bytes),
+            Socket::Simulated(pipe) => Pin::new(pipe).poll_write(context, bytes),
         }
     }
 
@@ -119,38 +119,38 @@ impl AsyncWrite for Stream {
         parts: &[io::IoSlice<'_>],
     ) -> Poll<io::Result<usize>> {
         match self.get_mut() {
-            Stream::Tcp(stream) => Pin::new(stream).poll_write_vectored(context, parts),
-            Stream::Simulated(pipe) => Pin::new(pipe).poll_write_vectored(context, parts),
+            Socket::Tcp(stream) => Pin::new(stream).poll_write_vectored(context, parts),
+            Socket::Simulated(pipe) => Pin::new(pipe).poll_write_vectored(context, parts),
         }
     }
 
     fn is_write_vectored(&self) -> bool {
         match self {
-            Stream::Tcp(stream) => stream.is_write_vectored(),
-            Stream::Simulated(pipe) => pipe.is_write_vectored(),
+            Socket::Tcp(stream) => stream.is_write_vectored(),
+            Socket::Simulated(pipe) => pipe.is_write_vectored(),
         }
     }
 
     fn poll_flush(self: Pin<&mut Self>, context: &mut Context<'_>) -> Poll<io::Result<()>> {
         match self.get_mut() {
-            Stream::Tcp(stream) => Pin::new(stream).poll_flush(context),
-            Stream::Simulated(pipe) => Pin::new(pipe).poll_flush(context),
+            Socket::Tcp(stream) => Pin::new(stream).poll_flush(context),
+            Socket::Simulated(pipe) => Pin::new(pipe).poll_flush(context),
         }
     }
 
     fn poll_shutdown(self: Pin<&mut Self>, context: &mut Context<'_>) -> Poll<io::Result<()>> {
         match self.get_mut() {
-            Stream::Tcp(stream) => Pin::new(stream).poll_shutdown(context),
-            Stream::Simulated(pipe) => Pin::new(pipe).poll_shutdown(context),
+            Socket::Tcp(stream) => Pin::new(stream).poll_shutdown(context),
+            Socket::Simulated(pipe) => Pin::new(pipe).poll_shutdown(context),
         }
     }
 }
 
-impl Connection for Stream {
+impl Connection for Socket {
     fn connected(&self) -> Connected {
         match self {
-            Stream::Tcp(stream) => stream.connected(),
-            Stream::Simulated(_) => Connected::new(),
+            Socket::Tcp(stream) => stream.connected(),
+            Socket::Simulated(_) => Connected::new(),
         }
     }
 }

@@ -12,7 +12,7 @@ use hyper_util::rt::TokioIo;
 use tokio::time::timeout;
 use tower_service::Service;
 
-use super::connections::Stream;
+use super::connections::Socket;
 use super::machine;
 
 /// How long the system tries to reach a machine that acknowledges nothing: about what Linux does.
@@ -39,7 +39,7 @@ impl Connector {
 }
 
 impl Service<Uri> for Connector {
-    type Response = TokioIo<Stream>;
+    type Response = TokioIo<Socket>;
     type Error = Box<dyn Error + Send + Sync>;
     type Future = Pin<Box<dyn Future<Output = Result<Self::Response, Self::Error>> + Send>>;
 
@@ -53,10 +53,10 @@ impl Service<Uri> for Connector {
             let connecting = timeout(self.connect_max, machine.connect(authority, SILENCE_MAX));
             return Box::pin(async move {
                 let pipe = connecting.await.map_err(|_| io::Error::from(io::ErrorKind::TimedOut))??;
-                Ok(TokioIo::new(Stream::Simulated(pipe)))
+                Ok(TokioIo::new(Socket::Simulated(pipe)))
             });
         }
         let connecting = self.system.call(url);
-        Box::pin(async move { Ok(TokioIo::new(Stream::Tcp(connecting.await?.into_inner()))) })
+        Box::pin(async move { Ok(TokioIo::new(Socket::Tcp(connecting.await?.into_inner()))) })
     }
 }

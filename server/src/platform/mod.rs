@@ -1,8 +1,9 @@
 //! What nodes and clients ask of the system below them: connections, random numbers, other threads, the end of the
 //! process.
 //!
-//! Usually the operating system provides all that. On a thread that plays a simulated cluster, a [`Machine`] does, and
-//! a task takes the place of each other thread. So everything above this module is the same code in both cases.
+//! Usually the operating system provides all that. On a thread that plays a simulated cluster, a [`SimulatedMachine`]
+//! does, and a task takes the place of each other thread. So everything above this module is the same code in both
+//! cases.
 
 mod connections;
 mod connector;
@@ -13,14 +14,14 @@ use std::io;
 use std::rc::Rc;
 use std::time::Duration;
 
-pub use connections::{Connecting, Listener, Pipe, Stream, connect};
+pub use connections::{Connecting, Listener, Pipe, Socket, connect};
 pub use connector::Connector;
 pub use threads::{
-    Jobs, Queue, Worker, pause_thread, spawn_blocking, spawn_thread, start_worker, work_of_disk,
+    JobQueue, Jobs, Worker, pause_thread, spawn_blocking, spawn_thread, start_worker, work_of_disk,
 };
 
 /// A simulated machine, as the one process that runs on it sees it.
-pub trait Machine {
+pub trait SimulatedMachine {
     /// Fills these bytes with random ones.
     fn fill(&self, bytes: &mut [u8]);
     /// Connects to `host:port`. The connection breaks when the other end acknowledges nothing for `silence_max`.
@@ -38,13 +39,13 @@ pub trait Machine {
 }
 
 thread_local! {
-    static MACHINE: RefCell<Option<Rc<dyn Machine>>> = const { RefCell::new(None) };
+    static MACHINE: RefCell<Option<Rc<dyn SimulatedMachine>>> = const { RefCell::new(None) };
 }
 
 /// Does this work as a process on a simulated machine.
-pub fn on<T>(machine: Rc<dyn Machine>, work: impl FnOnce() -> T) -> T {
+pub fn on<T>(machine: Rc<dyn SimulatedMachine>, work: impl FnOnce() -> T) -> T {
     /// Puts back what was there before, after a panic too.
-    struct Before(Option<Rc<dyn Machine>>);
+    struct Before(Option<Rc<dyn SimulatedMachine>>);
     impl Drop for Before {
         fn drop(&mut self) {
             MACHINE.set(self.0.take());
@@ -55,7 +56,7 @@ pub fn on<T>(machine: Rc<dyn Machine>, work: impl FnOnce() -> T) -> T {
 }
 
 /// The simulated machine, if the caller runs on one.
-fn machine() -> Option<Rc<dyn Machine>> {
+fn machine() -> Option<Rc<dyn SimulatedMachine>> {
     MACHINE.with_borrow(Clone::clone)
 }
 

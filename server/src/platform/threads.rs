@@ -60,7 +60,7 @@ enum Sender<J> {
 
 /// The jobs that wait for a [`Worker`].
 #[derive(Debug)]
-pub struct Queue<J>(Receiver<J>);
+pub struct JobQueue<J>(Receiver<J>);
 
 #[derive(Debug)]
 enum Receiver<J> {
@@ -68,14 +68,14 @@ enum Receiver<J> {
     OfTask(tokio_mpsc::UnboundedReceiver<J>),
 }
 
-/// Starts a thread that does this work. The work may wait only for its [`Queue`], with [`pause_thread`] and with
+/// Starts a thread that does this work. The work may wait only for its [`JobQueue`], with [`pause_thread`] and with
 /// [`work_of_disk`]: on a real thread, these block it.
 ///
 /// # Errors
 /// When there is no thread for it.
 pub fn start_worker<J, F>(
     name: &str,
-    work: impl FnOnce(Queue<J>) -> F + Send + 'static,
+    work: impl FnOnce(JobQueue<J>) -> F + Send + 'static,
 ) -> io::Result<(Jobs<J>, Worker)>
 where
     J: Send + 'static,
@@ -83,12 +83,12 @@ where
 {
     if machine().is_some() {
         let (jobs, queue) = tokio_mpsc::unbounded_channel();
-        let task = tokio::spawn(work(Queue(Receiver::OfTask(queue))));
+        let task = tokio::spawn(work(JobQueue(Receiver::OfTask(queue))));
         return Ok((Jobs(Sender::ToTask(jobs)), Worker(Running::Task(task))));
     }
     let (jobs, queue) = mpsc::channel();
     let run = move || {
-        let ended = work(Queue(Receiver::OfThread(queue))).now_or_never();
+        let ended = work(JobQueue(Receiver::OfThread(queue))).now_or_never();
         ended.expect("what the work waits for blocks the thread");
     };
     let thread = std::thread::Builder::new().name(name.to_owned()).spawn(run)?;
@@ -124,7 +124,7 @@ impl<J> Clone for Jobs<J> {
     }
 }
 
-impl<J> Queue<J> {
+impl<J> JobQueue<J> {
     /// Waits for the next job, for at most this time.
     ///
     /// # Errors

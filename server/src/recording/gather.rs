@@ -9,8 +9,8 @@ use tokio::sync::{mpsc, watch};
 use tokio::task::JoinSet;
 use tokio::time::{Instant, sleep};
 
-use crate::client::feed::{Feed, FeedItem, NoFeed};
-use crate::client::{Http, PeerUrl};
+use crate::client::feed::{FeedItem, FeedSubscription, NoFeed};
+use crate::client::{Http, ReportedPeer};
 
 /// Delay before a node that gives no feed is asked again.
 const PAUSE: Duration = Duration::from_millis(100);
@@ -22,7 +22,7 @@ const WAITING_MAX: usize = 1_024;
 /// The lines of one node, in the order of their events.
 #[derive(Clone, Debug)]
 pub(super) struct NodeStory {
-    pub(super) node: PeerUrl,
+    pub(super) node: ReportedPeer,
     pub(super) heard: Vec<TimedLine>,
     /// Whether nothing listens at its address any more.
     pub(super) is_gone: bool,
@@ -88,7 +88,7 @@ impl Gathering {
     }
 
     /// The nodes without any line, each with the reason.
-    pub fn silent(&self) -> impl Iterator<Item = (&PeerUrl, &str)> {
+    pub fn silent(&self) -> impl Iterator<Item = (&ReportedPeer, &str)> {
         let silent = self.stories.iter().filter(|story| story.heard.is_empty());
         silent.map(|story| (&story.node, story.trouble.as_deref().unwrap_or("its feed was empty")))
     }
@@ -106,7 +106,7 @@ pub struct Count {
 /// Follows the feeds of these nodes until it is told to stop, or cannot keep more lines.
 pub async fn gather(
     http: &Http,
-    nodes: Vec<PeerUrl>,
+    nodes: Vec<ReportedPeer>,
     mut stop: watch::Receiver<bool>,
     count: Arc<Count>,
 ) -> Gathering {
@@ -157,14 +157,14 @@ impl Following {
     /// Follows each of these nodes. If the id of a line comes with a node, its feed continues after that line.
     pub(super) fn begin(
         http: &Http,
-        nodes: impl Iterator<Item = (PeerUrl, Option<String>)>,
+        nodes: impl Iterator<Item = (ReportedPeer, Option<String>)>,
         began: Instant,
     ) -> Following {
         let (tell, news) = mpsc::channel(WAITING_MAX);
         let mut tasks = JoinSet::new();
         for (place, (node, last_id)) in nodes.enumerate() {
             let (http, tell) = (http.clone(), tell.clone());
-            tasks.spawn(Follower { http, place, node, began, last_id, tell }.run());
+            tasks.spawn(FeedCollector { http, place, node, began, last_id, tell }.run());
         }
         Following { news, _tasks: tasks }
     }
@@ -181,27 +181,28 @@ impl Following {
     }
 }
 
-struct Follower {
+struct FeedCollector {
     http: Http,
     place: usize,
-    node: PeerUrl,
+    node: ReportedPeer,
     began: Instant,
     last_id: Option<String>,
     tell: mpsc::Sender<(usize, News)>,
 }
 
-impl Follower {
+impl FeedCollector {
     /// Follows the node until nothing receives its news any more.
     async fn run(mut self) {
         loop {
-            let (why, is_gone) = match Feed::open(&self.http, &self.node.url, self.last_id.as_deref()).await {
-                Ok(feed) => match self.follow(feed).await {
-                    Some(why) => (why, false),
-                    None => return,
-                },
-                Err(NoFeed::NobodyThere(why)) => (why, true),
-                Err(NoFeed::Failed(why)) => (why, false),
-            };
+            let (why, is_gone) =
+                match FeedSubscription::open(&self.http, &self.node.url, self.last_id.as_deref()).await {
+                    Ok(feed) => match self.follow(feed).await {
+                        Some(why) => (why, false),
+                        None => return,
+                    },
+                    Err(NoFeed::NobodyThere(why)) => (why, true),
+                    Err(NoFeed::Failed(why)) => (why, false),
+                };
             if self.tell.send((self.place, News::Trouble { why, is_gone })).await.is_err() {
                 return;
             }
@@ -210,7 +211,7 @@ impl Follower {
     }
 
     /// Passes a feed on, and returns why it ended; `None` if nothing receives its lines any more.
-    async fn follow(&mut self, mut feed: Feed) -> Option<String> {
+    async fn follow(&mut self, mut feed: FeedSubscription) -> Option<String> {
         loop {
             match feed.next().await {
                 Ok(FeedItem::Line { id, line }) => {

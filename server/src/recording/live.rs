@@ -9,7 +9,7 @@ use tokio::time::{Instant, sleep};
 use super::gather::{Following, News};
 use super::merge::Merger;
 use super::trace::{UNKNOWN, start, text_of};
-use crate::client::{Http, PeerUrl};
+use crate::client::{Http, ReportedPeer};
 
 /// Interval at which new lines are passed on.
 const BEAT: Duration = Duration::from_millis(40);
@@ -25,7 +25,7 @@ const PATIENCE: Duration = Duration::from_secs(1);
 
 /// Lines that are passed on together.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Part {
+pub struct LineBatch {
     /// Where to continue after these lines, for each node that has any: `node-0=4eec241c87e8a7af.26,…`.
     pub id: String,
     /// The lines, without a line break after the last one.
@@ -40,17 +40,20 @@ pub struct Part {
 ///
 /// # Errors
 /// When there is no thread for it.
-pub fn live(http: &Http, nodes: Vec<(PeerUrl, Option<String>)>) -> std::io::Result<mpsc::Receiver<Part>> {
+pub fn live(
+    http: &Http,
+    nodes: Vec<(ReportedPeer, Option<String>)>,
+) -> std::io::Result<mpsc::Receiver<LineBatch>> {
     let http = http.anew();
     let (give, parts) = mpsc::channel(WAITING_MAX);
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;
     std::thread::Builder::new()
         .name("live".to_owned())
-        .spawn(move || runtime.block_on(async { Live::new(&http, nodes).run(give).await }))?;
+        .spawn(move || runtime.block_on(async { LiveMerger::new(&http, nodes).run(give).await }))?;
     Ok(parts)
 }
 
-struct Live {
+struct LiveMerger {
     following: Following,
     merger: Merger,
     ids: Vec<String>,
@@ -60,8 +63,8 @@ struct Live {
     first: String,
 }
 
-impl Live {
-    fn new(http: &Http, nodes: Vec<(PeerUrl, Option<String>)>) -> Live {
+impl LiveMerger {
+    fn new(http: &Http, nodes: Vec<(ReportedPeer, Option<String>)>) -> LiveMerger {
         let ids: Vec<String> = nodes.iter().map(|(node, _)| node.id.clone()).collect();
         let now = Instant::now();
         // If there is no such moment, the machine has not run for that long, and no reader can have missed so much.
@@ -74,10 +77,17 @@ impl Live {
         let last: Vec<Option<String>> = nodes.iter().map(|(_, last)| last.clone()).collect();
         let mut merger = Merger::new(ids.len());
         merger.go_on((now - zero).as_micros() as u64, &last);
-        Live { following: Following::begin(http, nodes.into_iter(), zero), merger, ids, last, zero, first }
+        LiveMerger {
+            following: Following::begin(http, nodes.into_iter(), zero),
+            merger,
+            ids,
+            last,
+            zero,
+            first,
+        }
     }
 
-    async fn run(mut self, give: mpsc::Sender<Part>) {
+    async fn run(mut self, give: mpsc::Sender<LineBatch>) {
         let mut lines = std::mem::take(&mut self.first);
         loop {
             sleep(BEAT).await;
@@ -90,7 +100,7 @@ impl Live {
             }
             let until_us = self.zero.elapsed().saturating_sub(HOLD).as_micros() as u64;
             self.add(until_us, &mut lines);
-            let part = Part { id: self.place(), lines: std::mem::take(&mut lines) };
+            let part = LineBatch { id: self.place(), lines: std::mem::take(&mut lines) };
             if give.send_timeout(part, PATIENCE).await.is_err() {
                 return;
             }
@@ -107,7 +117,7 @@ impl Live {
         };
         while let Some(placed) = self.merger.next(until_us) {
             let node = placed.node;
-            if let super::merge::What::Line { heard, .. } = &placed.what {
+            if let super::merge::MergedKind::Line { heard, .. } = &placed.what {
                 self.last[node] = Some(heard.id.clone());
             }
             add(&text_of(&self.ids[node], placed));

@@ -24,11 +24,11 @@ pub(super) struct Placed {
     pub(super) t_us: u64,
     /// The index of the node.
     pub(super) node: usize,
-    pub(super) what: What,
+    pub(super) what: MergedKind,
 }
 
 #[derive(Clone, Debug)]
-pub(super) enum What {
+pub(super) enum MergedKind {
     /// A line of a node. For a message: its number in this recording, and whether its sending was recorded.
     Line { heard: TimedLine, message: Option<(u64, bool)> },
     /// The process ended: another one came in its place, or nothing listens at its address any more.
@@ -44,7 +44,7 @@ type MessageName = (String, String, String);
 /// Puts the lines of all nodes in order.
 #[derive(Debug)]
 pub(super) struct Merger {
-    queues: Vec<Queue>,
+    queues: Vec<LineQueue>,
     /// The number of each message whose sending was recorded; 0 until the sending has its place.
     sendings: BTreeMap<MessageName, u64>,
     last_number: u64,
@@ -55,8 +55,8 @@ pub(super) struct Merger {
 
 /// The lines of a node that have no place yet.
 #[derive(Debug, Default)]
-struct Queue {
-    waiting: VecDeque<Waiting>,
+struct LineQueue {
+    waiting: VecDeque<QueuedLine>,
     /// For each run of its process: the maximum time by which the recorder's clock can be ahead of the node's.
     clocks: Vec<i128>,
     /// The current run of its process.
@@ -69,7 +69,7 @@ struct Queue {
 }
 
 #[derive(Debug)]
-enum Waiting {
+enum QueuedLine {
     Line { run: usize, heard: TimedLine },
     End,
 }
@@ -77,7 +77,7 @@ enum Waiting {
 impl Merger {
     /// Creates a merger for this many nodes.
     pub(super) fn new(nodes: usize) -> Merger {
-        let queues = (0..nodes).map(|_| Queue::default()).collect();
+        let queues = (0..nodes).map(|_| LineQueue::default()).collect();
         Merger { queues, sendings: BTreeMap::new(), last_number: 0, now_us: 0, began_us: 0 }
     }
 
@@ -129,19 +129,19 @@ impl Merger {
 
     /// Returns the pause of a node that has sent no lines for long.
     fn silence(&mut self, until_us: u64) -> Option<Placed> {
-        let is_silent = |queue: &Queue| {
+        let is_silent = |queue: &LineQueue| {
             let says_something = !queue.waiting.is_empty() || queue.is_over || queue.clocks.is_empty();
             !says_something && !queue.is_paused && queue.last_us.max(self.began_us) + SILENCE_US <= until_us
         };
         let node = self.queues.iter().position(is_silent)?;
         self.queues[node].is_paused = true;
         self.now_us = self.now_us.max(self.queues[node].last_us + SILENCE_US);
-        Some(Placed { t_us: self.now_us, node, what: What::Pause { term: self.queues[node].term } })
+        Some(Placed { t_us: self.now_us, node, what: MergedKind::Pause { term: self.queues[node].term } })
     }
 
     /// Whether a node's next line is the arrival of a message whose sending is recorded, but has no place yet.
     fn waits(&self, node: usize) -> bool {
-        let Some(Waiting::Line { heard, .. }) = self.queues[node].waiting.front() else { return false };
+        let Some(QueuedLine::Line { heard, .. }) = self.queues[node].waiting.front() else { return false };
         heard.brief.ev == "deliver"
             && heard.brief.message().is_some_and(|message| self.sendings.get(&message) == Some(&0))
     }
@@ -152,18 +152,18 @@ impl Merger {
         let t_us = self.now_us;
         queue.last_us = at_us;
         if std::mem::take(&mut queue.is_paused) {
-            return Placed { t_us, node, what: What::Resume { term: queue.term } };
+            return Placed { t_us, node, what: MergedKind::Resume { term: queue.term } };
         }
         let what = match queue.waiting.pop_front() {
-            None | Some(Waiting::End) => What::Crash { term: queue.term },
-            Some(Waiting::Line { heard, .. }) => {
+            None | Some(QueuedLine::End) => MergedKind::Crash { term: queue.term },
+            Some(QueuedLine::Line { heard, .. }) => {
                 queue.term = heard.brief.term;
                 let message = match heard.brief.ev.as_str() {
                     "send" => heard.brief.message().map(|message| self.number(message, true)),
                     "deliver" => heard.brief.message().map(|message| self.number(message, false)),
                     _ => None,
                 };
-                What::Line { heard, message }
+                MergedKind::Line { heard, message }
             }
         };
         Placed { t_us, node, what }
@@ -186,7 +186,7 @@ impl Merger {
     }
 }
 
-impl Queue {
+impl LineQueue {
     fn hear(&mut self, heard: TimedLine) {
         let (boot, _) = heard.id.split_once('.').unwrap_or_default();
         if boot != self.boot || self.clocks.is_empty() {
@@ -199,21 +199,21 @@ impl Queue {
         // Whatever the clocks say, a line arrives after its event.
         let ahead = i128::from(heard.at_us) - i128::from(heard.brief.t_us);
         self.clocks[run] = self.clocks[run].min(ahead);
-        self.waiting.push_back(Waiting::Line { run, heard });
+        self.waiting.push_back(QueuedLine::Line { run, heard });
     }
 
     /// Notes that the process has ended, if there was one.
     fn end(&mut self) {
         if !self.clocks.is_empty() && !std::mem::replace(&mut self.is_over, true) {
-            self.waiting.push_back(Waiting::End);
+            self.waiting.push_back(QueuedLine::End);
         }
     }
 
     /// When the next event happened.
     fn head_at(&self) -> Option<u64> {
         Some(match self.waiting.front()? {
-            Waiting::End => self.last_us,
-            Waiting::Line { run, heard } => {
+            QueuedLine::End => self.last_us,
+            QueuedLine::Line { run, heard } => {
                 let at_us = i128::from(heard.brief.t_us) + self.clocks[*run];
                 self.last_us.max(u64::try_from(at_us).unwrap_or_default())
             }
@@ -249,10 +249,10 @@ mod tests {
     fn placed(merger: &mut Merger, until_us: u64) -> Vec<(u64, String)> {
         let name = |placed: Placed| {
             let what = match placed.what {
-                What::Crash { .. } => "crash".to_owned(),
-                What::Pause { .. } => "pause".to_owned(),
-                What::Resume { .. } => "resume".to_owned(),
-                What::Line { heard, message } => match message {
+                MergedKind::Crash { .. } => "crash".to_owned(),
+                MergedKind::Pause { .. } => "pause".to_owned(),
+                MergedKind::Resume { .. } => "resume".to_owned(),
+                MergedKind::Line { heard, message } => match message {
                     Some((number, is_heard)) => format!("{} {number} {is_heard}", heard.brief.ev),
                     None => heard.brief.ev,
                 },

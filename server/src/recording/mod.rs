@@ -14,5 +14,5 @@ mod merge;
 mod trace;
 
 pub use gather::{Count, Gathering, gather};
-pub use live::{Part, live};
-pub use trace::{Summary, write};
+pub use live::{LineBatch, live};
+pub use trace::{RecordingSummary, write};

@@ -6,7 +6,7 @@ use mini_raft_core::text::escaped_json;
 use serde_json::json;
 
 use super::gather::{Gathering, LINES_MAX, NodeStory};
-use super::merge::{Merger, Placed, What};
+use super::merge::{MergedKind, Merger, Placed};
 
 /// What a recording does not say, in words for its readers.
 pub(super) const UNKNOWN: &[&str] = &[
@@ -20,7 +20,7 @@ pub(super) const UNKNOWN: &[&str] = &[
 
 /// What was written into a trace.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Summary {
+pub struct RecordingSummary {
     /// How many lines come before `end`.
     pub events: u64,
     /// How many nodes have lines.
@@ -35,12 +35,16 @@ pub struct Summary {
 ///
 /// # Errors
 /// When it cannot be written.
-pub fn write(gathering: Gathering, out: impl Write) -> io::Result<Summary> {
+pub fn write(gathering: Gathering, out: impl Write) -> io::Result<RecordingSummary> {
     let Gathering { stories, span_us } = gathering;
     let heard = |story: &&NodeStory| !story.heard.is_empty();
     let lines: usize = stories.iter().map(|story| story.heard.len()).sum();
-    let mut summary =
-        Summary { events: 0, nodes: stories.iter().filter(heard).count() as u64, ends: 0, unseen: 0 };
+    let mut summary = RecordingSummary {
+        events: 0,
+        nodes: stories.iter().filter(heard).count() as u64,
+        ends: 0,
+        unseen: 0,
+    };
     let nodes: Vec<serde_json::Value> = stories
         .iter()
         .map(|story| json!({ "id": story.node.id, "url": story.node.url, "lines": story.heard.len() }))
@@ -60,8 +64,8 @@ pub fn write(gathering: Gathering, out: impl Write) -> io::Result<Summary> {
     while let Some(placed) = merger.next(u64::MAX) {
         last_us = placed.t_us;
         match &placed.what {
-            What::Crash { .. } => summary.ends += 1,
-            What::Line { message: Some((_, false)), .. } => summary.unseen += 1,
+            MergedKind::Crash { .. } => summary.ends += 1,
+            MergedKind::Line { message: Some((_, false)), .. } => summary.unseen += 1,
             _ => {}
         }
         file.line(&text_of(&ids[placed.node], placed))?;
@@ -84,10 +88,10 @@ pub(super) fn text_of(node: &str, placed: Placed) -> String {
     let Placed { t_us, what, .. } = placed;
     let of_its_life = |ev, term| format!(r#"{{"t_us":{t_us},"ev":"{ev}","node":"{node}","term":{term}}}"#);
     let (heard, message) = match what {
-        What::Crash { term } => return of_its_life("crash", term),
-        What::Pause { term } => return of_its_life("pause", term),
-        What::Resume { term } => return of_its_life("resume", term),
-        What::Line { heard, message } => (heard, message),
+        MergedKind::Crash { term } => return of_its_life("crash", term),
+        MergedKind::Pause { term } => return of_its_life("pause", term),
+        MergedKind::Resume { term } => return of_its_life("resume", term),
+        MergedKind::Line { heard, message } => (heard, message),
     };
     let (brief, line) = (&heard.brief, &heard.line);
     // Every line of a feed begins with its time and its number.

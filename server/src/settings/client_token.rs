@@ -7,7 +7,7 @@ use data_encoding::HEXLOWER;
 use hmac::{Hmac, KeyInit, Mac};
 use sha2::Sha256;
 
-use super::mistakes::Wrong;
+use super::mistakes::BadValue;
 use super::secret_file;
 
 /// The message whose HMAC, with the token as the key, is the session.
@@ -34,17 +34,17 @@ impl ClientToken {
     /// When the file cannot be read, has no valid token, or may be written by other users.
     pub fn of_file(path: &Path) -> Result<ClientToken, NoToken> {
         let read = ClientToken::read(path).map(|(token, _)| token);
-        read.map_err(|Wrong { what, mend }| NoToken { what, mend })
+        read.map_err(|BadValue { what, mend }| NoToken { what, mend })
     }
 
     /// Reads the token from a file. Returns a warning too if all users may read the file.
-    pub(super) fn read(path: &Path) -> Result<(ClientToken, Option<String>), Wrong> {
+    pub(super) fn read(path: &Path) -> Result<(ClientToken, Option<String>), BadValue> {
         let (read, warning) = secret_file::read(path)?;
         let token = String::from_utf8(read.bytes).ok();
         let token = token.filter(|token| token.bytes().all(|byte| byte.is_ascii_graphic()));
         let token = token.ok_or_else(|| {
             let what = format!("{}: a token is one line of visible ASCII, without spaces", path.display());
-            Wrong::new(what, secret_file::how_to_make(path))
+            BadValue::new(what, secret_file::how_to_make(path))
         })?;
         Ok((ClientToken(token), warning))
     }

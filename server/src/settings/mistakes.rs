@@ -5,7 +5,7 @@ use std::path::PathBuf;
 
 /// Where a value comes from.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Origin {
+pub enum SettingOrigin {
     /// From the flag for this key.
     Flag(&'static str),
     /// From the environment variable for this key.
@@ -23,17 +23,17 @@ pub enum Origin {
     Missing(&'static str),
 }
 
-impl fmt::Display for Origin {
+impl fmt::Display for SettingOrigin {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Origin::Flag(key) => f.write_str(&flag(key)),
-            Origin::Variable(key) => f.write_str(&variable(key)),
-            Origin::File { path, line, key } => {
+            SettingOrigin::Flag(key) => f.write_str(&flag(key)),
+            SettingOrigin::Variable(key) => f.write_str(&variable(key)),
+            SettingOrigin::File { path, line, key } => {
                 write!(f, "{}", path.display())?;
                 line.map_or(Ok(()), |line| write!(f, ":{line}"))?;
                 if key.is_empty() { Ok(()) } else { write!(f, ": {key}") }
             }
-            Origin::Missing(key) => write!(f, "{}, {} or {key} in the file", flag(key), variable(key)),
+            SettingOrigin::Missing(key) => write!(f, "{}, {} or {key} in the file", flag(key), variable(key)),
         }
     }
 }
@@ -50,27 +50,27 @@ pub fn variable(key: &str) -> String {
 
 /// One mistake in the settings.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Mistake {
+pub struct SettingsMistake {
     /// Where the wrong value comes from.
-    pub place: Origin,
+    pub place: SettingOrigin,
     /// What is wrong there.
     pub what: String,
     /// What to do about it.
     pub mend: String,
 }
 
-impl Mistake {
+impl SettingsMistake {
     /// Whether the mistake keeps a whole file from being read.
     pub(super) fn hides_settings(&self) -> bool {
         match &self.place {
-            Origin::Flag(key) | Origin::Variable(key) => *key == "config",
-            Origin::File { key, .. } => key.is_empty(),
-            Origin::Missing(_) => false,
+            SettingOrigin::Flag(key) | SettingOrigin::Variable(key) => *key == "config",
+            SettingOrigin::File { key, .. } => key.is_empty(),
+            SettingOrigin::Missing(_) => false,
         }
     }
 }
 
-impl fmt::Display for Mistake {
+impl fmt::Display for SettingsMistake {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{}: {}; {}", self.place, self.what, self.mend)
     }
@@ -78,9 +78,9 @@ impl fmt::Display for Mistake {
 
 /// All mistakes in the settings; there is at least one.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-pub struct Mistakes(pub Vec<Mistake>);
+pub struct SettingsMistakes(pub Vec<SettingsMistake>);
 
-impl fmt::Display for Mistakes {
+impl fmt::Display for SettingsMistakes {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self.0.as_slice() {
             [one] => write!(f, "a setting is wrong: {one}"),
@@ -94,17 +94,17 @@ impl fmt::Display for Mistakes {
 
 /// A mistake, before its place is known.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) struct Wrong {
+pub(super) struct BadValue {
     pub(super) what: String,
     pub(super) mend: String,
 }
 
-impl Wrong {
-    pub(super) fn new(what: impl Into<String>, mend: impl Into<String>) -> Wrong {
-        Wrong { what: what.into(), mend: mend.into() }
+impl BadValue {
+    pub(super) fn new(what: impl Into<String>, mend: impl Into<String>) -> BadValue {
+        BadValue { what: what.into(), mend: mend.into() }
     }
 
-    pub(super) fn at(self, place: Origin) -> Mistake {
-        Mistake { place, what: self.what, mend: self.mend }
+    pub(super) fn at(self, place: SettingOrigin) -> SettingsMistake {
+        SettingsMistake { place, what: self.what, mend: self.mend }
     }
 }

@@ -35,7 +35,7 @@ use mini_raft_core::time::Micros;
 use crate::wire::{ClusterId, Secret};
 pub use args::NodeArgs;
 pub use client_token::ClientToken;
-pub use mistakes::{Mistake, Mistakes, Origin};
+pub use mistakes::{SettingOrigin, SettingsMistake, SettingsMistakes};
 pub use peers::{Peer, PeerUrl};
 pub use public_names::PublicNames;
 use sources::Environment;
@@ -122,7 +122,7 @@ pub struct Limits {
 
 impl NodeSettings {
     /// The settings from flags, from this process's environment, and from the file that either names.
-    pub fn load(args: &NodeArgs) -> Result<NodeSettings, Mistakes> {
+    pub fn load(args: &NodeArgs) -> Result<NodeSettings, SettingsMistakes> {
         resolve::resolve(args, &|name| std::env::var_os(name))
     }
 
@@ -133,7 +133,7 @@ impl NodeSettings {
     pub fn client_token_of(
         args: &NodeArgs,
         environment: Environment<'_>,
-    ) -> Result<Option<ClientToken>, Mistakes> {
+    ) -> Result<Option<ClientToken>, SettingsMistakes> {
         resolve::client_token(args, environment)
     }
 

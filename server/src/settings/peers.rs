@@ -8,7 +8,7 @@ use data_encoding::HEXLOWER;
 use mini_raft_core::raft::NodeId;
 use sha2::{Digest, Sha256};
 
-use super::mistakes::Wrong;
+use super::mistakes::BadValue;
 use crate::wire::ClusterId;
 
 /// Maximum number of nodes in a cluster. More nodes make every write slower, and few clusters safer.
@@ -106,7 +106,7 @@ impl fmt::Display for PeerUrl {
 }
 
 /// Parses the list of all nodes, in any order: `node-0=http://127.0.0.1:8000,node-1=…`. Returns all mistakes in it.
-pub(super) fn list(text: &str) -> Result<Vec<Peer>, Vec<Wrong>> {
+pub(super) fn list(text: &str) -> Result<Vec<Peer>, Vec<BadValue>> {
     let (mut peers, mut wrong) = (Vec::<Peer>::new(), Vec::new());
     for part in text.split(',').map(str::trim) {
         match one(part) {
@@ -119,13 +119,13 @@ pub(super) fn list(text: &str) -> Result<Vec<Peer>, Vec<Wrong>> {
     if wrong.is_empty() { Ok(peers) } else { Err(wrong) }
 }
 
-fn one(part: &str) -> Result<Peer, Vec<Wrong>> {
+fn one(part: &str) -> Result<Peer, Vec<BadValue>> {
     let mend = "write each node as in node-0=http://127.0.0.1:8000";
     let Some((id, url)) = part.split_once('=') else {
-        return Err(vec![Wrong::new(format!("{part:?} is no node"), mend)]);
+        return Err(vec![BadValue::new(format!("{part:?} is no node"), mend)]);
     };
-    let id = id.trim().parse().map_err(|_| Wrong::new(format!("no node is called {id:?}"), mend));
-    let url = url.trim().parse().map_err(|bad: BadPeerUrl| Wrong::new(bad.to_string(), mend));
+    let id = id.trim().parse().map_err(|_| BadValue::new(format!("no node is called {id:?}"), mend));
+    let url = url.trim().parse().map_err(|bad: BadPeerUrl| BadValue::new(bad.to_string(), mend));
     match (id, url) {
         (Ok(id), Ok(url)) => Ok(Peer { id, url }),
         (id, url) => Err(id.err().into_iter().chain(url.err()).collect()),
@@ -134,26 +134,26 @@ fn one(part: &str) -> Result<Peer, Vec<Wrong>> {
 
 /// Finds mistakes in the list as a whole, in the order of the ids. A missing id is reported only if nothing else is
 /// wrong, because another mistake may be the reason for it.
-fn about_all(peers: &[Peer], wrong: &mut Vec<Wrong>) {
+fn about_all(peers: &[Peer], wrong: &mut Vec<BadValue>) {
     if peers.len() > PEERS_MAX {
         let what = format!("there are {} nodes", peers.len());
-        wrong.push(Wrong::new(what, format!("a cluster has 1 to {PEERS_MAX}")));
+        wrong.push(BadValue::new(what, format!("a cluster has 1 to {PEERS_MAX}")));
     }
     for (at, peer) in peers.iter().enumerate() {
         let before = &peers[..at];
         if before.iter().any(|other| other.id == peer.id) {
-            wrong.push(Wrong::new(format!("{} is there twice", peer.id), "give each node once"));
+            wrong.push(BadValue::new(format!("{} is there twice", peer.id), "give each node once"));
         }
         if let Some(other) = before.iter().find(|other| other.url == peer.url && other.id != peer.id) {
             let what = format!("{} and {} have one address, {}", other.id, peer.id, peer.url);
-            wrong.push(Wrong::new(what, "give each node an address of its own"));
+            wrong.push(BadValue::new(what, "give each node an address of its own"));
         }
     }
     let expected = (0..).map(NodeId).take(peers.len());
     let gap = expected.zip(peers).find(|(expected, peer)| *expected < peer.id);
     if let (true, Some((expected, _))) = (wrong.is_empty(), gap) {
         let mend = format!("call the {} nodes node-0 to node-{}", peers.len(), peers.len() - 1);
-        wrong.push(Wrong::new(format!("{expected} is missing"), mend));
+        wrong.push(BadValue::new(format!("{expected} is missing"), mend));
     }
 }
 

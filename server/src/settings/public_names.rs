@@ -2,7 +2,7 @@
 
 use std::net::Ipv6Addr;
 
-use super::mistakes::Wrong;
+use super::mistakes::BadValue;
 use super::peers::is_host;
 
 /// Host names of this node, and origins of its page.
@@ -31,9 +31,9 @@ impl PublicNames {
         self.origins.iter().any(|own| own.eq_ignore_ascii_case(origin))
     }
 
-    fn add(&mut self, text: &str) -> Result<(), Wrong> {
+    fn add(&mut self, text: &str) -> Result<(), BadValue> {
         let mend = "give host names, as in kv, and origins, as in https://raft.example.com";
-        let wrong = |why: &str| Wrong::new(format!("{text:?} is no public name: {why}"), mend);
+        let wrong = |why: &str| BadValue::new(format!("{text:?} is no public name: {why}"), mend);
         let lower = text.to_ascii_lowercase();
         let Some((scheme, rest)) = lower.split_once("://") else {
             let host = bare_or_in_brackets(lower.strip_suffix('.').unwrap_or(&lower));
@@ -75,10 +75,10 @@ fn bare_or_in_brackets(host: &str) -> String {
 }
 
 /// Parses a comma-separated list; returns all mistakes in it.
-pub(super) fn list(text: &str) -> Result<PublicNames, Vec<Wrong>> {
+pub(super) fn list(text: &str) -> Result<PublicNames, Vec<BadValue>> {
     let mut names = PublicNames::default();
     let parts = text.split(',').map(str::trim).filter(|part| !part.is_empty());
-    let wrong: Vec<Wrong> = parts.filter_map(|part| names.add(part).err()).collect();
+    let wrong: Vec<BadValue> = parts.filter_map(|part| names.add(part).err()).collect();
     if wrong.is_empty() { Ok(names) } else { Err(wrong) }
 }
 

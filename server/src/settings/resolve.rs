@@ -7,7 +7,7 @@ use std::time::Duration;
 use mini_raft_core::raft::NodeId;
 
 use super::args::NodeArgs;
-use super::mistakes::{Mistake, Mistakes, Origin, Wrong};
+use super::mistakes::{BadValue, SettingOrigin, SettingsMistake, SettingsMistakes};
 use super::peers::{self, Peer};
 use super::sources::{Environment, Given, gather};
 use super::values::{
@@ -16,7 +16,10 @@ use super::values::{
 use super::{ClientToken, Limits, NodeSettings, PublicNames, defaults, public_names, secret_file};
 use crate::wire::Secret;
 
-pub(super) fn resolve(args: &NodeArgs, environment: Environment<'_>) -> Result<NodeSettings, Mistakes> {
+pub(super) fn resolve(
+    args: &NodeArgs,
+    environment: Environment<'_>,
+) -> Result<NodeSettings, SettingsMistakes> {
     let mut values = Values::gather(args, environment);
     let settings = settings(&mut values, environment);
     match settings {
@@ -24,10 +27,10 @@ pub(super) fn resolve(args: &NodeArgs, environment: Environment<'_>) -> Result<N
         _ => {
             let mut mistakes = values.mistakes;
             // A setting may be in the file that cannot be read, so it is not reported as missing.
-            if mistakes.iter().any(Mistake::hides_settings) {
-                mistakes.retain(|mistake| !matches!(mistake.place, Origin::Missing(_)));
+            if mistakes.iter().any(SettingsMistake::hides_settings) {
+                mistakes.retain(|mistake| !matches!(mistake.place, SettingOrigin::Missing(_)));
             }
-            Err(Mistakes(mistakes))
+            Err(SettingsMistakes(mistakes))
         }
     }
 }
@@ -35,10 +38,10 @@ pub(super) fn resolve(args: &NodeArgs, environment: Environment<'_>) -> Result<N
 pub(super) fn client_token(
     args: &NodeArgs,
     environment: Environment<'_>,
-) -> Result<Option<ClientToken>, Mistakes> {
+) -> Result<Option<ClientToken>, SettingsMistakes> {
     let mut values = Values::gather(args, environment);
     let token = values.client_token();
-    if values.mistakes.is_empty() { Ok(token) } else { Err(Mistakes(values.mistakes)) }
+    if values.mistakes.is_empty() { Ok(token) } else { Err(SettingsMistakes(values.mistakes)) }
 }
 
 /// Returns `None` only if it has noted a mistake. Checks every value first, so that all mistakes are reported at once.
@@ -99,7 +102,7 @@ fn settings(values: &mut Values, environment: Environment<'_>) -> Option<NodeSet
 
 struct Values {
     given: BTreeMap<&'static str, Given>,
-    mistakes: Vec<Mistake>,
+    mistakes: Vec<SettingsMistake>,
     /// Messages to log, about settings that are valid but perhaps not intended.
     warnings: Vec<String>,
 }
@@ -111,16 +114,16 @@ impl Values {
         Values { given, mistakes, warnings: Vec::new() }
     }
 
-    fn note(&mut self, place: Origin, wrong: Wrong) {
+    fn note(&mut self, place: SettingOrigin, wrong: BadValue) {
         self.mistakes.push(wrong.at(place));
     }
 
     /// Where the value of the setting comes from.
-    fn place(&self, key: &'static str) -> Origin {
-        self.given.get(key).map_or(Origin::Missing(key), |given| given.place.clone())
+    fn place(&self, key: &'static str) -> SettingOrigin {
+        self.given.get(key).map_or(SettingOrigin::Missing(key), |given| given.place.clone())
     }
 
-    fn optional<T>(&mut self, key: &'static str, parse: impl Fn(&str) -> Result<T, Wrong>) -> Option<T> {
+    fn optional<T>(&mut self, key: &'static str, parse: impl Fn(&str) -> Result<T, BadValue>) -> Option<T> {
         let Given { text, place } = self.given.get(key)?.clone();
         parse(&text).map_err(|wrong| self.note(place, wrong)).ok()
     }
@@ -129,10 +132,10 @@ impl Values {
         &mut self,
         key: &'static str,
         mend: &str,
-        parse: impl Fn(&str) -> Result<T, Wrong>,
+        parse: impl Fn(&str) -> Result<T, BadValue>,
     ) -> Option<T> {
         if !self.given.contains_key(key) {
-            self.note(Origin::Missing(key), Wrong::new("not given", mend));
+            self.note(SettingOrigin::Missing(key), BadValue::new("not given", mend));
         }
         self.optional(key, parse)
     }
@@ -141,7 +144,7 @@ impl Values {
         let Some(Given { text, place }) = self.given.get("peers").cloned() else {
             let mend =
                 "list all nodes, as in --peers node-0=http://127.0.0.1:8000,node-1=http://127.0.0.1:8001";
-            self.note(Origin::Missing("peers"), Wrong::new("not given", mend));
+            self.note(SettingOrigin::Missing("peers"), BadValue::new("not given", mend));
             return None;
         };
         match peers::list(&text) {
@@ -160,7 +163,7 @@ impl Values {
         if own.is_none() {
             let what = format!("{id} is not among the peers");
             let mend = format!("give one of node-0 to node-{}, or add it to --peers", peers.len() - 1);
-            self.note(self.place("id"), Wrong::new(what, mend));
+            self.note(self.place("id"), BadValue::new(what, mend));
         }
         own
     }
@@ -176,7 +179,7 @@ impl Values {
             Some(ip) => Some(SocketAddr::new(ip, url.port())),
             None => {
                 let mend = format!("say where {url} is, as in --listen 0.0.0.0:{}", url.port());
-                self.note(Origin::Missing("listen"), Wrong::new("not given", mend));
+                self.note(SettingOrigin::Missing("listen"), BadValue::new("not given", mend));
                 None
             }
         }
@@ -191,7 +194,7 @@ impl Values {
             let key =
                 if self.given.contains_key("heartbeat_ms") { "heartbeat_ms" } else { "election_timeout_ms" };
             let mend = "let two heartbeats fit into the least election timeout";
-            self.note(self.place(key), Wrong::new(what, mend));
+            self.note(self.place(key), BadValue::new(what, mend));
         }
     }
 
@@ -234,7 +237,7 @@ impl Values {
             self.warnings.extend(warning);
             return Some(read.secret);
         }
-        let place = Origin::Missing("peer_secret_file");
+        let place = SettingOrigin::Missing("peer_secret_file");
         let far = peers.and_then(|peers| peers.iter().find(|peer| !peer.url.is_loopback()));
         let outside = match (listen, far) {
             (Some(listen), _) if !listen.ip().is_loopback() => {
@@ -246,7 +249,7 @@ impl Values {
         if let Some(why) = outside {
             let mend =
                 "name a file with a secret that all nodes share, as in --peer-secret-file cluster.secret";
-            self.note(place, Wrong::new(format!("not given, and {why}"), mend));
+            self.note(place, BadValue::new(format!("not given, and {why}"), mend));
             return None;
         }
         // Create no secret for a node that will not start.

@@ -14,7 +14,7 @@ use std::path::{Path, PathBuf};
 
 use data_encoding::HEXLOWER;
 
-use super::mistakes::Wrong;
+use super::mistakes::BadValue;
 use super::secret_text::SecretText;
 use super::sources::Environment;
 use crate::shell::shell_word;
@@ -25,7 +25,7 @@ use crate::wire::secret::TooShort;
 const SECRET_FILE_MAX: u64 = 64 << 10;
 
 /// The content of a file with a secret.
-pub(super) struct Read {
+pub(super) struct SecretFile {
     /// The secret, for the traffic between peers.
     pub(super) secret: Secret,
     /// The secret as it is written, for the token of clients.
@@ -50,12 +50,12 @@ pub fn create(path: &Path) -> io::Result<()> {
 }
 
 /// Reads the file that a setting names. Returns a warning too if all users may read it.
-pub(super) fn read(path: &Path) -> Result<(Read, Option<String>), Wrong> {
+pub(super) fn read(path: &Path) -> Result<(SecretFile, Option<String>), BadValue> {
     let read = open(path, "name a file that this user may read")?;
     let restrict = format!("chmod 600 {}", shell_word(path));
     if read.mode & 0o022 != 0 {
         let what = format!("others may write {}", path.display());
-        return Err(Wrong::new(what, restrict));
+        return Err(BadValue::new(what, restrict));
     }
     // This is not an error, because containers mount secrets that all their users may read.
     let warning = (read.mode & 0o004 != 0)
@@ -69,12 +69,12 @@ pub(super) fn how_to_make(path: &Path) -> String {
 }
 
 /// Returns the secret of this user for clusters on the loopback address, and creates it if there is none.
-pub(super) fn of_this_user(environment: Environment<'_>) -> Result<Secret, Wrong> {
+pub(super) fn of_this_user(environment: Environment<'_>) -> Result<Secret, BadValue> {
     let directory = directory_of_this_user(environment);
     let path = directory.join("loopback-secret");
     let mend = "give the cluster a secret with --peer-secret-file FILE";
     let failed = |error: &io::Error| {
-        Wrong::new(format!("no secret of this user can be kept in {}: {error}", path.display()), mend)
+        BadValue::new(format!("no secret of this user can be kept in {}: {error}", path.display()), mend)
     };
     DirBuilder::new().recursive(true).mode(0o700).create(&directory).map_err(|error| failed(&error))?;
     owned_by_this_user(&directory, 0o022, mend)?;
@@ -98,38 +98,40 @@ fn directory_of_this_user(environment: Environment<'_>) -> PathBuf {
 }
 
 /// Checks that no other user can read or replace the secret.
-fn owned_by_this_user(path: &Path, forbidden_mode: u32, mend: &str) -> Result<(), Wrong> {
+fn owned_by_this_user(path: &Path, forbidden_mode: u32, mend: &str) -> Result<(), BadValue> {
     let metadata = fs::symlink_metadata(path)
-        .map_err(|error| Wrong::new(format!("{}: {error}", path.display()), mend))?;
+        .map_err(|error| BadValue::new(format!("{}: {error}", path.display()), mend))?;
     if metadata.file_type().is_symlink() {
-        return Err(Wrong::new(format!("{} is a symbolic link", path.display()), mend));
+        return Err(BadValue::new(format!("{} is a symbolic link", path.display()), mend));
     }
     if metadata.uid() != rustix::process::geteuid().as_raw() {
-        return Err(Wrong::new(format!("{} belongs to another user", path.display()), mend));
+        return Err(BadValue::new(format!("{} belongs to another user", path.display()), mend));
     }
     if metadata.mode() & forbidden_mode != 0 {
         let what = format!("others may read or write {}", path.display());
-        return Err(Wrong::new(what, format!("chmod go-rwx {}, or {mend}", shell_word(path))));
+        return Err(BadValue::new(what, format!("chmod go-rwx {}, or {mend}", shell_word(path))));
     }
     Ok(())
 }
 
 /// Reads the secret in a file.
-fn open(path: &Path, mend: &str) -> Result<Read, Wrong> {
-    let cannot = |error: io::Error| Wrong::new(format!("{} cannot be read: {error}", path.display()), mend);
+fn open(path: &Path, mend: &str) -> Result<SecretFile, BadValue> {
+    let cannot =
+        |error: io::Error| BadValue::new(format!("{} cannot be read: {error}", path.display()), mend);
     let metadata = fs::metadata(path).map_err(cannot)?;
     if !metadata.is_file() || metadata.len() > SECRET_FILE_MAX {
         let what = format!("{} is no file of at most {SECRET_FILE_MAX} bytes", path.display());
-        return Err(Wrong::new(what, mend));
+        return Err(BadValue::new(what, mend));
     }
     let file = fs::read(path).map_err(cannot)?;
     let SecretText { bytes, as_released } = SecretText::of(&file);
-    let too_short = |error: TooShort| Wrong::new(format!("{}: {error}", path.display()), how_to_make(path));
+    let too_short =
+        |error: TooShort| BadValue::new(format!("{}: {error}", path.display()), how_to_make(path));
     let mut secret = Secret::new(&bytes).map_err(too_short)?;
     if as_released != &*bytes {
         // Nodes of the first release know only this form of the secret. It comes first, so that nodes can be updated
         // one by one.
         secret = Secret::new(as_released).map_err(too_short)?.or(secret);
     }
-    Ok(Read { secret, bytes: bytes.into_owned(), mode: metadata.mode() })
+    Ok(SecretFile { secret, bytes: bytes.into_owned(), mode: metadata.mode() })
 }

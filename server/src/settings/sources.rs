@@ -8,13 +8,13 @@ use toml::de::{DeTable, DeValue};
 
 use super::args::{HIDDEN, NodeArgs};
 use super::file_text::decode;
-use super::mistakes::{Mistake, Origin, Wrong, variable};
+use super::mistakes::{BadValue, SettingOrigin, SettingsMistake, variable};
 
 /// A value as it was written.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Given {
     pub(super) text: String,
-    pub(super) place: Origin,
+    pub(super) place: SettingOrigin,
 }
 
 /// Looks up an environment variable.
@@ -24,12 +24,12 @@ pub(super) type Environment<'a> = &'a dyn Fn(&str) -> Option<OsString>;
 pub(super) fn gather(
     args: &NodeArgs,
     environment: Environment<'_>,
-    mistakes: &mut Vec<Mistake>,
+    mistakes: &mut Vec<SettingsMistake>,
 ) -> BTreeMap<&'static str, Given> {
     let keys = args.flags().map(|(key, _)| key);
     let file = match (&args.config, environment(&variable("config"))) {
-        (Some(path), _) => Some((path.clone(), Origin::Flag("config"))),
-        (None, Some(path)) => Some((PathBuf::from(path), Origin::Variable("config"))),
+        (Some(path), _) => Some((path.clone(), SettingOrigin::Flag("config"))),
+        (None, Some(path)) => Some((PathBuf::from(path), SettingOrigin::Variable("config"))),
         (None, None) => None,
     };
     let mut given = match file {
@@ -39,11 +39,12 @@ pub(super) fn gather(
     for (key, flag) in args.flags() {
         let variable = environment(&variable(key)).map(OsString::into_string);
         if let Some(text) = flag {
-            given.insert(key, Given { text: text.to_owned(), place: Origin::Flag(key) });
+            given.insert(key, Given { text: text.to_owned(), place: SettingOrigin::Flag(key) });
         } else if let Some(Ok(text)) = variable {
-            given.insert(key, Given { text, place: Origin::Variable(key) });
+            given.insert(key, Given { text, place: SettingOrigin::Variable(key) });
         } else if let Some(Err(_)) = variable {
-            mistakes.push(Wrong::new("it is not UTF-8", "write it in UTF-8").at(Origin::Variable(key)));
+            mistakes
+                .push(BadValue::new("it is not UTF-8", "write it in UTF-8").at(SettingOrigin::Variable(key)));
         }
     }
     given
@@ -51,21 +52,21 @@ pub(super) fn gather(
 
 fn from_file(
     path: &Path,
-    named_at: Origin,
+    named_at: SettingOrigin,
     keys: &[&'static str],
-    mistakes: &mut Vec<Mistake>,
+    mistakes: &mut Vec<SettingsMistake>,
 ) -> BTreeMap<&'static str, Given> {
     let bytes = match std::fs::read(path) {
         Ok(bytes) => bytes,
         Err(error) => {
             let what = format!("{} cannot be read: {error}", path.display());
-            mistakes.push(Wrong::new(what, "name a TOML file that this user may read").at(named_at));
+            mistakes.push(BadValue::new(what, "name a TOML file that this user may read").at(named_at));
             return BTreeMap::new();
         }
     };
     let Some(text) = decode(&bytes) else {
-        let place = Origin::File { path: path.to_owned(), line: None, key: String::new() };
-        mistakes.push(Wrong::new("it is not text in UTF-8", "save it as UTF-8").at(place));
+        let place = SettingOrigin::File { path: path.to_owned(), line: None, key: String::new() };
+        mistakes.push(BadValue::new("it is not text in UTF-8", "save it as UTF-8").at(place));
         return BTreeMap::new();
     };
     from_toml(&text, path, keys, mistakes)
@@ -76,9 +77,9 @@ fn from_toml(
     text: &str,
     path: &Path,
     keys: &[&'static str],
-    mistakes: &mut Vec<Mistake>,
+    mistakes: &mut Vec<SettingsMistake>,
 ) -> BTreeMap<&'static str, Given> {
-    let place = |at: Option<usize>, key: &str| Origin::File {
+    let place = |at: Option<usize>, key: &str| SettingOrigin::File {
         path: path.to_owned(),
         line: at.map(|at| line_of(text, at)),
         key: key.to_owned(),
@@ -87,7 +88,7 @@ fn from_toml(
     if !errors.is_empty() {
         mistakes.extend(errors.iter().map(|error| {
             let what = format!("not TOML: {}", error.message());
-            Wrong::new(what, "see toml.io for the form").at(place(error.span().map(|span| span.start), ""))
+            BadValue::new(what, "see toml.io for the form").at(place(error.span().map(|span| span.start), ""))
         }));
         return BTreeMap::new();
     }
@@ -104,11 +105,11 @@ fn from_toml(
                     Some(key) => format!("did you mean {key}?"),
                     None => format!("remove it, or use one of {}", known.join(", ")),
                 };
-                mistakes.push(Wrong::new("there is no such setting", mend).at(place));
+                mistakes.push(BadValue::new("there is no such setting", mend).at(place));
             }
             (Some(_), None) => {
                 let what = format!("a {} is no value of a setting", value.get_ref().type_str());
-                mistakes.push(Wrong::new(what, "give a text, a number, or a list of them").at(place));
+                mistakes.push(BadValue::new(what, "give a text, a number, or a list of them").at(place));
             }
             (Some(key), Some(text)) => {
                 given.insert(*key, Given { text, place });

@@ -52,7 +52,7 @@ impl User {
         path
     }
 
-    fn start(&self, flags: &[&str]) -> Result<NodeSettings, Mistakes> {
+    fn start(&self, flags: &[&str]) -> Result<NodeSettings, SettingsMistakes> {
         let line = Line::try_parse_from([&["node"], flags].concat()).expect("flags of a node");
         resolve(&line.node, &|name| self.variables.get(name).cloned())
     }

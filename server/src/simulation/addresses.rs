@@ -5,7 +5,7 @@ use std::time::Duration;
 use mini_raft_core::raft::NodeId;
 
 use super::network::MachineId;
-use super::plan::Plan;
+use super::plan::SimulationPlan;
 use crate::settings::{Limits, LogFormat, NodeSettings, Peer, PublicNames, defaults};
 use crate::wire::Secret;
 
@@ -22,7 +22,7 @@ pub(super) fn place_of(authority: &str) -> Option<MachineId> {
 }
 
 /// The settings with which a node starts for the first time, the second time, and so on.
-pub(super) fn settings_of(plan: &Plan, number: usize, start: u64) -> NodeSettings {
+pub(super) fn settings_of(plan: &SimulationPlan, number: usize, start: u64) -> NodeSettings {
     let is_first = start == 1;
     let snapshot_every = match is_first || !plan.changes_flags {
         true => plan.snapshot_every,

@@ -10,14 +10,14 @@ use tokio::time::{Instant, sleep};
 
 use super::addresses::url_of;
 use super::operator::{admit_all, operate};
-use super::plain::{PlainClient, Turn};
-use super::plan::Plan;
+use super::plain::{PlainClient, PlainKey};
+use super::plan::SimulationPlan;
 use super::watchers::{self, Watched, watch};
-use crate::chaos::history::Recorder;
+use crate::chaos::history::HistoryRecorder;
 use crate::chaos::run::{equal_in_the_end, read_back};
-use crate::chaos::workload::{Pace, Workload};
-use crate::client::kv::{Condition, Written};
-use crate::client::{Client, NodeUrl, PeerUrl};
+use crate::chaos::workload::{Workload, WorkloadPace};
+use crate::client::kv::{WriteCondition, WriteReceipt};
+use crate::client::{ClusterClient, NodeUrl, ReportedPeer};
 
 /// How long the cluster may take to serve clients after the last fault has ended.
 const RECOVERY_MAX: Duration = Duration::from_secs(60);
@@ -37,7 +37,7 @@ pub(super) struct Seen {
     /// What must not happen, but did.
     pub(super) problems: Vec<String>,
     /// All operations.
-    pub(super) recorder: Arc<Recorder>,
+    pub(super) recorder: Arc<HistoryRecorder>,
     /// How many operations were answered.
     pub(super) answered: u64,
     /// How many writes were read back in the end.
@@ -47,25 +47,26 @@ pub(super) struct Seen {
 }
 
 /// The names and addresses of all nodes.
-pub(super) fn peers_of(plan: &Plan) -> Vec<PeerUrl> {
-    let peer = |number| PeerUrl { id: format!("node-{number}"), url: url_of(number).parse().expect("a URL") };
+pub(super) fn peers_of(plan: &SimulationPlan) -> Vec<ReportedPeer> {
+    let peer =
+        |number| ReportedPeer { id: format!("node-{number}"), url: url_of(number).parse().expect("a URL") };
     (0..plan.nodes).map(peer).collect()
 }
 
 /// Uses the cluster until `healed` says that the last fault has ended, and then checks what it holds.
-pub(super) async fn use_cluster(plan: Plan, mut healed: Receiver<bool>, seen: Arc<Mutex<Seen>>) {
+pub(super) async fn use_cluster(plan: SimulationPlan, mut healed: Receiver<bool>, seen: Arc<Mutex<Seen>>) {
     let seed = plan.seed;
     let peers = peers_of(&plan);
     let urls: Vec<NodeUrl> = peers.iter().map(|peer| peer.url.clone()).collect();
-    let client = Client::new(urls.clone(), RECOVERY_MAX);
-    let pace = Pace { clients_max: CLIENTS_MAX, pause_ms: plan.pause_ms };
+    let client = ClusterClient::new(urls.clone(), RECOVERY_MAX);
+    let pace = WorkloadPace { clients_max: CLIENTS_MAX, pause_ms: plan.pause_ms };
     let mut load = Workload::start(&client, PREFIX, seed, pace);
     let watchers: Vec<_> = (0..WATCHERS).map(|_| Arc::<Mutex<Watched>>::default()).collect();
     for (number, watched) in (0..).zip(&watchers) {
         let rng = Rng::stream(seed, 100 + number);
         tokio::spawn(watch(client.http().anew(), urls.clone(), PREFIX, rng, watched.clone()));
     }
-    let turn = Arc::<Turn>::default();
+    let turn = Arc::<PlainKey>::default();
     let mut plain_clients = JoinSet::new();
     for number in 0..PLAIN_CLIENTS {
         let client = PlainClient {
@@ -79,7 +80,7 @@ pub(super) async fn use_cluster(plan: Plan, mut healed: Receiver<bool>, seen: Ar
         plain_clients.spawn(client.run());
     }
     let operator = plan.is_operated.then(|| {
-        let client = Client::over(client.http().anew(), urls.clone(), OPERATOR_MAX);
+        let client = ClusterClient::over(client.http().anew(), urls.clone(), OPERATOR_MAX);
         tokio::spawn(operate(client, peers.clone(), Rng::stream(seed, 200)))
     });
     // This ends only with the run.
@@ -140,11 +141,11 @@ fn look(watched: &Mutex<Watched>) -> MutexGuard<'_, Watched> {
 }
 
 /// Makes a last change, and waits until all watchers have seen it. Returns what went wrong with them.
-async fn watched_to_the_end(mut client: Client, watchers: &[Arc<Mutex<Watched>>]) -> Vec<String> {
+async fn watched_to_the_end(mut client: ClusterClient, watchers: &[Arc<Mutex<Watched>>]) -> Vec<String> {
     const LAST: &str = "the last change";
     let key = format!("{PREFIX}end");
-    let index = match client.set(&key, LAST.into(), &Condition::Always).await {
-        Ok(Some(Written { mod_index: Some(index), .. })) => index,
+    let index = match client.set(&key, LAST.into(), &WriteCondition::Always).await {
+        Ok(Some(WriteReceipt { mod_index: Some(index), .. })) => index,
         other => return vec![format!("the last change is not made: {other:?}")],
     };
     let deadline = Instant::now() + RECOVERY_MAX;

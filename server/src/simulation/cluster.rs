@@ -13,11 +13,11 @@ use mini_raft_core::rng::Rng;
 use tokio::sync::{mpsc, oneshot};
 
 use super::addresses::{place_of, settings_of};
-use super::disk::{Disk, Loss};
+use super::disk::{Loss, MemoryDisk};
 use super::fault::CLIENTS;
-use super::machine::{DiskSpeed, End, Parts, Process, Processor};
-use super::network::{Link, Listening, MachineId, Network, RECORDER};
-use super::plan::Plan;
+use super::machine::{DiskSpeed, Hardware, ProcessEnd, Processor, SimulatedProcess};
+use super::network::{LinkState, Listening, MachineId, MemoryNetwork, RECORDER};
+use super::plan::SimulationPlan;
 use super::story::Story;
 use crate::node::{Directory, Surroundings, serve};
 use crate::platform::Listener;
@@ -25,16 +25,16 @@ use crate::platform::Listener;
 /// Part of the last words of a node whose disk the others refuse.
 const ADVICE_TO_EMPTY: &str = "Empty the data directory";
 
-type NodeProcess = Process<anyhow::Result<ExitCode>>;
+type NodeProcess = SimulatedProcess<anyhow::Result<ExitCode>>;
 
 /// A simulated cluster.
-pub(super) struct Cluster {
-    plan: Plan,
+pub(super) struct SimulatedCluster {
+    plan: SimulationPlan,
     /// The time since the start, in milliseconds.
     pub(super) now_ms: u64,
-    network: Network,
+    network: MemoryNetwork,
     story: Story,
-    nodes: Vec<Node>,
+    nodes: Vec<SimulatedNode>,
     /// What happens later: by time, in the order in which it was decided.
     agenda: BTreeMap<(u64, u64), Later>,
     decided: u64,
@@ -44,8 +44,8 @@ pub(super) struct Cluster {
     pub(super) problems: Vec<String>,
 }
 
-struct Node {
-    disk: Disk,
+struct SimulatedNode {
+    disk: MemoryDisk,
     disk_speed: DiskSpeed,
     process: Option<NodeProcess>,
     stop: Option<oneshot::Sender<()>>,
@@ -61,7 +61,7 @@ struct Node {
     /// A node that lost its disk, or got an old copy, may be refused, and then starts as one that knows it.
     has_lost_disk: bool,
     /// The copy of its disk that it gets back.
-    copy: Option<Disk>,
+    copy: Option<MemoryDisk>,
 }
 
 #[derive(Clone, Debug)]
@@ -92,11 +92,11 @@ enum Later {
     Restore(usize, u64),
 }
 
-impl Cluster {
+impl SimulatedCluster {
     /// Starts all nodes of a new cluster.
-    pub(super) fn start(plan: Plan, story: Story) -> Cluster {
-        let network = Network::new(plan.seed, plan.travel_ms, story.clone());
-        let node = || Node {
+    pub(super) fn start(plan: SimulationPlan, story: Story) -> SimulatedCluster {
+        let network = MemoryNetwork::new(plan.seed, plan.travel_ms, story.clone());
+        let node = || SimulatedNode {
             disk: new_disk(),
             disk_speed: plan.disk_speed,
             process: None,
@@ -111,7 +111,7 @@ impl Cluster {
             copy: None,
         };
         let nodes = (0..plan.nodes).map(|_| node()).collect();
-        let mut cluster = Cluster {
+        let mut cluster = SimulatedCluster {
             now_ms: 0,
             network,
             story,
@@ -175,7 +175,7 @@ impl Cluster {
             Later::Resume(node) => self.nodes[node].is_paused = false,
             Later::Mend(links) => {
                 for (from, to) in links {
-                    self.network.set_link(from as MachineId, to as MachineId, Link::default());
+                    self.network.set_link(from as MachineId, to as MachineId, LinkState::default());
                 }
             }
             Later::MakeRoom(node) => self.nodes[node].disk.make_room(),
@@ -252,7 +252,7 @@ impl Cluster {
     }
 
     /// Handles the end of a process.
-    fn after(&mut self, number: usize, end: End<anyhow::Result<ExitCode>>) {
+    fn after(&mut self, number: usize, end: ProcessEnd<anyhow::Result<ExitCode>>) {
         let node = &mut self.nodes[number];
         let fate = node.fate.clone();
         if matches!(fate, Some(Fate::Power { .. })) && node.disk.is_dead() {
@@ -261,15 +261,18 @@ impl Cluster {
         let was_told_to = node.stop.is_none();
         let away_ms = std::mem::take(&mut node.away_ms);
         match end {
-            End::Panicked(message) => {
+            ProcessEnd::Panicked(message) => {
                 self.problems.push(format!("node-{number} panicked: {message}"));
                 return self.end_process(number);
             }
-            End::Aborted(_) | End::Returned(Err(_)) if matches!(fate, Some(Fate::DiskError(_))) => {}
-            End::Returned(Ok(_)) if was_told_to => {}
+            ProcessEnd::Aborted(_) | ProcessEnd::Returned(Err(_))
+                if matches!(fate, Some(Fate::DiskError(_))) => {}
+            ProcessEnd::Returned(Ok(_)) if was_told_to => {}
             // There is no room for what a start has to write.
-            End::Returned(Err(_)) if node.disk.is_full() => {}
-            End::Returned(Err(why)) if node.has_lost_disk && why.to_string().contains(ADVICE_TO_EMPTY) => {
+            ProcessEnd::Returned(Err(_)) if node.disk.is_full() => {}
+            ProcessEnd::Returned(Err(why))
+                if node.has_lost_disk && why.to_string().contains(ADVICE_TO_EMPTY) =>
+            {
                 // An operator reads the message, and follows it.
                 self.story.tell(
                     self.now_ms,
@@ -281,9 +284,9 @@ impl Cluster {
                 self.nodes[number].disk = new_disk();
                 return self.decide_in(away_ms + 100, Later::Start(number));
             }
-            End::Aborted(why) => self.problems.push(format!("node-{number} gave up: {why}")),
-            End::Returned(Err(why)) => self.problems.push(format!("node-{number} ended: {why:#}")),
-            End::Returned(Ok(_)) => self.problems.push(format!("node-{number} ended by itself")),
+            ProcessEnd::Aborted(why) => self.problems.push(format!("node-{number} gave up: {why}")),
+            ProcessEnd::Returned(Err(why)) => self.problems.push(format!("node-{number} ended: {why:#}")),
+            ProcessEnd::Returned(Ok(_)) => self.problems.push(format!("node-{number} ended by itself")),
         }
         self.end_process(number);
         self.nodes[number].disk = self.nodes[number].disk.after_kill();
@@ -315,7 +318,7 @@ impl Cluster {
                 }
             },
         };
-        let parts = Parts {
+        let parts = Hardware {
             place,
             network: self.network.clone(),
             find: place_of,
@@ -326,7 +329,7 @@ impl Cluster {
             story: self.story.clone(),
         };
         self.story.tell(self.now_ms, place, "start", [node.starts, 0, 0]);
-        node.process = Some(Process::start(parts, muted, serve(settings, surroundings)));
+        node.process = Some(SimulatedProcess::start(parts, muted, serve(settings, surroundings)));
     }
 
     /// Ends all faults. Nodes that are down start soon.
@@ -351,22 +354,22 @@ impl Cluster {
     }
 
     /// The parts of a machine for all clients.
-    pub(super) fn client_machine(&self) -> Parts {
+    pub(super) fn client_machine(&self) -> Hardware {
         self.machine_at(CLIENTS as MachineId)
     }
 
     /// The parts of a machine that records the run.
-    pub(super) fn recording_machine(&self) -> Parts {
+    pub(super) fn recording_machine(&self) -> Hardware {
         self.machine_at(RECORDER)
     }
 
     /// The parts of a machine without a node.
-    fn machine_at(&self, place: MachineId) -> Parts {
-        Parts {
+    fn machine_at(&self, place: MachineId) -> Hardware {
+        Hardware {
             place,
             network: self.network.clone(),
             find: place_of,
-            disk: Disk::new(),
+            disk: MemoryDisk::new(),
             disk_speed: (0, 0),
             processor: Processor::IDLE,
             seed: Rng::stream(self.plan.seed, place).next_u64(),
@@ -375,8 +378,8 @@ impl Cluster {
     }
 }
 
-fn new_disk() -> Disk {
-    let disk = Disk::new();
+fn new_disk() -> MemoryDisk {
+    let disk = MemoryDisk::new();
     disk.keep_no_log();
     disk
 }

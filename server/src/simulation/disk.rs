@@ -36,7 +36,7 @@ pub enum Loss {
 
 /// A disk. All clones share it.
 #[derive(Clone, Default)]
-pub struct Disk(Arc<Mutex<State>>);
+pub struct MemoryDisk(Arc<Mutex<DiskState>>);
 
 /// How an operation of the disk fails.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -54,8 +54,8 @@ pub enum Failure {
 }
 
 #[derive(Clone, Default)]
-struct State {
-    nodes: Vec<Node>,
+struct DiskState {
+    nodes: Vec<Inode>,
     operations: usize,
     failure: Option<(usize, Failure)>,
     dead: bool,
@@ -67,7 +67,7 @@ struct State {
 }
 
 #[derive(Clone)]
-enum Node {
+enum Inode {
     /// `given_up` are the changes that a failed sync did not write. A directory is written as a whole, so the next
     /// change of its names brings them back.
     Dir {
@@ -94,16 +94,16 @@ enum NameChange {
 
 const ROOT: usize = 0;
 
-impl Disk {
+impl MemoryDisk {
     /// Makes an empty disk.
-    pub fn new() -> Disk {
-        let root = Node::empty_dir();
-        Disk(Arc::new(Mutex::new(State { nodes: vec![root], ..State::default() })))
+    pub fn new() -> MemoryDisk {
+        let root = Inode::empty_dir();
+        MemoryDisk(Arc::new(Mutex::new(DiskState { nodes: vec![root], ..DiskState::default() })))
     }
 
     /// A disk on which every write needs new space, as if none had been reserved.
-    pub fn that_writes_elsewhere() -> Disk {
-        let disk = Disk::new();
+    pub fn that_writes_elsewhere() -> MemoryDisk {
+        let disk = MemoryDisk::new();
         disk.state().writes_elsewhere = true;
         disk
     }
@@ -114,8 +114,8 @@ impl Disk {
     }
 
     /// Returns another disk with the same content.
-    pub fn copy(&self) -> Disk {
-        Disk(Arc::new(Mutex::new(self.state().clone())))
+    pub fn copy(&self) -> MemoryDisk {
+        MemoryDisk(Arc::new(Mutex::new(self.state().clone())))
     }
 
     /// Makes the operation with this number fail. The first operation has the number 0.
@@ -165,7 +165,7 @@ impl Disk {
     }
 
     /// Returns the disk after the process was killed, while the system goes on: nothing is lost, and nothing is synced.
-    pub fn after_kill(&self) -> Disk {
+    pub fn after_kill(&self) -> MemoryDisk {
         let disk = self.copy();
         let mut state = disk.state();
         (state.dead, state.full, state.failure) = (false, false, None);
@@ -174,12 +174,12 @@ impl Disk {
     }
 
     /// Returns the disk after a power failure.
-    pub fn after_power_failure(&self, loss: Loss) -> Disk {
+    pub fn after_power_failure(&self, loss: Loss) -> MemoryDisk {
         let disk = self.after_kill();
         let mut rng = Rng::new(if let Loss::Some(seed) = loss { seed } else { 0 });
         for node in &mut disk.state().nodes {
             match node {
-                Node::Dir { durable, now, pending, given_up } => {
+                Inode::Dir { durable, now, pending, given_up } => {
                     given_up.clear();
                     for change in pending.drain(..) {
                         let stays = match loss {
@@ -193,7 +193,7 @@ impl Disk {
                     }
                     now.clone_from(durable);
                 }
-                Node::File { durable, now, pending } => {
+                Inode::File { durable, now, pending } => {
                     let last = pending.len().saturating_sub(1);
                     for (place, (offset, bytes)) in pending.drain(..).enumerate() {
                         match loss {
@@ -219,13 +219,13 @@ impl Disk {
         let mut paths = Vec::new();
         let mut dirs = vec![(String::new(), ROOT)];
         while let Some((prefix, dir)) = dirs.pop() {
-            let Node::Dir { now, .. } = &state.nodes[dir] else {
+            let Inode::Dir { now, .. } = &state.nodes[dir] else {
                 unreachable!("only directories are pushed")
             };
             for (name, id) in now {
                 match &state.nodes[*id] {
-                    Node::Dir { .. } => dirs.push((format!("{prefix}{name}/"), *id)),
-                    Node::File { .. } => paths.push(format!("{prefix}{name}")),
+                    Inode::Dir { .. } => dirs.push((format!("{prefix}{name}/"), *id)),
+                    Inode::File { .. } => paths.push(format!("{prefix}{name}")),
                 }
             }
         }
@@ -242,7 +242,7 @@ impl Disk {
     pub fn change(&self, path: &str, change: impl FnOnce(&mut Vec<u8>)) {
         let mut state = self.state();
         let id = state.find(path).expect("the file is there");
-        let Node::File { durable, now, pending } = &mut state.nodes[id] else {
+        let Inode::File { durable, now, pending } = &mut state.nodes[id] else {
             panic!("{path} is a directory")
         };
         change(now);
@@ -255,21 +255,21 @@ impl Disk {
         let (dir, name) = split(path);
         let mut state = self.state();
         let dir = state.find(dir).expect("the directory is there");
-        let Node::Dir { durable, now, .. } = &mut state.nodes[dir] else { panic!("{path} is in a file") };
+        let Inode::Dir { durable, now, .. } = &mut state.nodes[dir] else { panic!("{path} is in a file") };
         now.remove(name).expect("it is there");
         durable.remove(name);
     }
 
-    fn state(&self) -> MutexGuard<'_, State> {
+    fn state(&self) -> MutexGuard<'_, DiskState> {
         self.0.lock().expect("no test panics with the disk in its hand")
     }
 }
 
-impl State {
+impl DiskState {
     fn find(&self, path: &str) -> Option<usize> {
         path.split('/').filter(|part| !part.is_empty()).try_fold(ROOT, |id, part| match &self.nodes[id] {
-            Node::Dir { now, .. } => now.get(part).copied(),
-            Node::File { .. } => None,
+            Inode::Dir { now, .. } => now.get(part).copied(),
+            Inode::File { .. } => None,
         })
     }
 
@@ -306,8 +306,8 @@ impl State {
         let Err(error) = self.begin(what, false) else { return Ok(()) };
         if !self.dead {
             match &mut self.nodes[id] {
-                Node::Dir { pending, given_up, .. } => given_up.append(pending),
-                Node::File { durable, pending, .. } => {
+                Inode::Dir { pending, given_up, .. } => given_up.append(pending),
+                Inode::File { durable, pending, .. } => {
                     // Some of the sectors may have reached the disk.
                     let mut rng = Rng::new(operation);
                     for (offset, bytes) in pending.drain(..) {
@@ -321,7 +321,7 @@ impl State {
 
     fn change_name(&mut self, dir: &str, change: NameChange) -> io::Result<()> {
         let dir = self.find(dir).ok_or(ErrorKind::NotFound)?;
-        let Node::Dir { now, pending, given_up, .. } = &mut self.nodes[dir] else {
+        let Inode::Dir { now, pending, given_up, .. } = &mut self.nodes[dir] else {
             return Err(ErrorKind::NotADirectory.into());
         };
         change.apply(now);
@@ -330,7 +330,7 @@ impl State {
         Ok(())
     }
 
-    fn add(&mut self, path: &str, node: Node) -> io::Result<usize> {
+    fn add(&mut self, path: &str, node: Inode) -> io::Result<usize> {
         let id = self.nodes.len();
         self.nodes.push(node);
         let (dir, name) = split(path);
@@ -339,9 +339,9 @@ impl State {
     }
 }
 
-impl Node {
-    fn empty_dir() -> Node {
-        Node::Dir { durable: Names::new(), now: Names::new(), pending: Vec::new(), given_up: Vec::new() }
+impl Inode {
+    fn empty_dir() -> Inode {
+        Inode::Dir { durable: Names::new(), now: Names::new(), pending: Vec::new(), given_up: Vec::new() }
     }
 }
 
@@ -362,7 +362,7 @@ impl NameChange {
     }
 }
 
-impl Files for Disk {
+impl Files for MemoryDisk {
     fn root(&self) -> &Path {
         Path::new("/disk")
     }
@@ -370,16 +370,16 @@ impl Files for Disk {
     fn list(&self, dir: &str) -> io::Result<Option<Vec<String>>> {
         let state = self.state();
         Ok(state.find(dir).and_then(|id| match &state.nodes[id] {
-            Node::Dir { now, .. } => Some(now.keys().cloned().collect()),
-            Node::File { .. } => None,
+            Inode::Dir { now, .. } => Some(now.keys().cloned().collect()),
+            Inode::File { .. } => None,
         }))
     }
 
     fn read(&self, name: &str) -> io::Result<Option<Vec<u8>>> {
         let state = self.state();
         Ok(state.find(name).and_then(|id| match &state.nodes[id] {
-            Node::File { now, .. } => Some(now.clone()),
-            Node::Dir { .. } => None,
+            Inode::File { now, .. } => Some(now.clone()),
+            Inode::Dir { .. } => None,
         }))
     }
 
@@ -388,7 +388,7 @@ impl Files for Disk {
         state.begin(format_args!("create {name}"), true)?;
         // An emptied file is modelled as a new one. Its old bytes never come back after a crash, but no test needs
         // that.
-        let id = state.add(name, Node::File { durable: vec![], now: vec![], pending: vec![] })?;
+        let id = state.add(name, Inode::File { durable: vec![], now: vec![], pending: vec![] })?;
         Ok(Box::new(Handle { disk: self.clone(), id, name: name.to_owned() }))
     }
 
@@ -401,7 +401,7 @@ impl Files for Disk {
         let mut state = self.state();
         state.begin(format_args!("make {dir}"), true)?;
         if state.find(dir).is_none() {
-            state.add(dir, Node::empty_dir())?;
+            state.add(dir, Inode::empty_dir())?;
         }
         Ok(())
     }
@@ -427,7 +427,7 @@ impl Files for Disk {
         let mut state = self.state();
         let id = state.find(dir).ok_or(ErrorKind::NotFound)?;
         state.begin_sync(format_args!("sync directory {dir:?}"), id)?;
-        let Node::Dir { durable, pending, .. } = &mut state.nodes[id] else {
+        let Inode::Dir { durable, pending, .. } = &mut state.nodes[id] else {
             return Err(ErrorKind::NotADirectory.into());
         };
         pending.drain(..).for_each(|change| change.apply(durable));
@@ -436,7 +436,7 @@ impl Files for Disk {
 }
 
 struct Handle {
-    disk: Disk,
+    disk: MemoryDisk,
     id: usize,
     name: String,
 }
@@ -449,7 +449,7 @@ impl FileHandle for Handle {
     fn write_at(&mut self, bytes: &[u8], offset: u64) -> io::Result<usize> {
         let mut state = self.disk.state();
         let (at, offset) = (offset, offset as usize);
-        let Node::File { now, pending, .. } = &state.nodes[self.id] else {
+        let Inode::File { now, pending, .. } = &state.nodes[self.id] else {
             unreachable!("a handle is of a file")
         };
         // Bytes that wait to be written have their space already.
@@ -465,7 +465,7 @@ impl FileHandle for Handle {
             Some(Failure::Short | Failure::HalfThenFull) => bytes.len().div_ceil(2),
             _ => bytes.len(),
         };
-        let Node::File { now, pending, .. } = &mut state.nodes[self.id] else {
+        let Inode::File { now, pending, .. } = &mut state.nodes[self.id] else {
             unreachable!("a handle is of a file")
         };
         put(now, offset, &bytes[..count]);
@@ -476,7 +476,7 @@ impl FileHandle for Handle {
     fn sync(&mut self) -> io::Result<()> {
         let mut state = self.disk.state();
         state.begin_sync(format_args!("sync {}", self.name), self.id)?;
-        let Node::File { durable, pending, .. } = &mut state.nodes[self.id] else {
+        let Inode::File { durable, pending, .. } = &mut state.nodes[self.id] else {
             unreachable!("a handle is of a file")
         };
         pending.drain(..).for_each(|(offset, bytes)| put(durable, offset, &bytes));

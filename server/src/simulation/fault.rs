@@ -10,7 +10,7 @@ pub const CLIENTS: usize = 1000;
 
 /// A fault. Each ends by itself after `for_ms`; nodes are numbers.
 #[derive(Clone, Debug)]
-pub enum Fault {
+pub enum SimulatedFault {
     /// The power of these nodes fails, after the disk of the first one has done `operations` more.
     Power {
         /// The nodes.
@@ -130,37 +130,42 @@ pub enum Fault {
     },
 }
 
-impl Fault {
+impl SimulatedFault {
     /// The name under which reports count it.
     pub fn name(&self) -> &'static str {
         match self {
-            Fault::Power { .. } => "power failure",
-            Fault::Kill { .. } => "kill",
-            Fault::Restart { .. } => "restart",
-            Fault::Pause { .. } => "pause",
-            Fault::Cut { .. } => "cut",
-            Fault::Delay { .. } => "delay",
-            Fault::DiskError { .. } => "failed disk operation",
-            Fault::FullDisk { .. } => "full disk",
-            Fault::SlowDisk { .. } => "slow disk",
-            Fault::Clock { .. } => "clock drift",
-            Fault::ClockJump { .. } => "clock jump",
-            Fault::Wipe { .. } => "lost disk",
-            Fault::Restore { .. } => "old disk",
-            Fault::Reset { .. } => "reset",
+            SimulatedFault::Power { .. } => "power failure",
+            SimulatedFault::Kill { .. } => "kill",
+            SimulatedFault::Restart { .. } => "restart",
+            SimulatedFault::Pause { .. } => "pause",
+            SimulatedFault::Cut { .. } => "cut",
+            SimulatedFault::Delay { .. } => "delay",
+            SimulatedFault::DiskError { .. } => "failed disk operation",
+            SimulatedFault::FullDisk { .. } => "full disk",
+            SimulatedFault::SlowDisk { .. } => "slow disk",
+            SimulatedFault::Clock { .. } => "clock drift",
+            SimulatedFault::ClockJump { .. } => "clock jump",
+            SimulatedFault::Wipe { .. } => "lost disk",
+            SimulatedFault::Restore { .. } => "old disk",
+            SimulatedFault::Reset { .. } => "reset",
         }
     }
 
     /// Whether a node loses data that it has synced.
     pub(super) fn loses_a_disk(&self) -> bool {
-        matches!(self, Fault::Wipe { .. } | Fault::Restore { .. } | Fault::Power { breaks_disk: true, .. })
+        matches!(
+            self,
+            SimulatedFault::Wipe { .. }
+                | SimulatedFault::Restore { .. }
+                | SimulatedFault::Power { breaks_disk: true, .. }
+        )
     }
 }
 
-impl fmt::Display for Fault {
+impl fmt::Display for SimulatedFault {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Fault::Power { nodes, operations, loss, breaks_disk, for_ms } => {
+            SimulatedFault::Power { nodes, operations, loss, breaks_disk, for_ms } => {
                 let names = nodes.iter().map(|node| name_of(*node)).collect::<Vec<_>>().join(", ");
                 write!(
                     f,
@@ -169,36 +174,44 @@ impl fmt::Display for Fault {
                 write!(f, "of the unsynced data, {}", lost(*loss))?;
                 f.write_str(if *breaks_disk { "; the first node loses its disk" } else { "" })
             }
-            Fault::Kill { node, for_ms } => write!(f, "node-{node} is killed, and starts {for_ms} ms later"),
-            Fault::Restart { node, for_ms } => write!(f, "node-{node} stops, and starts {for_ms} ms later"),
-            Fault::Pause { node, for_ms } => write!(f, "node-{node} is paused for {for_ms} ms"),
-            Fault::Reset { node, pause_ms, for_ms } => {
+            SimulatedFault::Kill { node, for_ms } => {
+                write!(f, "node-{node} is killed, and starts {for_ms} ms later")
+            }
+            SimulatedFault::Restart { node, for_ms } => {
+                write!(f, "node-{node} stops, and starts {for_ms} ms later")
+            }
+            SimulatedFault::Pause { node, for_ms } => write!(f, "node-{node} is paused for {for_ms} ms"),
+            SimulatedFault::Reset { node, pause_ms, for_ms } => {
                 write!(f, "the connections of node-{node} break every {pause_ms} ms, for {for_ms} ms")
             }
-            Fault::Cut { links, for_ms } => {
+            SimulatedFault::Cut { links, for_ms } => {
                 let link = |(from, to): &(usize, usize)| format!("{} > {}", name_of(*from), name_of(*to));
                 let links: Vec<String> = links.iter().map(link).collect();
                 write!(f, "these links are cut for {for_ms} ms: {}", links.join(", "))
             }
-            Fault::Delay { node, delay_ms, for_ms } => {
+            SimulatedFault::Delay { node, delay_ms, for_ms } => {
                 write!(f, "the traffic of node-{node} is up to {delay_ms} ms late, for {for_ms} ms")
             }
-            Fault::DiskError { node, operations, for_ms } => {
+            SimulatedFault::DiskError { node, operations, for_ms } => {
                 write!(f, "the disk of node-{node} reports an error after {operations} operations; ")?;
                 write!(f, "the node starts {for_ms} ms later")
             }
-            Fault::FullDisk { node, for_ms } => write!(f, "the disk of node-{node} is full for {for_ms} ms"),
-            Fault::SlowDisk { node, speed: (low, high), for_ms } => {
+            SimulatedFault::FullDisk { node, for_ms } => {
+                write!(f, "the disk of node-{node} is full for {for_ms} ms")
+            }
+            SimulatedFault::SlowDisk { node, speed: (low, high), for_ms } => {
                 write!(f, "each write of node-{node} takes {low} to {high} ms, for {for_ms} ms")
             }
-            Fault::Clock { node, rate, for_ms } => {
+            SimulatedFault::Clock { node, rate, for_ms } => {
                 write!(f, "the clock of node-{node} runs at {} % for {for_ms} ms", rate / 10)
             }
-            Fault::ClockJump { node, by_ms } => write!(f, "the clock of node-{node} jumps {by_ms} ms ahead"),
-            Fault::Wipe { node, for_ms } => {
+            SimulatedFault::ClockJump { node, by_ms } => {
+                write!(f, "the clock of node-{node} jumps {by_ms} ms ahead")
+            }
+            SimulatedFault::Wipe { node, for_ms } => {
                 write!(f, "node-{node} loses its disk, and starts {for_ms} ms later")
             }
-            Fault::Restore { node, age_ms, for_ms } => {
+            SimulatedFault::Restore { node, age_ms, for_ms } => {
                 write!(f, "the disk of node-{node} is copied; {age_ms} ms later the node is killed, ")?;
                 write!(f, "and after another {for_ms} ms it starts from the copy")
             }

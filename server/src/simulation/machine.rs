@@ -16,10 +16,10 @@ use tokio::runtime::{Builder, Runtime};
 use tokio::task::JoinHandle;
 use tokio::time::{advance, sleep};
 
-use super::disk::Disk;
-use super::network::{MachineId, Network};
+use super::disk::MemoryDisk;
+use super::network::{MachineId, MemoryNetwork};
 use super::story::Story;
-use crate::platform::{self, Connecting, Machine};
+use crate::platform::{self, Connecting, SimulatedMachine};
 
 /// The speed of a disk: the least and the greatest time of a write, in milliseconds.
 pub(super) type DiskSpeed = (u64, u64);
@@ -42,11 +42,11 @@ impl Processor {
 /// What a process sees of its machine.
 pub(super) struct Host {
     place: MachineId,
-    network: Network,
+    network: MemoryNetwork,
     /// Finds the machine for `host:port`.
     find: fn(&str) -> Option<MachineId>,
     rng: RefCell<Rng>,
-    disk: Disk,
+    disk: MemoryDisk,
     pub(super) disk_speed: Cell<DiskSpeed>,
     processor: Processor,
     /// Why the process has ended itself.
@@ -81,7 +81,7 @@ impl Host {
     }
 }
 
-impl Machine for Host {
+impl SimulatedMachine for Host {
     fn fill(&self, bytes: &mut [u8]) {
         let mut rng = self.rng.borrow_mut();
         for part in bytes.chunks_mut(8) {
@@ -122,7 +122,7 @@ impl Machine for Host {
 }
 
 /// A running process.
-pub(super) struct Process<T> {
+pub(super) struct SimulatedProcess<T> {
     pub(super) host: Rc<Host>,
     /// `None` only while this is dropped.
     runtime: Option<Runtime>,
@@ -133,7 +133,7 @@ pub(super) struct Process<T> {
 
 /// How a process has ended.
 #[derive(Debug)]
-pub(super) enum End<T> {
+pub(super) enum ProcessEnd<T> {
     /// Its main task has returned this.
     Returned(T),
     /// It has ended itself, for this reason.
@@ -143,11 +143,11 @@ pub(super) enum End<T> {
 }
 
 /// The parts of a machine that outlast its process.
-pub(super) struct Parts {
+pub(super) struct Hardware {
     pub(super) place: MachineId,
-    pub(super) network: Network,
+    pub(super) network: MemoryNetwork,
     pub(super) find: fn(&str) -> Option<MachineId>,
-    pub(super) disk: Disk,
+    pub(super) disk: MemoryDisk,
     pub(super) disk_speed: DiskSpeed,
     pub(super) processor: Processor,
     /// Determines all random numbers of this process.
@@ -155,14 +155,14 @@ pub(super) struct Parts {
     pub(super) story: Story,
 }
 
-impl<T: Send + 'static> Process<T> {
+impl<T: Send + 'static> SimulatedProcess<T> {
     /// Starts a process with this main task.
-    pub(super) fn start<F>(parts: Parts, muted: Arc<AtomicBool>, main: F) -> Process<T>
+    pub(super) fn start<F>(parts: Hardware, muted: Arc<AtomicBool>, main: F) -> SimulatedProcess<T>
     where
         F: Future<Output = T> + Send + 'static,
     {
         keep_panics();
-        let Parts { place, network, find, disk, disk_speed, processor, seed, story } = parts;
+        let Hardware { place, network, find, disk, disk_speed, processor, seed, story } = parts;
         let host = Rc::new(Host {
             place,
             network,
@@ -181,7 +181,7 @@ impl<T: Send + 'static> Process<T> {
         let runtime = builder.build();
         let runtime = runtime.expect("a runtime without I/O needs nothing from the system");
         let main = runtime.spawn(main);
-        Process { host, runtime: Some(runtime), main, behind_ms: 0 }
+        SimulatedProcess { host, runtime: Some(runtime), main, behind_ms: 0 }
     }
 
     /// Lets the process run for this time.
@@ -207,25 +207,25 @@ impl<T: Send + 'static> Process<T> {
     }
 
     /// How the process has ended; `None` if it runs.
-    pub(super) fn ended(&mut self) -> Option<End<T>> {
+    pub(super) fn ended(&mut self) -> Option<ProcessEnd<T>> {
         if let Some(message) = PANIC.take() {
-            return Some(End::Panicked(message));
+            return Some(ProcessEnd::Panicked(message));
         }
         if let Some(why) = self.host.aborted.borrow().clone() {
-            return Some(End::Aborted(why));
+            return Some(ProcessEnd::Aborted(why));
         }
         if !self.main.is_finished() {
             return None;
         }
         let runtime = self.runtime.as_ref()?;
         Some(match runtime.block_on(&mut self.main) {
-            Ok(returned) => End::Returned(returned),
-            Err(error) => End::Panicked(error.to_string()),
+            Ok(returned) => ProcessEnd::Returned(returned),
+            Err(error) => ProcessEnd::Panicked(error.to_string()),
         })
     }
 }
 
-impl<T> Drop for Process<T> {
+impl<T> Drop for SimulatedProcess<T> {
     fn drop(&mut self) {
         let runtime = self.runtime.take();
         // What the tasks do while they are dropped is their end, and no failure.

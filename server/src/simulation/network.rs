@@ -36,18 +36,18 @@ const AGAIN_MAX_MS: u64 = 1000;
 
 /// A network. Clones are the same one.
 #[derive(Clone, Debug)]
-pub(super) struct Network(Arc<Mutex<State>>);
+pub(super) struct MemoryNetwork(Arc<Mutex<NetworkState>>);
 
 #[derive(Debug)]
-struct State {
+struct NetworkState {
     seed: u64,
     now_ms: u64,
     /// The least and the greatest time that bytes travel, beyond one millisecond.
     travel_ms: (u64, u64),
-    links: BTreeMap<(MachineId, MachineId), Link>,
+    links: BTreeMap<(MachineId, MachineId), LinkState>,
     without_power: BTreeSet<MachineId>,
     listeners: BTreeMap<MachineId, Listening>,
-    connections: BTreeMap<u64, [End; 2]>,
+    connections: BTreeMap<u64, [ConnectionEnd; 2]>,
     /// How many connections each machine has asked for.
     asked: BTreeMap<MachineId, u64>,
     /// When something arrives: the time, the connection, and the end that sent it.
@@ -66,7 +66,7 @@ pub(super) struct Listening {
 
 /// A fault of the link from one machine to another.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub(super) struct Link {
+pub(super) struct LinkState {
     /// Whether nothing gets through.
     pub(super) is_cut: bool,
     /// The greatest additional delay.
@@ -75,7 +75,7 @@ pub(super) struct Link {
 
 /// One end of a connection: what it has sent, and what has arrived for it.
 #[derive(Debug, Default)]
-struct End {
+struct ConnectionEnd {
     place: MachineId,
     /// The process has not closed it.
     is_open: bool,
@@ -83,7 +83,7 @@ struct End {
     is_connected: bool,
     silence_max_ms: u64,
     /// What is on its way to the other end, in order.
-    flying: VecDeque<Segment>,
+    flying: VecDeque<TcpSegment>,
     flying_bytes: usize,
     sent: u64,
     /// Whether the process has said that it sends nothing more.
@@ -97,15 +97,15 @@ struct End {
 }
 
 #[derive(Debug)]
-struct Segment {
+struct TcpSegment {
     due_ms: u64,
     /// Since when it is on its way, if it did not get through at first.
     stuck_since_ms: Option<u64>,
-    what: What,
+    what: SegmentKind,
 }
 
 #[derive(Debug)]
-enum What {
+enum SegmentKind {
     /// Asks for a connection.
     Open,
     /// Answers that request.
@@ -116,10 +116,10 @@ enum What {
     Reset(ErrorKind),
 }
 
-impl Network {
+impl MemoryNetwork {
     /// Creates a network on which bytes travel for a time in this range, beyond one millisecond.
-    pub(super) fn new(seed: u64, travel_ms: (u64, u64), story: Story) -> Network {
-        Network(Arc::new(Mutex::new(State {
+    pub(super) fn new(seed: u64, travel_ms: (u64, u64), story: Story) -> MemoryNetwork {
+        MemoryNetwork(Arc::new(Mutex::new(NetworkState {
             seed,
             now_ms: 0,
             travel_ms,
@@ -133,7 +133,7 @@ impl Network {
         })))
     }
 
-    fn state(&self) -> MutexGuard<'_, State> {
+    fn state(&self) -> MutexGuard<'_, NetworkState> {
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
@@ -154,7 +154,7 @@ impl Network {
     }
 
     /// Changes the link from one machine to another.
-    pub(super) fn set_link(&self, from: MachineId, to: MachineId, link: Link) {
+    pub(super) fn set_link(&self, from: MachineId, to: MachineId, link: LinkState) {
         self.state().links.insert((from, to), link);
     }
 
@@ -192,7 +192,7 @@ impl Network {
     /// Breaks all connections of this machine, as a firewall does that forgets them. Both ends notice it.
     pub(super) fn reset(&self, place: MachineId) {
         let mut state = self.state();
-        let is_struck = |ends: &[End; 2]| {
+        let is_struck = |ends: &[ConnectionEnd; 2]| {
             ends.iter().any(|end| end.place == place) && ends.iter().all(|end| end.place != RECORDER)
         };
         let struck: Vec<u64> =
@@ -217,9 +217,10 @@ impl Network {
             let asked = state.asked.entry(from).or_default();
             *asked += 1;
             let id = from << 32 | *asked;
-            let end = |place, is_open| End { place, is_open, silence_max_ms, ..End::default() };
+            let end =
+                |place, is_open| ConnectionEnd { place, is_open, silence_max_ms, ..ConnectionEnd::default() };
             state.connections.insert(id, [end(from, true), end(to, false)]);
-            state.send(id, 0, What::Open);
+            state.send(id, 0, SegmentKind::Open);
             Half { network: self.clone(), id, end: 0, muted }
         };
         std::future::poll_fn(|context| {
@@ -239,17 +240,17 @@ impl Network {
     }
 }
 
-impl State {
-    fn end(&mut self, id: u64, end: usize) -> &mut End {
+impl NetworkState {
+    fn end(&mut self, id: u64, end: usize) -> &mut ConnectionEnd {
         &mut self.connections.get_mut(&id).expect("a connection stays until both ends are closed")[end]
     }
 
-    fn link(&self, from: MachineId, to: MachineId) -> Link {
+    fn link(&self, from: MachineId, to: MachineId) -> LinkState {
         self.links.get(&(from, to)).copied().unwrap_or_default()
     }
 
     /// Puts this on its way to the other end.
-    fn send(&mut self, id: u64, from: usize, what: What) {
+    fn send(&mut self, id: u64, from: usize, what: SegmentKind) {
         let ends = &self.connections[&id];
         let link = self.link(ends[from].place, ends[1 - from].place);
         let mut rng = Rng::stream(self.seed ^ id, 2 * ends[from].sent + from as u64);
@@ -257,19 +258,19 @@ impl State {
         let due_ms = self.now_ms + 1 + travels_ms;
         let own = self.end(id, from);
         own.sent += 1;
-        if let What::Data(bytes) = &what {
+        if let SegmentKind::Data(bytes) = &what {
             own.flying_bytes += bytes.len();
         }
         // Nothing overtakes what was sent before.
         let due_ms = own.flying.back().map_or(due_ms, |last| due_ms.max(last.due_ms));
-        own.flying.push_back(Segment { due_ms, stuck_since_ms: None, what });
+        own.flying.push_back(TcpSegment { due_ms, stuck_since_ms: None, what });
         if own.flying.len() == 1 {
             self.agenda.insert((due_ms, id, from));
         }
     }
 
     /// Handles the first segment that this end has sent, if it is due.
-    fn arrive(&mut self, network: &Network, id: u64, from: usize) {
+    fn arrive(&mut self, network: &MemoryNetwork, id: u64, from: usize) {
         let Some(ends) = self.connections.get(&id) else { return };
         let (sender, receiver) = (ends[from].place, ends[1 - from].place);
         let gets_through = !self.link(sender, receiver).is_cut && !self.without_power.contains(&receiver);
@@ -293,7 +294,7 @@ impl State {
             return;
         }
         let segment = own.flying.pop_front().expect("it is there");
-        if let What::Data(bytes) = &segment.what {
+        if let SegmentKind::Data(bytes) = &segment.what {
             own.flying_bytes -= bytes.len();
         }
         if let Some(next) = own.flying.front() {
@@ -305,13 +306,13 @@ impl State {
     }
 
     /// Handles what has arrived at this end.
-    fn hear(&mut self, network: &Network, id: u64, at: usize, what: What) {
+    fn hear(&mut self, network: &MemoryNetwork, id: u64, at: usize, what: SegmentKind) {
         let (name, bytes) = match &what {
-            What::Open => ("open", 0),
-            What::Accept => ("accept", 0),
-            What::Data(bytes) => ("data", bytes.len() as u64),
-            What::End => ("end", 0),
-            What::Reset(_) => ("reset", 0),
+            SegmentKind::Open => ("open", 0),
+            SegmentKind::Accept => ("accept", 0),
+            SegmentKind::Data(bytes) => ("data", bytes.len() as u64),
+            SegmentKind::End => ("end", 0),
+            SegmentKind::Reset(_) => ("reset", 0),
         };
         let [first, second] = [0, 1].map(|end| self.end(id, end).place);
         let place = [first, second][at];
@@ -319,7 +320,7 @@ impl State {
             self.story.tell(self.now_ms, place, name, [id, at as u64, bytes]);
         }
         match what {
-            What::Open => {
+            SegmentKind::Open => {
                 // A process that is stopping has closed its listener.
                 let listening = self.listeners.get(&place).filter(|process| !process.to.is_closed()).cloned();
                 let accepted = listening.is_some_and(|Listening { to, muted }| {
@@ -329,25 +330,29 @@ impl State {
                 self.send(
                     id,
                     at,
-                    if accepted { What::Accept } else { What::Reset(ErrorKind::ConnectionRefused) },
+                    if accepted {
+                        SegmentKind::Accept
+                    } else {
+                        SegmentKind::Reset(ErrorKind::ConnectionRefused)
+                    },
                 );
             }
-            What::Accept => {
+            SegmentKind::Accept => {
                 let own = self.end(id, at);
                 own.is_connected = true;
                 own.wake();
             }
-            What::Reset(kind) => self.end(id, at).break_with(kind),
+            SegmentKind::Reset(kind) => self.end(id, at).break_with(kind),
             // TCP answers so when no process has the connection any more.
-            What::Data(_) if !self.end(id, at).is_open => {
-                self.send(id, at, What::Reset(ErrorKind::ConnectionReset));
+            SegmentKind::Data(_) if !self.end(id, at).is_open => {
+                self.send(id, at, SegmentKind::Reset(ErrorKind::ConnectionReset));
             }
-            What::Data(bytes) => {
+            SegmentKind::Data(bytes) => {
                 let own = self.end(id, at);
                 own.arrived.extend(bytes);
                 own.wake();
             }
-            What::End => {
+            SegmentKind::End => {
                 let own = self.end(id, at);
                 own.is_at_end = true;
                 own.wake();
@@ -357,14 +362,14 @@ impl State {
 
     /// Removes a connection that no process has any more, and on which nothing is on its way.
     fn forget_if_closed(&mut self, id: u64) {
-        let is_closed = |end: &End| !end.is_open && end.flying.is_empty();
+        let is_closed = |end: &ConnectionEnd| !end.is_open && end.flying.is_empty();
         if self.connections.get(&id).is_some_and(|ends| ends.iter().all(is_closed)) {
             self.connections.remove(&id);
         }
     }
 }
 
-impl End {
+impl ConnectionEnd {
     fn wake(&mut self) {
         for waker in [self.reader.take(), self.writer.take()].into_iter().flatten() {
             waker.wake();
@@ -379,7 +384,7 @@ impl End {
     }
 }
 
-impl End {
+impl ConnectionEnd {
     fn nothing_to_read(&mut self, context: &mut Context<'_>) -> Poll<io::Result<()>> {
         match self.broken {
             Some(kind) => Poll::Ready(Err(kind.into())),
@@ -400,7 +405,7 @@ mod tests {
 
     use super::*;
 
-    async fn go_on(network: &Network, span_ms: u64) {
+    async fn go_on(network: &MemoryNetwork, span_ms: u64) {
         for _ in 0..span_ms {
             network.go_on_until(network.now_ms() + 1);
             yield_now().await;
@@ -409,7 +414,7 @@ mod tests {
 
     #[tokio::test]
     async fn bytes_arrive_in_order_or_the_connection_breaks() {
-        let network = Network::new(1, (0, 5), Story::default());
+        let network = MemoryNetwork::new(1, (0, 5), Story::default());
         let connect = || tokio::spawn(network.clone().connect(0, Some(1), 1000, Arc::default()));
         let refused = connect();
         yield_now().await;
@@ -432,7 +437,7 @@ mod tests {
         far.read_exact(&mut read).await.expect("all of it");
         assert_eq!(&read, b"one two three");
 
-        network.set_link(0, 1, Link { is_cut: true, delay_ms: 0 });
+        network.set_link(0, 1, LinkState { is_cut: true, delay_ms: 0 });
         near.write_all(b"lost").await.expect("nobody knows yet");
         go_on(&network, 2500).await;
         assert_eq!(near.read_u8().await.expect_err("no answer").kind(), ErrorKind::TimedOut);

@@ -7,13 +7,13 @@ use tokio::time::{Instant, sleep};
 
 use crate::client::admin::MembersChange;
 use crate::client::view::ClusterView;
-use crate::client::{Client, PeerUrl};
+use crate::client::{ClusterClient, ReportedPeer};
 
 /// How long a node may take to report its status.
 const ANSWER_MAX: Duration = Duration::from_secs(2);
 
 /// Hands leadership over, takes snapshots, and removes and adds nodes, until it is dropped. What fails is left so.
-pub(super) async fn operate(mut client: Client, nodes: Vec<PeerUrl>, mut rng: Rng) {
+pub(super) async fn operate(mut client: ClusterClient, nodes: Vec<ReportedPeer>, mut rng: Rng) {
     loop {
         sleep(Duration::from_millis(rng.between(200, 4000))).await;
         let node = &nodes[rng.below(nodes.len() as u64) as usize];
@@ -36,7 +36,11 @@ pub(super) async fn operate(mut client: Client, nodes: Vec<PeerUrl>, mut rng: Rn
 ///
 /// # Errors
 /// When that takes too long; the text says why.
-pub(super) async fn admit_all(mut client: Client, nodes: &[PeerUrl], within: Duration) -> Result<(), String> {
+pub(super) async fn admit_all(
+    mut client: ClusterClient,
+    nodes: &[ReportedPeer],
+    within: Duration,
+) -> Result<(), String> {
     let deadline = Instant::now() + within;
     loop {
         let view = ClusterView::of(client.http(), nodes, ANSWER_MAX).await;

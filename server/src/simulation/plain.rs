@@ -19,7 +19,7 @@ use mini_raft_core::rng::Rng;
 use mini_raft_core::sim::event::ClientError;
 use tokio::time::{sleep, timeout};
 
-use crate::chaos::history::Recorder;
+use crate::chaos::history::HistoryRecorder;
 use crate::client::NodeUrl;
 use crate::platform::connect;
 
@@ -32,7 +32,7 @@ const OPERATIONS_A_KEY: u64 = 200;
 
 /// The key that plain clients share. They take a new one after a while, and after each unknown outcome.
 #[derive(Debug, Default)]
-pub(super) struct Turn {
+pub(super) struct PlainKey {
     operations: AtomicU64,
     doubts: AtomicU64,
 }
@@ -42,8 +42,8 @@ pub(super) struct PlainClient {
     pub(super) nodes: Vec<NodeUrl>,
     pub(super) prefix: &'static str,
     pub(super) pause_ms: (u64, u64),
-    pub(super) turn: Arc<Turn>,
-    pub(super) recorder: Arc<Recorder>,
+    pub(super) turn: Arc<PlainKey>,
+    pub(super) recorder: Arc<HistoryRecorder>,
     pub(super) rng: Rng,
 }
 

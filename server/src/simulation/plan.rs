@@ -3,12 +3,12 @@
 use mini_raft_core::rng::Rng;
 
 use super::disk::Loss;
-use super::fault::{CLIENTS, Fault};
+use super::fault::{CLIENTS, SimulatedFault};
 use super::machine::{DiskSpeed, Processor};
 
 /// A run.
 #[derive(Clone, Debug)]
-pub struct Plan {
+pub struct SimulationPlan {
     /// Determines everything else that is left to chance.
     pub seed: u64,
     /// The number of nodes.
@@ -43,12 +43,12 @@ pub struct Strike {
     /// Milliseconds since the start of the run.
     pub at_ms: u64,
     /// The fault.
-    pub fault: Fault,
+    pub fault: SimulatedFault,
 }
 
 /// The kinds of faults from which a run chooses.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum FaultKind {
+enum SimulatedFaultKind {
     Power,
     Kill,
     Restart,
@@ -66,8 +66,8 @@ enum FaultKind {
     Restore,
 }
 
-impl FaultKind {
-    const ALL: [FaultKind; 15] = [
+impl SimulatedFaultKind {
+    const ALL: [SimulatedFaultKind; 15] = [
         Self::Power,
         Self::Kill,
         Self::Restart,
@@ -87,11 +87,12 @@ impl FaultKind {
 
     /// An old copy of a disk is refused for certain only while all nodes that know more run and hear its node
     /// (docs/operations.md, Old copies). These faults end no other process and disturb no link.
-    const BESIDE_RESTORE: [FaultKind; 4] = [Self::FullDisk, Self::SlowDisk, Self::Clock, Self::Restore];
+    const BESIDE_RESTORE: [SimulatedFaultKind; 4] =
+        [Self::FullDisk, Self::SlowDisk, Self::Clock, Self::Restore];
 
     /// Draws a few kinds, so that some combinations become frequent in a run.
-    fn draw_some(rng: &mut Rng) -> Vec<FaultKind> {
-        let chance = |kind: &FaultKind| match kind {
+    fn draw_some(rng: &mut Rng) -> Vec<SimulatedFaultKind> {
+        let chance = |kind: &SimulatedFaultKind| match kind {
             Self::Restore => 0.1,
             // Only a power failure shows what is really on a disk.
             Self::Power => 0.6,
@@ -105,14 +106,14 @@ impl FaultKind {
     }
 }
 
-impl Plan {
+impl SimulationPlan {
     /// Draws a run.
-    pub fn draw(seed: u64) -> Plan {
+    pub fn draw(seed: u64) -> SimulationPlan {
         let mut rng = Rng::stream(seed, 1);
         let nodes = if rng.chance(0.7) { 3 } else { 5 };
         let disk_speed = *pick(&mut rng, &[(0, 0), (0, 2), (2, 12)]);
         let faulty_ms = rng.between(8_000, 20_000);
-        let mut plan = Plan {
+        let mut plan = SimulationPlan {
             seed,
             nodes,
             travel_ms: (0, *pick(&mut rng, &[0, 1, 5, 20])),
@@ -130,7 +131,7 @@ impl Plan {
         // A cluster needs a moment to begin. Some runs see a fault in that moment, too.
         let mut at_ms = if rng.chance(0.2) { rng.between(0, 1500) } else { rng.between(1500, 4000) };
         let mut may_lose_a_disk = true;
-        let kinds = FaultKind::draw_some(&mut rng);
+        let kinds = SimulatedFaultKind::draw_some(&mut rng);
         let gap_max_ms = *pick(&mut rng, &[1000, 3000]);
         let mut node = rng.below(nodes as u64) as usize;
         while at_ms < faulty_ms && !kinds.is_empty() {
@@ -160,8 +161,8 @@ impl Plan {
     }
 
     /// The same run without faults.
-    pub fn without_faults(self) -> Plan {
-        Plan { strikes: Vec::new(), ..self }
+    pub fn without_faults(self) -> SimulationPlan {
+        SimulationPlan { strikes: Vec::new(), ..self }
     }
 }
 
@@ -176,8 +177,8 @@ fn draw_disk_storm(faulty_ms: u64, nodes: usize, rng: &mut Rng) -> Vec<Strike> {
         }
         let (operations, for_ms) = (rng.below(40) as usize, rng.between(1, 30));
         let fault = match rng.chance(0.3) {
-            true => Fault::DiskError { node, operations, for_ms },
-            false => Fault::Power {
+            true => SimulatedFault::DiskError { node, operations, for_ms },
+            false => SimulatedFault::Power {
                 nodes: vec![node],
                 operations,
                 loss: draw_loss(rng),
@@ -192,24 +193,29 @@ fn draw_disk_storm(faulty_ms: u64, nodes: usize, rng: &mut Rng) -> Vec<Strike> {
 }
 
 /// Draws the faults that follow this one.
-fn draw_sequel(kind: FaultKind, first: &Strike, nodes: usize, rng: &mut Rng) -> Vec<Strike> {
+fn draw_sequel(kind: SimulatedFaultKind, first: &Strike, nodes: usize, rng: &mut Rng) -> Vec<Strike> {
     let (node, later_ms) = match first.fault {
-        Fault::Restart { node, for_ms } if kind == FaultKind::RollingRestart => {
+        SimulatedFault::Restart { node, for_ms } if kind == SimulatedFaultKind::RollingRestart => {
             let step_ms = for_ms + rng.between(100, 1500);
             let restart = |turn| Strike {
                 at_ms: first.at_ms + turn as u64 * step_ms,
-                fault: Fault::Restart { node: (node + turn) % nodes, for_ms },
+                fault: SimulatedFault::Restart { node: (node + turn) % nodes, for_ms },
             };
             return (1..nodes).map(restart).collect();
         }
         // What the failed operation left out shows only after a power failure.
-        Fault::DiskError { node, for_ms, .. } if rng.chance(0.6) => (node, for_ms + rng.between(20, 2000)),
+        SimulatedFault::DiskError { node, for_ms, .. } if rng.chance(0.6) => {
+            (node, for_ms + rng.between(20, 2000))
+        }
         // A second power failure strikes while the node repairs what the first one left.
-        Fault::Power { ref nodes, for_ms, .. } if rng.chance(0.4) => (nodes[0], rng.between(0, for_ms + 500)),
+        SimulatedFault::Power { ref nodes, for_ms, .. } if rng.chance(0.4) => {
+            (nodes[0], rng.between(0, for_ms + 500))
+        }
         _ => return Vec::new(),
     };
     let (operations, loss) = (rng.below(24) as usize, draw_loss(rng));
-    let fault = Fault::Power { nodes: vec![node], operations, loss, breaks_disk: false, for_ms: 200 };
+    let fault =
+        SimulatedFault::Power { nodes: vec![node], operations, loss, breaks_disk: false, for_ms: 200 };
     vec![Strike { at_ms: first.at_ms + later_ms, fault }]
 }
 
@@ -224,12 +230,12 @@ fn draw_loss(rng: &mut Rng) -> Loss {
     }
 }
 
-fn draw_fault(kind: FaultKind, node: usize, nodes: usize, rng: &mut Rng) -> Fault {
+fn draw_fault(kind: SimulatedFaultKind, node: usize, nodes: usize, rng: &mut Rng) -> SimulatedFault {
     let for_ms = if rng.chance(0.5) { rng.between(1, 300) } else { rng.between(300, 5000) };
     let operations_max = if rng.chance(0.5) { 12 } else { 200 };
     let operations = rng.below(operations_max) as usize;
     match kind {
-        FaultKind::Power => {
+        SimulatedFaultKind::Power => {
             let mut others: Vec<usize> = (0..nodes).filter(|other| *other != node).collect();
             let count = *pick(rng, &[0, 0, nodes / 2, nodes - 1, nodes - 1]);
             while others.len() > count {
@@ -239,25 +245,35 @@ fn draw_fault(kind: FaultKind, node: usize, nodes: usize, rng: &mut Rng) -> Faul
             let loss = draw_loss(rng);
             // Disks that have run for years may not start again.
             let breaks_disk = others.len() == nodes - 1 && rng.chance(0.3);
-            Fault::Power { nodes: [vec![node], others].concat(), operations, loss, breaks_disk, for_ms }
+            SimulatedFault::Power {
+                nodes: [vec![node], others].concat(),
+                operations,
+                loss,
+                breaks_disk,
+                for_ms,
+            }
         }
-        FaultKind::Kill => Fault::Kill { node, for_ms },
-        FaultKind::Restart | FaultKind::RollingRestart => Fault::Restart { node, for_ms },
-        FaultKind::Pause => Fault::Pause { node, for_ms },
-        FaultKind::Cut => Fault::Cut { links: draw_links(node, nodes, rng), for_ms },
-        FaultKind::Delay => Fault::Delay { node, delay_ms: rng.between(5, 400), for_ms },
-        FaultKind::DiskError => Fault::DiskError { node, operations, for_ms },
-        FaultKind::FullDisk => Fault::FullDisk { node, for_ms },
-        FaultKind::SlowDisk => {
-            Fault::SlowDisk { node, speed: (rng.between(20, 100), rng.between(100, 2500)), for_ms }
+        SimulatedFaultKind::Kill => SimulatedFault::Kill { node, for_ms },
+        SimulatedFaultKind::Restart | SimulatedFaultKind::RollingRestart => {
+            SimulatedFault::Restart { node, for_ms }
         }
-        FaultKind::Clock => {
-            Fault::Clock { node, rate: *pick(rng, &[500, 900, 990, 1010, 1100, 2000]), for_ms }
+        SimulatedFaultKind::Pause => SimulatedFault::Pause { node, for_ms },
+        SimulatedFaultKind::Cut => SimulatedFault::Cut { links: draw_links(node, nodes, rng), for_ms },
+        SimulatedFaultKind::Delay => SimulatedFault::Delay { node, delay_ms: rng.between(5, 400), for_ms },
+        SimulatedFaultKind::DiskError => SimulatedFault::DiskError { node, operations, for_ms },
+        SimulatedFaultKind::FullDisk => SimulatedFault::FullDisk { node, for_ms },
+        SimulatedFaultKind::SlowDisk => {
+            SimulatedFault::SlowDisk { node, speed: (rng.between(20, 100), rng.between(100, 2500)), for_ms }
         }
-        FaultKind::ClockJump => Fault::ClockJump { node, by_ms: for_ms * 4 },
-        FaultKind::Wipe => Fault::Wipe { node, for_ms },
-        FaultKind::Restore => Fault::Restore { node, age_ms: rng.between(500, 6000), for_ms },
-        FaultKind::Reset => Fault::Reset { node, pause_ms: rng.between(10, 500), for_ms },
+        SimulatedFaultKind::Clock => {
+            SimulatedFault::Clock { node, rate: *pick(rng, &[500, 900, 990, 1010, 1100, 2000]), for_ms }
+        }
+        SimulatedFaultKind::ClockJump => SimulatedFault::ClockJump { node, by_ms: for_ms * 4 },
+        SimulatedFaultKind::Wipe => SimulatedFault::Wipe { node, for_ms },
+        SimulatedFaultKind::Restore => {
+            SimulatedFault::Restore { node, age_ms: rng.between(500, 6000), for_ms }
+        }
+        SimulatedFaultKind::Reset => SimulatedFault::Reset { node, pause_ms: rng.between(10, 500), for_ms },
     }
 }
 

@@ -7,12 +7,12 @@ use anyhow::Context;
 use tokio::sync::watch;
 
 use super::clients::{Seen, peers_of, use_cluster};
-use super::cluster::Cluster;
-use super::machine::{End, Process};
-use super::plan::Plan;
+use super::cluster::SimulatedCluster;
+use super::machine::{ProcessEnd, SimulatedProcess};
+use super::plan::SimulationPlan;
 use super::story::Story;
 use crate::chaos::run::judged;
-use crate::client::{Http, PeerUrl};
+use crate::client::{Http, ReportedPeer};
 use crate::recording::{Gathering, gather};
 
 /// How long the clients may take to check everything after the last fault.
@@ -40,7 +40,7 @@ pub struct RunReport {
 }
 
 /// Plays a run.
-pub fn play(plan: &Plan, story: &Story) -> RunReport {
+pub fn play(plan: &SimulationPlan, story: &Story) -> RunReport {
     play_before(plan, story, &mut None)
 }
 
@@ -48,7 +48,7 @@ pub fn play(plan: &Plan, story: &Story) -> RunReport {
 ///
 /// # Errors
 /// When the recorder fails.
-pub fn record(plan: &Plan) -> anyhow::Result<(RunReport, Gathering)> {
+pub fn record(plan: &SimulationPlan) -> anyhow::Result<(RunReport, Gathering)> {
     let mut witness = Some(Witness::default());
     let report = play_before(plan, &Story::default(), &mut witness);
     Ok((report, witness.and_then(Witness::end).context("the recorder failed")?))
@@ -57,15 +57,15 @@ pub fn record(plan: &Plan) -> anyhow::Result<(RunReport, Gathering)> {
 /// The process that records a run.
 #[derive(Default)]
 struct Witness {
-    process: Option<Process<Gathering>>,
+    process: Option<SimulatedProcess<Gathering>>,
     stop: watch::Sender<bool>,
 }
 
 impl Witness {
-    fn begin(&mut self, cluster: &Cluster, nodes: Vec<PeerUrl>) {
+    fn begin(&mut self, cluster: &SimulatedCluster, nodes: Vec<ReportedPeer>) {
         let stop = self.stop.subscribe();
         let recording = async move { gather(&Http::new(), nodes, stop, Arc::default()).await };
-        self.process = Some(Process::start(cluster.recording_machine(), Arc::default(), recording));
+        self.process = Some(SimulatedProcess::start(cluster.recording_machine(), Arc::default(), recording));
     }
 
     fn go_on(&mut self) {
@@ -79,18 +79,18 @@ impl Witness {
         self.stop.send_replace(true);
         self.go_on();
         match self.process?.ended()? {
-            End::Returned(gathering) => Some(gathering),
+            ProcessEnd::Returned(gathering) => Some(gathering),
             _ => None,
         }
     }
 }
 
-fn play_before(plan: &Plan, story: &Story, witness: &mut Option<Witness>) -> RunReport {
-    let mut cluster = Cluster::start(plan.clone(), story.clone());
+fn play_before(plan: &SimulationPlan, story: &Story, witness: &mut Option<Witness>) -> RunReport {
+    let mut cluster = SimulatedCluster::start(plan.clone(), story.clone());
     let seen = Arc::new(Mutex::new(Seen::default()));
     let (heal, healed) = watch::channel(false);
     let script = use_cluster(plan.clone(), healed, seen.clone());
-    let mut clients = Process::start(cluster.client_machine(), Arc::default(), script);
+    let mut clients = SimulatedProcess::start(cluster.client_machine(), Arc::default(), script);
     if let Some(witness) = witness {
         witness.begin(&cluster, peers_of(plan));
     }
@@ -110,7 +110,7 @@ fn play_before(plan: &Plan, story: &Story, witness: &mut Option<Witness>) -> Run
         }
         match clients.ended() {
             None => {}
-            Some(End::Returned(())) => ended = true,
+            Some(ProcessEnd::Returned(())) => ended = true,
             Some(end) => cluster.problems.push(format!("the clients failed: {end:?}")),
         }
         if ended || !cluster.problems.is_empty() {
@@ -145,9 +145,9 @@ fn play_before(plan: &Plan, story: &Story, witness: &mut Option<Witness>) -> Run
 
 /// Leaves out the operator and faults of a run that fails, as long as it still `fails`: first many faults together, then
 /// single ones.
-pub fn smallest(plan: &Plan, fails: impl Fn(&Plan) -> bool) -> Plan {
+pub fn smallest(plan: &SimulationPlan, fails: impl Fn(&SimulationPlan) -> bool) -> SimulationPlan {
     let mut smallest = plan.clone();
-    let alone = Plan { is_operated: false, ..plan.clone() };
+    let alone = SimulationPlan { is_operated: false, ..plan.clone() };
     if plan.is_operated && fails(&alone) {
         smallest = alone;
     }
@@ -171,13 +171,13 @@ pub fn smallest(plan: &Plan, fails: impl Fn(&Plan) -> bool) -> Plan {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::simulation::fault::Fault;
+    use crate::simulation::fault::SimulatedFault;
     use crate::simulation::machine::Processor;
     use crate::simulation::plan::Strike;
 
     /// A run in which faults strike for a few seconds only.
-    fn short(seed: u64) -> Plan {
-        Plan { faulty_ms: 5000, ..Plan::draw(seed) }
+    fn short(seed: u64) -> SimulationPlan {
+        SimulationPlan { faulty_ms: 5000, ..SimulationPlan::draw(seed) }
     }
 
     #[test]
@@ -192,9 +192,11 @@ mod tests {
     #[test]
     fn a_copy_from_before_the_first_election_is_refused() {
         let is_refused = |node| {
-            let strikes =
-                vec![Strike { at_ms: 300, fault: Fault::Restore { node, age_ms: 2000, for_ms: 50 } }];
-            let plan = Plan { strikes, processor: Processor::IDLE, is_operated: false, ..short(1) };
+            let strikes = vec![Strike {
+                at_ms: 300,
+                fault: SimulatedFault::Restore { node, age_ms: 2000, for_ms: 50 },
+            }];
+            let plan = SimulationPlan { strikes, processor: Processor::IDLE, is_operated: false, ..short(1) };
             let story = Story::in_words();
             assert_eq!(play(&plan, &story).problems, [""; 0]);
             story.take_lines().iter().any(|line| line.contains(&format!("machine {node}: disk refused")))
@@ -205,9 +207,10 @@ mod tests {
 
     #[test]
     fn the_smallest_failure_has_only_the_faults_that_it_needs() {
-        let plan = (0..).map(Plan::draw).find(|plan| plan.strikes.len() > 9).expect("a long one");
+        let plan = (0..).map(SimulationPlan::draw).find(|plan| plan.strikes.len() > 9).expect("a long one");
         let needed = [plan.strikes[2].at_ms, plan.strikes[7].at_ms];
-        let has = |plan: &Plan, at_ms: &u64| plan.strikes.iter().any(|strike| strike.at_ms == *at_ms);
+        let has =
+            |plan: &SimulationPlan, at_ms: &u64| plan.strikes.iter().any(|strike| strike.at_ms == *at_ms);
         let smallest = smallest(&plan, |plan| needed.iter().all(|at_ms| has(plan, at_ms)));
         assert_eq!(smallest.strikes.iter().map(|strike| strike.at_ms).collect::<Vec<_>>(), needed);
     }

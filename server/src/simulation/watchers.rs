@@ -8,7 +8,7 @@ use mini_raft_core::rng::Rng;
 use serde_json::Value;
 use tokio::time::{Instant, sleep, timeout_at};
 
-use crate::client::feed::{Feed, FeedItem};
+use crate::client::feed::{FeedItem, FeedSubscription};
 use crate::client::{Http, NodeUrl};
 
 /// What a watcher has seen between two gaps.
@@ -79,7 +79,7 @@ pub(super) async fn watch(
     loop {
         let node = &nodes[rng.below(nodes.len() as u64) as usize];
         let until = Instant::now() + Duration::from_millis(rng.between(100, 8000));
-        if let Ok(mut feed) = Feed::watch(&http, node, prefix, position.as_deref()).await {
+        if let Ok(mut feed) = FeedSubscription::watch(&http, node, prefix, position.as_deref()).await {
             while let Ok(Ok(item)) = timeout_at(until, feed.next()).await {
                 match item {
                     FeedItem::Lagged => note().begin_after(feed.position().parse().unwrap_or(u64::MAX)),

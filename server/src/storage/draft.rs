@@ -44,7 +44,7 @@ pub struct Pen {
 /// A snapshot whose file is on stable storage but has no effect yet. It holds the pen, so the next draft can begin only
 /// when this one has replaced `snapshot.json` or is dropped.
 #[derive(Debug)]
-pub struct Draft {
+pub struct SnapshotDraft {
     snapshot: Arc<Snapshot>,
     pub(super) checksum: u32,
     _pen: Pen,
@@ -60,14 +60,14 @@ impl Drafter {
 
 impl Pen {
     /// Writes the file of this snapshot and makes it durable. The time this takes grows with the size of the snapshot.
-    pub fn write(self, snapshot: Arc<Snapshot>) -> Result<Draft, WriteError> {
+    pub fn write(self, snapshot: Arc<Snapshot>) -> Result<SnapshotDraft, WriteError> {
         let Drafter { files, cluster, failed, .. } = &self.drafter;
         super::unless_failed(&**files, failed, || {
             let (bytes, checksum) = encode(&snapshot, cluster);
             write_draft(&**files, OWN_DRAFT, &bytes)?;
             Ok(checksum)
         })
-        .map(|checksum| Draft { snapshot, checksum, _pen: self })
+        .map(|checksum| SnapshotDraft { snapshot, checksum, _pen: self })
     }
 }
 
@@ -77,7 +77,7 @@ impl Drop for Pen {
     }
 }
 
-impl Draft {
+impl SnapshotDraft {
     /// The snapshot that the file holds.
     pub fn snapshot(&self) -> &Arc<Snapshot> {
         &self.snapshot

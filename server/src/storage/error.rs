@@ -8,12 +8,12 @@ use super::files::Files;
 
 /// Why a node cannot use its data directory, and therefore must not start.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-pub struct Refusal {
+pub struct UnusableDirectory {
     /// All problems, in the order in which they were found; never empty.
-    pub problems: Vec<Problem>,
+    pub problems: Vec<StorageProblem>,
 }
 
-impl fmt::Display for Refusal {
+impl fmt::Display for UnusableDirectory {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let mut problems = self.problems.iter();
         if let Some(first) = problems.next() {
@@ -26,15 +26,15 @@ impl fmt::Display for Refusal {
     }
 }
 
-impl From<Problem> for Refusal {
-    fn from(problem: Problem) -> Refusal {
-        Refusal { problems: vec![problem] }
+impl From<StorageProblem> for UnusableDirectory {
+    fn from(problem: StorageProblem) -> UnusableDirectory {
+        UnusableDirectory { problems: vec![problem] }
     }
 }
 
 /// One thing that is wrong with a data directory.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Problem {
+pub struct StorageProblem {
     /// The kind of problem.
     pub kind: ProblemKind,
     /// The file or directory that has the problem.
@@ -49,7 +49,7 @@ pub struct Problem {
     pub advice: &'static str,
 }
 
-/// The kinds of [`Problem`].
+/// The kinds of [`StorageProblem`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ProblemKind {
     /// The bytes differ from those that were written.
@@ -97,16 +97,16 @@ impl ProblemKind {
     }
 }
 
-impl Problem {
+impl StorageProblem {
     /// A problem with a file as a whole; `expected` and `found` complete "expected …, found …".
     pub(super) fn new(
         kind: ProblemKind,
         file: PathBuf,
         expected: impl Into<String>,
         found: impl Into<String>,
-    ) -> Problem {
+    ) -> StorageProblem {
         let (expected, found) = (expected.into(), found.into());
-        Problem { kind, file, offset: None, expected, found, advice: kind.advice() }
+        StorageProblem { kind, file, offset: None, expected, found, advice: kind.advice() }
     }
 
     /// Describes the place of the problem, what was expected and what was found, without the advice.
@@ -116,12 +116,12 @@ impl Problem {
     }
 
     /// Adds the offset in the file to the problem.
-    pub(super) fn at(self, offset: u64) -> Problem {
-        Problem { offset: Some(offset), ..self }
+    pub(super) fn at(self, offset: u64) -> StorageProblem {
+        StorageProblem { offset: Some(offset), ..self }
     }
 }
 
-impl fmt::Display for Problem {
+impl fmt::Display for StorageProblem {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{}. {}.", self.finding(), self.advice)
     }
@@ -163,26 +163,26 @@ impl WriteError {
 
 /// An error that the system returned for an operation on a file.
 #[derive(Debug)]
-pub(super) struct Trouble {
+pub(super) struct FileError {
     pub(super) file: PathBuf,
     pub(super) operation: &'static str,
     pub(super) source: io::Error,
 }
 
-impl Trouble {
+impl FileError {
     /// Returns a function for `map_err` that adds the file and the operation to an error.
     pub(super) fn with(
         files: &dyn Files,
         name: &str,
         operation: &'static str,
-    ) -> impl FnOnce(io::Error) -> Trouble {
+    ) -> impl FnOnce(io::Error) -> FileError {
         let file = place(files, name);
-        move |source| Trouble { file, operation, source }
+        move |source| FileError { file, operation, source }
     }
 
     /// Converts the error of a step whose failure leaves the content of stable storage unknown.
     pub(super) fn fatal(self) -> WriteError {
-        let Trouble { file, operation, source } = self;
+        let FileError { file, operation, source } = self;
         WriteError::Failed { file, operation, source }
     }
 
@@ -195,27 +195,27 @@ impl Trouble {
     }
 }
 
-impl From<Trouble> for Problem {
-    fn from(trouble: Trouble) -> Problem {
+impl From<FileError> for StorageProblem {
+    fn from(trouble: FileError) -> StorageProblem {
         let expected = format!("no error while {}", trouble.operation);
         let kind = match trouble.source.kind() {
             // A file stands where the directory should be.
             ErrorKind::AlreadyExists | ErrorKind::NotADirectory => ProblemKind::NotOurs,
             _ => ProblemKind::Inaccessible,
         };
-        let problem = Problem::new(kind, trouble.file, expected, format!("\"{}\"", trouble.source));
+        let problem = StorageProblem::new(kind, trouble.file, expected, format!("\"{}\"", trouble.source));
         match trouble.source.kind() {
             ErrorKind::StorageFull | ErrorKind::QuotaExceeded => {
-                Problem { advice: "Make room on that disk", ..problem }
+                StorageProblem { advice: "Make room on that disk", ..problem }
             }
             _ => problem,
         }
     }
 }
 
-impl From<Trouble> for Refusal {
-    fn from(trouble: Trouble) -> Refusal {
-        Problem::from(trouble).into()
+impl From<FileError> for UnusableDirectory {
+    fn from(trouble: FileError) -> UnusableDirectory {
+        StorageProblem::from(trouble).into()
     }
 }
 

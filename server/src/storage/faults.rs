@@ -22,10 +22,10 @@ use super::files::{FileHandle, Files};
 
 /// A rule that delays certain disk operations or makes them fail.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
-#[serde(deny_unknown_fields)]
-pub struct Fault {
+#[serde(deny_unknown_fields, expecting = "struct Fault")]
+pub struct DiskFault {
     /// The kind of operation that the fault affects.
-    pub operation: Operation,
+    pub operation: FileOperation,
     /// Prefix of the affected paths, relative to the data directory.
     #[serde(default)]
     pub file: String,
@@ -46,7 +46,7 @@ pub struct Fault {
 /// A kind of file system operation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub enum Operation {
+pub enum FileOperation {
     /// Creating or emptying a file, or creating a directory.
     Create,
     /// Writing bytes to a file.
@@ -86,12 +86,12 @@ pub struct Faults {
 struct Armed {
     text: Vec<u8>,
     /// Each fault, with the number of matching operations so far.
-    faults: Vec<(Fault, u64)>,
+    faults: Vec<(DiskFault, u64)>,
 }
 
 impl Faults {
     /// Starts with these faults.
-    pub fn new(faults: Vec<Fault>) -> Faults {
+    pub fn new(faults: Vec<DiskFault>) -> Faults {
         Faults { source: None, armed: Mutex::new(Armed::of(faults)) }
     }
 
@@ -103,7 +103,7 @@ impl Faults {
     }
 
     /// Replaces all faults.
-    pub fn set(&self, faults: Vec<Fault>) {
+    pub fn set(&self, faults: Vec<DiskFault>) {
         *self.armed.lock().unwrap_or_else(PoisonError::into_inner) = Armed::of(faults);
     }
 
@@ -123,7 +123,7 @@ impl Faults {
     }
 
     /// Applies the faults that match this operation. Returns an error, or how much of the operation to carry out.
-    fn meet(&self, operation: Operation, name: &str) -> io::Result<Extent> {
+    fn meet(&self, operation: FileOperation, name: &str) -> io::Result<Extent> {
         self.look_again()?;
         let mut delay_ms = 0;
         let mut failure = None;
@@ -156,7 +156,7 @@ impl Faults {
 }
 
 impl Armed {
-    fn of(faults: Vec<Fault>) -> Armed {
+    fn of(faults: Vec<DiskFault>) -> Armed {
         Armed { text: Vec::new(), faults: faults.into_iter().map(|fault| (fault, 0)).collect() }
     }
 }
@@ -203,7 +203,7 @@ impl Files for FaultyFiles {
     }
 
     fn create(&self, name: &str) -> io::Result<Box<dyn FileHandle>> {
-        self.faults.meet(Operation::Create, name)?;
+        self.faults.meet(FileOperation::Create, name)?;
         Ok(self.handle(self.files.create(name)?, name))
     }
 
@@ -212,22 +212,22 @@ impl Files for FaultyFiles {
     }
 
     fn make_dir(&self, dir: &str) -> io::Result<()> {
-        self.faults.meet(Operation::Create, dir)?;
+        self.faults.meet(FileOperation::Create, dir)?;
         self.files.make_dir(dir)
     }
 
     fn rename(&self, from: &str, to: &str) -> io::Result<()> {
-        self.faults.meet(Operation::Rename, to)?;
+        self.faults.meet(FileOperation::Rename, to)?;
         self.files.rename(from, to)
     }
 
     fn remove(&self, name: &str) -> io::Result<()> {
-        self.faults.meet(Operation::Remove, name)?;
+        self.faults.meet(FileOperation::Remove, name)?;
         self.files.remove(name)
     }
 
     fn sync_dir(&self, dir: &str) -> io::Result<()> {
-        self.faults.meet(Operation::Sync, dir)?;
+        self.faults.meet(FileOperation::Sync, dir)?;
         self.files.sync_dir(dir)
     }
 }
@@ -239,7 +239,7 @@ impl FileHandle for FaultyHandle {
     }
 
     fn write_at(&mut self, bytes: &[u8], offset: u64) -> io::Result<usize> {
-        let count = match self.faults.meet(Operation::Write, &self.name)? {
+        let count = match self.faults.meet(FileOperation::Write, &self.name)? {
             Extent::Whole => bytes.len(),
             Extent::Half => bytes.len().div_ceil(2),
         };
@@ -247,7 +247,7 @@ impl FileHandle for FaultyHandle {
     }
 
     fn sync(&mut self) -> io::Result<()> {
-        self.faults.meet(Operation::Sync, &self.name)?;
+        self.faults.meet(FileOperation::Sync, &self.name)?;
         self.file.sync()
     }
 }

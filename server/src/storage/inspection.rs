@@ -8,8 +8,8 @@ use std::sync::Arc;
 use mini_raft_core::raft::{Configuration, Entry, EntryId, HardState, NodeId, Payload};
 use serde::Deserialize;
 
-use super::Identity;
-use super::error::{Problem, Refusal, place};
+use super::DirectoryOwner;
+use super::error::{StorageProblem, UnusableDirectory, place};
 use super::files::{Files, RealFiles};
 use super::reading::{LOCK, Reading, SPARE, SnapshotChoice, SnapshotFile, blank};
 use super::replay::SegmentView;
@@ -23,7 +23,7 @@ const READINGS: usize = 3;
 #[derive(Clone, Debug, Default)]
 pub struct Inspection {
     /// The cluster and the node that the directory belongs to.
-    pub identity: Option<Identity>,
+    pub identity: Option<DirectoryOwner>,
     /// The identity of the disk.
     pub disk_id: Option<u64>,
     /// Whether the node has asked its peers if it had an earlier disk, and acts on their answer.
@@ -50,9 +50,9 @@ pub struct Inspection {
     /// What the next start will cut off or remove.
     pub notes: Vec<String>,
     /// Damage that does not keep a node from starting.
-    pub survivable: Vec<Problem>,
+    pub survivable: Vec<StorageProblem>,
     /// Problems that keep a node from starting.
-    pub problems: Vec<Problem>,
+    pub problems: Vec<StorageProblem>,
 }
 
 /// A snapshot file.
@@ -98,7 +98,7 @@ pub fn has_lost_an_earlier_disk(dir: &Path) -> bool {
 impl Inspection {
     /// Reads this directory. Returns an error if it does not exist, is empty, or is not a data directory of this
     /// program.
-    pub fn of(dir: &Path) -> Result<Inspection, Refusal> {
+    pub fn of(dir: &Path) -> Result<Inspection, UnusableDirectory> {
         let files = RealFiles::at(dir);
         let mut inspection = Inspection::read(&files)?;
         for _ in 1..READINGS {
@@ -112,13 +112,13 @@ impl Inspection {
         Ok(inspection)
     }
 
-    fn read(files: &dyn Files) -> Result<Inspection, Refusal> {
+    fn read(files: &dyn Files) -> Result<Inspection, UnusableDirectory> {
         let mut reading = Reading::of(files, None)?;
         if reading.is_blank {
             return Err(blank(files).into());
         }
         if reading.is_not_ours {
-            return Err(Refusal { problems: reading.problems });
+            return Err(UnusableDirectory { problems: reading.problems });
         }
         let mut inspection = Inspection {
             hard_state: reading.knows_hard_state.then_some(reading.log.position.hard_state),
@@ -129,7 +129,7 @@ impl Inspection {
             ..Inspection::default()
         };
         if let Some(state) = &reading.state {
-            inspection.identity = Some(Identity { cluster: state.cluster.clone(), node: state.node });
+            inspection.identity = Some(DirectoryOwner { cluster: state.cluster.clone(), node: state.node });
             inspection.disk_id = Some(state.disk.0);
             inspection.born = state.born;
             let disks = state.peer_disks.iter().map(|(peer, Hex(disk_id))| (*peer, *disk_id));

@@ -4,12 +4,12 @@ use std::fmt;
 
 use mini_raft_core::raft::Index;
 
-use super::error::{Trouble, WriteError};
+use super::error::{FileError, WriteError};
 use super::files::{FileHandle, Files, write_all_at, write_until_error};
-use super::position::{Position, Terms};
+use super::position::{LogTerms, Position};
 use super::reading::{LOG, SPARE, segment_name};
 use super::replay::{Replay, SegmentView};
-use super::segment::{Draft, FIRST_RECORD, Header};
+use super::segment::{FIRST_RECORD, RecordDraft, SegmentHeader};
 use super::state::{rename, sync_dir, sync_names};
 
 /// Number of zeros that one write adds to a new file. Linux may keep the bytes of one large write together as one unit
@@ -32,7 +32,7 @@ pub(super) struct Journal {
     spare: Option<Spare>,
     /// Set if there was no disk space for a spare segment. The next attempt then waits until the segment is needed.
     spare_waits: bool,
-    draft: Draft,
+    draft: RecordDraft,
 }
 
 struct Spare {
@@ -56,17 +56,17 @@ impl Journal {
         dir: &str,
         disk_id: u64,
         segment_bytes: u64,
-    ) -> Result<(), Trouble> {
+    ) -> Result<(), FileError> {
         let name = segment_name(dir, 1);
         let bytes = size(segment_bytes, 0);
-        let header = Header { number: 1, disk_id, bytes, before: Position::default() };
+        let header = SegmentHeader { number: 1, disk_id, bytes, before: Position::default() };
         let made = files.create(&name).and_then(|mut file| {
             make_zeros(&mut *file, bytes)?;
             write_all_at(&mut *file, &header.encode(), 0)?;
             file.sync()
         });
-        made.map_err(Trouble::with(files, &name, "writing"))?;
-        files.sync_dir(dir).map_err(Trouble::with(files, dir, "syncing"))
+        made.map_err(FileError::with(files, &name, "writing"))?;
+        files.sync_dir(dir).map_err(FileError::with(files, dir, "syncing"))
     }
 
     /// Makes durable what was read of a log that an earlier process wrote, and cuts off a torn record.
@@ -82,9 +82,9 @@ impl Journal {
     ///
     /// Some file systems need free space even to overwrite a file. There, a full disk is an error: the earlier process
     /// may have ended because its sync found no space, and then the bytes may exist only in memory.
-    pub(super) fn write_again(files: &dyn Files, log: &Replay) -> Result<(), Trouble> {
+    pub(super) fn write_again(files: &dyn Files, log: &Replay) -> Result<(), FileError> {
         let last = last_of(log);
-        let trouble = |operation| Trouble::with(files, &last.name, operation);
+        let trouble = |operation| FileError::with(files, &last.name, operation);
         let mut bytes = files.read(&last.name).map_err(trouble("reading"))?.unwrap_or_default();
         bytes.truncate(last.used_bytes as usize);
         let mut file = files.open(&last.name).map_err(trouble("opening"))?;
@@ -102,21 +102,21 @@ impl Journal {
         log: &Replay,
         disk_id: u64,
         segment_bytes: u64,
-    ) -> Result<Journal, Trouble> {
+    ) -> Result<Journal, FileError> {
         let last = last_of(log);
-        let file = files.open(&last.name).map_err(Trouble::with(files, &last.name, "opening"))?;
+        let file = files.open(&last.name).map_err(FileError::with(files, &last.name, "opening"))?;
         let first_entries = |segment: &SegmentView| (segment.number, segment.last_before.index);
         Ok(Journal {
             disk_id,
             segment_bytes,
             segments: log.segments.iter().map(first_entries).collect(),
             file,
-            seed: Header::seed_of(disk_id, last.number),
+            seed: SegmentHeader::seed_of(disk_id, last.number),
             offset: last.used_bytes,
             end: last.bytes,
             spare: None,
             spare_waits: false,
-            draft: Draft::default(),
+            draft: RecordDraft::default(),
         })
     }
 
@@ -129,7 +129,7 @@ impl Journal {
     /// Makes sure that there is room for a record whose parts have this many bytes. On a full disk, the log stays
     /// unchanged.
     pub(super) fn make_room(&mut self, files: &dyn Files, parts_bytes: usize) -> Result<(), WriteError> {
-        let room = Draft::room(parts_bytes) as u64;
+        let room = RecordDraft::room(parts_bytes) as u64;
         let fits_spare = |spare: &Spare| FIRST_RECORD as u64 + room <= spare.bytes;
         if self.offset + room > self.end && !self.spare.as_ref().is_some_and(fits_spare) {
             self.make_spare(files, room)?;
@@ -154,9 +154,9 @@ impl Journal {
         let record = self.draft.end(self.seed, number, self.offset);
         let name = || segment_name(LOG, self.segments.last().map_or(0, |(number, _)| *number));
         let fatal =
-            |operation| move |error, name: String| Trouble::with(files, &name, operation)(error).fatal();
+            |operation| move |error, name: String| FileError::with(files, &name, operation)(error).fatal();
         if let Err((error, done)) = write_until_error(&mut *self.file, record, self.offset) {
-            let refused = Trouble::with(files, &name(), "writing")(error).full_or_fatal();
+            let refused = FileError::with(files, &name(), "writing")(error).full_or_fatal();
             if done > 0 && matches!(refused, WriteError::Full { .. }) {
                 // The next record may be shorter, and must not be followed by the remains of this one.
                 write_all_at(&mut *self.file, &vec![0; done], self.offset)
@@ -182,9 +182,9 @@ impl Journal {
         let Spare { mut file, bytes } = self.spare.take().expect("room was made");
         let number = self.segments().1 + 1;
         let last = before.terms.last();
-        let position = Position { terms: Terms::after(last), ..before.clone() };
-        let header = Header { number, disk_id: self.disk_id, bytes, before: position };
-        let seed = Header::seed_of(self.disk_id, number);
+        let position = Position { terms: LogTerms::after(last), ..before.clone() };
+        let header = SegmentHeader { number, disk_id: self.disk_id, bytes, before: position };
+        let seed = SegmentHeader::seed_of(self.disk_id, number);
         let offset = FIRST_RECORD as u64;
         let record = self.draft.end(seed, record_number, offset);
         let written = write_all_at(&mut *file, &header.encode(), 0)
@@ -231,7 +231,7 @@ impl Journal {
     pub(super) fn remove_before(&mut self, files: &dyn Files, first: u64) -> Result<(), WriteError> {
         while let Some((number, _)) = self.segments.first().filter(|(number, _)| *number < first) {
             let name = segment_name(LOG, *number);
-            files.remove(&name).map_err(|error| Trouble::with(files, &name, "removing")(error).fatal())?;
+            files.remove(&name).map_err(|error| FileError::with(files, &name, "removing")(error).fatal())?;
             self.segments.remove(0);
         }
         Ok(())
@@ -246,7 +246,7 @@ fn last_of(log: &Replay) -> &SegmentView {
 fn no_spare(files: &dyn Files, error: std::io::Error) -> WriteError {
     // Nothing uses the file. Removing it only frees disk space, so a failure does not matter.
     let _ = files.remove(SPARE);
-    Trouble::with(files, SPARE, "writing")(error).full_or_fatal()
+    FileError::with(files, SPARE, "writing")(error).full_or_fatal()
 }
 
 /// The size of a segment with room for a record of this size.

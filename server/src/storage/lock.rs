@@ -5,7 +5,7 @@ use std::io::{self, Read, Write};
 use std::os::unix::fs::{MetadataExt, OpenOptionsExt};
 use std::path::{Path, PathBuf};
 
-use super::error::{Problem, ProblemKind, Refusal, Trouble};
+use super::error::{FileError, ProblemKind, StorageProblem, UnusableDirectory};
 use super::files::FILE_MODE;
 use super::reading::LOCK;
 
@@ -17,11 +17,11 @@ pub(super) struct Lock {
 
 impl Lock {
     /// Locks the directory, which must exist.
-    pub(super) fn take(dir: &Path) -> Result<Lock, Refusal> {
+    pub(super) fn take(dir: &Path) -> Result<Lock, UnusableDirectory> {
         let path = dir.join(LOCK);
         let trouble = |operation| {
             let file = path.clone();
-            move |source| Trouble { file, operation, source }
+            move |source| FileError { file, operation, source }
         };
         let mut options = OpenOptions::new();
         options.read(true).write(true).create(true).truncate(false).mode(FILE_MODE);
@@ -37,11 +37,11 @@ impl Lock {
                     id => format!("process {id}, which uses it"),
                 };
                 let expected = "a directory that nobody uses";
-                return Err(Problem::new(ProblemKind::InUse, dir.to_owned(), expected, found).into());
+                return Err(StorageProblem::new(ProblemKind::InUse, dir.to_owned(), expected, found).into());
             }
             Err(TryLockError::Error(source)) => {
                 let advice = "Put the directory on a local disk: this file system cannot lock files";
-                return Err(Problem { advice, ..trouble("locking")(source).into() }.into());
+                return Err(StorageProblem { advice, ..trouble("locking")(source).into() }.into());
             }
         }
         let id = format!("{}\n", std::process::id());

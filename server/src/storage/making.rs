@@ -10,21 +10,21 @@ use std::sync::{Arc, Mutex};
 use serde::de::IgnoredAny;
 
 use super::draft::Drafter;
-use super::error::{Refusal, Trouble, WriteError};
+use super::error::{FileError, UnusableDirectory, WriteError};
 use super::files::{DIR_MODE, Files};
 use super::journal::Journal;
 use super::reading::{DAMAGED, LOG, LOG_DRAFT, Reading, SPARE, SnapshotChoice, not_ours};
 use super::segment::FORMAT;
 use super::snapshot::{PREVIOUS, SNAPSHOT};
-use super::state::{Hex, STATE, STATE_DRAFT, State, sync_names};
-use super::{Identity, Options, Recovered, Storage};
+use super::state::{Hex, STATE, STATE_DRAFT, StateFile, sync_names};
+use super::{DirectoryOwner, Recovered, Storage, StorageOptions};
 use crate::platform;
 
 /// Creates the directory and its missing parents. Their names are durable when this returns.
-pub(super) fn make_root(dir: &Path) -> Result<(), Refusal> {
+pub(super) fn make_root(dir: &Path) -> Result<(), UnusableDirectory> {
     let trouble = |file: &Path, operation| {
         let file = file.to_owned();
-        move |source| Trouble { file, operation, source }
+        move |source| FileError { file, operation, source }
     };
     let missing = dir.ancestors().take_while(|path| !is_there(path)).count();
     let made = DirBuilder::new().recursive(true).mode(DIR_MODE).create(dir);
@@ -46,8 +46,8 @@ pub(super) fn make_root(dir: &Path) -> Result<(), Refusal> {
 }
 
 /// Refuses a directory with other people's files, so that nothing is put into it.
-pub(super) fn refuse_others(files: &dyn Files) -> Result<(), Refusal> {
-    let names = files.list("").map_err(Trouble::with(files, "", "listing"))?.unwrap_or_default();
+pub(super) fn refuse_others(files: &dyn Files) -> Result<(), UnusableDirectory> {
+    let names = files.list("").map_err(FileError::with(files, "", "listing"))?.unwrap_or_default();
     not_ours(files, &names).map_or(Ok(()), |problem| Err(problem.into()))
 }
 
@@ -58,9 +58,9 @@ fn is_there(path: &Path) -> bool {
 /// Opens a data directory, or makes a new one, and prepares it for writing at the end of its log.
 pub(super) fn open(
     files: Box<dyn Files>,
-    identity: &Identity,
-    options: &Options,
-) -> Result<(Storage, Recovered), Refusal> {
+    identity: &DirectoryOwner,
+    options: &StorageOptions,
+) -> Result<(Storage, Recovered), UnusableDirectory> {
     let mut notes = Vec::new();
     let mut reading = Reading::of(&*files, Some(identity))?;
     let is_new = reading.is_blank;
@@ -70,7 +70,7 @@ pub(super) fn open(
         reading = Reading::of(&*files, Some(identity))?;
     }
     if !reading.problems.is_empty() {
-        return Err(Refusal { problems: reading.problems });
+        return Err(UnusableDirectory { problems: reading.problems });
     }
     let state = reading.state.clone().expect("a directory without problems has a state");
     put_in_order(&*files, &mut reading, &mut notes)?;
@@ -120,19 +120,23 @@ pub(super) fn open(
 }
 
 /// Makes a data directory. It counts as one as soon as `state.json` has its final name.
-fn make(files: &dyn Files, identity: &Identity, options: &Options) -> Result<(), Refusal> {
-    let disk_id = draw().map_err(Trouble::with(files, "", "drawing a number for the disk"))?;
-    files.make_dir(LOG_DRAFT).map_err(Trouble::with(files, LOG_DRAFT, "making the directory"))?;
+fn make(
+    files: &dyn Files,
+    identity: &DirectoryOwner,
+    options: &StorageOptions,
+) -> Result<(), UnusableDirectory> {
+    let disk_id = draw().map_err(FileError::with(files, "", "drawing a number for the disk"))?;
+    files.make_dir(LOG_DRAFT).map_err(FileError::with(files, LOG_DRAFT, "making the directory"))?;
     for left_over in
-        files.list(LOG_DRAFT).map_err(Trouble::with(files, LOG_DRAFT, "listing"))?.unwrap_or_default()
+        files.list(LOG_DRAFT).map_err(FileError::with(files, LOG_DRAFT, "listing"))?.unwrap_or_default()
     {
         let name = format!("{LOG_DRAFT}/{left_over}");
-        files.remove(&name).map_err(Trouble::with(files, &name, "removing"))?;
+        files.remove(&name).map_err(FileError::with(files, &name, "removing"))?;
     }
     // From the moment that `state.json` exists, the log's directory is required. So its name must be durable first.
     sync_names(files, "", STATE_DRAFT)?;
     Journal::make_first(files, LOG_DRAFT, disk_id, options.segment_bytes)?;
-    let state = State {
+    let state = StateFile {
         format: FORMAT,
         cluster: identity.cluster.clone(),
         node: identity.node,
@@ -150,14 +154,18 @@ fn make(files: &dyn Files, identity: &Identity, options: &Options) -> Result<(),
         promises: BTreeMap::new(),
         _checksum: IgnoredAny,
     };
-    state.write(files).map_err(Trouble::from)?;
+    state.write(files).map_err(FileError::from)?;
     Ok(())
 }
 
 /// Cleans up what a crash left. A further crash may interrupt this after any step.
-fn put_in_order(files: &dyn Files, reading: &mut Reading, notes: &mut Vec<String>) -> Result<(), Refusal> {
+fn put_in_order(
+    files: &dyn Files,
+    reading: &mut Reading,
+    notes: &mut Vec<String>,
+) -> Result<(), UnusableDirectory> {
     let move_file =
-        |from: &str, to: &str| files.rename(from, to).map_err(Trouble::with(files, to, "renaming"));
+        |from: &str, to: &str| files.rename(from, to).map_err(FileError::with(files, to, "renaming"));
     if reading.log_is_draft {
         move_file(LOG_DRAFT, LOG)?;
         for segment in &mut reading.log.segments {
@@ -201,7 +209,7 @@ fn put_in_order(files: &dyn Files, reading: &mut Reading, notes: &mut Vec<String
         }
     }
     for name in &reading.leftovers {
-        files.remove(name).map_err(Trouble::with(files, name, "removing"))?;
+        files.remove(name).map_err(FileError::with(files, name, "removing"))?;
         // The spare segment remains after every stop, not only after a crash.
         if name != SPARE {
             notes.push(format!("removed {name}, which a crash had left over"));
@@ -219,12 +227,12 @@ fn draw() -> std::io::Result<u64> {
     Ok(u64::from_le_bytes(bytes))
 }
 
-impl From<WriteError> for Trouble {
-    fn from(error: WriteError) -> Trouble {
+impl From<WriteError> for FileError {
+    fn from(error: WriteError) -> FileError {
         let full = std::io::ErrorKind::StorageFull.into();
         match error {
-            WriteError::Full { file } => Trouble { file, operation: "writing", source: full },
-            WriteError::Failed { file, operation, source } => Trouble { file, operation, source },
+            WriteError::Full { file } => FileError { file, operation: "writing", source: full },
+            WriteError::Failed { file, operation, source } => FileError { file, operation, source },
         }
     }
 }

@@ -71,9 +71,9 @@ use std::sync::{Arc, PoisonError};
 
 use mini_raft_core::raft::{Index, NodeId, Persistent, Snapshot, Write};
 
-pub use draft::{Draft, Drafter, Pen};
-pub use error::{Problem, ProblemKind, Refusal, WriteError};
-pub use faults::{Fault, Faults, InjectedError, Operation};
+pub use draft::{Drafter, Pen, SnapshotDraft};
+pub use error::{ProblemKind, StorageProblem, UnusableDirectory, WriteError};
+pub use faults::{DiskFault, Faults, FileOperation, InjectedError};
 pub use files::{FileHandle, Files, RealFiles};
 pub use inspection::{Inspection, SegmentSummary, SnapshotSummary, has_lost_an_earlier_disk};
 pub use lock::Presence;
@@ -83,11 +83,11 @@ use faults::FaultyFiles;
 use journal::Journal;
 use lock::Lock;
 use position::{Position, SnapshotName};
-use state::{Hex, State};
+use state::{Hex, StateFile};
 
 /// The owner of a data directory.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Identity {
+pub struct DirectoryOwner {
     /// The name of the cluster.
     pub cluster: String,
     /// The id of the node.
@@ -96,7 +96,7 @@ pub struct Identity {
 
 /// Settings for opening a data directory.
 #[derive(Clone, Debug)]
-pub struct Options {
+pub struct StorageOptions {
     /// Size of a segment of the log, in bytes. A segment is larger if a single record needs more space.
     pub segment_bytes: u64,
     /// Simulated faults of the disk, for tests.
@@ -105,9 +105,9 @@ pub struct Options {
     pub bytes_read: Arc<AtomicU64>,
 }
 
-impl Default for Options {
-    fn default() -> Options {
-        Options { segment_bytes: 4 << 20, faults: None, bytes_read: Arc::default() }
+impl Default for StorageOptions {
+    fn default() -> StorageOptions {
+        StorageOptions { segment_bytes: 4 << 20, faults: None, bytes_read: Arc::default() }
     }
 }
 
@@ -135,7 +135,7 @@ const BEHIND_MAX: u64 = 256;
 pub struct Storage {
     files: Arc<dyn Files>,
     /// The content of `state.json`.
-    state: State,
+    state: StateFile,
     position: Position,
     journal: Journal,
     /// The snapshots in `snapshot.json` and `snapshot.previous.json`.
@@ -144,7 +144,7 @@ pub struct Storage {
     promises: PromiseBook,
     drafter: Drafter,
     /// A snapshot file that waits for the write that names it.
-    draft: Option<Draft>,
+    draft: Option<SnapshotDraft>,
     /// Set when a failed write leaves the content of stable storage unknown. Nothing is written after that.
     failed: Arc<AtomicBool>,
     _lock: Option<Lock>,
@@ -158,7 +158,11 @@ impl fmt::Debug for Storage {
 
 impl Storage {
     /// Locks the directory, then reads and checks all of it. Makes a new directory if there is none.
-    pub fn open(dir: &Path, identity: &Identity, options: Options) -> Result<(Storage, Recovered), Refusal> {
+    pub fn open(
+        dir: &Path,
+        identity: &DirectoryOwner,
+        options: StorageOptions,
+    ) -> Result<(Storage, Recovered), UnusableDirectory> {
         making::make_root(dir)?;
         let files = RealFiles::at(dir).counting(options.bytes_read.clone());
         making::refuse_others(&files)?;
@@ -175,9 +179,9 @@ impl Storage {
     /// Like [`open`](Self::open), for any implementation of [`Files`], without a lock and without simulated faults.
     pub fn open_in(
         files: Box<dyn Files>,
-        identity: &Identity,
-        options: Options,
-    ) -> Result<(Storage, Recovered), Refusal> {
+        identity: &DirectoryOwner,
+        options: StorageOptions,
+    ) -> Result<(Storage, Recovered), UnusableDirectory> {
         making::open(files, identity, &options)
     }
 
@@ -251,7 +255,7 @@ impl Storage {
     }
 
     /// Keeps this file for the next write with a snapshot, which uses it if it holds the same snapshot.
-    pub fn adopt(&mut self, draft: Draft) {
+    pub fn adopt(&mut self, draft: SnapshotDraft) {
         self.draft = Some(draft);
     }
 
@@ -361,7 +365,7 @@ impl Storage {
     }
 
     /// Writes `state.json` with the current state and this change. On a full disk, nothing changes.
-    fn write_state(&mut self, change: impl FnOnce(&mut State)) -> Result<(), WriteError> {
+    fn write_state(&mut self, change: impl FnOnce(&mut StateFile)) -> Result<(), WriteError> {
         let mut state = self.state.clone();
         state.promises = self.known_promises();
         state.set_hard_state(self.position.hard_state);

@@ -17,7 +17,7 @@ pub(super) struct Position {
     pub(super) record: u64,
     pub(super) hard_state: HardState,
     pub(super) snapshot: Option<SnapshotName>,
-    pub(super) terms: Terms,
+    pub(super) terms: LogTerms,
 }
 
 impl Position {
@@ -43,17 +43,17 @@ impl Position {
 
 /// The terms of the entries of a log, stored as one run of indexes per term.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub(super) struct Terms {
+pub(super) struct LogTerms {
     base: EntryId,
     /// The first entry of each term after the base, in order.
     runs: Vec<EntryId>,
     last_index: Index,
 }
 
-impl Terms {
+impl LogTerms {
     /// An empty log that continues after this entry.
-    pub(super) fn after(base: EntryId) -> Terms {
-        Terms { base, runs: Vec::new(), last_index: base.index }
+    pub(super) fn after(base: EntryId) -> LogTerms {
+        LogTerms { base, runs: Vec::new(), last_index: base.index }
     }
 
     /// The entry before the first one.
@@ -93,7 +93,7 @@ impl Terms {
     /// it.
     pub(super) fn cut_after(&mut self, last: EntryId) {
         if last.index <= self.base.index {
-            *self = Terms::after(last);
+            *self = LogTerms::after(last);
             return;
         }
         self.runs.retain(|first| first.index <= last.index);
@@ -106,7 +106,7 @@ impl Terms {
         let first = self.term_at(next).filter(|_| next > self.base.index);
         let later = self.runs.iter().copied().filter(|run| run.index > next);
         let runs = first.map(|term| EntryId { term, index: next }).into_iter().chain(later).collect();
-        *self = Terms { base, runs, last_index: self.last_index.max(base.index) };
+        *self = LogTerms { base, runs, last_index: self.last_index.max(base.index) };
     }
 }
 
@@ -114,8 +114,8 @@ impl Terms {
 mod tests {
     use super::*;
 
-    fn terms(base: EntryId, terms: &[u64]) -> Terms {
-        let mut log = Terms::after(base);
+    fn terms(base: EntryId, terms: &[u64]) -> LogTerms {
+        let mut log = LogTerms::after(base);
         for (place, term) in terms.iter().enumerate() {
             log.push(EntryId { term: Term(*term), index: base.index.plus(place as u64 + 1) })
                 .expect("the next");
@@ -123,7 +123,7 @@ mod tests {
         log
     }
 
-    fn listed(log: &Terms) -> Vec<u64> {
+    fn listed(log: &LogTerms) -> Vec<u64> {
         let indexes = log.base.index.0..=log.last_index.0;
         indexes.map(|index| log.term_at(Index(index)).expect("in the log").0).collect()
     }
@@ -151,8 +151,8 @@ mod tests {
         }
         let mut gone = terms(EntryId::ZERO, &whole[1..]);
         gone.begin_after(EntryId::new(7, 9));
-        assert_eq!(gone, Terms::after(EntryId::new(7, 9)));
+        assert_eq!(gone, LogTerms::after(EntryId::new(7, 9)));
         gone.cut_after(EntryId::new(7, 8));
-        assert_eq!(gone, Terms::after(EntryId::new(7, 8)));
+        assert_eq!(gone, LogTerms::after(EntryId::new(7, 8)));
     }
 }

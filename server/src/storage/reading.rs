@@ -5,16 +5,16 @@ use std::sync::Arc;
 use mini_raft_core::raft::{EntryId, Persistent, Snapshot};
 use serde::Deserialize;
 
-use super::Identity;
+use super::DirectoryOwner;
 use super::draft::OWN_DRAFT;
-use super::error::{Problem, ProblemKind, Trouble, place};
+use super::error::{FileError, ProblemKind, StorageProblem, place};
 use super::files::Files;
 use super::position::SnapshotName;
 use super::replay::{Replay, entries_after, newer, replay};
 use super::sealed::{self, Flaw};
 use super::segment::FORMAT;
 use super::snapshot::{PREVIOUS, SNAPSHOT, SNAPSHOT_DRAFT, decode};
-use super::state::{STATE, STATE_DRAFT, State};
+use super::state::{STATE, STATE_DRAFT, StateFile};
 
 /// The directory of the log.
 pub(super) const LOG: &str = "log";
@@ -41,7 +41,7 @@ pub(super) struct Reading {
     pub(super) is_blank: bool,
     /// Whether the directory belongs to another program.
     pub(super) is_not_ours: bool,
-    pub(super) state: Option<State>,
+    pub(super) state: Option<StateFile>,
     pub(super) log: Replay,
     pub(super) snapshots: Vec<SnapshotFile>,
     pub(super) choice: SnapshotChoice,
@@ -52,9 +52,9 @@ pub(super) struct Reading {
     /// Files that are not needed, left behind by an earlier process.
     pub(super) leftovers: Vec<String>,
     /// Problems that keep a node from starting.
-    pub(super) problems: Vec<Problem>,
+    pub(super) problems: Vec<StorageProblem>,
     /// Damage that does not keep a node from starting.
-    pub(super) survivable: Vec<Problem>,
+    pub(super) survivable: Vec<StorageProblem>,
 }
 
 /// One of the two snapshot files.
@@ -62,7 +62,7 @@ pub(super) struct Reading {
 pub(super) struct SnapshotFile {
     pub(super) name: &'static str,
     pub(super) bytes: u64,
-    pub(super) content: Result<(SnapshotName, Arc<Snapshot>), Problem>,
+    pub(super) content: Result<(SnapshotName, Arc<Snapshot>), StorageProblem>,
 }
 
 /// The snapshot from which the node starts.
@@ -80,8 +80,8 @@ pub(super) enum SnapshotChoice {
 
 impl Reading {
     /// Reads and checks everything. Without an identity, the directory may belong to any node.
-    pub(super) fn of(files: &dyn Files, identity: Option<&Identity>) -> Result<Reading, Trouble> {
-        let names = files.list("").map_err(Trouble::with(files, "", "listing"))?.unwrap_or_default();
+    pub(super) fn of(files: &dyn Files, identity: Option<&DirectoryOwner>) -> Result<Reading, FileError> {
+        let names = files.list("").map_err(FileError::with(files, "", "listing"))?.unwrap_or_default();
         let has = |name: &str| names.iter().any(|other| other == name);
         let mut reading = Reading::default();
         if names.iter().all(|name| OF_A_BLANK.contains(&name.as_str())) {
@@ -96,7 +96,12 @@ impl Reading {
         if !has(STATE) {
             let other = names.iter().find(|name| OURS.contains(&name.as_str())).map_or(LOG, |name| name);
             let expected = format!("the file that belongs to {other}");
-            reading.problems.push(Problem::new(ProblemKind::Missing, place(files, STATE), expected, "none"));
+            reading.problems.push(StorageProblem::new(
+                ProblemKind::Missing,
+                place(files, STATE),
+                expected,
+                "none",
+            ));
         } else {
             match read_state(files)? {
                 Ok(state) => {
@@ -142,14 +147,14 @@ impl Reading {
         self.snapshots.iter().find(|file| file.name == name)?.content.as_ref().ok()
     }
 
-    fn read_log(&mut self, files: &dyn Files, has_log: bool, has_draft: bool) -> Result<(), Trouble> {
+    fn read_log(&mut self, files: &dyn Files, has_log: bool, has_draft: bool) -> Result<(), FileError> {
         let may_be_draft = self.state.as_ref().is_some_and(|state| state.record == 0);
         self.log_is_draft = !has_log && has_draft && may_be_draft;
         let dir = if self.log_is_draft { LOG_DRAFT } else { LOG };
         let missing = |name: &str, expected: &str| {
-            Problem::new(ProblemKind::Missing, place(files, name), expected, "none")
+            StorageProblem::new(ProblemKind::Missing, place(files, name), expected, "none")
         };
-        let Some(names) = files.list(dir).map_err(Trouble::with(files, dir, "listing"))? else {
+        let Some(names) = files.list(dir).map_err(FileError::with(files, dir, "listing"))? else {
             self.problems.push(missing(LOG, "the log that belongs to the other files"));
             return Ok(());
         };
@@ -181,9 +186,9 @@ impl Reading {
         Ok(())
     }
 
-    fn read_snapshots(&mut self, files: &dyn Files) -> Result<(), Trouble> {
+    fn read_snapshots(&mut self, files: &dyn Files) -> Result<(), FileError> {
         for name in [SNAPSHOT, PREVIOUS] {
-            let Some(bytes) = files.read(name).map_err(Trouble::with(files, name, "reading"))? else {
+            let Some(bytes) = files.read(name).map_err(FileError::with(files, name, "reading"))? else {
                 continue;
             };
             let content = read_snapshot(files, name, &bytes, self.state.as_ref());
@@ -222,7 +227,8 @@ impl Reading {
         }
         let expected =
             format!("the snapshot of entry {} with seal {:08x}", named.last_included, named.checksum);
-        let lost = Problem::new(ProblemKind::Missing, place(files, SNAPSHOT), expected, "none that is whole");
+        let lost =
+            StorageProblem::new(ProblemKind::Missing, place(files, SNAPSHOT), expected, "none that is whole");
         let older = self.snapshots.iter().find(|file| {
             let id = file.content.as_ref().ok().map(|(name, _)| name.last_included);
             id.is_some_and(|id| id.index < named.last_included.index && leads_to_the_log(id))
@@ -238,20 +244,24 @@ impl Reading {
 }
 
 /// Returns a problem if the directory is neither empty nor a data directory of this program.
-pub(super) fn not_ours(files: &dyn Files, names: &[String]) -> Option<Problem> {
+pub(super) fn not_ours(files: &dyn Files, names: &[String]) -> Option<StorageProblem> {
     let is_in = |list: &[&str], name: &String| list.contains(&name.as_str());
     if names.iter().any(|name| is_in(&OURS, name)) {
         return None;
     }
     let other = names.iter().find(|name| !is_in(&OF_A_BLANK, name))?;
     let found = format!("\"{other}\" and no {STATE}");
-    Some(Problem::new(ProblemKind::NotOurs, place(files, ""), A_DIRECTORY_OF_OURS, found))
+    Some(StorageProblem::new(ProblemKind::NotOurs, place(files, ""), A_DIRECTORY_OF_OURS, found))
 }
 
 /// The problem with a directory that holds nothing yet.
-pub(super) fn blank(files: &dyn Files) -> Problem {
-    let problem = Problem::new(ProblemKind::NotOurs, place(files, ""), A_DIRECTORY_OF_OURS, "an empty one");
-    Problem { advice: "A node that starts with this directory makes a new data directory of it", ..problem }
+pub(super) fn blank(files: &dyn Files) -> StorageProblem {
+    let problem =
+        StorageProblem::new(ProblemKind::NotOurs, place(files, ""), A_DIRECTORY_OF_OURS, "an empty one");
+    StorageProblem {
+        advice: "A node that starts with this directory makes a new data directory of it",
+        ..problem
+    }
 }
 
 /// The number of the segment in the file with this name, or `None` if the name is not a segment's.
@@ -265,8 +275,8 @@ pub(super) fn segment_name(dir: &str, number: u64) -> String {
     format!("{dir}/{number:016}.log")
 }
 
-fn read_state(files: &dyn Files) -> Result<Result<State, Problem>, Trouble> {
-    let bytes = files.read(STATE).map_err(Trouble::with(files, STATE, "reading"))?.unwrap_or_default();
+fn read_state(files: &dyn Files) -> Result<Result<StateFile, StorageProblem>, FileError> {
+    let bytes = files.read(STATE).map_err(FileError::with(files, STATE, "reading"))?.unwrap_or_default();
     Ok(checked(files, STATE, &bytes).and_then(|_| sealed::parse(&bytes).map_err(damage(files, STATE))))
 }
 
@@ -274,8 +284,8 @@ fn read_snapshot(
     files: &dyn Files,
     name: &str,
     bytes: &[u8],
-    state: Option<&State>,
-) -> Result<(SnapshotName, Arc<Snapshot>), Problem> {
+    state: Option<&StateFile>,
+) -> Result<(SnapshotName, Arc<Snapshot>), StorageProblem> {
     #[derive(Deserialize)]
     struct Owner {
         cluster: String,
@@ -286,14 +296,14 @@ fn read_snapshot(
         let (expected, found) = (&state.cluster, &owner.cluster);
         let expected = format!("a snapshot of cluster \"{expected}\"");
         let found = format!("one of \"{found}\"");
-        return Err(Problem::new(ProblemKind::Foreign, place(files, name), expected, found));
+        return Err(StorageProblem::new(ProblemKind::Foreign, place(files, name), expected, found));
     }
     let snapshot = decode(bytes).map_err(damage(files, name))?;
     Ok((SnapshotName { last_included: snapshot.last_included, checksum }, snapshot))
 }
 
 /// Returns the checksum of a file that is whole and has a format that this program reads.
-fn checked(files: &dyn Files, name: &str, bytes: &[u8]) -> Result<u32, Problem> {
+fn checked(files: &dyn Files, name: &str, bytes: &[u8]) -> Result<u32, StorageProblem> {
     #[derive(Deserialize)]
     struct Form {
         format: u32,
@@ -303,9 +313,10 @@ fn checked(files: &dyn Files, name: &str, bytes: &[u8]) -> Result<u32, Problem> 
     if form.format > FORMAT { Err(newer(place(files, name), form.format)) } else { Ok(checksum) }
 }
 
-fn damage<'a>(files: &'a dyn Files, name: &'a str) -> impl FnOnce(Flaw) -> Problem + 'a {
+fn damage<'a>(files: &'a dyn Files, name: &'a str) -> impl FnOnce(Flaw) -> StorageProblem + 'a {
     move |flaw| {
-        Problem::new(ProblemKind::Damaged, place(files, name), flaw.expected, flaw.found).at(flaw.offset)
+        StorageProblem::new(ProblemKind::Damaged, place(files, name), flaw.expected, flaw.found)
+            .at(flaw.offset)
     }
 }
 
@@ -314,24 +325,30 @@ fn damage<'a>(files: &'a dyn Files, name: &'a str) -> impl FnOnce(Flaw) -> Probl
 const RENAMED: &str = "Give each cluster its own directories. If this is the same cluster with other nodes, keep its \
      old name: start all nodes with that name as --cluster";
 
-fn foreign(files: &dyn Files, state: &State, identity: &Identity) -> Option<Problem> {
+fn foreign(files: &dyn Files, state: &StateFile, identity: &DirectoryOwner) -> Option<StorageProblem> {
     let described = |cluster: &str, node| format!("the directory of {node} of cluster \"{cluster}\"");
     let (expected, found) =
         (described(&identity.cluster, identity.node), described(&state.cluster, state.node));
-    let problem = || Problem::new(ProblemKind::Foreign, place(files, STATE), expected.clone(), found.clone());
+    let problem =
+        || StorageProblem::new(ProblemKind::Foreign, place(files, STATE), expected.clone(), found.clone());
     (expected != found).then(|| match state.node == identity.node {
-        true => Problem { advice: RENAMED, ..problem() },
+        true => StorageProblem { advice: RENAMED, ..problem() },
         false => problem(),
     })
 }
 
 /// The problem with a log that does not continue where the snapshot ends, or where an empty log would begin.
-fn gap(files: &dyn Files, log: &Replay, covered: EntryId) -> Problem {
+fn gap(files: &dyn Files, log: &Replay, covered: EntryId) -> StorageProblem {
     let terms = &log.position.terms;
     let file = place(files, log.segments.first().map_or(LOG, |segment| &segment.name));
     let found = match terms.term_at(covered.index) {
         Some(term) => format!("entry {} there", EntryId { term, index: covered.index }),
         None => format!("a log that goes on after entry {}", terms.base()),
     };
-    Problem::new(ProblemKind::Damaged, file, format!("a log that goes on after entry {covered}"), found)
+    StorageProblem::new(
+        ProblemKind::Damaged,
+        file,
+        format!("a log that goes on after entry {covered}"),
+        found,
+    )
 }

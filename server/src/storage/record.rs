@@ -27,7 +27,7 @@ const CONFIGURATION: u8 = 6;
 
 /// One part of a record.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) enum Part {
+pub(super) enum RecordPart {
     HardState(HardState),
     Snapshot(SnapshotName),
     CutAfter(EntryId),
@@ -138,15 +138,15 @@ fn put_length(out: &mut Vec<u8>, length: usize) {
 }
 
 /// Takes the next part of a record off `rest`. Returns `None` if the bytes are not a valid part.
-pub(super) fn take_part(rest: &mut &[u8]) -> Option<Part> {
+pub(super) fn take_part(rest: &mut &[u8]) -> Option<RecordPart> {
     let [tag] = take(rest)?;
     Some(match tag {
-        HARD_STATE => Part::HardState(hard_state_of(take(rest)?)?),
+        HARD_STATE => RecordPart::HardState(hard_state_of(take(rest)?)?),
         SNAPSHOT => {
             let last_included = take_id(rest)?;
-            Part::Snapshot(SnapshotName { last_included, checksum: take_u32(rest)? })
+            RecordPart::Snapshot(SnapshotName { last_included, checksum: take_u32(rest)? })
         }
-        CUT => Part::CutAfter(take_id(rest)?),
+        CUT => RecordPart::CutAfter(take_id(rest)?),
         NOOP | COMMAND | CONFIGURATION => {
             let EntryId { term, index } = take_id(rest)?;
             let payload = match tag {
@@ -159,7 +159,7 @@ pub(super) fn take_part(rest: &mut &[u8]) -> Option<Part> {
                 }
                 _ => Payload::Configuration(Arc::new(take_configuration(rest)?)),
             };
-            Part::Entry(Entry { term, index, payload })
+            RecordPart::Entry(Entry { term, index, payload })
         }
         _ => return None,
     })
@@ -268,11 +268,11 @@ mod tests {
         put_write(&mut bytes, &mut Position::default(), &write, 77);
         assert!(bytes.len() <= bytes_max(&write), "{} bytes", bytes.len());
         let mut expected = vec![
-            Part::HardState(write.hard_state.expect("there is one")),
-            Part::Snapshot(SnapshotName { last_included: EntryId::new(4, 10), checksum: 77 }),
-            Part::CutAfter(EntryId::new(4, 10)),
+            RecordPart::HardState(write.hard_state.expect("there is one")),
+            RecordPart::Snapshot(SnapshotName { last_included: EntryId::new(4, 10), checksum: 77 }),
+            RecordPart::CutAfter(EntryId::new(4, 10)),
         ];
-        expected.extend(write.entries.iter().cloned().map(Part::Entry));
+        expected.extend(write.entries.iter().cloned().map(RecordPart::Entry));
         for length in 0..=bytes.len() {
             let mut rest = &bytes[..length];
             let mut parts = Vec::new();

@@ -2,13 +2,13 @@
 
 use mini_raft_core::raft::{Entry, EntryId, Index, Term};
 
-use super::error::{Problem, ProblemKind, place};
+use super::error::{ProblemKind, StorageProblem, place};
 use super::files::Files;
-use super::position::{Position, Terms};
-use super::record::{Part, take_part};
+use super::position::{LogTerms, Position};
+use super::record::{RecordPart, take_part};
 use super::sealed::Flaw;
-use super::segment::{BadHeader, FIRST_RECORD, FORMAT, Header, Next, read_next};
-use super::state::State;
+use super::segment::{AtOffset, BadHeader, FIRST_RECORD, FORMAT, SegmentHeader, read_next};
+use super::state::StateFile;
 
 /// What was read of one segment.
 #[derive(Clone, Debug)]
@@ -43,20 +43,20 @@ pub(super) struct Replay {
     pub(super) entries: Vec<Entry>,
     pub(super) segments: Vec<SegmentView>,
     pub(super) torn: Option<Torn>,
-    pub(super) problems: Vec<Problem>,
+    pub(super) problems: Vec<StorageProblem>,
 }
 
 /// Reads the log, and checks it against `state.json`.
 struct LogReader<'a> {
     files: &'a dyn Files,
-    state: Option<&'a State>,
+    state: Option<&'a StateFile>,
     replay: Replay,
     /// Whether everything up to here was read, so that the next segment must continue from it.
     connected: bool,
 }
 
 /// Reads these segments, in this order.
-pub(super) fn replay(files: &dyn Files, state: Option<&State>, segments: &[(u64, String)]) -> Replay {
+pub(super) fn replay(files: &dyn Files, state: Option<&StateFile>, segments: &[(u64, String)]) -> Replay {
     let mut reader = LogReader { files, state, replay: Replay::default(), connected: true };
     for (place, (number, name)) in segments.iter().enumerate() {
         let is_first = place == 0;
@@ -79,9 +79,9 @@ impl LogReader<'_> {
         name: &str,
         is_first: bool,
         is_last: bool,
-    ) -> Result<(), Problem> {
+    ) -> Result<(), StorageProblem> {
         let problem = |kind, expected: String, found: String| {
-            Problem::new(kind, place(self.files, name), expected, found)
+            StorageProblem::new(kind, place(self.files, name), expected, found)
         };
         let damage = |flaw: Flaw| problem(ProblemKind::Damaged, flaw.expected, flaw.found).at(flaw.offset);
         let bytes = match self.files.read(name) {
@@ -91,7 +91,7 @@ impl LogReader<'_> {
                 return Err(problem(ProblemKind::Inaccessible, "no error while reading".to_owned(), found));
             }
         };
-        let header = Header::decode(&bytes).map_err(|bad| match bad {
+        let header = SegmentHeader::decode(&bytes).map_err(|bad| match bad {
             BadHeader::Newer(format) => newer(place(self.files, name), format),
             BadHeader::Flaw(flaw) => damage(flaw),
         })?;
@@ -113,14 +113,14 @@ impl LogReader<'_> {
             entries: 0,
             last_before: header.before.terms.last(),
         });
-        let seed = Header::seed_of(header.disk_id, header.number);
+        let seed = SegmentHeader::seed_of(header.disk_id, header.number);
         let mut at = FIRST_RECORD;
         loop {
             let record = self.replay.position.record + 1;
             match read_next(&bytes, at, seed, record) {
-                Next::End => return Ok(()),
-                Next::Damage(flaw) => return Err(damage(flaw)),
-                Next::Torn(why) => {
+                AtOffset::End => return Ok(()),
+                AtOffset::Damage(flaw) => return Err(damage(flaw)),
+                AtOffset::Torn(why) => {
                     let known = self.state.map_or(0, |state| state.record);
                     if !is_last || record <= known {
                         let expected = match is_last {
@@ -135,7 +135,7 @@ impl LogReader<'_> {
                     self.replay.torn = Some(Torn { name, from, to, why, record });
                     return Ok(());
                 }
-                Next::Record { parts, next } => {
+                AtOffset::Record { parts, next } => {
                     self.replay.position.record = record;
                     let entries = self
                         .take_parts(parts)
@@ -155,7 +155,7 @@ impl LogReader<'_> {
 
     fn check_header(
         &self,
-        header: &Header,
+        header: &SegmentHeader,
         number: u64,
         bytes: u64,
         is_first: bool,
@@ -180,7 +180,7 @@ impl LogReader<'_> {
             let (record, last) = (position.record, position.terms.last());
             format!("record {record} and entry {last} before this segment")
         };
-        let before = Position { terms: Terms::after(position.terms.last()), ..position.clone() };
+        let before = Position { terms: LogTerms::after(position.terms.last()), ..position.clone() };
         match is_first || !self.connected || before == header.before {
             true => Ok(()),
             false => Err((0, described(&before), described(&header.before))),
@@ -196,14 +196,14 @@ impl LogReader<'_> {
                 return Err(("parts of writes".to_owned(), "other bytes with a right checksum".to_owned()));
             };
             match part {
-                Part::HardState(hard_state) => position.hard_state = hard_state,
-                Part::Snapshot(name) => {
+                RecordPart::HardState(hard_state) => position.hard_state = hard_state,
+                RecordPart::Snapshot(name) => {
                     let base = position.terms.base().index.0;
                     position.take_snapshot(name);
                     let gone = position.terms.base().index.0.saturating_sub(base);
                     entries.drain(..entries.len().min(gone as usize));
                 }
-                Part::CutAfter(last) => {
+                RecordPart::CutAfter(last) => {
                     let known = position.terms.term_at(last.index);
                     if known.is_some_and(|term| term != last.term) || last.index > position.terms.last().index
                     {
@@ -214,7 +214,7 @@ impl LogReader<'_> {
                     let left = position.terms.last().index.0 - position.terms.base().index.0;
                     entries.truncate(left as usize);
                 }
-                Part::Entry(entry) => {
+                RecordPart::Entry(entry) => {
                     let last = position.terms.last();
                     let wrong = position.terms.push(entry.id()).is_err() || entry.term < last.term;
                     if wrong || entry.term == Term::ZERO {
@@ -249,7 +249,7 @@ impl LogReader<'_> {
     }
 
     /// Returns a problem if the log ends before, or begins after, the record that `state.json` describes.
-    fn short_of_state(&self) -> Option<Problem> {
+    fn short_of_state(&self) -> Option<StorageProblem> {
         let state = self.state?;
         let position = &self.replay.position;
         let segment = self.replay.segments.last()?;
@@ -259,22 +259,24 @@ impl LogReader<'_> {
             let expected = format!("record {} with entry {durable}, which state.json knows", state.record);
             let found = format!("the end of the log after record {}", position.record);
             let file = place(self.files, &segment.name);
-            return Some(Problem::new(ProblemKind::Damaged, file, expected, found).at(segment.used_bytes));
+            return Some(
+                StorageProblem::new(ProblemKind::Damaged, file, expected, found).at(segment.used_bytes),
+            );
         }
         let records: u64 = self.replay.segments.iter().map(|segment| segment.records).sum();
         let before_first = position.record - records.min(position.record);
         (before_first > state.record).then(|| {
             let expected = format!("a log that begins at record {} or before it", state.record + 1);
             let found = format!("one that begins at record {}", before_first + 1);
-            Problem::new(ProblemKind::Damaged, place(self.files, &first.name), expected, found)
+            StorageProblem::new(ProblemKind::Damaged, place(self.files, &first.name), expected, found)
         })
     }
 }
 
 /// The problem with a file that a later version of this program wrote.
-pub(super) fn newer(file: std::path::PathBuf, format: u32) -> Problem {
+pub(super) fn newer(file: std::path::PathBuf, format: u32) -> StorageProblem {
     let expected = format!("a form that this binary reads, up to format {FORMAT}");
-    Problem::new(ProblemKind::Newer, file, expected, format!("format {format}"))
+    StorageProblem::new(ProblemKind::Newer, file, expected, format!("format {format}"))
 }
 
 pub(super) fn entries_after(mut entries: Vec<Entry>, index: Index) -> Vec<Entry> {

@@ -28,7 +28,7 @@
 
 use mini_raft_core::raft::{EntryId, HardState};
 
-use super::position::{Position, SnapshotName, Terms};
+use super::position::{LogTerms, Position, SnapshotName};
 use super::record::{hard_state_bytes, hard_state_of, take, take_id, take_u32, take_u64};
 use super::sealed::Flaw;
 
@@ -48,7 +48,7 @@ pub(super) const FORMAT: u32 = 1;
 
 /// The header of a segment, which also describes the log before the segment.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) struct Header {
+pub(super) struct SegmentHeader {
     pub(super) number: u64,
     pub(super) disk_id: u64,
     /// The size of the file.
@@ -63,7 +63,7 @@ pub(super) enum BadHeader {
     Flaw(Flaw),
 }
 
-impl Header {
+impl SegmentHeader {
     /// The seed for the checksums of a segment's records.
     pub(super) fn seed_of(disk_id: u64, number: u64) -> u32 {
         crc32c::crc32c_append(crc32c::crc32c(&disk_id.to_le_bytes()), &number.to_le_bytes())
@@ -92,7 +92,7 @@ impl Header {
         sector
     }
 
-    pub(super) fn decode(segment: &[u8]) -> Result<Header, BadHeader> {
+    pub(super) fn decode(segment: &[u8]) -> Result<SegmentHeader, BadHeader> {
         let flaw = |offset, expected: &str, found: String| {
             BadHeader::Flaw(Flaw { offset, expected: expected.to_owned(), found })
         };
@@ -113,10 +113,11 @@ impl Header {
         if format > FORMAT {
             return Err(BadHeader::Newer(format));
         }
-        Header::decode_fields(rest).ok_or_else(|| flaw(16, "a header of format 1", "other fields".to_owned()))
+        SegmentHeader::decode_fields(rest)
+            .ok_or_else(|| flaw(16, "a header of format 1", "other fields".to_owned()))
     }
 
-    fn decode_fields(mut rest: &[u8]) -> Option<Header> {
+    fn decode_fields(mut rest: &[u8]) -> Option<SegmentHeader> {
         let rest = &mut rest;
         let [number, disk_id, bytes, record] =
             [take_u64(rest)?, take_u64(rest)?, take_u64(rest)?, take_u64(rest)?];
@@ -125,18 +126,18 @@ impl Header {
         let [has_snapshot] = take(rest)?;
         let name = SnapshotName { last_included, checksum: take_u32(rest)? };
         let snapshot = (has_snapshot == 1).then_some(name);
-        let before = Position { record, hard_state, snapshot, terms: Terms::after(last) };
-        Some(Header { number, disk_id, bytes, before })
+        let before = Position { record, hard_state, snapshot, terms: LogTerms::after(last) };
+        Some(SegmentHeader { number, disk_id, bytes, before })
     }
 }
 
 /// A record under construction.
 #[derive(Debug, Default)]
-pub(super) struct Draft {
+pub(super) struct RecordDraft {
     bytes: Vec<u8>,
 }
 
-impl Draft {
+impl RecordDraft {
     /// Begins a record, and returns the buffer for its parts.
     pub(super) fn begin(&mut self) -> &mut Vec<u8> {
         self.bytes.clear();
@@ -155,7 +156,7 @@ impl Draft {
     }
 
     /// Ends the record and returns its bytes. `offset` is its place in the segment, and `seed` that of
-    /// [`Header::seed_of`].
+    /// [`SegmentHeader::seed_of`].
     pub(super) fn end(&mut self, seed: u32, number: u64, offset: u64) -> &[u8] {
         let parts_checksum = crc32c::crc32c_append(seed, &self.bytes[RECORD_HEADER..]);
         self.bytes.push(u8::MAX);
@@ -205,7 +206,7 @@ impl RecordHeader {
 
 /// What a segment contains at an offset where a record may begin.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) enum Next<'a> {
+pub(super) enum AtOffset<'a> {
     /// A whole record: its parts, and the offset where the next one may begin.
     Record { parts: &'a [u8], next: usize },
     /// Only zeros: nothing was written here or later.
@@ -217,13 +218,13 @@ pub(super) enum Next<'a> {
 }
 
 /// Reads the segment at offset `at`, where the record with this number should begin.
-pub(super) fn read_next(segment: &[u8], at: usize, seed: u32, number: u64) -> Next<'_> {
+pub(super) fn read_next(segment: &[u8], at: usize, seed: u32, number: u64) -> AtOffset<'_> {
     let rest = &segment[at.min(segment.len())..];
     let Some(first) = rest.iter().position(|byte| *byte != 0) else {
-        return Next::End;
+        return AtOffset::End;
     };
     let damage = |offset: usize, expected: String, found: String| {
-        Next::Damage(Flaw { offset: offset as u64, expected, found })
+        AtOffset::Damage(Flaw { offset: offset as u64, expected, found })
     };
     if first >= RECORD_HEADER {
         return unwritten_header(segment, at, first, seed, number);
@@ -231,7 +232,7 @@ pub(super) fn read_next(segment: &[u8], at: usize, seed: u32, number: u64) -> Ne
     let Some(header) = RecordHeader::decode(rest, seed) else {
         let bytes = &rest[..RECORD_HEADER.min(rest.len())];
         return match bytes.last() == Some(&0) && is_zero(&rest[bytes.len()..]) {
-            true => Next::Torn("its header breaks off"),
+            true => AtOffset::Torn("its header breaks off"),
             false => damage(at, format!("the header of record {number}"), format!("{bytes:02x?}")),
         };
     };
@@ -248,10 +249,10 @@ pub(super) fn read_next(segment: &[u8], at: usize, seed: u32, number: u64) -> Ne
     if checksum != header.parts_checksum {
         if is_zero(&rest[end..]) {
             if *last == 0 {
-                return Next::Torn("its end is missing");
+                return AtOffset::Torn("its end is missing");
             }
             if zero_sectors(body, (at + RECORD_HEADER) as u64) > header.zero_sectors {
-                return Next::Torn("a sector in it is missing");
+                return AtOffset::Torn("a sector in it is missing");
             }
         }
         let expected = format!("record {number} with checksum {:08x}", header.parts_checksum);
@@ -266,13 +267,13 @@ pub(super) fn read_next(segment: &[u8], at: usize, seed: u32, number: u64) -> Ne
         let found = format!("{:02x}", rest[end + place]);
         return damage(at + end + place, "zeros between records".to_owned(), found);
     }
-    Next::Record { parts, next: at + next }
+    AtOffset::Record { parts, next: at + next }
 }
 
 /// Decides what it means that the header is all zeros, but the byte at `at + first` is not.
-fn unwritten_header(segment: &[u8], at: usize, first: usize, seed: u32, number: u64) -> Next<'static> {
+fn unwritten_header(segment: &[u8], at: usize, first: usize, seed: u32, number: u64) -> AtOffset<'static> {
     let damage = |offset: usize, expected: &str, found: String| {
-        Next::Damage(Flaw { offset: offset as u64, expected: expected.to_owned(), found })
+        AtOffset::Damage(Flaw { offset: offset as u64, expected: expected.to_owned(), found })
     };
     let sector_end = (at + 1).next_multiple_of(SECTOR);
     if at + first < sector_end {
@@ -286,7 +287,7 @@ fn unwritten_header(segment: &[u8], at: usize, first: usize, seed: u32, number: 
             return damage(at, &format!("record {number}"), found);
         }
     }
-    Next::Torn("its first sector is missing")
+    AtOffset::Torn("its first sector is missing")
 }
 
 /// Counts the sectors of the file in which these bytes are all zeros. `offset` is the place of the bytes in the file. A

@@ -15,7 +15,7 @@ use super::files::Files;
 use super::position::SnapshotName;
 use super::sealed::{Flaw, parse, seal};
 use super::segment::FORMAT;
-use super::state::{Entry, Hex, rename, sync_dir};
+use super::state::{Hex, StoredEntryId, rename, sync_dir};
 
 pub(super) const SNAPSHOT: &str = "snapshot.json";
 pub(super) const PREVIOUS: &str = "snapshot.previous.json";
@@ -27,7 +27,7 @@ pub(super) const SNAPSHOT_DRAFT: &str = "snapshot.json.new";
 struct Form {
     format: u32,
     cluster: String,
-    last_included: Entry,
+    last_included: StoredEntryId,
     voters: Vec<NodeId>,
     outgoing: Vec<NodeId>,
     learners: Vec<NodeId>,

@@ -10,7 +10,7 @@ use mini_raft_core::raft::{EntryId, HardState, Incarnation, Index, NodeId, Term}
 use serde::de::IgnoredAny;
 use serde::{Deserialize, Serialize};
 
-use super::error::{Trouble, WriteError};
+use super::error::{FileError, WriteError};
 use super::files::{Files, write_all_at};
 use super::sealed::seal;
 
@@ -19,8 +19,8 @@ pub(super) const STATE_DRAFT: &str = "state.json.new";
 
 /// The content of `state.json`.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-#[serde(deny_unknown_fields)]
-pub(super) struct State {
+#[serde(deny_unknown_fields, expecting = "struct State")]
+pub(super) struct StateFile {
     pub(super) format: u32,
     pub(super) cluster: String,
     pub(super) node: NodeId,
@@ -36,7 +36,7 @@ pub(super) struct State {
     /// The number of the record as of which the three fields above, and `durable`, describe the log.
     pub(super) record: u64,
     /// The last entry of the log as of that record.
-    pub(super) durable: Entry,
+    pub(super) durable: StoredEntryId,
     /// The first segment of the log. Files of earlier segments are leftovers.
     pub(super) first_segment: u64,
     /// The segment that holds that record.
@@ -67,25 +67,25 @@ pub type PromiseBook = Arc<Mutex<BTreeMap<NodeId, Promise>>>;
 
 /// An [`EntryId`] as it is written to the files.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(deny_unknown_fields)]
-pub(super) struct Entry {
+#[serde(deny_unknown_fields, expecting = "struct Entry")]
+pub(super) struct StoredEntryId {
     index: Index,
     term: Term,
 }
 
-impl From<EntryId> for Entry {
-    fn from(EntryId { term, index }: EntryId) -> Entry {
-        Entry { index, term }
+impl From<EntryId> for StoredEntryId {
+    fn from(EntryId { term, index }: EntryId) -> StoredEntryId {
+        StoredEntryId { index, term }
     }
 }
 
-impl From<Entry> for EntryId {
-    fn from(Entry { term, index }: Entry) -> EntryId {
+impl From<StoredEntryId> for EntryId {
+    fn from(StoredEntryId { term, index }: StoredEntryId) -> EntryId {
         EntryId { term, index }
     }
 }
 
-impl State {
+impl StateFile {
     pub(super) fn hard_state(&self) -> HardState {
         HardState {
             current_term: self.current_term,
@@ -115,11 +115,11 @@ const SLICE_BYTES: usize = 4 << 20;
 /// Writes and syncs a file under its temporary name. Removes it again if that fails.
 pub(super) fn write_draft(files: &dyn Files, draft: &str, bytes: &[u8]) -> Result<(), WriteError> {
     let written =
-        files.create(draft).map_err(Trouble::with(files, draft, "creating")).and_then(|mut file| {
+        files.create(draft).map_err(FileError::with(files, draft, "creating")).and_then(|mut file| {
             let mut offset = 0;
             for slice in bytes.chunks(SLICE_BYTES) {
-                write_all_at(&mut *file, slice, offset).map_err(Trouble::with(files, draft, "writing"))?;
-                file.sync().map_err(Trouble::with(files, draft, "syncing"))?;
+                write_all_at(&mut *file, slice, offset).map_err(FileError::with(files, draft, "writing"))?;
+                file.sync().map_err(FileError::with(files, draft, "syncing"))?;
                 offset += slice.len() as u64;
             }
             Ok(())
@@ -132,24 +132,24 @@ pub(super) fn write_draft(files: &dyn Files, draft: &str, bytes: &[u8]) -> Resul
 }
 
 pub(super) fn rename(files: &dyn Files, from: &str, to: &str) -> Result<(), WriteError> {
-    files.rename(from, to).map_err(|error| Trouble::with(files, to, "renaming")(error).fatal())
+    files.rename(from, to).map_err(|error| FileError::with(files, to, "renaming")(error).fatal())
 }
 
 pub(super) fn sync_dir(files: &dyn Files, dir: &str) -> Result<(), WriteError> {
-    files.sync_dir(dir).map_err(|error| Trouble::with(files, dir, "syncing")(error).fatal())
+    files.sync_dir(dir).map_err(|error| FileError::with(files, dir, "syncing")(error).fatal())
 }
 
 /// Makes the names in a directory durable, including those that an earlier process could not sync. After a failed sync
 /// the system may consider the directory written, so that a later sync does nothing. Creating and removing the file
 /// `scratch` changes the directory, so that the sync writes it. `scratch` must be a name that has no meaning.
-pub(super) fn sync_names(files: &dyn Files, dir: &str, scratch: &str) -> Result<(), Trouble> {
+pub(super) fn sync_names(files: &dyn Files, dir: &str, scratch: &str) -> Result<(), FileError> {
     let changed = files.create(scratch).and_then(|_| files.remove(scratch));
-    match changed.map_err(Trouble::with(files, scratch, "creating")).map_err(Trouble::full_or_fatal) {
+    match changed.map_err(FileError::with(files, scratch, "creating")).map_err(FileError::full_or_fatal) {
         // A node must start on a full disk. There, names stay at risk only if an earlier sync has failed as well.
         Ok(()) | Err(WriteError::Full { .. }) => {}
         Err(error) => return Err(error.into()),
     }
-    files.sync_dir(dir).map_err(Trouble::with(files, dir, "syncing"))
+    files.sync_dir(dir).map_err(FileError::with(files, dir, "syncing"))
 }
 
 /// A 64-bit number, written as text because many readers of JSON keep only 53 bits.

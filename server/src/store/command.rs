@@ -28,7 +28,7 @@ pub struct StoreCommand<'a> {
     /// Identifies the request, if it must not be executed twice.
     pub request: Option<RequestKey<'a>>,
     /// The operation to execute.
-    pub op: Op<'a>,
+    pub op: StoreOp<'a>,
 }
 
 /// Tells a repeated request from a new one.
@@ -46,7 +46,7 @@ pub struct Fingerprint(pub [u8; 16]);
 
 /// A change of one key.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub enum Op<'a> {
+pub enum StoreOp<'a> {
     /// Sets the key to this value.
     Put {
         /// The key, 1 to [`KEY_MAX`] bytes.
@@ -87,7 +87,7 @@ pub struct BadCommand(pub String);
 
 impl Fingerprint {
     /// Returns the fingerprint of an operation, including its key, value and condition.
-    pub fn of(op: &Op<'_>) -> Fingerprint {
+    pub fn of(op: &StoreOp<'_>) -> Fingerprint {
         let digest = Sha256::digest(encoded(op, Vec::new()));
         Fingerprint(digest.first_chunk().copied().expect("32 bytes begin with 16"))
     }
@@ -106,18 +106,18 @@ impl Condition {
     }
 }
 
-impl<'a> Op<'a> {
+impl<'a> StoreOp<'a> {
     /// The key that the operation changes.
     pub fn key(&self) -> &'a str {
         match self {
-            Op::Put { key, .. } | Op::Delete { key, .. } => key,
+            StoreOp::Put { key, .. } | StoreOp::Delete { key, .. } => key,
         }
     }
 
     /// The condition of the operation.
     pub fn condition(&self) -> &Condition {
         match self {
-            Op::Put { condition, .. } | Op::Delete { condition, .. } => condition,
+            StoreOp::Put { condition, .. } | StoreOp::Delete { condition, .. } => condition,
         }
     }
 }
@@ -126,8 +126,8 @@ impl<'a> StoreCommand<'a> {
     /// Encodes the command as the payload of a log entry.
     pub fn encode(&self) -> Vec<u8> {
         let room = match &self.op {
-            Op::Put { value, .. } => value.len(),
-            Op::Delete { .. } => 0,
+            StoreOp::Put { value, .. } => value.len(),
+            StoreOp::Delete { .. } => 0,
         };
         let mut bytes = Vec::with_capacity(room + 128);
         bytes.push(VERSION);
@@ -143,7 +143,7 @@ impl<'a> StoreCommand<'a> {
             return Err(BadCommand(format!("version {version}, this binary reads {VERSION}")));
         }
         let (at_ms, rest) = rest.split_first_chunk().ok_or_else(|| wrong("it ends in its time"))?;
-        let ((request, op), rest): ((Option<RequestKey<'a>>, Op<'a>), &[u8]) =
+        let ((request, op), rest): ((Option<RequestKey<'a>>, StoreOp<'a>), &[u8]) =
             postcard::take_from_bytes(rest).map_err(|error| BadCommand(error.to_string()))?;
         let command = StoreCommand { at_ms: u64::from_be_bytes(*at_ms), request, op };
         match command.complaint(rest) {
@@ -164,7 +164,7 @@ impl<'a> StoreCommand<'a> {
             return Some("the request's key is empty or too long");
         }
         match (&self.op, self.op.condition()) {
-            (Op::Put { value, .. }, _) if value.len() > VALUE_MAX => Some("the value is too long"),
+            (StoreOp::Put { value, .. }, _) if value.len() > VALUE_MAX => Some("the value is too long"),
             (_, Condition::IfMatch(tags)) if tags.len() > TAGS_MAX => Some("there are too many tags"),
             _ => None,
         }

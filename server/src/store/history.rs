@@ -14,15 +14,15 @@ pub const CHANGES_MAX: usize = 16 << 10;
 /// Maximum size of the keys and values in the history, in bytes. The latest change stays even if it is larger.
 pub const CHANGES_BYTES_MAX: usize = 32 << 20;
 
-/// Maximum number of changes in one [`Part`].
+/// Maximum number of changes in one [`ChangeBatch`].
 pub const PART_CHANGES_MAX: usize = 64;
 
-/// Size in bytes after which a [`Part`] gets no further change. Keys and values count.
+/// Size in bytes after which a [`ChangeBatch`] gets no further change. Keys and values count.
 pub const PART_BYTES_MAX: usize = 256 << 10;
 
 /// A change of one key.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Change {
+pub struct KeyChange {
     /// The index of the log entry that made the change.
     pub index: u64,
     /// The key.
@@ -48,7 +48,7 @@ pub struct Compacted {
     pub oldest: u64,
 }
 
-impl Change {
+impl KeyChange {
     fn weight(&self) -> usize {
         let value = match &self.value {
             ValueChange::Put(value) => value.len(),
@@ -60,31 +60,31 @@ impl Change {
 
 /// Some consecutive changes of the history.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Part {
+pub struct ChangeBatch {
     /// The changes.
-    pub changes: Vec<Arc<Change>>,
+    pub changes: Vec<Arc<KeyChange>>,
     /// The index from which the next part continues.
     pub next: u64,
 }
 
 /// The latest changes, in the order of their indexes.
 #[derive(Clone, Debug)]
-pub struct History {
-    changes: VecDeque<Arc<Change>>,
+pub struct ChangeHistory {
+    changes: VecDeque<Arc<KeyChange>>,
     bytes: usize,
     /// The index from which on the history has all changes.
     oldest: u64,
 }
 
-impl History {
+impl ChangeHistory {
     /// Starts an empty history, which does not know the changes before `oldest`.
-    pub fn beginning_at(oldest: u64) -> History {
-        History { changes: VecDeque::new(), bytes: 0, oldest }
+    pub fn beginning_at(oldest: u64) -> ChangeHistory {
+        ChangeHistory { changes: VecDeque::new(), bytes: 0, oldest }
     }
 
     /// Adds a change, whose index must be greater than those before. Removes the oldest changes if the history is too
     /// large.
-    pub fn push(&mut self, change: Arc<Change>) {
+    pub fn push(&mut self, change: Arc<KeyChange>) {
         self.bytes += change.weight();
         self.changes.push_back(change);
         while self.changes.len() > CHANGES_MAX || (self.bytes > CHANGES_BYTES_MAX && self.changes.len() > 1) {
@@ -103,11 +103,11 @@ impl History {
     ///
     /// # Errors
     /// If the history may have lost some of these changes.
-    pub fn since(&self, from: u64, prefix: &str) -> Result<Part, Compacted> {
+    pub fn since(&self, from: u64, prefix: &str) -> Result<ChangeBatch, Compacted> {
         if from < self.oldest {
             return Err(Compacted { oldest: self.oldest });
         }
-        let mut part = Part { changes: Vec::new(), next: from };
+        let mut part = ChangeBatch { changes: Vec::new(), next: from };
         let mut bytes = 0;
         let first = self.changes.partition_point(|change| change.index < from);
         for change in self.changes.range(first..) {
@@ -128,18 +128,18 @@ impl History {
 mod tests {
     use super::*;
 
-    fn change(index: u64, key: &str, length: usize) -> Arc<Change> {
-        Arc::new(Change { index, key: key.into(), value: ValueChange::Put(vec![0; length].into()) })
+    fn change(index: u64, key: &str, length: usize) -> Arc<KeyChange> {
+        Arc::new(KeyChange { index, key: key.into(), value: ValueChange::Put(vec![0; length].into()) })
     }
 
-    fn since(history: &History, from: u64, prefix: &str) -> Vec<u64> {
+    fn since(history: &ChangeHistory, from: u64, prefix: &str) -> Vec<u64> {
         let part = history.since(from, prefix).expect("known");
         part.changes.iter().map(|change| change.index).collect()
     }
 
     #[test]
     fn changes_are_told_from_an_index_on() {
-        let mut history = History::beginning_at(5);
+        let mut history = ChangeHistory::beginning_at(5);
         assert_eq!(history.end(), 5);
         for (index, key) in [(5, "a/1"), (8, "b"), (9, "a/2"), (12, "b/3")] {
             history.push(change(index, key, 1));
@@ -148,13 +148,17 @@ mod tests {
         assert_eq!(since(&history, 5, ""), [5, 8, 9, 12]);
         assert_eq!(since(&history, 6, "a/"), [9]);
         assert_eq!(history.since(6, "a/").expect("known").next, 13, "what does not matter is behind it");
-        assert_eq!(history.since(20, ""), Ok(Part { changes: vec![], next: 20 }), "it is not there yet");
+        assert_eq!(
+            history.since(20, ""),
+            Ok(ChangeBatch { changes: vec![], next: 20 }),
+            "it is not there yet"
+        );
         assert_eq!(history.since(4, ""), Err(Compacted { oldest: 5 }));
     }
 
     #[test]
     fn a_part_is_bounded_and_the_next_goes_on_behind_it() {
-        let mut history = History::beginning_at(0);
+        let mut history = ChangeHistory::beginning_at(0);
         for index in 0..100 {
             history.push(change(index, "k", 1));
         }
@@ -168,7 +172,7 @@ mod tests {
 
     #[test]
     fn what_is_forgotten_is_known_to_be() {
-        let mut history = History::beginning_at(0);
+        let mut history = ChangeHistory::beginning_at(0);
         for index in 1..=CHANGES_MAX as u64 + 3 {
             history.push(change(index, "k", 1));
         }

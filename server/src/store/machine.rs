@@ -5,10 +5,10 @@ use std::sync::Arc;
 use bytes::Bytes;
 use serde::{Deserialize, Serialize};
 
-use super::command::{Op, StoreCommand};
-use super::hash::Hasher;
-use super::history::{Change, ValueChange};
-use super::requests::{REQUESTS_BYTES_MAX, REQUESTS_MAX, Requests};
+use super::command::{StoreCommand, StoreOp};
+use super::hash::StoreHasher;
+use super::history::{KeyChange, ValueChange};
+use super::requests::{REQUESTS_BYTES_MAX, REQUESTS_MAX, RememberedRequests};
 use super::shared_map::SharedMap;
 use super::snapshot::{BadSnapshot, Frozen};
 
@@ -45,7 +45,7 @@ pub enum WriteResult {
 }
 
 impl WriteResult {
-    pub(super) fn hash(&self, hash: Hasher) -> Hasher {
+    pub(super) fn hash(&self, hash: StoreHasher) -> StoreHasher {
         match *self {
             WriteResult::Created { mod_index } => hash.number(1).number(mod_index),
             WriteResult::Replaced { mod_index } => hash.number(2).number(mod_index),
@@ -60,44 +60,44 @@ impl WriteResult {
 
 /// The effect of applying a log entry.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Applied {
+pub struct ApplyEffect {
     /// The result of the command.
     pub outcome: WriteResult,
     /// Whether the request was executed before. The outcome is then the remembered one.
     pub repeated: bool,
     /// The change that the command made, if any.
-    pub change: Option<Arc<Change>>,
+    pub change: Option<Arc<KeyChange>>,
 }
 
 /// The value of a key, with its tag.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Record {
+pub struct KeyRecord {
     /// The value.
     pub value: Bytes,
     /// The index of the entry that set the value: the key's tag.
     pub mod_index: u64,
 }
 
-impl Record {
+impl KeyRecord {
     pub(super) fn digest(&self, key: &str) -> u64 {
-        Hasher::new(1).bytes(key.as_bytes()).number(self.mod_index).bytes(&self.value).finish()
+        StoreHasher::new(1).bytes(key.as_bytes()).number(self.mod_index).bytes(&self.value).finish()
     }
 }
 
 /// One page of a list of keys.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Page {
+pub struct RecordPage {
     /// Keys with their values, in the order of the keys' bytes.
-    pub items: Vec<(Arc<str>, Record)>,
+    pub items: Vec<(Arc<str>, KeyRecord)>,
     /// The key after which the next page begins; `None` on the last page.
     pub next: Option<Arc<str>>,
 }
 
 /// The state that results from all commands up to some index. Clones share their data.
 #[derive(Clone, Debug, Default)]
-pub(super) struct State {
-    pub(super) records: SharedMap<Arc<str>, Record>,
-    pub(super) requests: Requests,
+pub(super) struct StoreState {
+    pub(super) records: SharedMap<Arc<str>, KeyRecord>,
+    pub(super) requests: RememberedRequests,
     /// The index of the last command.
     pub(super) applied_index: u64,
     /// The latest time stamp of all commands.
@@ -106,20 +106,20 @@ pub(super) struct State {
     pub(super) records_digest: u64,
 }
 
-impl State {
+impl StoreState {
     pub(super) fn digest(&self) -> u64 {
-        let hash = Hasher::new(3).number(self.records_digest).number(self.requests.digest());
+        let hash = StoreHasher::new(3).number(self.records_digest).number(self.requests.digest());
         hash.number(self.applied_index).number(self.time_ms).finish()
     }
 
-    pub(super) fn put(&mut self, key: Arc<str>, record: Record) -> Option<Record> {
+    pub(super) fn put(&mut self, key: Arc<str>, record: KeyRecord) -> Option<KeyRecord> {
         self.records_digest = self.records_digest.wrapping_add(record.digest(&key));
         let before = self.records.insert(Arc::clone(&key), record)?;
         self.records_digest = self.records_digest.wrapping_sub(before.digest(&key));
         Some(before)
     }
 
-    fn delete(&mut self, key: &str) -> Option<Record> {
+    fn delete(&mut self, key: &str) -> Option<KeyRecord> {
         let before = self.records.remove(key)?;
         self.records_digest = self.records_digest.wrapping_sub(before.digest(key));
         Some(before)
@@ -129,7 +129,7 @@ impl State {
 /// The state machine of a server.
 #[derive(Clone, Debug)]
 pub struct Store {
-    state: State,
+    state: StoreState,
     requests_max: usize,
     requests_bytes_max: usize,
 }
@@ -143,10 +143,10 @@ impl Default for Store {
 impl Store {
     /// Returns an empty store.
     pub fn new() -> Store {
-        Store::of(State::default())
+        Store::of(StoreState::default())
     }
 
-    pub(super) fn of(state: State) -> Store {
+    pub(super) fn of(state: StoreState) -> Store {
         Store { state, requests_max: REQUESTS_MAX, requests_bytes_max: REQUESTS_BYTES_MAX }
     }
 
@@ -170,11 +170,11 @@ impl Store {
     ///
     /// # Panics
     /// If the index is not greater than that of the last command.
-    pub fn apply(&mut self, index: u64, command: &[u8]) -> Applied {
+    pub fn apply(&mut self, index: u64, command: &[u8]) -> ApplyEffect {
         assert!(index > self.state.applied_index, "entry {index} is applied out of order");
         self.state.applied_index = index;
         let Ok(command) = StoreCommand::decode(command) else {
-            return Applied { outcome: WriteResult::Malformed, repeated: false, change: None };
+            return ApplyEffect { outcome: WriteResult::Malformed, repeated: false, change: None };
         };
         // The cluster's time never goes back, even if a new leader's clock is behind.
         self.state.time_ms = self.state.time_ms.max(command.at_ms);
@@ -185,54 +185,58 @@ impl Store {
     }
 
     /// Executes the command, unless its request was executed before.
-    fn once(&mut self, index: u64, command: &StoreCommand<'_>) -> Applied {
+    fn once(&mut self, index: u64, command: &StoreCommand<'_>) -> ApplyEffect {
         let Some(asked) = command.request else {
             return self.run(index, &command.op);
         };
         let applied = match self.state.requests.get(asked.key) {
             Some(done) if done.fingerprint != asked.fingerprint => {
-                return Applied { outcome: WriteResult::IdempotencyConflict, repeated: false, change: None };
+                return ApplyEffect {
+                    outcome: WriteResult::IdempotencyConflict,
+                    repeated: false,
+                    change: None,
+                };
             }
-            Some(done) => Applied { outcome: done.outcome.clone(), repeated: true, change: None },
+            Some(done) => ApplyEffect { outcome: done.outcome.clone(), repeated: true, change: None },
             None => self.run(index, &command.op),
         };
         self.state.requests.remember(asked, applied.outcome.clone(), index, self.state.time_ms);
         applied
     }
 
-    fn run(&mut self, index: u64, op: &Op<'_>) -> Applied {
+    fn run(&mut self, index: u64, op: &StoreOp<'_>) -> ApplyEffect {
         let current = self.get(op.key()).map(|record| record.mod_index);
         if !op.condition().holds(current) {
             let outcome = WriteResult::PreconditionFailed { current };
-            return Applied { outcome, repeated: false, change: None };
+            return ApplyEffect { outcome, repeated: false, change: None };
         }
         let key: Arc<str> = op.key().into();
         let (outcome, value) = match op {
-            Op::Put { value, .. } => {
+            StoreOp::Put { value, .. } => {
                 let value = Bytes::copy_from_slice(value);
-                let record = Record { value: value.clone(), mod_index: index };
+                let record = KeyRecord { value: value.clone(), mod_index: index };
                 let outcome = match self.state.put(Arc::clone(&key), record) {
                     None => WriteResult::Created { mod_index: index },
                     Some(_) => WriteResult::Replaced { mod_index: index },
                 };
                 (outcome, Some(ValueChange::Put(value)))
             }
-            Op::Delete { .. } => {
+            StoreOp::Delete { .. } => {
                 let existed = self.state.delete(&key).is_some();
                 (WriteResult::Deleted { existed }, existed.then_some(ValueChange::Deleted))
             }
         };
-        let change = value.map(|value| Arc::new(Change { index, key, value }));
-        Applied { outcome, repeated: false, change }
+        let change = value.map(|value| Arc::new(KeyChange { index, key, value }));
+        ApplyEffect { outcome, repeated: false, change }
     }
 
     /// Returns the value of a key.
-    pub fn get(&self, key: &str) -> Option<&Record> {
+    pub fn get(&self, key: &str) -> Option<&KeyRecord> {
         self.state.records.get(key)
     }
 
     /// Returns up to `limit` keys that have this prefix and come after `after`.
-    pub fn list(&self, prefix: &str, after: Option<&str>, limit: usize) -> Page {
+    pub fn list(&self, prefix: &str, after: Option<&str>, limit: usize) -> RecordPage {
         let start = after.filter(|after| *after > prefix).unwrap_or(prefix);
         let mut matching = self
             .state
@@ -245,13 +249,13 @@ impl Store {
         while let Some((key, record)) = matching.peek() {
             bytes += record.value.len();
             if items.len() == limit || (bytes > PAGE_BYTES_MAX && !items.is_empty()) {
-                let next = items.last().map(|(key, _): &(Arc<str>, Record)| Arc::clone(key));
-                return Page { items, next };
+                let next = items.last().map(|(key, _): &(Arc<str>, KeyRecord)| Arc::clone(key));
+                return RecordPage { items, next };
             }
             items.push((Arc::clone(key), (*record).clone()));
             matching.next();
         }
-        Page { items, next: None }
+        RecordPage { items, next: None }
     }
 
     /// The number of keys.

@@ -27,9 +27,9 @@ pub mod snapshot;
 mod hash;
 
 pub use clock::ClusterClock;
-pub use command::{Condition, Fingerprint, Op, RequestKey, StoreCommand};
-pub use history::{Change, Compacted, History, Part, ValueChange};
-pub use machine::{Applied, Page, Record, Store, WriteResult};
+pub use command::{Condition, Fingerprint, RequestKey, StoreCommand, StoreOp};
+pub use history::{ChangeBatch, ChangeHistory, Compacted, KeyChange, ValueChange};
+pub use machine::{ApplyEffect, KeyRecord, RecordPage, Store, WriteResult};
 pub use requests::REQUEST_KEPT_MS;
 pub use snapshot::{BadSnapshot, Frozen};
 

@@ -12,7 +12,7 @@
 use std::sync::Arc;
 
 use super::command::{Fingerprint, RequestKey};
-use super::hash::Hasher;
+use super::hash::StoreHasher;
 use super::machine::WriteResult;
 use super::shared_map::SharedMap;
 
@@ -35,7 +35,7 @@ const REQUEST_BYTES: usize = 200;
 
 /// What is remembered about a request.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) struct Request {
+pub(super) struct RememberedRequest {
     pub(super) fingerprint: Fingerprint,
     pub(super) outcome: WriteResult,
     /// The index of the last log entry with this request. No two requests have the same index.
@@ -44,26 +44,26 @@ pub(super) struct Request {
     pub(super) used_ms: u64,
 }
 
-impl Request {
+impl RememberedRequest {
     fn digest(&self, key: &str) -> u64 {
-        let hash = Hasher::new(2).bytes(key.as_bytes()).bytes(&self.fingerprint.0);
+        let hash = StoreHasher::new(2).bytes(key.as_bytes()).bytes(&self.fingerprint.0);
         self.outcome.hash(hash).number(self.used_index).number(self.used_ms).finish()
     }
 }
 
 /// All remembered requests. Clones share their data.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Requests {
-    by_key: SharedMap<Arc<str>, Request>,
+pub(super) struct RememberedRequests {
+    by_key: SharedMap<Arc<str>, RememberedRequest>,
     by_use: SharedMap<u64, Arc<str>>,
     digest: u64,
     /// Approximate memory that the requests take, in bytes.
     bytes: usize,
 }
 
-impl Requests {
+impl RememberedRequests {
     /// Returns what is remembered about the request with this key.
-    pub(super) fn get(&self, key: &str) -> Option<&Request> {
+    pub(super) fn get(&self, key: &str) -> Option<&RememberedRequest> {
         self.by_key.get(key)
     }
 
@@ -77,7 +77,7 @@ impl Requests {
     }
 
     /// Returns all requests, the least recently used first.
-    pub(super) fn by_use(&self) -> impl Iterator<Item = (&str, &Request)> {
+    pub(super) fn by_use(&self) -> impl Iterator<Item = (&str, &RememberedRequest)> {
         self.by_use.iter().filter_map(|(_, key)| Some((&**key, self.by_key.get(key)?)))
     }
 
@@ -89,11 +89,11 @@ impl Requests {
         used_index: u64,
         used_ms: u64,
     ) {
-        let request = Request { fingerprint: asked.fingerprint, outcome, used_index, used_ms };
+        let request = RememberedRequest { fingerprint: asked.fingerprint, outcome, used_index, used_ms };
         self.put(asked.key.into(), request);
     }
 
-    pub(super) fn put(&mut self, key: Arc<str>, request: Request) {
+    pub(super) fn put(&mut self, key: Arc<str>, request: RememberedRequest) {
         self.digest = self.digest.wrapping_add(request.digest(&key));
         self.by_use.insert(request.used_index, Arc::clone(&key));
         self.bytes += REQUEST_BYTES + key.len();

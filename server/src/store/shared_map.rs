@@ -43,40 +43,40 @@ impl Leading for u64 {
 #[derive(Clone, Debug)]
 pub struct SharedMap<K, V> {
     /// The parts in order; no part is empty.
-    parts: Vec<Part<K, V>>,
+    parts: Vec<MapPart<K, V>>,
     len: usize,
 }
 
 /// Some consecutive keys with their values.
 #[derive(Clone, Debug)]
-struct Part<K, V> {
+struct MapPart<K, V> {
     /// The leading number of the first key.
     leading: u128,
-    entries: Arc<Vec<Entry<K, V>>>,
+    entries: Arc<Vec<MapEntry<K, V>>>,
 }
 
 #[derive(Clone, Debug)]
-struct Entry<K, V> {
+struct MapEntry<K, V> {
     leading: u128,
     key: K,
     value: V,
 }
 
-impl<K: Leading, V> Entry<K, V> {
-    fn new(key: K, value: V) -> Entry<K, V> {
-        Entry { leading: key.leading(), key, value }
+impl<K: Leading, V> MapEntry<K, V> {
+    fn new(key: K, value: V) -> MapEntry<K, V> {
+        MapEntry { leading: key.leading(), key, value }
     }
 }
 
-impl<K, V> Entry<K, V> {
+impl<K, V> MapEntry<K, V> {
     fn pair(&self) -> (&K, &V) {
         (&self.key, &self.value)
     }
 }
 
-impl<K, V> Part<K, V> {
-    fn new(entries: Vec<Entry<K, V>>) -> Part<K, V> {
-        Part { leading: entries[0].leading, entries: Arc::new(entries) }
+impl<K, V> MapPart<K, V> {
+    fn new(entries: Vec<MapEntry<K, V>>) -> MapPart<K, V> {
+        MapPart { leading: entries[0].leading, entries: Arc::new(entries) }
     }
 
     /// Returns the position of the key, or as an error the position where it would be inserted.
@@ -89,9 +89,9 @@ impl<K, V> Part<K, V> {
     }
 }
 
-impl<K: Clone, V: Clone> Part<K, V> {
+impl<K: Clone, V: Clone> MapPart<K, V> {
     /// Changes the entries. At least one of them must remain.
-    fn change<T>(&mut self, change: impl FnOnce(&mut Vec<Entry<K, V>>) -> T) -> T {
+    fn change<T>(&mut self, change: impl FnOnce(&mut Vec<MapEntry<K, V>>) -> T) -> T {
         let entries = Arc::make_mut(&mut self.entries);
         let changed = change(entries);
         self.leading = entries[0].leading;
@@ -133,26 +133,26 @@ impl<K: Ord + Leading + Clone, V: Clone> SharedMap<K, V> {
         let part_at = self.part_of(leading, &key);
         let is_last = part_at + 1 == self.parts.len();
         let Some(part) = self.parts.get_mut(part_at) else {
-            self.parts.push(Part::new(vec![Entry::new(key, value)]));
+            self.parts.push(MapPart::new(vec![MapEntry::new(key, value)]));
             self.len = 1;
             return None;
         };
         match part.search(leading, &key) {
             Ok(at) => Some(part.change(|entries| std::mem::replace(&mut entries[at].value, value))),
             Err(at) if part.entries.len() < PART_MAX => {
-                part.change(|entries| entries.insert(at, Entry::new(key, value)));
+                part.change(|entries| entries.insert(at, MapEntry::new(key, value)));
                 self.len += 1;
                 None
             }
             // A new part begins here instead of a split, so that keys which arrive in order fill each part.
             Err(PART_MAX) if is_last => {
-                self.parts.push(Part::new(vec![Entry::new(key, value)]));
+                self.parts.push(MapPart::new(vec![MapEntry::new(key, value)]));
                 self.len += 1;
                 None
             }
             Err(_) => {
                 let upper = part.change(|entries| entries.split_off(PART_MAX / 2));
-                self.parts.insert(part_at + 1, Part::new(upper));
+                self.parts.insert(part_at + 1, MapPart::new(upper));
                 self.insert(key, value)
             }
         }
@@ -184,7 +184,7 @@ impl<K: Ord + Leading + Clone, V: Clone> SharedMap<K, V> {
 
     /// All keys with their values, in order.
     pub fn iter(&self) -> impl Iterator<Item = (&K, &V)> {
-        self.parts.iter().flat_map(|part| part.entries.iter()).map(Entry::pair)
+        self.parts.iter().flat_map(|part| part.entries.iter()).map(MapEntry::pair)
     }
 
     /// All keys from this one on, with their values, in order.
@@ -202,7 +202,7 @@ impl<K: Ord + Leading + Clone, V: Clone> SharedMap<K, V> {
             None => 0,
         };
         let parts = self.parts.get(part_at..).unwrap_or_default();
-        parts.iter().flat_map(|part| part.entries.iter()).skip(skipped).map(Entry::pair)
+        parts.iter().flat_map(|part| part.entries.iter()).skip(skipped).map(MapEntry::pair)
     }
 
     /// The position of the part that contains the key, or would contain it.
@@ -210,7 +210,7 @@ impl<K: Ord + Leading + Clone, V: Clone> SharedMap<K, V> {
     where
         K: Borrow<Q>,
     {
-        let begins_before = |part: &Part<K, V>| match part.leading.cmp(&leading) {
+        let begins_before = |part: &MapPart<K, V>| match part.leading.cmp(&leading) {
             Ordering::Less => true,
             Ordering::Equal => part.entries[0].key.borrow() <= key,
             Ordering::Greater => false,
@@ -220,7 +220,7 @@ impl<K: Ord + Leading + Clone, V: Clone> SharedMap<K, V> {
 
     /// Joins a part with the next one if both are small, so that small parts do not pile up.
     fn join_with_next(&mut self, at: usize) {
-        let joint = |next: &Part<K, V>| self.parts[at].entries.len() + next.entries.len();
+        let joint = |next: &MapPart<K, V>| self.parts[at].entries.len() + next.entries.len();
         if self.parts.get(at + 1).is_some_and(|next| joint(next) <= PART_MAX / 2) {
             let next = self.parts.remove(at + 1);
             self.parts[at].change(|entries| entries.extend(Arc::unwrap_or_clone(next.entries)));

@@ -13,8 +13,8 @@ use bytes::Bytes;
 use serde::{Deserialize, Serialize};
 
 use super::command::{Fingerprint, KEY_MAX, REQUEST_KEY_MAX, VALUE_MAX, as_bytes};
-use super::machine::{Record, State, WriteResult};
-use super::requests::Request;
+use super::machine::{KeyRecord, StoreState, WriteResult};
+use super::requests::RememberedRequest;
 
 const MAGIC: &[u8; 4] = b"MRKV";
 const VERSION: u8 = 1;
@@ -22,7 +22,7 @@ const DIGEST_LENGTH: usize = 8;
 
 /// The state of a store at one moment.
 #[derive(Clone, Debug)]
-pub struct Frozen(State);
+pub struct Frozen(StoreState);
 
 /// Why bytes are not a valid snapshot.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
@@ -52,7 +52,7 @@ pub enum BadSnapshot {
 }
 
 #[derive(Serialize, Deserialize)]
-struct Head {
+struct SnapshotHead {
     applied_index: u64,
     time_ms: u64,
     records: u64,
@@ -77,7 +77,7 @@ struct RequestForm<'a> {
 }
 
 impl Frozen {
-    pub(super) fn of(state: State) -> Frozen {
+    pub(super) fn of(state: StoreState) -> Frozen {
         Frozen(state)
     }
 
@@ -89,18 +89,18 @@ impl Frozen {
     /// Encodes the state. The time this takes grows with the size of the state.
     pub fn encode(&self) -> Vec<u8> {
         let Frozen(state) = self;
-        let head = Head {
+        let head = SnapshotHead {
             applied_index: state.applied_index,
             time_ms: state.time_ms,
             records: state.records.len() as u64,
             requests: state.requests.len() as u64,
         };
         let mut bytes = append([&MAGIC[..], &[VERSION]].concat(), &head);
-        for (key, Record { value, mod_index }) in state.records.iter() {
+        for (key, KeyRecord { value, mod_index }) in state.records.iter() {
             bytes = append(bytes, &RecordForm { key, mod_index: *mod_index, value });
         }
         for (key, request) in state.requests.by_use() {
-            let Request { fingerprint, outcome, used_index, used_ms } = request.clone();
+            let RememberedRequest { fingerprint, outcome, used_index, used_ms } = request.clone();
             bytes = append(bytes, &RequestForm { key, fingerprint, outcome, used_index, used_ms });
         }
         bytes.extend_from_slice(&state.digest().to_be_bytes());
@@ -109,7 +109,7 @@ impl Frozen {
 }
 
 /// Decodes a state, and checks it.
-pub(super) fn decode(bytes: &[u8]) -> Result<State, BadSnapshot> {
+pub(super) fn decode(bytes: &[u8]) -> Result<StoreState, BadSnapshot> {
     let mut reader = SnapshotReader { whole: bytes, rest: bytes };
     if reader.array()? != *MAGIC {
         return Err(BadSnapshot::Form { what: "it does not begin as one".to_owned(), at: 0 });
@@ -118,8 +118,9 @@ pub(super) fn decode(bytes: &[u8]) -> Result<State, BadSnapshot> {
     if version != VERSION {
         return Err(BadSnapshot::Version { found: version });
     }
-    let head: Head = reader.next()?;
-    let mut state = State { applied_index: head.applied_index, time_ms: head.time_ms, ..State::default() };
+    let head: SnapshotHead = reader.next()?;
+    let mut state =
+        StoreState { applied_index: head.applied_index, time_ms: head.time_ms, ..StoreState::default() };
     let mut key_before: Option<&str> = None;
     for _ in 0..head.records {
         let form: RecordForm<'_> = reader.next()?;
@@ -128,7 +129,7 @@ pub(super) fn decode(bytes: &[u8]) -> Result<State, BadSnapshot> {
         reader.demand(form.value.len() <= VALUE_MAX, "a value's length")?;
         reader.demand(form.mod_index <= head.applied_index, "a change after the last command")?;
         key_before = Some(form.key);
-        let record = Record { value: Bytes::copy_from_slice(form.value), mod_index: form.mod_index };
+        let record = KeyRecord { value: Bytes::copy_from_slice(form.value), mod_index: form.mod_index };
         state.put(Arc::from(form.key), record);
     }
     let mut used_before = None;
@@ -140,7 +141,7 @@ pub(super) fn decode(bytes: &[u8]) -> Result<State, BadSnapshot> {
         reader.demand(form.used_ms <= head.time_ms, "a request after the time of the last command")?;
         used_before = Some(form.used_index);
         let RequestForm { key, fingerprint, outcome, used_index, used_ms } = form;
-        state.requests.put(Arc::from(key), Request { fingerprint, outcome, used_index, used_ms });
+        state.requests.put(Arc::from(key), RememberedRequest { fingerprint, outcome, used_index, used_ms });
         reader.demand(state.requests.len() as u64 == count + 1, "a request stands there twice")?;
     }
     let expected = u64::from_be_bytes(reader.array::<DIGEST_LENGTH>()?);

@@ -8,19 +8,19 @@ use super::command::{BadCommand, KEY_MAX, REQUEST_KEY_MAX, TAGS_MAX, VALUE_MAX, 
 use super::requests::{REQUEST_KEPT_MS, REQUEST_REMEMBERED_MS};
 use super::*;
 
-fn put<'a>(key: &'a str, value: &'a [u8], condition: Condition) -> Op<'a> {
-    Op::Put { key, value, condition }
+fn put<'a>(key: &'a str, value: &'a [u8], condition: Condition) -> StoreOp<'a> {
+    StoreOp::Put { key, value, condition }
 }
 
-fn delete(key: &str, condition: Condition) -> Op<'_> {
-    Op::Delete { key, condition }
+fn delete(key: &str, condition: Condition) -> StoreOp<'_> {
+    StoreOp::Delete { key, condition }
 }
 
-fn plain(op: Op<'_>) -> Vec<u8> {
+fn plain(op: StoreOp<'_>) -> Vec<u8> {
     StoreCommand { at_ms: 0, request: None, op }.encode()
 }
 
-fn asked(at_ms: u64, key: &str, op: Op<'_>) -> Vec<u8> {
+fn asked(at_ms: u64, key: &str, op: StoreOp<'_>) -> Vec<u8> {
     let request = RequestKey { key, fingerprint: Fingerprint::of(&op) };
     StoreCommand { at_ms, request: Some(request), op }.encode()
 }
@@ -176,7 +176,7 @@ fn a_list_comes_in_pages() {
         store.apply(index, &plain(put(key, key.as_bytes(), Condition::None)));
     }
     let list = |prefix, after, limit| {
-        let Page { items, next } = store.list(prefix, after, limit);
+        let RecordPage { items, next } = store.list(prefix, after, limit);
         let keys: Vec<_> = items.iter().map(|(key, _)| key.to_string()).collect();
         (keys, next.map(|key| key.to_string()))
     };
@@ -346,17 +346,19 @@ impl Model {
         (outcome, repeated)
     }
 
-    fn run(&mut self, index: u64, op: &Op<'_>) -> WriteResult {
+    fn run(&mut self, index: u64, op: &StoreOp<'_>) -> WriteResult {
         let current = self.values.get(op.key()).map(|(_, index)| *index);
         match op {
             op if !op.condition().holds(current) => WriteResult::PreconditionFailed { current },
-            Op::Put { key, value, .. } => {
+            StoreOp::Put { key, value, .. } => {
                 match self.values.insert((*key).to_owned(), (value.to_vec(), index)) {
                     None => WriteResult::Created { mod_index: index },
                     Some(_) => WriteResult::Replaced { mod_index: index },
                 }
             }
-            Op::Delete { key, .. } => WriteResult::Deleted { existed: self.values.remove(*key).is_some() },
+            StoreOp::Delete { key, .. } => {
+                WriteResult::Deleted { existed: self.values.remove(*key).is_some() }
+            }
         }
     }
 }

@@ -16,7 +16,7 @@ pub struct Deframer {
 /// A frame claims to be longer than [`MAX_FRAME`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("a frame of {length} bytes, more than {MAX_FRAME}")]
-pub struct TooLong {
+pub struct FrameTooLong {
     /// The length that it claims.
     pub length: u32,
 }
@@ -34,14 +34,14 @@ impl Deframer {
 
     /// Takes out the next whole frame; `None` if more bytes are needed. After an error the rest of the stream cannot be
     /// read.
-    pub fn pop(&mut self) -> Result<Option<Bytes>, TooLong> {
+    pub fn pop(&mut self) -> Result<Option<Bytes>, FrameTooLong> {
         let Some(prefix) = self.waiting.first_chunk::<PREFIX>() else {
             return Ok(None);
         };
         let length = u32::from_be_bytes(*prefix);
         let frame_length = usize::try_from(length).unwrap_or(usize::MAX);
         if frame_length > MAX_FRAME {
-            return Err(TooLong { length });
+            return Err(FrameTooLong { length });
         }
         if self.waiting.len() < PREFIX + frame_length {
             return Ok(None);
@@ -99,7 +99,7 @@ mod tests {
     fn a_length_beyond_any_frame_is_refused_before_its_bytes_come() {
         let mut deframer = Deframer::new();
         deframer.push(&u32::MAX.to_be_bytes());
-        assert_eq!(deframer.pop(), Err(TooLong { length: u32::MAX }));
+        assert_eq!(deframer.pop(), Err(FrameTooLong { length: u32::MAX }));
     }
 
     #[test]

@@ -62,7 +62,7 @@ impl fmt::Display for ClusterId {
 
 /// What a frame carries.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Kind {
+pub enum FrameKind {
     /// A [`Hello`](super::Hello).
     Hello,
     /// A [`HelloReply`](super::HelloReply).
@@ -75,28 +75,34 @@ pub enum Kind {
     Stream,
 }
 
-impl Kind {
+impl FrameKind {
     fn code(self) -> u8 {
         match self {
-            Kind::Hello => 1,
-            Kind::HelloReply => 2,
-            Kind::Message => 3,
-            Kind::MessageJson => 4,
-            Kind::Stream => 5,
+            FrameKind::Hello => 1,
+            FrameKind::HelloReply => 2,
+            FrameKind::Message => 3,
+            FrameKind::MessageJson => 4,
+            FrameKind::Stream => 5,
         }
     }
 
     /// The kind with this code; `None` if there is none.
-    pub(super) fn of_code(code: u8) -> Option<Kind> {
-        [Kind::Hello, Kind::HelloReply, Kind::Message, Kind::MessageJson, Kind::Stream]
-            .into_iter()
-            .find(|kind| kind.code() == code)
+    pub(super) fn of_code(code: u8) -> Option<FrameKind> {
+        [
+            FrameKind::Hello,
+            FrameKind::HelloReply,
+            FrameKind::Message,
+            FrameKind::MessageJson,
+            FrameKind::Stream,
+        ]
+        .into_iter()
+        .find(|kind| kind.code() == code)
     }
 }
 
 /// The header of a frame, without its version and its cluster.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) struct Header {
+pub(super) struct FrameHeader {
     pub(super) from: NodeId,
     pub(super) to: NodeId,
     pub(super) boot: BootId,
@@ -109,9 +115,9 @@ pub(super) struct Header {
     pub(super) kind: u8,
 }
 
-impl Header {
+impl FrameHeader {
     /// The code for a header's `kind`.
-    pub(super) fn kind(kind: Kind) -> u8 {
+    pub(super) fn kind(kind: FrameKind) -> u8 {
         kind.code()
     }
 
@@ -132,11 +138,11 @@ impl Header {
 }
 
 /// The parts of a frame that is not verified yet.
-pub(super) struct Parts<'a> {
+pub(super) struct UnverifiedFrame<'a> {
     /// Everything that the MAC covers.
     pub(super) signed: &'a [u8],
     pub(super) cluster: &'a str,
-    pub(super) header: Header,
+    pub(super) header: FrameHeader,
     /// Where in `signed` the body begins.
     pub(super) body_at: usize,
     pub(super) code: &'a [u8],
@@ -152,7 +158,7 @@ pub(super) enum NoFrame {
 }
 
 /// Splits a frame into its parts. Nothing in it can be trusted until its MAC is verified.
-pub(super) fn parse(bytes: &[u8]) -> Result<Parts<'_>, NoFrame> {
+pub(super) fn parse(bytes: &[u8]) -> Result<UnverifiedFrame<'_>, NoFrame> {
     let mut reader = FrameReader { bytes, at: 0 };
     if &reader.array::<3>()? != MAGIC {
         return Err(NoFrame::Form);
@@ -163,7 +169,7 @@ pub(super) fn parse(bytes: &[u8]) -> Result<Parts<'_>, NoFrame> {
     }
     let [length] = reader.array()?;
     let cluster = std::str::from_utf8(reader.take(usize::from(length))?).map_err(|_| NoFrame::Form)?;
-    let header = Header {
+    let header = FrameHeader {
         from: NodeId(u32::from_be_bytes(reader.array()?)),
         to: NodeId(u32::from_be_bytes(reader.array()?)),
         boot: BootId(reader.number()?),
@@ -177,7 +183,7 @@ pub(super) fn parse(bytes: &[u8]) -> Result<Parts<'_>, NoFrame> {
         return Err(NoFrame::Form);
     }
     let (signed, code) = bytes.split_at(signed_length);
-    Ok(Parts { signed, cluster, header, body_at: reader.at, code })
+    Ok(UnverifiedFrame { signed, cluster, header, body_at: reader.at, code })
 }
 
 struct FrameReader<'a> {

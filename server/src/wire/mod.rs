@@ -32,11 +32,11 @@ mod validity;
 mod window;
 
 pub use codec::BadMessage;
-pub use deframer::{Deframer, TooLong};
-pub use frame::{ClusterId, Kind, MAX_BODY, MAX_FRAME, WIRE_VERSION};
+pub use deframer::{Deframer, FrameTooLong};
+pub use frame::{ClusterId, FrameKind, MAX_BODY, MAX_FRAME, WIRE_VERSION};
 pub use hello::{Hello, HelloReply, Nonce};
-pub use open::{Body, HelloAnswer, Opened, Opener, Rejected};
-pub use seal::{BootId, Identity, Sealed, SealedJson, Sealer};
+pub use open::{FrameContent, HelloAnswer, Opened, Opener, Rejected};
+pub use seal::{BootId, PeerIdentity, Sealed, SealedJson, Sealer};
 pub use secret::Secret;
 
 #[cfg(test)]

@@ -7,10 +7,10 @@ use data_encoding::BASE64URL_NOPAD;
 use mini_raft_core::raft::{Message, NodeId};
 
 use super::codec::{BadMessage, decode, decode_json};
-use super::frame::{Header, Kind, NoFrame, Parts, WIRE_VERSION, parse};
+use super::frame::{FrameHeader, FrameKind, NoFrame, UnverifiedFrame, WIRE_VERSION, parse};
 use super::hello::{Hello, HelloReply};
-use super::seal::{BootId, Identity, Sealed, seal_reply};
-use super::secret::Key;
+use super::seal::{BootId, PeerIdentity, Sealed, seal_reply};
+use super::secret::KeyIndex;
 use super::window::Window;
 
 /// Stands for no session: sessions are numbered from 1.
@@ -20,8 +20,8 @@ const NO_SESSION: u64 = 0;
 /// decodes them.
 #[derive(Debug)]
 pub struct Opener {
-    identity: Identity,
-    peers: Mutex<Peers>,
+    identity: PeerIdentity,
+    peers: Mutex<PeerSessions>,
 }
 
 /// A frame that was verified.
@@ -34,14 +34,14 @@ pub struct Opened {
     /// The frame's number among those of that run to this node; 0 for a hello.
     pub counter: u64,
     /// The key that sealed it, which seals the answer too.
-    pub(super) key: Key,
+    pub(super) key: KeyIndex,
     /// What the frame carries.
-    pub body: Body,
+    pub body: FrameContent,
 }
 
 /// What an opened frame carries.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Body {
+pub enum FrameContent {
     /// The beginning of a session: answer with [`Opener::reply`].
     Hello(Hello),
     /// A message of the core.
@@ -118,14 +118,14 @@ impl Rejected {
 
 /// The sessions of all peers.
 #[derive(Debug, Default)]
-struct Peers {
+struct PeerSessions {
     sessions_given: u64,
-    by_id: BTreeMap<NodeId, Peer>,
+    by_id: BTreeMap<NodeId, PeerSession>,
 }
 
 /// A peer whose frames are accepted.
 #[derive(Debug)]
-struct Peer {
+struct PeerSession {
     /// Its current session, which a later one may replace.
     session: u64,
     boot: BootId,
@@ -134,7 +134,7 @@ struct Peer {
 
 impl Opener {
     /// Creates an opener for frames to this node.
-    pub fn new(identity: Identity) -> Opener {
+    pub fn new(identity: PeerIdentity) -> Opener {
         Opener { identity, peers: Mutex::default() }
     }
 
@@ -147,24 +147,29 @@ impl Opener {
 
     /// Opens a message that came as JSON, with its seal beside it.
     pub fn open_json(&self, seal: &str, body: &[u8]) -> Result<Opened, Rejected> {
-        let (header, key) = self.header_beside(seal, Kind::MessageJson, body)?;
+        let (header, key) = self.header_beside(seal, FrameKind::MessageJson, body)?;
         self.read(&header, key, body)
     }
 
     /// Verifies the seal that begins a stream of frames, and returns the node that the stream comes from.
     pub fn open_stream(&self, seal: &str) -> Result<NodeId, Rejected> {
-        let (header, _) = self.header_beside(seal, Kind::Stream, &[])?;
+        let (header, _) = self.header_beside(seal, FrameKind::Stream, &[])?;
         self.admit(&header)?;
         Ok(header.from)
     }
 
     /// Verifies a seal together with a body that came separately. Returns the frame's header, and the key of the seal.
-    fn header_beside(&self, seal: &str, kind: Kind, body: &[u8]) -> Result<(Header, Key), Rejected> {
+    fn header_beside(
+        &self,
+        seal: &str,
+        kind: FrameKind,
+        body: &[u8],
+    ) -> Result<(FrameHeader, KeyIndex), Rejected> {
         let seal = BASE64URL_NOPAD.decode(seal.as_bytes()).map_err(|_| Rejected::NotAuthentic)?;
         let parts = taken_apart(&seal)?;
         let key = verify(&self.identity, &parts, &[parts.signed, body])?;
         // A seal that contained a body of its own would stand for two messages at once.
-        if parts.body_at != parts.signed.len() || Kind::of_code(parts.header.kind) != Some(kind) {
+        if parts.body_at != parts.signed.len() || FrameKind::of_code(parts.header.kind) != Some(kind) {
             return Err(BadMessage::Form("this seal is for something else".to_owned()).into());
         }
         Ok((parts.header, key))
@@ -195,14 +200,14 @@ impl Opener {
     }
 
     /// Decodes an authentic frame for this node.
-    fn read(&self, header: &Header, key: Key, body: &[u8]) -> Result<Opened, Rejected> {
+    fn read(&self, header: &FrameHeader, key: KeyIndex, body: &[u8]) -> Result<Opened, Rejected> {
         let opened =
             |body| Opened { from: header.from, boot: header.boot, counter: header.counter, key, body };
-        let decoded = match Kind::of_code(header.kind) {
-            Some(Kind::Hello) => return Ok(opened(Body::Hello(Hello::decode(body)?))),
-            Some(Kind::Message) => decode,
-            Some(Kind::MessageJson) => decode_json,
-            Some(Kind::HelloReply | Kind::Stream) | None => {
+        let decoded = match FrameKind::of_code(header.kind) {
+            Some(FrameKind::Hello) => return Ok(opened(FrameContent::Hello(Hello::decode(body)?))),
+            Some(FrameKind::Message) => decode,
+            Some(FrameKind::MessageJson) => decode_json,
+            Some(FrameKind::HelloReply | FrameKind::Stream) | None => {
                 return Err(BadMessage::Form(format!("a frame of kind {}", header.kind)).into());
             }
         };
@@ -213,21 +218,21 @@ impl Opener {
             );
         }
         self.admit(header)?;
-        Ok(opened(Body::Message(message)))
+        Ok(opened(FrameContent::Message(message)))
     }
 
     /// Accepts a new frame of its sender's current session, or of a later session, which then becomes the current one.
-    fn admit(&self, header: &Header) -> Result<(), Rejected> {
-        let Header { from, boot, session, counter, .. } = *header;
+    fn admit(&self, header: &FrameHeader) -> Result<(), Rejected> {
+        let FrameHeader { from, boot, session, counter, .. } = *header;
         let mut peers = self.peers.lock().unwrap_or_else(PoisonError::into_inner);
         // Only a node that got the answer to its hello knows this run, and the number of a session.
         if header.receiver != self.identity.boot || session > peers.sessions_given {
             return Err(Rejected::Stale);
         }
-        let begun = || Peer { session: NO_SESSION, boot: BootId::NONE, counters: Window::new() };
+        let begun = || PeerSession { session: NO_SESSION, boot: BootId::NONE, counters: Window::new() };
         let peer = peers.by_id.entry(from).or_insert_with(begun);
         if session > peer.session {
-            *peer = Peer { session, boot, counters: Window::new() };
+            *peer = PeerSession { session, boot, counters: Window::new() };
         }
         if session != peer.session || boot != peer.boot {
             return Err(Rejected::Stale);
@@ -245,7 +250,7 @@ pub struct HelloAnswer {
     pub refusal: Option<String>,
 }
 
-fn taken_apart(bytes: &[u8]) -> Result<Parts<'_>, Rejected> {
+fn taken_apart(bytes: &[u8]) -> Result<UnverifiedFrame<'_>, Rejected> {
     parse(bytes).map_err(|no_frame| match no_frame {
         NoFrame::Version(found) => Rejected::OtherVersion { found },
         NoFrame::Form => Rejected::NotAuthentic,
@@ -254,14 +259,14 @@ fn taken_apart(bytes: &[u8]) -> Result<Parts<'_>, Rejected> {
 
 /// Opens the answer of `from` to `hello`, and also returns the key of its seal.
 pub(super) fn open_reply(
-    own: &Identity,
+    own: &PeerIdentity,
     from: NodeId,
     hello: &Hello,
     frame: &[u8],
-) -> Result<(HelloReply, Key), Rejected> {
+) -> Result<(HelloReply, KeyIndex), Rejected> {
     let parts = taken_apart(frame)?;
     let key = verify(own, &parts, &[parts.signed])?;
-    if Kind::of_code(parts.header.kind) != Some(Kind::HelloReply) || parts.header.from != from {
+    if FrameKind::of_code(parts.header.kind) != Some(FrameKind::HelloReply) || parts.header.from != from {
         return Err(BadMessage::Form(format!("this is not the answer of {from} to a hello")).into());
     }
     let reply = HelloReply::decode(&parts.signed[parts.body_at..])?;
@@ -276,7 +281,7 @@ pub(super) fn open_reply(
 
 /// Verifies that a frame is authentic and for this node, and returns its key. The cluster is checked first: a node of
 /// another cluster does not know the secret either, and should learn the real reason.
-fn verify(own: &Identity, parts: &Parts<'_>, signed: &[&[u8]]) -> Result<Key, Rejected> {
+fn verify(own: &PeerIdentity, parts: &UnverifiedFrame<'_>, signed: &[&[u8]]) -> Result<KeyIndex, Rejected> {
     if parts.cluster != own.cluster.as_str() {
         let (found, own) = (parts.cluster.to_owned(), own.cluster.to_string());
         return Err(Rejected::OtherCluster { found, own });

@@ -11,10 +11,10 @@ use serde::{Deserialize, Serialize};
 
 use super::codec::{encode_json, encode_onto, room_for};
 use super::deframer::PREFIX;
-use super::frame::{ClusterId, Header, Kind};
+use super::frame::{ClusterId, FrameHeader, FrameKind};
 use super::hello::{Hello, HelloReply};
 use super::open::{Opened, Rejected, open_reply};
-use super::secret::{Key, Secret};
+use super::secret::{KeyIndex, Secret};
 
 /// Identifies one run of one node: drawn at random when the node starts, and never 0.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
@@ -28,7 +28,7 @@ impl BootId {
 
 /// Who a node is to its peers.
 #[derive(Clone, Debug)]
-pub struct Identity {
+pub struct PeerIdentity {
     /// Its cluster.
     pub cluster: ClusterId,
     /// Its id.
@@ -67,7 +67,7 @@ pub struct SealedJson {
 /// Makes the frames from this node to one peer. Shared by all connections to it.
 #[derive(Debug)]
 pub struct Sealer {
-    identity: Identity,
+    identity: PeerIdentity,
     to: NodeId,
     ticket: Mutex<Ticket>,
     /// The key of the next hello.
@@ -80,12 +80,12 @@ pub struct Sealer {
 struct Ticket {
     receiver: BootId,
     session: u64,
-    key: Key,
+    key: KeyIndex,
 }
 
 impl Sealer {
     /// Creates a sealer for frames to `to`. Only hellos are of use before the peer has answered one.
-    pub fn new(identity: Identity, to: NodeId) -> Sealer {
+    pub fn new(identity: PeerIdentity, to: NodeId) -> Sealer {
         let ticket = Mutex::new(Ticket { receiver: BootId::NONE, session: 0, key: 0 });
         Sealer { identity, to, ticket, hello_key: AtomicUsize::new(0), counter: AtomicU64::new(0) }
     }
@@ -94,7 +94,7 @@ impl Sealer {
     /// [`Rejected::Stale`].
     pub fn hello(&self, hello: &Hello) -> Sealed {
         let key = self.hello_key.load(Ordering::Relaxed);
-        let header = self.header(Kind::Hello, Ticket { receiver: BootId::NONE, session: 0, key }, 0);
+        let header = self.header(FrameKind::Hello, Ticket { receiver: BootId::NONE, session: 0, key }, 0);
         seal(&self.identity, key, &header, 0, |bytes| [bytes, hello.encode()].concat())
     }
 
@@ -129,24 +129,24 @@ impl Sealer {
     /// Like [`message`](Self::message), with a counter from [`next_counter`](Self::next_counter), which must be used
     /// only once.
     pub fn message_numbered(&self, message: &Message, counter: u64) -> Sealed {
-        let (header, key) = self.header_of(Kind::Message, counter);
+        let (header, key) = self.header_of(FrameKind::Message, counter);
         seal(&self.identity, key, &header, room_for(message), |bytes| encode_onto(bytes, message))
     }
 
     /// Encodes a message as JSON, with its seal beside it.
     pub fn message_json(&self, message: &Message) -> SealedJson {
         let body = encode_json(message);
-        SealedJson { seal: self.seal_beside(Kind::MessageJson, body.as_bytes()), body }
+        SealedJson { seal: self.seal_beside(FrameKind::MessageJson, body.as_bytes()), body }
     }
 
     /// Makes the seal that opens one stream of frames, for the HTTP header `Raft-Seal`. It proves that the stream comes
     /// from this node, before any frame has arrived.
     pub fn stream(&self) -> String {
-        self.seal_beside(Kind::Stream, &[])
+        self.seal_beside(FrameKind::Stream, &[])
     }
 
     /// Makes a seal as base64url: a header, and the MAC over the header and a body that is sent separately.
-    fn seal_beside(&self, kind: Kind, body: &[u8]) -> String {
+    fn seal_beside(&self, kind: FrameKind, body: &[u8]) -> String {
         let mut seal = Vec::new();
         let (header, key) = self.header_of(kind, self.next_counter());
         header.write(&self.identity.cluster, &mut seal);
@@ -156,43 +156,43 @@ impl Sealer {
     }
 
     /// The header of a frame in the current session, and the key for it.
-    fn header_of(&self, kind: Kind, counter: u64) -> (Header, Key) {
+    fn header_of(&self, kind: FrameKind, counter: u64) -> (FrameHeader, KeyIndex) {
         let ticket = *self.ticket.lock().unwrap_or_else(PoisonError::into_inner);
         (self.header(kind, ticket, counter), ticket.key)
     }
 
-    fn header(&self, kind: Kind, ticket: Ticket, counter: u64) -> Header {
-        Header {
+    fn header(&self, kind: FrameKind, ticket: Ticket, counter: u64) -> FrameHeader {
+        FrameHeader {
             from: self.identity.id,
             to: self.to,
             boot: self.identity.boot,
             session: ticket.session,
             receiver: ticket.receiver,
             counter,
-            kind: Header::kind(kind),
+            kind: FrameHeader::kind(kind),
         }
     }
 }
 
 /// Seals the answer to a hello, with the key of the hello.
-pub(super) fn seal_reply(identity: &Identity, hello: &Opened, reply: &HelloReply) -> Sealed {
-    let header = Header {
+pub(super) fn seal_reply(identity: &PeerIdentity, hello: &Opened, reply: &HelloReply) -> Sealed {
+    let header = FrameHeader {
         from: identity.id,
         to: hello.from,
         boot: identity.boot,
         session: reply.session,
         receiver: hello.boot,
         counter: 0,
-        kind: Header::kind(Kind::HelloReply),
+        kind: FrameHeader::kind(FrameKind::HelloReply),
     };
     seal(identity, hello.key, &header, 0, |bytes| [bytes, reply.encode()].concat())
 }
 
 /// Makes a frame. `room` is about how many bytes its body takes.
 fn seal(
-    identity: &Identity,
-    key: Key,
-    header: &Header,
+    identity: &PeerIdentity,
+    key: KeyIndex,
+    header: &FrameHeader,
     room: usize,
     body: impl FnOnce(Vec<u8>) -> Vec<u8>,
 ) -> Sealed {

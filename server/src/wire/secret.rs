@@ -22,7 +22,7 @@ pub struct Secret {
 }
 
 /// The index of a key in a [`Secret`]. After the last key comes the first one again.
-pub(super) type Key = usize;
+pub(super) type KeyIndex = usize;
 
 /// Too few bytes for a secret.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
@@ -49,12 +49,12 @@ impl Secret {
     }
 
     /// Computes the code of the concatenated parts.
-    pub(super) fn code(&self, key: Key, parts: &[&[u8]]) -> [u8; MAC_LENGTH] {
+    pub(super) fn code(&self, key: KeyIndex, parts: &[&[u8]]) -> [u8; MAC_LENGTH] {
         mac(&self.keys[key % self.keys.len()], parts).finalize().into_bytes().into()
     }
 
     /// Returns the key that made this code of the parts; `None` if none did. The comparison takes constant time.
-    pub(super) fn key_of(&self, parts: &[&[u8]], code: &[u8]) -> Option<Key> {
+    pub(super) fn key_of(&self, parts: &[&[u8]], code: &[u8]) -> Option<KeyIndex> {
         self.keys.iter().position(|key| mac(key, parts).verify_slice(code).is_ok())
     }
 }

@@ -1,13 +1,13 @@
 //! Which frames are accepted, and why all others are refused.
 
-use mini_raft_core::raft::{Body as RaftBody, EntryId, Message, NodeId, Term};
+use mini_raft_core::raft::{Body, EntryId, Message, NodeId, Term};
 use proptest::prelude::*;
 
 use super::codec::tests::messages;
 use super::*;
 
-fn identity(number: u32, boot: u64) -> Identity {
-    Identity {
+fn identity(number: u32, boot: u64) -> PeerIdentity {
+    PeerIdentity {
         cluster: "lab".parse().expect("a name"),
         id: NodeId(number),
         boot: BootId(boot),
@@ -21,14 +21,14 @@ fn hello(nonce: u8) -> Hello {
 }
 
 fn message(from: u32, to: u32) -> Message {
-    Message { from: NodeId(from), to: NodeId(to), term: Term(3), body: RaftBody::TimeoutNow }
+    Message { from: NodeId(from), to: NodeId(to), term: Term(3), body: Body::TimeoutNow }
 }
 
 /// `sealer` says hello to `opener`.
 fn meet(sealer: &Sealer, opener: &Opener, nonce: u8) -> HelloReply {
     let hello = hello(nonce);
     let opened = opener.open(&sealer.hello(&hello).frame()).expect("a hello");
-    assert_eq!(opened.body, Body::Hello(hello.clone()));
+    assert_eq!(opened.body, FrameContent::Hello(hello.clone()));
     let answer = HelloAnswer { known_disk: Some(77), refusal: None };
     let reply = opener.reply(&opened, &hello, answer).frame();
     sealer.accept(&hello, &reply).expect("an answer")
@@ -53,7 +53,7 @@ fn after_a_hello_frames_are_taken() {
         let opened = opener.open(&sealer.message(&message(0, 1)).frame()).expect("a message");
         assert_eq!(
             (opened.from, opened.boot, opened.body),
-            (NodeId(0), BootId(10), Body::Message(message(0, 1)))
+            (NodeId(0), BootId(10), FrameContent::Message(message(0, 1)))
         );
     }
 }
@@ -126,9 +126,9 @@ fn a_refused_hello_begins_no_session() {
 fn every_frame_but_the_true_one_is_refused_by_its_own_name() {
     let (sealer, opener) = met();
     let (met_frame, fresh) = (sealer.message(&message(0, 1)).frame(), message(0, 1));
-    let other_cluster = Identity { cluster: "shop".parse().expect("a name"), ..identity(0, 10) };
-    let forger = Identity { secret: Secret::new(&[7; 16]).expect("long enough"), ..identity(0, 10) };
-    let of = |identity: Identity, to| Sealer::new(identity, NodeId(to)).message(&fresh).frame().to_vec();
+    let other_cluster = PeerIdentity { cluster: "shop".parse().expect("a name"), ..identity(0, 10) };
+    let forger = PeerIdentity { secret: Secret::new(&[7; 16]).expect("long enough"), ..identity(0, 10) };
+    let of = |identity: PeerIdentity, to| Sealer::new(identity, NodeId(to)).message(&fresh).frame().to_vec();
     let mut newer = met_frame.to_vec();
     newer[3] = WIRE_VERSION + 1;
     let reply = {
@@ -163,7 +163,7 @@ fn a_message_as_json_is_sealed_like_any_other() {
     assert_eq!(opener.open_json(&seal, forged.as_bytes()).expect_err("forged"), Rejected::NotAuthentic);
     assert_eq!(opener.open_json("no base64!", body.as_bytes()).expect_err("forged"), Rejected::NotAuthentic);
     let opened = opener.open_json(&seal, body.as_bytes()).expect("a message");
-    assert_eq!(opened.body, Body::Message(message(0, 1)));
+    assert_eq!(opened.body, FrameContent::Message(message(0, 1)));
     let again = opener.open_json(&seal, body.as_bytes()).expect_err("replayed");
     assert_eq!(again, Rejected::Replayed { counter: 1 });
 }
@@ -243,7 +243,7 @@ proptest! {
         let status = refusal(&opener, &changed).status();
         prop_assert!([401, 412].contains(&status), "{}", status);
         prop_assert!([401, 412].contains(&refusal(&opener, &frame[..cut.index(frame.len())]).status()));
-        prop_assert_eq!(opener.open(&frame).expect("the true one").body, Body::Message(message));
+        prop_assert_eq!(opener.open(&frame).expect("the true one").body, FrameContent::Message(message));
     }
 
     /// A hello and its answer are read whole or not at all.
@@ -285,8 +285,8 @@ fn nodes_understand_each_other_if_they_share_one_of_two_keys() {
     let both = || secret("a secret of the lab ").or(secret("a secret of the lab"));
     for known in ["a secret of the lab ", "a secret of the lab"] {
         for (from, to) in [(both(), secret(known)), (secret(known), both())] {
-            let sealer = Sealer::new(Identity { secret: from, ..identity(0, 10) }, NodeId(1));
-            let opener = Opener::new(Identity { secret: to, ..identity(1, 20) });
+            let sealer = Sealer::new(PeerIdentity { secret: from, ..identity(0, 10) }, NodeId(1));
+            let opener = Opener::new(PeerIdentity { secret: to, ..identity(1, 20) });
             let hello = hello(1);
             let frame = sealer.hello(&hello).frame();
             let frame = match opener.open(&frame) {

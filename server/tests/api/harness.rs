@@ -7,8 +7,8 @@ use std::time::{Duration, Instant};
 
 use bytes::Bytes;
 use hyper::Method;
-use mini_raft_server::client::{Http, NodeUrl, Reply, Request};
-use mini_raft_server::cluster::{Cluster, Shape, Started};
+use mini_raft_server::client::{ApiRequest, Http, NodeUrl, Reply};
+use mini_raft_server::cluster::{ClusterShape, LocalCluster, Started};
 use serde_json::Value;
 use tempfile::TempDir;
 
@@ -17,7 +17,7 @@ const PATIENCE: Duration = Duration::from_secs(60);
 
 /// A node without peers. Dropping it ends its process.
 pub(crate) struct TestNode {
-    cluster: Cluster,
+    cluster: LocalCluster,
     http: Http,
     _dir: TempDir,
 }
@@ -27,9 +27,10 @@ impl TestNode {
     pub(crate) async fn start(arguments: &[&str]) -> TestNode {
         let dir = tempfile::tempdir().expect("a directory");
         let flags = arguments.iter().map(|&argument| argument.to_owned()).collect();
-        let shape = Shape { nodes: Some(1), base_port: Some(0), flags };
+        let shape = ClusterShape { nodes: Some(1), base_port: Some(0), flags };
         let program = Path::new(env!("CARGO_BIN_EXE_mini-raft"));
-        let cluster = Cluster::open_or_create(&dir.path().join("c"), &shape, program).expect("a cluster");
+        let cluster =
+            LocalCluster::open_or_create(&dir.path().join("c"), &shape, program).expect("a cluster");
         let mut node = TestNode { cluster, http: Http::new(), _dir: dir };
         let started = node.cluster.start(PATIENCE, &mut |_| {}).await;
         started.and_then(Started::complete).expect("it starts");
@@ -40,20 +41,20 @@ impl TestNode {
         self.cluster.urls().remove(0)
     }
 
-    pub(crate) async fn ask(&self, request: &Request) -> Reply {
+    pub(crate) async fn ask(&self, request: &ApiRequest) -> Reply {
         self.http.ask(&self.url(), request, PATIENCE).await.expect("an answer")
     }
 
     /// Sends a `GET` request with these headers.
     pub(crate) async fn get(&self, path: &str, headers: &[(&'static str, &str)]) -> Reply {
-        let request = Request::get(path.to_owned());
-        let with = |request: Request, (name, value): &(&'static str, &str)| request.with(name, *value);
+        let request = ApiRequest::get(path.to_owned());
+        let with = |request: ApiRequest, (name, value): &(&'static str, &str)| request.with(name, *value);
         self.ask(&headers.iter().fold(request, with)).await
     }
 
     pub(crate) async fn put(&self, path: &str, value: &str) -> Reply {
         let value = Bytes::copy_from_slice(value.as_bytes());
-        self.ask(&Request::write_once(Method::PUT, path.to_owned(), value)).await
+        self.ask(&ApiRequest::write_once(Method::PUT, path.to_owned(), value)).await
     }
 
     /// Opens an event stream. `headers` has further header lines.

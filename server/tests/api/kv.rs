@@ -1,7 +1,7 @@
 //! Keys: headers for caches and browsers, conditions, and keys that are not allowed.
 
 use hyper::Method;
-use mini_raft_server::client::Request;
+use mini_raft_server::client::ApiRequest;
 
 use super::harness::{TestNode, code_of, header};
 
@@ -82,7 +82,7 @@ async fn no_key_is_made_that_many_clients_could_not_read() {
     // Such a key from an earlier version can still be read and deleted: the node looks for it instead
     // of refusing the request.
     for method in [Method::GET, Method::DELETE] {
-        let asked = Request { method, ..Request::get("/v1/kv/%2E%2E".to_owned()) };
+        let asked = ApiRequest { method, ..ApiRequest::get("/v1/kv/%2E%2E".to_owned()) };
         let answer = node.ask(&asked).await;
         assert_eq!((answer.status.as_u16(), &*code_of(&answer)), (404, "not_found"));
         assert!(!header(&answer, "raft-index").is_empty(), "the store was asked");

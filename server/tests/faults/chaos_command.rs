@@ -4,7 +4,7 @@ use std::path::Path;
 use std::process::{Command, Stdio};
 
 use mini_raft_server::cluster::manifest::Manifest;
-use mini_raft_server::cluster::process::{Process, Signal};
+use mini_raft_server::cluster::process::{OsProcess, Signal};
 use serde_json::Value;
 
 use super::harness::PROGRAM;
@@ -95,7 +95,7 @@ fn whoever_ends_it_early_gets_the_cluster_back_as_it_was() {
         .spawn()
         .expect("the program runs");
     while !mini_raft(&["list", "chaos-", "--limit", "1", "--dir", dir]).1.contains("chaos-") {}
-    Process::of_pid(run.id()).expect("it runs").signal(Signal::Terminate).expect("it can be asked to end");
+    OsProcess::of_pid(run.id()).expect("it runs").signal(Signal::Terminate).expect("it can be asked to end");
     assert_eq!(run.wait().expect("it ends").code(), Some(130));
     let (code, keys) = mini_raft(&["list", "chaos-", "--dir", dir, "--timeout", "60"]);
     assert_eq!((code, keys.as_str()), (Some(0), ""));

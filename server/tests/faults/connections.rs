@@ -3,7 +3,7 @@
 use std::io::Write;
 use std::net::TcpStream;
 
-use mini_raft_server::client::Request;
+use mini_raft_server::client::ApiRequest;
 use rustix::process::{Resource, Rlimit, getrlimit, setrlimit};
 
 use super::harness::{TestCluster, eventually, without};
@@ -120,7 +120,7 @@ async fn clients_that_go_away_in_the_middle_leave_nothing_behind() {
         .await;
         assert_eq!(reply.status, 201, "{reply:?}");
     }
-    let read = test.ask(&leader.id, &Request::get("/v1/kv/k199".to_owned())).await.expect("an answer");
+    let read = test.ask(&leader.id, &ApiRequest::get("/v1/kv/k199".to_owned())).await.expect("an answer");
     assert_eq!(read.status, 200);
 }
 

@@ -5,7 +5,7 @@ use std::fs;
 use std::path::Path;
 use std::process::{Child, Command, Output};
 
-use mini_raft_server::client::Request;
+use mini_raft_server::client::ApiRequest;
 use mini_raft_server::client::admin::MembersChange;
 use serde_json::Value;
 
@@ -172,7 +172,7 @@ async fn a_node_that_lost_its_disk_and_starts_twice_before_the_leader_hears_of_i
     test.put("k", "v").await;
     test.all_equal().await;
     let links =
-        |what: &str| Request::post(format!("/v1/chaos/{what}"), &serde_json::json!({ "peers": [&id] }));
+        |what: &str| ApiRequest::post(format!("/v1/chaos/{what}"), &serde_json::json!({ "peers": [&id] }));
     let cut = test.ask(&leader, &links("cut")).await.expect("an answer");
     assert_eq!(cut.status, 204, "{cut:?}");
     test.cluster.kill(&id).await.expect("it ends");
@@ -300,7 +300,7 @@ async fn a_wiped_node_is_no_founder_whatever_flags_it_keeps() {
 
         let mut running = vec![Running::start(&test, order[0], flags)];
         eventually("a node that listens", async || {
-            test.ask(order[0], &Request::get("/livez".to_owned())).await.ok()
+            test.ask(order[0], &ApiRequest::get("/livez".to_owned())).await.ok()
         })
         .await;
         running.push(Running::start(&test, order[1], flags));

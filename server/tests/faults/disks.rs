@@ -3,7 +3,7 @@
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use mini_raft_server::client::Request;
+use mini_raft_server::client::ApiRequest;
 
 use super::harness::{TestCluster, eventually, problem, put_once, without};
 
@@ -54,9 +54,9 @@ async fn a_full_disk_acknowledges_nothing_and_hands_leadership_over() {
         (status.leader.is_some() && status.leader.as_deref() != Some(&id)).then_some(())
     })
     .await;
-    let live = test.ask(&id, &Request::get("/livez".to_owned())).await.expect("an answer");
+    let live = test.ask(&id, &ApiRequest::get("/livez".to_owned())).await.expect("an answer");
     assert_eq!(live.status, 200);
-    let stale = Request::get("/v1/kv/before?consistency=stale".to_owned());
+    let stale = ApiRequest::get("/v1/kv/before?consistency=stale".to_owned());
     assert_eq!(test.ask(&id, &stale).await.expect("an answer").status, 200, "reads go on");
     assert!(!test.status(&id).await.expect("a status").ready);
     test.leader_of(&others).await;
@@ -126,7 +126,7 @@ async fn a_full_disk_without_a_successor_refuses_with_507_and_goes_on_when_there
     })
     .await;
     assert_eq!(problem(&refusal)["outcome"], "not_applied");
-    let live = test.ask("node-0", &Request::get("/livez".to_owned())).await.expect("an answer");
+    let live = test.ask("node-0", &ApiRequest::get("/livez".to_owned())).await.expect("an answer");
     assert_eq!(live.status, 200);
     inject(&faults, "[]");
     eventually("service", async || {

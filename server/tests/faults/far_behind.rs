@@ -4,8 +4,8 @@ use std::io::Write;
 use std::time::Duration;
 
 use futures_util::future::join_all;
-use mini_raft_server::chaos::nemesis::{Fault, Shape};
-use mini_raft_server::client::Request;
+use mini_raft_server::chaos::nemesis::{ChaosFault, PartitionShape};
+use mini_raft_server::client::ApiRequest;
 use serde_json::{Value, json};
 
 use super::disks::inject;
@@ -58,9 +58,9 @@ async fn a_follower_that_connects_anew_while_a_snapshot_is_written_is_no_old_cop
     let injected = faults.to_str().expect("UTF-8").to_owned();
     test.restart_by_hand(&behind, &[&flags[..], &["--inject-disk-faults", &injected]].concat()).await;
     assert_eq!(test.leader().await.id, leader);
-    let links = |what: &str| Request::post(format!("/v1/chaos/{what}"), &json!({ "direction": "in" }));
+    let links = |what: &str| ApiRequest::post(format!("/v1/chaos/{what}"), &json!({ "direction": "in" }));
     let indexes = async |test: &TestCluster| {
-        let reply = test.ask(&behind, &Request::get("/v1/status".to_owned())).await.ok()?;
+        let reply = test.ask(&behind, &ApiRequest::get("/v1/status".to_owned())).await.ok()?;
         let status: Value = serde_json::from_slice(&reply.body).ok()?;
         Some((status["durable_index"].as_u64()?, status["commit_index"].as_u64()?))
     };
@@ -120,7 +120,7 @@ async fn a_watcher_at_a_follower_that_gets_a_snapshot_is_told_that_it_has_missed
     test.all_equal().await;
     let seen = test.status(&behind).await.expect("a status").last_index;
     let order: Vec<String> = std::iter::once(behind.clone()).chain(without(&test.ids(), &behind)).collect();
-    let fault = Fault::partition(Shape::Halves, &order, Duration::from_secs(1));
+    let fault = ChaosFault::partition(PartitionShape::Halves, &order, Duration::from_secs(1));
     let http = test.http.clone();
     fault.strike(&mut test.cluster, &http).await.expect("links are cut");
     eventually("a snapshot that the log has given way to", async || {
@@ -133,7 +133,7 @@ async fn a_watcher_at_a_follower_that_gets_a_snapshot_is_told_that_it_has_missed
     assert!(told.contains(r#""key":"seen""#) && told.contains("event: lagged"), "{told}");
     // The client lists the keys, then watches from the index of that answer on. The follower may have nothing older
     // than its snapshot.
-    let list = Request::get("/v1/kv?consistency=stale".to_owned());
+    let list = ApiRequest::get("/v1/kv?consistency=stale".to_owned());
     let listed = test.ask(&behind, &list).await.expect("an answer");
     let index = listed.headers.get("raft-index").and_then(|index| index.to_str().ok()?.parse::<u64>().ok());
     let next = index.expect("an index") + 1;

@@ -5,8 +5,8 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 
-use mini_raft_server::client::Request;
-use mini_raft_server::client::kv::Condition;
+use mini_raft_server::client::ApiRequest;
+use mini_raft_server::client::kv::WriteCondition;
 use rustix::process::{Pid, Signal, kill_process};
 
 use super::directories::copy;
@@ -107,7 +107,7 @@ async fn without_room_for_a_snapshot_writes_go_on_and_it_is_taken_later() {
         for number in 0..30 {
             test.put(&format!("{operation}{number}"), "v").await;
         }
-        let wanted = Request::post("/v1/snapshot".to_owned(), &serde_json::Value::Null);
+        let wanted = ApiRequest::post("/v1/snapshot".to_owned(), &serde_json::Value::Null);
         let reply = test.ask("node-0", &wanted).await.expect("an answer");
         assert_eq!(
             (reply.status.as_u16(), &problem(&reply)["code"]),
@@ -201,7 +201,7 @@ async fn a_file_system_that_is_really_full_loses_nothing_and_goes_on_when_there_
         let _ = test.client().transfer(Some(&id)).await;
         let (key, value) = (format!("k{}", acknowledged.len()), large());
         // A write that is refused, or has an unknown outcome, is repeated.
-        if test.client().set(&key, value.clone().into(), &Condition::Always).await.is_ok() {
+        if test.client().set(&key, value.clone().into(), &WriteCondition::Always).await.is_ok() {
             acknowledged.insert(key, value);
         }
         test.log(&id).contains("the disk is full").then_some(())

@@ -6,11 +6,11 @@ use std::process::{Child, Command, ExitStatus, Stdio};
 use std::time::Duration;
 
 use bytes::Bytes;
-use mini_raft_server::client::kv::{Condition, Consistency};
+use mini_raft_server::client::kv::{RequestedConsistency, WriteCondition};
 use mini_raft_server::client::view::{ClusterView, status_of};
-use mini_raft_server::client::{Client, Http, NodeStatus, NodeUrl, Reply, Request};
+use mini_raft_server::client::{ApiRequest, ClusterClient, Http, NodeStatus, NodeUrl, Reply};
 use mini_raft_server::cluster::manifest::Manifest;
-use mini_raft_server::cluster::{Cluster, Shape, Started};
+use mini_raft_server::cluster::{ClusterShape, LocalCluster, Started};
 use serde_json::Value;
 use tempfile::TempDir;
 use tokio::time::{Instant, sleep};
@@ -28,7 +28,7 @@ pub(crate) const PROGRAM: &str = env!("CARGO_BIN_EXE_mini-raft");
 
 /// A cluster whose processes end when it is dropped. If its test has failed, the ends of their logs are shown.
 pub(crate) struct TestCluster {
-    pub(crate) cluster: Cluster,
+    pub(crate) cluster: LocalCluster,
     pub(crate) http: Http,
     dir: TempDir,
     by_hand: Vec<(String, Child)>,
@@ -39,9 +39,9 @@ impl TestCluster {
     pub(crate) async fn start(nodes: u16, arguments: &[&str]) -> TestCluster {
         let dir = tempfile::tempdir().expect("a directory");
         let flags = arguments.iter().map(|&argument| argument.to_owned()).collect();
-        let shape = Shape { nodes: Some(nodes), base_port: Some(0), flags };
-        let mut cluster =
-            Cluster::open_or_create(&dir.path().join("c"), &shape, Path::new(PROGRAM)).expect("a cluster");
+        let shape = ClusterShape { nodes: Some(nodes), base_port: Some(0), flags };
+        let mut cluster = LocalCluster::open_or_create(&dir.path().join("c"), &shape, Path::new(PROGRAM))
+            .expect("a cluster");
         cluster.start(PATIENCE, &mut |_| {}).await.and_then(Started::complete).expect("the nodes start");
         TestCluster { cluster, http: Http::new(), dir, by_hand: Vec::new() }
     }
@@ -121,24 +121,24 @@ impl TestCluster {
     }
 
     /// A client with a long timeout.
-    pub(crate) fn client(&self) -> Client {
-        Client::new(self.cluster.urls(), PATIENCE)
+    pub(crate) fn client(&self) -> ClusterClient {
+        ClusterClient::new(self.cluster.urls(), PATIENCE)
     }
 
     pub(crate) async fn put(&self, key: &str, value: &str) {
         let value = Bytes::copy_from_slice(value.as_bytes());
-        let written = self.client().set(key, value, &Condition::Always).await;
+        let written = self.client().set(key, value, &WriteCondition::Always).await;
         written.unwrap_or_else(|error| panic!("{key} was not written: {error}"));
     }
 
     pub(crate) async fn get(&self, key: &str) -> Option<String> {
-        let found = self.client().get(key, Consistency::Linearizable).await;
+        let found = self.client().get(key, RequestedConsistency::Linearizable).await;
         let found = found.unwrap_or_else(|error| panic!("{key} was not read: {error}"));
         found.map(|found| String::from_utf8(found.value.to_vec()).expect("UTF-8"))
     }
 
     /// Returns one node's answer to one request, whatever the answer says.
-    pub(crate) async fn ask(&self, id: &str, request: &Request) -> Result<Reply, String> {
+    pub(crate) async fn ask(&self, id: &str, request: &ApiRequest) -> Result<Reply, String> {
         self.http.ask(&self.url(id), request, ANSWER_MAX).await
     }
 
@@ -219,7 +219,7 @@ pub(crate) fn problem(reply: &Reply) -> Value {
 }
 
 /// A write to one node, without an `Idempotency-Key`.
-pub(crate) fn put_once(key: &str, value: &str) -> Request {
+pub(crate) fn put_once(key: &str, value: &str) -> ApiRequest {
     let value = Bytes::copy_from_slice(value.as_bytes());
-    Request::write_once(hyper::Method::PUT, format!("/v1/kv/{key}"), value)
+    ApiRequest::write_once(hyper::Method::PUT, format!("/v1/kv/{key}"), value)
 }

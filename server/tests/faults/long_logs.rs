@@ -5,10 +5,10 @@ use std::collections::BTreeSet;
 use std::path::Path;
 
 use mini_raft_core::raft::{Entry, HardState, Index, NodeId, Payload, Term, Write, WriteId};
-use mini_raft_server::client::Request;
+use mini_raft_server::client::ApiRequest;
 use mini_raft_server::cluster::manifest::Manifest;
-use mini_raft_server::storage::{Identity, Options, Storage};
-use mini_raft_server::store::{Condition, Op, StoreCommand};
+use mini_raft_server::storage::{DirectoryOwner, Storage, StorageOptions};
+use mini_raft_server::store::{Condition, StoreCommand, StoreOp};
 use rustix::process::{Pid, Signal, kill_process};
 use serde_json::Value;
 
@@ -21,12 +21,12 @@ const KEYS: u64 = 1_000;
 
 /// Writes the log that a node would have after [`ENTRIES`] commands of clients in term 1.
 fn write_log(dir: &Path, cluster: &str, node: NodeId, voters: &[NodeId]) {
-    let identity = Identity { cluster: cluster.to_owned(), node };
-    let (mut storage, _) = Storage::open(dir, &identity, Options::default()).expect("a directory");
+    let identity = DirectoryOwner { cluster: cluster.to_owned(), node };
+    let (mut storage, _) = Storage::open(dir, &identity, StorageOptions::default()).expect("a directory");
     storage.born(voters).expect("it is written");
     let entry = |index: u64| {
         let (key, value) = (format!("key-{}", index % KEYS), index.to_string());
-        let op = Op::Put { key: &key, value: value.as_bytes(), condition: Condition::None };
+        let op = StoreOp::Put { key: &key, value: value.as_bytes(), condition: Condition::None };
         let command = StoreCommand { at_ms: index, request: None, op }.encode();
         Entry { term: Term(1), index: Index(index), payload: Payload::Command(command.into()) }
     };
@@ -41,7 +41,7 @@ fn write_log(dir: &Path, cluster: &str, node: NodeId, voters: &[NodeId]) {
 }
 
 async fn status(test: &TestCluster, id: &str) -> Option<Value> {
-    let reply = test.ask(id, &Request::get("/v1/status".to_owned())).await.ok()?;
+    let reply = test.ask(id, &ApiRequest::get("/v1/status".to_owned())).await.ok()?;
     serde_json::from_slice(&reply.body).ok().filter(|status: &Value| status["id"] == id)
 }
 
@@ -100,7 +100,7 @@ async fn a_node_that_reads_its_directory_says_so_and_ends_when_it_is_told_to() {
     .await;
     assert_eq!((&status["loading"]["doing"], &status["ready"]), (&"reading".into(), &false.into()));
     let answer = async |path: &str| {
-        let reply = test.ask(&id, &Request::get(path.to_owned())).await.expect("an answer");
+        let reply = test.ask(&id, &ApiRequest::get(path.to_owned())).await.expect("an answer");
         (reply.status.as_u16(), String::from_utf8(reply.body.to_vec()).expect("UTF-8"))
     };
     assert_eq!(answer("/livez").await, (200, "ok\n".to_owned()));

@@ -10,11 +10,11 @@ use std::path::PathBuf;
 use std::process::{Child, Command, Stdio};
 use std::time::Duration;
 
-use mini_raft_server::chaos::judge::{Verdict, judge};
+use mini_raft_server::chaos::judge::{HistoryVerdict, judge};
 use mini_raft_server::chaos::run::{equal_in_the_end, read_back};
-use mini_raft_server::chaos::workload::{Pace, Workload};
+use mini_raft_server::chaos::workload::{Workload, WorkloadPace};
 use mini_raft_server::client::view::ClusterView;
-use mini_raft_server::client::{Client, Http, NodeStatus, PeerUrl};
+use mini_raft_server::client::{ClusterClient, Http, NodeStatus, ReportedPeer};
 use mini_raft_server::settings::secret_file;
 use tempfile::TempDir;
 
@@ -78,7 +78,7 @@ fn partitions_made_by_the_network_lose_nothing_and_the_majority_goes_on() {
 
 async fn inside() {
     let test = Network::start(5).await;
-    let mut load = Workload::start(&test.client(), "net/", 1, Pace::FAST);
+    let mut load = Workload::start(&test.client(), "net/", 1, WorkloadPace::FAST);
     let tally = load.tally.clone();
     for loss in [Loss::Halves, Loss::Mute, Loss::Deaf, Loss::Unplugged] {
         let before = test.leader().await;
@@ -103,7 +103,7 @@ async fn inside() {
         "{account:?}"
     );
     for (key, operations) in load.recorder.by_key() {
-        assert_eq!(judge(&operations), Verdict::Linearizable, "{key}");
+        assert_eq!(judge(&operations), HistoryVerdict::Linearizable, "{key}");
     }
     judged_by_others(&load.recorder);
     println!("{tally:?}");
@@ -111,7 +111,7 @@ async fn inside() {
 
 /// Nodes that each have their own network, with this process at the switch.
 struct Network {
-    nodes: Vec<PeerUrl>,
+    nodes: Vec<ReportedPeer>,
     processes: Vec<Child>,
     http: Http,
     dir: TempDir,
@@ -119,7 +119,7 @@ struct Network {
 
 impl Network {
     async fn start(count: u8) -> Network {
-        let nodes = (0..count).map(|node| PeerUrl {
+        let nodes = (0..count).map(|node| ReportedPeer {
             id: format!("node-{node}"),
             url: format!("http://{}:8000", address(node)).parse().expect("a URL"),
         });
@@ -170,9 +170,9 @@ impl Network {
         self.dir.path().join(format!("{id}.log"))
     }
 
-    fn client(&self) -> Client {
+    fn client(&self) -> ClusterClient {
         let nodes = self.nodes.iter().map(|node| node.url.clone()).collect();
-        Client::over(self.http.clone(), nodes, Duration::from_secs(60))
+        ClusterClient::over(self.http.clone(), nodes, Duration::from_secs(60))
     }
 
     /// The numbers of all nodes, beginning with the leader's.
@@ -227,7 +227,7 @@ impl Network {
 
     /// Waits until these nodes agree on a leader that is one of them, and returns its status.
     async fn leader_of(&self, numbers: &[u8]) -> NodeStatus {
-        let nodes: Vec<PeerUrl> =
+        let nodes: Vec<ReportedPeer> =
             numbers.iter().map(|number| self.nodes[usize::from(*number)].clone()).collect();
         eventually("a leader", async || {
             let view = ClusterView::of(&self.http, &nodes, ANSWER_MAX).await;

@@ -2,8 +2,8 @@
 
 use std::time::Duration;
 
-use mini_raft_server::chaos::nemesis::{Fault, Shape};
-use mini_raft_server::client::{NodeStatus, Request};
+use mini_raft_server::chaos::nemesis::{ChaosFault, PartitionShape};
+use mini_raft_server::client::{ApiRequest, NodeStatus};
 
 use super::harness::{TestCluster, eventually, problem, put_once, without};
 
@@ -21,7 +21,7 @@ async fn cluster() -> (TestCluster, NodeStatus, Vec<String>) {
 
 /// Heals the links. Checks that all nodes follow one leader, that a write succeeds, and that all nodes have the same
 /// state.
-async fn heal(test: &mut TestCluster, fault: &Fault) -> NodeStatus {
+async fn heal(test: &mut TestCluster, fault: &ChaosFault) -> NodeStatus {
     let http = test.http.clone();
     fault.undo(&mut test.cluster, &http).await.expect("links heal");
     let leader = test.leader().await;
@@ -35,7 +35,7 @@ async fn heal(test: &mut TestCluster, fault: &Fault) -> NodeStatus {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_leader_cut_off_with_a_minority_refuses_and_the_others_go_on() {
     let (mut test, leader, order) = cluster().await;
-    let fault = Fault::partition(Shape::Halves, &order, HELD);
+    let fault = ChaosFault::partition(PartitionShape::Halves, &order, HELD);
     let http = test.http.clone();
     fault.strike(&mut test.cluster, &http).await.expect("links are cut");
     let (few, many) = order.split_at(2);
@@ -50,12 +50,12 @@ async fn a_leader_cut_off_with_a_minority_refuses_and_the_others_go_on() {
         assert_eq!(problem(&refusal)["outcome"], "not_applied");
         // A follower may redirect readers to the old leader until it notices that it hears from nobody.
         eventually("a refused read: there is no majority", async || {
-            let read = test.ask(id, &Request::get("/v1/kv/any".to_owned())).await.ok()?;
+            let read = test.ask(id, &ApiRequest::get("/v1/kv/any".to_owned())).await.ok()?;
             assert!(!read.status.is_success(), "no read without a majority: {read:?}");
             read.status.is_server_error().then_some(())
         })
         .await;
-        let stale = Request::get("/v1/kv/any?consistency=stale".to_owned());
+        let stale = ApiRequest::get("/v1/kv/any?consistency=stale".to_owned());
         assert_eq!(test.ask(id, &stale).await.expect("an answer").status, 404, "stale reads go on");
     }
     let written = test.ask(&next.id, &put_once("kept", "y")).await.expect("an answer");
@@ -70,7 +70,7 @@ async fn a_leader_cut_off_with_a_minority_refuses_and_the_others_go_on() {
 async fn a_minority_that_is_cut_off_raises_no_term() {
     let (mut test, leader, mut order) = cluster().await;
     order.rotate_left(1);
-    let fault = Fault::partition(Shape::Halves, &order, HELD);
+    let fault = ChaosFault::partition(PartitionShape::Halves, &order, HELD);
     let http = test.http.clone();
     fault.strike(&mut test.cluster, &http).await.expect("links are cut");
     for id in &order[..2] {
@@ -90,18 +90,18 @@ async fn a_minority_that_is_cut_off_raises_no_term() {
 /// CheckQuorum: a leader that hears from nobody steps down, although all other nodes hear it (thesis 6.2).
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_leader_that_hears_nobody_steps_down() {
-    one_way(Shape::Deaf).await;
+    one_way(PartitionShape::Deaf).await;
 }
 
 /// The other nodes elect another leader, and the old one notices.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_leader_that_nobody_hears_is_replaced() {
-    one_way(Shape::Mute).await;
+    one_way(PartitionShape::Mute).await;
 }
 
-async fn one_way(shape: Shape) {
+async fn one_way(shape: PartitionShape) {
     let (mut test, leader, order) = cluster().await;
-    let fault = Fault::partition(shape, &order, HELD);
+    let fault = ChaosFault::partition(shape, &order, HELD);
     let http = test.http.clone();
     fault.strike(&mut test.cluster, &http).await.expect("links are cut");
     let next = test.leader_of(&order[1..]).await;
@@ -117,21 +117,21 @@ async fn one_way(shape: Shape) {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_ring_goes_on_and_keeps_its_terms() {
-    goes_on(Shape::Ring, 0).await;
+    goes_on(PartitionShape::Ring, 0).await;
 }
 
 /// The leader is the one that both sides hear.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_bridge_goes_on_and_keeps_its_terms() {
-    goes_on(Shape::Bridge, 2).await;
+    goes_on(PartitionShape::Bridge, 2).await;
 }
 
 /// The leader, at this place in the order, still hears a majority. So it stays the leader, although some nodes do not
 /// hear it any more.
-async fn goes_on(shape: Shape, place: usize) {
+async fn goes_on(shape: PartitionShape, place: usize) {
     let (mut test, leader, mut order) = cluster().await;
     order.swap(0, place);
-    let fault = Fault::partition(shape, &order, HELD);
+    let fault = ChaosFault::partition(shape, &order, HELD);
     let http = test.http.clone();
     fault.strike(&mut test.cluster, &http).await.expect("links are cut");
     for number in 0..20 {
@@ -150,7 +150,7 @@ async fn goes_on(shape: Shape, place: usize) {
 async fn slow_links_delay_and_lose_nothing() {
     let (test, _, order) = cluster().await;
     for id in &order {
-        let slow = Request::post("/v1/chaos/delay".to_owned(), &serde_json::json!({ "ms": 30 }));
+        let slow = ApiRequest::post("/v1/chaos/delay".to_owned(), &serde_json::json!({ "ms": 30 }));
         assert_eq!(test.ask(id, &slow).await.expect("an answer").status, 204);
     }
     for number in 0..10 {
@@ -166,7 +166,7 @@ async fn links_of_a_node_that_is_still_starting_are_cut_as_soon_as_it_can_be_tol
     let (mut test, leader, order) = cluster().await;
     test.cluster.kill(&leader.id).await.expect("it runs");
     test.cluster.spawn(&leader.id).expect("it starts");
-    let (fault, http) = (Fault::partition(Shape::Deaf, &order, HELD), test.http.clone());
+    let (fault, http) = (ChaosFault::partition(PartitionShape::Deaf, &order, HELD), test.http.clone());
     fault.strike(&mut test.cluster, &http).await.expect("links are cut");
     heal(&mut test, &fault).await;
 }

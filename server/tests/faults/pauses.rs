@@ -1,8 +1,8 @@
 //! Processes that are paused, and then go on as if nothing had happened.
 
 use bytes::Bytes;
-use mini_raft_server::client::Request;
-use mini_raft_server::client::kv::Condition;
+use mini_raft_server::client::ApiRequest;
+use mini_raft_server::client::kv::WriteCondition;
 use mini_raft_server::cluster::process::Signal;
 
 use super::harness::{PATIENCE, TestCluster, eventually, put_once, without};
@@ -27,13 +27,13 @@ async fn a_leader_that_was_stopped_gives_no_stale_read_and_steps_down() {
         let after = format!("after {round}");
         let mut client = test.client();
         client.prefer(&test.url(&next.id));
-        client.set("k", Bytes::from(after.clone()), &Condition::Always).await.expect("it is written");
+        client.set("k", Bytes::from(after.clone()), &WriteCondition::Always).await.expect("it is written");
         let (http, url) = (test.http.clone(), test.url(&old.id));
         let waiting: Vec<_> = (0..READS)
             .map(|_| {
                 let (http, url) = (http.clone(), url.clone());
                 tokio::spawn(async move {
-                    let request = Request::get("/v1/kv/k".to_owned());
+                    let request = ApiRequest::get("/v1/kv/k".to_owned());
                     http.ask(&url, &request, PATIENCE).await
                 })
             })
@@ -63,7 +63,7 @@ async fn a_forwarded_request_does_not_wait_for_a_leader_that_stopped_when_anothe
     let old = test.leader().await;
     let url = test.url(&without(&test.ids(), &old.id)[0]);
     test.cluster.signal(&old.id, Signal::Stop).expect("it stops");
-    let (write, read) = (put_once("k", "v"), Request::get("/v1/kv/k?forward=true".to_owned()));
+    let (write, read) = (put_once("k", "v"), ApiRequest::get("/v1/kv/k?forward=true".to_owned()));
     let (written, read) =
         tokio::join!(test.http.ask(&url, &write, PATIENCE), test.http.ask(&url, &read, PATIENCE));
     test.cluster.signal(&old.id, Signal::Continue).expect("it goes on");
@@ -74,7 +74,7 @@ async fn a_forwarded_request_does_not_wait_for_a_leader_that_stopped_when_anothe
 
 async fn reads(test: &TestCluster, id: &str) {
     for _ in 0..READS {
-        let reply = test.ask(id, &Request::get("/v1/kv/k".to_owned())).await.expect("an answer");
+        let reply = test.ask(id, &ApiRequest::get("/v1/kv/k".to_owned())).await.expect("an answer");
         assert!(reply.status.is_success(), "{reply:?}");
     }
 }

@@ -8,9 +8,9 @@ use data_encoding::BASE64URL_NOPAD;
 use hyper::Method;
 use mini_raft_core::raft::message::{Body, Message, RequestVote};
 use mini_raft_core::raft::{EntryId, Index, NodeId, Term};
-use mini_raft_server::client::{NodeStatus, Reply, Request};
+use mini_raft_server::client::{ApiRequest, NodeStatus, Reply};
 use mini_raft_server::cluster::manifest::Manifest;
-use mini_raft_server::wire::{BootId, Hello, Identity, Nonce, Sealer, Secret};
+use mini_raft_server::wire::{BootId, Hello, Nonce, PeerIdentity, Sealer, Secret};
 
 use super::harness::{TestCluster, problem};
 
@@ -30,7 +30,7 @@ async fn cluster() -> (TestCluster, NodeStatus) {
 fn claimant(test: &TestCluster, cluster: Option<&str>, secret: Option<&str>) -> Sealer {
     let real = std::fs::read_to_string(test.cluster.dir().join("secret")).expect("the secret");
     let name = Manifest::load(test.cluster.dir()).expect("a manifest").cluster;
-    let identity = Identity {
+    let identity = PeerIdentity {
         cluster: cluster.unwrap_or(&name).parse().expect("a name"),
         id: NodeId(2),
         boot: BootId(7),
@@ -58,7 +58,7 @@ fn campaign() -> Message {
 }
 
 async fn send(test: &TestCluster, endpoint: &str, frame: Bytes) -> Reply {
-    let request = Request::write_once(Method::POST, format!("/raft/v1/{endpoint}"), frame);
+    let request = ApiRequest::write_once(Method::POST, format!("/raft/v1/{endpoint}"), frame);
     test.ask("node-0", &request).await.expect("an answer")
 }
 
@@ -75,7 +75,7 @@ async fn forged_frames_and_those_of_other_clusters_change_nothing() {
     for (sealer, status) in [(&forger, 401), (&stranger, 412)] {
         assert_eq!(send(&test, "hello", sealer.hello(&hello()).frame()).await.status, status);
         assert_eq!(send(&test, "request-vote", sealer.message(&campaign()).frame()).await.status, status);
-        let stream = Request::write_once(
+        let stream = ApiRequest::write_once(
             Method::POST,
             "/raft/v1/stream".to_owned(),
             sealer.message(&campaign()).prefixed(),
@@ -85,7 +85,7 @@ async fn forged_frames_and_those_of_other_clusters_change_nothing() {
         assert_eq!(test.ask("node-0", &sealed).await.expect("an answer").status, status);
         let json = sealer.message_json(&campaign());
         let request =
-            Request::write_once(Method::POST, "/raft/v1/request-vote".to_owned(), Bytes::from(json.body))
+            ApiRequest::write_once(Method::POST, "/raft/v1/request-vote".to_owned(), Bytes::from(json.body))
                 .with("content-type", "application/json")
                 .with("raft-seal", json.seal);
         assert_eq!(test.ask("node-0", &request).await.expect("an answer").status, status);
@@ -115,7 +115,7 @@ async fn a_peer_of_another_version_is_counted_and_ends_nobody() {
     for _ in 0..2 {
         assert_eq!(send(&test, "hello", forger.hello(&hello()).frame()).await.status, 401);
     }
-    let metrics = test.ask("node-0", &Request::get("/metrics".to_owned())).await.expect("an answer");
+    let metrics = test.ask("node-0", &ApiRequest::get("/metrics".to_owned())).await.expect("an answer");
     let metrics = String::from_utf8(metrics.body.to_vec()).expect("UTF-8");
     for line in [
         r#"raft_rejected_frames_total{code="other_version"} 1"#,

@@ -5,7 +5,7 @@ use std::io::Write;
 use super::harness::{TestCluster, put_once, without};
 use super::raw::{connect, status_of};
 
-use mini_raft_server::client::Request;
+use mini_raft_server::client::ApiRequest;
 
 /// Each of these requests is refused with a 4xx status or by closing the connection, and the node goes on.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -84,9 +84,9 @@ async fn malformed_and_oversize_requests_are_refused_and_never_a_fault_of_the_se
     );
     assert!(!test.log("node-0").contains("panicked"));
     test.put("a", "v").await;
-    let post = |path: &str| Request::post(path.to_owned(), &serde_json::json!({}));
+    let post = |path: &str| ApiRequest::post(path.to_owned(), &serde_json::json!({}));
     for (status, request) in
-        [(200, Request::get("/".to_owned())), (405, post("/")), (405, post("/index.html"))]
+        [(200, ApiRequest::get("/".to_owned())), (405, post("/")), (405, post("/index.html"))]
     {
         let reply = test.ask("node-0", &request).await.expect("an answer");
         let allowed = reply.headers.get("allow").map_or("", |allowed| allowed.to_str().expect("text"));
@@ -140,12 +140,12 @@ async fn every_problem_names_the_leader_and_where_it_is() {
     let leader = test.leader().await;
     let follower = without(&test.ids(), &leader.id)[0].clone();
     for (status, request) in [
-        (404, Request::get("/v1/kv/nothing?consistency=stale".to_owned())),
-        (404, Request::get("/nowhere".to_owned())),
-        (400, Request::get("/v1/kv/a?colour=red".to_owned())),
-        (405, Request::post("/v1/status".to_owned(), &serde_json::json!({}))),
+        (404, ApiRequest::get("/v1/kv/nothing?consistency=stale".to_owned())),
+        (404, ApiRequest::get("/nowhere".to_owned())),
+        (400, ApiRequest::get("/v1/kv/a?colour=red".to_owned())),
+        (405, ApiRequest::post("/v1/status".to_owned(), &serde_json::json!({}))),
         (307, put_once("a?forward=false", "v")),
-        (400, Request::post("/v1/chaos/crash".to_owned(), &serde_json::json!({ "when": "never" }))),
+        (400, ApiRequest::post("/v1/chaos/crash".to_owned(), &serde_json::json!({ "when": "never" }))),
     ] {
         let reply = test.ask(&follower, &request).await.expect("an answer");
         assert_eq!(reply.status, status, "{reply:?}");
@@ -166,7 +166,7 @@ async fn every_problem_names_the_leader_and_where_it_is() {
 async fn chaos_is_not_there_unless_it_is_wanted() {
     let test = TestCluster::start(1, &[]).await;
     for what in ["cut", "heal", "delay", "pause", "crash"] {
-        let request = Request::post(format!("/v1/chaos/{what}"), &serde_json::json!({ "ms": 1 }));
+        let request = ApiRequest::post(format!("/v1/chaos/{what}"), &serde_json::json!({ "ms": 1 }));
         assert_eq!(test.ask("node-0", &request).await.expect("an answer").status, 404, "{what}");
     }
     test.put("a", "v").await;
@@ -179,7 +179,7 @@ async fn too_many_writes_at_once_are_told_to_come_later() {
     let test = TestCluster::start(3, &["--enable-chaos", "--max-proposals", "4"]).await;
     let leader = test.leader().await;
     // During the pause the leader does nothing, so the writes that it accepts have to wait.
-    let pause = Request::post("/v1/chaos/pause".to_owned(), &serde_json::json!({ "ms": 300 }));
+    let pause = ApiRequest::post("/v1/chaos/pause".to_owned(), &serde_json::json!({ "ms": 300 }));
     assert_eq!(test.ask(&leader.id, &pause).await.expect("an answer").status, 204);
     let writes: Vec<_> = (0..40)
         .map(|number| {

@@ -7,8 +7,8 @@ use std::sync::atomic::{AtomicBool, Ordering};
 
 use rustix::process::{Pid, Signal, kill_process};
 
-use mini_raft_server::client::feed::{Feed, FeedItem};
-use mini_raft_server::client::{Http, Request};
+use mini_raft_server::client::feed::{FeedItem, FeedSubscription};
+use mini_raft_server::client::{ApiRequest, Http};
 use mini_raft_server::cluster::process;
 
 use super::harness::{PATIENCE, TestCluster, eventually, problem, put_once, without};
@@ -75,7 +75,7 @@ async fn a_transfer_that_is_overtaken_by_the_end_of_the_leader_is_told_of_it() {
     let wanted = without(&test.ids(), &leader.id)[0].clone();
     test.cluster.signal(&wanted, process::Signal::Stop).expect("it stops");
     let (http, url) = (test.http.clone(), test.url(&leader.id));
-    let transfer = Request::post("/v1/transfer".to_owned(), &serde_json::json!({ "to": &wanted }));
+    let transfer = ApiRequest::post("/v1/transfer".to_owned(), &serde_json::json!({ "to": &wanted }));
     let asked = tokio::spawn(async move { http.ask(&url, &transfer, PATIENCE).await });
     eventually("the transfer", async || {
         let reply = test.ask(&leader.id, &put_once("k", "v")).await.ok()?;
@@ -95,7 +95,7 @@ async fn a_leader_told_to_end_ends_its_streams_and_hands_over() {
     let mut test = TestCluster::start(3, &[]).await;
     let leader = test.leader().await;
     let url = test.url(&leader.id);
-    let mut feed = Feed::open(&Http::new(), &url, None).await.expect("a feed");
+    let mut feed = FeedSubscription::open(&Http::new(), &url, None).await.expect("a feed");
     let mut watch = raw::connect(&url);
     let request = format!("GET /v1/watch HTTP/1.1\r\nHost: {}\r\n\r\n", url.authority());
     watch.write_all(request.as_bytes()).expect("it is sent");

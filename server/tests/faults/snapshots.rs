@@ -1,8 +1,8 @@
 //! Snapshots that a node takes of its own state while it serves requests.
 
 use bytes::Bytes;
-use mini_raft_server::client::Request;
-use mini_raft_server::client::kv::Condition;
+use mini_raft_server::client::ApiRequest;
+use mini_raft_server::client::kv::WriteCondition;
 use serde_json::Value;
 
 use super::disks::inject;
@@ -44,7 +44,7 @@ async fn a_snapshot_that_hangs_holds_up_no_write_and_a_kill_in_its_middle_loses_
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn snapshots_asked_for_under_load_lack_nothing_that_they_cover() {
     let mut test = TestCluster::start(1, &[]).await;
-    let take = Request::post("/v1/snapshot".to_owned(), &Value::Null);
+    let take = ApiRequest::post("/v1/snapshot".to_owned(), &Value::Null);
     let mut snapshots = 0;
     for round in 0..3 {
         let clients: Vec<_> = (0..16)
@@ -53,7 +53,7 @@ async fn snapshots_asked_for_under_load_lack_nothing_that_they_cover() {
                 tokio::spawn(async move {
                     for number in 0..40 {
                         let (key, value) = (format!("{round}-{client}-{number}"), Bytes::from("v"));
-                        test.set(&key, value, &Condition::Always).await.expect("it is written");
+                        test.set(&key, value, &WriteCondition::Always).await.expect("it is written");
                     }
                 })
             })

@@ -6,8 +6,8 @@ use std::time::Duration;
 
 use mini_raft_core::kv::{Op, Outcome};
 use mini_raft_core::sim::event::ClientError;
-use mini_raft_server::chaos::history::{Operation, Recorder};
-use mini_raft_server::chaos::{FaultKind, Plan, Report, run};
+use mini_raft_server::chaos::history::{HistoryRecorder, RecordedOperation};
+use mini_raft_server::chaos::{ChaosFaultKind, ChaosPlan, ChaosReport, run};
 use porcupine_rs::{CheckResult, Model};
 
 use super::harness::TestCluster;
@@ -24,33 +24,33 @@ fn is_torture() -> bool {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn kills_of_one_a_majority_or_all_lose_no_acknowledged_write() {
     let kills = if is_torture() { 200 } else { 30 };
-    let report = storm(&[FaultKind::Kill], Duration::ZERO, kills).await;
+    let report = storm(&[ChaosFaultKind::Kill], Duration::ZERO, kills).await;
     assert!(report.kills >= kills && report.leader_changes > 0, "{report:?}");
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn pauses_and_partitions_show_no_stale_read_and_lose_nothing() {
     let span = Duration::from_secs(if is_torture() { 1_500 } else { 15 });
-    let report = storm(&[FaultKind::Pause, FaultKind::Partition], span, 0).await;
+    let report = storm(&[ChaosFaultKind::Pause, ChaosFaultKind::Partition], span, 0).await;
     assert!(report.faults.len() > 1, "{report:?}");
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn all_kinds_of_faults_mixed_lose_nothing() {
     let span = Duration::from_secs(if is_torture() { 1_500 } else { 10 });
-    storm(&FaultKind::ALL, span, 0).await;
+    storm(&ChaosFaultKind::ALL, span, 0).await;
 }
 
 /// Runs five nodes with these faults, and returns the report, which must be good.
-async fn storm(kinds: &[FaultKind], span: Duration, kills: u64) -> Report {
+async fn storm(kinds: &[ChaosFaultKind], span: Duration, kills: u64) -> ChaosReport {
     // The nodes take snapshots all the time, so that faults strike in the middle of them, too.
     let mut test = TestCluster::start(5, &["--enable-chaos", "--snapshot-every", "300"]).await;
     let mut seed = [0; 4];
     getrandom::fill(&mut seed).expect("random bytes");
     let seed = u64::from(u32::from_le_bytes(seed));
     println!("seed {seed}");
-    let plan = Plan { kinds: kinds.to_vec(), span, kills, seed, prefix: "storm/".to_owned() };
-    let mut tell = |moment: &mini_raft_server::chaos::run::Moment<'_>| {
+    let plan = ChaosPlan { kinds: kinds.to_vec(), span, kills, seed, prefix: "storm/".to_owned() };
+    let mut tell = |moment: &mini_raft_server::chaos::run::ChaosProgress<'_>| {
         println!("{:>6} ms: {}", moment.since_start.as_millis(), moment.what);
     };
     let ran = run(&mut test.cluster, &plan, &mut tell).await.expect("the run can be judged");
@@ -89,7 +89,7 @@ impl Model for OneKey {
 }
 
 /// Checks with `porcupine-rs` what the clients did and saw, and that it is enough to show something.
-pub(crate) fn judged_by_others(recorder: &Recorder) {
+pub(crate) fn judged_by_others(recorder: &HistoryRecorder) {
     let mut answered = 0;
     for (key, operations) in recorder.by_key() {
         answered += operations.len();
@@ -100,7 +100,7 @@ pub(crate) fn judged_by_others(recorder: &Recorder) {
     assert!(answered > 500, "only {answered} operations: this shows nothing");
 }
 
-fn for_the_judge(operation: &Operation) -> Option<porcupine_rs::Operation<OneKey>> {
+fn for_the_judge(operation: &RecordedOperation) -> Option<porcupine_rs::Operation<OneKey>> {
     let (return_time, outcome) = match &operation.ends {
         Some((place, Ok(outcome))) => (*place as i64, Some(outcome.clone())),
         Some((_, Err(ClientError::Rejected))) => return None,

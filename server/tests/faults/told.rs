@@ -4,7 +4,7 @@ use std::fs::Permissions;
 use std::os::unix::fs::PermissionsExt;
 use std::time::Duration;
 
-use mini_raft_server::chaos::nemesis::{Fault, Shape};
+use mini_raft_server::chaos::nemesis::{ChaosFault, PartitionShape};
 
 use super::harness::{TestCluster, eventually, without};
 
@@ -16,7 +16,7 @@ async fn the_log_says_why_leadership_was_lost_and_who_was_silent() {
     let leader = test.leader().await.id;
     let others = without(&test.ids(), &leader);
     let order = [std::slice::from_ref(&leader), &others[..]].concat();
-    let fault = Fault::partition(Shape::Halves, &order, Duration::from_secs(3));
+    let fault = ChaosFault::partition(PartitionShape::Halves, &order, Duration::from_secs(3));
     let http = test.http.clone();
     fault.strike(&mut test.cluster, &http).await.expect("links are cut");
     let next = test.leader_of(&others).await;

@@ -4,8 +4,8 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use mini_raft_server::client::admin::MembersChange;
-use mini_raft_server::client::kv::{Condition, Consistency};
-use mini_raft_server::client::{CallFailure, Client, NodeUrl, REPEAT_SPAN};
+use mini_raft_server::client::kv::{RequestedConsistency, WriteCondition};
+use mini_raft_server::client::{CallFailure, ClusterClient, NodeUrl, REPEAT_SPAN};
 use mini_raft_server::store::REQUEST_KEPT_MS;
 use tokio::net::TcpListener;
 
@@ -17,8 +17,8 @@ async fn nobody() -> NodeUrl {
     NodeUrl::local(listener.local_addr().expect("an address").port())
 }
 
-fn client(nodes: &[&NodeUrl], timeout_ms: u64) -> Client {
-    Client::new(nodes.iter().map(|&url| url.clone()).collect(), Duration::from_millis(timeout_ms))
+fn client(nodes: &[&NodeUrl], timeout_ms: u64) -> ClusterClient {
+    ClusterClient::new(nodes.iter().map(|&url| url.clone()).collect(), Duration::from_millis(timeout_ms))
 }
 
 const LONG: u64 = 20_000;
@@ -29,7 +29,8 @@ async fn a_redirect_is_followed_to_the_leader_and_remembered() {
     let (follower, of_follower) = fake(vec![redirect(&leader)]).await;
     let mut client = client(&[&follower], LONG);
     for _ in 0..2 {
-        let found = client.get("a/b", Consistency::Linearizable).await.expect("an answer").expect("a value");
+        let found =
+            client.get("a/b", RequestedConsistency::Linearizable).await.expect("an answer").expect("a value");
         assert_eq!(found.value, "v");
         assert_eq!((found.etag.as_str(), found.served.index), ("\"7\"", Some(9)));
     }
@@ -44,13 +45,14 @@ async fn nodes_that_name_wrong_leaders_do_not_hide_the_right_one() {
     let (former, _) = fake(vec![problem(503, "no_leader", "not_applied")]).await;
     let (removed, _) = fake(vec![redirect(&former)]).await;
     let (leader, _) = fake(vec![ok("v")]).await;
-    let found = client(&[&former, &removed, &leader], LONG).get("a", Consistency::Linearizable).await;
+    let found =
+        client(&[&former, &removed, &leader], LONG).get("a", RequestedConsistency::Linearizable).await;
     assert!(found.expect("the last node leads").is_some());
 
     let (one, of_one) = fake(vec![ok("")]).await;
     let (other, _) = fake(vec![redirect(&one)]).await;
     of_one.only(redirect(&other));
-    let found = client(&[&one, &other, &leader], LONG).get("a", Consistency::Linearizable).await;
+    let found = client(&[&one, &other, &leader], LONG).get("a", RequestedConsistency::Linearizable).await;
     assert!(found.expect("the last node leads").is_some());
 }
 
@@ -63,7 +65,7 @@ async fn a_node_that_names_no_leader_still_names_the_other_nodes() {
         r#"{{"id":"node-3","role":"follower","term":3,"commit_index":9,"last_applied":9,"last_index":9,
             "peers":[{{"id":"node-0","url":"{leader}"}}]}}"#
     ));
-    let found = client(&[&removed], LONG).get("a", Consistency::Linearizable).await;
+    let found = client(&[&removed], LONG).get("a", RequestedConsistency::Linearizable).await;
     assert!(found.expect("the other node leads").is_some());
 }
 
@@ -71,7 +73,7 @@ async fn a_node_that_names_no_leader_still_names_the_other_nodes() {
 async fn a_node_that_is_gone_is_passed_over() {
     let (alive, _) = fake(vec![ok("v")]).await;
     let mut client = client(&[&nobody().await, &alive], LONG);
-    assert!(client.get("a", Consistency::Stale).await.expect("an answer").is_some());
+    assert!(client.get("a", RequestedConsistency::Stale).await.expect("an answer").is_some());
 }
 
 #[tokio::test]
@@ -79,7 +81,7 @@ async fn a_write_that_was_not_answered_is_sent_again_with_the_same_key() {
     let (stopped, of_stopped) = fake(vec![Act::Hang]).await;
     let (late, of_late) = fake(vec![problem(504, "timeout", "unknown"), ok("")]).await;
     let mut client = client(&[&stopped, &late], 2_000);
-    let written = client.set("a", Bytes::from("1"), &Condition::Always).await.expect("an answer");
+    let written = client.set("a", Bytes::from("1"), &WriteCondition::Always).await.expect("an answer");
     assert_eq!(written.expect("no condition").mod_index, Some(7));
     let keys: Vec<Option<String>> =
         of_stopped.asked().into_iter().chain(of_late.asked()).map(|asked| asked.key).collect();
@@ -92,7 +94,7 @@ async fn a_write_that_was_not_answered_is_sent_again_with_the_same_key() {
 async fn a_node_that_lives_is_waited_for() {
     let (busy, of_busy) = fake(vec![Act::Slow(4, ""), problem(503, "no_leader", "not_applied")]).await;
     let (other, of_other) = fake(vec![problem(503, "no_leader", "not_applied")]).await;
-    let written = client(&[&busy, &other], 4_000).set("a", Bytes::from("1"), &Condition::Always).await;
+    let written = client(&[&busy, &other], 4_000).set("a", Bytes::from("1"), &WriteCondition::Always).await;
     assert!(written.expect("an answer").is_some());
     assert_eq!((of_busy.asked().len(), of_other.asked().len()), (1, 0));
 }
@@ -104,7 +106,7 @@ async fn a_node_that_loads_a_long_log_is_said_to() {
     of_node.is(r#"{"id":"node-0","role":"leader","term":3,"commit_index":9,"last_applied":4,"last_index":9,
             "loading":{"doing":"applying","done":4,"total":10}}"#);
     let failure =
-        client(&[&node], 4_000).set("a", Bytes::new(), &Condition::Always).await.expect_err("it loads");
+        client(&[&node], 4_000).set("a", Bytes::new(), &WriteCondition::Always).await.expect_err("it loads");
     assert!(failure.to_string().contains("it is applying its log, 40 %"), "{failure}");
 }
 
@@ -130,7 +132,7 @@ async fn what_has_no_key_goes_to_a_node_that_lives() {
 async fn when_all_refuse_for_the_whole_time_it_is_certain_that_nothing_was_done() {
     let (node, of_node) = fake(vec![problem(503, "no_leader", "not_applied")]).await;
     let failure = client(&[&node, &nobody().await], 300)
-        .set("a", Bytes::new(), &Condition::Always)
+        .set("a", Bytes::new(), &WriteCondition::Always)
         .await
         .expect_err("there is no leader");
     assert!(matches!(failure, CallFailure::Unavailable(_)), "{failure:?}");
@@ -141,7 +143,7 @@ async fn when_all_refuse_for_the_whole_time_it_is_certain_that_nothing_was_done(
 async fn one_attempt_without_an_answer_makes_the_outcome_unknown() {
     let (node, _) = fake(vec![Act::Hang, problem(503, "no_leader", "not_applied")]).await;
     let failure = client(&[&node], 400)
-        .set("a", Bytes::new(), &Condition::Always)
+        .set("a", Bytes::new(), &WriteCondition::Always)
         .await
         .expect_err("there is no leader");
     assert!(matches!(failure, CallFailure::Unknown(_)), "{failure:?}");
@@ -153,7 +155,7 @@ async fn a_refusal_after_an_attempt_without_an_answer_leaves_the_outcome_unknown
     for (status, code) in [(400, "bad_request"), (403, "forbidden"), (404, ""), (413, "too_large")] {
         let (node, _) = fake(vec![Act::Hang, problem(status, code, "not_applied")]).await;
         let failure = client(&[&node], 2_000)
-            .set("a", Bytes::new(), &Condition::Always)
+            .set("a", Bytes::new(), &WriteCondition::Always)
             .await
             .expect_err("it is refused");
         assert!(matches!(failure, CallFailure::Unknown(_)), "{status}: {failure:?}");
@@ -166,11 +168,11 @@ async fn a_full_disk_after_an_attempt_without_an_answer_is_asked_again() {
     let full = problem(507, "disk_full", "not_applied");
     let (node, of_node) = fake(vec![Act::Hang, full.clone()]).await;
     let failure =
-        client(&[&node], 400).set("a", Bytes::new(), &Condition::Always).await.expect_err("it is full");
+        client(&[&node], 400).set("a", Bytes::new(), &WriteCondition::Always).await.expect_err("it is full");
     assert!(matches!(failure, CallFailure::Unknown(_)), "{failure:?}");
     assert!(of_node.asked().len() > 2, "it is asked for the whole time");
     let (node, _) = fake(vec![Act::Hang, full, ok("")]).await;
-    let written = client(&[&node], 2_000).set("a", Bytes::new(), &Condition::Always).await;
+    let written = client(&[&node], 2_000).set("a", Bytes::new(), &WriteCondition::Always).await;
     assert!(written.expect("there is room").is_some());
 }
 
@@ -181,9 +183,9 @@ async fn what_something_else_than_a_node_answers_is_no_result() {
     for act in [stranger(200), stranger(404), lab] {
         let (url, of_stranger) = fake(vec![act]).await;
         let mut client = client(&[&url], LONG);
-        let read = client.get("a", Consistency::Linearizable).await.map(drop);
-        let written = client.set("a", Bytes::new(), &Condition::Always).await.map(drop);
-        let deleted = client.delete("a", &Condition::Always).await.map(drop);
+        let read = client.get("a", RequestedConsistency::Linearizable).await.map(drop);
+        let written = client.set("a", Bytes::new(), &WriteCondition::Always).await.map(drop);
+        let deleted = client.delete("a", &WriteCondition::Always).await.map(drop);
         let listed = client.list("", 1, None).await.map(drop);
         for result in [read, written, deleted, listed] {
             let failure = result.expect_err("it is no node");
@@ -192,7 +194,7 @@ async fn what_something_else_than_a_node_answers_is_no_result() {
         }
         assert_eq!(of_stranger.asked().len(), 4);
         let (node, _) = fake(vec![ok("v")]).await;
-        let found = self::client(&[&url, &node], LONG).get("a", Consistency::Linearizable).await;
+        let found = self::client(&[&url, &node], LONG).get("a", RequestedConsistency::Linearizable).await;
         assert!(found.expect("the other address is right").is_some());
     }
 }
@@ -203,7 +205,7 @@ async fn a_remembered_outcome_is_certain_whatever_came_before_it() {
     for (status, code) in [(404, "not_found"), (412, "precondition_failed"), (422, "idempotency_conflict")] {
         let (node, _) = fake(vec![Act::Hang, problem(status, code, "not_applied")]).await;
         let failure = client(&[&node], 2_000)
-            .set("a", Bytes::new(), &Condition::Always)
+            .set("a", Bytes::new(), &WriteCondition::Always)
             .await
             .expect_err("it is refused");
         assert!(matches!(&failure, CallFailure::Refused(problem) if problem.code == code), "{failure:?}");
@@ -213,7 +215,8 @@ async fn a_remembered_outcome_is_certain_whatever_came_before_it() {
 #[tokio::test]
 async fn a_read_that_fails_changed_nothing() {
     let (node, _) = fake(vec![Act::Hang]).await;
-    let failure = client(&[&node], 100).get("a", Consistency::Lease).await.expect_err("nobody answers");
+    let failure =
+        client(&[&node], 100).get("a", RequestedConsistency::Lease).await.expect_err("nobody answers");
     assert!(matches!(failure, CallFailure::Unavailable(_)), "{failure:?}");
 }
 
@@ -224,7 +227,7 @@ async fn a_refusal_is_final() {
     {
         let (node, of_node) = fake(vec![problem(status, code, "not_applied")]).await;
         let failure = client(&[&node], LONG)
-            .set("a", Bytes::new(), &Condition::Always)
+            .set("a", Bytes::new(), &WriteCondition::Always)
             .await
             .expect_err("it is refused");
         assert!(matches!(&failure, CallFailure::Refused(problem) if problem.code == code), "{failure:?}");
@@ -237,22 +240,22 @@ async fn a_refusal_is_final() {
 async fn a_condition_that_is_not_true_and_a_missing_key_are_no_failures() {
     let (node, of_node) = fake(vec![problem(412, "precondition_failed", "not_applied")]).await;
     let mut client = client(&[&node], LONG);
-    let unchanged = Condition::Unchanged("\"3\"".to_owned());
+    let unchanged = WriteCondition::Unchanged("\"3\"".to_owned());
     assert_eq!(client.set("a", Bytes::new(), &unchanged).await.expect("an answer"), None);
-    assert_eq!(client.set("a", Bytes::new(), &Condition::Absent).await.expect("an answer"), None);
+    assert_eq!(client.set("a", Bytes::new(), &WriteCondition::Absent).await.expect("an answer"), None);
     let has = |place: usize, name: &str, value: &str| {
         of_node.asked()[place].headers.contains(&(name.to_owned(), value.to_owned()))
     };
     assert!(has(0, "if-match", "\"3\"") && has(1, "if-none-match", "*"));
     of_node.only(problem(404, "not_found", "not_applied"));
-    assert_eq!(client.get("a", Consistency::Stale).await.expect("an answer"), None);
-    assert_eq!(client.delete("a", &Condition::Always).await.expect("an answer"), None);
+    assert_eq!(client.get("a", RequestedConsistency::Stale).await.expect("an answer"), None);
+    assert_eq!(client.delete("a", &WriteCondition::Always).await.expect("an answer"), None);
 }
 
 #[tokio::test]
 async fn a_retry_that_meets_its_first_attempt_under_way_waits_for_it() {
     let (node, of_node) = fake(vec![problem(409, "request_under_way", "unknown"), ok("")]).await;
-    let written = client(&[&node], LONG).set("a", Bytes::new(), &Condition::Always).await;
+    let written = client(&[&node], LONG).set("a", Bytes::new(), &WriteCondition::Always).await;
     assert!(written.expect("an answer").is_some());
     assert_eq!(of_node.asked().len(), 2);
 }

@@ -4,7 +4,7 @@ use std::net::TcpListener;
 use std::process::{Command, Output, Stdio};
 use std::time::{Duration, Instant};
 
-use mini_raft_server::cluster::process::{Process, Signal};
+use mini_raft_server::cluster::process::{OsProcess, Signal};
 use serde_json::Value;
 use tempfile::TempDir;
 
@@ -48,9 +48,9 @@ impl Scene {
     }
 
     /// The node's process, as `mini-raft status` reports it.
-    fn process(&self, number: usize) -> Option<Process> {
+    fn process(&self, number: usize) -> Option<OsProcess> {
         let pid = self.status()["nodes"][number]["pid"].as_u64()?;
-        Process::of_pid(u32::try_from(pid).expect("a pid")).ok()
+        OsProcess::of_pid(u32::try_from(pid).expect("a pid")).ok()
     }
 
     /// Waits until the node has applied the first client's write. A follower learns only from the leader's next message
@@ -61,7 +61,7 @@ impl Scene {
         });
     }
 
-    fn processes(&self) -> Vec<Process> {
+    fn processes(&self) -> Vec<OsProcess> {
         (0..3).filter_map(|number| self.process(number)).collect()
     }
 }
@@ -463,7 +463,7 @@ fn a_demo_that_is_ended_leaves_nothing_behind() {
         .stderr(Stdio::piped())
         .spawn()
         .expect("the program can be run");
-    let of_nodes = || -> Vec<Process> {
+    let of_nodes = || -> Vec<OsProcess> {
         let manifest = std::fs::read_dir(temporary.path())
             .expect("the directory")
             .filter_map(|entry| std::fs::read(entry.ok()?.path().join("cluster/cluster.json")).ok())
@@ -474,7 +474,7 @@ fn a_demo_that_is_ended_leaves_nothing_behind() {
     };
     until("all nodes have been started", || of_nodes().len() == 5);
     let nodes = of_nodes();
-    let demo = Process::of_pid(child.id()).expect("it runs");
+    let demo = OsProcess::of_pid(child.id()).expect("it runs");
     assert!(demo.signal(Signal::Terminate).expect("it may be signalled"));
     let output = child.wait_with_output().expect("it ends");
     assert_eq!(code(&output), 130, "{}", stderr(&output));

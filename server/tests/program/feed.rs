@@ -2,30 +2,30 @@
 
 use std::time::Duration;
 
-use mini_raft_server::client::feed::{Feed, FeedItem};
-use mini_raft_server::client::kv::Condition;
-use mini_raft_server::client::{Client, Http, NodeUrl};
+use mini_raft_server::client::feed::{FeedItem, FeedSubscription};
+use mini_raft_server::client::kv::WriteCondition;
+use mini_raft_server::client::{ClusterClient, Http, NodeUrl};
 use mini_raft_server::cluster::process::Signal;
-use mini_raft_server::cluster::{Cluster, Shape, Started};
+use mini_raft_server::cluster::{ClusterShape, LocalCluster, Started};
 use serde_json::Value;
 
 /// Timeout, far longer than any step takes.
 const LONG: Duration = Duration::from_secs(60);
 
 struct Scene {
-    cluster: Cluster,
-    client: Client,
+    cluster: LocalCluster,
+    client: ClusterClient,
     _dir: tempfile::TempDir,
 }
 
 impl Scene {
     async fn started(nodes: u16) -> Scene {
         let dir = tempfile::tempdir().expect("a directory");
-        let shape = Shape { nodes: Some(nodes), base_port: Some(0), ..Shape::default() };
+        let shape = ClusterShape { nodes: Some(nodes), base_port: Some(0), ..ClusterShape::default() };
         let program = env!("CARGO_BIN_EXE_mini-raft").as_ref();
-        let mut cluster = Cluster::open_or_create(dir.path(), &shape, program).expect("a cluster");
+        let mut cluster = LocalCluster::open_or_create(dir.path(), &shape, program).expect("a cluster");
         cluster.start(LONG, &mut |_| {}).await.and_then(Started::complete).expect("it starts");
-        let client = Client::new(cluster.urls(), LONG);
+        let client = ClusterClient::new(cluster.urls(), LONG);
         Scene { cluster, client, _dir: dir }
     }
 
@@ -33,13 +33,13 @@ impl Scene {
         self.cluster.urls()[0].clone()
     }
 
-    async fn feed(&self, from: Option<&str>) -> Feed {
-        Feed::open(&Http::new(), &self.url(), from).await.expect("a feed")
+    async fn feed(&self, from: Option<&str>) -> FeedSubscription {
+        FeedSubscription::open(&Http::new(), &self.url(), from).await.expect("a feed")
     }
 
     async fn set(&mut self, key: &str, value: &str) {
         let value = value.to_owned().into();
-        self.client.set(key, value, &Condition::Always).await.expect("it is written");
+        self.client.set(key, value, &WriteCondition::Always).await.expect("it is written");
     }
 }
 
@@ -52,12 +52,12 @@ impl Drop for Scene {
     }
 }
 
-async fn told(feed: &mut Feed) -> FeedItem {
+async fn told(feed: &mut FeedSubscription) -> FeedItem {
     tokio::time::timeout(LONG, feed.next()).await.expect("it says something").expect("it goes on")
 }
 
 /// The next line, with the id from which a reader continues after it.
-async fn line(feed: &mut Feed) -> (String, Value) {
+async fn line(feed: &mut FeedSubscription) -> (String, Value) {
     match told(feed).await {
         FeedItem::Line { id, line } => (id, serde_json::from_str(&line).expect("JSON")),
         other => panic!("{other:?} is no line"),
@@ -65,7 +65,7 @@ async fn line(feed: &mut Feed) -> (String, Value) {
 }
 
 /// All lines up to the first that is wanted, including that one.
-async fn until(feed: &mut Feed, wanted: impl Fn(&Value) -> bool) -> Vec<(String, Value)> {
+async fn until(feed: &mut FeedSubscription, wanted: impl Fn(&Value) -> bool) -> Vec<(String, Value)> {
     let mut lines = Vec::new();
     loop {
         let next = line(feed).await;
@@ -134,7 +134,7 @@ async fn a_reader_of_a_node_that_comes_back_sees_how_it_starts_and_is_told_of_it
     scene.cluster.kill("node-0").await.expect("it is killed");
     scene.cluster.spawn("node-0").expect("it is started");
     let mut feed = loop {
-        match Feed::open(&Http::new(), &scene.url(), Some(&id)).await {
+        match FeedSubscription::open(&Http::new(), &scene.url(), Some(&id)).await {
             Ok(feed) => break feed,
             Err(_) => tokio::task::yield_now().await,
         }
@@ -155,6 +155,7 @@ async fn a_reader_of_a_node_that_comes_back_sees_how_it_starts_and_is_told_of_it
 #[tokio::test]
 async fn a_place_that_makes_no_sense_is_refused() {
     let scene = Scene::started(1).await;
-    let refused = Feed::open(&Http::new(), &scene.url(), Some("yesterday")).await.expect_err("no place");
+    let refused =
+        FeedSubscription::open(&Http::new(), &scene.url(), Some("yesterday")).await.expect_err("no place");
     assert!(format!("{refused:?}").contains("400"), "{refused:?}");
 }

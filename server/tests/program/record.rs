@@ -6,11 +6,11 @@ use std::path::Path;
 use std::process::{Child, Command, Stdio};
 use std::time::Duration;
 
-use mini_raft_server::client::kv::{Condition, Consistency};
+use mini_raft_server::client::kv::{RequestedConsistency, WriteCondition};
 use mini_raft_server::client::view::ClusterView;
-use mini_raft_server::client::{Client, Http};
+use mini_raft_server::client::{ClusterClient, Http};
 use mini_raft_server::cluster::process::Signal;
-use mini_raft_server::cluster::{Cluster, Shape, Started};
+use mini_raft_server::cluster::{ClusterShape, LocalCluster, Started};
 use mini_raft_tests::outsider;
 
 use super::script;
@@ -19,7 +19,7 @@ use super::script;
 const LONG: Duration = Duration::from_secs(60);
 
 struct Scene {
-    cluster: Cluster,
+    cluster: LocalCluster,
     recorder: Option<Child>,
     dir: tempfile::TempDir,
 }
@@ -27,15 +27,16 @@ struct Scene {
 impl Scene {
     async fn started() -> Scene {
         let dir = tempfile::tempdir().expect("a directory");
-        let shape = Shape { nodes: Some(5), base_port: Some(0), ..Shape::default() };
+        let shape = ClusterShape { nodes: Some(5), base_port: Some(0), ..ClusterShape::default() };
         let program = Path::new(env!("CARGO_BIN_EXE_mini-raft"));
-        let mut cluster = Cluster::open_or_create(&dir.path().join("c"), &shape, program).expect("a cluster");
+        let mut cluster =
+            LocalCluster::open_or_create(&dir.path().join("c"), &shape, program).expect("a cluster");
         cluster.start(LONG, &mut |_| {}).await.and_then(Started::complete).expect("it starts");
         Scene { cluster, recorder: None, dir }
     }
 
-    fn client(&self) -> Client {
-        Client::new(self.cluster.urls(), LONG)
+    fn client(&self) -> ClusterClient {
+        ClusterClient::new(self.cluster.urls(), LONG)
     }
 
     /// Starts `mini-raft record`, and waits until it reads all nodes.
@@ -61,7 +62,7 @@ impl Scene {
     /// Ends the recorder as Ctrl-C does, and returns the trace that it wrote.
     fn recorded(&mut self) -> String {
         let mut child = self.recorder.take().expect("it runs");
-        let process = mini_raft_server::cluster::process::Process::of_pid(child.id()).expect("it runs");
+        let process = mini_raft_server::cluster::process::OsProcess::of_pid(child.id()).expect("it runs");
         let pid = rustix::process::Pid::from_raw(process.pid as i32).expect("a pid");
         rustix::process::kill_process(pid, rustix::process::Signal::INT).expect("it may be told");
         assert!(child.wait().expect("it ends").success());
@@ -81,8 +82,8 @@ impl Scene {
     async fn until_it_has(&self, node: &str, key: &str) {
         let nodes = self.cluster.nodes();
         let url = nodes.iter().find(|known| known.id == node).expect("a node").url.clone();
-        let mut client = Client::new(vec![url], LONG);
-        while !matches!(client.get(key, Consistency::Stale).await, Ok(Some(_))) {
+        let mut client = ClusterClient::new(vec![url], LONG);
+        while !matches!(client.get(key, RequestedConsistency::Stale).await, Ok(Some(_))) {
             tokio::task::yield_now().await;
         }
     }
@@ -102,16 +103,16 @@ impl Drop for Scene {
     }
 }
 
-async fn write(client: &mut Client, keys: std::ops::Range<u32>) {
+async fn write(client: &mut ClusterClient, keys: std::ops::Range<u32>) {
     for number in keys {
         let (key, value) = (format!("k{}", number % 7), format!("v{number}"));
-        client.set(&key, value.into(), &Condition::Always).await.expect("it is written");
-        let condition = if number % 3 == 0 { Condition::Absent } else { Condition::Always };
+        client.set(&key, value.into(), &WriteCondition::Always).await.expect("it is written");
+        let condition = if number % 3 == 0 { WriteCondition::Absent } else { WriteCondition::Always };
         client.set(&format!("n{number}"), "x".into(), &condition).await.expect("it is written");
         if number % 5 == 0 {
-            client.delete(&key, &Condition::Always).await.expect("it is deleted");
+            client.delete(&key, &WriteCondition::Always).await.expect("it is deleted");
             // The key exists already.
-            let failed = client.set(&format!("n{number}"), "y".into(), &Condition::Absent).await;
+            let failed = client.set(&format!("n{number}"), "y".into(), &WriteCondition::Absent).await;
             assert_eq!(failed.expect("an answer"), None);
         }
     }

@@ -13,7 +13,7 @@ use mini_raft_core::scenario::{Scenario, link};
 use mini_raft_core::sim::EventKind;
 use mini_raft_core::time::Micros;
 use mini_raft_core::timeline::Timeline;
-use mini_raft_server::cluster::{Cluster, Started};
+use mini_raft_server::cluster::{LocalCluster, Started};
 use mini_raft_tests::outsider;
 use mini_raft_tests::released::{unpacked, versions};
 use serde_json::Value;
@@ -30,7 +30,7 @@ fn json(args: &[&str]) -> Value {
 }
 
 /// A cluster whose processes end with the test, also if the test fails.
-struct Running(Cluster);
+struct Running(LocalCluster);
 
 impl Drop for Running {
     fn drop(&mut self) {
@@ -63,7 +63,7 @@ async fn a_cluster_of_a_released_version_serves_every_key() {
         move_to_free_ports(&dir);
 
         let program = Path::new(env!("CARGO_BIN_EXE_mini-raft"));
-        let mut cluster = Running(Cluster::open(&dir, program).expect("a cluster"));
+        let mut cluster = Running(LocalCluster::open(&dir, program).expect("a cluster"));
         for node in cluster.0.nodes() {
             let data = cluster.0.data_of(&node.id);
             let found = json(&["inspect", data.to_str().expect("UTF-8"), "--format", "json"]);

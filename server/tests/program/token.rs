@@ -5,7 +5,7 @@ use std::os::unix::fs::PermissionsExt;
 use std::process::Output;
 use std::time::Duration;
 
-use mini_raft_server::client::{Authorities, Http, Request};
+use mini_raft_server::client::{ApiRequest, Authorities, Http};
 use mini_raft_server::cluster::token_in;
 use serde_json::Value;
 use tempfile::TempDir;
@@ -71,7 +71,7 @@ fn a_cluster_remembers_its_token_and_others_are_told_what_to_do() {
     let follower = nodes.iter().find(|node| node["role"] == "follower").expect("there are two");
     let follower = follower["url"].as_str().expect("a URL").parse().expect("a URL");
     let http = Http::with(Some(token_in(&file).expect("a token")), Authorities::none());
-    let asked = async { http.ask(&follower, &Request::get("/v1/kv/a".to_owned()), PATIENCE).await };
+    let asked = async { http.ask(&follower, &ApiRequest::get("/v1/kv/a".to_owned()), PATIENCE).await };
     let reply = Runtime::new().expect("a runtime").block_on(asked).expect("an answer");
     assert_eq!(reply.status, 200, "most clients do not send a token on to where they are redirected");
 

@@ -10,19 +10,19 @@ use mini_raft_core::replay::Reader;
 use mini_raft_core::run::Run;
 use mini_raft_core::sim::Status;
 use mini_raft_core::time::Micros;
-use mini_raft_server::client::feed::{Feed, FeedItem};
-use mini_raft_server::client::kv::Condition;
+use mini_raft_server::client::feed::{FeedItem, FeedSubscription};
+use mini_raft_server::client::kv::WriteCondition;
 use mini_raft_server::client::view::ClusterView;
-use mini_raft_server::client::{Http, NodeUrl, Reply, Request};
+use mini_raft_server::client::{ApiRequest, Http, NodeUrl, Reply};
 use mini_raft_server::cluster::process::Signal;
-use mini_raft_server::cluster::{Cluster, Shape, Started};
+use mini_raft_server::cluster::{ClusterShape, LocalCluster, Started};
 use serde_json::{Value, json};
 
 /// Timeout, far longer than any step takes.
 const LONG: Duration = Duration::from_secs(60);
 
 struct Scene {
-    cluster: Cluster,
+    cluster: LocalCluster,
     _dir: tempfile::TempDir,
 }
 
@@ -30,9 +30,9 @@ impl Scene {
     async fn started(flags: &[&str]) -> Scene {
         let dir = tempfile::tempdir().expect("a directory");
         let flags = flags.iter().map(|flag| (*flag).to_owned()).collect();
-        let shape = Shape { nodes: Some(3), base_port: Some(0), flags };
+        let shape = ClusterShape { nodes: Some(3), base_port: Some(0), flags };
         let program = env!("CARGO_BIN_EXE_mini-raft").as_ref();
-        let mut cluster = Cluster::open_or_create(dir.path(), &shape, program).expect("a cluster");
+        let mut cluster = LocalCluster::open_or_create(dir.path(), &shape, program).expect("a cluster");
         cluster.start(LONG, &mut |_| {}).await.and_then(Started::complete).expect("it starts");
         Scene { cluster, _dir: dir }
     }
@@ -57,10 +57,10 @@ impl Scene {
 
     async fn set(&self, key: &str, value: &str) {
         let mut client = self.cluster.client(LONG).expect("a client");
-        client.set(key, value.to_owned().into(), &Condition::Always).await.expect("it is written");
+        client.set(key, value.to_owned().into(), &WriteCondition::Always).await.expect("it is written");
     }
 
-    async fn ask(&self, node: usize, request: Request) -> Reply {
+    async fn ask(&self, node: usize, request: ApiRequest) -> Reply {
         Http::new().ask(&self.url(node), &request, LONG).await.expect("an answer")
     }
 }
@@ -76,14 +76,14 @@ impl Drop for Scene {
 
 /// A reader of the cluster's feed, and what it has read.
 struct Watcher {
-    feed: Feed,
+    feed: FeedSubscription,
     last_id: String,
     reader: Reader,
 }
 
 impl Watcher {
     async fn of(http: &Http, node: &NodeUrl) -> Watcher {
-        let feed = Feed::open_cluster(http, node, None).await.expect("a feed");
+        let feed = FeedSubscription::open_cluster(http, node, None).await.expect("a feed");
         Watcher { feed, last_id: String::new(), reader: Reader::new() }
     }
 
@@ -132,8 +132,9 @@ async fn whoever_watches_by_way_of_one_node_sees_all_of_them_and_goes_on_after_a
     let seen = watcher.reader.record().next();
     scene.cluster.kill(&nodes[leader].id).await.expect("it is killed");
     scene.set("c", "3").await;
-    watcher.feed =
-        Feed::open_cluster(&Http::new(), &scene.url(by), Some(&watcher.last_id)).await.expect("a feed");
+    watcher.feed = FeedSubscription::open_cluster(&Http::new(), &scene.url(by), Some(&watcher.last_id))
+        .await
+        .expect("a feed");
     let run = watcher.until(|run| all_hold(run, "c", "3", 2)).await;
     let is_up = |node: usize| run.world().machines()[node].status() == Status::Running;
     assert_eq!((is_up(leader), is_up(by), is_up(other)), (false, true, true));
@@ -155,7 +156,7 @@ async fn a_cluster_that_asks_for_a_token_is_seen_whole_by_way_of_one_node() {
     let token = dir.path().join("token");
     std::fs::write(&token, "a-token-of-32-characters-or-more").expect("it is written");
     let scene = Scene::started(&["--client-token-file", token.to_str().expect("UTF-8")]).await;
-    let refused = Feed::open_cluster(&Http::new(), &scene.url(0), None).await;
+    let refused = FeedSubscription::open_cluster(&Http::new(), &scene.url(0), None).await;
     assert!(refused.is_err(), "it is seen without the token");
     let mut watcher = Watcher::of(&scene.http(), &scene.url(0)).await;
     scene.set("a", "1").await;
@@ -168,36 +169,40 @@ async fn a_node_asks_another_one_only_what_its_page_may_ask() {
     let leader = scene.leader().await;
     let by = (leader + 1) % 3;
     let relayed = |path: &str| format!("/v1/cluster/node-{leader}/{path}");
-    let write = Request::write(Method::PUT, relayed("kv/a%2Fb"), "1".into());
+    let write = ApiRequest::write(Method::PUT, relayed("kv/a%2Fb"), "1".into());
     let reply = scene.ask(by, write).await;
     assert_eq!(reply.status, StatusCode::CREATED);
     assert_eq!(reply.headers["served-by"], format!("node-{leader}"));
-    let read = scene.ask(by, Request::get(relayed("kv/a%2Fb?consistency=stale"))).await;
+    let read = scene.ask(by, ApiRequest::get(relayed("kv/a%2Fb?consistency=stale"))).await;
     assert_eq!(&read.body[..], b"1");
     let status: Value =
-        serde_json::from_slice(&scene.ask(by, Request::get(relayed("status"))).await.body).expect("JSON");
+        serde_json::from_slice(&scene.ask(by, ApiRequest::get(relayed("status"))).await.body).expect("JSON");
     assert_eq!(status["id"], format!("node-{leader}"));
 
     for path in ["watch", "openapi.json", "cluster/node-0/status", "../livez", "statuses", "chaos"] {
-        assert_eq!(scene.ask(by, Request::get(relayed(path))).await.status, StatusCode::NOT_FOUND, "{path}");
+        assert_eq!(
+            scene.ask(by, ApiRequest::get(relayed(path))).await.status,
+            StatusCode::NOT_FOUND,
+            "{path}"
+        );
     }
     for stranger in ["node-7", "127.0.0.1:80", "node-00"] {
-        let reply = scene.ask(by, Request::get(format!("/v1/cluster/{stranger}/status"))).await;
+        let reply = scene.ask(by, ApiRequest::get(format!("/v1/cluster/{stranger}/status"))).await;
         assert_eq!(reply.status, StatusCode::NOT_FOUND, "{stranger}");
     }
-    let from_elsewhere = Request::get(relayed("status")).with("origin", "http://evil.example");
+    let from_elsewhere = ApiRequest::get(relayed("status")).with("origin", "http://evil.example");
     assert_eq!(scene.ask(by, from_elsewhere).await.status, StatusCode::FORBIDDEN);
 
-    let heal = Request::post(relayed("chaos/heal"), &json!({}));
+    let heal = ApiRequest::post(relayed("chaos/heal"), &json!({}));
     assert_eq!(scene.ask(by, heal).await.status, StatusCode::NO_CONTENT);
 }
 
 #[tokio::test]
 async fn without_chaos_nobody_is_harmed_by_way_of_another() {
     let scene = Scene::started(&[]).await;
-    let reply = scene.ask(0, Request::post("/v1/cluster/node-1/chaos/heal".to_owned(), &json!({}))).await;
+    let reply = scene.ask(0, ApiRequest::post("/v1/cluster/node-1/chaos/heal".to_owned(), &json!({}))).await;
     assert_eq!(reply.status, StatusCode::NOT_FOUND);
-    let page = scene.ask(0, Request::get("/".to_owned())).await;
+    let page = scene.ask(0, ApiRequest::get("/".to_owned())).await;
     assert_eq!(page.headers["served-by"], "node-0");
     assert!(!page.headers.contains_key("raft-chaos"));
 }

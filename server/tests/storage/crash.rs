@@ -3,7 +3,7 @@
 use std::io::ErrorKind;
 
 use super::work::{Model, Step, apply, command, life, open};
-use mini_raft_server::simulation::disk::{Disk, Failure, Loss};
+use mini_raft_server::simulation::disk::{Failure, Loss, MemoryDisk};
 
 /// Seeds of lives: random sequences of steps (`work.rs`). Together they contain every kind of step, also at the ends of
 /// segments.
@@ -11,7 +11,7 @@ const LIVES: std::ops::Range<u64> = 0..6;
 const STEPS: usize = 40;
 
 /// Applies the steps until the disk fails. Returns the state that was acknowledged, and the step that was under way.
-fn live(disk: &Disk, life: &[Step]) -> (Model, Option<Step>) {
+fn live(disk: &MemoryDisk, life: &[Step]) -> (Model, Option<Step>) {
     let mut model = Model::default();
     let Ok((mut storage, _)) = open(disk) else { return (model, None) };
     for step in life {
@@ -41,7 +41,7 @@ fn losses(seed: u64) -> Vec<Loss> {
 }
 
 /// Opens the disk and checks its state, writes one more entry, then opens the disk and checks its state again.
-fn comes_back(disk: &Disk, allowed: &[Model], circumstance: &str) {
+fn comes_back(disk: &MemoryDisk, allowed: &[Model], circumstance: &str) {
     let (mut storage, recovered) = open(disk).unwrap_or_else(|refusal| panic!("{circumstance}: {refusal}"));
     let found = Model::of(&storage, &recovered);
     let Some(expected) = allowed.iter().find(|model| **model == found) else {
@@ -67,10 +67,10 @@ fn every_crash_point_leaves_what_was_acknowledged() {
     let mut crashes = 0;
     for seed in LIVES {
         let life = life(seed, STEPS);
-        let whole = Disk::new();
+        let whole = MemoryDisk::new();
         live(&whole, &life);
         for operation in 0..whole.operations() {
-            let disk = Disk::new();
+            let disk = MemoryDisk::new();
             disk.fail_at(operation, Failure::Death);
             let (model, under_way) = live(&disk, &life);
             let allowed = allowed(&model, under_way.as_ref());
@@ -91,10 +91,10 @@ fn every_crash_point_leaves_what_was_acknowledged() {
 fn what_was_read_after_a_kill_is_durable() {
     for seed in LIVES {
         let life = life(seed, STEPS);
-        let whole = Disk::new();
+        let whole = MemoryDisk::new();
         live(&whole, &life);
         for operation in 0..whole.operations() {
-            let disk = Disk::new();
+            let disk = MemoryDisk::new();
             disk.fail_at(operation, Failure::Death);
             let (model, under_way) = live(&disk, &life);
             let circumstance = format!("life {seed}, operation {operation} ({})", whole.done(operation));
@@ -116,10 +116,10 @@ fn what_was_read_after_a_failed_sync_is_durable() {
     let mut failed = 0;
     for seed in LIVES {
         let life = life(seed, STEPS);
-        let whole = Disk::new();
+        let whole = MemoryDisk::new();
         live(&whole, &life);
         for operation in (0..whole.operations()).filter(|at| whole.done(*at).starts_with("sync")) {
-            let disk = Disk::new();
+            let disk = MemoryDisk::new();
             disk.fail_at(operation, Failure::Error(ErrorKind::Other));
             let (model, under_way) = live(&disk, &life);
             let circumstance = format!("life {seed}, operation {operation} ({})", whole.done(operation));
@@ -142,10 +142,10 @@ fn a_start_that_is_interrupted_loses_nothing_that_was_acknowledged() {
     let mut crashes = 0;
     for seed in LIVES {
         let life = life(seed, STEPS);
-        let whole = Disk::new();
+        let whole = MemoryDisk::new();
         live(&whole, &life);
         for operation in (0..whole.operations()).step_by(5) {
-            let disk = Disk::new();
+            let disk = MemoryDisk::new();
             disk.fail_at(operation, Failure::Death);
             let (model, under_way) = live(&disk, &life);
             let allowed = allowed(&model, under_way.as_ref());

@@ -1,10 +1,10 @@
 //! Changed bytes, and files that were cut or removed.
 
 use mini_raft_core::raft::{Entry, Index, Persistent};
-use mini_raft_server::storage::{ProblemKind, Refusal};
+use mini_raft_server::storage::{ProblemKind, UnusableDirectory};
 
 use super::work::{Model, Step, apply, life, open};
-use mini_raft_server::simulation::disk::Disk;
+use mini_raft_server::simulation::disk::MemoryDisk;
 
 /// How the process ends after the last step.
 #[derive(Clone, Copy)]
@@ -18,8 +18,8 @@ enum End {
 }
 
 /// Returns a disk after a life, the state that it must hold, and all entries that were ever written to it.
-fn lived(seed: u64, steps: usize, end: End) -> (Disk, Model, Vec<Entry>) {
-    let disk = Disk::new();
+fn lived(seed: u64, steps: usize, end: End) -> (MemoryDisk, Model, Vec<Entry>) {
+    let disk = MemoryDisk::new();
     let (mut storage, _) = open(&disk).expect("the disk is new");
     let mut model = Model::default();
     let mut history = Vec::new();
@@ -54,7 +54,12 @@ fn is_same(found: &Persistent, expected: &Persistent, history: &[Entry]) -> bool
 }
 
 /// Opens a damaged disk. Returns the refusal, or makes sure that a disk which opens has lost nothing.
-fn judge(disk: &Disk, model: &Model, history: &[Entry], circumstance: &str) -> Option<Refusal> {
+fn judge(
+    disk: &MemoryDisk,
+    model: &Model,
+    history: &[Entry],
+    circumstance: &str,
+) -> Option<UnusableDirectory> {
     match open(disk) {
         Err(refusal) => {
             let text = refusal.to_string();
@@ -78,7 +83,7 @@ fn judge(disk: &Disk, model: &Model, history: &[Entry], circumstance: &str) -> O
 }
 
 /// Whether a node must not start without this file: `state.json`, or a segment that is still needed.
-fn is_needed(disk: &Disk, path: &str) -> bool {
+fn is_needed(disk: &MemoryDisk, path: &str) -> bool {
     let state: serde_json::Value = serde_json::from_slice(&disk.bytes("state.json")).expect("JSON");
     let first = state["first_segment"].as_u64().expect("a number");
     path == "state.json" || path.ends_with(".log") && path >= &*format!("log/{first:016}.log")
@@ -135,7 +140,7 @@ fn a_log_that_lost_its_last_records_is_refused() {
     }
 }
 
-fn zeros_at_the_end_are_seen(disk: &Disk, model: &Model, history: &[Entry]) {
+fn zeros_at_the_end_are_seen(disk: &MemoryDisk, model: &Model, history: &[Entry]) {
     let last = disk.paths().into_iter().rfind(|path| path.ends_with(".log")).expect("there is a log");
     let end = disk.bytes(&last).iter().rposition(|byte| *byte != 0).expect("it is not empty") + 1;
     for from in (512..end).step_by(32) {

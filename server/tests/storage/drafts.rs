@@ -5,7 +5,7 @@ use std::sync::Arc;
 use mini_raft_core::raft::{EntryId, Snapshot, Write};
 
 use super::work::{command, no_write, open};
-use mini_raft_server::simulation::disk::{Disk, Loss};
+use mini_raft_server::simulation::disk::{Loss, MemoryDisk};
 
 fn snapshot(index: u64, data: &[u8]) -> Arc<Snapshot> {
     let last_included = EntryId::new(7, index);
@@ -18,7 +18,7 @@ fn with(snapshot: &Arc<Snapshot>) -> Write {
 
 /// What a start finds after a power failure: the data of the snapshot, the indexes of the entries after it, and the
 /// notes.
-fn found(disk: &Disk, loss: Loss) -> (Option<Vec<u8>>, Vec<u64>, Vec<String>) {
+fn found(disk: &MemoryDisk, loss: Loss) -> (Option<Vec<u8>>, Vec<u64>, Vec<String>) {
     let (_, recovered) = open(&disk.after_power_failure(loss)).expect("it opens");
     let data = recovered.persistent.snapshot.map(|snapshot| snapshot.data.to_vec());
     let entries = recovered.persistent.entries.iter().map(|entry| entry.index.0).collect();
@@ -29,7 +29,7 @@ fn found(disk: &Disk, loss: Loss) -> (Option<Vec<u8>>, Vec<u64>, Vec<String>) {
 /// not create the file.
 #[test]
 fn the_log_goes_on_beside_a_snapshot_which_counts_from_its_write() {
-    let disk = Disk::new();
+    let disk = MemoryDisk::new();
     let (mut storage, _) = open(&disk).expect("the disk is new");
     storage.write(&[command(7, 1, b"one")]).expect("it is written");
     let pen = storage.drafter().take_pen().expect("nobody has it");
@@ -53,7 +53,7 @@ fn the_log_goes_on_beside_a_snapshot_which_counts_from_its_write() {
 /// If a snapshot from the leader comes in the same group of writes, it is the one that counts.
 #[test]
 fn a_draft_that_was_overtaken_does_not_count_and_is_not_in_the_way() {
-    let disk = Disk::new();
+    let disk = MemoryDisk::new();
     let (mut storage, _) = open(&disk).expect("the disk is new");
     storage.write(&[command(7, 1, b"one")]).expect("it is written");
     let (own, of_the_leader) = (snapshot(1, b"own"), snapshot(9, b"of the leader"));

@@ -6,13 +6,13 @@ use mini_raft_core::raft::Write;
 use mini_raft_server::storage::WriteError;
 
 use super::work::{Model, Step, apply, life, no_write, open};
-use mini_raft_server::simulation::disk::{Disk, Failure, Loss};
+use mini_raft_server::simulation::disk::{Failure, Loss, MemoryDisk};
 
 const STEPS: usize = 60;
 
 /// Applies the steps on a disk where one operation fails. Returns the acknowledged state, and the first error with its
 /// step.
-fn live(disk: &Disk, life: &[Step]) -> (Model, Option<(usize, WriteError)>) {
+fn live(disk: &MemoryDisk, life: &[Step]) -> (Model, Option<(usize, WriteError)>) {
     let (mut storage, _) = open(disk).expect("the disk is new");
     let mut model = Model::default();
     for (place, step) in life.iter().enumerate() {
@@ -32,9 +32,9 @@ fn live(disk: &Disk, life: &[Step]) -> (Model, Option<(usize, WriteError)>) {
 
 /// The numbers of the disk operations in a life, without those that make the directory.
 fn operations(life: &[Step]) -> std::ops::Range<usize> {
-    let made = Disk::new();
+    let made = MemoryDisk::new();
     open(&made).expect("the disk is new");
-    let whole = Disk::new();
+    let whole = MemoryDisk::new();
     live(&whole, life);
     made.operations()..whole.operations()
 }
@@ -45,7 +45,7 @@ fn after_a_failed_operation_nothing_is_done_any_more() {
     let life = life(11, STEPS);
     let mut failed = 0;
     for operation in operations(&life) {
-        let disk = Disk::new();
+        let disk = MemoryDisk::new();
         disk.fail_at(operation, Failure::Error(ErrorKind::Other));
         // Operations that only clean up may fail without harm.
         let Some((place, error)) = live(&disk, &life).1 else { continue };
@@ -62,7 +62,7 @@ fn a_full_disk_refuses_and_goes_on_when_there_is_room() {
     let life = life(12, STEPS);
     let mut refused = 0;
     for operation in operations(&life) {
-        let disk = Disk::new();
+        let disk = MemoryDisk::new();
         disk.fail_at(operation, Failure::Full);
         let (mut storage, _) = open(&disk).expect("the disk is new");
         let mut model = Model::default();
@@ -101,7 +101,7 @@ fn a_reservation_that_does_not_hold_refuses_the_write_or_ends_the_process() {
     let (mut refused, mut ended) = (0, 0);
     for failure in [Failure::Full, Failure::HalfThenFull] {
         for operation in operations(&life) {
-            let disk = Disk::that_writes_elsewhere();
+            let disk = MemoryDisk::that_writes_elsewhere();
             disk.fail_at(operation, failure);
             let (mut storage, _) = open(&disk).expect("the disk is new");
             let mut model = Model::default();
@@ -157,7 +157,7 @@ fn short_and_interrupted_writes_are_completed() {
     let life = life(13, STEPS);
     for failure in [Failure::Short, Failure::Error(ErrorKind::Interrupted)] {
         for operation in operations(&life) {
-            let disk = Disk::new();
+            let disk = MemoryDisk::new();
             disk.fail_at(operation, failure);
             let (model, error) = live(&disk, &life);
             if !disk.done(operation).starts_with("write") {

@@ -3,16 +3,18 @@
 use std::fs;
 use std::sync::Arc;
 
-use mini_raft_server::storage::{Fault, Faults, InjectedError, Operation, Options, Storage, WriteError};
+use mini_raft_server::storage::{
+    DiskFault, Faults, FileOperation, InjectedError, Storage, StorageOptions, WriteError,
+};
 
 use super::work::{command, identity};
 
-fn fault(operation: Operation, file: &str, error: InjectedError) -> Fault {
-    Fault { operation, file: file.to_owned(), skip: 0, times: None, delay_ms: 0, error: Some(error) }
+fn fault(operation: FileOperation, file: &str, error: InjectedError) -> DiskFault {
+    DiskFault { operation, file: file.to_owned(), skip: 0, times: None, delay_ms: 0, error: Some(error) }
 }
 
-fn with(faults: &Arc<Faults>) -> Options {
-    Options { faults: Some(faults.clone()), ..Options::default() }
+fn with(faults: &Arc<Faults>) -> StorageOptions {
+    StorageOptions { faults: Some(faults.clone()), ..StorageOptions::default() }
 }
 
 /// Fault 7: a failed sync is reported, and the real files still hold everything that was acknowledged.
@@ -22,7 +24,7 @@ fn a_failed_sync_of_a_real_file_is_told() {
     let faults = Arc::new(Faults::default());
     let (mut storage, _) = Storage::open(dir.path(), &identity(), with(&faults)).expect("a new directory");
     storage.write(&[command(1, 1, b"a")]).expect("the disk is whole");
-    faults.set(vec![fault(Operation::Sync, "log/", InjectedError::Io)]);
+    faults.set(vec![fault(FileOperation::Sync, "log/", InjectedError::Io)]);
     let error = storage.write(&[command(1, 2, b"b")]).expect_err("the sync fails");
     assert!(matches!(error, WriteError::Failed { operation: "syncing", .. }), "{error}");
     faults.set(Vec::new());
@@ -38,12 +40,12 @@ fn a_failed_sync_of_a_real_file_is_told() {
 fn a_full_disk_is_told_apart_and_short_writes_are_completed() {
     let dir = tempfile::tempdir().expect("a directory");
     let faults = Arc::new(Faults::new(vec![
-        Fault { times: Some(1), ..fault(Operation::Write, "log/", InjectedError::Short) },
-        Fault { times: Some(1), ..fault(Operation::Write, "log/", InjectedError::Interrupted) },
+        DiskFault { times: Some(1), ..fault(FileOperation::Write, "log/", InjectedError::Short) },
+        DiskFault { times: Some(1), ..fault(FileOperation::Write, "log/", InjectedError::Interrupted) },
     ]));
     let (mut storage, _) = Storage::open(dir.path(), &identity(), with(&faults)).expect("a new directory");
     storage.write(&[command(1, 1, b"a")]).expect("the writes are completed");
-    faults.set(vec![fault(Operation::Create, "state.json", InjectedError::Full)]);
+    faults.set(vec![fault(FileOperation::Create, "state.json", InjectedError::Full)]);
     assert!(matches!(storage.born(&[]), Err(WriteError::Full { .. })));
     faults.set(Vec::new());
     storage.born(&[]).expect("there is room again");

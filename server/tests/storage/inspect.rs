@@ -4,8 +4,8 @@ use std::fs;
 use std::path::Path;
 use std::process::{Command, Output};
 
-use mini_raft_server::storage::{Options, Storage};
-use mini_raft_server::store::{self, Condition, Op};
+use mini_raft_server::storage::{Storage, StorageOptions};
+use mini_raft_server::store::{self, Condition, StoreOp};
 use serde_json::Value;
 
 use super::work::{Step, apply, command, identity, life};
@@ -43,7 +43,8 @@ fn content(dir: &Path) -> Vec<(String, Vec<u8>)> {
 fn inspect_shows_a_directory_in_use_and_changes_nothing() {
     let dir = tempfile::tempdir().expect("a directory");
     let dir = dir.path();
-    let (mut storage, _) = Storage::open(dir, &identity(), Options::default()).expect("a new directory");
+    let (mut storage, _) =
+        Storage::open(dir, &identity(), StorageOptions::default()).expect("a new directory");
     let mut model = super::work::Model::default();
     for step in life(32, 60) {
         apply(&mut storage, &step).expect("it is written");
@@ -76,11 +77,11 @@ fn inspect_shows_a_directory_in_use_and_changes_nothing() {
 fn inspect_shows_what_clients_have_written() {
     let dir = tempfile::tempdir().expect("a directory");
     let (mut storage, _) =
-        Storage::open(dir.path(), &identity(), Options::default()).expect("a new directory");
+        Storage::open(dir.path(), &identity(), StorageOptions::default()).expect("a new directory");
     let ops = [
-        Op::Put { key: "color", value: b"green", condition: Condition::None },
-        Op::Put { key: "raw", value: &[0xff], condition: Condition::IfMatch(vec![3, 7]) },
-        Op::Delete { key: "color", condition: Condition::IfMatchAny },
+        StoreOp::Put { key: "color", value: b"green", condition: Condition::None },
+        StoreOp::Put { key: "raw", value: &[0xff], condition: Condition::IfMatch(vec![3, 7]) },
+        StoreOp::Delete { key: "color", condition: Condition::IfMatchAny },
     ];
     for (index, op) in (1..).zip(ops) {
         let bytes = store::StoreCommand { at_ms: 0, request: None, op }.encode();
@@ -108,7 +109,7 @@ fn inspect_shows_what_clients_have_written() {
 fn inspect_lists_all_that_is_wrong() {
     let dir = tempfile::tempdir().expect("a directory");
     let dir = dir.path();
-    let options = Options { segment_bytes: 4096, ..Options::default() };
+    let options = StorageOptions { segment_bytes: 4096, ..StorageOptions::default() };
     let (mut storage, _) = Storage::open(dir, &identity(), options).expect("a new directory");
     for index in 1..=12 {
         apply(&mut storage, &Step::Write(vec![command(1, index, &[7; 1000])])).expect("it is written");

@@ -3,16 +3,16 @@
 use std::sync::Arc;
 
 use mini_raft_core::raft::{Configuration, EntryId, HardState, Index, NodeId, Snapshot, Term, Write};
-use mini_raft_server::storage::{ProblemKind, Promise, Refusal, Storage};
+use mini_raft_server::storage::{ProblemKind, Promise, Storage, UnusableDirectory};
 
 use super::work::{command, no_write, open};
-use mini_raft_server::simulation::disk::{Disk, Loss};
+use mini_raft_server::simulation::disk::{Loss, MemoryDisk};
 
 const LOG: &str = "log/0000000000000001.log";
 
 /// A disk with term 7, a vote for node-2 and the entries 1 to 6, killed or closed.
-fn with_six_entries(closed: bool) -> Disk {
-    let disk = Disk::new();
+fn with_six_entries(closed: bool) -> MemoryDisk {
+    let disk = MemoryDisk::new();
     let (mut storage, _) = open(&disk).expect("the disk is new");
     let hard_state = HardState { current_term: Term(7), voted_for: Some(NodeId(2)), forgetful: None };
     storage.write(&[Write { hard_state: Some(hard_state), ..no_write() }]).expect("it is written");
@@ -35,17 +35,17 @@ fn snapshot(term: u64, index: u64) -> Write {
     Write { snapshot: Some(Arc::new(snapshot)), ..no_write() }
 }
 
-fn refused(disk: &Disk) -> Refusal {
+fn refused(disk: &MemoryDisk) -> UnusableDirectory {
     open(disk).expect_err("it must be refused")
 }
 
 /// The offset of this text in the log.
-fn place_of(disk: &Disk, text: &str) -> usize {
+fn place_of(disk: &MemoryDisk, text: &str) -> usize {
     let bytes = disk.bytes(LOG);
     bytes.windows(text.len()).position(|window| window == text.as_bytes()).expect("it is in the log")
 }
 
-fn indexes(disk: &Disk) -> (Option<u64>, Vec<u64>, Vec<String>) {
+fn indexes(disk: &MemoryDisk) -> (Option<u64>, Vec<u64>, Vec<String>) {
     let (_, recovered) = open(disk).expect("it opens");
     let snapshot = recovered.persistent.snapshot.map(|snapshot| snapshot.last_included.index.0);
     let entries = recovered.persistent.entries.iter().map(|entry| entry.index.0);
@@ -242,7 +242,7 @@ fn a_newer_format_is_refused() {
     assert_newer(&disk, LOG);
 }
 
-fn assert_newer(disk: &Disk, name: &str) {
+fn assert_newer(disk: &MemoryDisk, name: &str) {
     let refusal = refused(disk);
     assert!(refusal.problems.iter().any(|problem| problem.kind == ProblemKind::Newer), "{refusal}");
     let text = refusal.to_string();
@@ -261,7 +261,7 @@ fn a_segment_of_another_disk_is_refused() {
 /// Fault 20: a disk is fresh until something is written to its log. The storage remembers that the node was born.
 #[test]
 fn an_empty_disk_is_fresh_and_a_birth_is_remembered() {
-    let disk = Disk::new();
+    let disk = MemoryDisk::new();
     let life = |work: fn(&mut Storage)| {
         let (mut storage, recovered) = open(&disk).expect("it opens");
         work(&mut storage);
@@ -305,7 +305,7 @@ fn what_peers_promised_is_on_the_disk_with_the_next_note() {
 /// snapshot stays.
 #[test]
 fn a_busy_node_keeps_no_log_for_ever() {
-    let disk = Disk::new();
+    let disk = MemoryDisk::new();
     let (mut storage, _) = open(&disk).expect("the disk is new");
     let mut segments_max = 0;
     for index in 1..=2_000 {

@@ -4,17 +4,17 @@ use std::fs;
 use std::path::Path;
 
 use mini_raft_core::raft::{NodeId, Persistent};
-use mini_raft_server::storage::{Identity, Options, ProblemKind, Refusal, Storage};
+use mini_raft_server::storage::{DirectoryOwner, ProblemKind, Storage, StorageOptions, UnusableDirectory};
 
 use super::work::{command, identity, options};
 
-fn refusal(dir: &Path, identity: &Identity) -> Refusal {
+fn refusal(dir: &Path, identity: &DirectoryOwner) -> UnusableDirectory {
     Storage::open(dir, identity, options()).expect_err("the directory must be refused")
 }
 
 fn with_a_log(dir: &Path) -> Persistent {
     let (mut storage, recovered) =
-        Storage::open(dir, &identity(), Options::default()).expect("a new directory");
+        Storage::open(dir, &identity(), StorageOptions::default()).expect("a new directory");
     assert!(recovered.fresh && !recovered.born, "{recovered:?}");
     let mut persistent = recovered.persistent;
     for index in 1..=3 {
@@ -33,12 +33,13 @@ fn a_real_directory_is_made_and_read_back() {
     let dir = tempfile::tempdir().expect("a directory");
     let dir = dir.path().join("new/node-3");
     let persistent = with_a_log(&dir);
-    let (mut storage, recovered) = Storage::open(&dir, &identity(), Options::default()).expect("it opens");
+    let (mut storage, recovered) =
+        Storage::open(&dir, &identity(), StorageOptions::default()).expect("it opens");
     assert_eq!((recovered.persistent, recovered.fresh), (persistent, false));
     assert_eq!(recovered.notes, Vec::<String>::new());
     storage.born(&[]).expect("it can be written");
     drop(storage);
-    let (storage, again) = Storage::open(&dir, &identity(), Options::default()).expect("it opens");
+    let (storage, again) = Storage::open(&dir, &identity(), StorageOptions::default()).expect("it opens");
     assert!(again.born && again.disk_id == recovered.disk_id && storage.disk_id() == recovered.disk_id);
 }
 
@@ -47,9 +48,10 @@ fn a_real_directory_is_made_and_read_back() {
 fn anothers_directory_is_refused() {
     let dir = tempfile::tempdir().expect("a directory");
     with_a_log(dir.path());
-    for other in
-        [Identity { node: NodeId(4), ..identity() }, Identity { cluster: "other".to_owned(), ..identity() }]
-    {
+    for other in [
+        DirectoryOwner { node: NodeId(4), ..identity() },
+        DirectoryOwner { cluster: "other".to_owned(), ..identity() },
+    ] {
         let refusal = refusal(dir.path(), &other);
         assert_eq!(refusal.problems[0].kind, ProblemKind::Foreign);
         let text = refusal.to_string();

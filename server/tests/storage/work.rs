@@ -7,21 +7,23 @@ use mini_raft_core::raft::{
     Configuration, Entry, EntryId, HardState, Incarnation, Index, NodeId, Payload, Persistent, Snapshot,
     Term, Write, WriteId,
 };
-use mini_raft_server::storage::{Identity, Options, Recovered, Refusal, Storage, WriteError};
+use mini_raft_server::storage::{
+    DirectoryOwner, Recovered, Storage, StorageOptions, UnusableDirectory, WriteError,
+};
 
 use super::rng::Rng;
-use mini_raft_server::simulation::disk::Disk;
+use mini_raft_server::simulation::disk::MemoryDisk;
 
-pub(crate) fn identity() -> Identity {
-    Identity { cluster: "test".to_owned(), node: NodeId(3) }
+pub(crate) fn identity() -> DirectoryOwner {
+    DirectoryOwner { cluster: "test".to_owned(), node: NodeId(3) }
 }
 
 /// Small segments, so that a short life fills many of them.
-pub(crate) fn options() -> Options {
-    Options { segment_bytes: 4096, ..Options::default() }
+pub(crate) fn options() -> StorageOptions {
+    StorageOptions { segment_bytes: 4096, ..StorageOptions::default() }
 }
 
-pub(crate) fn open(disk: &Disk) -> Result<(Storage, Recovered), Refusal> {
+pub(crate) fn open(disk: &MemoryDisk) -> Result<(Storage, Recovered), UnusableDirectory> {
     Storage::open_in(disk.files(), &identity(), options())
 }
 

@@ -16,8 +16,8 @@ use mini_raft_core::scenario::Scenario;
 use mini_raft_core::swarm::{Minimized, Wrong, minimize};
 
 use super::text::{Style, harmless};
-use super::{FAILED, Format, input, pipe, progress, rules};
-use report::{Report, Smallest};
+use super::{FAILED, OutputFormat, input, pipe, progress, rules};
+use report::{SearchReport, Smallest};
 use search::{FailedRun, Search};
 
 /// Maximum number of runs for finding the smallest scenario.
@@ -89,8 +89,8 @@ pub(super) struct Args {
     output: Option<PathBuf>,
 
     /// How to print the report.
-    #[arg(long, value_enum, default_value_t = Format::Text)]
-    format: Format,
+    #[arg(long, value_enum, default_value_t = OutputFormat::Text)]
+    format: OutputFormat,
 }
 
 pub(super) fn run(args: &Args) -> anyhow::Result<ExitCode> {
@@ -116,10 +116,10 @@ pub(super) fn run(args: &Args) -> anyhow::Result<ExitCode> {
         Some(failure) if args.minimize => Some(smallest(args, failure)?),
         _ => None,
     };
-    let report = Report { args, search: &search, outcome: &outcome, smallest, jobs, elapsed };
+    let report = SearchReport { args, search: &search, outcome: &outcome, smallest, jobs, elapsed };
     pipe::to_stdout(&match args.format {
-        Format::Json => report.as_json(),
-        Format::Text => report.as_text(Style::of_stdout()),
+        OutputFormat::Json => report.as_json(),
+        OutputFormat::Text => report.as_text(Style::of_stdout()),
     })?;
     Ok(if report.ok() { ExitCode::SUCCESS } else { ExitCode::from(FAILED) })
 }

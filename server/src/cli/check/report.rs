@@ -13,7 +13,7 @@ use super::search::{FailedRun, Search, SearchResult};
 use crate::shell::shell_word;
 
 /// A search and its outcome.
-pub(super) struct Report<'a> {
+pub(super) struct SearchReport<'a> {
     pub(super) args: &'a Args,
     pub(super) search: &'a Search,
     pub(super) outcome: &'a SearchResult,
@@ -32,7 +32,7 @@ pub(super) struct Smallest {
     pub(super) runs: u64,
 }
 
-impl Report<'_> {
+impl SearchReport<'_> {
     /// Whether nothing went wrong, and the search tested something.
     pub(super) fn ok(&self) -> bool {
         self.outcome.failure.is_none() && self.idle().is_none()

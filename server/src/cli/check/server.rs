@@ -15,11 +15,11 @@ use mini_raft_core::rng::Rng;
 use serde_json::json;
 
 use super::super::text::{Style, harmless, json_text, thousands};
-use super::super::{FAILED, Format, pipe, progress};
+use super::super::{FAILED, OutputFormat, pipe, progress};
 use super::report::columns;
 use crate::cluster::private;
 use crate::recording;
-use crate::simulation::plan::Plan;
+use crate::simulation::plan::SimulationPlan;
 use crate::simulation::run::{self, RunReport, play, smallest};
 use crate::simulation::story::Story;
 
@@ -64,7 +64,7 @@ impl Sum {
 
 /// Plays the run with this seed, and prints everything that happens in it.
 pub(super) fn tell(seed: u64) -> anyhow::Result<ExitCode> {
-    let (plan, story) = (Plan::draw(seed), Story::in_words());
+    let (plan, story) = (SimulationPlan::draw(seed), Story::in_words());
     let report = play(&plan, &story);
     let mut text = story.take_lines().join("\n");
     text.push_str("\n\nfaults:\n");
@@ -80,7 +80,7 @@ pub(super) fn run(
     jobs: usize,
     minimize: bool,
     record: Option<&Path>,
-    format: Format,
+    format: OutputFormat,
 ) -> anyhow::Result<ExitCode> {
     // The file is opened before the runs, so that an error shows at once.
     let open = |path| {
@@ -98,7 +98,7 @@ pub(super) fn run(
                 loop {
                     let seed = next.fetch_add(1, Ordering::Relaxed);
                     if seed >= seeds.end
-                        || sender.send((seed, play(&Plan::draw(seed), &Story::default()))).is_err()
+                        || sender.send((seed, play(&SimulationPlan::draw(seed), &Story::default()))).is_err()
                     {
                         return;
                     }
@@ -118,14 +118,15 @@ pub(super) fn run(
     bar.finish_and_clear();
     let smallest = sum.failures.first_key_value().filter(|_| minimize).map(|(seed, _)| {
         let waiting = progress::of_waiting("looking for the fewest faults that still make it fail");
-        let fails = |plan: &Plan| !play(plan, &Story::default()).problems.is_empty();
-        let smallest = smallest(&Plan::draw(*seed), fails);
+        let fails = |plan: &SimulationPlan| !play(plan, &Story::default()).problems.is_empty();
+        let smallest = smallest(&SimulationPlan::draw(*seed), fails);
         waiting.finish_and_clear();
         smallest
     });
     if let Some(file) = file {
         let first = sum.failures.first_key_value().map_or(seeds.start, |(seed, _)| *seed);
-        let (report, gathering) = run::record(&smallest.clone().unwrap_or_else(|| Plan::draw(first)))?;
+        let (report, gathering) =
+            run::record(&smallest.clone().unwrap_or_else(|| SimulationPlan::draw(first)))?;
         anyhow::ensure!(
             report.problems.is_empty() == sum.failures.is_empty(),
             "a recorded run must be the same as without a recorder, but this one is not"
@@ -133,8 +134,8 @@ pub(super) fn run(
         recording::write(gathering, BufWriter::new(file)).context("cannot write the recording")?;
     }
     pipe::to_stdout(&match format {
-        Format::Json => as_json(&sum, smallest.as_ref(), seeds, jobs, began.elapsed()),
-        Format::Text => as_text(&sum, smallest.as_ref(), jobs, began.elapsed(), Style::of_stdout()),
+        OutputFormat::Json => as_json(&sum, smallest.as_ref(), seeds, jobs, began.elapsed()),
+        OutputFormat::Text => as_text(&sum, smallest.as_ref(), jobs, began.elapsed(), Style::of_stdout()),
     })?;
     let ok = sum.failures.is_empty() && !sum.is_idle();
     Ok(if ok { ExitCode::SUCCESS } else { ExitCode::from(FAILED) })
@@ -145,11 +146,17 @@ fn replay(seed: u64) -> String {
 }
 
 /// The faults of a run, one in each line.
-fn strikes(plan: &Plan) -> Vec<String> {
+fn strikes(plan: &SimulationPlan) -> Vec<String> {
     plan.strikes.iter().map(|strike| format!("{} ms: {}", strike.at_ms, strike.fault)).collect()
 }
 
-fn as_json(sum: &Sum, smallest: Option<&Plan>, seeds: &Range<u64>, jobs: usize, elapsed: Duration) -> String {
+fn as_json(
+    sum: &Sum,
+    smallest: Option<&SimulationPlan>,
+    seeds: &Range<u64>,
+    jobs: usize,
+    elapsed: Duration,
+) -> String {
     let failure = |(seed, problems): (&u64, &Vec<String>)| json!({ "seed": seed, "problems": problems, "replay": replay(*seed) });
     json_text(&json!({
         "ok": sum.failures.is_empty() && !sum.is_idle(),
@@ -169,7 +176,13 @@ fn as_json(sum: &Sum, smallest: Option<&Plan>, seeds: &Range<u64>, jobs: usize, 
     }))
 }
 
-fn as_text(sum: &Sum, smallest: Option<&Plan>, jobs: usize, elapsed: Duration, style: Style) -> String {
+fn as_text(
+    sum: &Sum,
+    smallest: Option<&SimulationPlan>,
+    jobs: usize,
+    elapsed: Duration,
+    style: Style,
+) -> String {
     let simulated_s = sum.simulated_ms as f64 / 1000.0;
     let mut text = format!(
         "{} {} in {:.1} s on {jobs} threads: {:.2} simulated hours, {:.0} times as fast as real time\n",

@@ -11,10 +11,10 @@ use tokio::time::Instant;
 use super::super::text::{counted, pad};
 use super::cast::{Cast, PATIENCE};
 use super::teller::Teller;
-use super::writer::{self, Ledger, Writer};
-use crate::client::kv::{Condition, Consistency};
+use super::writer::{self, DemoWriter, WriteOutcomes};
+use crate::client::kv::{RequestedConsistency, WriteCondition};
 use crate::client::view::ClusterView;
-use crate::client::{CallFailure, Client, NodeStatus};
+use crate::client::{CallFailure, ClusterClient, NodeStatus};
 
 /// Number of acknowledged writes before the leader is killed, and after another one has been elected.
 const WRITES_BEFORE: u64 = 50;
@@ -70,7 +70,7 @@ pub(super) async fn replication(cast: &mut Cast<'_>, teller: &mut Teller) -> any
     let mut client = cast.client();
     let leader = cast.leader().await?;
     let began = Instant::now();
-    let written = client.set("name", Bytes::from("Alice"), &Condition::Always).await?;
+    let written = client.set("name", Bytes::from("Alice"), &WriteCondition::Always).await?;
     let took = began.elapsed();
     let written = written.context("a write without a condition was refused")?;
     let index = written.mod_index.context("the cluster did not say which entry the write is")?;
@@ -113,7 +113,7 @@ async fn many_writes(cast: &mut Cast<'_>, teller: &mut Teller) -> anyhow::Result
     let mut last = 0;
     for number in 0..COUNT {
         let value = Bytes::from(number.to_string());
-        let written = client.set("counter", value, &Condition::Always).await?;
+        let written = client.set("counter", value, &WriteCondition::Always).await?;
         last = written.and_then(|written| written.mod_index).context("a write was not done")?;
     }
     let took = began.elapsed();
@@ -158,7 +158,10 @@ pub(super) async fn faults(cast: &mut Cast<'_>, teller: &mut Teller) -> anyhow::
     )
 }
 
-async fn kill_the_leader(cast: &mut Cast<'_>, teller: &mut Teller) -> anyhow::Result<(String, Ledger)> {
+async fn kill_the_leader(
+    cast: &mut Cast<'_>,
+    teller: &mut Teller,
+) -> anyhow::Result<(String, WriteOutcomes)> {
     let old = cast.leader().await?;
     teller.say(&format!(
         "A client writes without a pause, and notes each write that the cluster acknowledges. An acknowledgement is a \
@@ -166,7 +169,7 @@ async fn kill_the_leader(cast: &mut Cast<'_>, teller: &mut Teller) -> anyhow::Re
         old.id
     ))?;
     teller.pause().await?;
-    let mut writer = Writer::start(cast.client());
+    let mut writer = DemoWriter::start(cast.client());
     writer.until(WRITES_BEFORE).await?;
     teller.now(&format!("kill -9 {}, after {} acknowledged writes", old.id, writer.acknowledged()))?;
     let killed_at = Instant::now();
@@ -194,7 +197,11 @@ async fn kill_the_leader(cast: &mut Cast<'_>, teller: &mut Teller) -> anyhow::Re
 }
 
 /// Checks that every acknowledged write is there, with its value. A write without an answer may be there or not.
-async fn no_promise_was_broken(cast: &Cast<'_>, teller: &mut Teller, ledger: &Ledger) -> anyhow::Result<()> {
+async fn no_promise_was_broken(
+    cast: &Cast<'_>,
+    teller: &mut Teller,
+    ledger: &WriteOutcomes,
+) -> anyhow::Result<()> {
     let held = all_held(&mut cast.client()).await?;
     let is_kept = |number: u64| {
         let (key, value) = writer::entry(number);
@@ -218,7 +225,7 @@ async fn no_promise_was_broken(cast: &Cast<'_>, teller: &mut Teller, ledger: &Le
     )
 }
 
-async fn all_held(client: &mut Client) -> anyhow::Result<BTreeMap<String, Vec<u8>>> {
+async fn all_held(client: &mut ClusterClient) -> anyhow::Result<BTreeMap<String, Vec<u8>>> {
     let mut held = BTreeMap::new();
     let mut cursor = None;
     loop {
@@ -238,7 +245,7 @@ async fn it_comes_back(
     cast: &mut Cast<'_>,
     teller: &mut Teller,
     killed: &str,
-    ledger: &Ledger,
+    ledger: &WriteOutcomes,
 ) -> anyhow::Result<()> {
     teller.say(&format!(
         "{killed} is started again. It finds its term, its vote and its log on its disk. Then it follows the new \
@@ -275,7 +282,8 @@ async fn without_a_majority(cast: &mut Cast<'_>, teller: &mut Teller) -> anyhow:
         cast.cluster.kill(id).await?;
     }
     let urls = survivors.iter().map(|node| node.url.clone()).collect();
-    let refused = cast.client_of(urls, HOPELESS).set("name", Bytes::from("Bob"), &Condition::Always).await;
+    let refused =
+        cast.client_of(urls, HOPELESS).set("name", Bytes::from("Bob"), &WriteCondition::Always).await;
     let (is_refused, how) = match &refused {
         Ok(_) => (false, "was acknowledged"),
         Err(CallFailure::Refused(_) | CallFailure::Unavailable(_)) => {
@@ -322,7 +330,7 @@ async fn name_is_what_it_may_be<T>(
     teller: &mut Teller,
     write: &Result<T, CallFailure>,
 ) -> anyhow::Result<()> {
-    let found = cast.client().get("name", Consistency::Linearizable).await?;
+    let found = cast.client().get("name", RequestedConsistency::Linearizable).await?;
     let value = found.map(|found| found.value.to_vec());
     let may_be_bob = matches!(write, Err(CallFailure::Unknown(_)));
     let is_right = match value.as_deref() {

@@ -5,10 +5,10 @@ use std::time::Duration;
 use anyhow::{Context, bail};
 use tokio::time::{Instant, sleep};
 
-use crate::client::kv::Consistency;
-use crate::client::view::{ClusterView, Health};
-use crate::client::{Client, Http, NodeStatus, NodeUrl, PeerUrl};
-use crate::cluster::Cluster;
+use crate::client::kv::RequestedConsistency;
+use crate::client::view::{ClusterHealth, ClusterView};
+use crate::client::{ClusterClient, Http, NodeStatus, NodeUrl, ReportedPeer};
+use crate::cluster::LocalCluster;
 
 /// Timeout for every change that must happen.
 pub(super) const PATIENCE: Duration = Duration::from_secs(30);
@@ -21,24 +21,24 @@ const CLIENT_MAX: Duration = Duration::from_secs(10);
 
 /// The cluster of the demo.
 pub(super) struct Cast<'a> {
-    pub(super) cluster: &'a mut Cluster,
+    pub(super) cluster: &'a mut LocalCluster,
     http: Http,
 }
 
 impl<'a> Cast<'a> {
-    pub(super) fn new(cluster: &'a mut Cluster) -> anyhow::Result<Cast<'a>> {
+    pub(super) fn new(cluster: &'a mut LocalCluster) -> anyhow::Result<Cast<'a>> {
         let http = cluster.http()?;
         Ok(Cast { cluster, http })
     }
 
     /// A client that knows all nodes.
-    pub(super) fn client(&self) -> Client {
+    pub(super) fn client(&self) -> ClusterClient {
         self.client_of(self.cluster.urls(), CLIENT_MAX)
     }
 
     /// A client that knows only these nodes.
-    pub(super) fn client_of(&self, nodes: Vec<NodeUrl>, timeout: Duration) -> Client {
-        Client::over(self.http.anew(), nodes, timeout)
+    pub(super) fn client_of(&self, nodes: Vec<NodeUrl>, timeout: Duration) -> ClusterClient {
+        ClusterClient::over(self.http.anew(), nodes, timeout)
     }
 
     /// The current state of all nodes.
@@ -54,7 +54,7 @@ impl<'a> Cast<'a> {
     /// Looks at these nodes until `seen` returns something. Returns that, and how long it took.
     pub(super) async fn until<T>(
         &self,
-        nodes: &[PeerUrl],
+        nodes: &[ReportedPeer],
         what: &str,
         seen: impl Fn(&ClusterView) -> Option<T>,
     ) -> anyhow::Result<(T, Duration)> {
@@ -72,14 +72,14 @@ impl<'a> Cast<'a> {
     pub(super) async fn until_healthy(&self) -> anyhow::Result<(NodeStatus, Duration)> {
         let healthy = |view: &ClusterView| {
             let is_whole =
-                view.health() == Health::Healthy && view.nodes.iter().all(|node| node.status.is_ok());
+                view.health() == ClusterHealth::Healthy && view.nodes.iter().all(|node| node.status.is_ok());
             view.leader().filter(|_| is_whole).cloned()
         };
         self.until(&self.cluster.nodes(), "all nodes follow one leader", healthy).await
     }
 
     /// Waits until all these nodes have applied the entry. Returns how long it took.
-    pub(super) async fn until_applied(&self, nodes: &[PeerUrl], index: u64) -> anyhow::Result<Duration> {
+    pub(super) async fn until_applied(&self, nodes: &[ReportedPeer], index: u64) -> anyhow::Result<Duration> {
         let applied = |view: &ClusterView| {
             let has = |status: &NodeStatus| status.last_applied >= index;
             view.nodes.iter().all(|node| node.status.as_ref().is_ok_and(has)).then_some(())
@@ -89,9 +89,9 @@ impl<'a> Cast<'a> {
     }
 
     /// The value of the key in this node's own store, which may be out of date.
-    pub(super) async fn held_by(&self, node: &PeerUrl, key: &str) -> anyhow::Result<Option<Vec<u8>>> {
+    pub(super) async fn held_by(&self, node: &ReportedPeer, key: &str) -> anyhow::Result<Option<Vec<u8>>> {
         let mut client = self.client_of(vec![node.url.clone()], CLIENT_MAX);
-        let found = client.get(key, Consistency::Stale).await?;
+        let found = client.get(key, RequestedConsistency::Stale).await?;
         let by = found.as_ref().and_then(|found| found.served.by.as_deref());
         if let Some(by) = by.filter(|by| *by != node.id) {
             bail!("{} was asked for what it holds itself, and {by} answered", node.id);
@@ -100,7 +100,7 @@ impl<'a> Cast<'a> {
     }
 
     /// All nodes except these.
-    pub(super) fn others(&self, than: &[&str]) -> Vec<PeerUrl> {
+    pub(super) fn others(&self, than: &[&str]) -> Vec<ReportedPeer> {
         let mut nodes = self.cluster.nodes();
         nodes.retain(|node| !than.contains(&node.id.as_str()));
         nodes

@@ -17,11 +17,11 @@ use tempfile::TempDir;
 use super::access::TokenFile;
 use super::interrupt::{INTERRUPTED, interrupted};
 use super::start::this_program;
-use super::{FAILED, Format, complaint, pipe, runtime};
+use super::{FAILED, OutputFormat, complaint, pipe, runtime};
 use crate::cluster::process::Signal;
-use crate::cluster::{Cluster, Shape, flags_must_be_right};
+use crate::cluster::{ClusterShape, LocalCluster, flags_must_be_right};
 use cast::Cast;
-use teller::{Pace, Teller};
+use teller::{DemoPace, Teller};
 
 /// Timeout for stopping the nodes at the end.
 const STOP_MAX: Duration = Duration::from_secs(3);
@@ -56,13 +56,13 @@ pub(super) struct Args {
     token: TokenFile,
 
     /// How to print the demo.
-    #[arg(long, value_enum, default_value_t = Format::Text)]
-    format: Format,
+    #[arg(long, value_enum, default_value_t = OutputFormat::Text)]
+    format: OutputFormat,
 }
 
 /// The cluster of the demo. Dropping it kills its processes and removes its files, however the demo ends.
 struct Stage {
-    cluster: Cluster,
+    cluster: LocalCluster,
     _dir: TempDir,
 }
 
@@ -71,8 +71,8 @@ impl Stage {
         let dir = tempfile::Builder::new().prefix("mini-raft-demo-").tempdir();
         let dir = dir.context("cannot make a directory for the cluster")?;
         flags_must_be_right(&flags)?;
-        let shape = Shape { nodes: Some(5), base_port: Some(base_port), flags };
-        let cluster = Cluster::open_or_create(&dir.path().join("cluster"), &shape, &this_program()?)?;
+        let shape = ClusterShape { nodes: Some(5), base_port: Some(base_port), flags };
+        let cluster = LocalCluster::open_or_create(&dir.path().join("cluster"), &shape, &this_program()?)?;
         Ok(Stage { cluster, _dir: dir })
     }
 }
@@ -87,13 +87,14 @@ impl Drop for Stage {
 }
 
 pub(super) fn run(args: &Args) -> anyhow::Result<ExitCode> {
-    let pace = if args.auto || args.format == Format::Json { Pace::Auto } else { Pace::of_reader() };
+    let pace =
+        if args.auto || args.format == OutputFormat::Json { DemoPace::Auto } else { DemoPace::of_reader() };
     let mut teller = Teller::new(args.format, pace);
     let told = runtime::block_on(tell(args, &mut teller));
     teller.end(told.as_ref().map(|_| ()))?;
     match told {
-        Ok(Ended::AtItsEnd) => Ok(ExitCode::SUCCESS),
-        Ok(Ended::Interrupted) => {
+        Ok(DemoEnd::AtItsEnd) => Ok(ExitCode::SUCCESS),
+        Ok(DemoEnd::Interrupted) => {
             pipe::to_stderr("\ninterrupted; the processes of the demo have ended\n")?;
             Ok(ExitCode::from(INTERRUPTED))
         }
@@ -106,12 +107,12 @@ pub(super) fn run(args: &Args) -> anyhow::Result<ExitCode> {
 
 /// How a demo without an error ended.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Ended {
+enum DemoEnd {
     AtItsEnd,
     Interrupted,
 }
 
-async fn tell(args: &Args, teller: &mut Teller) -> anyhow::Result<Ended> {
+async fn tell(args: &Args, teller: &mut Teller) -> anyhow::Result<DemoEnd> {
     let interrupted = interrupted()?;
     let mut stage = Stage::new(args.base_port, args.token.node_flags())?;
     let story = async {
@@ -121,8 +122,8 @@ async fn tell(args: &Args, teller: &mut Teller) -> anyhow::Result<Ended> {
         acts::faults(&mut cast, teller).await
     };
     let ended = tokio::select! {
-        told = story => told.map(|()| Ended::AtItsEnd),
-        () = interrupted => Ok(Ended::Interrupted),
+        told = story => told.map(|()| DemoEnd::AtItsEnd),
+        () = interrupted => Ok(DemoEnd::Interrupted),
     };
     stage.cluster.stop(STOP_MAX).await?;
     ended

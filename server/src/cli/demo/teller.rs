@@ -7,24 +7,24 @@ use serde_json::{Value, json};
 use tokio::sync::mpsc;
 
 use super::super::text::{Style, wrap};
-use super::super::{Format, pipe};
+use super::super::{OutputFormat, pipe};
 
 /// Maximum length of a line, so that it can be read from the back of a room.
 const WIDTH: usize = 78;
 
 /// What ends a pause.
-pub(super) enum Pace {
+pub(super) enum DemoPace {
     /// There are no pauses.
     Auto,
     /// The reader presses Enter. The channel receives an item for each typed line, and closes when standard input ends.
     Reader(mpsc::UnboundedReceiver<()>),
 }
 
-impl Pace {
+impl DemoPace {
     /// The pace of a reader at the terminal. Without a terminal, there are no pauses.
-    pub(super) fn of_reader() -> Pace {
+    pub(super) fn of_reader() -> DemoPace {
         if !stdin().is_terminal() || !stdout().is_terminal() {
-            return Pace::Auto;
+            return DemoPace::Auto;
         }
         let (sender, receiver) = mpsc::unbounded_channel();
         // This thread ends with the program, because a blocking read cannot be cancelled.
@@ -35,20 +35,20 @@ impl Pace {
                 }
             }
         });
-        Pace::Reader(receiver)
+        DemoPace::Reader(receiver)
     }
 }
 
 /// Prints the demo's text, and collects its facts.
 pub(super) struct Teller {
-    format: Format,
-    pace: Pace,
+    format: OutputFormat,
+    pace: DemoPace,
     style: Style,
     acts: Vec<(&'static str, Vec<Value>)>,
 }
 
 impl Teller {
-    pub(super) fn new(format: Format, pace: Pace) -> Teller {
+    pub(super) fn new(format: OutputFormat, pace: DemoPace) -> Teller {
         Teller { format, pace, style: Style::of_stdout(), acts: Vec::new() }
     }
 
@@ -93,19 +93,19 @@ impl Teller {
 
     /// Waits until the reader continues.
     pub(super) async fn pause(&mut self) -> anyhow::Result<()> {
-        let Pace::Reader(lines) = &mut self.pace else {
+        let DemoPace::Reader(lines) = &mut self.pace else {
             return Ok(());
         };
         pipe::to_stdout(&self.style.dim("\n  Press Enter to go on "))?;
         if lines.recv().await.is_none() {
-            self.pace = Pace::Auto;
+            self.pace = DemoPace::Auto;
         }
         Ok(())
     }
 
     /// Ends the demo. Prints all facts if the output is for a program.
     pub(super) fn end(&self, told: Result<(), &anyhow::Error>) -> anyhow::Result<()> {
-        if self.format != Format::Json {
+        if self.format != OutputFormat::Json {
             return Ok(());
         }
         let acts: Vec<Value> =
@@ -117,8 +117,8 @@ impl Teller {
 
     fn print(&self, text: &str) -> anyhow::Result<()> {
         match self.format {
-            Format::Text => Ok(pipe::to_stdout(text)?),
-            Format::Json => Ok(()),
+            OutputFormat::Text => Ok(pipe::to_stdout(text)?),
+            OutputFormat::Json => Ok(()),
         }
     }
 }

@@ -8,15 +8,15 @@ use tokio::sync::{oneshot, watch};
 use tokio::task::JoinHandle;
 use tokio::time::Instant;
 
-use crate::client::Client;
-use crate::client::kv::Condition;
+use crate::client::ClusterClient;
+use crate::client::kv::WriteCondition;
 
 /// The beginning of all its keys.
 pub(super) const PREFIX: &str = "ledger/";
 
 /// The outcomes of a writer's writes.
 #[derive(Debug, Default)]
-pub(super) struct Ledger {
+pub(super) struct WriteOutcomes {
     /// The acknowledged writes.
     pub(super) acknowledged: Vec<Acknowledged>,
     /// The numbers of the writes that failed. They may have taken effect.
@@ -38,18 +38,18 @@ impl Acknowledged {
 }
 
 /// A running writer.
-pub(super) struct Writer {
+pub(super) struct DemoWriter {
     stop: oneshot::Sender<()>,
     progress: watch::Receiver<u64>,
-    task: JoinHandle<Ledger>,
+    task: JoinHandle<WriteOutcomes>,
 }
 
-impl Writer {
-    pub(super) fn start(client: Client) -> Writer {
+impl DemoWriter {
+    pub(super) fn start(client: ClusterClient) -> DemoWriter {
         let (stop, stopped) = oneshot::channel();
         let (told, progress) = watch::channel(0);
         let task = tokio::spawn(write(client, stopped, told));
-        Writer { stop, progress, task }
+        DemoWriter { stop, progress, task }
     }
 
     /// How many writes have been acknowledged.
@@ -64,7 +64,7 @@ impl Writer {
     }
 
     /// Stops the writer after its current write, and returns its ledger.
-    pub(super) async fn stop(self) -> anyhow::Result<Ledger> {
+    pub(super) async fn stop(self) -> anyhow::Result<WriteOutcomes> {
         // This fails if the writer has ended by itself. Its ledger is there all the same.
         let _ = self.stop.send(());
         self.task.await.context("the writer has failed")
@@ -76,14 +76,18 @@ pub(super) fn entry(number: u64) -> (String, String) {
     (format!("{PREFIX}{number:06}"), format!("promise {number}"))
 }
 
-async fn write(mut client: Client, mut stopped: oneshot::Receiver<()>, told: watch::Sender<u64>) -> Ledger {
-    let mut ledger = Ledger::default();
+async fn write(
+    mut client: ClusterClient,
+    mut stopped: oneshot::Receiver<()>,
+    told: watch::Sender<u64>,
+) -> WriteOutcomes {
+    let mut ledger = WriteOutcomes::default();
     let mut number = 0;
     while stopped.try_recv().is_err_and(|error| error == oneshot::error::TryRecvError::Empty) {
         number += 1;
         let (key, value) = entry(number);
         let began = Instant::now();
-        match client.set(&key, Bytes::from(value), &Condition::Always).await {
+        match client.set(&key, Bytes::from(value), &WriteCondition::Always).await {
             Ok(_) => {
                 ledger.acknowledged.push(Acknowledged { number, began, ended: Instant::now() });
                 told.send_replace(ledger.acknowledged.len() as u64);

@@ -7,12 +7,12 @@ use bytes::Bytes;
 use clap::ArgGroup;
 use serde_json::json;
 
-use super::super::target::Asked;
+use super::super::target::TimedTarget;
 use super::super::text::json_text;
-use super::super::{FAILED, Format, exit, pipe, runtime};
+use super::super::{FAILED, OutputFormat, exit, pipe, runtime};
 use super::{key, print_written, value_of};
-use crate::client::kv::{Condition, Consistency, KeyValue, Written};
-use crate::client::{CallFailure, Client};
+use crate::client::kv::{FetchedValue, RequestedConsistency, WriteCondition, WriteReceipt};
+use crate::client::{CallFailure, ClusterClient};
 
 /// Write a key if it has the expected value (compare and set).
 ///
@@ -44,11 +44,11 @@ pub(in super::super) struct Args {
     expect_absent: bool,
 
     #[command(flatten)]
-    asked: Asked,
+    asked: TimedTarget,
 
     /// How to print the result.
-    #[arg(long, value_enum, default_value_t = Format::Text)]
-    format: Format,
+    #[arg(long, value_enum, default_value_t = OutputFormat::Text)]
+    format: OutputFormat,
 }
 
 pub(in super::super) fn run(args: &Args) -> anyhow::Result<ExitCode> {
@@ -66,10 +66,12 @@ pub(in super::super) fn run(args: &Args) -> anyhow::Result<ExitCode> {
                 None => "exists",
             };
             match args.format {
-                Format::Json => {
+                OutputFormat::Json => {
                     pipe::to_stdout(&json_text(&json!({ "key": args.key, "ok": false })))?;
                 }
-                Format::Text => pipe::to_stderr(&format!("error: the key {:?} {expected}\n", args.key))?,
+                OutputFormat::Text => {
+                    pipe::to_stderr(&format!("error: the key {:?} {expected}\n", args.key))?
+                }
             }
             Ok(ExitCode::from(FAILED))
         }
@@ -77,20 +79,20 @@ pub(in super::super) fn run(args: &Args) -> anyhow::Result<ExitCode> {
 }
 
 async fn compare_and_set(
-    client: &mut Client,
+    client: &mut ClusterClient,
     args: &Args,
     value: Bytes,
-) -> Result<Option<Written>, CallFailure> {
+) -> Result<Option<WriteReceipt>, CallFailure> {
     let Some(expected) = &args.expect else {
-        return client.set(&args.key, value, &Condition::Absent).await;
+        return client.set(&args.key, value, &WriteCondition::Absent).await;
     };
     let began = Instant::now();
     while began.elapsed() < client.timeout() {
-        let found = client.get(&args.key, Consistency::Linearizable).await?;
-        let Some(KeyValue { etag, .. }) = found.filter(|found| found.value == expected.as_bytes()) else {
+        let found = client.get(&args.key, RequestedConsistency::Linearizable).await?;
+        let Some(FetchedValue { etag, .. }) = found.filter(|found| found.value == expected.as_bytes()) else {
             return Ok(None);
         };
-        let written = client.set(&args.key, value.clone(), &Condition::Unchanged(etag)).await?;
+        let written = client.set(&args.key, value.clone(), &WriteCondition::Unchanged(etag)).await?;
         if written.is_some() {
             return Ok(written);
         }

@@ -5,12 +5,12 @@ use std::process::ExitCode;
 use anyhow::Context;
 use serde_json::{Map, Value, json};
 
-use super::super::target::Asked;
+use super::super::target::TimedTarget;
 use super::super::text::{harmless, json_text};
-use super::super::{Format, exit, pipe, runtime};
-use super::{Level, insert_value};
-use crate::client::Client;
-use crate::client::kv::{Consistency, Item};
+use super::super::{OutputFormat, exit, pipe, runtime};
+use super::{ConsistencyArg, insert_value};
+use crate::client::ClusterClient;
+use crate::client::kv::{KeyItem, RequestedConsistency};
 
 /// Maximum number of keys in one answer of a cluster.
 const PAGE_ITEMS_MAX: u64 = 1_000;
@@ -41,15 +41,15 @@ pub(in super::super) struct Args {
     limit: Option<u64>,
 
     /// Which writes the answer may miss.
-    #[arg(long, value_enum, default_value_t = Level::Linearizable)]
-    consistency: Level,
+    #[arg(long, value_enum, default_value_t = ConsistencyArg::Linearizable)]
+    consistency: ConsistencyArg,
 
     #[command(flatten)]
-    asked: Asked,
+    asked: TimedTarget,
 
     /// How to print them.
-    #[arg(long, value_enum, default_value_t = Format::Text)]
-    format: Format,
+    #[arg(long, value_enum, default_value_t = OutputFormat::Text)]
+    format: OutputFormat,
 }
 
 pub(in super::super) fn run(args: &Args) -> anyhow::Result<ExitCode> {
@@ -57,19 +57,19 @@ pub(in super::super) fn run(args: &Args) -> anyhow::Result<ExitCode> {
     let limit = args.limit.unwrap_or(u64::MAX);
     let items = runtime::block_on(read(&mut client, &args.prefix, limit, args.consistency.into()))?;
     pipe::to_stdout(&match args.format {
-        Format::Json => as_json(&items)?,
-        Format::Text => as_text(&items)?,
+        OutputFormat::Json => as_json(&items)?,
+        OutputFormat::Text => as_text(&items)?,
     })?;
     Ok(ExitCode::SUCCESS)
 }
 
 async fn read(
-    client: &mut Client,
+    client: &mut ClusterClient,
     prefix: &str,
     limit: u64,
-    consistency: Consistency,
-) -> anyhow::Result<Vec<Item>> {
-    let mut items: Vec<Item> = Vec::new();
+    consistency: RequestedConsistency,
+) -> anyhow::Result<Vec<KeyItem>> {
+    let mut items: Vec<KeyItem> = Vec::new();
     let mut cursor = None;
     loop {
         let left = limit - items.len() as u64;
@@ -83,12 +83,12 @@ async fn read(
     }
 }
 
-fn bytes_of(item: &Item) -> anyhow::Result<Vec<u8>> {
+fn bytes_of(item: &KeyItem) -> anyhow::Result<Vec<u8>> {
     item.bytes().with_context(|| format!("the answer holds no value for the key {:?}", item.key))
 }
 
-fn as_json(items: &[Item]) -> anyhow::Result<String> {
-    let of = |item: &Item| -> anyhow::Result<Value> {
+fn as_json(items: &[KeyItem]) -> anyhow::Result<String> {
+    let of = |item: &KeyItem| -> anyhow::Result<Value> {
         let mut object = Map::new();
         object.insert("key".to_owned(), json!(item.key));
         insert_value(&mut object, &bytes_of(item)?);
@@ -99,7 +99,7 @@ fn as_json(items: &[Item]) -> anyhow::Result<String> {
     Ok(json_text(&items))
 }
 
-fn as_text(items: &[Item]) -> anyhow::Result<String> {
+fn as_text(items: &[KeyItem]) -> anyhow::Result<String> {
     let mut text = String::new();
     for item in items {
         let value = match String::from_utf8(bytes_of(item)?) {

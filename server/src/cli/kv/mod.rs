@@ -13,10 +13,10 @@ use clap::ValueEnum;
 use data_encoding::BASE64;
 use serde_json::{Map, Value, json};
 
-use super::target::Asked;
+use super::target::TimedTarget;
 use super::text::{harmless_bytes, json_text};
-use super::{FAILED, Format, exit, pipe, runtime};
-use crate::client::kv::{Condition, Consistency, KeyValue, Written};
+use super::{FAILED, OutputFormat, exit, pipe, runtime};
+use crate::client::kv::{FetchedValue, RequestedConsistency, WriteCondition, WriteReceipt};
 
 /// The longest key and the largest value that a cluster takes.
 const KEY_BYTES_MAX: u64 = 1 << 10;
@@ -43,11 +43,11 @@ pub(super) struct SetArgs {
     value: Option<String>,
 
     #[command(flatten)]
-    asked: Asked,
+    asked: TimedTarget,
 
     /// How to print the result.
-    #[arg(long, value_enum, default_value_t = Format::Text)]
-    format: Format,
+    #[arg(long, value_enum, default_value_t = OutputFormat::Text)]
+    format: OutputFormat,
 }
 
 /// Read a key, and print its value as it is.
@@ -67,15 +67,15 @@ pub(super) struct GetArgs {
     key: String,
 
     /// Which writes the answer may miss.
-    #[arg(long, value_enum, default_value_t = Level::Linearizable)]
-    consistency: Level,
+    #[arg(long, value_enum, default_value_t = ConsistencyArg::Linearizable)]
+    consistency: ConsistencyArg,
 
     #[command(flatten)]
-    asked: Asked,
+    asked: TimedTarget,
 
     /// How to print the value.
-    #[arg(long, value_enum, default_value_t = Format::Text)]
-    format: Format,
+    #[arg(long, value_enum, default_value_t = OutputFormat::Text)]
+    format: OutputFormat,
 }
 
 /// Remove a key.
@@ -94,16 +94,16 @@ pub(super) struct DeleteArgs {
     key: String,
 
     #[command(flatten)]
-    asked: Asked,
+    asked: TimedTarget,
 
     /// How to print the result.
-    #[arg(long, value_enum, default_value_t = Format::Text)]
-    format: Format,
+    #[arg(long, value_enum, default_value_t = OutputFormat::Text)]
+    format: OutputFormat,
 }
 
 /// Which writes a read may miss.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
-pub(super) enum Level {
+pub(super) enum ConsistencyArg {
     /// None that ended before the read began.
     Linearizable,
     /// The same, if all clocks run at nearly the same rate. The leader answers without asking other nodes.
@@ -112,12 +112,12 @@ pub(super) enum Level {
     Stale,
 }
 
-impl From<Level> for Consistency {
-    fn from(level: Level) -> Consistency {
+impl From<ConsistencyArg> for RequestedConsistency {
+    fn from(level: ConsistencyArg) -> RequestedConsistency {
         match level {
-            Level::Linearizable => Consistency::Linearizable,
-            Level::Lease => Consistency::Lease,
-            Level::Stale => Consistency::Stale,
+            ConsistencyArg::Linearizable => RequestedConsistency::Linearizable,
+            ConsistencyArg::Lease => RequestedConsistency::Lease,
+            ConsistencyArg::Stale => RequestedConsistency::Stale,
         }
     }
 }
@@ -125,8 +125,9 @@ impl From<Level> for Consistency {
 pub(super) fn set(args: &SetArgs) -> anyhow::Result<ExitCode> {
     let mut client = args.asked.client()?;
     let value = value_of(args.value.as_deref())?;
-    let written = runtime::block_on(async { Ok(client.set(&args.key, value, &Condition::Always).await?) })?
-        .expect("a write without a condition is done or fails");
+    let written =
+        runtime::block_on(async { Ok(client.set(&args.key, value, &WriteCondition::Always).await?) })?
+            .expect("a write without a condition is done or fails");
     let how = if written.created { "created" } else { "replaced" };
     print_written(args.format, &args.key, how, &written)?;
     Ok(ExitCode::SUCCESS)
@@ -139,9 +140,9 @@ pub(super) fn get(args: &GetArgs) -> anyhow::Result<ExitCode> {
         return no_such_key(args.format, &args.key);
     };
     match args.format {
-        Format::Json => pipe::to_stdout(&json_text(&found_as_json(&args.key, &found)))?,
+        OutputFormat::Json => pipe::to_stdout(&json_text(&found_as_json(&args.key, &found)))?,
         // On a terminal, control characters are escaped, because a value could otherwise manipulate the terminal.
-        Format::Text if stdout().is_terminal() => {
+        OutputFormat::Text if stdout().is_terminal() => {
             let text = harmless_bytes(&found.value);
             pipe::to_stdout(&text)?;
             if !text.ends_with('\n') {
@@ -149,14 +150,14 @@ pub(super) fn get(args: &GetArgs) -> anyhow::Result<ExitCode> {
             }
         }
         // A program gets the value as it is, without a line break.
-        Format::Text => pipe::bytes_to_stdout(&found.value)?,
+        OutputFormat::Text => pipe::bytes_to_stdout(&found.value)?,
     }
     Ok(ExitCode::SUCCESS)
 }
 
 pub(super) fn delete(args: &DeleteArgs) -> anyhow::Result<ExitCode> {
     let mut client = args.asked.client()?;
-    let deleted = runtime::block_on(async { Ok(client.delete(&args.key, &Condition::Always).await?) })?;
+    let deleted = runtime::block_on(async { Ok(client.delete(&args.key, &WriteCondition::Always).await?) })?;
     match deleted {
         Some(written) => {
             print_written(args.format, &args.key, "deleted", &written)?;
@@ -191,18 +192,18 @@ fn value_of(argument: Option<&str>) -> anyhow::Result<Bytes> {
     Ok(value.into())
 }
 
-fn no_such_key(format: Format, key: &str) -> anyhow::Result<ExitCode> {
+fn no_such_key(format: OutputFormat, key: &str) -> anyhow::Result<ExitCode> {
     match format {
-        Format::Json => pipe::to_stdout(&json_text(&json!({ "key": key, "found": false })))?,
-        Format::Text => pipe::to_stderr(&format!("error: there is no key {key:?}\n"))?,
+        OutputFormat::Json => pipe::to_stdout(&json_text(&json!({ "key": key, "found": false })))?,
+        OutputFormat::Text => pipe::to_stderr(&format!("error: there is no key {key:?}\n"))?,
     }
     Ok(ExitCode::from(FAILED))
 }
 
-fn print_written(format: Format, key: &str, how: &str, written: &Written) -> anyhow::Result<()> {
+fn print_written(format: OutputFormat, key: &str, how: &str, written: &WriteReceipt) -> anyhow::Result<()> {
     let index = written.mod_index.or(written.served.index);
     let text = match format {
-        Format::Json => json_text(&json!({
+        OutputFormat::Json => json_text(&json!({
             "key": key,
             "ok": true,
             "how": how,
@@ -210,7 +211,7 @@ fn print_written(format: Format, key: &str, how: &str, written: &Written) -> any
             "term": written.served.term,
             "served_by": written.served.by,
         })),
-        Format::Text => match index {
+        OutputFormat::Text => match index {
             Some(index) => format!("{how} by entry {index}\n"),
             None => format!("{how}\n"),
         },
@@ -218,7 +219,7 @@ fn print_written(format: Format, key: &str, how: &str, written: &Written) -> any
     Ok(exit::print_done(&text)?)
 }
 
-fn found_as_json(key: &str, found: &KeyValue) -> Value {
+fn found_as_json(key: &str, found: &FetchedValue) -> Value {
     let mut object = Map::new();
     object.insert("key".to_owned(), json!(key));
     object.insert("found".to_owned(), json!(true));

@@ -11,12 +11,12 @@ use bytes::Bytes;
 use futures_util::future::try_join_all;
 use serde_json::json;
 
-use super::super::target::Asked;
+use super::super::target::TimedTarget;
 use super::super::text::json_text;
-use super::super::{Format, exit, pipe, progress, runtime};
+use super::super::{OutputFormat, exit, pipe, progress, runtime};
 use super::{KEY_BYTES_MAX, VALUE_BYTES_MAX};
-use crate::client::kv::{Condition, Item, Page};
-use crate::client::{CallFailure, Client};
+use crate::client::kv::{KeyItem, KeyPage, WriteCondition};
+use crate::client::{CallFailure, ClusterClient};
 use crate::settings::file_text::decode;
 
 /// Number of writes at the same time. The cluster syncs them to disk together.
@@ -39,11 +39,11 @@ pub(in super::super) struct Args {
     file: PathBuf,
 
     #[command(flatten)]
-    asked: Asked,
+    asked: TimedTarget,
 
     /// How to print the result.
-    #[arg(long, value_enum, default_value_t = Format::Text)]
-    format: Format,
+    #[arg(long, value_enum, default_value_t = OutputFormat::Text)]
+    format: OutputFormat,
 }
 
 pub(in super::super) fn run(args: &Args) -> anyhow::Result<ExitCode> {
@@ -65,8 +65,8 @@ pub(in super::super) fn run(args: &Args) -> anyhow::Result<ExitCode> {
     let mut client = args.asked.client()?;
     runtime::block_on(write(&mut client, pairs))?;
     exit::print_done(&match args.format {
-        Format::Json => json_text(&json!({ "keys": count })),
-        Format::Text => format!("restored {count} {}\n", if count == 1 { "key" } else { "keys" }),
+        OutputFormat::Json => json_text(&json!({ "keys": count })),
+        OutputFormat::Text => format!("restored {count} {}\n", if count == 1 { "key" } else { "keys" }),
     })?;
     Ok(ExitCode::SUCCESS)
 }
@@ -74,13 +74,13 @@ pub(in super::super) fn run(args: &Args) -> anyhow::Result<ExitCode> {
 /// Reads keys and values from the output of `mini-raft list`, or from an answer of `GET /v1/kv`.
 fn pairs_in(text: &str) -> anyhow::Result<Vec<(String, Bytes)>> {
     let items = if text.trim_start().starts_with('{') {
-        let page: Page = serde_json::from_str(text)?;
+        let page: KeyPage = serde_json::from_str(text)?;
         ensure!(page.next_cursor.is_none(), "it is one page of several: join their items into one list");
         page.items
     } else {
         serde_json::from_str(text)?
     };
-    let pair = |item: Item| {
+    let pair = |item: KeyItem| {
         let (key, value) = (&item.key, item.bytes());
         let value = value.with_context(|| format!("the key {key:?} has no value"))?;
         ensure!(
@@ -97,7 +97,7 @@ fn pairs_in(text: &str) -> anyhow::Result<Vec<(String, Bytes)>> {
     items.into_iter().map(pair).collect()
 }
 
-async fn write(client: &mut Client, pairs: Vec<(String, Bytes)>) -> anyhow::Result<()> {
+async fn write(client: &mut ClusterClient, pairs: Vec<(String, Bytes)>) -> anyhow::Result<()> {
     // Finds the leader, so that all writers ask it directly.
     client.list("", 1, None).await?;
     let (client, count) = (&*client, pairs.len() as u64);
@@ -106,7 +106,7 @@ async fn write(client: &mut Client, pairs: Vec<(String, Bytes)>) -> anyhow::Resu
     let writers = (0..WRITERS).map(async |_| {
         let mut client = client.clone();
         while let Some((key, value)) = next() {
-            client.set(&key, value, &Condition::Always).await.map_err(|why| (key, why))?;
+            client.set(&key, value, &WriteCondition::Always).await.map_err(|why| (key, why))?;
             bar.inc(1);
         }
         Ok(())

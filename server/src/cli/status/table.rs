@@ -1,9 +1,9 @@
 //! The state of a cluster, for people: one line for each node, as wide as the terminal allows, then
 //! notes and useful commands.
 
-use super::super::target::Target;
+use super::super::target::ClusterTarget;
 use super::super::text::{Style, harmless, pad, wrap};
-use crate::client::view::{ClusterView, Health, LOST_MAJORITY, Membership, NodeView};
+use crate::client::view::{ClusterHealth, ClusterView, LOST_MAJORITY, Membership, NodeAnswer};
 
 /// The names of the columns. A new one must come last, because scripts may count the columns.
 const NAMES: [&str; 10] =
@@ -12,7 +12,7 @@ const NAMES: [&str; 10] =
 const LEFT_OUT: [&str; 5] = ["url", "snapshot", "last", "applied", "pid"];
 
 /// The whole text, in lines of at most this width if possible.
-pub(super) fn as_text(view: &ClusterView, target: &Target, style: Style, width: usize) -> String {
+pub(super) fn as_text(view: &ClusterView, target: &ClusterTarget, style: Style, width: usize) -> String {
     let rows: Vec<[String; 10]> = view.nodes.iter().map(|node| row(node, view, target)).collect();
     let mut shown: Vec<usize> = (0..NAMES.len()).collect();
     for name in LEFT_OUT {
@@ -46,13 +46,15 @@ pub(super) fn as_text(view: &ClusterView, target: &Target, style: Style, width: 
     text
 }
 
-fn headline(view: &ClusterView, target: &Target, style: Style) -> String {
+fn headline(view: &ClusterView, target: &ClusterTarget, style: Style) -> String {
     let health = view.health();
     let named = match health {
         // A leader with a full disk still answers reads.
-        Health::Down if view.leader().is_some_and(|leader| leader.disk_full) => style.bad("down for writes"),
-        Health::Healthy => style.good(health.name()),
-        Health::Degraded | Health::Down => style.bad(health.name()),
+        ClusterHealth::Down if view.leader().is_some_and(|leader| leader.disk_full) => {
+            style.bad("down for writes")
+        }
+        ClusterHealth::Healthy => style.good(health.name()),
+        ClusterHealth::Degraded | ClusterHealth::Down => style.bad(health.name()),
     };
     let leader = match view.leader() {
         Some(leader) => format!("{} leads in term {}", harmless(&leader.id), leader.term),
@@ -83,7 +85,7 @@ fn or_dash(known: Option<impl ToString>) -> String {
 }
 
 /// The cells of a node. The last one says why if the node does not answer.
-fn row(node: &NodeView, view: &ClusterView, target: &Target) -> [String; 10] {
+fn row(node: &NodeAnswer, view: &ClusterView, target: &ClusterTarget) -> [String; 10] {
     let id = harmless(&node.node.id);
     let pid = or_dash(target.pid(&node.node.id));
     let member = or_dash(view.membership(&node.node.id).map(Membership::name));
@@ -133,9 +135,9 @@ fn notes(view: &ClusterView, with_reasons: bool) -> Vec<String> {
 }
 
 /// The commands that can help now, each with its purpose. Leaves out commands that the cluster would refuse.
-fn commands(view: &ClusterView, target: &Target) -> Vec<(String, String)> {
+fn commands(view: &ClusterView, target: &ClusterTarget) -> Vec<(String, String)> {
     let mut commands = Vec::new();
-    let is_down = |node: &&NodeView| {
+    let is_down = |node: &&NodeAnswer| {
         let is_removed = view.membership(&node.node.id) == Some(Membership::Removed);
         node.status.is_err() && target.pid(&node.node.id).is_none() && !is_removed
     };
@@ -145,7 +147,7 @@ fn commands(view: &ClusterView, target: &Target) -> Vec<(String, String)> {
         commands.push((format!("mini-raft start{dir_argument}"), format!("to start {whom}")));
     }
     // Without a leader, no node can be admitted.
-    if view.health() != Health::Down {
+    if view.health() != ClusterHealth::Down {
         let lost: Vec<&str> =
             view.answers().filter(|status| status.forgetful).map(|status| status.id.as_str()).collect();
         if !lost.is_empty() {
@@ -163,14 +165,15 @@ mod tests {
     use clap::{Args, Command, FromArgMatches};
 
     use super::*;
-    use crate::client::{NodeUrl, PeerUrl};
+    use crate::client::{NodeUrl, ReportedPeer};
 
-    fn target(args: &[&str]) -> Target {
-        let matches = Target::augment_args(Command::new("x").no_binary_name(true)).get_matches_from(args);
-        Target::from_arg_matches(&matches).expect("a target")
+    fn target(args: &[&str]) -> ClusterTarget {
+        let matches =
+            ClusterTarget::augment_args(Command::new("x").no_binary_name(true)).get_matches_from(args);
+        ClusterTarget::from_arg_matches(&matches).expect("a target")
     }
 
-    fn node(number: u16, more: &str) -> NodeView {
+    fn node(number: u16, more: &str) -> NodeAnswer {
         let status = format!(
             r#"{{"id":"node-{number}","role":"{}","term":12,"ready":true,"leader":"node-0","commit_index":12345678,
                 "last_applied":12345678,"last_index":12345678,"snapshot_index":12345000,
@@ -178,19 +181,19 @@ mod tests {
             if number == 0 { "leader" } else { "follower" }
         );
         let url = NodeUrl::local(8000 + number);
-        let node = PeerUrl { id: format!("node-{number}"), url };
-        NodeView { node, status: Ok(serde_json::from_str(&status).expect("a status")) }
+        let node = ReportedPeer { id: format!("node-{number}"), url };
+        NodeAnswer { node, status: Ok(serde_json::from_str(&status).expect("a status")) }
     }
 
-    fn silent(number: u16) -> NodeView {
+    fn silent(number: u16) -> NodeAnswer {
         let why = format!(
             "cannot connect to http://127.0.0.1:{}: Connection refused (os error 111)",
             8000 + number
         );
-        NodeView { status: Err(why), ..node(number, "") }
+        NodeAnswer { status: Err(why), ..node(number, "") }
     }
 
-    fn text(nodes: Vec<NodeView>, width: usize) -> String {
+    fn text(nodes: Vec<NodeAnswer>, width: usize) -> String {
         as_text(&ClusterView { nodes }, &target(&["--dir", "/nowhere/my cluster"]), Style::plain(), width)
     }
 

@@ -27,7 +27,7 @@ pub(super) fn draw(frame: &mut Frame<'_>, board: &Board) {
     frame.render_widget(title_line(board, title.width), title);
     frame.render_widget(footer_line(board, footer.width), footer);
     let count = board.view.as_ref().map_or(0, |view| view.nodes.len());
-    let plan = Plan::of(body, u16::try_from(count).unwrap_or(u16::MAX));
+    let plan = Heights::of(body, u16::try_from(count).unwrap_or(u16::MAX));
     let mut rest = body;
     if plan.top > 0 {
         draw_top(frame, take(&mut rest, plan.top), board);
@@ -45,7 +45,7 @@ pub(super) fn draw(frame: &mut Frame<'_>, board: &Board) {
 }
 
 /// The height of each part. Parts without room have the height 0, the least important first.
-struct Plan {
+struct Heights {
     /// Overview and metrics.
     top: u16,
     /// A summary in one line, if there is no room for the overview.
@@ -54,18 +54,18 @@ struct Plan {
     curve: u16,
 }
 
-impl Plan {
-    fn of(body: Rect, nodes: u16) -> Plan {
+impl Heights {
+    fn of(body: Rect, nodes: u16) -> Heights {
         // Two borders and the line with the names of the columns.
         let nodes = nodes.saturating_add(3).min(body.height);
         let top = if body.width >= SIDE_BY_SIDE { TOP_HEIGHT } else { 2 * TOP_HEIGHT };
         let mut left = body.height - nodes;
         if left < top {
-            return Plan { top: 0, summary: left.min(1), nodes: nodes.min(body.height), curve: 0 };
+            return Heights { top: 0, summary: left.min(1), nodes: nodes.min(body.height), curve: 0 };
         }
         left -= top;
         let curve = left.saturating_sub(EVENTS_HEIGHT_MIN + 2).min(CURVE_HEIGHT_MAX);
-        Plan { top, summary: 0, nodes, curve: if curve < CURVE_HEIGHT_MIN { 0 } else { curve } }
+        Heights { top, summary: 0, nodes, curve: if curve < CURVE_HEIGHT_MIN { 0 } else { curve } }
     }
 }
 

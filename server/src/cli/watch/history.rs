@@ -4,19 +4,19 @@ use std::collections::VecDeque;
 use std::time::{Duration, Instant};
 
 use crate::client::view::ClusterView;
-use crate::client::{Counters, NodeStatus};
+use crate::client::{NodeStatus, ReportedCounters};
 
 /// Maximum age of a sample.
 pub(super) const SPAN: Duration = Duration::from_secs(60);
 
 /// Samples of the cluster from the last minute.
 #[derive(Debug, Default)]
-pub(super) struct History {
-    samples: VecDeque<Sample>,
+pub(super) struct SampleHistory {
+    samples: VecDeque<ClusterSample>,
 }
 
 #[derive(Debug)]
-struct Sample {
+struct ClusterSample {
     at: Instant,
     nodes: Vec<(String, Option<NodeSample>)>,
     commit_index: Option<u64>,
@@ -28,12 +28,12 @@ struct Sample {
 #[derive(Debug)]
 struct NodeSample {
     uptime_ms: u64,
-    counters: Counters,
+    counters: ReportedCounters,
 }
 
 /// The last minute in numbers.
 #[derive(Clone, Debug, Default, PartialEq)]
-pub(super) struct Metrics {
+pub(super) struct MinuteMetrics {
     /// Client operations per second between two samples. The newest rate is the last.
     pub(super) operations_a_second: Vec<f64>,
     /// The median latency of writes in milliseconds, as the leader reports it. The newest is the last.
@@ -52,7 +52,7 @@ pub(super) struct Metrics {
     pub(super) span: Duration,
 }
 
-impl History {
+impl SampleHistory {
     pub(super) fn add(&mut self, view: &ClusterView, at: Instant) {
         let node = |status: &NodeStatus| NodeSample {
             uptime_ms: status.uptime_ms,
@@ -60,7 +60,7 @@ impl History {
         };
         let leader = view.leader();
         let millis = |micros: Option<f64>| micros.map(|micros| micros / 1_000.0);
-        self.samples.push_back(Sample {
+        self.samples.push_back(ClusterSample {
             at,
             nodes: view
                 .nodes
@@ -77,22 +77,22 @@ impl History {
         }
     }
 
-    pub(super) fn metrics(&self) -> Metrics {
+    pub(super) fn metrics(&self) -> MinuteMetrics {
         let (Some(first), Some(last)) = (self.samples.front(), self.samples.back()) else {
-            return Metrics::default();
+            return MinuteMetrics::default();
         };
         let steps = || self.samples.iter().zip(self.samples.iter().skip(1));
         let leaders: Vec<_> = self.samples.iter().filter_map(|sample| sample.leader.as_ref()).collect();
-        let sum = |count: fn(&Counters) -> u64| {
+        let sum = |count: fn(&ReportedCounters) -> u64| {
             steps().map(|(before, after)| counted(before, after, count)).sum::<u64>()
         };
         let (messages, lost) = (sum(|it| it.messages), sum(|it| it.messages_lost));
         let commit_indexes = || self.samples.iter().filter_map(|sample| sample.commit_index);
         let committed_since = commit_indexes().next().unwrap_or(0);
-        Metrics {
+        MinuteMetrics {
             operations_a_second: steps()
                 .map(|(before, after)| {
-                    let done = |counters: &Counters| counters.writes + counters.reads;
+                    let done = |counters: &ReportedCounters| counters.writes + counters.reads;
                     rate(counted(before, after, done), after.at - before.at)
                 })
                 .collect(),
@@ -110,7 +110,7 @@ impl History {
 
 /// How much all nodes have counted between two samples. A process that started in between has counted from zero. A node
 /// that did not answer at the first sample is left out, unless its process started after that sample.
-fn counted(before: &Sample, after: &Sample, count: impl Fn(&Counters) -> u64) -> u64 {
+fn counted(before: &ClusterSample, after: &ClusterSample, count: impl Fn(&ReportedCounters) -> u64) -> u64 {
     after
         .nodes
         .iter()

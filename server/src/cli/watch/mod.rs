@@ -22,13 +22,13 @@ use ratatui::crossterm::terminal;
 use tokio::sync::mpsc;
 
 use super::interrupt::interrupted;
-use super::target::{STATUS_MAX, Target, duration};
+use super::target::{ClusterTarget, STATUS_MAX, duration};
 use super::text::json_line;
-use super::{Format, pipe, runtime, status};
+use super::{OutputFormat, pipe, runtime, status};
 use crate::client::view::ClusterView;
-use crate::client::{Http, PeerUrl};
+use crate::client::{Http, ReportedPeer};
 use events::Events;
-use history::History;
+use history::SampleHistory;
 use look::Look;
 
 /// Width and height of a frame as text, if there is no terminal.
@@ -53,7 +53,7 @@ Exit status:
   3  no node at --url answers")]
 pub(super) struct Args {
     #[command(flatten)]
-    target: Target,
+    target: ClusterTarget,
 
     /// The time between two updates, for example 1 (second), 500ms or 2m.
     #[arg(long, value_name = "TIME", default_value = "500ms", value_parser = duration)]
@@ -69,8 +69,8 @@ pub(super) struct Args {
     ascii: bool,
 
     /// How to show it.
-    #[arg(long, value_enum, default_value_t = Format::Text)]
-    format: Format,
+    #[arg(long, value_enum, default_value_t = OutputFormat::Text)]
+    format: OutputFormat,
 }
 
 /// The data that the screen shows.
@@ -81,7 +81,7 @@ struct Board {
     view: Option<ClusterView>,
     /// The time of that view.
     looked_at: SystemTime,
-    history: History,
+    history: SampleHistory,
     events: Events,
     look: Look,
 }
@@ -92,7 +92,7 @@ impl Board {
             name: args.target.name(),
             view: None,
             looked_at: SystemTime::now(),
-            history: History::default(),
+            history: SampleHistory::default(),
             events: Events::default(),
             look,
         }
@@ -116,14 +116,14 @@ struct ClusterLook {
 }
 
 impl ClusterLook {
-    async fn now(http: &Http, nodes: &[PeerUrl], within: Duration) -> ClusterLook {
+    async fn now(http: &Http, nodes: &[ReportedPeer], within: Duration) -> ClusterLook {
         let (at, wall) = (Instant::now(), SystemTime::now());
         ClusterLook { view: ClusterView::of(http, nodes, within).await, at, wall }
     }
 }
 
 pub(super) fn run(args: &Args) -> anyhow::Result<ExitCode> {
-    if args.format == Format::Json {
+    if args.format == OutputFormat::Json {
         runtime::block_on(tell(args))?;
         return Ok(ExitCode::SUCCESS);
     }
@@ -191,7 +191,7 @@ fn as_text(board: &Board, width: u16, height: u16) -> String {
     text.trim_end().to_owned() + "\n"
 }
 
-async fn find(args: &Args) -> anyhow::Result<(Http, Vec<PeerUrl>)> {
+async fn find(args: &Args) -> anyhow::Result<(Http, Vec<ReportedPeer>)> {
     let http = args.target.http()?;
     let nodes = args.target.nodes(&http).await?;
     Ok((http, nodes))
@@ -230,7 +230,11 @@ fn ends(key: KeyEvent) -> bool {
     key.kind == KeyEventKind::Press && (is_ctrl_c || matches!(key.code, KeyCode::Char('q') | KeyCode::Esc))
 }
 
-fn look_again_and_again(http: Http, nodes: Vec<PeerUrl>, interval: Duration) -> mpsc::Receiver<ClusterLook> {
+fn look_again_and_again(
+    http: Http,
+    nodes: Vec<ReportedPeer>,
+    interval: Duration,
+) -> mpsc::Receiver<ClusterLook> {
     let (sender, receiver) = mpsc::channel(1);
     tokio::spawn(async move {
         let mut ticks = tokio::time::interval(interval);

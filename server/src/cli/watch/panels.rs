@@ -7,10 +7,10 @@ use ratatui::text::{Line, Span};
 use ratatui::widgets::{Block, Cell, Paragraph, Row, Sparkline, Table};
 
 use super::super::text::{brief, harmless, thousands};
-use super::events::Kind;
+use super::events::ChangeKind;
 use super::{Board, draw};
 use crate::client::NodeStatus;
-use crate::client::view::{ClusterView, Health, Membership, NodeView};
+use crate::client::view::{ClusterHealth, ClusterView, Membership, NodeAnswer};
 
 /// Minimum width for a sign before each role.
 const WITH_SIGNS: u16 = 64;
@@ -107,9 +107,9 @@ fn term(view: &ClusterView) -> String {
 
 fn health(board: &Board, view: &ClusterView) -> Span<'static> {
     let (sign, style) = match view.health() {
-        Health::Healthy => ("✓ ", board.look.good()),
-        Health::Degraded => ("! ", board.look.warning()),
-        Health::Down => ("✗ ", board.look.bad()),
+        ClusterHealth::Healthy => ("✓ ", board.look.good()),
+        ClusterHealth::Degraded => ("! ", board.look.warning()),
+        ClusterHealth::Down => ("✗ ", board.look.bad()),
     };
     let sign = if board.look.unicode { sign } else { "" };
     Span::styled(format!("{sign}{}", view.health().name().to_uppercase()), style)
@@ -135,7 +135,7 @@ pub(super) fn nodes(frame: &mut Frame<'_>, area: Rect, board: &Board) {
     let taken = 2 + usize::from(fixed.iter().sum::<u16>()) + names.len() - 1;
     let index_width = usize::from(area.width).saturating_sub(taken) / indexes;
     let widths = fixed.map(Constraint::Length).into_iter().chain(vec![Constraint::Fill(1); indexes]);
-    let style_of = |node: &NodeView| match &node.status {
+    let style_of = |node: &NodeAnswer| match &node.status {
         Err(_) => board.look.bad(),
         Ok(_) if is_outside(view.membership(&node.node.id)) => Style::new(),
         Ok(_) if has_lost_disk(node) => board.look.warning(),
@@ -168,13 +168,13 @@ fn cell(column: usize, text: String) -> Cell<'static> {
 }
 
 /// Whether the node has lost its disk. Such a node does not vote until it is admitted anew.
-fn has_lost_disk(node: &NodeView) -> bool {
+fn has_lost_disk(node: &NodeAnswer) -> bool {
     node.status.as_ref().is_ok_and(|status| status.forgetful)
 }
 
 /// The state of a node. A node without a vote is named by its membership, not by its role: a removed node, for example,
 /// may not know that it was removed, and still stand for election.
-fn state(node: &NodeView, membership: Option<Membership>, with_sign: bool) -> String {
+fn state(node: &NodeAnswer, membership: Option<Membership>, with_sign: bool) -> String {
     if let Ok(NodeStatus { loading: Some(loading), .. }) = &node.status {
         let name = format!("LOADING {} %", loading.percent());
         return if with_sign { format!("💾 {name}") } else { name };
@@ -322,10 +322,10 @@ pub(super) fn events(frame: &mut Frame<'_>, area: Rect, board: &Board) {
     let look = board.look;
     let lines = board.events.newest_first().take(usize::from(area.height)).map(|event| {
         let style = match event.kind {
-            Kind::Good => look.good(),
-            Kind::Bad => look.bad(),
-            Kind::Leader => look.leader(),
-            Kind::Other => Style::new(),
+            ChangeKind::Good => look.good(),
+            ChangeKind::Bad => look.bad(),
+            ChangeKind::Leader => look.leader(),
+            ChangeKind::Other => Style::new(),
         };
         Line::from(vec![
             Span::styled(format!(" {}  ", draw::time_of_day(event.at)), look.label()),

@@ -3,10 +3,10 @@
 use std::time::{Duration, Instant, UNIX_EPOCH};
 
 use super::*;
-use crate::client::view::NodeView;
+use crate::client::view::NodeAnswer;
 use crate::client::{NodeStatus, NodeUrl};
 
-fn node(number: u16, role: &str, term: u64, commit_index: u64) -> NodeView {
+fn node(number: u16, role: &str, term: u64, commit_index: u64) -> NodeAnswer {
     let lost = commit_index / 50;
     let json = format!(
         r#"{{"id":"node-{number}","role":"{role}","term":{term},"leader":"node-0","commit_index":{commit_index},
@@ -16,11 +16,11 @@ fn node(number: u16, role: &str, term: u64, commit_index: u64) -> NodeView {
     );
     let status: NodeStatus = serde_json::from_str(&json).expect("a status");
     let url = NodeUrl::local(8000 + number);
-    NodeView { node: PeerUrl { id: status.id.clone(), url }, status: Ok(status) }
+    NodeAnswer { node: ReportedPeer { id: status.id.clone(), url }, status: Ok(status) }
 }
 
-fn silent(number: u16) -> NodeView {
-    NodeView { status: Err("no answer".to_owned()), ..node(number, "follower", 1, 1) }
+fn silent(number: u16) -> NodeAnswer {
+    NodeAnswer { status: Err("no answer".to_owned()), ..node(number, "follower", 1, 1) }
 }
 
 /// A cluster that did 100 operations in a second, and whose node-2 then stopped answering.
@@ -29,7 +29,7 @@ fn board(unicode: bool) -> Board {
         name: "cluster in x".to_owned(),
         view: None,
         looked_at: UNIX_EPOCH,
-        history: History::default(),
+        history: SampleHistory::default(),
         events: Events::default(),
         look: Look::plain(unicode),
     };
@@ -160,7 +160,7 @@ fn any_size_can_be_drawn() {
 
 #[test]
 fn a_node_that_was_started_again_counts_from_zero() {
-    let mut history = History::default();
+    let mut history = SampleHistory::default();
     let began = Instant::now();
     // The node counts as many operations as its uptime has milliseconds. So it was restarted in between.
     for (second, count) in [(0, 5_000), (1, 30)] {
@@ -172,7 +172,7 @@ fn a_node_that_was_started_again_counts_from_zero() {
 
 #[test]
 fn what_is_older_than_a_minute_is_forgotten() {
-    let mut history = History::default();
+    let mut history = SampleHistory::default();
     let began = Instant::now();
     for second in 0..100 {
         let view = ClusterView { nodes: vec![node(0, "leader", 1, 10 * second)] };

@@ -9,12 +9,12 @@ use std::task::{Context, Poll};
 
 use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
 
-use super::{Network, WINDOW, What};
+use super::{MemoryNetwork, SegmentKind, WINDOW};
 use crate::platform::Pipe;
 
 /// One end of a connection, as a process has it.
 pub(super) struct Half {
-    pub(super) network: Network,
+    pub(super) network: MemoryNetwork,
     pub(super) id: u64,
     pub(super) end: usize,
     pub(super) muted: Arc<AtomicBool>,
@@ -83,7 +83,7 @@ impl AsyncWrite for Half {
             own.writer = Some(context.waker().clone());
             return Poll::Pending;
         }
-        state.send(self.id, self.end, What::Data(bytes[..count].to_vec()));
+        state.send(self.id, self.end, SegmentKind::Data(bytes[..count].to_vec()));
         Poll::Ready(Ok(count))
     }
 
@@ -96,7 +96,7 @@ impl AsyncWrite for Half {
         let own = state.end(self.id, self.end);
         if !own.has_ended && own.broken.is_none() && !self.muted.load(Ordering::Relaxed) {
             own.has_ended = true;
-            state.send(self.id, self.end, What::End);
+            state.send(self.id, self.end, SegmentKind::End);
         }
         Poll::Ready(Ok(()))
     }
@@ -116,9 +116,9 @@ impl Drop for Half {
         own.has_ended = true;
         if own.broken.is_none() {
             if has_unread {
-                state.send(self.id, self.end, What::Reset(ErrorKind::ConnectionReset));
+                state.send(self.id, self.end, SegmentKind::Reset(ErrorKind::ConnectionReset));
             } else if !has_ended {
-                state.send(self.id, self.end, What::End);
+                state.send(self.id, self.end, SegmentKind::End);
             }
         }
         state.forget_if_closed(self.id);
