@@ -2,7 +2,7 @@
 //!
 //! A panel names another one only if it holds it. A component derives what it shows from the run with
 //! [`Run::view`](crate::state::Run::view), and sends wishes. Its styles are in the file of the same name in `style/`,
-//! which `index.html` links. `PANELS` in `side/mod.rs` lists the panels with a tab. `dashboard` is a simple example.
+//! which `index.html` links; `parts.css` has those that panels share. `PANELS` in `side/mod.rs` lists the panels with a tab. `dashboard` is a simple example.
 #![allow(unreachable_pub, reason = "Leptos writes a public function beside each component")]
 
 pub mod author;

@@ -10,7 +10,7 @@ use crate::text::number::fill;
 use crate::ui::{For, catch_focus};
 use crate::wish::{Selection, Turn, Wish};
 
-/// The size of the card in CSS pixels, as in `style/menu.css`.
+/// The size of the card in CSS pixels, as in `style/stage/menu.css`.
 const WIDTH: f64 = 292.0;
 const HEIGHT: f64 = 100.0;
 /// Distance from the centre of the message to the card, in CSS pixels. No message reaches further up or down.
