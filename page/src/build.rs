@@ -6,7 +6,6 @@
 
 use std::env;
 use std::fs;
-use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
@@ -136,10 +135,17 @@ fn follow(tag: &Tag, root: &Path, folder: &Path, program: &Path, effort: Effort)
 /// Generates the JavaScript of the program. Returns the script that starts it and then dispatches the same event as
 /// trunk's.
 fn start_program(tag: &Tag, folder: &Path, program: &Path, effort: Effort) -> Result<String> {
+    let optimises = effort == Effort::Full && has_wasm_opt();
     let mut bindgen = Bindgen::new();
-    bindgen.input_path(program).web(true)?.typescript(false).remove_name_section(true).generate(folder)?;
+    // wasm-opt sorts the functions by their names, and then removes these.
+    bindgen
+        .input_path(program)
+        .web(true)?
+        .typescript(false)
+        .remove_name_section(!optimises)
+        .generate(folder)?;
     let (script, wasm) = (folder.join(format!("{PROGRAM}.js")), folder.join(format!("{PROGRAM}_bg.wasm")));
-    if effort == Effort::Full {
+    if optimises {
         optimise(&wasm, tag)?;
     }
     let name = format!("{PROGRAM}-{}", fingerprint(&fs::read(&wasm)?));
@@ -156,19 +162,24 @@ fn start_program(tag: &Tag, folder: &Path, program: &Path, effort: Effort) -> Re
     ))
 }
 
-/// Runs wasm-opt with the same options as trunk. If it is not installed, the page works, but is larger.
+/// Whether wasm-opt is installed. Without it, the page works, but is larger.
+fn has_wasm_opt() -> bool {
+    let is_installed = Command::new("wasm-opt").arg("--version").output().is_ok();
+    if !is_installed {
+        println!("no wasm-opt on the PATH: the page is larger than it could be");
+    }
+    is_installed
+}
+
+/// Runs wasm-opt with the same options as trunk.
 fn optimise(wasm: &Path, tag: &Tag) -> Result<()> {
     let level = tag.attribute("data-wasm-opt").unwrap_or_default();
     let options = tag.attribute("data-wasm-opt-params").unwrap_or_default().split_whitespace();
     let mut command = Command::new("wasm-opt");
     command.arg(format!("-O{level}")).args(options).arg(wasm).arg("-o").arg(wasm);
-    match command.status() {
-        Ok(status) if status.success() => Ok(()),
-        Ok(status) => bail!("wasm-opt failed: {status}"),
-        Err(error) if error.kind() == ErrorKind::NotFound => {
-            println!("no wasm-opt on the PATH: the page is larger than it could be");
-            Ok(())
-        }
-        Err(error) => Err(error).context("wasm-opt does not start"),
+    let status = command.status().context("wasm-opt does not start")?;
+    if !status.success() {
+        bail!("wasm-opt failed: {status}");
     }
+    Ok(())
 }

@@ -32,7 +32,7 @@ fn join_style_sheets(html: &str, folder: &Path) -> Result<String> {
     let mut changes = Vec::new();
     for link in links {
         let sheet = folder.join(link.attribute("href").context("a style sheet has no address")?);
-        css += &read(&sheet)?;
+        css += &compact(&read(&sheet)?);
         fs::remove_file(&sheet)?;
         changes.push((link.place, String::new()));
     }
@@ -41,6 +41,15 @@ fn join_style_sheets(html: &str, folder: &Path) -> Result<String> {
         *first = format!("<link rel=\"stylesheet\" href=\"./{name}\" />");
     }
     Ok(replace(html, changes))
+}
+
+/// Returns a style sheet without its comments, its indentation and its empty lines.
+fn compact(css: &str) -> String {
+    let mut parts = css.split("/*");
+    let first = parts.next().unwrap_or_default();
+    let rules: String =
+        [first].into_iter().chain(parts.filter_map(|part| Some(part.split_once("*/")?.1))).collect();
+    rules.lines().map(str::trim).filter(|line| !line.is_empty()).flat_map(|line| [line, "\n"]).collect()
 }
 
 /// Adds the script that starts the worker of [`write_offline_worker`].
@@ -149,7 +158,7 @@ mod tests {
         let folder = env::temp_dir().join(format!("mini-raft-page-{}", process::id()));
         let folder = folder.as_path();
         fs::create_dir(folder).unwrap();
-        for (name, text) in [("index.html", BUILT), ("a.css", "a{}\n"), ("b.css", "b{}\n")] {
+        for (name, text) in [("index.html", BUILT), ("a.css", "/* Why. */\n\n  a{}\n"), ("b.css", "b{}\n")] {
             fs::write(folder.join(name), text).unwrap();
         }
         finish(&root(), folder).unwrap();

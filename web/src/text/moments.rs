@@ -47,7 +47,7 @@ pub fn parts(text: &str) -> Vec<Part> {
         at = start + number.len();
         let unit = [" ms", " s"].into_iter().find(|unit| {
             let rest = text[at..].strip_prefix(unit);
-            rest.is_some_and(|rest| !rest.starts_with(|sign: char| sign.is_alphanumeric()))
+            rest.is_some_and(|rest| !rest.starts_with(|sign: char| sign.is_ascii_alphanumeric()))
         });
         let Some(unit) = unit else { continue };
         let is_moment = match unit {
@@ -70,13 +70,16 @@ pub fn parts(text: &str) -> Vec<Part> {
 /// Parses a moment that the user typed: `0.099`, `0.099 s` or `99 ms`. `None` if it is invalid or later than an hour.
 pub fn typed(text: &str) -> Option<Micros> {
     let text = text.trim().trim_start_matches("t =").trim();
-    let (number, unit_us) = match (text.strip_suffix("ms"), text.strip_suffix('s')) {
-        (Some(number), _) => (number, 1_000.0),
-        (None, Some(number)) => (number, 1_000_000.0),
-        (None, None) => (text, 1_000_000.0),
+    // A microsecond is the third decimal place of a millisecond, and the sixth of a second.
+    let (number, places) = match text.strip_suffix("ms") {
+        Some(number) => (number.trim(), 3),
+        None => (text.strip_suffix('s').unwrap_or(text).trim(), 6),
     };
-    let us = number.trim().replace(',', ".").parse::<f64>().ok()? * unit_us;
-    (0.0..=limits::SPAN.0 as f64).contains(&us).then(|| Micros(us.round() as u64))
+    let (whole, fraction) = number.split_once(['.', ',']).unwrap_or((number, ""));
+    let is_number =
+        !(whole.is_empty() && fraction.is_empty()) && fraction.bytes().all(|sign| sign.is_ascii_digit());
+    let us = format!("{whole}{fraction:0<places$.places$}").parse().ok()?;
+    (is_number && us <= limits::SPAN.0).then_some(Micros(us))
 }
 
 #[cfg(test)]
@@ -120,6 +123,9 @@ mod tests {
             ("0.099", 99_000),
             (" 0,099 s ", 99_000),
             ("99ms", 99_000),
+            (".5", 500_000),
+            ("1.2345678", 1_234_567),
+            ("0.25 ms", 250),
             ("t = 3.482 s", 3_482_000),
             ("3600", 3_600_000_000),
         ] {

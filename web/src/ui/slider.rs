@@ -65,8 +65,8 @@ pub fn Slider(
     let place = Memo::new(move |_| scale.place_of(value.get()));
     let words = move || scale.text(value.get());
     let change = move |event| {
-        if let Ok(place) = event_target_value(&event).parse() {
-            on_change(scale.value_at(place));
+        if let Ok(place) = event_target_value(&event).parse::<u32>() {
+            on_change(scale.value_at(place.into()));
         }
     };
     view! {

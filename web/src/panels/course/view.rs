@@ -140,6 +140,6 @@ fn go_on(item: &ItemView) -> String {
     let verb = if item.state == State::New { "Begin" } else { "Go on with" };
     match item.unit {
         Unit::Lesson(position) => format!("{verb} lesson {}", position + 1),
-        _ => format!("{verb} the {}", item.title.to_lowercase()),
+        _ => format!("{verb} the {}", item.title.to_ascii_lowercase()),
     }
 }

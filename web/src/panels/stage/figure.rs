@@ -2,7 +2,7 @@
 
 use leptos::prelude::*;
 use wasm_bindgen::{JsCast, JsValue};
-use web_sys::js_sys::Array;
+use web_sys::js_sys::{Array, parse_float};
 use web_sys::{CanvasRenderingContext2d, Element, HtmlCanvasElement, Path2d};
 
 /// Half the height of a picture, in units of the shapes.
@@ -51,7 +51,7 @@ fn paint_part(context: &CanvasRenderingContext2d, part: &Element) -> Option<()> 
     context.set_fill_style_str(&fill);
     if part.tag_name() == "text" {
         context.set_font(&[value("font-weight"), value("font-size"), value("font-family")].join(" "));
-        let y = part.get_attribute("y")?.parse().ok()?;
+        let y = number(&part.get_attribute("y")?)?;
         return context.fill_text(&part.text_content()?, 0.0, y).ok();
     }
     let path = Path2d::new_with_path_string(&part.get_attribute("d")?).ok()?;
@@ -73,5 +73,5 @@ fn paint_part(context: &CanvasRenderingContext2d, part: &Element) -> Option<()> 
 
 /// Returns the number in a length such as `1.5px`.
 fn number(length: &str) -> Option<f64> {
-    length.trim_end_matches("px").parse().ok()
+    Some(parse_float(length)).filter(|number| !number.is_nan())
 }
