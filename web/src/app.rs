@@ -24,8 +24,8 @@ use crate::panels::sign_in::SignIn;
 use crate::panels::stage::Stage;
 use crate::panels::timeline::Timeline;
 use crate::panels::top::Top;
-use crate::session::Session;
-use crate::state::{Choices, Pace, Run, Shared, Wishes, use_run};
+use crate::session::PageSession;
+use crate::state::{Choices, Refresh, RunHandle, SharedViews, WishQueue, use_run};
 use crate::wish::{ClusterReply, LessonWish, Wish};
 
 /// Mounts the page in the document's body, once it is known whether a cluster node has served it. That decides what the
@@ -39,8 +39,8 @@ fn mount() {
     mount_to_body(|| {
         let choices = Choices::remembered();
         choices.keep();
-        let wishes = Wishes::default();
-        let run = Run::new(Session::new(choices.speed.get_untracked()));
+        let wishes = WishQueue::default();
+        let run = RunHandle::new(PageSession::new(choices.speed.get_untracked()));
         if let Some(watch) = cluster_of_the_page() {
             run.update(|session| session.grant(watch));
         }
@@ -49,7 +49,7 @@ fn mount() {
         provide_context(choices);
         provide_context(wishes);
         provide_context(run);
-        provide_context(Shared::new(run, choices));
+        provide_context(SharedViews::new(run, choices));
         if let Some(start) = document().get_element_by_id("start") {
             start.remove();
         }
@@ -65,7 +65,7 @@ fn mount() {
 /// The whole page. Screen readers announce each new text in `news`.
 #[component]
 fn Page(news: RwSignal<String>) -> impl IntoView {
-    let is_awaited = use_run().view(Pace::Event, |session| session.awaited_node().is_some());
+    let is_awaited = use_run().view(Refresh::Event, |session| session.awaited_node().is_some());
     let is_locked = browser::follow("mini-raft-lock", browser::locked);
     // Once the page is visible, it stays. Otherwise a click could hit something that has just replaced its target.
     let is_known = Memo::new(move |before: Option<&bool>| {
@@ -99,7 +99,7 @@ fn Page(news: RwSignal<String>) -> impl IntoView {
 }
 
 /// Opens the run that the fragment of the page's URL names, now and whenever the fragment changes.
-fn follow_address(wishes: Wishes, choices: Choices) {
+fn follow_address(wishes: WishQueue, choices: Choices) {
     let open = move || {
         let address = browser::fragment();
         let parsed = fragment::parse(&address).and_then(Result::ok).unwrap_or_default();
@@ -123,7 +123,7 @@ fn cluster_of_the_page() -> Option<Wish> {
 }
 
 /// Passes the events of the watched cluster, and the results of requests to it, on to the session.
-fn hear_cluster(wishes: Wishes) {
+fn hear_cluster(wishes: WishQueue) {
     window_event_listener_untyped("mini-raft-heard", move |_| wishes.send(Wish::Hear(browser::heard())));
     let answered = move |_| {
         let answer = browser::answer();

@@ -11,8 +11,8 @@ use wasm_bindgen::closure::Closure;
 
 use crate::browser;
 use crate::panels::stage::Movers;
-use crate::session::{ClusterRequest, Download, Session, WorkerTask};
-use crate::state::{Choices, Pace, Run, Wishes};
+use crate::session::{ClusterRequest, Download, PageSession, WorkerTask};
+use crate::state::{Choices, Refresh, RunHandle, WishQueue};
 use crate::worker;
 
 /// Maximum time for the simulation in one frame, in milliseconds.
@@ -31,7 +31,7 @@ const COMMITS_MS: f64 = 6_000.0;
 const ANNOUNCEMENTS_MAX: usize = 6;
 
 /// Starts the loop. It writes the announcements for screen readers to `news`.
-pub fn start(run: Run, wishes: Wishes, choices: Choices, news: RwSignal<String>) {
+pub fn start(run: RunHandle, wishes: WishQueue, choices: Choices, news: RwSignal<String>) {
     let driver = RefCell::new(Driver {
         wishes,
         choices,
@@ -72,7 +72,7 @@ fn on_colours(choices: Choices, changed: impl Fn() + Clone + 'static) {
 
 /// The time of the next frame.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Next {
+enum NextFrame {
     /// The next frame of the browser.
     Frame,
     /// After [`SOON_MS`]. Nothing moves, but an announcement is due, or a notice disappears.
@@ -83,7 +83,7 @@ enum Next {
 
 /// Requests frames from the browser, one at a time.
 struct Frames {
-    run: Run,
+    run: RunHandle,
     driver: RefCell<Driver>,
     is_requested: Cell<bool>,
     /// Requests a frame after a delay.
@@ -104,25 +104,25 @@ impl Frames {
         self.is_requested.set(false);
         let (next, due) = self.run.update(|session| self.driver.borrow_mut().frame(session, now_ms));
         due.into_iter().for_each(|pace| self.run.refresh(pace));
-        if next == Next::Frame {
+        if next == NextFrame::Frame {
             self.request();
         }
         let frames = self.clone();
         // This drops an older timer, which stops it, so that there is never more than one.
-        self.timer.set((next == Next::Soon).then(|| Timeout::new(SOON_MS, move || frames.request())));
+        self.timer.set((next == NextFrame::Soon).then(|| Timeout::new(SOON_MS, move || frames.request())));
     }
 }
 
 struct Driver {
-    wishes: Wishes,
+    wishes: WishQueue,
     choices: Choices,
     news: RwSignal<String>,
     movers: Movers,
     last_frame_ms: Option<f64>,
     run_number: u64,
-    /// The session's revision at the last update of [`Pace::Event`] views.
+    /// The session's revision at the last update of [`Refresh::Event`] views.
     event_revision: Option<u64>,
-    /// The session's revision at the last update of [`Pace::Text`] views, and the time of that update.
+    /// The session's revision at the last update of [`Refresh::Text`] views, and the time of that update.
     text_revision: Option<u64>,
     text_ms: f64,
     /// Whether the page receives events of a real cluster.
@@ -133,7 +133,7 @@ struct Driver {
 
 impl Driver {
     /// Processes one frame. Returns when the next one is needed, and which views need an update.
-    fn frame(&mut self, session: &mut Session, now_ms: f64) -> (Next, Vec<Pace>) {
+    fn frame(&mut self, session: &mut PageSession, now_ms: f64) -> (NextFrame, Vec<Refresh>) {
         let wishes = self.wishes.take();
         if wishes.is_empty() && session.is_shallow() {
             session.deepen();
@@ -179,22 +179,22 @@ impl Driver {
         // A pause has no length here, so that the run does not catch up with it.
         self.last_frame_ms = plays.then_some(now_ms);
         let next = match plays || session.is_reading() {
-            _ if document().hidden() => Next::Rest,
-            true => Next::Frame,
-            false if session.shows_for_a_while() || text_waits || announcements_wait => Next::Soon,
-            false if session.is_shallow() => Next::Soon,
-            false => Next::Rest,
+            _ if document().hidden() => NextFrame::Rest,
+            true => NextFrame::Frame,
+            false if session.shows_for_a_while() || text_waits || announcements_wait => NextFrame::Soon,
+            false if session.is_shallow() => NextFrame::Soon,
+            false => NextFrame::Rest,
         };
         (next, due)
     }
 
-    /// Returns which views need an update now, and whether [`Pace::Text`] views need one later.
-    fn due(&mut self, session: &Session, now_ms: f64) -> (Vec<Pace>, bool) {
-        let mut due = vec![Pace::Frame];
+    /// Returns which views need an update now, and whether [`Refresh::Text`] views need one later.
+    fn due(&mut self, session: &PageSession, now_ms: f64) -> (Vec<Refresh>, bool) {
+        let mut due = vec![Refresh::Frame];
         let revision = Some(session.revision());
         if self.event_revision != revision {
             self.event_revision = revision;
-            due.push(Pace::Event);
+            due.push(Refresh::Event);
         }
         if self.text_revision == revision {
             return (due, false);
@@ -203,12 +203,12 @@ impl Driver {
             return (due, true);
         }
         (self.text_revision, self.text_ms) = (revision, now_ms);
-        due.push(Pace::Text);
+        due.push(Refresh::Text);
         (due, false)
     }
 
     /// Announces the latest sentences to screen readers. Returns whether an announcement has to wait.
-    fn announce(&mut self, session: &mut Session, now_ms: f64) -> bool {
+    fn announce(&mut self, session: &mut PageSession, now_ms: f64) -> bool {
         if self.run_number != session.run_number() {
             self.run_number = session.run_number();
             // Announcements about the previous run are no longer true.

@@ -1,8 +1,8 @@
 //! The Mini-Raft visualizer: five Raft nodes in the browser, running the real core on a simulated network.
 //!
-//! A panel derives its view from the [`session::Session`] through [`state::Run`], and sends [`wish::Wish`]es. In each
-//! frame, the [`driver`] passes these to the session, advances the simulated time, updates the panels' views, and moves
-//! the animated elements directly.
+//! A panel derives its view from the [`session::PageSession`] through [`state::RunHandle`], and sends [`wish::Wish`]es.
+//! In each frame, the [`driver`] passes these to the session, advances the simulated time, updates the panels' views,
+//! and moves the animated elements directly.
 //!
 //! # What the page remembers of a run
 //! | Method of the session | Content | Also after the moment on the screen? |
@@ -13,8 +13,8 @@
 //! | `strip()` | a summary of the branch for the timeline: leaders, marks, commits | yes |
 //!
 //! - An hour has a million events, so after a long jump, the session replays the run to fill `past()`.
-//! - `Run::view` makes a memo of a pure function of the session. The page computes it only while its panel is visible: at
-//!   each frame, at each event, or, for text, eight times a second.
+//! - `RunHandle::view` makes a memo of a pure function of the session. The page computes it only while its panel is
+//!   visible: at each frame, at each event, or, for text, eight times a second.
 //! - A branch is a copy of the journal up to some moment, with other commands after it. Branches share checkpoints up to
 //!   the first difference. At most twelve are kept; a new one replaces the oldest without a name.
 //! - Each future of *What if …* adds one step to the journal, `chance` with a seed, so it can be opened as a branch. A

@@ -10,13 +10,13 @@ use leptos::prelude::{IntoView, document, provide_context};
 use wasm_bindgen::{JsCast, JsValue};
 use web_sys::{Element, HtmlElement};
 
-use crate::session::Session;
-use crate::state::{Choices, Run, Shared, Wishes};
+use crate::session::PageSession;
+use crate::state::{Choices, RunHandle, SharedViews, WishQueue};
 
 /// A mounted view, and the wishes that it sends.
 pub(crate) struct Mounted {
     pub(crate) place: Element,
-    pub(crate) wishes: Wishes,
+    pub(crate) wishes: WishQueue,
 }
 
 impl Mounted {
@@ -29,13 +29,13 @@ impl Mounted {
         let wishes = Rc::new(Cell::new(None));
         let sent = wishes.clone();
         let mounted = mount_to(place.clone().unchecked_into(), move || {
-            let wishes = Wishes::default();
+            let wishes = WishQueue::default();
             sent.set(Some(wishes));
             provide_context(wishes);
-            let (run, choices) = (Run::new(Session::new(1.0)), Choices::default());
+            let (run, choices) = (RunHandle::new(PageSession::new(1.0)), Choices::default());
             provide_context(run);
             provide_context(choices);
-            provide_context(Shared::new(run, choices));
+            provide_context(SharedViews::new(run, choices));
             view()
         });
         mounted.forget();

@@ -7,7 +7,7 @@ mod rules;
 
 pub use self::cluster_reply::ClusterReply;
 pub use self::lesson::{LessonWish, Unit};
-pub use self::request::{Operation, RequestWish};
+pub use self::request::{OperationKind, RequestWish};
 pub use self::rules::RulesWish;
 
 /// A request of the user, or a message from outside, for the session.
@@ -37,7 +37,7 @@ pub enum Wish {
     /// Moves the selection to the cause of the selected event, to its effect, or back.
     Follow(Follow),
     /// Selects the next or the previous message in flight. After the last one comes the first.
-    SelectMessage(Turn),
+    SelectMessage(ListStep),
     /// Performs the menu item with this letter. The menu is that of the node with the focus, or else that of the
     /// selected message or node.
     Letter {
@@ -84,7 +84,7 @@ pub enum Wish {
         at_us: u64,
     },
     /// Jumps to the next key moment of the scenario, or to the previous one.
-    StepMoment(Turn),
+    StepMoment(ListStep),
     /// Jumps to ten seconds after the end of the known part of the run, and pauses there. On a watched cluster, returns
     /// to the present.
     GoOn,
@@ -93,7 +93,7 @@ pub enum Wish {
     /// Compares the current branch with another one. `None` ends the comparison.
     Compare(Option<CompareWish>),
     /// Moves to the next or the previous event of the filtered list, and selects it.
-    StepEvent(Turn),
+    StepEvent(ListStep),
     /// Undoes the last action.
     Undo,
     /// Redoes the last undone action.
@@ -318,7 +318,7 @@ pub enum FieldName {
 
 /// The direction of a step through a list.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Turn {
+pub enum ListStep {
     /// The next one.
     Next,
     /// The previous one.

@@ -1,7 +1,7 @@
 //! The actions of the keyboard shortcuts.
 
 use crate::model::whatif::Overlay;
-use crate::wish::{Follow, Selection, Turn, Wish};
+use crate::wish::{Follow, ListStep, Selection, Wish};
 
 /// Number of steps by which a key moves the speed slider.
 const STEPS_OF_A_KEY: i32 = 5;
@@ -43,11 +43,11 @@ pub(super) fn wish_of_key(key: &str, nodes: u32, focused: Option<u32>) -> Option
         " " | "." => send(Wish::TogglePlay),
         "ArrowRight" | "PageDown" => send(Wish::StepForward),
         "ArrowLeft" | "PageUp" => send(Wish::StepBack),
-        "m" => send(Wish::SelectMessage(Turn::Next)),
-        "M" => send(Wish::SelectMessage(Turn::Previous)),
+        "m" => send(Wish::SelectMessage(ListStep::Next)),
+        "M" => send(Wish::SelectMessage(ListStep::Previous)),
         "g" | "G" => send(Wish::GoOn),
-        "n" => send(Wish::StepEvent(Turn::Next)),
-        "N" => send(Wish::StepEvent(Turn::Previous)),
+        "n" => send(Wish::StepEvent(ListStep::Next)),
+        "N" => send(Wish::StepEvent(ListStep::Previous)),
         "q" | "Q" => send(Wish::Follow(Follow::Cause)),
         "e" | "E" => send(Wish::Follow(Follow::Effect)),
         "Backspace" => send(Wish::Follow(Follow::Back)),
@@ -83,8 +83,8 @@ pub(super) fn wish_of_key(key: &str, nodes: u32, focused: Option<u32>) -> Option
 /// keep their usual actions.
 pub(super) fn wish_of_remote(key: &str) -> Option<KeyWish> {
     match key {
-        "PageDown" => Some(KeyWish::Send(Wish::StepMoment(Turn::Next))),
-        "PageUp" => Some(KeyWish::Send(Wish::StepMoment(Turn::Previous))),
+        "PageDown" => Some(KeyWish::Send(Wish::StepMoment(ListStep::Next))),
+        "PageUp" => Some(KeyWish::Send(Wish::StepMoment(ListStep::Previous))),
         "b" | "B" => Some(KeyWish::Blank),
         _ => None,
     }

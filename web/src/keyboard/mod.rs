@@ -13,7 +13,7 @@ use self::keys::{KeyWish, wish_of_key, wish_of_remote};
 use self::layout::latin;
 use crate::browser;
 use crate::model::{speed_at, step_of};
-use crate::state::{Shared, tab, use_choices, use_shared, use_wishes};
+use crate::state::{SharedViews, tab, use_choices, use_shared, use_wishes};
 use crate::ui::{focus_by_digit, target_of};
 use crate::wish::{OddsWish, Selection, Wish};
 
@@ -23,7 +23,7 @@ const POINTED: &str =
 
 /// Handles key presses for as long as the page is open.
 pub fn listen() {
-    let Shared { stage, is_asked, .. } = use_shared();
+    let SharedViews { stage, is_asked, .. } = use_shared();
     let wishes = use_wishes();
     let choices = use_choices();
     end_black_screen_by_pointer(choices.blank);

@@ -23,7 +23,7 @@ const MARKS_MAX: usize = 20_000;
 pub struct DiagramData {
     messages: VecDeque<SentMessage>,
     state_changes: VecDeque<StateChange>,
-    marks: VecDeque<Mark>,
+    marks: VecDeque<DiagramMark>,
     calls: Calls,
     /// The longest time that a message has taken so far.
     longest: Micros,
@@ -31,7 +31,7 @@ pub struct DiagramData {
 
 /// A line of the diagram.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Line {
+pub enum Lifeline {
     /// The line of a node.
     Node(u32),
     /// The line of a client, with its number from [`Calls::client`].
@@ -53,9 +53,9 @@ pub struct SentMessage {
     /// Its id.
     pub id: u64,
     /// Its sender.
-    pub from: Line,
+    pub from: Lifeline,
     /// Its receiver.
-    pub to: Line,
+    pub to: Lifeline,
     /// The name of its kind in traces.
     pub kind: &'static str,
     /// When it was sent.
@@ -94,7 +94,7 @@ pub struct StateChange {
 
 /// Something that happened on a node, and is marked in the diagram.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Mark {
+pub struct DiagramMark {
     /// When it happened.
     pub at: EventTime,
     /// The node.
@@ -185,7 +185,7 @@ impl DiagramData {
     }
 
     /// The marks in this span.
-    pub fn marks(&self, from_us: u64, to_us: u64) -> impl Iterator<Item = &Mark> {
+    pub fn marks(&self, from_us: u64, to_us: u64) -> impl Iterator<Item = &DiagramMark> {
         let first = self.marks.partition_point(|mark| mark.at.at_us < from_us);
         self.marks.range(first..).take_while(move |mark| mark.at.at_us <= to_us)
     }
@@ -253,13 +253,13 @@ impl DiagramData {
     }
 
     fn add_mark(&mut self, event: &Event, node: NodeId, what: MarkKind) {
-        keep(&mut self.marks, Mark { at: EventTime::of(event), node: node.0, what }, MARKS_MAX);
+        keep(&mut self.marks, DiagramMark { at: EventTime::of(event), node: node.0, what }, MARKS_MAX);
     }
 
-    fn line(&mut self, endpoint: &Endpoint) -> Line {
+    fn line(&mut self, endpoint: &Endpoint) -> Lifeline {
         match endpoint {
-            Endpoint::Node(id) => Line::Node(id.0),
-            Endpoint::Client(id) => Line::Client(self.calls.client(id)),
+            Endpoint::Node(id) => Lifeline::Node(id.0),
+            Endpoint::Client(id) => Lifeline::Client(self.calls.client(id)),
         }
     }
 }
@@ -292,7 +292,7 @@ mod tests {
         diagram_data
     }
 
-    fn content(diagram_data: &DiagramData) -> (Vec<SentMessage>, Vec<StateChange>, Vec<Mark>) {
+    fn content(diagram_data: &DiagramData) -> (Vec<SentMessage>, Vec<StateChange>, Vec<DiagramMark>) {
         let state_changes = diagram_data.state_changes(u64::MAX).copied().collect();
         (
             diagram_data.messages.iter().copied().collect(),

@@ -3,12 +3,12 @@
 use mini_raft_core::raft::{Node, RoleName, Rule, Switchable, Term};
 use mini_raft_core::sim::{Machine, Status, World};
 
-use super::whatif::ballot::{Ballot, Standing, ballot};
+use super::whatif::ballot::{Ballot, Eligibility, ballot};
 
 /// Returns the ballot of the node that is most likely to be elected. `None` if no node can stand for election.
 pub fn best_ballot(world: &World) -> Option<Ballot> {
     let ballots = world.machines().iter().map(|machine| ballot(world, machine));
-    let stand = ballots.filter(|ballot| matches!(ballot.standing, Standing::Stands | Standing::Leads));
+    let stand = ballots.filter(|ballot| matches!(ballot.standing, Eligibility::Stands | Eligibility::Leads));
     stand.max_by_key(|ballot| (ballot.could_win, ballot.granted().len()))
 }
 

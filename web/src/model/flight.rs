@@ -5,7 +5,7 @@ use mini_raft_core::raft::{AppendOutcome, Body, Message};
 use mini_raft_core::sim::event::ClientAnswer;
 use mini_raft_core::sim::{Endpoint, NetworkPayload, World};
 
-use super::geometry::{End, Geometry, Segment};
+use super::geometry::{Geometry, LineSegment, RouteEnd};
 use super::hue;
 use crate::text::message_name;
 
@@ -46,7 +46,7 @@ pub struct Face {
     /// The receiver's name.
     pub to: String,
     /// Its shape.
-    pub shape: Shape,
+    pub shape: MessageShape,
     /// The hue of its term; none for a client's message.
     pub hue: Option<u8>,
     /// The accessible name.
@@ -55,7 +55,7 @@ pub struct Face {
 
 /// The shape of a message, which depends on its kind.
 #[derive(Clone, Debug, PartialEq)]
-pub enum Shape {
+pub enum MessageShape {
     /// RequestVote: a diamond; hollow for a PreVote.
     VoteRequest {
         /// Whether it is a PreVote.
@@ -104,7 +104,7 @@ const PLACED_MAX: usize = 1_000;
 pub fn place_flights(world: &World, geometry: &Geometry, placed: &mut Vec<PlacedFlight>) {
     let now = world.now();
     // Hundreds of messages share a few lanes, so each lane is computed only once.
-    let mut lanes: Vec<((End, End), Segment)> = Vec::new();
+    let mut lanes: Vec<((RouteEnd, RouteEnd), LineSegment)> = Vec::new();
     for flight in world.flights().take(PLACED_MAX) {
         let Some(ends) = ends(world, &flight.from, &flight.to) else {
             continue;
@@ -128,12 +128,12 @@ pub fn place_flights(world: &World, geometry: &Geometry, placed: &mut Vec<Placed
 }
 
 /// The ends of a message's way on the stage.
-pub(crate) fn ends(world: &World, from: &Endpoint, to: &Endpoint) -> Option<(End, End)> {
+pub(crate) fn ends(world: &World, from: &Endpoint, to: &Endpoint) -> Option<(RouteEnd, RouteEnd)> {
     let end = |endpoint: &Endpoint| match endpoint {
-        Endpoint::Node(id) => Some(End::Node(id.0)),
+        Endpoint::Node(id) => Some(RouteEnd::Node(id.0)),
         Endpoint::Client(id) => {
             let place = world.clients().position(|client| client.id() == id)?;
-            Some(End::Client(place as u32))
+            Some(RouteEnd::Client(place as u32))
         }
     };
     Some((end(from)?, end(to)?))
@@ -145,7 +145,7 @@ pub fn face(from: &Endpoint, to: &Endpoint, payload: &NetworkPayload) -> Face {
     let shape = shape(payload);
     let mut label = format!("{} from {from} to {to}", message_name(payload));
     // With voice control, users say the words that they see. The accessible name must contain them.
-    if let Shape::Pill { words, .. } = &shape
+    if let MessageShape::Pill { words, .. } = &shape
         && !label.contains(words.as_str())
     {
         label += ": ";
@@ -162,36 +162,38 @@ pub fn hue_of(payload: &NetworkPayload) -> Option<u8> {
     }
 }
 
-fn shape(payload: &NetworkPayload) -> Shape {
+fn shape(payload: &NetworkPayload) -> MessageShape {
     let message = match payload {
         NetworkPayload::Peer(message) => message,
         NetworkPayload::Request { op, .. } => {
-            return Shape::Pill { words: op_words(op), request: true };
+            return MessageShape::Pill { words: op_words(op), request: true };
         }
         NetworkPayload::Reply { answer, .. } => {
-            return Shape::Pill { words: answer_words(answer), request: false };
+            return MessageShape::Pill { words: answer_words(answer), request: false };
         }
     };
     match &message.body {
-        Body::RequestVote(_) => Shape::VoteRequest { pre_vote: false },
-        Body::PreVote(_) => Shape::VoteRequest { pre_vote: true },
-        Body::RequestVoteReply(reply) => Shape::VoteReply { pre_vote: false, granted: reply.vote_granted },
-        Body::PreVoteReply(reply) => Shape::VoteReply { pre_vote: true, granted: reply.vote_granted },
-        Body::AppendEntries(append) if append.entries.is_empty() => Shape::Heartbeat,
-        Body::AppendEntries(append) => Shape::Entries {
+        Body::RequestVote(_) => MessageShape::VoteRequest { pre_vote: false },
+        Body::PreVote(_) => MessageShape::VoteRequest { pre_vote: true },
+        Body::RequestVoteReply(reply) => {
+            MessageShape::VoteReply { pre_vote: false, granted: reply.vote_granted }
+        }
+        Body::PreVoteReply(reply) => MessageShape::VoteReply { pre_vote: true, granted: reply.vote_granted },
+        Body::AppendEntries(append) if append.entries.is_empty() => MessageShape::Heartbeat,
+        Body::AppendEntries(append) => MessageShape::Entries {
             hues: append.entries.iter().take(BOXES_MAX).filter_map(|entry| hue(entry.term.0)).collect(),
             count: append.entries.len(),
         },
         Body::AppendEntriesReply(reply) => {
-            Shape::AppendReply { accepted: matches!(reply.outcome, AppendOutcome::Success { .. }) }
+            MessageShape::AppendReply { accepted: matches!(reply.outcome, AppendOutcome::Success { .. }) }
         }
-        Body::InstallSnapshot(_) => Shape::Snapshot,
-        Body::InstallSnapshotReply(_) => Shape::SnapshotReply,
-        Body::TimeoutNow => Shape::TimeoutNow,
-        Body::ReadIndex(_) => Shape::Pill { words: "read at?".to_owned(), request: true },
+        Body::InstallSnapshot(_) => MessageShape::Snapshot,
+        Body::InstallSnapshotReply(_) => MessageShape::SnapshotReply,
+        Body::TimeoutNow => MessageShape::TimeoutNow,
+        Body::ReadIndex(_) => MessageShape::Pill { words: "read at?".to_owned(), request: true },
         Body::ReadIndexReply(reply) => {
             let words = reply.read_index.map_or("not leader".to_owned(), |index| format!("read at {index}"));
-            Shape::Pill { words, request: false }
+            MessageShape::Pill { words, request: false }
         }
     }
 }
@@ -293,6 +295,6 @@ mod tests {
         sample.run_until(|world| world.flights().next().is_some());
         let flight = sample.world().flights().next().expect("one is under way");
         let face = face(&flight.from, &flight.to, &flight.payload);
-        assert_eq!((face.shape, face.hue), (Shape::VoteRequest { pre_vote: true }, hue(1)));
+        assert_eq!((face.shape, face.hue), (MessageShape::VoteRequest { pre_vote: true }, hue(1)));
     }
 }

@@ -56,7 +56,7 @@ impl Point {
 
 /// A straight line between two points.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
-pub struct Segment {
+pub struct LineSegment {
     /// Where it begins.
     pub from: Point,
     /// Where it ends.
@@ -65,7 +65,7 @@ pub struct Segment {
 
 /// An end of a message's way.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum End {
+pub enum RouteEnd {
     /// A node, by its number.
     Node(u32),
     /// A client, by its place among the clients.
@@ -171,7 +171,7 @@ impl Geometry {
 
     /// Returns the way of messages from one end to another. Each direction of a link has its own lane, on the
     /// right-hand side.
-    pub fn lane(&self, from: End, to: End) -> Segment {
+    pub fn lane(&self, from: RouteEnd, to: RouteEnd) -> LineSegment {
         let (start, end) = (self.place(from), self.place(to));
         let (dx, dy) = (end.x - start.x, end.y - start.y);
         let length = start.distance(end).max(1.0);
@@ -181,7 +181,7 @@ impl Geometry {
         // Between nodes that are close together, the lane still has at least a third of the distance.
         let reach = |end| self.reach(end).min(length / 3.0);
         let (begin, finish) = (reach(from), reach(to));
-        Segment {
+        LineSegment {
             from: Point { x: start.x + ux * begin + nx, y: start.y + uy * begin + ny },
             to: Point { x: end.x - ux * finish + nx, y: end.y - uy * finish + ny },
         }
@@ -211,17 +211,17 @@ impl Geometry {
         (is < needed).then(|| outsider.towards(middle, (2.0 * needed - is) / is.max(1.0)))
     }
 
-    fn place(&self, end: End) -> Point {
+    fn place(&self, end: RouteEnd) -> Point {
         match end {
-            End::Node(node) => self.node(node),
-            End::Client(place) => self.client(place),
+            RouteEnd::Node(node) => self.node(node),
+            RouteEnd::Client(place) => self.client(place),
         }
     }
 
-    fn reach(&self, end: End) -> f64 {
+    fn reach(&self, end: RouteEnd) -> f64 {
         match end {
-            End::Node(_) => LANE_START * self.scale,
-            End::Client(_) => CLIENT_REACH * self.scale,
+            RouteEnd::Node(_) => LANE_START * self.scale,
+            RouteEnd::Client(_) => CLIENT_REACH * self.scale,
         }
     }
 }
@@ -233,7 +233,7 @@ impl Default for Geometry {
     }
 }
 
-impl Segment {
+impl LineSegment {
     /// Returns the point at this part of the line, from 0 at its beginning to 1 at its end.
     pub fn at(&self, part: f64) -> Point {
         self.from.towards(self.to, part)
@@ -305,8 +305,8 @@ mod tests {
         for (width, height) in SIZES {
             let geometry = Geometry::new(width, height, 5);
             for (from, to) in [(0, 1), (1, 3), (2, 4)] {
-                let there = geometry.lane(End::Node(from), End::Node(to));
-                let back = geometry.lane(End::Node(to), End::Node(from));
+                let there = geometry.lane(RouteEnd::Node(from), RouteEnd::Node(to));
+                let back = geometry.lane(RouteEnd::Node(to), RouteEnd::Node(from));
                 for part in [0.0, 0.3, 1.0] {
                     assert!(there.at(part).distance(back.at(1.0 - part)) >= 12.0);
                 }
@@ -317,7 +317,7 @@ mod tests {
     #[test]
     fn lanes_end_outside_the_nodes() {
         let geometry = Geometry::default();
-        let lane = geometry.lane(End::Node(0), End::Node(3));
+        let lane = geometry.lane(RouteEnd::Node(0), RouteEnd::Node(3));
         assert!(lane.from.distance(geometry.node(0)) > 52.0 * geometry.scale);
         assert!(lane.to.distance(geometry.node(3)) > 52.0 * geometry.scale);
     }

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use mini_raft_core::raft::{EntryId, Index, Log, Node, Payload, Switchable};
 use mini_raft_core::sim::{Machine, World};
 
-use super::stage::{Member, member};
+use super::stage::{MemberKind, member};
 use crate::text;
 
 /// The log of one node.
@@ -17,7 +17,7 @@ pub struct LogRow {
     /// Whether its process runs. The row of a crashed node shows the log on its disk.
     pub up: bool,
     /// Its membership in the cluster.
-    pub member: Member,
+    pub member: MemberKind,
     /// The last index in its snapshot, or 0 if it has none.
     pub snapshot: u64,
     /// Its last index.

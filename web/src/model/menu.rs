@@ -1,6 +1,6 @@
 //! The menu of a node: the possible actions, and which of them make sense now.
 
-use super::stage::{Member, NodeState, NodeView, StageView};
+use super::stage::{MemberKind, NodeState, NodeView, StageView};
 use crate::wish::{Act, MemberChange};
 
 /// The rate of a fast clock, which gains a second in each second.
@@ -50,7 +50,7 @@ fn items(stage: &StageView, view: &NodeView) -> Vec<MenuItem> {
     let down = view.state == NodeState::Down;
     let paused = matches!(view.state, NodeState::Paused | NodeState::Silent);
     let runs = !down && !paused;
-    let votes = view.member == Member::Voter;
+    let votes = view.member == MemberKind::Voter;
     let leads = view.state == NodeState::Leader;
     let another_leads =
         stage.nodes.iter().any(|other| other.state == NodeState::Leader && other.node != node);
@@ -64,13 +64,13 @@ fn items(stage: &StageView, view: &NodeView) -> Vec<MenuItem> {
     let has_leader = leads || another_leads;
     let member = |name, key, change| item(name, key, Act::Member { node, change }, has_leader);
     let (joins, learns) = match view.member {
-        Member::Voter | Member::Forgetful => {
+        MemberKind::Voter | MemberKind::Forgetful => {
             (member("Remove", 'A', MemberChange::Remove), member("Make a learner", 'J', MemberChange::Learn))
         }
-        Member::Learner => {
+        MemberKind::Learner => {
             (member("Make a voter", 'A', MemberChange::Add), member("Remove", 'J', MemberChange::Remove))
         }
-        Member::Outside => (
+        MemberKind::Outside => (
             member("Add as a voter", 'A', MemberChange::Add),
             member("Add as a learner", 'J', MemberChange::Learn),
         ),
@@ -163,7 +163,7 @@ mod tests {
         stage.nodes[1] = NodeView {
             clock: Some("×1.5".to_owned()),
             is_slow: true,
-            member: Member::Learner,
+            member: MemberKind::Learner,
             ..stage.nodes[1].clone()
         };
         let enabled = enabled(&stage, 1);

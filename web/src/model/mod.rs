@@ -31,12 +31,12 @@ pub use causes::{CausesView, causes_view};
 pub use colour::{HUES, hue};
 pub use filter::is_listed;
 pub(crate) use flight::ends;
-pub use flight::{Face, Motion, PlacedFlight, Shape, face, place_flights};
-pub use geometry::{End, Geometry, Point, Segment};
+pub use flight::{Face, MessageShape, Motion, PlacedFlight, face, place_flights};
+pub use geometry::{Geometry, LineSegment, Point, RouteEnd};
 pub use important::{ImportantEvents, is_lasting};
 pub use menu::{MenuItem, MenuView, act_of_key, menu_view};
 pub use message::{MessageView, message_items, message_view};
-pub use source::Source;
+pub use source::RunSource;
 pub use speed::{
     SLIDER_STEPS, SPEED_AT_FIRST, clamp_speed, speed_at, speed_before, speed_between, speed_words, step_of,
 };

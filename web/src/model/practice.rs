@@ -33,7 +33,7 @@ const RUNS: u64 = 1_000;
 
 /// What is asked.
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum Kind {
+enum PracticeKind {
     Elections,
     Entries,
     Crash,
@@ -41,7 +41,7 @@ enum Kind {
 
 /// Returns the random question with this number: always the same.
 pub fn question(number: u64) -> Lesson {
-    let kind = [Kind::Elections, Kind::Entries, Kind::Crash][(number % 3) as usize];
+    let kind = [PracticeKind::Elections, PracticeKind::Entries, PracticeKind::Crash][(number % 3) as usize];
     let first = number.wrapping_mul(RUNS);
     let mut seed = first;
     loop {
@@ -53,7 +53,7 @@ pub fn question(number: u64) -> Lesson {
 }
 
 /// Returns the first question of this kind that a random run offers.
-fn of_run(kind: Kind, seed: u64) -> Option<Lesson> {
+fn of_run(kind: PracticeKind, seed: u64) -> Option<Lesson> {
     let scenario = scenario(kind, seed)?;
     let mut run = Run::new(scenario.setup.clone(), scenario.moments(), &mut Vec::new());
     // Otherwise, most questions would be about the first entries.
@@ -69,7 +69,7 @@ fn of_run(kind: Kind, seed: u64) -> Option<Lesson> {
 }
 
 /// Returns a random scenario with the faults of the swarm that a student can see on the stage.
-fn scenario(kind: Kind, seed: u64) -> Option<Scenario> {
+fn scenario(kind: PracticeKind, seed: u64) -> Option<Scenario> {
     let mut scenario = swarm::draw(seed);
     if scenario.setup.nodes != NODES {
         return None;
@@ -91,7 +91,7 @@ fn scenario(kind: Kind, seed: u64) -> Option<Scenario> {
     let mix = Mix { set: 1, get: 0, cas: 0, delete: 0, append: 0 };
     let client = ClientSetup { id: ClientId::new("c1"), every: COMMAND_EVERY, mix, keys: 3 };
     let mut setup = Setup { nodes: NODES, seed, clients: vec![client], ..Setup::default() };
-    if kind == Kind::Crash {
+    if kind == PracticeKind::Crash {
         setup.disk.sync = SLOW_DISK;
     }
     scenario.setup = setup;
@@ -100,10 +100,10 @@ fn scenario(kind: Kind, seed: u64) -> Option<Scenario> {
 }
 
 /// Returns the question at this moment of a run, if it is a good one.
-fn at_moment(kind: Kind, scenario: &Scenario, run: &Run) -> Option<Lesson> {
+fn at_moment(kind: PracticeKind, scenario: &Scenario, run: &Run) -> Option<Lesson> {
     let (world, at) = (run.world(), run.now());
     match kind {
-        Kind::Elections => {
+        PracticeKind::Elections => {
             let ends: Vec<_> = running(world).map(|node| node.log().last()).collect();
             if ends.iter().all(|end| *end == ends[0]) {
                 return None;
@@ -126,7 +126,7 @@ fn at_moment(kind: Kind, scenario: &Scenario, run: &Run) -> Option<Lesson> {
             let lesson = lesson(scenario, steps, at, Question::CouldWin(at), ask, because);
             (lesson.answer() == Some(RightAnswer::Nodes(winners))).then_some(lesson)
         }
-        Kind::Entries => {
+        PracticeKind::Entries => {
             let safe = safe_up_to(world);
             let node = machines_by_interest(world).find(|machine| {
                 let (last, safe) = (log_of(machine).last().index, safe[machine.id().0 as usize]);
@@ -137,7 +137,7 @@ fn at_moment(kind: Kind, scenario: &Scenario, run: &Run) -> Option<Lesson> {
             let is_unsafe = |mark: &Mark| matches!(mark, Mark::Entry(entry) if entry.index > safe);
             good(scenario, world, at, question, words::could_be_lost(node), words::MAJORITY, is_unsafe)
         }
-        Kind::Crash => {
+        PracticeKind::Crash => {
             let node = machines_by_interest(world).find(|machine| {
                 let first = machine.disk().first_unsynced();
                 first.is_some_and(|first| first <= log_of(machine).last().index)

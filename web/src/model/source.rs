@@ -5,7 +5,7 @@ use crate::wish::Act;
 
 /// The kind of run that is shown.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub enum Source {
+pub enum RunSource {
     /// A simulation, in which all actions are possible.
     #[default]
     Simulation,
@@ -20,23 +20,23 @@ pub enum Source {
     },
 }
 
-impl Source {
+impl RunSource {
     /// The name in `data-source`.
     pub fn name(self) -> &'static str {
         match self {
-            Source::Simulation => "simulation",
-            Source::Recording => "recording",
-            Source::Live { .. } => "live",
+            RunSource::Simulation => "simulation",
+            RunSource::Recording => "recording",
+            RunSource::Live { .. } => "live",
         }
     }
 
     /// Returns why this action is impossible, or an empty text if it is possible.
     pub fn forbids(self, act: &Act) -> &'static str {
         let chaos = match self {
-            Source::Simulation => return "",
-            Source::Recording => return text::record::OVER,
-            Source::Live { now: false, .. } => return text::live::PAST,
-            Source::Live { chaos, .. } => chaos,
+            RunSource::Simulation => return "",
+            RunSource::Recording => return text::record::OVER,
+            RunSource::Live { now: false, .. } => return text::live::PAST,
+            RunSource::Live { chaos, .. } => chaos,
         };
         match act {
             Act::Request(_) | Act::TransferTo(_) | Act::TakeSnapshot(_) | Act::Member { .. } => "",

@@ -5,7 +5,7 @@ use mini_raft_core::sim::{Machine, Status, World};
 
 use super::geometry::Geometry;
 use super::hue;
-use super::source::Source;
+use super::source::RunSource;
 use crate::text::number::fill;
 use crate::wish::Selection;
 
@@ -26,7 +26,7 @@ pub struct StageView {
     /// Whether any link is cut.
     pub any_cut: bool,
     /// The kind of run, which determines the possible actions.
-    pub source: Source,
+    pub source: RunSource,
 }
 
 /// The state of a node, as the stage shows it.
@@ -73,7 +73,7 @@ pub struct NodeView {
     /// Whether it is selected.
     pub selected: bool,
     /// Its membership in the cluster, according to the leader.
-    pub member: Member,
+    pub member: MemberKind,
     /// The rate of its clock if it runs fast or slow, such as `×1.5`.
     pub clock: Option<String>,
     /// Whether its disk has another sync time than the default of this run.
@@ -82,7 +82,7 @@ pub struct NodeView {
 
 /// The membership of a node in the cluster.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub enum Member {
+pub enum MemberKind {
     /// Votes, and counts towards a quorum.
     #[default]
     Voter,
@@ -94,14 +94,14 @@ pub enum Member {
     Forgetful,
 }
 
-impl Member {
+impl MemberKind {
     /// Returns the word for a follower with this membership.
     pub(crate) fn follower(self) -> &'static str {
         match self {
-            Member::Voter => "follower",
-            Member::Learner => "learner",
-            Member::Outside => "no member",
-            Member::Forgetful => "no vote",
+            MemberKind::Voter => "follower",
+            MemberKind::Learner => "learner",
+            MemberKind::Outside => "no member",
+            MemberKind::Forgetful => "no vote",
         }
     }
 }
@@ -182,7 +182,8 @@ impl NodeView {
 
     /// The accessible name, such as `node-0, leader, term 3`.
     pub fn label(&self) -> String {
-        let why = if self.word() == Member::Forgetful.follower() { " since it lost its disk" } else { "" };
+        let why =
+            if self.word() == MemberKind::Forgetful.follower() { " since it lost its disk" } else { "" };
         let clock = self.clock.iter().map(|rate| format!(", clock {rate}")).collect::<String>();
         format!("node-{}, {}{why}, term {}{clock}", self.node, self.word(), self.term)
     }
@@ -198,7 +199,7 @@ impl NodeView {
 }
 
 /// Builds the view.
-pub fn stage_view(world: &World, geometry: Geometry, selection: Selection, source: Source) -> StageView {
+pub fn stage_view(world: &World, geometry: Geometry, selection: Selection, source: RunSource) -> StageView {
     let lanes: Vec<LaneView> = world
         .network()
         .links()
@@ -217,7 +218,7 @@ pub fn stage_view(world: &World, geometry: Geometry, selection: Selection, sourc
                 selected: selection == Selection::Node(machine.id().0),
                 clock: (machine.clock_rate() != 1.0).then(|| format!("×{}", machine.clock_rate())),
                 is_slow: machine.disk().sync_range() != world.setup().disk.sync,
-                ..node_view(world, machine, source != Source::Simulation)
+                ..node_view(world, machine, source != RunSource::Simulation)
             })
             .collect(),
         clients: clients(world),
@@ -230,19 +231,19 @@ pub fn stage_view(world: &World, geometry: Geometry, selection: Selection, sourc
 }
 
 /// Returns the membership of a node, according to the leader's configuration.
-pub(crate) fn member(world: &World, id: NodeId) -> Member {
+pub(crate) fn member(world: &World, id: NodeId) -> MemberKind {
     let node = world.machine(id).and_then(Machine::node);
     let voter = match node.and_then(Node::forgets) {
-        Some(_) => Member::Forgetful,
-        None => Member::Voter,
+        Some(_) => MemberKind::Forgetful,
+        None => MemberKind::Voter,
     };
     let Some(configuration) = world.leading().map(Node::configuration) else { return voter };
     if configuration.is_voter(id) {
         voter
     } else if configuration.learners().contains(&id) {
-        Member::Learner
+        MemberKind::Learner
     } else {
-        Member::Outside
+        MemberKind::Outside
     }
 }
 
@@ -432,7 +433,7 @@ mod tests {
         assert_eq!(down.label(), "node-0, crashed, term 3");
         let fast = NodeView { clock: Some("×1.5".to_owned()), ..node.clone() };
         assert_eq!(fast.label(), "node-0, leader, term 3, clock ×1.5");
-        let forgetful = NodeView { state: NodeState::Follower, member: Member::Forgetful, ..node };
+        let forgetful = NodeView { state: NodeState::Follower, member: MemberKind::Forgetful, ..node };
         assert_eq!(forgetful.label(), "node-0, no vote since it lost its disk, term 3");
     }
 }

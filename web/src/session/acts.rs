@@ -9,11 +9,11 @@ use mini_raft_core::sim::command::{LinkTargets, MessageFilter, NetworkChange, Ti
 use mini_raft_core::sim::{Command, Target, World};
 use mini_raft_core::time::Micros;
 
-use super::{NoticeView, Session, advice};
+use super::{NoticeView, PageSession, advice};
 use crate::text::{self, YOU};
-use crate::wish::{Act, MemberChange, NetworkWish, Operation, RequestWish};
+use crate::wish::{Act, MemberChange, NetworkWish, OperationKind, RequestWish};
 
-impl Session {
+impl PageSession {
     /// Carries out an action on the simulation or the watched cluster, or says why it is refused.
     pub(super) fn act(&mut self, act: &Act) {
         let forbidden = Some(self.source().forbids(act)).filter(|why| !why.is_empty());
@@ -176,14 +176,14 @@ pub(super) fn op_of(wish: &RequestWish) -> Op {
     let key: Arc<str> = Arc::from(wish.key.as_str());
     let value: Arc<str> = Arc::from(wish.value.as_str());
     match wish.operation {
-        Operation::Set => Op::Set { key, value },
-        Operation::Get => Op::Get { key },
-        Operation::Delete => Op::Delete { key },
-        Operation::CompareAndSet => {
+        OperationKind::Set => Op::Set { key, value },
+        OperationKind::Get => Op::Get { key },
+        OperationKind::Delete => Op::Delete { key },
+        OperationKind::CompareAndSet => {
             let expected = (!wish.expected.is_empty()).then(|| Arc::from(wish.expected.as_str()));
             Op::Cas { key, expected, value }
         }
-        Operation::Append => Op::Append { key, value },
+        OperationKind::Append => Op::Append { key, value },
     }
 }
 

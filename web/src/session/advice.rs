@@ -110,12 +110,12 @@ fn of_time_out(world: &World, machine: &Machine, heard: Option<NodeId>) -> Notic
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::session::Session;
+    use crate::session::PageSession;
     use crate::session::tests::{play_until, session};
 
     /// Returns a session in which all nodes know the leader, and that leader. `frames` is an additional time in
     /// milliseconds.
-    fn led(frames: usize) -> (Session, NodeId) {
+    fn led(frames: usize) -> (PageSession, NodeId) {
         let mut session = session();
         session.grant(Wish::Speed(1.0));
         play_until(&mut session, "a leader", |session| session.world().leader().is_some());
@@ -125,12 +125,12 @@ mod tests {
     }
 
     /// Performs an action that the notice offers.
-    fn take(session: &mut Session, offer: usize) {
+    fn take(session: &mut PageSession, offer: usize) {
         let wishes = session.notice().offers[offer].wishes.clone();
         wishes.into_iter().for_each(|wish| session.grant(wish));
     }
 
-    fn candidates(session: &Session) -> usize {
+    fn candidates(session: &PageSession) -> usize {
         let roles = session.world().machines().iter().filter_map(|machine| Some(machine.node()?.role()));
         roles.filter(|role| *role == RoleName::Candidate).count()
     }

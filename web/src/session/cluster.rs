@@ -10,11 +10,11 @@ use mini_raft_core::sim::command::LinkTargets;
 use mini_raft_core::sim::event::{ClientError, Event, EventKind};
 use mini_raft_core::time::Micros;
 
-use super::Session;
+use super::PageSession;
 use super::acts::op_of;
-use super::live::Live;
+use super::live::LiveCluster;
 use crate::text::{self, YOU};
-use crate::wish::{Act, ClusterReply, MemberChange, Operation, RequestWish};
+use crate::wish::{Act, ClusterReply, MemberChange, OperationKind, RequestWish};
 
 /// How long a node stays paused, in milliseconds.
 const PAUSE_MS: u32 = 5_000;
@@ -51,7 +51,7 @@ enum RequestEffect {
     Crash,
 }
 
-impl Session {
+impl PageSession {
     /// Takes the requests that the page has to send.
     pub fn take_cluster_requests(&mut self) -> Vec<ClusterRequest> {
         std::mem::take(&mut self.requests.out)
@@ -131,11 +131,11 @@ impl Session {
             return self.refusal = Some(text::UNREACHABLE_KEY.to_owned());
         }
         let (method, body, expected) = match wish.operation {
-            Operation::Append => return self.refusal = Some(text::live::NO_APPEND.to_owned()),
-            Operation::Get => ("GET", "", None),
-            Operation::Delete => ("DELETE", "", None),
-            Operation::Set => ("PUT", wish.value.as_str(), None),
-            Operation::CompareAndSet => ("PUT", wish.value.as_str(), Some(wish.expected.clone())),
+            OperationKind::Append => return self.refusal = Some(text::live::NO_APPEND.to_owned()),
+            OperationKind::Get => ("GET", "", None),
+            OperationKind::Delete => ("DELETE", "", None),
+            OperationKind::Set => ("PUT", wish.value.as_str(), None),
+            OperationKind::CompareAndSet => ("PUT", wish.value.as_str(), Some(wish.expected.clone())),
         };
         let op = op_of(wish);
         let node = wish.to.map(|node| format!("cluster/node-{node}/")).unwrap_or_default();
@@ -147,7 +147,7 @@ impl Session {
             expected,
             ..ClusterRequest::default()
         });
-        let at = self.live.as_ref().map_or(Micros::ZERO, Live::now);
+        let at = self.live.as_ref().map_or(Micros::ZERO, LiveCluster::now);
         self.requests.under_way.push((number, RequestEffect::Operation(op.clone(), at)));
         self.add_own_event(at, EventKind::Invoke { client: ClientId::new(YOU), request: number.into(), op });
     }
@@ -162,7 +162,7 @@ impl Session {
     /// Handles the answer to a request.
     pub(super) fn handle_cluster_reply(&mut self, reply: &ClusterReply) {
         let ClusterReply { number, status, by, index, took_us, text } = reply;
-        let now = self.live.as_ref().map_or(Micros::ZERO, Live::now);
+        let now = self.live.as_ref().map_or(Micros::ZERO, LiveCluster::now);
         let place = self.requests.under_way.iter().position(|(of, _)| of == number);
         let (op, since) = match place.map(|place| self.requests.under_way.remove(place).1) {
             Some(RequestEffect::Operation(op, since)) => (op, since),

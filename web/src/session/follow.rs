@@ -7,7 +7,7 @@ mod tests;
 use mini_raft_core::raft::NodeId;
 
 use self::field::last_change;
-use super::Session;
+use super::PageSession;
 use crate::model::past::Past;
 use crate::model::related::{LED_TO, reason, related};
 use crate::wish::{Follow, Selection};
@@ -22,7 +22,7 @@ const NO_EFFECT: &str = "Nothing has come of it yet.";
 const FORGOTTEN_FIELD: &str =
     "This changed last longer ago than is remembered, or has not changed since the beginning.";
 
-impl Session {
+impl PageSession {
     /// The remembered events up to the present moment.
     pub fn past(&self) -> Past<'_> {
         Past { events: self.history.past(), important: self.history.important() }
@@ -42,8 +42,8 @@ impl Session {
     pub(super) fn follow(&mut self, follow: Follow) {
         self.refusal = None;
         let found = match follow {
-            Follow::Cause => self.find_from_its_moment(Session::cause).ok_or(NO_CAUSE),
-            Follow::Effect => self.find_from_its_moment(Session::effect).ok_or(NO_EFFECT),
+            Follow::Cause => self.find_from_its_moment(PageSession::cause).ok_or(NO_CAUSE),
+            Follow::Effect => self.find_from_its_moment(PageSession::effect).ok_or(NO_EFFECT),
             Follow::Field(field) => {
                 let event = last_change(self.world(), self.past(), field);
                 event.map(|event| event.seq).ok_or(FORGOTTEN_FIELD)
@@ -99,7 +99,7 @@ impl Session {
 
     /// Returns the event that `what` finds for the selection: its cause or its effect. If the selected event is so old
     /// that the events around it are forgotten, moves back to its moment to search there.
-    fn find_from_its_moment(&mut self, what: fn(&Session) -> Option<u64>) -> Option<u64> {
+    fn find_from_its_moment(&mut self, what: fn(&PageSession) -> Option<u64>) -> Option<u64> {
         if let known @ Some(_) = what(self) {
             return known;
         }

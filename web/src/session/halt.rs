@@ -9,14 +9,14 @@ use mini_raft_core::sim::{Event, EventKind};
 use mini_raft_core::time::Micros;
 
 use self::stops::stops;
-use super::{NoticeView, Session, Tone};
+use super::{NoticeView, PageSession, Tone};
 use crate::text;
 use crate::wish::{BreakPoint, Selection, When};
 
 /// The default break-point: a safety check fails.
 pub(super) const AT_FIRST: BreakPoint = BreakPoint { when: When::Broken, node: None, on: true };
 
-impl Session {
+impl PageSession {
     /// The break-points.
     pub fn breaks(&self) -> &[BreakPoint] {
         &self.breaks

@@ -22,7 +22,7 @@ const DEEP: u64 = 20_000;
 
 /// The known events of a run, before and after the present moment.
 #[derive(Default)]
-pub(super) struct History {
+pub(super) struct EventHistory {
     past: VecDeque<Event>,
     future: VecDeque<Event>,
     important: ImportantEvents,
@@ -38,7 +38,7 @@ pub(super) struct History {
     aside: Vec<(BranchId, BranchSummary)>,
 }
 
-impl History {
+impl EventHistory {
     /// The latest events before the present, the oldest first.
     pub(super) fn past(&self) -> &VecDeque<Event> {
         &self.past
@@ -74,7 +74,7 @@ impl History {
     }
 
     /// Speeds up a long move forward, to the moment with `count` past events. All but the latest new events go straight
-    /// into the summaries, and only the latest stay in `events` for [`History::extend`]. If the new events do not
+    /// into the summaries, and only the latest stay in `events` for [`EventHistory::extend`]. If the new events do not
     /// continue the present, all of them stay.
     pub(super) fn skim(&mut self, events: &mut Vec<Event>, count: u64) {
         let many = events.len().saturating_sub(PAST_MAX);
@@ -221,13 +221,13 @@ mod tests {
         })
     }
 
-    fn past(history: &History) -> Vec<u64> {
+    fn past(history: &EventHistory) -> Vec<u64> {
         history.past().iter().map(|event| event.seq).collect()
     }
 
     #[test]
     fn going_back_and_forth_loses_nothing() {
-        let mut history = History::default();
+        let mut history = EventHistory::default();
         history.extend(events(0..6));
         history.move_to(6, |_| ());
         history.move_to(2, |_| ());
@@ -241,7 +241,7 @@ mod tests {
 
     #[test]
     fn a_new_future_replaces_the_old_one() {
-        let mut history = History::default();
+        let mut history = EventHistory::default();
         history.extend(events(0..6));
         history.move_to(2, |_| ());
         assert_eq!(history.enter(BranchId(1), Micros(2)), 0);
@@ -252,7 +252,7 @@ mod tests {
 
     #[test]
     fn one_who_goes_far_is_told_the_past_again_and_what_lasts_is_remembered() {
-        let mut history = History::default();
+        let mut history = EventHistory::default();
         history.extend(events(0..9_000));
         history.move_to(9_000, |_| ());
         history.move_to(8_000, |_| ());
@@ -273,7 +273,7 @@ mod tests {
 
     #[test]
     fn one_who_goes_far_at_once_knows_what_one_knows_who_went_slowly() {
-        let (mut slow, mut quick) = (History::default(), History::default());
+        let (mut slow, mut quick) = (EventHistory::default(), EventHistory::default());
         for history in [&mut slow, &mut quick] {
             history.extend(events(0..700));
             history.move_to(700, |_| ());
@@ -288,7 +288,7 @@ mod tests {
         quick.move_to(9_000, |_| ());
         assert_eq!((past(&quick), &quick.summary.strip), (past(&slow), &slow.summary.strip));
         let milestones =
-            |history: &History| history.important().milestones().cloned().collect::<Vec<Event>>();
+            |history: &EventHistory| history.important().milestones().cloned().collect::<Vec<Event>>();
         assert_eq!(milestones(&quick), milestones(&slow));
         // Events that do not continue the present stay in the list.
         let mut others: Vec<Event> = events(100..8_000).collect();
@@ -298,7 +298,7 @@ mod tests {
 
     #[test]
     fn what_was_told_on_the_way_is_enough_to_know_a_moment() {
-        let mut history = History::default();
+        let mut history = EventHistory::default();
         history.extend(events(0..9_000));
         history.move_to(9_000, |_| ());
         assert!(
@@ -316,7 +316,7 @@ mod tests {
 
     #[test]
     fn the_diagram_is_filled_in_when_there_is_time() {
-        let mut history = History::default();
+        let mut history = EventHistory::default();
         history.extend(events(0..60_000));
         history.move_to(60_000, |_| ());
         assert_eq!(history.shallow(), None, "it was there all the time");
@@ -332,7 +332,7 @@ mod tests {
 
     #[test]
     fn going_back_forgets_what_is_not_true_yet() {
-        let mut history = History::default();
+        let mut history = EventHistory::default();
         history.extend(events(0..5_000));
         history.move_to(5_000, |_| ());
         history.move_to(4_000, |_| ());
@@ -342,7 +342,7 @@ mod tests {
 
     #[test]
     fn the_past_is_bounded() {
-        let mut history = History::default();
+        let mut history = EventHistory::default();
         history.extend(events(0..5_000));
         history.move_to(5_000, |_| ());
         assert_eq!(history.past().len(), PAST_MAX);

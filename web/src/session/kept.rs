@@ -3,9 +3,9 @@
 use mini_raft_core::scenario::Scenario;
 use mini_raft_core::timeline::Branches;
 
-use super::history::History;
+use super::history::EventHistory;
 use super::notice::{NoticeView, Tone};
-use super::{Session, Speech};
+use super::{PageSession, Speech};
 use crate::text::branches::{KEPT, RETURN};
 use crate::wish::{BreakPoint, Wish};
 
@@ -16,13 +16,13 @@ pub(super) struct Kept {
     current: usize,
     seed: u64,
     branches: Branches,
-    history: History,
+    history: EventHistory,
     breaks: Vec<BreakPoint>,
     speed: f64,
     is_shown: bool,
 }
 
-impl Session {
+impl PageSession {
     /// Whether there is a run to return to.
     pub fn has_kept(&self) -> bool {
         self.kept.is_some()
@@ -97,7 +97,7 @@ mod tests {
     use crate::session::tests::{play_until, session};
     use crate::wish::Act;
 
-    fn is_down(session: &Session) -> bool {
+    fn is_down(session: &PageSession) -> bool {
         session.world().machines().iter().any(|machine| machine.status() == Status::Crashed)
     }
 

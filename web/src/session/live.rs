@@ -6,8 +6,8 @@ use std::sync::Arc;
 use mini_raft_core::replay::Reader;
 use mini_raft_core::time::Micros;
 
-use super::Session;
-use crate::model::{Source, clamp_speed};
+use super::PageSession;
+use crate::model::{RunSource, clamp_speed};
 use crate::text;
 
 /// Distance from the end of the record to which live playback jumps. It can then continue until the next events arrive.
@@ -27,7 +27,7 @@ const EVENTS_FORGOTTEN: u64 = 50_000;
 const EVENTS_UNSEEN_MAX: u64 = 512;
 
 /// A watched cluster.
-pub(super) struct Live {
+pub(super) struct LiveCluster {
     pub(super) reader: Reader,
     /// The node that sends the events of the whole cluster.
     pub(super) by: String,
@@ -45,7 +45,7 @@ pub(super) struct Live {
     is_beginning: bool,
 }
 
-impl Live {
+impl LiveCluster {
     /// Estimates the present time of the cluster, whose latest events have not arrived yet.
     pub(super) fn now(&self) -> Micros {
         self.reader.record().until() + TOLD_LATE + Micros(self.since_us)
@@ -70,7 +70,7 @@ impl Live {
     }
 }
 
-impl Session {
+impl PageSession {
     /// Whether a real cluster is watched.
     pub fn watches(&self) -> bool {
         self.live.is_some()
@@ -84,7 +84,7 @@ impl Session {
     /// Starts to watch a cluster. The node `by` sends its events.
     pub(super) fn watch(&mut self, by: String, chaos: bool) {
         let (reader, follows, is_heard) = (Reader::new(), true, true);
-        self.live = Some(Live {
+        self.live = Some(LiveCluster {
             reader,
             by,
             follows,
@@ -107,11 +107,11 @@ impl Session {
     }
 
     /// Whether the session shows a simulation, a recording or a live cluster.
-    pub fn source(&self) -> Source {
+    pub fn source(&self) -> RunSource {
         match &self.live {
-            Some(live) if self.is_record() => Source::Live { chaos: live.chaos, now: live.follows },
-            _ if self.is_record() => Source::Recording,
-            _ => Source::Simulation,
+            Some(live) if self.is_record() => RunSource::Live { chaos: live.chaos, now: live.follows },
+            _ if self.is_record() => RunSource::Recording,
+            _ => RunSource::Simulation,
         }
     }
 
@@ -242,7 +242,7 @@ mod tests {
     use crate::session::tests::session;
     use crate::wish::{Act, ClusterReply, Wish};
 
-    fn watched(chaos: bool) -> Session {
+    fn watched(chaos: bool) -> PageSession {
         let mut session = session();
         session.grant(Wish::Watch { by: "node-0".to_owned(), chaos });
         session.grant(Wish::Hear(recording()));
@@ -251,7 +251,7 @@ mod tests {
         session
     }
 
-    fn leader(session: &Session) -> Option<u32> {
+    fn leader(session: &PageSession) -> Option<u32> {
         session.world().leader().map(|id| id.0)
     }
 
@@ -276,11 +276,14 @@ mod tests {
     #[test]
     fn one_follows_a_cluster_goes_back_in_it_and_returns_to_now() {
         let mut session = watched(false);
-        assert_eq!((session.source(), leader(&session)), (Source::Live { chaos: false, now: true }, Some(2)));
+        assert_eq!(
+            (session.source(), leader(&session)),
+            (RunSource::Live { chaos: false, now: true }, Some(2))
+        );
         session.grant(Wish::Seek { at_us: 300_000 });
         assert_eq!(
             (session.source(), leader(&session)),
-            (Source::Live { chaos: false, now: false }, Some(1))
+            (RunSource::Live { chaos: false, now: false }, Some(1))
         );
         session.grant(Wish::Act(Act::TakeSnapshot(0)));
         assert_eq!(session.refusal(), Some(text::live::PAST));

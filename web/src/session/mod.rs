@@ -38,10 +38,12 @@ use mini_raft_core::timeline::{BranchId, Branches};
 pub use self::cluster::ClusterRequest;
 use self::cluster::ClusterRequests;
 use self::gone_messages::GoneMessages;
-use self::history::History;
+use self::history::EventHistory;
 use self::kept::Kept;
-pub use self::lesson::{Course, Fitting, LessonForm, Material, Open, Part, Progress, Wrong, choices};
-use self::live::Live;
+pub use self::lesson::{
+    Course, Fitting, LessonForm, LessonPart, LessonProgress, Material, OpenLesson, WrongMark, choices,
+};
+use self::live::LiveCluster;
 use self::notice::CurrentNotice;
 pub use self::notice::{NoticeView, Offer, Tone};
 pub use self::odds::WorkerTask;
@@ -55,7 +57,8 @@ pub use self::tour::Tour;
 use crate::model::{Face, Geometry, PlacedFlight, clamp_speed, face, place_flights};
 use crate::text;
 use crate::wish::{
-    BreakPoint, CompareWish, DiagramWindow, EventFilter, Follow, LessonWish, OddsWish, Selection, Turn, Wish,
+    BreakPoint, CompareWish, DiagramWindow, EventFilter, Follow, LessonWish, ListStep, OddsWish, Selection,
+    Wish,
 };
 
 /// Simulated time that playback advances between two checks of the frame's time budget.
@@ -68,14 +71,14 @@ const REFUSAL_MS: f64 = 8_000.0;
 const LOG_COLUMNS_AT_FIRST: u64 = 16;
 
 /// The run on the screen, and how the user views it.
-pub struct Session {
+pub struct PageSession {
     /// The scenarios of the library, and after them the one that the user opened or edited, if there is one.
     scenarios: Vec<Scenario>,
     library_count: usize,
     current: usize,
     seed: u64,
     branches: Branches,
-    history: History,
+    history: EventHistory,
     /// New events that are not processed yet. The buffer is reused, to avoid allocations.
     fresh: Vec<Event>,
     playing: bool,
@@ -97,7 +100,7 @@ pub struct Session {
     odds: odds::OddsState,
     tour: Tour,
     course: Course,
-    rules: rules::Rules,
+    rules: rules::CounterexampleState,
     refusal: Option<String>,
     /// When the refusal was first shown, in milliseconds of real time.
     refused_ms: Option<f64>,
@@ -111,7 +114,7 @@ pub struct Session {
     /// A recording that is still being read, and is not shown yet.
     recording: Option<PendingRecording>,
     /// The real cluster that the page watches, if there is one.
-    live: Option<Live>,
+    live: Option<LiveCluster>,
     requests: ClusterRequests,
     /// A speed that the session has set by itself, until the slider shows it.
     new_speed: Option<f64>,
@@ -126,22 +129,22 @@ pub struct Session {
     revision: u64,
 }
 
-impl Session {
+impl PageSession {
     /// Opens free play at this speed, just before the first election.
-    pub fn new(speed: f64) -> Session {
+    pub fn new(speed: f64) -> PageSession {
         let scenarios = library();
         let seed = scenarios[0].setup.seed;
         let speed = clamp_speed(speed);
         let mut fresh = Vec::new();
         let branches = Branches::new(open(&scenarios[0], seed, speed, &mut fresh));
         let geometry = Geometry::default();
-        let mut session = Session {
+        let mut session = PageSession {
             library_count: scenarios.len(),
             scenarios,
             current: 0,
             seed,
             branches,
-            history: History::default(),
+            history: EventHistory::default(),
             fresh,
             playing: true,
             speed,
@@ -158,7 +161,7 @@ impl Session {
             odds: odds::OddsState::default(),
             tour: Tour::default(),
             course: Course::default(),
-            rules: rules::Rules::default(),
+            rules: rules::CounterexampleState::default(),
             refusal: None,
             refused_ms: None,
             speech: Speech::default(),
@@ -197,7 +200,7 @@ impl Session {
             Wish::Play
             | Wish::TogglePlay
             | Wish::StepForward
-            | Wish::StepEvent(Turn::Next)
+            | Wish::StepEvent(ListStep::Next)
             | Wish::Visit { .. }
             | Wish::GoOn
                 if self.waits_for_answer() =>
@@ -306,7 +309,7 @@ impl Session {
         self.gone_messages.place(world, &self.geometry, &mut self.placed);
     }
 
-    /// The positions of all messages, as of the last [`Session::place_flights`].
+    /// The positions of all messages, as of the last [`PageSession::place_flights`].
     pub fn placed(&self) -> &[PlacedFlight] {
         &self.placed
     }

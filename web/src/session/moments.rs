@@ -10,11 +10,11 @@ use mini_raft_core::sim::{Event, EventKind};
 use mini_raft_core::time::Micros;
 
 use super::scenario::is_as_written;
-use super::{NoticeView, Session, Tone};
+use super::{NoticeView, PageSession, Tone};
 use crate::text;
-use crate::wish::Turn;
+use crate::wish::ListStep;
 
-impl Session {
+impl PageSession {
     /// The key moments of the run, as far as it is the one that the scenario describes.
     fn key_moments(&self) -> impl Iterator<Item = &KeyMoment> {
         let (scenario, timeline) = (&self.scenarios[self.current], self.branches.timeline());
@@ -58,16 +58,16 @@ impl Session {
 
     /// Jumps to the next or the previous key moment, and stays at the last one. If the run has no key moments, jumps to
     /// the next or the previous event that changes its course.
-    pub(super) fn step_moment(&mut self, turn: Turn) {
+    pub(super) fn step_moment(&mut self, turn: ListStep) {
         let now = self.now();
         let moments = self.key_moments().map(|moment| moment.at);
         let found = match turn {
-            Turn::Next => moments.filter(|at| *at > now).min(),
-            Turn::Previous => moments.filter(|at| *at < now).max(),
+            ListStep::Next => moments.filter(|at| *at > now).min(),
+            ListStep::Previous => moments.filter(|at| *at < now).max(),
         };
         match found {
             Some(at) => self.visit(at),
-            None if turn == Turn::Next && self.has_passed_last_moment() => {
+            None if turn == ListStep::Next && self.has_passed_last_moment() => {
                 let here = self.key_moments().find(|moment| moment.at == now).map(|it| it.title.clone());
                 let lines = here.into_iter().collect();
                 self.show_notice_until_play(NoticeView::new(Tone::Moment, text::moments::LAST, lines));
@@ -84,7 +84,7 @@ impl Session {
     }
 
     /// Jumps to the next or the previous event that changes the course of the run, and describes it.
-    fn step_to_turn(&mut self, turn: Turn) {
+    fn step_to_turn(&mut self, turn: ListStep) {
         let Some(event) = self.step_to(turn, is_turn) else {
             // This is no fault of the user, so it is not shown as a refusal.
             self.refusal = None;

@@ -2,7 +2,7 @@
 
 use mini_raft_core::play::Verdict;
 
-use super::Session;
+use super::PageSession;
 use crate::text;
 use crate::wish::Wish;
 
@@ -75,7 +75,7 @@ pub(super) struct CurrentNotice {
     since_ms: Option<f64>,
 }
 
-impl Session {
+impl PageSession {
     /// The current notice.
     pub fn notice(&self) -> &NoticeView {
         &self.notice.view

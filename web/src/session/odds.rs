@@ -12,7 +12,7 @@ use mini_raft_core::timeline::{BranchId, Timeline};
 
 pub use self::question::{FUTURES, Futures, answer};
 use self::question::{hear, question};
-use super::Session;
+use super::PageSession;
 use super::scenario::scenario_of;
 use crate::text;
 use crate::wish::{OddsWish, Selection};
@@ -41,7 +41,7 @@ pub enum WorkerTask {
     Stop,
 }
 
-impl Session {
+impl PageSession {
     /// The futures that the user requested last.
     pub fn futures(&self) -> Option<&Futures> {
         self.odds.futures.as_ref()

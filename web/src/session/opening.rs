@@ -7,9 +7,9 @@ use mini_raft_core::time::Micros;
 use mini_raft_core::timeline::{Branches, Timeline};
 
 use super::gone_messages::GoneMessages;
-use super::history::History;
+use super::history::EventHistory;
 use super::speech::Speech;
-use super::{Session, halt};
+use super::{PageSession, halt};
 use crate::wish::Selection;
 
 /// Real time between the opening of a scenario and the first election timeout, in seconds.
@@ -22,7 +22,7 @@ pub(super) fn library() -> Vec<Scenario> {
     scenario::library().iter().map(|builtin| builtin.scenario()).collect()
 }
 
-impl Session {
+impl PageSession {
     /// Starts a scenario. The previous run is kept if the user has changed it.
     pub(super) fn load(&mut self, place: usize, seed: u64) {
         self.keep_run();
@@ -48,7 +48,7 @@ impl Session {
 
     /// Plays another run. `events` are its events so far.
     pub(super) fn begin(&mut self, timeline: Timeline, events: Vec<Event>) {
-        self.show(Branches::new(timeline), History::default());
+        self.show(Branches::new(timeline), EventHistory::default());
         self.fresh = events;
         self.set_playing(true);
         self.process_events();
@@ -56,7 +56,7 @@ impl Session {
     }
 
     /// Replaces the run on the screen, and resets what the user has selected in the old one.
-    pub(super) fn show(&mut self, branches: Branches, history: History) {
+    pub(super) fn show(&mut self, branches: Branches, history: EventHistory) {
         // Otherwise, the result of a search would later replace this run.
         self.end_hunt();
         self.reset_run_info();

@@ -2,10 +2,10 @@
 
 use mini_raft_core::time::Micros;
 
-use super::{SLICE, Session};
+use super::{PageSession, SLICE};
 use crate::model::{speed_before, speed_between};
 
-impl Session {
+impl PageSession {
     /// Advances the world by this much real time at the current speed. Stops early when `out_of_time` returns `true`,
     /// and at the next key moment.
     pub fn advance(&mut self, wall_ms: f64, mut out_of_time: impl FnMut() -> bool) {

@@ -10,7 +10,7 @@ use mini_raft_core::time::Micros;
 use mini_raft_core::timeline::Timeline;
 
 use super::scenario::lines;
-use super::{NoticeView, Session, Tone};
+use super::{NoticeView, PageSession, Tone};
 use crate::text;
 
 /// Maximum number of events read from a recording. More would fill the memory of a phone.
@@ -35,7 +35,7 @@ pub(super) struct PendingRecording {
     reader: Reader,
 }
 
-impl Session {
+impl PageSession {
     /// Whether the session shows events of a real cluster, recorded or live, instead of a simulation.
     pub fn is_record(&self) -> bool {
         self.world().record().is_some()
@@ -179,7 +179,7 @@ impl PendingRecording {
 
 #[cfg(test)]
 pub(super) mod tests {
-    use crate::session::Session;
+    use crate::session::PageSession;
     use crate::session::tests::{play_until, session};
     use crate::text;
     use crate::wish::{Act, FileFormat, Wish};
@@ -211,7 +211,7 @@ pub(super) mod tests {
         lines.join("\n") + "\n"
     }
 
-    fn open(text: String) -> Session {
+    fn open(text: String) -> PageSession {
         let mut session = session();
         session.grant(Wish::OpenFile { name: "run.jsonl".to_owned(), text });
         while session.is_reading() {
@@ -220,7 +220,7 @@ pub(super) mod tests {
         session
     }
 
-    fn leader(session: &Session) -> Option<String> {
+    fn leader(session: &PageSession) -> Option<String> {
         session.world().leader().map(|id| id.to_string())
     }
 

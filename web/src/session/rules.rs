@@ -15,7 +15,7 @@ use mini_raft_core::timeline::Timeline;
 use self::hunt::hear;
 pub use self::hunt::{Hunt, SEARCH, search};
 use super::odds::WorkerTask;
-use super::{NoticeView, Session, Tone};
+use super::{NoticeView, PageSession, Tone};
 use crate::text;
 use crate::wish::{CompareWish, OddsWish, RulesWish, Selection};
 
@@ -29,12 +29,12 @@ const FIRST_SEED: u64 = 10_000;
 
 /// The counterexample on the screen, and the search for another one.
 #[derive(Default)]
-pub(super) struct Rules {
+pub(super) struct CounterexampleState {
     case: Option<Case>,
     hunt: Option<Hunt>,
 }
 
-impl Rules {
+impl CounterexampleState {
     /// Notes that a run has returned to the screen under a new number.
     pub(super) fn follow_run(&mut self, old: u64, new: u64) {
         if let Some(case) = self.case.as_mut().filter(|case| case.run_number == old) {
@@ -60,7 +60,7 @@ pub struct Case {
     kept: Timeline,
 }
 
-impl Session {
+impl PageSession {
     /// The counterexample, while its run is on the screen.
     pub fn case(&self) -> Option<&Case> {
         self.rules.case.as_ref().filter(|case| case.run_number == self.run_number())

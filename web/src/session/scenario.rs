@@ -15,7 +15,7 @@ use mini_raft_core::timeline::{BranchId, Timeline};
 pub use self::settings::SettingsView;
 use self::settings::settings_view;
 pub use self::share::{Download, ShareView};
-use super::{NoticeView, Session, Tone};
+use super::{NoticeView, PageSession, Tone};
 use crate::model::fragment::{self, Fragment};
 use crate::text;
 
@@ -101,7 +101,7 @@ pub(super) fn lines(mistakes: &Mistakes) -> Vec<String> {
     mistakes.0.iter().map(ToString::to_string).collect()
 }
 
-impl Session {
+impl PageSession {
     /// The number of runs that the session has started.
     pub fn run_number(&self) -> u64 {
         self.run_info.run_number

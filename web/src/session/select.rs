@@ -1,11 +1,11 @@
 //! The selection, and the letter keys that act on it.
 
-use super::Session;
+use super::PageSession;
 use super::acts::commands;
 use crate::model::{MenuView, StageView, act_of_key, menu_view, message_items, stage_view};
-use crate::wish::{Act, Selection, Turn};
+use crate::wish::{Act, ListStep, Selection};
 
-impl Session {
+impl PageSession {
     /// Returns the view of the stage, without the moving messages.
     pub fn stage(&self) -> StageView {
         stage_view(self.world(), self.geometry, self.selection, self.source())
@@ -49,19 +49,19 @@ impl Session {
 
     /// Returns the next or the previous message in flight. After the last one comes the first. If this message is not
     /// in flight, returns the first.
-    fn message_beside(&self, id: Option<u64>, turn: Turn) -> Option<u64> {
+    fn message_beside(&self, id: Option<u64>, turn: ListStep) -> Option<u64> {
         let ids: Vec<u64> = self.world().flights().map(|flight| flight.id).collect();
         let here = ids.iter().position(|other| Some(*other) == id);
         let count = ids.len();
         let beside = match (here, turn) {
             (None, _) => 0,
-            (Some(here), Turn::Next) => (here + 1) % count,
-            (Some(here), Turn::Previous) => (here + count - 1) % count,
+            (Some(here), ListStep::Next) => (here + 1) % count,
+            (Some(here), ListStep::Previous) => (here + count - 1) % count,
         };
         ids.get(beside).copied()
     }
 
-    pub(super) fn select_message(&mut self, turn: Turn) {
+    pub(super) fn select_message(&mut self, turn: ListStep) {
         let here = match self.selection {
             Selection::Message(id) => Some(id),
             _ => None,
@@ -85,7 +85,7 @@ impl Session {
         };
         let Some(act) = act_of_key(&items.unwrap_or_default(), key) else { return };
         let next = match act {
-            Act::Drop(id) => self.message_beside(Some(id), Turn::Next).filter(|next| *next != id),
+            Act::Drop(id) => self.message_beside(Some(id), ListStep::Next).filter(|next| *next != id),
             _ => None,
         };
         self.act(&act);

@@ -5,17 +5,17 @@ use mini_raft_core::sim::{Command, Status};
 
 use super::*;
 use crate::model::Motion;
-use crate::wish::{Act, MemberChange, Operation, RequestWish, Turn};
+use crate::wish::{Act, ListStep, MemberChange, OperationKind, RequestWish};
 
 /// The duration of a frame at 60 frames a second, in milliseconds.
 const FRAME_MS: f64 = 1_000.0 / 60.0;
 
-pub(super) fn session() -> Session {
-    Session::new(crate::model::SPEED_AT_FIRST)
+pub(super) fn session() -> PageSession {
+    PageSession::new(crate::model::SPEED_AT_FIRST)
 }
 
 /// Plays frames until `done` returns true. Panics after ten minutes of playback.
-pub(super) fn play_until(session: &mut Session, what: &str, done: impl Fn(&Session) -> bool) {
+pub(super) fn play_until(session: &mut PageSession, what: &str, done: impl Fn(&PageSession) -> bool) {
     for _ in 0..36_000 {
         if done(session) {
             return;
@@ -26,7 +26,7 @@ pub(super) fn play_until(session: &mut Session, what: &str, done: impl Fn(&Sessi
     panic!("waited in vain: {what}");
 }
 
-fn led() -> (Session, u32) {
+fn led() -> (PageSession, u32) {
     let mut session = session();
     play_until(&mut session, "a leader", |session| session.world().leader().is_some());
     let leader = session.world().leader().expect("there is one").0;
@@ -83,7 +83,7 @@ fn a_request_that_no_scenario_could_hold_is_refused() {
     let (mut session, _) = led();
     let request = |key: &str| {
         Wish::Act(Act::Request(RequestWish {
-            operation: Operation::Set,
+            operation: OperationKind::Set,
             key: key.to_owned(),
             value: "v".to_owned(),
             expected: String::new(),
@@ -107,7 +107,7 @@ fn time_stands_while_a_message_is_looked_at() {
     assert!(session.playing());
 
     session.grant(Wish::Pause);
-    session.grant(Wish::SelectMessage(Turn::Next));
+    session.grant(Wish::SelectMessage(ListStep::Next));
     assert!(matches!(session.selection(), Selection::Message(_)));
     session.grant(Wish::Select(Selection::Nothing));
     assert!(!session.playing(), "it stood before");
@@ -118,7 +118,7 @@ fn time_stands_while_a_message_is_looked_at() {
 fn a_letter_acts_on_what_was_selected_just_before() {
     let (mut session, leader) = led();
     let status =
-        |session: &Session, node| session.world().machine(NodeId(node)).map(|machine| machine.status());
+        |session: &PageSession, node| session.world().machine(NodeId(node)).map(|machine| machine.status());
     let letter = |key, focused| Wish::Letter { key, focused };
     let (one, two) = ((leader + 1) % 5, (leader + 2) % 5);
     session.grant(Wish::Select(Selection::Node(one)));
@@ -141,10 +141,10 @@ fn a_letter_acts_on_what_was_selected_just_before() {
 fn messages_are_dropped_one_after_the_other_by_their_letter() {
     let (mut session, _) = led();
     session.grant(Wish::Pause);
-    let count = |session: &Session| session.world().flights().filter(|flight| !flight.waiting).count();
+    let count = |session: &PageSession| session.world().flights().filter(|flight| !flight.waiting).count();
     let before = count(&session);
     assert!(before > 1);
-    session.grant(Wish::SelectMessage(Turn::Next));
+    session.grant(Wish::SelectMessage(ListStep::Next));
     session.grant(Wish::Letter { key: 'H', focused: None });
     assert_eq!(session.world().flights().filter(|flight| flight.held()).count(), 1);
     session.grant(Wish::Letter { key: 'U', focused: None });
@@ -163,7 +163,7 @@ fn a_message_dropped_by_hand_falls_where_it_was_and_is_forgotten() {
     let (mut session, _) = led();
     let id = session.world().flights().next().expect("a leader sends at once").id;
     session.place_flights();
-    let place = |session: &Session| session.placed().iter().copied().find(|flight| flight.id == id);
+    let place = |session: &PageSession| session.placed().iter().copied().find(|flight| flight.id == id);
     let before = place(&session).expect("it is placed");
     session.grant(Wish::Act(Act::Drop(id)));
     session.place_flights();
@@ -195,7 +195,8 @@ fn steps_back_are_undone_by_steps_forward() {
 #[test]
 fn isolating_a_node_cuts_all_its_links_and_rejoining_heals_them() {
     let (mut session, leader) = led();
-    let cut = |session: &Session| session.world().network().links().filter(|(_, _, link)| link.cut).count();
+    let cut =
+        |session: &PageSession| session.world().network().links().filter(|(_, _, link)| link.cut).count();
     session.grant(Wish::Act(Act::Isolate(leader)));
     assert_eq!(cut(&session), 8);
     session.grant(Wish::Act(Act::Rejoin(leader)));

@@ -10,10 +10,10 @@ use mini_raft_core::time::Micros;
 use mini_raft_core::timeline::{BranchId, Branches, Place, Timeline};
 
 use super::history::first_wanted;
-use super::{GoneMessages, NoticeView, Session, Tone};
+use super::{GoneMessages, NoticeView, PageSession, Tone};
 use crate::model::{Strip, is_listed};
 use crate::text;
-use crate::wish::{CompareWish, Selection, Turn, Wish};
+use crate::wish::{CompareWish, ListStep, Selection, Wish};
 
 /// Time span in which all events are searched. Further away, only the events that are kept for longer are searched.
 const SEARCH_SPAN: Micros = Micros::from_millis(20_000);
@@ -24,7 +24,7 @@ const LEAP_ON: Micros = Micros::from_millis(10_000);
 /// Maximum length of a branch's name, in characters.
 const NAME_LETTERS_MAX: usize = 40;
 
-impl Session {
+impl PageSession {
     /// The time span that the timeline shows, in microseconds. `None` shows the whole run.
     pub fn timeline_window(&self) -> Option<(u64, u64)> {
         self.timeline_window
@@ -117,7 +117,7 @@ impl Session {
     }
 
     /// Moves to the next or the previous event of the filtered list, and selects it.
-    pub(super) fn step_event(&mut self, turn: Turn) {
+    pub(super) fn step_event(&mut self, turn: ListStep) {
         let filter = self.event_filter;
         if let Some(event) = self.step_to(turn, |event| is_listed(event, filter)) {
             let sentence = self.past().event(event).map(text::event);
@@ -126,15 +126,15 @@ impl Session {
     }
 
     /// Moves to the next or the previous event for which `is_wanted` returns true, and selects it. Returns its number.
-    pub(super) fn step_to(&mut self, turn: Turn, is_wanted: impl Fn(&Event) -> bool) -> Option<u64> {
+    pub(super) fn step_to(&mut self, turn: ListStep, is_wanted: impl Fn(&Event) -> bool) -> Option<u64> {
         self.refusal = None;
         self.set_playing(false);
         let (started_at, known_until) = (self.now(), self.branches.timeline().end());
         // The search may pass the end of the scenario, whose result must not be shown yet.
         let (result_was_shown, notice) = (self.result_was_shown(), std::mem::take(&mut self.notice));
         let found = match turn {
-            Turn::Next => self.next_wanted(&is_wanted),
-            Turn::Previous => self.previous_wanted(&is_wanted),
+            ListStep::Next => self.next_wanted(&is_wanted),
+            ListStep::Previous => self.previous_wanted(&is_wanted),
         };
         if found.is_none() {
             self.forget_after(known_until);

@@ -9,7 +9,7 @@ use crate::session::LessonForm;
 #[derive(Clone, Copy)]
 pub struct Choices {
     /// The colour theme.
-    pub theme: RwSignal<Theme>,
+    pub theme: RwSignal<ColourTheme>,
     /// The name of the open panel, at the side of a wide window or in the sheet of a small one; see `panels::side`.
     pub tab: RwSignal<String>,
     /// The playback speed, in simulated seconds for each real second. The speed of free play is stored, and the page
@@ -55,7 +55,7 @@ pub struct Choices {
 
 /// The colour theme of the page.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub enum Theme {
+pub enum ColourTheme {
     /// The theme of the operating system.
     #[default]
     Auto,
@@ -79,16 +79,16 @@ pub mod tab {
     pub const DIAGRAM: &str = "diagram";
 }
 
-impl Theme {
+impl ColourTheme {
     /// All themes, in the order in which the theme button goes through them.
-    pub const ALL: [Theme; 3] = [Theme::Auto, Theme::Light, Theme::Dark];
+    pub const ALL: [ColourTheme; 3] = [ColourTheme::Auto, ColourTheme::Light, ColourTheme::Dark];
 
     /// Returns the name for the storage and for `data-theme`.
     pub fn name(self) -> &'static str {
         match self {
-            Theme::Auto => "auto",
-            Theme::Light => "light",
-            Theme::Dark => "dark",
+            ColourTheme::Auto => "auto",
+            ColourTheme::Light => "light",
+            ColourTheme::Dark => "dark",
         }
     }
 }
@@ -132,7 +132,7 @@ impl Choices {
             choices.tab.set(tab::LOGS.to_owned());
         }
         if let Some(theme) =
-            recall("theme").and_then(|name| Theme::ALL.into_iter().find(|theme| theme.name() == name))
+            recall("theme").and_then(|name| ColourTheme::ALL.into_iter().find(|theme| theme.name() == name))
         {
             choices.theme.set(theme);
         }

@@ -2,11 +2,11 @@
 
 use leptos::prelude::*;
 
-use crate::session::Session;
+use crate::session::PageSession;
 
 /// When a view is computed again.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Pace {
+pub enum Refresh {
     /// In every frame, even if only time has passed.
     Frame,
     /// In every frame with a new event. For graphics.
@@ -17,17 +17,17 @@ pub enum Pace {
 
 /// The run that the page shows. Copies are handles to the same run.
 #[derive(Clone, Copy)]
-pub struct Run {
-    session: StoredValue<Session, LocalStorage>,
+pub struct RunHandle {
+    session: StoredValue<PageSession, LocalStorage>,
     frame: Trigger,
     event: Trigger,
     text: Trigger,
 }
 
-impl Run {
+impl RunHandle {
     /// Creates a handle to this session.
-    pub fn new(session: Session) -> Run {
-        Run {
+    pub fn new(session: PageSession) -> RunHandle {
+        RunHandle {
             session: StoredValue::new_local(session),
             frame: Trigger::new(),
             event: Trigger::new(),
@@ -37,7 +37,7 @@ impl Run {
 
     /// Returns a memo of a function of the session. The page computes it only while a component uses it, and notifies
     /// components only when the value changes.
-    pub fn view<T>(self, pace: Pace, of: impl Fn(&Session) -> T + Send + Sync + 'static) -> Memo<T>
+    pub fn view<T>(self, pace: Refresh, of: impl Fn(&PageSession) -> T + Send + Sync + 'static) -> Memo<T>
     where
         T: PartialEq + Send + Sync + 'static,
     {
@@ -47,17 +47,17 @@ impl Run {
         })
     }
 
-    /// Like [`Run::view`], for expensive functions: computes the value again only when `key` changes.
+    /// Like [`RunHandle::view`], for expensive functions: computes the value again only when `key` changes.
     pub fn view_of<K, T>(
         self,
-        key: impl Fn(&Session) -> K + Send + Sync + 'static,
-        of: impl Fn(&Session) -> T + Send + Sync + 'static,
+        key: impl Fn(&PageSession) -> K + Send + Sync + 'static,
+        of: impl Fn(&PageSession) -> T + Send + Sync + 'static,
     ) -> Memo<T>
     where
         K: PartialEq + Send + Sync + 'static,
         T: PartialEq + Send + Sync + 'static,
     {
-        let key = self.view(Pace::Event, key);
+        let key = self.view(Refresh::Event, key);
         Memo::new(move |_| {
             // The memo must be read: `track` alone does not compute it, so its changes would go unnoticed.
             key.with(|_| ());
@@ -65,28 +65,28 @@ impl Run {
         })
     }
 
-    /// Changes the session. Views are updated only by [`Run::refresh`].
-    pub(crate) fn update<T>(self, change: impl FnOnce(&mut Session) -> T) -> T {
+    /// Changes the session. Views are updated only by [`RunHandle::refresh`].
+    pub(crate) fn update<T>(self, change: impl FnOnce(&mut PageSession) -> T) -> T {
         self.session.try_update_value(change).expect("the session lives as long as the page")
     }
 
     /// Updates the views with this pace.
-    pub(crate) fn refresh(self, pace: Pace) {
+    pub(crate) fn refresh(self, pace: Refresh) {
         self.trigger(pace).notify();
     }
 
-    fn trigger(self, pace: Pace) -> Trigger {
+    fn trigger(self, pace: Refresh) -> Trigger {
         match pace {
-            Pace::Frame => self.frame,
-            Pace::Event => self.event,
-            Pace::Text => self.text,
+            Refresh::Frame => self.frame,
+            Refresh::Event => self.event,
+            Refresh::Text => self.text,
         }
     }
 }
 
 /// Returns the run of this page.
-pub fn use_run() -> Run {
-    expect_context::<Run>()
+pub fn use_run() -> RunHandle {
+    expect_context::<RunHandle>()
 }
 
 #[cfg(test)]
@@ -98,11 +98,11 @@ mod tests {
     fn what_takes_long_is_looked_at_again_once_its_key_differs() {
         let owner = Owner::new();
         owner.set();
-        let run = Run::new(Session::new(1.0));
-        let seed = run.view_of(Session::run_number, Session::seed);
+        let run = RunHandle::new(PageSession::new(1.0));
+        let seed = run.view_of(PageSession::run_number, PageSession::seed);
         let other = seed.get_untracked() + 1;
         run.update(|session| session.grant(Wish::Restart { seed: other }));
-        run.refresh(Pace::Event);
+        run.refresh(Refresh::Event);
         assert_eq!(seed.get_untracked(), other);
     }
 }

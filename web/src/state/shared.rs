@@ -2,15 +2,15 @@
 
 use leptos::prelude::*;
 
-use super::{Choices, Pace, Run};
+use super::{Choices, Refresh, RunHandle};
 use crate::model::{CausesView, Overlays, StageView, WhatIfView, causes_view, what_if_view};
-use crate::session::Session;
+use crate::session::PageSession;
 use crate::text::scenario_name;
 use crate::wish::Selection;
 
 /// The shared views.
 #[derive(Clone, Copy)]
-pub struct Shared {
+pub struct SharedViews {
     /// The current scenario, and the names of all scenarios.
     pub scenario: Memo<ScenarioView>,
     /// The nodes, the links and the clients on the stage.
@@ -36,38 +36,38 @@ pub struct ScenarioView {
     pub seed: u64,
 }
 
-impl Shared {
+impl SharedViews {
     /// Creates the views from the run.
-    pub fn new(run: Run, choices: Choices) -> Shared {
-        let causes = run.view(Pace::Event, |session| match session.selection() {
+    pub fn new(run: RunHandle, choices: Choices) -> SharedViews {
+        let causes = run.view(Refresh::Event, |session| match session.selection() {
             Selection::Event(event) => causes_view(session.past(), event),
             _ => CausesView::default(),
         });
         let overlays = choices.overlays;
         // The description of a run depends on its steps.
-        let steps = |session: &Session| {
+        let steps = |session: &PageSession| {
             let branches = session.branches();
             (session.run_number(), branches.current().id, branches.timeline().journal().len())
         };
-        Shared {
+        SharedViews {
             scenario: run.view_of(steps, scenario_view),
-            stage: run.view(Pace::Event, Session::stage),
+            stage: run.view(Refresh::Event, PageSession::stage),
             causes,
-            what_if: run.view(Pace::Event, move |session| {
+            what_if: run.view(Refresh::Event, move |session| {
                 let shown = if session.is_asked() { Overlays::default() } else { overlays.get() };
                 what_if_view(session.world(), shown)
             }),
-            is_asked: run.view(Pace::Event, Session::is_asked),
+            is_asked: run.view(Refresh::Event, PageSession::is_asked),
         }
     }
 }
 
 /// Returns the shared views of this page.
-pub fn use_shared() -> Shared {
-    expect_context::<Shared>()
+pub fn use_shared() -> SharedViews {
+    expect_context::<SharedViews>()
 }
 
-fn scenario_view(session: &Session) -> ScenarioView {
+fn scenario_view(session: &PageSession) -> ScenarioView {
     let (scenarios, current) = session.scenarios();
     let names = scenarios.iter().map(|scenario| scenario_name(&scenario.name)).collect();
     ScenarioView { current, names, about: session.about(), seed: session.seed() }

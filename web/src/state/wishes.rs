@@ -8,19 +8,19 @@ use crate::wish::{Act, Selection, Wish};
 
 /// The queue of wishes. Copies are handles to the same queue.
 #[derive(Clone, Copy)]
-pub struct Wishes {
+pub struct WishQueue {
     queue: StoredValue<Vec<Wish>, LocalStorage>,
     wake: StoredValue<Option<Box<dyn Fn()>>, LocalStorage>,
 }
 
-impl Default for Wishes {
+impl Default for WishQueue {
     /// Creates an empty queue without a callback.
-    fn default() -> Wishes {
-        Wishes { queue: StoredValue::new_local(Vec::new()), wake: StoredValue::new_local(None) }
+    fn default() -> WishQueue {
+        WishQueue { queue: StoredValue::new_local(Vec::new()), wake: StoredValue::new_local(None) }
     }
 }
 
-impl Wishes {
+impl WishQueue {
     /// Calls `wake` after each wish.
     pub fn on_wish(self, wake: impl Fn() + 'static) {
         self.wake.set_value(Some(Box::new(wake)));
@@ -59,8 +59,8 @@ impl Wishes {
 }
 
 /// Returns the queue of this page.
-pub fn use_wishes() -> Wishes {
-    expect_context::<Wishes>()
+pub fn use_wishes() -> WishQueue {
+    expect_context::<WishQueue>()
 }
 
 /// Returns a function that selects an object and opens the inspector.

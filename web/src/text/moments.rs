@@ -4,7 +4,7 @@ use mini_raft_core::scenario::limits;
 use mini_raft_core::time::Micros;
 
 use super::moment;
-use crate::wish::Turn;
+use crate::wish::ListStep;
 
 /// The reason why the page did not reach a requested moment.
 pub const TOO_FAR: &str = "so much happens before that moment that the page stopped here";
@@ -16,10 +16,10 @@ pub const RULE: &str = "Type a time of at most an hour, in seconds: 0.099, or 99
 pub const LAST: &str = "That was the last key moment.";
 
 /// Notice when no event changes the course of the run near the present moment.
-pub fn nothing_happens(turn: Turn) -> &'static str {
+pub fn nothing_happens(turn: ListStep) -> &'static str {
     match turn {
-        Turn::Next => "In the next 20 seconds, no leader is elected and no server crashes.",
-        Turn::Previous => "The page remembers no election and no crash before this moment.",
+        ListStep::Next => "In the next 20 seconds, no leader is elected and no server crashes.",
+        ListStep::Previous => "The page remembers no election and no crash before this moment.",
     }
 }
 
@@ -30,7 +30,7 @@ pub fn stands(at: Micros) -> String {
 
 /// A part of a text.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Part {
+pub enum TextPart {
     /// Text without moments.
     Words(String),
     /// The text of a moment, and its time.
@@ -39,7 +39,7 @@ pub enum Part {
 
 /// Splits a text at its moments, which become links. A moment is a time with three decimal places, as the page's clock
 /// shows it (`0.099 s`), or a time after "at" (`at 99 ms`). All other times are durations.
-pub fn parts(text: &str) -> Vec<Part> {
+pub fn parts(text: &str) -> Vec<TextPart> {
     let (mut parts, mut words_from, mut at) = (Vec::new(), 0, 0);
     while let Some(start) = text[at..].find(|sign: char| sign.is_ascii_digit()).map(|place| at + place) {
         let length = text[start..].find(|sign: char| !sign.is_ascii_digit() && sign != '.');
@@ -56,14 +56,14 @@ pub fn parts(text: &str) -> Vec<Part> {
         };
         let written = &text[start..at + unit.len()];
         if let Some(moment) = typed(written).filter(|_| is_moment) {
-            parts.push(Part::Words(text[words_from..start].to_owned()));
-            parts.push(Part::Moment(written.to_owned(), moment));
+            parts.push(TextPart::Words(text[words_from..start].to_owned()));
+            parts.push(TextPart::Moment(written.to_owned(), moment));
             at += unit.len();
             words_from = at;
         }
     }
-    parts.push(Part::Words(text[words_from..].to_owned()));
-    parts.retain(|part| *part != Part::Words(String::new()));
+    parts.push(TextPart::Words(text[words_from..].to_owned()));
+    parts.retain(|part| *part != TextPart::Words(String::new()));
     parts
 }
 
@@ -90,8 +90,8 @@ mod tests {
     fn moments_are_found_in_a_text_and_spans_are_not() {
         let found = |text: &str| -> Vec<(String, u64)> {
             let moment = |part| match part {
-                Part::Moment(written, at) => Some((written, at.0)),
-                Part::Words(_) => None,
+                TextPart::Moment(written, at) => Some((written, at.0)),
+                TextPart::Words(_) => None,
             };
             parts(text).into_iter().filter_map(moment).collect()
         };
@@ -110,7 +110,7 @@ mod tests {
             let whole: String = parts(text)
                 .into_iter()
                 .map(|part| match part {
-                    Part::Words(words) | Part::Moment(words, _) => words,
+                    TextPart::Words(words) | TextPart::Moment(words, _) => words,
                 })
                 .collect();
             assert_eq!(whole, text);

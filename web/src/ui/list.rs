@@ -5,7 +5,7 @@ use std::hash::{DefaultHasher, Hash, Hasher};
 use leptos::prelude::{AnyView, IntoAny, IntoView, component, view};
 
 /// An item of any list: the hash of its key, and its view, which is built only if the key is new.
-struct Item {
+struct ListItem {
     key: u64,
     build: Box<dyn FnOnce() -> AnyView + Send>,
 }
@@ -36,12 +36,12 @@ where
         let mut hasher = DefaultHasher::new();
         key(&item).hash(&mut hasher);
         let children = children.clone();
-        Item { key: hasher.finish(), build: Box::new(move || children(item).into_any()) }
+        ListItem { key: hasher.finish(), build: Box::new(move || children(item).into_any()) }
     };
     list(Box::new(move || each().into_iter().map(&item).collect()))
 }
 
-fn list(items: Box<dyn Fn() -> Vec<Item> + Send>) -> AnyView {
-    view! { <leptos::prelude::For each=items key=|item| item.key children=|item: Item| (item.build)()/> }
+fn list(items: Box<dyn Fn() -> Vec<ListItem> + Send>) -> AnyView {
+    view! { <leptos::prelude::For each=items key=|item| item.key children=|item: ListItem| (item.build)()/> }
         .into_any()
 }

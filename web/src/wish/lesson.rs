@@ -1,6 +1,6 @@
 //! Requests about the lessons.
 
-use super::Turn;
+use super::ListStep;
 
 /// A lesson, or a question that stands alone.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -32,7 +32,7 @@ pub enum LessonWish {
     /// Shows this step.
     GoTo(usize),
     /// Shows the next or the previous step.
-    Turn(Turn),
+    Turn(ListStep),
     /// Answers the question with these choices, or with a number.
     Answer(Vec<String>),
     /// Gives the next hint.

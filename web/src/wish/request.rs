@@ -4,7 +4,7 @@
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct RequestWish {
     /// The operation.
-    pub operation: Operation,
+    pub operation: OperationKind,
     /// The key.
     pub key: String,
     /// The new value of a set, an append or a compare-and-set.
@@ -19,7 +19,7 @@ pub struct RequestWish {
 
 /// The operations of the form.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub enum Operation {
+pub enum OperationKind {
     /// Sets a value.
     #[default]
     Set,

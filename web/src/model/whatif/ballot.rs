@@ -17,7 +17,7 @@ pub struct Ballot {
     /// The node.
     pub node: NodeId,
     /// Whether the node can stand for election.
-    pub standing: Standing,
+    pub standing: Eligibility,
     /// The answer of each voter in the node's configuration, by id, including the node itself. Empty if the node cannot
     /// stand.
     pub votes: Vec<(NodeId, LikelyVote)>,
@@ -32,7 +32,7 @@ pub struct Ballot {
 
 /// Whether a node can stand for election.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Standing {
+pub enum Eligibility {
     /// The node can stand.
     Stands,
     /// The node leads already.
@@ -87,7 +87,7 @@ pub fn ballot(world: &World, machine: &Machine) -> Ballot {
     let term = next_term(world);
     let mut ballot = count(world, machine, term);
     let Some(own_next) = machine.node().map(|node| node.current_term().next()) else { return ballot };
-    if ballot.could_win && ballot.standing == Standing::Stands && own_next < term {
+    if ballot.could_win && ballot.standing == Eligibility::Stands && own_next < term {
         let first = count(world, machine, own_next);
         if !first.could_win {
             ballot.first_try = Some((own_next, first.refused().collect()));
@@ -106,7 +106,8 @@ fn count(world: &World, machine: &Machine, term: Term) -> Ballot {
         could_win: false,
         first_try: None,
     };
-    let Some(node) = machine.node().filter(|_| matches!(ballot.standing, Standing::Stands | Standing::Leads))
+    let Some(node) =
+        machine.node().filter(|_| matches!(ballot.standing, Eligibility::Stands | Eligibility::Leads))
     else {
         return ballot;
     };
@@ -120,14 +121,14 @@ fn count(world: &World, machine: &Machine, term: Term) -> Ballot {
     ballot
 }
 
-fn standing(machine: &Machine) -> Standing {
+fn standing(machine: &Machine) -> Eligibility {
     match (machine.status(), machine.node()) {
-        (Status::Crashed, _) | (_, None) => Standing::Down,
-        (Status::Paused, _) => Standing::Paused,
-        (_, Some(node)) if node.role() == RoleName::Leader => Standing::Leads,
-        (_, Some(node)) if node.forgets().is_some() => Standing::LostDisk,
-        (_, Some(node)) if !node.configuration().is_voter(node.id()) => Standing::NoVoter,
-        (_, Some(_)) => Standing::Stands,
+        (Status::Crashed, _) | (_, None) => Eligibility::Down,
+        (Status::Paused, _) => Eligibility::Paused,
+        (_, Some(node)) if node.role() == RoleName::Leader => Eligibility::Leads,
+        (_, Some(node)) if node.forgets().is_some() => Eligibility::LostDisk,
+        (_, Some(node)) if !node.configuration().is_voter(node.id()) => Eligibility::NoVoter,
+        (_, Some(_)) => Eligibility::Stands,
     }
 }
 

@@ -9,7 +9,7 @@ pub mod words;
 
 use mini_raft_core::sim::World;
 
-use self::ballot::{Standing, ballot};
+use self::ballot::{Eligibility, ballot};
 use self::crash::crash_loss;
 use self::safety::safe_up_to;
 
@@ -131,7 +131,7 @@ pub fn what_if_view(world: &World, overlays: Overlays) -> WhatIfView {
         nodes: machines
             .map(|machine| NodeNote {
                 chance: overlays.shows(Overlay::Elections).then(|| match ballot(world, machine) {
-                    ballot if ballot.standing == Standing::Leads => Chance::Leads,
+                    ballot if ballot.standing == Eligibility::Leads => Chance::Leads,
                     ballot if ballot.could_win => Chance::Yes,
                     _ => Chance::No,
                 }),

@@ -23,7 +23,7 @@ fn in_a_healthy_cluster_each_could_win_and_one_leads() {
     for node in (0..5).map(NodeId) {
         let ballot = ballot_of(sample.world(), node);
         assert!(ballot.could_win, "{ballot:?}");
-        assert_eq!(ballot.standing == Standing::Leads, node == leader);
+        assert_eq!(ballot.standing == Eligibility::Leads, node == leader);
     }
     let before = format!("{:?}", sample.world());
     what_if_view(sample.world(), Overlays::of_letters("VFX"));
@@ -60,9 +60,9 @@ fn who_is_down_paused_or_without_a_vote_could_not_win() {
     sample.command(Command::Crash { node: Target::Node(down) });
     sample.command(Command::Pause { node: Target::Node(paused) });
     let standing = |sample: &Sample, node| ballot_of(sample.world(), node).standing;
-    assert_eq!(standing(&sample, down), Standing::Down);
-    assert_eq!(standing(&sample, paused), Standing::Paused);
-    assert_eq!(standing(&sample, learner), Standing::NoVoter);
+    assert_eq!(standing(&sample, down), Eligibility::Down);
+    assert_eq!(standing(&sample, paused), Eligibility::Paused);
+    assert_eq!(standing(&sample, learner), Eligibility::NoVoter);
     let last = other_than(leader, 3);
     assert!(ballot_of(sample.world(), last).could_win, "three of five are left");
     sample.command(Command::Crash { node: Target::Node(leader) });
@@ -80,7 +80,7 @@ fn a_node_that_lost_its_disk_neither_stands_nor_votes() {
     sample.command(Command::Wipe { node: Target::Node(lost) });
     sample.command(Command::Restart { node: Target::Node(lost) });
     sample.run_for(200);
-    assert_eq!(ballot_of(sample.world(), lost).standing, Standing::LostDisk);
+    assert_eq!(ballot_of(sample.world(), lost).standing, Eligibility::LostDisk);
     let other = ballot_of(sample.world(), other_than(leader, 2));
     assert!(other.votes.contains(&(lost, LikelyVote::Refused(VoteRefusal::LostDisk))), "{other:?}");
 }

@@ -2,7 +2,7 @@
 
 use mini_raft_core::raft::{Node, NodeId, Switchable};
 
-use super::ballot::{Ballot, LikelyVote, Standing};
+use super::ballot::{Ballot, Eligibility, LikelyVote};
 use super::crash::CrashLoss;
 use super::rival::Rival;
 use super::{Chance, Overlay};
@@ -64,18 +64,18 @@ pub fn could_win(node: NodeId) -> String {
 /// Describes who would vote for a node, and who would refuse and why.
 pub fn ballot(ballot: &Ballot) -> String {
     match ballot.standing {
-        Standing::Down => return "No: it is down.".to_owned(),
-        Standing::Paused => return "No: it is paused.".to_owned(),
-        Standing::NoVoter => {
+        Eligibility::Down => return "No: it is down.".to_owned(),
+        Eligibility::Paused => return "No: it is paused.".to_owned(),
+        Eligibility::NoVoter => {
             return "No: it has no vote in the configuration that it uses, so it does not stand.".to_owned();
         }
-        Standing::LostDisk => return "No: it lost its disk, and does not stand.".to_owned(),
-        Standing::Stands | Standing::Leads => {}
+        Eligibility::LostDisk => return "No: it lost its disk, and does not stand.".to_owned(),
+        Eligibility::Stands | Eligibility::Leads => {}
     }
     let granted = ballot.granted();
     let answer = match (ballot.standing, ballot.could_win) {
-        (Standing::Leads, true) => "It leads, and could do so again",
-        (Standing::Leads, false) => "It leads, and would not be elected again",
+        (Eligibility::Leads, true) => "It leads, and could do so again",
+        (Eligibility::Leads, false) => "It leads, and would not be elected again",
         (_, true) => "Yes, if it asked now and the voters ignored any present leader",
         (_, false) => "No",
     };
@@ -190,7 +190,7 @@ mod tests {
         let refused = VoteRefusal::LogNotUpToDate { ours: EntryId::new(2, 9), theirs: EntryId::new(2, 7) };
         let answer = ballot(&Ballot {
             node: NodeId(1),
-            standing: Standing::Stands,
+            standing: Eligibility::Stands,
             votes: vec![
                 (NodeId(0), LikelyVote::Refused(refused)),
                 (NodeId(1), LikelyVote::Granted),

@@ -7,8 +7,8 @@ use leptos::prelude::*;
 use mini_raft_core::scenario::link::text_to_link;
 
 use crate::browser;
-use crate::session::{Fitting, LessonForm, Material, Session};
-use crate::state::{Pace, use_choices, use_run, use_wishes};
+use crate::session::{Fitting, LessonForm, Material, PageSession};
+use crate::state::{Refresh, use_choices, use_run, use_wishes};
 use crate::ui::{Copied, Modal};
 use crate::wish::Wish;
 
@@ -39,7 +39,7 @@ pub fn Author() -> impl IntoView {
 fn Contents() -> impl IntoView {
     // The run stands still while the dialog is open, and finding the goals takes a while.
     use_wishes().send(Wish::Pause);
-    let material = use_run().view(Pace::Event, Session::material).get_untracked();
+    let material = use_run().view(Refresh::Event, PageSession::material).get_untracked();
     view! {
         <div class="help-scroll" tabindex="0" data-scrolls="">
             {match (material.steps.as_slice(), material.goals.as_slice()) {
@@ -89,10 +89,10 @@ fn Form(material: Material) -> impl IntoView {
 }
 
 /// A field of the form, as a function of the form.
-type Field = fn(&mut LessonForm) -> &mut String;
+type FormField = fn(&mut LessonForm) -> &mut String;
 
 #[component]
-fn TextField(name: &'static str, rows: u32, form: RwSignal<LessonForm>, of: Field) -> impl IntoView {
+fn TextField(name: &'static str, rows: u32, form: RwSignal<LessonForm>, of: FormField) -> impl IntoView {
     let text = of(&mut form.get_untracked()).clone();
     view! {
         <label>
@@ -107,7 +107,7 @@ fn ChoiceField(
     name: &'static str,
     choices: Vec<Fitting>,
     form: RwSignal<LessonForm>,
-    of: Field,
+    of: FormField,
 ) -> impl IntoView {
     let chosen = of(&mut form.get_untracked()).clone();
     let choices = choices
@@ -127,7 +127,7 @@ fn ChoiceField(
 #[component]
 fn Finished(form: RwSignal<LessonForm>) -> impl IntoView {
     let (run, wishes, open) = (use_run(), use_wishes(), use_choices().author_open);
-    let draft = run.view(Pace::Event, move |session| session.draft(&form.read()));
+    let draft = run.view(Refresh::Event, move |session| session.draft(&form.read()));
     let is_wrong = move || !draft.read().1.is_empty();
     let mistakes = move || draft.get().1.into_iter().map(|line| view! { <li>{line}</li> }).collect_view();
     let link = Signal::derive(move || match text_to_link(&draft.read().0) {

@@ -8,7 +8,7 @@ use leptos::html;
 use leptos::prelude::*;
 
 use self::view::{ChecksView, PropertyView, ViolationView, checks_view};
-use crate::state::{Pace, tab, use_choices, use_inspect, use_run, use_wishes};
+use crate::state::{Refresh, tab, use_choices, use_inspect, use_run, use_wishes};
 use crate::text::live::NOT_JUDGED;
 use crate::text::plural;
 use crate::ui::{CloseButton, For};
@@ -17,7 +17,7 @@ use crate::wish::{Selection, Wish};
 /// Shows the badge and the list.
 #[component]
 pub fn Checks() -> impl IntoView {
-    view! { <BadgeAndList view=use_run().view(Pace::Event, checks_view)/> }
+    view! { <BadgeAndList view=use_run().view(Refresh::Event, checks_view)/> }
 }
 
 #[component]

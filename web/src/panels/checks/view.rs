@@ -2,7 +2,7 @@
 
 use mini_raft_core::check::{Checks, Property};
 
-use crate::session::Session;
+use crate::session::PageSession;
 use crate::text;
 
 /// Maximum number of violations with details. The others are only counted.
@@ -71,7 +71,7 @@ impl PropertyView {
 }
 
 /// Returns the view of the session's checks.
-pub(super) fn checks_view(session: &Session) -> ChecksView {
+pub(super) fn checks_view(session: &PageSession) -> ChecksView {
     let mut view = checks_view_of(session.checks());
     view.is_explained = session.case().is_some() || session.shows_lesson();
     for detail in &mut view.details {

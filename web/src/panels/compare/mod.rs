@@ -11,14 +11,14 @@ use self::view::{CompareView, Difference, KeyPair, NodePair, SideView, compare_v
 use crate::browser;
 use crate::model::hue;
 use crate::panels::playback::{Steps, clock_view};
-use crate::state::{Pace, use_run, use_wishes};
+use crate::state::{Refresh, use_run, use_wishes};
 use crate::ui::{dialog_while, is_on_backdrop};
 use crate::wish::{CompareWish, Wish};
 
 /// The clock and the controls, with which both branches are played.
 #[component]
 fn Playing() -> impl IntoView {
-    view! { <Steps clock=use_run().view(Pace::Event, clock_view)/> }
+    view! { <Steps clock=use_run().view(Refresh::Event, clock_view)/> }
 }
 
 /// The labels of the current branch and of the other one.
@@ -28,7 +28,7 @@ const SIDES: [&str; 2] = ["A", "B"];
 #[component]
 pub fn Compare() -> impl IntoView {
     let wishes = use_wishes();
-    let view = use_run().view(Pace::Text, compare_view);
+    let view = use_run().view(Refresh::Text, compare_view);
     let stop = move || wishes.send(Wish::Compare(None));
     let dialog = dialog_while(move || view.read().is_some());
     let closed = move |_| {

@@ -8,7 +8,7 @@ use mini_raft_core::sim::{Machine, Status, World};
 use mini_raft_core::timeline::BranchId;
 
 use crate::model::log::{LogRow, log_of, log_rows};
-use crate::session::Session;
+use crate::session::PageSession;
 use crate::text;
 use crate::wish::CompareWish;
 
@@ -95,7 +95,7 @@ impl KeyPair {
 }
 
 /// Returns the view, or `None` if the session compares no branches.
-pub(super) fn compare_view(session: &Session) -> Option<CompareView> {
+pub(super) fn compare_view(session: &PageSession) -> Option<CompareView> {
     let wish = session.compare()?;
     let branches = session.branches();
     let present = branches.timeline();

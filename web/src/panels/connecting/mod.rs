@@ -3,16 +3,16 @@
 
 use leptos::prelude::*;
 
-use crate::session::Session;
-use crate::state::{Pace, use_run, use_wishes};
+use crate::session::PageSession;
+use crate::state::{Refresh, use_run, use_wishes};
 use crate::wish::Wish;
 
 /// Shows which node the page connects to. If the node does not answer, a button opens a simulation instead.
 #[component]
 pub fn Connecting() -> impl IntoView {
     let (run, wishes) = (use_run(), use_wishes());
-    let node = run.view(Pace::Event, |session| session.awaited_node().unwrap_or_default().to_owned());
-    let is_lost = run.view(Pace::Event, Session::is_lost);
+    let node = run.view(Refresh::Event, |session| session.awaited_node().unwrap_or_default().to_owned());
+    let is_lost = run.view(Refresh::Event, PageSession::is_lost);
     view! {
         <main class="start" data-source="connecting" role="status">
             <strong>{move || format!("Connecting to {} …", node.read())}</strong>

@@ -6,16 +6,16 @@ mod words;
 
 use leptos::prelude::*;
 
-use self::view::{CardView, CaseView, HuntView, case_view};
+use self::view::{CaseView, ExplanationCardView, HuntView, case_view};
 use crate::browser;
-use crate::state::{Pace, use_choices, use_run, use_wishes};
+use crate::state::{Refresh, use_choices, use_run, use_wishes};
 use crate::text::count;
 use crate::wish::{RulesWish, Wish};
 
 /// Shows the counterexample, if there is one. The page's address is then the link to it.
 #[component]
 pub fn Counterexample() -> impl IntoView {
-    let view = use_run().view(Pace::Event, case_view);
+    let view = use_run().view(Refresh::Event, case_view);
     let shown = Signal::derive(move || view.get().unwrap_or_default());
     let link = Memo::new(move |_| shown.read().link.clone());
     Effect::new(move |_| {
@@ -64,9 +64,9 @@ fn Case(view: Signal<CaseView>) -> impl IntoView {
 
 /// One of the three sentences that explain the run. A click leads to its moment.
 #[component]
-fn Card(card: CardView) -> impl IntoView {
+fn Card(card: ExplanationCardView) -> impl IntoView {
     let wishes = use_wishes();
-    let CardView { title, at, lines, see } = card;
+    let ExplanationCardView { title, at, lines, see } = card;
     let go = move |_| wishes.send(see.clone());
     view! {
         <li>

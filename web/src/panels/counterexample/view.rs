@@ -6,7 +6,7 @@ use mini_raft_core::sim::{Event, EventKind};
 
 use super::consequence::consequence;
 use super::words;
-use crate::session::{Case, Session};
+use crate::session::{Case, PageSession};
 use crate::text;
 use crate::wish::{RulesWish, Wish};
 
@@ -18,7 +18,7 @@ pub(super) struct CaseView {
     /// The rules that are left out.
     pub(super) rule: String,
     /// The explanation. Empty during the first search.
-    pub(super) cards: Vec<CardView>,
+    pub(super) cards: Vec<ExplanationCardView>,
     /// The next thing to see, with the label of its button.
     pub(super) next: Option<(&'static str, Wish)>,
     /// The URL fragment of the link to the run.
@@ -29,7 +29,7 @@ pub(super) struct CaseView {
 
 /// A part of the explanation.
 #[derive(Clone, Debug, PartialEq)]
-pub(super) struct CardView {
+pub(super) struct ExplanationCardView {
     /// What it is about.
     pub(super) title: &'static str,
     /// The moment.
@@ -52,7 +52,7 @@ pub(super) struct HuntView {
 }
 
 /// Returns the card, or `None` if there is no counterexample. A lesson has the same place.
-pub(super) fn case_view(session: &Session) -> Option<CaseView> {
+pub(super) fn case_view(session: &PageSession) -> Option<CaseView> {
     if session.course().open().is_some() {
         return None;
     }
@@ -93,7 +93,7 @@ fn next(case: &Case, is_broken: bool) -> Option<(&'static str, Wish)> {
 
 /// Returns the explanation: where the rule would have said no, the promise that was made because it did not, and the
 /// harm.
-fn cards(rules: &[Rule], why: &Explanation) -> Vec<CardView> {
+fn cards(rules: &[Rule], why: &Explanation) -> Vec<ExplanationCardView> {
     let parted_at = why.parted_at();
     let told = |event: &Option<Event>| match event {
         None => words::NOTHING.to_owned(),
@@ -102,7 +102,7 @@ fn cards(rules: &[Rule], why: &Explanation) -> Vec<CardView> {
     };
     let see = |event: &Event| Wish::JumpTo { at_us: event.at.0, event: event.seq };
     let [no, promise] = words::TITLES;
-    let mut cards = vec![CardView {
+    let mut cards = vec![ExplanationCardView {
         title: no,
         at: text::moment(parted_at),
         lines: vec![
@@ -116,7 +116,7 @@ fn cards(rules: &[Rule], why: &Explanation) -> Vec<CardView> {
     let made =
         why.promise.as_ref().filter(|made| !is_for_clients || matches!(made.kind, EventKind::Return { .. }));
     let consequences = rules.iter().map(|rule| consequence(*rule).to_owned());
-    cards.push(CardView {
+    cards.push(ExplanationCardView {
         title: if made.is_some() { promise } else { words::WHAT_FOLLOWS },
         at: text::moment(made.map_or(parted_at, |made| made.at)),
         lines: made.map(words::promise).into_iter().chain(consequences).collect(),
@@ -131,7 +131,7 @@ fn cards(rules: &[Rule], why: &Explanation) -> Vec<CardView> {
         }
         _ => vec![words::stuck(why.missing.as_ref())],
     };
-    cards.push(CardView {
+    cards.push(ExplanationCardView {
         title: words::harm(why.broken.is_some(), why.is_visible()),
         at: text::moment(why.at),
         lines: harmed,

@@ -4,9 +4,9 @@ mod view;
 
 use leptos::prelude::*;
 
-use self::view::{ItemView, course_view};
+use self::view::{UnitView, course_view};
 use crate::browser;
-use crate::state::{Choices, Pace, use_choices, use_run, use_wishes};
+use crate::state::{Choices, Refresh, use_choices, use_run, use_wishes};
 use crate::ui::Modal;
 use crate::wish::{LessonWish, Unit, Wish};
 
@@ -21,7 +21,7 @@ const PRACTICE: &str = "Random runs that stop where it gets interesting. There i
 #[component]
 pub fn Course() -> impl IntoView {
     let Choices { course_open: open, lessons, .. } = use_choices();
-    let saved = use_run().view(Pace::Event, |session| session.course().saved());
+    let saved = use_run().view(Refresh::Event, |session| session.course().saved());
     Effect::new(move |_| lessons.set(saved.get()));
     // A saved progress was opened, or something else that is now on the page.
     window_event_listener_untyped("mini-raft-file", move |_| open.set(false));
@@ -30,7 +30,7 @@ pub fn Course() -> impl IntoView {
 
 #[component]
 fn Contents() -> impl IntoView {
-    let (wishes, view) = (use_wishes(), use_run().view(Pace::Event, course_view));
+    let (wishes, view) = (use_wishes(), use_run().view(Refresh::Event, course_view));
     let items = Memo::new(move |_| view.read().items.clone());
     let open = use_open_lesson();
     let next = move |_| view.read_untracked().next.into_iter().for_each(open);
@@ -63,9 +63,9 @@ fn Contents() -> impl IntoView {
 }
 
 #[component]
-fn Item(item: ItemView) -> impl IntoView {
+fn Item(item: UnitView) -> impl IntoView {
     let open = use_open_lesson();
-    let ItemView { unit, title, line, state, is_open } = item;
+    let UnitView { unit, title, line, state, is_open } = item;
     let is_sheet = !matches!(unit, Unit::Lesson(_));
     view! {
         <li data-sheet=is_sheet.to_string()>

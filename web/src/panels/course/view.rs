@@ -2,14 +2,14 @@
 
 use mini_raft_core::lesson::{Lesson, Sheet};
 
-use crate::session::{Course, Progress, Session};
+use crate::session::{Course, LessonProgress, PageSession};
 use crate::wish::Unit;
 
 /// The list.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(super) struct CourseView {
     /// The lessons and the sheets of questions in their order.
-    pub(super) items: Vec<ItemView>,
+    pub(super) items: Vec<UnitView>,
     /// The lesson or the question to begin or to go on with.
     pub(super) next: Option<Unit>,
     /// The name of the button that does so.
@@ -22,7 +22,7 @@ pub(super) struct CourseView {
 
 /// A lesson, or a sheet of questions.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) struct ItemView {
+pub(super) struct UnitView {
     /// Where it begins or goes on.
     pub(super) unit: Unit,
     /// Its title.
@@ -30,14 +30,14 @@ pub(super) struct ItemView {
     /// Its question; after the lesson, what the student knows now.
     pub(super) line: String,
     /// How far the student has come.
-    pub(super) state: State,
+    pub(super) state: UnitState,
     /// Whether it is open now.
     pub(super) is_open: bool,
 }
 
 /// How far a student has come in a lesson.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum State {
+pub(super) enum UnitState {
     /// Not begun.
     New,
     /// Begun.
@@ -46,28 +46,28 @@ pub(super) enum State {
     Done,
 }
 
-impl State {
+impl UnitState {
     /// Returns the value of `data-state`.
     pub(super) fn name(self) -> &'static str {
         match self {
-            State::New => "new",
-            State::Begun => "begun",
-            State::Done => "done",
+            UnitState::New => "new",
+            UnitState::Begun => "begun",
+            UnitState::Done => "done",
         }
     }
 
     /// Returns the state in words.
     pub(super) fn words(self) -> &'static str {
         match self {
-            State::New => "",
-            State::Begun => "begun",
-            State::Done => "✓ done",
+            UnitState::New => "",
+            UnitState::Begun => "begun",
+            UnitState::Done => "✓ done",
         }
     }
 }
 
 /// Returns the list of lessons.
-pub(super) fn course_view(session: &Session) -> CourseView {
+pub(super) fn course_view(session: &PageSession) -> CourseView {
     let course = session.course();
     let open = course.open().map(|open| open.unit);
     let mut items = Vec::new();
@@ -76,11 +76,11 @@ pub(super) fn course_view(session: &Session) -> CourseView {
         let sheets = course.sheets().iter().enumerate().filter(|(_, (_, sheet))| sheet.after == at + 1);
         items.extend(sheets.map(|(position, (_, sheet))| sheet_item(course, position, sheet, open)));
     }
-    let is_next = |item: &&ItemView| item.state != State::Done;
+    let is_next = |item: &&UnitView| item.state != UnitState::Done;
     let next =
         items.iter().find(|item| item.is_open).or_else(|| items.iter().find(is_next)).or(items.first());
     let lessons = || items.iter().filter(|item| matches!(item.unit, Unit::Lesson(_)));
-    let done = lessons().filter(|item| item.state == State::Done).count();
+    let done = lessons().filter(|item| item.state == UnitState::Done).count();
     CourseView {
         go_on: next.map(go_on).unwrap_or_default(),
         next: next.map(|item| item.unit),
@@ -90,31 +90,31 @@ pub(super) fn course_view(session: &Session) -> CourseView {
     }
 }
 
-fn lesson_item(lesson: &Lesson, progress: &Progress, unit: Unit, open: Option<Unit>) -> ItemView {
+fn lesson_item(lesson: &Lesson, progress: &LessonProgress, unit: Unit, open: Option<Unit>) -> UnitView {
     let state = match progress.solved.len() {
-        solved if solved >= lesson.tasks.len() => State::Done,
-        0 if *progress == Progress::default() => State::New,
-        _ => State::Begun,
+        solved if solved >= lesson.tasks.len() => UnitState::Done,
+        0 if *progress == LessonProgress::default() => UnitState::New,
+        _ => UnitState::Begun,
     };
-    ItemView {
+    UnitView {
         unit,
         title: lesson.title.clone(),
         // A lesson that is not done shows its question, because its idea would give the answer away.
-        line: if state == State::Done { lesson.idea.clone() } else { lesson.prediction.ask.clone() },
+        line: if state == UnitState::Done { lesson.idea.clone() } else { lesson.prediction.ask.clone() },
         state,
         is_open: open == Some(unit),
     }
 }
 
-fn sheet_item(course: &Course, sheet: usize, of: &Sheet, open: Option<Unit>) -> ItemView {
+fn sheet_item(course: &Course, sheet: usize, of: &Sheet, open: Option<Unit>) -> UnitView {
     let answers = course.answers(sheet);
-    let is_answered = |progress: &&Progress| progress.said.is_some();
+    let is_answered = |progress: &&LessonProgress| progress.said.is_some();
     let answered = answers.iter().filter(is_answered).count();
     let right = answers.iter().filter(is_answered).filter(|progress| !progress.missed).count();
     let state = match answered {
-        0 => State::New,
-        answered if answered == answers.len() => State::Done,
-        _ => State::Begun,
+        0 => UnitState::New,
+        answered if answered == answers.len() => UnitState::Done,
+        _ => UnitState::Begun,
     };
     let is_open = matches!(open, Some(Unit::Question { sheet: open, .. }) if open == sheet);
     let first_open = answers.iter().position(|progress| progress.said.is_none()).unwrap_or_default();
@@ -122,11 +122,11 @@ fn sheet_item(course: &Course, sheet: usize, of: &Sheet, open: Option<Unit>) -> 
         Some(Unit::Question { question, .. }) if is_open => question,
         _ => first_open,
     };
-    ItemView {
+    UnitView {
         unit: Unit::Question { sheet, question },
         title: of.title.clone(),
         line: match state {
-            State::New => {
+            UnitState::New => {
                 format!("{} questions, without hints. What you miss comes back later.", answers.len())
             }
             _ => format!("{right} of {answered} answers right, {} questions in all", answers.len()),
@@ -136,8 +136,8 @@ fn sheet_item(course: &Course, sheet: usize, of: &Sheet, open: Option<Unit>) -> 
     }
 }
 
-fn go_on(item: &ItemView) -> String {
-    let verb = if item.state == State::New { "Begin" } else { "Go on with" };
+fn go_on(item: &UnitView) -> String {
+    let verb = if item.state == UnitState::New { "Begin" } else { "Go on with" };
     match item.unit {
         Unit::Lesson(position) => format!("{verb} lesson {}", position + 1),
         _ => format!("{verb} the {}", item.title.to_ascii_lowercase()),

@@ -6,9 +6,9 @@ mod view;
 
 use leptos::prelude::*;
 
-use self::view::{MetricRow, Metrics, NodeRow, Overview, metrics, overview};
+use self::view::{MetricRow, MetricsTable, NodeRow, Overview, metrics, overview};
 use crate::model::hue;
-use crate::state::{Pace, use_inspect, use_run};
+use crate::state::{Refresh, use_inspect, use_run};
 use crate::text::number::fill;
 use crate::ui::For;
 use crate::wish::Selection;
@@ -17,8 +17,8 @@ use crate::wish::Selection;
 #[component]
 pub fn Dashboard() -> impl IntoView {
     let run = use_run();
-    let cluster = run.view(Pace::Event, |session| overview(session.world()));
-    let metrics = run.view(Pace::Text, metrics);
+    let cluster = run.view(Refresh::Event, |session| overview(session.world()));
+    let metrics = run.view(Refresh::Text, metrics);
     view! {
         <div class="dashboard">
             <Cluster view=cluster/>
@@ -105,7 +105,7 @@ fn Node(row: Signal<NodeRow>) -> impl IntoView {
 }
 
 #[component]
-fn LastMinute(#[prop(into)] view: Signal<Metrics>) -> impl IntoView {
+fn LastMinute(#[prop(into)] view: Signal<MetricsTable>) -> impl IntoView {
     view! {
         <section>
             <h2>"Metrics " <small>{move || view.read().window.clone()}</small></h2>

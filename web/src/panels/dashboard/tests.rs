@@ -3,7 +3,7 @@
 use leptos::prelude::*;
 use wasm_bindgen_test::{wasm_bindgen_test, wasm_bindgen_test_configure};
 
-use super::view::{Health, MetricRow, Metrics, NodeRow, Overview};
+use super::view::{HealthView, MetricRow, MetricsTable, NodeRow, Overview};
 use super::{Cluster, LastMinute};
 use crate::mounted::{Mounted, attribute, settled};
 use crate::wish::{Selection, Wish};
@@ -13,7 +13,8 @@ wasm_bindgen_test_configure!(run_in_browser);
 #[wasm_bindgen_test]
 async fn the_cluster_and_its_nodes_are_shown_and_a_node_is_opened_by_its_name() {
     let row = NodeRow { node: 3, state: "leader", term: 5, commit: 142, log: 143 };
-    let overview = Overview { health: Health::Healthy, leaders: 1, nodes: vec![row], ..Overview::default() };
+    let overview =
+        Overview { health: HealthView::Healthy, leaders: 1, nodes: vec![row], ..Overview::default() };
     let view = RwSignal::new(overview);
     let mounted = Mounted::new(move || view! { <div><Cluster view/></div> });
     settled().await;
@@ -23,7 +24,7 @@ async fn the_cluster_and_its_nodes_are_shown_and_a_node_is_opened_by_its_name() 
     }
     assert!(!text.contains("Without a vote"), "all have one: {text}");
     view.update(|view| {
-        view.health = Health::NoMajority;
+        view.health = HealthView::NoMajority;
         view.without_vote = 1;
     });
     settled().await;
@@ -42,7 +43,7 @@ async fn the_last_minute_is_shown_in_numbers_and_bars() {
         spark: "0.0,19.0 100.0,1.0".to_owned(),
         ..MetricRow::default()
     };
-    let view = RwSignal::new(Metrics { rows: vec![metric], ..Metrics::default() });
+    let view = RwSignal::new(MetricsTable { rows: vec![metric], ..MetricsTable::default() });
     let mounted = Mounted::new(move || view! { <div><LastMinute view/></div> });
     settled().await;
     assert!(mounted.place.text_content().is_some_and(|text| text.contains("Operations/sec125.0")));

@@ -8,14 +8,14 @@ use mini_raft_core::time::Micros;
 use crate::model::election::can_elect;
 use crate::model::fraction;
 use crate::model::stage::{NodeState, node_view};
-use crate::session::Session;
+use crate::session::PageSession;
 use crate::text;
 use crate::text::number::fill;
 
 /// The state of a cluster and its nodes.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub(super) struct Overview {
-    pub(super) health: Health,
+    pub(super) health: HealthView,
     /// Running leaders. There can be two while a deposed leader has not heard of the new term.
     pub(super) leaders: usize,
     pub(super) followers: usize,
@@ -32,7 +32,7 @@ pub(super) struct Overview {
 
 /// The metrics of the last minute.
 #[derive(Clone, Debug, Default, PartialEq)]
-pub(super) struct Metrics {
+pub(super) struct MetricsTable {
     /// The length of the measured time in words. It is less than a minute at the start of a run.
     pub(super) window: String,
     pub(super) rows: Vec<MetricRow>,
@@ -40,7 +40,7 @@ pub(super) struct Metrics {
 
 /// The health of a cluster.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub(super) enum Health {
+pub(super) enum HealthView {
     /// The leader has working links to all voters.
     Healthy,
     /// The leader has working links to a majority, but not to all voters.
@@ -52,34 +52,34 @@ pub(super) enum Health {
     NoMajority,
 }
 
-impl Health {
+impl HealthView {
     /// Returns the name.
     pub(super) fn name(self) -> &'static str {
         match self {
-            Health::Healthy => "Healthy",
-            Health::Degraded => "Degraded",
-            Health::NoLeader => "No leader",
-            Health::NoMajority => "No majority",
+            HealthView::Healthy => "Healthy",
+            HealthView::Degraded => "Degraded",
+            HealthView::NoLeader => "No leader",
+            HealthView::NoMajority => "No majority",
         }
     }
 
     /// Returns the value of `data-health`.
     pub(super) fn slug(self) -> &'static str {
         match self {
-            Health::Healthy => "healthy",
-            Health::Degraded => "degraded",
-            Health::NoLeader => "no-leader",
-            Health::NoMajority => "no-majority",
+            HealthView::Healthy => "healthy",
+            HealthView::Degraded => "degraded",
+            HealthView::NoLeader => "no-leader",
+            HealthView::NoMajority => "no-majority",
         }
     }
 
     /// Returns the description.
     pub(super) fn about(self) -> &'static str {
         match self {
-            Health::Healthy => "the leader reaches every voter",
-            Health::Degraded => "the leader can count on a majority, not on every voter",
-            Health::NoLeader => "an election is under way, or about to begin",
-            Health::NoMajority => "nobody can be elected, and nothing committed",
+            HealthView::Healthy => "the leader reaches every voter",
+            HealthView::Degraded => "the leader can count on a majority, not on every voter",
+            HealthView::NoLeader => "an election is under way, or about to begin",
+            HealthView::NoMajority => "nobody can be elected, and nothing committed",
         }
     }
 }
@@ -116,9 +116,9 @@ pub(super) struct MetricRow {
 }
 
 /// Returns the metrics of the last minute.
-pub(super) fn metrics(session: &Session) -> Metrics {
+pub(super) fn metrics(session: &PageSession) -> MetricsTable {
     let metrics = session.metrics().view(session.world().now());
-    Metrics {
+    MetricsTable {
         window: format!("last {} s", metrics.window.0.div_ceil(1_000_000)),
         rows: metric_rows(&metrics),
     }
@@ -221,7 +221,7 @@ fn node_row(world: &World, machine: &Machine) -> NodeRow {
     NodeRow { node: view.node, state, term: view.term, commit: view.commit_index, log: view.last_index }
 }
 
-fn health(world: &World) -> Health {
+fn health(world: &World) -> HealthView {
     let runs = |id: NodeId| world.machine(id).is_some_and(|machine| machine.status() == Status::Running);
     let works = |from, to| world.network().link(from, to).is_some_and(|link| !link.cut);
     let votes = |id: NodeId| {
@@ -242,10 +242,10 @@ fn health(world: &World) -> Health {
         Some((configuration.decides(0, counts_on), voters.all(|voter| counts_on(*voter))))
     };
     match world.machines().iter().filter_map(support).max() {
-        Some((true, true)) => Health::Healthy,
-        Some((true, false)) => Health::Degraded,
-        _ if can_elect(world) => Health::NoLeader,
-        _ => Health::NoMajority,
+        Some((true, true)) => HealthView::Healthy,
+        Some((true, false)) => HealthView::Degraded,
+        _ if can_elect(world) => HealthView::NoLeader,
+        _ => HealthView::NoMajority,
     }
 }
 
@@ -260,14 +260,14 @@ mod tests {
     fn health_is_what_the_leader_reaches() {
         let (mut sample, leader) = Sample::with_leader();
         let health = |sample: &Sample| overview(sample.world()).health;
-        assert_eq!(health(&sample), Health::Healthy);
+        assert_eq!(health(&sample), HealthView::Healthy);
         let others: Vec<NodeId> = (0..5).map(NodeId).filter(|id| *id != leader).collect();
         sample.command(Command::Crash { node: Target::Node(others[0]) });
-        assert_eq!(health(&sample), Health::Degraded);
+        assert_eq!(health(&sample), HealthView::Degraded);
         sample.command(Command::Crash { node: Target::Node(leader) });
-        assert_eq!(health(&sample), Health::NoLeader);
+        assert_eq!(health(&sample), HealthView::NoLeader);
         sample.command(Command::Pause { node: Target::Node(others[1]) });
-        assert_eq!(health(&sample), Health::NoMajority);
+        assert_eq!(health(&sample), HealthView::NoMajority);
     }
 
     #[test]
@@ -276,7 +276,7 @@ mod tests {
         for other in (0..5).map(NodeId).filter(|id| *id != leader) {
             sample.command(Command::Cut { from: Target::Node(other), to: Target::Node(leader), both: false });
         }
-        assert_eq!(overview(sample.world()).health, Health::NoLeader);
+        assert_eq!(overview(sample.world()).health, HealthView::NoLeader);
     }
 
     /// A node without its disk looks like a follower, but does not count for a majority.
@@ -292,11 +292,11 @@ mod tests {
         let view = overview(sample.world());
         assert_eq!(view.nodes[others[0].0 as usize].state, "no vote");
         assert_eq!((view.nodes.len(), view.leaders, view.followers, view.without_vote), (5, 1, 3, 1));
-        assert_eq!(view.health, Health::Degraded);
+        assert_eq!(view.health, HealthView::Degraded);
         sample.command(Command::Crash { node: Target::Node(others[1]) });
-        assert_eq!(overview(sample.world()).health, Health::Degraded);
+        assert_eq!(overview(sample.world()).health, HealthView::Degraded);
         sample.command(Command::Crash { node: Target::Node(leader) });
-        assert_eq!(overview(sample.world()).health, Health::NoMajority);
+        assert_eq!(overview(sample.world()).health, HealthView::NoMajority);
     }
 
     /// Two of three new voters are down, although three of the five old ones run.
@@ -306,11 +306,11 @@ mod tests {
         let others: Vec<Target> = (0..5).map(NodeId).filter(|id| *id != leader).map(Target::Node).collect();
         let remove = others[2..].to_vec();
         sample.command(Command::Members { add: vec![], remove, learners: vec![] });
-        assert_eq!(overview(sample.world()).health, Health::Healthy);
+        assert_eq!(overview(sample.world()).health, HealthView::Healthy);
         sample.command(Command::Crash { node: others[0] });
-        assert_eq!(overview(sample.world()).health, Health::Degraded);
+        assert_eq!(overview(sample.world()).health, HealthView::Degraded);
         sample.command(Command::Crash { node: others[1] });
-        assert_eq!(overview(sample.world()).health, Health::NoMajority);
+        assert_eq!(overview(sample.world()).health, HealthView::NoMajority);
     }
 
     #[test]

@@ -2,11 +2,11 @@
 //! along it.
 
 use super::paths::add_to;
-use super::sheet::Sheet;
+use super::sheet::DiagramLayout;
 use super::view::{CallView, DiagramView};
 use super::words;
 use crate::model::Point;
-use crate::model::diagram_data::Line;
+use crate::model::diagram_data::Lifeline;
 use crate::text::number::fill;
 use crate::ui::PathView;
 
@@ -30,7 +30,7 @@ pub(super) struct BarLabel {
 }
 
 /// Returns all bars. Bars that look alike form one path.
-pub(super) fn bars(view: &DiagramView, sheet: &Sheet) -> Vec<PathView> {
+pub(super) fn bars(view: &DiagramView, sheet: &DiagramLayout) -> Vec<PathView> {
     let mut paths = Vec::new();
     for call in &view.calls {
         let (from, to) = ends(call, view, sheet);
@@ -46,7 +46,7 @@ pub(super) fn bars(view: &DiagramView, sheet: &Sheet) -> Vec<PathView> {
 }
 
 /// Returns the labels along all bars with enough room, and beside all operations that are not linearizable.
-pub(super) fn labels(view: &DiagramView, sheet: &Sheet) -> Vec<BarLabel> {
+pub(super) fn labels(view: &DiagramView, sheet: &DiagramLayout) -> Vec<BarLabel> {
     let label = |call: &CallView| {
         let (from, to) = ends(call, view, sheet);
         let text = words::call_label(&call.operation);
@@ -62,8 +62,8 @@ pub(super) fn labels(view: &DiagramView, sheet: &Sheet) -> Vec<BarLabel> {
 }
 
 /// Returns both ends of the centre line of a bar.
-pub(super) fn ends(call: &CallView, view: &DiagramView, sheet: &Sheet) -> (Point, Point) {
-    let line = Line::Client(call.operation.client);
+pub(super) fn ends(call: &CallView, view: &DiagramView, sheet: &DiagramLayout) -> (Point, Point) {
+    let line = Lifeline::Client(call.operation.client);
     let end_us = call.operation.end.as_ref().map_or(view.now_us, |end| end.at.at_us);
     let (from, to) = (sheet.point(line, call.operation.began.at_us), sheet.point(line, end_us));
     // Bars must not cover the names of the lines.
@@ -87,7 +87,7 @@ mod tests {
         sample.run_for(10);
         let of = |span_us| {
             let view = diagram_of(sample.world(), sample.past(), DiagramWindow { end_us: None, span_us });
-            let sheet = Sheet::new(&view, 400.0, 600.0);
+            let sheet = DiagramLayout::new(&view, 400.0, 600.0);
             (bars(&view, &sheet), labels(&view, &sheet))
         };
         let (paths, words) = of(300_000);

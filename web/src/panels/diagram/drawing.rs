@@ -7,10 +7,10 @@ use super::DiagramState;
 use super::bars::{bars, labels};
 use super::hit::{Hit, selected};
 use super::paths::{paths, stretches, symbols};
-use super::sheet::Sheet;
+use super::sheet::DiagramLayout;
 use super::view::{Band, DiagramView};
 use super::words;
-use crate::model::diagram_data::Line;
+use crate::model::diagram_data::Lifeline;
 use crate::model::geometry::line;
 use crate::model::{Point, hue};
 use crate::text::number::fill;
@@ -108,8 +108,8 @@ pub(super) fn Drawing(state: DiagramState) -> impl IntoView {
 fn Layer(
     #[prop(optional)] class: Option<&'static str>,
     #[prop(into)] view: Signal<DiagramView>,
-    sheet: Memo<Sheet>,
-    of: fn(&DiagramView, &Sheet) -> Vec<PathView>,
+    sheet: Memo<DiagramLayout>,
+    of: fn(&DiagramView, &DiagramLayout) -> Vec<PathView>,
 ) -> impl IntoView {
     let paths = Memo::new(move |_| of(&view.read(), &sheet.read()));
     view! { <g class=class><Paths paths/></g> }
@@ -121,7 +121,7 @@ fn way(hit: Hit) -> Option<String> {
 
 /// Returns the times at the left: for each the line across the diagram, the vertical position of its label, and the
 /// label.
-fn times(sheet: &Sheet) -> Vec<(String, String, String)> {
+fn times(sheet: &DiagramLayout) -> Vec<(String, String, String)> {
     // A label at the very top would be half hidden by the names.
     let ticks = sheet.ticks().into_iter().filter(|tick| tick.y > sheet.top() + 7.0);
     let across = |y| line(Point { x: 0.0, y }, Point { x: sheet.width, y });
@@ -129,21 +129,21 @@ fn times(sheet: &Sheet) -> Vec<(String, String, String)> {
 }
 
 /// Returns the lines of the nodes and clients.
-fn lines(view: &DiagramView, sheet: &Sheet) -> Vec<String> {
+fn lines(view: &DiagramView, sheet: &DiagramLayout) -> Vec<String> {
     let down = |x| line(Point { x, y: sheet.top() }, Point { x, y: sheet.height });
     view.lines.iter().map(|(of, _)| down(sheet.x(*of))).collect()
 }
 
 /// Returns the horizontal position and the name of each line.
-fn names(view: &DiagramView, sheet: &Sheet) -> Vec<(String, String)> {
+fn names(view: &DiagramView, sheet: &DiagramLayout) -> Vec<(String, String)> {
     let short = |name| if sheet.is_narrow() { words::short_line(name) } else { name };
     view.lines.iter().map(|(of, name)| (fill("%1", &[sheet.x(*of)]), short(name).to_owned())).collect()
 }
 
 /// Returns the bands, which show each node's state over time: the state, the hue of the term, and the rectangle.
-fn bands(view: &DiagramView, sheet: &Sheet) -> Vec<(&'static str, Option<u8>, [String; 4])> {
+fn bands(view: &DiagramView, sheet: &DiagramLayout) -> Vec<(&'static str, Option<u8>, [String; 4])> {
     let drawn = |band: &Band| {
-        let x = sheet.x(Line::Node(band.node)) - BAND_PX;
+        let x = sheet.x(Lifeline::Node(band.node)) - BAND_PX;
         let (top, bottom) = (sheet.y(band.from_us).max(sheet.top()), sheet.y(band.to_us));
         let place = [x, top, 2.0 * BAND_PX, (bottom - top).max(0.0)].map(|number| fill("%1", &[number]));
         (band.state.name(), hue(band.term), place)
@@ -152,9 +152,9 @@ fn bands(view: &DiagramView, sheet: &Sheet) -> Vec<(&'static str, Option<u8>, [S
 }
 
 /// Returns a label beside the start of each band that is high enough: the hue, the position, and as much text as fits.
-fn band_words(view: &DiagramView, sheet: &Sheet) -> Vec<(Option<u8>, String, String, String)> {
+fn band_words(view: &DiagramView, sheet: &DiagramLayout) -> Vec<(Option<u8>, String, String, String)> {
     let words = |band: &Band| {
-        let line = Line::Node(band.node);
+        let line = Lifeline::Node(band.node);
         let top = sheet.y(band.from_us).max(sheet.top());
         let whole = words::band(band.state, band.term);
         let text = if sheet.has_room(line, whole.len()) { whole } else { format!("T{}", band.term) };
@@ -166,7 +166,7 @@ fn band_words(view: &DiagramView, sheet: &Sheet) -> Vec<(Option<u8>, String, Str
 }
 
 /// Returns the labels of the clients' operations: the look, the position and the text.
-fn asked(view: &DiagramView, sheet: &Sheet) -> Vec<(&'static str, String, String)> {
+fn asked(view: &DiagramView, sheet: &DiagramLayout) -> Vec<(&'static str, String, String)> {
     let labels = labels(view, sheet).into_iter().map(|label| {
         let place = if label.look == "broken" { "translate(%1 %1)" } else { "translate(%1 %1)rotate(90)" };
         (label.look, fill(place, &[label.at.x, label.at.y]), label.text)

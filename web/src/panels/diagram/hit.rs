@@ -1,11 +1,11 @@
 //! Finds the item under the pointer, and the neighbours of the selected item.
 
 use super::paths::ends;
-use super::sheet::Sheet;
+use super::sheet::DiagramLayout;
 use super::view::{Arrow, CallView, DiagramView};
 use super::{bars, words};
 use crate::model::Point;
-use crate::model::diagram_data::{EventTime, Line};
+use crate::model::diagram_data::{EventTime, Lifeline};
 
 /// Maximum distance between the pointer and the item that it points at.
 const REACH_PX: f64 = 9.0;
@@ -24,9 +24,9 @@ pub(super) struct Hit {
 }
 
 /// Returns the item at this position: a mark, else the bar of an operation, else the nearest arrow.
-pub(super) fn hit(view: &DiagramView, sheet: &Sheet, at: Point) -> Option<Hit> {
+pub(super) fn hit(view: &DiagramView, sheet: &DiagramLayout, at: Point) -> Option<Hit> {
     let marks = view.marks.iter().map(|mark| {
-        let place = sheet.point(Line::Node(mark.node), mark.at.at_us);
+        let place = sheet.point(Lifeline::Node(mark.node), mark.at.at_us);
         let text = words::mark(mark);
         (distance(at, place, place), Hit { moment: mark.at, text, line: None, at: place })
     });
@@ -54,7 +54,7 @@ fn nearest<T>(all: impl Iterator<Item = (f64, T)>) -> Option<T> {
 }
 
 /// Returns the arrow or the bar of the selected event, if it is drawn.
-pub(super) fn selected(view: &DiagramView, sheet: &Sheet) -> Option<Hit> {
+pub(super) fn selected(view: &DiagramView, sheet: &DiagramLayout) -> Option<Hit> {
     let event = view.causes.event?;
     let is_it = |arrow: &&Arrow| {
         arrow.message.sent.event == event || arrow.message.end.is_some_and(|end| end.event == event)
@@ -78,16 +78,16 @@ pub(super) fn neighbour(view: &DiagramView, forward: bool) -> Option<EventTime> 
     }
 }
 
-fn of_arrow(arrow: &Arrow, view: &DiagramView, sheet: &Sheet) -> Hit {
+fn of_arrow(arrow: &Arrow, view: &DiagramView, sheet: &DiagramLayout) -> Hit {
     let (from, to) = ends(arrow, sheet);
     let message = &arrow.message;
     let text = words::message(message, view.name(message.from), view.name(message.to));
     Hit { moment: arrow.moment(), text, line: Some((from, to)), at: to }
 }
 
-fn of_call(call: &CallView, view: &DiagramView, sheet: &Sheet) -> Hit {
+fn of_call(call: &CallView, view: &DiagramView, sheet: &DiagramLayout) -> Hit {
     let (from, to) = bars::ends(call, view, sheet);
-    let text = words::call(call, view.name(Line::Client(call.operation.client)));
+    let text = words::call(call, view.name(Lifeline::Client(call.operation.client)));
     Hit { moment: call.moment(), text, line: Some((from, to)), at: to }
 }
 
@@ -106,11 +106,11 @@ mod tests {
     use crate::model::sample::Sample;
     use crate::wish::DiagramWindow;
 
-    fn view() -> (DiagramView, Sheet) {
+    fn view() -> (DiagramView, DiagramLayout) {
         let (sample, _) = Sample::with_leader();
         let window = DiagramWindow { end_us: None, span_us: 150_000 };
         let view = diagram_of(sample.world(), sample.past(), window);
-        let sheet = Sheet::new(&view, 360.0, 500.0);
+        let sheet = DiagramLayout::new(&view, 360.0, 500.0);
         (view, sheet)
     }
 

@@ -17,10 +17,10 @@ use leptos::prelude::*;
 use self::drawing::Drawing;
 use self::hands::Hand;
 use self::hit::{Hit, selected};
-use self::sheet::Sheet;
+use self::sheet::DiagramLayout;
 use self::view::{DiagramView, diagram};
 use crate::model::CausesView;
-use crate::state::{Pace, Wishes, use_run, use_shared, use_wishes};
+use crate::state::{Refresh, WishQueue, use_run, use_shared, use_wishes};
 
 /// The width and the height of the diagram on paper. `style/print.css` has the same size, which fits A4 and Letter.
 const PAPER_PX: (f64, f64) = (680.0, 900.0);
@@ -29,7 +29,7 @@ const PAPER_PX: (f64, f64) = (680.0, 900.0);
 #[component]
 pub fn Diagram() -> impl IntoView {
     let causes = use_shared().causes;
-    let view = use_run().view(Pace::Event, move |session| diagram(session, causes.get()));
+    let view = use_run().view(Refresh::Event, move |session| diagram(session, causes.get()));
     view! { <Panel view/> }
 }
 
@@ -38,7 +38,7 @@ fn Panel(#[prop(into)] view: Signal<DiagramView>) -> impl IntoView {
     let size = RwSignal::new((360.0, 420.0));
     let sheet = Memo::new(move |_| {
         let (width, height) = size.get();
-        Sheet::new(&view.read(), width, height)
+        DiagramLayout::new(&view.read(), width, height)
     });
     let (hover, hand, wishes) = (RwSignal::new(None), StoredValue::new(Hand::default()), use_wishes());
     let state = DiagramState { view, sheet, size, hover, hand, wishes };
@@ -60,8 +60,8 @@ fn Panel(#[prop(into)] view: Signal<DiagramView>) -> impl IntoView {
 #[component]
 pub fn DiagramOnPaper() -> impl IntoView {
     let view: Signal<DiagramView> =
-        use_run().view(Pace::Event, |session| diagram(session, CausesView::default())).into();
-    let sheet = Memo::new(move |_| Sheet::new(&view.read(), PAPER_PX.0, PAPER_PX.1));
+        use_run().view(Refresh::Event, |session| diagram(session, CausesView::default())).into();
+    let sheet = Memo::new(move |_| DiagramLayout::new(&view.read(), PAPER_PX.0, PAPER_PX.1));
     let (size, hover) = (RwSignal::new(PAPER_PX), RwSignal::new(None));
     let state = DiagramState {
         view,
@@ -100,11 +100,11 @@ fn Tools(state: DiagramState) -> impl IntoView {
 struct DiagramState {
     view: Signal<DiagramView>,
     /// The positions of everything in the drawing.
-    sheet: Memo<Sheet>,
+    sheet: Memo<DiagramLayout>,
     /// The width and the height of the drawing.
     size: RwSignal<(f64, f64)>,
     /// The item under the pointer.
     hover: RwSignal<Option<Hit>>,
     hand: StoredValue<Hand>,
-    wishes: Wishes,
+    wishes: WishQueue,
 }

@@ -1,9 +1,9 @@
 //! Draws arrows and marks as SVG paths. All that look alike share one path, so that thousands can be drawn at once.
 
-use super::sheet::Sheet;
+use super::sheet::DiagramLayout;
 use super::view::{Arrow, DiagramView};
 use crate::model::Point;
-use crate::model::diagram_data::{Line, MarkKind, SentMessage, Weight};
+use crate::model::diagram_data::{Lifeline, MarkKind, SentMessage, Weight};
 use crate::text::number::fill;
 use crate::ui::PathView;
 
@@ -16,7 +16,7 @@ const LOST_ASIDE: f64 = 0.4;
 const HEAD_TURN: (f64, f64) = (0.91, 0.41);
 
 /// Returns all arrows.
-pub(super) fn paths(view: &DiagramView, sheet: &Sheet) -> Vec<PathView> {
+pub(super) fn paths(view: &DiagramView, sheet: &DiagramLayout) -> Vec<PathView> {
     let mut paths: Vec<PathView> = Vec::new();
     for arrow in &view.arrows {
         draw(arrow, sheet, add_to(&mut paths, look(arrow), arrow.message.hue));
@@ -39,7 +39,7 @@ pub(super) fn add_to<'a>(
 }
 
 /// Returns both ends of the visible part of an arrow.
-pub(super) fn ends(arrow: &Arrow, sheet: &Sheet) -> (Point, Point) {
+pub(super) fn ends(arrow: &Arrow, sheet: &DiagramLayout) -> (Point, Point) {
     let SentMessage { from, to, sent, lost, .. } = arrow.message;
     let (from, to) = (sheet.point(from, sent.at_us), sheet.point(to, arrow.tip_us));
     let way = to.x - from.x;
@@ -61,7 +61,7 @@ fn look(arrow: &Arrow) -> &'static str {
     }
 }
 
-fn draw(arrow: &Arrow, sheet: &Sheet, d: &mut String) {
+fn draw(arrow: &Arrow, sheet: &DiagramLayout, d: &mut String) {
     let (from, to) = ends(arrow, sheet);
     *d += &fill("M%1 %1L%1 %1", &[from.x, from.y, to.x, to.y]);
     if arrow.message.lost {
@@ -81,9 +81,9 @@ fn draw(arrow: &Arrow, sheet: &Sheet, d: &mut String) {
 }
 
 /// Returns the parts of the nodes' lines in which the causes of the selected event happened.
-pub(super) fn stretches(view: &DiagramView, sheet: &Sheet) -> Vec<PathView> {
+pub(super) fn stretches(view: &DiagramView, sheet: &DiagramLayout) -> Vec<PathView> {
     let stretch = |(node, first, last): &(u32, u64, u64)| {
-        let line = Line::Node(*node);
+        let line = Lifeline::Node(*node);
         fill("M%1 %1V%1", &[sheet.x(line), sheet.y(*first), sheet.y(*last)])
     };
     let d: String = view.causes.spans.iter().map(stretch).collect();
@@ -91,14 +91,14 @@ pub(super) fn stretches(view: &DiagramView, sheet: &Sheet) -> Vec<PathView> {
 }
 
 /// Returns the marks of the nodes, as one path for each kind.
-pub(super) fn symbols(view: &DiagramView, sheet: &Sheet) -> Vec<PathView> {
+pub(super) fn symbols(view: &DiagramView, sheet: &DiagramLayout) -> Vec<PathView> {
     KINDS
         .iter()
         .filter_map(|(kind, look, drawing)| {
             let of_kind = view.marks.iter().filter(|mark| mark.what == *kind);
             let d: String = of_kind
                 .map(|mark| {
-                    let line = Line::Node(mark.node);
+                    let line = Lifeline::Node(mark.node);
                     fill("M%1 %1", &[sheet.x(line), sheet.y(mark.at.at_us)]) + drawing
                 })
                 .collect();
@@ -134,7 +134,7 @@ mod tests {
         sample.run_for(1_000);
         let window = DiagramWindow { end_us: None, span_us: 1_500_000 };
         let view = diagram_of(sample.world(), sample.past(), window);
-        let sheet = Sheet::new(&view, 360.0, 500.0);
+        let sheet = DiagramLayout::new(&view, 360.0, 500.0);
         let paths = paths(&view, &sheet);
         let mut kinds: Vec<_> = paths.iter().map(|path| (path.look, path.hue)).collect();
         let count = kinds.len();

@@ -2,7 +2,7 @@
 
 use super::view::DiagramView;
 use crate::model::Point;
-use crate::model::diagram_data::Line;
+use crate::model::diagram_data::Lifeline;
 
 /// Height of the names of the lines at the top.
 const HEAD_PX: f64 = 26.0;
@@ -21,12 +21,12 @@ const TICK_PX: f64 = 46.0;
 
 /// The sheet on which a view is drawn, with the positions of its lines and moments.
 #[derive(Clone, Debug, PartialEq)]
-pub(super) struct Sheet {
+pub(super) struct DiagramLayout {
     /// Its width.
     pub(super) width: f64,
     /// Its height.
     pub(super) height: f64,
-    lines: Vec<Line>,
+    lines: Vec<Lifeline>,
     from_us: u64,
     to_us: u64,
 }
@@ -40,10 +40,10 @@ pub(super) struct Tick {
     pub(super) y: f64,
 }
 
-impl Sheet {
+impl DiagramLayout {
     /// Creates a sheet of this size for a view.
-    pub(super) fn new(view: &DiagramView, width: f64, height: f64) -> Sheet {
-        Sheet {
+    pub(super) fn new(view: &DiagramView, width: f64, height: f64) -> DiagramLayout {
+        DiagramLayout {
             width: width.max(160.0),
             height: height.max(120.0),
             lines: view.lines.iter().map(|(line, _)| *line).collect(),
@@ -53,7 +53,7 @@ impl Sheet {
     }
 
     /// Returns the horizontal position of a line. An unknown line has the position of the last one.
-    pub(super) fn x(&self, line: Line) -> f64 {
+    pub(super) fn x(&self, line: Lifeline) -> f64 {
         let place = self.lines.iter().position(|other| *other == line).unwrap_or(self.lines.len() - 1);
         TIMES_PX + self.line_width() * (place as f64 + 0.5)
     }
@@ -70,7 +70,7 @@ impl Sheet {
 
     /// Returns whether this number of letters fits between the band of a line and the next line, or the edge of the
     /// sheet.
-    pub(super) fn has_room(&self, line: Line, letters: usize) -> bool {
+    pub(super) fn has_room(&self, line: Lifeline, letters: usize) -> bool {
         let next = self.lines.iter().skip_while(|other| **other != line).nth(1);
         let end = next.map_or(self.width, |next| self.x(*next));
         self.x(line) + letters as f64 * LETTER_PX + BAND_ROOM_PX <= end
@@ -93,7 +93,7 @@ impl Sheet {
     }
 
     /// Returns the position of a moment on a line.
-    pub(super) fn point(&self, line: Line, at_us: u64) -> Point {
+    pub(super) fn point(&self, line: Lifeline, at_us: u64) -> Point {
         Point { x: self.x(line), y: self.y(at_us) }
     }
 
@@ -122,12 +122,12 @@ impl Sheet {
 mod tests {
     use super::*;
 
-    const LINES: [Line; 3] = [Line::Node(0), Line::Node(1), Line::Client(0)];
+    const LINES: [Lifeline; 3] = [Lifeline::Node(0), Lifeline::Node(1), Lifeline::Client(0)];
 
-    fn sheet() -> Sheet {
+    fn sheet() -> DiagramLayout {
         let lines = LINES.map(|line| (line, String::new())).to_vec();
         let view = DiagramView { lines, from_us: 1_000_000, to_us: 1_250_000, ..DiagramView::default() };
-        Sheet::new(&view, 360.0, 500.0)
+        DiagramLayout::new(&view, 360.0, 500.0)
     }
 
     #[test]

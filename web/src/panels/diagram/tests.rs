@@ -6,7 +6,7 @@ use wasm_bindgen_test::{wasm_bindgen_test, wasm_bindgen_test_configure};
 use super::Panel;
 use super::view::{Band, DiagramView};
 use crate::model::NodeState;
-use crate::model::diagram_data::Line;
+use crate::model::diagram_data::Lifeline;
 use crate::mounted::{Mounted, attribute, settled};
 use crate::wish::{DiagramWindow, Wish};
 
@@ -14,7 +14,7 @@ wasm_bindgen_test_configure!(run_in_browser);
 
 #[wasm_bindgen_test]
 async fn each_node_has_a_line_with_its_life_and_keys_go_through_time() {
-    let lines = [0, 1].map(|node| (Line::Node(node), format!("node-{node}"))).to_vec();
+    let lines = [0, 1].map(|node| (Lifeline::Node(node), format!("node-{node}"))).to_vec();
     let band = Band { node: 1, from_us: 100_000, to_us: 180_000, term: 3, state: NodeState::Leader };
     let (from_us, to_us, now_us) = (100_000, 200_000, 180_000);
     let view = DiagramView { lines, from_us, to_us, now_us, bands: vec![band], ..DiagramView::default() };

@@ -6,10 +6,12 @@ use mini_raft_core::sim::{Event, EventKind, World};
 
 use crate::model::calls::Call;
 use crate::model::causes::{CausesView, chain};
-use crate::model::diagram_data::{DiagramData, EventTime, Line, Mark, SentMessage, StateChange, Weight};
+use crate::model::diagram_data::{
+    DiagramData, DiagramMark, EventTime, Lifeline, SentMessage, StateChange, Weight,
+};
 use crate::model::past::Past;
 use crate::model::stage::NodeState;
-use crate::session::Session;
+use crate::session::PageSession;
 use crate::wish::DiagramWindow;
 
 /// Maximum number of drawn messages. If there are more, the light ones are left out first, then the oldest.
@@ -21,7 +23,7 @@ const AHEAD: f64 = 0.06;
 #[derive(Clone, Debug, Default, PartialEq)]
 pub(super) struct DiagramView {
     /// The lines, from left to right, with their names.
-    pub(super) lines: Vec<(Line, String)>,
+    pub(super) lines: Vec<(Lifeline, String)>,
     /// The first moment in view, in microseconds of simulated time.
     pub(super) from_us: u64,
     /// The last moment in view.
@@ -35,7 +37,7 @@ pub(super) struct DiagramView {
     /// The messages.
     pub(super) arrows: Vec<Arrow>,
     /// The marks on the nodes' lines, such as crashes and commits.
-    pub(super) marks: Vec<Mark>,
+    pub(super) marks: Vec<DiagramMark>,
     /// The operations of clients.
     pub(super) calls: Vec<CallView>,
     /// Number of messages in this span that are not drawn, because there are too many.
@@ -97,7 +99,7 @@ impl CallView {
 
 impl DiagramView {
     /// Returns the name of a line.
-    pub(super) fn name(&self, line: Line) -> &str {
+    pub(super) fn name(&self, line: Lifeline) -> &str {
         self.lines.iter().find(|(other, _)| *other == line).map_or("", |(_, name)| name)
     }
 
@@ -132,7 +134,7 @@ impl DiagramView {
 }
 
 /// Builds the diagram of the session, with the causes of the selected event.
-pub(super) fn diagram(session: &Session, causes: CausesView) -> DiagramView {
+pub(super) fn diagram(session: &PageSession, causes: CausesView) -> DiagramView {
     DiagramView { causes, ..diagram_of(session.world(), session.past(), session.diagram_window()) }
 }
 
@@ -157,13 +159,14 @@ pub(super) fn diagram_of(world: &World, past: Past, window: DiagramWindow) -> Di
     }
 }
 
-fn lines(world: &World, diagram_data: &DiagramData) -> Vec<(Line, String)> {
-    let nodes = world.machines().iter().map(|machine| (Line::Node(machine.id().0), machine.id().to_string()));
+fn lines(world: &World, diagram_data: &DiagramData) -> Vec<(Lifeline, String)> {
+    let nodes =
+        world.machines().iter().map(|machine| (Lifeline::Node(machine.id().0), machine.id().to_string()));
     let known = diagram_data.calls().clients();
     let clients = world.clients().enumerate().map(|(place, client)| {
         // A client without operations gets a number that no other client has.
         let number = known.iter().position(|other| other == client.id()).unwrap_or(known.len() + place);
-        (Line::Client(number as u32), client.id().to_string())
+        (Lifeline::Client(number as u32), client.id().to_string())
     });
     nodes.chain(clients).collect()
 }

@@ -7,7 +7,7 @@ use mini_raft_core::time::Micros;
 use super::view::CallView;
 use crate::model::NodeState;
 use crate::model::calls::Call;
-use crate::model::diagram_data::{Mark, MarkKind, SentMessage};
+use crate::model::diagram_data::{DiagramMark, MarkKind, SentMessage};
 use crate::text::{YOU, finding, moment, op, op_label, outcome, plural, span};
 
 /// Returns the short name of a line: for a node, its number.
@@ -77,7 +77,7 @@ fn should_have_seen(why: &str) -> Option<String> {
 }
 
 /// Describes a mark: what the node did, and when.
-pub(super) fn mark(mark: &Mark) -> String {
+pub(super) fn mark(mark: &DiagramMark) -> String {
     let did = match mark.what {
         MarkKind::TimedOut => "has heard from no leader when its election timer runs out",
         MarkKind::Committed => "commits, as the leader",

@@ -12,7 +12,7 @@ use self::breaks::Breaks;
 use self::steps::Steps;
 use self::view::{EventLine, latest};
 use crate::model::hue;
-use crate::state::{Pace, use_inspect, use_run, use_shared, use_wishes};
+use crate::state::{Refresh, use_inspect, use_run, use_shared, use_wishes};
 use crate::ui::For;
 use crate::wish::{EventFilter, EventsAbout, Selection, Wish};
 
@@ -20,8 +20,8 @@ use crate::wish::{EventFilter, EventsAbout, Selection, Wish};
 #[component]
 pub fn Events() -> impl IntoView {
     let run = use_run();
-    let points = run.view(Pace::Event, |session| session.breaks().to_vec());
-    let lines = run.view(Pace::Text, latest);
+    let points = run.view(Refresh::Event, |session| session.breaks().to_vec());
+    let lines = run.view(Refresh::Text, latest);
     view! {
         <div class="events">
             <Breaks points/>
@@ -36,7 +36,7 @@ pub fn Events() -> impl IntoView {
 #[component]
 fn Filter() -> impl IntoView {
     let wishes = use_wishes();
-    let filter = use_run().view(Pace::Event, |session| session.event_filter());
+    let filter = use_run().view(Refresh::Event, |session| session.event_filter());
     let choose_about = move |event| {
         let slug = event_target_value(&event);
         let about = ABOUT.iter().find(|(_, other, _)| *other == slug).map_or(EventsAbout::All, |it| it.0);

@@ -6,7 +6,7 @@ use mini_raft_core::raft::Fact;
 use mini_raft_core::sim::{Event, EventKind};
 
 use crate::model::is_listed;
-use crate::session::{Session, Tone};
+use crate::session::{PageSession, Tone};
 use crate::text;
 use crate::wish::{EventFilter, EventsAbout};
 
@@ -31,7 +31,7 @@ pub(super) struct EventLine {
 }
 
 /// Returns the latest events that match the user's filter, newest first.
-pub(super) fn latest(session: &Session) -> Vec<EventLine> {
+pub(super) fn latest(session: &PageSession) -> Vec<EventLine> {
     let (filter, past) = (session.event_filter(), session.past());
     match filter.about {
         EventsAbout::Elections => lines(past.events, session.lasting().iter(), filter),

@@ -6,7 +6,7 @@ use leptos::prelude::*;
 
 use self::view::{BlockView, CellView, RowView, handout};
 use super::diagram::DiagramOnPaper;
-use crate::state::{Pace, use_run};
+use crate::state::{Refresh, use_run};
 
 /// The handout, which the browser prints in place of the page.
 #[component]
@@ -19,7 +19,7 @@ pub fn Handout() -> impl IntoView {
 
 #[component]
 fn Sheets() -> impl IntoView {
-    let view = use_run().view(Pace::Event, handout).get_untracked();
+    let view = use_run().view(Refresh::Event, handout).get_untracked();
     view! {
         <article class="handout">
             <header>

@@ -2,7 +2,7 @@
 
 use crate::model::hue;
 use crate::model::log::{LogRow, log_rows};
-use crate::session::Session;
+use crate::session::PageSession;
 use crate::text;
 
 /// The number of entries side by side, so that each is readable on a sheet in portrait.
@@ -57,7 +57,7 @@ pub(super) struct CellView {
 }
 
 /// Returns the handout of the present moment.
-pub(super) fn handout(session: &Session) -> HandoutView {
+pub(super) fn handout(session: &PageSession) -> HandoutView {
     let (scenarios, chosen) = session.scenarios();
     let rows = log_rows(session.world(), 1..u64::MAX);
     let last = rows.iter().map(|row| row.last).max().unwrap_or_default();
@@ -102,7 +102,7 @@ mod tests {
 
     #[test]
     fn a_handout_has_every_entry_of_every_log() {
-        let mut session = Session::new(1.0);
+        let mut session = PageSession::new(1.0);
         session.grant(Wish::GoOn);
         let view = handout(&session);
         assert!(view.left_out.is_empty() && view.moment.contains(" s of the run"), "{view:?}");

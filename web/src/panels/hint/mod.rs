@@ -10,20 +10,20 @@ use leptos::prelude::*;
 
 use self::view::hint_view;
 use crate::browser;
-use crate::session::Session;
-use crate::state::{Choices, Pace, mark_page, use_choices, use_run, use_shared, use_wishes};
-use crate::text::moments::{Part, parts};
+use crate::session::PageSession;
+use crate::state::{Choices, Refresh, mark_page, use_choices, use_run, use_shared, use_wishes};
+use crate::text::moments::{TextPart, parts};
 use crate::wish::{LessonWish, Unit, Wish};
 
 /// Shows the offer to learn or the current step of the tour in the first scenario, and the description of any other
 /// scenario.
 #[component]
 pub fn Hint() -> impl IntoView {
-    let hint = use_run().view(Pace::Event, hint_view);
+    let hint = use_run().view(Refresh::Event, hint_view);
     let scenario = use_shared().scenario;
     let Choices { tour, newcomer, lessons, embedded, .. } = use_choices();
-    let in_lesson = use_run().view(Pace::Event, |session| session.course().open().is_some());
-    let shows_lesson = use_run().view(Pace::Event, Session::shows_lesson);
+    let in_lesson = use_run().view(Refresh::Event, |session| session.course().open().is_some());
+    let shows_lesson = use_run().view(Refresh::Event, PageSession::shows_lesson);
     let is_first = move || scenario.read().current == 0;
     let offers = Memo::new(move |_| {
         let is_new = newcomer.get() && lessons.read().is_empty();
@@ -86,8 +86,8 @@ fn Offer() -> impl IntoView {
 fn WithMoments(text: String) -> impl IntoView {
     let wishes = use_wishes();
     let part = move |part| match part {
-        Part::Words(words) => words.into_any(),
-        Part::Moment(written, at) => view! {
+        TextPart::Words(words) => words.into_any(),
+        TextPart::Moment(written, at) => view! {
             <button
                 class="link moment"
                 type="button"

@@ -5,10 +5,10 @@ use mini_raft_core::sim::{Status, World};
 
 use super::words::{self, HintView};
 use crate::model::election::can_elect;
-use crate::session::{Session, Tour};
+use crate::session::{PageSession, Tour};
 
 /// Returns the next thing to try in this session.
-pub(super) fn hint_view(session: &Session) -> HintView {
+pub(super) fn hint_view(session: &PageSession) -> HintView {
     hint_view_of(session.tour(), session.world())
 }
 
@@ -43,7 +43,7 @@ mod tests {
 
     use super::*;
     use crate::model::sample::{Sample, other_than};
-    use crate::wish::{Act, Operation, RequestWish};
+    use crate::wish::{Act, OperationKind, RequestWish};
 
     fn crash(sample: &mut Sample, tour: Tour, node: u32) -> Tour {
         let tour = tour.after(&Act::Crash(node), sample.world());
@@ -72,7 +72,7 @@ mod tests {
         let tour = tour.after(&Act::Cut { from: 0, to: 1 }, sample.world());
         assert_eq!(hint(tour, &sample), words::ASK);
         let request = RequestWish {
-            operation: Operation::Get,
+            operation: OperationKind::Get,
             key: "x".to_owned(),
             value: String::new(),
             expected: String::new(),

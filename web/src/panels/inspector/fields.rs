@@ -2,7 +2,7 @@
 
 use leptos::prelude::*;
 
-use super::view::{Field, InspectorView, PeerRow};
+use super::view::{FieldView, InspectorView, PeerRow};
 use crate::model::{fraction, hue};
 use crate::state::use_wishes;
 use crate::text::number::fill;
@@ -34,7 +34,7 @@ pub(super) fn Fields(view: Signal<InspectorView>, section: &'static str) -> impl
 }
 
 #[component]
-fn FieldRow(name: String, field: Signal<Field>) -> impl IntoView {
+fn FieldRow(name: String, field: Signal<FieldView>) -> impl IntoView {
     let value = Memo::new(move |_| field.read().value.clone());
     let name = match field.read_untracked().last_change_of {
         Some(field) => view! { <FieldButton field text=name/> }.into_any(),

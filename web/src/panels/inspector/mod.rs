@@ -11,19 +11,19 @@ use leptos::prelude::*;
 use self::fields::{Fields, Peers};
 use self::view::{InspectorView, LEADER_STATE, Why, inspector_view};
 use crate::model::hue;
-use crate::session::Session;
-use crate::state::{Pace, use_inspect, use_run, use_wishes};
+use crate::session::PageSession;
+use crate::state::{Refresh, use_inspect, use_run, use_wishes};
 use crate::ui::{For, LinkSliders};
 use crate::wish::{Act, Selection, Wish};
 
 /// The panel.
 #[component]
 pub fn Inspector() -> impl IntoView {
-    view! { <Selected view=use_run().view(Pace::Event, inspector_view)/> }
+    view! { <Selected view=use_run().view(Refresh::Event, inspector_view)/> }
 }
 
 /// Returns the name of the item that the panel shows.
-pub fn title(session: &Session) -> String {
+pub fn title(session: &PageSession) -> String {
     view::title(session.world(), session.selection())
 }
 

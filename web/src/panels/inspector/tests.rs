@@ -8,7 +8,8 @@ use web_sys::HtmlInputElement;
 
 use super::Selected;
 use super::view::{
-    ChainView, Field, InspectorView, LEADER_STATE, LinkSettings, PeerRow, RelatedView, Section, Subject, Why,
+    ChainView, FieldView, InspectorView, LEADER_STATE, LinkSettings, PeerRow, RelatedView, Section, Subject,
+    Why,
 };
 use crate::model::related::BECAUSE;
 use crate::mounted::{Mounted, attribute, send, settled};
@@ -17,7 +18,8 @@ use crate::wish::{Act, FieldName, Follow, NetworkWish, NodeField, Selection, Wis
 wasm_bindgen_test_configure!(run_in_browser);
 
 fn node(id: u32, commit_index: u64) -> InspectorView {
-    let field = |name: &str, value: String| Field { name: name.to_owned(), value, ..Field::default() };
+    let field =
+        |name: &str, value: String| FieldView { name: name.to_owned(), value, ..FieldView::default() };
     InspectorView {
         subject: Subject::Selected(Selection::Node(id)),
         heading: "Leader of term 4".to_owned(),
@@ -142,7 +144,7 @@ async fn a_field_is_asked_and_a_further_question_stays_open_while_its_answer_cha
         sections: vec![Section {
             title: "Volatile state",
             note: "",
-            fields: vec![Field {
+            fields: vec![FieldView {
                 name: "commit_index".to_owned(),
                 value: "13".to_owned(),
                 term: None,

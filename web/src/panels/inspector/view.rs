@@ -15,7 +15,7 @@ use mini_raft_core::sim::{Event, World};
 
 use crate::model::past::Past;
 use crate::model::related::{BECAUSE, related};
-use crate::session::Session;
+use crate::session::PageSession;
 use crate::text;
 use crate::wish::{FieldName, NodeField, Selection};
 
@@ -82,12 +82,12 @@ pub struct Section {
     /// A short note, for example where the fields are kept: `on disk`.
     pub note: &'static str,
     /// The fields.
-    pub fields: Vec<Field>,
+    pub fields: Vec<FieldView>,
 }
 
 /// A field with its name and value.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Field {
+pub struct FieldView {
     /// The name, as in the paper.
     pub name: String,
     /// The value.
@@ -176,18 +176,18 @@ impl Why {
     }
 }
 
-impl Field {
-    fn new(name: impl Into<String>, value: impl ToString) -> Field {
-        Field { name: name.into(), value: value.to_string(), term: None, last_change_of: None }
+impl FieldView {
+    fn new(name: impl Into<String>, value: impl ToString) -> FieldView {
+        FieldView { name: name.into(), value: value.to_string(), term: None, last_change_of: None }
     }
 
-    fn of_term(name: impl Into<String>, value: impl ToString, term: u64) -> Field {
-        Field { term: Some(term), ..Field::new(name, value) }
+    fn of_term(name: impl Into<String>, value: impl ToString, term: u64) -> FieldView {
+        FieldView { term: Some(term), ..FieldView::new(name, value) }
     }
 
     /// Makes this field of a node clickable, to find the event of its last change.
-    fn of_node(self, node: NodeId, name: FieldName) -> Field {
-        Field { last_change_of: Some(NodeField { node: node.0, name }), ..self }
+    fn of_node(self, node: NodeId, name: FieldName) -> FieldView {
+        FieldView { last_change_of: Some(NodeField { node: node.0, name }), ..self }
     }
 }
 
@@ -206,7 +206,7 @@ pub(super) fn title(world: &World, selection: Selection) -> String {
 }
 
 /// Builds the inspector of the session.
-pub fn inspector_view(session: &Session) -> InspectorView {
+pub fn inspector_view(session: &PageSession) -> InspectorView {
     let view = session.with_all_known(|past| inspector_view_of(session.world(), past, session.selection()));
     let link = view.link.and_then(|link| link::changeable(link, session.source()));
     let view = InspectorView { link, ..view };

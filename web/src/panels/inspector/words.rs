@@ -27,7 +27,7 @@ pub enum VoterReply {
 }
 
 /// A campaign that has failed, or has not been won yet.
-pub struct Campaign<'a> {
+pub struct UnwonCampaign<'a> {
     /// The node that asked for votes.
     pub node: NodeId,
     /// Whether this is a pre-vote.
@@ -53,8 +53,8 @@ pub fn not_won(node: NodeId, pre_vote: bool, term: Term, is_over: bool) -> Strin
 }
 
 /// Describes who voted for the node, who refused and why, and who could not be reached.
-pub fn campaign(campaign: &Campaign) -> String {
-    let Campaign { node, pre_vote, at, needed, answers, is_remembered, .. } = campaign;
+pub fn campaign(campaign: &UnwonCampaign) -> String {
+    let UnwonCampaign { node, pre_vote, at, needed, answers, is_remembered, .. } = campaign;
     let asked = if *pre_vote { "It asked whether it would win" } else { "It asked for votes" };
     let at = moment(*at);
     if !is_remembered {
@@ -152,7 +152,7 @@ mod tests {
             (NodeId(3), VoterReply::Granted),
             (NodeId(4), VoterReply::ReplyLost(DropReason::Lost)),
         ];
-        let text = campaign(&Campaign {
+        let text = campaign(&UnwonCampaign {
             node: NodeId(2),
             pre_vote: false,
             at: Micros::from_millis(3_482),

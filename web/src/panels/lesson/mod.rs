@@ -9,15 +9,15 @@ use leptos::prelude::*;
 use wasm_bindgen::JsCast;
 
 use self::question::{AnswerCard, Question};
-use self::view::{AnswerView, LessonView, StateView, StepView, lesson_view};
+use self::view::{AnswerView, JudgementView, LessonView, StepView, lesson_view};
 use crate::browser;
-use crate::state::{Pace, use_choices, use_run, use_wishes};
-use crate::wish::{LessonWish, Turn, Wish};
+use crate::state::{Refresh, use_choices, use_run, use_wishes};
+use crate::wish::{LessonWish, ListStep, Wish};
 
 /// Shows the open lesson, if there is one. The page's address is then the link to the current step.
 #[component]
 pub fn Lesson() -> impl IntoView {
-    let view = use_run().view(Pace::Event, lesson_view);
+    let view = use_run().view(Refresh::Event, lesson_view);
     let shown = Signal::derive(move || view.get().unwrap_or_default());
     let link = Memo::new(move |_| shown.read().link.clone());
     Effect::new(move |before: Option<String>| {
@@ -149,7 +149,7 @@ fn Current(view: Signal<LessonView>) -> impl IntoView {
 
 /// Whether the step is done.
 #[component]
-fn State(state: StateView) -> impl IntoView {
+fn State(state: JudgementView) -> impl IntoView {
     (!state.words.is_empty())
         .then(|| view! { <p class="lesson-state" data-state=state.name>{state.words}</p> })
 }
@@ -169,14 +169,14 @@ fn Buttons(view: Signal<LessonView>) -> impl IntoView {
         if let Ok(Some(give)) = document().query_selector(".lesson-question:has(:checked) button") {
             return give.unchecked_into::<web_sys::HtmlElement>().click();
         }
-        if untrack(is_last) { course_open.set(true) } else { send(LessonWish::Turn(Turn::Next)) }
+        if untrack(is_last) { course_open.set(true) } else { send(LessonWish::Turn(ListStep::Next)) }
     };
     view! {
         <div class="lesson-turn">
             <button
                 type="button"
                 disabled=move || !view.read().can_go_back
-                on:click=move |_| send(LessonWish::Turn(Turn::Previous))
+                on:click=move |_| send(LessonWish::Turn(ListStep::Previous))
             >
                 "Back"
             </button>

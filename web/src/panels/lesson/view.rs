@@ -5,7 +5,7 @@ use mini_raft_core::lesson::Question;
 
 use super::words;
 use crate::model::fragment::lesson_link;
-use crate::session::{Course, Open, Part, Progress, Session, choices};
+use crate::session::{Course, LessonPart, LessonProgress, OpenLesson, PageSession, choices};
 use crate::text::lesson::log;
 use crate::wish::Unit;
 
@@ -29,7 +29,7 @@ pub(super) struct LessonView {
     /// The sentence of the current step.
     pub(super) say: String,
     /// What the judge says about the current step; empty if there is nothing to judge.
-    pub(super) state: StateView,
+    pub(super) state: JudgementView,
     /// The question, until it is answered.
     pub(super) question: Option<QuestionView>,
     /// The prediction, and what the run has shown.
@@ -60,7 +60,7 @@ pub(super) struct StepView {
 
 /// What the judge says.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub(super) struct StateView {
+pub(super) struct JudgementView {
     /// The value of `data-state`: `done`, `open`, `failed`, or empty.
     pub(super) name: &'static str,
     /// The state in words.
@@ -96,17 +96,17 @@ pub(super) struct AnswerView {
 }
 
 /// Returns the card of the open lesson.
-pub(super) fn lesson_view(session: &Session) -> Option<LessonView> {
+pub(super) fn lesson_view(session: &PageSession) -> Option<LessonView> {
     let course = session.course();
     let (open, progress, part) = (course.open()?, course.progress(), course.part()?);
-    let Open { lesson, parts, .. } = open;
+    let OpenLesson { lesson, parts, .. } = open;
     let task = match part {
-        Part::Task(task) => Some(&lesson.tasks[task]),
+        LessonPart::Task(task) => Some(&lesson.tasks[task]),
         _ => None,
     };
     let hints = task.map_or_else(Vec::new, |task| task.hints.clone());
-    let is_solved = matches!(part, Part::Task(task) if progress.solved.contains(&task));
-    let is_open_question = part == Part::Question && progress.said.is_none();
+    let is_solved = matches!(part, LessonPart::Task(task) if progress.solved.contains(&task));
+    let is_open_question = part == LessonPart::Question && progress.said.is_none();
     let question = &lesson.prediction.answer;
     let (steps, at) = match open.unit {
         Unit::Question { sheet, question } => (questions(course, sheet), question),
@@ -123,10 +123,10 @@ pub(super) fn lesson_view(session: &Session) -> Option<LessonView> {
         at,
         can_go_back: progress.at > 0 || course.previous().is_some(),
         say: match part {
-            Part::Card(card) => lesson.cards[card].say.clone(),
-            Part::Question => lesson.prediction.ask.clone(),
-            Part::Task(task) => lesson.tasks[task].say.clone(),
-            Part::Idea => lesson.idea.clone(),
+            LessonPart::Card(card) => lesson.cards[card].say.clone(),
+            LessonPart::Question => lesson.prediction.ask.clone(),
+            LessonPart::Task(task) => lesson.tasks[task].say.clone(),
+            LessonPart::Idea => lesson.idea.clone(),
         },
         state: session
             .standing()
@@ -149,10 +149,10 @@ pub(super) fn lesson_view(session: &Session) -> Option<LessonView> {
         hints: hints.iter().take(open.hints).cloned().collect(),
         has_hint: open.hints < hints.len(),
         can_show: match part {
-            Part::Task(task) => !lesson.tasks[task].solution.is_empty(),
-            Part::Card(_) => true,
-            Part::Question => is_lone && progress.said.is_some() && !lesson.steps.is_empty(),
-            Part::Idea => false,
+            LessonPart::Task(task) => !lesson.tasks[task].solution.is_empty(),
+            LessonPart::Card(_) => true,
+            LessonPart::Question => is_lone && progress.said.is_some() && !lesson.steps.is_empty(),
+            LessonPart::Idea => false,
         },
         next: match (open.unit, course.next()) {
             _ if progress.at + 1 < parts.len() => words::NEXT,
@@ -176,10 +176,10 @@ fn place(course: &Course, unit: Unit) -> String {
 
 /// Returns the questions of a sheet as steps.
 fn questions(course: &Course, sheet: usize) -> Vec<StepView> {
-    let question = |(position, progress): (usize, Progress)| {
+    let question = |(position, progress): (usize, LessonProgress)| {
         let (state, done) = match progress {
-            Progress { said: None, .. } => ("", "false"),
-            Progress { missed: true, .. } => (", missed", "missed"),
+            LessonProgress { said: None, .. } => ("", "false"),
+            LessonProgress { missed: true, .. } => (", missed", "missed"),
             _ => (", right", "true"),
         };
         let number = (position + 1).to_string();
@@ -188,36 +188,36 @@ fn questions(course: &Course, sheet: usize) -> Vec<StepView> {
     course.answers(sheet).into_iter().enumerate().map(question).collect()
 }
 
-fn step(part: Part, progress: &Progress) -> StepView {
+fn step(part: LessonPart, progress: &LessonProgress) -> StepView {
     let (name, sign, is_done) = match part {
-        Part::Card(card) => (words::card(card), (card + 1).to_string(), false),
-        Part::Question => (words::QUESTION.to_owned(), "?".to_owned(), progress.said.is_some()),
-        Part::Task(task) => (words::TASK.to_owned(), "★".to_owned(), progress.solved.contains(&task)),
-        Part::Idea => (words::IDEA.to_owned(), "!".to_owned(), false),
+        LessonPart::Card(card) => (words::card(card), (card + 1).to_string(), false),
+        LessonPart::Question => (words::QUESTION.to_owned(), "?".to_owned(), progress.said.is_some()),
+        LessonPart::Task(task) => (words::TASK.to_owned(), "★".to_owned(), progress.solved.contains(&task)),
+        LessonPart::Idea => (words::IDEA.to_owned(), "!".to_owned(), false),
     };
     let (state, done) = if is_done { (", done", "true") } else { ("", "false") };
     StepView { name: name + state, sign, done }
 }
 
 /// Returns the state of a card or a task, but not what is missing, because the student should find that out.
-fn state(standing: &Standing, is_task: bool, open: &Open) -> StateView {
+fn state(standing: &Standing, is_task: bool, open: &OpenLesson) -> JudgementView {
     let (name, words) = match standing {
         // At the start, there is nothing to do but to look.
-        Standing::Met(at) if !is_task && *at <= open.lesson.start.at => return StateView::default(),
+        Standing::Met(at) if !is_task && *at <= open.lesson.start.at => return JudgementView::default(),
         Standing::Met(_) if open.was_shown => ("done", words::SHOWN),
         Standing::Met(_) => ("done", if is_task { words::SOLVED } else { words::DONE }),
         // A card says what to do.
-        _ if !is_task => return StateView::default(),
+        _ if !is_task => return JudgementView::default(),
         Standing::Open(_) => ("open", words::OPEN),
         Standing::Failed(_) => ("failed", words::FAILED),
     };
-    StateView { name, words }
+    JudgementView { name, words }
 }
 
 /// Returns the prediction, on the question and on the card that shows the answer.
-fn answer(open: &Open, part: Part, progress: &Progress) -> Option<AnswerView> {
+fn answer(open: &OpenLesson, part: LessonPart, progress: &LessonProgress) -> Option<AnswerView> {
     let prediction = &open.lesson.prediction;
-    let is_here = part == Part::Question || part == Part::Card(prediction.before - 1);
+    let is_here = part == LessonPart::Question || part == LessonPart::Card(prediction.before - 1);
     let said = progress.said.clone().filter(|_| is_here)?;
     if !progress.seen {
         return Some(AnswerView { said, told: words::WATCH.to_owned(), ..AnswerView::default() });

@@ -2,7 +2,7 @@
 
 use mini_raft_core::lesson::Forbidden;
 
-use crate::session::Wrong;
+use crate::session::WrongMark;
 
 pub(super) const NEXT: &str = "Next";
 pub(super) const NEXT_LESSON: &str = "Next lesson";
@@ -45,7 +45,7 @@ pub(super) fn practice(number: u64) -> String {
 }
 
 /// Returns what was wrong in an answer, and why.
-pub(super) fn wrong(wrong: &Wrong) -> String {
+pub(super) fn wrong(wrong: &WrongMark) -> String {
     format!("{}: {}", wrong.mark, wrong.why)
 }
 

@@ -16,7 +16,7 @@ use self::axis::{Axis, px};
 use self::row::{Columns, Row, cell_id};
 use self::view::{LogView, entry_of, log_view, next_entry};
 use crate::model::Overlay;
-use crate::state::{Pace, Wishes, use_choices, use_inspect, use_run, use_wishes};
+use crate::state::{Refresh, WishQueue, use_choices, use_inspect, use_run, use_wishes};
 use crate::ui::{For, target_of, watch_size};
 use crate::wish::{Selection, Wish};
 
@@ -26,7 +26,7 @@ const WITH_LABEL_PX: u32 = 64;
 /// The panel.
 #[component]
 pub fn Logs() -> impl IntoView {
-    view! { <LogStrip view=use_run().view(Pace::Event, log_view)/> }
+    view! { <LogStrip view=use_run().view(Refresh::Event, log_view)/> }
 }
 
 #[component]
@@ -188,7 +188,7 @@ struct LogScroll {
     /// The columns in view that the session was last told of: the first one, or `None` if the strip follows the end,
     /// and their number.
     reported: StoredValue<Option<(Option<u64>, u64)>>,
-    wishes: Wishes,
+    wishes: WishQueue,
 }
 
 impl LogScroll {

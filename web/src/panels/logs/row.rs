@@ -6,7 +6,7 @@ use super::axis::{AxisStart, GAP_PX, NAME_PX, START_PX, px};
 use super::view::LogView;
 use crate::model::hue;
 use crate::model::log::{LogCell, LogProgress, Reach};
-use crate::model::stage::Member;
+use crate::model::stage::MemberKind;
 use crate::state::use_shared;
 use crate::ui::For;
 
@@ -42,7 +42,7 @@ pub(super) fn Row(view: Signal<LogView>, node: u32, columns: Columns) -> impl In
     // A node without a vote is part of no majority, however long its log is.
     let without_vote = Memo::new(move |_| {
         let row = row.read();
-        (row.up && row.member != Member::Voter).then(|| row.member.follower())
+        (row.up && row.member != MemberKind::Voter).then(|| row.member.follower())
     });
     let is_leader = move || (view.read().leader == Some(node)).to_string();
     let reach = Memo::new(move |_| row.read().reach);

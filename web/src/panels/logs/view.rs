@@ -5,7 +5,7 @@ use mini_raft_core::sim::{Machine, World};
 
 use super::axis::{Axis, AxisStart, COLUMN_PX};
 use crate::model::log::{LogProgress, LogRow, log_of, log_rows};
-use crate::session::Session;
+use crate::session::PageSession;
 use crate::wish::Selection;
 
 /// Number of additional columns on either side of those in view, so that a quick scroll finds them ready.
@@ -27,7 +27,7 @@ pub(super) struct LogView {
 }
 
 /// Builds the log strip of the session.
-pub(super) fn log_view(session: &Session) -> LogView {
+pub(super) fn log_view(session: &PageSession) -> LogView {
     let (first, columns) = session.log_window();
     let selection = session.selection();
     let leader = match selection {

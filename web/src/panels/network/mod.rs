@@ -9,9 +9,9 @@ use leptos::prelude::*;
 use self::view::{NODES_MAX, NetworkView, network_view};
 use super::settings::Settings;
 use crate::browser;
-use crate::model::Source;
-use crate::session::Session;
-use crate::state::{Pace, use_run, use_wishes};
+use crate::model::RunSource;
+use crate::session::PageSession;
+use crate::state::{Refresh, use_run, use_wishes};
 use crate::text::plural;
 use crate::ui::LinkSliders;
 use crate::wish::{Act, MemberChange};
@@ -20,9 +20,9 @@ use crate::wish::{Act, MemberChange};
 #[component]
 pub fn Network() -> impl IntoView {
     let run = use_run();
-    let view = run.view(Pace::Event, |session| network_view(session.world()));
-    let source = run.view(Pace::Event, Session::source);
-    let is_simulated = move || source.get() == Source::Simulation;
+    let view = run.view(Refresh::Event, |session| network_view(session.world()));
+    let source = run.view(Refresh::Event, PageSession::source);
+    let is_simulated = move || source.get() == RunSource::Simulation;
     view! {
         <div class="network">
             <section class="sliders">
@@ -37,7 +37,7 @@ pub fn Network() -> impl IntoView {
                     "The latencies, losses and timers of real nodes are not known here, and cannot be set."
                 </p>
             </section>
-            <Show when=move || source.get() != Source::Recording>
+            <Show when=move || source.get() != RunSource::Recording>
                 <section><AddNode next=Signal::derive(move || view.read().nodes)/></section>
             </Show>
             <p class="note">

@@ -4,13 +4,13 @@ use leptos::prelude::*;
 
 use crate::browser;
 use crate::session::{NoticeView, Offer, Tone};
-use crate::state::{Pace, use_run, use_wishes};
+use crate::state::{Refresh, use_run, use_wishes};
 use crate::wish::Wish;
 
 /// Shows the current notice with a button that closes it. Shows nothing if there is no notice.
 #[component]
 pub fn Notice() -> impl IntoView {
-    let view = use_run().view(Pace::Event, |session| session.notice().clone());
+    let view = use_run().view(Refresh::Event, |session| session.notice().clone());
     let card = move |is_urgent| {
         let view = Some(view.get()).filter(|view| !view.title.is_empty());
         view.filter(|view| (view.tone == Tone::Bad) == is_urgent).map(|view| view! { <Card view/> })

@@ -5,7 +5,7 @@ const BARS_MAX: u64 = 50;
 
 /// A value measured in one future. Values are ordered by amount.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) struct Value {
+pub(super) struct Measurement {
     /// The amount.
     pub(super) amount: u64,
     /// The future's seed.
@@ -61,7 +61,7 @@ pub(super) fn chart(
     name: &'static str,
     title: String,
     summary: String,
-    values: Vec<Value>,
+    values: Vec<Measurement>,
     amount: fn(u64) -> String,
 ) -> ChartView {
     let mut chart = ChartView { name, title, summary, ..ChartView::default() };

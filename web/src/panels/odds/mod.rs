@@ -12,7 +12,7 @@ use leptos::prelude::*;
 use self::chart::{BarView, ChartView, Pick};
 use self::view::{OddsView, odds};
 use crate::session::odds::FUTURES;
-use crate::state::{Pace, use_choices, use_run, use_wishes};
+use crate::state::{Refresh, use_choices, use_run, use_wishes};
 use crate::text::number::fill;
 use crate::ui::Modal;
 use crate::wish::{OddsWish, Wish};
@@ -40,7 +40,7 @@ fn Simulation() -> impl IntoView {
     let wishes = use_wishes();
     wishes.send(Wish::Odds(OddsWish::Ask));
     on_cleanup(move || wishes.send(Wish::Odds(OddsWish::Stop)));
-    view! { <Futures view=use_run().view(Pace::Event, odds)/> }
+    view! { <Futures view=use_run().view(Refresh::Event, odds)/> }
 }
 
 #[component]

@@ -2,9 +2,9 @@
 
 use mini_raft_core::odds::Future;
 
-use super::chart::{ChartView, Pick, Value, chart};
+use super::chart::{ChartView, Measurement, Pick, chart};
 use super::words;
-use crate::session::Session;
+use crate::session::PageSession;
 use crate::session::odds::Futures;
 
 /// The content of the dialog.
@@ -23,7 +23,7 @@ pub(super) struct OddsView {
 }
 
 /// Returns the view of the session's futures.
-pub(super) fn odds(session: &Session) -> OddsView {
+pub(super) fn odds(session: &PageSession) -> OddsView {
     session.futures().map(odds_of).unwrap_or_default()
 }
 
@@ -80,9 +80,9 @@ fn broken(futures: &Futures) -> Option<ChartView> {
 }
 
 /// Returns the measured values in ascending order. Futures without a value are left out.
-fn values(futures: &Futures, of: impl Fn(&Future) -> Option<u64>) -> Vec<Value> {
-    let value = |future: &Future| Some(Value { amount: of(future)?, seed: future.seed });
-    let mut values: Vec<Value> = futures.known.iter().filter_map(value).collect();
+fn values(futures: &Futures, of: impl Fn(&Future) -> Option<u64>) -> Vec<Measurement> {
+    let value = |future: &Future| Some(Measurement { amount: of(future)?, seed: future.seed });
+    let mut values: Vec<Measurement> = futures.known.iter().filter_map(value).collect();
     values.sort_unstable();
     values
 }

@@ -3,7 +3,7 @@
 use mini_raft_core::odds::Awaited;
 use mini_raft_core::time::Micros;
 
-use super::chart::Value;
+use super::chart::Measurement;
 use crate::session::odds::Futures;
 use crate::text::number::fill;
 use crate::text::{count, moment, span};
@@ -56,7 +56,7 @@ pub(super) fn percent(part: u64) -> String {
 }
 
 /// Describes the time until there is a leader.
-pub(super) fn leaders(values: &[Value], all: usize, length: Micros) -> String {
+pub(super) fn leaders(values: &[Measurement], all: usize, length: Micros) -> String {
     if values.len() == all && values.iter().all(|value| value.amount == 0) {
         return "A leader is at work now.".to_owned();
     }
@@ -64,7 +64,7 @@ pub(super) fn leaders(values: &[Value], all: usize, length: Micros) -> String {
 }
 
 /// Describes the time until the entry is committed.
-pub(super) fn commits(values: &[Value], futures: &Futures, lost: usize) -> String {
+pub(super) fn commits(values: &[Measurement], futures: &Futures, lost: usize) -> String {
     let all = futures.known.len();
     let [many, one] = ["commit", "commits"].map(|verb| format!("{verb} entry {}", futures.entry.index));
     let summary = within(values, all, futures.span, [&many, &one, "does not", "do not"]);
@@ -75,7 +75,7 @@ pub(super) fn commits(values: &[Value], futures: &Futures, lost: usize) -> Strin
 }
 
 /// Describes the availability.
-pub(super) fn availability(values: &[Value], length: Micros) -> String {
+pub(super) fn availability(values: &[Measurement], length: Micros) -> String {
     if values.iter().all(|value| value.amount == 100) {
         return "In every future a leader is at work all the time.".to_owned();
     }
@@ -94,7 +94,12 @@ pub(super) fn broken(broken: usize, all: usize) -> String {
 
 /// Says within which time half of the futures and nine of ten reach a goal, and how many never do. The four verbs are
 /// for many futures that do, one that does, one that does not, and many that do not.
-fn within(values: &[Value], all: usize, length: Micros, [many, one, one_not, many_not]: [&str; 4]) -> String {
+fn within(
+    values: &[Measurement],
+    all: usize,
+    length: Micros,
+    [many, one, one_not, many_not]: [&str; 4],
+) -> String {
     let never = all - values.len();
     let place = |part: usize| (all * part).div_ceil(10).saturating_sub(1);
     let Some(half) = values.get(place(5)) else {

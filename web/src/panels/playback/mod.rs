@@ -12,7 +12,7 @@ use web_sys::KeyboardEvent;
 pub use self::view::{ClockView, clock_view};
 use crate::browser;
 use crate::model::{SLIDER_STEPS, speed_at, speed_words, step_of};
-use crate::state::{Pace, use_choices, use_run, use_wishes};
+use crate::state::{Refresh, use_choices, use_run, use_wishes};
 use crate::text::{moment, moments};
 use crate::ui::{Glyph, Icon};
 use crate::wish::Wish;
@@ -20,7 +20,7 @@ use crate::wish::Wish;
 /// The playback controls.
 #[component]
 pub fn Playback() -> impl IntoView {
-    let clock = use_run().view(Pace::Frame, clock_view);
+    let clock = use_run().view(Refresh::Frame, clock_view);
     view! {
         <div class="playback" role="group" aria-label="Playback">
             <Steps clock/>

@@ -1,6 +1,6 @@
 //! What the clock shows.
 
-use crate::session::Session;
+use crate::session::PageSession;
 
 /// The simulated time, and whether the run plays.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
@@ -14,7 +14,7 @@ pub struct ClockView {
 }
 
 /// The clock of this session.
-pub fn clock_view(session: &Session) -> ClockView {
+pub fn clock_view(session: &PageSession) -> ClockView {
     ClockView {
         time_us: session.world().now().0,
         playing: session.playing(),

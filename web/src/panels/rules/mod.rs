@@ -6,7 +6,7 @@ mod view;
 
 use leptos::prelude::*;
 
-use self::view::{GroupView, ItemView, groups};
+use self::view::{RuleGroupView, RuleView, groups};
 use crate::browser;
 use crate::state::{use_choices, use_wishes};
 use crate::ui::Modal;
@@ -42,8 +42,8 @@ fn Contents() -> impl IntoView {
 }
 
 #[component]
-fn Group(group: GroupView, ticked: RwSignal<Vec<&'static str>>) -> impl IntoView {
-    let GroupView { title, items } = group;
+fn Group(group: RuleGroupView, ticked: RwSignal<Vec<&'static str>>) -> impl IntoView {
+    let RuleGroupView { title, items } = group;
     view! {
         <section>
             <h3>{title}</h3>
@@ -55,9 +55,9 @@ fn Group(group: GroupView, ticked: RwSignal<Vec<&'static str>>) -> impl IntoView
 }
 
 #[component]
-fn Item(item: ItemView, ticked: RwSignal<Vec<&'static str>>) -> impl IntoView {
+fn Item(item: RuleView, ticked: RwSignal<Vec<&'static str>>) -> impl IntoView {
     let open = use_open();
-    let ItemView { name, question, about, section, is_shown } = item;
+    let RuleView { name, question, about, section, is_shown } = item;
     let tick = move |event| {
         ticked.update(|ticked| {
             ticked.retain(|other| *other != name);

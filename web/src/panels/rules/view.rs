@@ -11,16 +11,16 @@ pub(super) const ONLY_SLOWER: &str = " Without it, the cluster is only slower.";
 
 /// The rules about one subject.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) struct GroupView {
+pub(super) struct RuleGroupView {
     /// The subject.
     pub(super) title: &'static str,
     /// The rules.
-    pub(super) items: Vec<ItemView>,
+    pub(super) items: Vec<RuleView>,
 }
 
 /// A rule.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) struct ItemView {
+pub(super) struct RuleView {
     /// Its name in scenarios and links.
     pub(super) name: &'static str,
     /// The question that its counterexample answers.
@@ -34,15 +34,18 @@ pub(super) struct ItemView {
 }
 
 /// Returns all rules.
-pub(super) fn groups() -> Vec<GroupView> {
-    let item = |rule: &Rule| ItemView {
+pub(super) fn groups() -> Vec<RuleGroupView> {
+    let item = |rule: &Rule| RuleView {
         name: rule.name(),
         question: question(*rule),
         about: rule.about(),
         section: rule.section(),
         is_shown: rule.breaks() != Breaks::Pace || stored(*rule, Aim::Law).is_some(),
     };
-    SHELF.iter().map(|(title, rules)| GroupView { title, items: rules.iter().map(item).collect() }).collect()
+    SHELF
+        .iter()
+        .map(|(title, rules)| RuleGroupView { title, items: rules.iter().map(item).collect() })
+        .collect()
 }
 
 #[cfg(test)]

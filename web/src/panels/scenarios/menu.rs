@@ -10,7 +10,7 @@ use crate::state::{use_shared, use_wishes};
 use crate::wish::Wish;
 
 /// Scenarios that answer the same question: the question, and the place and name of each scenario.
-type Group = (&'static str, Vec<(usize, String)>);
+type MenuGroup = (&'static str, Vec<(usize, String)>);
 
 /// The menu. Choosing a scenario starts it.
 #[component]
@@ -21,7 +21,7 @@ pub fn ScenarioMenu() -> impl IntoView {
     let option = move |(place, name): (usize, String)| {
         view! { <option value=place prop:selected=move || current.get() == place>{name}</option> }
     };
-    let group = move |(asks, scenarios): Group| {
+    let group = move |(asks, scenarios): MenuGroup| {
         view! { <optgroup label=asks>{scenarios.into_iter().map(option).collect_view()}</optgroup> }
     };
     let load = move |event| {
@@ -43,7 +43,7 @@ pub fn ScenarioMenu() -> impl IntoView {
 }
 
 /// Groups the scenarios with these names. One that was opened from outside comes last.
-fn groups(names: &[String]) -> Vec<Group> {
+fn groups(names: &[String]) -> Vec<MenuGroup> {
     let library = library();
     let named = |place: usize| Some((place, names.get(place)?.clone()));
     let shelved = QUESTIONS.iter().map(|question| {

@@ -14,10 +14,10 @@ use web_sys::KeyboardEvent;
 
 pub use self::menu::ScenarioMenu;
 use self::picture::Picture;
-use self::view::{CardView, GroupView, groups};
+use self::view::{ScenarioCardView, ScenarioGroupView, groups};
 use crate::browser;
-use crate::session::Session;
-use crate::state::{Pace, use_choices, use_run, use_wishes};
+use crate::session::PageSession;
+use crate::state::{Refresh, use_choices, use_run, use_wishes};
 use crate::ui::Modal;
 use crate::wish::Wish;
 
@@ -25,7 +25,7 @@ use crate::wish::Wish;
 #[component]
 pub fn Scenarios() -> impl IntoView {
     let (wishes, open) = (use_wishes(), use_choices().scenarios_open);
-    let run_number = use_run().view(Pace::Event, Session::run_number);
+    let run_number = use_run().view(Refresh::Event, PageSession::run_number);
     Effect::new(move |before: Option<u64>| {
         let now = run_number.get();
         if before.is_some_and(|before| before != now) && open.get_untracked() {
@@ -107,7 +107,7 @@ fn link_to(typed: &str) -> Option<String> {
 
 #[component]
 fn Library() -> impl IntoView {
-    let groups = use_run().view_of(Session::run_number, groups);
+    let groups = use_run().view_of(PageSession::run_number, groups);
     let group = |group| view! { <Group group/> };
     view! {
         <ul class="library" aria-label="Library">
@@ -117,8 +117,8 @@ fn Library() -> impl IntoView {
 }
 
 #[component]
-fn Group(group: GroupView) -> impl IntoView {
-    let GroupView { asks, level, cards } = group;
+fn Group(group: ScenarioGroupView) -> impl IntoView {
+    let ScenarioGroupView { asks, level, cards } = group;
     let card = |card| view! { <Card card/> };
     view! {
         <li>
@@ -129,7 +129,7 @@ fn Group(group: GroupView) -> impl IntoView {
 }
 
 #[component]
-fn Card(card: CardView) -> impl IntoView {
+fn Card(card: ScenarioCardView) -> impl IntoView {
     let wishes = use_wishes();
     let place = card.place;
     let Picture { links, nodes, marked, down } = card.picture;
@@ -162,8 +162,8 @@ fn Script() -> impl IntoView {
     let (run, wishes) = (use_run(), use_wishes());
     // The session writes the script only after this request.
     wishes.send(Wish::Share);
-    let script = run.view(Pace::Event, |session| session.share().script.clone());
-    let faults = run.view(Pace::Event, |session| session.share().faults.clone());
+    let script = run.view(Refresh::Event, |session| session.share().script.clone());
+    let faults = run.view(Refresh::Event, |session| session.share().faults.clone());
     let field = NodeRef::<html::Textarea>::new();
     let play = move |_| {
         if let Some(field) = field.get_untracked() {

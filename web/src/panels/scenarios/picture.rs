@@ -27,12 +27,12 @@ pub struct Picture {
 
 /// The effect of the steps so far. The picture does not run the scenario, so it assumes that the leader is at the top.
 #[derive(Clone, Default)]
-struct Ring {
+struct PictureState {
     down: Vec<u32>,
     cut: Vec<(u32, u32)>,
 }
 
-impl Ring {
+impl PictureState {
     fn take(&mut self, command: &Command) {
         match command {
             Command::Crash { node } | Command::Pause { node } if !self.down.contains(&number(node)) => {
@@ -67,7 +67,7 @@ impl Ring {
 
 /// Draws a scenario.
 pub fn picture(scenario: &Scenario) -> Picture {
-    let (mut ring, mut worst, mut marked) = (Ring::default(), Ring::default(), Vec::new());
+    let (mut ring, mut worst, mut marked) = (PictureState::default(), PictureState::default(), Vec::new());
     for step in &scenario.steps {
         ring.take(&step.command);
         if ring.wrongs() > worst.wrongs() {

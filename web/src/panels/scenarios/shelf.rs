@@ -2,7 +2,7 @@
 
 /// The previous knowledge that a question requires.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd)]
-pub(super) enum Level {
+pub(super) enum Difficulty {
     /// Nothing.
     First,
     /// How elections and logs work.
@@ -11,30 +11,30 @@ pub(super) enum Level {
     Last,
 }
 
-impl Level {
+impl Difficulty {
     /// What it is called.
     pub(super) fn name(self) -> &'static str {
         match self {
-            Level::First => "First steps",
-            Level::Next => "When something fails",
-            Level::Last => "The fine print",
+            Difficulty::First => "First steps",
+            Difficulty::Next => "When something fails",
+            Difficulty::Last => "The fine print",
         }
     }
 }
 
 /// Scenarios that answer the same question.
-pub(super) struct Question {
+pub(super) struct Topic {
     pub(super) asks: &'static str,
-    pub(super) level: Level,
+    pub(super) level: Difficulty,
     /// The name of each in the library, and what one sees.
     pub(super) answers: &'static [(&'static str, &'static str)],
 }
 
 /// All scenarios of the library.
-pub(super) const QUESTIONS: &[Question] = &[
-    Question {
+pub(super) const QUESTIONS: &[Topic] = &[
+    Topic {
         asks: "What happens if …?",
-        level: Level::First,
+        level: Difficulty::First,
         answers: &[
             ("default", "Nothing is planned here: crash nodes, cut links and drop messages as you like."),
             (
@@ -43,9 +43,9 @@ pub(super) const QUESTIONS: &[Question] = &[
             ),
         ],
     },
-    Question {
+    Topic {
         asks: "How does a cluster get a leader?",
-        level: Level::First,
+        level: Difficulty::First,
         answers: &[
             (
                 "initial_election",
@@ -65,9 +65,9 @@ pub(super) const QUESTIONS: &[Question] = &[
             ),
         ],
     },
-    Question {
+    Topic {
         asks: "How does a command reach every node?",
-        level: Level::First,
+        level: Difficulty::First,
         answers: &[
             (
                 "log_replication_to_followers",
@@ -83,9 +83,9 @@ pub(super) const QUESTIONS: &[Question] = &[
             ),
         ],
     },
-    Question {
+    Topic {
         asks: "What if the network splits?",
-        level: Level::Next,
+        level: Difficulty::Next,
         answers: &[
             (
                 "majority_partition_continues",
@@ -105,9 +105,9 @@ pub(super) const QUESTIONS: &[Question] = &[
             ),
         ],
     },
-    Question {
+    Topic {
         asks: "What survives a crash?",
-        level: Level::Next,
+        level: Difficulty::Next,
         answers: &[
             (
                 "state_persists_across_restart",
@@ -128,9 +128,9 @@ pub(super) const QUESTIONS: &[Question] = &[
             ),
         ],
     },
-    Question {
+    Topic {
         asks: "Can one node disturb the others?",
-        level: Level::Next,
+        level: Difficulty::Next,
         answers: &[
             (
                 "prevote_partitioned_node_keeps_term",
@@ -146,9 +146,9 @@ pub(super) const QUESTIONS: &[Question] = &[
             ),
         ],
     },
-    Question {
+    Topic {
         asks: "How does a log stay short?",
-        level: Level::Next,
+        level: Difficulty::Next,
         answers: &[
             (
                 "snapshot_creation",
@@ -160,9 +160,9 @@ pub(super) const QUESTIONS: &[Question] = &[
             ),
         ],
     },
-    Question {
+    Topic {
         asks: "How do leaders and members change?",
-        level: Level::Next,
+        level: Difficulty::Next,
         answers: &[
             (
                 "transfer_to_up_to_date",
@@ -178,9 +178,9 @@ pub(super) const QUESTIONS: &[Question] = &[
             ),
         ],
     },
-    Question {
+    Topic {
         asks: "Can an old leader still commit?",
-        level: Level::Last,
+        level: Difficulty::Last,
         answers: &[
             (
                 "checkquorum_isolated_leader_steps_down",
@@ -196,9 +196,9 @@ pub(super) const QUESTIONS: &[Question] = &[
             ),
         ],
     },
-    Question {
+    Topic {
         asks: "How do logs that differ become one?",
-        level: Level::Last,
+        level: Difficulty::Last,
         answers: &[
             (
                 "replicate_figure7_logs_converge",
@@ -215,9 +215,9 @@ pub(super) const QUESTIONS: &[Question] = &[
             ),
         ],
     },
-    Question {
+    Topic {
         asks: "Can a client read an old value?",
-        level: Level::Last,
+        level: Difficulty::Last,
         answers: &[
             (
                 "read_index_isolated_leader_never_answers",
@@ -241,9 +241,9 @@ pub(super) const QUESTIONS: &[Question] = &[
             ),
         ],
     },
-    Question {
+    Topic {
         asks: "Does it hold when everything goes wrong?",
-        level: Level::Last,
+        level: Difficulty::Last,
         answers: &[
             (
                 "election_safety",

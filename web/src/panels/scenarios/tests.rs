@@ -7,13 +7,13 @@ use web_sys::{HtmlInputElement, HtmlTextAreaElement};
 
 use super::Scenarios;
 use crate::mounted::{Mounted, attribute, send, settled};
-use crate::state::{Pace, Run, use_choices, use_run};
+use crate::state::{Refresh, RunHandle, use_choices, use_run};
 use crate::wish::Wish;
 
 wasm_bindgen_test_configure!(run_in_browser);
 
 /// Opens the dialog, and grants its wish to have the script.
-async fn open() -> (Mounted, Run) {
+async fn open() -> (Mounted, RunHandle) {
     let run = RwSignal::new(None);
     let mounted = Mounted::new(move || {
         run.set(Some(use_run()));
@@ -26,11 +26,11 @@ async fn open() -> (Mounted, Run) {
     (mounted, run)
 }
 
-async fn grant(mounted: &Mounted, run: Run) {
+async fn grant(mounted: &Mounted, run: RunHandle) {
     for wish in mounted.wishes.take() {
         run.update(|session| session.grant(wish));
     }
-    run.refresh(Pace::Event);
+    run.refresh(Refresh::Event);
     settled().await;
 }
 

@@ -4,7 +4,7 @@ use mini_raft_core::scenario::library;
 
 use super::picture::{Picture, picture};
 use super::shelf::QUESTIONS;
-use crate::session::Session;
+use crate::session::PageSession;
 use crate::text::scenario_name;
 
 /// The name of the group with the scenario that was opened from outside.
@@ -12,18 +12,18 @@ pub(super) const OPENED: &str = "What you have opened";
 
 /// Scenarios that answer the same question.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) struct GroupView {
+pub(super) struct ScenarioGroupView {
     /// The question.
     pub(super) asks: &'static str,
     /// The previous knowledge that it requires, in words. Empty if that is unknown.
     pub(super) level: &'static str,
     /// The scenarios.
-    pub(super) cards: Vec<CardView>,
+    pub(super) cards: Vec<ScenarioCardView>,
 }
 
 /// A scenario of the library.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) struct CardView {
+pub(super) struct ScenarioCardView {
     /// Its place in the library.
     pub(super) place: usize,
     /// What it is called.
@@ -37,17 +37,17 @@ pub(super) struct CardView {
 }
 
 /// All scenarios that can be chosen. One that was opened from outside comes first.
-pub(super) fn groups(session: &Session) -> Vec<GroupView> {
+pub(super) fn groups(session: &PageSession) -> Vec<ScenarioGroupView> {
     let (scenarios, current) = session.scenarios();
     let library = library();
-    let card = |place: usize, line: &str| CardView {
+    let card = |place: usize, line: &str| ScenarioCardView {
         place,
         name: scenario_name(&scenarios[place].name),
         line: line.to_owned(),
         picture: picture(&scenarios[place]),
         is_chosen: place == current,
     };
-    let opened = (library.len()..scenarios.len()).map(|place| GroupView {
+    let opened = (library.len()..scenarios.len()).map(|place| ScenarioGroupView {
         asks: OPENED,
         level: "",
         cards: vec![card(place, first_sentence(&scenarios[place].about))],
@@ -57,7 +57,7 @@ pub(super) fn groups(session: &Session) -> Vec<GroupView> {
             let place = library.iter().position(|builtin| builtin.stem == *stem)?;
             Some(card(place, line))
         });
-        GroupView { asks: question.asks, level: question.level.name(), cards: answers.collect() }
+        ScenarioGroupView { asks: question.asks, level: question.level.name(), cards: answers.collect() }
     });
     opened.chain(shelved).collect()
 }
@@ -77,8 +77,8 @@ mod tests {
     /// Few pictures are the same, because a picture helps the user to find a scenario again.
     #[test]
     fn every_scenario_of_the_library_answers_one_question() {
-        let groups = groups(&Session::new(1.0));
-        let cards: Vec<&CardView> = groups.iter().flat_map(|group| &group.cards).collect();
+        let groups = groups(&PageSession::new(1.0));
+        let cards: Vec<&ScenarioCardView> = groups.iter().flat_map(|group| &group.cards).collect();
         let places: BTreeSet<usize> = cards.iter().map(|card| card.place).collect();
         assert!(places.into_iter().eq(0..library().len()) && cards.len() == library().len());
         for card in &cards {
@@ -98,7 +98,7 @@ mod tests {
 
     #[test]
     fn what_was_opened_from_outside_is_there_while_it_runs() {
-        let mut session = Session::new(1.0);
+        let mut session = PageSession::new(1.0);
         session.grant(Wish::OpenScript(
             r#"{"version":1,"name":"mine","about":"First. Second.","nodes":3,"until_ms":9}"#.to_owned(),
         ));

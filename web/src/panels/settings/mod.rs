@@ -8,7 +8,7 @@ use web_sys::SubmitEvent;
 
 use crate::browser;
 use crate::session::SettingsView;
-use crate::state::{Pace, use_run, use_wishes};
+use crate::state::{Refresh, use_run, use_wishes};
 use crate::text::settings::{SETTINGS, Setting};
 use crate::text::{plural, rules};
 use crate::wish::Wish;
@@ -16,7 +16,7 @@ use crate::wish::Wish;
 /// The form.
 #[component]
 pub fn Settings() -> impl IntoView {
-    let view = use_run().view(Pace::Event, |session| session.settings().clone());
+    let view = use_run().view(Refresh::Event, |session| session.settings().clone());
     view! { <SettingsForm view/> }
 }
 

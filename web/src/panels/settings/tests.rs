@@ -7,7 +7,7 @@ use web_sys::HtmlInputElement;
 
 use super::SettingsForm;
 use crate::mounted::{Mounted, attribute, send, settled};
-use crate::session::{Session, SettingsView};
+use crate::session::{PageSession, SettingsView};
 use crate::text::settings::SETTINGS;
 use crate::wish::Wish;
 
@@ -15,7 +15,7 @@ wasm_bindgen_test_configure!(run_in_browser);
 
 #[wasm_bindgen_test]
 async fn what_is_typed_is_sent_and_stays_when_it_is_refused() {
-    let view = RwSignal::new(Session::new(1.0).settings().clone());
+    let view = RwSignal::new(PageSession::new(1.0).settings().clone());
     let mounted = Mounted::new(move || view! { <SettingsForm view/> });
     settled().await;
     let fields: Vec<HtmlInputElement> =

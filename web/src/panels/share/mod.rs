@@ -6,10 +6,10 @@ mod tests;
 use leptos::prelude::*;
 
 use crate::browser;
-use crate::model::Source;
+use crate::model::RunSource;
 use crate::model::fragment::PANELS;
-use crate::session::{Session, ShareView};
-use crate::state::{Pace, use_choices, use_run, use_wishes};
+use crate::session::{PageSession, ShareView};
+use crate::state::{Refresh, use_choices, use_run, use_wishes};
 use crate::text;
 use crate::ui::{Copied, Modal};
 use crate::wish::{FileFormat, Wish};
@@ -31,12 +31,12 @@ pub fn Share() -> impl IntoView {
 fn Contents() -> impl IntoView {
     use_wishes().send(Wish::Share);
     let run = use_run();
-    let share = run.view(Pace::Event, |session| session.share().clone());
-    let source = run.view(Pace::Event, Session::source);
+    let share = run.view(Refresh::Event, |session| session.share().clone());
+    let source = run.view(Refresh::Event, PageSession::source);
     view! {
         <div class="help-scroll" tabindex="0" data-scrolls="">
             <p class="trouble" role="alert">{move || share.read().trouble.clone()}</p>
-            <Show when=move || source.get() == Source::Simulation>
+            <Show when=move || source.get() == RunSource::Simulation>
                 <div>
                     <Link share/>
                     <Embed share/>

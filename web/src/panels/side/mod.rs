@@ -14,7 +14,7 @@ use super::inspector::{Inspector, title};
 use super::network::Network;
 use super::state::State;
 use crate::browser;
-use crate::state::{Choices, Pace, is_small_window, tab, use_choices, use_run};
+use crate::state::{Choices, Refresh, is_small_window, tab, use_choices, use_run};
 use crate::ui::{For, target_of};
 
 /// A panel that a tab opens.
@@ -124,7 +124,7 @@ fn Tabs(open: RwSignal<String>, narrow: Memo<bool>) -> impl IntoView {
 fn Tab(panel: &'static Panel, open: RwSignal<String>) -> impl IntoView {
     let is_inspector = panel.name == tab::INSPECTOR;
     // The inspector's tab is named after what is selected.
-    let selected = use_run().view(Pace::Text, move |session| match is_inspector {
+    let selected = use_run().view(Refresh::Text, move |session| match is_inspector {
         true => title(session),
         false => String::new(),
     });

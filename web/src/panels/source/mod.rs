@@ -9,21 +9,22 @@ use leptos::prelude::*;
 
 use self::view::source_view;
 use crate::browser;
-use crate::model::Source as Shown;
-use crate::state::{Pace, use_choices, use_run, use_wishes};
+use crate::model::RunSource;
+use crate::state::{Refresh, use_choices, use_run, use_wishes};
 use crate::wish::Wish;
 
 /// Shows the source in a word. Buttons start to watch a real cluster, or return to its present from an earlier moment.
 #[component]
 pub fn Source() -> impl IntoView {
-    let (view, wishes) = (use_run().view(Pace::Frame, source_view), use_wishes());
+    let (view, wishes) = (use_run().view(Refresh::Frame, source_view), use_wishes());
     let source = Memo::new(move |_| view.read().source);
     let node = browser::follow("mini-raft-node", browser::node);
     let is_locked = browser::follow("mini-raft-lock", browser::locked);
     let sign_in_open = use_choices().sign_in_open;
-    let can_return = move || matches!(source.get(), Shown::Live { now: false, .. });
-    let can_watch =
-        move || !matches!(source.get(), Shown::Live { .. }) && !is_locked.get() && !node.read().is_empty();
+    let can_return = move || matches!(source.get(), RunSource::Live { now: false, .. });
+    let can_watch = move || {
+        !matches!(source.get(), RunSource::Live { .. }) && !is_locked.get() && !node.read().is_empty()
+    };
     let watch = move |_| wishes.send(Wish::Watch { by: node.get_untracked(), chaos: browser::chaos() });
     let elsewhere = Memo::new(move |_| view.read().elsewhere.clone());
     view! {

@@ -1,14 +1,14 @@
 //! The view of the source.
 
-use crate::model::Source;
-use crate::session::Session;
+use crate::model::RunSource;
+use crate::session::PageSession;
 use crate::text::{live, record};
 
 /// The source of what the page shows, with its description.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(super) struct SourceView {
     /// The source.
-    pub(super) source: Source,
+    pub(super) source: RunSource,
     /// The name of the source or its state, in a few words.
     pub(super) words: &'static str,
     /// The description.
@@ -20,19 +20,23 @@ pub(super) struct SourceView {
 }
 
 /// Returns the view of the session's source.
-pub(super) fn source_view(session: &Session) -> SourceView {
+pub(super) fn source_view(session: &PageSession) -> SourceView {
     let source = session.source();
     let is_lost = session.is_lost();
     let (words, about) = match source {
-        Source::Simulation => ("Simulation", "This cluster is simulated: everything happens in this page.".to_owned()),
-        Source::Recording => ("Recording", record::OVER.to_owned()),
-        Source::Live { .. } if is_lost => (
+        RunSource::Simulation => {
+            ("Simulation", "This cluster is simulated: everything happens in this page.".to_owned())
+        }
+        RunSource::Recording => ("Recording", record::OVER.to_owned()),
+        RunSource::Live { .. } if is_lost => (
             "No connection",
             "The node that serves this page does not answer. The page keeps trying, and keeps what it has recorded."
                 .to_owned(),
         ),
-        Source::Live { now: true, .. } => ("Live", session.about()),
-        Source::Live { .. } => (if session.is_unheard() { "Past: no record" } else { "Past" }, live::PAST.to_owned()),
+        RunSource::Live { now: true, .. } => ("Live", session.about()),
+        RunSource::Live { .. } => {
+            (if session.is_unheard() { "Past: no record" } else { "Past" }, live::PAST.to_owned())
+        }
     };
     SourceView { source, words, about, is_lost, elsewhere: session.elsewhere().to_owned() }
 }

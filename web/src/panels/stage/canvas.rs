@@ -9,8 +9,8 @@ use web_sys::{Element, HtmlCanvasElement, Path2d};
 
 use super::figure::{Surface, paint};
 use super::shapes::reach;
-use super::timers::Timer;
-use crate::model::{Geometry, HUES, PlacedFlight, Shape};
+use super::timers::TimerRing;
+use crate::model::{Geometry, HUES, MessageShape, PlacedFlight};
 
 /// The id of the canvas element.
 pub(super) const CANVAS: &str = "movers";
@@ -36,7 +36,7 @@ pub(super) struct Canvas {
     scale: f64,
     /// The colours of terms, indexed by hue. The last one is grey.
     colours: Vec<String>,
-    figures: Vec<(Shape, Option<u8>, Figure)>,
+    figures: Vec<(MessageShape, Option<u8>, Figure)>,
 }
 
 impl Canvas {
@@ -80,7 +80,12 @@ impl Canvas {
     }
 
     /// Returns the picture of a message of this shape and hue. If it is not cached, it is painted from this element.
-    pub(super) fn figure(&mut self, message: &Element, shape: &Shape, hue: Option<u8>) -> Option<Figure> {
+    pub(super) fn figure(
+        &mut self,
+        message: &Element,
+        shape: &MessageShape,
+        hue: Option<u8>,
+    ) -> Option<Figure> {
         if let Some((.., figure)) =
             self.figures.iter().find(|(other, tint, _)| *tint == hue && other == shape)
         {
@@ -102,7 +107,7 @@ impl Canvas {
     }
 
     /// Ends a frame: erases what lies over the nodes, and draws the rings of their timers.
-    pub(super) fn end(&self, geometry: &Geometry, timers: impl Iterator<Item = Timer>) {
+    pub(super) fn end(&self, geometry: &Geometry, timers: impl Iterator<Item = TimerRing>) {
         let context = &self.surface.context;
         let covered = |draw: &dyn Fn()| {
             let _ = context.set_global_composite_operation("destination-out");

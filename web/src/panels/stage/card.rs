@@ -8,7 +8,7 @@ use crate::model::{Geometry, MenuItem, MessageView, Point, StageView};
 use crate::state::{use_inspect, use_wishes};
 use crate::text::number::fill;
 use crate::ui::{For, catch_focus};
-use crate::wish::{Selection, Turn, Wish};
+use crate::wish::{ListStep, Selection, Wish};
 
 /// The size of the card in CSS pixels, as in `style/stage/menu.css`.
 const WIDTH: f64 = 292.0;
@@ -49,7 +49,7 @@ fn Card(message: Signal<MessageView>, stage: Signal<StageView>) -> impl IntoView
             <header>
                 <h2 title=title>{title}</h2>
                 <p>{move || message.read().from.clone()} " → " {move || message.read().to.clone()}</p>
-                <button class="next" type="button" on:click=move |_| wishes.send(Wish::SelectMessage(Turn::Next))>
+                <button class="next" type="button" on:click=move |_| wishes.send(Wish::SelectMessage(ListStep::Next))>
                     "Next " <kbd aria-hidden="true">"M"</kbd>
                 </button>
                 <button

@@ -3,7 +3,7 @@
 use leptos::prelude::*;
 
 use crate::model::geometry::{line, translate};
-use crate::model::{End, StageView};
+use crate::model::{RouteEnd, StageView};
 use crate::text::YOU;
 use crate::text::number::fill;
 use crate::ui::For;
@@ -28,7 +28,7 @@ fn Client(stage: Signal<StageView>, place: usize) -> impl IntoView {
     let geometry = Memo::new(move |_| stage.read().geometry);
     let way = move || {
         let (node, geometry) = (waits_for.get()?, geometry.get());
-        Some(line(geometry.client(number), geometry.lane(End::Client(number), End::Node(node)).to))
+        Some(line(geometry.client(number), geometry.lane(RouteEnd::Client(number), RouteEnd::Node(node)).to))
     };
     let half_width = move || geometry.read().client_half_width();
     // The client of the request form is the user, and is called "you".

@@ -6,7 +6,7 @@ use super::shapes::draw;
 use super::what_if::WhatIf;
 use super::words::legend as words;
 use crate::browser;
-use crate::model::{Shape, StageView};
+use crate::model::{MessageShape, StageView};
 use crate::state::{use_choices, use_wishes};
 use crate::ui::CloseButton;
 use crate::wish::Act;
@@ -80,12 +80,12 @@ pub(super) fn Foot(stage: Signal<StageView>, draws: RwSignal<bool>) -> impl Into
 #[component]
 fn Legend() -> impl IntoView {
     let shapes = [
-        Shape::Entries { hues: vec![1, 1], count: 2 },
-        Shape::Heartbeat,
-        Shape::AppendReply { accepted: true },
-        Shape::VoteRequest { pre_vote: false },
-        Shape::VoteReply { pre_vote: false, granted: true },
-        Shape::VoteRequest { pre_vote: true },
+        MessageShape::Entries { hues: vec![1, 1], count: 2 },
+        MessageShape::Heartbeat,
+        MessageShape::AppendReply { accepted: true },
+        MessageShape::VoteRequest { pre_vote: false },
+        MessageShape::VoteReply { pre_vote: false, granted: true },
+        MessageShape::VoteRequest { pre_vote: true },
     ];
     let item = |shape| {
         view! {

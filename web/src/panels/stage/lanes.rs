@@ -7,7 +7,7 @@ use web_sys::{KeyboardEvent, MouseEvent};
 use super::words::lane_label;
 use crate::browser;
 use crate::model::geometry::{line, translate};
-use crate::model::{End, StageView};
+use crate::model::{RouteEnd, StageView};
 use crate::state::{use_inspect, use_shared, use_wishes};
 use crate::ui::{For, pressable, shows_focus};
 use crate::wish::{Act, Selection};
@@ -56,7 +56,7 @@ fn Lane(stage: Signal<StageView>, focused: RwSignal<(u32, u32)>, from: u32, to: 
     });
     let is_cut = move || view.get().is_some_and(|lane| lane.cut);
     let is_selected = move || view.get().is_some_and(|lane| lane.selected);
-    let way = Memo::new(move |_| stage.read().geometry.lane(End::Node(from), End::Node(to)));
+    let way = Memo::new(move |_| stage.read().geometry.lane(RouteEnd::Node(from), RouteEnd::Node(to)));
     let path = move || line(way.read().from, way.read().to);
     let arrow = move || {
         let (from, to) = (way.read().from, way.read().to);

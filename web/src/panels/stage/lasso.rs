@@ -4,7 +4,7 @@ use leptos::prelude::*;
 use web_sys::PointerEvent;
 
 use crate::model::{Geometry, Point, StageView};
-use crate::state::{Wishes, use_wishes};
+use crate::state::{WishQueue, use_wishes};
 use crate::text::number::fill;
 use crate::ui::{position_in_handler, target_of};
 use crate::wish::Act;
@@ -20,7 +20,7 @@ pub(super) struct Lasso {
     stage: Signal<StageView>,
     draws: RwSignal<bool>,
     drawn: RwSignal<Vec<Point>>,
-    wishes: Wishes,
+    wishes: WishQueue,
 }
 
 impl Lasso {

@@ -6,7 +6,7 @@ use web_sys::{Element, Event};
 
 use super::canvas::Figure;
 use super::shapes::{draw, pill_text};
-use crate::model::{Face, Motion, PlacedFlight, Shape};
+use crate::model::{Face, MessageShape, Motion, PlacedFlight};
 use crate::state::use_wishes;
 use crate::text::number::fill;
 use crate::ui::{is_press, target_of};
@@ -56,7 +56,7 @@ pub(super) fn Messages() -> impl IntoView {
 pub(super) struct Shown {
     pub(super) id: u64,
     pub(super) element: Element,
-    pub(super) shape: Option<Shape>,
+    pub(super) shape: Option<MessageShape>,
     pub(super) hue: Option<u8>,
     /// The picture of the message for the canvas, or `None` until it is painted.
     pub(super) figure: Option<Figure>,

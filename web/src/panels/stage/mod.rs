@@ -38,8 +38,8 @@ use crate::panels::counterexample::Counterexample;
 use crate::panels::hint::Hint;
 use crate::panels::lesson::Lesson;
 use crate::panels::notice::Notice;
-use crate::session::Session;
-use crate::state::{Pace, use_run, use_shared, use_wishes};
+use crate::session::PageSession;
+use crate::state::{Refresh, use_run, use_shared, use_wishes};
 use crate::text::number::fill;
 use crate::ui::{is_press, target_of, watch_size};
 use crate::wish::{Act, Selection, Wish};
@@ -49,9 +49,9 @@ use crate::wish::{Act, Selection, Wish};
 pub fn Stage() -> impl IntoView {
     let (run, wishes) = (use_run(), use_wishes());
     let stage: Signal<StageView> = use_shared().stage.into();
-    let refusal = run.view(Pace::Event, |session| session.refusal().unwrap_or_default().to_owned());
-    let menu = run.view(Pace::Event, Session::menu);
-    let message = run.view(Pace::Event, |session| match session.selection() {
+    let refusal = run.view(Refresh::Event, |session| session.refusal().unwrap_or_default().to_owned());
+    let menu = run.view(Refresh::Event, PageSession::menu);
+    let message = run.view(Refresh::Event, |session| match session.selection() {
         Selection::Message(id) => message_view(session.world(), session.geometry(), id, session.delay_ms()),
         _ => None,
     });

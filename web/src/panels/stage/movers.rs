@@ -7,8 +7,8 @@ use web_sys::Element;
 use super::canvas::Canvas;
 use super::messages::{LAYER, Shown};
 use super::timers::timers;
-use crate::model::{Face, Geometry, Motion, PlacedFlight, Shape};
-use crate::session::Session;
+use crate::model::{Face, Geometry, MessageShape, Motion, PlacedFlight};
+use crate::session::PageSession;
 use crate::wish::Selection;
 
 /// Number of frames between two moves of the elements of flying messages, while no pointer is over the stage. For the
@@ -29,7 +29,7 @@ pub struct Movers {
 
 impl Movers {
     /// Shows everything at its present position.
-    pub fn show(&mut self, session: &Session) {
+    pub fn show(&mut self, session: &PageSession) {
         let selected = match session.selection() {
             Selection::Message(id) => Some(id),
             _ => None,
@@ -117,7 +117,7 @@ impl Movers {
     }
 
     /// Returns a hidden element, preferably one that already has this shape.
-    fn free_for(&mut self, shape: &Shape) -> Option<Shown> {
+    fn free_for(&mut self, shape: &MessageShape) -> Option<Shown> {
         let fitting = self.free.iter().position(|shown| shown.shape.as_ref() == Some(shape));
         match fitting {
             Some(place) => Some(self.free.swap_remove(place)),

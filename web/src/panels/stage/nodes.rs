@@ -3,7 +3,7 @@
 use leptos::prelude::*;
 
 use super::what_if::Notes;
-use crate::model::stage::Member;
+use crate::model::stage::MemberKind;
 use crate::model::whatif::Chance;
 use crate::model::{CountedVote, NodeState, NodeView, StageView};
 use crate::state::{use_shared, use_wishes};
@@ -70,7 +70,7 @@ fn Button(view: Memo<NodeView>, node: u32, focus_menu: RwSignal<bool>) -> impl I
             data-hue=move || view.read().hue()
             data-disk=move || view.read().waits_for_disk.to_string()
             data-timer=move || view.read().has_timer.to_string()
-            data-votes=move || (view.read().member == Member::Voter).to_string()
+            data-votes=move || (view.read().member == MemberKind::Voter).to_string()
             aria-label=move || view.read().label() + &note.read().spoken()
             data-could-win=move || note.read().chance.map(Chance::name)
             data-would-lose=would_lose

@@ -2,7 +2,7 @@
 
 use std::f64::consts::SQRT_2;
 
-use crate::model::Shape;
+use crate::model::MessageShape;
 use crate::text::number::fill;
 
 const TICK: &str = r#"<path class="mark" d="M-3.6 0.2l2.6 2.8 4.8 -5.8"/>"#;
@@ -11,7 +11,7 @@ const CROSS: &str = r#"<path class="mark" d="M-3 -3l6 6m0 -6l-6 6"/>"#;
 const PILL_LETTERS_MAX: usize = 18;
 
 /// Returns the markup of a message. It contains no text from users: see [`pill_text`].
-pub fn draw(shape: &Shape) -> String {
+pub fn draw(shape: &MessageShape) -> String {
     let (reach, body) = figure(shape);
     let hit = (reach + 4.0).max(13.0);
     fill(r#"<circle class="hit" r="%0"/><circle class="hold" r="%0"/><g class="figure">"#, &[hit, hit])
@@ -20,33 +20,37 @@ pub fn draw(shape: &Shape) -> String {
 }
 
 /// Returns how far a shape extends from its centre to both sides.
-pub fn reach(shape: &Shape) -> f64 {
+pub fn reach(shape: &MessageShape) -> f64 {
     figure(shape).0
 }
 
 /// Returns how far the shape extends to both sides, and its markup. The markup has only paths and texts, so that a
 /// canvas can draw it too.
-fn figure(shape: &Shape) -> (f64, String) {
+fn figure(shape: &MessageShape) -> (f64, String) {
     match shape {
-        Shape::VoteRequest { pre_vote } => (9.0, diamond(13.0, if *pre_vote { "hollow" } else { "wash" })),
-        Shape::VoteReply { pre_vote, granted } => {
+        MessageShape::VoteRequest { pre_vote } => {
+            (9.0, diamond(13.0, if *pre_vote { "hollow" } else { "wash" }))
+        }
+        MessageShape::VoteReply { pre_vote, granted } => {
             let class = if *pre_vote { "hollow" } else { "plain" };
             (12.0, diamond(17.0, class) + mark(*granted))
         }
-        Shape::Heartbeat => (7.0, block("ring", [-5.0, -5.0, 10.0, 10.0], 5.0)),
-        Shape::Entries { hues, count } => boxes(hues, *count),
-        Shape::AppendReply { accepted } => (9.0, block("plain", [-8.5, -8.5, 17.0, 17.0], 8.5) + mark(*accepted)),
-        Shape::Snapshot => (
+        MessageShape::Heartbeat => (7.0, block("ring", [-5.0, -5.0, 10.0, 10.0], 5.0)),
+        MessageShape::Entries { hues, count } => boxes(hues, *count),
+        MessageShape::AppendReply { accepted } => {
+            (9.0, block("plain", [-8.5, -8.5, 17.0, 17.0], 8.5) + mark(*accepted))
+        }
+        MessageShape::Snapshot => (
             12.0,
             r#"<path class="wash" d="M-9 -7v14c0 4 18 4 18 0v-14c0 -4 -18 -4 -18 0c0 4 18 4 18 0M-9 0c0 4 18 4 18 0"/>"#
                 .to_owned(),
         ),
-        Shape::SnapshotReply => (10.0, block("plain", [-8.0, -8.0, 16.0, 16.0], 3.0) + TICK),
-        Shape::TimeoutNow => (
+        MessageShape::SnapshotReply => (10.0, block("plain", [-8.0, -8.0, 16.0, 16.0], 3.0) + TICK),
+        MessageShape::TimeoutNow => (
             11.0,
             r#"<path class="wash" d="M2 -11l-9 13h6l-2 9 10 -13h-6l3 -9z"/>"#.to_owned(),
         ),
-        Shape::Pill { words, request } => {
+        MessageShape::Pill { words, request } => {
             let half = 3.2 * shorten(words).chars().count() as f64 + 9.0;
             let class = if *request { "pill request" } else { "pill" };
             (half, block(class, [-half, -9.5, 2.0 * half, 19.0], 9.5) + r#"<text y="3.7"></text>"#)
@@ -55,9 +59,9 @@ fn figure(shape: &Shape) -> (f64, String) {
 }
 
 /// Returns the words of a pill. The caller sets them as text, not as markup.
-pub fn pill_text(shape: &Shape) -> Option<&str> {
+pub fn pill_text(shape: &MessageShape) -> Option<&str> {
     match shape {
-        Shape::Pill { words, .. } => Some(shorten(words)),
+        MessageShape::Pill { words, .. } => Some(shorten(words)),
         _ => None,
     }
 }
@@ -123,7 +127,7 @@ mod tests {
 
     #[test]
     fn words_never_become_markup() {
-        let shape = Shape::Pill { words: "set <script>".to_owned(), request: true };
+        let shape = MessageShape::Pill { words: "set <script>".to_owned(), request: true };
         assert!(!draw(&shape).contains("script"));
         assert_eq!(pill_text(&shape), Some("set <script>"));
     }
@@ -132,11 +136,11 @@ mod tests {
     fn an_append_entries_has_a_box_for_each_entry_or_their_number() {
         let boxes = |count| {
             let hues = vec![1; count];
-            draw(&Shape::Entries { hues, count }).matches("<path class=\"wash\"").count()
+            draw(&MessageShape::Entries { hues, count }).matches("<path class=\"wash\"").count()
         };
         assert_eq!(boxes(1), 1);
         assert_eq!(boxes(4), 4);
-        let many = draw(&Shape::Entries { hues: vec![1; 4], count: 64 });
+        let many = draw(&MessageShape::Entries { hues: vec![1; 4], count: 64 });
         assert!(many.contains(">64<"));
     }
 
@@ -144,17 +148,17 @@ mod tests {
     #[test]
     fn every_kind_has_a_shape_of_its_own() {
         let mut shapes = vec![
-            draw(&Shape::Heartbeat),
-            draw(&Shape::Snapshot),
-            draw(&Shape::SnapshotReply),
-            draw(&Shape::TimeoutNow),
-            draw(&Shape::Entries { hues: vec![1], count: 1 }),
+            draw(&MessageShape::Heartbeat),
+            draw(&MessageShape::Snapshot),
+            draw(&MessageShape::SnapshotReply),
+            draw(&MessageShape::TimeoutNow),
+            draw(&MessageShape::Entries { hues: vec![1], count: 1 }),
         ];
         for flag in [true, false] {
-            shapes.push(draw(&Shape::VoteRequest { pre_vote: flag }));
-            shapes.push(draw(&Shape::AppendReply { accepted: flag }));
+            shapes.push(draw(&MessageShape::VoteRequest { pre_vote: flag }));
+            shapes.push(draw(&MessageShape::AppendReply { accepted: flag }));
             for granted in [true, false] {
-                shapes.push(draw(&Shape::VoteReply { pre_vote: flag, granted }));
+                shapes.push(draw(&MessageShape::VoteReply { pre_vote: flag, granted }));
             }
         }
         let all = shapes.len();

@@ -15,8 +15,8 @@ use super::messages::Messages;
 use super::nodes::Nodes;
 use super::what_if::WhatIf;
 use crate::model::{
-    CountedVote, Face, Geometry, LaneView, MenuItem, MessageView, Motion, NodeState, NodeView, Overlays,
-    PlacedFlight, Shape, StageView, menu_view,
+    CountedVote, Face, Geometry, LaneView, MenuItem, MessageShape, MessageView, Motion, NodeState, NodeView,
+    Overlays, PlacedFlight, StageView, menu_view,
 };
 use crate::mounted::{Mounted, attribute, settled};
 use crate::state::use_choices;
@@ -218,7 +218,7 @@ async fn messages_are_placed_on_elements_that_are_used_again() {
             kind: "client-request",
             from: "c1".to_owned(),
             to: "node-2".to_owned(),
-            shape: Shape::Pill { words: "set <b>".to_owned(), request: true },
+            shape: MessageShape::Pill { words: "set <b>".to_owned(), request: true },
             hue: None,
             label: "a request".to_owned(),
         })

@@ -6,7 +6,7 @@ use crate::model::{HUES, hue};
 
 /// The ring around a node, which shows its election timer.
 #[derive(Clone, Copy, Debug, PartialEq)]
-pub struct Timer {
+pub struct TimerRing {
     /// The node.
     pub node: u32,
     /// The remaining fraction of the election timer: 1.0 if just set, 0.0 if it has run out or there is none.
@@ -17,10 +17,10 @@ pub struct Timer {
 }
 
 /// Returns the ring of each node.
-pub fn timers(world: &World) -> impl Iterator<Item = Timer> {
+pub fn timers(world: &World) -> impl Iterator<Item = TimerRing> {
     world.machines().iter().map(|machine| {
         let (left, hue) = running(machine, world).unwrap_or_default();
-        Timer { node: machine.id().0, left, hue }
+        TimerRing { node: machine.id().0, left, hue }
     })
 }
 
@@ -43,7 +43,7 @@ mod tests {
     fn followers_have_a_timer_that_runs_down_and_the_leader_has_none() {
         let (mut sample, leader) = Sample::with_leader();
         sample.run_for(1);
-        let before: Vec<Timer> = timers(sample.world()).collect();
+        let before: Vec<TimerRing> = timers(sample.world()).collect();
         assert_eq!(before.len(), 5);
         for timer in &before {
             assert_eq!(
@@ -53,7 +53,7 @@ mod tests {
         }
         sample.command(Command::Crash { node: Target::Node(leader) });
         sample.run_for(10);
-        let after: Vec<Timer> = timers(sample.world()).collect();
+        let after: Vec<TimerRing> = timers(sample.world()).collect();
         assert!(before.iter().zip(&after).any(|(before, after)| after.left < before.left));
         assert_eq!(after[leader.0 as usize].hue, None);
     }

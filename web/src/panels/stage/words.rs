@@ -1,6 +1,6 @@
 //! The texts of the stage.
 
-use crate::model::Shape;
+use crate::model::MessageShape;
 
 /// Returns the accessible name of a lane.
 pub(super) fn lane_label(from: u32, to: u32, cut: bool) -> String {
@@ -9,18 +9,18 @@ pub(super) fn lane_label(from: u32, to: u32, cut: bool) -> String {
 }
 
 /// Returns the meaning of a shape, for the legend.
-pub(super) fn legend(shape: &Shape) -> &'static str {
+pub(super) fn legend(shape: &MessageShape) -> &'static str {
     match shape {
-        Shape::Entries { .. } => "AppendEntries",
-        Shape::Heartbeat => "heartbeat",
-        Shape::AppendReply { .. } => "accepted",
-        Shape::VoteRequest { pre_vote: false } => "RequestVote",
-        Shape::VoteRequest { pre_vote: true } => "PreVote",
-        Shape::VoteReply { .. } => "vote",
-        Shape::Snapshot => "InstallSnapshot",
-        Shape::SnapshotReply => "snapshot installed",
-        Shape::TimeoutNow => "TimeoutNow",
-        Shape::Pill { request: true, .. } => "a client's request",
-        Shape::Pill { request: false, .. } => "the answer to a client",
+        MessageShape::Entries { .. } => "AppendEntries",
+        MessageShape::Heartbeat => "heartbeat",
+        MessageShape::AppendReply { .. } => "accepted",
+        MessageShape::VoteRequest { pre_vote: false } => "RequestVote",
+        MessageShape::VoteRequest { pre_vote: true } => "PreVote",
+        MessageShape::VoteReply { .. } => "vote",
+        MessageShape::Snapshot => "InstallSnapshot",
+        MessageShape::SnapshotReply => "snapshot installed",
+        MessageShape::TimeoutNow => "TimeoutNow",
+        MessageShape::Pill { request: true, .. } => "a client's request",
+        MessageShape::Pill { request: false, .. } => "the answer to a client",
     }
 }

@@ -3,15 +3,15 @@
 use leptos::prelude::*;
 use web_sys::SubmitEvent;
 
-use super::view::StateView;
-use crate::model::Source;
+use super::view::MachinesView;
+use crate::model::RunSource;
 use crate::state::{use_shared, use_wishes};
 use crate::ui::For;
-use crate::wish::{Act, Operation, RequestWish};
+use crate::wish::{Act, OperationKind, RequestWish};
 
 /// The form: the operation, its arguments, and the node to ask.
 #[component]
-pub(super) fn RequestForm(#[prop(into)] view: Signal<StateView>) -> impl IntoView {
+pub(super) fn RequestForm(#[prop(into)] view: Signal<MachinesView>) -> impl IntoView {
     let wishes = use_wishes();
     let text = |first: &str| RwSignal::new(first.to_owned());
     let (operation, to) = (text("set"), text("leader"));
@@ -83,7 +83,7 @@ pub(super) fn RequestForm(#[prop(into)] view: Signal<StateView>) -> impl IntoVie
                 <label
                     class="request-once"
                     title="No other node is asked if this one refuses, or does not answer"
-                    hidden=move || stage.read().source != Source::Simulation
+                    hidden=move || stage.read().source != RunSource::Simulation
                 >
                     <input
                         type="checkbox"
@@ -98,12 +98,12 @@ pub(super) fn RequestForm(#[prop(into)] view: Signal<StateView>) -> impl IntoVie
     }
 }
 
-fn operation_of(name: &str) -> Operation {
+fn operation_of(name: &str) -> OperationKind {
     match name {
-        "get" => Operation::Get,
-        "delete" => Operation::Delete,
-        "cas" => Operation::CompareAndSet,
-        "append" => Operation::Append,
-        _ => Operation::Set,
+        "get" => OperationKind::Get,
+        "delete" => OperationKind::Delete,
+        "cas" => OperationKind::CompareAndSet,
+        "append" => OperationKind::Append,
+        _ => OperationKind::Set,
     }
 }

@@ -10,18 +10,18 @@ use std::sync::Arc;
 use leptos::prelude::*;
 
 use self::form::RequestForm;
-use self::view::{KeyValue, StateColumn, StateView, state_view};
-use crate::state::{Pace, use_run};
+use self::view::{MachinesView, StateColumn, ValueView, state_view};
+use crate::state::{Refresh, use_run};
 use crate::ui::For;
 
 /// The panel.
 #[component]
 pub fn State() -> impl IntoView {
-    view! { <Machines view=use_run().view(Pace::Text, state_view)/> }
+    view! { <Machines view=use_run().view(Refresh::Text, state_view)/> }
 }
 
 #[component]
-fn Machines(#[prop(into)] view: Signal<StateView>) -> impl IntoView {
+fn Machines(#[prop(into)] view: Signal<MachinesView>) -> impl IntoView {
     view! {
         <section class="state" id="panel-state" aria-labelledby="state-title">
             <h2 id="state-title">"State machines"</h2>
@@ -36,7 +36,7 @@ fn Machines(#[prop(into)] view: Signal<StateView>) -> impl IntoView {
 
 /// The table of keys and values on each node.
 #[component]
-fn Values(view: Signal<StateView>) -> impl IntoView {
+fn Values(view: Signal<MachinesView>) -> impl IntoView {
     let nodes = move || view.read().nodes.iter().map(|column| column.node).collect::<Vec<_>>();
     let keys = move || view.read().keys.iter().map(|row| row.key.clone()).collect::<Vec<_>>();
     view! {
@@ -70,7 +70,7 @@ fn Values(view: Signal<StateView>) -> impl IntoView {
 
 /// The header of a node's column, with the index up to which the node has applied its log.
 #[component]
-fn Head(view: Signal<StateView>, node: u32) -> impl IntoView {
+fn Head(view: Signal<MachinesView>, node: u32) -> impl IntoView {
     let column = Memo::new(move |_| {
         view.read().nodes.iter().find(|column| column.node == node).copied().unwrap_or_default()
     });
@@ -88,7 +88,7 @@ fn Head(view: Signal<StateView>, node: u32) -> impl IntoView {
 }
 
 #[component]
-fn Row(view: Signal<StateView>, key: Arc<str>) -> impl IntoView {
+fn Row(view: Signal<MachinesView>, key: Arc<str>) -> impl IntoView {
     let own = key.clone();
     let values = Memo::new(move |_| {
         let view = view.read();
@@ -107,7 +107,7 @@ fn Row(view: Signal<StateView>, key: Arc<str>) -> impl IntoView {
     }
 }
 
-fn cell(column: StateColumn, key: &str, KeyValue { value, differs }: &KeyValue) -> impl IntoView + use<> {
+fn cell(column: StateColumn, key: &str, ValueView { value, differs }: &ValueView) -> impl IntoView + use<> {
     let is_there = value.is_some();
     let none = if column.up { "–" } else { "" };
     view! {
@@ -124,7 +124,7 @@ fn cell(column: StateColumn, key: &str, KeyValue { value, differs }: &KeyValue) 
 
 /// The list of the user's requests and their results.
 #[component]
-fn Requests(view: Signal<StateView>) -> impl IntoView {
+fn Requests(view: Signal<MachinesView>) -> impl IntoView {
     // The key contains the text of the request, because requests of another run have the same numbers.
     let requests = move || {
         let view = view.read();

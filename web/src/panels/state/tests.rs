@@ -7,22 +7,22 @@ use web_sys::{HtmlInputElement, HtmlSelectElement};
 
 use super::Machines;
 use super::form::RequestForm;
-use super::view::{KeyRow, KeyValue, RequestState, RequestView, StateColumn, StateView};
+use super::view::{KeyRow, MachinesView, RequestState, RequestView, StateColumn, ValueView};
 use crate::mounted::{Mounted, attribute, send, settled};
-use crate::wish::{Act, Operation, RequestWish, Wish};
+use crate::wish::{Act, OperationKind, RequestWish, Wish};
 
 wasm_bindgen_test_configure!(run_in_browser);
 
-fn machines() -> StateView {
+fn machines() -> MachinesView {
     let node = |node, up| StateColumn { node, up, applied: 7, behind: false };
-    let value = |text: Option<&str>, differs| KeyValue { value: text.map(Into::into), differs };
-    StateView {
+    let value = |text: Option<&str>, differs| ValueView { value: text.map(Into::into), differs };
+    MachinesView {
         nodes: vec![node(0, true), node(1, true), node(2, false)],
         keys: vec![KeyRow {
             key: "city".into(),
             values: vec![value(Some("Oslo"), false), value(None, true), value(None, false)],
         }],
-        ..StateView::default()
+        ..MachinesView::default()
     }
 }
 
@@ -35,7 +35,7 @@ async fn keys_stand_side_by_side_and_differences_are_marked() {
     assert_eq!(oslo.text_content().as_deref(), Some("Oslo"));
     assert_eq!(mounted.count("[data-kv]"), 1, "who has no such key has no value");
     assert_eq!(mounted.count("td[data-differs='true']"), 1);
-    view.update(|view| view.keys[0].values[1] = KeyValue { value: Some("Oslo".into()), differs: false });
+    view.update(|view| view.keys[0].values[1] = ValueView { value: Some("Oslo".into()), differs: false });
     settled().await;
     assert_eq!(mounted.find("[data-kv='node-1:city']").text_content().as_deref(), Some("Oslo"));
     assert_eq!(mounted.count("td[data-differs='true']"), 0);
@@ -61,20 +61,20 @@ async fn a_request_is_told_while_it_waits_and_when_it_is_answered() {
     assert_eq!(line.text_content().as_deref(), Some("set city to “Oslo”done by node-0 at index 8"));
 }
 
-fn state(values: [Option<&str>; 2]) -> StateView {
+fn state(values: [Option<&str>; 2]) -> MachinesView {
     let column = |node| StateColumn { node, up: true, applied: 3, behind: false };
-    let values = values.map(|value| KeyValue { value: value.map(Into::into), differs: value.is_none() });
+    let values = values.map(|value| ValueView { value: value.map(Into::into), differs: value.is_none() });
     let answer = RequestView {
         request: 1,
         asked: "set city to “Oslo”".to_owned(),
         came_to: "done by node-0".to_owned(),
         state: RequestState::Done,
     };
-    StateView {
+    MachinesView {
         nodes: vec![column(0), column(1)],
         keys: vec![KeyRow { key: "city".into(), values: values.into() }],
         requests: vec![answer],
-        ..StateView::default()
+        ..MachinesView::default()
     }
 }
 
@@ -92,7 +92,7 @@ async fn the_state_strip_shows_each_value_where_it_is_applied() {
     view.set(state([Some("Oslo"), Some("")]));
     settled().await;
     assert_eq!(mounted.find("[data-kv='node-1:city']").text_content().as_deref(), Some(""));
-    view.set(StateView::default());
+    view.set(MachinesView::default());
     settled().await;
     assert_eq!(mounted.count("tbody tr"), 0);
     assert_eq!(mounted.count(".state-empty:not([hidden])"), 1);
@@ -118,7 +118,7 @@ async fn the_form_asks_for_what_its_operation_takes_and_sends_it() {
     fill(".request-to select", "1", "change");
     mounted.button("Send").click();
     let wish = RequestWish {
-        operation: Operation::CompareAndSet,
+        operation: OperationKind::CompareAndSet,
         key: "city".to_owned(),
         value: "Rome".to_owned(),
         expected: "Oslo".to_owned(),
@@ -133,7 +133,7 @@ async fn the_form_asks_for_what_its_operation_takes_and_sends_it() {
 
 fn form() -> Mounted {
     let column = |node| StateColumn { node, ..StateColumn::default() };
-    let view = StateView { nodes: (0..3).map(column).collect(), ..StateView::default() };
+    let view = MachinesView { nodes: (0..3).map(column).collect(), ..MachinesView::default() };
     Mounted::new(move || view! { <RequestForm view=RwSignal::new(view)/> })
 }
 
@@ -156,7 +156,10 @@ async fn one_click_sends_a_request_that_makes_sense() {
     let mounted = form();
     settled().await;
     let wish = sent(&mounted);
-    assert_eq!((wish.operation, wish.key.as_str(), wish.value.as_str()), (Operation::Set, "city", "Oslo"));
+    assert_eq!(
+        (wish.operation, wish.key.as_str(), wish.value.as_str()),
+        (OperationKind::Set, "city", "Oslo")
+    );
     assert_eq!(wish.to, None, "the leader is asked");
 }
 
@@ -175,7 +178,7 @@ async fn a_compare_and_set_asks_what_is_expected() {
     let wish = sent(&mounted);
     assert_eq!(
         (wish.operation, wish.expected.as_str(), wish.to),
-        (Operation::CompareAndSet, "Rome", Some(2))
+        (OperationKind::CompareAndSet, "Rome", Some(2))
     );
 }
 
@@ -186,5 +189,5 @@ async fn a_read_has_no_value() {
     choose(&mounted, ".request-operation select", "get");
     settled().await;
     assert!(mounted.find(".request-value").has_attribute("hidden"));
-    assert_eq!(sent(&mounted).operation, Operation::Get);
+    assert_eq!(sent(&mounted).operation, OperationKind::Get);
 }

@@ -8,7 +8,7 @@ use mini_raft_core::sim::event::ClientError;
 use mini_raft_core::sim::{Client, Event, EventKind, Machine, World};
 use mini_raft_core::time::Micros;
 
-use crate::session::Session;
+use crate::session::PageSession;
 use crate::text::{self, is_you};
 
 /// Maximum number of visible keys. The others are counted.
@@ -18,7 +18,7 @@ const REQUESTS_MAX: usize = 4;
 
 /// The state machines side by side, and the user's requests.
 #[derive(Clone, Debug, Default, PartialEq)]
-pub(super) struct StateView {
+pub(super) struct MachinesView {
     /// The nodes, ordered by number.
     pub(super) nodes: Vec<StateColumn>,
     /// The keys that any node has, in alphabetical order.
@@ -29,7 +29,7 @@ pub(super) struct StateView {
     pub(super) requests: Vec<RequestView>,
 }
 
-impl StateView {
+impl MachinesView {
     /// Returns the latest answer in a sentence.
     pub(super) fn last_answer(&self) -> Option<String> {
         let last = self.requests.iter().find(|request| request.state != RequestState::Waiting)?;
@@ -67,13 +67,13 @@ impl StateColumn {
 pub(super) struct KeyRow {
     /// The key.
     pub(super) key: Arc<str>,
-    /// The value on each node, in the order of [`StateView::nodes`].
-    pub(super) values: Vec<KeyValue>,
+    /// The value on each node, in the order of [`MachinesView::nodes`].
+    pub(super) values: Vec<ValueView>,
 }
 
 /// The value of one key on one node.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub(super) struct KeyValue {
+pub(super) struct ValueView {
     /// The value. `None` if the node does not have the key, or is down.
     pub(super) value: Option<Arc<str>>,
     /// Whether the value differs from that on the node that has applied most.
@@ -117,7 +117,7 @@ impl RequestState {
 }
 
 /// Returns the view of the session.
-pub(super) fn state_view(session: &Session) -> StateView {
+pub(super) fn state_view(session: &PageSession) -> MachinesView {
     let world = session.world();
     let mut view = state_view_of(world);
     let mut requests = requests(session.past().important.requests());
@@ -129,7 +129,7 @@ pub(super) fn state_view(session: &Session) -> StateView {
 }
 
 /// Returns the view of a world's state machines.
-fn state_view_of(world: &World) -> StateView {
+fn state_view_of(world: &World) -> MachinesView {
     let machines = world.machines();
     let applied = |machine: &Machine| machine.node().map_or(0, |node| node.last_applied().0);
     let ahead =
@@ -141,16 +141,16 @@ fn state_view_of(world: &World) -> StateView {
     let row = |key: &Arc<str>| {
         let expected = ahead.and_then(Machine::kv).and_then(|kv| kv.get(key));
         let value = |machine: &Machine| match machine.kv() {
-            None => KeyValue::default(),
+            None => ValueView::default(),
             Some(kv) => {
                 let value = kv.get(key);
                 let differs = value != expected;
-                KeyValue { value, differs }
+                ValueView { value, differs }
             }
         };
         KeyRow { key: key.clone(), values: machines.iter().map(value).collect() }
     };
-    StateView {
+    MachinesView {
         nodes: machines
             .iter()
             .map(|machine| StateColumn {
@@ -243,7 +243,7 @@ mod tests {
     use super::*;
     use crate::model::sample::Sample;
 
-    fn values(view: &StateView, key: &str) -> Vec<(Option<String>, bool)> {
+    fn values(view: &MachinesView, key: &str) -> Vec<(Option<String>, bool)> {
         let row = view.keys.iter().find(|row| &*row.key == key).expect("the key is shown");
         row.values.iter().map(|value| (value.value.as_deref().map(str::to_owned), value.differs)).collect()
     }

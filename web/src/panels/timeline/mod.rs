@@ -15,7 +15,7 @@ use self::draw::TimeAxis;
 use self::tools::Tools;
 use self::track::Track;
 use self::view::{BranchView, TimelineView, timeline};
-use crate::state::{Pace, Wishes, use_run, use_wishes};
+use crate::state::{Refresh, WishQueue, use_run, use_wishes};
 use crate::text::number::fill;
 use crate::ui::For;
 use crate::wish::Wish;
@@ -30,8 +30,8 @@ const EDGE_PX: f64 = 160.0;
 #[component]
 pub fn Timeline() -> impl IntoView {
     let run = use_run();
-    let view = run.view(Pace::Frame, timeline);
-    let now_us = run.view(Pace::Frame, |session| session.world().now().0);
+    let view = run.view(Refresh::Frame, timeline);
+    let now_us = run.view(Refresh::Frame, |session| session.world().now().0);
     let state = TimelineState { view, now_us, width: RwSignal::new(1_000.0), wishes: use_wishes() };
     let others = move || view.read().others().cloned().collect::<Vec<_>>();
     view! {
@@ -62,7 +62,7 @@ struct TimelineState {
     now_us: Memo<u64>,
     /// The width of the strip, in CSS pixels.
     width: RwSignal<f64>,
-    wishes: Wishes,
+    wishes: WishQueue,
 }
 
 impl TimelineState {

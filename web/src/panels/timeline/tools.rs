@@ -6,7 +6,7 @@ use super::branches::Branches;
 use super::{TimelineState, ZOOM};
 use crate::browser;
 use crate::ui::{Glyph, Icon};
-use crate::wish::{Turn, Wish};
+use crate::wish::{ListStep, Wish};
 
 #[component]
 pub(super) fn Tools(state: TimelineState) -> impl IntoView {
@@ -42,14 +42,14 @@ pub(super) fn Tools(state: TimelineState) -> impl IntoView {
                 state
                 name="Previous event"
                 title="Go to the previous event in the list of events (Shift N)"
-                wish=Wish::StepEvent(Turn::Previous)
+                wish=Wish::StepEvent(ListStep::Previous)
                 glyph=Glyph::EventBefore
             />
             <Tool
                 state
                 name="Next event"
                 title="Go to the next event in the list of events (N)"
-                wish=Wish::StepEvent(Turn::Next)
+                wish=Wish::StepEvent(ListStep::Next)
                 glyph=Glyph::EventAfter
             />
             <span class="time-zoom">

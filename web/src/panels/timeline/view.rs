@@ -4,7 +4,7 @@ use mini_raft_core::time::Micros;
 use mini_raft_core::timeline::{BranchId, Branches, parting};
 
 use crate::model::strip::{Strip, StripMark};
-use crate::session::Session;
+use crate::session::PageSession;
 use crate::text;
 
 /// Number of equal intervals, over the whole width, for which commits are counted.
@@ -88,7 +88,7 @@ impl TimelineView {
 }
 
 /// Builds the timeline of the session.
-pub(super) fn timeline(session: &Session) -> TimelineView {
+pub(super) fn timeline(session: &PageSession) -> TimelineView {
     let branches = session.branches();
     let present = branches.timeline();
     let ends = branches.others().map(|(_, other)| other.end()).chain([present.end()]);
@@ -107,7 +107,7 @@ pub(super) fn timeline(session: &Session) -> TimelineView {
 
 /// Returns the minimum span for a run that has just begun: one and a half times the time of its scenario's last step,
 /// but at most [`WHOLE_US_MIN`].
-fn least_us(session: &Session) -> u64 {
+fn least_us(session: &PageSession) -> u64 {
     let (scenarios, current) = session.scenarios();
     let last = scenarios[current].steps.iter().map(|step| step.at.0).max();
     last.map_or(WHOLE_US_MIN, |last| (last + last / 2).min(WHOLE_US_MIN))

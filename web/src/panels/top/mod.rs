@@ -11,7 +11,7 @@ use super::checks::Checks;
 use super::playback::Playback;
 use super::scenarios::ScenarioMenu;
 use super::source::Source;
-use crate::state::{Theme, use_choices, use_shared, use_wishes};
+use crate::state::{ColourTheme, use_choices, use_shared, use_wishes};
 use crate::ui::{Glyph, Icon};
 use crate::wish::Wish;
 
@@ -148,13 +148,13 @@ fn Seed() -> impl IntoView {
 fn ThemeButton() -> impl IntoView {
     let theme = use_choices().theme;
     let glyph = move || match theme.get() {
-        Theme::Auto => Glyph::ThemeAuto,
-        Theme::Light => Glyph::ThemeLight,
-        Theme::Dark => Glyph::ThemeDark,
+        ColourTheme::Auto => Glyph::ThemeAuto,
+        ColourTheme::Light => Glyph::ThemeLight,
+        ColourTheme::Dark => Glyph::ThemeDark,
     };
     let turn = move |_| {
-        let here = Theme::ALL.iter().position(|other| *other == theme.get_untracked()).unwrap_or(0);
-        theme.set(Theme::ALL[(here + 1) % Theme::ALL.len()]);
+        let here = ColourTheme::ALL.iter().position(|other| *other == theme.get_untracked()).unwrap_or(0);
+        theme.set(ColourTheme::ALL[(here + 1) % ColourTheme::ALL.len()]);
     };
     view! {
         <button

@@ -6,15 +6,15 @@ use super::*;
 use crate::model::causes::{Root, chain};
 use crate::wish::{Act, FieldName, NodeField, Wish};
 
-fn playing_with_leader() -> (Session, u32) {
-    let mut session = Session::new(1.0);
+fn playing_with_leader() -> (PageSession, u32) {
+    let mut session = PageSession::new(1.0);
     session.advance(800.0, || false);
     session.grant(Wish::Pause);
     let leader = session.world().leader().expect("an election takes less").0;
     (session, leader)
 }
 
-fn selected_event(session: &Session) -> u64 {
+fn selected_event(session: &PageSession) -> u64 {
     match session.selection() {
         Selection::Event(seq) => seq,
         other => panic!("no event is selected, but {other:?}"),

@@ -4,7 +4,7 @@ use super::*;
 use crate::session::tests::{play_until, session};
 use crate::wish::{Act, Wish};
 
-fn stopped(points: &[BreakPoint]) -> Session {
+fn stopped(points: &[BreakPoint]) -> PageSession {
     let mut session = session();
     session.grant(Wish::Break(points.to_vec()));
     session.grant(Wish::Speed(10.0));

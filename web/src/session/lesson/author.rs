@@ -9,7 +9,7 @@ use mini_raft_core::sim::{Command, Target};
 use mini_raft_core::time::Micros;
 use serde::Serialize;
 
-use crate::session::Session;
+use crate::session::PageSession;
 use crate::text;
 use crate::text::author as words;
 
@@ -68,7 +68,7 @@ struct Stem {
     until: Micros,
 }
 
-impl Session {
+impl PageSession {
     /// What this run offers for a lesson.
     pub fn material(&self) -> Material {
         let Some(stem) = self.stem() else { return Material::default() };

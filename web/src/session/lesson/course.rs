@@ -8,7 +8,7 @@ use mini_raft_core::scenario::Step;
 use mini_raft_core::time::Micros;
 use serde::{Deserialize, Serialize};
 
-use super::marks::{Wrong, in_words, wrong_marks};
+use super::marks::{WrongMark, in_words, wrong_marks};
 use crate::model::practice;
 use crate::session::Download;
 use crate::text::lesson as words;
@@ -26,8 +26,8 @@ pub struct Course {
     sheets: OnceCell<Vec<(&'static str, Sheet)>>,
     saved: Saved,
     /// The progress in an open lesson that is not part of the course.
-    passing: Progress,
-    open: Option<Open>,
+    passing: LessonProgress,
+    open: Option<OpenLesson>,
     /// Whether the student has left the open lesson. The run and the step stay as they are.
     is_left: bool,
 }
@@ -39,7 +39,7 @@ struct Saved {
     mini_raft_progress: u32,
     /// The progress in each lesson that was begun, by the name of the lesson. A question has the name of its sheet, a dot,
     /// and its own.
-    lessons: BTreeMap<String, Progress>,
+    lessons: BTreeMap<String, LessonProgress>,
     /// The number of the last random question that was answered.
     #[serde(default)]
     practice: u64,
@@ -51,7 +51,7 @@ struct Saved {
 /// How far a student has come in a lesson.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
-pub struct Progress {
+pub struct LessonProgress {
     /// The current step, counted from 0.
     pub at: usize,
     /// The prediction, in words.
@@ -66,7 +66,7 @@ pub struct Progress {
 
 /// A part of a lesson.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Part {
+pub enum LessonPart {
     /// Something to do or to look at.
     Card(usize),
     /// The question before the run shows the answer.
@@ -78,19 +78,19 @@ pub enum Part {
 }
 
 /// The open lesson.
-pub struct Open {
+pub struct OpenLesson {
     /// Its position in the course.
     pub unit: Unit,
     /// The lesson itself.
     pub lesson: Lesson,
     /// Its parts, in their order. The position of a part is the number of a step.
-    pub parts: Vec<Part>,
+    pub parts: Vec<LessonPart>,
     /// The number of hints that were given for this step.
     pub hints: usize,
     /// The right answer of the prediction, in words.
     pub right: String,
     /// What was wrong in the answer to a question that stands alone.
-    pub wrong: Vec<Wrong>,
+    pub wrong: Vec<WrongMark>,
     /// Whether the page has shown how this step is done.
     pub was_shown: bool,
     /// The number of the run that belongs to the lesson.
@@ -137,7 +137,7 @@ impl Course {
     }
 
     /// The progress in each question of a sheet.
-    pub fn answers(&self, sheet: usize) -> Vec<Progress> {
+    pub fn answers(&self, sheet: usize) -> Vec<LessonProgress> {
         let stem = self.sheets()[sheet].0;
         self.questions(sheet).iter().map(|(name, _)| self.progress_in(&question_name(stem, name))).collect()
     }
@@ -158,26 +158,26 @@ impl Course {
     }
 
     /// The progress in the lesson with this name.
-    pub fn progress_in(&self, name: &str) -> Progress {
+    pub fn progress_in(&self, name: &str) -> LessonProgress {
         self.saved.lessons.get(name).cloned().unwrap_or_default()
     }
 
     /// The open lesson.
-    pub fn open(&self) -> Option<&Open> {
+    pub fn open(&self) -> Option<&OpenLesson> {
         self.open.as_ref().filter(|_| !self.is_left)
     }
 
-    pub(super) fn open_mut(&mut self) -> Option<&mut Open> {
+    pub(super) fn open_mut(&mut self) -> Option<&mut OpenLesson> {
         self.open.as_mut()
     }
 
     /// The progress in the open lesson.
-    pub fn progress(&self) -> Progress {
+    pub fn progress(&self) -> LessonProgress {
         self.name().map_or_else(|| self.passing.clone(), |name| self.progress_in(&name))
     }
 
     /// The current part of the open lesson.
-    pub fn part(&self) -> Option<Part> {
+    pub fn part(&self) -> Option<LessonPart> {
         self.open()?.parts.get(self.progress().at).copied()
     }
 
@@ -233,7 +233,7 @@ impl Course {
     }
 
     /// Changes the progress in the open lesson.
-    pub(super) fn note(&mut self, change: impl FnOnce(&mut Progress)) {
+    pub(super) fn note(&mut self, change: impl FnOnce(&mut LessonProgress)) {
         match self.name() {
             Some(name) => change(self.saved.lessons.entry(name).or_default()),
             None => change(&mut self.passing),
@@ -260,8 +260,8 @@ impl Course {
     fn open_lesson(&mut self, unit: Unit, lesson: Lesson) {
         // The run of the previous lesson now belongs to this one, so it is replaced and not kept.
         let run_number = self.open.as_ref().map_or(0, |open| open.run_number);
-        self.passing = Progress::default();
-        self.open = Some(Open {
+        self.passing = LessonProgress::default();
+        self.open = Some(OpenLesson {
             unit,
             right: String::new(),
             wrong: Vec::new(),
@@ -373,12 +373,12 @@ impl Course {
 }
 
 /// Returns the parts of a lesson, in their order.
-fn parts(lesson: &Lesson) -> Vec<Part> {
-    let mut parts: Vec<Part> = (0..lesson.cards.len()).map(Part::Card).collect();
-    parts.insert(lesson.prediction.before - 1, Part::Question);
-    parts.extend((0..lesson.tasks.len()).map(Part::Task));
+fn parts(lesson: &Lesson) -> Vec<LessonPart> {
+    let mut parts: Vec<LessonPart> = (0..lesson.cards.len()).map(LessonPart::Card).collect();
+    parts.insert(lesson.prediction.before - 1, LessonPart::Question);
+    parts.extend((0..lesson.tasks.len()).map(LessonPart::Task));
     // A question that stands alone gives its reason with the answer.
-    parts.extend((!lesson.cards.is_empty()).then_some(Part::Idea));
+    parts.extend((!lesson.cards.is_empty()).then_some(LessonPart::Idea));
     parts
 }
 

@@ -13,7 +13,7 @@ use crate::text::lesson as texts;
 
 /// A mark that was wrong, or that is missing.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Wrong {
+pub struct WrongMark {
     /// What was marked, or should have been.
     pub mark: String,
     /// Why.
@@ -51,7 +51,7 @@ pub(super) fn in_words(question: &Question, answer: &RightAnswer) -> Vec<String>
 }
 
 /// Returns every mark in which the student's answer and the right one differ.
-pub(super) fn wrong_marks(lesson: &Lesson, said: &str, right: &[String]) -> Vec<Wrong> {
+pub(super) fn wrong_marks(lesson: &Lesson, said: &str, right: &[String]) -> Vec<WrongMark> {
     let timeline = lesson.begin(&mut Vec::new());
     let world = timeline.present().world();
     let question = &lesson.prediction.answer;
@@ -59,8 +59,11 @@ pub(super) fn wrong_marks(lesson: &Lesson, said: &str, right: &[String]) -> Vec<
         let name = name(mark);
         texts::parts(said).any(|part| part == name) != right.contains(&name)
     };
-    let wrong =
-        |mark: Mark| Wrong { mark: name(&mark), why: why(question, world, mark), steps: lesson.trial(mark) };
+    let wrong = |mark: Mark| WrongMark {
+        mark: name(&mark),
+        why: why(question, world, mark),
+        steps: lesson.trial(mark),
+    };
     question.marks(world).into_iter().filter(differs).map(wrong).collect()
 }
 

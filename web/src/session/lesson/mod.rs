@@ -14,14 +14,14 @@ use mini_raft_core::sim::Command;
 use mini_raft_core::time::Micros;
 
 pub use self::author::{Fitting, LessonForm, Material};
-pub use self::course::{Course, Open, Part, Progress};
-pub use self::marks::{Wrong, choices};
-use super::Session;
+pub use self::course::{Course, LessonPart, LessonProgress, OpenLesson};
+pub use self::marks::{WrongMark, choices};
+use super::PageSession;
 use crate::model::fragment::LessonLink;
 use crate::text;
-use crate::wish::{LessonWish, Turn, Unit};
+use crate::wish::{LessonWish, ListStep, Unit};
 
-impl Session {
+impl PageSession {
     /// The lessons, and the student's progress.
     pub fn course(&self) -> &Course {
         &self.course
@@ -37,7 +37,7 @@ impl Session {
     pub fn is_asked(&self) -> bool {
         let Some(open) = self.course.open().filter(|_| self.shows_lesson()) else { return false };
         let progress = self.course.progress();
-        progress.said.is_none() && open.parts[progress.at..].contains(&Part::Question)
+        progress.said.is_none() && open.parts[progress.at..].contains(&LessonPart::Question)
     }
 
     /// How the current card or task stands; `None` if only the student knows.
@@ -55,8 +55,8 @@ impl Session {
         let open = self.course.open().filter(|_| self.shows_lesson())?;
         match self.course.part()? {
             // Other judges watch a run that belongs to a task.
-            Part::Card(card) if open.own_run_of.is_none() => open.lesson.judge_of_card(card),
-            Part::Task(task) => open.lesson.judge_of_task(task),
+            LessonPart::Card(card) if open.own_run_of.is_none() => open.lesson.judge_of_card(card),
+            LessonPart::Task(task) => open.lesson.judge_of_task(task),
             _ => None,
         }
     }
@@ -64,14 +64,14 @@ impl Session {
     /// Why the current task does not allow these commands, if it does not.
     pub(super) fn forbidden_in_task(&self, commands: &[Command]) -> Option<String> {
         let open = self.course.open().filter(|_| self.shows_lesson())?;
-        let Part::Task(task) = self.course.part()? else { return None };
+        let LessonPart::Task(task) = self.course.part()? else { return None };
         let task = &open.lesson.tasks[task];
         commands.iter().find_map(|command| task.forbids(command)).map(str::to_owned)
     }
 
     /// Whether the question of the lesson is on the screen, without an answer: the run waits for it.
     pub(super) fn waits_for_answer(&self) -> bool {
-        self.is_asked() && self.course.part() == Some(Part::Question)
+        self.is_asked() && self.course.part() == Some(LessonPart::Question)
     }
 
     pub(super) fn learn(&mut self, wish: LessonWish) {
@@ -87,8 +87,8 @@ impl Session {
                 }
                 _ => self.go_to_step(step),
             },
-            LessonWish::Turn(Turn::Next) => self.go_to_step(self.course.progress().at + 1),
-            LessonWish::Turn(Turn::Previous) => match self.course.previous() {
+            LessonWish::Turn(ListStep::Next) => self.go_to_step(self.course.progress().at + 1),
+            LessonWish::Turn(ListStep::Previous) => match self.course.previous() {
                 Some(unit) => self.open_lesson(unit, None),
                 None => self.go_to_step(self.course.progress().at.saturating_sub(1)),
             },

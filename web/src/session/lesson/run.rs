@@ -7,16 +7,16 @@ use mini_raft_core::sim::{Event, Setup};
 use mini_raft_core::time::Micros;
 use mini_raft_core::timeline::Timeline;
 
-use super::Part;
+use super::LessonPart;
 use crate::model::{SPEED_AT_FIRST, speed_between};
-use crate::session::{SLICE, Session, halt};
+use crate::session::{PageSession, SLICE, halt};
 
 /// Lessons are faster than scenarios by this factor, because the student waits for one thing at a time.
 const HURRY: f64 = 2.0;
 /// How long the run goes on after the last step that shows something.
 const AFTERMATH: Micros = Micros::from_millis(200);
 
-impl Session {
+impl PageSession {
     /// Begins the run anew, at the moment at which the student needs it for the current step.
     pub(super) fn begin_lesson_run(&mut self) {
         if let Some(lesson) = self.course.open().map(|open| open.lesson.clone()) {
@@ -28,7 +28,7 @@ impl Session {
     /// more than the timers differs, or if the task begins after steps that need the original ones.
     pub(in crate::session) fn begin_task_with(&mut self, setup: &Setup) -> bool {
         let open = self.course.open().filter(|_| self.shows_lesson());
-        let (Some(open), Some(Part::Task(task))) = (open, self.course.part()) else { return false };
+        let (Some(open), Some(LessonPart::Task(task))) = (open, self.course.part()) else { return false };
         let mut lesson = open.lesson.clone();
         let scenario = &mut lesson.tasks[task].start.as_mut().unwrap_or(&mut lesson.start).scenario;
         scenario.setup.config.election_timeout = setup.config.election_timeout;
@@ -44,7 +44,7 @@ impl Session {
         let (Some(open), Some(part)) = (self.course.open(), self.course.part()) else { return };
         let mut events = Vec::new();
         let (timeline, start, task) = match part {
-            Part::Task(task) => {
+            LessonPart::Task(task) => {
                 let start = lesson.tasks[task].start.as_ref();
                 (lesson.begin_task(task, &mut events), start, Some(task))
             }
@@ -85,20 +85,20 @@ impl Session {
     pub(super) fn needs_another_run(&self) -> bool {
         let Some(open) = self.course.open() else { return false };
         match self.course.part() {
-            Some(Part::Task(task)) => {
+            Some(LessonPart::Task(task)) => {
                 let can_go_on =
                     open.begun_for == Some(task) && !matches!(self.standing(), Some(Standing::Failed(_)));
                 !can_go_on && !self.course.progress().solved.contains(&task)
             }
             _ if open.own_run_of.is_some() => true,
             // The student has changed the timers for a task.
-            Some(Part::Card(_) | Part::Question)
+            Some(LessonPart::Card(_) | LessonPart::Question)
                 if self.shows_lesson()
                     && self.scenarios[self.current].setup != open.lesson.start.scenario.setup =>
             {
                 true
             }
-            Some(part @ (Part::Card(_) | Part::Question)) => {
+            Some(part @ (LessonPart::Card(_) | LessonPart::Question)) => {
                 let run = self.branches.timeline().present();
                 let stands = |card| open.lesson.card(card, run);
                 let cards = cards_before(&open.lesson, part);
@@ -127,12 +127,12 @@ impl Session {
         let (now, part) = (self.now(), self.course.part());
         let Some(open) = self.course.open_mut() else { return };
         open.to_do = match part {
-            Some(Part::Task(task)) => open.lesson.tasks[task].solution.clone(),
+            Some(LessonPart::Task(task)) => open.lesson.tasks[task].solution.clone(),
             _ => open.lesson.steps.iter().filter(|step| step.at > now).cloned().collect(),
         };
         open.was_shown = true;
         // No judge says when the answer to a question has been shown.
-        open.shown_until = (part == Some(Part::Question)).then_some(open.lesson.until);
+        open.shown_until = (part == Some(LessonPart::Question)).then_some(open.lesson.until);
         // The steps before this one may already have completed it.
         let is_done = open.met_at.is_some();
         self.set_playing(!is_done);
@@ -190,8 +190,8 @@ impl Session {
         open.to_do.clear();
         let (was_shown, asked_before) = (open.was_shown, open.lesson.prediction.before - 1);
         self.course.note(|progress| match part {
-            Some(Part::Card(card)) if card == asked_before => progress.seen |= progress.said.is_some(),
-            Some(Part::Task(task)) if !was_shown && !progress.solved.contains(&task) => {
+            Some(LessonPart::Card(card)) if card == asked_before => progress.seen |= progress.said.is_some(),
+            Some(LessonPart::Task(task)) if !was_shown && !progress.solved.contains(&task) => {
                 progress.solved.push(task);
             }
             _ => {}
@@ -227,7 +227,7 @@ impl Session {
 }
 
 /// Begins the run of a lesson at the moment at which the cards before this part are done.
-fn begin_before(lesson: &Lesson, part: Part, events: &mut Vec<Event>) -> Timeline {
+fn begin_before(lesson: &Lesson, part: LessonPart, events: &mut Vec<Event>) -> Timeline {
     let done_at = moments(lesson)[..cards_before(lesson, part)].iter().flatten().max().copied();
     let mut timeline = lesson.begin(events);
     if let Some(at) = done_at.filter(|at| *at > lesson.start.at) {
@@ -237,11 +237,11 @@ fn begin_before(lesson: &Lesson, part: Part, events: &mut Vec<Event>) -> Timelin
 }
 
 /// Returns how many cards come before this part.
-fn cards_before(lesson: &Lesson, part: Part) -> usize {
+fn cards_before(lesson: &Lesson, part: LessonPart) -> usize {
     match part {
-        Part::Card(card) => card,
-        Part::Question => lesson.prediction.before - 1,
-        Part::Task(_) | Part::Idea => lesson.cards.len(),
+        LessonPart::Card(card) => card,
+        LessonPart::Question => lesson.prediction.before - 1,
+        LessonPart::Task(_) | LessonPart::Idea => lesson.cards.len(),
     }
 }
 

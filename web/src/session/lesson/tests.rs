@@ -8,24 +8,24 @@ use crate::session::tests::{play_until, session};
 use crate::text::lesson::ANSWER_FIRST;
 use crate::wish::{Act, Wish};
 
-fn learn(session: &mut Session, wish: LessonWish) {
+fn learn(session: &mut PageSession, wish: LessonWish) {
     session.grant(Wish::Lesson(wish));
 }
 
 /// Opens a lesson at a step.
-fn opened(lesson: usize, step: usize) -> Session {
+fn opened(lesson: usize, step: usize) -> PageSession {
     let mut session = session();
     learn(&mut session, LessonWish::Open(Unit::Lesson(lesson)));
     learn(&mut session, LessonWish::GoTo(step));
     session
 }
 
-fn step_of(session: &Session, wanted: Part) -> usize {
+fn step_of(session: &PageSession, wanted: LessonPart) -> usize {
     let open = session.course().open().expect("a lesson is open");
     open.parts.iter().position(|part| *part == wanted).expect("the lesson has this part")
 }
 
-fn is_met(session: &Session) -> bool {
+fn is_met(session: &PageSession) -> bool {
     matches!(session.standing(), Some(Standing::Met(_)))
 }
 
@@ -35,7 +35,8 @@ fn every_step_is_shown_when_a_student_asks_for_it() {
     let count = session().course().lessons().len();
     for lesson in 0..count {
         let parts = opened(lesson, 0).course().open().expect("it is open").parts.clone();
-        let can_be_shown = |(_, part): &(usize, Part)| matches!(part, Part::Card(_) | Part::Task(_));
+        let can_be_shown =
+            |(_, part): &(usize, LessonPart)| matches!(part, LessonPart::Card(_) | LessonPart::Task(_));
         for (step, part) in parts.into_iter().enumerate().filter(can_be_shown) {
             let mut session = opened(lesson, step);
             learn(&mut session, LessonWish::Answer(vec!["something".to_owned()]));
@@ -54,7 +55,7 @@ fn every_step_is_shown_when_a_student_asks_for_it() {
 #[test]
 fn the_run_waits_for_the_prediction_and_then_shows_the_answer() {
     let mut session = opened(0, 0);
-    let question = step_of(&session, Part::Question);
+    let question = step_of(&session, LessonPart::Question);
     learn(&mut session, LessonWish::GoTo(question));
     session.grant(Wish::Play);
     assert_eq!((session.playing(), session.refusal()), (false, Some(ANSWER_FIRST)));
@@ -73,7 +74,7 @@ fn the_run_waits_for_the_prediction_and_then_shows_the_answer() {
 #[test]
 fn any_way_to_the_goal_solves_a_task_and_the_progress_is_kept() {
     let mut session = opened(0, 0);
-    let task = step_of(&session, Part::Task(0));
+    let task = step_of(&session, LessonPart::Task(0));
     learn(&mut session, LessonWish::GoTo(task));
     session.grant(Wish::Act(Act::TimeOut(3)));
     session.grant(Wish::Play);
@@ -114,14 +115,14 @@ fn a_link_opens_a_step_as_if_the_steps_before_had_been_done() {
     assert!(session.notice().title.contains("there are only"), "{}", session.notice().title);
 }
 
-fn ask(unit: Unit) -> Session {
+fn ask(unit: Unit) -> PageSession {
     let mut session = session();
     learn(&mut session, LessonWish::Open(unit));
     session
 }
 
 /// Answers the open question with these choices, by place.
-fn choose(session: &mut Session, places: &[usize]) {
+fn choose(session: &mut PageSession, places: &[usize]) {
     let open = session.course().open().expect("a question is open");
     let all = choices(&open.lesson.prediction.answer, session.world());
     learn(session, LessonWish::Answer(places.iter().map(|position| all[*position].clone()).collect()));
@@ -151,15 +152,15 @@ fn a_sheet_comes_after_its_lesson_and_leads_to_the_next() {
     let mut session = ask(Unit::Lesson(4));
     let last = session.course().open().expect("it is open").parts.len() - 1;
     learn(&mut session, LessonWish::GoTo(last));
-    let places = |session: &Session| session.course().open().map(|open| open.unit);
-    learn(&mut session, LessonWish::Turn(Turn::Next));
+    let places = |session: &PageSession| session.course().open().map(|open| open.unit);
+    learn(&mut session, LessonWish::Turn(ListStep::Next));
     assert_eq!(places(&session), Some(Unit::Question { sheet: 0, question: 0 }));
     learn(&mut session, LessonWish::GoTo(4));
     assert_eq!(places(&session), Some(Unit::Question { sheet: 0, question: 4 }));
-    learn(&mut session, LessonWish::Turn(Turn::Previous));
+    learn(&mut session, LessonWish::Turn(ListStep::Previous));
     assert_eq!(places(&session), Some(Unit::Question { sheet: 0, question: 3 }));
-    learn(&mut session, LessonWish::Turn(Turn::Next));
-    learn(&mut session, LessonWish::Turn(Turn::Next));
+    learn(&mut session, LessonWish::Turn(ListStep::Next));
+    learn(&mut session, LessonWish::Turn(ListStep::Next));
     assert_eq!(places(&session), Some(Unit::Lesson(5)));
 }
 
@@ -169,7 +170,7 @@ fn a_missed_random_question_comes_back_until_it_is_right() {
     choose(&mut session, &[]);
     let mut numbers = Vec::new();
     for _ in 0..6 {
-        learn(&mut session, LessonWish::Turn(Turn::Next));
+        learn(&mut session, LessonWish::Turn(ListStep::Next));
         let open = session.course().open().expect("it is open");
         let right =
             marks::in_words(&open.lesson.prediction.answer, &open.lesson.answer().expect("an answer"));
@@ -234,7 +235,7 @@ fn what_was_done_by_hand_becomes_a_lesson() {
     session.grant(Wish::OpenFile { name: text("lesson.json"), text: file.replace("\"say\"", "\"tell\"") });
     assert!(session.notice().lines.iter().any(|line| line.starts_with("cards[0]: missing field \"say\"")));
     session.grant(Wish::OpenFile { name: text("lesson.json"), text: file });
-    let task = step_of(&session, Part::Task(0));
+    let task = step_of(&session, LessonPart::Task(0));
     learn(&mut session, LessonWish::GoTo(task));
     assert!(!is_met(&session));
     learn(&mut session, LessonWish::Show);

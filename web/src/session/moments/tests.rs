@@ -10,13 +10,13 @@ const SCRIPT: &str = r#"{"version":1,"name":"Two looks","nodes":3,"until_ms":300
     "steps":[{"at_ms":600,"do":"crash","node":"leader"}],
     "moments":[{"at_ms":900,"title":"Another leads"},{"at_ms":400,"title":"One leads"}]}"#;
 
-fn opened() -> Session {
+fn opened() -> PageSession {
     let mut session = session();
     session.grant(Wish::OpenScript(SCRIPT.to_owned()));
     session
 }
 
-fn stands(session: &mut Session) -> (Micros, String) {
+fn stands(session: &mut PageSession) -> (Micros, String) {
     play_until(session, "time stands", |session| !session.playing());
     (session.now(), session.notice().title.clone())
 }
@@ -92,20 +92,20 @@ fn one_steps_from_moment_to_moment() {
         session.grant(Wish::StepMoment(turn));
         (session.now().0 / 1_000, session.notice().title.clone())
     };
-    assert_eq!(step(Turn::Next), (400, "One leads".to_owned()));
-    assert_eq!(step(Turn::Next), (900, "Another leads".to_owned()));
-    assert_eq!(step(Turn::Next), (900, text::moments::LAST.to_owned()));
-    assert_eq!(step(Turn::Next), (900, text::moments::LAST.to_owned()));
-    assert_eq!(step(Turn::Previous), (400, "One leads".to_owned()));
+    assert_eq!(step(ListStep::Next), (400, "One leads".to_owned()));
+    assert_eq!(step(ListStep::Next), (900, "Another leads".to_owned()));
+    assert_eq!(step(ListStep::Next), (900, text::moments::LAST.to_owned()));
+    assert_eq!(step(ListStep::Next), (900, text::moments::LAST.to_owned()));
+    assert_eq!(step(ListStep::Previous), (400, "One leads".to_owned()));
 
     let mut free = self::session();
-    free.grant(Wish::StepMoment(Turn::Next));
+    free.grant(Wish::StepMoment(ListStep::Next));
     let leader = free.world().leader().expect("just elected");
     assert!(free.notice().title.to_lowercase().starts_with(&leader.to_string()), "{:?}", free.notice());
     // Nothing more happens in a healthy cluster, which the user is told without seeing more of the run.
     let known_until = free.branches.timeline().end();
-    free.grant(Wish::StepMoment(Turn::Next));
-    assert_eq!(free.notice().title, text::moments::nothing_happens(Turn::Next));
+    free.grant(Wish::StepMoment(ListStep::Next));
+    assert_eq!(free.notice().title, text::moments::nothing_happens(ListStep::Next));
     assert_eq!((free.refusal(), free.branches.timeline().end()), (None, known_until));
 }
 
@@ -115,8 +115,8 @@ fn the_end_is_not_told_by_a_search() {
     let mut session = session();
     session.grant(Wish::OpenScript(r#"{"version":1,"nodes":3,"until_ms":1000}"#.to_owned()));
     session.grant(Wish::Visit { at_us: 500_000 });
-    session.grant(Wish::StepMoment(Turn::Next));
-    assert_eq!(session.notice().title, text::moments::nothing_happens(Turn::Next));
+    session.grant(Wish::StepMoment(ListStep::Next));
+    assert_eq!(session.notice().title, text::moments::nothing_happens(ListStep::Next));
     session.grant(Wish::Visit { at_us: 1_000_000 });
     assert!(session.notice().title.starts_with("The scenario ends"), "{:?}", session.notice());
 }
@@ -145,7 +145,7 @@ fn a_leader_is_no_member_at_the_moment_that_says_so() {
     let mut session = session();
     let place = session.scenarios.iter().position(|scenario| scenario.name == "Remove the leader");
     session.grant(Wish::LoadScenario(place.expect("it is in the library")));
-    session.grant(Wish::StepMoment(Turn::Next));
+    session.grant(Wish::StepMoment(ListStep::Next));
     let leader = session.world().leader().expect("it still leads");
     assert_eq!(session.notice().title, format!("{leader} leads a cluster of which it is no member"));
     let node = session.world().machine(leader).and_then(|machine| machine.node()).expect("it runs");
@@ -162,7 +162,7 @@ fn every_moment_of_the_library_is_come_to() {
         let mut moments = session.scenarios[place].key_moments.clone();
         moments.sort_by_key(|moment| moment.at);
         for moment in moments {
-            session.grant(Wish::StepMoment(Turn::Next));
+            session.grant(Wish::StepMoment(ListStep::Next));
             assert_eq!((session.now(), &session.notice().title), (moment.at, &moment.title));
             count += 1;
         }

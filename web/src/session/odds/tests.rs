@@ -3,8 +3,8 @@
 use super::*;
 use crate::wish::{Act, Wish};
 
-fn after_a_crash() -> Session {
-    let mut session = Session::new(1.0);
+fn after_a_crash() -> PageSession {
+    let mut session = PageSession::new(1.0);
     session.advance(900.0, || false);
     let leader = session.world().leader().expect("an election takes less").0;
     session.grant(Wish::Act(Act::Crash(leader)));
@@ -13,7 +13,7 @@ fn after_a_crash() -> Session {
 }
 
 /// Requests futures, and passes on this many parts of the worker's answer.
-fn ask(session: &mut Session, parts: usize) {
+fn ask(session: &mut PageSession, parts: usize) {
     session.grant(Wish::Odds(OddsWish::Ask));
     let Some(WorkerTask::Answer(question)) = session.take_worker_task() else {
         panic!("a question goes to the worker")

@@ -6,7 +6,7 @@ use super::*;
 use crate::session::tests::session;
 use crate::wish::{Act, OddsWish, Wish};
 
-fn open(session: &mut Session, rules: &[&str], harm: bool) {
+fn open(session: &mut PageSession, rules: &[&str], harm: bool) {
     let rules = rules.iter().map(|rule| (*rule).to_owned()).collect();
     session.grant(Wish::Rules(RulesWish::Open { rules, harm }));
 }

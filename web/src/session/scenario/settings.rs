@@ -2,7 +2,7 @@
 
 use mini_raft_core::scenario::{Mistakes, Scenario, limits};
 
-use super::Session;
+use super::PageSession;
 use crate::text::record;
 use crate::text::settings::{SETTINGS, changed, do_not_fit, others};
 
@@ -17,7 +17,7 @@ pub struct SettingsView {
     pub trouble: String,
 }
 
-impl Session {
+impl PageSession {
     /// The settings of the run. If the user has typed invalid ones, those and their error messages.
     pub fn settings(&self) -> &SettingsView {
         &self.run_info.settings

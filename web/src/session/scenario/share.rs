@@ -4,7 +4,7 @@ use mini_raft_core::scenario::link::{TooLong, to_link};
 use mini_raft_core::scenario::{Scenario, library, limits};
 
 use super::export::{rust_test, shiviz, slug, trace};
-use super::{Session, lines};
+use super::{PageSession, lines};
 use crate::model::fragment;
 use crate::text;
 use crate::wish::FileFormat;
@@ -40,7 +40,7 @@ pub struct Download {
     pub text: String,
 }
 
-impl Session {
+impl PageSession {
     /// The content of the share dialog, as of its last update.
     pub fn share(&self) -> &ShareView {
         &self.run_info.share

@@ -8,14 +8,14 @@ use mini_raft_core::trace::TraceWriter;
 
 use super::*;
 use crate::session::tests::session;
-use crate::wish::{Act, FileFormat, NetworkWish, Operation, RequestWish, Wish};
+use crate::wish::{Act, FileFormat, NetworkWish, OperationKind, RequestWish, Wish};
 
-fn saved(session: &Session) -> Scenario {
+fn saved(session: &PageSession) -> Scenario {
     scenario_of(&session.scenarios[session.current], session.branches.timeline())
 }
 
 /// Returns a random action of a user.
-fn some_act(session: &Session, rng: &mut Rng) -> Act {
+fn some_act(session: &PageSession, rng: &mut Rng) -> Act {
     let nodes = session.world().machines().len() as u64;
     let node = rng.below(nodes) as u32;
     let other = (node + 1 + rng.below(nodes - 1) as u32) % nodes as u32;
@@ -42,7 +42,7 @@ fn some_act(session: &Session, rng: &mut Rng) -> Act {
             duplicate: rng.chance(0.3).then_some(0.1),
         }),
         _ => Act::Request(RequestWish {
-            operation: if rng.chance(0.5) { Operation::CompareAndSet } else { Operation::Append },
+            operation: if rng.chance(0.5) { OperationKind::CompareAndSet } else { OperationKind::Append },
             key: "a \"key\"".to_owned(),
             value: "ä\n".to_owned(),
             expected: String::new(),
@@ -130,7 +130,7 @@ fn a_link_leads_to_the_same_moment() {
     other.grant(Wish::Speed(0.5));
     assert!(!other.playing() && other.current == other.library_count);
     assert_eq!(other.world().now(), session.world().now());
-    let view = |session: &Session| {
+    let view = |session: &PageSession| {
         let nodes = session
             .world()
             .machines()

@@ -14,26 +14,26 @@ fn at(millis: u64) -> Wish {
 }
 
 /// Returns a session that is paused at this moment.
-fn played(millis: u64) -> Session {
-    let mut session = Session::new(1.0);
+fn played(millis: u64) -> PageSession {
+    let mut session = PageSession::new(1.0);
     session.go_to(ms(millis));
     session.set_playing(false);
     session
 }
 
-fn leader(session: &Session) -> u32 {
+fn leader(session: &PageSession) -> u32 {
     session.world().leader().expect("there is a leader").0
 }
 
 /// Returns what the page shows: the moment and the latest events. How many events are remembered makes no difference.
-fn shown(session: &Session) -> (Micros, u64, Vec<Event>, Vec<Event>) {
+fn shown(session: &PageSession) -> (Micros, u64, Vec<Event>, Vec<Event>) {
     let latest = session.past().events.iter().rev().take(200).cloned().collect();
     let milestones = session.past().important.milestones().rev().take(5).cloned().collect();
     (session.now(), session.event_count, latest, milestones)
 }
 
 /// Returns the summary that the present branch would have if the run had been played from its start to its end.
-fn summary(session: &Session) -> Strip {
+fn summary(session: &PageSession) -> Strip {
     let mut timeline = session.branches.timeline().clone();
     let mut events = Vec::new();
     timeline.seek(timeline.end(), &mut events);
@@ -44,7 +44,7 @@ fn summary(session: &Session) -> Strip {
     strip
 }
 
-fn assert_painted(session: &Session, when: &str) {
+fn assert_painted(session: &PageSession, when: &str) {
     let painted = |strip: &Strip| {
         let commits: Vec<_> = strip.commits().collect();
         (strip.reigns().to_vec(), strip.marks().to_vec(), commits)
@@ -74,7 +74,7 @@ fn the_past_is_remembered_wherever_one_goes() {
         session.grant(at(millis));
         let fresh = played(millis);
         assert_eq!(shown(&session), shown(&fresh), "at {millis} ms");
-        let state_changes = |session: &Session| {
+        let state_changes = |session: &PageSession| {
             let all = session.past().important.diagram_data().state_changes(u64::MAX).copied();
             all.collect::<Vec<_>>()
         };
@@ -169,7 +169,7 @@ fn from_event_to_event_of_a_kind() {
     let node = Some((leader(&session) + 1) % 5);
     session.grant(Wish::FilterEvents(EventFilter { node, about: EventsAbout::Messages }));
     let mut seen = Vec::new();
-    for turn in [Turn::Next, Turn::Next, Turn::Next, Turn::Previous, Turn::Previous] {
+    for turn in [ListStep::Next, ListStep::Next, ListStep::Next, ListStep::Previous, ListStep::Previous] {
         session.grant(Wish::StepEvent(turn));
         let event = session.selected_event().expect("one is selected");
         let event = session.past().event(event).expect("it is remembered").clone();
@@ -180,7 +180,7 @@ fn from_event_to_event_of_a_kind() {
     assert!(seen[0] < seen[1] && seen[1] < seen[2]);
     assert_eq!((seen[3], seen[4]), (seen[1], seen[0]));
     session.grant(Wish::FilterEvents(EventFilter { node: None, about: EventsAbout::Elections }));
-    session.grant(Wish::StepEvent(Turn::Previous));
+    session.grant(Wish::StepEvent(ListStep::Previous));
     let event = session.selected_event().and_then(|event| session.past().event(event).cloned());
     assert!(matches!(
         event.expect("there was an election").kind,
@@ -188,10 +188,10 @@ fn from_event_to_event_of_a_kind() {
     ));
     // A healthy cluster holds no elections, so that the search ends without a result.
     let stood_at = session.now();
-    session.grant(Wish::StepEvent(Turn::Next));
-    session.grant(Wish::StepEvent(Turn::Next));
+    session.grant(Wish::StepEvent(ListStep::Next));
+    session.grant(Wish::StepEvent(ListStep::Next));
     while session.refusal().is_none() {
-        session.grant(Wish::StepEvent(Turn::Next));
+        session.grant(Wish::StepEvent(ListStep::Next));
     }
     assert!(session.now() >= stood_at && session.now() < ms(1_000));
 }
@@ -203,7 +203,7 @@ fn who_searches_in_vain_sees_no_more_of_the_run_than_before() {
         let mut session = played(2_000);
         session.grant(at(stands_at));
         let before = shown(&session);
-        assert_eq!(session.step_to(Turn::Next, |_| false), None);
+        assert_eq!(session.step_to(ListStep::Next, |_| false), None);
         assert!(session.refusal().is_some());
         assert_eq!((shown(&session), session.branches.timeline().end()), (before, ms(2_000)));
         assert_painted(&session, "as before");
@@ -217,7 +217,7 @@ fn who_searches_in_vain_sees_no_more_of_the_run_than_before() {
 fn an_election_of_long_ago_is_found_and_what_led_to_it() {
     let mut session = played(60_000);
     session.grant(Wish::FilterEvents(EventFilter { node: None, about: EventsAbout::Elections }));
-    session.grant(Wish::StepEvent(Turn::Previous));
+    session.grant(Wish::StepEvent(ListStep::Previous));
     assert_eq!(session.refusal(), None);
     assert!(session.now() < ms(2_000), "{:?}", session.now());
     // The cause of an event is found even if the event is selected from far away.
@@ -262,7 +262,7 @@ fn what_was_told_goes_when_it_was_shown_long_enough() {
 /// A user who acts during a scenario is told that its steps will continue, and can leave them out.
 #[test]
 fn a_scenario_is_left_where_one_acts() {
-    let mut session = Session::new(1.0);
+    let mut session = PageSession::new(1.0);
     let place =
         session.scenarios().0.iter().position(|scenario| scenario.name.starts_with("Figure 8: a majority"));
     session.grant(Wish::LoadScenario(place.expect("it is in the library")));

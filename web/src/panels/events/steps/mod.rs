@@ -7,8 +7,8 @@ use leptos::prelude::*;
 
 use self::view::{StepLine, StepsView, steps};
 use crate::browser;
-use crate::model::Source;
-use crate::state::{Pace, use_run, use_shared, use_wishes};
+use crate::model::RunSource;
+use crate::state::{Refresh, use_run, use_shared, use_wishes};
 use crate::text::plural;
 use crate::ui::For;
 use crate::wish::Wish;
@@ -16,7 +16,7 @@ use crate::wish::Wish;
 /// The list of steps, which is closed at first. Only a simulation has one.
 #[component]
 pub(super) fn Steps() -> impl IntoView {
-    let view = use_run().view(Pace::Text, steps);
+    let view = use_run().view(Refresh::Text, steps);
     let (stage, wishes) = (use_shared().stage, use_wishes());
     let summary = move || match view.read().count {
         0 => "Nothing is done in this run".to_owned(),
@@ -24,7 +24,7 @@ pub(super) fn Steps() -> impl IntoView {
     };
     let key = |step: &StepLine| (step.place, step.at_us, step.text.clone());
     view! {
-        <details class="steps" hidden=move || stage.read().source != Source::Simulation>
+        <details class="steps" hidden=move || stage.read().source != RunSource::Simulation>
             <summary>{summary}</summary>
             <p class="note">
                 "The steps of the scenario and those done by hand. Leave one out to see, in a new branch, what would \

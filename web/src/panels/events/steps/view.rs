@@ -2,7 +2,7 @@
 
 use mini_raft_core::time::Micros;
 
-use crate::session::Session;
+use crate::session::PageSession;
 use crate::text;
 
 /// Maximum number of steps in the list, which shows those nearest to the present.
@@ -43,7 +43,7 @@ pub(super) struct StepLine {
 }
 
 /// Builds the view.
-pub(super) fn steps(session: &Session) -> StepsView {
+pub(super) fn steps(session: &PageSession) -> StepsView {
     let timeline = session.branches().timeline();
     let journal = timeline.journal();
     let done_by = |moment: Micros| journal.partition_point(|(at, _)| *at <= moment);

@@ -6,7 +6,7 @@ use mini_raft_core::raft::{
 use mini_raft_core::sim::{Endpoint, Event, EventKind, NetworkPayload, World};
 
 use super::{Past, Why};
-use crate::panels::inspector::words::{self, Campaign, VoterReply};
+use crate::panels::inspector::words::{self, UnwonCampaign, VoterReply};
 use crate::text;
 
 /// Explains why the last campaign of this node failed. Returns `None` if the node won, or never started one.
@@ -32,7 +32,7 @@ pub(super) fn why_not_won(world: &World, past: Past, node: &Node<Switchable>) ->
         .filter(|voter| is_remembered && (*voter != id))
         .map(|voter| (voter, record.reply_of(voter)))
         .collect();
-    let campaign = Campaign {
+    let campaign = UnwonCampaign {
         node: id,
         pre_vote,
         at: began.at,

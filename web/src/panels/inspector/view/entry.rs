@@ -8,7 +8,7 @@ use mini_raft_core::raft::{
 };
 use mini_raft_core::sim::{self, Machine, Status, World};
 
-use super::{Field, InspectorView, Section, Why, what_if};
+use super::{FieldView, InspectorView, Section, Why, what_if};
 use crate::model::log::{is_committed, log_of, running};
 use crate::model::whatif::safety::keeps_promises;
 use crate::text;
@@ -229,15 +229,15 @@ fn compacted(world: &World, node: NodeId, index: Index) -> InspectorView {
 
 fn about(entry: &Entry) -> Section {
     let mut fields = vec![
-        Field::new("index", entry.index),
-        Field::of_term("term", entry.term, entry.term.0),
-        Field::new("command", text::payload(&entry.payload)),
+        FieldView::new("index", entry.index),
+        FieldView::of_term("term", entry.term, entry.term.0),
+        FieldView::new("command", text::payload(&entry.payload)),
     ];
     if let Payload::Command(bytes) = &entry.payload
         && let Ok(command) = KvCommand::decode(bytes)
     {
-        fields.push(Field::new("client", &command.client));
-        fields.push(Field::new("request", command.request));
+        fields.push(FieldView::new("client", &command.client));
+        fields.push(FieldView::new("request", command.request));
     }
     Section { title: "Entry", note: "the same in every log with this index and term", fields }
 }
@@ -267,7 +267,7 @@ fn places(world: &World, index: Index, id: Option<EntryId>) -> Section {
                     Some(entry) => format!("another entry, of term {}", entry.term),
                 }
             };
-            Field::new(machine.id().to_string(), value)
+            FieldView::new(machine.id().to_string(), value)
         })
         .collect();
     Section { title: "Where it is", note: "node by node", fields }

@@ -3,7 +3,7 @@
 use mini_raft_core::raft::{Body, Clause, Fact, Message};
 use mini_raft_core::sim::{Event, EventKind, NetworkPayload};
 
-use super::{BECAUSE, ChainView, Field, InspectorView, Past, RelatedView, Section, Why};
+use super::{BECAUSE, ChainView, FieldView, InspectorView, Past, RelatedView, Section, Why};
 use crate::model::causes::{Root, because, chain};
 use crate::panels::inspector::words;
 use crate::text;
@@ -38,12 +38,12 @@ pub(super) const STARTS: Clause =
 /// Returns the view of an event, or `None` if it is no longer remembered.
 pub(super) fn view(past: Past, seq: u64) -> Option<InspectorView> {
     let event = past.event(seq)?;
-    let mut fields = vec![Field::new("time", text::moment(event.at))];
+    let mut fields = vec![FieldView::new("time", text::moment(event.at))];
     if let Some(node) = event.node {
-        fields.push(Field::new("node", node));
-        fields.push(Field::of_term("current_term", event.term, event.term.0));
+        fields.push(FieldView::new("node", node));
+        fields.push(FieldView::of_term("current_term", event.term, event.term.0));
     }
-    fields.push(Field::new("number", event.seq));
+    fields.push(FieldView::new("number", event.seq));
     let mut sections = vec![Section { title: "Event", note: "", fields }];
     sections.extend(message(&event.kind));
     Some(InspectorView {
@@ -101,7 +101,7 @@ fn message(kind: &EventKind) -> Option<Section> {
     else {
         return None;
     };
-    let fields = text::message_fields(payload).into_iter().map(|(name, value)| Field::new(name, value));
+    let fields = text::message_fields(payload).into_iter().map(|(name, value)| FieldView::new(name, value));
     Some(Section { title: "Message", note: "in the paper's words", fields: fields.collect() })
 }
 

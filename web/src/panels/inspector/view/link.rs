@@ -3,8 +3,8 @@
 use mini_raft_core::raft::NodeId;
 use mini_raft_core::sim::{Endpoint, World};
 
-use super::{Field, InspectorView, LinkSettings, Section};
-use crate::model::Source;
+use super::{FieldView, InspectorView, LinkSettings, Section};
+use crate::model::RunSource;
 use crate::text;
 use crate::wish::{Act, NetworkWish};
 
@@ -14,7 +14,7 @@ pub(super) fn view(world: &World, from: NodeId, to: NodeId) -> Option<InspectorV
     let under_way = world
         .flights()
         .filter(|flight| flight.from == Endpoint::Node(from) && flight.to == Endpoint::Node(to))
-        .map(|flight| Field::new(format!("message {}", flight.id), text::message_name(&flight.payload)))
+        .map(|flight| FieldView::new(format!("message {}", flight.id), text::message_name(&flight.payload)))
         .collect::<Vec<_>>();
     let sections = if under_way.is_empty() {
         Vec::new()
@@ -47,7 +47,7 @@ pub(super) fn view(world: &World, from: NodeId, to: NodeId) -> Option<InspectorV
 }
 
 /// Returns the settings that the user can change in this kind of run, or `None` if there are none.
-pub(super) fn changeable(link: LinkSettings, source: Source) -> Option<LinkSettings> {
+pub(super) fn changeable(link: LinkSettings, source: RunSource) -> Option<LinkSettings> {
     let allows = |act: Act| source.forbids(&act).is_empty();
     let sliders = link.sliders.filter(|_| allows(Act::Network(NetworkWish::default())));
     allows(Act::Cut { from: link.from, to: link.to }).then_some(LinkSettings { sliders, ..link })

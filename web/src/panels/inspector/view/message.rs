@@ -4,7 +4,7 @@ use mini_raft_core::raft::Term;
 use mini_raft_core::sim::{Event, EventKind, Flight, NetworkPayload, World};
 use mini_raft_core::time::Micros;
 
-use super::{Field, InspectorView, Past, Section, Why};
+use super::{FieldView, InspectorView, Past, Section, Why};
 use crate::model::causes::because;
 use crate::model::related::sending;
 use crate::text;
@@ -25,13 +25,16 @@ pub(super) fn view(world: &World, past: Past, id: u64) -> Option<InspectorView> 
             _ => None,
         })?,
     };
-    let mut way = vec![Field::new("from", from), Field::new("to", to)];
-    way.extend(sent.map(|event| Field::new("sent", format!("at {}", text::moment(event.at)))));
-    way.push(Field::new("now", state));
+    let mut way = vec![FieldView::new("from", from), FieldView::new("to", to)];
+    way.extend(sent.map(|event| FieldView::new("sent", format!("at {}", text::moment(event.at)))));
+    way.push(FieldView::new("now", state));
     let term = term_of(payload);
     let fields = text::message_fields(payload)
         .into_iter()
-        .map(|(name, value)| Field { term: term.filter(|_| name == "term"), ..Field::new(name, value) })
+        .map(|(name, value)| FieldView {
+            term: term.filter(|_| name == "term"),
+            ..FieldView::new(name, value)
+        })
         .collect();
     Some(InspectorView {
         heading: text::message_name(payload),

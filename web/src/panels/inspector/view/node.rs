@@ -4,7 +4,7 @@ use mini_raft_core::raft::{Log, Node, NodeId, ProgressState, RoleName, Switchabl
 use mini_raft_core::sim::{Event, EventKind, Machine, Status, World};
 
 use super::{
-    Field, InspectorView, LEADER_STATE, Past, PeerRow, Section, Why, campaign, entry, event, what_if,
+    FieldView, InspectorView, LEADER_STATE, Past, PeerRow, Section, Why, campaign, entry, event, what_if,
 };
 use crate::model::related::{first_open, reason};
 use crate::text;
@@ -28,11 +28,11 @@ pub(super) fn view(world: &World, past: Past, id: NodeId) -> Option<InspectorVie
                 title: "Persistent state",
                 note: "on disk",
                 fields: vec![
-                    Field::of_term("current_term", hard_state.current_term, hard_state.current_term.0)
+                    FieldView::of_term("current_term", hard_state.current_term, hard_state.current_term.0)
                         .of_node(id, FieldName::CurrentTerm),
-                    Field::new("voted_for", text::node_or_none(hard_state.voted_for))
+                    FieldView::new("voted_for", text::node_or_none(hard_state.voted_for))
                         .of_node(id, FieldName::VotedFor),
-                    Field::new("log", log_range(machine.disk().log())).of_node(id, FieldName::Log),
+                    FieldView::new("log", log_range(machine.disk().log())).of_node(id, FieldName::Log),
                 ],
             });
         }
@@ -84,42 +84,43 @@ fn persistent(world: &World, node: &Node<Switchable>) -> Section {
     let (id, last) = (node.id(), node.log().last().index);
     let synced = node.durable_index().min(last);
     let mut fields = vec![
-        Field::of_term("current_term", term, term.0).of_node(id, FieldName::CurrentTerm),
-        Field::new("voted_for", text::node_or_none(node.voted_for())).of_node(id, FieldName::VotedFor),
-        Field::new("log", log_range(node.log())).of_node(id, FieldName::Log),
-        Field::new("synced to", synced).of_node(id, FieldName::Synced),
+        FieldView::of_term("current_term", term, term.0).of_node(id, FieldName::CurrentTerm),
+        FieldView::new("voted_for", text::node_or_none(node.voted_for())).of_node(id, FieldName::VotedFor),
+        FieldView::new("log", log_range(node.log())).of_node(id, FieldName::Log),
+        FieldView::new("synced to", synced).of_node(id, FieldName::Synced),
     ];
     // The voters are listed only if not every node is one, or while the configuration changes.
     let configuration = node.configuration();
     if configuration.voters().len() < world.machines().len() || configuration.is_joint() {
-        fields.push(Field::new("voters", text::names(configuration.voters())));
+        fields.push(FieldView::new("voters", text::names(configuration.voters())));
     }
     if configuration.is_joint() {
-        fields.push(Field::new("old voters", text::names(configuration.outgoing())));
+        fields.push(FieldView::new("old voters", text::names(configuration.outgoing())));
     }
     if !configuration.learners().is_empty() {
-        fields.push(Field::new("learners", text::names(configuration.learners())));
+        fields.push(FieldView::new("learners", text::names(configuration.learners())));
     }
     Section { title: "Persistent state", note: "kept on disk", fields }
 }
 
 fn volatile(node: &Node<Switchable>) -> Section {
     let mut fields = vec![
-        Field::new("state", node.role()).of_node(node.id(), FieldName::State),
-        Field::new("leader", text::node_or_none(node.leader())),
-        Field::new("commit_index", node.commit_index()).of_node(node.id(), FieldName::CommitIndex),
-        Field::new("last_applied", node.last_applied()).of_node(node.id(), FieldName::LastApplied),
+        FieldView::new("state", node.role()).of_node(node.id(), FieldName::State),
+        FieldView::new("leader", text::node_or_none(node.leader())),
+        FieldView::new("commit_index", node.commit_index()).of_node(node.id(), FieldName::CommitIndex),
+        FieldView::new("last_applied", node.last_applied()).of_node(node.id(), FieldName::LastApplied),
     ];
     if let RoleName::Candidate | RoleName::PreCandidate = node.role() {
         let votes = if node.role() == RoleName::Candidate { "votes" } else { "pre-votes" };
         let granted: Vec<NodeId> = node.votes_granted().collect();
         let denied: Vec<NodeId> = node.votes_denied().collect();
         let needed = node.configuration().quorum();
-        fields.push(Field::new(votes, format!("{} of {needed}: {}", granted.len(), text::names(&granted))));
-        fields.push(Field::new("refused by", text::names(&denied)));
+        fields
+            .push(FieldView::new(votes, format!("{} of {needed}: {}", granted.len(), text::names(&granted))));
+        fields.push(FieldView::new("refused by", text::names(&denied)));
     }
     if let Some(timer) = node.election_timer() {
-        fields.push(Field::new("election timeout", text::span(timer.deadline - timer.started_at)));
+        fields.push(FieldView::new("election timeout", text::span(timer.deadline - timer.started_at)));
     }
     Section { title: "Volatile state", note: "in memory, lost in a crash", fields }
 }
@@ -146,15 +147,15 @@ fn peers(node: &Node<Switchable>) -> Vec<PeerRow> {
 
 fn state_machine(machine: &Machine) -> Section {
     let kv = machine.kv();
-    let mut fields: Vec<Field> = kv
+    let mut fields: Vec<FieldView> = kv
         .into_iter()
         .flat_map(|kv| kv.iter())
         .take(KEYS_MAX)
-        .map(|(key, value)| Field::new(&**key, format!("“{value}”")))
+        .map(|(key, value)| FieldView::new(&**key, format!("“{value}”")))
         .collect();
     match kv.map_or(0, |kv| kv.len()) {
-        0 => fields.push(Field::new("no keys", "")),
-        keys if keys > KEYS_MAX => fields.push(Field::new("more keys", keys - KEYS_MAX)),
+        0 => fields.push(FieldView::new("no keys", "")),
+        keys if keys > KEYS_MAX => fields.push(FieldView::new("more keys", keys - KEYS_MAX)),
         _ => {}
     }
     Section { title: "State machine", note: "what the applied entries led to", fields }
@@ -171,30 +172,30 @@ fn storage(world: &World, machine: &Machine) -> Section {
         },
     );
     let mut fields = vec![
-        Field::new(
+        FieldView::new(
             "writes not synced",
             match disk.first_unsynced() {
                 Some(first) => format!("{waiting}, log from {first} on"),
                 None => waiting.to_string(),
             },
         ),
-        Field::new("snapshot", snapshot),
+        FieldView::new("snapshot", snapshot),
     ];
     if machine.status() == Status::Paused {
-        fields.push(Field::new(
+        fields.push(FieldView::new(
             "waiting for it",
             text::plural(machine.waiting() as u64, "message", "messages"),
         ));
     }
     if machine.clock_rate() != 1.0 {
-        fields.push(Field::new("clock", fill("%2 times true speed", &[machine.clock_rate()])));
+        fields.push(FieldView::new("clock", fill("%2 times true speed", &[machine.clock_rate()])));
     }
     if machine.boots() > 1 {
-        fields.push(Field::new("started", text::plural(machine.boots(), "time", "times")));
+        fields.push(FieldView::new("started", text::plural(machine.boots(), "time", "times")));
     }
     let (min, max) = disk.sync_range();
     if (min, max) != world.setup().disk.sync {
-        fields.push(Field::new("a sync takes", format!("{} to {}", text::span(min), text::span(max))));
+        fields.push(FieldView::new("a sync takes", format!("{} to {}", text::span(min), text::span(max))));
     }
     Section { title: "Storage", note: "its disk", fields }
 }

@@ -6,7 +6,7 @@ use mini_raft_core::sim::{Command, EventKind, Target};
 use mini_raft_core::time::Micros;
 
 use super::*;
-use crate::model::Source;
+use crate::model::RunSource;
 use crate::model::related::LED_TO;
 use crate::model::sample::{Sample, other_than};
 use crate::text;
@@ -205,10 +205,13 @@ fn a_link_shows_its_settings() {
 fn of_a_link_only_what_can_be_changed_is_offered() {
     let (sample, _) = Sample::with_leader();
     let link = inspect(&sample, Selection::Link { from: 1, to: 3 }).link.expect("settings");
-    assert_eq!(link::changeable(link, Source::Simulation), Some(link));
-    let live = |chaos, now| link::changeable(link, Source::Live { chaos, now });
+    assert_eq!(link::changeable(link, RunSource::Simulation), Some(link));
+    let live = |chaos, now| link::changeable(link, RunSource::Live { chaos, now });
     assert_eq!(live(true, true), Some(LinkSettings { sliders: None, ..link }));
-    assert_eq!([live(false, true), live(true, false), link::changeable(link, Source::Recording)], [None; 3]);
+    assert_eq!(
+        [live(false, true), live(true, false), link::changeable(link, RunSource::Recording)],
+        [None; 3]
+    );
 }
 
 #[test]
@@ -377,8 +380,8 @@ fn an_entry_that_can_be_lost_names_who_would_take_it_away() {
 }
 
 /// Returns the session of Figure 8 at this moment, with nothing selected.
-fn figure_8_at(millis: u64) -> Session {
-    let mut session = Session::new(1.0);
+fn figure_8_at(millis: u64) -> PageSession {
+    let mut session = PageSession::new(1.0);
     let is_it = |play: &mini_raft_core::scenario::Scenario| play.name == "Figure 8: a majority is not enough";
     let place = session.scenarios().0.iter().position(is_it).expect("it is in the library");
     session.grant(Wish::LoadScenario(place));
