@@ -1,7 +1,10 @@
-//! Checks which modules may depend on which others, by the paths that the source files name.
+//! Checks which modules may depend on which others, by the paths that the source files name, and that no two
+//! types share a name.
 //!
 //! Comments give the reasons of the rules. If a module needs a dependency that it may not have, either the module is in
 //! the wrong place or the rule is wrong. Then change the rule here, with its reason, instead of working around it.
+
+use std::collections::BTreeMap;
 
 use mini_raft_tests::files::{SourceFile, files_below, root};
 use mini_raft_tests::source::named_paths;
@@ -135,6 +138,12 @@ const NODE_WITH_ITS_API: (&str, &str) = ("server/src/node/run.rs", "api");
 
 /// The only items of `raft` that the key-value machine may name: the ids, and the type of an entry's content.
 const OF_RAFT_FOR_KV: &[&str] = &["Bytes", "EntryId", "Index", "NodeId", "Term", "ids"];
+
+/// Names that each module of a folder may define, because the type has the same role in all of them.
+const ONE_IN_EACH_MODULE: &[(&str, &str)] = &[
+    // The arguments of a command.
+    ("server/src/cli/", "Args"),
+];
 
 #[test]
 fn modules_of_the_core_name_only_those_below_them() {
@@ -288,6 +297,44 @@ fn the_core_depends_on_nothing_that_does_io() {
         "found no dependencies: does this test still read the manifest rightly?"
     );
     assert!(unknown.is_empty(), "core/Cargo.toml: these may do I/O, or make wasm larger: {unknown:?}");
+}
+
+#[test]
+fn no_two_types_share_a_name() {
+    let mut places: BTreeMap<String, Vec<String>> = BTreeMap::new();
+    for file in ["core/src", "server/src", "web/src"].iter().flat_map(|src| files_below(src, &[".rs"])) {
+        if file.path.contains("/tests/") || file.path.ends_with("/tests.rs") {
+            continue;
+        }
+        let mut is_former_name = false;
+        for line in file.text.lines() {
+            is_former_name |= line.starts_with("#[deprecated");
+            let Some(name) = defined_type(line) else { continue };
+            let is_excepted =
+                ONE_IN_EACH_MODULE.iter().any(|(folder, one)| file.path.starts_with(folder) && name == *one);
+            if !std::mem::take(&mut is_former_name) && !is_excepted {
+                places.entry(name.to_string()).or_default().push(file.path.clone());
+            }
+        }
+    }
+    assert!(places.contains_key("Node"), "found no `Node`: does this test still look at the right place?");
+    places.retain(|_, files| files.len() > 1);
+    assert_none(
+        places.iter().map(|(name, files)| format!("{name} is a type in {}", files.join(", "))).collect(),
+    );
+}
+
+/// Returns the name of the type that a line defines at the top level of its file. Indented types do not count: they are
+/// local to a function or to a small module, such as the tests.
+fn defined_type(line: &str) -> Option<&str> {
+    let item = match line.strip_prefix("pub") {
+        Some(rest) if rest.starts_with('(') => rest.split_once(") ")?.1,
+        Some(rest) => rest.trim_start(),
+        None => line,
+    };
+    let rest =
+        ["struct ", "enum ", "trait ", "type "].iter().find_map(|keyword| item.strip_prefix(keyword))?;
+    rest.split(|letter: char| !letter.is_alphanumeric()).next()
 }
 
 /// Returns the module path of a file below its crate's `src`: `core/src/raft/log.rs` is `["raft", "log"]`.
