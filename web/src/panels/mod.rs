@@ -1,8 +1,9 @@
 //! What is on the page: a folder for each panel, with its component, the view model that it draws, and its words.
 //!
 //! A panel names another one only if it holds it. A component derives what it shows from the run with
-//! [`Run::view`](crate::state::Run::view), and sends wishes. Its styles are in the file of the same name in `style/`,
-//! which `index.html` links; `parts.css` has those that panels share. `PANELS` in `side/mod.rs` lists the panels with a tab. `dashboard` is a simple example.
+//! [`RunHandle::view`](crate::state::RunHandle::view), and sends wishes. Its styles are in the file of the same name in
+//! `style/`, which `index.html` links; `parts.css` has those that panels share. `PANELS` in `side/mod.rs` lists the
+//! panels with a tab. `dashboard` is a simple example.
 #![allow(unreachable_pub, reason = "Leptos writes a public function beside each component")]
 
 pub mod author;
