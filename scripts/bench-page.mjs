@@ -227,7 +227,7 @@ async function growOn(page, hours) {
   }
 }
 
-/** Presses the key that skips time this many times. Returns how long the page's scripts ran, in milliseconds. */
+/** Presses the key that skips time this many times. Returns how long the page worked, in milliseconds. */
 async function goOn(page, presses) {
   return page.evaluate((presses) => window.watched.press("g", presses), presses);
 }

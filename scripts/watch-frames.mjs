@@ -6,13 +6,12 @@
  */
 export function watchFrames() {
   const ask = window.requestAnimationFrame.bind(window);
-  /** The total duration of all frame callbacks since the last reset to 0. */
-  let scriptMs = 0;
+  /** When the first callback of the latest frame began. Leptos updates the page after a callback, not within it. */
+  let frame = { now: -1, begun: 0 };
   window.requestAnimationFrame = (callback) =>
     ask((now) => {
-      const begun = performance.now();
+      if (now !== frame.now) frame = { now, begun: performance.now() };
       callback(now);
-      scriptMs += performance.now() - begun;
     });
 
   let wasm;
@@ -20,19 +19,20 @@ export function watchFrames() {
     const original = WebAssembly[way].bind(WebAssembly);
     WebAssembly[way] = async (...all) => {
       const made = await original(...all);
-      // Finds the memory by its type, because the build shortens the names of exports.
+      // Finds the memory by its type, because older builds shortened the names of exports.
       wasm = Object.values((made.instance ?? made).exports).find((it) => it instanceof WebAssembly.Memory);
       return made;
     };
   }
 
   /** Waits for the next frame, after the callbacks that were requested earlier. Returns the start time of the frame. */
-  const nextFrame = () => new Promise(ask);
-  /** Waits until the current frame has been styled, laid out and painted. Returns the time. */
+  const nextFrame = () => new Promise(requestAnimationFrame);
+  /** Waits until the current frame has been styled, laid out and painted. Returns how long it took in all. */
   const painted = () =>
     new Promise((resolve) => {
+      const { begun } = frame;
       const { port1, port2 } = new MessageChannel();
-      port1.onmessage = () => resolve(performance.now());
+      port1.onmessage = () => resolve(performance.now() - begun);
       port2.postMessage(0);
     });
 
@@ -45,16 +45,15 @@ export function watchFrames() {
   window.watched = {
     wasmBytes: () => wasm.buffer.byteLength,
 
-    /** Presses a key this many times within one frame. Returns how long the frame's callbacks ran. */
+    /** Presses a key this many times within one frame. Returns how long that frame took. */
     press: async (key, times) => {
       await nextFrame();
-      scriptMs = 0;
+      await painted();
       for (let time = 0; time < times; time += 1) {
         document.body.dispatchEvent(new KeyboardEvent("keydown", { key, bubbles: true }));
       }
       await nextFrame();
-      await painted();
-      return scriptMs;
+      return painted();
     },
 
     /**
@@ -66,13 +65,10 @@ export function watchFrames() {
       let last = await nextFrame();
       const until = last + ms;
       while (last < until) {
-        scriptMs = 0;
         const now = await nextFrame();
-        // The page's callbacks, which `scriptMs` measures, end here. The browser still has to draw the frame.
-        const moved = performance.now();
         gaps.push(now - last);
         last = now;
-        works.push(scriptMs + (await painted()) - moved);
+        works.push(await painted());
         messages.push(document.querySelectorAll("[data-message]").length);
       }
       return { works, gaps, messages };
@@ -89,11 +85,8 @@ export function watchFrames() {
         const at = { clientX: left + place() * width, clientY: top + 20, bubbles: true };
         document.querySelector(selector).dispatchEvent(new PointerEvent("pointerdown", at));
         document.querySelector(selector).dispatchEvent(new PointerEvent("pointerup", at));
-        scriptMs = 0;
         await nextFrame();
-        // The page's callbacks, which `scriptMs` measures, end here. The browser still has to draw the frame.
-        const gone = performance.now();
-        spans.push(scriptMs + (await painted()) - gone);
+        spans.push(await painted());
       }
       return spans;
     },
