@@ -21,7 +21,7 @@ pub struct Configuration {
 
 /// The fields of a configuration as read, before they are checked.
 #[derive(Deserialize)]
-#[serde(deny_unknown_fields, expecting = "struct Parts")]
+#[serde(deny_unknown_fields, expecting = "an object")]
 struct UncheckedConfiguration {
     voters: Vec<NodeId>,
     outgoing: Vec<NodeId>,

@@ -20,7 +20,7 @@ pub(super) struct RecordedLine(Value);
 
 /// The fields that every line has.
 #[derive(Deserialize)]
-#[serde(expecting = "struct Head")]
+#[serde(expecting = "an object")]
 pub(super) struct CommonFields {
     #[serde(rename = "t_us")]
     pub(super) at: Micros,
@@ -36,7 +36,7 @@ pub(super) struct NodeAndTerm {
 
 /// The first line of a recording, or of a later part of it.
 #[derive(Deserialize)]
-#[serde(expecting = "struct Start")]
+#[serde(expecting = "an object")]
 pub(super) struct StartLine {
     pub(super) version: u64,
     #[serde(default)]

@@ -14,7 +14,7 @@ use crate::time::Micros;
 
 /// The state that a real node reports, as far as the page shows it.
 #[derive(Deserialize)]
-#[serde(expecting = "struct View")]
+#[serde(expecting = "an object")]
 pub(super) struct SeenState {
     #[serde(flatten, with = "form::OnDisk")]
     hard_state: HardState,
@@ -36,7 +36,7 @@ pub(super) struct SeenState {
 }
 
 #[derive(Deserialize)]
-#[serde(expecting = "struct Follower")]
+#[serde(expecting = "an object")]
 struct SeenFollower {
     id: NodeId,
     match_index: Index,
@@ -45,7 +45,7 @@ struct SeenFollower {
 }
 
 #[derive(Deserialize)]
-#[serde(expecting = "struct Key")]
+#[serde(expecting = "an object")]
 struct SeenKey {
     key: Arc<str>,
     #[serde(flatten)]

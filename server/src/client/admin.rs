@@ -34,7 +34,7 @@ pub struct Members {
 
 /// The leader and its term.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(expecting = "struct Leadership")]
+#[serde(expecting = "an object")]
 pub struct ReportedLeader {
     /// The leader.
     pub leader: String,
@@ -44,7 +44,7 @@ pub struct ReportedLeader {
 
 /// The part of the log that a snapshot covers.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(expecting = "struct Snapshot")]
+#[serde(expecting = "an object")]
 pub struct ReportedSnapshot {
     /// The index of the last entry that the snapshot covers.
     pub index: u64,

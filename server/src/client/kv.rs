@@ -72,7 +72,7 @@ pub struct Served {
 
 /// One page of a list of keys, in order.
 #[derive(Clone, Debug, Deserialize)]
-#[serde(expecting = "struct Page")]
+#[serde(expecting = "an object")]
 pub struct KeyPage {
     /// The keys of this page.
     pub items: Vec<KeyItem>,
@@ -83,7 +83,7 @@ pub struct KeyPage {
 
 /// A key with its value.
 #[derive(Clone, Debug, Deserialize)]
-#[serde(expecting = "struct Item")]
+#[serde(expecting = "an object")]
 pub struct KeyItem {
     /// The key.
     pub key: String,

@@ -83,7 +83,7 @@ pub struct NodeStatus {
 
 /// How much of its data a starting node has loaded.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(expecting = "struct Loading")]
+#[serde(expecting = "an object")]
 pub struct ReportedLoading {
     /// What it does: `reading` its data directory, or `applying` its log.
     pub doing: String,
@@ -112,7 +112,7 @@ impl ReportedLoading {
 
 /// The name and the URL of a node.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(expecting = "struct PeerUrl")]
+#[serde(expecting = "an object")]
 pub struct ReportedPeer {
     /// Its name.
     pub id: String,
@@ -122,7 +122,7 @@ pub struct ReportedPeer {
 
 /// Counters since the node's process started.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-#[serde(default, expecting = "struct Counters")]
+#[serde(default, expecting = "an object")]
 pub struct ReportedCounters {
     /// Writes of clients that were applied, also those whose condition was not true.
     pub writes: u64,
@@ -148,7 +148,7 @@ pub struct ReportedCounters {
 
 /// The replication progress of a follower, as the leader knows it (Figure 2).
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(expecting = "struct Progress")]
+#[serde(expecting = "an object")]
 pub struct ReportedProgress {
     /// The follower.
     pub id: String,

@@ -40,7 +40,7 @@ pub struct Manifest {
 
 /// One node of the cluster.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(deny_unknown_fields, expecting = "struct Member")]
+#[serde(deny_unknown_fields, expecting = "an object")]
 pub struct ManifestNode {
     /// The name of the node.
     pub id: String,

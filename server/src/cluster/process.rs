@@ -9,7 +9,7 @@ use serde::{Deserialize, Serialize};
 
 /// A process, running or not.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(deny_unknown_fields, expecting = "struct Process")]
+#[serde(deny_unknown_fields, expecting = "an object")]
 pub struct OsProcess {
     /// The pid. It belongs to this process only while the process runs.
     pub pid: u32,

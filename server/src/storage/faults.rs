@@ -22,7 +22,7 @@ use super::files::{FileHandle, Files};
 
 /// A rule that delays certain disk operations or makes them fail.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
-#[serde(deny_unknown_fields, expecting = "struct Fault")]
+#[serde(deny_unknown_fields, expecting = "an object")]
 pub struct DiskFault {
     /// The kind of operation that the fault affects.
     pub operation: FileOperation,

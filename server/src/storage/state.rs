@@ -19,7 +19,7 @@ pub(super) const STATE_DRAFT: &str = "state.json.new";
 
 /// The content of `state.json`.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-#[serde(deny_unknown_fields, expecting = "struct State")]
+#[serde(deny_unknown_fields, expecting = "an object")]
 pub(super) struct StateFile {
     pub(super) format: u32,
     pub(super) cluster: String,
@@ -67,7 +67,7 @@ pub type PromiseBook = Arc<Mutex<BTreeMap<NodeId, Promise>>>;
 
 /// An [`EntryId`] as it is written to the files.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(deny_unknown_fields, expecting = "struct Entry")]
+#[serde(deny_unknown_fields, expecting = "an object")]
 pub(super) struct StoredEntryId {
     index: Index,
     term: Term,

@@ -36,7 +36,7 @@ impl<'de> Deserialize<'de> for CommandBytes {
 
 /// A command of a real node's store.
 #[derive(Deserialize)]
-#[serde(expecting = "struct Asked")]
+#[serde(expecting = "an object")]
 struct StoreCommandForm {
     client: ClientId,
     op: Does,
@@ -77,7 +77,7 @@ impl From<ValueForm> for Arc<str> {
 /// A condition. It names the entry that must have written the current value, instead of the value itself; `*` matches
 /// any value.
 #[derive(Deserialize)]
-#[serde(expecting = "struct If")]
+#[serde(expecting = "an object")]
 struct ConditionForm {
     r#match: Option<serde_json::Value>,
 }
