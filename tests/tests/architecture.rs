@@ -99,26 +99,37 @@ const SERVER: &[(&str, &[&str])] = &[
 const PAGE: &[(&str, &[&str])] = &[
     // A user's requests, as plain values.
     ("wish", &[]),
-    // Services of the browser.
-    ("browser", &[]),
     // Texts that several parts of the page share.
     ("text", &["wish"]),
     // The page's memory of a run, and conclusions from it: pure functions of a world and its past.
     ("model", &["text", "wish"]),
     // The run on the screen, and how the user looks at it.
     ("session", &["model", "text", "wish"]),
-    // A second instance of the program in a web worker, which answers questions of the session.
-    ("worker", &["session"]),
     // From here on, modules use signals.
     ("state", &["model", "session", "text", "wish"]),
+    // Services of the browser. They carry out the session's requests to a node and to the worker, and send the answers
+    // as wishes.
+    ("browser", &["session", "state", "wish"]),
     // The parts of which panels consist.
     ("ui", &["browser", "state", "text", "wish"]),
     // The basis for tests of components.
-    ("mounted", &["session", "state"]),
-    ("panels", &["model", "browser", "session", "mounted", "state", "text", "ui", "wish", "worker"]),
+    ("mounted", &["browser", "session", "state"]),
+    ("panels", &["model", "browser", "session", "mounted", "state", "text", "ui", "wish"]),
     ("keyboard", &["model", "browser", "mounted", "state", "ui", "wish"]),
-    ("driver", &["browser", "panels", "session", "state", "worker"]),
+    ("driver", &["browser", "panels", "session", "state"]),
     ("app", &["driver", "keyboard", "model", "browser", "panels", "session", "state", "wish"]),
+];
+
+/// The page's only scripts, each with its maximum number of lines. All that can wait for the wasm is written in Rust,
+/// where the compiler checks it.
+const SCRIPTS: &[(&str, usize)] = &[
+    // It says why the wasm does not start, and sends a request while the wasm loads.
+    ("web/assets/start.js", 110),
+    // It starts the wasm in a worker.
+    ("web/assets/worker.js", 20),
+    // The service worker delivers the wasm when there is no network.
+    ("web/offline/register.js", 20),
+    ("web/offline/sw.js", 90),
 ];
 
 /// The module with the list of panels that have a tab.
@@ -253,6 +264,25 @@ fn components_see_view_models_and_never_the_protocol() {
         }
     }
     assert!(panels > 0, "found no panel: does this test still look at the right place?");
+    assert_none(wrong);
+}
+
+#[test]
+fn the_page_has_scripts_only_for_what_the_wasm_cannot_do() {
+    let scripts = files_below("web", &[".js", ".mjs"]);
+    assert!(!scripts.is_empty(), "found no script: does this test still look at the right place?");
+    let mut wrong = Vec::new();
+    for file in scripts {
+        let lines_max = SCRIPTS.iter().find(|(path, _)| *path == file.path).map_or(0, |(_, lines)| *lines);
+        if file.text.lines().count() > lines_max {
+            wrong.push(format!("{}: more than {lines_max} lines; write it in web/src/browser", file.path));
+        }
+    }
+    for file in files_below("web/src", &[".rs"]) {
+        if file.text.contains("inline_js") {
+            wrong.push(format!("{}: a script within Rust is still a script", file.path));
+        }
+    }
     assert_none(wrong);
 }
 

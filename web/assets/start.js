@@ -1,5 +1,6 @@
 // Shows a message if the page cannot start or has crashed. The script is separate from the wasm, because the wasm may
-// be what fails. It uses only syntax that old browsers understand.
+// be what fails. It uses only syntax that old browsers understand. It also sends the one request that must not wait for
+// the wasm.
 
 (function () {
   var started = false;
@@ -48,8 +49,18 @@
     }
   }
 
-  // browser.js reads this, and does not let the program show the page if there is a reason.
-  var reason = (window.cannotStart = obstacle());
+  var reason = obstacle();
+
+  // The program needs to know whether a node of a cluster serves the page (web/src/browser/node/serving.rs). Without
+  // this request, it does not show the page.
+  if (!reason) {
+    // Without a network, only a node on this machine can respond.
+    var mayRespond = navigator.onLine || /^(localhost|.+\.localhost|127\.[\d.]+|\[::1\])$/.test(location.hostname);
+    window.firstRequest = {
+      response: mayRespond ? fetch("./", { method: "HEAD" }).catch(function () {}) : Promise.resolve(),
+      sentMs: performance.now(),
+    };
+  }
 
   function failed(error) {
     if (reason) return;

@@ -2,9 +2,8 @@
 
 use leptos::mount::mount_to_body;
 use leptos::prelude::*;
-use wasm_bindgen::closure::Closure;
 
-use crate::browser;
+use crate::browser::{self, Connection, ServingNode, use_connection};
 use crate::driver;
 use crate::keyboard;
 use crate::model::fragment;
@@ -25,38 +24,42 @@ use crate::panels::stage::Stage;
 use crate::panels::timeline::Timeline;
 use crate::panels::top::Top;
 use crate::session::PageSession;
-use crate::state::{Choices, Refresh, RunHandle, SharedViews, WishQueue, use_run};
-use crate::wish::{ClusterReply, LessonWish, Wish};
+use crate::state::{
+    Choices, Refresh, RunHandle, SharedViews, WishQueue, mark_page, use_choices, use_run, use_wishes,
+};
+use crate::wish::{LessonWish, Wish};
 
 /// Mounts the page in the document's body, once it is known whether a cluster node has served it. That decides what the
 /// page shows.
 pub fn start() {
     console_error_panic_hook::set_once();
-    browser::once_known(&Closure::once_into_js(mount));
+    browser::once_node_is_known(mount);
 }
 
-fn mount() {
-    mount_to_body(|| {
+fn mount(node: RwSignal<Option<ServingNode>>) {
+    mount_to_body(move || {
         let choices = Choices::remembered();
         choices.keep();
         let wishes = WishQueue::default();
+        let connection = Connection::new(node, wishes);
         let run = RunHandle::new(PageSession::new(choices.speed.get_untracked()));
-        if let Some(watch) = cluster_of_the_page() {
+        if let Some(watch) = connection.wish_to_watch().filter(|_| !address_names_a_run()) {
             run.update(|session| session.grant(watch));
         }
         let progress = choices.lessons.get_untracked();
         run.update(|session| session.grant(Wish::Lesson(LessonWish::Restore(progress))));
         provide_context(choices);
         provide_context(wishes);
+        provide_context(connection);
         provide_context(run);
         provide_context(SharedViews::new(run, choices));
         if let Some(start) = document().get_element_by_id("start") {
             start.remove();
         }
         let news = RwSignal::new(String::new());
-        driver::start(run, wishes, choices, news);
+        driver::start(run, wishes, choices, connection, news);
         follow_address(wishes, choices);
-        hear_cluster(wishes);
+        browser::follow_focus();
         keyboard::listen();
         view! { <Page news/> }
     });
@@ -66,12 +69,13 @@ fn mount() {
 #[component]
 fn Page(news: RwSignal<String>) -> impl IntoView {
     let is_awaited = use_run().view(Refresh::Event, |session| session.awaited_node().is_some());
-    let is_locked = browser::follow("mini-raft-lock", browser::locked);
+    let is_locked = use_connection().is_locked;
     // Once the page is visible, it stays. Otherwise a click could hit something that has just replaced its target.
     let is_known = Memo::new(move |before: Option<&bool>| {
         let is_known = !is_awaited.get() || is_locked.get();
         is_known || before == Some(&true)
     });
+    open_files(is_known);
     view! {
         <Show when=move || is_known.get() fallback=Connecting>
             <div class="page">
@@ -107,36 +111,28 @@ fn follow_address(wishes: WishQueue, choices: Choices) {
         if parsed.projector {
             choices.projector.set(true);
         }
-        browser::embed(&parsed.panels.map(|panels| panels.join(" ")).unwrap_or_default());
+        let panels = parsed.panels.map(|panels| panels.join(" ")).filter(|panels| !panels.is_empty());
+        mark_page("data-embed", panels.as_deref());
         wishes.send(Wish::OpenLink(address));
     };
     open();
     window_event_listener_untyped("hashchange", move |_| open());
 }
 
-/// Returns the wish to watch the cluster of the node that has served the page. `None` if no node has, or if the page's
-/// URL names a run.
-fn cluster_of_the_page() -> Option<Wish> {
-    let (node, address) = (browser::node(), browser::fragment());
-    let names_a_run = fragment::parse(&address).is_some_and(|it| it.is_ok_and(|it| it.scenario.is_some()));
-    (!node.is_empty() && !names_a_run).then(|| Wish::Watch { by: node, chaos: browser::chaos() })
+/// Whether the page's URL names a run. The page of a node then shows that run instead of its cluster.
+fn address_names_a_run() -> bool {
+    fragment::parse(&browser::fragment()).is_some_and(|it| it.is_ok_and(|it| it.scenario.is_some()))
 }
 
-/// Passes the events of the watched cluster, and the results of requests to it, on to the session.
-fn hear_cluster(wishes: WishQueue) {
-    window_event_listener_untyped("mini-raft-heard", move |_| wishes.send(Wish::Hear(browser::heard())));
-    let answered = move |_| {
-        let answer = browser::answer();
-        let mut parts = answer.splitn(6, '\n');
-        let mut next = || parts.next().unwrap_or_default();
-        wishes.send(Wish::ClusterReply(ClusterReply {
-            number: next().parse().unwrap_or_default(),
-            status: next().parse().unwrap_or_default(),
-            by: next().to_owned(),
-            index: next().parse().unwrap_or_default(),
-            took_us: next().parse().unwrap_or_default(),
-            text: next().to_owned(),
-        }));
-    };
-    window_event_listener_untyped("mini-raft-answer", answered);
+/// Opens the files that the user chooses or drops while the panels are visible.
+fn open_files(is_visible: Memo<bool>) {
+    let (wishes, choices) = (use_wishes(), use_choices());
+    browser::on_file(move |name, text| {
+        if is_visible.get_untracked() {
+            // These dialogs have the buttons for files, and would cover the result.
+            choices.scenarios_open.set(false);
+            choices.course_open.set(false);
+            wishes.send(Wish::OpenFile { name, text });
+        }
+    });
 }

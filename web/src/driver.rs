@@ -9,11 +9,10 @@ use leptos::prelude::*;
 use wasm_bindgen::JsCast;
 use wasm_bindgen::closure::Closure;
 
-use crate::browser;
+use crate::browser::{self, Connection, WebWorker};
 use crate::panels::stage::Movers;
-use crate::session::{ClusterRequest, Download, PageSession, WorkerTask};
+use crate::session::{Download, PageSession, WorkerTask};
 use crate::state::{Choices, Refresh, RunHandle, WishQueue};
-use crate::worker;
 
 /// Maximum time for the simulation in one frame, in milliseconds.
 const ADVANCE_MS_MAX: f64 = 8.0;
@@ -31,10 +30,18 @@ const COMMITS_MS: f64 = 6_000.0;
 const ANNOUNCEMENTS_MAX: usize = 6;
 
 /// Starts the loop. It writes the announcements for screen readers to `news`.
-pub fn start(run: RunHandle, wishes: WishQueue, choices: Choices, news: RwSignal<String>) {
+pub fn start(
+    run: RunHandle,
+    wishes: WishQueue,
+    choices: Choices,
+    connection: Connection,
+    news: RwSignal<String>,
+) {
     let driver = RefCell::new(Driver {
         wishes,
         choices,
+        connection,
+        worker: None,
         news,
         movers: Movers::default(),
         last_frame_ms: None,
@@ -116,6 +123,8 @@ impl Frames {
 struct Driver {
     wishes: WishQueue,
     choices: Choices,
+    connection: Connection,
+    worker: Option<WebWorker>,
     news: RwSignal<String>,
     movers: Movers,
     last_frame_ms: Option<f64>,
@@ -145,16 +154,16 @@ impl Driver {
             browser::download(&name, kind, &text);
         }
         match session.take_worker_task() {
-            Some(WorkerTask::Answer(question)) => worker::start(&question),
-            Some(WorkerTask::Stop) => worker::stop(),
+            Some(WorkerTask::Answer(question)) => self.worker = WebWorker::start(&question, self.wishes),
+            Some(WorkerTask::Stop) => self.worker = None,
             None => {}
         }
-        for ClusterRequest { number, method, path, body, expected } in session.take_cluster_requests() {
-            browser::ask(number, method, &path, &body, expected);
+        for request in session.take_cluster_requests() {
+            self.connection.ask(request);
         }
         if self.watches != session.watches() {
             self.watches = !self.watches;
-            browser::watch(self.watches);
+            self.connection.watch(self.watches);
         }
         let is_free = session.scenarios().1 == 0;
         if self.choices.free_play.get_untracked() != is_free {

@@ -35,4 +35,3 @@ pub mod state;
 pub mod text;
 pub mod ui;
 pub mod wish;
-pub mod worker;

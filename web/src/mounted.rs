@@ -4,12 +4,13 @@ use std::cell::Cell;
 use std::rc::Rc;
 
 use gloo_timers::future::TimeoutFuture;
-use js_sys::{Array, Function, Object, Reflect, eval, global};
+use js_sys::{Array, Function, Object, Reflect, global};
 use leptos::mount::mount_to;
-use leptos::prelude::{IntoView, document, provide_context};
+use leptos::prelude::{IntoView, RwSignal, document, provide_context};
 use wasm_bindgen::{JsCast, JsValue};
 use web_sys::{Element, HtmlElement};
 
+use crate::browser::Connection;
 use crate::session::PageSession;
 use crate::state::{Choices, RunHandle, SharedViews, WishQueue};
 
@@ -22,8 +23,6 @@ pub(crate) struct Mounted {
 impl Mounted {
     /// Mounts a view with new contexts. It stays mounted until the `Mounted` is dropped.
     pub(crate) fn new<V: IntoView + 'static>(view: impl FnOnce() -> V + 'static) -> Mounted {
-        // In the page, `index.html` loads this script.
-        eval(include_str!("../assets/browser.js")).expect("a script");
         let place = document().create_element("div").expect("a div");
         document().body().expect("a body").append_child(&place).expect("it is put there");
         let wishes = Rc::new(Cell::new(None));
@@ -32,6 +31,7 @@ impl Mounted {
             let wishes = WishQueue::default();
             sent.set(Some(wishes));
             provide_context(wishes);
+            provide_context(Connection::new(RwSignal::new(None), wishes));
             let (run, choices) = (RunHandle::new(PageSession::new(1.0)), Choices::default());
             provide_context(run);
             provide_context(choices);

@@ -174,7 +174,7 @@ fn has_its_own_use(event: &KeyboardEvent) -> bool {
     let key = event.key();
     let turns = turns(&key);
     // Outside dialogs, the space bar does not activate a control that got the focus from a click; see
-    // `web/assets/browser.js`.
+    // `browser::follow_focus`.
     if key == " " && target.matches(POINTED).unwrap_or(false) && !is("dialog") {
         return false;
     }

@@ -2,6 +2,7 @@
 
 use leptos::html;
 use leptos::prelude::*;
+use leptos::task::spawn_local;
 
 use crate::browser;
 
@@ -17,11 +18,17 @@ pub fn Copied(
     /// The text.
     text: Signal<String>,
 ) -> impl IntoView {
-    let (field, status) = (NodeRef::<html::Textarea>::new(), NodeRef::<html::Span>::new());
+    let field = NodeRef::<html::Textarea>::new();
+    let status = RwSignal::new(String::new());
     let copy = move |_| {
-        if let (Some(field), Some(status)) = (field.get_untracked(), status.get_untracked()) {
-            browser::copy(&field, &status);
-        }
+        let Some(field) = field.get_untracked() else { return };
+        // So that screen readers announce the same result again.
+        status.set(String::new());
+        spawn_local(async move {
+            let result =
+                if browser::copy(&field).await { "Copied." } else { "Press Ctrl+C (⌘C) to copy it." };
+            status.set(result.to_owned());
+        });
     };
     view! {
         <div>
@@ -36,7 +43,7 @@ pub fn Copied(
             ></textarea>
             <p class="files">
                 <button class="primary" type="button" on:click=copy>{button}</button>
-                <span class="note" role="status" node_ref=status></span>
+                <span class="note" role="status">{status}</span>
             </p>
         </div>
     }

@@ -23,8 +23,6 @@ pub fn Course() -> impl IntoView {
     let Choices { course_open: open, lessons, .. } = use_choices();
     let saved = use_run().view(Refresh::Event, |session| session.course().saved());
     Effect::new(move |_| lessons.set(saved.get()));
-    // A saved progress was opened, or something else that is now on the page.
-    window_event_listener_untyped("mini-raft-file", move |_| open.set(false));
     view! { <Modal name="course" title="Learn Raft" open><Contents/></Modal> }
 }
 

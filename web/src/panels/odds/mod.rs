@@ -16,7 +16,6 @@ use crate::state::{Refresh, use_choices, use_run, use_wishes};
 use crate::text::number::fill;
 use crate::ui::Modal;
 use crate::wish::{OddsWish, Wish};
-use crate::worker;
 
 /// The size of a chart, in units of the SVG.
 const WIDTH: f64 = 300.0;
@@ -28,10 +27,6 @@ const BAR_MIN: f64 = 2.0;
 /// and stops when it closes.
 #[component]
 pub fn Odds() -> impl IntoView {
-    let wishes = use_wishes();
-    window_event_listener_untyped("mini-raft-odds", move |_| {
-        wishes.send(Wish::Odds(OddsWish::Hear(worker::heard())));
-    });
     view! { <Modal name="odds" title="Odds" open=use_choices().odds_open><Simulation/></Modal> }
 }
 

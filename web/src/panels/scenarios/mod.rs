@@ -24,7 +24,7 @@ use crate::wish::Wish;
 /// The dialog, open while `choices.scenarios_open` is true. It closes when a run begins.
 #[component]
 pub fn Scenarios() -> impl IntoView {
-    let (wishes, open) = (use_wishes(), use_choices().scenarios_open);
+    let open = use_choices().scenarios_open;
     let run_number = use_run().view(Refresh::Event, PageSession::run_number);
     Effect::new(move |before: Option<u64>| {
         let now = run_number.get();
@@ -34,11 +34,6 @@ pub fn Scenarios() -> impl IntoView {
             browser::focus_once_drawn(".stage-svg");
         }
         now
-    });
-    // Files come from the button or are dropped anywhere on the page: web/assets/browser.js reads them.
-    window_event_listener_untyped("mini-raft-file", move |_| {
-        open.set(false);
-        wishes.send(Wish::OpenFile { name: browser::opened_name(), text: browser::opened_text() });
     });
     view! { <Modal name="scenarios" title="Scenarios" open><Contents/></Modal> }
 }

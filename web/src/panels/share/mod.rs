@@ -5,7 +5,7 @@ mod tests;
 
 use leptos::prelude::*;
 
-use crate::browser;
+use crate::browser::{self, PictureFormat, use_connection};
 use crate::model::RunSource;
 use crate::model::fragment::PANELS;
 use crate::session::{PageSession, ShareView};
@@ -93,7 +93,7 @@ fn Embed(#[prop(into)] share: Signal<ShareView>) -> impl IntoView {
         embed_code(&browser::address(), &share.fragment, panels, plays.get(), size)
     };
     let choices = PANEL_NAMES.into_iter().zip(shown).map(|(name, on)| view! { <Choice name on/> });
-    let is_of_node = !browser::node().is_empty();
+    let is_of_node = use_connection().node.read_untracked().is_some();
     view! {
         <section hidden=move || share.read().fragment.is_empty()>
             <h3>"Within another page"</h3>
@@ -179,18 +179,18 @@ fn File(name: &'static str, about: &'static str, format: FileFormat) -> impl Int
 #[component]
 fn Pictures() -> impl IntoView {
     // The button's word, the file's name, the element that is drawn, and the format.
-    let save = |(word, file, selector, kind): (&'static str, &'static str, &'static str, &'static str)| {
+    let save = |(word, file, selector, format): (&'static str, &'static str, &'static str, PictureFormat)| {
         view! {
-            <button type="button" on:click=move |_| browser::picture(file, selector, kind)>
-                {format!("{word} as {}", kind.to_ascii_uppercase())}
+            <button type="button" on:click=move |_| browser::save_picture(file, selector, format)>
+                {format!("{word} as {}", format.ending().to_ascii_uppercase())}
             </button>
         }
     };
     let pictures = [
-        ("Stage", "mini-raft-stage", ".stage-svg", "svg"),
-        ("Stage", "mini-raft-stage", ".stage-svg", "png"),
-        ("Diagram", "mini-raft-diagram", ".diagram-sheet", "svg"),
-        ("Diagram", "mini-raft-diagram", ".diagram-sheet", "png"),
+        ("Stage", "mini-raft-stage", ".stage-svg", PictureFormat::Svg),
+        ("Stage", "mini-raft-stage", ".stage-svg", PictureFormat::Png),
+        ("Diagram", "mini-raft-diagram", ".diagram-sheet", PictureFormat::Svg),
+        ("Diagram", "mini-raft-diagram", ".diagram-sheet", PictureFormat::Png),
     ];
     view! {
         <section>

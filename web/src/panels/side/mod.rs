@@ -42,7 +42,8 @@ const PANELS: &[Panel] = &[
 #[component]
 pub fn Side() -> impl IntoView {
     let Choices { tab: open, projector, .. } = use_choices();
-    let small = browser::follow("resize", is_small_window);
+    let small = RwSignal::new(is_small_window());
+    window_event_listener_untyped("resize", move |_| small.set(is_small_window()));
     // Most changes of the size do not change this.
     let narrow = Memo::new(move |_| small.get());
     // The open panel has no tab if the page was narrow before, or if an older version of the page had other panels.

@@ -2,9 +2,10 @@
 
 use leptos::html;
 use leptos::prelude::*;
+use leptos::task::spawn_local;
 use web_sys::SubmitEvent;
 
-use crate::browser;
+use crate::browser::{self, SignInError, use_connection};
 use crate::state::use_choices;
 use crate::ui::Modal;
 
@@ -13,23 +14,33 @@ use crate::ui::Modal;
 #[component]
 pub fn SignIn() -> impl IntoView {
     let open = use_choices().sign_in_open;
-    let is_locked = browser::follow("mini-raft-lock", browser::locked);
+    let is_locked = use_connection().is_locked;
     Effect::new(move |_| open.set(is_locked.get()));
     view! { <Modal name="sign-in" title="Sign in to this cluster" open><TokenForm/></Modal> }
 }
 
 #[component]
 fn TokenForm() -> impl IntoView {
-    let form = NodeRef::<html::Form>::new();
+    let connection = use_connection();
+    let field = NodeRef::<html::Input>::new();
+    let trouble = RwSignal::new(String::new());
+    let is_invalid = RwSignal::new(false);
     let send = move |event: SubmitEvent| {
         event.prevent_default();
-        if let Some(form) = form.get_untracked() {
-            browser::sign_in(&form);
-        }
+        let Some(field) = field.get_untracked() else { return };
+        // So that screen readers announce the same refusal again.
+        trouble.set(String::new());
+        spawn_local(async move {
+            if let Err(error) = connection.sign_in(field.value().trim()).await {
+                trouble.set(explain(error));
+                is_invalid.set(true);
+                field.select();
+            }
+        });
     };
     browser::focus_once_drawn("#sign-in input");
     view! {
-        <form class="sign-in" node_ref=form on:submit=send>
+        <form class="sign-in" on:submit=send>
             <p>
                 "Only clients that know its token can see this cluster or change it. The simulation needs none."
             </p>
@@ -41,15 +52,26 @@ fn TokenForm() -> impl IntoView {
                     autocomplete="current-password"
                     required
                     aria-describedby="sign-in-trouble sign-in-where"
+                    aria-invalid=move || is_invalid.get().then_some("true")
+                    node_ref=field
                 />
             </label>
-            // `web/assets/browser.js` writes here why the node refused the token.
-            <p class="trouble" id="sign-in-trouble" role="alert"></p>
+            <p class="trouble" id="sign-in-trouble" role="alert">{trouble}</p>
             <p class="note" id="sign-in-where">
                 "It is the text in the file that the nodes were started with (--client-token-file). Whoever runs the cluster can \
                  give it to you."
             </p>
             <button class="primary" type="submit">"Sign in"</button>
         </form>
+    }
+}
+
+fn explain(error: SignInError) -> String {
+    match error {
+        SignInError::WrongToken => {
+            "The node does not accept this token. Copy the whole text of the file.".to_owned()
+        }
+        SignInError::Refused(detail) => detail,
+        SignInError::NoAnswer => "The node does not answer. Try again in a moment.".to_owned(),
     }
 }

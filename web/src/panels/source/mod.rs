@@ -8,7 +8,7 @@ mod view;
 use leptos::prelude::*;
 
 use self::view::source_view;
-use crate::browser;
+use crate::browser::{Connection, use_connection};
 use crate::model::RunSource;
 use crate::state::{Refresh, use_choices, use_run, use_wishes};
 use crate::wish::Wish;
@@ -18,14 +18,12 @@ use crate::wish::Wish;
 pub fn Source() -> impl IntoView {
     let (view, wishes) = (use_run().view(Refresh::Frame, source_view), use_wishes());
     let source = Memo::new(move |_| view.read().source);
-    let node = browser::follow("mini-raft-node", browser::node);
-    let is_locked = browser::follow("mini-raft-lock", browser::locked);
+    let connection @ Connection { node, is_locked, .. } = use_connection();
     let sign_in_open = use_choices().sign_in_open;
     let can_return = move || matches!(source.get(), RunSource::Live { now: false, .. });
-    let can_watch = move || {
-        !matches!(source.get(), RunSource::Live { .. }) && !is_locked.get() && !node.read().is_empty()
-    };
-    let watch = move |_| wishes.send(Wish::Watch { by: node.get_untracked(), chaos: browser::chaos() });
+    let can_watch =
+        move || !matches!(source.get(), RunSource::Live { .. }) && !is_locked.get() && node.read().is_some();
+    let watch = move |_| connection.wish_to_watch().into_iter().for_each(|wish| wishes.send(wish));
     let elsewhere = Memo::new(move |_| view.read().elsewhere.clone());
     view! {
         <span

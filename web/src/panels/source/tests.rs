@@ -1,11 +1,12 @@
 //! Tests of the source in a real browser.
 
-use js_sys::eval;
 use leptos::prelude::*;
 use wasm_bindgen_test::{wasm_bindgen_test, wasm_bindgen_test_configure};
 
 use super::Source;
+use crate::browser::{Connection, ServingNode};
 use crate::mounted::{Mounted, attribute, settled};
+use crate::state::use_wishes;
 use crate::wish::Wish;
 
 wasm_bindgen_test_configure!(run_in_browser);
@@ -13,14 +14,18 @@ wasm_bindgen_test_configure!(run_in_browser);
 /// The page may be mounted before its node has answered.
 #[wasm_bindgen_test]
 async fn the_cluster_can_be_watched_once_its_node_is_known() {
-    let mounted = Mounted::new(|| view! { <Source/> });
+    let node = RwSignal::new(None);
+    let mounted = Mounted::new(move || {
+        provide_context(Connection::new(node, use_wishes()));
+        view! { <Source/> }
+    });
     settled().await;
     assert_eq!(attribute(&mounted.find(".source"), "data-source"), "simulation");
     assert_eq!(
         (mounted.find("b").text_content().as_deref(), mounted.count("button")),
         (Some("Simulation"), 0)
     );
-    eval("browser.node = () => 'node-1'; dispatchEvent(new Event('mini-raft-node'))").expect("a script");
+    node.set(Some(ServingNode { name: "node-1".to_owned(), chaos: false }));
     settled().await;
     mounted.button("Watch the cluster").click();
     assert_eq!(mounted.wishes.take(), [Wish::Watch { by: "node-1".to_owned(), chaos: false }]);

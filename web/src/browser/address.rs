@@ -1,0 +1,61 @@
+//! The page's URL.
+
+use leptos::prelude::window;
+use wasm_bindgen::JsValue;
+
+/// How the links to the parts of the course begin.
+const LESSON_LINKS: [&str; 4] = ["#lesson=", "#questions=", "#practice=", "#own="];
+
+/// Returns the page's URL without its fragment.
+pub fn address() -> String {
+    let address = window().location().href().unwrap_or_default();
+    address.split('#').next().unwrap_or_default().to_owned()
+}
+
+/// Returns the fragment of the page's URL, with its `#`. Empty if there is none.
+pub fn fragment() -> String {
+    window().location().hash().unwrap_or_default()
+}
+
+/// Makes this link to a lesson the page's address. An empty text removes such a link. This opens nothing.
+pub fn show_link(link: &str) {
+    if let (Some(fragment), Ok(history)) = (with_link(&fragment(), link), window().history()) {
+        let _ = history.replace_state_with_url(&JsValue::NULL, "", Some(&(address() + &fragment)));
+    }
+}
+
+/// Returns the fragment that replaces the present one to show this link. `None` if the present one stays.
+fn with_link(present: &str, link: &str) -> Option<String> {
+    // Other links stay in the address when a lesson ends.
+    if link.is_empty() && !LESSON_LINKS.iter().any(|start| present.starts_with(start)) {
+        return None;
+    }
+    let mut fragment = link.to_owned();
+    // After a reload, the page is embedded or on a projector as before.
+    for part in present.strip_prefix('#').unwrap_or_default().split('&') {
+        if matches!(part, "projector" | "embed") || part.starts_with("embed=") {
+            fragment.push(if fragment.is_empty() { '#' } else { '&' });
+            fragment.push_str(part);
+        }
+    }
+    Some(fragment)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::with_link;
+
+    #[test]
+    fn a_link_to_a_lesson_comes_and_goes_but_the_layout_stays() {
+        for (present, link, expected) in [
+            ("", "#lesson=2", Some("#lesson=2")),
+            ("#s=default&t=5&embed=stage,logs&play", "#lesson=2", Some("#lesson=2&embed=stage,logs")),
+            ("#projector", "#practice=1", Some("#practice=1&projector")),
+            ("#lesson=2", "", Some("")),
+            ("#own=1.a&embed&projector", "", Some("#embed&projector")),
+            ("#s=default&projector", "", None),
+        ] {
+            assert_eq!(with_link(present, link).as_deref(), expected, "{present} and {link}");
+        }
+    }
+}

@@ -1,0 +1,150 @@
+//! Moves the focus, and follows its moves.
+
+use std::cell::Cell;
+
+use leptos::prelude::{document, queue_microtask, request_animation_frame, window};
+use leptos::task::spawn_local;
+use wasm_bindgen::JsCast;
+use web_sys::{Element, Event, FocusOptions, ScrollIntoViewOptions, ScrollLogicalPosition};
+
+use super::{delay, find, find_all, listen};
+
+/// The stage. It gets the focus only in place of an element that disappears.
+const STAGE: &str = ".stage-svg";
+/// The elements that the space bar may press.
+const CONTROLS: &str = "button, a, summary, select, input, [role=tab]";
+/// The lowest position for the tabs above an opened panel on a phone, as a fraction of the height of the screen.
+const PANEL_TOP: f64 = 0.45;
+
+/// Moves the focus to the first element that matches the selector. Opens the `<details>` that contains it, if any.
+pub fn focus(selector: &str) {
+    move_focus(selector, selector == STAGE);
+}
+
+/// Like [`focus`], but first waits until the page shows the effects of all wishes sent so far.
+pub fn focus_once_drawn(selector: &'static str) {
+    once_drawn(Box::new(move || focus(selector)));
+}
+
+/// Moves the focus to the first element that matches the selector, if the wishes sent so far remove the element that
+/// has the focus now.
+pub fn catch_focus(selector: &'static str) {
+    let is_lost = || document().active_element() == document().body().map(Into::into);
+    // Some browsers do not focus a clicked button. Then there is no focus to lose.
+    if !is_lost() {
+        once_drawn(Box::new(move || {
+            if is_lost() {
+                move_focus(selector, true);
+            }
+        }));
+    }
+}
+
+/// Moves the focus by `step` enabled buttons in this menu, and wraps around at its ends. If no button has the focus,
+/// moves it to the first one.
+pub fn focus_beside(menu: &Element, step: i32) {
+    let menu = menu.clone();
+    // Delayed, because a new menu cannot get the focus before it is part of the page.
+    queue_microtask(move || {
+        let (items, focused) = (find_all(&menu, "button:not(:disabled)"), document().active_element());
+        let here = items.iter().position(|item| focused.as_ref() == Some(item));
+        let next = here.map_or(0, |here| (here as i32 + step).rem_euclid(items.len() as i32));
+        if let Some(item) = items.get(next as usize) {
+            let _ = item.focus();
+        }
+    });
+}
+
+/// Scrolls to a tab. On a phone, panels begin near the lower edge of the screen, so this also scrolls its panel into
+/// view.
+pub fn reveal(tab: &Element) {
+    let options = ScrollIntoViewOptions::new();
+    options.set_block(ScrollLogicalPosition::Nearest);
+    options.set_inline(ScrollLogicalPosition::Center);
+    tab.scroll_into_view_with_scroll_into_view_options(&options);
+    let height = document().document_element().map_or(0, |page| page.client_height());
+    let below = tab.get_bounding_client_rect().top() - f64::from(height) * PANEL_TOP;
+    if below > 0.0 {
+        window().scroll_by_with_x_and_y(0.0, below);
+    }
+}
+
+/// `is_rescue` says that this only replaces a focused element that has disappeared, so the page must not scroll.
+fn move_focus(selector: &str, is_rescue: bool) {
+    let Some(element) = find(selector) else { return };
+    if let Ok(Some(section)) = element.closest("details") {
+        let _ = section.set_attribute("open", "");
+    }
+    let options = FocusOptions::new();
+    options.set_prevent_scroll(is_rescue);
+    let _ = element.focus_with_options(&options);
+}
+
+/// Calls `then` when the page shows the current changes. The driver applies them in the next frame, so this waits for
+/// two.
+fn once_drawn(then: Box<dyn FnOnce()>) {
+    request_animation_frame(move || request_animation_frame(then));
+}
+
+/// What the user moves the focus with.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Means {
+    Pointer,
+    Keyboard,
+}
+
+thread_local! {
+    /// `None` while only the page or the browser can move the focus.
+    static MEANS: Cell<Option<Means>> = const { Cell::new(None) };
+}
+
+/// From now on, marks controls that get the focus by a click with `data-pointed`. On these, the space bar plays and
+/// pauses the run, as everywhere else. Also closes a popover that the focus leaves.
+pub fn follow_focus() {
+    let window = window();
+    let on = |name, handle: fn(Event)| listen(&window, name, Box::new(handle));
+    on("pointerdown", |event| {
+        MEANS.set(Some(Means::Pointer));
+        if let Some(control) = element_of(&event).and_then(|target| target.closest(CONTROLS).ok()?) {
+            mark(&control, Means::Pointer);
+        }
+    });
+    on("click", |_| {
+        // Delayed, because a click on a label focuses its field only after all listeners have run.
+        let later = delay(0);
+        spawn_local(async {
+            let _ = later.await;
+            MEANS.set(None);
+        });
+    });
+    on("keydown", |_| MEANS.set(Some(Means::Keyboard)));
+    on("blur", |event| {
+        // The window itself has lost the focus.
+        if event.target() == event.current_target() {
+            MEANS.set(None);
+        }
+    });
+    on("focusin", |event| {
+        let Some(focused) = element_of(&event) else { return };
+        if let Some(means) = MEANS.get() {
+            mark(&focused, means);
+        }
+        close_popover_beside(&focused);
+    });
+}
+
+fn mark(control: &Element, means: Means) {
+    let _ = control.toggle_attribute_with_force("data-pointed", means == Means::Pointer);
+}
+
+/// Closes an open popover unless it or its button has the focus, because it could cover the focused element.
+fn close_popover_beside(focused: &Element) {
+    let Some(popover) = find("[popover]:popover-open") else { return };
+    if focused.get_attribute("popovertarget") != Some(popover.id()) && !popover.contains(Some(focused)) {
+        let _ = popover.hide_popover();
+    }
+}
+
+fn element_of(event: &Event) -> Option<Element> {
+    event.target()?.dyn_into().ok()
+}

@@ -1,0 +1,57 @@
+//! What the page needs from the browser besides its elements, with a file for each job.
+//!
+//! Many functions of the browser fail only for a wrong argument, such as an invalid name, or in a window that is being
+//! closed. Their results are ignored here.
+
+mod address;
+mod clipboard;
+mod files;
+mod focus;
+mod node;
+mod picture;
+mod worker;
+
+use js_sys::Promise;
+use leptos::prelude::{document, window};
+use wasm_bindgen::JsCast;
+use wasm_bindgen::closure::Closure;
+use web_sys::{Element, Event, EventTarget, HtmlElement};
+
+pub use self::address::{address, fragment, show_link};
+pub use self::clipboard::copy;
+pub use self::files::{download, on_file};
+pub use self::focus::{catch_focus, focus, focus_beside, focus_once_drawn, follow_focus, reveal};
+pub use self::node::{Connection, ServingNode, SignInError, once_node_is_known, use_connection};
+pub use self::picture::{PictureFormat, save_picture};
+pub use self::worker::{WebWorker, work};
+
+/// Calls `handle` with each event of this name, for as long as the target exists. It gets an event before the elements
+/// inside the target do, so that these cannot stop it.
+fn listen(target: &EventTarget, name: &str, handle: Box<dyn Fn(Event)>) {
+    let handle = Closure::wrap(handle).into_js_value();
+    let _ = target.add_event_listener_with_callback_and_bool(name, handle.unchecked_ref(), true);
+}
+
+/// Returns the first element of the page that matches the selector. It may also be an SVG element, which has the same
+/// methods for the focus and the style.
+fn find(selector: &str) -> Option<HtmlElement> {
+    document().query_selector(selector).ok().flatten().map(JsCast::unchecked_into)
+}
+
+/// Returns all elements inside this one that match the selector, in the manner of [`find`].
+fn find_all(within: &Element, selector: &str) -> Vec<HtmlElement> {
+    let Ok(found) = within.query_selector_all(selector) else { return Vec::new() };
+    (0..found.length()).filter_map(|place| found.get(place)).map(JsCast::unchecked_into).collect()
+}
+
+/// Returns a promise that is fulfilled after this many milliseconds.
+fn delay(ms: i32) -> Promise {
+    Promise::new(&mut |fulfil, _| {
+        let _ = window().set_timeout_with_callback_and_timeout_and_arguments_0(&fulfil, ms);
+    })
+}
+
+/// Returns the milliseconds since the browser began to load the page.
+fn now_ms() -> f64 {
+    window().performance().map_or(0.0, |clock| clock.now())
+}

@@ -1,0 +1,140 @@
+//! The connection to the node of a real cluster that serves the page: requests, the sign-in, and the stream of events.
+
+mod compare_and_set;
+mod http;
+mod lateness;
+mod serving;
+mod stream;
+
+use js_sys::{JSON, Reflect};
+use leptos::prelude::*;
+use leptos::task::spawn_local;
+use web_sys::RequestRedirect;
+
+use self::compare_and_set::{CasStep, compare_and_set};
+use self::http::{HttpAnswer, fetch, options};
+pub use self::serving::{ServingNode, once_node_is_known};
+use self::stream::Stream;
+use super::now_ms;
+use crate::session::ClusterRequest;
+use crate::state::WishQueue;
+use crate::wish::{ClusterReply, Wish};
+
+/// The HTTP status with which a node asks for a token.
+const UNAUTHORIZED: u16 = 401;
+
+/// The connection. Copies are handles to the same one.
+#[derive(Clone, Copy)]
+pub struct Connection {
+    /// The node that serves the page. `None` if no node does, or if that is not known yet.
+    pub node: RwSignal<Option<ServingNode>>,
+    /// Whether the node requires a token from this browser. After a sign-in, the browser has a cookie instead.
+    pub is_locked: RwSignal<bool>,
+    stream: StoredValue<Stream, LocalStorage>,
+    wishes: WishQueue,
+}
+
+/// Why a sign-in has failed.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum SignInError {
+    /// The node does not accept the token.
+    WrongToken,
+    /// The node refuses with this other explanation.
+    Refused(String),
+    /// There was no answer, or none of a node.
+    NoAnswer,
+}
+
+impl Connection {
+    /// Creates a connection that sends all it receives as wishes. It requests nothing yet.
+    pub fn new(node: RwSignal<Option<ServingNode>>, wishes: WishQueue) -> Connection {
+        let (is_locked, stream) = (RwSignal::new(false), StoredValue::new_local(Stream::default()));
+        let connection = Connection { node, is_locked, stream, wishes };
+        connection.resume_when_visible();
+        connection
+    }
+
+    /// Returns the wish to watch the node's cluster. `None` without a node.
+    pub fn wish_to_watch(self) -> Option<Wish> {
+        self.node.get_untracked().map(|ServingNode { name, chaos }| Wish::Watch { by: name, chaos })
+    }
+
+    /// Sends a request to the node. Its result arrives as a wish.
+    pub fn ask(self, request: ClusterRequest) {
+        spawn_local(async move {
+            let (number, began_ms) = (request.number, now_ms());
+            let reply = match carry_out(&request).await {
+                Some(HttpAnswer { status, by, index, text, .. }) => {
+                    let took_us = ((now_ms() - began_ms) * 1_000.0).round() as u64;
+                    ClusterReply { number, status, by, index, took_us, text }
+                }
+                // Perhaps this request has crashed the node.
+                None => ClusterReply { number, ..ClusterReply::default() },
+            };
+            if reply.status == UNAUTHORIZED {
+                self.set_locked(true);
+            }
+            self.wishes.send(Wish::ClusterReply(reply));
+        });
+    }
+
+    /// Exchanges the cluster's token for a cookie.
+    pub async fn sign_in(self, token: &str) -> Result<(), SignInError> {
+        // A token has only these characters. With some others, `fetch` would fail as if the node did not respond.
+        if token.is_empty() || !token.bytes().all(|byte| byte.is_ascii_graphic()) {
+            return Err(SignInError::WrongToken);
+        }
+        let options = options("POST", Some(("authorization", &format!("Bearer {token}"))));
+        let answer = fetch("v1/session", &options).await.ok_or(SignInError::NoAnswer)?;
+        if answer.status == UNAUTHORIZED {
+            return Err(SignInError::WrongToken);
+        }
+        if !answer.is_ok() {
+            let detail =
+                JSON::parse(&answer.text).and_then(|problem| Reflect::get(&problem, &"detail".into()));
+            let detail = detail.ok().and_then(|detail| detail.as_string());
+            return Err(detail.map_or(SignInError::NoAnswer, SignInError::Refused));
+        }
+        self.set_locked(false);
+        if self.source().is_some() {
+            self.open_stream();
+        }
+        Ok(())
+    }
+
+    fn set_locked(self, is_locked: bool) {
+        // Each notification opens or closes the dialog for the token, so there must be none without a change.
+        if self.is_locked.get_untracked() != is_locked {
+            self.is_locked.set(is_locked);
+        }
+    }
+}
+
+/// Returns the connection of this page.
+pub fn use_connection() -> Connection {
+    expect_context::<Connection>()
+}
+
+/// Returns the answer that decides a request. `None` if there is none.
+async fn carry_out(request: &ClusterRequest) -> Option<HttpAnswer> {
+    let Some(expected) = &request.expected else {
+        return send(request, (request.method == "POST").then_some(("content-type", "application/json")))
+            .await;
+    };
+    compare_and_set(expected, async |step| match step {
+        CasStep::Read => fetch(&request.path, &options("GET", None)).await,
+        CasStep::Create => send(request, Some(("if-none-match", "*"))).await,
+        CasStep::Replace { etag } => send(request, Some(("if-match", &etag))).await,
+    })
+    .await
+}
+
+async fn send(request: &ClusterRequest, header: Option<(&str, &str)>) -> Option<HttpAnswer> {
+    let options = options(request.method, header);
+    // The page may talk only to its own node.
+    options.set_redirect(RequestRedirect::Manual);
+    if !request.body.is_empty() {
+        options.set_body(&request.body.as_str().into());
+    }
+    fetch(&request.path, &options).await
+}

@@ -1,0 +1,111 @@
+//! Receives the events of the node's cluster.
+
+use js_sys::{Date, encode_uri_component};
+use leptos::prelude::*;
+use leptos::task::spawn_local;
+use wasm_bindgen::JsCast;
+use web_sys::{EventSource, MessageEvent};
+
+use super::http::{fetch, options};
+use super::lateness::Lateness;
+use super::{Connection, UNAUTHORIZED};
+use crate::browser::{delay, listen};
+use crate::wish::Wish;
+
+/// Delay before the page opens the stream again after an error, in milliseconds. The browser's own retries would end
+/// after a response that is not an event stream.
+const RETRY_MS: i32 = 500;
+/// Maximum number of messages that a hidden page receives before it closes the stream. It would have to store them,
+/// because it processes them only when it draws.
+const UNSEEN_MAX: u32 = 1_000;
+
+/// The state of the stream.
+#[derive(Default)]
+pub(super) struct Stream {
+    /// The latest source, which may be closed. `None` while the page does not watch the cluster.
+    source: Option<EventSource>,
+    /// The id of the last message, after which a new source continues. Empty for the present.
+    place: String,
+    lateness: Lateness,
+    /// Number of messages since the page was last visible.
+    unseen: u32,
+}
+
+impl Connection {
+    /// Starts or stops receiving the cluster's events. They arrive as wishes.
+    pub fn watch(self, on: bool) {
+        self.stream.write_value().place.clear();
+        if on { self.open_stream() } else { self.replace_source(None) }
+    }
+
+    /// Opens a stream that was closed while the page was hidden, whenever the page becomes visible.
+    pub(super) fn resume_when_visible(self) {
+        let resume = move |_| {
+            let is_closed = self.source().is_some_and(|source| source.ready_state() == EventSource::CLOSED);
+            if is_closed && !document().hidden() {
+                self.open_stream();
+            }
+        };
+        listen(&document(), "visibilitychange", Box::new(resume));
+    }
+
+    pub(super) fn source(self) -> Option<EventSource> {
+        self.stream.read_value().source.clone()
+    }
+
+    /// Opens a source in place of the present one.
+    pub(super) fn open_stream(self) {
+        let place = String::from(encode_uri_component(&self.stream.read_value().place));
+        // This fails only for an invalid URL.
+        let Ok(source) = EventSource::new(&format!("v1/cluster/events?from={place}")) else { return };
+        listen(&source, "message", Box::new(move |event| self.receive(event.unchecked_ref())));
+        listen(&source, "error", Box::new(move |_| self.recover()));
+        self.replace_source(Some(source));
+    }
+
+    /// A closed source sends no more events, so all events are those of the latest one.
+    fn replace_source(self, source: Option<EventSource>) {
+        if let Some(before) = std::mem::replace(&mut self.stream.write_value().source, source) {
+            before.close();
+        }
+    }
+
+    fn receive(self, message: &MessageEvent) {
+        let lines = message.data().as_string().unwrap_or_default();
+        let mut stream = self.stream.write_value();
+        if stream.lateness.is_too_late(&lines, Date::now() as i64) {
+            drop(stream);
+            // The page skips what it has missed, and continues with the present.
+            return self.watch(true);
+        }
+        stream.place = message.last_event_id();
+        stream.unseen = if document().hidden() { stream.unseen + 1 } else { 0 };
+        if let Some(source) = stream.source.as_ref().filter(|_| stream.unseen > UNSEEN_MAX) {
+            source.close();
+        }
+        self.set_locked(false);
+        self.wishes.send(Wish::Hear(lines));
+    }
+
+    /// After an error, reports that the connection is lost. Then asks for a token, or tries again.
+    fn recover(self) {
+        let Some(source) = self.source() else { return };
+        let was_answered = source.ready_state() == EventSource::CLOSED;
+        source.close();
+        self.wishes.send(Wish::Hear(String::new()));
+        spawn_local(async move {
+            // The browser does not reveal the status of a refused stream, so this sends another request.
+            let needs_token = was_answered
+                && fetch("v1/status", &options("HEAD", None))
+                    .await
+                    .is_some_and(|it| it.status == UNAUTHORIZED);
+            if !needs_token {
+                let _ = delay(RETRY_MS).await;
+            }
+            // Meanwhile, the page may have stopped watching, or opened a new source.
+            if self.source() == Some(source) {
+                if needs_token { self.set_locked(true) } else { self.open_stream() }
+            }
+        });
+    }
+}

@@ -1,0 +1,77 @@
+//! A second instance of the program, in a web worker, which simulates possible futures, and searches for runs that go
+//! wrong. `web/assets/worker.js` starts the program there.
+
+use js_sys::{Array, global};
+use wasm_bindgen::prelude::wasm_bindgen;
+use wasm_bindgen::{JsCast, JsValue};
+use web_sys::{DedicatedWorkerGlobalScope, Event, HtmlLinkElement, MessageEvent};
+
+use super::{find, listen};
+use crate::session::odds::answer;
+use crate::session::rules::{SEARCH, search};
+use crate::state::WishQueue;
+use crate::wish::{OddsWish, Wish};
+
+/// The answer in place of a worker's. As in its own answers, `!` marks an error.
+const NO_WORKER: &str = "!the browser does not start a worker";
+
+// What `web/assets/worker.js` provides.
+#[wasm_bindgen]
+extern "C" {
+    /// In the page: the URL of that script.
+    #[wasm_bindgen(thread_local_v2, js_name = workerScript)]
+    static SCRIPT: JsValue;
+
+    /// In the worker: the question.
+    #[wasm_bindgen(thread_local_v2, js_name = workerQuestion)]
+    static QUESTION: JsValue;
+}
+
+/// A worker that answers one question. It stops when this is dropped.
+pub struct WebWorker(web_sys::Worker);
+
+impl WebWorker {
+    /// Starts a worker, and sends each part of its answer as a wish. If the browser refuses, the answer says so.
+    pub fn start(question: &str, wishes: WishQueue) -> Option<WebWorker> {
+        let hear = move |part: Option<String>| {
+            wishes.send(Wish::Odds(OddsWish::Hear(part.unwrap_or_else(|| NO_WORKER.to_owned()))));
+        };
+        let Some(worker) = WebWorker::ask(question) else {
+            hear(None);
+            return None;
+        };
+        let on_message = move |event: Event| hear(event.unchecked_ref::<MessageEvent>().data().as_string());
+        listen(&worker.0, "message", Box::new(on_message));
+        listen(&worker.0, "error", Box::new(move |_| hear(None)));
+        Some(worker)
+    }
+
+    fn ask(question: &str) -> Option<WebWorker> {
+        // The page's head names the script that wasm-bindgen has made for the program.
+        let bindings = find("link[rel=modulepreload]")?.unchecked_into::<HtmlLinkElement>().href();
+        let worker = WebWorker(web_sys::Worker::new(&SCRIPT.with(JsValue::as_string)?).ok()?);
+        worker
+            .0
+            .post_message(&Array::of3(&bindings.into(), &wasm_bindgen::module(), &question.into()))
+            .ok()?;
+        Some(worker)
+    }
+}
+
+impl Drop for WebWorker {
+    fn drop(&mut self) {
+        self.0.terminate();
+    }
+}
+
+/// In the worker: answers the question.
+pub fn work() {
+    let page: DedicatedWorkerGlobalScope = global().unchecked_into();
+    let mut tell = |part: &str| drop(page.post_message(&part.into()));
+    let question = QUESTION.with(JsValue::as_string).unwrap_or_default();
+    if question.starts_with(SEARCH) {
+        search(&question, &mut tell);
+    } else {
+        answer(&question, &mut tell);
+    }
+}
