@@ -2,6 +2,7 @@
 //! The strip follows the end of the logs until the user scrolls away from it.
 
 mod axis;
+mod cell;
 mod row;
 #[cfg(all(test, target_arch = "wasm32"))]
 mod tests;
@@ -13,7 +14,8 @@ use leptos::task::spawn_local;
 use web_sys::{Event, KeyboardEvent};
 
 use self::axis::{Axis, px};
-use self::row::{Columns, Row, cell_id};
+use self::cell::{BuiltColumns, cell_id};
+use self::row::{Columns, Row};
 use self::view::{LogView, entry_of, log_view, next_entry};
 use crate::model::Overlay;
 use crate::state::{Refresh, WishQueue, use_choices, use_inspect, use_run, use_wishes};
@@ -92,6 +94,9 @@ fn Grid(view: Signal<LogView>, scroll: LogScroll) -> impl IntoView {
     let select = move |(node, index)| inspect(Selection::Entry { node, index });
     let columns = Columns {
         start: Memo::new(move |_| scroll.axis.read().start),
+        built: Memo::new(move |before: Option<&BuiltColumns>| {
+            before.copied().unwrap_or_default().moved_to(view.read().built)
+        }),
         selected: Memo::new(move |_| view.read().selected),
     };
     let content = NodeRef::new();
@@ -122,9 +127,8 @@ fn Grid(view: Signal<LogView>, scroll: LogScroll) -> impl IntoView {
             select(entry);
         }
     };
-    let built = Memo::new(move |_| view.read().built);
     let heads = move || {
-        let ((first, last), start) = (built.get(), columns.start.get());
+        let (BuiltColumns { first, last, .. }, start) = (columns.built.get(), columns.start.get());
         (first..=last).map(move |index| (start, index))
     };
     let nodes = move || view.read().rows.iter().map(|row| row.node).collect::<Vec<_>>();

@@ -1,11 +1,12 @@
 //! The log of one node in the strip.
 
+use leptos::html;
 use leptos::prelude::*;
 
 use super::axis::{AxisStart, GAP_PX, NAME_PX, START_PX, px};
+use super::cell::{BuiltColumns, CellAttributes, CellView};
 use super::view::LogView;
-use crate::model::hue;
-use crate::model::log::{LogCell, LogProgress, Reach};
+use crate::model::log::LogProgress;
 use crate::model::stage::MemberKind;
 use crate::state::use_shared;
 use crate::ui::For;
@@ -18,12 +19,8 @@ const MARK_PX: f64 = 3.0;
 #[derive(Clone, Copy)]
 pub(super) struct Columns {
     pub(super) start: Memo<AxisStart>,
+    pub(super) built: Memo<BuiltColumns>,
     pub(super) selected: Memo<Option<(u32, u64)>>,
-}
-
-/// Returns the id of a cell, for `aria-activedescendant`.
-pub(super) fn cell_id(node: u32, index: u64) -> String {
-    format!("log-{node}-{index}")
 }
 
 #[component]
@@ -45,11 +42,23 @@ pub(super) fn Row(view: Signal<LogView>, node: u32, columns: Columns) -> impl In
         (row.up && row.member != MemberKind::Voter).then(|| row.member.follower())
     });
     let is_leader = move || (view.read().leader == Some(node)).to_string();
-    let reach = Memo::new(move |_| row.read().reach);
-    // The position of a cell is fixed. When the columns move, all cells are built again.
-    let cells = move || {
-        let start = columns.start.get();
-        row.read().cells.iter().map(|cell| (start, cell.clone())).collect::<Vec<_>>()
+    let keys = move || {
+        let shift = columns.built.get().shift;
+        row.read().cells.iter().map(|cell| cell.index.wrapping_sub(shift)).collect::<Vec<_>>()
+    };
+    let cell = move |key: u64| {
+        let view = Memo::new(move |_| {
+            let (row, index) = (row.read(), key.wrapping_add(columns.built.get().shift));
+            Some(CellView {
+                node,
+                entry: row.cells.iter().find(|cell| cell.index == index)?.clone(),
+                left_px: columns.start.get().left_px(index),
+                state: row.reach.state_of(index),
+                is_safe: safe.get().map(|up_to| index <= up_to),
+                is_selected: columns.selected.get() == Some((node, index)),
+            })
+        });
+        view! { <Cell view/> }
     };
     view! {
         <div class="logs-row" role="row" data-down=move || (!row.read().up).to_string()>
@@ -58,9 +67,7 @@ pub(super) fn Row(view: Signal<LogView>, node: u32, columns: Columns) -> impl In
                 {move || without_vote.get().map(|word| view! { " " <small>{word}</small> })}
             </span>
             <Show when=move || { snapshot.get() > 0 }><Snapshot last=snapshot columns/></Show>
-            <For each=cells key=Clone::clone let((start, entry))>
-                <Cell node left=px(start.left_px(entry.index)) entry reach safe columns/>
-            </For>
+            <For each=keys key=|key| *key children=cell/>
             // After the cells, so that frames and marks are drawn over them.
             {move || {
                 causes.read().iter().map(|(first, last)| view! { <Frame first=*first last=*last columns/> }).collect_view()
@@ -85,48 +92,30 @@ fn Snapshot(last: Memo<u64>, columns: Columns) -> impl IntoView {
     }
 }
 
-/// The cell of an entry. An entry that replaces another one gets a new cell.
+/// The cell of an entry. It has no view once its entry has left the strip.
 #[component]
-fn Cell(
-    node: u32,
-    left: String,
-    entry: LogCell,
-    reach: Memo<Reach>,
-    safe: Memo<Option<u64>>,
-    columns: Columns,
-) -> impl IntoView {
-    let LogCell { index, term, label } = entry;
-    let state = Memo::new(move |_| reach.get().state_of(index));
-    let is_safe = Memo::new(move |_| safe.get().map(|up_to| index <= up_to));
-    let is_selected = move || columns.selected.get() == Some((node, index));
-    let (title, text) = (label.clone(), label.clone());
-    let name = move || {
-        let safe = match is_safe.get() {
-            None => "",
-            Some(true) => ", safe",
-            Some(false) => ", could be lost",
-        };
-        format!("entry {index} of node-{node}, term {term}, {text}, {}{safe}", state.get().name())
-    };
+fn Cell(view: Memo<Option<CellView>>) -> impl IntoView {
+    let element = NodeRef::<html::Div>::new();
+    // A jump in time changes every cell. An effect for each attribute would take most of the time of the jump.
+    Effect::new(move |before: Option<Option<CellAttributes>>| {
+        let (element, attributes) = (element.get()?, view.read().as_ref()?.attributes());
+        let before = before.flatten();
+        for (place, (name, value)) in attributes.iter().enumerate() {
+            // These fail only for an invalid name.
+            let _ = match value {
+                _ if before.as_ref().is_some_and(|before| before[place] == attributes[place]) => Ok(()),
+                Some(value) => element.set_attribute(name, value),
+                None => element.remove_attribute(name),
+            };
+        }
+        Some(attributes)
+    });
+    let text = move |of: fn(&CellView) -> String| move || view.read().as_ref().map(of).unwrap_or_default();
     view! {
-        <div
-            class="logs-cell"
-            role="gridcell"
-            id=cell_id(node, index)
-            title=title
-            style:left=left
-            aria-colindex=index
-            aria-label=name
-            data-log=format!("node-{node}:{index}")
-            data-term=term
-            data-hue=hue(term)
-            data-state=move || state.get().name()
-            data-safe=move || is_safe.get().map(|safe| if safe { "yes" } else { "no" })
-            data-selected=move || is_selected().to_string()
-        >
-            <small>{term}</small>
+        <div class="logs-cell" role="gridcell" node_ref=element style:left=text(|cell| px(cell.left_px))>
+            <small>{text(|cell| cell.entry.term.to_string())}</small>
             " "
-            <span>{label}</span>
+            <span>{text(|cell| cell.entry.label.to_string())}</span>
         </div>
     }
 }

@@ -1,0 +1,81 @@
+//! The view model of a cell in the log strip, and the keys by which cells keep their elements.
+
+use crate::model::hue;
+use crate::model::log::{CellState, LogCell};
+
+/// An entry as one node has it.
+#[derive(Clone, Debug, PartialEq)]
+pub(super) struct CellView {
+    pub(super) node: u32,
+    pub(super) entry: LogCell,
+    pub(super) left_px: f64,
+    pub(super) state: CellState,
+    /// Whether the entry can no longer be lost; `None` unless the overlay shows that.
+    pub(super) is_safe: Option<bool>,
+    pub(super) is_selected: bool,
+}
+
+/// The attributes of a cell's element. One without a value is left out.
+pub(super) type CellAttributes = [(&'static str, Option<String>); 10];
+
+impl CellView {
+    pub(super) fn attributes(&self) -> CellAttributes {
+        let (node, state, LogCell { index, term, label }) = (self.node, self.state.name(), &self.entry);
+        let (safe, safety) = match self.is_safe {
+            None => (None, ""),
+            Some(true) => (Some("yes"), ", safe"),
+            Some(false) => (Some("no"), ", could be lost"),
+        };
+        let name = format!("entry {index} of node-{node}, term {term}, {label}, {state}{safety}");
+        [
+            ("id", Some(cell_id(node, *index))),
+            ("title", Some(label.to_string())),
+            ("aria-colindex", Some(index.to_string())),
+            ("aria-label", Some(name)),
+            ("data-log", Some(format!("node-{node}:{index}"))),
+            ("data-term", Some(term.to_string())),
+            ("data-hue", hue(*term).map(|hue| hue.to_string())),
+            ("data-state", Some(state.to_owned())),
+            ("data-safe", safe.map(str::to_owned)),
+            ("data-selected", Some(self.is_selected.to_string())),
+        ]
+    }
+}
+
+/// Returns the id of a cell, for `aria-activedescendant`.
+pub(super) fn cell_id(node: u32, index: u64) -> String {
+    format!("log-{node}-{index}")
+}
+
+/// The columns that have elements.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(super) struct BuiltColumns {
+    pub(super) first: u64,
+    pub(super) last: u64,
+    /// The index of a cell minus its key. It wraps around.
+    pub(super) shift: u64,
+}
+
+impl BuiltColumns {
+    /// Moves to other columns. If some columns stay, their cells keep their keys. If none does, the new cells get the
+    /// keys of the old ones, because changing an element is faster than building one.
+    pub(super) fn moved_to(self, (first, last): (u64, u64)) -> BuiltColumns {
+        let is_jump = first > self.last || last < self.first;
+        let further = if is_jump { first.wrapping_sub(self.first) } else { 0 };
+        BuiltColumns { first, last, shift: self.shift.wrapping_add(further) }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_cell_keeps_its_key_while_it_stays_and_passes_it_on_in_a_jump() {
+        let key = |columns: BuiltColumns, index: u64| index.wrapping_sub(columns.shift);
+        let before = BuiltColumns::default().moved_to((100, 115));
+        assert_eq!(key(before.moved_to((103, 118)), 110), key(before, 110));
+        assert_eq!(key(before.moved_to((900, 915)), 910), key(before, 110));
+        assert_eq!(key(before.moved_to((1, 16)), 11), key(before, 110));
+    }
+}
