@@ -4,7 +4,6 @@ use mini_raft_core::raft::{Node, NodeId, RoleName};
 use mini_raft_core::sim::{Machine, Status, World};
 
 use super::geometry::Geometry;
-use super::hue;
 use super::source::RunSource;
 use crate::text::number::fill;
 use crate::wish::Selection;
@@ -23,8 +22,6 @@ pub struct StageView {
     /// The boundaries of a partition: a path around each group of nodes, as the `d` of an SVG path. Empty if all nodes
     /// are connected.
     pub boundaries: Vec<String>,
-    /// Whether any link is cut.
-    pub any_cut: bool,
     /// The kind of run, which determines the possible actions.
     pub source: RunSource,
 }
@@ -175,11 +172,6 @@ impl From<RoleName> for NodeState {
 }
 
 impl NodeView {
-    /// The hue of its term; none before the first.
-    pub fn hue(&self) -> Option<u8> {
-        hue(self.term)
-    }
-
     /// The accessible name, such as `node-0, leader, term 3`.
     pub fn label(&self) -> String {
         let why =
@@ -223,7 +215,6 @@ pub fn stage_view(world: &World, geometry: Geometry, selection: Selection, sourc
             .collect(),
         clients: clients(world),
         boundaries: boundaries(&geometry, &lanes),
-        any_cut: lanes.iter().any(|lane| lane.cut),
         source,
         lanes,
         geometry,

@@ -6,11 +6,12 @@ mod view;
 
 use leptos::html;
 use leptos::prelude::*;
+use mini_raft_core::check::Property;
 
-use self::view::{ChecksView, PropertyView, ViolationView, checks_view};
+use self::view::{ChecksView, ViolationView, checks_view};
 use crate::state::{Refresh, tab, use_choices, use_inspect, use_run, use_wishes};
 use crate::text::live::NOT_JUDGED;
-use crate::text::plural;
+use crate::text::{self, plural};
 use crate::ui::{CloseButton, For};
 use crate::wish::{Selection, Wish};
 
@@ -105,20 +106,19 @@ fn Violation(violation: ViolationView) -> impl IntoView {
     }
 }
 
-fn property(property: &PropertyView) -> impl IntoView + use<> {
-    let holds = property.holds();
+fn property(&(property, holds): &(Property, Option<bool>)) -> impl IntoView + use<> {
     let state = match holds {
         None => "not judged",
         Some(true) => "holds",
         Some(false) => "broken",
     };
     view! {
-        <li data-property=property.name data-holds=holds.map(|holds| holds.to_string())>
+        <li data-property=property.name() data-holds=holds.map(|holds| holds.to_string())>
             <span class="checks-mark" role="img" aria-label=state>{sign(holds)}</span>
             <div>
-                <b>{property.title.clone()}</b>
-                <span class="checks-section">{property.section}</span>
-                <p>{property.about}</p>
+                <b>{text::property(property.name())}</b>
+                <span class="checks-section">{property.section()}</span>
+                <p>{property.about()}</p>
                 {holds.is_none().then(|| view! { <p>{NOT_JUDGED}</p> })}
             </div>
         </li>

@@ -1,24 +1,17 @@
 //! Tests of the safety checks in a real browser.
 
 use leptos::prelude::*;
+use mini_raft_core::check::Property;
 use wasm_bindgen_test::{wasm_bindgen_test, wasm_bindgen_test_configure};
 
 use super::BadgeAndList;
-use super::view::{ChecksView, PropertyView, ViolationView};
+use super::view::{ChecksView, ViolationView};
 use crate::mounted::{Mounted, attribute, settled};
 use crate::wish::{Selection, Wish};
 
 wasm_bindgen_test_configure!(run_in_browser);
 
 fn checks(violations: u64) -> ChecksView {
-    let property = |name, violations| PropertyView {
-        name,
-        title: name.to_owned(),
-        about: "What it says.",
-        section: "§5",
-        violations,
-        is_judged: true,
-    };
     let detail = ViolationView {
         event: 41,
         at_us: Some(7_000),
@@ -27,7 +20,10 @@ fn checks(violations: u64) -> ChecksView {
     };
     ChecksView {
         violations,
-        properties: vec![property("election-safety", violations), property("log-matching", 0)],
+        properties: vec![
+            (Property::ElectionSafety, Some(violations == 0)),
+            (Property::LogMatching, Some(true)),
+        ],
         undecided: 0,
         is_explained: false,
         details: if violations == 0 { Vec::new() } else { vec![detail] },
@@ -61,7 +57,7 @@ async fn the_badge_counts_violations_and_opens_the_list_at_the_first() {
 async fn what_was_not_decided_is_said() {
     let mut doubtful = checks(0);
     doubtful.undecided = 3;
-    doubtful.properties[0].is_judged = false;
+    doubtful.properties[0].1 = None;
     let view = RwSignal::new(checks(0));
     let mounted = Mounted::new(move || view! { <div><BadgeAndList view/></div> });
     settled().await;

@@ -13,31 +13,14 @@ const DETAILS_MAX: usize = 8;
 pub(super) struct ChecksView {
     /// The number of violations of all properties.
     pub(super) violations: u64,
-    /// All properties.
-    pub(super) properties: Vec<PropertyView>,
+    /// All properties, each with whether it has held so far. That is `None` if it cannot be checked in this run.
+    pub(super) properties: Vec<(Property, Option<bool>)>,
     /// The number of times when the check could not decide whether a history is linearizable.
     pub(super) undecided: u64,
     /// The details of the first violations.
     pub(super) details: Vec<ViolationView>,
     /// Whether another part of the page explains the violation.
     pub(super) is_explained: bool,
-}
-
-/// The results of one property.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) struct PropertyView {
-    /// Its name in traces and scenarios.
-    pub(super) name: &'static str,
-    /// The readable name.
-    pub(super) title: String,
-    /// The statement of the property.
-    pub(super) about: &'static str,
-    /// The section of the Raft paper, or another source, that states the property.
-    pub(super) section: &'static str,
-    /// The number of violations.
-    pub(super) violations: u64,
-    /// Whether the property can be checked in this run.
-    pub(super) is_judged: bool,
 }
 
 /// The details of a violation.
@@ -57,16 +40,9 @@ impl ChecksView {
     /// Returns the number of checks, or the number of violations if there are any.
     pub(super) fn summary(&self) -> String {
         match self.violations {
-            0 => format!("{} checks", self.properties.iter().filter(|property| property.is_judged).count()),
+            0 => format!("{} checks", self.properties.iter().filter(|(_, holds)| holds.is_some()).count()),
             some => text::plural(some, "violation", "violations"),
         }
-    }
-}
-
-impl PropertyView {
-    /// Returns whether the property has held so far, or `None` if it cannot be checked in this run.
-    pub(super) fn holds(&self) -> Option<bool> {
-        self.is_judged.then_some(self.violations == 0)
     }
 }
 
@@ -82,20 +58,11 @@ pub(super) fn checks_view(session: &PageSession) -> ChecksView {
 
 /// Returns the view of these checks, without the times of the violations.
 fn checks_view_of(checks: &Checks) -> ChecksView {
-    let properties: Vec<PropertyView> = Property::ALL
-        .iter()
-        .map(|property| PropertyView {
-            name: property.name(),
-            title: text::property(property.name()),
-            about: property.about(),
-            section: property.section(),
-            violations: checks.status(*property).violations,
-            is_judged: checks.judges(*property),
-        })
-        .collect();
+    let violations = |property: &Property| checks.status(*property).violations;
+    let holds = |property: &Property| checks.judges(*property).then(|| violations(property) == 0);
     ChecksView {
-        violations: properties.iter().map(|property| property.violations).sum(),
-        properties,
+        violations: Property::ALL.iter().map(violations).sum(),
+        properties: Property::ALL.iter().map(|property| (*property, holds(property))).collect(),
         undecided: checks.undecided(),
         is_explained: false,
         details: checks
@@ -138,11 +105,11 @@ mod tests {
         let holds = checks_view_of(&checks);
         assert_eq!(holds.violations, 0);
         assert_eq!(holds.properties.len(), Property::ALL.len());
-        assert_eq!(holds.properties[0].title, "Election safety");
+        assert_eq!(holds.properties[0], (Property::ElectionSafety, Some(true)));
         checks.observe(&elected(1, 2));
         let broken = checks_view_of(&checks);
         assert!(broken.violations >= 1);
-        assert!(broken.properties[0].violations >= 1);
+        assert_eq!(broken.properties[0], (Property::ElectionSafety, Some(false)));
         assert_eq!((broken.details[0].property.as_str(), broken.details[0].event), ("Election safety", 1));
     }
 }

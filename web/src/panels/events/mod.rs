@@ -7,12 +7,14 @@ mod tests;
 mod view;
 
 use leptos::prelude::*;
+use mini_raft_core::time::Micros;
 
 use self::breaks::Breaks;
 use self::steps::Steps;
 use self::view::{EventLine, latest};
 use crate::model::hue;
 use crate::state::{Refresh, use_inspect, use_run, use_shared, use_wishes};
+use crate::text::moment;
 use crate::ui::For;
 use crate::wish::{EventFilter, EventsAbout, Selection, Wish};
 
@@ -93,7 +95,7 @@ fn Latest(#[prop(into)] lines: Signal<Vec<EventLine>>) -> impl IntoView {
 #[component]
 fn Line(line: EventLine) -> impl IntoView {
     let (wishes, inspect, causes) = (use_wishes(), use_inspect(), use_shared().causes);
-    let EventLine { event, at_us, at, term, tone, text } = line;
+    let EventLine { event, at_us, term, tone, text } = line;
     let open = move |_| {
         wishes.send(Wish::JumpTo { at_us, event });
         inspect(Selection::Event(event));
@@ -101,7 +103,7 @@ fn Line(line: EventLine) -> impl IntoView {
     view! {
         <li data-tone=tone.name() data-event=event data-cause=move || causes.read().mark(event)>
             <button aria-current=move || (causes.read().event == Some(event)).then_some("true") on:click=open>
-                <time>{at}</time>
+                <time>{moment(Micros(at_us))}</time>
                 <span class="events-term" data-hue=term.and_then(hue)>{term.map(|term| format!("T{term}"))}</span>
                 <span>{text}</span>
             </button>

@@ -20,7 +20,6 @@ async fn an_event_of_the_list_is_gone_to_and_opens_in_the_inspector() {
     let line = EventLine {
         event: 7,
         at_us: 243_000,
-        at: "0.243 s".to_owned(),
         term: Some(1),
         tone: Tone::Good,
         text: "node-3 becomes the leader of term 1.".to_owned(),

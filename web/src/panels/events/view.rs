@@ -20,8 +20,6 @@ pub(super) struct EventLine {
     pub(super) event: u64,
     /// When it happened, in microseconds of simulated time.
     pub(super) at_us: u64,
-    /// The same time as text.
-    pub(super) at: String,
     /// The term of the node where it happened, or `None` if it happened on no node.
     pub(super) term: Option<u64>,
     /// Its importance.
@@ -57,7 +55,6 @@ fn line(event: &Event) -> EventLine {
     EventLine {
         event: event.seq,
         at_us: event.at.0,
-        at: text::moment(event.at),
         term: event.node.map(|_| event.term.0),
         tone: tone(&event.kind),
         text: text::event(event),

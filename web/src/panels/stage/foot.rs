@@ -42,7 +42,7 @@ pub(super) fn Foot(stage: Signal<StageView>, draws: RwSignal<bool>) -> impl Into
                     class="heal-all"
                     type="button"
                     hidden=move || forbids(&Act::HealAll)
-                    disabled=move || !stage.read().any_cut
+                    disabled=move || !stage.read().lanes.iter().any(|lane| lane.cut)
                     on:click=heal
                 >
                     "Heal all"

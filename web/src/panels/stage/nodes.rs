@@ -5,7 +5,7 @@ use leptos::prelude::*;
 use super::what_if::Notes;
 use crate::model::stage::MemberKind;
 use crate::model::whatif::Chance;
-use crate::model::{CountedVote, NodeState, NodeView, StageView};
+use crate::model::{CountedVote, NodeState, NodeView, StageView, hue};
 use crate::state::{use_shared, use_wishes};
 use crate::text::number::fill;
 use crate::ui::{For, pressable};
@@ -67,7 +67,7 @@ fn Button(view: Memo<NodeView>, node: u32, focus_menu: RwSignal<bool>) -> impl I
             data-term=move || view.read().term
             data-commit=move || view.read().commit_index
             data-last-index=move || view.read().last_index
-            data-hue=move || view.read().hue()
+            data-hue=move || hue(view.read().term)
             data-disk=move || view.read().waits_for_disk.to_string()
             data-timer=move || view.read().has_timer.to_string()
             data-votes=move || (view.read().member == MemberKind::Voter).to_string()
@@ -125,7 +125,7 @@ fn Words(view: Memo<NodeView>, node: u32) -> impl IntoView {
         _ => view.read().term.to_string(),
     };
     view! {
-        <g class="node-text" aria-hidden="true" data-hue=move || view.read().hue()>
+        <g class="node-text" aria-hidden="true" data-hue=move || hue(view.read().term)>
             <text class="node-name" y="-3">{format!("node-{node}")}</text>
             <text class="node-word" y="12">{move || view.read().word()}</text>
             <text class="node-numbers" y="28">{move || numbers(&view.read())}</text>

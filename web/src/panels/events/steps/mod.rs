@@ -4,12 +4,13 @@
 mod view;
 
 use leptos::prelude::*;
+use mini_raft_core::time::Micros;
 
 use self::view::{StepLine, StepsView, steps};
 use crate::browser;
 use crate::model::RunSource;
 use crate::state::{Refresh, use_run, use_shared, use_wishes};
-use crate::text::plural;
+use crate::text::{moment, plural};
 use crate::ui::For;
 use crate::wish::Wish;
 
@@ -22,7 +23,6 @@ pub(super) fn Steps() -> impl IntoView {
         0 => "Nothing is done in this run".to_owned(),
         count => format!("What is done in this run: {}", plural(count as u64, "step", "steps")),
     };
-    let key = |step: &StepLine| (step.place, step.at_us, step.text.clone());
     view! {
         <details class="steps" hidden=move || stage.read().source != RunSource::Simulation>
             <summary>{summary}</summary>
@@ -36,7 +36,7 @@ pub(super) fn Steps() -> impl IntoView {
                 </button>
             </Show>
             <ol>
-                <For each=move || view.read().steps.clone() key let:step>
+                <For each=move || view.read().steps.clone() key=Clone::clone let:step>
                     <Step view step/>
                 </For>
             </ol>
@@ -47,7 +47,7 @@ pub(super) fn Steps() -> impl IntoView {
 #[component]
 fn Step(view: Memo<StepsView>, step: StepLine) -> impl IntoView {
     let wishes = use_wishes();
-    let StepLine { place, at_us, at, text } = step;
+    let StepLine { place, at_us, text } = step;
     let leave_out = move |_| {
         wishes.send(Wish::LeaveOut(place));
         // The button disappears, so the focus moves to the button that starts or pauses the run.
@@ -64,7 +64,7 @@ fn Step(view: Memo<StepsView>, step: StepLine) -> impl IntoView {
                 disabled=is_unknown
                 on:click=move |_| wishes.send(Wish::Seek { at_us })
             >
-                {at}
+                {moment(Micros(at_us))}
             </button>
             <span>{text}</span>
             <button type="button" aria-label=name on:click=leave_out>"Leave out"</button>

@@ -30,14 +30,12 @@ impl StepsView {
 }
 
 /// A step of the scenario, or a command of the user.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(super) struct StepLine {
     /// Its position in the journal.
     pub(super) place: usize,
     /// Its time in the run, in microseconds.
     pub(super) at_us: u64,
-    /// The same time as text.
-    pub(super) at: String,
     /// Its command as text.
     pub(super) text: String,
 }
@@ -50,11 +48,7 @@ pub(super) fn steps(session: &PageSession) -> StepsView {
     let (past, known) = (done_by(session.world().now()), done_by(timeline.end()));
     let first = past.saturating_sub(LISTED_MAX / 2).min(journal.len().saturating_sub(LISTED_MAX));
     let listed = journal.iter().enumerate().skip(first).take(LISTED_MAX);
-    let steps = listed.map(|(place, (at, command))| StepLine {
-        place,
-        at_us: at.0,
-        at: text::moment(*at),
-        text: text::command(command),
-    });
+    let steps =
+        listed.map(|(place, (at, command))| StepLine { place, at_us: at.0, text: text::command(command) });
     StepsView { count: journal.len(), past, known, steps: steps.collect() }
 }
