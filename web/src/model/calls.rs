@@ -116,6 +116,11 @@ impl Calls {
 }
 
 impl Call {
+    /// Returns the end of the operation, or its start while it is unfinished. A click on its bar leads there.
+    pub fn moment(&self) -> EventTime {
+        self.end.as_ref().map_or(self.began, |end| end.at)
+    }
+
     /// Returns whether this event is the start or the end of the operation, or reports that its result is not
     /// linearizable.
     pub fn is_of(&self, event: u64) -> bool {

@@ -3,9 +3,10 @@
 
 use super::paths::add_to;
 use super::sheet::DiagramLayout;
-use super::view::{CallView, DiagramView};
+use super::view::DiagramView;
 use super::words;
 use crate::model::Point;
+use crate::model::calls::Call;
 use crate::model::diagram_data::Lifeline;
 use crate::text::number::fill;
 use crate::ui::PathView;
@@ -17,18 +18,6 @@ const LENGTH_PX_MIN: f64 = 3.0;
 /// Width of a letter in a label.
 const LETTER_PX: f64 = 6.0;
 
-/// The label of a bar.
-#[derive(Clone, Debug, PartialEq)]
-pub(super) struct BarLabel {
-    /// The start of the text, which runs downwards. If the operation is not linearizable, this is the end of the text,
-    /// which stands to the left of the bar.
-    pub(super) at: Point,
-    /// The look of the bar.
-    pub(super) look: &'static str,
-    /// The text.
-    pub(super) text: String,
-}
-
 /// Returns all bars. Bars that look alike form one path.
 pub(super) fn bars(view: &DiagramView, sheet: &DiagramLayout) -> Vec<PathView> {
     let mut paths = Vec::new();
@@ -36,7 +25,7 @@ pub(super) fn bars(view: &DiagramView, sheet: &DiagramLayout) -> Vec<PathView> {
         let (from, to) = ends(call, view, sheet);
         let (left, right) = (from.x - HALF_PX, from.x + HALF_PX);
         let bar = [left, to.y, from.y, right, to.y];
-        *add_to(&mut paths, call.operation.look(), None) += &match call.operation.end {
+        *add_to(&mut paths, call.look(), None) += &match call.end {
             // The bar of an unfinished operation is open at the bottom.
             None => fill("M%1 %1V%1H%1V%1", &bar),
             Some(_) => fill("M%1 %1V%1H%1V%1Z", &bar),
@@ -45,27 +34,28 @@ pub(super) fn bars(view: &DiagramView, sheet: &DiagramLayout) -> Vec<PathView> {
     paths
 }
 
-/// Returns the labels along all bars with enough room, and beside all operations that are not linearizable.
-pub(super) fn labels(view: &DiagramView, sheet: &DiagramLayout) -> Vec<BarLabel> {
-    let label = |call: &CallView| {
+/// Returns the labels along all bars with enough room, which run downwards, and those to the left of all operations
+/// that are not linearizable. Each has the look of its bar, its `transform` and its text.
+pub(super) fn labels(view: &DiagramView, sheet: &DiagramLayout) -> Vec<(&'static str, String, String)> {
+    let label = |call: &Call| {
         let (from, to) = ends(call, view, sheet);
-        let text = words::call_label(&call.operation);
-        if call.operation.look() == "broken" {
-            let at = Point { x: from.x - HALF_PX - LETTER_PX, y: from.middle(to).y };
-            return (to.y > sheet.top()).then_some(BarLabel { at, look: "broken", text });
+        let text = words::call_label(call);
+        if call.look() == "broken" {
+            let place = fill("translate(%1 %1)", &[from.x - HALF_PX - LETTER_PX, from.middle(to).y]);
+            return (to.y > sheet.top()).then_some(("broken", place, text));
         }
         let is_long_enough = (text.chars().count() as f64 + 1.5) * LETTER_PX <= to.y - from.y;
-        let at = Point { x: from.x, y: from.y + LETTER_PX };
-        is_long_enough.then(|| BarLabel { at, look: call.operation.look(), text })
+        let place = || fill("translate(%1 %1)rotate(90)", &[from.x, from.y + LETTER_PX]);
+        is_long_enough.then(|| (call.look(), place(), text))
     };
     view.calls.iter().filter_map(label).collect()
 }
 
 /// Returns both ends of the centre line of a bar.
-pub(super) fn ends(call: &CallView, view: &DiagramView, sheet: &DiagramLayout) -> (Point, Point) {
-    let line = Lifeline::Client(call.operation.client);
-    let end_us = call.operation.end.as_ref().map_or(view.now_us, |end| end.at.at_us);
-    let (from, to) = (sheet.point(line, call.operation.began.at_us), sheet.point(line, end_us));
+pub(super) fn ends(call: &Call, view: &DiagramView, sheet: &DiagramLayout) -> (Point, Point) {
+    let line = Lifeline::Client(call.client);
+    let end_us = call.end.as_ref().map_or(view.now_us, |end| end.at.at_us);
+    let (from, to) = (sheet.point(line, call.began.at_us), sheet.point(line, end_us));
     // Bars must not cover the names of the lines.
     let from = Point { y: from.y.max(sheet.top()), ..from };
     (from, Point { y: to.y.max(from.y + LENGTH_PX_MIN), ..to })
@@ -93,7 +83,7 @@ mod tests {
         let (paths, words) = of(300_000);
         let looks: Vec<(&str, bool)> = paths.iter().map(|path| (path.look, path.d.ends_with('Z'))).collect();
         assert_eq!(looks, [("write", true), ("open", false)]);
-        assert_eq!(words.iter().map(|label| label.text.as_str()).collect::<Vec<_>>(), ["city=Oslo"]);
+        assert_eq!(words.iter().map(|(.., text)| text.as_str()).collect::<Vec<_>>(), ["city=Oslo"]);
         let (_, words) = of(3_000_000);
         assert!(words.is_empty(), "{words:?}");
     }

@@ -2,6 +2,7 @@
 //! again.
 
 use leptos::prelude::*;
+use mini_raft_core::time::Micros;
 
 use super::DiagramState;
 use super::bars::{bars, labels};
@@ -13,6 +14,7 @@ use super::words;
 use crate::model::diagram_data::Lifeline;
 use crate::model::geometry::line;
 use crate::model::{Point, hue};
+use crate::text::moment;
 use crate::text::number::fill;
 use crate::ui::{For, PathView, Paths, watch_size};
 
@@ -77,7 +79,7 @@ pub(super) fn Drawing(state: DiagramState) -> impl IntoView {
             </g>
             <Layer class="diagram-calls" view sheet of=bars/>
             <g class="diagram-asked">
-                <For each=move || asked(&view.read(), &sheet.read()) key=Clone::clone let((look, transform, text))>
+                <For each=move || labels(&view.read(), &sheet.read()) key=Clone::clone let((look, transform, text))>
                     <text transform=transform dy="3.5" data-look=look>{text}</text>
                 </For>
             </g>
@@ -123,9 +125,9 @@ fn way(hit: Hit) -> Option<String> {
 /// label.
 fn times(sheet: &DiagramLayout) -> Vec<(String, String, String)> {
     // A label at the very top would be half hidden by the names.
-    let ticks = sheet.ticks().into_iter().filter(|tick| tick.y > sheet.top() + 7.0);
+    let ticks = sheet.ticks().into_iter().filter(|(_, y)| *y > sheet.top() + 7.0);
     let across = |y| line(Point { x: 0.0, y }, Point { x: sheet.width, y });
-    ticks.map(|tick| (across(tick.y), fill("%1", &[tick.y + 3.5]), words::time(tick.at_us))).collect()
+    ticks.map(|(at_us, y)| (across(y), fill("%1", &[y + 3.5]), moment(Micros(at_us)))).collect()
 }
 
 /// Returns the lines of the nodes and clients.
@@ -156,20 +158,10 @@ fn band_words(view: &DiagramView, sheet: &DiagramLayout) -> Vec<(Option<u8>, Str
     let words = |band: &Band| {
         let line = Lifeline::Node(band.node);
         let top = sheet.y(band.from_us).max(sheet.top());
-        let whole = words::band(band.state, band.term);
+        let whole = format!("T{} {}", band.term, band.state.name());
         let text = if sheet.has_room(line, whole.len()) { whole } else { format!("T{}", band.term) };
-        let place = [sheet.x(line) + BAND_PX + 3.0, top + 11.0].map(|number| fill("%1", &[number]));
-        let [x, y] = place;
+        let [x, y] = [sheet.x(line) + BAND_PX + 3.0, top + 11.0].map(|number| fill("%1", &[number]));
         (sheet.y(band.to_us) - top >= WORDS_PX).then_some((hue(band.term), x, y, text))
     };
     view.bands.iter().filter_map(words).collect()
-}
-
-/// Returns the labels of the clients' operations: the look, the position and the text.
-fn asked(view: &DiagramView, sheet: &DiagramLayout) -> Vec<(&'static str, String, String)> {
-    let labels = labels(view, sheet).into_iter().map(|label| {
-        let place = if label.look == "broken" { "translate(%1 %1)" } else { "translate(%1 %1)rotate(90)" };
-        (label.look, fill(place, &[label.at.x, label.at.y]), label.text)
-    });
-    labels.collect()
 }

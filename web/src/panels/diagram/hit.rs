@@ -2,9 +2,10 @@
 
 use super::paths::ends;
 use super::sheet::DiagramLayout;
-use super::view::{Arrow, CallView, DiagramView};
+use super::view::{Arrow, DiagramView};
 use super::{bars, words};
 use crate::model::Point;
+use crate::model::calls::Call;
 use crate::model::diagram_data::{EventTime, Lifeline};
 
 /// Maximum distance between the pointer and the item that it points at.
@@ -33,7 +34,7 @@ pub(super) fn hit(view: &DiagramView, sheet: &DiagramLayout, at: Point) -> Optio
     if let Some(mark) = nearest(marks) {
         return Some(mark);
     }
-    let on_bar = |call: &&CallView| {
+    let on_bar = |call: &&Call| {
         let (from, to) = bars::ends(call, view, sheet);
         distance(at, from, to) <= bars::HALF_PX
     };
@@ -59,22 +60,19 @@ pub(super) fn selected(view: &DiagramView, sheet: &DiagramLayout) -> Option<Hit>
     let is_it = |arrow: &&Arrow| {
         arrow.message.sent.event == event || arrow.message.end.is_some_and(|end| end.event == event)
     };
-    let call =
-        || view.calls.iter().find(|call| call.operation.is_of(event)).map(|call| of_call(call, view, sheet));
+    let call = || view.calls.iter().find(|call| call.is_of(event)).map(|call| of_call(call, view, sheet));
     view.arrows.iter().find(is_it).map(|arrow| of_arrow(arrow, view, sheet)).or_else(call)
 }
 
 /// Returns the moment of the next arrow or bar after the selected event, or of the previous one. Without a selected
 /// event, returns the last one in view.
 pub(super) fn neighbour(view: &DiagramView, forward: bool) -> Option<EventTime> {
-    let mut moments: Vec<EventTime> = view.arrows.iter().map(Arrow::moment).collect();
-    moments.extend(view.calls.iter().map(CallView::moment));
-    moments.sort_unstable_by_key(|moment| moment.event);
-    let Some(here) = view.causes.event else { return moments.last().copied() };
-    if forward {
-        moments.into_iter().find(|moment| moment.event > here)
-    } else {
-        moments.into_iter().rev().find(|moment| moment.event < here)
+    let moments = view.arrows.iter().map(Arrow::moment).chain(view.calls.iter().map(Call::moment));
+    let number = |moment: &EventTime| moment.event;
+    match view.causes.event {
+        Some(here) if forward => moments.filter(|moment| moment.event > here).min_by_key(number),
+        Some(here) => moments.filter(|moment| moment.event < here).max_by_key(number),
+        None => moments.max_by_key(number),
     }
 }
 
@@ -85,9 +83,10 @@ fn of_arrow(arrow: &Arrow, view: &DiagramView, sheet: &DiagramLayout) -> Hit {
     Hit { moment: arrow.moment(), text, line: Some((from, to)), at: to }
 }
 
-fn of_call(call: &CallView, view: &DiagramView, sheet: &DiagramLayout) -> Hit {
+fn of_call(call: &Call, view: &DiagramView, sheet: &DiagramLayout) -> Hit {
     let (from, to) = bars::ends(call, view, sheet);
-    let text = words::call(call, view.name(Lifeline::Client(call.operation.client)));
+    let by_lease = view.by_lease.contains(&call.moment());
+    let text = words::call(call, view.name(Lifeline::Client(call.client)), by_lease);
     Hit { moment: call.moment(), text, line: Some((from, to)), at: to }
 }
 

@@ -68,12 +68,11 @@ fn draw(arrow: &Arrow, sheet: &DiagramLayout, d: &mut String) {
         *d += "m-4 -4l8 8m0 -8l-8 8";
         return;
     }
-    let (x, y) = (to.x - from.x, to.y - from.y);
-    let length = (x * x + y * y).sqrt();
+    let length = from.distance(to);
     if length < 2.0 * HEAD_PX {
         return;
     }
-    let (x, y) = (x / length * HEAD_PX, y / length * HEAD_PX);
+    let (x, y) = ((to.x - from.x) / length * HEAD_PX, (to.y - from.y) / length * HEAD_PX);
     let (cos, sin) = HEAD_TURN;
     let left = (-x * cos + y * sin, -x * sin - y * cos);
     let right = (-x * cos - y * sin, x * sin - y * cos);
@@ -92,19 +91,14 @@ pub(super) fn stretches(view: &DiagramView, sheet: &DiagramLayout) -> Vec<PathVi
 
 /// Returns the marks of the nodes, as one path for each kind.
 pub(super) fn symbols(view: &DiagramView, sheet: &DiagramLayout) -> Vec<PathView> {
-    KINDS
-        .iter()
-        .filter_map(|(kind, look, drawing)| {
-            let of_kind = view.marks.iter().filter(|mark| mark.what == *kind);
-            let d: String = of_kind
-                .map(|mark| {
-                    let line = Lifeline::Node(mark.node);
-                    fill("M%1 %1", &[sheet.x(line), sheet.y(mark.at.at_us)]) + drawing
-                })
-                .collect();
-            (!d.is_empty()).then_some(PathView { look, d, ..PathView::default() })
-        })
-        .collect()
+    let mut paths = Vec::new();
+    for (kind, look, drawing) in KINDS {
+        for mark in view.marks.iter().filter(|mark| mark.what == kind) {
+            let at = sheet.point(Lifeline::Node(mark.node), mark.at.at_us);
+            *add_to(&mut paths, look, None) += &(fill("M%1 %1", &[at.x, at.y]) + drawing);
+        }
+    }
+    paths
 }
 
 /// The drawing of each kind of mark, relative to its position.

@@ -1,8 +1,8 @@
 //! The layout of the diagram, in CSS pixels.
 
 use super::view::DiagramView;
-use crate::model::Point;
 use crate::model::diagram_data::Lifeline;
+use crate::model::{Point, first_round};
 
 /// Height of the names of the lines at the top.
 const HEAD_PX: f64 = 26.0;
@@ -29,15 +29,6 @@ pub(super) struct DiagramLayout {
     lines: Vec<Lifeline>,
     from_us: u64,
     to_us: u64,
-}
-
-/// A moment on the time axis.
-#[derive(Clone, Copy, Debug, PartialEq)]
-pub(super) struct Tick {
-    /// The moment, in microseconds.
-    pub(super) at_us: u64,
-    /// Its vertical position.
-    pub(super) y: f64,
 }
 
 impl DiagramLayout {
@@ -102,15 +93,13 @@ impl DiagramLayout {
         HEAD_PX
     }
 
-    /// Returns the ticks of the time axis, which are at round moments and not too close.
-    pub(super) fn ticks(&self) -> Vec<Tick> {
+    /// Returns the ticks of the time axis, which are at round moments and not too close. Each has its moment in
+    /// microseconds, and its vertical position.
+    pub(super) fn ticks(&self) -> Vec<(u64, f64)> {
         let least = TICK_PX * self.us_of_px();
-        let step = [1, 2, 5].iter().flat_map(|unit| (0..9).map(move |power| unit * 10_u64.pow(power)));
-        let step = step.filter(|step| *step as f64 >= least).min().unwrap_or(1_000_000_000);
+        let step = first_round(&[1, 2, 5], &|step| step as f64 >= least);
         let first = self.from_us.div_ceil(step);
-        (first..=self.to_us / step)
-            .map(|place| Tick { at_us: place * step, y: self.y(place * step) })
-            .collect()
+        (first..=self.to_us / step).map(|place| (place * step, self.y(place * step))).collect()
     }
 
     fn px_of_us(&self) -> f64 {
@@ -157,7 +146,7 @@ mod tests {
     #[test]
     fn the_axis_has_round_moments() {
         let ticks = sheet().ticks();
-        assert!(ticks.len() >= 4 && ticks.iter().all(|tick| tick.at_us.is_multiple_of(10_000)), "{ticks:?}");
-        assert!(ticks.windows(2).all(|two| two[1].y - two[0].y >= TICK_PX));
+        assert!(ticks.len() >= 4 && ticks.iter().all(|(at_us, _)| at_us.is_multiple_of(10_000)), "{ticks:?}");
+        assert!(ticks.windows(2).all(|two| two[1].1 - two[0].1 >= TICK_PX));
     }
 }

@@ -39,20 +39,13 @@ pub(super) struct DiagramView {
     /// The marks on the nodes' lines, such as crashes and commits.
     pub(super) marks: Vec<DiagramMark>,
     /// The operations of clients.
-    pub(super) calls: Vec<CallView>,
+    pub(super) calls: Vec<Call>,
+    /// The ends of the operations that are not linearizable, and were answered on a lease.
+    pub(super) by_lease: Vec<EventTime>,
     /// Number of messages in this span that are not drawn, because there are too many.
     pub(super) left_out: usize,
     /// The causes of the selected event.
     pub(super) causes: CausesView,
-}
-
-/// An operation of a client, for the diagram.
-#[derive(Clone, Debug, PartialEq)]
-pub(super) struct CallView {
-    /// The operation.
-    pub(super) operation: Call,
-    /// Whether it was answered on a lease. This is determined only for operations that are not linearizable.
-    pub(super) by_lease: bool,
 }
 
 /// The part of a node's line in which the node has one state and one term.
@@ -89,14 +82,6 @@ impl Arrow {
     }
 }
 
-impl CallView {
-    /// Returns the moment to which a click on the bar leads: the end of the operation, or its start while it is
-    /// unfinished.
-    pub(super) fn moment(&self) -> EventTime {
-        self.operation.end.as_ref().map_or(self.operation.began, |end| end.at)
-    }
-}
-
 impl DiagramView {
     /// Returns the name of a line.
     pub(super) fn name(&self, line: Lifeline) -> &str {
@@ -118,10 +103,7 @@ impl DiagramView {
         let is_lit = |event: u64| causes.mark(event).is_some();
         let arrows =
             self.arrows.iter().filter(|arrow| causes.messages.binary_search(&arrow.message.id).is_ok());
-        let calls = self
-            .calls
-            .iter()
-            .filter(|call| is_lit(call.operation.began.event) || is_lit(call.moment().event));
+        let calls = self.calls.iter().filter(|call| is_lit(call.began.event) || is_lit(call.moment().event));
         DiagramView {
             now_us: self.now_us,
             arrows: arrows.copied().collect(),
@@ -144,6 +126,7 @@ pub(super) fn diagram_of(world: &World, past: Past, window: DiagramWindow) -> Di
     let (from_us, to_us) = span(window, now_us);
     let diagram_data = past.important.diagram_data();
     let (arrows, left_out) = arrows(world, diagram_data, from_us, to_us);
+    let calls: Vec<Call> = diagram_data.calls().between(from_us, to_us).cloned().collect();
     DiagramView {
         lines: lines(world, diagram_data),
         from_us,
@@ -153,7 +136,8 @@ pub(super) fn diagram_of(world: &World, past: Past, window: DiagramWindow) -> Di
         bands: bands(world, diagram_data, from_us, to_us.min(now_us)),
         arrows,
         marks: diagram_data.marks(from_us, to_us).copied().collect(),
-        calls: diagram_data.calls().between(from_us, to_us).map(|call| call_view(past, call)).collect(),
+        by_lease: calls.iter().filter(|call| is_by_lease(past, call)).map(Call::moment).collect(),
+        calls,
         left_out,
         causes: CausesView::default(),
     }
@@ -171,12 +155,11 @@ fn lines(world: &World, diagram_data: &DiagramData) -> Vec<(Lifeline, String)> {
     nodes.chain(clients).collect()
 }
 
-fn call_view(past: Past, call: &Call) -> CallView {
+fn is_by_lease(past: Past, call: &Call) -> bool {
     let broken = call.end.as_ref().filter(|end| end.broken.is_some());
     let ended = broken.and_then(|end| past.event(end.at.event));
     let on_a_lease = |event: &Event| matches!(event.kind, EventKind::Fact(Fact::ReadByLease { .. }));
-    let by_lease = ended.is_some_and(|ended| chain(past, ended).events.into_iter().any(on_a_lease));
-    CallView { operation: call.clone(), by_lease }
+    ended.is_some_and(|ended| chain(past, ended).events.into_iter().any(on_a_lease))
 }
 
 /// Returns the first and the last moment in view.

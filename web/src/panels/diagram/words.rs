@@ -4,8 +4,6 @@ use mini_raft_core::kv::{Op, Outcome};
 use mini_raft_core::sim::event::ClientError;
 use mini_raft_core::time::Micros;
 
-use super::view::CallView;
-use crate::model::NodeState;
 use crate::model::calls::Call;
 use crate::model::diagram_data::{DiagramMark, MarkKind, SentMessage};
 use crate::text::{YOU, finding, moment, op, op_label, outcome, plural, span};
@@ -30,10 +28,10 @@ pub(super) fn message(message: &SentMessage, from: &str, to: &str) -> String {
 }
 
 /// Describes an operation of a client: its request, its result, and why it is not linearizable, if that is so.
-pub(super) fn call(view: &CallView, client: &str) -> String {
-    let Call { began, end, .. } = &view.operation;
+pub(super) fn call(call: &Call, client: &str, by_lease: bool) -> String {
+    let Call { began, end, .. } = call;
     let who = if client == YOU { "You want".to_owned() } else { format!("{client} wants") };
-    let asked = format!("{who} to {}, at {}", op(&view.operation.op), moment(Micros(began.at_us)));
+    let asked = format!("{who} to {}, at {}", op(&call.op), moment(Micros(began.at_us)));
     let Some(end) = end else { return format!("{asked}; not answered yet.") };
     let by = end.served_by.map_or_else(String::new, |node| format!(" by {node}"));
     let took = span(Micros(end.at.at_us - began.at_us));
@@ -45,7 +43,7 @@ pub(super) fn call(view: &CallView, client: &str) -> String {
         }
     };
     let Some(broken) = &end.broken else { return text };
-    let lease = if view.by_lease { STALE_LEASE } else { "" };
+    let lease = if by_lease { STALE_LEASE } else { "" };
     format!("{text} That is not linearizable.{lease} {}", finding(&broken.why))
 }
 
@@ -106,16 +104,6 @@ pub(super) fn how_to_read(left_out: usize) -> String {
 /// Returns the length of the span in view as text.
 pub(super) fn span_in_view(us: u64) -> String {
     format!("{} in view", span(Micros(us)))
-}
-
-/// Returns the label of a moment on the time axis.
-pub(super) fn time(at_us: u64) -> String {
-    moment(Micros(at_us))
-}
-
-/// Returns the label of a band: `T3 leader`.
-pub(super) fn band(state: NodeState, term: u64) -> String {
-    format!("T{term} {}", state.name())
 }
 
 #[cfg(test)]

@@ -1,5 +1,7 @@
 //! Histograms: the number of futures for each range of a measured value.
 
+use crate::model::first_round;
+
 /// Maximum number of bars in a chart.
 const BARS_MAX: u64 = 50;
 
@@ -66,7 +68,7 @@ pub(super) fn chart(
 ) -> ChartView {
     let mut chart = ChartView { name, title, summary, ..ChartView::default() };
     let [Some(least), Some(most)] = [values.first(), values.last()] else { return chart };
-    let step = step(most.amount - least.amount);
+    let step = first_round(&[1, 2, 5], &|step| (most.amount - least.amount) / step < BARS_MAX - 1);
     let first = least.amount / step;
     let bars = most.amount / step - first + 1;
     let mut rest = &values[..];
@@ -96,17 +98,4 @@ pub(super) fn chart(
         .map(|(which, value)| Pick { label: format!("{which}: {}", amount(value.amount)), seed: value.seed })
         .to_vec();
     chart
-}
-
-/// Returns the smallest round width of a bar that needs no more than [`BARS_MAX`] bars for this range.
-fn step(range: u64) -> u64 {
-    let mut unit = 1;
-    loop {
-        if let Some(step) =
-            [1, 2, 5].map(|digit| digit * unit).into_iter().find(|step| range / step < BARS_MAX - 1)
-        {
-            return step;
-        }
-        unit *= 10;
-    }
 }

@@ -3,6 +3,7 @@
 use mini_raft_core::time::Micros;
 use mini_raft_core::timeline::{BranchId, Branches, parting};
 
+use crate::model::first_round;
 use crate::model::strip::{Strip, StripMark};
 use crate::session::PageSession;
 use crate::text;
@@ -158,14 +159,7 @@ fn span(window: Option<(u64, u64)>, whole_us: u64, now_us: u64) -> (u64, u64) {
 /// Returns a round span that contains a run of this length, and stays the same for a while as the run grows.
 fn whole(end_us: u64, least_us: u64) -> u64 {
     let end_us = (end_us + end_us / 50).max(least_us);
-    let mut unit = 10_000;
-    loop {
-        let nice = [10, 12, 15, 20, 25, 30, 40, 50, 60, 80].map(|parts| parts * unit);
-        if let Some(nice) = nice.into_iter().find(|nice| *nice >= end_us) {
-            return nice;
-        }
-        unit *= 10;
-    }
+    10_000 * first_round(&[10, 12, 15, 20, 25, 30, 40, 50, 60, 80], &|parts| parts * 10_000 >= end_us)
 }
 
 fn branch_views(branches: &Branches) -> Vec<BranchView> {
