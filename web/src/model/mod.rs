@@ -1,7 +1,10 @@
 //! What the page remembers of a run, and what it derives from it. These are plain values for the session and several
 //! panels. Pure functions build them from a world and its past, so tests need no browser.
 
-use std::collections::VecDeque;
+use std::collections::{BTreeSet, VecDeque};
+use std::sync::Arc;
+
+use mini_raft_core::sim::{Machine, World};
 
 pub mod calls;
 pub mod causes;
@@ -61,4 +64,10 @@ pub fn fraction(part: f64, whole: f64) -> f64 {
 pub fn first_round(digits: &[u64], is_enough: &dyn Fn(u64) -> bool) -> u64 {
     let mut numbers = (0..).flat_map(|power| digits.iter().map(move |digit| digit * 10_u64.pow(power)));
     numbers.find(|number| is_enough(*number)).expect("the numbers have no end")
+}
+
+/// Returns the keys that any state machine of these worlds has, in alphabetical order.
+pub fn all_keys<'a>(worlds: &[&'a World]) -> BTreeSet<&'a Arc<str>> {
+    let machines = worlds.iter().flat_map(|world| world.machines()).filter_map(Machine::kv);
+    machines.flat_map(|kv| kv.iter().map(|(key, _)| key)).collect()
 }

@@ -15,12 +15,6 @@ use crate::state::{Refresh, use_run, use_wishes};
 use crate::ui::{dialog_while, is_on_backdrop};
 use crate::wish::{CompareWish, Wish};
 
-/// The clock and the controls, with which both branches are played.
-#[component]
-fn Playing() -> impl IntoView {
-    view! { <Steps clock=use_run().view(Refresh::Event, clock_view)/> }
-}
-
 /// The labels of the current branch and of the other one.
 const SIDES: [&str; 2] = ["A", "B"];
 
@@ -54,7 +48,7 @@ pub fn Compare() -> impl IntoView {
             <div class="help-box">
                 <header>
                     <h2 id="compare-title">"Two branches"</h2>
-                    <Playing/>
+                    <Steps clock=use_run().view(Refresh::Event, clock_view)/>
                     <div class="compare-moments" role="group" aria-label="When">
                         <WhenButton name="At this moment" at_ends=false view/>
                         <WhenButton name="Where they end" at_ends=true view/>

@@ -1,12 +1,12 @@
 //! The view of two branches side by side: their logs, their state machines, and the first differences.
 
-use std::collections::BTreeSet;
 use std::sync::Arc;
 
+use mini_raft_core::check::Checks;
 use mini_raft_core::raft::{Index, Log, NodeId};
 use mini_raft_core::sim::{Machine, Status, World};
-use mini_raft_core::timeline::BranchId;
 
+use crate::model::all_keys;
 use crate::model::log::{LogRow, log_of, log_rows};
 use crate::session::PageSession;
 use crate::text;
@@ -104,70 +104,71 @@ pub(super) fn compare_view(session: &PageSession) -> Option<CompareView> {
     let (at, other_at) = if wish.at_ends { (present.end(), other.end()) } else { (now, now) };
     let theirs = other.at(other_at);
     let ours = (at != now).then(|| present.at(at));
-    let broken =
-        [ours.as_ref().map_or(session.checks(), |run| run.checks()).broken(), theirs.checks().broken()];
-    let ours = ours.as_ref().map_or(session.world(), |run| run.world());
+    let (world, checks) = match &ours {
+        Some(run) => (run.world(), run.checks()),
+        None => (session.world(), session.checks()),
+    };
     let names = text::branches::names(branches);
-    let name = |id| names.iter().find(|(other, _)| *other == id).map(|(_, name)| name.clone());
-    let mut view = compare_view_of(ours, theirs.world());
-    view.sides[0].name = name(branches.current().id).unwrap_or_default();
-    view.sides[1].name = name(BranchId(wish.branch)).unwrap_or_default();
-    if wish.branch == CompareWish::ALL_RULES {
-        for (side, name) in view.sides.iter_mut().zip(RULES) {
-            name.clone_into(&mut side.name);
-        }
-    }
-    for (side, broken) in view.sides.iter_mut().zip(broken) {
-        side.broken = broken.iter().map(|law| format!(" ✗ {}", text::property(law))).collect();
-    }
-    (view.branch, view.at_ends) = (wish.branch, wish.at_ends);
-    Some(view)
+    let name = |id| names.iter().find(|(other, _)| other.0 == id).map_or("", |(_, name)| name);
+    let [our_name, their_name] = match wish.branch {
+        CompareWish::ALL_RULES => RULES,
+        other => [name(branches.current().id.0), name(other)],
+    };
+    Some(CompareView {
+        branch: wish.branch,
+        at_ends: wish.at_ends,
+        sides: [side(our_name, world, checks), side(their_name, theirs.world(), theirs.checks())],
+        ..compare_view_of(world, theirs.world())
+    })
 }
 
-/// Compares two worlds.
+/// Compares the logs and the state machines of two worlds.
 fn compare_view_of(ours: &World, theirs: &World) -> CompareView {
     let worlds = [ours, theirs];
-    let ids: BTreeSet<NodeId> =
-        worlds.iter().flat_map(|world| world.machines().iter().map(Machine::id)).collect();
-    let mut nodes: Vec<NodePair> = ids.iter().map(|id| node_pair(*id, worlds)).collect();
+    let machines = || ours.machines().iter().chain(theirs.machines());
+    let ids = (0..ours.machines().len().max(theirs.machines().len()) as u32).map(NodeId);
+    let mut nodes: Vec<NodePair> = ids.clone().map(|id| node_pair(id, worlds)).collect();
     let first =
         nodes.iter().filter_map(|pair| Some((pair.differs_at?, pair.node))).min().map(|(index, node)| {
             Difference { node, index, entries: worlds.map(|world| entry_at(world, node, index)) }
         });
-    let last = ids.iter().flat_map(|id| worlds.map(|world| last_index(world, *id))).max().unwrap_or(0);
+    let last = machines().map(|machine| log_of(machine).last().index.0).max().unwrap_or(0);
     let begin = match &first {
         Some(first) => first.index.saturating_sub(BEFORE).max(1),
         None => (last + 1).saturating_sub(COLUMNS).max(1),
     };
     let shown = (begin, (begin + COLUMNS).min(last + 1));
     for (side, world) in worlds.into_iter().enumerate() {
-        for row in log_rows(world, shown.0..shown.1) {
-            if let Some(pair) = nodes.iter_mut().find(|pair| pair.node == row.node) {
-                pair.rows[side] = Some(row);
-            }
+        for (pair, row) in nodes.iter_mut().zip(log_rows(world, shown.0..shown.1)) {
+            pair.rows[side] = Some(row);
         }
     }
-    let mut keys = key_pairs(&ids, worlds);
+    let pair = |key: &Arc<str>| KeyPair {
+        key: key.clone(),
+        values: ids.clone().map(|id| worlds.map(|world| world.machine(id)?.kv()?.get(key))).collect(),
+    };
+    let (mut keys, same): (Vec<_>, Vec<_>) =
+        all_keys(&worlds).into_iter().map(pair).partition(|pair| pair.differs_on().is_some());
+    keys.extend(same);
     let more_keys = keys.len().saturating_sub(KEYS_MAX) as u64;
     keys.truncate(KEYS_MAX);
-    CompareView { shown, nodes, first, keys, more_keys, sides: worlds.map(side), ..CompareView::default() }
+    CompareView { shown, nodes, first, keys, more_keys, ..CompareView::default() }
 }
 
-fn side(world: &World) -> SideView {
+fn side(name: &str, world: &World, checks: &Checks) -> SideView {
     SideView {
-        name: String::new(),
-        broken: String::new(),
+        name: name.to_owned(),
         at: text::moment(world.now()),
         leader: world.leading().map_or_else(
             || "no leader".to_owned(),
             |leader| format!("{} leads term {}", leader.id(), leader.current_term()),
         ),
+        broken: checks.broken().iter().map(|law| format!(" ✗ {}", text::property(law))).collect(),
     }
 }
 
 fn node_pair(id: NodeId, worlds: [&World; 2]) -> NodePair {
-    let logs = worlds.map(|world| world.machine(id).map(log_of));
-    let differs_at = match logs {
+    let differs_at = match worlds.map(|world| world.machine(id).map(log_of)) {
         [Some(ours), Some(theirs)] => first_difference(ours, theirs),
         _ => Some(1),
     };
@@ -199,10 +200,6 @@ fn first_difference(ours: &Log, theirs: &Log) -> Option<u64> {
     (ours != theirs).then(|| ours.min(theirs).0 + 1)
 }
 
-fn last_index(world: &World, id: NodeId) -> u64 {
-    world.machine(id).map_or(0, |machine| log_of(machine).last().index.0)
-}
-
 /// Describes the entry at this index of a node's log.
 fn entry_at(world: &World, node: u32, index: u64) -> String {
     let log = world.machine(NodeId(node)).map(log_of);
@@ -211,21 +208,6 @@ fn entry_at(world: &World, node: u32, index: u64) -> String {
         None if log.is_some_and(|log| log.snapshot_id().index.0 >= index) => "a snapshot".to_owned(),
         None => "nothing".to_owned(),
     }
-}
-
-fn key_pairs(ids: &BTreeSet<NodeId>, worlds: [&World; 2]) -> Vec<KeyPair> {
-    let kv_of = |world: &World, id: NodeId| world.machine(id).and_then(Machine::kv).cloned();
-    let machines: Vec<_> = ids.iter().map(|id| worlds.map(|world| kv_of(world, *id))).collect();
-    let keys: BTreeSet<Arc<str>> =
-        machines.iter().flatten().flatten().flat_map(|kv| kv.iter().map(|(key, _)| key.clone())).collect();
-    let pair = |key: Arc<str>| {
-        let value = |kv: &Option<_>| kv.as_ref().and_then(|kv: &mini_raft_core::kv::KvMachine| kv.get(&key));
-        let values = machines.iter().map(|[ours, theirs]| [value(ours), value(theirs)]).collect();
-        KeyPair { key, values }
-    };
-    let (differ, same): (Vec<_>, Vec<_>) =
-        keys.into_iter().map(pair).partition(|pair| pair.differs_on().is_some());
-    differ.into_iter().chain(same).collect()
 }
 
 #[cfg(test)]

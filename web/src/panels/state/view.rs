@@ -1,6 +1,5 @@
 //! The view of the state machines and of the user's requests.
 
-use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use mini_raft_core::kv::{Op, Outcome};
@@ -8,6 +7,7 @@ use mini_raft_core::sim::event::ClientError;
 use mini_raft_core::sim::{Client, Event, EventKind, Machine, World};
 use mini_raft_core::time::Micros;
 
+use crate::model::all_keys;
 use crate::session::PageSession;
 use crate::text::{self, is_you};
 
@@ -136,17 +136,12 @@ fn state_view_of(world: &World) -> MachinesView {
         machines.iter().filter(|machine| machine.kv().is_some()).max_by_key(|machine| applied(machine));
     let most = ahead.map_or(0, applied);
 
-    let keys: BTreeSet<&Arc<str>> =
-        machines.iter().filter_map(Machine::kv).flat_map(|kv| kv.iter().map(|(key, _)| key)).collect();
+    let keys = all_keys(&[world]);
     let row = |key: &Arc<str>| {
         let expected = ahead.and_then(Machine::kv).and_then(|kv| kv.get(key));
-        let value = |machine: &Machine| match machine.kv() {
-            None => ValueView::default(),
-            Some(kv) => {
-                let value = kv.get(key);
-                let differs = value != expected;
-                ValueView { value, differs }
-            }
+        let value = |machine: &Machine| {
+            let value = machine.kv().and_then(|kv| kv.get(key));
+            ValueView { differs: machine.kv().is_some() && value != expected, value }
         };
         KeyRow { key: key.clone(), values: machines.iter().map(value).collect() }
     };
@@ -168,12 +163,12 @@ fn state_view_of(world: &World) -> MachinesView {
 
 /// Returns the user's requests and their results, the oldest first.
 fn requests<'a>(events: impl Iterator<Item = &'a Event>) -> Vec<RequestView> {
-    let mut asked_at: BTreeMap<u64, Micros> = BTreeMap::new();
+    let mut asked_at: Vec<Micros> = Vec::new();
     let mut requests: Vec<RequestView> = Vec::new();
     for event in events {
         match &event.kind {
             EventKind::Invoke { client, request, op } if is_you(client) => {
-                asked_at.insert(*request, event.at);
+                asked_at.push(event.at);
                 requests.push(RequestView {
                     request: *request,
                     asked: text::op(op),
@@ -182,25 +177,18 @@ fn requests<'a>(events: impl Iterator<Item = &'a Event>) -> Vec<RequestView> {
                 });
             }
             EventKind::Return { client, request, op, result, served_by } if is_you(client) => {
-                let Some(view) = requests.iter_mut().find(|view| view.request == *request) else {
-                    continue;
-                };
-                let took = event.at - asked_at.get(request).copied().unwrap_or(event.at);
+                let Some(place) = requests.iter().position(|view| view.request == *request) else { continue };
+                let (view, took) = (&mut requests[place], text::span(event.at - asked_at[place]));
                 let by = served_by
                     .map_or_else(String::new, |(node, index)| format!(" by {node} at index {index}"));
                 view.came_to = match result {
-                    Ok(outcome) => format!("{}{by} in {}", answered(op, outcome), text::span(took)),
-                    Err(ClientError::Rejected) => {
-                        format!("refused{by} after {}: it was not done", text::span(took))
-                    }
+                    Ok(outcome) => format!("{}{by} in {took}", answered(op, outcome)),
+                    Err(ClientError::Rejected) => format!("refused{by} after {took}: it was not done"),
                     Err(ClientError::Unknown) => {
-                        format!("no answer after {}: it may or may not have been done", text::span(took))
+                        format!("no answer after {took}: it may or may not have been done")
                     }
                 };
-                view.state = match result {
-                    Ok(_) => RequestState::Done,
-                    Err(_) => RequestState::Failed,
-                };
+                view.state = if result.is_ok() { RequestState::Done } else { RequestState::Failed };
             }
             _ => {}
         }
@@ -229,7 +217,6 @@ fn answered(op: &Op, outcome: &Outcome) -> String {
     match (op, outcome) {
         (Op::Get { key }, Outcome::Value(Some(value))) => format!("{key} is “{value}”, read"),
         (Op::Get { key }, Outcome::Value(None)) => format!("there is no {key}, read"),
-        (_, Outcome::Swapped(true)) => "the value was as expected, and is set".to_owned(),
         (_, Outcome::Swapped(false)) => "the value was not as expected, and stays; decided".to_owned(),
         (_, other) => text::outcome(other),
     }
