@@ -34,7 +34,7 @@ pub use message::{message, message_fields, message_name};
 use self::number::fill;
 
 use mini_raft_core::kv::{ClientId, KvCommand, Op};
-use mini_raft_core::raft::{EntryId, Index, NodeId, Payload, RoleName, Term};
+use mini_raft_core::raft::{EntryId, Index, NodeId, Payload, RoleName};
 use mini_raft_core::sim::command::Target;
 use mini_raft_core::time::Micros;
 
@@ -113,6 +113,11 @@ pub fn names(nodes: &[NodeId]) -> String {
     }
 }
 
+/// Lists nodes with the form of a verb that fits: `node-0 is`, `node-0 and node-2 are`.
+pub fn subject(nodes: &[NodeId], one: &str, many: &str) -> String {
+    format!("{} {}", names(nodes), if nodes.len() == 1 { one } else { many })
+}
+
 /// Formats a range of the log, including both ends: `9 … 14`, `14`, or `empty`.
 pub fn range(first: Index, last: Index) -> String {
     match last.0.cmp(&first.0) {
@@ -176,14 +181,9 @@ pub fn capital(mut sentence: String) -> String {
     sentence
 }
 
-/// Returns the node's name, or `none`.
-pub fn node_or_none(node: Option<NodeId>) -> String {
-    node.map_or_else(|| "none".to_owned(), |node| node.to_string())
-}
-
-/// Returns the term, or `none`.
-pub fn term_or_none(term: Option<Term>) -> String {
-    term.map_or_else(|| "none".to_owned(), |term| term.to_string())
+/// Formats a value, or returns `none`.
+pub fn or_none(value: Option<impl ToString>) -> String {
+    value.map_or_else(|| "none".to_owned(), |value| value.to_string())
 }
 
 /// Returns a role for use after "becomes" or "is": `a follower`, `the leader`.

@@ -6,7 +6,7 @@ use mini_raft_core::sim::NetworkPayload;
 use mini_raft_core::sim::event::ClientAnswer;
 
 use super::event::does;
-use super::{entries, is_you, log_end, node_or_none, op, outcome, payload_label, plural, term_or_none};
+use super::{entries, is_you, log_end, op, or_none, outcome, payload_label, plural};
 
 /// Maximum number of log entries of a message that are listed. The others are counted.
 const ENTRIES_MAX: usize = 8;
@@ -63,15 +63,12 @@ pub fn message_fields(payload: &NetworkPayload) -> Vec<(&'static str, String)> {
             match answer {
                 ClientAnswer::Done { outcome: came_to, index } => {
                     fields.push(("index", index.to_string()));
-                    fields.push((
-                        "result",
-                        match came_to {
-                            Outcome::Value(Some(value)) => value.to_string(),
-                            other => outcome(other),
-                        },
-                    ));
+                    match came_to {
+                        Outcome::Value(Some(value)) => fields.push(("result", value.to_string())),
+                        other => fields.push(("result", outcome(other))),
+                    }
                 }
-                ClientAnswer::NotLeader { leader } => fields.push(("leader", node_or_none(*leader))),
+                ClientAnswer::NotLeader { leader } => fields.push(("leader", or_none(*leader))),
                 ClientAnswer::Unknown => fields.push(("result", "unknown".to_owned())),
             }
             fields
@@ -115,17 +112,13 @@ fn peer(message: &Message) -> String {
             request.campaign_term,
             log_end(request.last_log),
         ),
-        Body::RequestVoteReply(reply) if reply.vote_granted => {
-            format!("{from} gives its vote of term {}.", reply.campaign_term)
-        }
         Body::RequestVoteReply(reply) => {
-            format!("{from} does not give its vote of term {}.", reply.campaign_term)
-        }
-        Body::PreVoteReply(reply) if reply.vote_granted => {
-            format!("{from} would give its vote of term {}.", reply.campaign_term)
+            let gives = if reply.vote_granted { "gives" } else { "does not give" };
+            format!("{from} {gives} its vote of term {}.", reply.campaign_term)
         }
         Body::PreVoteReply(reply) => {
-            format!("{from} would not give its vote of term {}.", reply.campaign_term)
+            let would = if reply.vote_granted { "would" } else { "would not" };
+            format!("{from} {would} give its vote of term {}.", reply.campaign_term)
         }
         Body::AppendEntries(append) => match (append.entries.first(), append.entries.last()) {
             (Some(first), Some(last)) => format!(
@@ -207,7 +200,7 @@ fn peer_fields(message: &Message) -> Vec<(&'static str, String)> {
                 AppendOutcome::Failure { prev_log_index, conflict_term, conflict_index } => {
                     fields.push(("success", "false".to_owned()));
                     fields.push(("prev_log_index", prev_log_index.to_string()));
-                    fields.push(("conflict_term", term_or_none(conflict_term)));
+                    fields.push(("conflict_term", or_none(conflict_term)));
                     fields.push(("conflict_index", conflict_index.to_string()));
                 }
             }
@@ -229,8 +222,7 @@ fn peer_fields(message: &Message) -> Vec<(&'static str, String)> {
         Body::ReadIndex(request) => fields.push(("read", request.read.0.to_string())),
         Body::ReadIndexReply(reply) => {
             fields.push(("read", reply.read.0.to_string()));
-            fields
-                .push(("read_index", reply.read_index.map_or("none".to_owned(), |index| index.to_string())));
+            fields.push(("read_index", or_none(reply.read_index)));
         }
         Body::TimeoutNow => {}
     }

@@ -6,7 +6,7 @@ use super::ballot::{Ballot, Eligibility, LikelyVote};
 use super::crash::CrashLoss;
 use super::rival::Rival;
 use super::{Chance, Overlay};
-use crate::text::{entries, names, refusal};
+use crate::text::{entries, names, refusal, subject};
 
 /// Returns the name of an overlay, for its switch.
 pub fn overlay(overlay: Overlay) -> &'static str {
@@ -107,15 +107,10 @@ pub fn ballot(ballot: &Ballot) -> String {
     for (vote, one, many) in groups {
         let nodes = ballot.voters(vote);
         if !nodes.is_empty() {
-            text += &format!(" {} {}.", names(&nodes), if nodes.len() == 1 { one } else { many });
+            text += &format!(" {}.", subject(&nodes, one, many));
         }
     }
     text
-}
-
-/// Returns the question that [`crash_loss`] answers.
-pub fn would_lose(node: NodeId) -> String {
-    format!("What would {node} lose if it crashed now?")
 }
 
 /// Describes what a crash would lose of the state that a node must not forget.
@@ -138,11 +133,6 @@ pub fn crash_loss(loss: &CrashLoss) -> String {
             .to_owned();
     }
     text + "No other server relies on this: messages that depend on a write wait until it is on disk."
-}
-
-/// Returns the question that [`safe`] answers.
-pub fn is_safe(index: u64) -> String {
-    format!("Could entry {index} still be lost?")
 }
 
 /// Answers whether an entry can still be lost. `without_rule` says that a rule is left out in this world.

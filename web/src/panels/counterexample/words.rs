@@ -112,7 +112,7 @@ pub(super) fn promise(made: &Event) -> String {
         },
         EventKind::Fact(Fact::Committed { from, to, .. }) => {
             let committed = text::entries(from.next(), *to);
-            format!("{} promises that {committed} will never be lost.", text::node_or_none(made.node))
+            format!("{} promises that {committed} will never be lost.", text::or_none(made.node))
         }
         _ => text::event(made),
     }

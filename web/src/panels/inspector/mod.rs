@@ -3,8 +3,8 @@
 mod fields;
 #[cfg(all(test, target_arch = "wasm32"))]
 mod tests;
-pub(crate) mod view;
-pub(crate) mod words;
+mod view;
+mod words;
 
 use leptos::prelude::*;
 
@@ -131,7 +131,7 @@ fn Chain(view: Signal<InspectorView>) -> impl IntoView {
             <ol>
                 {steps}
                 <li class="chain-root">
-                    {move || chain.read().root.clone()}
+                    {move || chain.read().root}
                     {move || chain.read().goes_on_at.map(|(at_us, event)| view! { <Earlier at_us event/> })}
                 </li>
             </ol>

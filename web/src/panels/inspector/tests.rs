@@ -113,7 +113,7 @@ async fn a_chain_lists_its_steps_and_each_leads_to_its_event() {
         chain: Some(ChainView {
             steps: vec![step(7, "node-1 counts the vote of node-2"), step(3, "node-1 becomes a candidate")],
             left_out: Some((1, 4)),
-            root: "It began with time alone: a timer ran out.".to_owned(),
+            root: "It began with time alone: a timer ran out.",
             goes_on_at: None,
         }),
         ..InspectorView::default()

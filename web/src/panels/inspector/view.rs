@@ -10,7 +10,7 @@ mod message;
 mod node;
 mod what_if;
 
-use mini_raft_core::raft::{Clause, Index, NodeId};
+use mini_raft_core::raft::{Clause, Index, NodeId, Term};
 use mini_raft_core::sim::{Event, World};
 
 use crate::model::past::Past;
@@ -148,7 +148,7 @@ pub struct ChainView {
     /// The number of steps before a gap, and the number of steps that are left out there.
     pub left_out: Option<(usize, usize)>,
     /// The origin of the chain, as text.
-    pub root: String,
+    pub root: &'static str,
     /// Set if earlier causes are no longer remembered: the moment to go back to, in microseconds, and its event.
     pub goes_on_at: Option<(u64, u64)>,
 }
@@ -181,8 +181,8 @@ impl FieldView {
         FieldView { name: name.into(), value: value.to_string(), term: None, last_change_of: None }
     }
 
-    fn of_term(name: impl Into<String>, value: impl ToString, term: u64) -> FieldView {
-        FieldView { term: Some(term), ..FieldView::new(name, value) }
+    fn of_term(name: &str, term: Term) -> FieldView {
+        FieldView { term: Some(term.0), ..FieldView::new(name, term) }
     }
 
     /// Makes this field of a node clickable, to find the event of its last change.
@@ -217,12 +217,10 @@ pub fn inspector_view(session: &PageSession) -> InspectorView {
 pub fn inspector_view_of(world: &World, past: Past, selection: Selection) -> InspectorView {
     let view = match selection {
         Selection::Nothing => {
-            let leader = world.leader();
-            let view = leader.and_then(|leader| node::view(world, past, leader));
-            return match (leader, view) {
-                (Some(leader), Some(view)) => InspectorView { subject: Subject::Leader(leader.0), ..view },
-                _ => leaderless::view(world),
-            };
+            let leader = world.leader().and_then(|leader| {
+                Some(InspectorView { subject: Subject::Leader(leader.0), ..node::view(world, past, leader)? })
+            });
+            return leader.unwrap_or_else(|| leaderless::view(world));
         }
         Selection::Node(id) => node::view(world, past, NodeId(id)),
         Selection::Message(id) => message::view(world, past, id),
@@ -230,15 +228,10 @@ pub fn inspector_view_of(world: &World, past: Past, selection: Selection) -> Ins
         Selection::Event(seq) => event::view(past, seq),
         Selection::Entry { node, index } => entry::view(world, NodeId(node), Index(index)),
     };
-    match view {
-        Some(view) => {
-            let to =
-                |(how, event): (_, &Event)| RelatedView { event: event.seq, how, text: text::event(event) };
-            let related = related(world, past, selection).into_iter().map(to).collect();
-            InspectorView { subject: Subject::Selected(selection), related, ..view }
-        }
-        None => gone(selection),
-    }
+    let Some(view) = view else { return gone(selection) };
+    let to = |(how, event): (_, &Event)| RelatedView { event: event.seq, how, text: text::event(event) };
+    let related = related(world, past, selection).into_iter().map(to).collect();
+    InspectorView { subject: Subject::Selected(selection), related, ..view }
 }
 
 fn gone(selection: Selection) -> InspectorView {

@@ -5,7 +5,7 @@ use mini_raft_core::sim::{DropReason, Event, EventKind};
 use mini_raft_core::time::Micros;
 
 use crate::model::causes::Root;
-use crate::text::{self, drop_reason, moment, names, plural, refusal, span};
+use crate::text::{self, drop_reason, moment, names, plural, refusal};
 
 /// The answer of a voter to a candidate, as far as it is known.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -26,22 +26,6 @@ pub enum VoterReply {
     Down,
 }
 
-/// A campaign that has failed, or has not been won yet.
-pub struct UnwonCampaign<'a> {
-    /// The node that asked for votes.
-    pub node: NodeId,
-    /// Whether this is a pre-vote.
-    pub pre_vote: bool,
-    /// The start of the campaign.
-    pub at: Micros,
-    /// Number of votes needed to win.
-    pub needed: u64,
-    /// The answers of the other voters.
-    pub answers: &'a [(NodeId, VoterReply)],
-    /// Whether the answers are still remembered.
-    pub is_remembered: bool,
-}
-
 /// Returns the question that [`campaign`] answers.
 pub fn not_won(node: NodeId, pre_vote: bool, term: Term, is_over: bool) -> String {
     match (pre_vote, is_over) {
@@ -52,27 +36,28 @@ pub fn not_won(node: NodeId, pre_vote: bool, term: Term, is_over: bool) -> Strin
     }
 }
 
-/// Describes who voted for the node, who refused and why, and who could not be reached.
-pub fn campaign(campaign: &UnwonCampaign) -> String {
-    let UnwonCampaign { node, pre_vote, at, needed, answers, is_remembered, .. } = campaign;
-    let asked = if *pre_vote { "It asked whether it would win" } else { "It asked for votes" };
-    let at = moment(*at);
-    if !is_remembered {
+/// Describes the campaign that a node began at this time: who voted for it, who refused and why, and who could not be
+/// reached. `answers` has those of the other voters, or is `None` if they are no longer remembered.
+pub fn campaign(
+    node: NodeId,
+    pre_vote: bool,
+    at: Micros,
+    needed: usize,
+    answers: Option<&[(NodeId, VoterReply)]>,
+) -> String {
+    let asked = if pre_vote { "It asked whether it would win" } else { "It asked for votes" };
+    let at = moment(at);
+    let Some(answers) = answers else {
         return format!("{asked} at {at}. The page no longer remembers the answers.");
-    }
+    };
     let mut granted: Vec<NodeId> = answers
         .iter()
         .filter(|(_, answer)| *answer == VoterReply::Granted)
         .map(|(voter, _)| *voter)
         .collect();
-    granted.insert(granted.partition_point(|voter| voter < node), *node);
-    let (one, many) = if *pre_vote { ("pre-vote", "pre-votes") } else { ("vote", "votes") };
-    let mut text = format!(
-        "{asked} at {at}, and got {} ({}); a majority is {needed}.",
-        plural(granted.len() as u64, one, many),
-        names(&granted),
-    );
-    for (voter, answer) in *answers {
+    granted.insert(granted.partition_point(|voter| *voter < node), node);
+    let mut text = format!("{asked} at {at}, and got {}; a majority is {needed}.", votes(&granted, pre_vote));
+    for (voter, answer) in answers {
         text += &match answer {
             VoterReply::Granted | VoterReply::NotAsked => continue,
             VoterReply::Refused(why) => format!(" {voter} refused: {}.", refusal(why)),
@@ -90,32 +75,19 @@ pub fn campaign(campaign: &UnwonCampaign) -> String {
     text
 }
 
-/// Returns the question that [`follows`] and [`has_no_vote`] answer.
-pub fn not_leader(node: NodeId) -> String {
-    format!("Why does {node} not lead?")
-}
-
-/// Explains why a node without a vote does not lead.
-pub fn has_no_vote(leader: NodeId) -> String {
-    format!("It has no vote in the cluster that {leader} leads, and only a voter stands for election.")
-}
-
-/// Explains why a node with a vote follows the leader.
-pub fn follows(leader: NodeId, term: Term, timeout: Micros) -> String {
-    format!(
-        "{leader} leads term {term}, and each of its messages resets the election timer. Only {} without a message \
-         would start the next election.",
-        span(timeout),
-    )
+/// Counts the votes or pre-votes of these voters, and names them: `2 votes (node-2 and node-3)`.
+pub fn votes(granted: &[NodeId], pre_vote: bool) -> String {
+    let (one, many) = if pre_vote { ("pre-vote", "pre-votes") } else { ("vote", "votes") };
+    format!("{} ({})", plural(granted.len() as u64, one, many), names(granted))
 }
 
 /// Describes the origin of a chain of causes.
-pub fn root(root: Root) -> String {
+pub fn root(root: Root) -> &'static str {
     match root {
-        Root::Timer => "It began by itself: a timer ran out.".to_owned(),
-        Root::Client => "It began with a client.".to_owned(),
-        Root::Person => "It began by hand, or with a step of the scenario.".to_owned(),
-        Root::Forgotten => "What came before is too long ago to be shown from here.".to_owned(),
+        Root::Timer => "It began by itself: a timer ran out.",
+        Root::Client => "It began with a client.",
+        Root::Person => "It began by hand, or with a step of the scenario.",
+        Root::Forgotten => "What came before is too long ago to be shown from here.",
     }
 }
 
@@ -152,14 +124,7 @@ mod tests {
             (NodeId(3), VoterReply::Granted),
             (NodeId(4), VoterReply::ReplyLost(DropReason::Lost)),
         ];
-        let text = campaign(&UnwonCampaign {
-            node: NodeId(2),
-            pre_vote: false,
-            at: Micros::from_millis(3_482),
-            needed: 3,
-            answers: &answers,
-            is_remembered: true,
-        });
+        let text = campaign(NodeId(2), false, Micros::from_millis(3_482), 3, Some(&answers));
         assert_eq!(
             text,
             "It asked for votes at 3.482 s, and got 2 votes (node-2 and node-3); a majority is 3. \

@@ -3,10 +3,10 @@
 use mini_raft_core::raft::{
     Body, Clause, Fact, Message, Node, NodeId, RoleName, RoleReason, Switchable, Term,
 };
-use mini_raft_core::sim::{Endpoint, Event, EventKind, NetworkPayload, World};
+use mini_raft_core::sim::{Event, EventKind, NetworkPayload, World};
 
 use super::{Past, Why};
-use crate::panels::inspector::words::{self, UnwonCampaign, VoterReply};
+use crate::panels::inspector::words::{self, VoterReply};
 use crate::text;
 
 /// Explains why the last campaign of this node failed. Returns `None` if the node won, or never started one.
@@ -26,21 +26,10 @@ pub(super) fn why_not_won(world: &World, past: Past, node: &Node<Switchable>) ->
     let record = CampaignRecord { world, past, id, pre_vote, term, began: began.seq };
     let is_remembered = past.events.front().is_some_and(|first| first.seq <= began.seq);
     let configuration = node.configuration();
-    let answers: Vec<(NodeId, VoterReply)> = configuration
-        .all_voters()
-        .into_iter()
-        .filter(|voter| is_remembered && (*voter != id))
-        .map(|voter| (voter, record.reply_of(voter)))
-        .collect();
-    let campaign = UnwonCampaign {
-        node: id,
-        pre_vote,
-        at: began.at,
-        needed: configuration.quorum() as u64,
-        answers: &answers,
-        is_remembered,
-    };
-    let mut answer = words::campaign(&campaign);
+    let others = configuration.all_voters().into_iter().filter(|voter| *voter != id);
+    let answers: Option<Vec<_>> =
+        is_remembered.then(|| others.map(|voter| (voter, record.reply_of(voter))).collect());
+    let mut answer = words::campaign(id, pre_vote, began.at, configuration.quorum(), answers.as_deref());
     if let Some((event, _)) = ended {
         answer = format!("{answer} Then {}", text::event(event));
     }
@@ -61,10 +50,13 @@ pub(super) fn majority(pre_vote: bool) -> Clause {
 /// Explains why a follower does not lead, while it hears from a leader.
 pub(super) fn why_follower(node: &Node<Switchable>) -> Option<Why> {
     let leader = node.leader().filter(|leader| *leader != node.id())?;
+    let question = format!("Why does {} not lead?", node.id());
     if !node.configuration().is_voter(node.id()) {
         return Some(Why::new(
-            words::not_leader(node.id()),
-            words::has_no_vote(leader),
+            question,
+            format!(
+                "It has no vote in the cluster that {leader} leads, and only a voter stands for election."
+            ),
             Clause {
                 section: "thesis 4.2.1",
                 rule: "Servers without a vote are sent the log, and are not counted for elections or commitment.",
@@ -73,8 +65,13 @@ pub(super) fn why_follower(node: &Node<Switchable>) -> Option<Why> {
     }
     let timer = node.election_timer()?;
     Some(Why::new(
-        words::not_leader(node.id()),
-        words::follows(leader, node.current_term(), timer.deadline - timer.started_at),
+        question,
+        format!(
+            "{leader} leads term {}, and each of its messages resets the election timer. Only {} without a message \
+             would start the next election.",
+            node.current_term(),
+            text::span(timer.deadline - timer.started_at),
+        ),
         Clause {
             section: "§5.2",
             rule: "A server remains in follower state as long as it receives valid RPCs from a leader or candidate.",
@@ -133,40 +130,31 @@ impl CampaignRecord<'_> {
                 let is_this = (*candidate, *campaign_term, *pre_vote) == (self.id, self.term, self.pre_vote);
                 is_this.then_some(VoterReply::Refused(*why))
             }
-            EventKind::Send { from, to, payload, .. } => {
-                self.asks(from, to, payload, voter).then_some(VoterReply::UnderWay)
-            }
-            EventKind::Drop { from, to, payload, why, .. } => {
-                if self.asks(from, to, payload, voter) {
-                    Some(VoterReply::Lost(*why))
-                } else {
-                    self.answers(from, to, payload, voter).then_some(VoterReply::ReplyLost(*why))
-                }
+            EventKind::Send { payload, .. } if self.asks(payload, voter) => Some(VoterReply::UnderWay),
+            EventKind::Drop { payload, why, .. } if self.asks(payload, voter) => Some(VoterReply::Lost(*why)),
+            EventKind::Drop { payload, why, .. } if self.grants(payload, voter) => {
+                Some(VoterReply::ReplyLost(*why))
             }
             _ => None,
         }
     }
 
-    fn asks(&self, from: &Endpoint, to: &Endpoint, payload: &NetworkPayload, voter: NodeId) -> bool {
-        let NetworkPayload::Peer(Message { body, .. }) = payload else { return false };
-        let request = match body {
-            Body::RequestVote(request) if !self.pre_vote => request,
-            Body::PreVote(request) if self.pre_vote => request,
-            _ => return false,
+    fn asks(&self, payload: &NetworkPayload, voter: NodeId) -> bool {
+        let NetworkPayload::Peer(Message { from, to, body, .. }) = payload else { return false };
+        let ((Body::RequestVote(request), false) | (Body::PreVote(request), true)) = (body, self.pre_vote)
+        else {
+            return false;
         };
-        *from == Endpoint::Node(self.id) && *to == Endpoint::Node(voter) && request.campaign_term == self.term
+        (*from, *to, request.campaign_term) == (self.id, voter, self.term)
     }
 
-    fn answers(&self, from: &Endpoint, to: &Endpoint, payload: &NetworkPayload, voter: NodeId) -> bool {
-        let NetworkPayload::Peer(Message { body, .. }) = payload else { return false };
-        let reply = match body {
-            Body::RequestVoteReply(reply) if !self.pre_vote => reply,
-            Body::PreVoteReply(reply) if self.pre_vote => reply,
-            _ => return false,
+    fn grants(&self, payload: &NetworkPayload, voter: NodeId) -> bool {
+        let NetworkPayload::Peer(Message { from, to, body, .. }) = payload else { return false };
+        let ((Body::RequestVoteReply(reply), false) | (Body::PreVoteReply(reply), true)) =
+            (body, self.pre_vote)
+        else {
+            return false;
         };
-        *from == Endpoint::Node(voter)
-            && *to == Endpoint::Node(self.id)
-            && reply.campaign_term == self.term
-            && reply.vote_granted
+        reply.vote_granted && (*from, *to, reply.campaign_term) == (voter, self.id, self.term)
     }
 }

@@ -1,7 +1,5 @@
 //! The inspector of a log entry: its command, the nodes that hold it, and why it is committed or not.
 
-use std::collections::BTreeMap;
-
 use mini_raft_core::kv::KvCommand;
 use mini_raft_core::raft::{
     AppendOutcome, Body, Clause, Entry, EntryId, Index, Message, Node, NodeId, Payload, Rule, Switchable,
@@ -93,11 +91,7 @@ pub(super) fn why_not_committed(world: &World, id: EntryId) -> Why {
         );
     }
     let question = format!("Why is entry {} not committed yet?", id.index);
-    let leader = world
-        .leader()
-        .and_then(|leader| world.machine(leader))
-        .and_then(|machine| Some((machine, machine.node()?)));
-    let Some((machine, leader)) = leader else {
+    let Some(leader) = world.leading() else {
         return Why::new(
             question,
             "There is no leader at the moment, and only a leader can commit.",
@@ -115,7 +109,7 @@ pub(super) fn why_not_committed(world: &World, id: EntryId) -> Why {
             FORCED,
         );
     }
-    if machine.status() == Status::Paused {
+    if world.machine(leader.id()).map(Machine::status) == Some(Status::Paused) {
         return Why::new(
             question,
             format!("Its leader, {}, is paused and counts no answers.", leader.id()),
@@ -161,18 +155,16 @@ pub(super) fn why_not_committed(world: &World, id: EntryId) -> Why {
             outgoing.iter().filter(|voter| counted(voter)).count(),
         );
     }
-    let mut missing: BTreeMap<Lack, Vec<NodeId>> = BTreeMap::new();
-    for voter in configuration.all_voters().into_iter().filter(|voter| !counted(voter)) {
-        missing.entry(lack(world, leader, voter, awaited)).or_default().push(voter);
-    }
+    let others = configuration.all_voters().into_iter().filter(|voter| !counted(voter));
+    let mut missing: Vec<_> = others.map(|voter| (lack(world, leader, voter, awaited), voter)).collect();
     // If enough reachable nodes will soon hold the entry, the unreachable ones are not the reason for the delay.
-    let on_their_way: usize =
-        missing.iter().filter(|(lack, _)| !lack.is_out_of_reach()).map(|(_, nodes)| nodes.len()).sum();
-    if holders.len() + on_their_way >= needed {
-        missing.retain(|lack, _| !lack.is_out_of_reach());
+    if holders.len() + missing.iter().filter(|(lack, _)| !lack.is_out_of_reach()).count() >= needed {
+        missing.retain(|(lack, _)| !lack.is_out_of_reach());
     }
-    for (lack, nodes) in missing {
-        answer += &format!(" {}.", lack.sentence(&nodes));
+    while let Some(first) = missing.iter().map(|(lack, _)| *lack).min() {
+        let nodes: Vec<_> =
+            missing.extract_if(.., |(lack, _)| *lack == first).map(|(_, node)| node).collect();
+        answer += &format!(" {}.", first.sentence(&nodes));
     }
     Why::new(question, answer, rule)
 }
@@ -181,11 +173,10 @@ pub(super) fn why_not_committed(world: &World, id: EntryId) -> Why {
 fn known_by(world: &World, id: EntryId) -> String {
     let know: Vec<NodeId> =
         running(world).filter(|node| node.commit_index() >= id.index).map(Node::id).collect();
-    match know.len() {
-        0 => "the nodes that knew it are down".to_owned(),
-        1 => format!("{} knows it", know[0]),
-        _ => format!("{} know it", text::names(&know)),
+    if know.is_empty() {
+        return "the nodes that knew it are down".to_owned();
     }
+    format!("{} it", text::subject(&know, "knows", "know"))
 }
 
 fn why_committed(world: &World, id: EntryId) -> Why {
@@ -230,7 +221,7 @@ fn compacted(world: &World, node: NodeId, index: Index) -> InspectorView {
 fn about(entry: &Entry) -> Section {
     let mut fields = vec![
         FieldView::new("index", entry.index),
-        FieldView::of_term("term", entry.term, entry.term.0),
+        FieldView::of_term("term", entry.term),
         FieldView::new("command", text::payload(&entry.payload)),
     ];
     if let Payload::Command(bytes) = &entry.payload

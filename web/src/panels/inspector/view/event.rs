@@ -41,7 +41,7 @@ pub(super) fn view(past: Past, seq: u64) -> Option<InspectorView> {
     let mut fields = vec![FieldView::new("time", text::moment(event.at))];
     if let Some(node) = event.node {
         fields.push(FieldView::new("node", node));
-        fields.push(FieldView::of_term("current_term", event.term, event.term.0));
+        fields.push(FieldView::of_term("current_term", event.term));
     }
     fields.push(FieldView::new("number", event.seq));
     let mut sections = vec![Section { title: "Event", note: "", fields }];
@@ -52,12 +52,7 @@ pub(super) fn view(past: Past, seq: u64) -> Option<InspectorView> {
             None => format!("At {}", text::moment(event.at)),
         },
         term: event.node.map(|_| event.term.0),
-        why: Some(Why {
-            question: text::event(event),
-            answer: String::new(),
-            rule: rule(past, event),
-            event: None,
-        }),
+        why: Some(Why { question: text::event(event), rule: rule(past, event), ..Why::default() }),
         sections,
         chain: Some(chain_view(past, event)),
         ..InspectorView::default()

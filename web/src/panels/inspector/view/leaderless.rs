@@ -108,14 +108,11 @@ fn obstacles(world: &World) -> String {
         let machines = world.machines().iter().filter(|machine| machine.status() == status);
         machines.filter(|machine| !has_lost_disk(world, machine)).map(Machine::id).collect()
     };
-    let verb = |nodes: &[NodeId], one: &'static str, many| if nodes.len() == 1 { one } else { many };
     let mut parts = Vec::new();
-    let (down, paused) = (of(Status::Crashed), of(Status::Paused));
-    if !down.is_empty() {
-        parts.push(format!("{} {} down (restart)", text::names(&down), verb(&down, "is", "are")));
-    }
-    if !paused.is_empty() {
-        parts.push(format!("{} {} paused (resume)", text::names(&paused), verb(&paused, "is", "are")));
+    for (nodes, state) in [(of(Status::Crashed), "down (restart)"), (of(Status::Paused), "paused (resume)")] {
+        if !nodes.is_empty() {
+            parts.push(format!("{} {state}", text::subject(&nodes, "is", "are")));
+        }
     }
     if world.network().links().any(|(_, _, link)| link.cut) {
         parts.push("links are cut (heal)".to_owned());

@@ -16,32 +16,19 @@ pub(super) fn view(world: &World, from: NodeId, to: NodeId) -> Option<InspectorV
         .filter(|flight| flight.from == Endpoint::Node(from) && flight.to == Endpoint::Node(to))
         .map(|flight| FieldView::new(format!("message {}", flight.id), text::message_name(&flight.payload)))
         .collect::<Vec<_>>();
-    let sections = if under_way.is_empty() {
-        Vec::new()
-    } else {
-        vec![Section { title: "Under way", note: "", fields: under_way }]
+    let section =
+        (!under_way.is_empty()).then_some(Section { title: "Under way", note: "", fields: under_way });
+    let state = match (link.cut, link.loss) {
+        (true, _) => "cut, it drops everything",
+        (false, 1.0..) => "it loses everything",
+        (false, _) => "works",
     };
+    let (least, most) = link.latency;
+    let sliders = Some([least.as_millis_f64(), most.as_millis_f64(), link.loss, link.duplicate]);
     Some(InspectorView {
-        heading: format!(
-            "{from} → {to}: {}",
-            match (link.cut, link.loss) {
-                (true, _) => "cut, it drops everything",
-                (false, 1.0..) => "it loses everything",
-                (false, _) => "works",
-            }
-        ),
-        link: Some(LinkSettings {
-            from: from.0,
-            to: to.0,
-            cut: link.cut,
-            sliders: Some([
-                link.latency.0.as_millis_f64(),
-                link.latency.1.as_millis_f64(),
-                link.loss,
-                link.duplicate,
-            ]),
-        }),
-        sections,
+        heading: format!("{from} → {to}: {state}"),
+        link: Some(LinkSettings { from: from.0, to: to.0, cut: link.cut, sliders }),
+        sections: section.into_iter().collect(),
         ..InspectorView::default()
     })
 }

@@ -14,16 +14,19 @@ pub(super) fn view(world: &World, past: Past, id: u64) -> Option<InspectorView> 
     let sent = sending(world, past, id);
     let (from, to, payload, state) = match world.flight(id) {
         Some(flight) => (&flight.from, &flight.to, &flight.payload, state_of(flight)),
-        None => past.events.iter().rev().find_map(|event| match &event.kind {
-            EventKind::Deliver { message, from, to, payload } if *message == id => {
-                Some((from, to, payload, format!("arrived at {}", text::moment(event.at))))
+        None => {
+            let end = past.end_of(id)?;
+            let at = text::moment(end.at);
+            match &end.kind {
+                EventKind::Deliver { from, to, payload, .. } => {
+                    (from, to, payload, format!("arrived at {at}"))
+                }
+                EventKind::Drop { from, to, payload, .. } => {
+                    (from, to, payload, format!("lost at {at}: {}", text::event(end)))
+                }
+                _ => return None,
             }
-            EventKind::Drop { message, from, to, payload, .. } if *message == id => {
-                let state = format!("lost at {}: {}", text::moment(event.at), text::event(event));
-                Some((from, to, payload, state))
-            }
-            _ => None,
-        })?,
+        }
     };
     let mut way = vec![FieldView::new("from", from), FieldView::new("to", to)];
     way.extend(sent.map(|event| FieldView::new("sent", format!("at {}", text::moment(event.at)))));
@@ -74,9 +77,7 @@ fn reason(past: Past, sent: &Event) -> Option<String> {
 
 fn term_of(payload: &NetworkPayload) -> Option<u64> {
     match payload {
-        NetworkPayload::Peer(message) => {
-            Some(message.term).filter(|term| *term > Term::ZERO).map(|term| term.0)
-        }
+        NetworkPayload::Peer(message) => (message.term > Term::ZERO).then_some(message.term.0),
         NetworkPayload::Request { .. } | NetworkPayload::Reply { .. } => None,
     }
 }

@@ -1,12 +1,15 @@
 //! The inspector of a node: persistent state, volatile state, leader state, state machine, storage.
 
-use mini_raft_core::raft::{Log, Node, NodeId, ProgressState, RoleName, Switchable, VoteRefusal};
+use mini_raft_core::raft::{
+    HardState, Log, Node, NodeId, ProgressState, RoleName, Switchable, Term, VoteRefusal,
+};
 use mini_raft_core::sim::{Event, EventKind, Machine, Status, World};
 
 use super::{
     FieldView, InspectorView, LEADER_STATE, Past, PeerRow, Section, Why, campaign, entry, event, what_if,
 };
 use crate::model::related::{first_open, reason};
+use crate::panels::inspector::words;
 use crate::text;
 use crate::text::number::fill;
 use crate::wish::FieldName;
@@ -21,20 +24,11 @@ pub(super) fn view(world: &World, past: Past, id: NodeId) -> Option<InspectorVie
     match machine.node() {
         None if machine.boots() == 0 => view.heading = "It has not reported its state yet".to_owned(),
         None => {
-            let hard_state = machine.disk().hard_state();
+            let HardState { current_term, voted_for, .. } = machine.disk().hard_state();
             view.heading = "Crashed: only its disk is left".to_owned();
-            view.term = Some(hard_state.current_term.0);
-            view.sections.push(Section {
-                title: "Persistent state",
-                note: "on disk",
-                fields: vec![
-                    FieldView::of_term("current_term", hard_state.current_term, hard_state.current_term.0)
-                        .of_node(id, FieldName::CurrentTerm),
-                    FieldView::new("voted_for", text::node_or_none(hard_state.voted_for))
-                        .of_node(id, FieldName::VotedFor),
-                    FieldView::new("log", log_range(machine.disk().log())).of_node(id, FieldName::Log),
-                ],
-            });
+            view.term = Some(current_term.0);
+            let fields = kept_fields(id, current_term, voted_for, machine.disk().log());
+            view.sections.push(Section { title: "Persistent state", note: "on disk", fields });
         }
         Some(node) => {
             view.heading = heading(machine.status(), node);
@@ -79,16 +73,19 @@ fn heading(status: Status, node: &Node<Switchable>) -> String {
     }
 }
 
+/// Returns the fields that Figure 2 calls persistent.
+fn kept_fields(id: NodeId, term: Term, voted_for: Option<NodeId>, log: &Log) -> Vec<FieldView> {
+    vec![
+        FieldView::of_term("current_term", term).of_node(id, FieldName::CurrentTerm),
+        FieldView::new("voted_for", text::or_none(voted_for)).of_node(id, FieldName::VotedFor),
+        FieldView::new("log", log_range(log)).of_node(id, FieldName::Log),
+    ]
+}
+
 fn persistent(world: &World, node: &Node<Switchable>) -> Section {
-    let term = node.current_term();
-    let (id, last) = (node.id(), node.log().last().index);
-    let synced = node.durable_index().min(last);
-    let mut fields = vec![
-        FieldView::of_term("current_term", term, term.0).of_node(id, FieldName::CurrentTerm),
-        FieldView::new("voted_for", text::node_or_none(node.voted_for())).of_node(id, FieldName::VotedFor),
-        FieldView::new("log", log_range(node.log())).of_node(id, FieldName::Log),
-        FieldView::new("synced to", synced).of_node(id, FieldName::Synced),
-    ];
+    let mut fields = kept_fields(node.id(), node.current_term(), node.voted_for(), node.log());
+    let synced = node.durable_index().min(node.log().last().index);
+    fields.push(FieldView::new("synced to", synced).of_node(node.id(), FieldName::Synced));
     // The voters are listed only if not every node is one, or while the configuration changes.
     let configuration = node.configuration();
     if configuration.voters().len() < world.machines().len() || configuration.is_joint() {
@@ -106,7 +103,7 @@ fn persistent(world: &World, node: &Node<Switchable>) -> Section {
 fn volatile(node: &Node<Switchable>) -> Section {
     let mut fields = vec![
         FieldView::new("state", node.role()).of_node(node.id(), FieldName::State),
-        FieldView::new("leader", text::node_or_none(node.leader())),
+        FieldView::new("leader", text::or_none(node.leader())),
         FieldView::new("commit_index", node.commit_index()).of_node(node.id(), FieldName::CommitIndex),
         FieldView::new("last_applied", node.last_applied()).of_node(node.id(), FieldName::LastApplied),
     ];
@@ -171,21 +168,15 @@ fn storage(world: &World, machine: &Machine) -> Section {
             format!("up to {}, {bytes}", text::entry_id(snapshot.last_included))
         },
     );
-    let mut fields = vec![
-        FieldView::new(
-            "writes not synced",
-            match disk.first_unsynced() {
-                Some(first) => format!("{waiting}, log from {first} on"),
-                None => waiting.to_string(),
-            },
-        ),
-        FieldView::new("snapshot", snapshot),
-    ];
+    let unsynced = match disk.first_unsynced() {
+        Some(first) => format!("{waiting}, log from {first} on"),
+        None => waiting.to_string(),
+    };
+    let mut fields =
+        vec![FieldView::new("writes not synced", unsynced), FieldView::new("snapshot", snapshot)];
     if machine.status() == Status::Paused {
-        fields.push(FieldView::new(
-            "waiting for it",
-            text::plural(machine.waiting() as u64, "message", "messages"),
-        ));
+        let messages = text::plural(machine.waiting() as u64, "message", "messages");
+        fields.push(FieldView::new("waiting for it", messages));
     }
     if machine.clock_rate() != 1.0 {
         fields.push(FieldView::new("clock", fill("%2 times true speed", &[machine.clock_rate()])));
@@ -271,17 +262,9 @@ fn why_not_leader(world: &World, node: &Node<Switchable>) -> Why {
         world.machine(*voter).is_some_and(|machine| machine.node().is_none() && machine.boots() > 0)
     };
     let (down, silent): (Vec<NodeId>, Vec<NodeId>) = silent.partition(is_down);
-    let needed = node.configuration().quorum() as u64;
+    let needed = node.configuration().quorum();
     let pre_vote = node.role() == RoleName::PreCandidate;
-    let mut answer = format!(
-        "It has {} ({}), and a majority is {needed}.",
-        text::plural(
-            granted.len() as u64,
-            if pre_vote { "pre-vote" } else { "vote" },
-            if pre_vote { "pre-votes" } else { "votes" },
-        ),
-        text::names(&granted),
-    );
+    let mut answer = format!("It has {}, and a majority is {needed}.", words::votes(&granted, pre_vote));
     if !granted.contains(&node.id()) {
         answer += " Its own vote is not on its disk yet.";
     }
@@ -292,7 +275,7 @@ fn why_not_leader(world: &World, node: &Node<Switchable>) -> Why {
         answer += &format!(" No answer yet from {}.", text::names(&silent));
     }
     if !down.is_empty() {
-        answer += &format!(" {} {} down.", text::names(&down), if down.len() == 1 { "is" } else { "are" });
+        answer += &format!(" {} down.", text::subject(&down, "is", "are"));
     }
     let question = if pre_vote {
         format!("Why does {} not stand for election yet?", node.id())

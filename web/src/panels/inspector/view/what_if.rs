@@ -29,7 +29,8 @@ pub(super) fn could_win(world: &World, machine: &Machine) -> Why {
 
 /// Answers what this node would lose if it crashed now.
 pub(super) fn would_lose(machine: &Machine) -> Why {
-    Why::new(words::would_lose(machine.id()), words::crash_loss(&crash_loss(machine)), STABLE)
+    let question = format!("What would {} lose if it crashed now?", machine.id());
+    Why::new(question, words::crash_loss(&crash_loss(machine)), STABLE)
 }
 
 /// Answers whether this entry of a node's log can still be lost.
@@ -37,9 +38,6 @@ pub(super) fn can_be_lost(world: &World, node: NodeId, index: Index) -> Why {
     let safe = safe_up_to(world).get(node.0 as usize).copied().unwrap_or(Index::ZERO);
     let term = world.machine(node).and_then(|machine| log_of(machine).term_at(index));
     let rival = term.and_then(|term| rival(world, EntryId { term, index }));
-    Why::new(
-        words::is_safe(index.0),
-        words::safe(index <= safe, !world.setup().without.is_empty(), rival.as_ref()),
-        COMPLETE,
-    )
+    let answer = words::safe(index <= safe, !world.setup().without.is_empty(), rival.as_ref());
+    Why::new(format!("Could entry {index} still be lost?"), answer, COMPLETE)
 }
