@@ -29,22 +29,23 @@ pub fn Dashboard() -> impl IntoView {
 
 #[component]
 fn Cluster(#[prop(into)] view: Signal<Overview>) -> impl IntoView {
+    let health = move || view.read().health.words();
     view! {
         <section>
             <h2>"Cluster overview"</h2>
-            <p class="health" data-health=move || view.read().health.slug()>
-                <b>{move || view.read().health.name()}</b>
-                <span>{move || view.read().health.about()}</span>
+            <p class="health" data-health=move || health().0>
+                <b>{move || health().1}</b>
+                <span>{move || health().2}</span>
             </p>
             <dl class="tiles">
-                <Tile name="Total nodes" count=move || view.read().nodes.len()/>
-                <Tile name="Leaders" count=move || view.read().leaders/>
-                <Tile name="Followers" count=move || view.read().followers/>
-                <Tile name="Candidates" count=move || view.read().candidates/>
+                <Tile name="Total nodes" view of=|view| view.nodes.len()/>
+                <Tile name="Leaders" view of=|view| view.leaders/>
+                <Tile name="Followers" view of=|view| view.followers/>
+                <Tile name="Candidates" view of=|view| view.candidates/>
                 <Show when=move || view.read().without_vote != 0>
-                    <Tile name="Without a vote" count=move || view.read().without_vote/>
+                    <Tile name="Without a vote" view of=|view| view.without_vote/>
                 </Show>
-                <Tile name="Unreachable" count=move || view.read().unreachable/>
+                <Tile name="Unreachable" view of=|view| view.unreachable/>
                 <div class="tile" data-hue=move || hue(view.read().term)>
                     <dt>"Current term"</dt>
                     <dd class="tile-term">{move || view.read().term}</dd>
@@ -76,7 +77,8 @@ fn Cluster(#[prop(into)] view: Signal<Overview>) -> impl IntoView {
 }
 
 #[component]
-fn Tile(name: &'static str, count: impl Fn() -> usize + Copy + Send + 'static) -> impl IntoView {
+fn Tile(name: &'static str, view: Signal<Overview>, of: fn(&Overview) -> usize) -> impl IntoView {
+    let count = move || of(&view.read());
     view! {
         <div class="tile" data-zero=move || (count() == 0).to_string()>
             <dt>{name}</dt>

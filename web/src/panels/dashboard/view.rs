@@ -53,33 +53,17 @@ pub(super) enum HealthView {
 }
 
 impl HealthView {
-    /// Returns the name.
-    pub(super) fn name(self) -> &'static str {
+    /// Returns the value of `data-health`, the name and the description.
+    pub(super) fn words(self) -> (&'static str, &'static str, &'static str) {
         match self {
-            HealthView::Healthy => "Healthy",
-            HealthView::Degraded => "Degraded",
-            HealthView::NoLeader => "No leader",
-            HealthView::NoMajority => "No majority",
-        }
-    }
-
-    /// Returns the value of `data-health`.
-    pub(super) fn slug(self) -> &'static str {
-        match self {
-            HealthView::Healthy => "healthy",
-            HealthView::Degraded => "degraded",
-            HealthView::NoLeader => "no-leader",
-            HealthView::NoMajority => "no-majority",
-        }
-    }
-
-    /// Returns the description.
-    pub(super) fn about(self) -> &'static str {
-        match self {
-            HealthView::Healthy => "the leader reaches every voter",
-            HealthView::Degraded => "the leader can count on a majority, not on every voter",
-            HealthView::NoLeader => "an election is under way, or about to begin",
-            HealthView::NoMajority => "nobody can be elected, and nothing committed",
+            HealthView::Healthy => ("healthy", "Healthy", "the leader reaches every voter"),
+            HealthView::Degraded => {
+                ("degraded", "Degraded", "the leader can count on a majority, not on every voter")
+            }
+            HealthView::NoLeader => ("no-leader", "No leader", "an election is under way, or about to begin"),
+            HealthView::NoMajority => {
+                ("no-majority", "No majority", "nobody can be elected, and nothing committed")
+            }
         }
     }
 }

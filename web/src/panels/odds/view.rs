@@ -49,7 +49,7 @@ fn leaders(futures: &Futures) -> ChartView {
     let summary = words::leaders(&values, futures.known.len(), futures.span);
     // If there is such a leader already, the sentence is enough.
     let values = if values.iter().all(|value| value.amount == 0) { Vec::new() } else { values };
-    chart("leader", words::LEADERS.to_owned(), summary, values, words::after)
+    chart("leader", "Until a leader is at work".to_owned(), summary, values, words::after)
 }
 
 /// Returns the chart of the time until the entry is committed.
@@ -57,7 +57,8 @@ fn commits(futures: &Futures) -> ChartView {
     let values = values(futures, |future| future.committed_after.map(|after| after.0));
     let lost = futures.known.iter().filter(|future| future.is_lost).count();
     let summary = words::commits(&values, futures, lost);
-    chart("commit", words::commits_title(futures.entry), summary, values, words::after)
+    let title = format!("Until entry {} is committed", futures.entry.index);
+    chart("commit", title, summary, values, words::after)
 }
 
 /// Returns the chart of the availability: the percentage of the time in which a majority follows a leader.
@@ -66,7 +67,8 @@ fn availability(futures: &Futures) -> ChartView {
     let values = values(futures, |future| Some(part(future)));
     let summary = words::availability(&values, futures.span);
     let values = if values.iter().all(|value| value.amount == 100) { Vec::new() } else { values };
-    chart("availability", words::AVAILABILITY.to_owned(), summary, values, words::percent)
+    let title = "How much of the time a leader is at work".to_owned();
+    chart("availability", title, summary, values, |part| format!("{part} %"))
 }
 
 /// Returns the description of futures that violate a safety property, or `None` if there are none.
@@ -74,8 +76,8 @@ fn broken(futures: &Futures) -> Option<ChartView> {
     let broken: Vec<&Future> = futures.known.iter().filter(|future| future.is_broken).collect();
     let first = broken.first()?;
     let summary = words::broken(broken.len(), futures.known.len());
-    let pick = Pick { label: words::A_BROKEN_ONE.to_owned(), seed: first.seed };
-    let (name, title) = ("broken", words::BROKEN.to_owned());
+    let pick = Pick { label: "one of them".to_owned(), seed: first.seed };
+    let (name, title) = ("broken", "Laws of Raft".to_owned());
     Some(ChartView { name, title, summary, picks: vec![pick], ..ChartView::default() })
 }
 

@@ -1,24 +1,11 @@
 //! The texts of the odds.
 
-use mini_raft_core::odds::Awaited;
 use mini_raft_core::time::Micros;
 
 use super::chart::Measurement;
 use crate::session::odds::Futures;
 use crate::text::number::fill;
 use crate::text::{count, moment, span};
-
-/// The title of the chart of the time until there is a leader.
-pub(super) const LEADERS: &str = "Until a leader is at work";
-
-/// The title of the chart of the availability.
-pub(super) const AVAILABILITY: &str = "How much of the time a leader is at work";
-
-/// The title of the section about violated properties.
-pub(super) const BROKEN: &str = "Laws of Raft";
-
-/// The label of the button that opens a future with a violation.
-pub(super) const A_BROKEN_ONE: &str = "one of them";
 
 /// Explains when a leader is at work, and what differs between the futures.
 pub(super) const NOTE: &str = "A leader is at work while a majority follows it. All futures begin with the present \
@@ -40,19 +27,9 @@ pub(super) fn progress(known: u64) -> String {
     format!("{} simulated", count(known))
 }
 
-/// Returns the title of the chart of the time until the entry is committed.
-pub(super) fn commits_title(entry: Awaited) -> String {
-    format!("Until entry {} is committed", entry.index)
-}
-
 /// Formats a time given in microseconds.
 pub(super) fn after(us: u64) -> String {
     span(Micros(us))
-}
-
-/// Formats a percentage.
-pub(super) fn percent(part: u64) -> String {
-    format!("{part} %")
 }
 
 /// Describes the time until there is a leader.

@@ -1,31 +1,14 @@
 //! The order of the library: by question, with the easy ones first. The line of a scenario says what can be seen in it.
 
-/// The previous knowledge that a question requires.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd)]
-pub(super) enum Difficulty {
-    /// Nothing.
-    First,
-    /// How elections and logs work.
-    Next,
-    /// The paper.
-    Last,
-}
-
-impl Difficulty {
-    /// What it is called.
-    pub(super) fn name(self) -> &'static str {
-        match self {
-            Difficulty::First => "First steps",
-            Difficulty::Next => "When something fails",
-            Difficulty::Last => "The fine print",
-        }
-    }
-}
+/// The levels of the questions, by the previous knowledge that they require: nothing, how elections and logs work, and
+/// the paper.
+pub(super) const LEVELS: [&str; 3] = ["First steps", "When something fails", "The fine print"];
 
 /// Scenarios that answer the same question.
 pub(super) struct Topic {
     pub(super) asks: &'static str,
-    pub(super) level: Difficulty,
+    /// Its position in [`LEVELS`].
+    pub(super) level: usize,
     /// The name of each in the library, and what one sees.
     pub(super) answers: &'static [(&'static str, &'static str)],
 }
@@ -34,7 +17,7 @@ pub(super) struct Topic {
 pub(super) const QUESTIONS: &[Topic] = &[
     Topic {
         asks: "What happens if …?",
-        level: Difficulty::First,
+        level: 0,
         answers: &[
             ("default", "Nothing is planned here: crash nodes, cut links and drop messages as you like."),
             (
@@ -45,7 +28,7 @@ pub(super) const QUESTIONS: &[Topic] = &[
     },
     Topic {
         asks: "How does a cluster get a leader?",
-        level: Difficulty::First,
+        level: 0,
         answers: &[
             (
                 "initial_election",
@@ -67,7 +50,7 @@ pub(super) const QUESTIONS: &[Topic] = &[
     },
     Topic {
         asks: "How does a command reach every node?",
-        level: Difficulty::First,
+        level: 0,
         answers: &[
             (
                 "log_replication_to_followers",
@@ -85,7 +68,7 @@ pub(super) const QUESTIONS: &[Topic] = &[
     },
     Topic {
         asks: "What if the network splits?",
-        level: Difficulty::Next,
+        level: 1,
         answers: &[
             (
                 "majority_partition_continues",
@@ -107,7 +90,7 @@ pub(super) const QUESTIONS: &[Topic] = &[
     },
     Topic {
         asks: "What survives a crash?",
-        level: Difficulty::Next,
+        level: 1,
         answers: &[
             (
                 "state_persists_across_restart",
@@ -130,7 +113,7 @@ pub(super) const QUESTIONS: &[Topic] = &[
     },
     Topic {
         asks: "Can one node disturb the others?",
-        level: Difficulty::Next,
+        level: 1,
         answers: &[
             (
                 "prevote_partitioned_node_keeps_term",
@@ -148,7 +131,7 @@ pub(super) const QUESTIONS: &[Topic] = &[
     },
     Topic {
         asks: "How does a log stay short?",
-        level: Difficulty::Next,
+        level: 1,
         answers: &[
             (
                 "snapshot_creation",
@@ -162,7 +145,7 @@ pub(super) const QUESTIONS: &[Topic] = &[
     },
     Topic {
         asks: "How do leaders and members change?",
-        level: Difficulty::Next,
+        level: 1,
         answers: &[
             (
                 "transfer_to_up_to_date",
@@ -180,7 +163,7 @@ pub(super) const QUESTIONS: &[Topic] = &[
     },
     Topic {
         asks: "Can an old leader still commit?",
-        level: Difficulty::Last,
+        level: 2,
         answers: &[
             (
                 "checkquorum_isolated_leader_steps_down",
@@ -198,7 +181,7 @@ pub(super) const QUESTIONS: &[Topic] = &[
     },
     Topic {
         asks: "How do logs that differ become one?",
-        level: Difficulty::Last,
+        level: 2,
         answers: &[
             (
                 "replicate_figure7_logs_converge",
@@ -217,7 +200,7 @@ pub(super) const QUESTIONS: &[Topic] = &[
     },
     Topic {
         asks: "Can a client read an old value?",
-        level: Difficulty::Last,
+        level: 2,
         answers: &[
             (
                 "read_index_isolated_leader_never_answers",
@@ -243,7 +226,7 @@ pub(super) const QUESTIONS: &[Topic] = &[
     },
     Topic {
         asks: "Does it hold when everything goes wrong?",
-        level: Difficulty::Last,
+        level: 2,
         answers: &[
             (
                 "election_safety",

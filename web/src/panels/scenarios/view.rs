@@ -3,7 +3,7 @@
 use mini_raft_core::scenario::library;
 
 use super::picture::{Picture, picture};
-use super::shelf::QUESTIONS;
+use super::shelf::{LEVELS, QUESTIONS};
 use crate::session::PageSession;
 use crate::text::scenario_name;
 
@@ -57,7 +57,7 @@ pub(super) fn groups(session: &PageSession) -> Vec<ScenarioGroupView> {
             let place = library.iter().position(|builtin| builtin.stem == *stem)?;
             Some(card(place, line))
         });
-        ScenarioGroupView { asks: question.asks, level: question.level.name(), cards: answers.collect() }
+        ScenarioGroupView { asks: question.asks, level: LEVELS[question.level], cards: answers.collect() }
     });
     opened.chain(shelved).collect()
 }

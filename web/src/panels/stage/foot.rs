@@ -4,7 +4,6 @@ use leptos::prelude::*;
 
 use super::shapes::draw;
 use super::what_if::WhatIf;
-use super::words::legend as words;
 use crate::browser;
 use crate::model::{MessageShape, StageView};
 use crate::state::{use_choices, use_wishes};
@@ -80,20 +79,20 @@ pub(super) fn Foot(stage: Signal<StageView>, draws: RwSignal<bool>) -> impl Into
 #[component]
 fn Legend() -> impl IntoView {
     let shapes = [
-        MessageShape::Entries { hues: vec![1, 1], count: 2 },
-        MessageShape::Heartbeat,
-        MessageShape::AppendReply { accepted: true },
-        MessageShape::VoteRequest { pre_vote: false },
-        MessageShape::VoteReply { pre_vote: false, granted: true },
-        MessageShape::VoteRequest { pre_vote: true },
+        (MessageShape::Entries { hues: vec![1, 1], count: 2 }, "AppendEntries"),
+        (MessageShape::Heartbeat, "heartbeat"),
+        (MessageShape::AppendReply { accepted: true }, "accepted"),
+        (MessageShape::VoteRequest { pre_vote: false }, "RequestVote"),
+        (MessageShape::VoteReply { pre_vote: false, granted: true }, "vote"),
+        (MessageShape::VoteRequest { pre_vote: true }, "PreVote"),
     ];
-    let item = |shape| {
+    let item = |(shape, meaning): (MessageShape, &'static str)| {
         view! {
             <li>
                 <svg class="legend-shape" viewBox="-14 -11 28 22" width="28" height="22" aria-hidden="true">
                     <g class="message" data-hue="1" inner_html=draw(&shape)></g>
                 </svg>
-                {words(&shape)}
+                {meaning}
             </li>
         }
     };

@@ -4,7 +4,6 @@
 use leptos::prelude::*;
 use web_sys::{KeyboardEvent, MouseEvent};
 
-use super::words::lane_label;
 use crate::browser;
 use crate::model::geometry::{line, translate};
 use crate::model::{RouteEnd, StageView};
@@ -62,6 +61,8 @@ fn Lane(stage: Signal<StageView>, focused: RwSignal<(u32, u32)>, from: u32, to: 
         let (from, to) = (way.read().from, way.read().to);
         format!("{} rotate({:.0})", translate(to), (to.y - from.y).atan2(to.x - from.x).to_degrees())
     };
+    let label =
+        move || format!("link from node-{from} to node-{to}, {}", if is_cut() { "cut" } else { "working" });
     let is_cause = move || causes.read().ways.binary_search(&(from, to)).is_ok().then_some("true");
     let toggle = move |_| {
         wishes.act(if untrack(is_cut) { Act::Heal { from, to } } else { Act::Cut { from, to } });
@@ -81,7 +82,7 @@ fn Lane(stage: Signal<StageView>, focused: RwSignal<(u32, u32)>, from: u32, to: 
             data-cause=is_cause
             data-selected=move || is_selected().to_string()
             aria-pressed=move || is_cut().to_string()
-            aria-label=move || lane_label(from, to, is_cut())
+            aria-label=label
             use:pressable=toggle
             on:focus=move |_| focused.set((from, to))
             on:contextmenu=look

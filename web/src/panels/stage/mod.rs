@@ -17,7 +17,6 @@ mod shapes;
 mod tests;
 mod timers;
 mod what_if;
-mod words;
 
 use leptos::prelude::*;
 use web_sys::Event;

@@ -68,7 +68,7 @@ pub(super) fn paths(view: &TimelineView, width: f64) -> Vec<PathView> {
     let axis = TimeAxis::new(view, width);
     let path = |look, d| PathView { look, d, ..PathView::default() };
     let mut paths = vec![path("gap", gaps(view, axis))];
-    for (kind, look) in KINDS {
+    for (kind, look, _) in KINDS {
         let of_kind = view.marks.iter().filter(|mark| mark.kind == kind);
         let d = of_kind.map(|mark| tick(mark, axis)).collect();
         paths.push(PathView { mark: Some(look), ..path(look, d) });
@@ -90,9 +90,12 @@ pub(super) fn labels(view: &TimelineView, width: f64) -> Vec<Label> {
     let mut labels: Vec<Label> = view.reigns.iter().filter_map(|reign| reign_label(reign, axis)).collect();
     let mut taken: Vec<(f64, f64)> = Vec::new();
     // The most serious kinds of marks get their labels first.
-    for (kind, _) in KINDS.into_iter().rev() {
+    for (kind, _, word) in KINDS.into_iter().rev() {
         for mark in view.marks.iter().filter(|mark| mark.kind == kind) {
-            let text = mark_words(mark);
+            let text = match mark.node {
+                Some(node) if kind != StripKind::Election => format!("{word} {node}"),
+                _ => word.to_owned(),
+            };
             let x = axis.x(mark.at.0);
             let (from, to) = (x, x + text.len() as f64 * LETTER_PX + LABEL_GAP_PX);
             if to - LABEL_GAP_PX <= width && taken.iter().all(|(left, right)| to <= *left || from >= *right) {
@@ -105,16 +108,16 @@ pub(super) fn labels(view: &TimelineView, width: f64) -> Vec<Label> {
     labels
 }
 
-/// The kinds of marks, from the least to the most serious, each with its value of `data-mark`.
-const KINDS: [(StripKind, &str); 8] = [
-    (StripKind::Heal, "heal"),
-    (StripKind::Restart, "restart"),
-    (StripKind::Election, "election"),
-    (StripKind::Pause, "pause"),
-    (StripKind::Cut, "cut"),
-    (StripKind::Crash, "crash"),
-    (StripKind::Wipe, "wipe"),
-    (StripKind::Violation, "violation"),
+/// The kinds of marks, from the least to the most serious, each with its value of `data-mark` and its label.
+const KINDS: [(StripKind, &str, &str); 8] = [
+    (StripKind::Heal, "heal", "heal"),
+    (StripKind::Restart, "restart", "restart"),
+    (StripKind::Election, "election", "election"),
+    (StripKind::Pause, "pause", "pause"),
+    (StripKind::Cut, "cut", "cut"),
+    (StripKind::Crash, "crash", "crash"),
+    (StripKind::Wipe, "wipe", "disk lost"),
+    (StripKind::Violation, "violation", "law broken"),
 ];
 
 /// Returns dashed lines for the periods without a leader. Periods that the page missed are left out.
@@ -168,7 +171,8 @@ fn reign_label(reign: &ReignView, axis: TimeAxis) -> Option<Label> {
 
 fn times(view: &TimelineView, axis: TimeAxis) -> impl Iterator<Item = Label> {
     let least = axis.span_us / axis.width * TIMES_PX;
-    let step = STEPS_US.into_iter().find(|step| *step as f64 >= least).unwrap_or(36_000_000_000);
+    let mut steps_us = STEPS_MS.into_iter().map(|ms| ms * 1_000);
+    let step = steps_us.find(|step| *step as f64 >= least).unwrap_or(36_000_000_000);
     let first = view.from_us.div_ceil(step);
     (first..=view.to_us / step).map(move |place| place * step).filter_map(move |at_us| {
         let text = time_words(at_us, step);
@@ -176,24 +180,6 @@ fn times(view: &TimelineView, axis: TimeAxis) -> impl Iterator<Item = Label> {
         let x = axis.x(at_us).max(half);
         (x + half <= axis.width).then_some(Label { about: "time", x, y: TIMES_Y, hue: None, text })
     })
-}
-
-/// Returns the label of a mark: `crash 2`, `disk lost 2`, `election`, `cut`.
-fn mark_words(mark: &StripMark) -> String {
-    let word = match mark.kind {
-        StripKind::Election => return "election".to_owned(),
-        StripKind::Crash => "crash",
-        StripKind::Wipe => "disk lost",
-        StripKind::Restart => "restart",
-        StripKind::Pause => "pause",
-        StripKind::Cut => "cut",
-        StripKind::Heal => "heal",
-        StripKind::Violation => "law broken",
-    };
-    match mark.node {
-        Some(node) => format!("{word} {node}"),
-        None => word.to_owned(),
-    }
 }
 
 /// Returns the label of a time on an axis with this step: `2 s`, `0.25 s`, `3:30`.
@@ -208,28 +194,10 @@ fn time_words(at_us: u64, step_us: u64) -> String {
     }
 }
 
-/// The possible steps between two times on the axis, in microseconds.
-const STEPS_US: [u64; 20] = [
-    1_000,
-    2_000,
-    5_000,
-    10_000,
-    20_000,
-    50_000,
-    100_000,
-    200_000,
-    500_000,
-    1_000_000,
-    2_000_000,
-    5_000_000,
-    10_000_000,
-    30_000_000,
-    60_000_000,
-    120_000_000,
-    300_000_000,
-    600_000_000,
-    1_800_000_000,
-    3_600_000_000,
+/// The possible steps between two times on the axis, in milliseconds.
+const STEPS_MS: [u64; 20] = [
+    1, 2, 5, 10, 20, 50, 100, 200, 500, 1_000, 2_000, 5_000, 10_000, 30_000, 60_000, 120_000, 300_000,
+    600_000, 1_800_000, 3_600_000,
 ];
 
 #[cfg(test)]

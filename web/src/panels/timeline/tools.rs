@@ -5,6 +5,7 @@ use leptos::prelude::*;
 use super::branches::Branches;
 use super::{TimelineState, ZOOM};
 use crate::browser;
+use crate::state::use_wishes;
 use crate::ui::{Glyph, Icon};
 use crate::wish::{ListStep, Wish};
 
@@ -15,7 +16,6 @@ pub(super) fn Tools(state: TimelineState) -> impl IntoView {
     view! {
         <div class="time-tools" role="group" aria-label="History">
             <Tool
-                state
                 name="Undo"
                 title="Undo the last action (Ctrl Z)"
                 wish=Wish::Undo
@@ -23,7 +23,6 @@ pub(super) fn Tools(state: TimelineState) -> impl IntoView {
                 disabled=Signal::derive(move || !view.read().can_undo)
             />
             <Tool
-                state
                 name="Redo"
                 title="Redo the last undone action (Ctrl Shift Z)"
                 wish=Wish::Redo
@@ -32,21 +31,18 @@ pub(super) fn Tools(state: TimelineState) -> impl IntoView {
             />
             <Branches view/>
             <Tool
-                state
                 name="Ten seconds on"
                 title="Jump ten simulated seconds beyond the end of the timeline (G)"
                 wish=Wish::GoOn
                 glyph=Glyph::GoOn
             />
             <Tool
-                state
                 name="Previous event"
                 title="Go to the previous event in the list of events (Shift N)"
                 wish=Wish::StepEvent(ListStep::Previous)
                 glyph=Glyph::EventBefore
             />
             <Tool
-                state
                 name="Next event"
                 title="Go to the next event in the list of events (N)"
                 wish=Wish::StepEvent(ListStep::Next)
@@ -77,15 +73,15 @@ pub(super) fn Tools(state: TimelineState) -> impl IntoView {
 
 #[component]
 fn Tool(
-    state: TimelineState,
     name: &'static str,
     title: &'static str,
     wish: Wish,
     glyph: Glyph,
     #[prop(optional)] disabled: Signal<bool>,
 ) -> impl IntoView {
+    let wishes = use_wishes();
     let press = move |_| {
-        state.wishes.send(wish.clone());
+        wishes.send(wish.clone());
         // Undo and redo are disabled when nothing is left for them, and lose the focus.
         browser::catch_focus(".time-track");
     };
