@@ -63,13 +63,8 @@ pub(super) fn wish_of_key(key: &str, nodes: u32, focused: Option<u32>) -> Option
             Ok(node) if node < nodes => send(Wish::Select(Selection::Node(node))),
             Ok(_) => None,
             Err(_) => {
-                let mut letters = key.chars().map(|letter| letter.to_ascii_uppercase());
-                let key = letters.next()?;
-                if letters.next().is_some() {
-                    return None;
-                }
-                let overlay = Overlay::ALL.into_iter().find(|overlay| overlay.letter() == key);
-                match overlay {
+                let key = key.parse::<char>().ok()?.to_ascii_uppercase();
+                match Overlay::ALL.into_iter().find(|overlay| overlay.letter() == key) {
                     Some(overlay) => Some(KeyWish::Toggle(overlay)),
                     None if LETTERS.contains(key) => send(Wish::Letter { key, focused }),
                     None => None,

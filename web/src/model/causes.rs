@@ -253,7 +253,8 @@ pub fn effects<'a>(past: Past<'a>, event: &Event, most: usize) -> Vec<&'a Event>
             }
             led => led,
         };
-        let is_brought = later.cause == Some(event.seq) && is_learnt(&later.kind);
+        let is_brought = later.cause == Some(event.seq)
+            && matches!(later.kind, EventKind::Fact(Fact::CommitLearnt { .. }));
         // This event may be one of several votes or replies that were counted.
         let is_counted = || {
             let counts =
@@ -263,10 +264,6 @@ pub fn effects<'a>(past: Past<'a>, event: &Event, most: usize) -> Vec<&'a Event>
         is_brought || led.is_some_and(|led| led.seq == event.seq) || is_counted()
     };
     later.filter(came_of_it).take(most).collect()
-}
-
-fn is_learnt(kind: &EventKind) -> bool {
-    matches!(kind, EventKind::Fact(Fact::CommitLearnt { .. }))
 }
 
 /// Returns the node whose message led to this event.
@@ -423,7 +420,7 @@ fn explains(why: &EventKind, what: &EventKind) -> bool {
 }
 
 /// Returns whether a user or the scenario does this.
-fn is_by_hand(kind: &EventKind) -> bool {
+pub(super) fn is_by_hand(kind: &EventKind) -> bool {
     matches!(
         kind,
         EventKind::Fault(_)

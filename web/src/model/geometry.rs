@@ -252,17 +252,8 @@ pub fn line(from: Point, to: Point) -> String {
 
 /// Returns the direction of a node from the ring's centre. The first node is at the top, and the others follow
 /// clockwise.
-///
-/// Sine and cosine are computed from their series. For angles up to a full turn, the error is less than a millionth.
-/// The functions of the standard library would add 5 KB to the page.
 fn direction(node: u32, nodes: u32) -> Point {
-    let angle = TAU * f64::from(node) / f64::from(nodes.max(1));
-    let (mut sine, mut cosine) = (0.0, 0.0);
-    let (mut odd, mut even) = (0.0, 1.0);
-    for power in 1..=32 {
-        (sine, cosine) = (sine + odd, cosine + even);
-        (odd, even) = (even * angle / f64::from(power), -odd * angle / f64::from(power));
-    }
+    let (sine, cosine) = (TAU * f64::from(node) / f64::from(nodes.max(1))).sin_cos();
     Point { x: sine, y: -cosine }
 }
 

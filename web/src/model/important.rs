@@ -6,6 +6,7 @@ use std::collections::VecDeque;
 use mini_raft_core::raft::{Fact, NodeId};
 use mini_raft_core::sim::{Event, EventKind};
 
+use super::causes::is_by_hand;
 use super::diagram_data::DiagramData;
 use super::keep;
 use crate::text::is_you;
@@ -125,17 +126,8 @@ pub fn is_milestone(kind: &EventKind) -> bool {
                 | Fact::TransferStarted { .. }
                 | Fact::TransferAborted { .. }
         ),
-        EventKind::Crash { .. }
-        | EventKind::Restart { .. }
-        | EventKind::Wipe
-        | EventKind::Pause
-        | EventKind::Resume
-        | EventKind::Fault(_)
-        | EventKind::Snapshot { .. }
-        | EventKind::Return { .. }
-        | EventKind::Skipped { .. }
-        | EventKind::Violation(_) => true,
-        _ => false,
+        EventKind::Snapshot { .. } | EventKind::Return { .. } | EventKind::Violation(_) => true,
+        kind => is_by_hand(kind),
     }
 }
 

@@ -176,10 +176,9 @@ fn good(
 
 /// The running machines, the leader last: more can be wrong with the others.
 fn machines_by_interest(world: &World) -> impl Iterator<Item = &Machine> {
-    let mut machines: Vec<&Machine> =
-        world.machines().iter().filter(|machine| machine.node().is_some()).collect();
-    machines.sort_by_key(|machine| Some(machine.id()) == world.leader());
-    machines.into_iter()
+    let leader = world.leader();
+    let others = world.machines().iter().filter(move |machine| Some(machine.id()) != leader);
+    others.chain(leader.and_then(|leader| world.machine(leader))).filter(|machine| machine.node().is_some())
 }
 
 fn lesson(

@@ -32,11 +32,12 @@ impl RunSource {
 
     /// Returns why this action is impossible, or an empty text if it is possible.
     pub fn forbids(self, act: &Act) -> &'static str {
-        let chaos = match self {
+        let without_chaos = match self {
             RunSource::Simulation => return "",
             RunSource::Recording => return text::record::OVER,
             RunSource::Live { now: false, .. } => return text::live::PAST,
-            RunSource::Live { chaos, .. } => chaos,
+            RunSource::Live { chaos: true, .. } => "",
+            RunSource::Live { chaos: false, .. } => text::live::NO_CHAOS,
         };
         match act {
             Act::Request(_) | Act::TransferTo(_) | Act::TakeSnapshot(_) | Act::Member { .. } => "",
@@ -47,13 +48,7 @@ impl RunSource {
             | Act::Cut { .. }
             | Act::Heal { .. }
             | Act::HealAll
-            | Act::Partition(_) => {
-                if chaos {
-                    ""
-                } else {
-                    text::live::NO_CHAOS
-                }
-            }
+            | Act::Partition(_) => without_chaos,
             Act::Restart(_) => text::live::NO_RESTART,
             Act::Resume(_) => text::live::NO_RESUME,
             Act::Drop(_) | Act::Hold(_) | Act::Release(_) | Act::Duplicate(_) | Act::Delay { .. } => {

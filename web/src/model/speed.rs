@@ -23,7 +23,7 @@ const BEFORE_MOMENT: f64 = 1.0 / 200.0;
 /// Returns the speed at which the longest way to one of these key moments takes a quarter of a minute.
 pub fn speed_between(moments: impl Iterator<Item = Micros>) -> f64 {
     let mut moments: Vec<Micros> = moments.collect();
-    moments.sort();
+    moments.sort_unstable();
     let starts = [Micros::ZERO].into_iter().chain(moments.iter().copied());
     let longest = moments.iter().zip(starts).map(|(end, start)| *end - start).max();
     longest.map_or(SPEED_AT_FIRST, |way| {
@@ -58,20 +58,14 @@ pub fn speed_words(speed: f64) -> String {
     // Speeds between a half and one are not close to a fraction of this form.
     if speed < 0.55 {
         let slower = 1.0 / speed;
-        let unit = if slower >= 100.0 {
-            10.0
-        } else if slower >= 20.0 {
-            5.0
-        } else {
-            1.0
+        let unit = match slower {
+            100.0.. => 10.0,
+            20.0.. => 5.0,
+            _ => 1.0,
         };
         format!("1/{}", ((slower / unit).round() * unit) as u64)
     } else if speed < 9.5 {
-        let tenths = (speed * 10.0).round() as u64;
-        match tenths % 10 {
-            0 => format!("{}×", tenths / 10),
-            rest => format!("{}.{rest}×", tenths / 10),
-        }
+        format!("{}×", (speed * 10.0).round() / 10.0)
     } else {
         format!("{}×", speed.round() as u64)
     }

@@ -316,23 +316,16 @@ fn groups(nodes: u32, lanes: &[LaneView]) -> Vec<Vec<u32>> {
         let works = |from, to| lanes.iter().any(|lane| lane.from == from && lane.to == to && !lane.cut);
         works(a, b) && works(b, a)
     };
-    let mut left: Vec<u32> = (0..nodes).collect();
-    let mut groups = Vec::new();
-    while let Some(first) = left.first().copied() {
-        let mut group = vec![first];
-        left.remove(0);
-        let mut next = 0;
-        while next < group.len() {
-            let member = group[next];
-            let (found, rest) = left.iter().partition(|node| whole(member, **node));
-            group.extend::<Vec<u32>>(found);
-            left = rest;
-            next += 1;
+    // Each node belongs to the group of the lowest node that it is known to be connected to.
+    let mut lowest: Vec<u32> = (0..nodes).collect();
+    for (a, b) in (0..nodes).flat_map(|a| (0..a).map(move |b| (a, b))) {
+        let (one, other) = (lowest[a as usize], lowest[b as usize]);
+        if one != other && whole(a, b) {
+            lowest.iter_mut().filter(|of| **of == one.max(other)).for_each(|of| *of = one.min(other));
         }
-        group.sort_unstable();
-        groups.push(group);
     }
-    groups
+    let group = |first| (0..nodes).filter(|node| lowest[*node as usize] == first).collect::<Vec<_>>();
+    (0..nodes).map(group).filter(|group| !group.is_empty()).collect()
 }
 
 /// Returns the path around a group. The nodes of a ring, in order, are the corners of a convex polygon. If a node of

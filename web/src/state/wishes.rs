@@ -10,20 +10,20 @@ use crate::wish::{Act, Selection, Wish};
 #[derive(Clone, Copy)]
 pub struct WishQueue {
     queue: StoredValue<Vec<Wish>, LocalStorage>,
-    wake: StoredValue<Option<Box<dyn Fn()>>, LocalStorage>,
+    wake: StoredValue<Box<dyn Fn()>, LocalStorage>,
 }
 
 impl Default for WishQueue {
     /// Creates an empty queue without a callback.
     fn default() -> WishQueue {
-        WishQueue { queue: StoredValue::new_local(Vec::new()), wake: StoredValue::new_local(None) }
+        WishQueue { queue: StoredValue::new_local(Vec::new()), wake: StoredValue::new_local(Box::new(|| ())) }
     }
 }
 
 impl WishQueue {
     /// Calls `wake` after each wish.
     pub fn on_wish(self, wake: impl Fn() + 'static) {
-        self.wake.set_value(Some(Box::new(wake)));
+        self.wake.set_value(Box::new(wake));
     }
 
     /// Sends a wish.
@@ -35,11 +35,7 @@ impl WishQueue {
             }
             queue.push(wish);
         });
-        self.wake.with_value(|wake| {
-            if let Some(wake) = wake {
-                wake();
-            }
-        });
+        self.wake.with_value(|wake| wake());
     }
 
     /// Sends an action that changes the world.

@@ -99,8 +99,7 @@ impl Overlays {
 
     /// Returns the overlays with these letters. Other letters are ignored.
     pub fn of_letters(letters: &str) -> Overlays {
-        let chosen = Overlay::ALL.into_iter().filter(|overlay| letters.contains(overlay.letter()));
-        chosen.fold(Overlays::default(), Overlays::toggled)
+        Overlays(Overlay::ALL.map(|overlay| letters.contains(overlay.letter())))
     }
 }
 

@@ -5,15 +5,10 @@ use mini_raft_core::sim::{Status, World};
 
 use super::words::{self, HintView};
 use crate::model::election::can_elect;
-use crate::session::{PageSession, Tour};
-
-/// Returns the next thing to try in this session.
-pub(super) fn hint_view(session: &PageSession) -> HintView {
-    hint_view_of(session.tour(), session.world())
-}
+use crate::session::Tour;
 
 /// Returns the next thing to try in this world, for a visitor who has come so far.
-pub(super) fn hint_view_of(tour: Tour, world: &World) -> HintView {
+pub(super) fn hint_view(tour: Tour, world: &World) -> HintView {
     let is_down =
         |node| world.machine(NodeId(node)).is_some_and(|machine| machine.status() == Status::Crashed);
     let is_led = world.leader().is_some();
@@ -60,7 +55,7 @@ mod tests {
     #[test]
     fn each_hint_goes_once_it_is_done() {
         let (mut sample, leader) = Sample::with_leader();
-        let hint = |tour, sample: &Sample| hint_view_of(tour, sample.world());
+        let hint = |tour, sample: &Sample| hint_view(tour, sample.world());
         let tour = Tour::default().after(&Act::HealAll, sample.world());
         assert_eq!(hint(tour, &sample), words::CRASH);
         let tour = crash(&mut sample, tour, leader.0);
@@ -91,25 +86,25 @@ mod tests {
     fn what_is_said_of_a_crash_depends_on_who_fell_and_who_is_left() {
         let (mut sample, leader) = Sample::with_leader();
         let mut tour = crash(&mut sample, Tour::default(), other_than(leader, 1).0);
-        assert_eq!(hint_view_of(tour, sample.world()), words::FOLLOWER_FELL);
+        assert_eq!(hint_view(tour, sample.world()), words::FOLLOWER_FELL);
         for fallen in [other_than(leader, 2).0, other_than(leader, 3).0] {
             tour = crash(&mut sample, tour, fallen);
         }
         assert_eq!(sample.world().leader(), Some(leader), "it does not know yet that it leads nobody");
-        assert_eq!(hint_view_of(tour, sample.world()), words::NO_MAJORITY);
+        assert_eq!(hint_view(tour, sample.world()), words::NO_MAJORITY);
         tour = restart(&mut sample, tour, other_than(leader, 3).0);
         tour = crash(&mut sample, tour, leader.0);
-        assert_eq!(hint_view_of(tour, sample.world()), words::NO_MAJORITY);
+        assert_eq!(hint_view(tour, sample.world()), words::NO_MAJORITY);
         tour = restart(&mut sample, tour, leader.0);
-        assert_eq!(hint_view_of(tour, sample.world()), words::WAITS_FOR_LEADER);
+        assert_eq!(hint_view(tour, sample.world()), words::WAITS_FOR_LEADER);
         sample.run_until(|world| world.leader().is_some());
-        assert_eq!(hint_view_of(tour, sample.world()), words::CATCHES_UP);
+        assert_eq!(hint_view(tour, sample.world()), words::CATCHES_UP);
     }
 
     #[test]
     fn a_crash_that_was_undone_is_not_spoken_of() {
         let (sample, leader) = Sample::with_leader();
         let tour = Tour::default().after(&Act::Crash(leader.0), sample.world());
-        assert_eq!(hint_view_of(tour, sample.world()), words::CRASH);
+        assert_eq!(hint_view(tour, sample.world()), words::CRASH);
     }
 }

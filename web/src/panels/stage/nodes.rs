@@ -4,7 +4,7 @@ use leptos::prelude::*;
 
 use super::what_if::Notes;
 use crate::model::stage::MemberKind;
-use crate::model::whatif::Chance;
+use crate::model::whatif::{Chance, NodeNote};
 use crate::model::{CountedVote, NodeState, NodeView, StageView, hue};
 use crate::state::{use_shared, use_wishes};
 use crate::text::number::fill;
@@ -31,6 +31,8 @@ pub(super) fn Nodes(stage: Signal<StageView>, focus_menu: RwSignal<bool>) -> imp
 #[component]
 fn Node(stage: Signal<StageView>, node: u32, focus_menu: RwSignal<bool>) -> impl IntoView {
     let view = Memo::new(move |_| stage.read().nodes.get(node as usize).cloned().unwrap_or_default());
+    let what_if = use_shared().what_if;
+    let note = Memo::new(move |_| what_if.read().nodes.get(node as usize).cloned().unwrap_or_default());
     let transform = move || {
         let geometry = stage.read().geometry;
         let at = geometry.node(node);
@@ -38,25 +40,28 @@ fn Node(stage: Signal<StageView>, node: u32, focus_menu: RwSignal<bool>) -> impl
     };
     view! {
         <g transform=transform>
-            <Button view node focus_menu/>
+            <Button view note node focus_menu/>
             <Words view node/>
-            <Notes stage node/>
+            <Notes stage note/>
         </g>
     }
 }
 
 #[component]
-fn Button(view: Memo<NodeView>, node: u32, focus_menu: RwSignal<bool>) -> impl IntoView {
+fn Button(
+    view: Memo<NodeView>,
+    note: Memo<NodeNote>,
+    node: u32,
+    focus_menu: RwSignal<bool>,
+) -> impl IntoView {
     let wishes = use_wishes();
-    let shared = use_shared();
+    let causes = use_shared().causes;
     let select = move |by_keyboard| {
         focus_menu.set(by_keyboard);
         wishes.select(Selection::Node(node));
     };
-    let note =
-        Memo::new(move |_| shared.what_if.read().nodes.get(node as usize).cloned().unwrap_or_default());
     let would_lose = move || note.read().loss.as_ref().map(|loss| loss.any.to_string());
-    let is_cause = move || shared.causes.read().nodes.binary_search(&node).is_ok().then_some("true");
+    let is_cause = move || causes.read().nodes.binary_search(&node).is_ok().then_some("true");
     view! {
         <g
             class="node"

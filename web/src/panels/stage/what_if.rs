@@ -3,8 +3,8 @@
 use leptos::prelude::*;
 
 use crate::model::StageView;
-use crate::model::whatif::Overlay;
 use crate::model::whatif::words::{about, chance, overlay as name};
+use crate::model::whatif::{NodeNote, Overlay};
 use crate::state::{use_choices, use_shared};
 use crate::text::lesson::ANSWER_FIRST;
 use crate::text::number::fill;
@@ -71,9 +71,7 @@ fn Switch(overlay: Overlay) -> impl IntoView {
 
 /// The notes at a node: below it, whether it could win an election; above it, what its crash would lose.
 #[component]
-pub(super) fn Notes(stage: Signal<StageView>, node: u32) -> impl IntoView {
-    let what_if = use_shared().what_if;
-    let note = Memo::new(move |_| what_if.read().nodes.get(node as usize).cloned().unwrap_or_default());
+pub(super) fn Notes(stage: Signal<StageView>, note: Memo<NodeNote>) -> impl IntoView {
     let size = Memo::new(move |_| LETTER.max(LETTER_PX_MIN / stage.read().geometry.scale));
     let could_win = move || {
         let could = note.read().chance?;
@@ -81,13 +79,8 @@ pub(super) fn Notes(stage: Signal<StageView>, node: u32) -> impl IntoView {
     };
     let would_lose = move || {
         let loss = note.read().loss.clone()?;
-        Some(badge(
-            "node-note node-loss",
-            if loss.any { "some" } else { "none" },
-            &loss.words,
-            size.get(),
-            -59.0,
-        ))
+        let kind = if loss.any { "some" } else { "none" };
+        Some(badge("node-note node-loss", kind, &loss.words, size.get(), -59.0))
     };
     view! { {could_win} {would_lose} }
 }
