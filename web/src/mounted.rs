@@ -14,6 +14,9 @@ use crate::browser::Connection;
 use crate::session::PageSession;
 use crate::state::{Choices, RunHandle, SharedViews, WishQueue};
 
+// This holds for all tests of the library.
+wasm_bindgen_test::wasm_bindgen_test_configure!(run_in_browser);
+
 /// A mounted view, and the wishes that it sends.
 pub(crate) struct Mounted {
     pub(crate) place: Element,

@@ -4,12 +4,10 @@ use std::cell::Cell;
 use std::rc::Rc;
 
 use leptos::prelude::*;
-use wasm_bindgen_test::{wasm_bindgen_test, wasm_bindgen_test_configure};
+use wasm_bindgen_test::wasm_bindgen_test;
 
 use crate::mounted::Mounted;
 use crate::wish::{Selection, Wish};
-
-wasm_bindgen_test_configure!(run_in_browser);
 
 /// This is one test, because the listener outlives it, and would take the keys of another one.
 #[wasm_bindgen_test]

@@ -2,14 +2,12 @@
 
 use leptos::prelude::*;
 use mini_raft_core::check::Property;
-use wasm_bindgen_test::{wasm_bindgen_test, wasm_bindgen_test_configure};
+use wasm_bindgen_test::wasm_bindgen_test;
 
 use super::BadgeAndList;
 use super::view::{ChecksView, ViolationView};
 use crate::mounted::{Mounted, attribute, settled};
 use crate::wish::{Selection, Wish};
-
-wasm_bindgen_test_configure!(run_in_browser);
 
 fn checks(violations: u64) -> ChecksView {
     let detail = ViolationView {

@@ -1,14 +1,12 @@
 //! Tests of the dashboard in a real browser.
 
 use leptos::prelude::*;
-use wasm_bindgen_test::{wasm_bindgen_test, wasm_bindgen_test_configure};
+use wasm_bindgen_test::wasm_bindgen_test;
 
 use super::view::{HealthView, MetricRow, MetricsTable, NodeRow, Overview};
 use super::{Cluster, LastMinute};
 use crate::mounted::{Mounted, attribute, settled};
 use crate::wish::{Selection, Wish};
-
-wasm_bindgen_test_configure!(run_in_browser);
 
 #[wasm_bindgen_test]
 async fn the_cluster_and_its_nodes_are_shown_and_a_node_is_opened_by_its_name() {

@@ -1,7 +1,7 @@
 //! Tests of the diagram in a real browser.
 
 use leptos::prelude::*;
-use wasm_bindgen_test::{wasm_bindgen_test, wasm_bindgen_test_configure};
+use wasm_bindgen_test::wasm_bindgen_test;
 
 use super::Panel;
 use super::view::{Band, DiagramView};
@@ -9,8 +9,6 @@ use crate::model::NodeState;
 use crate::model::diagram_data::Lifeline;
 use crate::mounted::{Mounted, attribute, settled};
 use crate::wish::{DiagramWindow, Wish};
-
-wasm_bindgen_test_configure!(run_in_browser);
 
 #[wasm_bindgen_test]
 async fn each_node_has_a_line_with_its_life_and_keys_go_through_time() {

@@ -2,7 +2,7 @@
 
 use leptos::prelude::*;
 use wasm_bindgen::JsCast;
-use wasm_bindgen_test::{wasm_bindgen_test, wasm_bindgen_test_configure};
+use wasm_bindgen_test::wasm_bindgen_test;
 use web_sys::{HtmlInputElement, HtmlSelectElement};
 
 use super::breaks::Breaks;
@@ -12,8 +12,6 @@ use crate::mounted::{Mounted, attribute, send, settled};
 use crate::session::Tone;
 use crate::state::{tab, use_choices};
 use crate::wish::{BreakPoint, EventFilter, EventsAbout, Selection, When, Wish};
-
-wasm_bindgen_test_configure!(run_in_browser);
 
 #[wasm_bindgen_test]
 async fn an_event_of_the_list_is_gone_to_and_opens_in_the_inspector() {

@@ -1,14 +1,12 @@
 //! Tests of the help in a real browser.
 
 use leptos::prelude::*;
-use wasm_bindgen_test::{wasm_bindgen_test, wasm_bindgen_test_configure};
+use wasm_bindgen_test::wasm_bindgen_test;
 
 use super::Help;
 use crate::mounted::{Mounted, settled};
 use crate::state::use_choices;
 use crate::wish::Wish;
-
-wasm_bindgen_test_configure!(run_in_browser);
 
 #[wasm_bindgen_test]
 async fn the_help_is_a_dialog_that_the_choice_opens_and_a_button_closes() {

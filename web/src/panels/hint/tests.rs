@@ -1,13 +1,11 @@
 //! Tests of the tour in a real browser.
 
 use leptos::prelude::*;
-use wasm_bindgen_test::{wasm_bindgen_test, wasm_bindgen_test_configure};
+use wasm_bindgen_test::wasm_bindgen_test;
 
 use super::Hint;
 use crate::mounted::{Mounted, settled};
 use crate::state::use_choices;
-
-wasm_bindgen_test_configure!(run_in_browser);
 
 #[wasm_bindgen_test]
 async fn the_tour_begins_with_its_first_step_until_it_is_skipped() {

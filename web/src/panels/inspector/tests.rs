@@ -3,7 +3,7 @@
 use leptos::prelude::*;
 use mini_raft_core::raft::Clause;
 use wasm_bindgen::JsCast;
-use wasm_bindgen_test::{wasm_bindgen_test, wasm_bindgen_test_configure};
+use wasm_bindgen_test::wasm_bindgen_test;
 use web_sys::HtmlInputElement;
 
 use super::Selected;
@@ -14,8 +14,6 @@ use super::view::{
 use crate::model::related::BECAUSE;
 use crate::mounted::{Mounted, attribute, send, settled};
 use crate::wish::{Act, FieldName, Follow, NetworkWish, NodeField, Selection, Wish};
-
-wasm_bindgen_test_configure!(run_in_browser);
 
 fn node(id: u32, commit_index: u64) -> InspectorView {
     let field =

@@ -1,7 +1,7 @@
 //! Tests of the log strip in a real browser: the attributes that tests and scripts rely on.
 
 use leptos::prelude::*;
-use wasm_bindgen_test::{wasm_bindgen_test, wasm_bindgen_test_configure};
+use wasm_bindgen_test::wasm_bindgen_test;
 
 use super::LogStrip;
 use super::axis::{Axis, AxisStart, COLUMN_PX};
@@ -9,8 +9,6 @@ use super::view::LogView;
 use crate::model::log::{LogCell, LogProgress, LogRow, Reach};
 use crate::mounted::{Mounted, attribute, settled};
 use crate::wish::{Selection, Wish};
-
-wasm_bindgen_test_configure!(run_in_browser);
 
 fn cells(indexes: std::ops::RangeInclusive<u64>) -> Vec<LogCell> {
     indexes.map(|index| LogCell { index, term: 3, label: format!("n={index}").into() }).collect()

@@ -2,14 +2,12 @@
 
 use leptos::prelude::*;
 use wasm_bindgen::JsCast;
-use wasm_bindgen_test::{wasm_bindgen_test, wasm_bindgen_test_configure};
+use wasm_bindgen_test::wasm_bindgen_test;
 use web_sys::HtmlInputElement;
 
 use super::Network;
 use crate::mounted::{Mounted, send, settled};
 use crate::wish::{Act, MemberChange, NetworkWish, Wish};
-
-wasm_bindgen_test_configure!(run_in_browser);
 
 #[wasm_bindgen_test]
 async fn a_slider_changes_the_network_and_keeps_the_range_in_order() {

@@ -1,15 +1,13 @@
 //! Tests of the odds in a real browser.
 
 use leptos::prelude::*;
-use wasm_bindgen_test::{wasm_bindgen_test, wasm_bindgen_test_configure};
+use wasm_bindgen_test::wasm_bindgen_test;
 
 use super::Futures;
 use super::chart::{BarView, ChartView, Pick};
 use super::view::OddsView;
 use crate::mounted::{Mounted, attribute, settled};
 use crate::wish::{OddsWish, Wish};
-
-wasm_bindgen_test_configure!(run_in_browser);
 
 #[wasm_bindgen_test]
 async fn a_future_is_opened_by_its_bar_and_by_its_button() {

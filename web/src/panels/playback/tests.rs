@@ -2,14 +2,12 @@
 
 use leptos::prelude::*;
 use wasm_bindgen::JsCast;
-use wasm_bindgen_test::{wasm_bindgen_test, wasm_bindgen_test_configure};
+use wasm_bindgen_test::wasm_bindgen_test;
 use web_sys::HtmlInputElement;
 
 use super::{Clock, ClockView, Speed, Steps};
 use crate::mounted::{Mounted, attribute, send, settled};
 use crate::wish::Wish;
-
-wasm_bindgen_test_configure!(run_in_browser);
 
 #[wasm_bindgen_test]
 async fn playback_says_what_its_button_would_do() {

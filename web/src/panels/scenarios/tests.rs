@@ -2,15 +2,13 @@
 
 use leptos::prelude::*;
 use wasm_bindgen::JsCast;
-use wasm_bindgen_test::{wasm_bindgen_test, wasm_bindgen_test_configure};
+use wasm_bindgen_test::wasm_bindgen_test;
 use web_sys::{HtmlInputElement, HtmlTextAreaElement};
 
 use super::Scenarios;
 use crate::mounted::{Mounted, attribute, send, settled};
 use crate::state::{Refresh, RunHandle, use_choices, use_run};
 use crate::wish::Wish;
-
-wasm_bindgen_test_configure!(run_in_browser);
 
 /// Opens the dialog, and grants its wish to have the script.
 async fn open() -> (Mounted, RunHandle) {

@@ -2,7 +2,7 @@
 
 use leptos::prelude::*;
 use wasm_bindgen::JsCast;
-use wasm_bindgen_test::{wasm_bindgen_test, wasm_bindgen_test_configure};
+use wasm_bindgen_test::wasm_bindgen_test;
 use web_sys::HtmlInputElement;
 
 use super::SettingsForm;
@@ -10,8 +10,6 @@ use crate::mounted::{Mounted, attribute, send, settled};
 use crate::session::{PageSession, SettingsView};
 use crate::text::settings::SETTINGS;
 use crate::wish::Wish;
-
-wasm_bindgen_test_configure!(run_in_browser);
 
 #[wasm_bindgen_test]
 async fn what_is_typed_is_sent_and_stays_when_it_is_refused() {

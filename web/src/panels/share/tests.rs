@@ -2,15 +2,13 @@
 
 use leptos::prelude::*;
 use wasm_bindgen::JsCast;
-use wasm_bindgen_test::{wasm_bindgen_test, wasm_bindgen_test_configure};
+use wasm_bindgen_test::wasm_bindgen_test;
 use web_sys::{HtmlElement, HtmlTextAreaElement};
 
 use super::{Embed, Link};
 use crate::browser;
 use crate::mounted::{Mounted, settled};
 use crate::session::ShareView;
-
-wasm_bindgen_test_configure!(run_in_browser);
 
 #[wasm_bindgen_test]
 async fn the_link_and_the_embed_code_lead_to_the_run_and_show_what_was_chosen() {

@@ -1,13 +1,11 @@
 //! The tabs in a real browser.
 
 use leptos::prelude::*;
-use wasm_bindgen_test::{wasm_bindgen_test, wasm_bindgen_test_configure};
+use wasm_bindgen_test::wasm_bindgen_test;
 
 use super::{PANELS, Panel, Side};
 use crate::mounted::{Mounted, attribute, settled};
 use crate::state::tab;
-
-wasm_bindgen_test_configure!(run_in_browser);
 
 #[wasm_bindgen_test]
 async fn arrow_keys_turn_the_tabs_and_one_panel_is_open() {

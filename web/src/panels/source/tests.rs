@@ -1,15 +1,13 @@
 //! Tests of the source in a real browser.
 
 use leptos::prelude::*;
-use wasm_bindgen_test::{wasm_bindgen_test, wasm_bindgen_test_configure};
+use wasm_bindgen_test::wasm_bindgen_test;
 
 use super::Source;
 use crate::browser::{Connection, ServingNode};
 use crate::mounted::{Mounted, attribute, settled};
 use crate::state::use_wishes;
 use crate::wish::Wish;
-
-wasm_bindgen_test_configure!(run_in_browser);
 
 /// The page may be mounted before its node has answered.
 #[wasm_bindgen_test]

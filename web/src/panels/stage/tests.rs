@@ -5,7 +5,7 @@ use std::cell::Cell;
 use std::rc::Rc;
 
 use leptos::prelude::*;
-use wasm_bindgen_test::{wasm_bindgen_test, wasm_bindgen_test_configure};
+use wasm_bindgen_test::wasm_bindgen_test;
 
 use super::Movers;
 use super::card::MessageCard;
@@ -21,8 +21,6 @@ use crate::model::{
 use crate::mounted::{Mounted, attribute, settled};
 use crate::state::use_choices;
 use crate::wish::{Act, Selection, Wish};
-
-wasm_bindgen_test_configure!(run_in_browser);
 
 fn leader() -> NodeView {
     NodeView {

@@ -2,7 +2,7 @@
 
 use leptos::prelude::*;
 use wasm_bindgen::JsCast;
-use wasm_bindgen_test::{wasm_bindgen_test, wasm_bindgen_test_configure};
+use wasm_bindgen_test::wasm_bindgen_test;
 use web_sys::{HtmlInputElement, HtmlSelectElement};
 
 use super::Machines;
@@ -10,8 +10,6 @@ use super::form::RequestForm;
 use super::view::{KeyRow, MachinesView, RequestState, RequestView, StateColumn, ValueView};
 use crate::mounted::{Mounted, attribute, send, settled};
 use crate::wish::{Act, OperationKind, RequestWish, Wish};
-
-wasm_bindgen_test_configure!(run_in_browser);
 
 fn machines() -> MachinesView {
     let node = |node, up| StateColumn { node, up, applied: 7, behind: false };

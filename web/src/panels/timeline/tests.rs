@@ -1,15 +1,13 @@
 //! Tests of the timeline in a real browser.
 
 use leptos::prelude::*;
-use wasm_bindgen_test::{wasm_bindgen_test, wasm_bindgen_test_configure};
+use wasm_bindgen_test::wasm_bindgen_test;
 
 use super::Timeline;
 use super::branches::Branches;
 use super::view::{BranchView, TimelineView};
 use crate::mounted::{Mounted, attribute, settled};
 use crate::wish::Wish;
-
-wasm_bindgen_test_configure!(run_in_browser);
 
 #[wasm_bindgen_test]
 async fn keys_go_through_the_run_and_change_how_much_is_in_view() {

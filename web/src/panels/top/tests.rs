@@ -2,14 +2,12 @@
 
 use leptos::prelude::*;
 use wasm_bindgen::JsCast;
-use wasm_bindgen_test::{wasm_bindgen_test, wasm_bindgen_test_configure};
+use wasm_bindgen_test::wasm_bindgen_test;
 use web_sys::HtmlInputElement;
 
 use super::Seed;
 use crate::mounted::{Mounted, attribute, settled};
 use crate::wish::Wish;
-
-wasm_bindgen_test_configure!(run_in_browser);
 
 /// An invalid seed is refused with a message at the field, and the run continues.
 #[wasm_bindgen_test]
