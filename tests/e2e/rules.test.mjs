@@ -47,3 +47,12 @@ pageTest("The worker finds a run that lacks two rules", { fragment: "#break=one-
   await page.locator(".case").getByRole("button", { name: "See it break" }).click();
   await eventually(page, "a law is broken", () => document.querySelector("[data-checks]").dataset.violations !== "0");
 });
+
+pageTest("A rule that only keeps the cluster moving says so, and shows what its absence costs", { fragment: "#break=pre-vote-sets-no-timer" }, async ({ page }) => {
+  const card = page.locator(".case");
+  await card.getByText("Nobody can be told anything false").waitFor();
+  await card.getByText("but nobody leads").waitFor();
+  assert.ok(await card.getByRole("button", { name: "Find another" }).isDisabled());
+  await card.getByRole("button", { name: "Keep the rule" }).click();
+  await page.locator("[data-compare] .compare-role[data-differs=true]").first().waitFor();
+});

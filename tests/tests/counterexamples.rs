@@ -1,6 +1,6 @@
 //! The stored counterexamples of the rules: `core/src/counterexample/stored.jsonl`.
 //!
-//! This searches for those that are missing, and writes the file again:
+//! Those with fixed latencies were written by hand. This searches for those that are missing, and writes the file again:
 //! ```sh
 //! MINI_RAFT_UPDATE=1 cargo test --release -p mini-raft-tests --test counterexamples
 //! ```
@@ -10,7 +10,7 @@ use std::fs;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
 use mini_raft_core::counterexample::{Aim, Explanation, explain, kept, name, search, shrink, stored};
-use mini_raft_core::raft::{Breaks, Rule};
+use mini_raft_core::raft::Rule;
 use mini_raft_core::run::Run;
 use mini_raft_core::scenario::Scenario;
 use mini_raft_core::swarm::{Exercise, examine};
@@ -43,8 +43,7 @@ fn what_is_stored_goes_wrong_only_without_its_rule() {
     let wrong = for_each_seed(0..all.len() as u64, |place| {
         let (rule, aim) = all[place as usize];
         let Some(scenario) = stored(rule, aim) else {
-            let is_needed = aim == Aim::Law && rule.breaks() != Breaks::Pace;
-            return is_needed.then(|| format!("{rule} has none"));
+            return is_wanted(rule, aim).then(|| format!("{rule} has none for {aim:?}"));
         };
         let with_all = Scenario { setup: kept(&scenario.setup), ..scenario.clone() };
         if let Some(finding) = examine(&with_all, &mut Exercise::default()) {
@@ -64,6 +63,14 @@ fn what_is_stored_goes_wrong_only_without_its_rule() {
 fn the_search_for_harm_goes_on_where_the_law_broke() {
     let found = (0..300).find_map(|seed| search(&[Rule::AckAfterSync], Aim::Harm, seed)).expect("harm");
     assert!(explain(&found.0, Aim::Harm).is_some_and(|why| why.is_visible()));
+}
+
+/// The page says that this rule's absence harms nobody. Without the other half of the rule, the same search finds harm.
+#[test]
+fn entries_behind_a_snapshot_that_does_not_match_harm_nobody() {
+    let harm = |rule| (0..400).find(|seed| search(&[rule], Aim::Harm, *seed).is_some());
+    assert_eq!(harm(Rule::SnapshotDropsConflict), None);
+    assert!(harm(Rule::SnapshotKeepsMatching).is_some());
 }
 
 /// A person may play on after the law has broken. A failed assertion would end the page.
@@ -95,7 +102,9 @@ fn is_explained(why: &Explanation) -> bool {
 /// Whether the page offers such a counterexample. It offers the harm after a broken law that nobody sees.
 fn is_wanted(rule: Rule, aim: Aim) -> bool {
     match aim {
-        Aim::Law => rule.breaks() != Breaks::Pace,
+        Aim::Law => true,
+        // No later leader has the entries that stay, so nobody applies them.
+        Aim::Harm if rule == Rule::SnapshotDropsConflict => false,
         Aim::Harm => {
             let why = stored(rule, Aim::Law).and_then(|scenario| explain(&scenario, Aim::Law));
             why.is_some_and(|why| why.broken.is_some() && !why.is_visible())

@@ -12,7 +12,7 @@ pub use search::{search, shrink};
 pub use stored::{name, stored};
 
 use crate::check::Property;
-use crate::raft::{AppendOutcome, Body, Fact, RoleName};
+use crate::raft::{AppendOutcome, Body, Fact, RoleName, VoteRefusal};
 use crate::run::Run;
 use crate::scenario::{Check, Scenario};
 use crate::sim::event::NetworkPayload;
@@ -117,9 +117,13 @@ fn refused<'e>(without: &'e [Event], with: &'e [Event]) -> Option<(Option<&'e Ev
                 candidate: theirs,
                 campaign_term: their_term,
                 pre_vote: other,
-                ..
+                why,
             }),
-        ) => (ours, our_term, pre_vote) == (theirs, their_term, other),
+        ) => {
+            // A rule about comparing logs shows in the first difference. Later, the logs differ because of another rule.
+            !matches!(why, VoteRefusal::LogNotUpToDate { .. })
+                && (ours, our_term, pre_vote) == (theirs, their_term, other)
+        }
         (
             EventKind::Fact(Fact::AppendAccepted { leader: ours, prev_log: our_log, .. }),
             EventKind::Fact(Fact::AppendRefused { leader: theirs, prev_log: their_log, .. }),

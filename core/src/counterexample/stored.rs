@@ -1,4 +1,4 @@
-//! The smallest counterexamples that were found for each rule: `stored.jsonl`, with a scenario in each line.
+//! The smallest known counterexamples of each rule, found or written by hand: `stored.jsonl`, with a scenario in each line.
 
 use super::Aim;
 use crate::raft::Rule;
@@ -6,7 +6,8 @@ use crate::scenario::Scenario;
 
 const STORED: &str = include_str!("stored.jsonl");
 
-/// Returns the stored counterexample of a rule. For some rules, no random run shows one.
+/// Returns the stored counterexample of a rule. One of harm exists only if nobody sees the broken law, and harm is
+/// possible.
 pub fn stored(rule: Rule, aim: Aim) -> Option<Scenario> {
     // Names are unique, and `to_json` writes them first. To read all scenarios would take too long.
     let start = format!(r#"{{"version":1,"name":"{}","#, name(&[rule], aim));

@@ -104,8 +104,8 @@ fn Buttons(view: Signal<CaseView>) -> impl IntoView {
             </button>
             <button
                 type="button"
-                title="Search for another run that goes wrong"
-                disabled=move || view.read().hunt.as_ref().is_some_and(|hunt| hunt.is_looking)
+                title=move || if view.read().is_only_slow { words::NO_SEARCH } else { words::SEARCH }
+                disabled=move || view.read().is_only_slow || view.read().hunt.as_ref().is_some_and(|hunt| hunt.is_looking)
                 on:click=move |_| send(RulesWish::Search)
             >
                 "Find another"

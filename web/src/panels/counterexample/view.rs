@@ -4,7 +4,7 @@ use mini_raft_core::counterexample::{Aim, Explanation};
 use mini_raft_core::raft::{Breaks, Rule};
 use mini_raft_core::sim::{Event, EventKind};
 
-use super::consequence::consequence;
+use super::consequence::{conduct, consequence, harmless};
 use super::words;
 use crate::session::{Case, PageSession};
 use crate::text;
@@ -23,6 +23,8 @@ pub(super) struct CaseView {
     pub(super) next: Option<(&'static str, Wish)>,
     /// The URL fragment of the link to the run.
     pub(super) link: String,
+    /// Whether the rules only prevent delays, which a search does not find.
+    pub(super) is_only_slow: bool,
     /// The search for another run.
     pub(super) hunt: Option<HuntView>,
 }
@@ -77,6 +79,7 @@ pub(super) fn case_view(session: &PageSession) -> Option<CaseView> {
             .filter(|case| !case.link.is_empty())
             .map(|case| format!("#break={}", case.link))
             .unwrap_or_default(),
+        is_only_slow: rules.iter().all(|rule| rule.breaks() == Breaks::Pace),
         hunt,
     })
 }
@@ -86,7 +89,10 @@ fn next(case: &Case, is_broken: bool) -> Option<(&'static str, Wish)> {
         return Some((words::BREAK, Wish::StepForward));
     }
     let rules: Vec<String> = case.rules.iter().map(|rule: &Rule| rule.name().to_owned()).collect();
-    let may_harm = case.aim == Aim::Law && case.why.broken.is_some() && !case.why.is_visible();
+    let may_harm = case.aim == Aim::Law
+        && case.why.broken.is_some()
+        && !case.why.is_visible()
+        && of_the_rule(&case.rules, harmless).is_none();
     let label = if case.is_harm_stored { words::HARM } else { words::SEARCH_FOR_HARM };
     may_harm.then_some((label, Wish::Rules(RulesWish::Open { rules, harm: true })))
 }
@@ -95,7 +101,10 @@ fn next(case: &Case, is_broken: bool) -> Option<(&'static str, Wish)> {
 /// harm.
 fn cards(rules: &[Rule], why: &Explanation) -> Vec<ExplanationCardView> {
     let parted_at = why.parted_at();
-    let told = |event: &Option<Event>| match event {
+    let node = text::node_or_none(why.without.as_ref().or(why.with.as_ref()).and_then(|event| event.node));
+    let [without, with] = of_the_rule(rules, |rule| Some(conduct(rule))).unwrap_or_default();
+    let told = |event: &Option<Event>, conduct: &str| match event {
+        _ if !conduct.is_empty() => format!("{node} {conduct}."),
         None => words::NOTHING.to_owned(),
         Some(event) if event.at == parted_at => words::in_detail(event),
         Some(event) => words::later(event),
@@ -106,8 +115,8 @@ fn cards(rules: &[Rule], why: &Explanation) -> Vec<ExplanationCardView> {
         title: no,
         at: text::moment(parted_at),
         lines: vec![
-            format!("{} {}", words::WITHOUT, told(&why.without)),
-            format!("{} {}", words::WITH, told(&why.with)),
+            format!("{} {}", words::WITHOUT, told(&why.without, without)),
+            format!("{} {}", words::WITH, told(&why.with, with)),
         ],
         see: why.without.as_ref().map_or(Wish::Seek { at_us: parted_at.0 }, see),
     }];
@@ -122,7 +131,7 @@ fn cards(rules: &[Rule], why: &Explanation) -> Vec<ExplanationCardView> {
         lines: made.map(words::promise).into_iter().chain(consequences).collect(),
         see: made.map_or(Wish::Seek { at_us: parted_at.0 }, see),
     });
-    let harmed = match why.broken.as_ref().map(|event| &event.kind) {
+    let mut harmed = match why.broken.as_ref().map(|event| &event.kind) {
         Some(EventKind::Violation(violation)) => {
             vec![
                 text::finding(&violation.detail),
@@ -131,6 +140,7 @@ fn cards(rules: &[Rule], why: &Explanation) -> Vec<ExplanationCardView> {
         }
         _ => vec![words::stuck(why.missing.as_ref())],
     };
+    harmed.extend(of_the_rule(rules, harmless).map(str::to_owned));
     cards.push(ExplanationCardView {
         title: words::harm(why.broken.is_some(), why.is_visible()),
         at: text::moment(why.at),
@@ -140,16 +150,32 @@ fn cards(rules: &[Rule], why: &Explanation) -> Vec<ExplanationCardView> {
     cards
 }
 
+/// Returns what is known about the rule, if only one is left out.
+fn of_the_rule<T>(rules: &[Rule], known: impl Fn(Rule) -> Option<T>) -> Option<T> {
+    match rules {
+        [rule] => known(*rule),
+        _ => None,
+    }
+}
+
 #[cfg(test)]
 mod tests {
     use mini_raft_core::counterexample::{explain, stored};
 
     use super::*;
 
+    #[test]
+    fn a_run_shows_harm_or_the_card_says_why_there_is_none() {
+        for &rule in Rule::ALL {
+            let shows_harm = |aim| stored(rule, aim).and_then(|run| explain(&run, Aim::Harm)).is_some();
+            assert_eq!(shows_harm(Aim::Law) || shows_harm(Aim::Harm), harmless(rule).is_none(), "{rule}");
+        }
+    }
+
     /// Each stored counterexample is explained in the order of time, and the last sentence names the law and the nodes.
     #[test]
     fn every_rule_is_explained() {
-        for rule in Rule::ALL.iter().filter(|rule| rule.breaks() != Breaks::Pace) {
+        for rule in Rule::ALL {
             for aim in [Aim::Law, Aim::Harm] {
                 let Some(scenario) = stored(*rule, aim) else { continue };
                 let why = explain(&scenario, aim).unwrap_or_else(|| panic!("{rule} goes wrong"));
@@ -158,12 +184,14 @@ mod tests {
                 let [without, with] =
                     [0, 1].map(|line| cards[0].lines[line].split_once(':').map(|parts| parts.1));
                 assert_ne!(without, with, "{rule}");
+                let first = cards[0].lines.join(" ");
+                assert!(!first.contains(words::NOTHING) && !first.contains("checksum"), "{rule}: {first}");
                 let promised_at = why.promise.as_ref().map_or(why.at, |promise| promise.at);
                 assert!(why.parted_at() <= promised_at && promised_at <= why.at, "{rule}");
                 assert_eq!(cards.last().map(|card| &*card.at), Some(&*text::moment(why.at)), "{rule}");
                 let Some(EventKind::Violation(violation)) = why.broken.as_ref().map(|event| &event.kind)
                 else {
-                    assert_eq!(rule.breaks(), Breaks::Liveness, "{rule}");
+                    assert!(matches!(rule.breaks(), Breaks::Liveness | Breaks::Pace), "{rule}");
                     continue;
                 };
                 let harm = &cards[cards.len() - 1].lines[0];

@@ -27,7 +27,10 @@ pub(super) fn stuck(missing: Option<&Check>) -> String {
     let missing = match missing {
         Some(Check::Leader(LeaderIs::Node(node))) => format!("{node} has not taken over the leadership"),
         Some(Check::Leader(_)) => "nobody leads".to_owned(),
-        _ => "a new write is not applied".to_owned(),
+        Some(Check::Applied { node, .. }) => {
+            format!("{} has not applied the last write", text::target(*node))
+        }
+        _ => "a new write is not committed".to_owned(),
     };
     format!("The last fault was seconds ago, but {missing}.")
 }
@@ -38,6 +41,10 @@ pub(super) const HARM: &str = "Go on to the harm";
 /// The same, if no such run is stored.
 pub(super) const SEARCH_FOR_HARM: &str = "Search for harm";
 pub(super) const AGAIN: &str = "Once more";
+
+/// What the button for another run does, or why it is disabled.
+pub(super) const SEARCH: &str = "Search for another run that goes wrong";
+pub(super) const NO_SEARCH: &str = "A random search cannot tell this from a slow cluster";
 
 /// Label of what happens without the rule and with it.
 pub(super) const WITHOUT: &str = "Without it:";

@@ -13,7 +13,7 @@ use crate::ui::Modal;
 use crate::wish::{RulesWish, Wish};
 
 /// What the student does here.
-const ABOUT: &str = "Each rule of Raft prevents a disaster. Take one away, and see a small run in which the disaster happens.";
+const ABOUT: &str = "Take a rule of Raft away, and see a small run that goes wrong without it.";
 
 /// The dialog. It is open while `choices.rules_open` is true.
 #[component]
@@ -57,7 +57,7 @@ fn Group(group: RuleGroupView, ticked: RwSignal<Vec<&'static str>>) -> impl Into
 #[component]
 fn Item(item: RuleView, ticked: RwSignal<Vec<&'static str>>) -> impl IntoView {
     let open = use_open();
-    let RuleView { name, question, about, section, is_shown } = item;
+    let RuleView { name, question, about, section } = item;
     let tick = move |event| {
         ticked.update(|ticked| {
             ticked.retain(|other| *other != name);
@@ -69,10 +69,10 @@ fn Item(item: RuleView, ticked: RwSignal<Vec<&'static str>>) -> impl IntoView {
     view! {
         <li>
             <input type="checkbox" aria-label=format!("Leave out, with others: {about}") on:change=tick/>
-            <button type="button" data-rule=name disabled=!is_shown on:click=move |_| open(&[name])>
+            <button type="button" data-rule=name on:click=move |_| open(&[name])>
                 <b>{question}</b>
                 <small>{section}</small>
-                <span class="note">{about} {(!is_shown).then_some(view::ONLY_SLOWER)}</span>
+                <span class="note">{about}</span>
             </button>
         </li>
     }

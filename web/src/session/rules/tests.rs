@@ -1,7 +1,5 @@
 //! What the page shows of counterexamples, tested without a browser.
 
-use mini_raft_core::raft::Breaks;
-
 use super::*;
 use crate::session::tests::session;
 use crate::wish::{Act, OddsWish, Wish};
@@ -16,17 +14,17 @@ fn open(session: &mut PageSession, rules: &[&str], harm: bool) {
 #[test]
 fn every_rule_breaks_at_the_next_event() {
     let mut session = session();
-    for rule in Rule::ALL.iter().filter(|rule| rule.breaks() != Breaks::Pace) {
+    for rule in Rule::ALL {
         open(&mut session, &[rule.name()], false);
         let case = session.case().unwrap_or_else(|| panic!("{rule} has a counterexample"));
         assert_eq!(case.rules, [*rule]);
         assert!(case.kept.present().checks().broken().is_empty(), "{rule}: with the rule, something breaks");
         assert!(!session.playing() && !session.is_broken(), "{rule}");
         assert!(session.checks().broken().is_empty(), "{rule}");
-        if case.why.broken.is_some() {
-            session.grant(Wish::StepForward);
-            assert!(session.is_broken() && !session.checks().broken().is_empty(), "{rule}");
-        }
+        let breaks_a_law = case.why.broken.is_some();
+        session.grant(Wish::StepForward);
+        assert!(session.is_broken(), "{rule}");
+        assert_eq!(session.checks().broken().is_empty(), !breaks_a_law, "{rule}");
     }
 }
 
