@@ -18,8 +18,7 @@ use self::drawing::Drawing;
 use self::hands::Hand;
 use self::hit::{Hit, selected};
 use self::sheet::DiagramLayout;
-use self::view::{DiagramView, diagram};
-use crate::model::CausesView;
+use self::view::{DiagramView, diagram, on_paper, paper_windows};
 use crate::state::{Refresh, WishQueue, use_run, use_shared, use_wishes};
 
 /// The width and the height of the diagram on paper. `style/print.css` has the same size, which fits A4 and Letter.
@@ -56,11 +55,17 @@ fn Panel(#[prop(into)] view: Signal<DiagramView>) -> impl IntoView {
     }
 }
 
-/// The diagram in the size of a sheet of paper. It has no controls.
+/// The diagram on sheets of paper. It has no controls.
 #[component]
 pub fn DiagramOnPaper() -> impl IntoView {
+    let count = use_run().view(Refresh::Event, |session| paper_windows(session).len()).get_untracked();
+    (0..count).map(|place| view! { <Paper place/> }).collect_view()
+}
+
+#[component]
+fn Paper(place: usize) -> impl IntoView {
     let view: Signal<DiagramView> =
-        use_run().view(Refresh::Event, |session| diagram(session, CausesView::default())).into();
+        use_run().view(Refresh::Event, move |session| on_paper(session, place)).into();
     let sheet = Memo::new(move |_| DiagramLayout::new(&view.read(), PAPER_PX.0, PAPER_PX.1));
     let (size, hover) = (RwSignal::new(PAPER_PX), RwSignal::new(None));
     let state = DiagramState {

@@ -18,6 +18,10 @@ use crate::wish::DiagramWindow;
 const DRAWN_MAX: usize = 2_500;
 /// Space below the present while the diagram follows it, as a fraction of the span in view.
 const AHEAD: f64 = 0.06;
+/// How many usual travel times of a message fit on a sheet of paper. With more, the arrows lie on top of each other.
+const FLIGHTS_ON_A_SHEET: u64 = 60;
+/// Maximum number of sheets.
+const SHEETS_MAX: u64 = 4;
 
 /// The content of the diagram.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -118,6 +122,24 @@ impl DiagramView {
 /// Builds the diagram of the session, with the causes of the selected event.
 pub(super) fn diagram(session: &PageSession, causes: CausesView) -> DiagramView {
     DiagramView { causes, ..diagram_of(session.world(), session.past(), session.diagram_window()) }
+}
+
+/// Divides the times that the panel shows, up to the present, among sheets of paper.
+pub(super) fn paper_windows(session: &PageSession) -> Vec<DiagramWindow> {
+    let DiagramView { arrows, from_us, to_us, now_us, .. } = diagram(session, CausesView::default());
+    let all_us = to_us.min(now_us).saturating_sub(from_us).max(1);
+    let flights_us: u64 =
+        arrows.iter().map(|arrow| arrow.tip_us.saturating_sub(arrow.message.sent.at_us)).sum();
+    let count = (all_us * arrows.len() as u64).div_ceil(FLIGHTS_ON_A_SHEET * flights_us.max(1));
+    let count = count.clamp(1, SHEETS_MAX);
+    let span_us = all_us.div_ceil(count);
+    (1..=count).map(|sheet| DiagramWindow { end_us: Some(from_us + sheet * span_us), span_us }).collect()
+}
+
+/// Builds the part of the diagram that is on this sheet of paper.
+pub(super) fn on_paper(session: &PageSession, place: usize) -> DiagramView {
+    let window = paper_windows(session).get(place).copied().unwrap_or_default();
+    diagram_of(session.world(), session.past(), window)
 }
 
 /// Builds the diagram of a world and its past.
