@@ -136,6 +136,38 @@ pageTest("By keyboard alone: begin, predict, go on", async ({ page }) => {
   await says(page, "Select the server with the crown");
 });
 
+pageTest("By keyboard, the form for requests is a few keys from the card, and the card from the form", { fragment: "#lesson=2.1" }, async ({ page }) => {
+  const keys = async (...keys) => {
+    for (const key of keys) await page.keyboard.press(key);
+  };
+  const isAt = (selector) => eventually(page, `${selector} has the focus`, (selector) => document.activeElement.matches(selector), selector);
+  await card(page).getByRole("button", { name: "Next" }).focus();
+  await keys("Tab", "Tab", "Tab", "Enter");
+  await isAt(".request select");
+  await page.getByRole("button", { name: "Send", exact: true }).focus();
+  await keys("Tab", "Enter");
+  await isAt(".lesson-next");
+});
+
+pageTest("Whoever skips the card that shows the answer is told it on the next step", { fragment: "#lesson=1.2" }, async ({ page }) => {
+  await predict(page, "node-4");
+  await says(page, "Now see what happens.");
+  await press(page, "Next");
+  await says(page, "the answer is: node-1");
+});
+
+pageTest("A snapshot is sent twice, and one copy arrives late", { fragment: "#lesson=14.5" }, async ({ page }) => {
+  await says(page, "Not yet.");
+  const snapshots = page.locator('[data-kind="install-snapshot"][data-motion="flying"]');
+  for (const [name, copies] of [["Duplicate", 1], ["Delay", 2]]) {
+    await snapshots.nth(copies - 1).click();
+    await page.locator(".message-card").getByRole("button", { name }).click();
+    await page.locator(".message-card").waitFor({ state: "detached" });
+  }
+  await play(page);
+  await says(page, "Solved.");
+});
+
 pageTest("One goes elsewhere and comes back; a lesson that was left goes on where it was", { fragment: "#lesson=1.2" }, async ({ page }) => {
   await says(page, "Which server will lead?");
   await page.getByRole("combobox", { name: "Scenario" }).selectOption({ index: 2 });

@@ -59,6 +59,10 @@ pageTest("A teacher makes a lesson of a run, and sends it as a link", START, asy
   await says(page, "Let node-2 lead.");
   await openPage(new URL(link).hash);
   await says(page, "A lesson from elsewhere");
+  await press(page, "Task");
+  await eventually(page, "the link to the step", () => location.hash.endsWith("&step=3"));
+  await page.reload();
+  await says(page, "Not yet.");
   await openPage(`${new URL(link).hash.slice(0, -9)}`);
   await page.getByRole("alert").getByText("a part of it is missing").waitFor();
 });
@@ -75,4 +79,13 @@ pageTest("A handout has the logs and the diagram, and nothing else", { fragment:
   assert.ok(await page.locator(".handout .diagram-sheet").isVisible());
   await page.evaluate(() => dispatchEvent(new Event("afterprint")));
   await page.locator(".handout").waitFor({ state: "detached" });
+});
+
+pageTest("The quick messages of Figure 8 get several sheets, which end at the present", { fragment: "#s=commit_figure8_old_term_not_counted&t=132000" }, async ({ page }) => {
+  await page.getByText("t = 0.132 s").waitFor();
+  await page.evaluate(() => dispatchEvent(new Event("beforeprint")));
+  const sheets = page.locator(".handout .diagram-sheet");
+  await sheets.first().waitFor({ state: "attached" });
+  const spans = await sheets.evaluateAll((all) => all.map(({ dataset }) => `${dataset.fromUs}-${dataset.toUs}`));
+  assert.deepEqual(spans, ["0-44000", "44000-88000", "88000-132000"]);
 });

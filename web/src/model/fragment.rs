@@ -1,7 +1,7 @@
 //! The part of a link to a run after its `#`: `#s=1.…&t=2500000&embed=stage,logs&play`, `#s=default&projector`, or to a
 //! lesson: `#lesson=3`, `#lesson=3.2` for its second step, `#questions=1.3` for the third question of the first sheet,
-//! `#practice=17` for a random question, `#own=1.…` for a lesson that somebody has made,
-//! `#break=log-up-to-date` for what happens without a rule.
+//! `#practice=17` for a random question, `#own=1.…` for a lesson that somebody has made, `#own=1.…&step=2` for
+//! its second step, `#break=log-up-to-date` for what happens without a rule.
 //!
 //! `s` is the scenario ([`mini_raft_core::scenario::link`]) or the name of one in the library, and `t` is the moment in
 //! microseconds. `projector` adapts the page to a projector. Two parts are for an embedded page: `embed` has the
@@ -24,6 +24,8 @@ pub struct Fragment<'f> {
     pub lesson: Option<LessonLink>,
     /// The packed file of a lesson to open.
     pub own: Option<&'f str>,
+    /// The step at which it opens, counted from 0.
+    pub step: usize,
     /// The rules to leave out, separated by commas, or an encoded scenario without them.
     pub broken: Option<&'f str>,
     /// The moment at which the run opens.
@@ -59,11 +61,13 @@ pub fn parse(fragment: &str) -> Option<Result<Fragment<'_>, String>> {
 
 fn parts(text: &str) -> Result<Fragment<'_>, String> {
     let mut fragment = Fragment::default();
+    let position = |number: &str| number.parse::<usize>().ok()?.checked_sub(1);
     for part in text.split('&') {
         let (name, value) = part.split_once('=').unwrap_or((part, ""));
         match name {
             "s" => fragment.scenario = Some(value),
             "own" => fragment.own = Some(value),
+            "step" => fragment.step = position(value).ok_or("step: expected a number, as in 2")?,
             "break" => fragment.broken = Some(value),
             "t" => {
                 let moment = value.parse().ok().filter(|us| *us <= limits::SPAN.0);
@@ -71,7 +75,6 @@ fn parts(text: &str) -> Result<Fragment<'_>, String> {
                 fragment.moment = Some(Micros(moment.ok_or_else(fault)?));
             }
             "lesson" | "questions" => {
-                let position = |number: &str| number.parse::<usize>().ok()?.checked_sub(1);
                 let (first, second) = value.split_once('.').unwrap_or((value, "1"));
                 let both = position(first).zip(position(second));
                 let (first, second) =
@@ -97,7 +100,7 @@ fn parts(text: &str) -> Result<Fragment<'_>, String> {
             "play" => fragment.plays = true,
             "projector" => fragment.projector = true,
             _ => {
-                let known = "s, t, lesson, questions, practice, own, break, embed, play and projector";
+                let known = "s, t, lesson, questions, practice, own, step, break, embed, play and projector";
                 return Err(format!("it has a part that this page does not know (it knows {known})"));
             }
         }
@@ -110,13 +113,15 @@ pub fn link(scenario: &str, moment: Micros) -> String {
     format!("#s={scenario}&t={}", moment.0)
 }
 
-/// The link to this step of a lesson, or to a question.
-pub fn lesson_link(unit: Unit, step: usize) -> String {
+/// The link to this step of a lesson, or to a question. `packed` is the file of a lesson that somebody has made; if it is
+/// empty, that lesson has no link.
+pub fn lesson_link(unit: Unit, packed: &str, step: usize) -> String {
     match unit {
         Unit::Lesson(lesson) => format!("#lesson={}.{}", lesson + 1, step + 1),
         Unit::Question { sheet, question } => format!("#questions={}.{}", sheet + 1, question + 1),
         Unit::Practice(number) => format!("#practice={number}"),
-        Unit::Own => String::new(),
+        Unit::Own if packed.is_empty() => String::new(),
+        Unit::Own => format!("#own={packed}&step={}", step + 1),
     }
 }
 
@@ -133,6 +138,7 @@ mod tests {
             scenario: Some("1.abc"),
             lesson: None,
             own: None,
+            step: 0,
             broken: None,
             moment: Some(Micros(2_500_000)),
             panels: Some(vec!["stage", "logs"]),
@@ -148,9 +154,9 @@ mod tests {
         let lesson = |fragment: &str| parse(fragment).and_then(Result::ok).and_then(|found| found.lesson);
         let third = Unit::Lesson(2);
         assert_eq!(lesson("#lesson=3"), Some(LessonLink { unit: third, step: None }));
-        assert_eq!(lesson(&lesson_link(third, 1)), Some(LessonLink { unit: third, step: Some(1) }));
+        assert_eq!(lesson(&lesson_link(third, "", 1)), Some(LessonLink { unit: third, step: Some(1) }));
         for unit in [Unit::Question { sheet: 1, question: 4 }, Unit::Practice(17)] {
-            assert_eq!(lesson(&lesson_link(unit, 0)), Some(LessonLink { unit, step: None }));
+            assert_eq!(lesson(&lesson_link(unit, "", 0)), Some(LessonLink { unit, step: None }));
         }
         assert!(parse("#lesson=3.2&projector").and_then(Result::ok).is_some_and(|found| found.projector));
     }
@@ -171,6 +177,7 @@ mod tests {
             ("#lesson=0", "lesson: expected a number"),
             ("#lesson=2.x", "lesson: expected a number"),
             ("#questions=0.1", "questions: expected a number"),
+            ("#own=1.a&step=0", "step: expected a number"),
             ("#practice=x", "practice: expected a number"),
             ("#s=1.a&embed=all", "embed: expected some of stage, logs, side, top"),
             ("#s=1.a&script=x", "it has a part that this page does not know"),

@@ -181,7 +181,7 @@ impl PageSession {
             return self.show_notice(NoticeView::short(Tone::Good, text::lesson::PROGRESS_OPENED));
         }
         let opened = match is_lesson(text) {
-            true => self.open_own_lesson(text),
+            true => self.open_own_lesson(text, 0),
             false => Scenario::from_json(text).map(|scenario| self.load_scenario(scenario)),
         };
         match opened {
@@ -224,7 +224,7 @@ impl PageSession {
         if let Some(packed) = parsed.own {
             let text = text_from_link(packed).map_err(|fault| refused(fault.to_string()))?;
             let wrong = |mistakes| (text::share::link_refused("its lesson is wrong"), lines(&mistakes));
-            return self.open_own_lesson(&text).map_err(wrong);
+            return self.open_own_lesson(&text, parsed.step).map_err(wrong);
         }
         if let Some(link) = parsed.broken {
             self.open_case_link(link).map_err(refused)?;

@@ -11,7 +11,7 @@ use wasm_bindgen::JsCast;
 use self::question::{AnswerCard, Question};
 use self::view::{AnswerView, JudgementView, LessonView, StepView, lesson_view};
 use crate::browser;
-use crate::state::{Refresh, use_choices, use_run, use_wishes};
+use crate::state::{Choices, Refresh, tab, use_choices, use_run, use_wishes};
 use crate::wish::{LessonWish, ListStep, Wish};
 
 /// Shows the open lesson, if there is one. The page's address is then the link to the current step.
@@ -158,7 +158,11 @@ fn State(state: JudgementView) -> impl IntoView {
 #[component]
 fn Buttons(view: Signal<LessonView>) -> impl IntoView {
     let send = use_send();
-    let course_open = use_choices().course_open;
+    let Choices { course_open, tab: open_tab, .. } = use_choices();
+    let to_form = move |_| {
+        open_tab.set(tab::STATE.to_owned());
+        browser::focus_once_drawn(".request select");
+    };
     let goes_on = move || {
         let view = view.read();
         view.question.is_none() && matches!(view.state.name, "" | "done")
@@ -205,6 +209,7 @@ fn Buttons(view: Signal<LessonView>) -> impl IntoView {
                 "Show me"
             </button>
         </div>
+        <button class="skip" type="button" on:click=to_form>"To the form for requests"</button>
     }
 }
 

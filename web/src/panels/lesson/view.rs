@@ -4,7 +4,6 @@ use mini_raft_core::judge::Standing;
 use mini_raft_core::lesson::Question;
 
 use super::words;
-use crate::model::fragment::lesson_link;
 use crate::session::{Course, LessonPart, LessonProgress, OpenLesson, PageSession, choices};
 use crate::text::lesson::log;
 use crate::wish::Unit;
@@ -115,7 +114,7 @@ pub(super) fn lesson_view(session: &PageSession) -> Option<LessonView> {
     };
     let is_lone = lesson.cards.is_empty();
     Some(LessonView {
-        link: lesson_link(open.unit, progress.at),
+        link: course.link(),
         place: place(course, open.unit),
         title: lesson.title.clone(),
         is_away: !session.shows_lesson(),
@@ -214,10 +213,11 @@ fn state(standing: &Standing, is_task: bool, open: &OpenLesson) -> JudgementView
     JudgementView { name, words }
 }
 
-/// Returns the prediction, on the question and on the card that shows the answer.
+/// Returns the prediction, on the question and on the card that shows the answer, or after it if that was skipped.
 fn answer(open: &OpenLesson, part: LessonPart, progress: &LessonProgress) -> Option<AnswerView> {
     let prediction = &open.lesson.prediction;
-    let is_here = part == LessonPart::Question || part == LessonPart::Card(prediction.before - 1);
+    let is_here =
+        part == LessonPart::Question || part == LessonPart::Card(prediction.before - 1) || open.tells_late;
     let said = progress.said.clone().filter(|_| is_here)?;
     if !progress.seen {
         return Some(AnswerView { said, told: words::WATCH.to_owned(), ..AnswerView::default() });

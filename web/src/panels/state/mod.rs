@@ -11,6 +11,7 @@ use leptos::prelude::*;
 
 use self::form::RequestForm;
 use self::view::{MachinesView, StateColumn, ValueView, state_view};
+use crate::browser;
 use crate::state::{Refresh, use_run};
 use crate::ui::For;
 
@@ -27,6 +28,7 @@ fn Machines(#[prop(into)] view: Signal<MachinesView>) -> impl IntoView {
             <h2 id="state-title">"State machines"</h2>
             <Values view/>
             <RequestForm view/>
+            <button class="skip" type="button" on:click=|_| browser::focus(".lesson-next")>"To the lesson"</button>
             <Requests view/>
             // Screen readers announce answers, but not the waiting time, which changes all the time.
             <p class="for-screen-readers" aria-live="polite">{move || view.read().last_answer()}</p>

@@ -9,6 +9,7 @@ use mini_raft_core::time::Micros;
 use serde::{Deserialize, Serialize};
 
 use super::marks::{WrongMark, in_words, wrong_marks};
+use crate::model::fragment::lesson_link;
 use crate::model::practice;
 use crate::session::Download;
 use crate::text::lesson as words;
@@ -27,6 +28,8 @@ pub struct Course {
     saved: Saved,
     /// The progress in an open lesson that is not part of the course.
     passing: LessonProgress,
+    /// The file of the last lesson that somebody has made, packed for a link. Empty if it is too long.
+    packed: String,
     open: Option<OpenLesson>,
     /// Whether the student has left the open lesson. The run and the step stay as they are.
     is_left: bool,
@@ -93,6 +96,8 @@ pub struct OpenLesson {
     pub wrong: Vec<WrongMark>,
     /// Whether the page has shown how this step is done.
     pub was_shown: bool,
+    /// Whether this step tells the answer of the prediction, because the student has skipped the card that shows it.
+    pub tells_late: bool,
     /// The number of the run that belongs to the lesson.
     pub(super) run_number: u64,
     /// The task to which the run belongs, if the task has a run of its own.
@@ -176,6 +181,11 @@ impl Course {
         self.name().map_or_else(|| self.passing.clone(), |name| self.progress_in(&name))
     }
 
+    /// The link to the current step of the open lesson.
+    pub fn link(&self) -> String {
+        self.open().map(|open| lesson_link(open.unit, &self.packed, self.progress().at)).unwrap_or_default()
+    }
+
     /// The current part of the open lesson.
     pub fn part(&self) -> Option<LessonPart> {
         self.open()?.parts.get(self.progress().at).copied()
@@ -252,8 +262,8 @@ impl Course {
     }
 
     /// Opens a lesson that somebody has made, from the beginning.
-    pub(super) fn enter_own(&mut self, lesson: Lesson) {
-        self.is_left = false;
+    pub(super) fn enter_own(&mut self, lesson: Lesson, packed: String) {
+        (self.is_left, self.packed) = (false, packed);
         self.open_lesson(Unit::Own, lesson);
     }
 
@@ -269,6 +279,7 @@ impl Course {
             lesson,
             hints: 0,
             was_shown: false,
+            tells_late: false,
             run_number,
             own_run_of: None,
             begun_for: None,
@@ -293,6 +304,7 @@ impl Course {
     }
 
     pub(super) fn go_to(&mut self, step: usize) {
+        let progress = self.progress();
         let Some(open) = &mut self.open else { return };
         if open.was_shown {
             // A task that the page has solved begins again for the student.
@@ -300,7 +312,10 @@ impl Course {
         }
         (open.hints, open.was_shown, open.to_do, open.shown_until) = (0, false, Vec::new(), None);
         let at = step.min(open.parts.len() - 1);
-        self.note(|progress| progress.at = at);
+        // The card that shows the answer is the step after the question.
+        let tells_late = at > open.lesson.prediction.before && progress.said.is_some() && !progress.seen;
+        open.tells_late = tells_late;
+        self.note(|progress| (progress.at, progress.seen) = (at, progress.seen || tells_late));
     }
 
     /// The student acts: the page stops showing how it is done.

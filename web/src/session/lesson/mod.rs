@@ -10,6 +10,7 @@ mod tests;
 use mini_raft_core::judge::Standing;
 use mini_raft_core::lesson::Lesson;
 use mini_raft_core::scenario::Mistakes;
+use mini_raft_core::scenario::link::text_to_link;
 use mini_raft_core::sim::Command;
 use mini_raft_core::time::Micros;
 
@@ -129,11 +130,12 @@ impl PageSession {
         Ok(())
     }
 
-    /// Opens the lesson of a file or a link.
-    pub(super) fn open_own_lesson(&mut self, text: &str) -> Result<(), Mistakes> {
+    /// Opens the lesson of a file or a link, at this step.
+    pub(super) fn open_own_lesson(&mut self, text: &str, step: usize) -> Result<(), Mistakes> {
         let lesson = Lesson::from_json(text)?;
         lesson.verify()?;
-        self.course.enter_own(lesson);
+        self.course.enter_own(lesson, text_to_link(text).unwrap_or_default());
+        self.course.go_to(step);
         self.begin_lesson_run();
         self.play_as_fast(self.speed_of_lesson());
         Ok(())

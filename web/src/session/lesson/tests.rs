@@ -72,6 +72,20 @@ fn the_run_waits_for_the_prediction_and_then_shows_the_answer() {
 }
 
 #[test]
+fn the_step_after_a_skipped_card_tells_the_answer() {
+    let mut session = opened(0, 1);
+    learn(&mut session, LessonWish::Answer(vec!["node-4".to_owned()]));
+    let told = |session: &PageSession| {
+        (session.course().progress().seen, session.course().open().is_some_and(|open| open.tells_late))
+    };
+    assert_eq!(told(&session), (false, false));
+    learn(&mut session, LessonWish::Turn(ListStep::Next));
+    assert_eq!(told(&session), (true, true));
+    learn(&mut session, LessonWish::Turn(ListStep::Next));
+    assert_eq!(told(&session), (true, false));
+}
+
+#[test]
 fn any_way_to_the_goal_solves_a_task_and_the_progress_is_kept() {
     let mut session = opened(0, 0);
     let task = step_of(&session, LessonPart::Task(0));
@@ -240,6 +254,10 @@ fn what_was_done_by_hand_becomes_a_lesson() {
     assert!(!is_met(&session));
     learn(&mut session, LessonWish::Show);
     play_until(&mut session, "the solution", is_met);
+
+    let link = session.course().link();
+    other.grant(Wish::OpenLink(link.clone()));
+    assert_eq!((other.course().part(), other.course().link()), (Some(LessonPart::Task(0)), link));
 }
 
 /// A goal may be true only for a while, and the leader from before the lesson does not *become* the leader in it.
