@@ -101,7 +101,7 @@ fn next(case: &Case, is_broken: bool) -> Option<(&'static str, Wish)> {
 /// harm.
 fn cards(rules: &[Rule], why: &Explanation) -> Vec<ExplanationCardView> {
     let parted_at = why.parted_at();
-    let node = text::node_or_none(why.without.as_ref().or(why.with.as_ref()).and_then(|event| event.node));
+    let node = text::or_none(why.without.as_ref().or(why.with.as_ref()).and_then(|event| event.node));
     let [without, with] = of_the_rule(rules, |rule| Some(conduct(rule))).unwrap_or_default();
     let told = |event: &Option<Event>, conduct: &str| match event {
         _ if !conduct.is_empty() => format!("{node} {conduct}."),
