@@ -1,7 +1,7 @@
 //! A map for many keys that change often, and that is cloned often: a sorted list of short sorted lists.
 //!
 //! A clone of the standard library's map copies every key. A run is cloned for each checkpoint, with all its keys and
-//! messages.
+//! messages. `make bench-sim` compares the two maps.
 
 use std::borrow::Borrow;
 use std::sync::Arc;

@@ -5,6 +5,14 @@
 //! simulator rate N     N simulated seconds of the opening scenario: events a second, alone, for the script
 //! ```
 
+// The core keeps this map to itself.
+#[allow(dead_code)]
+#[path = "../../../../core/src/long_map.rs"]
+mod long_map;
+
+use std::collections::BTreeMap;
+use std::hint::black_box;
+use std::sync::Arc;
 use std::time::Instant;
 
 use mini_raft_bench::{opening, simulate};
@@ -15,6 +23,8 @@ use mini_raft_core::swarm::{Exercise, draw, examine};
 use mini_raft_core::time::Micros;
 use mini_raft_core::timeline::Timeline;
 use peak_alloc::PeakAlloc;
+
+use crate::long_map::LongMap;
 
 #[global_allocator]
 static ALLOCATOR: PeakAlloc = PeakAlloc;
@@ -34,6 +44,7 @@ fn main() {
         [] => {
             log_length();
             history();
+            maps();
             search();
         }
         [what, seconds] if what == "rate" => println!("{}", rate(seconds.parse().expect("a number"))),
@@ -120,9 +131,35 @@ fn history() {
 fn checkpoint_us(run: &Run) -> f64 {
     let start = Instant::now();
     for _ in 0..CHECKPOINTS {
-        std::hint::black_box(run.clone());
+        black_box(run.clone());
     }
     start.elapsed().as_secs_f64() * 1e6 / f64::from(CHECKPOINTS)
+}
+
+/// What the core's own map gains over that of the standard library, when a copy is made after every few changes.
+fn maps() {
+    println!("{:>12}  {:>14}  {:>14}", "keys", "LongMap, µs", "BTreeMap, µs");
+    for keys in [10, 1_000, 100_000] {
+        let own = checkpointed_us(keys, |map: &mut LongMap<_, _>, key, value| map.insert(key, value));
+        let standard =
+            checkpointed_us(keys, |map: &mut BTreeMap<_, _>, key, value| drop(map.insert(key, value)));
+        println!("{keys:>12}  {own:>14.1}  {standard:>14.1}");
+    }
+}
+
+/// How long the changes between two checkpoints take, with the copy, in a map of so many keys.
+fn checkpointed_us<M: Clone + Default>(keys: u64, insert: impl Fn(&mut M, u64, Arc<str>)) -> f64 {
+    const CHANGES: u32 = 20;
+    const ROUNDS: u32 = 500;
+    let (mut map, mut rng, value) = (M::default(), Rng::new(1), Arc::from("a value"));
+    (0..keys).for_each(|key| insert(&mut map, key, Arc::clone(&value)));
+    let start = Instant::now();
+    for _ in 0..ROUNDS {
+        let checkpoint = black_box(map.clone());
+        (0..CHANGES).for_each(|_| insert(&mut map, rng.below(keys), Arc::clone(&value)));
+        drop(checkpoint);
+    }
+    start.elapsed().as_secs_f64() * 1e6 / f64::from(ROUNDS)
 }
 
 /// How many random scenarios are examined in a second, on one core.
