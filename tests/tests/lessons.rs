@@ -2,10 +2,10 @@
 
 use mini_raft_core::judge::Standing;
 use mini_raft_core::lesson::{Lesson, Question, RightAnswer, Task, builtin, library};
-use mini_raft_core::raft::{EntryId, NodeId};
+use mini_raft_core::raft::{EntryId, Node, NodeId, Switchable};
 use mini_raft_core::run::Run;
 use mini_raft_core::scenario::Step;
-use mini_raft_core::sim::Command;
+use mini_raft_core::sim::{Command, Machine, World};
 use mini_raft_core::time::Micros;
 use mini_raft_core::timeline::Timeline;
 
@@ -77,6 +77,77 @@ fn the_run_shows_what_the_cards_say() {
             before = Some(at);
         }
     }
+}
+
+#[test]
+fn a_card_has_one_sentence() {
+    for (stem, lesson) in lessons() {
+        for card in &lesson.cards {
+            assert!(![". ", "? ", "! "].iter().any(|end| card.say.contains(end)), "{stem}: {}", card.say);
+        }
+    }
+}
+
+/// Returns the world at the moment at which a card is done. Lessons and cards are numbered from 1.
+fn when_done(lesson: usize, card: usize) -> World {
+    let lesson = library()[lesson - 1].lesson();
+    let mut run = lesson.run();
+    run.watch_from(lesson.start.at, lesson.cards[card - 1].when.iter().cloned().collect());
+    let mut again = run.clone();
+    run.run_until(lesson.until, &mut Vec::new());
+    let Some(Standing::Met(at)) = run.standing(0) else { panic!("{}: card {card}", lesson.title) };
+    again.run_until(at, &mut Vec::new());
+    again.world().clone()
+}
+
+fn node(world: &World, id: u32) -> &Node<Switchable> {
+    world.machine(NodeId(id)).and_then(Machine::node).expect("it runs")
+}
+
+/// A card's condition says when the card is done. Some cards claim more than that.
+#[test]
+fn the_run_shows_what_the_cards_say_beyond_their_conditions() {
+    let last = |world: &World, id| node(world, id).log().last();
+    let counts = |world: &World, id| (node(world, id).commit_index().0, last(world, id).index.0);
+
+    let world = when_done(2, 2);
+    assert_eq!(counts(&world, 0), (2, 2), "a no-op and the command, both committed");
+    assert!((1..5).all(|id| counts(&world, id) == (1, 2)), "the followers show 1 of 2");
+
+    let world = when_done(3, 2);
+    assert!(world.leading().expect("a leader").current_term() > node(&world, 0).current_term());
+
+    let world = when_done(4, 1);
+    let ends = || (0..4).map(|id| node(&world, id).election_timer().expect("a timer").deadline);
+    assert!(ends().max().unwrap() - ends().min().unwrap() < Micros::from_millis(30), "a message takes 30 ms");
+    assert_eq!(when_done(4, 3).leading().map(|leader| leader.current_term().0), Some(2));
+
+    let world = when_done(5, 3);
+    assert_eq!(last(&world, 0), world.leading().expect("a leader").log().last());
+
+    let world = when_done(6, 2);
+    assert!((1..6).all(|id| node(&world, id).current_term() < node(&world, 6).current_term()));
+    assert!((1..6).filter(|id| last(&world, *id).index < last(&world, 6).index).count() >= 3);
+    assert!((1..6).all(|id| last(&world, id).term > last(&world, 6).term));
+
+    assert!(when_done(7, 2).machine(NodeId(4)).is_some_and(|machine| machine.node().is_none()));
+
+    let world = when_done(8, 1);
+    assert_eq!(world.leader(), Some(NodeId(0)));
+    assert!(node(&world, 0).commit_index() < last(&world, 0).index);
+
+    let world = when_done(9, 1);
+    assert_eq!(world.machine(NodeId(4)).map(Machine::wipes), Some(1));
+    assert!(last(&world, 4).index >= node(&world, 0).commit_index());
+
+    let world = when_done(10, 2);
+    assert!((0..4).all(|id| last(&world, id).index > last(&world, 4).index));
+
+    let world = when_done(13, 3);
+    assert_ne!(world.leader(), Some(node(&world, 3).id()));
+
+    let world = when_done(14, 2);
+    assert!((0..4).all(|id| node(&world, id).log().snapshot_id().index > last(&world, 4).index));
 }
 
 /// While every rule is kept, no property is broken.

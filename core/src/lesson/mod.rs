@@ -61,7 +61,7 @@ pub struct StartingPoint {
 /// One thing to do or to look at.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Card {
-    /// One or two sentences.
+    /// What to do or to look at, in one sentence.
     pub say: String,
     /// The condition that is true once the student has done it or can see it; `None` if only the student can tell.
     pub when: Option<Check>,
