@@ -3,12 +3,12 @@
 //! This module is beside `sim`, as are `timeline` and `play`: they need checks, traces and scenarios, which `sim` must
 //! not know.
 
-mod wishes;
+mod pending;
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use wishes::OpenWishes;
+use pending::PendingSteps;
 
 use crate::check::Checks;
 use crate::judge::{Judge, Standing};
@@ -33,7 +33,7 @@ pub struct Run {
     items: u64,
     /// The time of the last item of the agenda that is done.
     last_item_at: Option<Micros>,
-    wishes: OpenWishes,
+    pending: PendingSteps,
     judges: Vec<Judge>,
 }
 
@@ -79,7 +79,7 @@ impl Run {
             done: 0,
             items: 0,
             last_item_at: None,
-            wishes: OpenWishes::default(),
+            pending: PendingSteps::default(),
             judges: Vec::new(),
         };
         run.check(first, None, events);
@@ -97,7 +97,7 @@ impl Run {
             done: 0,
             items: 0,
             last_item_at: None,
-            wishes: OpenWishes::default(),
+            pending: PendingSteps::default(),
             judges: Vec::new(),
         }
     }
@@ -333,7 +333,7 @@ impl Run {
     fn check(&mut self, first: usize, step: Option<usize>, events: &mut Vec<Event>) {
         for place in first..events.len() {
             let cause = events[place].seq;
-            if let Some((step, why)) = self.wishes.observe(&events[place], step) {
+            if let Some((step, why)) = self.pending.observe(&events[place], step) {
                 self.world.add_event(Some(cause), EventKind::Skipped { step, why }, events);
             }
             self.metrics.observe(&events[place]);

@@ -104,8 +104,8 @@ impl World {
                 Ok(())
             }
             Command::Request { client, op, to, once } => {
-                let wish = QueuedOperation { op: op.clone(), to: self.find(*to)?, once: *once };
-                self.request(client, wish, events);
+                let queued = QueuedOperation { op: op.clone(), to: self.find(*to)?, once: *once };
+                self.request(client, queued, events);
                 Ok(())
             }
             Command::Transfer { to } => {

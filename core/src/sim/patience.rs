@@ -20,12 +20,12 @@ const REDIRECTS_MAX: u32 = 3;
 
 impl World {
     /// Adds a requested operation to a client's queue. The client sends it as soon as the operation before has ended.
-    pub(super) fn request(&mut self, id: &ClientId, wish: QueuedOperation, events: &mut Vec<Event>) {
+    pub(super) fn request(&mut self, id: &ClientId, queued: QueuedOperation, events: &mut Vec<Event>) {
         let client = match self.client_place(id) {
             Some(place) => place,
             None => self.add_client(Client::by_hand(self.seed, id.clone())),
         };
-        self.client_mut(client).queue.push(wish);
+        self.client_mut(client).queue.push(queued);
         self.begin_next(client, events);
     }
 
@@ -148,8 +148,8 @@ impl World {
             return;
         }
         if !this.queue.is_empty() {
-            let wish = this.queue.remove(0);
-            return self.begin(client, wish, events);
+            let queued = this.queue.remove(0);
+            return self.begin(client, queued, events);
         }
         if this.next_own_at.is_none_or(|at| at > now) {
             return;
@@ -164,8 +164,8 @@ impl World {
         }
     }
 
-    fn begin(&mut self, client: ClientPlace, wish: QueuedOperation, events: &mut Vec<Event>) {
-        let QueuedOperation { op, to, once } = wish;
+    fn begin(&mut self, client: ClientPlace, queued: QueuedOperation, events: &mut Vec<Event>) {
+        let QueuedOperation { op, to, once } = queued;
         let this = self.client_mut(client);
         let request = this.next_request();
         let kind = EventKind::Invoke { client: this.id().clone(), request, op: op.clone() };

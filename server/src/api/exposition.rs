@@ -20,8 +20,8 @@ impl MetricsFormat {
     pub(super) fn asked_for(headers: &HeaderMap) -> MetricsFormat {
         let lines = headers.get_all(header::ACCEPT).iter().filter_map(|line| line.to_str().ok());
         let ranges: Vec<&str> = lines.flat_map(|line| line.split(',')).collect();
-        let open_metrics = wish_for("application/openmetrics-text", "1.0.0", &ranges);
-        let classic = wish_for("text/plain", "0.0.4", &ranges);
+        let open_metrics = preference_for("application/openmetrics-text", "1.0.0", &ranges);
+        let classic = preference_for("text/plain", "0.0.4", &ranges);
         // Weight 0 means that the client does not accept the format.
         if open_metrics.0 > 0.0 && open_metrics > classic {
             MetricsFormat::OpenMetrics
@@ -49,8 +49,8 @@ impl MetricsFormat {
 
 /// Returns how strongly these media ranges prefer this type. The most specific range decides:
 /// `text/*;q=0.1, text/plain` gives `text/plain` the weight 1.
-fn wish_for(media_type: &str, version: &str, ranges: &[&str]) -> Preference {
-    let wish_of = |range: &&str| -> Option<Preference> {
+fn preference_for(media_type: &str, version: &str, ranges: &[&str]) -> Preference {
+    let preference_of = |range: &&str| -> Option<Preference> {
         let range = range.to_ascii_lowercase();
         let mut parts = range.split(';').map(str::trim);
         let named = parts.next()?;
@@ -71,8 +71,8 @@ fn wish_for(media_type: &str, version: &str, ranges: &[&str]) -> Preference {
         }
         Some((weight, closeness))
     };
-    let wishes = ranges.iter().filter_map(wish_of);
-    wishes.max_by_key(|(_, closeness)| *closeness).unwrap_or((0.0, 0))
+    let preferences = ranges.iter().filter_map(preference_of);
+    preferences.max_by_key(|(_, closeness)| *closeness).unwrap_or((0.0, 0))
 }
 
 /// Converts OpenMetrics to the format of Prometheus. The latter describes a counter under the full name of its samples,

@@ -176,8 +176,8 @@ impl ChaosFault {
             }
             ChaosFaultKind::Partition => {
                 for Cut { node, peers, direction } in &self.cuts {
-                    let wish = json!({ "peers": peers, "direction": direction });
-                    ask(cluster, http, node, "cut", &wish).await?;
+                    let body = json!({ "peers": peers, "direction": direction });
+                    ask(cluster, http, node, "cut", &body).await?;
                 }
             }
         }
@@ -232,11 +232,11 @@ async fn ask(
     http: &Http,
     node: &str,
     what: &str,
-    wish: &serde_json::Value,
+    body: &serde_json::Value,
 ) -> anyhow::Result<()> {
     let nodes = cluster.nodes();
     let url = &nodes.iter().find(|other| other.id == node).context("no such node")?.url;
-    let request = ApiRequest::post(format!("/v1/chaos/{what}"), wish);
+    let request = ApiRequest::post(format!("/v1/chaos/{what}"), body);
     let deadline = Instant::now() + ANSWER_MAX;
     let reply = loop {
         match http.ask(url, &request, ANSWER_MAX).await {

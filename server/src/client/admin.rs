@@ -74,11 +74,11 @@ impl ClusterClient {
     /// # Errors
     /// [`CallFailure`] says whether the request was refused, had no effect, or may have taken effect.
     pub async fn transfer(&mut self, to: Option<&str>) -> Result<ReportedLeader, CallFailure> {
-        let wish = match to {
+        let body = match to {
             Some(node) => json!({ "to": node }),
             None => json!({}),
         };
-        self.call(&ApiRequest::post("/v1/transfer".to_owned(), &wish)).await?.json()
+        self.call(&ApiRequest::post("/v1/transfer".to_owned(), &body)).await?.json()
     }
 
     /// Makes the node at this URL take a snapshot and drop the part of its log that the snapshot covers.

@@ -25,9 +25,9 @@ use super::log_on_disk::LogOnDisk;
 use super::peers::PeerQueues;
 use super::promises::Promises;
 use super::reasons::LeaderContact;
+use super::request::{ActorRequest, Asker, CompletedWrite, Declined, DiskStanding};
 use super::snapshot_due::SnapshotDue;
 use super::transfers::{STALL_MAX, Transfers};
-use super::wish::{ActorRequest, Asker, CompletedWrite, Declined, DiskStanding};
 use crate::feed::FeedRecorder;
 use crate::storage::Drafter;
 use crate::store::{ClusterClock, Store};
@@ -169,7 +169,7 @@ impl Actor {
                 self.log_on_disk.done(id);
                 self.step(Input::WriteDone(id));
             }
-            Arrival::Request(wish) => self.hear(wish),
+            Arrival::Request(request) => self.hear(request),
             Arrival::Restored { index, store, bytes } => self.restored(index, *store, bytes),
             Arrival::SnapshotDrafted(draft) => self.snapshot_drafted(draft),
             Arrival::Hello { peer, term, last, answer } => {
@@ -187,8 +187,8 @@ impl Actor {
         }
     }
 
-    fn hear(&mut self, wish: ActorRequest) {
-        match wish {
+    fn hear(&mut self, request: ActorRequest) {
+        match request {
             ActorRequest::Write { command, answer } => self.propose(command, answer),
             ActorRequest::Read { query, consistency, answer } => self.read(query, consistency, answer),
             ActorRequest::Members { answer, .. } if self.stopping.is_some() => {

@@ -15,7 +15,7 @@ use tokio::time::Instant;
 use super::actor::Actor;
 use super::inbox::Arrival;
 use super::loading::{Doing, Loading};
-use super::wish::{CompletedWrite, Declined};
+use super::request::{CompletedWrite, Declined};
 use crate::platform;
 use crate::store::Store;
 

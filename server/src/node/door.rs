@@ -19,7 +19,7 @@ use super::handle::NodeHandle;
 use super::links::LinkFaults;
 use super::promises::Promises;
 use super::refusals::{Refused, RejectionLog};
-use super::wish::DiskStanding;
+use super::request::DiskStanding;
 use crate::feed::FrameId;
 use crate::platform::{self, spawn_blocking};
 use crate::settings::NodeSettings;

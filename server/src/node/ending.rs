@@ -6,7 +6,7 @@ use mini_raft_core::raft::{Input, RoleName};
 use tokio::time::Instant;
 
 use super::actor::{Actor, UnansweredRequests};
-use super::wish::Declined;
+use super::request::Declined;
 
 impl Actor {
     pub(super) fn begin_to_stop(&mut self) {

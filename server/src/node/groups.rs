@@ -9,7 +9,7 @@ use tokio::task::yield_now;
 use tokio::time::Instant;
 
 use super::actor::Actor;
-use super::wish::{Asker, CompletedRead, CompletedWrite, Consistency, Declined, Query, ReadResult};
+use super::request::{Asker, CompletedRead, CompletedWrite, Consistency, Declined, Query, ReadResult};
 use crate::store::{ClusterClock, command};
 
 /// Maximum time for which a group waits for more requests.

@@ -12,10 +12,10 @@ use super::changes::{SharedChanges, Watcher};
 use super::inbox::{Arrival, Inbox};
 use super::loading::{Loading, ReadingGauge};
 use super::repeats::Repeats;
-use super::status::ActorStatus;
-use super::wish::{
+use super::request::{
     ActorRequest, Asker, CompletedRead, CompletedWrite, Consistency, Declined, DiskStanding, Query,
 };
+use super::status::ActorStatus;
 use crate::feed::{FeedView, FrameId};
 use crate::store::{Compacted, RequestKey};
 
@@ -24,7 +24,7 @@ const PEER_BACKLOG_MAX: usize = 8192;
 /// Maximum number of waiting requests other than reads and writes.
 const QUESTIONS_MAX: usize = 256;
 /// Time limit for a client's request.
-const WISH_SPAN_MAX: Duration = Duration::from_millis(4_800);
+const REQUEST_SPAN_MAX: Duration = Duration::from_millis(4_800);
 /// Time limit for a snapshot, and for a membership change: a new server must catch up first.
 const CHANGE_SPAN_MAX: Duration = Duration::from_secs(30);
 
@@ -78,10 +78,10 @@ struct RequestTimeLimit {
 
 /// For requests that go through the log.
 const WRITE: RequestTimeLimit =
-    RequestTimeLimit { span_max: WISH_SPAN_MAX, missing: Missing::Majority, maybe_done: true };
+    RequestTimeLimit { span_max: REQUEST_SPAN_MAX, missing: Missing::Majority, maybe_done: true };
 /// For requests that the actor answers at once.
 const GLANCE: RequestTimeLimit =
-    RequestTimeLimit { span_max: WISH_SPAN_MAX, missing: Missing::Moment, maybe_done: false };
+    RequestTimeLimit { span_max: REQUEST_SPAN_MAX, missing: Missing::Moment, maybe_done: false };
 
 /// Sends requests and messages to the actor. Clones are cheap.
 #[derive(Clone, Debug)]
@@ -170,8 +170,8 @@ impl NodeHandle {
 
     /// Puts a command through the log.
     pub async fn write(&self, command: Vec<u8>) -> Result<CompletedWrite, NodeFailure> {
-        let wish = |answer| ActorRequest::Write { command, answer };
-        self.ask(&self.waiting, WRITE, wish).await?.map_err(NodeFailure::Declined)
+        let request = |answer| ActorRequest::Write { command, answer };
+        self.ask(&self.waiting, WRITE, request).await?.map_err(NodeFailure::Declined)
     }
 
     /// Like [`write`](Self::write), for a request with an idempotency key. If the same request is already in progress,
@@ -196,33 +196,33 @@ impl NodeHandle {
     /// Reads from the store.
     pub async fn read(&self, query: Query, consistency: Consistency) -> Result<CompletedRead, NodeFailure> {
         let patience =
-            RequestTimeLimit { span_max: WISH_SPAN_MAX, missing: Missing::Majority, maybe_done: false };
-        let wish = |answer| ActorRequest::Read { query, consistency, answer };
-        self.ask(&self.waiting, patience, wish).await?.map_err(NodeFailure::Declined)
+            RequestTimeLimit { span_max: REQUEST_SPAN_MAX, missing: Missing::Majority, maybe_done: false };
+        let request = |answer| ActorRequest::Read { query, consistency, answer };
+        self.ask(&self.waiting, patience, request).await?.map_err(NodeFailure::Declined)
     }
 
     /// Changes the membership (§6).
     pub async fn change_members(&self, change: MembershipChange) -> Result<EntryId, NodeFailure> {
         let patience =
             RequestTimeLimit { span_max: CHANGE_SPAN_MAX, missing: Missing::Majority, maybe_done: true };
-        let wish = |answer| ActorRequest::Members { change, answer };
-        self.ask(&self.questions, patience, wish).await?.map_err(NodeFailure::Declined)
+        let request = |answer| ActorRequest::Members { change, answer };
+        self.ask(&self.questions, patience, request).await?.map_err(NodeFailure::Declined)
     }
 
     /// Hands leadership over (thesis 3.10).
     pub async fn transfer(&self, to: Option<NodeId>) -> Result<(NodeId, Term), NodeFailure> {
         let patience =
-            RequestTimeLimit { span_max: WISH_SPAN_MAX, missing: Missing::Leader, maybe_done: true };
-        let wish = |answer| ActorRequest::Transfer { to, answer };
-        self.ask(&self.questions, patience, wish).await?.map_err(NodeFailure::Declined)
+            RequestTimeLimit { span_max: REQUEST_SPAN_MAX, missing: Missing::Leader, maybe_done: true };
+        let request = |answer| ActorRequest::Transfer { to, answer };
+        self.ask(&self.questions, patience, request).await?.map_err(NodeFailure::Declined)
     }
 
     /// Takes a snapshot now (§7).
     pub async fn take_snapshot(&self) -> Result<EntryId, NodeFailure> {
         let patience =
             RequestTimeLimit { span_max: CHANGE_SPAN_MAX, missing: Missing::Snapshot, maybe_done: true };
-        let wish = |answer| ActorRequest::Snapshot { answer };
-        self.ask(&self.questions, patience, wish).await?.map_err(NodeFailure::Declined)
+        let request = |answer| ActorRequest::Snapshot { answer };
+        self.ask(&self.questions, patience, request).await?.map_err(NodeFailure::Declined)
     }
 
     /// Watches changes of keys with this prefix, from index `from`, or from now on without one. Returns [`Compacted`]
@@ -305,14 +305,14 @@ impl NodeHandle {
         &self,
         places: &Arc<Semaphore>,
         patience: RequestTimeLimit,
-        wish: impl FnOnce(Asker<T>) -> ActorRequest,
+        request: impl FnOnce(Asker<T>) -> ActorRequest,
     ) -> Result<T, NodeFailure> {
         if !self.takes_part() {
             return Err(self.not_yet());
         }
         let place = places.clone().try_acquire_owned().map_err(|_| NodeFailure::Overloaded)?;
         let (answer, said) = oneshot::channel();
-        self.inbox.put(Arrival::Request(wish(Asker::new(answer, place))));
+        self.inbox.put(Arrival::Request(request(Asker::new(answer, place))));
         patience.wait_for(said).await
     }
 }

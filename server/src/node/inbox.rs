@@ -4,7 +4,7 @@ use mini_raft_core::raft::{EntryId, Index, Message, NodeId, Term, WriteId};
 use tokio::sync::mpsc::{UnboundedReceiver, UnboundedSender, unbounded_channel};
 use tokio::sync::{OwnedSemaphorePermit, oneshot};
 
-use super::wish::{ActorRequest, DiskStanding};
+use super::request::{ActorRequest, DiskStanding};
 use crate::feed::FrameId;
 use crate::storage::SnapshotDraft;
 use crate::store::Store;
@@ -37,27 +37,27 @@ pub(super) enum Arrival {
 #[derive(Clone, Debug)]
 pub(super) struct Inbox {
     cluster: UnboundedSender<Arrival>,
-    wishes: UnboundedSender<Arrival>,
+    requests: UnboundedSender<Arrival>,
 }
 
 /// The receiving end of the queues.
 #[derive(Debug)]
 pub(super) struct Arrivals {
     cluster: UnboundedReceiver<Arrival>,
-    wishes: UnboundedReceiver<Arrival>,
+    requests: UnboundedReceiver<Arrival>,
 }
 
 /// Creates the queues, and returns both ends.
 pub(super) fn inbox() -> (Inbox, Arrivals) {
-    let ((to_cluster, cluster), (to_wishes, wishes)) = (unbounded_channel(), unbounded_channel());
-    (Inbox { cluster: to_cluster, wishes: to_wishes }, Arrivals { cluster, wishes })
+    let ((to_cluster, cluster), (to_requests, requests)) = (unbounded_channel(), unbounded_channel());
+    (Inbox { cluster: to_cluster, requests: to_requests }, Arrivals { cluster, requests })
 }
 
 impl Inbox {
     /// Queues an arrival for the actor.
     pub(super) fn put(&self, arrival: Arrival) {
         let queue = match arrival {
-            Arrival::Request(_) => &self.wishes,
+            Arrival::Request(_) => &self.requests,
             _ => &self.cluster,
         };
         // This fails only when the actor has ended, because the process is about to end.
@@ -71,13 +71,13 @@ impl Arrivals {
         tokio::select! {
             biased;
             arrival = self.cluster.recv() => arrival,
-            arrival = self.wishes.recv() => arrival,
+            arrival = self.requests.recv() => arrival,
         }
     }
 
     /// Returns the next arrival, if one is waiting.
     pub(super) fn ready(&mut self) -> Option<Arrival> {
-        self.cluster.try_recv().or_else(|_| self.wishes.try_recv()).ok()
+        self.cluster.try_recv().or_else(|_| self.requests.try_recv()).ok()
     }
 }
 

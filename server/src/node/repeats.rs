@@ -13,7 +13,7 @@ use futures_util::future::Shared;
 use tokio::sync::{Semaphore, oneshot};
 
 use super::handle::NodeFailure;
-use super::wish::{Asker, CompletedWrite, Declined};
+use super::request::{Asker, CompletedWrite, Declined};
 use crate::store::{Fingerprint, RequestKey};
 
 /// The actor's answer to a request, shared by all clients that wait for it.

@@ -10,7 +10,7 @@ use mini_raft_core::raft::{EntryId, Index, Input, Snapshot};
 
 use super::actor::Actor;
 use super::inbox::Arrival;
-use super::wish::{Asker, Declined};
+use super::request::{Asker, Declined};
 use crate::platform::spawn_thread;
 use crate::storage::{SnapshotDraft, WriteError};
 

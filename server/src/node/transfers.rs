@@ -6,7 +6,7 @@ use std::time::Duration;
 use mini_raft_core::raft::{Input, NodeId, Refusal, RoleName, Term};
 
 use super::actor::Actor;
-use super::wish::{Asker, Declined};
+use super::request::{Asker, Declined};
 
 /// A leader whose disk takes longer than this for one sync hands leadership over.
 pub(super) const STALL_MAX: Duration = Duration::from_millis(1000);

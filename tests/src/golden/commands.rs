@@ -42,7 +42,7 @@ impl Stage {
             "slow" | "fast" | "sync" | "fail" | "crash" => machine(bench, &command.name, &mut args)?,
             "restart" => restart(bench, &mut args)?,
             "propose" => propose(bench, &mut args)?,
-            "read" | "readhere" | "transfer" | "members" => wish(bench, &command.name, &mut args)?,
+            "read" | "readhere" | "transfer" | "members" => request(bench, &command.name, &mut args)?,
             "snapshot" => bench.take_snapshot(id(&mut args)?, key(&mut args, "size")?.unwrap_or(0))?,
             "inject" => inject(bench, &mut args)?,
             "state" => {
@@ -277,7 +277,7 @@ fn propose(bench: &mut Bench, args: &mut ArgumentConsumer) -> Result<(), Complai
     Ok(())
 }
 
-fn wish(bench: &mut Bench, name: &str, args: &mut ArgumentConsumer) -> Result<(), Complaint> {
+fn request(bench: &mut Bench, name: &str, args: &mut ArgumentConsumer) -> Result<(), Complaint> {
     let at = id(args)?;
     let input = match name {
         "read" | "readhere" => {
