@@ -29,6 +29,7 @@ pub(super) struct CommonFields {
 
 /// The node and the term of an event.
 #[derive(Deserialize)]
+#[serde(expecting = "an object")]
 pub(super) struct NodeAndTerm {
     pub(super) node: NodeId,
     pub(super) term: Term,
@@ -44,6 +45,7 @@ pub(super) struct StartLine {
 }
 
 #[derive(Default, Deserialize)]
+#[serde(expecting = "an object")]
 pub(super) struct Recorded {
     pub(super) nodes: Vec<Source>,
     /// The time of the recorder's clock, if further parts may follow.

@@ -18,7 +18,7 @@ const ON_THE_WAY_MAX: Duration = Duration::from_millis(100);
 
 /// The body of `POST /v1/members`.
 #[derive(Debug, Deserialize)]
-#[serde(deny_unknown_fields)]
+#[serde(deny_unknown_fields, expecting = "an object")]
 struct MembersWanted {
     #[serde(default)]
     add: Vec<NodeId>,
@@ -107,7 +107,7 @@ fn list(ids: &[NodeId]) -> String {
 
 /// The body of `POST /v1/transfer`.
 #[derive(Debug, Default, Deserialize)]
-#[serde(deny_unknown_fields)]
+#[serde(deny_unknown_fields, expecting = "an object")]
 struct TransferWanted {
     #[serde(default)]
     to: Option<NodeId>,

@@ -28,7 +28,7 @@ pub(super) fn router() -> Router<App> {
 
 /// The links to and from these peers; all links if none is named.
 #[derive(Debug, Default, Deserialize)]
-#[serde(deny_unknown_fields)]
+#[serde(deny_unknown_fields, expecting = "an object")]
 struct Links {
     #[serde(default)]
     peers: Vec<NodeId>,
@@ -37,7 +37,7 @@ struct Links {
 }
 
 #[derive(Debug, Deserialize)]
-#[serde(deny_unknown_fields)]
+#[serde(deny_unknown_fields, expecting = "an object")]
 struct Delay {
     #[serde(default)]
     peers: Vec<NodeId>,
@@ -45,14 +45,14 @@ struct Delay {
 }
 
 #[derive(Debug, Deserialize)]
-#[serde(deny_unknown_fields)]
+#[serde(deny_unknown_fields, expecting = "an object")]
 struct Pause {
     ms: u64,
 }
 
 /// The body of a request without options.
 #[derive(Debug, Deserialize)]
-#[serde(deny_unknown_fields)]
+#[serde(deny_unknown_fields, expecting = "an object")]
 struct Nothing {}
 
 async fn cut(State(app): State<App>, request: Request) -> Result<StatusCode, Problem> {

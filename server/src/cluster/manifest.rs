@@ -23,7 +23,7 @@ pub const USUAL_DIR: &str = ".mini-raft";
 
 /// The nodes of a cluster on this machine.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(deny_unknown_fields)]
+#[serde(deny_unknown_fields, expecting = "an object")]
 pub struct Manifest {
     version: u32,
     /// The name of the cluster, which its nodes tell each other.
