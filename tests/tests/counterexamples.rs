@@ -58,6 +58,15 @@ fn what_is_stored_goes_wrong_only_without_its_rule() {
     assert!(wrong.is_empty(), "{}", wrong.join("\n"));
 }
 
+/// A run with harm breaks a law too, so it is a candidate for the first counterexample.
+#[test]
+fn no_run_with_harm_is_smaller_than_the_one_that_is_shown_first() {
+    for rule in Rule::ALL.iter() {
+        let steps = |aim| stored(*rule, aim).map(|scenario| scenario.steps.len());
+        assert!(steps(Aim::Harm).is_none_or(|harm| steps(Aim::Law) <= Some(harm)), "{rule}");
+    }
+}
+
 /// An early acknowledgement harms only if a crash follows within milliseconds, which runs from the start hardly ever hit.
 #[test]
 fn the_search_for_harm_goes_on_where_the_law_broke() {

@@ -6,7 +6,7 @@ mod hunt;
 mod tests;
 
 use mini_raft_core::counterexample::{Aim, Explanation, explain, kept, name, stored};
-use mini_raft_core::raft::Rule;
+use mini_raft_core::raft::{Breaks, Rule};
 use mini_raft_core::scenario::link::{from_link, to_link};
 use mini_raft_core::scenario::{Scenario, limits};
 use mini_raft_core::time::Micros;
@@ -129,6 +129,8 @@ impl PageSession {
         let stored = match rules {
             [] => return,
             [rule] => stored(*rule, aim),
+            // A search cannot tell these from a slow cluster.
+            [first, ..] if rules.iter().all(|rule| rule.breaks() == Breaks::Pace) => stored(*first, aim),
             _ => None,
         };
         match stored {

@@ -82,8 +82,12 @@ pub(super) fn consequence(rule: Rule) -> &'static str {
         Rule::VotesOfCurrentTerm => "A candidate can win with old votes of servers that would now refuse it.",
         Rule::PreVoteIsNoVote => "A server gives pre-votes to many candidates, so several can win one term.",
         Rule::StalePreVoteAnswered => "The only server that could win keeps asking in a term that is over.",
-        Rule::PreVoteSetsNoTimer => "A server that cannot win delays the elections of those that can.",
-        Rule::VotesWithheld => "A removed server hears no leader, so it deposes each one with a higher term.",
+        Rule::PreVoteSetsNoTimer => {
+            "A server that cannot win delays the elections of those that can. If its clock is fast, it always asks first."
+        }
+        Rule::VotesWithheld => {
+            "A removed server hears no leader, so it deposes each one with a higher term, the sooner the faster its clock is."
+        }
         Rule::LogUpToDateTerm => "A long log of old entries can beat a short one with committed entries.",
         Rule::LogUpToDate => "A server that lacks committed entries can win, and then replaces them.",
         Rule::ElectionMajority => "Two groups without a common server can each elect a leader.",

@@ -32,7 +32,7 @@ pub(super) fn stuck(missing: Option<&Check>) -> String {
         }
         _ => "a new write is not committed".to_owned(),
     };
-    format!("The last fault was seconds ago, but {missing}.")
+    format!("Seconds have passed, but {missing}.")
 }
 
 /// The labels of the button that goes on.
