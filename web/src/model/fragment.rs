@@ -105,6 +105,9 @@ fn parts(text: &str) -> Result<Fragment<'_>, String> {
             }
         }
     }
+    if fragment.step > 0 && fragment.own.is_none() {
+        return Err("step: only for own; a step of the course is written as in lesson=3.2".to_owned());
+    }
     Ok(fragment)
 }
 
@@ -174,6 +177,7 @@ mod tests {
             ("#s=1.a&t=x", "t: expected whole microseconds, at most 3600000000"),
             ("#s=1.a&t=-1", "t: expected"),
             ("#s=1.a&t=3600000001", "t: expected"),
+            ("#lesson=3&step=2", "step: only for own"),
             ("#lesson=0", "lesson: expected a number"),
             ("#lesson=2.x", "lesson: expected a number"),
             ("#questions=0.1", "questions: expected a number"),

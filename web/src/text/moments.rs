@@ -76,8 +76,8 @@ pub fn typed(text: &str) -> Option<Micros> {
         None => (text.strip_suffix('s').unwrap_or(text).trim(), 6),
     };
     let (whole, fraction) = number.split_once(['.', ',']).unwrap_or((number, ""));
-    let is_number =
-        !(whole.is_empty() && fraction.is_empty()) && fraction.bytes().all(|sign| sign.is_ascii_digit());
+    let digits = [whole, fraction].concat();
+    let is_number = !digits.is_empty() && digits.bytes().all(|sign| sign.is_ascii_digit());
     let us = format!("{whole}{fraction:0<places$.places$}").parse().ok()?;
     (is_number && us <= limits::SPAN.0).then_some(Micros(us))
 }
@@ -131,7 +131,7 @@ mod tests {
         ] {
             assert_eq!(typed(text), Some(Micros(us)), "{text}");
         }
-        for text in ["", "s", "soon", "-1", "3601", "1e99", "nan", "1:30"] {
+        for text in ["", "s", "soon", "+", "-1", "3601", "1e99", "nan", "1:30"] {
             assert_eq!(typed(text), None, "{text}");
         }
     }
