@@ -183,9 +183,9 @@ check-server: ## Play 1,000 simulated clusters of real nodes, and look for one i
 	cargo run --release --locked -p mini-raft-server -- check --server --seeds $(if $(filter file,$(origin SEEDS)),0..1000,$(SEEDS))
 
 .PHONY: planted
-planted: ## Plant faults in a copy of the server, one at a time, and check that simulated clusters find them
+planted: ## Plant faults in a copy of the server, one at a time, and check that simulated clusters find them (FAULTS="NAME …" for some)
 	@scripts/setup.sh rust
-	scripts/planted.sh
+	scripts/planted.sh $(FAULTS)
 
 .PHONY: fuzz
 fuzz: ## Test the parsers with 100,000 hostile inputs each: messages, frames, links, scenarios, snapshots (CASES=N for another number; builds for minutes)
