@@ -5,7 +5,7 @@ use crate::model::log::{CellState, LogCell};
 
 /// An entry as one node has it.
 #[derive(Clone, Debug, PartialEq)]
-pub(super) struct CellView {
+pub(super) struct LogCellView {
     pub(super) node: u32,
     pub(super) entry: LogCell,
     pub(super) left_px: f64,
@@ -18,7 +18,7 @@ pub(super) struct CellView {
 /// The attributes of a cell's element. One without a value is left out.
 pub(super) type CellAttributes = [(&'static str, Option<String>); 10];
 
-impl CellView {
+impl LogCellView {
     pub(super) fn attributes(&self) -> CellAttributes {
         let (node, state, LogCell { index, term, label }) = (self.node, self.state.name(), &self.entry);
         let (safe, safety) = match self.is_safe {

@@ -4,7 +4,7 @@ use leptos::html;
 use leptos::prelude::*;
 
 use super::axis::{AxisStart, GAP_PX, NAME_PX, START_PX, px};
-use super::cell::{BuiltColumns, CellAttributes, CellView};
+use super::cell::{BuiltColumns, CellAttributes, LogCellView};
 use super::view::LogView;
 use crate::model::log::LogProgress;
 use crate::model::stage::MemberKind;
@@ -49,7 +49,7 @@ pub(super) fn Row(view: Signal<LogView>, node: u32, columns: Columns) -> impl In
     let cell = move |key: u64| {
         let view = Memo::new(move |_| {
             let (row, index) = (row.read(), key.wrapping_add(columns.built.get().shift));
-            Some(CellView {
+            Some(LogCellView {
                 node,
                 entry: row.cells.iter().find(|cell| cell.index == index)?.clone(),
                 left_px: columns.start.get().left_px(index),
@@ -94,7 +94,7 @@ fn Snapshot(last: Memo<u64>, columns: Columns) -> impl IntoView {
 
 /// The cell of an entry. It has no view once its entry has left the strip.
 #[component]
-fn Cell(view: Memo<Option<CellView>>) -> impl IntoView {
+fn Cell(view: Memo<Option<LogCellView>>) -> impl IntoView {
     let element = NodeRef::<html::Div>::new();
     // A jump in time changes every cell. An effect for each attribute would take most of the time of the jump.
     Effect::new(move |before: Option<Option<CellAttributes>>| {
@@ -110,7 +110,7 @@ fn Cell(view: Memo<Option<CellView>>) -> impl IntoView {
         }
         Some(attributes)
     });
-    let text = move |of: fn(&CellView) -> String| move || view.read().as_ref().map(of).unwrap_or_default();
+    let text = move |of: fn(&LogCellView) -> String| move || view.read().as_ref().map(of).unwrap_or_default();
     view! {
         <div class="logs-cell" role="gridcell" node_ref=element style:left=text(|cell| px(cell.left_px))>
             <small>{text(|cell| cell.entry.term.to_string())}</small>
