@@ -121,6 +121,15 @@ pageTest("The page shows how it is done, and one does it oneself afterwards", { 
   await standing(page);
 });
 
+pageTest("A task that is begun again shows its first line", { viewport: { width: 1366, height: 800 }, fragment: "#lesson=7.5" }, async ({ page }) => {
+  await press(page, "Show me");
+  await says(page, "That is one way to do it.");
+  await eventually(page, "the card has scrolled to the verdict", () => document.querySelector(".lesson-now").scrollTop > 0);
+  await press(page, "Start over");
+  await says(page, "Not yet.");
+  await eventually(page, "the first line is in sight", () => document.querySelector(".lesson-now").scrollTop === 0);
+});
+
 pageTest("By keyboard alone: begin, predict, go on", async ({ page }) => {
   await page.getByRole("button", { name: "Begin the first lesson" }).focus();
   await page.keyboard.press("Enter");

@@ -37,10 +37,14 @@ pageTest("A student breaks a rule, and sees why it is there", async ({ page, ope
 
 pageTest("Without the rule of Figure 8, the run goes on until somebody is harmed", { fragment: "#break=commit-only-current-term" }, async ({ page }) => {
   const card = page.locator(".case");
-  for (const name of ["See it break", "Go on to the harm", "See it break"]) {
+  for (const name of ["See it break", "Show a run with harm", "See it break"]) {
     await card.getByRole("button", { name, exact: true }).click();
   }
   await card.getByText(/This breaks a law: state machine safety/i).waitFor();
+  await eventually(page, "the last card is in sight", () => {
+    const { scrollTop, clientHeight, scrollHeight } = document.querySelector(".case .lesson-now");
+    return scrollHeight - scrollTop - clientHeight < 2;
+  });
 });
 
 pageTest("The worker finds a run that lacks two rules", { fragment: "#break=one-vote-per-term,commit-majority" }, async ({ page }) => {

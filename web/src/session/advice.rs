@@ -101,8 +101,13 @@ fn of_time_out(world: &World, machine: &Machine, heard: Option<NodeId>) -> Notic
         }
         Some(leader) => NoticeView::short(Tone::Plain, elections::asks_too_early(node, leader)),
         None => {
-            let why = vec![words::ballot(&ballot(world, machine))];
-            NoticeView::new(Tone::Plain, elections::cannot_win(node), why)
+            let ballot = ballot(world, machine);
+            match ballot.could_win {
+                true => NoticeView::short(Tone::Plain, elections::is_held_back(node)),
+                false => {
+                    NoticeView::new(Tone::Plain, elections::cannot_win(node), vec![words::ballot(&ballot)])
+                }
+            }
         }
     }
 }
@@ -122,6 +127,13 @@ mod tests {
         session.advance(200.0 + frames as f64, || false);
         let leader = session.world().leader().expect("nobody disturbed it");
         (session, leader)
+    }
+
+    #[test]
+    fn a_node_that_could_win_is_not_told_that_it_cannot() {
+        let session = session();
+        let notice = of_time_out(session.world(), &session.world().machines()[2], None);
+        assert_eq!(notice.title, elections::is_held_back(NodeId(2)));
     }
 
     /// Performs an action that the notice offers.

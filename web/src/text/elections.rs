@@ -40,6 +40,11 @@ pub fn asks_too_early(node: NodeId, leader: NodeId) -> String {
     )
 }
 
+/// Says that a node whose election timer ran out does not become a candidate, although it could win.
+pub fn is_held_back(node: NodeId) -> String {
+    format!("{node} could win an election, but does not become a candidate this time.")
+}
+
 /// Says that a node whose election timer ran out cannot win.
 pub fn cannot_win(node: NodeId) -> String {
     format!("{node} cannot win an election now.")

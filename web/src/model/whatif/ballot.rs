@@ -114,8 +114,8 @@ fn count(world: &World, machine: &Machine, term: Term) -> Ballot {
     let configuration = node.configuration();
     let voters = configuration.all_voters().into_iter();
     ballot.votes = voters.map(|voter| (voter, vote(world, node, voter, term))).collect();
-    ballot.needed = configuration.quorum();
     let short = usize::from(!node.rules().keeps(Rule::ElectionMajority));
+    ballot.needed = configuration.quorum().saturating_sub(short).max(1);
     ballot.could_win =
         configuration.decides(short, |voter| ballot.votes.contains(&(voter, LikelyVote::Granted)));
     ballot

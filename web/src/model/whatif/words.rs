@@ -139,8 +139,8 @@ pub fn crash_loss(loss: &CrashLoss) -> String {
 pub fn safe(is_safe: bool, without_rule: bool, rival: Option<&Rival>) -> String {
     let answer = match (is_safe, without_rule) {
         (true, false) => {
-            "No, whatever crashes, as long as no disk is lost: it is on so many disks that every majority has it, and no \
-             log without it is as up-to-date as theirs. So whoever is elected has it."
+            "No, whatever crashes, as long as no disk is lost: every majority has a server with this entry, which \
+             votes for no log without it. So whoever is elected has it."
         }
         (true, true) => "By the rules of Raft, no. But this run leaves out a rule, so nothing is certain.",
         (false, _) => match rival {

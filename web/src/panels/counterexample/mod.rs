@@ -4,10 +4,12 @@ mod consequence;
 mod view;
 mod words;
 
+use leptos::html;
 use leptos::prelude::*;
 
 use self::view::{CaseView, ExplanationCardView, HuntView, case_view};
 use crate::browser;
+use crate::session::PageSession;
 use crate::state::{Refresh, use_choices, use_run, use_wishes};
 use crate::text::count;
 use crate::wish::{RulesWish, Wish};
@@ -39,6 +41,15 @@ fn Case(view: Signal<CaseView>) -> impl IntoView {
         // The focused button disappears with the card.
         browser::focus_once_drawn(".stage-svg");
     };
+    let text = NodeRef::<html::Div>::new();
+    let is_broken = use_run().view(Refresh::Event, PageSession::is_broken);
+    // The last card says what has just broken, and there is often no room for all three.
+    Effect::new(move |_| {
+        let is_broken = is_broken.get();
+        if let Some(text) = text.get() {
+            text.set_scroll_top(if is_broken { text.scroll_height() } else { 0 });
+        }
+    });
     view! {
         <section class="lesson case" aria-labelledby="case-title">
             <header>
@@ -50,7 +61,7 @@ fn Case(view: Signal<CaseView>) -> impl IntoView {
                 </button>
                 <h2 id="case-title">{move || view.read().title.clone()}</h2>
             </header>
-            <div class="lesson-now" tabindex="0" data-scrolls="">
+            <div class="lesson-now" tabindex="0" data-scrolls="" node_ref=text>
                 <p class="case-rule">{move || view.read().rule.clone()}</p>
                 <ol class="case-cards">
                     {move || cards.get().into_iter().map(|card| view! { <Card card/> }).collect_view()}

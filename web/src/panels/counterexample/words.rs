@@ -37,7 +37,7 @@ pub(super) fn stuck(missing: Option<&Check>) -> String {
 
 /// The labels of the button that goes on.
 pub(super) const BREAK: &str = "See it break";
-pub(super) const HARM: &str = "Go on to the harm";
+pub(super) const HARM: &str = "Show a run with harm";
 /// The same, if no such run is stored.
 pub(super) const SEARCH_FOR_HARM: &str = "Search for harm";
 pub(super) const AGAIN: &str = "Once more";

@@ -119,12 +119,12 @@ fn Current(view: Signal<LessonView>) -> impl IntoView {
     let link = Memo::new(move |_| view.read().link.clone());
     let text = NodeRef::<html::Div>::new();
     // A step begins with its first line, and so does an answer, which stands where the choices were. A verdict and a hint
-    // are the last lines.
+    // are the last lines. "Not yet" is no reason to hide the task.
     Effect::new(move |before: Option<(String, Option<AnswerView>)>| {
         let now = (link.get(), answer.get());
-        state.track();
-        hints.track();
-        let is_new = before.as_ref() != Some(&now);
+        let (state, has_hints) = (state.read().name, !hints.read().is_empty());
+        let has_news = has_hints || !matches!(state, "" | "open");
+        let is_new = !has_news || before.as_ref() != Some(&now);
         // The new lines are drawn in the next frame.
         request_animation_frame(move || {
             let top = |text: &web_sys::HtmlDivElement| if is_new { 0 } else { text.scroll_height() };
