@@ -71,6 +71,7 @@ pageTest("A first visitor takes the first lesson: predicts, watches, solves the 
 pageTest("A command is committed with three servers of five", { fragment: "#lesson=2" }, async ({ page }) => {
   await says(page, "When is a command safe?");
   await send(page, "Set", { key: "city", value: "Oslo" });
+  await playUntilDone(page);
   await press(page, "Next");
   await card(page).getByLabel("Your prediction", { exact: true }).last().fill("2");
   await press(page, "That is my prediction");
@@ -128,6 +129,12 @@ pageTest("A task that is begun again shows its first line", { viewport: { width:
   await press(page, "Start over");
   await says(page, "Not yet.");
   await eventually(page, "the first line is in sight", () => document.querySelector(".lesson-now").scrollTop === 0);
+});
+
+pageTest("A card is done even if the student acts before any time has passed", { fragment: "#lesson=6.1" }, async ({ page }) => {
+  await says(page, "Crash node-0");
+  await choose(page, "node-0", "Crash");
+  await says(page, "Done.");
 });
 
 pageTest("By keyboard alone: begin, predict, go on", async ({ page }) => {

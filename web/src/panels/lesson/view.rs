@@ -131,7 +131,7 @@ pub(super) fn lesson_view(session: &PageSession) -> Option<LessonView> {
             .standing()
             // A solved task stays solved, whatever the present run shows.
             .filter(|standing| matches!(standing, Standing::Met(_)) || !is_solved)
-            .map(|standing| state(&standing, task.is_some(), open))
+            .map(|standing| state(&standing, task.is_some(), open, session))
             .unwrap_or_default(),
         question: is_open_question.then(|| QuestionView {
             choices: choices(question, session.world()),
@@ -199,10 +199,13 @@ fn step(part: LessonPart, progress: &LessonProgress) -> StepView {
 }
 
 /// Returns the state of a card or a task, but not what is missing, because the student should find that out.
-fn state(standing: &Standing, is_task: bool, open: &OpenLesson) -> JudgementView {
+fn state(standing: &Standing, is_task: bool, open: &OpenLesson, session: &PageSession) -> JudgementView {
+    let is_untouched = || session.branches().timeline().present().last_deed().is_none();
     let (name, words) = match standing {
-        // At the start, there is nothing to do but to look.
-        Standing::Met(at) if !is_task && *at <= open.lesson.start.at => return JudgementView::default(),
+        // A card that is true from the start asks only to look. But a student may also act at that very moment.
+        Standing::Met(at) if !is_task && *at <= open.lesson.start.at && is_untouched() => {
+            return JudgementView::default();
+        }
         Standing::Met(_) if open.was_shown => ("done", words::SHOWN),
         Standing::Met(_) => ("done", if is_task { words::SOLVED } else { words::DONE }),
         // A card says what to do.
