@@ -13,7 +13,9 @@ root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 target=${CARGO_TARGET_DIR:-$root/target}
 copy=$target/planted
 list=$root/tests/data/planted.txt
-program=$target/debug/mini-raft-planted
+# A search plays hundreds of seeds, which is worth an optimised build.
+profile=${SEARCH:+release}
+program=$target/${profile:-debug}/mini-raft-planted
 # Seeds that are played before the result is looked at.
 step=4
 
@@ -30,7 +32,9 @@ build() {
     done
     sed -i 's/^name = "mini-raft"$/name = "mini-raft-planted"/' "$copy/server/Cargo.toml"
     sed -i 's/\bmini-raft-server\b/mini-raft-server-planted/' "$copy"/{Cargo.toml,Cargo.lock,server/Cargo.toml}
-    cargo build --locked --workspace --bin mini-raft-planted --test wire --manifest-path "$copy/Cargo.toml" --target-dir "$target"
+    local targets=(--workspace --test wire)
+    [ -z "$profile" ] || targets=(--release --package mini-raft-server-planted)
+    cargo build --locked --bin mini-raft-planted "${targets[@]}" --manifest-path "$copy/Cargo.toml" --target-dir "$target"
 }
 
 # Whether a simulated cluster with this fault fails in one of these seeds.
