@@ -110,6 +110,10 @@ pub(super) fn run(
         drop(sender);
         let mut sum = Sum::default();
         for (seed, report) in reports {
+            // A search can take hours, and may be interrupted before its report.
+            if !report.problems.is_empty() {
+                bar.println(format!("seed {seed} fails: {}", replay(seed)));
+            }
             sum.add(seed, report);
             bar.set_position(sum.runs);
         }
