@@ -55,8 +55,8 @@ pub(super) struct Actor {
     pub(super) waiting: UnansweredRequests,
     pub(super) gathered: Gathered,
     pub(super) stopping: Option<Instant>,
-    /// Pause after the current turn: an injected fault.
-    pub(super) pause: Option<Duration>,
+    /// Pause after the current turn: an injected fault, or the time that the turn has taken on a simulated machine.
+    pub(super) pause: Duration,
     /// Clock that stamps commands, and the term in which it was started.
     pub(super) cluster_clock: Option<(Term, ClusterClock)>,
     pub(super) changes: SharedChanges,
@@ -126,8 +126,8 @@ impl Actor {
                 self.take_leave();
                 return self.disk.close();
             }
-            if let Some(pause) = self.pause.take() {
-                sleep(pause).await;
+            if !self.pause.is_zero() {
+                sleep(std::mem::take(&mut self.pause)).await;
             }
         }
     }
@@ -210,7 +210,7 @@ impl Actor {
             ActorRequest::Status { answer } => {
                 answer.tell(self.status());
             }
-            ActorRequest::Pause(duration) => self.pause = Some(duration),
+            ActorRequest::Pause(duration) => self.pause = duration,
         }
     }
 

@@ -109,7 +109,11 @@ impl Actor {
         let (began, mut changed) = (Instant::now(), false);
         while let Some(entry) = self.committed.entries.pop_front() {
             changed |= self.apply(&entry);
-            if began.elapsed() > PIECE_MAX || platform::is_simulated_busy() {
+            if began.elapsed() > PIECE_MAX {
+                break;
+            }
+            if let Some(worked) = platform::simulated_interruption() {
+                self.pause += worked;
                 break;
             }
         }

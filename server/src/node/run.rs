@@ -184,7 +184,7 @@ pub async fn serve(
         waiting: UnansweredRequests::default(),
         gathered: Gathered::default(),
         stopping: None,
-        pause: None,
+        pause: Duration::ZERO,
         cluster_clock: None,
         leadership,
         told,

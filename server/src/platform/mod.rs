@@ -30,8 +30,8 @@ pub trait SimulatedMachine {
     fn uptime(&self) -> Duration;
     /// How long the next piece of work takes on another thread.
     fn work_span(&self) -> Duration;
-    /// Whether the process has just worked for so long that it turns to something else.
-    fn is_busy(&self) -> bool;
+    /// How long the process has just worked, if that was so long that it turns to something else.
+    fn interruption(&self) -> Option<Duration>;
     /// How long the disk takes for half of the next write: the data reaches the disk after the first half.
     fn disk_span(&self) -> Duration;
     /// Ends the process at once. Nothing that it does from now on has an effect.
@@ -72,9 +72,10 @@ pub fn fill_random(bytes: &mut [u8]) -> io::Result<()> {
     Ok(())
 }
 
-/// Whether to turn to something else, on a simulated machine. Work takes no time there, and is interrupted by chance.
-pub fn is_simulated_busy() -> bool {
-    machine().is_some_and(|machine| machine.is_busy())
+/// Whether to turn to something else, on a simulated machine, and how long the work until then counts as having taken.
+/// The clock stands still there while a process works, so the caller has to wait for that time.
+pub fn simulated_interruption() -> Option<Duration> {
+    machine()?.interruption()
 }
 
 /// The time since the machine started, if it is a simulated one.

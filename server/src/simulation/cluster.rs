@@ -22,8 +22,10 @@ use super::story::Story;
 use crate::node::{Directory, Surroundings, serve};
 use crate::platform::Listener;
 
-/// Part of the last words of a node whose disk the others refuse.
-const ADVICE_TO_EMPTY: &str = "Empty the data directory";
+/// Parts of the last words of a node whose disk the others refuse: an old copy, or an empty disk that took itself for
+/// the node's first.
+const OLD_COPY: &str = "its data directory is an old copy";
+const NOT_THE_FIRST: &str = "knows another disk of this node";
 
 type NodeProcess = SimulatedProcess<anyhow::Result<ExitCode>>;
 
@@ -47,6 +49,7 @@ pub(super) struct SimulatedCluster {
 struct SimulatedNode {
     disk: MemoryDisk,
     disk_speed: DiskSpeed,
+    processor: Processor,
     process: Option<NodeProcess>,
     stop: Option<oneshot::Sender<()>>,
     starts: u64,
@@ -58,10 +61,16 @@ struct SimulatedNode {
     fate: Option<Fate>,
     /// How long the process stays away when it has ended.
     away_ms: u64,
-    /// A node that lost its disk, or got an old copy, may be refused, and then starts as one that knows it.
-    has_lost_disk: bool,
+    /// The reason for which the others may refuse its disk, if it has lost one. Any other refusal is a fault.
+    refusal: Option<&'static str>,
     /// The copy of its disk that it gets back.
     copy: Option<MemoryDisk>,
+}
+
+impl SimulatedNode {
+    fn lose_disk(&mut self) {
+        (self.disk, self.refusal) = (new_disk(), Some(NOT_THE_FIRST));
+    }
 }
 
 #[derive(Clone, Debug)]
@@ -81,10 +90,12 @@ enum Later {
     Mend(Vec<(usize, usize)>),
     MakeRoom(usize),
     SpeedUp(usize),
+    Relieve(usize),
     SetClock(usize),
     /// Breaks all connections of a node, and does so again until this time.
     Reset {
         node: usize,
+        is_half: bool,
         pause_ms: u64,
         until_ms: u64,
     },
@@ -99,6 +110,7 @@ impl SimulatedCluster {
         let node = || SimulatedNode {
             disk: new_disk(),
             disk_speed: plan.disk_speed,
+            processor: plan.processor,
             process: None,
             stop: None,
             starts: 0,
@@ -107,7 +119,7 @@ impl SimulatedCluster {
             rest: 0,
             fate: None,
             away_ms: 0,
-            has_lost_disk: false,
+            refusal: None,
             copy: None,
         };
         let nodes = (0..plan.nodes).map(|_| node()).collect();
@@ -180,11 +192,15 @@ impl SimulatedCluster {
             }
             Later::MakeRoom(node) => self.nodes[node].disk.make_room(),
             Later::SpeedUp(node) => self.set_disk_speed(node, self.plan.disk_speed),
+            Later::Relieve(node) => self.set_processor(node, self.plan.processor),
             Later::SetClock(node) => self.nodes[node].rate = 1000,
-            Later::Reset { node, pause_ms, until_ms } => {
-                self.network.reset(node as MachineId);
+            Later::Reset { node, is_half, pause_ms, until_ms } => {
+                match is_half {
+                    true => self.network.close_half(node as MachineId),
+                    false => self.network.reset(node as MachineId),
+                }
                 if self.now_ms + pause_ms < until_ms {
-                    self.decide_in(pause_ms, Later::Reset { node, pause_ms, until_ms });
+                    self.decide_in(pause_ms, Later::Reset { node, is_half, pause_ms, until_ms });
                 }
             }
             Later::Restore(node, for_ms) => {
@@ -193,7 +209,7 @@ impl SimulatedCluster {
                 if let Some(copy) = self.nodes[node].copy.take().filter(|_| can_be_noticed) {
                     self.end_process(node);
                     self.nodes[node].disk = copy.after_kill();
-                    self.nodes[node].has_lost_disk = true;
+                    self.nodes[node].refusal = Some(OLD_COPY);
                     self.decide_in(for_ms, Later::Start(node));
                 }
             }
@@ -216,6 +232,13 @@ impl SimulatedCluster {
         self.nodes[node].disk_speed = speed;
         if let Some(process) = &self.nodes[node].process {
             process.host.disk_speed.set(speed);
+        }
+    }
+
+    fn set_processor(&mut self, node: usize, processor: Processor) {
+        self.nodes[node].processor = processor;
+        if let Some(process) = &self.nodes[node].process {
+            process.host.processor.set(processor);
         }
     }
 
@@ -242,8 +265,7 @@ impl SimulatedCluster {
             self.end_process(node);
             self.nodes[node].disk = self.nodes[node].disk.after_power_failure(loss);
             if breaks_disk && node == first {
-                self.nodes[node].disk = new_disk();
-                self.nodes[node].has_lost_disk = true;
+                self.nodes[node].lose_disk();
             }
             // Machines do not start at the same moment.
             let later_ms = Rng::stream(self.plan.seed ^ self.now_ms, node as u64).below(400) * number.min(1);
@@ -271,7 +293,7 @@ impl SimulatedCluster {
             // There is no room for what a start has to write.
             ProcessEnd::Returned(Err(_)) if node.disk.is_full() => {}
             ProcessEnd::Returned(Err(why))
-                if node.has_lost_disk && why.to_string().contains(ADVICE_TO_EMPTY) =>
+                if node.refusal.is_some_and(|reason| why.to_string().contains(reason)) =>
             {
                 // An operator reads the message, and follows it.
                 self.story.tell(
@@ -281,7 +303,7 @@ impl SimulatedCluster {
                     [why.to_string().len() as u64, 0, 0],
                 );
                 self.end_process(number);
-                self.nodes[number].disk = new_disk();
+                self.nodes[number].lose_disk();
                 return self.decide_in(away_ms + 100, Later::Start(number));
             }
             ProcessEnd::Aborted(why) => self.problems.push(format!("node-{number} gave up: {why}")),
@@ -324,7 +346,7 @@ impl SimulatedCluster {
             find: place_of,
             disk: node.disk.clone(),
             disk_speed: node.disk_speed,
-            processor: self.plan.processor,
+            processor: node.processor,
             seed: Rng::stream(self.plan.seed, (place + 1) << 32 | node.starts).next_u64(),
             story: self.story.clone(),
         };

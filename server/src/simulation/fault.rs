@@ -49,6 +49,8 @@ pub enum SimulatedFault {
     Reset {
         /// The node.
         node: usize,
+        /// Whether each is only closed in one direction, as a proxy may do.
+        is_half: bool,
         /// How long until the next time.
         pause_ms: u64,
         /// How long.
@@ -93,6 +95,15 @@ pub enum SimulatedFault {
         node: usize,
         /// Its speed.
         speed: DiskSpeed,
+        /// How long.
+        for_ms: u64,
+    },
+    /// Other programs take most of the processor, so the node applies entries more slowly than they are committed.
+    Overload {
+        /// The node.
+        node: usize,
+        /// The greatest time that an entry takes.
+        entry_ms: u64,
         /// How long.
         for_ms: u64,
     },
@@ -143,11 +154,13 @@ impl SimulatedFault {
             SimulatedFault::DiskError { .. } => "failed disk operation",
             SimulatedFault::FullDisk { .. } => "full disk",
             SimulatedFault::SlowDisk { .. } => "slow disk",
+            SimulatedFault::Overload { .. } => "overload",
             SimulatedFault::Clock { .. } => "clock drift",
             SimulatedFault::ClockJump { .. } => "clock jump",
             SimulatedFault::Wipe { .. } => "lost disk",
             SimulatedFault::Restore { .. } => "old disk",
-            SimulatedFault::Reset { .. } => "reset",
+            SimulatedFault::Reset { is_half: false, .. } => "reset",
+            SimulatedFault::Reset { is_half: true, .. } => "half close",
         }
     }
 
@@ -181,8 +194,9 @@ impl fmt::Display for SimulatedFault {
                 write!(f, "node-{node} stops, and starts {for_ms} ms later")
             }
             SimulatedFault::Pause { node, for_ms } => write!(f, "node-{node} is paused for {for_ms} ms"),
-            SimulatedFault::Reset { node, pause_ms, for_ms } => {
-                write!(f, "the connections of node-{node} break every {pause_ms} ms, for {for_ms} ms")
+            SimulatedFault::Reset { node, is_half, pause_ms, for_ms } => {
+                let what = if *is_half { "are half closed" } else { "break" };
+                write!(f, "the connections of node-{node} {what} every {pause_ms} ms, for {for_ms} ms")
             }
             SimulatedFault::Cut { links, for_ms } => {
                 let link = |(from, to): &(usize, usize)| format!("{} > {}", name_of(*from), name_of(*to));
@@ -201,6 +215,9 @@ impl fmt::Display for SimulatedFault {
             }
             SimulatedFault::SlowDisk { node, speed: (low, high), for_ms } => {
                 write!(f, "each write of node-{node} takes {low} to {high} ms, for {for_ms} ms")
+            }
+            SimulatedFault::Overload { node, entry_ms, for_ms } => {
+                write!(f, "node-{node} takes up to {entry_ms} ms to apply an entry, for {for_ms} ms")
             }
             SimulatedFault::Clock { node, rate, for_ms } => {
                 write!(f, "the clock of node-{node} runs at {} % for {for_ms} ms", rate / 10)

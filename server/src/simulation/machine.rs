@@ -31,12 +31,19 @@ pub struct Processor {
     work_max_ms: u64,
     /// The probability that a long piece of work is interrupted where it can be.
     interruption: f64,
+    /// The greatest time that passes until it is interrupted, in milliseconds.
+    piece_max_ms: u64,
 }
 
 impl Processor {
-    pub(super) const IDLE: Processor = Processor { work_max_ms: 3, interruption: 0.1 };
+    pub(super) const IDLE: Processor = Processor { work_max_ms: 3, interruption: 0.1, piece_max_ms: 0 };
     /// Here, a snapshot takes as long as a large one would, so elections and faults happen meanwhile.
-    pub(super) const BUSY: Processor = Processor { work_max_ms: 300, interruption: 0.9 };
+    pub(super) const BUSY: Processor = Processor { work_max_ms: 300, interruption: 0.9, piece_max_ms: 0 };
+
+    /// A processor that takes up to this time to apply an entry, so the store falls behind the log.
+    pub(super) fn overloaded(entry_max_ms: u64) -> Processor {
+        Processor { interruption: 1.0, piece_max_ms: entry_max_ms, ..Processor::BUSY }
+    }
 }
 
 /// What a process sees of its machine.
@@ -48,7 +55,7 @@ pub(super) struct Host {
     rng: RefCell<Rng>,
     disk: MemoryDisk,
     pub(super) disk_speed: Cell<DiskSpeed>,
-    processor: Processor,
+    pub(super) processor: Cell<Processor>,
     /// Why the process has ended itself.
     aborted: RefCell<Option<String>>,
     muted: Arc<AtomicBool>,
@@ -99,11 +106,13 @@ impl SimulatedMachine for Host {
     }
 
     fn work_span(&self) -> Duration {
-        self.draw_ms(0, self.processor.work_max_ms)
+        self.draw_ms(0, self.processor.get().work_max_ms)
     }
 
-    fn is_busy(&self) -> bool {
-        self.rng.borrow_mut().chance(self.processor.interruption)
+    fn interruption(&self) -> Option<Duration> {
+        let Processor { interruption, piece_max_ms, .. } = self.processor.get();
+        let is_interrupted = self.rng.borrow_mut().chance(interruption);
+        is_interrupted.then(|| self.draw_ms(0, piece_max_ms))
     }
 
     fn disk_span(&self) -> Duration {
@@ -170,7 +179,7 @@ impl<T: Send + 'static> SimulatedProcess<T> {
             rng: RefCell::new(Rng::new(seed)),
             disk,
             disk_speed: Cell::new(disk_speed),
-            processor,
+            processor: Cell::new(processor),
             aborted: RefCell::default(),
             muted,
             story,

@@ -192,14 +192,20 @@ impl MemoryNetwork {
     /// Breaks all connections of this machine, as a firewall does that forgets them. Both ends notice it.
     pub(super) fn reset(&self, place: MachineId) {
         let mut state = self.state();
-        let is_struck = |ends: &[ConnectionEnd; 2]| {
-            ends.iter().any(|end| end.place == place) && ends.iter().all(|end| end.place != RECORDER)
-        };
-        let struck: Vec<u64> =
-            state.connections.iter().filter(|(_, ends)| is_struck(ends)).map(|(id, _)| *id).collect();
-        for id in struck {
+        for id in state.connections_of(place) {
             (0..2).for_each(|end| state.end(id, end).break_with(ErrorKind::ConnectionReset));
             state.forget_if_closed(id);
+        }
+    }
+
+    /// Closes one direction of each connection of this machine. The other direction still works.
+    pub(super) fn close_half(&self, place: MachineId) {
+        let mut state = self.state();
+        for id in state.connections_of(place) {
+            let end = Rng::stream(state.seed ^ id, state.now_ms).below(2) as usize;
+            if state.end(id, 0).is_connected {
+                state.end_sending(id, end);
+            }
         }
     }
 
@@ -243,6 +249,23 @@ impl MemoryNetwork {
 impl NetworkState {
     fn end(&mut self, id: u64, end: usize) -> &mut ConnectionEnd {
         &mut self.connections.get_mut(&id).expect("a connection stays until both ends are closed")[end]
+    }
+
+    /// The connections of this machine that a fault can strike.
+    fn connections_of(&self, place: MachineId) -> Vec<u64> {
+        let is_struck = |ends: &[ConnectionEnd; 2]| {
+            ends.iter().any(|end| end.place == place) && ends.iter().all(|end| end.place != RECORDER)
+        };
+        self.connections.iter().filter(|(_, ends)| is_struck(ends)).map(|(id, _)| *id).collect()
+    }
+
+    /// Tells the other end that this one sends nothing more.
+    fn end_sending(&mut self, id: u64, from: usize) {
+        let own = self.end(id, from);
+        if !own.has_ended && own.broken.is_none() {
+            own.has_ended = true;
+            self.send(id, from, SegmentKind::End);
+        }
     }
 
     fn link(&self, from: MachineId, to: MachineId) -> LinkState {

@@ -60,6 +60,7 @@ enum SimulatedFaultKind {
     DiskError,
     FullDisk,
     SlowDisk,
+    Overload,
     Clock,
     ClockJump,
     Wipe,
@@ -67,7 +68,7 @@ enum SimulatedFaultKind {
 }
 
 impl SimulatedFaultKind {
-    const ALL: [SimulatedFaultKind; 15] = [
+    const ALL: [SimulatedFaultKind; 16] = [
         Self::Power,
         Self::Kill,
         Self::Restart,
@@ -79,6 +80,7 @@ impl SimulatedFaultKind {
         Self::DiskError,
         Self::FullDisk,
         Self::SlowDisk,
+        Self::Overload,
         Self::Clock,
         Self::ClockJump,
         Self::Wipe,
@@ -203,6 +205,18 @@ fn draw_sequel(kind: SimulatedFaultKind, first: &Strike, nodes: usize, rng: &mut
             };
             return (1..nodes).map(restart).collect();
         }
+        // A store that is behind matters when its node gets a snapshot, or is elected. The pause causes one or the other.
+        SimulatedFault::Overload { node, entry_ms, for_ms } if rng.chance(0.7) => {
+            let paused = if rng.chance(0.3) { node } else { (node + 1) % nodes };
+            let others = (0..nodes).filter(|other| paused != node && ![node, paused].contains(other));
+            let overload = |node| Strike {
+                at_ms: first.at_ms,
+                fault: SimulatedFault::Overload { node, entry_ms, for_ms },
+            };
+            let fault = SimulatedFault::Pause { node: paused, for_ms: rng.between(300, 3000) };
+            let pause = Strike { at_ms: first.at_ms + rng.between(0, for_ms / 2), fault };
+            return others.map(overload).chain([pause]).collect();
+        }
         // What the failed operation left out shows only after a power failure.
         SimulatedFault::DiskError { node, for_ms, .. } if rng.chance(0.6) => {
             (node, for_ms + rng.between(20, 2000))
@@ -265,6 +279,9 @@ fn draw_fault(kind: SimulatedFaultKind, node: usize, nodes: usize, rng: &mut Rng
         SimulatedFaultKind::SlowDisk => {
             SimulatedFault::SlowDisk { node, speed: (rng.between(20, 100), rng.between(100, 2500)), for_ms }
         }
+        SimulatedFaultKind::Overload => {
+            SimulatedFault::Overload { node, entry_ms: rng.between(20, 120), for_ms: rng.between(1000, 8000) }
+        }
         SimulatedFaultKind::Clock => {
             SimulatedFault::Clock { node, rate: *pick(rng, &[500, 900, 990, 1010, 1100, 2000]), for_ms }
         }
@@ -273,7 +290,9 @@ fn draw_fault(kind: SimulatedFaultKind, node: usize, nodes: usize, rng: &mut Rng
         SimulatedFaultKind::Restore => {
             SimulatedFault::Restore { node, age_ms: rng.between(500, 6000), for_ms }
         }
-        SimulatedFaultKind::Reset => SimulatedFault::Reset { node, pause_ms: rng.between(10, 500), for_ms },
+        SimulatedFaultKind::Reset => {
+            SimulatedFault::Reset { node, is_half: rng.chance(0.4), pause_ms: rng.between(10, 500), for_ms }
+        }
     }
 }
 

@@ -2,9 +2,10 @@
 
 use std::io::ErrorKind;
 
-use super::{Fate, Later, SimulatedCluster, new_disk};
+use super::{Fate, Later, SimulatedCluster};
 use crate::simulation::disk::Failure;
 use crate::simulation::fault::{CLIENTS, SimulatedFault};
+use crate::simulation::machine::Processor;
 use crate::simulation::network::{LinkState, MachineId};
 
 /// How long a power failure waits for the operation of the disk at which it should strike.
@@ -28,6 +29,7 @@ impl SimulatedCluster {
             | SimulatedFault::Delay { .. }
             | SimulatedFault::Reset { .. }
             | SimulatedFault::Clock { .. }
+            | SimulatedFault::Overload { .. }
             | SimulatedFault::SlowDisk { .. } => true,
             SimulatedFault::Kill { node, .. }
             | SimulatedFault::Restart { node, .. }
@@ -105,6 +107,10 @@ impl SimulatedCluster {
                 self.set_disk_speed(node, speed);
                 self.decide_in(for_ms, Later::SpeedUp(node));
             }
+            SimulatedFault::Overload { node, entry_ms, for_ms } => {
+                self.set_processor(node, Processor::overloaded(entry_ms));
+                self.decide_in(for_ms, Later::Relieve(node));
+            }
             SimulatedFault::Clock { node, rate, for_ms } => {
                 self.nodes[node].rate = rate;
                 self.decide_in(for_ms, Later::SetClock(node));
@@ -116,16 +122,15 @@ impl SimulatedCluster {
             }
             SimulatedFault::Wipe { node, for_ms } => {
                 self.end_process(node);
-                self.nodes[node].disk = new_disk();
-                self.nodes[node].has_lost_disk = true;
+                self.nodes[node].lose_disk();
                 self.decide_in(for_ms, Later::Start(node));
             }
             SimulatedFault::Restore { node, age_ms, for_ms } => {
                 self.nodes[node].copy = Some(self.nodes[node].disk.copy());
                 self.decide_in(age_ms, Later::Restore(node, for_ms));
             }
-            SimulatedFault::Reset { node, pause_ms, for_ms } => {
-                self.carry_out(Later::Reset { node, pause_ms, until_ms: self.now_ms + for_ms });
+            SimulatedFault::Reset { node, is_half, pause_ms, for_ms } => {
+                self.carry_out(Later::Reset { node, is_half, pause_ms, until_ms: self.now_ms + for_ms });
             }
         }
     }

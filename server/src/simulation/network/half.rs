@@ -92,11 +92,8 @@ impl AsyncWrite for Half {
     }
 
     fn poll_shutdown(self: Pin<&mut Self>, _: &mut Context<'_>) -> Poll<io::Result<()>> {
-        let mut state = self.network.state();
-        let own = state.end(self.id, self.end);
-        if !own.has_ended && own.broken.is_none() && !self.muted.load(Ordering::Relaxed) {
-            own.has_ended = true;
-            state.send(self.id, self.end, SegmentKind::End);
+        if !self.muted.load(Ordering::Relaxed) {
+            self.network.state().end_sending(self.id, self.end);
         }
         Poll::Ready(Ok(()))
     }
