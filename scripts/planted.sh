@@ -1,9 +1,9 @@
 #!/usr/bin/env bash
 # Plants faults in a copy of the server, one at a time, and checks that simulated clusters find them.
 #
-#   scripts/planted.sh [NAME...]              play the seeds in tests/data/planted.txt (default: all of them)
-#   SEARCH=500 scripts/planted.sh [NAME...]   look for each fault (default: those that are not in that list yet) among the
-#                                             seeds 0 to 499, and write its seed into the list
+#   scripts/planted.sh [NAME...]              play the seed of each fault (default: all) in tests/data/planted.txt
+#   SEARCH=500 scripts/planted.sh [NAME...]   look for each fault among the seeds 0 to 499, and write its seed into that
+#                                             list; needed whenever simulated runs change
 #
 # Each patch in tests/planted/ puts one fault into the code, behind a switch. So all of them are compiled together, and
 # MINI_RAFT_PLANTED chooses the one that takes effect. The program that users get has neither the faults nor the switch.
@@ -37,30 +37,29 @@ build() {
     cargo build --locked --bin mini-raft-planted "${targets[@]}" --manifest-path "$copy/Cargo.toml" --target-dir "$target"
 }
 
-# Whether a simulated cluster with this fault fails in one of these seeds.
-fails() {
-    ! MINI_RAFT_PLANTED=$1 "$program" check --server --seeds "$2" --format json >"$copy/$1.json"
+# Prints the first of these seeds in which a simulated cluster with this fault fails, or nothing.
+first_failure() {
+    # The exit status says the same as the report. Without a report, the program itself has failed.
+    MINI_RAFT_PLANTED=$1 "$program" check --server --seeds "$2" --format json >"$copy/$1.json" 2>"$copy/$1.log" ||
+        grep -q '"failures"' "$copy/$1.json" || { cat "$copy/$1.log" >&2 && return 1; }
+    sed -n 's/^ *"seed": \([0-9]*\).*/\1/p' "$copy/$1.json" | sed -n 1p
 }
 
-# Prints the first seed up to $SEARCH that finds this fault.
+# Prints the first seed up to $SEARCH that finds this fault, or nothing.
 search() {
-    local from
+    local from seed=
     for ((from = 0; from < SEARCH; from += step)); do
-        if fails "$1" "$from..$((from + step))"; then
-            grep -o '"seed": [0-9]*' "$copy/$1.json" | head -n 1 | grep -o '[0-9]*'
-            return
-        fi
+        seed=$(first_failure "$1" "$from..$((from + step))") || return
+        [ -z "$seed" ] || break
     done
+    echo "$seed"
 }
 
 main() {
     build
     local names=("$@") name seed missed=0
     if [ $# -eq 0 ]; then
-        mapfile -t names < <(cut -d ' ' -f 1 "$list")
-        if [ -n "${SEARCH:-}" ]; then
-            mapfile -t names < <(cd "$root/tests/planted" && printf '%s\n' [!_]*.patch | sed 's/\.patch$//' | grep -vxF "$(printf '%s\n' "${names[@]}")")
-        fi
+        mapfile -t names < <(cd "$root/tests/planted" && printf '%s\n' [!_]*.patch | sed 's/\.patch$//')
     fi
     for name in "${names[@]}"; do
         if [ -n "${SEARCH:-}" ]; then
@@ -70,10 +69,10 @@ main() {
             sort -o "$list" "$list"
         else
             seed=$(sed -n "s/^$name //p" "$list")
-            [ -z "$seed" ] || fails "$name" "$seed" || seed=
+            [ -z "$seed" ] || seed=$(first_failure "$name" "$seed")
         fi
         # Without the fault, the same run must pass, or its failure would say nothing.
-        if [ -n "$seed" ] && ! fails none "$seed"; then
+        if [ -n "$seed" ] && "$program" check --server --seeds "$seed" >/dev/null; then
             echo "found with seed $seed: $name"
         else
             echo "not found: $name" >&2
