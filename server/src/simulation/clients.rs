@@ -1,8 +1,10 @@
 //! The clients of a simulated cluster: what they do while faults strike, and what they check afterwards.
 
+use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
+use anyhow::{Context, bail, ensure};
 use mini_raft_core::rng::Rng;
 use tokio::sync::watch::Receiver;
 use tokio::task::JoinSet;
@@ -124,7 +126,7 @@ pub(super) async fn use_cluster(plan: SimulationPlan, mut healed: Receiver<bool>
         }
     }
     if problems.is_empty() {
-        problems = watched_to_the_end(client, &watchers).await;
+        problems = watched_to_the_end(client, &watchers).await.unwrap_or_else(|why| vec![format!("{why:#}")]);
     }
     let tally = &load.tally;
     *seen.lock().unwrap_or_else(PoisonError::into_inner) = Seen {
@@ -140,20 +142,37 @@ fn look(watched: &Mutex<Watched>) -> MutexGuard<'_, Watched> {
     watched.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
-/// Makes a last change, and waits until all watchers have seen it. Returns what went wrong with them.
-async fn watched_to_the_end(mut client: ClusterClient, watchers: &[Arc<Mutex<Watched>>]) -> Vec<String> {
-    const LAST: &str = "the last change";
-    let key = format!("{PREFIX}end");
-    let index = match client.set(&key, LAST.into(), &WriteCondition::Always).await {
-        Ok(Some(WriteReceipt { mod_index: Some(index), .. })) => index,
-        other => return vec![format!("the last change is not made: {other:?}")],
-    };
-    let deadline = Instant::now() + RECOVERY_MAX;
-    while !watchers.iter().all(|watched| look(watched).knows_of(index)) {
-        if Instant::now() > deadline {
-            return vec!["a watcher does not see the last change".to_owned()];
+/// Lists all keys between two last changes, and waits until all watchers have seen these. Returns what went wrong with
+/// the watchers.
+async fn watched_to_the_end(
+    mut client: ClusterClient,
+    watchers: &[Arc<Mutex<Watched>>],
+) -> anyhow::Result<Vec<String>> {
+    let before = mark(&mut client, "before the list").await?;
+    let (mut keys, mut cursor) = (BTreeMap::new(), None);
+    loop {
+        let page = client.list(PREFIX, 1000, cursor.as_deref()).await.context("the keys cannot be listed")?;
+        keys.extend(page.items.into_iter().map(|item| (item.key, item.mod_index)));
+        cursor = page.next_cursor;
+        if cursor.is_none() {
+            break;
         }
+    }
+    let last = mark(&mut client, "after the list").await?;
+    let deadline = Instant::now() + RECOVERY_MAX;
+    while !watchers.iter().all(|watched| look(watched).knows_of(last)) {
+        ensure!(Instant::now() < deadline, "a watcher does not see the last change");
         sleep(Duration::from_millis(20)).await;
     }
-    watchers::problems(&watchers.iter().map(|watched| look(watched).clone()).collect::<Vec<_>>())
+    let watchers: Vec<_> = watchers.iter().map(|watched| look(watched).clone()).collect();
+    let differences = watchers.iter().flat_map(|watched| watched.differences(&keys, before));
+    Ok(watchers::problems(&watchers).into_iter().chain(differences).collect())
+}
+
+/// Makes a change, and returns its index.
+async fn mark(client: &mut ClusterClient, value: &'static str) -> anyhow::Result<u64> {
+    match client.set(&format!("{PREFIX}end"), value.into(), &WriteCondition::Always).await {
+        Ok(Some(WriteReceipt { mod_index: Some(index), .. })) => Ok(index),
+        other => bail!("a last change is not made: {other:?}"),
+    }
 }

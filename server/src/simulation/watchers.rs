@@ -1,6 +1,7 @@
 //! Clients that watch for changes, connect again and again, and must see every change once and in order.
 
 use std::collections::BTreeMap;
+use std::ops::Bound;
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
@@ -45,6 +46,15 @@ impl Watched {
         self.spans.push(Span { after: index, until: index, changes: BTreeMap::new() });
     }
 
+    /// Notes that the server can no longer tell the changes up to this position.
+    fn skip_to(&mut self, position: &str) {
+        let until = self.spans.last().map_or(0, |span| span.until);
+        match position.parse() {
+            Ok(index) if index >= until => self.begin_after(index),
+            _ => self.problems.push(format!("a watch skips from index {until} to {position:?}")),
+        }
+    }
+
     fn see(&mut self, change: Value) {
         let Some(index) = change["index"].as_u64() else {
             return self.problems.push(format!("a change has no index: {change}"));
@@ -64,6 +74,28 @@ impl Watched {
     pub(super) fn knows_of(&self, index: u64) -> bool {
         self.spans.iter().any(|span| span.after >= index || span.changes.contains_key(&index))
     }
+
+    /// Compares what it has seen with the keys of the store, each with the index of its last change. So a change is
+    /// missed even if no node tells it. The keys were listed after the change with the index `before`, and the watcher
+    /// has come further than that list.
+    pub(super) fn differences(&self, keys: &BTreeMap<String, u64>, before: u64) -> Vec<String> {
+        let mut problems = Vec::new();
+        for (key, index) in keys {
+            let span = self.spans.iter().find(|span| span.after < *index && *index <= span.until);
+            if span.is_some_and(|span| span.changes.get(index).is_none_or(|change| change["key"] != **key)) {
+                problems.push(format!("a watcher has missed that {key} was written at index {index}"));
+            }
+        }
+        let changes = self.spans.last().into_iter().flat_map(|span| &span.changes);
+        let last_changes: BTreeMap<_, _> =
+            changes.filter_map(|(index, change)| Some((change["key"].as_str()?, (index, change)))).collect();
+        for (key, (index, change)) in last_changes {
+            if *index < before && change["deleted"] != true && !keys.contains_key(key) {
+                problems.push(format!("a watcher has missed that {key} was deleted after index {index}"));
+            }
+        }
+        problems
+    }
 }
 
 /// Watches until it is dropped, on one node after the other.
@@ -82,7 +114,7 @@ pub(super) async fn watch(
         if let Ok(mut feed) = FeedSubscription::watch(&http, node, prefix, position.as_deref()).await {
             while let Ok(Ok(item)) = timeout_at(until, feed.next()).await {
                 match item {
-                    FeedItem::Lagged => note().begin_after(feed.position().parse().unwrap_or(u64::MAX)),
+                    FeedItem::Lagged => note().skip_to(feed.position()),
                     FeedItem::End => {}
                     FeedItem::Line { line, .. } => {
                         note().see(serde_json::from_str(&line).unwrap_or_default())
@@ -120,8 +152,9 @@ pub(super) fn problems(watchers: &[Watched]) -> Vec<String> {
         (0..).zip(watchers).flat_map(|(number, it): (u32, _)| it.spans.iter().map(move |span| (number, span)))
     {
         let missed = all
-            .range(span.after + 1..=span.until.max(span.after + 1))
-            .find(|(index, _)| **index <= span.until && !span.changes.contains_key(index));
+            .range((Bound::Excluded(span.after), Bound::Unbounded))
+            .take_while(|(index, _)| **index <= span.until)
+            .find(|(index, _)| !span.changes.contains_key(index));
         if let Some((_, change)) = missed {
             problems.push(format!(
                 "watcher {number} has missed {change}, between {} and {}",
@@ -161,5 +194,25 @@ mod tests {
         let mut twice = all;
         twice.see(json!({ "index": 10, "key": "k", "value": "v9" }));
         assert_eq!(problems(&[twice]).len(), 1, "a write was done twice");
+    }
+
+    #[test]
+    fn a_change_that_no_watcher_has_seen_is_a_problem() {
+        let seen = watched("3", &[5, 9]);
+        let differences = |keys: &[(&str, u64)]| {
+            seen.differences(&keys.iter().map(|(key, index)| ((*key).to_owned(), *index)).collect(), 10).len()
+        };
+        assert_eq!(differences(&[("k", 9), ("older", 3)]), 0);
+        assert_eq!(differences(&[("k", 9), ("untold", 7)]), 1);
+        assert_eq!(differences(&[]), 1, "k was deleted");
+    }
+
+    #[test]
+    fn a_watch_may_skip_only_forwards() {
+        for (position, count) in [("8", 0), ("4", 1), ("", 1)] {
+            let mut seen = watched("3", &[5]);
+            seen.skip_to(position);
+            assert_eq!(problems(&[seen]).len(), count, "{position:?}");
+        }
     }
 }
