@@ -107,13 +107,15 @@ impl Actor {
             return;
         }
         let (began, mut changed) = (Instant::now(), false);
-        while let Some(entry) = self.committed.entries.pop_front() {
+        while self.pause.is_zero()
+            && let Some(entry) = self.committed.entries.pop_front()
+        {
             changed |= self.apply(&entry);
             if began.elapsed() > PIECE_MAX {
                 break;
             }
             if let Some(worked) = platform::simulated_interruption() {
-                self.pause += worked;
+                self.pause = worked;
                 break;
             }
         }

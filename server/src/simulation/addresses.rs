@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use mini_raft_core::raft::NodeId;
+use mini_raft_core::raft::{ClockDrift, NodeId};
 
 use super::network::MachineId;
 use super::plan::SimulationPlan;
@@ -47,7 +47,7 @@ pub(super) fn settings_of(plan: &SimulationPlan, number: usize, start: u64) -> N
             proposals: defaults::MAX_PROPOSALS,
             watchers: defaults::MAX_WATCHERS,
         },
-        lease_reads: None,
+        lease_reads: plan.has_leases.then_some(ClockDrift { percent: 5 }),
         enable_chaos: false,
         new_cluster: is_first || plan.keeps_new_cluster,
         join: false,

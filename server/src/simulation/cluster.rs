@@ -6,6 +6,7 @@
 mod strike;
 
 use std::collections::BTreeMap;
+use std::io::ErrorKind;
 use std::process::ExitCode;
 use std::sync::Arc;
 
@@ -14,9 +15,9 @@ use tokio::sync::{mpsc, oneshot};
 
 use super::addresses::{place_of, settings_of};
 use super::disk::{Loss, MemoryDisk};
-use super::fault::CLIENTS;
+use super::fault::{CLIENTS, OLD_DISK};
 use super::machine::{DiskSpeed, Hardware, ProcessEnd, Processor, SimulatedProcess};
-use super::network::{LinkState, Listening, MachineId, MemoryNetwork, RECORDER};
+use super::network::{LinkFault, Listening, MachineId, MemoryNetwork, RECORDER};
 use super::plan::SimulationPlan;
 use super::story::Story;
 use crate::node::{Directory, Surroundings, serve};
@@ -26,6 +27,9 @@ use crate::platform::Listener;
 /// the node's first.
 const OLD_COPY: &str = "its data directory is an old copy";
 const NOT_THE_FIRST: &str = "knows another disk of this node";
+
+/// How long an operator takes to start a node again that could not run.
+const RETRY_MS: u64 = 100;
 
 type NodeProcess = SimulatedProcess<anyhow::Result<ExitCode>>;
 
@@ -54,6 +58,8 @@ struct SimulatedNode {
     stop: Option<oneshot::Sender<()>>,
     starts: u64,
     is_paused: bool,
+    /// Whether its disk is full, which a restart does not change.
+    is_full: bool,
     /// The rate of its clock in thousandths, and what is left over of the last slice.
     rate: u64,
     rest: u64,
@@ -61,15 +67,25 @@ struct SimulatedNode {
     fate: Option<Fate>,
     /// How long the process stays away when it has ended.
     away_ms: u64,
-    /// The reason for which the others may refuse its disk, if it has lost one. Any other refusal is a fault.
-    refusal: Option<&'static str>,
+    /// The reasons for which the others may refuse its disk, if it has lost one. Any other refusal is a fault.
+    refusals: &'static [&'static str],
     /// The copy of its disk that it gets back.
     copy: Option<MemoryDisk>,
 }
 
 impl SimulatedNode {
+    fn set_full(&mut self, is_full: bool) {
+        self.is_full = is_full;
+        self.disk.set_full(is_full);
+    }
+
+    /// Whether an operation of its disk has failed since the process started.
+    fn has_had_disk_error(&self) -> bool {
+        matches!(self.fate, Some(Fate::DiskError(at)) if self.disk.operations() > at)
+    }
+
     fn lose_disk(&mut self) {
-        (self.disk, self.refusal) = (new_disk(), Some(NOT_THE_FIRST));
+        (self.disk, self.refusals) = (new_disk(), &[NOT_THE_FIRST]);
     }
 }
 
@@ -81,13 +97,13 @@ enum Fate {
     DiskError(usize),
 }
 
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, PartialEq, Eq)]
 enum Later {
     Strike(usize),
     CutPower(usize),
     Start(usize),
     Resume(usize),
-    Mend(Vec<(usize, usize)>),
+    Mend(Vec<(usize, usize)>, LinkFault),
     MakeRoom(usize),
     SpeedUp(usize),
     Relieve(usize),
@@ -115,11 +131,12 @@ impl SimulatedCluster {
             stop: None,
             starts: 0,
             is_paused: false,
+            is_full: false,
             rate: 1000,
             rest: 0,
             fate: None,
             away_ms: 0,
-            refusal: None,
+            refusals: &[],
             copy: None,
         };
         let nodes = (0..plan.nodes).map(|_| node()).collect();
@@ -148,6 +165,12 @@ impl SimulatedCluster {
 
     fn decide_in(&mut self, span_ms: u64, later: Later) {
         self.decide(self.now_ms + span_ms, later);
+    }
+
+    /// Decides this in place of the same for an earlier fault, which would cut the new one short.
+    fn decide_instead_in(&mut self, span_ms: u64, later: Later) {
+        self.agenda.retain(|_, earlier| *earlier != later);
+        self.decide_in(span_ms, later);
     }
 
     /// Lets a millisecond pass.
@@ -185,12 +208,12 @@ impl SimulatedCluster {
             }
             Later::Start(node) => self.start_node(node),
             Later::Resume(node) => self.nodes[node].is_paused = false,
-            Later::Mend(links) => {
+            Later::Mend(links, fault) => {
                 for (from, to) in links {
-                    self.network.set_link(from as MachineId, to as MachineId, LinkState::default());
+                    self.network.mend(from as MachineId, to as MachineId, fault);
                 }
             }
-            Later::MakeRoom(node) => self.nodes[node].disk.make_room(),
+            Later::MakeRoom(node) => self.nodes[node].set_full(false),
             Later::SpeedUp(node) => self.set_disk_speed(node, self.plan.disk_speed),
             Later::Relieve(node) => self.set_processor(node, self.plan.processor),
             Later::SetClock(node) => self.nodes[node].rate = 1000,
@@ -209,7 +232,9 @@ impl SimulatedCluster {
                 if let Some(copy) = self.nodes[node].copy.take().filter(|_| can_be_noticed) {
                     self.end_process(node);
                     self.nodes[node].disk = copy.after_kill();
-                    self.nodes[node].refusal = Some(OLD_COPY);
+                    // A copy from before the first start is an empty disk.
+                    self.nodes[node].refusals = &[OLD_COPY, NOT_THE_FIRST];
+                    *self.struck.entry(OLD_DISK).or_default() += 1;
                     self.decide_in(for_ms, Later::Start(node));
                 }
             }
@@ -276,24 +301,26 @@ impl SimulatedCluster {
     /// Handles the end of a process.
     fn after(&mut self, number: usize, end: ProcessEnd<anyhow::Result<ExitCode>>) {
         let node = &mut self.nodes[number];
-        let fate = node.fate.clone();
-        if matches!(fate, Some(Fate::Power { .. })) && node.disk.is_dead() {
+        if matches!(node.fate, Some(Fate::Power { .. })) && node.disk.is_dead() {
             return self.cut_power(number);
         }
         let was_told_to = node.stop.is_none();
-        let away_ms = std::mem::take(&mut node.away_ms);
+        let mut away_ms = std::mem::take(&mut node.away_ms);
         match end {
             ProcessEnd::Panicked(message) => {
                 self.problems.push(format!("node-{number} panicked: {message}"));
                 return self.end_process(number);
             }
-            ProcessEnd::Aborted(_) | ProcessEnd::Returned(Err(_))
-                if matches!(fate, Some(Fate::DiskError(_))) => {}
+            ProcessEnd::Aborted(_) | ProcessEnd::Returned(Err(_)) if node.has_had_disk_error() => {}
             ProcessEnd::Returned(Ok(_)) if was_told_to => {}
             // There is no room for what a start has to write.
-            ProcessEnd::Returned(Err(_)) if node.disk.is_full() => {}
             ProcessEnd::Returned(Err(why))
-                if node.refusal.is_some_and(|reason| why.to_string().contains(reason)) =>
+                if format!("{why:#}").contains(&ErrorKind::StorageFull.to_string()) =>
+            {
+                away_ms += RETRY_MS;
+            }
+            ProcessEnd::Returned(Err(why))
+                if node.refusals.iter().any(|reason| why.to_string().contains(reason)) =>
             {
                 // An operator reads the message, and follows it.
                 self.story.tell(
@@ -304,7 +331,7 @@ impl SimulatedCluster {
                 );
                 self.end_process(number);
                 self.nodes[number].lose_disk();
-                return self.decide_in(away_ms + 100, Later::Start(number));
+                return self.decide_in(away_ms + RETRY_MS, Later::Start(number));
             }
             ProcessEnd::Aborted(why) => self.problems.push(format!("node-{number} gave up: {why}")),
             ProcessEnd::Returned(Err(why)) => self.problems.push(format!("node-{number} ended: {why:#}")),
@@ -325,6 +352,7 @@ impl SimulatedCluster {
         self.network.listen(place, Listening { to, muted: Arc::clone(&muted) });
         let node = &mut self.nodes[number];
         node.starts += 1;
+        node.disk.set_full(node.is_full);
         let settings = settings_of(&self.plan, number, node.starts);
         let (stop, stopped) = oneshot::channel::<()>();
         node.stop = Some(stop);
@@ -359,20 +387,24 @@ impl SimulatedCluster {
         let waiting = std::mem::take(&mut self.agenda);
         for later in waiting.into_values() {
             match later {
-                Later::Strike(_) | Later::Mend(_) | Later::Restore(..) | Later::Reset { .. } => {}
+                Later::Strike(_) | Later::Mend(..) | Later::Restore(..) | Later::Reset { .. } => {}
                 later => self.decide_in(0, later),
             }
         }
         self.network.heal();
-        for node in self.nodes.iter_mut().filter(|node| matches!(node.fate, Some(Fate::DiskError(_)))) {
+        // An error that has happened may still end its process.
+        let is_threatened = |node: &&mut SimulatedNode| {
+            matches!(node.fate, Some(Fate::DiskError(_))) && !node.has_had_disk_error()
+        };
+        for node in self.nodes.iter_mut().filter(is_threatened) {
             node.disk.make_room();
             node.fate = None;
         }
     }
 
-    /// Whether all nodes run, and no fault is left.
+    /// Whether all nodes run, and no fault is to come.
     pub(super) fn is_whole(&self) -> bool {
-        self.agenda.is_empty() && self.nodes.iter().all(|node| node.process.is_some() && node.fate.is_none())
+        self.agenda.is_empty() && self.nodes.iter().all(|node| node.process.is_some())
     }
 
     /// The parts of a machine for all clients.

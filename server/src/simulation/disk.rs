@@ -133,9 +133,9 @@ impl MemoryDisk {
         self.state().dead
     }
 
-    /// Whether there is no space left.
-    pub fn is_full(&self) -> bool {
-        self.state().full
+    /// Takes all free space away, or gives it back.
+    pub fn set_full(&self, is_full: bool) {
+        self.state().full = is_full;
     }
 
     /// Keeps no list of operations from now on.

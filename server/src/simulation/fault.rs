@@ -8,6 +8,9 @@ use super::machine::DiskSpeed;
 /// The machine of all clients, among the numbers of the nodes.
 pub const CLIENTS: usize = 1000;
 
+/// The name of [`SimulatedFault::Restore`] in reports.
+pub(super) const OLD_DISK: &str = "old disk";
+
 /// A fault. Each ends by itself after `for_ms`; nodes are numbers.
 #[derive(Clone, Debug)]
 pub enum SimulatedFault {
@@ -158,10 +161,15 @@ impl SimulatedFault {
             SimulatedFault::Clock { .. } => "clock drift",
             SimulatedFault::ClockJump { .. } => "clock jump",
             SimulatedFault::Wipe { .. } => "lost disk",
-            SimulatedFault::Restore { .. } => "old disk",
+            SimulatedFault::Restore { .. } => OLD_DISK,
             SimulatedFault::Reset { is_half: false, .. } => "reset",
             SimulatedFault::Reset { is_half: true, .. } => "half close",
         }
+    }
+
+    /// Whether the clock of a node goes wrong.
+    pub(super) fn upsets_a_clock(&self) -> bool {
+        matches!(self, SimulatedFault::Clock { .. } | SimulatedFault::ClockJump { .. })
     }
 
     /// Whether a node loses data that it has synced.

@@ -112,7 +112,7 @@ impl SimulatedMachine for Host {
     fn interruption(&self) -> Option<Duration> {
         let Processor { interruption, piece_max_ms, .. } = self.processor.get();
         let is_interrupted = self.rng.borrow_mut().chance(interruption);
-        is_interrupted.then(|| self.draw_ms(0, piece_max_ms))
+        is_interrupted.then(|| self.draw_ms(piece_max_ms.min(1), piece_max_ms))
     }
 
     fn disk_span(&self) -> Duration {

@@ -8,6 +8,8 @@
 //! order the tasks of one process send them.
 
 mod half;
+#[cfg(test)]
+mod tests;
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::io::{self, ErrorKind};
@@ -44,7 +46,7 @@ struct NetworkState {
     now_ms: u64,
     /// The least and the greatest time that bytes travel, beyond one millisecond.
     travel_ms: (u64, u64),
-    links: BTreeMap<(MachineId, MachineId), LinkState>,
+    links: BTreeMap<(MachineId, MachineId), Vec<LinkFault>>,
     without_power: BTreeSet<MachineId>,
     listeners: BTreeMap<MachineId, Listening>,
     connections: BTreeMap<u64, [ConnectionEnd; 2]>,
@@ -65,12 +67,12 @@ pub(super) struct Listening {
 }
 
 /// A fault of the link from one machine to another.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub(super) struct LinkState {
-    /// Whether nothing gets through.
-    pub(super) is_cut: bool,
-    /// The greatest additional delay.
-    pub(super) delay_ms: u64,
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum LinkFault {
+    /// Nothing gets through.
+    Cut,
+    /// Bytes travel for up to so many milliseconds longer.
+    Delay(u64),
 }
 
 /// One end of a connection: what it has sent, and what has arrived for it.
@@ -88,6 +90,8 @@ struct ConnectionEnd {
     sent: u64,
     /// Whether the process has said that it sends nothing more.
     has_ended: bool,
+    /// Whether what the process sends is thrown away.
+    is_unheard: bool,
     arrived: VecDeque<u8>,
     /// Whether the other end sends nothing more.
     is_at_end: bool,
@@ -153,9 +157,18 @@ impl MemoryNetwork {
         self.state().now_ms
     }
 
-    /// Changes the link from one machine to another.
-    pub(super) fn set_link(&self, from: MachineId, to: MachineId, link: LinkState) {
-        self.state().links.insert((from, to), link);
+    /// Adds a fault to the link from one machine to another.
+    pub(super) fn disturb(&self, from: MachineId, to: MachineId, fault: LinkFault) {
+        self.state().links.entry((from, to)).or_default().push(fault);
+    }
+
+    /// Ends one fault of a link. Its other faults go on.
+    pub(super) fn mend(&self, from: MachineId, to: MachineId, fault: LinkFault) {
+        if let Some(faults) = self.state().links.get_mut(&(from, to))
+            && let Some(place) = faults.iter().position(|other| *other == fault)
+        {
+            faults.remove(place);
+        }
     }
 
     /// Mends all links.
@@ -198,13 +211,15 @@ impl MemoryNetwork {
         }
     }
 
-    /// Closes one direction of each connection of this machine. The other direction still works.
+    /// Closes one direction of each connection of this machine, as a proxy may do: the receiver reads the end, and the
+    /// sender is not told. The other direction still works.
     pub(super) fn close_half(&self, place: MachineId) {
         let mut state = self.state();
         for id in state.connections_of(place) {
             let end = Rng::stream(state.seed ^ id, state.now_ms).below(2) as usize;
             if state.end(id, 0).is_connected {
-                state.end_sending(id, end);
+                state.end(id, end).is_unheard = true;
+                state.send(id, end, SegmentKind::End);
             }
         }
     }
@@ -259,25 +274,17 @@ impl NetworkState {
         self.connections.iter().filter(|(_, ends)| is_struck(ends)).map(|(id, _)| *id).collect()
     }
 
-    /// Tells the other end that this one sends nothing more.
-    fn end_sending(&mut self, id: u64, from: usize) {
-        let own = self.end(id, from);
-        if !own.has_ended && own.broken.is_none() {
-            own.has_ended = true;
-            self.send(id, from, SegmentKind::End);
-        }
-    }
-
-    fn link(&self, from: MachineId, to: MachineId) -> LinkState {
-        self.links.get(&(from, to)).copied().unwrap_or_default()
+    fn faults_of(&self, from: MachineId, to: MachineId) -> &[LinkFault] {
+        self.links.get(&(from, to)).map_or(&[], Vec::as_slice)
     }
 
     /// Puts this on its way to the other end.
     fn send(&mut self, id: u64, from: usize, what: SegmentKind) {
         let ends = &self.connections[&id];
-        let link = self.link(ends[from].place, ends[1 - from].place);
+        let delay_of = |fault: &LinkFault| if let LinkFault::Delay(ms) = fault { *ms } else { 0 };
+        let delay_ms = self.faults_of(ends[from].place, ends[1 - from].place).iter().map(delay_of).sum();
         let mut rng = Rng::stream(self.seed ^ id, 2 * ends[from].sent + from as u64);
-        let travels_ms = rng.between(self.travel_ms.0, self.travel_ms.1) + rng.between(0, link.delay_ms);
+        let travels_ms = rng.between(self.travel_ms.0, self.travel_ms.1) + rng.between(0, delay_ms);
         let due_ms = self.now_ms + 1 + travels_ms;
         let own = self.end(id, from);
         own.sent += 1;
@@ -296,7 +303,8 @@ impl NetworkState {
     fn arrive(&mut self, network: &MemoryNetwork, id: u64, from: usize) {
         let Some(ends) = self.connections.get(&id) else { return };
         let (sender, receiver) = (ends[from].place, ends[1 - from].place);
-        let gets_through = !self.link(sender, receiver).is_cut && !self.without_power.contains(&receiver);
+        let is_cut = self.faults_of(sender, receiver).contains(&LinkFault::Cut);
+        let gets_through = !is_cut && !self.without_power.contains(&receiver);
         let now_ms = self.now_ms;
         let own = self.end(id, from);
         let Some(first) = own.flying.front_mut() else { return };
@@ -405,9 +413,7 @@ impl ConnectionEnd {
         self.flying_bytes = 0;
         self.wake();
     }
-}
 
-impl ConnectionEnd {
     fn nothing_to_read(&mut self, context: &mut Context<'_>) -> Poll<io::Result<()>> {
         match self.broken {
             Some(kind) => Poll::Ready(Err(kind.into())),
@@ -417,52 +423,5 @@ impl ConnectionEnd {
                 Poll::Pending
             }
         }
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use tokio::io::{AsyncReadExt, AsyncWriteExt};
-    use tokio::sync::mpsc::unbounded_channel;
-    use tokio::task::yield_now;
-
-    use super::*;
-
-    async fn go_on(network: &MemoryNetwork, span_ms: u64) {
-        for _ in 0..span_ms {
-            network.go_on_until(network.now_ms() + 1);
-            yield_now().await;
-        }
-    }
-
-    #[tokio::test]
-    async fn bytes_arrive_in_order_or_the_connection_breaks() {
-        let network = MemoryNetwork::new(1, (0, 5), Story::default());
-        let connect = || tokio::spawn(network.clone().connect(0, Some(1), 1000, Arc::default()));
-        let refused = connect();
-        yield_now().await;
-        go_on(&network, 20).await;
-        let refused = refused.await.expect("no panic").expect_err("nobody listens");
-        assert_eq!(refused.kind(), ErrorKind::ConnectionRefused);
-
-        let (to, mut arriving) = unbounded_channel();
-        network.listen(1, Listening { to, muted: Arc::default() });
-        let accepted = connect();
-        yield_now().await;
-        go_on(&network, 20).await;
-        let mut near = accepted.await.expect("no panic").expect("a connection");
-        let mut far = arriving.try_recv().expect("its other end");
-        for part in [&b"one "[..], b"two ", b"three"] {
-            near.write_all(part).await.expect("there is room");
-        }
-        go_on(&network, 20).await;
-        let mut read = [0; 13];
-        far.read_exact(&mut read).await.expect("all of it");
-        assert_eq!(&read, b"one two three");
-
-        network.set_link(0, 1, LinkState { is_cut: true, delay_ms: 0 });
-        near.write_all(b"lost").await.expect("nobody knows yet");
-        go_on(&network, 2500).await;
-        assert_eq!(near.read_u8().await.expect_err("no answer").kind(), ErrorKind::TimedOut);
     }
 }

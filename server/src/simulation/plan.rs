@@ -31,6 +31,8 @@ pub struct SimulationPlan {
     pub changes_flags: bool,
     /// Whether an operator hands leadership over, takes snapshots, and removes and adds nodes meanwhile.
     pub is_operated: bool,
+    /// Whether a leader answers reads without asking the others while it has a lease.
+    pub has_leases: bool,
     /// How long faults strike, in milliseconds.
     pub faulty_ms: u64,
     /// The faults, in the order of time.
@@ -127,6 +129,7 @@ impl SimulationPlan {
             keeps_new_cluster: rng.chance(0.7),
             changes_flags: rng.chance(0.3),
             is_operated: false,
+            has_leases: false,
             faulty_ms,
             strikes: Vec::new(),
         };
@@ -158,7 +161,9 @@ impl SimulationPlan {
         plan.strikes.retain(|strike| strike.at_ms < faulty_ms);
         plan.strikes.sort_by_key(|strike| strike.at_ms);
         // While a node is removed, no other one may lose its disk: two of three could not be replaced.
-        plan.is_operated = may_lose_a_disk && rng.chance(0.4);
+        plan.is_operated = !plan.strikes.iter().any(|strike| strike.fault.loses_a_disk()) && rng.chance(0.4);
+        // A lease is safe only while all clocks keep time.
+        plan.has_leases = !plan.strikes.iter().any(|strike| strike.fault.upsets_a_clock()) && rng.chance(0.3);
         plan
     }
 
@@ -207,8 +212,11 @@ fn draw_sequel(kind: SimulatedFaultKind, first: &Strike, nodes: usize, rng: &mut
         }
         // A store that is behind matters when its node gets a snapshot, or is elected. The pause causes one or the other.
         SimulatedFault::Overload { node, entry_ms, for_ms } if rng.chance(0.7) => {
-            let paused = if rng.chance(0.3) { node } else { (node + 1) % nodes };
-            let others = (0..nodes).filter(|other| paused != node && ![node, paused].contains(other));
+            let (paused, others) = match rng.chance(0.3) {
+                true => (node, 0..0),
+                false => ((node + 1) % nodes, 2..nodes),
+            };
+            let others = others.map(|distance| (node + distance) % nodes);
             let overload = |node| Strike {
                 at_ms: first.at_ms,
                 fault: SimulatedFault::Overload { node, entry_ms, for_ms },

@@ -112,7 +112,7 @@ pub(super) fn run(
         for (seed, report) in reports {
             // A search can take hours, and may be interrupted before its report.
             if !report.problems.is_empty() {
-                bar.println(format!("seed {seed} fails: {}", replay(seed)));
+                bar.suspend(|| eprintln!("seed {seed} fails: {}", replay(seed)));
             }
             sum.add(seed, report);
             bar.set_position(sum.runs);

@@ -6,7 +6,7 @@ use super::{Fate, Later, SimulatedCluster};
 use crate::simulation::disk::Failure;
 use crate::simulation::fault::{CLIENTS, SimulatedFault};
 use crate::simulation::machine::Processor;
-use crate::simulation::network::{LinkState, MachineId};
+use crate::simulation::network::{LinkFault, MachineId};
 
 /// How long a power failure waits for the operation of the disk at which it should strike.
 const POWER_LATEST_MS: u64 = 2000;
@@ -43,7 +43,10 @@ impl SimulatedCluster {
         if !is_possible {
             return;
         }
-        *self.struck.entry(fault.name()).or_default() += 1;
+        // An old copy counts when the node gets it.
+        if !matches!(fault, SimulatedFault::Restore { .. }) {
+            *self.struck.entry(fault.name()).or_default() += 1;
+        }
         self.story.tell(self.now_ms, 0, fault.name(), [0; 3]);
         match fault {
             SimulatedFault::Power { nodes, operations, loss, breaks_disk, for_ms } => {
@@ -51,7 +54,7 @@ impl SimulatedCluster {
                 let node = &mut self.nodes[first];
                 node.disk.fail_at(node.disk.operations() + operations, Failure::Death);
                 node.fate = Some(Fate::Power { nodes, loss, breaks_disk, for_ms });
-                self.decide_in(POWER_LATEST_MS, Later::CutPower(first));
+                self.decide_instead_in(POWER_LATEST_MS, Later::CutPower(first));
             }
             SimulatedFault::Kill { node, for_ms } => {
                 self.end_process(node);
@@ -69,27 +72,11 @@ impl SimulatedCluster {
                 self.nodes[node].is_paused = true;
                 self.decide_in(for_ms, Later::Resume(node));
             }
-            SimulatedFault::Cut { links, for_ms } => {
-                for (from, to) in &links {
-                    self.network.set_link(
-                        *from as MachineId,
-                        *to as MachineId,
-                        LinkState { is_cut: true, delay_ms: 0 },
-                    );
-                }
-                self.decide_in(for_ms, Later::Mend(links));
-            }
+            SimulatedFault::Cut { links, for_ms } => self.disturb(links, LinkFault::Cut, for_ms),
             SimulatedFault::Delay { node, delay_ms, for_ms } => {
                 let others = (0..self.nodes.len()).chain([CLIENTS]).filter(|other| *other != node);
-                let links: Vec<_> = others.flat_map(|other| [(node, other), (other, node)]).collect();
-                for (from, to) in &links {
-                    self.network.set_link(
-                        *from as MachineId,
-                        *to as MachineId,
-                        LinkState { is_cut: false, delay_ms },
-                    );
-                }
-                self.decide_in(for_ms, Later::Mend(links));
+                let links = others.flat_map(|other| [(node, other), (other, node)]).collect();
+                self.disturb(links, LinkFault::Delay(delay_ms), for_ms);
             }
             SimulatedFault::DiskError { node, operations, for_ms } => {
                 let struck = &mut self.nodes[node];
@@ -99,21 +86,20 @@ impl SimulatedCluster {
                 struck.away_ms = for_ms;
             }
             SimulatedFault::FullDisk { node, for_ms } => {
-                let disk = &self.nodes[node].disk;
-                disk.fail_at(disk.operations(), Failure::Full);
-                self.decide_in(for_ms, Later::MakeRoom(node));
+                self.nodes[node].set_full(true);
+                self.decide_instead_in(for_ms, Later::MakeRoom(node));
             }
             SimulatedFault::SlowDisk { node, speed, for_ms } => {
                 self.set_disk_speed(node, speed);
-                self.decide_in(for_ms, Later::SpeedUp(node));
+                self.decide_instead_in(for_ms, Later::SpeedUp(node));
             }
             SimulatedFault::Overload { node, entry_ms, for_ms } => {
                 self.set_processor(node, Processor::overloaded(entry_ms));
-                self.decide_in(for_ms, Later::Relieve(node));
+                self.decide_instead_in(for_ms, Later::Relieve(node));
             }
             SimulatedFault::Clock { node, rate, for_ms } => {
                 self.nodes[node].rate = rate;
-                self.decide_in(for_ms, Later::SetClock(node));
+                self.decide_instead_in(for_ms, Later::SetClock(node));
             }
             SimulatedFault::ClockJump { node, by_ms } => {
                 if let Some(process) = &mut self.nodes[node].process {
@@ -133,5 +119,12 @@ impl SimulatedCluster {
                 self.carry_out(Later::Reset { node, is_half, pause_ms, until_ms: self.now_ms + for_ms });
             }
         }
+    }
+
+    fn disturb(&mut self, links: Vec<(usize, usize)>, fault: LinkFault, for_ms: u64) {
+        for (from, to) in &links {
+            self.network.disturb(*from as MachineId, *to as MachineId, fault);
+        }
+        self.decide_in(for_ms, Later::Mend(links, fault));
     }
 }

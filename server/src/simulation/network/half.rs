@@ -76,8 +76,8 @@ impl AsyncWrite for Half {
             return Poll::Ready(Err(ErrorKind::BrokenPipe.into()));
         }
         let count = bytes.len().min(WINDOW.saturating_sub(own.flying_bytes + waiting));
-        if bytes.is_empty() {
-            return Poll::Ready(Ok(0));
+        if bytes.is_empty() || own.is_unheard {
+            return Poll::Ready(Ok(bytes.len()));
         }
         if count == 0 {
             own.writer = Some(context.waker().clone());
@@ -92,8 +92,11 @@ impl AsyncWrite for Half {
     }
 
     fn poll_shutdown(self: Pin<&mut Self>, _: &mut Context<'_>) -> Poll<io::Result<()>> {
-        if !self.muted.load(Ordering::Relaxed) {
-            self.network.state().end_sending(self.id, self.end);
+        let mut state = self.network.state();
+        let own = state.end(self.id, self.end);
+        if !own.has_ended && own.broken.is_none() && !self.muted.load(Ordering::Relaxed) {
+            own.has_ended = true;
+            state.send(self.id, self.end, SegmentKind::End);
         }
         Poll::Ready(Ok(()))
     }
