@@ -90,8 +90,6 @@ struct ConnectionEnd {
     sent: u64,
     /// Whether the process has said that it sends nothing more.
     has_ended: bool,
-    /// Whether what the process sends is thrown away.
-    is_unheard: bool,
     arrived: VecDeque<u8>,
     /// Whether the other end sends nothing more.
     is_at_end: bool,
@@ -218,7 +216,6 @@ impl MemoryNetwork {
         for id in state.connections_of(place) {
             let end = Rng::stream(state.seed ^ id, state.now_ms).below(2) as usize;
             if state.end(id, 0).is_connected {
-                state.end(id, end).is_unheard = true;
                 state.send(id, end, SegmentKind::End);
             }
         }
@@ -378,6 +375,8 @@ impl NetworkState {
             SegmentKind::Data(_) if !self.end(id, at).is_open => {
                 self.send(id, at, SegmentKind::Reset(ErrorKind::ConnectionReset));
             }
+            // The connection is half closed, and the sender does not know.
+            SegmentKind::Data(_) if self.end(id, at).is_at_end => {}
             SegmentKind::Data(bytes) => {
                 let own = self.end(id, at);
                 own.arrived.extend(bytes);

@@ -76,8 +76,8 @@ impl AsyncWrite for Half {
             return Poll::Ready(Err(ErrorKind::BrokenPipe.into()));
         }
         let count = bytes.len().min(WINDOW.saturating_sub(own.flying_bytes + waiting));
-        if bytes.is_empty() || own.is_unheard {
-            return Poll::Ready(Ok(bytes.len()));
+        if bytes.is_empty() {
+            return Poll::Ready(Ok(0));
         }
         if count == 0 {
             own.writer = Some(context.waker().clone());
