@@ -38,7 +38,7 @@ help: ## List the targets
 	@echo "  MINI_RAFT_FIREFOX   the Firefox for the tests (default: the one on PATH, if it is no snap)"
 	@echo "  MINI_RAFT_NO_SKIPS  1: fail if a program for a check is missing, instead of skipping the check, as in CI"
 	@echo "  BROWSERS            how many tests of the page run at the same time (default: 3)"
-	@echo "  QUICK               1: build a larger and slower page in less time, as CI does for its tests"
+	@echo "  QUICK               1: build a slower page and simulated server in less time, as CI does for its tests"
 	@echo "  PORT                where \`make serve\` listens (default: 8080)"
 
 # --- Set-up and the page ---------------------------------------------------------------------------------
@@ -180,7 +180,9 @@ check: ## Search 20,000 random scenarios for one in which something goes wrong (
 .PHONY: check-server
 check-server: ## Play 1,000 simulated clusters of real nodes, and look for one in which something goes wrong (SEEDS=A..B)
 	@scripts/setup.sh rust
-	cargo run --release --locked -p mini-raft-server -- check --server --seeds $(if $(filter file,$(origin SEEDS)),0..1000,$(SEEDS))
+	$(if $(QUICK),scripts/build-server.sh,cargo build --release --locked -p mini-raft-server)
+	"$${CARGO_TARGET_DIR:-target}/$(if $(QUICK),debug,release)/mini-raft" check --server \
+		--seeds $(if $(filter file,$(origin SEEDS)),0..1000,$(SEEDS))
 
 .PHONY: planted
 planted: ## Plant faults in a copy of the server, one at a time, and check that simulated clusters find them (FAULTS="NAME …" for some)
