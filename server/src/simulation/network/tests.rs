@@ -77,3 +77,20 @@ async fn a_half_closed_connection_works_in_one_direction() {
     counts.sort();
     assert_eq!(counts, [Some(0), Some(1)]);
 }
+
+/// Otherwise the sender would write into nothing for ever, after all faults have ended.
+#[tokio::test]
+async fn a_half_closed_connection_is_reset_by_a_machine_that_has_restarted() {
+    // The time decides which direction is closed.
+    for wait_ms in 0..8 {
+        let network = network();
+        let [mut near, _far] = both_ends(&network).await;
+        network.cut_power(1);
+        go_on(&network, wait_ms).await;
+        network.close_half(1);
+        network.listen(1, Listening { to: unbounded_channel().0, muted: Arc::default() });
+        near.write_all(b"x").await.expect("nobody knows yet");
+        go_on(&network, 20).await;
+        assert!(near.write_all(b"x").await.is_err(), "after {wait_ms} ms");
+    }
+}
