@@ -17,7 +17,7 @@ use super::addresses::{place_of, settings_of};
 use super::disk::{Loss, MemoryDisk};
 use super::fault::{CLIENTS, OLD_DISK};
 use super::machine::{DiskSpeed, Hardware, ProcessEnd, Processor, SimulatedProcess};
-use super::network::{LinkFault, Listening, MachineId, MemoryNetwork, RECORDER};
+use super::network::{Disturbance, Listening, MachineId, MemoryNetwork, RECORDER};
 use super::plan::SimulationPlan;
 use super::story::Story;
 use crate::node::{Directory, Surroundings, serve};
@@ -103,7 +103,7 @@ enum Later {
     CutPower(usize),
     Start(usize),
     Resume(usize),
-    Mend(Vec<(usize, usize)>, LinkFault),
+    Mend(Vec<(usize, usize)>, Disturbance),
     MakeRoom(usize),
     SpeedUp(usize),
     Relieve(usize),

@@ -46,7 +46,7 @@ struct NetworkState {
     now_ms: u64,
     /// The least and the greatest time that bytes travel, beyond one millisecond.
     travel_ms: (u64, u64),
-    links: BTreeMap<(MachineId, MachineId), Vec<LinkFault>>,
+    links: BTreeMap<(MachineId, MachineId), Vec<Disturbance>>,
     without_power: BTreeSet<MachineId>,
     listeners: BTreeMap<MachineId, Listening>,
     connections: BTreeMap<u64, [ConnectionEnd; 2]>,
@@ -68,7 +68,7 @@ pub(super) struct Listening {
 
 /// A fault of the link from one machine to another.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum LinkFault {
+pub(super) enum Disturbance {
     /// Nothing gets through.
     Cut,
     /// Bytes travel for up to so many milliseconds longer.
@@ -156,12 +156,12 @@ impl MemoryNetwork {
     }
 
     /// Adds a fault to the link from one machine to another.
-    pub(super) fn disturb(&self, from: MachineId, to: MachineId, fault: LinkFault) {
+    pub(super) fn disturb(&self, from: MachineId, to: MachineId, fault: Disturbance) {
         self.state().links.entry((from, to)).or_default().push(fault);
     }
 
     /// Ends one fault of a link. Its other faults go on.
-    pub(super) fn mend(&self, from: MachineId, to: MachineId, fault: LinkFault) {
+    pub(super) fn mend(&self, from: MachineId, to: MachineId, fault: Disturbance) {
         if let Some(faults) = self.state().links.get_mut(&(from, to))
             && let Some(place) = faults.iter().position(|other| *other == fault)
         {
@@ -271,14 +271,14 @@ impl NetworkState {
         self.connections.iter().filter(|(_, ends)| is_struck(ends)).map(|(id, _)| *id).collect()
     }
 
-    fn faults_of(&self, from: MachineId, to: MachineId) -> &[LinkFault] {
+    fn faults_of(&self, from: MachineId, to: MachineId) -> &[Disturbance] {
         self.links.get(&(from, to)).map_or(&[], Vec::as_slice)
     }
 
     /// Puts this on its way to the other end.
     fn send(&mut self, id: u64, from: usize, what: SegmentKind) {
         let ends = &self.connections[&id];
-        let delay_of = |fault: &LinkFault| if let LinkFault::Delay(ms) = fault { *ms } else { 0 };
+        let delay_of = |fault: &Disturbance| if let Disturbance::Delay(ms) = fault { *ms } else { 0 };
         let delay_ms = self.faults_of(ends[from].place, ends[1 - from].place).iter().map(delay_of).sum();
         let mut rng = Rng::stream(self.seed ^ id, 2 * ends[from].sent + from as u64);
         let travels_ms = rng.between(self.travel_ms.0, self.travel_ms.1) + rng.between(0, delay_ms);
@@ -300,7 +300,7 @@ impl NetworkState {
     fn arrive(&mut self, network: &MemoryNetwork, id: u64, from: usize) {
         let Some(ends) = self.connections.get(&id) else { return };
         let (sender, receiver) = (ends[from].place, ends[1 - from].place);
-        let is_cut = self.faults_of(sender, receiver).contains(&LinkFault::Cut);
+        let is_cut = self.faults_of(sender, receiver).contains(&Disturbance::Cut);
         let gets_through = !is_cut && !self.without_power.contains(&receiver);
         let now_ms = self.now_ms;
         let own = self.end(id, from);

@@ -6,7 +6,7 @@ use super::{Fate, Later, SimulatedCluster};
 use crate::simulation::disk::Failure;
 use crate::simulation::fault::{CLIENTS, SimulatedFault};
 use crate::simulation::machine::Processor;
-use crate::simulation::network::{LinkFault, MachineId};
+use crate::simulation::network::{Disturbance, MachineId};
 
 /// How long a power failure waits for the operation of the disk at which it should strike.
 const POWER_LATEST_MS: u64 = 2000;
@@ -72,11 +72,11 @@ impl SimulatedCluster {
                 self.nodes[node].is_paused = true;
                 self.decide_in(for_ms, Later::Resume(node));
             }
-            SimulatedFault::Cut { links, for_ms } => self.disturb(links, LinkFault::Cut, for_ms),
+            SimulatedFault::Cut { links, for_ms } => self.disturb(links, Disturbance::Cut, for_ms),
             SimulatedFault::Delay { node, delay_ms, for_ms } => {
                 let others = (0..self.nodes.len()).chain([CLIENTS]).filter(|other| *other != node);
                 let links = others.flat_map(|other| [(node, other), (other, node)]).collect();
-                self.disturb(links, LinkFault::Delay(delay_ms), for_ms);
+                self.disturb(links, Disturbance::Delay(delay_ms), for_ms);
             }
             SimulatedFault::DiskError { node, operations, for_ms } => {
                 let struck = &mut self.nodes[node];
@@ -121,7 +121,7 @@ impl SimulatedCluster {
         }
     }
 
-    fn disturb(&mut self, links: Vec<(usize, usize)>, fault: LinkFault, for_ms: u64) {
+    fn disturb(&mut self, links: Vec<(usize, usize)>, fault: Disturbance, for_ms: u64) {
         for (from, to) in &links {
             self.network.disturb(*from as MachineId, *to as MachineId, fault);
         }

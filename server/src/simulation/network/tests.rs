@@ -53,8 +53,8 @@ async fn bytes_arrive_in_order() {
 async fn a_cut_breaks_the_connection_whatever_other_faults_come_and_go() {
     let network = network();
     let [mut near, _far] = both_ends(&network).await;
-    network.disturb(0, 1, LinkFault::Cut);
-    for other in [LinkFault::Cut, LinkFault::Delay(5)] {
+    network.disturb(0, 1, Disturbance::Cut);
+    for other in [Disturbance::Cut, Disturbance::Delay(5)] {
         network.disturb(0, 1, other);
         network.mend(0, 1, other);
     }
