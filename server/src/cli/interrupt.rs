@@ -1,5 +1,8 @@
 //! Signals that interrupt a command.
 
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::{Arc, mpsc};
+
 use anyhow::Context;
 use tokio::signal::unix::{SignalKind, signal};
 
@@ -28,4 +31,28 @@ pub(super) fn interrupted() -> anyhow::Result<impl Future<Output = ()>> {
             _ = hung_up.recv() => {}
         }
     })
+}
+
+/// For work on threads: returns a flag that the next of these signals sets. A signal that finds it set ends the process.
+///
+/// # Errors
+/// When the system does not let this process listen for signals.
+pub(super) fn flag() -> anyhow::Result<Arc<AtomicBool>> {
+    let (flag, (tell, listening)) = (Arc::<AtomicBool>::default(), mpsc::channel());
+    let shared = flag.clone();
+    let listen = async move {
+        loop {
+            let signal = interrupted()?;
+            // Only the first one is awaited.
+            let _ = tell.send(());
+            signal.await;
+            if shared.swap(true, Ordering::Relaxed) {
+                std::process::exit(INTERRUPTED.into());
+            }
+        }
+    };
+    let thread = std::thread::Builder::new().name("signals".to_owned());
+    thread.spawn(|| super::runtime::block_on::<()>(listen)).context("cannot start a thread")?;
+    listening.recv().context("cannot listen to signals")?;
+    Ok(flag)
 }

@@ -7,7 +7,7 @@ use std::path::Path;
 
 /// Options for opening such a file for writing. A new file has these permissions from the start; an existing one keeps
 /// its permissions.
-pub(super) fn options() -> OpenOptions {
+pub fn options() -> OpenOptions {
     let mut options = OpenOptions::new();
     options.create(true).write(true).mode(0o600);
     options

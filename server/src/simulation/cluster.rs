@@ -328,6 +328,7 @@ impl SimulatedCluster {
                     number as MachineId,
                     "disk refused",
                     [why.to_string().len() as u64, 0, 0],
+                    format_args!("the disk of node-{number} is refused: {why}"),
                 );
                 self.end_process(number);
                 self.nodes[number].lose_disk();
@@ -378,7 +379,13 @@ impl SimulatedCluster {
             seed: Rng::stream(self.plan.seed, (place + 1) << 32 | node.starts).next_u64(),
             story: self.story.clone(),
         };
-        self.story.tell(self.now_ms, place, "start", [node.starts, 0, 0]);
+        self.story.tell(
+            self.now_ms,
+            place,
+            "start",
+            [node.starts, 0, 0],
+            format_args!("node-{number} starts"),
+        );
         node.process = Some(SimulatedProcess::start(parts, muted, serve(settings, surroundings)));
     }
 

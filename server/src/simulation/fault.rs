@@ -187,7 +187,8 @@ impl fmt::Display for SimulatedFault {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             SimulatedFault::Power { nodes, operations, loss, breaks_disk, for_ms } => {
-                let names = nodes.iter().map(|node| name_of(*node)).collect::<Vec<_>>().join(", ");
+                let names =
+                    nodes.iter().map(|node| name_of(*node).to_string()).collect::<Vec<_>>().join(", ");
                 write!(
                     f,
                     "the power of {names} fails for {for_ms} ms, after {operations} disk operations; "
@@ -244,8 +245,11 @@ impl fmt::Display for SimulatedFault {
     }
 }
 
-fn name_of(machine: usize) -> String {
-    if machine == CLIENTS { "clients".to_owned() } else { format!("node-{machine}") }
+/// The name of a machine in reports.
+pub(super) fn name_of(machine: usize) -> impl fmt::Display {
+    fmt::from_fn(
+        move |f| if machine == CLIENTS { f.write_str("clients") } else { write!(f, "node-{machine}") },
+    )
 }
 
 fn lost(loss: Loss) -> &'static str {

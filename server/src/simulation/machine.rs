@@ -124,7 +124,13 @@ impl SimulatedMachine for Host {
         self.aborted.borrow_mut().get_or_insert_with(|| why.to_owned());
         self.muted.store(true, Ordering::Relaxed);
         self.disk.freeze();
-        self.story.tell(self.network.now_ms(), self.place, "abort", [0; 3]);
+        self.story.tell(
+            self.network.now_ms(),
+            self.place,
+            "abort",
+            [0; 3],
+            format_args!("node-{} ends: {why}", self.place),
+        );
         // Ends the task without a message. The process ends after the current slice of time.
         resume_unwind(Box::new(Aborted))
     }

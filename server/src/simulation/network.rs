@@ -21,6 +21,7 @@ use mini_raft_core::rng::Rng;
 use tokio::sync::mpsc::UnboundedSender;
 
 use self::half::Half;
+use super::fault::name_of;
 use super::story::Story;
 use crate::platform::Pipe;
 
@@ -191,7 +192,9 @@ impl MemoryNetwork {
         let mut state = self.state();
         state.without_power.insert(place);
         state.listeners.remove(&place);
-        for end in state.connections.values_mut().flatten().filter(|end| end.place == place) {
+        // The recorder learns of it at once, or it would wait in vain while the node starts again.
+        let struck = state.connections.values_mut().filter(|ends| ends[0].place != RECORDER);
+        for end in struck.flatten().filter(|end| end.place == place) {
             end.is_open = false;
             end.flying.clear();
             end.flying_bytes = 0;
@@ -301,7 +304,7 @@ impl NetworkState {
         let Some(ends) = self.connections.get(&id) else { return };
         let (sender, receiver) = (ends[from].place, ends[1 - from].place);
         let is_cut = self.faults_of(sender, receiver).contains(&Disturbance::Cut);
-        let gets_through = !is_cut && !self.without_power.contains(&receiver);
+        let gets_through = sender == RECORDER || !(is_cut || self.without_power.contains(&receiver));
         let now_ms = self.now_ms;
         let own = self.end(id, from);
         let Some(first) = own.flying.front_mut() else { return };
@@ -345,7 +348,9 @@ impl NetworkState {
         let [first, second] = [0, 1].map(|end| self.end(id, end).place);
         let place = [first, second][at];
         if first != RECORDER {
-            self.story.tell(self.now_ms, place, name, [id, at as u64, bytes]);
+            let [to, from] = [place, [second, first][at]].map(|place| name_of(place as usize));
+            let words = format_args!("{from} > {to}, connection {}: {name}, {bytes} bytes", id as u32);
+            self.story.tell(self.now_ms, place, name, [id, at as u64, bytes], words);
         }
         match what {
             SegmentKind::Open => {

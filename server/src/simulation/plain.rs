@@ -181,6 +181,16 @@ impl PlainClient {
     }
 }
 
+/// Shortens the dots that make some values long.
+pub(super) fn without_filling(text: &str) -> String {
+    text.chars().fold(String::new(), |mut short, next| {
+        if next != '.' || !short.ends_with("...") {
+            short.push(next);
+        }
+        short
+    })
+}
+
 /// Whether a problem document says that the request certainly had no effect.
 fn says_not_applied(problem: &[u8]) -> bool {
     serde_json::from_slice::<serde_json::Value>(problem)

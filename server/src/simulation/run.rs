@@ -9,6 +9,7 @@ use tokio::sync::watch;
 use super::clients::{Seen, peers_of, use_cluster};
 use super::cluster::SimulatedCluster;
 use super::machine::{ProcessEnd, SimulatedProcess};
+use super::plain::without_filling;
 use super::plan::SimulationPlan;
 use super::story::Story;
 use crate::chaos::run::judged;
@@ -129,10 +130,10 @@ fn play_before(plan: &SimulationPlan, story: &Story, witness: &mut Option<Witnes
     if ended {
         let judged = judged(seen.recorder.by_key());
         undecided = judged.undecided.len() as u64;
-        problems.extend(judged.broken.iter().map(|(key, what)| format!("{key} is not linearizable: {what}")));
+        problems.extend(judged.broken.iter().map(|(key, what)| format!("{key} is not linearizable. {what}")));
     }
     RunReport {
-        problems,
+        problems: problems.iter().map(|problem| without_filling(problem)).collect(),
         struck: std::mem::take(&mut cluster.struck),
         simulated_ms: cluster.now_ms,
         answered: seen.answered,
@@ -171,6 +172,7 @@ pub fn smallest(plan: &SimulationPlan, fails: impl Fn(&SimulationPlan) -> bool) 
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::simulation::disk::Loss;
     use crate::simulation::fault::SimulatedFault;
     use crate::simulation::machine::Processor;
     use crate::simulation::plan::Strike;
@@ -199,7 +201,10 @@ mod tests {
             let plan = SimulationPlan { strikes, processor: Processor::IDLE, is_operated: false, ..short(1) };
             let story = Story::in_words();
             assert_eq!(play(&plan, &story).problems, [""; 0]);
-            story.take_lines().iter().any(|line| line.contains(&format!("machine {node}: disk refused")))
+            story
+                .take_lines()
+                .iter()
+                .any(|line| line.contains(&format!("the disk of node-{node} is refused")))
         };
         // One of the two may lead, and is spared then.
         assert!(is_refused(0) || is_refused(1));
@@ -216,11 +221,21 @@ mod tests {
     }
 
     #[test]
-    fn a_recorded_run_is_the_same() {
-        let plan = short(2);
+    fn a_recorded_run_is_the_same_and_follows_nodes_that_lose_their_power() {
+        let power = SimulatedFault::Power {
+            nodes: vec![0, 1],
+            operations: 0,
+            loss: Loss::All,
+            breaks_disk: false,
+            for_ms: 500,
+        };
+        let overload = SimulatedFault::Overload { node: 0, entry_ms: 50, for_ms: 3000 };
+        let strikes = vec![Strike { at_ms: 1500, fault: overload }, Strike { at_ms: 2000, fault: power }];
+        let plan = SimulationPlan { strikes, ..short(2) };
         let (report, gathering) = record(&plan).expect("a recording");
         assert_eq!(report.hash, play(&plan, &Story::default()).hash);
         assert_eq!(gathering.silent().count(), 0);
+        assert_eq!(crate::recording::write(gathering, std::io::sink()).expect("it is written").ends, 2);
     }
 
     #[test]

@@ -1,5 +1,6 @@
 //! Everything that happens in a simulated cluster, as a hash: two runs with the same one were the same.
 
+use std::fmt::Arguments;
 use std::hash::{DefaultHasher, Hasher};
 use std::sync::{Arc, Mutex, PoisonError};
 
@@ -21,8 +22,8 @@ impl Story {
         Story(Arc::new(Mutex::new(Told { lines: Some(Vec::new()), ..Told::default() })))
     }
 
-    /// Adds an event on a machine.
-    pub fn tell(&self, at_ms: u64, place: u64, what: &str, numbers: [u64; 3]) {
+    /// Adds an event on a machine. `what` and `numbers` go into the hash, and `words` are for readers.
+    pub fn tell(&self, at_ms: u64, place: u64, what: &str, numbers: [u64; 3], words: Arguments<'_>) {
         let mut told = self.0.lock().unwrap_or_else(PoisonError::into_inner);
         told.events += 1;
         told.hasher.write(what.as_bytes());
@@ -30,7 +31,7 @@ impl Story {
             told.hasher.write_u64(number);
         }
         if let Some(lines) = &mut told.lines {
-            lines.push(format!("{at_ms} ms, machine {place}: {what} {numbers:?}"));
+            lines.push(format!("{at_ms} ms: {words}"));
         }
     }
 

@@ -157,7 +157,7 @@ pub(super) fn problems(watchers: &[Watched]) -> Vec<String> {
             .find(|(index, _)| !span.changes.contains_key(index));
         if let Some((_, change)) = missed {
             problems.push(format!(
-                "watcher {number} has missed {change}, between {} and {}",
+                "watcher {number} has missed {change}, between the indexes {} and {}",
                 span.after, span.until
             ));
         }

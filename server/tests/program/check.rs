@@ -1,6 +1,10 @@
 //! `mini-raft check` and `mini-raft mutants` as a script sees them.
 
+use std::path::Path;
+use std::process::Stdio;
+
 use mini_raft_tests::outsider;
+use rustix::process::{Pid, Signal, kill_process};
 use serde_json::Value;
 
 use super::script::{Scratch, mini_raft, run, run_with_input, stderr, stdout};
@@ -47,7 +51,31 @@ fn a_simulated_run_is_recorded() {
 #[test]
 fn everything_that_happens_in_a_simulated_run_is_told() {
     let told = stdout(&run(&["check", "--server", "--seeds", "1", "--events"]));
-    assert!(told.starts_with("0 ms, machine 0: start") && told.contains("\nfaults:\n"), "{told:.200}");
+    assert!(told.starts_with("0 ms: node-0 starts\n") && told.ends_with("passed\n"), "{told:.200}");
+    assert!(
+        told.contains(" ms: fault: ") && told.contains(" ms: clients > node-0, connection "),
+        "{told:.200}"
+    );
+}
+
+#[test]
+fn an_interrupted_search_reports_its_runs_and_says_how_to_go_on() {
+    let scratch = Scratch::new("interrupted.jsonl");
+    let mut command =
+        mini_raft(&["check", "--server", "--seeds", "1..1000", "--jobs", "1", "--format", "json"]);
+    command.args(["--record", scratch.path()]).stdout(Stdio::piped()).stderr(Stdio::piped());
+    let mut search = command.spawn().expect("it starts");
+    // It listens for signals before it makes the file.
+    while !Path::new(scratch.path()).exists() {
+        assert_eq!(search.try_wait().expect("its state"), None);
+        std::thread::yield_now();
+    }
+    kill_process(Pid::from_child(&search), Signal::INT).expect("it runs");
+    let output = search.wait_with_output().expect("it ends");
+    let report: Value = serde_json::from_str(&stdout(&output)).expect("a report");
+    let end = 1 + report["runs"].as_u64().expect("a number");
+    assert_eq!((output.status.code(), &report["seeds"]), (Some(130), &serde_json::json!([1, end])));
+    assert!(stderr(&output).ends_with(&format!("go on with --seeds {end}..1000\n")), "{}", stderr(&output));
 }
 
 /// The failure, its replay and the smallest scenario all show the same broken property.

@@ -59,11 +59,12 @@ pub(super) struct Args {
     #[arg(long, conflicts_with_all = ["scenario", "random", "without", "output"])]
     server: bool,
 
-    /// Play only the first seed, and print everything that happens on the simulated machines.
-    #[arg(long, requires = "server", conflicts_with = "minimize")]
+    /// With --server, play only the first seed, and print its faults, the starts of its nodes and its network traffic.
+    #[arg(long, requires = "server", conflicts_with_all = ["minimize", "format"])]
     events: bool,
 
-    /// Record what the nodes report in the first run that fails, or in the first one if all pass. The page opens the file.
+    /// With --server, record what the nodes report in the first run that fails, or in the first one if all pass. With
+    /// --minimize, that run has only the faults that it needs. The page opens the file.
     #[arg(long, value_name = "FILE", requires = "server", conflicts_with = "events")]
     record: Option<PathBuf>,
 

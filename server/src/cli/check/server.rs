@@ -5,7 +5,7 @@ use std::io::BufWriter;
 use std::ops::Range;
 use std::path::Path;
 use std::process::ExitCode;
-use std::sync::atomic::{AtomicU64, Ordering};
+use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::sync::mpsc;
 use std::thread;
 use std::time::{Duration, Instant};
@@ -14,7 +14,8 @@ use anyhow::Context;
 use mini_raft_core::rng::Rng;
 use serde_json::json;
 
-use super::super::text::{Style, harmless, json_text, thousands};
+use super::super::interrupt::{self, INTERRUPTED};
+use super::super::text::{Style, counted, harmless, harmless_lines, json_text, thousands};
 use super::super::{FAILED, OutputFormat, pipe, progress};
 use super::report::columns;
 use crate::cluster::private;
@@ -60,21 +61,26 @@ impl Sum {
     fn is_idle(&self) -> bool {
         self.acknowledged == 0 && self.failures.is_empty()
     }
+
+    fn has_passed(&self) -> bool {
+        self.failures.is_empty() && !self.is_idle()
+    }
+
+    fn exit_code(&self) -> ExitCode {
+        if self.has_passed() { ExitCode::SUCCESS } else { ExitCode::from(FAILED) }
+    }
 }
 
-/// Plays the run with this seed, and prints everything that happens in it.
+/// Plays the run with this seed, and prints its events and its report.
 pub(super) fn tell(seed: u64) -> anyhow::Result<ExitCode> {
-    let (plan, story) = (SimulationPlan::draw(seed), Story::in_words());
-    let report = play(&plan, &story);
-    let mut text = story.take_lines().join("\n");
-    text.push_str("\n\nfaults:\n");
-    strikes(&plan).iter().for_each(|strike| text.push_str(&format!("  {strike}\n")));
-    report.problems.iter().for_each(|problem| text.push_str(&format!("{}\n", harmless(problem))));
-    pipe::to_stdout(&text)?;
-    Ok(if report.problems.is_empty() { ExitCode::SUCCESS } else { ExitCode::from(FAILED) })
+    let (began, story, mut sum) = (Instant::now(), Story::in_words(), Sum::default());
+    sum.add(seed, play(&SimulationPlan::draw(seed), &story));
+    let report = as_text(&sum, None, 1, began.elapsed(), Style::of_stdout());
+    pipe::to_stdout(&format!("{}\n\n{report}", harmless_lines(&story.take_lines().join("\n"))))?;
+    Ok(sum.exit_code())
 }
 
-/// Plays the runs with these seeds, and prints a report.
+/// Plays the runs with these seeds, and prints a report. If it is interrupted, it reports the runs so far.
 pub(super) fn run(
     seeds: &Range<u64>,
     jobs: usize,
@@ -82,16 +88,43 @@ pub(super) fn run(
     record: Option<&Path>,
     format: OutputFormat,
 ) -> anyhow::Result<ExitCode> {
-    // The file is opened before the runs, so that an error shows at once.
-    let open = |path| {
-        private::create(path)
-            .with_context(|| format!("cannot write to {}", harmless(&path.display().to_string())))
-    };
-    let file = record.map(open).transpose()?;
+    let stop = interrupt::flag()?;
+    if let Some(path) = record {
+        // An error should show at once, but the file keeps its content until there is a new recording.
+        private::options().open(path).with_context(|| cannot_write(path))?;
+    }
     let began = Instant::now();
+    let sum = search(seeds, jobs, &stop)?;
+    let (elapsed, played) = (began.elapsed(), seeds.start..seeds.start + sum.runs);
+    // From now on, a signal ends the process at once.
+    let is_interrupted = stop.swap(true, Ordering::Relaxed);
+    let failed = sum.failures.keys().next().copied();
+    let first = SimulationPlan::draw(failed.unwrap_or(seeds.start));
+    let smallest = (minimize && failed.is_some() && !is_interrupted).then(|| {
+        let waiting = progress::of_waiting("looking for the fewest faults that still make it fail");
+        let smallest = smallest(&first, |plan| !play(plan, &Story::default()).problems.is_empty());
+        waiting.finish_and_clear();
+        smallest
+    });
+    pipe::to_stdout(&match format {
+        OutputFormat::Json => as_json(&sum, smallest.as_ref(), &played, jobs, elapsed),
+        OutputFormat::Text => as_text(&sum, smallest.as_ref(), jobs, elapsed, Style::of_stdout()),
+    })?;
+    if let Some(path) = record {
+        write_recording(smallest.as_ref().unwrap_or(&first), failed.is_some(), path)?;
+    }
+    if played.end < seeds.end {
+        pipe::to_stderr(&format!("interrupted: go on with --seeds {}..{}\n", played.end, seeds.end))?;
+        return Ok(ExitCode::from(INTERRUPTED));
+    }
+    Ok(sum.exit_code())
+}
+
+/// Plays the seeds in their order, on this many threads, until `stop` is set. Runs that have begun are finished.
+fn search(seeds: &Range<u64>, jobs: usize, stop: &AtomicBool) -> anyhow::Result<Sum> {
     let bar = progress::of_runs(seeds.end - seeds.start);
     let (next, (sender, reports)) = (AtomicU64::new(seeds.start), mpsc::channel());
-    let sum = thread::scope(|scope| {
+    thread::scope(|scope| {
         for number in 0..jobs {
             let (sender, next) = (sender.clone(), &next);
             let work = move || {
@@ -99,6 +132,7 @@ pub(super) fn run(
                     let seed = next.fetch_add(1, Ordering::Relaxed);
                     if seed >= seeds.end
                         || sender.send((seed, play(&SimulationPlan::draw(seed), &Story::default()))).is_err()
+                        || stop.load(Ordering::Relaxed)
                     {
                         return;
                     }
@@ -110,39 +144,35 @@ pub(super) fn run(
         drop(sender);
         let mut sum = Sum::default();
         for (seed, report) in reports {
-            // A search can take hours, and may be interrupted before its report.
-            if !report.problems.is_empty() {
-                bar.suspend(|| eprintln!("seed {seed} fails: {}", replay(seed)));
+            // A search can take hours, and nobody should have to wait for its end to look at a failure.
+            if !report.problems.is_empty() && seeds.end - seeds.start > 1 {
+                bar.suspend(|| pipe::to_stderr(&format!("seed {seed} fails: {}\n", replay(seed))))?;
             }
             sum.add(seed, report);
             bar.set_position(sum.runs);
         }
-        anyhow::Ok(sum)
-    })?;
-    bar.finish_and_clear();
-    let smallest = sum.failures.first_key_value().filter(|_| minimize).map(|(seed, _)| {
-        let waiting = progress::of_waiting("looking for the fewest faults that still make it fail");
-        let fails = |plan: &SimulationPlan| !play(plan, &Story::default()).problems.is_empty();
-        let smallest = smallest(&SimulationPlan::draw(*seed), fails);
-        waiting.finish_and_clear();
-        smallest
-    });
-    if let Some(file) = file {
-        let first = sum.failures.first_key_value().map_or(seeds.start, |(seed, _)| *seed);
-        let (report, gathering) =
-            run::record(&smallest.clone().unwrap_or_else(|| SimulationPlan::draw(first)))?;
-        anyhow::ensure!(
-            report.problems.is_empty() == sum.failures.is_empty(),
-            "a recorded run must be the same as without a recorder, but this one is not"
-        );
-        recording::write(gathering, BufWriter::new(file)).context("cannot write the recording")?;
-    }
-    pipe::to_stdout(&match format {
-        OutputFormat::Json => as_json(&sum, smallest.as_ref(), seeds, jobs, began.elapsed()),
-        OutputFormat::Text => as_text(&sum, smallest.as_ref(), jobs, began.elapsed(), Style::of_stdout()),
-    })?;
-    let ok = sum.failures.is_empty() && !sum.is_idle();
-    Ok(if ok { ExitCode::SUCCESS } else { ExitCode::from(FAILED) })
+        bar.finish_and_clear();
+        Ok(sum)
+    })
+}
+
+/// Plays this run once more, which `fails` or not, and writes what its nodes report.
+fn write_recording(plan: &SimulationPlan, fails: bool, path: &Path) -> anyhow::Result<()> {
+    let (report, gathering) = run::record(plan)?;
+    anyhow::ensure!(
+        report.problems.is_empty() != fails,
+        "a recorded run must be the same as without a recorder, but this one is not"
+    );
+    private::create(path)
+        .and_then(|file| recording::write(gathering, BufWriter::new(file)))
+        .with_context(|| cannot_write(path))?;
+    let name = harmless(&path.display().to_string());
+    let hint = format!("seed {} is recorded in {name}: drop it on the page of `mini-raft lab`\n", plan.seed);
+    Ok(pipe::to_stderr(&hint)?)
+}
+
+fn cannot_write(path: &Path) -> String {
+    format!("cannot write to {}", harmless(&path.display().to_string()))
 }
 
 fn replay(seed: u64) -> String {
@@ -163,7 +193,7 @@ fn as_json(
 ) -> String {
     let failure = |(seed, problems): (&u64, &Vec<String>)| json!({ "seed": seed, "problems": problems, "replay": replay(*seed) });
     json_text(&json!({
-        "ok": sum.failures.is_empty() && !sum.is_idle(),
+        "ok": sum.has_passed(),
         "seeds": [seeds.start, seeds.end],
         "runs": sum.runs,
         "simulated_seconds": sum.simulated_ms as f64 / 1000.0,
@@ -189,10 +219,10 @@ fn as_text(
 ) -> String {
     let simulated_s = sum.simulated_ms as f64 / 1000.0;
     let mut text = format!(
-        "{} {} in {:.1} s on {jobs} threads: {:.2} simulated hours, {:.0} times as fast as real time\n",
-        thousands(sum.runs),
-        if sum.runs == 1 { "run" } else { "runs" },
+        "{} in {:.1} s on {}: {:.3} simulated hours, {:.0} times as fast as real time\n",
+        counted(sum.runs, "run", "runs"),
         elapsed.as_secs_f64(),
+        counted(sum.runs.min(jobs as u64), "thread", "threads"),
         simulated_s / 3600.0,
         simulated_s / elapsed.as_secs_f64().max(1e-6),
     );
@@ -206,16 +236,17 @@ fn as_text(
         text.push_str(&format!("the check of linearizability gave up on {} keys\n", sum.undecided));
     }
     let struck: Vec<_> = sum.struck.iter().map(|(name, count)| ((*name).to_owned(), *count)).collect();
-    text.push_str(&format!("\n{}\n{}\n", style.bold("faults"), columns(&struck)));
+    text.push_str(&format!("\n{}\n{}\n", style.bold("faults that struck"), columns(&struck)));
     for (seed, problems) in &sum.failures {
         text.push_str(&format!("{} seed {seed}\n", style.bad("FAILED")));
         for problem in problems {
             text.push_str(&format!("  {}\n", harmless(problem)));
         }
-        text.push_str(&format!("  {}\n", replay(*seed)));
+        text.push_str(&format!("  replay: {}\n", replay(*seed)));
     }
     if let Some(plan) = smallest {
-        text.push_str(&format!("the first of them still fails with these {} faults:\n", plan.strikes.len()));
+        let faults = if plan.strikes.is_empty() { "without any fault" } else { "with only these faults:" };
+        text.push_str(&format!("seed {} still fails {faults}\n", plan.seed));
         strikes(plan).iter().for_each(|strike| text.push_str(&format!("  {strike}\n")));
     }
     if sum.is_idle() {

@@ -47,7 +47,7 @@ impl SimulatedCluster {
         if !matches!(fault, SimulatedFault::Restore { .. }) {
             *self.struck.entry(fault.name()).or_default() += 1;
         }
-        self.story.tell(self.now_ms, 0, fault.name(), [0; 3]);
+        self.story.tell(self.now_ms, 0, fault.name(), [0; 3], format_args!("fault: {fault}"));
         match fault {
             SimulatedFault::Power { nodes, operations, loss, breaks_disk, for_ms } => {
                 let first = nodes[0];
