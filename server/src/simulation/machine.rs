@@ -123,6 +123,8 @@ impl SimulatedMachine for Host {
     fn abort(&self, why: &str) -> ! {
         self.aborted.borrow_mut().get_or_insert_with(|| why.to_owned());
         self.muted.store(true, Ordering::Relaxed);
+        // A power failure shows as an operation of the disk that fails.
+        let why = if self.disk.is_dead() { "its power has failed" } else { why };
         self.disk.freeze();
         self.story.tell(
             self.network.now_ms(),
