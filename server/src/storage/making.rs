@@ -73,6 +73,11 @@ pub(super) fn open(
         return Err(UnusableDirectory { problems: reading.problems });
     }
     let state = reading.state.clone().expect("a directory without problems has a state");
+    if reading.log_is_draft && !is_new {
+        // The log gets its name next. Without `state.json`, whose name may exist only in memory, it would be damage.
+        sync_names(&*files, "", STATE_DRAFT)?;
+        reading.leftovers.retain(|name| name != STATE_DRAFT);
+    }
     put_in_order(&*files, &mut reading, &mut notes)?;
     if !is_new {
         Journal::write_again(&*files, &reading.log)?;
@@ -208,16 +213,28 @@ fn put_in_order(
             reading.leftovers.extend(reading.snapshots.iter().map(|file| file.name.to_owned()));
         }
     }
-    for name in &reading.leftovers {
-        files.remove(name).map_err(FileError::with(files, name, "removing"))?;
-        // The spare segment remains after every stop, not only after a crash.
-        if name != SPARE {
-            notes.push(format!("removed {name}, which a crash had left over"));
-        }
-    }
+    let is_segment = |name: &&String| name.starts_with(LOG) && *name != SPARE;
+    let (segments, others): (Vec<_>, Vec<_>) = reading.leftovers.iter().partition(is_segment);
+    remove_leftovers(files, &others, notes)?;
     // The names that were read may exist only in memory. The bytes of these files are durable, because they were synced
     // before the files got their names.
     sync_names(files, "", STATE_DRAFT)?;
+    // Until now, a power failure could bring back an older `state.json`, which needs these segments.
+    remove_leftovers(files, &segments, notes)
+}
+
+fn remove_leftovers(
+    files: &dyn Files,
+    names: &[&String],
+    notes: &mut Vec<String>,
+) -> Result<(), UnusableDirectory> {
+    for name in names {
+        files.remove(name).map_err(FileError::with(files, name, "removing"))?;
+        // The spare segment remains after every stop, not only after a crash.
+        if *name != SPARE {
+            notes.push(format!("removed {name}, which a crash had left over"));
+        }
+    }
     Ok(())
 }
 

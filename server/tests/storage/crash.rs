@@ -169,3 +169,41 @@ fn a_start_that_is_interrupted_loses_nothing_that_was_acknowledged() {
     }
     assert!(crashes > 5_000, "only {crashes}: do starts still write anything?");
 }
+
+/// A start cleans up as `state.json` tells it to. If the last process could not sync the name of that file, a power
+/// failure during the start can bring back the one before it, or none.
+#[test]
+fn a_start_cleans_up_only_after_what_it_has_read_is_durable() {
+    let (mut removals, mut renamings) = (0, 0);
+    for seed in LIVES {
+        let life = life(seed, STEPS);
+        let whole = MemoryDisk::new();
+        live(&whole, &life);
+        let syncs = (0..whole.operations()).filter(|at| &*whole.done(*at) == "sync directory \"\"");
+        let failures = |at| [(at, Failure::Death), (at, Failure::Error(ErrorKind::Other))];
+        for (operation, failure) in syncs.flat_map(failures) {
+            let disk = MemoryDisk::new();
+            disk.fail_at(operation, failure);
+            let (model, under_way) = live(&disk, &life);
+            let allowed = allowed(&model, under_way.as_ref());
+            let start = disk.after_kill();
+            open(&start).unwrap_or_else(|refusal| panic!("life {seed}, operation {operation}: {refusal}"));
+            for cleaning in disk.operations()..start.operations() {
+                let what = start.done(cleaning);
+                match &*what {
+                    "rename log.new log" => renamings += 1,
+                    what if what.starts_with("remove log/0") => removals += 1,
+                    _ => continue,
+                }
+                let again = disk.after_kill();
+                again.fail_at(cleaning + 1, Failure::Death);
+                assert!(open(&again).is_err(), "the process is gone");
+                for loss in (0..8).map(|part| Loss::Some(cleaning as u64 * 8 + part)) {
+                    let circumstance = format!("life {seed}, {failure:?} at {operation}, {what}, {loss:?}");
+                    comes_back(&again.after_power_failure(loss), &allowed, &circumstance);
+                }
+            }
+        }
+    }
+    assert!(removals > 0 && renamings > 0, "{removals} removals, {renamings} renamings");
+}
