@@ -97,13 +97,14 @@ fn Question(view: Signal<InspectorView>, question: String) -> impl IntoView {
 /// The rule behind an answer, and a button that leads to the event behind it.
 #[component]
 fn Grounds(why: Signal<Why>) -> impl IntoView {
+    let (rule, event) = (Memo::new(move |_| why.read().rule), Memo::new(move |_| why.read().event));
     let rule = move || {
-        why.read().rule.map(|rule| {
+        rule.get().map(|rule| {
             view! { <p class="why-rule"><span class="why-section">{rule.section}</span>" "{rule.rule}</p> }
         })
     };
     let event = move || {
-        why.read().event.map(|event| {
+        event.get().map(|event| {
             view! { <p class="why-event"><EventButton event text="See how it came about".to_owned()/></p> }
         })
     };

@@ -6,9 +6,10 @@ use crate::model::log::{CellState, LogCell};
 /// An entry as one node has it.
 #[derive(Clone, Debug, PartialEq)]
 pub(super) struct LogCellView {
+    /// Identifies the element that shows it; see [`BuiltColumns`].
+    pub(super) key: u64,
     pub(super) node: u32,
     pub(super) entry: LogCell,
-    pub(super) left_px: f64,
     pub(super) state: CellState,
     /// Whether the entry can no longer be lost; `None` unless the overlay shows that.
     pub(super) is_safe: Option<bool>,

@@ -128,9 +128,10 @@ fn Grid(view: Signal<LogView>, scroll: LogScroll) -> impl IntoView {
         }
     };
     let heads = move || {
-        let (BuiltColumns { first, last, .. }, start) = (columns.built.get(), columns.start.get());
-        (first..=last).map(move |index| (start, index))
+        let BuiltColumns { first, last, shift } = columns.built.get();
+        (first..=last).map(move |index| index.wrapping_sub(shift))
     };
+    let left = move || px(columns.start.get().left_px(columns.built.get().first));
     let nodes = move || view.read().rows.iter().map(|row| row.node).collect::<Vec<_>>();
     view! {
         <div
@@ -149,9 +150,9 @@ fn Grid(view: Signal<LogView>, scroll: LogScroll) -> impl IntoView {
             <div class="logs-content" role="presentation" node_ref=content>
                 <div class="logs-axis" role="row">
                     <span class="logs-name" role="columnheader">"index"</span>
-                    <For each=heads key=Clone::clone let((start, index))>
-                        <Head index left=px(start.left_px(index)) columns/>
-                    </For>
+                    <div class="logs-cells" role="presentation" style:left=left>
+                        <For each=heads key=|key| *key let:key><Head key columns/></For>
+                    </div>
                 </div>
                 <For each=nodes key=|node| *node let:node><Row view node columns/></For>
             </div>
@@ -166,17 +167,11 @@ fn clicked_entry(event: &Event) -> Option<(u32, u64)> {
 
 /// The head of a column.
 #[component]
-fn Head(index: u64, left: String, columns: Columns) -> impl IntoView {
-    let is_selected = move || columns.selected.get().is_some_and(|(_, chosen)| chosen == index);
+fn Head(key: u64, columns: Columns) -> impl IntoView {
+    let index = move || key.wrapping_add(columns.built.get().shift);
+    let is_selected = move || columns.selected.get().is_some_and(|(_, chosen)| chosen == index());
     view! {
-        <span
-            class="logs-index"
-            role="columnheader"
-            data-selected=move || is_selected().to_string()
-            style:left=left
-        >
-            {index}
-        </span>
+        <span class="logs-index" role="columnheader" data-selected=move || is_selected().to_string()>{index}</span>
     }
 }
 

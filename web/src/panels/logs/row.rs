@@ -6,7 +6,7 @@ use leptos::prelude::*;
 use super::axis::{AxisStart, GAP_PX, NAME_PX, START_PX, px};
 use super::cell::{BuiltColumns, CellAttributes, LogCellView};
 use super::view::LogView;
-use crate::model::log::LogProgress;
+use crate::model::log::{LogCell, LogProgress};
 use crate::model::stage::MemberKind;
 use crate::state::use_shared;
 use crate::ui::For;
@@ -42,24 +42,21 @@ pub(super) fn Row(view: Signal<LogView>, node: u32, columns: Columns) -> impl In
         (row.up && row.member != MemberKind::Voter).then(|| row.member.follower())
     });
     let is_leader = move || (view.read().leader == Some(node)).to_string();
-    let keys = move || {
+    let cells = Memo::new(move |_| {
+        let (row, safe, selected) = (row.read(), safe.get(), columns.selected.get());
         let shift = columns.built.get().shift;
-        row.read().cells.iter().map(|cell| cell.index.wrapping_sub(shift)).collect::<Vec<_>>()
-    };
-    let cell = move |key: u64| {
-        let view = Memo::new(move |_| {
-            let (row, index) = (row.read(), key.wrapping_add(columns.built.get().shift));
-            Some(LogCellView {
-                node,
-                entry: row.cells.iter().find(|cell| cell.index == index)?.clone(),
-                left_px: columns.start.get().left_px(index),
-                state: row.reach.state_of(index),
-                is_safe: safe.get().map(|up_to| index <= up_to),
-                is_selected: columns.selected.get() == Some((node, index)),
-            })
-        });
-        view! { <Cell view/> }
-    };
+        let cell = |entry: &LogCell| LogCellView {
+            key: entry.index.wrapping_sub(shift),
+            node,
+            entry: entry.clone(),
+            state: row.reach.state_of(entry.index),
+            is_safe: safe.map(|up_to| entry.index <= up_to),
+            is_selected: selected == Some((node, entry.index)),
+        };
+        row.cells.iter().map(cell).collect::<Vec<_>>()
+    });
+    let keys = move || cells.read().iter().map(|cell| cell.key).collect::<Vec<_>>();
+    let first = move || row.read().cells.first().map_or(0, |cell| cell.index);
     view! {
         <div class="logs-row" role="row" data-down=move || (!row.read().up).to_string()>
             <span class="logs-name" role="rowheader" data-leader=is_leader>
@@ -67,12 +64,16 @@ pub(super) fn Row(view: Signal<LogView>, node: u32, columns: Columns) -> impl In
                 {move || without_vote.get().map(|word| view! { " " <small>{word}</small> })}
             </span>
             <Show when=move || { snapshot.get() > 0 }><Snapshot last=snapshot columns/></Show>
-            <For each=keys key=|key| *key children=cell/>
+            <div class="logs-cells" role="presentation" style:left=move || px(columns.start.get().left_px(first()))>
+                <For each=keys key=|key| *key let:key>
+                    <Cell view=Memo::new(move |_| cells.read().iter().find(|cell| cell.key == key).cloned())/>
+                </For>
+            </div>
             // After the cells, so that frames and marks are drawn over them.
             {move || {
                 causes.read().iter().map(|(first, last)| view! { <Frame first=*first last=*last columns/> }).collect_view()
             }}
-            {move || progress.get().map(|progress| view! { <Marks node progress columns/> })}
+            <Show when=move || progress.read().is_some()><Marks node progress columns/></Show>
         </div>
     }
 }
@@ -112,7 +113,7 @@ fn Cell(view: Memo<Option<LogCellView>>) -> impl IntoView {
     });
     let text = move |of: fn(&LogCellView) -> String| move || view.read().as_ref().map(of).unwrap_or_default();
     view! {
-        <div class="logs-cell" role="gridcell" node_ref=element style:left=text(|cell| px(cell.left_px))>
+        <div class="logs-cell" role="gridcell" node_ref=element>
             <small>{text(|cell| cell.entry.term.to_string())}</small>
             " "
             <span>{text(|cell| cell.entry.label.to_string())}</span>
@@ -137,19 +138,18 @@ fn Frame(first: u64, last: u64, columns: Columns) -> impl IntoView {
 /// The leader's knowledge of this log: `[` precedes the next entry that the leader will send, and `]` follows the last
 /// entry that is known to match.
 #[component]
-fn Marks(node: u32, progress: LogProgress, columns: Columns) -> impl IntoView {
-    let LogProgress { next_index, match_index } = progress;
-    let mark = |name: &'static str, value: u64, index: u64, before_px: f64| {
+fn Marks(node: u32, progress: Memo<Option<LogProgress>>, columns: Columns) -> impl IntoView {
+    let mark = |name: &'static str, of: fn(LogProgress) -> u64, after: u64, before_px: f64| {
+        let index = move || progress.get().map_or(0, of);
         view! {
             <i
                 class="logs-mark"
                 role="presentation"
                 data-mark=name
-                title=format!("{name}_index of node-{node}: {value}")
-                style:left=move || px(columns.start.get().left_px(index) - before_px)
+                title=move || format!("{name}_index of node-{node}: {}", index())
+                style:left=move || px(columns.start.get().left_px(index() + after) - before_px)
             ></i>
         }
     };
-    [mark("match", match_index, match_index + 1, GAP_PX), mark("next", next_index, next_index, MARK_PX)]
-        .collect_view()
+    (mark("match", |it| it.match_index, 1, GAP_PX), mark("next", |it| it.next_index, 0, MARK_PX))
 }

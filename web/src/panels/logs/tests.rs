@@ -83,6 +83,8 @@ async fn whatever_comes_into_view_stands_in_order_and_shows_nothing_of_what_left
         settled().await;
         let shown = mounted.all("[data-log^='node-0:']");
         assert_eq!(shown.len(), range.clone().count());
+        let left = logs().axis.start.left_px(*range.start());
+        assert_eq!(attribute(&mounted.find(".logs-row .logs-cells"), "style"), format!("left: {left}px;"));
         for (cell, index) in shown.iter().zip(range.clone()) {
             let state = match index {
                 ..=16 => "applied",
@@ -94,7 +96,6 @@ async fn whatever_comes_into_view_stands_in_order_and_shows_nothing_of_what_left
                 ("data-log", format!("node-0:{index}")),
                 ("id", format!("log-0-{index}")),
                 ("title", format!("n={index}")),
-                ("style", format!("left: {}px;", logs().axis.start.left_px(index))),
                 ("data-state", state.to_owned()),
                 ("data-selected", (index == 15).to_string()),
                 ("aria-label", format!("entry {index} of node-0, term 3, n={index}, {state}")),

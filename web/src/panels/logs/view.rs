@@ -9,6 +9,7 @@ use crate::session::PageSession;
 use crate::wish::Selection;
 
 /// Number of additional columns on either side of those in view, so that a quick scroll finds them ready.
+/// A strip that follows the end has none.
 const OVERSCAN: u64 = 4;
 
 /// The logs, side by side.
@@ -47,9 +48,13 @@ fn log_view_of(world: &World, seen_by: Option<u32>, first: Option<u64>, columns:
     let logs = || world.machines().iter().map(log_of);
     let origin = logs().map(|log| log.snapshot_id().index.0 + 1).min().unwrap_or(1);
     let last = logs().map(|log| log.last().index.0).max().unwrap_or(0).max(origin - 1);
-    let first = first.unwrap_or((last + 1).saturating_sub(columns));
-    let from = first.saturating_sub(OVERSCAN).max(origin);
-    let to = first.saturating_add(columns).saturating_add(OVERSCAN);
+    let (from, to) = match first {
+        Some(first) => {
+            (first.saturating_sub(OVERSCAN), first.saturating_add(columns).saturating_add(OVERSCAN))
+        }
+        None => ((last + 1).saturating_sub(columns), last + 1),
+    };
+    let from = from.max(origin);
     let mut rows = log_rows(world, from..to);
 
     let leads = |id: &NodeId| {
@@ -163,7 +168,7 @@ mod tests {
         assert!(last > 100, "{last}");
         let tail = log_view_of(sample.world(), None, None, 10);
         let indexes: Vec<u64> = row(&tail, leader).cells.iter().map(|cell| cell.index).collect();
-        assert_eq!(indexes, (last - 9 - OVERSCAN..=last).collect::<Vec<_>>());
+        assert_eq!(indexes, (last - 9..=last).collect::<Vec<_>>());
         let middle = log_view_of(sample.world(), None, Some(50), 10);
         let indexes: Vec<u64> = row(&middle, leader).cells.iter().map(|cell| cell.index).collect();
         assert_eq!(indexes, (50 - OVERSCAN..60 + OVERSCAN).collect::<Vec<_>>());

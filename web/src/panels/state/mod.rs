@@ -10,7 +10,7 @@ use std::sync::Arc;
 use leptos::prelude::*;
 
 use self::form::RequestForm;
-use self::view::{MachinesView, StateColumn, ValueView, state_view};
+use self::view::{MachinesView, state_view};
 use crate::browser;
 use crate::state::{Refresh, use_run};
 use crate::ui::For;
@@ -91,35 +91,37 @@ fn Head(view: Signal<MachinesView>, node: u32) -> impl IntoView {
 
 #[component]
 fn Row(view: Signal<MachinesView>, key: Arc<str>) -> impl IntoView {
-    let own = key.clone();
-    let values = Memo::new(move |_| {
-        let view = view.read();
-        let row = view.keys.iter().find(|row| row.key == own);
-        let values = row.into_iter().flat_map(|row| row.values.iter().cloned());
-        view.nodes.iter().copied().zip(values).collect::<Vec<_>>()
-    });
     let name = key.clone();
-    let cells =
-        move || values.read().iter().map(|(column, value)| cell(*column, &name, value)).collect_view();
     view! {
         <tr>
             <th scope="row" title=key.clone()>{key.clone()}</th>
-            {cells}
+            <For each=move || 0..view.read().nodes.len() key=|place| *place let:place>
+                <Value view key=name.clone() place/>
+            </For>
         </tr>
     }
 }
 
-fn cell(column: StateColumn, key: &str, ValueView { value, differs }: &ValueView) -> impl IntoView + use<> {
-    let is_there = value.is_some();
-    let none = if column.up { "–" } else { "" };
+/// The value of a key in the column at this place.
+#[component]
+fn Value(view: Signal<MachinesView>, key: Arc<str>, place: usize) -> impl IntoView {
+    let own = key.clone();
+    let value = Memo::new(move |_| {
+        let view = view.read();
+        let row = view.keys.iter().find(|row| row.key == own);
+        row.and_then(|row| row.values.get(place)).cloned().unwrap_or_default()
+    });
+    let column =
+        Memo::new(move |_| view.read().nodes.get(place).map(|it| (it.node, it.up)).unwrap_or_default());
+    let text = move || value.read().value.clone();
     view! {
         <td
-            data-differs=differs.to_string()
-            data-kv=is_there.then(|| format!("node-{}:{key}", column.node))
-            data-down=(!is_there).then(|| (!column.up).to_string())
-            title=value.clone()
+            data-differs=move || value.read().differs.to_string()
+            data-kv=move || text().map(|_| format!("node-{}:{key}", column.get().0))
+            data-down=move || text().is_none().then(|| (!column.get().1).to_string())
+            title=text
         >
-            {value.clone().unwrap_or_else(|| none.into())}
+            {move || text().unwrap_or_else(|| if column.get().1 { "–" } else { "" }.into())}
         </td>
     }
 }
