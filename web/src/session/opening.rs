@@ -13,7 +13,7 @@ use super::{PageSession, halt};
 use crate::wish::Selection;
 
 /// Real time between the opening of a scenario and the first election timeout, in seconds.
-const LEAD_S: f64 = 0.2;
+const LEAD_S: f64 = 0.05;
 /// Maximum simulated time between the two, in milliseconds.
 const LEAD_MS_MAX: f64 = 20.0;
 
