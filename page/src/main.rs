@@ -15,7 +15,7 @@ mod serve;
 
 use std::path::{Path, PathBuf};
 
-use anyhow::{Context, Result, bail};
+use anyhow::{Result, bail};
 #[cfg(feature = "build")]
 use build::Effort;
 
@@ -30,7 +30,7 @@ fn main() -> Result<()> {
         ["build", folder, "quick"] => build::build(&root(), Path::new(folder), Effort::Quick),
         #[cfg(feature = "build")]
         ["serve", port] => {
-            let port = port.parse().with_context(|| format!("{port} is no port"))?;
+            let Ok(port) = port.parse() else { bail!("{port} is no port") };
             let server = serve::listen(port)?;
             let folder = build::target_folder(&root()).join("serve");
             build::build(&root(), &folder, Effort::Quick)?;
