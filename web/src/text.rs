@@ -12,26 +12,22 @@ pub mod elections;
 pub mod lesson;
 pub mod live;
 pub mod moments;
-pub mod number;
 pub mod practice;
 pub mod record;
-
 pub mod rules;
+pub mod settings;
+pub mod share;
+pub mod steps;
 
 mod event;
 mod fact;
 mod message;
-pub mod settings;
-pub mod share;
-pub mod steps;
 
 pub(crate) use event::drop_reason;
 pub use event::{LINKS_CHANGED, announcement, command, committed, event, outcome};
 pub use fact::fact;
 pub(crate) use fact::refusal;
 pub use message::{message, message_fields, message_name};
-
-use self::number::fill;
 
 use mini_raft_core::kv::{ClientId, KvCommand, Op};
 use mini_raft_core::raft::{EntryId, Index, NodeId, Payload, RoleName};
@@ -66,10 +62,15 @@ pub fn moment(at: Micros) -> String {
 /// Formats a duration with about three digits: `12.4 ms`, `1.20 s`.
 pub fn span(span: Micros) -> String {
     match span.0 {
-        0..100_000 => fill("%1 ms", &[span.as_millis_f64()]),
-        100_000..1_000_000 => fill("%0 ms", &[span.as_millis_f64()]),
-        _ => fill("%2 s", &[span.as_millis_f64() / 1_000.0]),
+        0..100_000 => format!("{:.1} ms", span.as_millis_f64()),
+        100_000..1_000_000 => format!("{:.0} ms", span.as_millis_f64()),
+        _ => format!("{:.2} s", span.as_millis_f64() / 1_000.0),
     }
+}
+
+/// Formats a probability: `7 %`. A scenario file may have `-0`, whose sign is left out.
+pub fn percent(share: f64) -> String {
+    format!("{:.0} %", share.abs() * 100.0)
 }
 
 /// Formats a number with separated thousands: `8,423`.
@@ -272,6 +273,7 @@ mod tests {
         assert_eq!(span(Micros(12_400)), "12.4 ms");
         assert_eq!(span(Micros(212_400)), "212 ms");
         assert_eq!(span(Micros(1_204_000)), "1.20 s");
+        assert_eq!([0.07, -0.0].map(percent), ["7 %", "0 %"]);
         assert_eq!(count(7), "7");
         assert_eq!(count(999), "999");
         assert_eq!(count(8_423), "8,423");

@@ -5,7 +5,7 @@ use mini_raft_core::raft::{AppendOutcome, Body, Message};
 use mini_raft_core::sim::event::ClientAnswer;
 use mini_raft_core::sim::{Endpoint, NetworkPayload, World};
 
-use super::geometry::{Geometry, LineSegment, RouteEnd};
+use super::geometry::{Geometry, LineSegment, Point, RouteEnd};
 use super::hue;
 use crate::text::message_name;
 
@@ -17,10 +17,8 @@ const BOXES_MAX: usize = 4;
 pub struct PlacedFlight {
     /// The message's id.
     pub id: u64,
-    /// The distance from the stage's left edge.
-    pub x: f64,
-    /// The distance from the stage's top edge.
-    pub y: f64,
+    /// Its position on the stage.
+    pub at: Point,
     /// Its motion.
     pub motion: Motion,
 }
@@ -117,13 +115,8 @@ pub fn place_flights(world: &World, geometry: &Geometry, placed: &mut Vec<Placed
                 lane
             }
         };
-        let at = lane.at(flight.progress(now));
-        placed.push(PlacedFlight {
-            id: flight.id,
-            x: at.x,
-            y: at.y,
-            motion: if flight.held() { Motion::Held } else { Motion::Flying },
-        });
+        let motion = if flight.held() { Motion::Held } else { Motion::Flying };
+        placed.push(PlacedFlight { id: flight.id, at: lane.at(flight.progress(now)), motion });
     }
 }
 
@@ -262,7 +255,7 @@ mod tests {
         for (flight, placed) in world.flights().zip(&placed) {
             let (from, to) = ends(world, &flight.from, &flight.to).expect("both ends are on the stage");
             let at = geometry.lane(from, to).at(flight.progress(world.now()));
-            assert_eq!((placed.id, placed.x, placed.y), (flight.id, at.x, at.y));
+            assert_eq!((placed.id, placed.at), (flight.id, at));
             lanes.push((from, to));
         }
         lanes.dedup();

@@ -1,8 +1,7 @@
 //! The positions and sizes on the stage, in CSS pixels.
 
 use std::f64::consts::TAU;
-
-use crate::text::number::fill;
+use std::fmt;
 
 /// The radius of a node's circle in the units in which a node is drawn; see [`Geometry::scale`].
 pub const NODE_RADIUS: f64 = 44.0;
@@ -51,6 +50,15 @@ impl Point {
     pub fn distance(self, other: Point) -> f64 {
         let (x, y) = (other.x - self.x, other.y - self.y);
         (x * x + y * y).sqrt()
+    }
+}
+
+/// Writes a point for an attribute of SVG, to a tenth of a pixel: `12.5 40.0`.
+impl fmt::Display for Point {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        // A small negative number would be written as `-0.0`.
+        let [x, y] = [self.x, self.y].map(|value| if value.abs() < 0.05 { 0.0 } else { value });
+        write!(f, "{x:.1} {y:.1}")
     }
 }
 
@@ -242,12 +250,12 @@ impl LineSegment {
 
 /// Returns a `transform` that moves an element to this point.
 pub fn translate(to: Point) -> String {
-    fill("translate(%1 %1)", &[to.x, to.y])
+    format!("translate({to})")
 }
 
 /// Returns the `d` of a straight path.
 pub fn line(from: Point, to: Point) -> String {
-    fill("M%1 %1L%1 %1", &[from.x, from.y, to.x, to.y])
+    format!("M{from}L{to}")
 }
 
 /// Returns the direction of a node from the ring's centre. The first node is at the top, and the others follow
@@ -282,6 +290,11 @@ mod tests {
                 }
             }
         }
+    }
+
+    #[test]
+    fn a_point_is_rounded_and_zero_has_no_sign() {
+        assert_eq!(line(Point { x: 123.456, y: -5.06 }, Point { x: -0.04, y: -0.0 }), "M123.5 -5.1L0.0 0.0");
     }
 
     #[test]

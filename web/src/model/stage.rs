@@ -5,7 +5,6 @@ use mini_raft_core::sim::{Machine, Status, World};
 
 use super::geometry::Geometry;
 use super::source::RunSource;
-use crate::text::number::fill;
 use crate::wish::Selection;
 
 /// The content of the stage, without the moving messages.
@@ -339,13 +338,12 @@ fn path_around(geometry: &Geometry, group: &[u32]) -> String {
         let steps = |(from, to)| geometry.steps(from, to);
         ways = vec![if steps(there) <= steps(back) { there } else { back }];
     }
-    let first = geometry.node(ways[0].0);
-    let mut path = fill("M%1 %1", &[first.x, first.y]);
+    let mut path = format!("M{}", geometry.node(ways[0].0));
     for (from, to) in ways {
         let end = geometry.node(to);
         path.push_str(&match geometry.bend(from, to) {
-            Some(pull) => fill("Q%1 %1 %1 %1", &[pull.x, pull.y, end.x, end.y]),
-            None => fill("L%1 %1", &[end.x, end.y]),
+            Some(pull) => format!("Q{pull} {end}"),
+            None => format!("L{end}"),
         });
     }
     path

@@ -44,10 +44,7 @@ impl GoneMessages {
     pub(super) fn note(&mut self, event: &Event, placed: &[PlacedFlight]) {
         let EventKind::Drop { message, from, to, payload, why } = &event.kind else { return };
         self.make_room(LOSSES_MAX);
-        let seen = placed
-            .iter()
-            .find(|flight| flight.id == *message)
-            .map(|flight| Point { x: flight.x, y: flight.y });
+        let seen = placed.iter().find(|flight| flight.id == *message).map(|flight| flight.at);
         self.shown.push(GoneMessage {
             id: *message,
             from: from.clone(),
@@ -110,7 +107,7 @@ impl GoneMessages {
                 false => (message.part, Motion::Lost),
             };
             let at = message.seen.unwrap_or_else(|| geometry.lane(from, to).at(part));
-            placed.push(PlacedFlight { id: message.id, x: at.x, y: at.y, motion });
+            placed.push(PlacedFlight { id: message.id, at, motion });
         }
     }
 

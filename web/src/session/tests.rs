@@ -168,7 +168,7 @@ fn a_message_dropped_by_hand_falls_where_it_was_and_is_forgotten() {
     session.grant(Wish::Act(Act::Drop(id)));
     session.place_flights();
     let after = place(&session).expect("it falls");
-    assert_eq!((after.x, after.y, after.motion), (before.x, before.y, Motion::Lost));
+    assert_eq!((after.at, after.motion), (before.at, Motion::Lost));
     assert!(session.face(id).is_some());
     session.forget_shown(0.0);
     assert!(session.shows_for_a_while());

@@ -6,9 +6,9 @@ use mini_raft_core::sim::command::{MessageFilter, TimerMove};
 use mini_raft_core::sim::event::{ClientError, SnapshotOrigin};
 use mini_raft_core::sim::{Command, DropReason, Endpoint, Event, EventKind, Target};
 
-use super::number::fill;
 use super::{
-    capital, entries, finding, is_you, log_end, message_name, op, payload_label, property, span, target,
+    capital, entries, finding, is_you, log_end, message_name, op, payload_label, percent, property, span,
+    target,
 };
 
 /// Describes an event in a sentence.
@@ -179,10 +179,10 @@ pub fn command(done: &Command) -> String {
                 changes.push(format!("latency is {} to {}", span(min), span(max)));
             }
             if let Some(loss) = change.loss {
-                changes.push(fill("%0 % of messages are lost", &[loss * 100.0]));
+                changes.push(format!("{} of messages are lost", percent(loss)));
             }
             if let Some(duplicate) = change.duplicate {
-                changes.push(fill("%0 % of messages arrive twice", &[duplicate * 100.0]));
+                changes.push(format!("{} of messages arrive twice", percent(duplicate)));
             }
             format!("{place}, {}", changes.join(", "))
         }
@@ -192,7 +192,7 @@ pub fn command(done: &Command) -> String {
             None => format!("the disk of {} stays as it is", target(*node)),
         },
         Command::Clock { node, rate } => {
-            format!("the clock of {} runs {} times as fast as true time", target(*node), fill("%2", &[*rate]))
+            format!("the clock of {} runs {rate:.2} times as fast as true time", target(*node))
         }
         Command::Timeout { node } => format!("the election timer of {} runs out", target(*node)),
         Command::Timers { how: TimerMove::Spread } => "the election timers are set far apart".to_owned(),

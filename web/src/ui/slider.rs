@@ -2,7 +2,7 @@
 
 use leptos::prelude::*;
 
-use crate::text::number::fill;
+use crate::text::percent;
 
 /// The scale of a slider, whose positions go from 0 to 100.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -42,8 +42,9 @@ impl SliderScale {
     /// Formats a value with its unit.
     pub fn text(self, value: f64) -> String {
         match self {
-            SliderScale::LatencyMs => fill(if value.fract() == 0.0 { "%0 ms" } else { "%1 ms" }, &[value]),
-            SliderScale::Share => fill("%0 %", &[value * 100.0]),
+            SliderScale::LatencyMs if value.fract() == 0.0 => format!("{value:.0} ms"),
+            SliderScale::LatencyMs => format!("{value:.1} ms"),
+            SliderScale::Share => percent(value),
         }
     }
 }

@@ -9,7 +9,6 @@ use leptos::prelude::*;
 use self::view::{MetricRow, MetricsTable, NodeRow, Overview, metrics, overview};
 use crate::model::hue;
 use crate::state::{Refresh, use_inspect, use_run};
-use crate::text::number::fill;
 use crate::ui::For;
 use crate::wish::Selection;
 
@@ -124,7 +123,7 @@ fn LastMinute(#[prop(into)] view: Signal<MetricsTable>) -> impl IntoView {
 
 #[component]
 fn Metric(row: Signal<MetricRow>) -> impl IntoView {
-    let bar = move || fill("%1", &[100.0 * row.read().bar.unwrap_or(0.0)]);
+    let bar = move || format!("{:.1}", 100.0 * row.read().bar.unwrap_or(0.0));
     view! {
         <li class="metric">
             <span class="metric-name">{move || row.read().name}</span>

@@ -10,7 +10,6 @@ use crate::model::fraction;
 use crate::model::stage::{NodeState, node_view};
 use crate::session::PageSession;
 use crate::text;
-use crate::text::number::fill;
 
 /// The state of a cluster and its nodes.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -119,7 +118,7 @@ pub(super) fn metric_rows(metrics: &MetricsView) -> Vec<MetricRow> {
     vec![
         MetricRow {
             name: "Operations/sec",
-            value: fill("%1", &[metrics.operations_per_second]),
+            value: format!("{:.1}", metrics.operations_per_second),
             note: match metrics.failures {
                 0 => format!("{} in all", text::count(metrics.operations)),
                 failures => format!("{} failed", text::count(failures)),
@@ -150,7 +149,9 @@ pub(super) fn metric_rows(metrics: &MetricsView) -> Vec<MetricRow> {
         },
         MetricRow {
             name: "RPC success rate",
-            value: metrics.rpc_success.map_or_else(|| "–".to_owned(), |share| fill("%1 %", &[share * 100.0])),
+            value: metrics
+                .rpc_success
+                .map_or_else(|| "–".to_owned(), |share| format!("{:.1} %", share * 100.0)),
             note: match metrics.dropped {
                 0 => "no message lost".to_owned(),
                 lost => format!("{} lost", text::count(lost)),
@@ -176,7 +177,7 @@ fn spark(values: impl Iterator<Item = f64>) -> String {
     let points = values
         .iter()
         .enumerate()
-        .map(|(place, value)| fill("%1,%1", &[place as f64 * step, 19.0 - 18.0 * value / greatest]));
+        .map(|(place, value)| format!("{:.1},{:.1}", place as f64 * step, 19.0 - 18.0 * value / greatest));
     points.collect::<Vec<_>>().join(" ")
 }
 

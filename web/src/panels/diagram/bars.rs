@@ -8,7 +8,6 @@ use super::words;
 use crate::model::Point;
 use crate::model::calls::Call;
 use crate::model::diagram_data::Lifeline;
-use crate::text::number::fill;
 use crate::ui::PathView;
 
 /// Half the width of a bar.
@@ -24,12 +23,11 @@ pub(super) fn bars(view: &DiagramView, sheet: &DiagramLayout) -> Vec<PathView> {
     for call in &view.calls {
         let (from, to) = ends(call, view, sheet);
         let (left, right) = (from.x - HALF_PX, from.x + HALF_PX);
-        let bar = [left, to.y, from.y, right, to.y];
-        *add_to(&mut paths, call.look(), None) += &match call.end {
-            // The bar of an unfinished operation is open at the bottom.
-            None => fill("M%1 %1V%1H%1V%1", &bar),
-            Some(_) => fill("M%1 %1V%1H%1V%1Z", &bar),
-        };
+        // The bar of an unfinished operation is open at the bottom.
+        let close = if call.end.is_some() { "Z" } else { "" };
+        let (top, bottom) = (from.y, to.y);
+        *add_to(&mut paths, call.look(), None) +=
+            &format!("M{left:.1} {bottom:.1}V{top:.1}H{right:.1}V{bottom:.1}{close}");
     }
     paths
 }
@@ -41,11 +39,11 @@ pub(super) fn labels(view: &DiagramView, sheet: &DiagramLayout) -> Vec<(&'static
         let (from, to) = ends(call, view, sheet);
         let text = words::call_label(call);
         if call.look() == "broken" {
-            let place = fill("translate(%1 %1)", &[from.x - HALF_PX - LETTER_PX, from.middle(to).y]);
+            let place = format!("translate({:.1} {:.1})", from.x - HALF_PX - LETTER_PX, from.middle(to).y);
             return (to.y > sheet.top()).then_some(("broken", place, text));
         }
         let is_long_enough = (text.chars().count() as f64 + 1.5) * LETTER_PX <= to.y - from.y;
-        let place = || fill("translate(%1 %1)rotate(90)", &[from.x, from.y + LETTER_PX]);
+        let place = || format!("translate({:.1} {:.1})rotate(90)", from.x, from.y + LETTER_PX);
         is_long_enough.then(|| (call.look(), place(), text))
     };
     view.calls.iter().filter_map(label).collect()

@@ -15,7 +15,6 @@ use crate::model::diagram_data::Lifeline;
 use crate::model::geometry::line;
 use crate::model::{Point, hue};
 use crate::text::moment;
-use crate::text::number::fill;
 use crate::ui::{For, PathView, Paths, watch_size};
 
 /// Half the width of a band.
@@ -92,7 +91,7 @@ pub(super) fn Drawing(state: DiagramState) -> impl IntoView {
                 <Layer class="diagram-marks" view=lit sheet of=symbols/>
             </g>
             // The background of the names hides everything from before the span in view.
-            <rect class="diagram-head" width="100%" height=move || fill("%0", &[sheet.read().top()])></rect>
+            <rect class="diagram-head" width="100%" height=move || sheet.read().top()></rect>
             <g class="diagram-names">
                 <For each=move || names(&view.read(), &sheet.read()) key=Clone::clone let((x, name))>
                     <text x=x y="16">{name}</text>
@@ -127,7 +126,7 @@ fn times(sheet: &DiagramLayout) -> Vec<(String, String, String)> {
     // A label at the very top would be half hidden by the names.
     let ticks = sheet.ticks().into_iter().filter(|(_, y)| *y > sheet.top() + 7.0);
     let across = |y| line(Point { x: 0.0, y }, Point { x: sheet.width, y });
-    ticks.map(|(at_us, y)| (across(y), fill("%1", &[y + 3.5]), moment(Micros(at_us)))).collect()
+    ticks.map(|(at_us, y)| (across(y), format!("{:.1}", y + 3.5), moment(Micros(at_us)))).collect()
 }
 
 /// Returns the lines of the nodes and clients.
@@ -139,7 +138,7 @@ fn lines(view: &DiagramView, sheet: &DiagramLayout) -> Vec<String> {
 /// Returns the horizontal position and the name of each line.
 fn names(view: &DiagramView, sheet: &DiagramLayout) -> Vec<(String, String)> {
     let short = |name| if sheet.is_narrow() { words::short_line(name) } else { name };
-    view.lines.iter().map(|(of, name)| (fill("%1", &[sheet.x(*of)]), short(name).to_owned())).collect()
+    view.lines.iter().map(|(of, name)| (format!("{:.1}", sheet.x(*of)), short(name).to_owned())).collect()
 }
 
 /// Returns the bands, which show each node's state over time: the state, the hue of the term, and the rectangle.
@@ -147,7 +146,7 @@ fn bands(view: &DiagramView, sheet: &DiagramLayout) -> Vec<(&'static str, Option
     let drawn = |band: &Band| {
         let x = sheet.x(Lifeline::Node(band.node)) - BAND_PX;
         let (top, bottom) = (sheet.y(band.from_us).max(sheet.top()), sheet.y(band.to_us));
-        let place = [x, top, 2.0 * BAND_PX, (bottom - top).max(0.0)].map(|number| fill("%1", &[number]));
+        let place = [x, top, 2.0 * BAND_PX, (bottom - top).max(0.0)].map(|number| format!("{number:.1}"));
         (band.state.name(), hue(band.term), place)
     };
     view.bands.iter().map(drawn).collect()
@@ -160,7 +159,7 @@ fn band_words(view: &DiagramView, sheet: &DiagramLayout) -> Vec<(Option<u8>, Str
         let top = sheet.y(band.from_us).max(sheet.top());
         let whole = format!("T{} {}", band.term, band.state.name());
         let text = if sheet.has_room(line, whole.len()) { whole } else { format!("T{}", band.term) };
-        let [x, y] = [sheet.x(line) + BAND_PX + 3.0, top + 11.0].map(|number| fill("%1", &[number]));
+        let [x, y] = [sheet.x(line) + BAND_PX + 3.0, top + 11.0].map(|number| format!("{number:.1}"));
         (sheet.y(band.to_us) - top >= WORDS_PX).then_some((hue(band.term), x, y, text))
     };
     view.bands.iter().filter_map(words).collect()

@@ -4,7 +4,7 @@ use super::sheet::DiagramLayout;
 use super::view::{Arrow, DiagramView};
 use crate::model::Point;
 use crate::model::diagram_data::{Lifeline, MarkKind, SentMessage, Weight};
-use crate::text::number::fill;
+use crate::model::geometry::line;
 use crate::ui::PathView;
 
 /// Length of the strokes of an arrow's head.
@@ -63,7 +63,7 @@ fn look(arrow: &Arrow) -> &'static str {
 
 fn draw(arrow: &Arrow, sheet: &DiagramLayout, d: &mut String) {
     let (from, to) = ends(arrow, sheet);
-    *d += &fill("M%1 %1L%1 %1", &[from.x, from.y, to.x, to.y]);
+    *d += &line(from, to);
     if arrow.message.lost {
         *d += "m-4 -4l8 8m0 -8l-8 8";
         return;
@@ -74,16 +74,16 @@ fn draw(arrow: &Arrow, sheet: &DiagramLayout, d: &mut String) {
     }
     let (x, y) = ((to.x - from.x) / length * HEAD_PX, (to.y - from.y) / length * HEAD_PX);
     let (cos, sin) = HEAD_TURN;
-    let left = (-x * cos + y * sin, -x * sin - y * cos);
-    let right = (-x * cos - y * sin, x * sin - y * cos);
-    *d += &fill("l%1 %1M%1 %1l%1 %1", &[left.0, left.1, to.x, to.y, right.0, right.1]);
+    let left = Point { x: -x * cos + y * sin, y: -x * sin - y * cos };
+    let right = Point { x: -x * cos - y * sin, y: x * sin - y * cos };
+    *d += &format!("l{left}M{to}l{right}");
 }
 
 /// Returns the parts of the nodes' lines in which the causes of the selected event happened.
 pub(super) fn stretches(view: &DiagramView, sheet: &DiagramLayout) -> Vec<PathView> {
     let stretch = |(node, first, last): &(u32, u64, u64)| {
-        let line = Lifeline::Node(*node);
-        fill("M%1 %1V%1", &[sheet.x(line), sheet.y(*first), sheet.y(*last)])
+        let node = Lifeline::Node(*node);
+        line(sheet.point(node, *first), sheet.point(node, *last))
     };
     let d: String = view.causes.spans.iter().map(stretch).collect();
     vec![PathView { look: "stretch", d, ..PathView::default() }]
@@ -95,7 +95,7 @@ pub(super) fn symbols(view: &DiagramView, sheet: &DiagramLayout) -> Vec<PathView
     for (kind, look, drawing) in KINDS {
         for mark in view.marks.iter().filter(|mark| mark.what == kind) {
             let at = sheet.point(Lifeline::Node(mark.node), mark.at.at_us);
-            *add_to(&mut paths, look, None) += &(fill("M%1 %1", &[at.x, at.y]) + drawing);
+            *add_to(&mut paths, look, None) += &format!("M{at}{drawing}");
         }
     }
     paths

@@ -5,7 +5,6 @@ use leptos::prelude::*;
 use super::view::{FieldView, InspectorView, PeerRow};
 use crate::model::{fraction, hue};
 use crate::state::use_wishes;
-use crate::text::number::fill;
 use crate::ui::For;
 use crate::wish::{FieldName, Follow, NodeField, Wish};
 
@@ -112,7 +111,7 @@ pub(super) fn Peers(view: Signal<InspectorView>) -> impl IntoView {
 fn Peer(leader: u32, node: u32, row: Signal<PeerRow>) -> impl IntoView {
     let field = |name| NodeField { node: leader, name };
     let part = move |row: &PeerRow| fraction(row.match_index as f64, row.last_index as f64);
-    let held = move || fill("%1", &[100.0 * part(&row.read())]);
+    let held = move || format!("{:.1}", 100.0 * part(&row.read()));
     let sends = move || match &*row.read() {
         PeerRow { mode, inflight: 0, .. } => (*mode).to_owned(),
         PeerRow { mode, inflight, .. } => format!("{mode} · {inflight}"),

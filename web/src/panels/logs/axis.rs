@@ -1,7 +1,5 @@
 //! The horizontal layout of the log strip, in CSS pixels.
 
-use crate::text::number::fill;
-
 /// Distance between the left edges of two columns, unless all columns must fit.
 pub(super) const COLUMN_PX: u32 = 88;
 /// Minimum distance between the left edges of two columns: a cell has space for its term.
@@ -106,7 +104,7 @@ impl Axis {
 
 /// Formats a length for CSS.
 pub(super) fn px(value: f64) -> String {
-    fill("%1px", &[value])
+    format!("{value:.1}px")
 }
 
 #[cfg(test)]

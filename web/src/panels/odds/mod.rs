@@ -13,7 +13,6 @@ use self::chart::{BarView, ChartView, Pick};
 use self::view::{OddsView, odds};
 use crate::session::odds::FUTURES;
 use crate::state::{Refresh, use_choices, use_run, use_wishes};
-use crate::text::number::fill;
 use crate::ui::Modal;
 use crate::wish::{OddsWish, Wish};
 
@@ -76,7 +75,7 @@ fn Chart(chart: ChartView) -> impl IntoView {
     let drawing = (!bars.is_empty()).then(|| {
         view! {
             <div class="odds-drawing">
-                <svg viewBox=fill("0 0 %0 %0", &[WIDTH, HEIGHT]) preserveAspectRatio="none" aria-hidden="true">
+                <svg viewBox=format!("0 0 {WIDTH:.0} {HEIGHT:.0}") preserveAspectRatio="none" aria-hidden="true">
                     {bars.into_iter().map(|bar| view! { <Bar bar/> }).collect_view()}
                 </svg>
                 <small>{least}</small>
@@ -111,7 +110,7 @@ fn Bar(bar: BarView) -> impl IntoView {
     let BarView { left, width, height, label, seed, .. } = bar;
     let height = (height * HEIGHT).max(BAR_MIN);
     let place = [left * WIDTH + 0.5, HEIGHT - height, (width * WIDTH - 1.0).max(1.0), height];
-    let [x, y, width, height] = place.map(|number| fill("%1", &[number]));
+    let [x, y, width, height] = place.map(|number| format!("{number:.1}"));
     view! {
         <rect data-seed=seed x=x y=y width=width height=height on:click=move |_| open(seed)>
             <title>{label}</title>

@@ -4,7 +4,6 @@ use mini_raft_core::time::Micros;
 
 use super::chart::Measurement;
 use crate::session::odds::Futures;
-use crate::text::number::fill;
 use crate::text::{count, moment, span};
 
 /// Explains when a leader is at work, and what differs between the futures.
@@ -18,8 +17,8 @@ pub(super) fn about(now: Micros, length: Micros) -> String {
 
 /// Formats the length of a future: `3 s`, `1.5 s`.
 fn long(length: Micros) -> String {
-    let pattern = if length.0.is_multiple_of(1_000_000) { "%0 s" } else { "%1 s" };
-    fill(pattern, &[length.as_millis_f64() / 1_000.0])
+    let digits = if length.0.is_multiple_of(1_000_000) { 0 } else { 1 };
+    format!("{:.digits$} s", length.as_millis_f64() / 1_000.0)
 }
 
 /// Says how many futures have been simulated.

@@ -7,7 +7,6 @@ use mini_raft_core::sim::{Command, Target};
 
 use crate::model::Geometry;
 use crate::model::geometry::line;
-use crate::text::number::fill;
 
 /// The width and height of the drawing, in its own units.
 pub const SIZE: f64 = 200.0;
@@ -86,10 +85,10 @@ pub fn picture(scenario: &Scenario) -> Picture {
             picture.links += &line(at, geometry.node(other));
         }
         if worst.down.contains(&node) {
-            picture.down += &fill("M%0 %0l24 24m0 -24l-24 24", &[at.x - 12.0, at.y - 12.0]);
+            picture.down += &format!("M{:.0} {:.0}l24 24m0 -24l-24 24", at.x - 12.0, at.y - 12.0);
         } else {
             let nodes = if marked.contains(&node) { &mut picture.marked } else { &mut picture.nodes };
-            *nodes += &fill("M%0 %0a16 16 0 1 0 32 0a16 16 0 1 0 -32 0", &[at.x - 16.0, at.y]);
+            *nodes += &format!("M{:.0} {:.0}a16 16 0 1 0 32 0a16 16 0 1 0 -32 0", at.x - 16.0, at.y);
         }
     }
     picture

@@ -102,7 +102,7 @@ impl Canvas {
     /// Draws a message. At whole pixels the browser merely copies the picture, which takes half the time.
     pub(super) fn draw(&self, figure: &Figure, flight: &PlacedFlight) {
         let place = |middle: f64, size: u32| (middle * self.density - f64::from(size) / 2.0).round();
-        let (x, y) = (place(flight.x, figure.width()), place(flight.y, figure.height()));
+        let (x, y) = (place(flight.at.x, figure.width()), place(flight.at.y, figure.height()));
         let _ = self.surface.context.draw_image_with_html_canvas_element(figure, x, y);
     }
 

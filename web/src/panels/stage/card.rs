@@ -6,7 +6,6 @@ use web_sys::MouseEvent;
 
 use crate::model::{Geometry, MenuItem, MessageView, Point, StageView};
 use crate::state::{use_inspect, use_wishes};
-use crate::text::number::fill;
 use crate::ui::{For, catch_focus};
 use crate::wish::{ListStep, Selection, Wish};
 
@@ -43,8 +42,8 @@ fn Card(message: Signal<MessageView>, stage: Signal<StageView>) -> impl IntoView
             aria-label="Selected message"
             tabindex="-1"
             data-hue=move || message.read().hue
-            style:left=move || fill("%0px", &[place.read().x])
-            style:top=move || fill("%0px", &[place.read().y])
+            style:left=move || format!("{:.0}px", place.read().x)
+            style:top=move || format!("{:.0}px", place.read().y)
         >
             <header>
                 <h2 title=title>{title}</h2>

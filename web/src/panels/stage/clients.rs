@@ -5,7 +5,6 @@ use leptos::prelude::*;
 use crate::model::geometry::{line, translate};
 use crate::model::{RouteEnd, StageView};
 use crate::text::YOU;
-use crate::text::number::fill;
 use crate::ui::For;
 
 /// All clients, with a line from each to the node whose answer it awaits.
@@ -46,9 +45,9 @@ fn Client(stage: Signal<StageView>, place: usize) -> impl IntoView {
                 transform=move || translate(geometry.read().client(number))
             >
                 <rect
-                    x=move || fill("%0", &[-half_width()])
+                    x=move || -half_width()
                     y="-15"
-                    width=move || fill("%0", &[2.0 * half_width()])
+                    width=move || 2.0 * half_width()
                     height="30"
                     rx="15"
                 ></rect>

@@ -5,7 +5,6 @@ use web_sys::PointerEvent;
 
 use crate::model::{Geometry, Point, StageView};
 use crate::state::{WishQueue, use_wishes};
-use crate::text::number::fill;
 use crate::ui::{position_in_handler, target_of};
 use crate::wish::Act;
 
@@ -59,9 +58,8 @@ impl Lasso {
 
     /// Returns the line so far, as the `d` attribute of a path.
     pub(super) fn path(self) -> String {
-        let drawn = self.drawn.read();
-        let steps = drawn.iter().enumerate();
-        steps.map(|(place, at)| fill(if place == 0 { "M%0 %0" } else { "L%0 %0" }, &[at.x, at.y])).collect()
+        let step = |(place, at)| if place == 0 { format!("M{at}") } else { format!("L{at}") };
+        self.drawn.get().into_iter().enumerate().map(step).collect()
     }
 }
 

@@ -8,7 +8,6 @@ use web_sys::KeyboardEvent;
 use crate::browser;
 use crate::model::{MenuItem, MenuView, Point, StageView};
 use crate::state::use_wishes;
-use crate::text::number::fill;
 use crate::ui::{For, focus_node};
 use crate::wish::{Selection, Wish};
 
@@ -71,8 +70,8 @@ fn Menu(
             role="group"
             aria-label=move || format!("What to do to {}", menu.read().title)
             data-compact=move || is_compact(&stage.read()).to_string()
-            style:left=move || fill("%0px", &[place.read().x])
-            style:top=move || fill("%0px", &[place.read().y])
+            style:left=move || format!("{:.0}px", place.read().x)
+            style:top=move || format!("{:.0}px", place.read().y)
             on:keydown=on_key
             node_ref=element
         >

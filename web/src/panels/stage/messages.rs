@@ -8,7 +8,6 @@ use super::canvas::Figure;
 use super::shapes::{draw, pill_text};
 use crate::model::{Face, MessageShape, Motion, PlacedFlight};
 use crate::state::use_wishes;
-use crate::text::number::fill;
 use crate::ui::{is_press, target_of};
 use crate::wish::Selection;
 
@@ -119,7 +118,7 @@ impl Shown {
 
     /// Moves the element to the position of the message.
     pub(super) fn place(&mut self, flight: &PlacedFlight, scale: f64) {
-        let place = fill("translate(%1 %1) scale(%2)", &[flight.x, flight.y, scale]);
+        let place = format!("translate({}) scale({scale:.2})", flight.at);
         if self.place != place {
             put(&self.element, "transform", Some(&place));
             self.place = place;

@@ -39,7 +39,6 @@ use crate::panels::lesson::Lesson;
 use crate::panels::notice::Notice;
 use crate::session::PageSession;
 use crate::state::{Refresh, use_run, use_shared, use_wishes};
-use crate::text::number::fill;
 use crate::ui::{is_press, target_of, watch_size};
 use crate::wish::{Act, Selection, Wish};
 
@@ -92,7 +91,7 @@ fn Drawing(stage: Signal<StageView>, focus_menu: RwSignal<bool>, draws: RwSignal
     };
     let size = move || {
         let geometry = stage.read().geometry;
-        fill("0 0 %0 %0", &[geometry.width, geometry.height])
+        format!("0 0 {:.0} {:.0}", geometry.width, geometry.height)
     };
     view! {
         <svg

@@ -7,7 +7,6 @@ use crate::model::stage::MemberKind;
 use crate::model::whatif::{Chance, NodeNote};
 use crate::model::{CountedVote, NodeState, NodeView, StageView, hue};
 use crate::state::{use_shared, use_wishes};
-use crate::text::number::fill;
 use crate::ui::{For, pressable};
 use crate::wish::Selection;
 
@@ -17,7 +16,7 @@ const TINY: f64 = 0.58;
 /// All nodes. `focus_menu` is set to true when a menu is opened by keyboard.
 #[component]
 pub(super) fn Nodes(stage: Signal<StageView>, focus_menu: RwSignal<bool>) -> impl IntoView {
-    let scale = move || fill("%2", &[stage.read().geometry.scale]);
+    let scale = move || format!("{:.2}", stage.read().geometry.scale);
     let is_tiny = move || stage.read().geometry.scale < TINY;
     view! {
         <g class="nodes" style=("--scale", scale) data-tiny=move || is_tiny().to_string()>
@@ -35,8 +34,7 @@ fn Node(stage: Signal<StageView>, node: u32, focus_menu: RwSignal<bool>) -> impl
     let note = Memo::new(move |_| what_if.read().nodes.get(node as usize).cloned().unwrap_or_default());
     let transform = move || {
         let geometry = stage.read().geometry;
-        let at = geometry.node(node);
-        fill("translate(%1 %1) scale(%3)", &[at.x, at.y, geometry.scale])
+        format!("translate({}) scale({:.3})", geometry.node(node), geometry.scale)
     };
     view! {
         <g transform=transform>
@@ -111,7 +109,7 @@ fn Votes(view: Memo<NodeView>) -> impl IntoView {
             }
             CountedVote::Open => ("open", r#"<circle r="3"/>"#),
         };
-        let at = fill("translate(%0 -25)", &[first + 8.0 * place as f64]);
+        let at = format!("translate({:.0} -25)", first + 8.0 * place as f64);
         view! { <g class="pip" data-vote=name transform=at inner_html=markup></g> }
     };
     move || {

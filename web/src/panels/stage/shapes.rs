@@ -2,11 +2,11 @@
 
 use std::f64::consts::SQRT_2;
 
-use crate::model::MessageShape;
-use crate::text::number::fill;
+use crate::model::{MessageShape, Point};
 
 const TICK: &str = r#"<path class="mark" d="M-3.6 0.2l2.6 2.8 4.8 -5.8"/>"#;
 const CROSS: &str = r#"<path class="mark" d="M-3 -3l6 6m0 -6l-6 6"/>"#;
+const LOSS: &str = r#"<path class="loss" d="M-6 -6L6 6M6 -6L-6 6"/>"#;
 /// Maximum number of characters on a pill, the shape of clients' messages.
 const PILL_LETTERS_MAX: usize = 18;
 
@@ -14,9 +14,9 @@ const PILL_LETTERS_MAX: usize = 18;
 pub fn draw(shape: &MessageShape) -> String {
     let (reach, body) = figure(shape);
     let hit = (reach + 4.0).max(13.0);
-    fill(r#"<circle class="hit" r="%0"/><circle class="hold" r="%0"/><g class="figure">"#, &[hit, hit])
-        + &body
-        + r#"</g><path class="loss" d="M-6 -6L6 6M6 -6L-6 6"/>"#
+    format!(
+        r#"<circle class="hit" r="{hit:.0}"/><circle class="hold" r="{hit:.0}"/><g class="figure">{body}</g>{LOSS}"#
+    )
 }
 
 /// Returns how far a shape extends from its centre to both sides.
@@ -67,30 +67,36 @@ pub fn pill_text(shape: &MessageShape) -> Option<&str> {
 }
 
 /// Returns a rectangle with round corners, from its left edge, top edge, width and height.
-fn block(class: &str, [x, y, width, height]: [f64; 4], radius: f64) -> String {
-    let (across, down) = (width - 2.0 * radius, height - 2.0 * radius);
-    let corner = |x: f64, y: f64| fill("a%1 %1 0 0 1 %1 %1", &[radius, radius, x * radius, y * radius]);
-    let path = [
-        fill("M%1 %1h%1", &[x + radius, y, across]),
-        corner(1.0, 1.0) + &fill("v%1", &[down]),
-        corner(-1.0, 1.0) + &fill("h%1", &[-across]),
-        corner(-1.0, -1.0) + &fill("v%1", &[-down]),
-        corner(1.0, -1.0),
+fn block(class: &str, [left, top, width, height]: [f64; 4], radius: f64) -> String {
+    let (right, bottom) = (left + width, top + height);
+    let corners = [
+        [(right - radius, top), (right, top + radius)],
+        [(right, bottom - radius), (right - radius, bottom)],
+        [(left + radius, bottom), (left, bottom - radius)],
+        [(left, top + radius), (left + radius, top)],
     ];
-    format!(r#"<path class="{class}" d="{}z"/>"#, path.concat())
+    outline(class, corners, radius)
 }
 
 /// Returns a square that stands on a corner, with slightly rounded corners.
 fn diamond(side: f64, class: &str) -> String {
     let (cut, rest) = (1.4, side / SQRT_2 - 1.4);
-    let corner = |x: f64, y: f64| fill("A2 2 0 0 1 %1 %1", &[x, y]);
-    let path = [
-        fill("M%1 %1", &[-cut, -rest]) + &corner(cut, -rest),
-        fill("L%1 %1", &[rest, -cut]) + &corner(rest, cut),
-        fill("L%1 %1", &[cut, rest]) + &corner(-cut, rest),
-        fill("L%1 %1", &[-rest, cut]) + &corner(-rest, -cut),
+    let corners = [
+        [(-cut, -rest), (cut, -rest)],
+        [(rest, -cut), (rest, cut)],
+        [(cut, rest), (-cut, rest)],
+        [(-rest, cut), (-rest, -cut)],
     ];
-    format!(r#"<path class="{class}" d="{}z"/>"#, path.concat())
+    outline(class, corners, 2.0)
+}
+
+/// Returns a closed path through round corners, clockwise. Each corner is given by the two ends of its arc.
+fn outline(class: &str, corners: [[(f64, f64); 2]; 4], radius: f64) -> String {
+    let arcs = corners.map(|ends| {
+        let [from, to] = ends.map(|(x, y)| Point { x, y });
+        format!("{from}A{radius} {radius} 0 0 1 {to}")
+    });
+    format!(r#"<path class="{class}" d="M{}z"/>"#, arcs.join("L"))
 }
 
 fn mark(good: bool) -> &'static str {

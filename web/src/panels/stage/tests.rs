@@ -16,7 +16,7 @@ use super::nodes::Nodes;
 use super::what_if::WhatIf;
 use crate::model::{
     CountedVote, Face, Geometry, LaneView, MenuItem, MessageShape, MessageView, Motion, NodeState, NodeView,
-    Overlays, PlacedFlight, StageView, menu_view,
+    Overlays, PlacedFlight, Point, StageView, menu_view,
 };
 use crate::mounted::{Mounted, attribute, settled};
 use crate::state::use_choices;
@@ -210,7 +210,7 @@ async fn a_selected_message_is_read_and_dropped() {
 async fn messages_are_placed_on_elements_that_are_used_again() {
     let mounted = Mounted::new(|| view! { <svg><Messages/></svg> });
     let mut movers = Movers::default();
-    let at = |id: u64, x: f64| PlacedFlight { id, x, y: 20.0, motion: Motion::Flying };
+    let at = |id: u64, x: f64| PlacedFlight { id, at: Point { x, y: 20.0 }, motion: Motion::Flying };
     let face = |_| {
         Some(Face {
             kind: "client-request",

@@ -7,7 +7,6 @@ use crate::model::whatif::words::{about, chance, overlay as name};
 use crate::model::whatif::{NodeNote, Overlay};
 use crate::state::{use_choices, use_shared};
 use crate::text::lesson::ANSWER_FIRST;
-use crate::text::number::fill;
 use crate::ui::CloseButton;
 
 /// The font size of a note: in units of the drawing, and its minimum in CSS pixels. Both are as in the style sheet.
@@ -89,9 +88,9 @@ pub(super) fn Notes(stage: Signal<StageView>, note: Memo<NodeNote>) -> impl Into
 fn badge(class: &'static str, kind: &'static str, words: &str, size: f64, y: f64) -> impl IntoView + use<> {
     let half = LETTER_WIDTH * size * words.chars().count() as f64 / 2.0 + 2.0 * MARGIN;
     let high = size + 2.0 * MARGIN;
-    let number = |value| fill("%1", &[value]);
+    let number = |value: f64| format!("{value:.1}");
     view! {
-        <g class=class aria-hidden="true" data-note=kind transform=fill("translate(0 %0)", &[y])>
+        <g class=class aria-hidden="true" data-note=kind transform=format!("translate(0 {y:.0})")>
             <rect
                 x=number(-half)
                 y=number(-high / 2.0)

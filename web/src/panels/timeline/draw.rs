@@ -3,7 +3,6 @@
 use super::view::{ReignView, TimelineView};
 use crate::model::strip::{StripKind, StripMark};
 use crate::model::{HUES, hue};
-use crate::text::number::fill;
 use crate::ui::PathView;
 
 /// Vertical positions on the strip, in CSS pixels from its top. `style/timeline.css` sets the strip's height.
@@ -79,7 +78,7 @@ pub(super) fn paths(view: &TimelineView, width: f64) -> Vec<PathView> {
         paths.push(PathView { hue: own, ..path("reign", d) });
     }
     paths.push(path("commits", commits(view, width)));
-    paths.push(path("axis", fill("M0 %1H%1", &[AXIS_Y, width])));
+    paths.push(path("axis", format!("M0 {AXIS_Y:.1}H{width:.1}")));
     paths.retain(|path| !path.d.is_empty());
     paths
 }
@@ -133,7 +132,7 @@ fn gaps(view: &TimelineView, axis: TimeAxis) -> String {
     }
     for (from_us, to_us) in known {
         if from_us > free_from {
-            d += &fill("M%1 %1H%1", &[axis.x(free_from), y, axis.x(from_us)]);
+            d += &format!("M{:.1} {y:.1}H{:.1}", axis.x(free_from), axis.x(from_us));
         }
         free_from = free_from.max(to_us);
     }
@@ -143,7 +142,7 @@ fn gaps(view: &TimelineView, axis: TimeAxis) -> String {
 fn bar(reign: &ReignView, axis: TimeAxis) -> String {
     let (left, right) = (axis.x(reign.from_us) + 1.0, axis.x(reign.to_us) - 0.5);
     let right = right.max(left + 0.5);
-    fill("M%1 %1H%1V%1H%1Z", &[left, REIGN_TOP, right, REIGN_BOTTOM, left])
+    format!("M{left:.1} {REIGN_TOP:.1}H{right:.1}V{REIGN_BOTTOM:.1}H{left:.1}Z")
 }
 
 fn commits(view: &TimelineView, width: f64) -> String {
@@ -152,13 +151,13 @@ fn commits(view: &TimelineView, width: f64) -> String {
     let counts = view.commits.iter().enumerate().filter(|(_, count)| **count > 0);
     let line = |(place, count): (usize, &u32)| {
         let height = COMMITS_PX * (0.3 + 0.7 * f64::from(*count) / f64::from(most));
-        fill("M%1 %1V%1", &[(place as f64 + 0.5) * column, AXIS_Y - 1.0, AXIS_Y - 1.0 - height])
+        format!("M{:.1} {:.1}V{:.1}", (place as f64 + 0.5) * column, AXIS_Y - 1.0, AXIS_Y - 1.0 - height)
     };
     counts.map(line).collect()
 }
 
 fn tick(mark: &StripMark, axis: TimeAxis) -> String {
-    fill("M%1 %1V%1", &[axis.x(mark.at.0), LABELS_Y + 3.0, AXIS_Y])
+    format!("M{:.1} {:.1}V{AXIS_Y:.1}", axis.x(mark.at.0), LABELS_Y + 3.0)
 }
 
 fn reign_label(reign: &ReignView, axis: TimeAxis) -> Option<Label> {
@@ -187,10 +186,10 @@ fn time_words(at_us: u64, step_us: u64) -> String {
     let seconds = at_us as f64 / 1_000_000.0;
     match step_us {
         30_000_000.. => format!("{}:{:02}", at_us / 60_000_000, at_us / 1_000_000 % 60),
-        1_000_000.. => fill("%0 s", &[seconds]),
-        100_000.. => fill("%1 s", &[seconds]),
-        10_000.. => fill("%2 s", &[seconds]),
-        _ => fill("%3 s", &[seconds]),
+        1_000_000.. => format!("{seconds:.0} s"),
+        100_000.. => format!("{seconds:.1} s"),
+        10_000.. => format!("{seconds:.2} s"),
+        _ => format!("{seconds:.3} s"),
     }
 }
 

@@ -16,7 +16,6 @@ use self::tools::Tools;
 use self::track::Track;
 use self::view::{BranchView, TimelineView, timeline};
 use crate::state::{Refresh, WishQueue, use_run, use_wishes};
-use crate::text::number::fill;
 use crate::ui::For;
 use crate::wish::Wish;
 
@@ -97,7 +96,7 @@ fn Bar(state: TimelineState, branch: BranchView) -> impl IntoView {
     let BranchView { branch, name, from_us, to_us, .. } = branch;
     let ends = Memo::new(move |_| [from_us, to_us].map(|at_us| state.axis().x(at_us)));
     let is_at_edge = move || (ends.get()[1] > state.width.get() - EDGE_PX).then_some("true");
-    let length = move || fill("%1px", &[(ends.get()[1] - ends.get()[0]).max(6.0)]);
+    let length = move || format!("{:.1}px", (ends.get()[1] - ends.get()[0]).max(6.0));
     let title = format!("Return to the branch {name}");
     view! {
         <button
@@ -109,7 +108,7 @@ fn Bar(state: TimelineState, branch: BranchView) -> impl IntoView {
             aria-label=title.clone()
             title=title
             data-at-edge=is_at_edge
-            style:left=move || fill("%1px", &[ends.get()[0]])
+            style:left=move || format!("{:.1}px", ends.get()[0])
             style=("--length", length)
             on:click=move |_| state.wishes.send(Wish::SwitchBranch(branch))
         >

@@ -7,7 +7,6 @@ use super::draw::{Label, labels, paths};
 use super::{TimelineState, ZOOM};
 use crate::state::use_shared;
 use crate::text;
-use crate::text::number::fill;
 use crate::ui::{For, Paths, handler_of, position_in_handler, watch_size, wheel_turn};
 use crate::wish::Wish;
 
@@ -71,28 +70,28 @@ fn Drawing(state: TimelineState) -> impl IntoView {
     let causes = use_shared().causes;
     let paths = Memo::new(move |_| paths(&view.read(), width.get()));
     let labels = Memo::new(move |_| labels(&view.read(), width.get()));
-    let key = |label: &Label| (label.about, fill("%1", &[label.x]), label.text.clone());
+    let key = |label: &Label| (label.about, format!("{:.1}", label.x), label.text.clone());
     let future = move || {
         let axis = state.axis();
         let (now, end) = (axis.x(now_us.get()), axis.x(view.read().end_us));
-        (end > now).then(|| fill("M%1 0H%1V46H%1Z", &[now, end, now]))
+        (end > now).then(|| format!("M{now:.1} 0H{end:.1}V46H{now:.1}Z"))
     };
     let led_to_it = move || {
         let (axis, causes) = (state.axis(), causes.read());
         let (first, last) = causes.span().filter(|_| !causes.events.is_empty())?;
         let left = axis.x(first);
-        Some(fill("M%1 14.5H%1", &[left, axis.x(last).max(left + 4.0)]))
+        Some(format!("M{left:.1} 14.5H{:.1}", axis.x(last).max(left + 4.0)))
     };
     let now = move || {
         let x = state.axis().x(now_us.get());
-        fill("M%1 2V46M%1 46m-5 0a5 5 0 1 0 10 0a5 5 0 1 0 -10 0", &[x, x])
+        format!("M{x:.1} 2V46M{x:.1} 46m-5 0a5 5 0 1 0 10 0a5 5 0 1 0 -10 0")
     };
     view! {
         <svg class="time-sheet" aria-hidden="true">
             <g><Paths paths/></g>
             <g>
                 <For each=move || labels.get() key let:label>
-                    <text data-about=label.about data-hue=label.hue x=fill("%1", &[label.x]) y=fill("%1", &[label.y])>
+                    <text data-about=label.about data-hue=label.hue x=format!("{:.1}", label.x) y=label.y>
                         {label.text.clone()}
                     </text>
                 </For>

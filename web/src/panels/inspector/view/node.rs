@@ -11,7 +11,6 @@ use super::{
 use crate::model::related::{first_open, reason};
 use crate::panels::inspector::words;
 use crate::text;
-use crate::text::number::fill;
 use crate::wish::FieldName;
 
 /// Maximum number of listed keys of the state machine. Any others are only counted.
@@ -179,7 +178,7 @@ fn storage(world: &World, machine: &Machine) -> Section {
         fields.push(FieldView::new("waiting for it", messages));
     }
     if machine.clock_rate() != 1.0 {
-        fields.push(FieldView::new("clock", fill("%2 times true speed", &[machine.clock_rate()])));
+        fields.push(FieldView::new("clock", format!("{:.2} times true speed", machine.clock_rate())));
     }
     if machine.boots() > 1 {
         fields.push(FieldView::new("started", text::plural(machine.boots(), "time", "times")));
