@@ -10,8 +10,8 @@ pub const SPEED_MAX: f64 = 10.0;
 pub const SPEED_AT_FIRST: f64 = 1.0 / 50.0;
 /// Number of steps of the slider.
 pub const SLIDER_STEPS: u32 = 100;
-/// The factor between the speeds of two steps. The whole slider covers a factor of 5,000.
-const STEP_FACTOR: f64 = 1.088_904_268_000_135_3;
+/// The factor between the speeds at both ends of the slider.
+const SLIDER_RANGE: f64 = SPEED_MAX / SPEED_MIN;
 
 /// Maximum playback time between two key moments, in real seconds.
 const BETWEEN_MOMENTS_S: f64 = 15.0;
@@ -43,14 +43,12 @@ pub fn clamp_speed(speed: f64) -> f64 {
 
 /// Returns the speed at a step of the slider. Each step multiplies the speed by the same factor.
 pub fn speed_at(step: u32) -> f64 {
-    SPEED_MIN * STEP_FACTOR.powi(step.min(SLIDER_STEPS) as i32)
+    SPEED_MIN * SLIDER_RANGE.powf(f64::from(step.min(SLIDER_STEPS)) / f64::from(SLIDER_STEPS))
 }
 
 /// Returns the step of the slider that is nearest to a speed.
 pub fn step_of(speed: f64) -> u32 {
-    let speed = clamp_speed(speed);
-    let halfway = STEP_FACTOR.sqrt();
-    (0..SLIDER_STEPS).find(|step| speed <= speed_at(*step) * halfway).unwrap_or(SLIDER_STEPS)
+    ((clamp_speed(speed) / SPEED_MIN).log(SLIDER_RANGE) * f64::from(SLIDER_STEPS)).round() as u32
 }
 
 /// Returns a speed as the page shows it: `1/50`, `1/2`, `0.8×`, `2.5×`.

@@ -9,6 +9,7 @@ use mini_raft_core::sim::Command;
 use mini_raft_core::sim::command::LinkTargets;
 use mini_raft_core::sim::event::{ClientError, Event, EventKind};
 use mini_raft_core::time::Micros;
+use serde_json::Value;
 
 use super::PageSession;
 use super::acts::op_of;
@@ -215,27 +216,17 @@ fn to_leader(what: &str) -> String {
     format!("v1/{what}?forward=true")
 }
 
-/// Returns the explanation in an error response.
+/// Returns the explanation in an error response, or the whole response if it is not that of a node.
 fn detail_of(problem: &str) -> String {
-    let detail = problem.split_once("\"detail\":\"").map_or(problem, |(_, rest)| rest);
-    detail.split("\",\"").next().unwrap_or_default().replace("\\\"", "\"").replace("\\\\", "\\")
+    let json: Value = serde_json::from_str(problem).unwrap_or_default();
+    json["detail"].as_str().unwrap_or(problem).to_owned()
 }
 
 /// Percent-encodes a key for a path.
 fn encoded(key: &str) -> String {
-    let mut out = String::new();
-    for byte in key.bytes() {
-        match byte {
-            b'a'..=b'z' | b'A'..=b'Z' | b'0'..=b'9' | b'-' | b'_' | b'.' | b'~' => out.push(byte.into()),
-            _ => {
-                const DIGITS: &[u8; 16] = b"0123456789ABCDEF";
-                out.push('%');
-                out.push(DIGITS[usize::from(byte >> 4)].into());
-                out.push(DIGITS[usize::from(byte & 15)].into());
-            }
-        }
-    }
-    out
+    let is_plain = |byte: u8| byte.is_ascii_alphanumeric() || b"-_.~".contains(&byte);
+    let encode = |byte| if is_plain(byte) { char::from(byte).to_string() } else { format!("%{byte:02X}") };
+    key.bytes().map(encode).collect()
 }
 
 #[cfg(test)]

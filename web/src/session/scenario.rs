@@ -148,7 +148,6 @@ impl PageSession {
         if is_untouched(scenario, timeline) {
             return Default::default();
         }
-        // The code that describes steps is needed anyway. Comparing the steps themselves would add code to the page.
         let of_scenario: Vec<String> =
             scenario.steps.iter().map(|step| text::steps::step(step.at, &step.command)).collect();
         let done: Vec<String> =

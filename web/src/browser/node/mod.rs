@@ -6,9 +6,9 @@ mod lateness;
 mod serving;
 mod stream;
 
-use js_sys::{JSON, Reflect};
 use leptos::prelude::*;
 use leptos::task::spawn_local;
+use serde_json::Value;
 use web_sys::RequestRedirect;
 
 use self::compare_and_set::{CasStep, compare_and_set};
@@ -90,9 +90,8 @@ impl Connection {
             return Err(SignInError::WrongToken);
         }
         if !answer.is_ok() {
-            let detail =
-                JSON::parse(&answer.text).and_then(|problem| Reflect::get(&problem, &"detail".into()));
-            let detail = detail.ok().and_then(|detail| detail.as_string());
+            let problem: Value = serde_json::from_str(&answer.text).unwrap_or_default();
+            let detail = problem["detail"].as_str().map(str::to_owned);
             return Err(detail.map_or(SignInError::NoAnswer, SignInError::Refused));
         }
         self.set_locked(false);
