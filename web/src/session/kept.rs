@@ -36,8 +36,7 @@ impl PageSession {
     /// Keeps the present run if the user has changed it, because another one is about to replace it.
     pub(super) fn keep_run(&mut self) {
         let run_number = self.run_number();
-        let is_kept = self.kept.as_ref().is_some_and(|kept| kept.run_number == run_number);
-        if is_kept || self.is_record() || !self.was_changed() {
+        if self.keeps(run_number) || self.is_record() || !self.was_changed() {
             return;
         }
         self.kept = Some(Kept {

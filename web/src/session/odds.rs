@@ -5,8 +5,8 @@ mod question;
 mod tests;
 
 use mini_raft_core::odds::Awaited;
-use mini_raft_core::raft::Index;
-use mini_raft_core::sim::Command;
+use mini_raft_core::raft::{Index, NodeId};
+use mini_raft_core::sim::{Command, Machine};
 use mini_raft_core::time::Micros;
 use mini_raft_core::timeline::{BranchId, Timeline};
 
@@ -14,6 +14,7 @@ pub use self::question::{FUTURES, Futures, answer};
 use self::question::{hear, question};
 use super::PageSession;
 use super::scenario::scenario_of;
+use crate::model::log::running;
 use crate::text;
 use crate::wish::{OddsWish, Selection};
 
@@ -118,11 +119,9 @@ impl PageSession {
         let world = self.world();
         let next = Awaited::next(world);
         let Selection::Entry { node, index } = self.selection else { return next };
-        let log =
-            world.machines().get(node as usize).and_then(|machine| machine.node()).map(|node| node.log());
-        let term = log.and_then(|log| log.term_at(Index(index)));
-        let nodes = world.machines().iter().filter_map(|machine| machine.node());
-        let is_open = nodes.map(|node| node.commit_index()).all(|committed| committed < Index(index));
+        let node = world.machine(NodeId(node)).and_then(Machine::node);
+        let term = node.and_then(|node| node.log().term_at(Index(index)));
+        let is_open = running(world).all(|node| node.commit_index() < Index(index));
         if term.is_some() && is_open { Awaited { index: Index(index), term } } else { next }
     }
 

@@ -21,6 +21,14 @@ pub(super) fn Foot(stage: Signal<StageView>, draws: RwSignal<bool>) -> impl Into
         browser::focus(".stage-svg");
     };
     let draw = move || if draws.get() { "Draw a line through the ring" } else { "Partition the network" };
+    let timers = move |act: Act, name: &'static str, title: &'static str| {
+        let sent = act.clone();
+        view! {
+            <button type="button" title=title hidden=move || forbids(&act) on:click=move |_| wishes.act(sent.clone())>
+                {name}
+            </button>
+        }
+    };
     view! {
         <div class="stage-foot">
             // On a small screen, the legend is hidden, and this button opens it.
@@ -46,22 +54,8 @@ pub(super) fn Foot(stage: Signal<StageView>, draws: RwSignal<bool>) -> impl Into
                 >
                     "Heal all"
                 </button>
-                <button
-                    type="button"
-                    title="Move the election timers far apart"
-                    hidden=move || forbids(&Act::SpreadTimers)
-                    on:click=move |_| wishes.act(Act::SpreadTimers)
-                >
-                    "Avoid a split vote"
-                </button>
-                <button
-                    type="button"
-                    title="Make the election timers run out together"
-                    hidden=move || forbids(&Act::AlignTimers)
-                    on:click=move |_| wishes.act(Act::AlignTimers)
-                >
-                    "Force a split vote"
-                </button>
+                {timers(Act::SpreadTimers, "Avoid a split vote", "Move the election timers far apart")}
+                {timers(Act::AlignTimers, "Force a split vote", "Make the election timers run out together")}
                 <button
                     type="button"
                     title="See what happens without a rule of Raft (!)"

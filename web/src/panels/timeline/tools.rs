@@ -48,25 +48,23 @@ pub(super) fn Tools(state: TimelineState) -> impl IntoView {
                 wish=Wish::StepEvent(ListStep::Next)
                 glyph=Glyph::EventAfter
             />
-            <span class="time-zoom">
-                <button
-                    type="button"
-                    aria-label="Show more time"
-                    title="Show more time"
-                    disabled=move || view.read().is_whole
-                    on:click=move |_| zoom(ZOOM)
-                >
-                    "−"
-                </button>
-                <button
-                    type="button"
-                    aria-label="Show less time"
-                    title="Show less time"
-                    on:click=move |_| zoom(1.0 / ZOOM)
-                >
-                    "+"
-                </button>
-            </span>
+            <button
+                type="button"
+                aria-label="Show more time"
+                title="Show more time"
+                disabled=move || view.read().is_whole
+                on:click=move |_| zoom(ZOOM)
+            >
+                "−"
+            </button>
+            <button
+                type="button"
+                aria-label="Show less time"
+                title="Show less time"
+                on:click=move |_| zoom(1.0 / ZOOM)
+            >
+                "+"
+            </button>
         </div>
     }
 }

@@ -9,7 +9,11 @@ use crate::wish::{FieldName, NodeField};
 /// Returns the last event that changed this field, if it is remembered.
 pub(super) fn last_change<'a>(world: &World, past: Past<'a>, field: NodeField) -> Option<&'a Event> {
     let id = NodeId(field.node);
-    let HardState { current_term, voted_for, .. } = persistent(world, id)?;
+    let machine = world.machine(id)?;
+    // A node that is down has only what is on its disk.
+    let HardState { current_term, voted_for, .. } = machine.disk().hard_state();
+    let (current_term, voted_for) =
+        machine.node().map_or((current_term, voted_for), |node| (node.current_term(), node.voted_for()));
     let first_of_term = || {
         let in_term = |event: &&Event| matches!(event.kind, EventKind::Fact(Fact::RoleChanged { term, .. }) if term == current_term);
         past.important.changes(id).filter(in_term).last()
@@ -44,18 +48,6 @@ pub(super) fn last_change<'a>(world: &World, past: Past<'a>, field: NodeField) -
             past.last_on(id, |kind| advances_match(kind, NodeId(follower)) || becomes_leader(kind))
         }
     }
-}
-
-fn persistent(world: &World, id: NodeId) -> Option<HardState> {
-    let machine = world.machine(id)?;
-    Some(match machine.node() {
-        Some(node) => HardState {
-            current_term: node.current_term(),
-            voted_for: node.voted_for(),
-            ..machine.disk().hard_state()
-        },
-        None => machine.disk().hard_state(),
-    })
 }
 
 fn becomes_leader(kind: &EventKind) -> bool {
