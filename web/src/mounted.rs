@@ -77,19 +77,12 @@ impl Mounted {
 
     /// Clicks an element once, as a pointer does.
     pub(crate) fn click_by_pointer(&self, selector: &str) {
-        let init = Object::new();
-        for (name, value) in [("detail", 1.into()), ("bubbles", JsValue::TRUE), ("cancelable", JsValue::TRUE)]
-        {
-            Reflect::set(&init, &name.into(), &value).expect("a field");
-        }
-        self.find(selector).dispatch_event(&make("MouseEvent", "click", &init)).expect("it is dispatched");
+        dispatch(&self.find(selector), "MouseEvent", "click", &[("detail", 1.into())]);
     }
 
     /// Clicks an element, as a key press does.
     pub(crate) fn click(&self, selector: &str) {
-        let event = web_sys::MouseEvent::new("click").expect("an event");
-        event.init_mouse_event_with_can_bubble_arg_and_cancelable_arg("click", true, true);
-        self.find(selector).dispatch_event(&event).expect("it is dispatched");
+        dispatch(&self.find(selector), "MouseEvent", "click", &[]);
     }
 
     /// Sends an event with this name to an element.
@@ -99,15 +92,7 @@ impl Mounted {
 
     /// Presses a key on an element.
     pub(crate) fn press(&self, selector: &str, key: &str) {
-        let init = Object::new();
-        let fields: [(&str, JsValue); 3] =
-            [("key", key.into()), ("bubbles", true.into()), ("cancelable", true.into())];
-        for (name, value) in fields {
-            Reflect::set(&init, &name.into(), &value).expect("a field");
-        }
-        self.find(selector)
-            .dispatch_event(&make("KeyboardEvent", "keydown", &init))
-            .expect("it is dispatched");
+        dispatch(&self.find(selector), "KeyboardEvent", "keydown", &[("key", key.into())]);
     }
 }
 
@@ -118,11 +103,16 @@ impl Drop for Mounted {
     }
 }
 
-/// Creates an event. In web-sys, the parameters of these constructors need features that the page does not use.
-fn make(class: &str, name: &str, init: &Object) -> web_sys::Event {
+/// Sends an event that bubbles and can be prevented, as those of a user. In web-sys, the parameters of the constructors
+/// need features that the page does not use.
+fn dispatch(element: &Element, class: &str, name: &str, fields: &[(&str, JsValue)]) {
+    let init = Object::new();
+    for (field, value) in fields.iter().chain(&[("bubbles", JsValue::TRUE), ("cancelable", JsValue::TRUE)]) {
+        Reflect::set(&init, &JsValue::from(*field), value).expect("a field");
+    }
     let constructor = Reflect::get(&global(), &class.into()).expect("a browser");
-    let event = Reflect::construct(constructor.unchecked_ref::<Function>(), &Array::of2(&name.into(), init));
-    event.expect("an event").unchecked_into()
+    let event = Reflect::construct(constructor.unchecked_ref::<Function>(), &Array::of2(&name.into(), &init));
+    element.dispatch_event(event.expect("an event").unchecked_ref()).expect("it is dispatched");
 }
 
 /// Sends an event with this name to an element.

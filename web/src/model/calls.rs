@@ -148,7 +148,6 @@ impl Call {
 mod tests {
     use mini_raft_core::play::play;
     use mini_raft_core::scenario::builtin;
-    use mini_raft_core::sim::{Command, Target};
 
     use super::*;
     use crate::model::sample::Sample;
@@ -183,7 +182,7 @@ mod tests {
         sample.set("city", "Oslo");
         let began = sample.events.len();
         sample.run_for(200);
-        sample.command(Command::Crash { node: Target::Node(leader) });
+        sample.crash(leader);
         let mut calls = calls_of(sample.events.make_contiguous());
         assert_eq!(looks(&calls), ["write"]);
         calls.rewind(began as u64);

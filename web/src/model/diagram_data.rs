@@ -314,10 +314,10 @@ mod tests {
         sample.set("city", "Oslo");
         sample.run_for(100);
         sample.command(Command::Pause { node: Target::Node(NodeId((leader.0 + 1) % 5)) });
-        sample.command(Command::Crash { node: Target::Node(leader) });
+        sample.crash(leader);
         sample.run_for(1_000);
         sample.command(Command::Resume { node: Target::Node(NodeId((leader.0 + 1) % 5)) });
-        sample.command(Command::Restart { node: Target::Node(leader) });
+        sample.restart(leader);
         sample.run_for(300);
         sample
     }

@@ -268,13 +268,8 @@ mod tests {
         let (mut sample, _) = Sample::with_leader();
         sample.run_until(|world| world.flights().next().is_some());
         let id = sample.world().flights().next().expect("one is under way").id;
-        sample.command(Command::Hold(MessageFilter {
-            kind: None,
-            from: None,
-            to: None,
-            count: 1,
-            id: Some(id),
-        }));
+        let only = MessageFilter { kind: None, from: None, to: None, count: 1, id: Some(id) };
+        sample.command(Command::Hold(only));
         let of_it = |sample: &Sample| placed(sample).into_iter().find(|flight| flight.id == id);
         let before = of_it(&sample).expect("it is shown");
         sample.run_for(100);

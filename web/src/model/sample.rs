@@ -77,6 +77,14 @@ impl Sample {
         self.process_events();
     }
 
+    pub(crate) fn crash(&mut self, node: NodeId) {
+        self.command(Command::Crash { node: Target::Node(node) });
+    }
+
+    pub(crate) fn restart(&mut self, node: NodeId) {
+        self.command(Command::Restart { node: Target::Node(node) });
+    }
+
     /// Cuts all links of a node, both ways.
     pub(crate) fn isolate(&mut self, node: NodeId) {
         let others: Vec<NodeId> = self.world().machines().iter().map(|machine| machine.id()).collect();

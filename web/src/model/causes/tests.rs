@@ -144,7 +144,7 @@ fn a_lost_message_blames_what_cut_its_link() {
 fn a_message_to_a_crashed_node_blames_the_crash() {
     let (mut sample, leader) = Sample::with_leader();
     let other = other_than(leader, 2);
-    sample.command(Command::Crash { node: Target::Node(other) });
+    sample.crash(other);
     sample.run_for(200);
     let lost = find(&sample, |kind| matches!(kind, EventKind::Drop { why: DropReason::Down, .. }));
     let crash = find(&sample, |kind| matches!(kind, EventKind::Crash { .. }));

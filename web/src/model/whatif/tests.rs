@@ -57,7 +57,7 @@ fn who_is_down_paused_or_without_a_vote_could_not_win() {
     let learners = vec![Target::Node(learner)];
     sample.command(Command::Members { add: vec![], remove: vec![], learners });
     sample.run_for(500);
-    sample.command(Command::Crash { node: Target::Node(down) });
+    sample.crash(down);
     sample.command(Command::Pause { node: Target::Node(paused) });
     let standing = |sample: &Sample, node| ballot_of(sample.world(), node).standing;
     assert_eq!(standing(&sample, down), Eligibility::Down);
@@ -65,7 +65,7 @@ fn who_is_down_paused_or_without_a_vote_could_not_win() {
     assert_eq!(standing(&sample, learner), Eligibility::NoVoter);
     let last = other_than(leader, 3);
     assert!(ballot_of(sample.world(), last).could_win, "three of five are left");
-    sample.command(Command::Crash { node: Target::Node(leader) });
+    sample.crash(leader);
     let ballot = ballot_of(sample.world(), last);
     assert_eq!((ballot.needed, ballot.could_win), (3, false), "two are left: {ballot:?}");
 }
@@ -76,9 +76,9 @@ fn a_node_that_lost_its_disk_neither_stands_nor_votes() {
     sample.set("city", "Oslo");
     sample.run_for(200);
     let lost = other_than(leader, 1);
-    sample.command(Command::Crash { node: Target::Node(lost) });
+    sample.crash(lost);
     sample.command(Command::Wipe { node: Target::Node(lost) });
-    sample.command(Command::Restart { node: Target::Node(lost) });
+    sample.restart(lost);
     sample.run_for(200);
     assert_eq!(ballot_of(sample.world(), lost).standing, Eligibility::LostDisk);
     let other = ballot_of(sample.world(), other_than(leader, 2));
@@ -125,7 +125,7 @@ fn who_could_win_is_who_wins() {
         for node in (0..5).map(NodeId) {
             let is_up = sample.world().machine(node).is_some_and(|machine| machine.node().is_some());
             if is_up && (Some(node) == leader || rng.chance(0.2)) {
-                sample.command(Command::Crash { node: Target::Node(node) });
+                sample.crash(node);
             }
         }
         let all = MessageFilter { kind: None, from: None, to: None, count: 1, id: None };
@@ -217,7 +217,7 @@ fn a_crashed_node_has_nothing_more_to_lose() {
     });
     let loss = crash_loss(sample.world().machine(leader).expect("it leads"));
     assert_eq!(loss, CrashLoss { entries: Some((Index(2), Index(2))), ..CrashLoss::default() });
-    sample.command(Command::Crash { node: Target::Node(leader) });
+    sample.crash(leader);
     assert!(crash_loss(sample.world().machine(leader).expect("it led")).is_empty());
 }
 

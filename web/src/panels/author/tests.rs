@@ -1,13 +1,11 @@
 //! Tests of the form in a real browser.
 
 use leptos::prelude::*;
-use wasm_bindgen_test::{wasm_bindgen_test, wasm_bindgen_test_configure};
+use wasm_bindgen_test::wasm_bindgen_test;
 
 use super::Form;
 use crate::mounted::{Mounted, settled};
 use crate::session::{Fitting, Material};
-
-wasm_bindgen_test_configure!(run_in_browser);
 
 #[wasm_bindgen_test]
 async fn the_form_offers_what_fits_the_run() {

@@ -247,9 +247,9 @@ mod tests {
         let health = |sample: &Sample| overview(sample.world()).health;
         assert_eq!(health(&sample), HealthView::Healthy);
         let others: Vec<NodeId> = (0..5).map(NodeId).filter(|id| *id != leader).collect();
-        sample.command(Command::Crash { node: Target::Node(others[0]) });
+        sample.crash(others[0]);
         assert_eq!(health(&sample), HealthView::Degraded);
-        sample.command(Command::Crash { node: Target::Node(leader) });
+        sample.crash(leader);
         assert_eq!(health(&sample), HealthView::NoLeader);
         sample.command(Command::Pause { node: Target::Node(others[1]) });
         assert_eq!(health(&sample), HealthView::NoMajority);
@@ -278,9 +278,9 @@ mod tests {
         assert_eq!(view.nodes[others[0].0 as usize].state, "no vote");
         assert_eq!((view.nodes.len(), view.leaders, view.followers, view.without_vote), (5, 1, 3, 1));
         assert_eq!(view.health, HealthView::Degraded);
-        sample.command(Command::Crash { node: Target::Node(others[1]) });
+        sample.crash(others[1]);
         assert_eq!(overview(sample.world()).health, HealthView::Degraded);
-        sample.command(Command::Crash { node: Target::Node(leader) });
+        sample.crash(leader);
         assert_eq!(overview(sample.world()).health, HealthView::NoMajority);
     }
 
@@ -301,7 +301,7 @@ mod tests {
     #[test]
     fn nodes_are_counted_by_what_they_are() {
         let (mut sample, leader) = Sample::with_leader();
-        sample.command(Command::Crash { node: Target::Node(NodeId((leader.0 + 1) % 5)) });
+        sample.crash(NodeId((leader.0 + 1) % 5));
         let view = overview(sample.world());
         assert_eq!(
             (view.nodes.len(), view.leaders, view.followers, view.candidates, view.unreachable),

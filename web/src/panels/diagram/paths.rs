@@ -113,7 +113,6 @@ const KINDS: [(MarkKind, &str, &str); 6] = [
 
 #[cfg(test)]
 mod tests {
-    use mini_raft_core::sim::{Command, Target};
 
     use super::super::view::diagram_of;
     use super::*;
@@ -124,7 +123,7 @@ mod tests {
     fn what_looks_alike_is_one_path_and_every_arrow_is_in_one() {
         let (mut sample, leader) = Sample::with_leader();
         sample.set("city", "Oslo");
-        sample.command(Command::Crash { node: Target::Node(leader) });
+        sample.crash(leader);
         sample.run_for(1_000);
         let window = DiagramWindow { end_us: None, span_us: 1_500_000 };
         let view = diagram_of(sample.world(), sample.past(), window);

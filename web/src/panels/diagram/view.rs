@@ -240,7 +240,6 @@ fn bands(world: &World, diagram_data: &DiagramData, from_us: u64, to_us: u64) ->
 #[cfg(test)]
 mod tests {
     use mini_raft_core::raft::NodeId;
-    use mini_raft_core::sim::{Command, Target};
 
     use super::*;
     use crate::model::causes::causes_view;
@@ -277,9 +276,9 @@ mod tests {
     #[test]
     fn a_life_is_cut_into_bands_where_it_changed() {
         let (mut sample, leader) = Sample::with_leader();
-        sample.command(Command::Crash { node: Target::Node(leader) });
+        sample.crash(leader);
         sample.run_for(50);
-        sample.command(Command::Restart { node: Target::Node(leader) });
+        sample.restart(leader);
         sample.run_for(50);
         let now_us = sample.world().now().0;
         let view = view(&sample, DiagramWindow { end_us: Some(now_us), span_us: 150_000 });

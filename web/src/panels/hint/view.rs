@@ -34,7 +34,6 @@ pub(super) fn hint_view(tour: Tour, world: &World) -> HintView {
 
 #[cfg(test)]
 mod tests {
-    use mini_raft_core::sim::{Command, Target};
 
     use super::*;
     use crate::model::sample::{Sample, other_than};
@@ -42,13 +41,13 @@ mod tests {
 
     fn crash(sample: &mut Sample, tour: Tour, node: u32) -> Tour {
         let tour = tour.after(&Act::Crash(node), sample.world());
-        sample.command(Command::Crash { node: Target::Node(NodeId(node)) });
+        sample.crash(NodeId(node));
         tour
     }
 
     fn restart(sample: &mut Sample, tour: Tour, node: u32) -> Tour {
         let tour = tour.after(&Act::Restart(node), sample.world());
-        sample.command(Command::Restart { node: Target::Node(NodeId(node)) });
+        sample.restart(NodeId(node));
         tour
     }
 

@@ -47,9 +47,7 @@ mod tests {
     #[test]
     fn cut_directions_and_nodes_are_counted() {
         let (mut sample, leader) = Sample::with_leader();
-        for other in (0..5).map(NodeId).filter(|id| *id != leader) {
-            sample.command(Command::Cut { from: Target::Node(other), to: Target::Node(leader), both: true });
-        }
+        sample.isolate(leader);
         let view = network_view(sample.world());
         assert_eq!((view.cut_links, view.nodes), (8, 5));
     }

@@ -34,7 +34,6 @@ fn running(machine: &Machine, world: &World) -> Option<(f64, Option<u8>)> {
 
 #[cfg(test)]
 mod tests {
-    use mini_raft_core::sim::{Command, Target};
 
     use super::*;
     use crate::model::sample::Sample;
@@ -51,7 +50,7 @@ mod tests {
                 (timer.node != leader.0, timer.node != leader.0)
             );
         }
-        sample.command(Command::Crash { node: Target::Node(leader) });
+        sample.crash(leader);
         sample.run_for(10);
         let after: Vec<TimerRing> = timers(sample.world()).collect();
         assert!(before.iter().zip(&after).any(|(before, after)| after.left < before.left));

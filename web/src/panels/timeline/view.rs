@@ -183,7 +183,6 @@ fn branch_views(branches: &Branches) -> Vec<BranchView> {
 
 #[cfg(test)]
 mod tests {
-    use mini_raft_core::sim::{Command, Target};
 
     use super::*;
     use crate::model::sample::Sample;
@@ -225,7 +224,7 @@ mod tests {
     fn it_tells_who_led_when_and_where_nobody_did() {
         let (mut sample, leader) = Sample::with_leader();
         let crashed_at = sample.world().now();
-        sample.command(Command::Crash { node: Target::Node(leader) });
+        sample.crash(leader);
         sample.run_until(|world| world.leader().is_some_and(|other| other != leader));
         let elected_at = sample.world().now();
         sample.run_for(100);

@@ -50,7 +50,7 @@ fn a_leader_is_shown_as_the_guide_draws_it() {
 fn a_leader_says_why_it_leads_also_while_an_entry_waits() {
     let (mut sample, leader) = Sample::with_leader();
     for step in 1..=3 {
-        sample.command(Command::Crash { node: Target::Node(other_than(leader, step)) });
+        sample.crash(other_than(leader, step));
     }
     sample.set("city", "Oslo");
     sample.run_for(60);
@@ -75,7 +75,7 @@ fn where_nothing_is_selected_the_leader_is_shown() {
 fn an_entry_says_why_it_is_not_committed_yet() {
     let (mut sample, leader) = Sample::with_leader();
     let (down, cut, paused) = (other_than(leader, 1), other_than(leader, 2), other_than(leader, 3));
-    sample.command(Command::Crash { node: Target::Node(down) });
+    sample.crash(down);
     sample.command(Command::Cut { from: Target::Node(leader), to: Target::Node(cut), both: false });
     sample.command(Command::Pause { node: Target::Node(paused) });
     sample.set("city", "Oslo");
@@ -132,7 +132,7 @@ fn an_entry_that_is_compacted_away_says_so() {
 #[test]
 fn a_crashed_node_says_what_it_lost_and_what_it_keeps() {
     let (mut sample, leader) = Sample::with_leader();
-    sample.command(Command::Crash { node: Target::Node(leader) });
+    sample.crash(leader);
     sample.run_for(2_000);
     let view = inspect(&sample, Selection::Node(leader.0));
     assert_eq!(view.heading, "Crashed: only its disk is left");
@@ -255,9 +255,7 @@ fn what_changes_on_a_node_can_be_asked() {
 fn a_lost_election_says_who_was_not_reached() {
     let (mut sample, leader) = Sample::with_leader();
     let cut = other_than(leader, 1);
-    for other in (0..5).map(NodeId).filter(|other| *other != cut) {
-        sample.command(Command::Cut { from: Target::Node(cut), to: Target::Node(other), both: true });
-    }
+    sample.isolate(cut);
     sample.run_for(2_000);
     let text = |sample: &Sample, node: NodeId| {
         let view = inspect(sample, Selection::Node(node.0));
@@ -282,13 +280,11 @@ fn a_candidate_that_is_behind_is_told_so_by_each_voter() {
     sample.run_for(60);
     let leader = sample.world().leader().expect("one leads");
     let behind = other_than(leader, 2);
-    for other in (0..5).map(NodeId).filter(|other| *other != behind) {
-        sample.command(Command::Cut { from: Target::Node(other), to: Target::Node(behind), both: true });
-    }
+    sample.isolate(behind);
     sample.set("city", "Oslo");
     sample.run_for(80);
     sample.command(Command::Heal { link: None });
-    sample.command(Command::Crash { node: Target::Node(leader) });
+    sample.crash(leader);
     sample.command(Command::Timeout { node: Target::Node(behind) });
     sample.run_for(1_500);
     let view = inspect(&sample, Selection::Node(behind.0));

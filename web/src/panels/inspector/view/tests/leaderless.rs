@@ -44,7 +44,7 @@ fn without_the_votes_of_lost_disks_nobody_can_be_elected() {
     let node = inspect(&sample, Selection::Node(lost.0));
     assert_eq!(node.heading, "Without a vote in term 1: it lost its disk");
     for down in [leader, other_than(leader, 2)] {
-        sample.command(Command::Crash { node: Target::Node(down) });
+        sample.crash(down);
     }
     sample.run_for(2_000);
     let view = inspect(&sample, Selection::Nothing);
@@ -70,7 +70,7 @@ fn without_a_majority_it_says_who_could_restore_it() {
     let (mut sample, leader) = Sample::with_leader();
     let down = [leader, other_than(leader, 1), other_than(leader, 2)];
     for node in down {
-        sample.command(Command::Crash { node: Target::Node(node) });
+        sample.crash(node);
     }
     let view_of = |sample: &Sample| inspect(sample, Selection::Nothing);
     let view = view_of(&sample);
@@ -80,7 +80,7 @@ fn without_a_majority_it_says_who_could_restore_it() {
     for node in down {
         assert!(answer(&view).contains(&node.to_string()), "{}", answer(&view));
     }
-    sample.command(Command::Restart { node: Target::Node(leader) });
+    sample.restart(leader);
     assert_ne!(view_of(&sample).heading, "Nobody can be elected");
     for other in 0..5 {
         if other != leader.0 {
