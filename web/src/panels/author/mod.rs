@@ -71,7 +71,7 @@ fn Form(material: Material) -> impl IntoView {
         <p>{ABOUT}</p>
         <section>
             <h3>"The solution"</h3>
-            <ol class="author-steps">{steps}</ol>
+            <ol>{steps}</ol>
         </section>
         <div class="author-fields">
             <TextField name="Title" rows=1 form of={|form| &mut form.title}/>
