@@ -39,9 +39,9 @@ build() {
 
 # Prints the first of these seeds in which a simulated cluster with this fault fails, or nothing.
 first_failure() {
-    # The exit status says the same as the report. Without a report, the program itself has failed.
+    # The status 1 with a report means a find. Otherwise the program was interrupted, or has failed itself.
     MINI_RAFT_PLANTED=$1 "$program" check --server --seeds "$2" --format json >"$copy/$1.json" 2>"$copy/$1.log" ||
-        grep -q '"failures"' "$copy/$1.json" || { cat "$copy/$1.log" >&2 && return 1; }
+        { [ $? = 1 ] && grep -q '"failures"' "$copy/$1.json"; } || { cat "$copy/$1.log" >&2 && return 1; }
     sed -n 's/^ *"seed": \([0-9]*\).*/\1/p' "$copy/$1.json" | sed -n 1p
 }
 

@@ -4,7 +4,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, mpsc};
 
 use anyhow::Context;
-use tokio::signal::unix::{SignalKind, signal};
+use tokio::signal::unix::{Signal, SignalKind, signal};
 
 /// The exit code of an interrupted command, as shells set it for Ctrl-C.
 pub(super) const INTERRUPTED: u8 = 130;
@@ -20,20 +20,33 @@ pub(super) struct Interrupted(pub(super) &'static str);
 /// # Errors
 /// When the system does not let this process listen for signals.
 pub(super) fn interrupted() -> anyhow::Result<impl Future<Output = ()>> {
-    let listen = |kind| signal(kind).context("cannot listen to signals");
-    let mut interrupted = listen(SignalKind::interrupt())?;
-    let mut terminated = listen(SignalKind::terminate())?;
-    let mut hung_up = listen(SignalKind::hangup())?;
+    let (ended, mut hung_up) = (told_to_end()?, listen_to(SignalKind::hangup())?);
     Ok(async move {
         tokio::select! {
-            _ = interrupted.recv() => {}
-            _ = terminated.recv() => {}
+            () = ended => {}
             _ = hung_up.recv() => {}
         }
     })
 }
 
-/// For work on threads: returns a flag that the next of these signals sets. A signal that finds it set ends the process.
+/// Like [`interrupted`], but only for Ctrl-C and SIGTERM.
+fn told_to_end() -> anyhow::Result<impl Future<Output = ()>> {
+    let mut interrupted = listen_to(SignalKind::interrupt())?;
+    let mut terminated = listen_to(SignalKind::terminate())?;
+    Ok(async move {
+        tokio::select! {
+            _ = interrupted.recv() => {}
+            _ = terminated.recv() => {}
+        }
+    })
+}
+
+fn listen_to(kind: SignalKind) -> anyhow::Result<Signal> {
+    signal(kind).context("cannot listen to signals")
+}
+
+/// For work on threads: returns a flag that Ctrl-C or SIGTERM sets. A signal that finds it set ends the process.
+/// A closed terminal does not count, so that `nohup` protects work that takes hours.
 ///
 /// # Errors
 /// When the system does not let this process listen for signals.
@@ -42,7 +55,7 @@ pub(super) fn flag() -> anyhow::Result<Arc<AtomicBool>> {
     let shared = flag.clone();
     let listen = async move {
         loop {
-            let signal = interrupted()?;
+            let signal = told_to_end()?;
             // Only the first one is awaited.
             let _ = tell.send(());
             signal.await;

@@ -96,22 +96,18 @@ pub(super) fn run(
     let began = Instant::now();
     let sum = search(seeds, jobs, &stop)?;
     let (elapsed, played) = (began.elapsed(), seeds.start..seeds.start + sum.runs);
-    // From now on, a signal ends the process at once.
-    let is_interrupted = stop.swap(true, Ordering::Relaxed);
     let failed = sum.failures.keys().next().copied();
     let first = SimulationPlan::draw(failed.unwrap_or(seeds.start));
-    let smallest = (minimize && failed.is_some() && !is_interrupted).then(|| {
-        let waiting = progress::of_waiting("looking for the fewest faults that still make it fail");
-        let smallest = smallest(&first, |plan| !play(plan, &Story::default()).problems.is_empty());
-        waiting.finish_and_clear();
-        smallest
-    });
+    let reduced =
+        (minimize && failed.is_some() && !stop.load(Ordering::Relaxed)).then(|| reduce(&first, &stop));
+    // From now on, a signal ends the process at once.
+    stop.store(true, Ordering::Relaxed);
     pipe::to_stdout(&match format {
-        OutputFormat::Json => as_json(&sum, smallest.as_ref(), &played, jobs, elapsed),
-        OutputFormat::Text => as_text(&sum, smallest.as_ref(), jobs, elapsed, Style::of_stdout()),
+        OutputFormat::Json => as_json(&sum, reduced.as_ref(), &played, jobs, elapsed),
+        OutputFormat::Text => as_text(&sum, reduced.as_ref(), jobs, elapsed, Style::of_stdout()),
     })?;
     if let Some(path) = record {
-        write_recording(smallest.as_ref().unwrap_or(&first), failed.is_some(), path)?;
+        write_recording(reduced.as_ref().map_or(&first, |reduced| &reduced.plan), failed.is_some(), path)?;
     }
     if played.end < seeds.end {
         pipe::to_stderr(&format!("interrupted: go on with --seeds {}..{}\n", played.end, seeds.end))?;
@@ -156,6 +152,23 @@ fn search(seeds: &Range<u64>, jobs: usize, stop: &AtomicBool) -> anyhow::Result<
     })
 }
 
+/// A failing run with as few faults as were found to be enough.
+struct ReducedRun {
+    plan: SimulationPlan,
+    /// What goes wrong in it, which may differ from what goes wrong with all faults.
+    problems: Vec<String>,
+}
+
+/// Leaves out faults while the run still fails, until `stop` is set.
+fn reduce(plan: &SimulationPlan, stop: &AtomicBool) -> ReducedRun {
+    let waiting = progress::of_waiting("looking for the fewest faults that still make it fail");
+    let problems = |plan: &SimulationPlan| play(plan, &Story::default()).problems;
+    let plan = smallest(plan, |plan| !stop.load(Ordering::Relaxed) && !problems(plan).is_empty());
+    let reduced = ReducedRun { problems: problems(&plan), plan };
+    waiting.finish_and_clear();
+    reduced
+}
+
 /// Plays this run once more, which `fails` or not, and writes what its nodes report.
 fn write_recording(plan: &SimulationPlan, fails: bool, path: &Path) -> anyhow::Result<()> {
     let (report, gathering) = run::record(plan)?;
@@ -179,14 +192,16 @@ fn replay(seed: u64) -> String {
     format!("mini-raft check --server --seeds {seed}")
 }
 
-/// The faults of a run, one in each line.
+/// The faults of a run and its operator, one in each line.
 fn strikes(plan: &SimulationPlan) -> Vec<String> {
-    plan.strikes.iter().map(|strike| format!("{} ms: {}", strike.at_ms, strike.fault)).collect()
+    let strikes = plan.strikes.iter().map(|strike| format!("{} ms: {}", strike.at_ms, strike.fault));
+    let operator = plan.is_operated.then(|| "an operator changes the leader and the members".to_owned());
+    strikes.chain(operator).collect()
 }
 
 fn as_json(
     sum: &Sum,
-    smallest: Option<&SimulationPlan>,
+    reduced: Option<&ReducedRun>,
     seeds: &Range<u64>,
     jobs: usize,
     elapsed: Duration,
@@ -206,17 +221,12 @@ fn as_json(
         "jobs": jobs,
         "seconds": elapsed.as_secs_f64(),
         "failures": sum.failures.iter().map(failure).collect::<Vec<_>>(),
-        "fewest_faults": smallest.map(strikes),
+        "fewest_faults": reduced.map(|reduced| strikes(&reduced.plan)),
+        "problems_with_fewest_faults": reduced.map(|reduced| &reduced.problems),
     }))
 }
 
-fn as_text(
-    sum: &Sum,
-    smallest: Option<&SimulationPlan>,
-    jobs: usize,
-    elapsed: Duration,
-    style: Style,
-) -> String {
+fn as_text(sum: &Sum, reduced: Option<&ReducedRun>, jobs: usize, elapsed: Duration, style: Style) -> String {
     let simulated_s = sum.simulated_ms as f64 / 1000.0;
     let mut text = format!(
         "{} in {:.1} s on {}: {:.3} simulated hours, {:.0} times as fast as real time\n",
@@ -244,10 +254,12 @@ fn as_text(
         }
         text.push_str(&format!("  replay: {}\n", replay(*seed)));
     }
-    if let Some(plan) = smallest {
-        let faults = if plan.strikes.is_empty() { "without any fault" } else { "with only these faults:" };
+    if let Some(ReducedRun { plan, problems }) = reduced {
+        let strikes = strikes(plan);
+        let faults = if strikes.is_empty() { "without any fault" } else { "with only these faults:" };
         text.push_str(&format!("seed {} still fails {faults}\n", plan.seed));
-        strikes(plan).iter().for_each(|strike| text.push_str(&format!("  {strike}\n")));
+        strikes.iter().for_each(|strike| text.push_str(&format!("  {strike}\n")));
+        problems.iter().for_each(|problem| text.push_str(&format!("  then: {}\n", harmless(problem))));
     }
     if sum.is_idle() {
         text.push_str(&format!("{}: no write was read back\n", style.bad("failed")));
