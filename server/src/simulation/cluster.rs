@@ -15,7 +15,7 @@ use tokio::sync::{mpsc, oneshot};
 
 use super::addresses::{place_of, settings_of};
 use super::disk::{Loss, MemoryDisk};
-use super::fault::{CLIENTS, OLD_DISK};
+use super::fault::{CLIENTS, DISK_ERROR, OLD_DISK, POWER};
 use super::machine::{DiskSpeed, Hardware, ProcessEnd, Processor, SimulatedProcess};
 use super::network::{Disturbance, Listening, MachineId, MemoryNetwork, RECORDER};
 use super::plan::SimulationPlan;
@@ -269,10 +269,22 @@ impl SimulatedCluster {
 
     /// Ends a process at once. Its machine goes on, and closes its connections.
     fn end_process(&mut self, number: usize) {
+        self.end_fate(number);
         let node = &mut self.nodes[number];
         node.disk.freeze();
-        (node.process, node.stop, node.fate, node.is_paused) = (None, None, None, false);
+        (node.process, node.stop, node.is_paused) = (None, None, false);
         self.network.stop_listening(number as MachineId);
+    }
+
+    /// Forgets what was to end the process of this node. A fault that has not struck by now does not count.
+    fn end_fate(&mut self, number: usize) {
+        let has_struck = self.nodes[number].has_had_disk_error();
+        let name = match self.nodes[number].fate.take() {
+            Some(Fate::Power { .. }) => POWER,
+            Some(Fate::DiskError(_)) if !has_struck => DISK_ERROR,
+            _ => return,
+        };
+        self.struck.entry(name).and_modify(|count| *count -= 1);
     }
 
     /// Cuts the power of the nodes that share the fate of this one.
@@ -281,6 +293,7 @@ impl SimulatedCluster {
             return;
         };
         for (number, node) in (0..).zip(nodes) {
+            self.story.remark(self.now_ms, format_args!("node-{node} loses its power"));
             if self.nodes[node].process.is_none() {
                 // It has ended by itself, and starts when its time has come. Its disk loses what was not synced now.
                 self.nodes[node].disk = self.nodes[node].disk.after_power_failure(loss);
@@ -400,12 +413,12 @@ impl SimulatedCluster {
         }
         self.network.heal();
         // An error that has happened may still end its process.
-        let is_threatened = |node: &&mut SimulatedNode| {
-            matches!(node.fate, Some(Fate::DiskError(_))) && !node.has_had_disk_error()
-        };
-        for node in self.nodes.iter_mut().filter(is_threatened) {
-            node.disk.make_room();
-            node.fate = None;
+        for number in 0..self.nodes.len() {
+            let node = &self.nodes[number];
+            if matches!(node.fate, Some(Fate::DiskError(_))) && !node.has_had_disk_error() {
+                node.disk.make_room();
+                self.end_fate(number);
+            }
         }
     }
 

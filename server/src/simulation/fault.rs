@@ -10,6 +10,10 @@ pub const CLIENTS: usize = 1000;
 
 /// The name of [`SimulatedFault::Restore`] in reports.
 pub(super) const OLD_DISK: &str = "old disk";
+/// The name of [`SimulatedFault::Power`] in reports.
+pub(super) const POWER: &str = "power failure";
+/// The name of [`SimulatedFault::DiskError`] in reports.
+pub(super) const DISK_ERROR: &str = "failed disk operation";
 
 /// A fault. Each ends by itself after `for_ms`; nodes are numbers.
 #[derive(Clone, Debug)]
@@ -148,13 +152,13 @@ impl SimulatedFault {
     /// The name under which reports count it.
     pub fn name(&self) -> &'static str {
         match self {
-            SimulatedFault::Power { .. } => "power failure",
+            SimulatedFault::Power { .. } => POWER,
             SimulatedFault::Kill { .. } => "kill",
             SimulatedFault::Restart { .. } => "restart",
             SimulatedFault::Pause { .. } => "pause",
             SimulatedFault::Cut { .. } => "cut",
             SimulatedFault::Delay { .. } => "delay",
-            SimulatedFault::DiskError { .. } => "failed disk operation",
+            SimulatedFault::DiskError { .. } => DISK_ERROR,
             SimulatedFault::FullDisk { .. } => "full disk",
             SimulatedFault::SlowDisk { .. } => "slow disk",
             SimulatedFault::Overload { .. } => "overload",

@@ -35,6 +35,13 @@ impl Story {
         }
     }
 
+    /// Adds words for readers about something that follows from the events.
+    pub fn remark(&self, at_ms: u64, words: Arguments<'_>) {
+        if let Some(lines) = &mut self.0.lock().unwrap_or_else(PoisonError::into_inner).lines {
+            lines.push(format!("{at_ms} ms: {words}"));
+        }
+    }
+
     /// The hash of all events so far, and their number.
     pub fn hash(&self) -> (u64, u64) {
         let told = self.0.lock().unwrap_or_else(PoisonError::into_inner);
