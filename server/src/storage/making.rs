@@ -219,7 +219,8 @@ fn put_in_order(
     // The names that were read may exist only in memory. The bytes of these files are durable, because they were synced
     // before the files got their names.
     sync_names(files, "", STATE_DRAFT)?;
-    // Until now, a power failure could bring back an older `state.json`, which needs these segments.
+    // Until now, a power failure could bring back an older `state.json`, which needs these segments. On a full disk it
+    // still can, as `sync_names` says; but only their removal makes room there.
     remove_leftovers(files, &segments, notes)
 }
 
