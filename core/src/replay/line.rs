@@ -82,8 +82,8 @@ fn can_be(name: &str, value: &Value, nodes: u32) -> Result<(), String> {
     match value {
         // These contain keys and values of clients, which may be anything.
         _ if ["command", "keys"].contains(&name) => Ok(()),
-        // These are drawn at random from all numbers.
-        Value::Number(_) if ["incarnation", "read"].contains(&name) => Ok(()),
+        // These are drawn at random from all numbers. A fact lists the admitted incarnations beside their nodes.
+        Value::Number(_) if ["incarnation", "admitted", "read"].contains(&name) => Ok(()),
         Value::Number(number) if number.as_u64().is_some_and(|number| number > COUNT_MAX) => {
             Err(format!("{name}: expected a smaller number"))
         }

@@ -17,10 +17,10 @@ use serde::Deserialize;
 
 use self::line::{CommonFields, NodeAndTerm, Recorded, RecordedLine, StartLine};
 pub use self::simulated::{Simulated, simulated};
-use crate::raft::{Entry, Message, NodeId, Payload, Term};
+use crate::raft::{Entry, EntryId, Message, NodeId, Payload, Term};
 use crate::scenario::limits;
 use crate::sim::event::DropReason;
-use crate::sim::{Endpoint, Event, EventKind, NetworkPayload, Record, World};
+use crate::sim::{Endpoint, Event, EventKind, Machine, NetworkPayload, Record, World};
 use crate::time::Micros;
 use crate::trace;
 
@@ -142,7 +142,17 @@ impl Reader {
             ev => {
                 let NodeAndTerm { node, term } = line.part()?;
                 let kind = self.known(node, line.event(ev)?)?;
-                let cause = self.cause(&kind);
+                if self.has_lost_its_disk(node, &kind) {
+                    self.happens(Event {
+                        seq: 0,
+                        at,
+                        cause: None,
+                        node: Some(node),
+                        term,
+                        kind: EventKind::Wipe,
+                    })?;
+                }
+                let (cause, term) = (self.cause(&kind), self.current_term(node, &kind, term));
                 self.happens(Event { seq: 0, at, cause, node: Some(node), term, kind })
             }
         }
@@ -210,12 +220,30 @@ impl Reader {
     /// Returns the same entries from the log of another node, if one has them, so that they are in memory only once.
     fn shared(&self, entries: Arc<[Entry]>) -> Arc<[Entry]> {
         let Some(first) = entries.first() else { return entries };
-        let known = |machine: &crate::sim::Machine| {
+        let known = |machine: &Machine| {
             let log = machine.node()?.log();
             let same: Vec<Entry> = log.iter_from(first.index).take(entries.len()).cloned().collect();
             (*same == *entries).then(|| Arc::from(same))
         };
         self.world.machines().iter().find_map(known).unwrap_or(entries)
+    }
+
+    /// Whether a node that had a log starts with an empty disk. It cannot report that itself, because it remembers
+    /// nothing.
+    fn has_lost_its_disk(&self, id: NodeId, kind: &EventKind) -> bool {
+        let had_a_log = |machine: &Machine| machine.disk().log().last() != EntryId::ZERO;
+        matches!(kind, EventKind::Restart { hard_state, .. } if hard_state.current_term == Term::ZERO)
+            && self.is_down(id)
+            && self.world.machine(id).is_some_and(had_a_log)
+    }
+
+    /// Returns the term of a node at an event whose line has this `term`. The line of a vote has the term of the vote,
+    /// which the node may have left while its disk was writing.
+    fn current_term(&self, id: NodeId, kind: &EventKind, term: Term) -> Term {
+        match (kind, self.world.machine(id).and_then(Machine::node)) {
+            (EventKind::Vote { .. }, Some(node)) => term.max(node.current_term()),
+            _ => term,
+        }
     }
 
     fn cause(&self, kind: &EventKind) -> Option<u64> {

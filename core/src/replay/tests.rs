@@ -251,7 +251,15 @@ fn a_broken_law_is_found_in_a_record() {
             r#"{{"t_us":5,"ev":"restart","node":"node-1","term":5,"voted_for":"node-0","last_index":{index},"last_term":5,"snapshot_index":0}}"#
         )
     };
+    let crash = r#"{"t_us":4,"ev":"crash","node":"node-1","term":5}"#.to_owned();
+    let empty = r#"{"t_us":5,"ev":"restart","node":"node-1","term":0,"voted_for":null,"last_index":0,"last_term":0,"snapshot_index":0}"#;
+    let late_vote = r#"{"t_us":5,"ev":"vote","node":"node-1","term":4,"for":"node-2"}"#;
     let cases: &[(&[String], &[&str])] = &[
+        // Raft promises nothing about a disk that is lost as a whole.
+        (&[crash.clone(), empty.to_owned()], &[]),
+        (&[crash, restart(99)], &["durability"]),
+        // A slow disk finishes a vote of an earlier term.
+        (&[late_vote.to_owned()], &[]),
         (&[append(0, 101, 5), append(1, 101, 5), sync(0, 101, 5), sync(1, 101, 5), commit(0, 101)], &[]),
         // The recording may lack the sync of node-1.
         (&[append(0, 101, 5), append(1, 101, 5), sync(0, 101, 5), commit(0, 101)], &[]),

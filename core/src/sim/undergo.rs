@@ -149,6 +149,10 @@ impl World {
                 (0..nodes).for_each(|to| self.network.set_cut(id, NodeId(to), false));
             }
             EventKind::Crash { .. } => machine.is_gone(),
+            EventKind::Wipe if machine.process.is_none() => {
+                machine.disk.wipe();
+                machine.wipes += 1;
+            }
             kind => {
                 let Machine { process: Some(process), disk, .. } = machine else {
                     return Err(format!("{id} has not reported its state yet, or is not running"));

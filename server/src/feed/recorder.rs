@@ -21,7 +21,7 @@ const AFTER_START: Duration = Duration::from_secs(2);
 /// How long recording goes on after the last reader has gone, so that a reader that connects again has missed nothing.
 const AFTER_READERS: Duration = Duration::from_secs(10);
 
-/// Records the lines of the feed. While it is off, it remembers only which terms and votes are not on disk yet.
+/// Records the lines of the feed. While it is off, it remembers only which terms, votes and entries are not on disk yet.
 #[derive(Debug)]
 pub struct FeedRecorder {
     feed: Arc<Feed>,
@@ -37,6 +37,8 @@ pub struct FeedRecorder {
     /// Terms and votes that are not on disk yet, the oldest first. `durable` has those on disk.
     hard_states: VecDeque<(WriteId, HardState)>,
     durable: HardState,
+    /// The last entry of each write that is not on disk yet. A snapshot may take it out of the log before that.
+    log_ends: VecDeque<(WriteId, EntryId)>,
     before: Before,
     /// How many facts and writes of the current output are recorded already.
     facts: usize,
@@ -73,6 +75,7 @@ impl FeedRecorder {
             lines: Vec::new(),
             hard_states: VecDeque::new(),
             durable,
+            log_ends: VecDeque::new(),
             before: Before::default(),
             facts: out.facts.len(),
             writes: 0,
@@ -225,8 +228,12 @@ impl FeedRecorder {
             }
         }
         let index = node.durable_index();
+        let mut written = None;
+        while let Some((_, end)) = self.log_ends.pop_front_if(|(write, _)| *write <= id) {
+            written = Some(end);
+        }
         if self.on && index != self.before.durable_index {
-            let term = node.log().term_at(index).unwrap_or(Term::ZERO);
+            let term = node.log().term_at(index).or(written.map(|end| end.term)).unwrap_or(Term::ZERO);
             self.tell(node, &EventKind::Sync { last: EntryId { term, index } });
         }
     }
@@ -236,6 +243,7 @@ impl FeedRecorder {
             if let Some(hard_state) = write.hard_state {
                 self.hard_states.push_back((write.id, hard_state));
             }
+            self.log_ends.extend(write.entries.last().map(|entry| (write.id, entry.id())));
             if self.on {
                 self.add_write(node, write);
             }

@@ -2,7 +2,11 @@
 
 use std::path::Path;
 use std::process::Stdio;
+use std::sync::Arc;
 
+use mini_raft_core::replay::Reader;
+use mini_raft_core::run::Run;
+use mini_raft_core::time::Micros;
 use mini_raft_tests::outsider;
 use rustix::process::{Pid, Signal, kill_process};
 use serde_json::Value;
@@ -37,15 +41,28 @@ fn clusters_of_real_nodes_are_played() {
     assert_eq!(run(&["check", "--server", "--random"]).status.code(), Some(2));
 }
 
-/// The page opens the recording as that of a real cluster. A checker that knows only the format accepts it.
+/// The page opens the recording as that of a real cluster, and its checks raise no false alarm. A checker that knows
+/// only the format accepts it, too.
 #[test]
 fn a_simulated_run_is_recorded() {
     let scratch = Scratch::new("simulated.jsonl");
-    let (code, report) = json(&["check", "--server", "--seeds", "0", "--record", scratch.path()]);
-    assert_eq!((code, &report["ok"]), (Some(0), &true.into()), "{report}");
-    let recording = std::fs::read_to_string(scratch.path()).expect("a file");
-    assert!(recording.lines().count() > 1000, "{} lines", recording.lines().count());
-    assert_eq!(outsider::complaints(&recording), [""; 0]);
+    let record = |seed, shows: &str| {
+        let (code, report) = json(&["check", "--server", "--seeds", seed, "--record", scratch.path()]);
+        assert_eq!((code, &report["ok"]), (Some(0), &true.into()), "{report}");
+        assert!(report["faults"][shows].as_u64() > Some(0), "seed {seed} has no {shows}: {report}");
+        let recording = std::fs::read_to_string(scratch.path()).expect("a file");
+        assert!(recording.lines().count() > 1000, "{} lines", recording.lines().count());
+        let mut reader = Reader::new();
+        for line in recording.lines() {
+            reader.line(line).unwrap_or_else(|problem| panic!("seed {seed}: {problem}: {line}"));
+        }
+        let mut run = Run::of_record(Arc::new(reader.record().clone()));
+        run.run_until(Micros::MAX, &mut Vec::new());
+        assert_eq!(run.checks().violations(), [], "seed {seed}");
+        recording
+    };
+    assert_eq!(outsider::complaints(&record("19", "slow disk")), [""; 0]);
+    record("5", "lost disk");
 }
 
 #[test]
