@@ -1,13 +1,13 @@
-//! The user's requests, as plain values. Components send them as wishes, and do not depend on the core.
+//! The user's requests, as plain values. Components send them as wishes, and need no knowledge of Raft for that.
 
 mod cluster_reply;
 mod lesson;
-mod request;
 mod rules;
+
+use mini_raft_core::kv::Op;
 
 pub use self::cluster_reply::ClusterReply;
 pub use self::lesson::{LessonWish, Unit};
-pub use self::request::{OperationKind, RequestWish};
 pub use self::rules::RulesWish;
 
 /// A request of the user, or a message from outside, for the session.
@@ -440,7 +440,14 @@ pub enum Act {
         change: MemberChange,
     },
     /// Sends a client request.
-    Request(RequestWish),
+    Request {
+        /// The operation.
+        op: Op,
+        /// The first node that the client asks. `None` means the leader.
+        to: Option<u32>,
+        /// Whether the client asks no other node after a refusal or a timeout.
+        once: bool,
+    },
     /// Changes the settings of the network.
     Network(NetworkWish),
 }

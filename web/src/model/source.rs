@@ -40,7 +40,7 @@ impl RunSource {
             RunSource::Live { chaos: false, .. } => text::live::NO_CHAOS,
         };
         match act {
-            Act::Request(_) | Act::TransferTo(_) | Act::TakeSnapshot(_) | Act::Member { .. } => "",
+            Act::Request { .. } | Act::TransferTo(_) | Act::TakeSnapshot(_) | Act::Member { .. } => "",
             Act::Crash(_)
             | Act::Pause(_)
             | Act::Isolate(_)

@@ -1,7 +1,5 @@
 //! Translates the user's actions into commands to the world.
 
-use std::sync::Arc;
-
 use mini_raft_core::kv::{ClientId, Op};
 use mini_raft_core::raft::{Answer, Input, MembershipChange, NodeId, ProposalId, Refusal};
 use mini_raft_core::scenario::limits;
@@ -11,31 +9,25 @@ use mini_raft_core::time::Micros;
 
 use super::{NoticeView, PageSession, advice};
 use crate::text::{self, YOU};
-use crate::wish::{Act, MemberChange, NetworkWish, OperationKind, RequestWish};
+use crate::wish::{Act, MemberChange, NetworkWish};
 
 impl PageSession {
     /// Carries out an action on the simulation or the watched cluster, or says why it is refused.
     pub(super) fn act(&mut self, act: &Act) {
         let forbidden = Some(self.source().forbids(act)).filter(|why| !why.is_empty());
-        self.refusal = forbidden.map(str::to_owned).or_else(|| beyond_limits(act));
+        let unreachable =
+            || (self.is_record() && self.is_lost()).then(|| text::live::NOBODY_TO_ASK.to_owned());
+        self.refusal = forbidden.map(str::to_owned).or_else(|| beyond_limits(act)).or_else(unreachable);
         if self.refusal.is_some() {
             return;
         }
-        if self.watches() && self.is_record() {
-            if self.is_lost() {
-                self.refusal = Some(text::live::NOBODY_TO_ASK.to_owned());
-                return;
-            }
+        if self.is_record() {
             return self.act_on_cluster(act);
         }
-        if let Act::Member { .. } = act {
-            self.refusal = refused_change(&commands(act, self.world()), self.world()).map(str::to_owned);
-            if self.refusal.is_some() {
-                return;
-            }
-        }
         let commands = commands(act, self.world());
-        self.refusal = self.forbidden_in_task(&commands);
+        self.refusal = refused_change(&commands, self.world())
+            .map(str::to_owned)
+            .or_else(|| self.forbidden_in_task(&commands));
         if self.refusal.is_some() {
             return;
         }
@@ -98,8 +90,17 @@ pub(super) fn commands(act: &Act, world: &World) -> Vec<Command> {
                 learners: of(MemberChange::Learn),
             })
         }
-        Act::Request(ref wish) => one(request(wish, world)),
-        Act::Network(ref wish) => one(network(wish)),
+        Act::Request { ref op, to, once } => {
+            // Without a leader, a client asks any node, and retries.
+            let to = to.or_else(|| world.leader().is_none().then_some(0)).map_or(Target::Leader, target);
+            one(Command::Request { client: ClientId::new(YOU), op: op.clone(), to, once })
+        }
+        Act::Network(NetworkWish { link, latency_ms, loss, duplicate }) => {
+            let (from, to) = link.map(|(from, to)| (target(from), target(to))).unzip();
+            let (loss, duplicate) = (loss.map(millionths), duplicate.map(millionths));
+            let change = NetworkChange { latency: latency_ms.map(micros), loss, duplicate };
+            one(Command::Network { from, to, change })
+        }
     }
 }
 
@@ -123,15 +124,16 @@ fn refused_change(commands: &[Command], world: &World) -> Option<&'static str> {
 
 /// Returns the reason if a text of this action is too long for a scenario. Each action must fit, because the run can be
 /// saved as a scenario.
-pub(super) fn beyond_limits(act: &Act) -> Option<String> {
-    let Act::Request(wish) = act else { return None };
+fn beyond_limits(act: &Act) -> Option<String> {
+    let Act::Request { op, .. } = act else { return None };
+    let expected = if let Op::Cas { expected, .. } = op { expected.as_ref() } else { None };
     let parts = [
-        ("key", &wish.key, limits::KEY_BYTES),
-        ("value", &wish.value, limits::VALUE_BYTES),
-        ("expected value", &wish.expected, limits::VALUE_BYTES),
+        ("key", Some(op.key()), limits::KEY_BYTES),
+        ("value", op.value(), limits::VALUE_BYTES),
+        ("expected value", expected, limits::VALUE_BYTES),
     ];
     parts.into_iter().find_map(|(name, text, most)| {
-        let bytes = text.len();
+        let bytes = text?.len();
         (bytes > most).then(|| format!("the {name} is {bytes} bytes long, and at most {most} are allowed"))
     })
 }
@@ -169,43 +171,4 @@ fn heal(from: Target, to: Target, both: bool) -> Command {
 
 fn exactly(id: u64) -> MessageFilter {
     MessageFilter { kind: None, from: None, to: None, count: 1, id: Some(id) }
-}
-
-/// Returns the operation that the user requests.
-pub(super) fn op_of(wish: &RequestWish) -> Op {
-    let key: Arc<str> = Arc::from(wish.key.as_str());
-    let value: Arc<str> = Arc::from(wish.value.as_str());
-    match wish.operation {
-        OperationKind::Set => Op::Set { key, value },
-        OperationKind::Get => Op::Get { key },
-        OperationKind::Delete => Op::Delete { key },
-        OperationKind::CompareAndSet => {
-            let expected = (!wish.expected.is_empty()).then(|| Arc::from(wish.expected.as_str()));
-            Op::Cas { key, expected, value }
-        }
-        OperationKind::Append => Op::Append { key, value },
-    }
-}
-
-fn request(wish: &RequestWish, world: &World) -> Command {
-    let to = match wish.to {
-        Some(node) => target(node),
-        // Without a leader, a client asks any node, and retries.
-        None if world.leader().is_none() => target(0),
-        None => Target::Leader,
-    };
-    Command::Request { client: ClientId::new(YOU), op: op_of(wish), to, once: wish.once }
-}
-
-fn network(wish: &NetworkWish) -> Command {
-    let change = NetworkChange {
-        latency: wish.latency_ms.map(micros),
-        loss: wish.loss.map(millionths),
-        duplicate: wish.duplicate.map(millionths),
-    };
-    let (from, to) = match wish.link {
-        Some((from, to)) => (Some(target(from)), Some(target(to))),
-        None => (None, None),
-    };
-    Command::Network { from, to, change }
 }

@@ -12,16 +12,15 @@ use mini_raft_core::time::Micros;
 use serde_json::Value;
 
 use super::PageSession;
-use super::acts::op_of;
 use super::live::LiveCluster;
 use crate::text::{self, YOU};
-use crate::wish::{Act, ClusterReply, MemberChange, OperationKind, RequestWish};
+use crate::wish::{Act, ClusterReply, MemberChange};
 
 /// How long a node stays paused, in milliseconds.
 const PAUSE_MS: u32 = 5_000;
 
 /// A request to a node.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ClusterRequest {
     /// The number, which the answer repeats.
     pub number: u32,
@@ -43,13 +42,24 @@ pub(super) struct ClusterRequests {
     under_way: Vec<(u32, RequestEffect)>,
 }
 
-/// What a request does, if the page itself records that in events.
+impl ClusterRequests {
+    /// Notes that a request is under way, and returns its number.
+    fn begin(&mut self, effect: RequestEffect) -> u32 {
+        self.last += 1;
+        self.under_way.push((self.last, effect));
+        self.last
+    }
+}
+
+/// What a request does, as far as the page needs to know when the answer arrives.
 enum RequestEffect {
     /// An operation of a client, and when it started.
     Operation(Op, Micros),
     /// Cuts or heals links, as these commands would in a simulation.
     Links(Vec<Command>),
     Crash,
+    /// Something that the nodes report themselves.
+    Reported,
 }
 
 impl PageSession {
@@ -60,14 +70,12 @@ impl PageSession {
 
     /// Carries out an action on the watched cluster.
     pub(super) fn act_on_cluster(&mut self, act: &Act) {
+        use RequestEffect::{Crash, Reported};
         match act {
-            Act::Request(wish) => self.send_operation(wish),
-            Act::Crash(node) => {
-                let number = self.post(&to_node(*node, "chaos/crash"), String::new());
-                self.requests.under_way.push((number, RequestEffect::Crash));
-            }
+            Act::Request { op, to, .. } => self.send_operation(op, *to),
+            Act::Crash(node) => self.post(to_node(*node, "chaos/crash"), String::new(), Crash),
             Act::Pause(node) => {
-                self.post(&to_node(*node, "chaos/pause"), format!("{{\"ms\":{PAUSE_MS}}}"));
+                self.post(to_node(*node, "chaos/pause"), format!("{{\"ms\":{PAUSE_MS}}}"), Reported)
             }
             Act::Isolate(node) => self.set_links(true, |from, to| from == *node || to == *node),
             Act::Rejoin(node) => self.set_links(false, |from, to| from == *node || to == *node),
@@ -80,18 +88,16 @@ impl PageSession {
                 self.set_links(true, |a, b| group.contains(&a) != group.contains(&b));
             }
             Act::TransferTo(node) => {
-                self.post(&to_leader("transfer"), format!("{{\"to\":\"node-{node}\"}}"));
+                self.post(to_leader("transfer"), format!("{{\"to\":\"node-{node}\"}}"), Reported)
             }
-            Act::TakeSnapshot(node) => {
-                self.post(&to_node(*node, "snapshot"), String::new());
-            }
+            Act::TakeSnapshot(node) => self.post(to_node(*node, "snapshot"), String::new(), Reported),
             Act::Member { node, change } => {
                 let list = match change {
                     MemberChange::Add => "add",
                     MemberChange::Learn => "learners",
                     MemberChange::Remove => "remove",
                 };
-                self.post(&to_leader("members"), format!("{{\"{list}\":[\"node-{node}\"]}}"));
+                self.post(to_leader("members"), format!("{{\"{list}\":[\"node-{node}\"]}}"), Reported);
             }
             // All other actions have been refused before.
             _ => {}
@@ -108,7 +114,7 @@ impl PageSession {
             }
             let names: Vec<String> = peers.iter().map(|node| format!("\"node-{node}\"")).collect();
             let body = format!("{{\"peers\":[{}],\"direction\":\"out\"}}", names.join(","));
-            let number = self.post(&to_node(from, if cut { "chaos/cut" } else { "chaos/heal" }), body);
+            let path = to_node(from, if cut { "chaos/cut" } else { "chaos/heal" });
             let command = |to| {
                 let (from, to, both) = (NodeId(from).into(), NodeId(to).into(), false);
                 match cut {
@@ -116,48 +122,35 @@ impl PageSession {
                     false => Command::Heal { link: Some(LinkTargets { from, to, both }) },
                 }
             };
-            self.requests
-                .under_way
-                .push((number, RequestEffect::Links(peers.into_iter().map(command).collect())));
+            self.post(path, body, RequestEffect::Links(peers.into_iter().map(command).collect()));
         }
     }
 
-    fn post(&mut self, path: &str, body: String) -> u32 {
-        self.send(ClusterRequest { method: "POST", path: path.to_owned(), body, ..ClusterRequest::default() })
+    fn post(&mut self, path: String, body: String, effect: RequestEffect) {
+        let number = self.requests.begin(effect);
+        self.requests.out.push(ClusterRequest { number, method: "POST", path, body, expected: None });
     }
 
     /// Sends a client's request. The page itself records when the request starts and ends.
-    fn send_operation(&mut self, wish: &RequestWish) {
-        if wish.key == "." || wish.key == ".." {
+    fn send_operation(&mut self, op: &Op, to: Option<u32>) {
+        if matches!(&**op.key(), "." | "..") {
             return self.refusal = Some(text::UNREACHABLE_KEY.to_owned());
         }
-        let (method, body, expected) = match wish.operation {
-            OperationKind::Append => return self.refusal = Some(text::live::NO_APPEND.to_owned()),
-            OperationKind::Get => ("GET", "", None),
-            OperationKind::Delete => ("DELETE", "", None),
-            OperationKind::Set => ("PUT", wish.value.as_str(), None),
-            OperationKind::CompareAndSet => ("PUT", wish.value.as_str(), Some(wish.expected.clone())),
+        let (method, expected) = match op {
+            Op::Append { .. } => return self.refusal = Some(text::live::NO_APPEND.to_owned()),
+            Op::Get { .. } => ("GET", None),
+            Op::Delete { .. } => ("DELETE", None),
+            Op::Set { .. } => ("PUT", None),
+            Op::Cas { expected, .. } => ("PUT", Some(expected.as_deref().unwrap_or_default().to_owned())),
         };
-        let op = op_of(wish);
-        let node = wish.to.map(|node| format!("cluster/node-{node}/")).unwrap_or_default();
-        let path = format!("v1/{node}kv/{}?forward=true", encoded(&wish.key));
-        let number = self.send(ClusterRequest {
-            method,
-            path,
-            body: body.to_owned(),
-            expected,
-            ..ClusterRequest::default()
-        });
+        let node = to.map(|node| format!("cluster/node-{node}/")).unwrap_or_default();
+        let path = format!("v1/{node}kv/{}?forward=true", encoded(op.key()));
+        let body = op.value().map(ToString::to_string).unwrap_or_default();
         let at = self.live.as_ref().map_or(Micros::ZERO, LiveCluster::now);
-        self.requests.under_way.push((number, RequestEffect::Operation(op.clone(), at)));
-        self.add_own_event(at, EventKind::Invoke { client: ClientId::new(YOU), request: number.into(), op });
-    }
-
-    fn send(&mut self, request: ClusterRequest) -> u32 {
-        self.requests.last += 1;
-        let number = self.requests.last;
-        self.requests.out.push(ClusterRequest { number, ..request });
-        number
+        let number = self.requests.begin(RequestEffect::Operation(op.clone(), at));
+        self.requests.out.push(ClusterRequest { number, method, path, body, expected });
+        let (client, request) = (ClientId::new(YOU), number.into());
+        self.add_own_event(at, EventKind::Invoke { client, request, op: op.clone() });
     }
 
     /// Handles the answer to a request.

@@ -1,11 +1,12 @@
 //! Tests of the session without the page: they send wishes and look at the result.
 
+use mini_raft_core::kv::Op;
 use mini_raft_core::raft::NodeId;
 use mini_raft_core::sim::{Command, Status};
 
 use super::*;
 use crate::model::Motion;
-use crate::wish::{Act, ListStep, MemberChange, OperationKind, RequestWish};
+use crate::wish::{Act, ListStep, MemberChange};
 
 /// The duration of a frame at 60 frames a second, in milliseconds.
 const FRAME_MS: f64 = 1_000.0 / 60.0;
@@ -82,14 +83,8 @@ fn a_refused_act_says_why_and_the_next_one_forgets_it() {
 fn a_request_that_no_scenario_could_hold_is_refused() {
     let (mut session, _) = led();
     let request = |key: &str| {
-        Wish::Act(Act::Request(RequestWish {
-            operation: OperationKind::Set,
-            key: key.to_owned(),
-            value: "v".to_owned(),
-            expected: String::new(),
-            to: None,
-            once: false,
-        }))
+        let op = Op::Set { key: key.into(), value: "v".into() };
+        Wish::Act(Act::Request { op, to: None, once: false })
     };
     session.grant(request(&"ж".repeat(32)));
     assert_eq!(session.refusal(), None);

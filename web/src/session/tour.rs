@@ -44,7 +44,7 @@ impl Tour {
             (Tour::Disturb { .. }, Act::Cut { .. } | Act::Isolate(_) | Act::Partition(_) | Act::Drop(_)) => {
                 Tour::Ask
             }
-            (Tour::Ask, Act::Request(_)) => Tour::GoBack,
+            (Tour::Ask, Act::Request { .. }) => Tour::GoBack,
             (Tour::Done, _) => Tour::Over,
             (tour, _) => tour,
         }

@@ -34,10 +34,11 @@ pub(super) fn hint_view(tour: Tour, world: &World) -> HintView {
 
 #[cfg(test)]
 mod tests {
+    use mini_raft_core::kv::Op;
 
     use super::*;
     use crate::model::sample::{Sample, other_than};
-    use crate::wish::{Act, OperationKind, RequestWish};
+    use crate::wish::Act;
 
     fn crash(sample: &mut Sample, tour: Tour, node: u32) -> Tour {
         let tour = tour.after(&Act::Crash(node), sample.world());
@@ -65,15 +66,8 @@ mod tests {
         assert_eq!(hint(tour, &sample), words::CATCHES_UP);
         let tour = tour.after(&Act::Cut { from: 0, to: 1 }, sample.world());
         assert_eq!(hint(tour, &sample), words::ASK);
-        let request = RequestWish {
-            operation: OperationKind::Get,
-            key: "x".to_owned(),
-            value: String::new(),
-            expected: String::new(),
-            to: None,
-            once: false,
-        };
-        let tour = tour.after_going_back().after(&Act::Request(request), sample.world());
+        let request = Act::Request { op: Op::Get { key: "x".into() }, to: None, once: false };
+        let tour = tour.after_going_back().after(&request, sample.world());
         assert_eq!(hint(tour, &sample), words::GO_BACK);
         let tour = tour.after_going_back();
         assert_eq!(hint(tour, &sample), words::DONE);

@@ -1,13 +1,16 @@
 //! The form for client requests.
 
+use std::sync::Arc;
+
 use leptos::prelude::*;
+use mini_raft_core::kv::Op;
 use web_sys::SubmitEvent;
 
 use super::view::MachinesView;
 use crate::model::RunSource;
 use crate::state::{use_shared, use_wishes};
 use crate::ui::For;
-use crate::wish::{Act, OperationKind, RequestWish};
+use crate::wish::Act;
 
 /// The form: the operation, its arguments, and the node to ask.
 #[component]
@@ -28,14 +31,17 @@ pub(super) fn RequestForm(#[prop(into)] view: Signal<MachinesView>) -> impl Into
     });
     let send = move |event: SubmitEvent| {
         event.prevent_default();
-        wishes.act(Act::Request(RequestWish {
-            operation: operation_of(&operation.read_untracked()),
-            key: key.get_untracked(),
-            value: value.get_untracked(),
-            expected: expected.get_untracked(),
-            to: to.read_untracked().parse().ok(),
-            once: once.get_untracked(),
-        }));
+        let [key, value, expected] =
+            [key, value, expected].map(|field| Arc::<str>::from(field.get_untracked()));
+        let op = match operation.read_untracked().as_str() {
+            "get" => Op::Get { key },
+            "delete" => Op::Delete { key },
+            "append" => Op::Append { key, value },
+            // Without an expected value, the key must not exist.
+            "cas" => Op::Cas { key, value, expected: (!expected.is_empty()).then_some(expected) },
+            _ => Op::Set { key, value },
+        };
+        wishes.act(Act::Request { op, to: to.read_untracked().parse().ok(), once: once.get_untracked() });
     };
     let takes_value = move || matches!(operation.read().as_str(), "set" | "append" | "cas");
     let takes_expected = move || operation.read().as_str() == "cas";
@@ -95,15 +101,5 @@ pub(super) fn RequestForm(#[prop(into)] view: Signal<MachinesView>) -> impl Into
             </div>
             <button class="primary" type="submit">"Send"</button>
         </form>
-    }
-}
-
-fn operation_of(name: &str) -> OperationKind {
-    match name {
-        "get" => OperationKind::Get,
-        "delete" => OperationKind::Delete,
-        "cas" => OperationKind::CompareAndSet,
-        "append" => OperationKind::Append,
-        _ => OperationKind::Set,
     }
 }

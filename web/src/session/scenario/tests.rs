@@ -1,5 +1,6 @@
 //! Tests that saved runs can be reproduced, and that files and links are opened, or refused with a reason.
 
+use mini_raft_core::kv::Op;
 use mini_raft_core::play::play;
 use mini_raft_core::rng::Rng;
 use mini_raft_core::scenario::link::to_link;
@@ -8,7 +9,7 @@ use mini_raft_core::trace::TraceWriter;
 
 use super::*;
 use crate::session::tests::session;
-use crate::wish::{Act, FileFormat, NetworkWish, OperationKind, RequestWish, Wish};
+use crate::wish::{Act, FileFormat, NetworkWish, Wish};
 
 fn saved(session: &PageSession) -> Scenario {
     scenario_of(&session.scenarios[session.current], session.branches.timeline())
@@ -41,14 +42,15 @@ fn some_act(session: &PageSession, rng: &mut Rng) -> Act {
             loss: Some(rng.below(1_000) as f64 / 3_333.0),
             duplicate: rng.chance(0.3).then_some(0.1),
         }),
-        _ => Act::Request(RequestWish {
-            operation: if rng.chance(0.5) { OperationKind::CompareAndSet } else { OperationKind::Append },
-            key: "a \"key\"".to_owned(),
-            value: "ä\n".to_owned(),
-            expected: String::new(),
-            to: rng.chance(0.5).then_some(node),
-            once: false,
-        }),
+        _ => {
+            let (key, value) = ("a \"key\"".into(), "ä\n".into());
+            let op = if rng.chance(0.5) {
+                Op::Cas { key, value, expected: None }
+            } else {
+                Op::Append { key, value }
+            };
+            Act::Request { op, to: rng.chance(0.5).then_some(node), once: false }
+        }
     }
 }
 
