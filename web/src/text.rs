@@ -1,18 +1,16 @@
 //! Sentences that several parts of the page show: descriptions of events and messages, notices about opened files and
-//! links, and reasons for refusals. The sentences of a single panel are in its folder.
+//! links, and reasons for refusals. The sentences of a single panel are in its folder, and a short one
+//! with a single use stands where it is used.
 //!
 //! The terms are those of the Raft paper. A sentence names its subject and the values behind it. The rule behind it
 //! comes from [`Fact::clause`](mini_raft_core::raft::Fact::clause). This module only words things: it makes no
 //! decisions about the run.
 
-pub mod author;
 pub mod branches;
 pub mod breaks;
-pub mod elections;
 pub mod lesson;
 pub mod live;
 pub mod moments;
-pub mod practice;
 pub mod record;
 pub mod rules;
 pub mod settings;

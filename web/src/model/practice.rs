@@ -16,7 +16,6 @@ use mini_raft_core::time::Micros;
 use super::log::{log_of, running};
 use super::whatif::ballot::ballot;
 use super::whatif::safety::safe_up_to;
-use crate::text::practice as words;
 
 /// The number of servers. All have room on the stage, and a majority is not obvious.
 const NODES: u32 = 5;
@@ -30,6 +29,12 @@ const COMMAND_EVERY: Micros = Micros::from_millis(250);
 const SLOW_DISK: (Micros, Micros) = (Micros::from_millis(20), Micros::from_millis(60));
 /// The distance between the first seeds of two questions.
 const RUNS: u64 = 1_000;
+
+// The reasons for the three kinds of answers.
+const VOTES: &str = "A server needs a majority of votes, and each voter compares the ends of the two logs.";
+const MAJORITY: &str = "An entry is safe if no server without it can win an election any more.";
+const DISK: &str =
+    "After a crash, a server knows what is on its disk: its term, its vote and the written part of its log.";
 
 /// What is asked.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -122,8 +127,12 @@ fn at_moment(kind: PracticeKind, scenario: &Scenario, run: &Run) -> Option<Lesso
                 return None;
             }
             let steps = crash.into_iter().map(|command| Step { at, command }).collect();
-            let (ask, because) = (words::could_win(leader), words::VOTES);
-            let lesson = lesson(scenario, steps, at, Question::CouldWin(at), ask, because);
+            let why = match leader {
+                Some(leader) => format!("{leader}, the leader, has just crashed."),
+                None => "Nobody leads.".to_owned(),
+            };
+            let ask = format!("{why} Mark every server that could win an election now.");
+            let lesson = lesson(scenario, steps, at, Question::CouldWin(at), ask);
             (lesson.answer() == Some(RightAnswer::Nodes(winners))).then_some(lesson)
         }
         PracticeKind::Entries => {
@@ -133,9 +142,11 @@ fn at_moment(kind: PracticeKind, scenario: &Scenario, run: &Run) -> Option<Lesso
                 (1..=4).contains(&(last.0 - safe.0.min(last.0)))
             })?;
             let (node, safe) = (node.id(), safe[node.id().0 as usize]);
-            let question = Question::CouldBeLost(node);
+            let ask = format!(
+                "Mark the entries of {node} that can still be lost, if other servers crash and come back."
+            );
             let is_unsafe = |mark: &Mark| matches!(mark, Mark::Entry(entry) if entry.index > safe);
-            good(scenario, world, at, question, words::could_be_lost(node), words::MAJORITY, is_unsafe)
+            good(scenario, world, at, Question::CouldBeLost(node), ask, is_unsafe)
         }
         PracticeKind::Crash => {
             let node = machines_by_interest(world).find(|machine| {
@@ -148,8 +159,10 @@ fn at_moment(kind: PracticeKind, scenario: &Scenario, run: &Run) -> Option<Lesso
                 Mark::CommitIndex(_) => true,
                 _ => false,
             };
-            let (ask, question) = (words::forgotten(node.id()), Question::Forgotten(node.id()));
-            good(scenario, world, at, question, ask, words::DISK, is_forgotten)
+            let node = node.id();
+            let ask =
+                format!("If {node} crashed now and started again at once, what would it not know any more?");
+            good(scenario, world, at, Question::Forgotten(node), ask, is_forgotten)
         }
     }
 }
@@ -161,7 +174,6 @@ fn good(
     at: Micros,
     question: Question,
     ask: String,
-    because: &str,
     is_right: impl Fn(&Mark) -> bool,
 ) -> Option<Lesson> {
     let (right, others): (Vec<Mark>, Vec<Mark>) = question.marks(world).into_iter().partition(is_right);
@@ -170,7 +182,7 @@ fn good(
     if !has_both {
         return None;
     }
-    let lesson = lesson(scenario, Vec::new(), at, question, ask, because);
+    let lesson = lesson(scenario, Vec::new(), at, question, ask);
     (lesson.answer() == Some(RightAnswer::Marks(right))).then_some(lesson)
 }
 
@@ -181,20 +193,18 @@ fn machines_by_interest(world: &World) -> impl Iterator<Item = &Machine> {
     others.chain(leader.and_then(|leader| world.machine(leader))).filter(|machine| machine.node().is_some())
 }
 
-fn lesson(
-    scenario: &Scenario,
-    more: Vec<Step>,
-    at: Micros,
-    answer: Question,
-    ask: String,
-    because: &str,
-) -> Lesson {
+fn lesson(scenario: &Scenario, more: Vec<Step>, at: Micros, answer: Question, ask: String) -> Lesson {
     let mut scenario = scenario.clone();
     scenario.steps.retain(|step| step.at <= at);
     scenario.steps.extend(more);
+    let (title, because) = match answer {
+        Question::CouldWin(_) => ("Who could win?", VOTES),
+        Question::CouldBeLost(_) => ("What can still be lost?", MAJORITY),
+        _ => ("What does a crash take away?", DISK),
+    };
     let because = because.to_owned();
     Lesson {
-        title: words::title(&answer).to_owned(),
+        title: title.to_owned(),
         idea: because.clone(),
         start: StartingPoint { scenario, at },
         cards: Vec::new(),

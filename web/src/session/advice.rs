@@ -10,13 +10,14 @@ use super::notice::{NoticeView, Tone};
 use crate::model::election::{best_ballot, can_elect};
 use crate::model::whatif::ballot::ballot;
 use crate::model::whatif::words;
-use crate::text::elections;
 use crate::wish::{Act, Wish};
 
 /// Time within which the election begins, in addition to the delays of messages.
 const SOON: Micros = Micros::from_millis(60);
 /// Number of consecutive messages between the election timeout and the vote.
 const MESSAGES: u64 = 4;
+
+const NOBODY_CAN_WIN: &str = "Nobody can win an election now: no node can get a majority of the votes.";
 
 /// Returns a notice if this action should start an election, but does not. `commands` carry out the action.
 pub(super) fn on(act: &Act, commands: &[Command], run: &Run) -> Option<NoticeView> {
@@ -54,10 +55,11 @@ pub(super) fn on(act: &Act, commands: &[Command], run: &Run) -> Option<NoticeVie
         (None, _) if !can_elect(future.world()) => Some(of_lost_majority(future.world())),
         (None, Some(leader)) if matches!(act, Act::AlignTimers) => {
             let split = vec![Wish::Act(Act::SplitVote { without: leader.0 })];
-            Some(
-                NoticeView::short(Tone::Plain, elections::no_split_vote(leader))
-                    .offering(elections::split_without(leader), split),
-            )
+            let why = format!(
+                "This starts no election: {leader} leads, and its heartbeats reset all election timers."
+            );
+            let offer = format!("Cut {leader} off, then split the vote");
+            Some(NoticeView::short(Tone::Plain, why).offering(offer, split))
         }
         (None, _) => None,
     }
@@ -67,7 +69,7 @@ pub(super) fn on(act: &Act, commands: &[Command], run: &Run) -> Option<NoticeVie
 fn of_lost_majority(world: &World) -> NoticeView {
     let why =
         best_ballot(world).map(|best| format!("{} {}", words::could_win(best.node), words::ballot(&best)));
-    let notice = NoticeView::new(Tone::Plain, elections::NOBODY_CAN_WIN, why.into_iter().collect());
+    let notice = NoticeView::new(Tone::Plain, NOBODY_CAN_WIN, why.into_iter().collect());
     let mut acts: Vec<Act> = world.machines().iter().filter_map(brings_back).collect();
     if world.network().links().any(|(_, _, link)| link.cut) {
         acts.push(Act::HealAll);
@@ -76,7 +78,8 @@ fn of_lost_majority(world: &World) -> NoticeView {
         return notice;
     }
     acts.push(Act::AlignTimers);
-    notice.offering(elections::SPLIT_WITH_ALL.to_owned(), acts.into_iter().map(Wish::Act).collect())
+    let offer = "Bring all nodes back, then split the vote".to_owned();
+    notice.offering(offer, acts.into_iter().map(Wish::Act).collect())
 }
 
 /// Returns the action after which this machine runs again. `None` if it runs.
@@ -93,21 +96,26 @@ fn brings_back(machine: &Machine) -> Option<Act> {
 fn of_time_out(world: &World, machine: &Machine, heard: Option<NodeId>) -> NoticeView {
     let node = machine.id();
     let runs = |id| world.machine(id).is_some_and(|machine| machine.status() == Status::Running);
+    let plain = |title: String| NoticeView::short(Tone::Plain, title);
     match heard {
         Some(leader) if world.leader() == Some(leader) && runs(leader) => {
-            NoticeView::short(Tone::Plain, elections::asks_in_vain(node, leader))
-                .offering(elections::transfer_to(node), vec![Wish::Act(Act::TransferTo(node.0))])
-                .offering(elections::cut_off(leader), vec![Wish::Act(Act::Isolate(leader.0))])
+            let why = "and a server that hears a leader votes for nobody else";
+            plain(format!("{node} gets no votes: {leader} leads, {why}."))
+                .offering(format!("Transfer leadership to {node}"), vec![Wish::Act(Act::TransferTo(node.0))])
+                .offering(format!("Cut {leader} off"), vec![Wish::Act(Act::Isolate(leader.0))])
         }
-        Some(leader) => NoticeView::short(Tone::Plain, elections::asks_too_early(node, leader)),
+        Some(leader) => plain(format!(
+            "{node} gets no votes yet: the others have just heard from {leader}. In a moment, they can vote again."
+        )),
         None => {
             let ballot = ballot(world, machine);
-            match ballot.could_win {
-                true => NoticeView::short(Tone::Plain, elections::is_held_back(node)),
-                false => {
-                    NoticeView::new(Tone::Plain, elections::cannot_win(node), vec![words::ballot(&ballot)])
-                }
+            if ballot.could_win {
+                return plain(format!(
+                    "{node} could win an election, but does not become a candidate this time."
+                ));
             }
+            let title = format!("{node} cannot win an election now.");
+            NoticeView::new(Tone::Plain, title, vec![words::ballot(&ballot)])
         }
     }
 }
@@ -133,7 +141,7 @@ mod tests {
     fn a_node_that_could_win_is_not_told_that_it_cannot() {
         let session = session();
         let notice = of_time_out(session.world(), &session.world().machines()[2], None);
-        assert_eq!(notice.title, elections::is_held_back(NodeId(2)));
+        assert_eq!(notice.title, "node-2 could win an election, but does not become a candidate this time.");
     }
 
     /// Performs an action that the notice offers.
@@ -153,7 +161,7 @@ mod tests {
             let (mut session, leader) = led(0);
             let node = NodeId((leader.0 + 1) % 5);
             session.grant(Wish::Act(Act::TimeOut(node.0)));
-            assert_eq!(session.notice().title, elections::asks_in_vain(node, leader));
+            assert!(session.notice().title.starts_with(&format!("{node} gets no votes: {leader} leads")));
             take(&mut session, offer);
             play_until(&mut session, "another leader", |session| {
                 session.world().leader().is_some_and(|other| other != leader)
@@ -171,7 +179,7 @@ mod tests {
             let (mut session, leader) = led(frames);
             session.grant(Wish::Act(Act::AlignTimers));
             if !session.notice().title.is_empty() {
-                assert_eq!(session.notice().title, elections::no_split_vote(leader));
+                assert!(session.notice().title.starts_with(&format!("This starts no election: {leader} ")));
                 vain += 1;
                 take(&mut session, 0);
             }
@@ -191,7 +199,7 @@ mod tests {
             }
             session.grant(Wish::Act(Act::AlignTimers));
             let notice = session.notice().clone();
-            assert_eq!(notice.title, elections::NOBODY_CAN_WIN);
+            assert_eq!(notice.title, NOBODY_CAN_WIN);
             assert!(notice.lines[0].contains("it would get 2 of the 3 votes"), "{notice:?}");
             take(&mut session, 0);
             let statuses = session.world().machines().iter().map(Machine::status);
@@ -207,7 +215,7 @@ mod tests {
             session.grant(Wish::Act(Act::Crash((leader.0 + place) % 5)));
         }
         session.grant(Wish::Act(Act::SplitVote { without: leader.0 }));
-        assert_eq!(session.notice().title, elections::NOBODY_CAN_WIN);
+        assert_eq!(session.notice().title, NOBODY_CAN_WIN);
         take(&mut session, 0);
         assert!(session.world().network().links().all(|(_, _, link)| !link.cut));
     }

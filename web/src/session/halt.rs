@@ -84,7 +84,7 @@ impl PageSession {
     /// Shows which break-point has paused the run, and at which event.
     pub(super) fn show_stop(&mut self, point: &BreakPoint, event: &Event) {
         let tone = if point.when == When::Broken { Tone::Bad } else { Tone::Plain };
-        let title = text::breaks::stopped(point);
+        let title = format!("Paused by a break-point: when {}.", text::breaks::label(point));
         self.show_pause_reason(NoticeView::new(tone, title, vec![text::event(event)]));
     }
 }

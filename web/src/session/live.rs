@@ -162,7 +162,7 @@ impl PageSession {
             self.begin_where_all_are_seen();
         }
         if let Some(trouble) = trouble {
-            self.refusal = Some(text::live::not_understood(&trouble));
+            self.refusal = Some(format!("The page left out an event that a node reported: {trouble}."));
         }
     }
 

@@ -41,7 +41,7 @@ impl PageSession {
         self.set_playing(false);
         // The panels must show the notice even if no event happened at this moment.
         self.revision += 1;
-        let line = text::moments::stands(now);
+        let line = format!("A key moment, at {}. Press play to go on.", text::moment(now));
         self.show_pause_reason(NoticeView::new(Tone::Moment, title, vec![line]));
     }
 

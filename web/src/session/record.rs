@@ -94,7 +94,7 @@ impl PageSession {
             }
             if out_of_time() {
                 let part = recording.at as f64 / recording.text.len() as f64;
-                let title = text::record::reading(&recording.name, part);
+                let title = format!("Reading {} … {} %", recording.name, (part * 100.0) as u32);
                 self.show_notice(NoticeView::short(Tone::Plain, title));
                 self.recording = Some(recording);
                 return;
@@ -113,7 +113,8 @@ impl PageSession {
         self.begin_record(name.clone(), about, record.until(), Arc::new(record.clone()));
         let mut details = Vec::new();
         if at < text.len() {
-            details.push(text::record::only_first(record.next()));
+            let events = text::count(record.next());
+            details.push(format!("It is too long to be shown whole: these are its first {events} events."));
         } else if !reader.has_ended() {
             details.push(text::record::CUT_SHORT.to_owned());
         }

@@ -193,7 +193,8 @@ impl PageSession {
 
     /// Shows why a file cannot be opened.
     pub(super) fn refuse_file(&mut self, name: &str, why: Vec<String>) {
-        self.show_notice(NoticeView::new(Tone::Bad, text::share::file_refused(name), why));
+        let title = format!("{name} cannot be opened. The run goes on as it was.");
+        self.show_notice(NoticeView::new(Tone::Bad, title, why));
     }
 
     /// Runs an edited scenario. If it has mistakes, they are shown beside its text, and the present run continues.
@@ -207,22 +208,24 @@ impl PageSession {
     /// Opens the fragment of the page's URL, if it is a link to a run.
     pub(super) fn open_link(&mut self, fragment: &str) {
         let Some(parsed) = fragment::parse(fragment) else { return };
-        if let Err((title, lines)) = self.try_link(parsed) {
+        if let Err((fault, lines)) = self.try_link(parsed) {
             self.load(0, self.scenarios[0].setup.seed);
             self.set_playing(false);
+            let title = format!("The link cannot be opened: {fault}. Here is the first scenario instead.");
             self.show_notice(NoticeView::new(Tone::Bad, title, lines));
         }
     }
 
+    /// Opens a link, or returns its fault with the details.
     fn try_link(&mut self, parsed: Result<Fragment<'_>, String>) -> Result<(), (String, Vec<String>)> {
-        let refused = |fault: String| (text::share::link_refused(&fault), Vec::new());
+        let refused = |fault: String| (fault, Vec::new());
         let parsed = parsed.map_err(refused)?;
         if let Some(link) = parsed.lesson {
             return self.open_lesson_link(link).map_err(refused);
         }
         if let Some(packed) = parsed.own {
             let text = text_from_link(packed).map_err(|fault| refused(fault.to_string()))?;
-            let wrong = |mistakes| (text::share::link_refused("its lesson is wrong"), lines(&mistakes));
+            let wrong = |mistakes| ("its lesson is wrong".to_owned(), lines(&mistakes));
             return self.open_own_lesson(&text, parsed.step).map_err(wrong);
         }
         if let Some(link) = parsed.broken {
@@ -244,9 +247,7 @@ impl PageSession {
             self.load(place, self.scenarios[place].setup.seed);
         } else {
             let scenario = from_link(linked).map_err(|fault| match fault {
-                LinkFault::Scenario(mistakes) => {
-                    (text::share::link_refused("its scenario is wrong"), lines(&mistakes))
-                }
+                LinkFault::Scenario(mistakes) => ("its scenario is wrong".to_owned(), lines(&mistakes)),
                 other => refused(other.to_string()),
             })?;
             self.load_scenario(scenario);
@@ -318,7 +319,8 @@ impl PageSession {
         if self.is_record() {
             // Playback pauses each time it reaches the end of the record.
             self.set_playing(false);
-            return self.show_pause_reason(NoticeView::short(Tone::Plain, text::record::ends(until)));
+            let title = format!("The recording ends here, at {}.", text::moment(until));
+            return self.show_pause_reason(NoticeView::short(Tone::Plain, title));
         }
         self.run_info.result_shown = true;
         let is_its_own = self.branches.timeline().present().world().setup() == &scenario.setup

@@ -316,12 +316,9 @@ impl PageSession {
 
     /// Shows that a branch has begun without some steps, and names them.
     fn show_left_out(&mut self) {
-        let name = text::branches::name(self.branches.current());
-        self.show_notice_until_play(NoticeView::new(
-            Tone::Plain,
-            text::branches::begun_as(&name),
-            vec![text::branches::BEGUN.to_owned()],
-        ));
+        let title = format!("The run {}. Press play.", text::branches::name(self.branches.current()));
+        let lines = vec![text::branches::BEGUN.to_owned()];
+        self.show_notice_until_play(NoticeView::new(Tone::Plain, title, lines));
     }
 
     /// Switches to another branch, at the present moment, or at the end of that branch if it is earlier.

@@ -28,11 +28,6 @@ pub const KEPT: &str = "The run that you changed is kept.";
 /// Label of the button that returns to that run.
 pub const RETURN: &str = "Return to it";
 
-/// Notice after a step was left out, with the name of the branch that began.
-pub fn begun_as(name: &str) -> String {
-    format!("The run {name}. Press play.")
-}
-
 /// Notice after an undo.
 pub const UNDONE: &str = "Undone.";
 

@@ -24,8 +24,3 @@ pub fn label(point: &BreakPoint) -> String {
         None => format!("any node {words}"),
     }
 }
-
-/// Says which break-point paused the run.
-pub fn stopped(point: &BreakPoint) -> String {
-    format!("Paused by a break-point: when {}.", label(point))
-}

@@ -33,8 +33,3 @@ pub fn about(by: &str, nodes: u64) -> String {
         super::plural(nodes, "node", "nodes"),
     )
 }
-
-/// Notice about a line of the event stream that does not fit the state known so far.
-pub fn not_understood(problem: &str) -> String {
-    format!("The page left out an event that a node reported: {problem}.")
-}

@@ -3,7 +3,6 @@
 use mini_raft_core::scenario::limits;
 use mini_raft_core::time::Micros;
 
-use super::moment;
 use crate::wish::ListStep;
 
 /// The reason why the page did not reach a requested moment.
@@ -21,11 +20,6 @@ pub fn nothing_happens(turn: ListStep) -> &'static str {
         ListStep::Next => "In the next 20 seconds, no leader is elected and no server crashes.",
         ListStep::Previous => "The page remembers no election and no crash before this moment.",
     }
-}
-
-/// Says that the run is paused at a key moment.
-pub fn stands(at: Micros) -> String {
-    format!("A key moment, at {}. Press play to go on.", moment(at))
 }
 
 /// A part of a text.

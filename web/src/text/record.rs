@@ -25,11 +25,6 @@ pub const NO_SCENARIO: &str = "Only simulations can be shared as links. To share
 /// The reason why a recording without events is refused.
 pub const EMPTY: &str = "it contains no events";
 
-/// Says how much of a recording has been read.
-pub fn reading(name: &str, part: f64) -> String {
-    format!("Reading {name} … {} %", (part * 100.0) as u32)
-}
-
 /// Describes a recording.
 pub fn about(nodes: u64, until: Micros) -> String {
     format!(
@@ -38,14 +33,4 @@ pub fn about(nodes: u64, until: Micros) -> String {
         super::plural(nodes, "node", "nodes"),
         super::moment(until),
     )
-}
-
-/// Notice that a recording is too long, so that the page shows only its beginning.
-pub fn only_first(events: u64) -> String {
-    format!("It is too long to be shown whole: these are its first {} events.", super::count(events))
-}
-
-/// Notice at the end of a recording.
-pub fn ends(at: Micros) -> String {
-    format!("The recording ends here, at {}.", super::moment(at))
 }

@@ -34,19 +34,3 @@ pub const SETTINGS: [Setting; 11] = [
     switch("config.pre_vote", "PreVote", "ask before an election"),
     switch("config.check_quorum", "CheckQuorum", "no majority: step down"),
 ];
-
-/// Returns the name of a scenario after its settings were changed.
-pub fn changed(name: &str) -> String {
-    const MARK: &str = ", changed";
-    if name.ends_with(MARK) { name.to_owned() } else { [name, MARK].concat() }
-}
-
-/// Returns the description of a scenario after its settings were changed.
-pub fn others(name: &str) -> String {
-    format!("{}, with other settings than its own.", super::scenario(name))
-}
-
-/// Says that the steps of the scenario are impossible with the new settings.
-pub fn do_not_fit(problem: &str) -> String {
-    format!("The scenario's steps are impossible with these settings: {problem}")
-}

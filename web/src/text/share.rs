@@ -31,16 +31,6 @@ pub fn file_opened(name: &str) -> String {
     format!("Opened {name}.")
 }
 
-/// Notice that a file cannot be opened.
-pub fn file_refused(name: &str) -> String {
-    format!("{name} cannot be opened. The run goes on as it was.")
-}
-
-/// Notice that a link cannot be opened.
-pub fn link_refused(fault: &str) -> String {
-    format!("The link cannot be opened: {fault}. Here is the first scenario instead.")
-}
-
 /// Notice that a link was opened.
 pub fn link_opened(name: &str) -> String {
     if name.is_empty() { "Opened from a link.".to_owned() } else { format!("Opened from a link: {name}.") }

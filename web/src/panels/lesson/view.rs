@@ -166,10 +166,12 @@ pub(super) fn lesson_view(session: &PageSession) -> Option<LessonView> {
 /// Returns what the open lesson or question is.
 fn place(course: &Course, unit: Unit) -> String {
     match unit {
-        Unit::Lesson(position) => words::place(position, course.lessons().len()),
-        Unit::Question { sheet, question } => words::question(question, course.questions(sheet).len()),
-        Unit::Practice(number) => words::practice(number),
-        Unit::Own => words::OWN.to_owned(),
+        Unit::Lesson(position) => format!("Lesson {} of {}", position + 1, course.lessons().len()),
+        Unit::Question { sheet, question } => {
+            format!("Question {} of {}", question + 1, course.questions(sheet).len())
+        }
+        Unit::Practice(number) => format!("Practice {number}"),
+        Unit::Own => "A lesson from elsewhere".to_owned(),
     }
 }
 
@@ -189,7 +191,7 @@ fn questions(course: &Course, sheet: usize) -> Vec<StepView> {
 
 fn step(part: LessonPart, progress: &LessonProgress) -> StepView {
     let (name, sign, is_done) = match part {
-        LessonPart::Card(card) => (words::card(card), (card + 1).to_string(), false),
+        LessonPart::Card(card) => (format!("Sentence {}", card + 1), (card + 1).to_string(), false),
         LessonPart::Question => (words::QUESTION.to_owned(), "?".to_owned(), progress.said.is_some()),
         LessonPart::Task(task) => (words::TASK.to_owned(), "★".to_owned(), progress.solved.contains(&task)),
         LessonPart::Idea => (words::IDEA.to_owned(), "!".to_owned(), false),

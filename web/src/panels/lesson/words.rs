@@ -13,9 +13,6 @@ pub(super) const NEXT_QUESTION: &str = "Next question";
 pub(super) const PREDICTION: &str = "That is my prediction";
 pub(super) const ANSWER: &str = "That is my answer";
 
-/// What a lesson is that does not belong to the course.
-pub(super) const OWN: &str = "A lesson from elsewhere";
-
 pub(super) const QUESTION: &str = "Question";
 pub(super) const TASK: &str = "Task";
 pub(super) const IDEA: &str = "The idea";
@@ -29,29 +26,9 @@ pub(super) const FAILED: &str = "It cannot be done from here any more. Go back i
 /// The request to watch the run after a prediction.
 pub(super) const WATCH: &str = "Now see what happens.";
 
-/// Returns the position of a lesson.
-pub(super) fn place(place: usize, count: usize) -> String {
-    format!("Lesson {} of {count}", place + 1)
-}
-
-/// Returns the position of a question in its sheet.
-pub(super) fn question(question: usize, count: usize) -> String {
-    format!("Question {} of {count}", question + 1)
-}
-
-/// Returns the name of a random question.
-pub(super) fn practice(number: u64) -> String {
-    format!("Practice {number}")
-}
-
 /// Returns what was wrong in an answer, and why.
 pub(super) fn wrong(wrong: &WrongMark) -> String {
     format!("{}: {}", wrong.mark, wrong.why)
-}
-
-/// Returns the name of a card, which contains the number on its button.
-pub(super) fn card(card: usize) -> String {
-    format!("Sentence {}", card + 1)
 }
 
 /// Returns what a task does not allow.

@@ -11,7 +11,6 @@ use serde::Serialize;
 
 use crate::session::PageSession;
 use crate::text;
-use crate::text::author as words;
 
 /// How long a lesson goes on after the last step of its solution.
 const AFTERMATH: Micros = Micros::from_millis(500);
@@ -160,18 +159,19 @@ impl Stem {
         // This goal comes first, because it depends on chance who wins an election.
         if let Some(first) = self.start.play(&[], Vec::new(), self.start.at)?.world().leader() {
             let is_gone = Check::Not(Box::new(Check::Leader(LeaderIs::Node(first))));
-            goals.push((words::replaced(first), Check::All(vec![Check::Leader(LeaderIs::Someone), is_gone])));
+            let is_replaced = Check::All(vec![Check::Leader(LeaderIs::Someone), is_gone]);
+            goals.push((format!("another server than {first} leads"), is_replaced));
         }
         if let Some(leader) = solved.world().leader() {
-            goals.push((words::leads(leader), Check::Leader(LeaderIs::Node(leader))));
+            goals.push((format!("{leader} leads"), Check::Leader(LeaderIs::Node(leader))));
         }
-        goals.push((words::TWO_LEADERS.to_owned(), Check::Leaders(2)));
-        goals.push((words::NO_LEADER.to_owned(), Check::Leader(LeaderIs::NoOne)));
+        goals.push(("two servers lead at the same time".to_owned(), Check::Leaders(2)));
+        goals.push(("nobody leads".to_owned(), Check::Leader(LeaderIs::NoOne)));
         for step in &self.solution {
             let Command::Request { op: Op::Set { key, value }, .. } = &step.command else { continue };
             let applied =
                 Check::Applied { node: Target::Leader, key: key.to_string(), value: Some(value.to_string()) };
-            goals.push((words::applied(key, value), applied));
+            goals.push((format!("the leader has applied {key} = {value}"), applied));
             let is_nowhere = Check::Entry(EntryIs {
                 index: None,
                 term: None,
@@ -181,11 +181,12 @@ impl Stem {
                 on: 0,
             });
             let vanishes = vec![Check::Not(Box::new(is_nowhere.clone())), is_nowhere];
-            goals.push((words::vanishes(key, value), Check::Then(vanishes)));
+            let name = format!("{key} = {value} is written to a log, and later vanishes from all logs");
+            goals.push((name, Check::Then(vanishes)));
         }
         for property in solved.checks().broken() {
             let broken = Check::Violations(vec![(*property).to_owned()]);
-            goals.push((words::broken(property), broken));
+            goals.push((format!("{} is violated", text::property(property)), broken));
         }
         let checks: Vec<Check> = goals.iter().map(|(_, check)| check.clone()).collect();
         let solved = self.start.play(&self.solution, checks.clone(), self.until)?;
@@ -198,15 +199,20 @@ impl Stem {
 
     /// The kinds of answers that a question about this run may have.
     fn answers(&self) -> Vec<Fitting> {
-        let fitting = |name: &str, json: String| Fitting { name: name.to_owned(), json };
+        let fitting = |name: &str, json: &str| Fitting { name: name.to_owned(), json: json.to_owned() };
+        let could_win = format!(r#"{{ "could_win_at_ms": {} }}"#, self.start.at.0 / 1_000);
         let mut answers = vec![
-            fitting(words::YES_OR_NO, String::new()),
-            fitting(words::WHO_LEADS, r#"{ "nodes": { "ev": "role", "role": "leader" } }"#.to_owned()),
-            fitting(words::WHO_COULD_WIN, format!(r#"{{ "could_win_at_ms": {} }}"#, self.start.at.0 / 1_000)),
+            fitting("yes or no: whether the goal of the task is reached", ""),
+            fitting(
+                "the servers that become the leader",
+                r#"{ "nodes": { "ev": "role", "role": "leader" } }"#,
+            ),
+            fitting("the servers that could win an election at the beginning", &could_win),
         ];
-        let nodes = (0..self.start.scenario.setup.nodes).map(NodeId);
-        let removed = |node| fitting(&words::removed(node), format!(r#"{{ "removed": "{node}" }}"#));
-        answers.extend(nodes.map(removed));
+        answers.extend((0..self.start.scenario.setup.nodes).map(NodeId).map(|node| Fitting {
+            name: format!("the entries that {node} removes from its log"),
+            json: format!(r#"{{ "removed": "{node}" }}"#),
+        }));
         answers
     }
 

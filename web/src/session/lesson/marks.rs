@@ -80,10 +80,13 @@ fn why(question: &Question, world: &World, mark: Mark) -> String {
         (_, Mark::Entry(entry)) => {
             let Question::Forgotten(node) = question else { return String::new() };
             let unsynced = world.machine(*node).and_then(|machine| machine.disk().first_unsynced());
-            texts::on_disk(unsynced.is_none_or(|first| entry.index < first)).to_owned()
+            let is_on_disk = unsynced.is_none_or(|first| entry.index < first);
+            if is_on_disk { "It is on the disk." } else { "It is not on the disk yet." }.to_owned()
         }
-        (_, Mark::Vote(..)) => texts::VOTE.to_owned(),
-        (_, Mark::CommitIndex(_)) => texts::COMMIT_INDEX.to_owned(),
+        (_, Mark::Vote(..)) => "A server tells nobody of its vote before the vote is on its disk.".to_owned(),
+        (_, Mark::CommitIndex(_)) => {
+            "The commit index is only in memory. The server learns it again from the leader.".to_owned()
+        }
     }
 }
 

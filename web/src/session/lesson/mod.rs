@@ -19,7 +19,6 @@ pub use self::course::{Course, LessonPart, LessonProgress, OpenLesson};
 pub use self::marks::{WrongMark, choices};
 use super::PageSession;
 use crate::model::fragment::LessonLink;
-use crate::text;
 use crate::wish::{LessonWish, ListStep, Unit};
 
 impl PageSession {
@@ -116,17 +115,15 @@ impl PageSession {
 
     /// Opens the step that a link names.
     pub(super) fn open_lesson_link(&mut self, link: LessonLink) -> Result<(), String> {
-        let is_there = match link.unit {
+        match link.unit {
             Unit::Lesson(lesson) if lesson >= self.course.lessons().len() => {
-                return Err(text::lesson::no_such_lesson(self.course.lessons().len()));
+                return Err(format!("there are only {} lessons", self.course.lessons().len()));
             }
-            Unit::Question { sheet, question } => question < self.course.questions(sheet).len(),
-            _ => true,
-        };
-        if !is_there {
-            return Err(text::lesson::NO_SUCH_QUESTION.to_owned());
+            Unit::Question { sheet, question } if question >= self.course.questions(sheet).len() => {
+                return Err("there is no such question".to_owned());
+            }
+            unit => self.open_lesson(unit, link.step),
         }
-        self.open_lesson(link.unit, link.step);
         Ok(())
     }
 

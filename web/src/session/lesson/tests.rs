@@ -269,14 +269,14 @@ fn the_answers_of_a_teachers_lesson_are_about_what_happens_in_it() {
     session.grant(Wish::Act(Act::Crash(first.0)));
     play_until(&mut session, "another leader", |session| session.world().leader().is_some());
     let material = session.material();
-    assert_eq!(material.goals[0].name, text::author::replaced(first));
+    assert_eq!(material.goals[0].name, format!("another server than {first} leads"));
     let named = |all: &[Fitting], name| all.iter().find(|it| it.name == name).expect(name).json.clone();
     let right = |question| {
-        let goal = named(&material.goals, text::author::NO_LEADER);
+        let goal = named(&material.goals, "nobody leads");
         let form = LessonForm { goal, answer: named(&material.answers, question), ..LessonForm::sample() };
         Lesson::from_json(&session.draft(&form).0).expect("a lesson").answer()
     };
-    assert_eq!(right(text::author::YES_OR_NO), Some(RightAnswer::Choice(0)));
+    assert_eq!(right("yes or no: whether the goal of the task is reached"), Some(RightAnswer::Choice(0)));
     let second = session.world().leader().expect("a leader");
-    assert_eq!(right(text::author::WHO_LEADS), Some(RightAnswer::Nodes(vec![second])));
+    assert_eq!(right("the servers that become the leader"), Some(RightAnswer::Nodes(vec![second])));
 }

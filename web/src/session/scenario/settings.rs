@@ -3,8 +3,8 @@
 use mini_raft_core::scenario::{Mistakes, Scenario, limits};
 
 use super::PageSession;
-use crate::text::record;
-use crate::text::settings::{SETTINGS, changed, do_not_fit, others};
+use crate::text::settings::SETTINGS;
+use crate::text::{self, record};
 
 /// The settings form.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -62,8 +62,9 @@ fn with_settings(scenario: &Scenario, typed: Vec<String>) -> Result<Scenario, Se
                 // The expectations and key moments describe the run with the old settings.
                 other.expect.clear();
                 other.key_moments.clear();
-                other.about = others(&other.name);
-                let name = changed(&other.name);
+                other.about = format!("{}, with other settings than its own.", text::scenario(&other.name));
+                let name =
+                    format!("{}, changed", other.name.strip_suffix(", changed").unwrap_or(&other.name));
                 if name.len() <= limits::LABEL_BYTES {
                     other.name = name;
                 }
@@ -82,7 +83,9 @@ fn refused(values: Vec<String>, mistakes: Mistakes) -> SettingsView {
         let of = |place: &str| !mistake.place.is_empty() && place.starts_with(&mistake.place);
         match SETTINGS.iter().position(|setting| of(setting.place)) {
             Some(field) => view.faults[field] = mistake.problem,
-            None if view.trouble.is_empty() => view.trouble = do_not_fit(&mistake.to_string()),
+            None if view.trouble.is_empty() => {
+                view.trouble = format!("The scenario's steps are impossible with these settings: {mistake}");
+            }
             None => {}
         }
     }
