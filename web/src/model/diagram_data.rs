@@ -66,17 +66,9 @@ pub struct SentMessage {
     pub lost: bool,
     /// The hue of its term.
     pub hue: Option<u8>,
-    /// Its importance.
-    pub weight: Weight,
-}
-
-/// The importance of a message. If there are too many messages, the light ones are left out first.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Weight {
-    /// A heartbeat, or a reply that reports success.
-    Light,
-    /// Any other message.
-    Full,
+    /// Whether it is a heartbeat, or a reply that reports success. If there are too many messages, these are left out
+    /// first.
+    pub is_light: bool,
 }
 
 /// The state of a node from some moment on.
@@ -205,7 +197,7 @@ impl DiagramData {
             end: None,
             lost: false,
             hue: hue_of(payload),
-            weight: weight(payload),
+            is_light: is_light(payload),
         };
         // Ids increase with time, so that a binary search can find a message.
         if self.messages.back().is_none_or(|last| last.id < id) {
@@ -272,14 +264,12 @@ impl DiagramData {
     }
 }
 
-fn weight(payload: &NetworkPayload) -> Weight {
-    let NetworkPayload::Peer(message) = payload else { return Weight::Full };
+fn is_light(payload: &NetworkPayload) -> bool {
+    let NetworkPayload::Peer(message) = payload else { return false };
     match &message.body {
-        Body::AppendEntries(append) if append.entries.is_empty() => Weight::Light,
-        Body::AppendEntriesReply(reply) if matches!(reply.outcome, AppendOutcome::Success { .. }) => {
-            Weight::Light
-        }
-        _ => Weight::Full,
+        Body::AppendEntries(append) => append.entries.is_empty(),
+        Body::AppendEntriesReply(reply) => matches!(reply.outcome, AppendOutcome::Success { .. }),
+        _ => false,
     }
 }
 
@@ -395,6 +385,6 @@ mod tests {
         let diagram_data = diagram_data(sample.events.iter().cloned());
         let first = diagram_data.messages.front().expect("an election");
         let last = diagram_data.messages.back().expect("heartbeats");
-        assert_eq!((first.weight, last.weight), (Weight::Full, Weight::Light));
+        assert!(!first.is_light && last.is_light);
     }
 }

@@ -40,6 +40,14 @@ impl Sample {
         (sample, leader)
     }
 
+    /// Like [`Sample::with_leader`], after every node has applied entry 2, which sets `city` to `Oslo`.
+    pub(crate) fn with_entry() -> (Sample, NodeId) {
+        let (mut sample, leader) = Sample::with_leader();
+        sample.set("city", "Oslo");
+        sample.run_for(300);
+        (sample, leader)
+    }
+
     pub(crate) fn world(&self) -> &World {
         self.run.world()
     }

@@ -124,7 +124,7 @@ fn of_time_out(world: &World, machine: &Machine, heard: Option<NodeId>) -> Notic
 mod tests {
     use super::*;
     use crate::session::PageSession;
-    use crate::session::tests::{play_until, session};
+    use crate::session::tests::{play_until, session, take};
 
     /// Returns a session in which all nodes know the leader, and that leader. `frames` is an additional time in
     /// milliseconds.
@@ -142,12 +142,6 @@ mod tests {
         let session = session();
         let notice = of_time_out(session.world(), &session.world().machines()[2], None);
         assert_eq!(notice.title, "node-2 could win an election, but does not become a candidate this time.");
-    }
-
-    /// Performs an action that the notice offers.
-    fn take(session: &mut PageSession, offer: usize) {
-        let wishes = session.notice().offers[offer].wishes.clone();
-        wishes.into_iter().for_each(|wish| session.grant(wish));
     }
 
     fn candidates(session: &PageSession) -> usize {

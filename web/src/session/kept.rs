@@ -93,7 +93,7 @@ mod tests {
     use mini_raft_core::sim::Status;
 
     use super::*;
-    use crate::session::tests::{play_until, session};
+    use crate::session::tests::{led, play_until, session, take};
     use crate::wish::Act;
 
     fn is_down(session: &PageSession) -> bool {
@@ -114,8 +114,7 @@ mod tests {
 
     #[test]
     fn a_run_that_was_changed_is_returned_to_after_another_one() {
-        let mut session = session();
-        play_until(&mut session, "a leader", |session| session.world().leader().is_some());
+        let (mut session, _) = led();
         session.grant(Wish::LoadScenario(1));
         assert!(!session.has_kept(), "nothing was done in it");
         session.grant(Wish::LoadScenario(0));
@@ -129,8 +128,7 @@ mod tests {
         assert!(!session.playing() && !session.has_kept() && session.seed() != 7);
         let reigns = session.strip().clone();
         session.grant(Wish::LoadScenario(3));
-        let wishes = session.notice().offers[0].wishes.clone();
-        wishes.into_iter().for_each(|wish| session.grant(wish));
+        take(&mut session, 0);
         assert!(*session.strip() == reigns && is_down(&session));
         session.grant(Wish::Play);
         play_until(&mut session, "it goes on", |session| session.now().0 > left_at.0.0 + 1_000_000);

@@ -112,11 +112,7 @@ impl PageSession {
             // A link has no other place for the aim.
             let is_harm = scenario.name == name(&rules_of(&scenario), Aim::Harm);
             let aim = if is_harm { Aim::Harm } else { Aim::Law };
-            return if self.show_case(scenario, aim) {
-                Ok(())
-            } else {
-                Err(text::rules::SHOWS_NOTHING.to_owned())
-            };
+            return self.show_case(scenario, aim).then_some(()).ok_or(text::rules::SHOWS_NOTHING.to_owned());
         }
         let rules: Result<Vec<Rule>, _> = link.split(',').map(str::parse).collect();
         let rules = rules.map_err(|unknown| unknown.to_string())?;
@@ -225,16 +221,17 @@ impl PageSession {
     /// Takes a part of the worker's answer. Returns false if the worker does not search for a counterexample.
     pub(super) fn hear_of_hunt(&mut self, told: &str) -> bool {
         let Some(hunt) = self.rules.hunt.as_mut().filter(|hunt| hunt.is_looking) else { return false };
+        let (aim, failures) = (hunt.aim, hunt.failures);
         let found = hear(told, hunt);
-        let aim = hunt.aim;
-        if hunt.must_go_on() {
+        // A failed assertion ends the worker, so the search needs a new one.
+        if hunt.is_looking && hunt.failures > failures {
             let question = hunt.question();
             self.give_task(WorkerTask::Answer(question));
         }
         if let Some(scenario) = found
             && !self.show_case(scenario, aim)
         {
-            self.show_notice(NoticeView::new(Tone::Bad, text::rules::SHOWS_NOTHING.to_owned(), Vec::new()));
+            self.show_notice(NoticeView::short(Tone::Bad, text::rules::SHOWS_NOTHING));
         }
         true
     }

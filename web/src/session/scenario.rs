@@ -323,8 +323,8 @@ impl PageSession {
             return self.show_pause_reason(NoticeView::short(Tone::Plain, title));
         }
         self.run_info.result_shown = true;
-        let is_its_own = self.branches.timeline().present().world().setup() == &scenario.setup
-            && is_untouched(scenario, self.branches.timeline());
+        let is_its_own =
+            self.world().setup() == &scenario.setup && is_untouched(scenario, self.branches.timeline());
         // What the scenario expects does not apply to a run that the user has changed.
         let verdicts = if is_its_own { judge(scenario, self.branches.timeline()) } else { Vec::new() };
         self.show_notice(NoticeView::of_end(text::moment(until), &verdicts));

@@ -27,7 +27,30 @@ pub(super) fn play_until(session: &mut PageSession, what: &str, done: impl Fn(&P
     panic!("waited in vain: {what}");
 }
 
-fn led() -> (PageSession, u32) {
+/// Returns a session with the first scenario of the library that fits.
+pub(super) fn loaded(fits: impl Fn(&Scenario) -> bool) -> PageSession {
+    let mut session = session();
+    let place = session.scenarios.iter().position(fits).expect("it is in the library");
+    session.grant(Wish::LoadScenario(place));
+    session
+}
+
+/// Returns a session that plays fast towards a violation, after the key moment before it.
+pub(super) fn before_a_violation() -> PageSession {
+    let mut session = loaded(|scenario| !scenario.setup.without.is_empty());
+    session.grant(Wish::Visit { at_us: 101_000 });
+    session.grant(Wish::Play);
+    session.grant(Wish::Speed(10.0));
+    session
+}
+
+/// Performs an action that the notice offers.
+pub(super) fn take(session: &mut PageSession, offer: usize) {
+    let wishes = session.notice().offers[offer].wishes.clone();
+    wishes.into_iter().for_each(|wish| session.grant(wish));
+}
+
+pub(super) fn led() -> (PageSession, u32) {
     let mut session = session();
     play_until(&mut session, "a leader", |session| session.world().leader().is_some());
     let leader = session.world().leader().expect("there is one").0;
@@ -214,13 +237,7 @@ fn a_scenario_starts_from_its_beginning_and_its_own_seed() {
 /// A violation pauses the run at its moment, but only once.
 #[test]
 fn a_violation_stops_the_run() {
-    let mut session = session();
-    let without = session.scenarios.iter().position(|scenario| !scenario.setup.without.is_empty());
-    session.grant(Wish::LoadScenario(without.expect("the library leaves out a rule")));
-    // Skip the key moment before the violation.
-    session.grant(Wish::Visit { at_us: 101_000 });
-    session.grant(Wish::Play);
-    session.grant(Wish::Speed(10.0));
+    let mut session = before_a_violation();
     play_until(&mut session, "a violation", |session| !session.playing());
     let last = session.past().events.back().expect("something happened");
     assert!(!session.checks().violations().is_empty());
@@ -234,13 +251,10 @@ fn a_violation_stops_the_run() {
 /// The ring makes room for a new server as soon as it joins.
 #[test]
 fn a_server_that_joins_gets_a_place_of_its_own() {
-    let mut session = session();
-    let joins = |scenario: &Scenario| {
+    let mut session = loaded(|scenario| {
         let changes = scenario.steps.iter().any(|step| matches!(step.command, Command::Members { .. }));
         scenario.setup.nodes == 3 && changes
-    };
-    let place = session.scenarios.iter().position(joins).expect("a scenario in which a server joins");
-    session.grant(Wish::LoadScenario(place));
+    });
     session.grant(Wish::Speed(10.0));
     assert_eq!(session.geometry().nodes, 3);
     play_until(&mut session, "a fourth server", |session| session.world().machines().len() == 4);

@@ -298,18 +298,13 @@ impl PageSession {
     /// Leaves out a step. If it is in the past, moves to just before it.
     pub(super) fn leave_out(&mut self, place: usize) {
         self.set_playing(false);
-        let is_left_out = if self.rest().contains(&place) {
-            let is_left_out = self.branches.leave_out_later(place..place + 1);
-            self.enter_branch(self.now());
-            is_left_out
-        } else {
-            let is_left_out = self.branches.leave_out(place, &mut self.fresh);
-            if is_left_out {
-                self.after_a_change_of_the_past(self.now());
+        if self.rest().contains(&place) {
+            if self.branches.leave_out_later(place..place + 1) {
+                self.enter_branch(self.now());
+                self.show_left_out();
             }
-            is_left_out
-        };
-        if is_left_out {
+        } else if self.branches.leave_out(place, &mut self.fresh) {
+            self.after_a_change_of_the_past(self.now());
             self.show_left_out();
         }
     }

@@ -67,9 +67,7 @@ fn a_majority_rests_on_each_of_its_answers() {
 /// An applied entry leads back to the request of a client, by way of the disks of a majority.
 #[test]
 fn an_applied_entry_goes_back_to_a_client() {
-    let (mut sample, leader) = Sample::with_leader();
-    sample.set("city", "Oslo");
-    sample.run_for(300);
+    let (sample, leader) = Sample::with_entry();
     let follower = other_than(leader, 1);
     let applied = sample
         .events

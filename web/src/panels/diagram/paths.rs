@@ -3,7 +3,7 @@
 use super::sheet::DiagramLayout;
 use super::view::{Arrow, DiagramView};
 use crate::model::Point;
-use crate::model::diagram_data::{Lifeline, MarkKind, SentMessage, Weight};
+use crate::model::diagram_data::{Lifeline, MarkKind, SentMessage};
 use crate::model::geometry::line;
 use crate::ui::PathView;
 
@@ -54,10 +54,10 @@ pub(super) fn ends(arrow: &Arrow, sheet: &DiagramLayout) -> (Point, Point) {
 }
 
 fn look(arrow: &Arrow) -> &'static str {
-    match arrow.message.weight {
-        _ if arrow.message.lost => "lost",
-        Weight::Light => "light",
-        Weight::Full => "full",
+    match arrow.message {
+        SentMessage { lost: true, .. } => "lost",
+        SentMessage { is_light: true, .. } => "light",
+        _ => "full",
     }
 }
 

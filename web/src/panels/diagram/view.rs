@@ -6,9 +6,7 @@ use mini_raft_core::sim::{Event, EventKind, World};
 
 use crate::model::calls::Call;
 use crate::model::causes::{CausesView, chain};
-use crate::model::diagram_data::{
-    DiagramData, DiagramMark, EventTime, Lifeline, SentMessage, StateChange, Weight,
-};
+use crate::model::diagram_data::{DiagramData, DiagramMark, EventTime, Lifeline, SentMessage, StateChange};
 use crate::model::past::Past;
 use crate::model::stage::NodeState;
 use crate::session::PageSession;
@@ -195,7 +193,7 @@ fn arrows(world: &World, diagram_data: &DiagramData, from_us: u64, to_us: u64) -
     let mut messages: Vec<&SentMessage> = diagram_data.messages(from_us, to_us).collect();
     let all = messages.len();
     if all > DRAWN_MAX {
-        messages.retain(|message| message.weight == Weight::Full);
+        messages.retain(|message| !message.is_light);
     }
     let first = messages.len().saturating_sub(DRAWN_MAX);
     let drawn: Vec<Arrow> = messages[first..].iter().map(|message| arrow(world, message)).collect();
@@ -300,7 +298,7 @@ mod tests {
         let end = sample.world().now().0;
         let view = view(&sample, DiagramWindow { end_us: None, span_us: end });
         assert!(view.left_out > 1_000 && view.arrows.len() <= DRAWN_MAX);
-        assert!(view.arrows.iter().all(|arrow| arrow.message.weight == Weight::Full));
+        assert!(view.arrows.iter().all(|arrow| !arrow.message.is_light));
     }
     /// A commit is caused by the replies of a majority and the request of a client. Nothing else stands out.
     #[test]

@@ -94,9 +94,7 @@ mod tests {
 
     #[test]
     fn milestones_tell_the_story_and_leave_out_the_rest() {
-        let (mut sample, leader) = Sample::with_leader();
-        sample.set("city", "Oslo");
-        sample.run_for(300);
+        let (sample, leader) = Sample::with_entry();
         let listed = texts(&sample, EventFilter::default());
         let place = |part: &str| listed.iter().position(|text| text.contains(part));
         let elected = place("becomes the leader of term 1").expect("the election");

@@ -34,11 +34,16 @@ fn logs() -> LogView {
     }
 }
 
-#[wasm_bindgen_test]
-async fn a_cell_tells_its_term_and_how_far_it_has_come() {
-    let view = RwSignal::new(logs());
+async fn strip_of(logs: LogView) -> (RwSignal<LogView>, Mounted) {
+    let view = RwSignal::new(logs);
     let mounted = Mounted::new(move || view! { <LogStrip view/> });
     settled().await;
+    (view, mounted)
+}
+
+#[wasm_bindgen_test]
+async fn a_cell_tells_its_term_and_how_far_it_has_come() {
+    let (view, mounted) = strip_of(logs()).await;
     for (index, state) in [(14, "applied"), (15, "committed"), (16, "appended"), (17, "unsynced")] {
         let cell = mounted.find(&format!("[data-log='node-0:{index}']"));
         assert_eq!(attribute(&cell, "data-state"), state);
@@ -60,9 +65,7 @@ async fn a_cell_tells_its_term_and_how_far_it_has_come() {
 
 #[wasm_bindgen_test]
 async fn an_entry_of_another_term_takes_the_place_of_a_removed_one() {
-    let view = RwSignal::new(logs());
-    let mounted = Mounted::new(move || view! { <LogStrip view/> });
-    settled().await;
+    let (view, mounted) = strip_of(logs()).await;
     view.update(|view| view.rows[0].cells[3] = LogCell { index: 17, term: 4, label: "no-op".into() });
     settled().await;
     let cell = mounted.find("[data-log='node-0:17']");
@@ -112,9 +115,7 @@ async fn whatever_comes_into_view_stands_in_order_and_shows_nothing_of_what_left
 
 #[wasm_bindgen_test]
 async fn what_the_leader_knows_is_marked_on_the_followers_row() {
-    let view = RwSignal::new(logs());
-    let mounted = Mounted::new(move || view! { <LogStrip view/> });
-    settled().await;
+    let (view, mounted) = strip_of(logs()).await;
     let title = |mark: &str| attribute(&mounted.find(&format!("[data-mark='{mark}']")), "title");
     assert_eq!(title("next"), "next_index of node-1: 18");
     assert_eq!(title("match"), "match_index of node-1: 16");
@@ -126,9 +127,7 @@ async fn what_the_leader_knows_is_marked_on_the_followers_row() {
 
 #[wasm_bindgen_test]
 async fn a_click_and_arrow_keys_choose_an_entry() {
-    let view = RwSignal::new(logs());
-    let mounted = Mounted::new(move || view! { <LogStrip view/> });
-    settled().await;
+    let (view, mounted) = strip_of(logs()).await;
     mounted.wishes.take();
     mounted.click("[data-log='node-1:15'] span");
     let chosen = |node, index| Wish::Select(Selection::Entry { node, index });
@@ -146,9 +145,7 @@ async fn a_snapshot_stands_for_the_beginning() {
     let mut logs = logs();
     logs.axis.start = AxisStart { origin: 14, has_snapshot: true, column_px: COLUMN_PX };
     logs.rows[0].snapshot = 13;
-    let view = RwSignal::new(logs);
-    let mounted = Mounted::new(move || view! { <LogStrip view/> });
-    settled().await;
+    let (_, mounted) = strip_of(logs).await;
     assert_eq!(mounted.find(".logs-snapshot").text_content().as_deref(), Some("snapshot 1–13"));
     assert_eq!(mounted.count(".logs-snapshot"), 1);
 }

@@ -179,9 +179,7 @@ mod tests {
     /// key-value machine is lost.
     #[test]
     fn a_crashed_node_shows_its_disk_and_what_of_it_is_committed() {
-        let (mut sample, leader) = Sample::with_leader();
-        sample.set("city", "Oslo");
-        sample.run_for(300);
+        let (mut sample, leader) = Sample::with_entry();
         let follower =
             sample.world().machines().iter().map(Machine::id).find(|id| *id != leader).expect("others");
         sample.command(Command::Crash { node: Target::Node(follower) });
@@ -242,9 +240,7 @@ mod tests {
 
     #[test]
     fn a_snapshot_moves_the_first_column_when_every_node_has_one() {
-        let (mut sample, _) = Sample::with_leader();
-        sample.set("city", "Oslo");
-        sample.run_for(300);
+        let (mut sample, _) = Sample::with_entry();
         assert_eq!(log_view_of(sample.world(), None, None, 10).axis.start.origin, 1);
         for node in 0..5 {
             sample.command(Command::Snapshot { node: Target::Node(NodeId(node)) });

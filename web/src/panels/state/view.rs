@@ -253,9 +253,7 @@ mod tests {
 
     #[test]
     fn a_crashed_node_has_no_state_machine_and_no_mark() {
-        let (mut sample, leader) = Sample::with_leader();
-        sample.set("city", "Oslo");
-        sample.run_for(300);
+        let (mut sample, leader) = Sample::with_entry();
         sample.command(Command::Crash { node: Target::Node(leader) });
         let view = state_view_of(sample.world());
         assert_eq!(values(&view, "city")[leader.0 as usize], (None, false));

@@ -78,9 +78,7 @@ mod tests {
 
     #[test]
     fn a_field_names_the_event_that_last_changed_it() {
-        let (mut sample, leader) = Sample::with_leader();
-        sample.set("city", "Oslo");
-        sample.run_for(300);
+        let (sample, leader) = Sample::with_entry();
         let follower = other_than(leader, 1);
         let answer = |node: NodeId, name| {
             let event = last_change(sample.world(), sample.past(), NodeField { node: node.0, name });

@@ -1,7 +1,7 @@
 //! Tests of break-points.
 
 use super::*;
-use crate::session::tests::{play_until, session};
+use crate::session::tests::{before_a_violation, loaded, play_until, session};
 use crate::wish::{Act, Wish};
 
 fn stopped(points: &[BreakPoint]) -> PageSession {
@@ -54,14 +54,8 @@ fn who_acts_where_it_stopped_begins_no_branch() {
 
 #[test]
 fn a_broken_law_stops_no_run_where_that_is_switched_off() {
-    let mut session = session();
-    let without = session.scenarios().0.iter().position(|scenario| !scenario.setup.without.is_empty());
-    session.grant(Wish::LoadScenario(without.expect("the library leaves out a rule")));
+    let mut session = before_a_violation();
     session.grant(Wish::Break(vec![BreakPoint { on: false, ..AT_FIRST }]));
-    // Skip the key moment before the violation.
-    session.grant(Wish::Visit { at_us: 101_000 });
-    session.grant(Wish::Play);
-    session.grant(Wish::Speed(10.0));
     play_until(&mut session, "a violation", |session| !session.checks().violations().is_empty());
     assert!(session.playing());
 }
@@ -78,13 +72,7 @@ fn they_stay_with_the_run_and_another_one_begins_without() {
 /// A jump beyond the known part stops at a break-point too. A violation from before the jump does not stop it.
 #[test]
 fn who_goes_on_at_once_stops_there_too() {
-    let mut session = session();
-    let place = session
-        .scenarios()
-        .0
-        .iter()
-        .position(|scenario| scenario.name == "A clock drifts, and a read is stale");
-    session.grant(Wish::LoadScenario(place.expect("it is in the library")));
+    let mut session = loaded(|scenario| scenario.name == "A clock drifts, and a read is stale");
     session.grant(Wish::GoOn);
     assert!(session.world().now() < Micros::from_millis(3_000), "{:?}", session.world().now());
     assert!(session.notice().title.starts_with("Paused by a break-point"), "{:?}", session.notice());

@@ -29,13 +29,18 @@ impl PageSession {
 
     /// Whether the page shows the run of the open lesson.
     pub fn shows_lesson(&self) -> bool {
-        self.course.open().is_some_and(|open| open.run_number == self.run_number())
+        self.shown_lesson().is_some()
+    }
+
+    /// The open lesson, while the page shows its run.
+    fn shown_lesson(&self) -> Option<&OpenLesson> {
+        self.course.open().filter(|open| open.run_number == self.run_number())
     }
 
     /// Whether the student has not answered the question of the lesson yet, nor skipped it. Until then, the page explains
     /// nothing.
     pub fn is_asked(&self) -> bool {
-        let Some(open) = self.course.open().filter(|_| self.shows_lesson()) else { return false };
+        let Some(open) = self.shown_lesson() else { return false };
         let progress = self.course.progress();
         progress.said.is_none() && open.parts[progress.at..].contains(&LessonPart::Question)
     }
@@ -52,7 +57,7 @@ impl PageSession {
 
     /// The place of the judge of the current card or task.
     fn judge(&self) -> Option<usize> {
-        let open = self.course.open().filter(|_| self.shows_lesson())?;
+        let open = self.shown_lesson()?;
         match self.course.part()? {
             // Other judges watch a run that belongs to a task.
             LessonPart::Card(card) if open.own_run_of.is_none() => open.lesson.judge_of_card(card),
@@ -63,7 +68,7 @@ impl PageSession {
 
     /// Why the current task does not allow these commands, if it does not.
     pub(super) fn forbidden_in_task(&self, commands: &[Command]) -> Option<String> {
-        let open = self.course.open().filter(|_| self.shows_lesson())?;
+        let open = self.shown_lesson()?;
         let LessonPart::Task(task) = self.course.part()? else { return None };
         let task = &open.lesson.tasks[task];
         commands.iter().find_map(|command| task.forbids(command)).map(str::to_owned)

@@ -27,8 +27,8 @@ impl PageSession {
     /// Begins the current task anew with these settings, because other timers are one way to a goal. Returns false if
     /// more than the timers differs, or if the task begins after steps that need the original ones.
     pub(in crate::session) fn begin_task_with(&mut self, setup: &Setup) -> bool {
-        let open = self.course.open().filter(|_| self.shows_lesson());
-        let (Some(open), Some(LessonPart::Task(task))) = (open, self.course.part()) else { return false };
+        let Some(open) = self.shown_lesson() else { return false };
+        let Some(LessonPart::Task(task)) = self.course.part() else { return false };
         let mut lesson = open.lesson.clone();
         let scenario = &mut lesson.tasks[task].start.as_mut().unwrap_or(&mut lesson.start).scenario;
         scenario.setup.config.election_timeout = setup.config.election_timeout;
@@ -154,7 +154,7 @@ impl PageSession {
 
     /// The time of the next step with which the page shows a solution, or of the end of the solution.
     pub(in crate::session) fn next_shown_step(&self) -> Option<Micros> {
-        let open = self.course.open().filter(|_| self.shows_lesson())?;
+        let open = self.shown_lesson()?;
         open.to_do.first().map(|step| step.at).or(open.shown_until)
     }
 

@@ -3,7 +3,7 @@
 use mini_raft_core::scenario::Scenario;
 
 use super::*;
-use crate::session::tests::{play_until, session};
+use crate::session::tests::{loaded, play_until, session};
 use crate::wish::{Act, FileFormat, Wish};
 
 const SCRIPT: &str = r#"{"version":1,"name":"Two looks","nodes":3,"until_ms":3000,
@@ -142,9 +142,7 @@ fn each_scenario_has_its_own_speed() {
 /// for a while, and the title that says otherwise must come later.
 #[test]
 fn a_leader_is_no_member_at_the_moment_that_says_so() {
-    let mut session = session();
-    let place = session.scenarios.iter().position(|scenario| scenario.name == "Remove the leader");
-    session.grant(Wish::LoadScenario(place.expect("it is in the library")));
+    let mut session = loaded(|scenario| scenario.name == "Remove the leader");
     session.grant(Wish::StepMoment(ListStep::Next));
     let leader = session.world().leader().expect("it still leads");
     assert_eq!(session.notice().title, format!("{leader} leads a cluster of which it is no member"));

@@ -33,8 +33,8 @@ pub struct Hunt {
     pub trouble: String,
     /// The seed of the next run.
     pub(super) next: u64,
-    failures: u32,
-    has_failed: bool,
+    /// How often the worker has ended in a failed assertion.
+    pub(super) failures: u32,
 }
 
 impl Hunt {
@@ -48,11 +48,6 @@ impl Hunt {
         let names: Vec<&str> = self.rules.iter().map(|rule| rule.name()).collect();
         let aim = if self.aim == Aim::Harm { "harm" } else { "law" };
         format!("{SEARCH} {aim} {} {} {}", self.next, RUNS_MAX.saturating_sub(self.runs), names.join(","))
-    }
-
-    /// Whether the worker must start again, because an assertion has failed in it.
-    pub(super) fn must_go_on(&mut self) -> bool {
-        std::mem::take(&mut self.has_failed)
     }
 }
 
@@ -97,7 +92,6 @@ pub(super) fn hear(told: &str, hunt: &mut Hunt) -> Option<Scenario> {
             } else {
                 // The run in which the assertion failed is one of those before the next report.
                 hunt.next += TOLD_AT_ONCE;
-                hunt.has_failed = true;
             }
         } else if let Ok(next) = line.trim_start_matches("found ").parse::<u64>() {
             hunt.is_shrinking = line.starts_with('f');

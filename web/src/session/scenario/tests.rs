@@ -8,7 +8,7 @@ use mini_raft_core::sim::{Event, EventKind};
 use mini_raft_core::trace::TraceWriter;
 
 use super::*;
-use crate::session::tests::session;
+use crate::session::tests::{loaded, session};
 use crate::wish::{Act, FileFormat, NetworkWish, Wish};
 
 fn saved(session: &PageSession) -> Scenario {
@@ -325,10 +325,7 @@ fn what_happened_so_far_is_exported() {
 /// changes instead.
 #[test]
 fn a_changed_run_says_what_was_changed() {
-    let mut session = session();
-    let place =
-        session.scenarios().0.iter().position(|scenario| scenario.name.starts_with("Figure 8: a majority"));
-    session.grant(Wish::LoadScenario(place.expect("it is in the library")));
+    let mut session = loaded(|scenario| scenario.name.starts_with("Figure 8: a majority"));
     let (about, steps) = (session.about(), session.scenarios[session.current].steps.clone());
     session.grant(Wish::Act(Act::Crash(3)));
     assert_eq!(session.about(), about, "what the scenario shows is still to come");

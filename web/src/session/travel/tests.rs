@@ -3,6 +3,7 @@
 use mini_raft_core::sim::EventKind;
 
 use super::*;
+use crate::session::tests::{loaded, take};
 use crate::wish::{Act, EventFilter, EventsAbout, Follow, Wish};
 
 fn ms(millis: u64) -> Micros {
@@ -262,17 +263,13 @@ fn what_was_told_goes_when_it_was_shown_long_enough() {
 /// A user who acts during a scenario is told that its steps will continue, and can leave them out.
 #[test]
 fn a_scenario_is_left_where_one_acts() {
-    let mut session = PageSession::new(1.0);
-    let place =
-        session.scenarios().0.iter().position(|scenario| scenario.name.starts_with("Figure 8: a majority"));
-    session.grant(Wish::LoadScenario(place.expect("it is in the library")));
+    let mut session = loaded(|scenario| scenario.name.starts_with("Figure 8: a majority"));
     session.go_to(ms(50));
     session.grant(Wish::Pause);
     session.grant(Wish::Act(Act::Crash(3)));
     assert_eq!(session.notice().title, text::branches::GOES_ON);
     let (stood, steps) = (session.now(), session.branches().timeline().journal().len());
-    let wishes = session.notice().offers[0].wishes.clone();
-    wishes.into_iter().for_each(|wish| session.grant(wish));
+    take(&mut session, 0);
     assert!(session.playing() && session.rest().is_empty());
     assert_eq!((session.now(), session.branches().others().count()), (stood, 1));
     session.grant(Wish::Undo);

@@ -27,9 +27,7 @@ fn answer(view: &InspectorView) -> &str {
 
 #[test]
 fn a_leader_is_shown_as_the_guide_draws_it() {
-    let (mut sample, leader) = Sample::with_leader();
-    sample.set("city", "Oslo");
-    sample.run_for(300);
+    let (sample, leader) = Sample::with_entry();
     let view = inspect(&sample, Selection::Node(leader.0));
     assert_eq!(title(sample.world(), Selection::Node(leader.0)), leader.to_string());
     assert_eq!(view.heading, "Leader of term 1");
@@ -104,9 +102,7 @@ fn an_entry_says_why_it_is_not_committed_yet() {
 
 #[test]
 fn a_committed_entry_says_who_knows_it_and_where_it_is() {
-    let (mut sample, leader) = Sample::with_leader();
-    sample.set("city", "Oslo");
-    sample.run_for(300);
+    let (sample, leader) = Sample::with_entry();
     let view = inspect(&sample, Selection::Entry { node: leader.0, index: 2 });
     assert!(answer(&view).starts_with("It is committed: node-0, node-1, node-2, node-3 and node-4 know it"));
     assert_eq!(value(&view, "Entry", "command").as_deref(), Some("set city to “Oslo”"));
@@ -119,9 +115,7 @@ fn a_committed_entry_says_who_knows_it_and_where_it_is() {
 
 #[test]
 fn an_entry_that_is_compacted_away_says_so() {
-    let (mut sample, leader) = Sample::with_leader();
-    sample.set("city", "Oslo");
-    sample.run_for(300);
+    let (mut sample, leader) = Sample::with_entry();
     sample.command(Command::Snapshot { node: Target::Node(leader) });
     sample.run_for(20);
     let view = inspect(&sample, Selection::Entry { node: leader.0, index: 1 });
@@ -340,9 +334,7 @@ fn what_if_is_asked_of_nodes_and_entries() {
 /// both its sending and that command.
 #[test]
 fn what_is_selected_leads_to_the_events_that_made_it_so() {
-    let (mut sample, leader) = Sample::with_leader();
-    sample.set("city", "Oslo");
-    sample.run_for(300);
+    let (mut sample, leader) = Sample::with_entry();
     let entry = inspect(&sample, Selection::Entry { node: leader.0, index: 2 });
     let hows: Vec<&str> = entry.related.iter().map(|related| related.how).collect();
     assert_eq!(hows[0], "Proposed");
