@@ -184,7 +184,7 @@ impl Driver {
         session.place_flights();
         self.movers.show(session);
 
-        let plays = session.playing();
+        let plays = session.playing;
         // A pause has no length here, so that the run does not catch up with it.
         self.last_frame_ms = plays.then_some(now_ms);
         let next = match plays || session.is_reading() {
@@ -200,7 +200,7 @@ impl Driver {
     /// Returns which views need an update now, and whether [`Refresh::Text`] views need one later.
     fn due(&mut self, session: &PageSession, now_ms: f64) -> (Vec<Refresh>, bool) {
         let mut due = vec![Refresh::Frame];
-        let revision = Some(session.revision());
+        let revision = Some(session.revision);
         if self.event_revision != revision {
             self.event_revision = revision;
             due.push(Refresh::Event);
@@ -208,7 +208,7 @@ impl Driver {
         if self.text_revision == revision {
             return (due, false);
         }
-        if session.playing() && now_ms - self.text_ms < TEXT_MS {
+        if session.playing && now_ms - self.text_ms < TEXT_MS {
             return (due, true);
         }
         (self.text_revision, self.text_ms) = (revision, now_ms);
@@ -224,9 +224,9 @@ impl Driver {
             self.announcements.clear();
             self.news.set(String::new());
         }
-        self.announcements.extend(session.speech().take());
+        self.announcements.extend(session.speech.take());
         let has_news = !self.announcements.is_empty();
-        if !has_news && !session.speech().has_committed() {
+        if !has_news && !session.speech.has_committed() {
             return false;
         }
         // Commits happen all the time in a healthy cluster, so their summary waits until there is no other news.
@@ -234,7 +234,7 @@ impl Driver {
             return true;
         }
         if !has_news {
-            self.announcements.extend(session.speech().take_committed());
+            self.announcements.extend(session.speech.take_committed());
         }
         self.announced_ms = now_ms;
         let late = self.announcements.len().saturating_sub(ANNOUNCEMENTS_MAX);

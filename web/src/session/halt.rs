@@ -17,11 +17,6 @@ use crate::wish::{BreakPoint, Selection, When};
 pub(super) const AT_FIRST: BreakPoint = BreakPoint { when: When::Broken, node: None, on: true };
 
 impl PageSession {
-    /// The break-points.
-    pub fn breaks(&self) -> &[BreakPoint] {
-        &self.breaks
-    }
-
     /// Processes the new events, and updates everything that depends on the present moment. If playback is running, it
     /// pauses at the first event that meets a break-point.
     pub(super) fn process_events(&mut self) {

@@ -121,11 +121,11 @@ mod tests {
         session.grant(Wish::Act(Act::Crash(2)));
         let left_at = (session.now(), session.event_count);
         session.grant(Wish::Restart { seed: 7 });
-        assert_eq!((session.notice().title.as_str(), session.seed(), is_down(&session)), (KEPT, 7, false));
+        assert_eq!((session.notice().title.as_str(), session.seed, is_down(&session)), (KEPT, 7, false));
 
         session.grant(Wish::Undo);
         assert_eq!(((session.now(), session.event_count), is_down(&session)), (left_at, true));
-        assert!(!session.playing() && !session.has_kept() && session.seed() != 7);
+        assert!(!session.playing && !session.has_kept() && session.seed != 7);
         let reigns = session.strip().clone();
         session.grant(Wish::LoadScenario(3));
         take(&mut session, 0);

@@ -70,44 +70,56 @@ const REFUSAL_MS: f64 = 8_000.0;
 /// Number of columns in the log strip until the page reports how many fit.
 const LOG_COLUMNS_AT_FIRST: u64 = 16;
 
-/// The run on the screen, and how the user views it.
+/// The run on the screen, and how the user views it. Panels read its public fields, but change them only by wishes:
+/// they never get a mutable reference.
 pub struct PageSession {
     /// The scenarios of the library, and after them the one that the user opened or edited, if there is one.
     scenarios: Vec<Scenario>,
     library_count: usize,
     current: usize,
-    seed: u64,
-    branches: Branches,
+    /// The seed of the run.
+    pub seed: u64,
+    /// The branches of the run.
+    pub branches: Branches,
     history: EventHistory,
     /// New events that are not processed yet. The buffer is reused, to avoid allocations.
     fresh: Vec<Event>,
-    playing: bool,
+    /// Whether playback is running.
+    pub playing: bool,
     speed: f64,
     /// The user's speed in free play, kept while another scenario runs.
     free_speed: f64,
     /// The fraction of a microsecond of simulated time that the last frame left over.
     remainder_us: f64,
-    selection: Selection,
+    /// What is selected.
+    pub selection: Selection,
     /// The previous selections on the way from event to event, the latest last.
     trail: Vec<Selection>,
     menu_open: bool,
     /// Whether playback is paused only because a message is selected. It continues when the message is deselected.
     paused_for_message: bool,
-    geometry: Geometry,
+    /// The positions and sizes on the stage.
+    pub geometry: Geometry,
     stage_size: (f64, f64),
     placed: Vec<PlacedFlight>,
     gone_messages: GoneMessages,
     odds: odds::OddsState,
-    tour: Tour,
-    course: Course,
+    /// The user's progress in the tour.
+    pub tour: Tour,
+    /// The lessons, and the student's progress.
+    pub course: Course,
     rules: rules::CounterexampleState,
     refusal: Option<String>,
     /// When the refusal was first shown, in milliseconds of real time.
     refused_ms: Option<f64>,
-    speech: Speech,
-    log_window: (Option<u64>, u64),
-    event_filter: EventFilter,
-    diagram_window: DiagramWindow,
+    /// The announcements that a screen reader has not heard yet.
+    pub speech: Speech,
+    /// The columns of the log strip: the first index in view (`None` follows the end), and how many fit.
+    pub log_window: (Option<u64>, u64),
+    /// The filter of the list of events.
+    pub event_filter: EventFilter,
+    /// The time span that the space-time diagram shows.
+    pub diagram_window: DiagramWindow,
     run_info: RunInfo,
     notice: CurrentNotice,
     kept: Option<Kept>,
@@ -118,15 +130,19 @@ pub struct PageSession {
     requests: ClusterRequests,
     /// A speed that the session has set by itself, until the slider shows it.
     new_speed: Option<f64>,
-    breaks: Vec<BreakPoint>,
-    delay_ms: u32,
-    timeline_window: Option<(u64, u64)>,
+    /// The break-points.
+    pub breaks: Vec<BreakPoint>,
+    /// The delay for messages that the user delays, in milliseconds.
+    pub delay_ms: u32,
+    /// The time span that the timeline shows, in microseconds. `None` shows the whole run.
+    pub timeline_window: Option<(u64, u64)>,
     compare: Option<CompareWish>,
     /// The earliest moment to which the user can go back.
     earliest: Micros,
     /// Number of past events when the session last updated its view of the present.
     event_count: u64,
-    revision: u64,
+    /// A number that changes whenever anything other than the present moment may have changed.
+    pub revision: u64,
 }
 
 impl PageSession {
@@ -343,26 +359,6 @@ impl PageSession {
         self.branches.timeline().present().metrics()
     }
 
-    /// The delay for messages that the user delays, in milliseconds.
-    pub fn delay_ms(&self) -> u32 {
-        self.delay_ms
-    }
-
-    /// What is selected.
-    pub fn selection(&self) -> Selection {
-        self.selection
-    }
-
-    /// The positions and sizes on the stage.
-    pub fn geometry(&self) -> &Geometry {
-        &self.geometry
-    }
-
-    /// Whether playback is running.
-    pub fn playing(&self) -> bool {
-        self.playing
-    }
-
     /// Whether there is an earlier event to go back to.
     pub fn can_step_back(&self) -> bool {
         self.branches.timeline().present().items() > 0
@@ -378,44 +374,9 @@ impl PageSession {
         (&self.scenarios, self.current)
     }
 
-    /// The seed of the run.
-    pub fn seed(&self) -> u64 {
-        self.seed
-    }
-
-    /// The user's progress in the tour.
-    pub fn tour(&self) -> Tour {
-        self.tour
-    }
-
     /// Why the last action was refused, if it was.
     pub fn refusal(&self) -> Option<&str> {
         self.refusal.as_deref()
-    }
-
-    /// The columns of the log strip: the first index in view (`None` follows the end), and how many fit.
-    pub fn log_window(&self) -> (Option<u64>, u64) {
-        self.log_window
-    }
-
-    /// The filter of the list of events.
-    pub fn event_filter(&self) -> EventFilter {
-        self.event_filter
-    }
-
-    /// The time span that the space-time diagram shows.
-    pub fn diagram_window(&self) -> DiagramWindow {
-        self.diagram_window
-    }
-
-    /// A number that changes whenever anything other than the present moment may have changed.
-    pub fn revision(&self) -> u64 {
-        self.revision
-    }
-
-    /// The announcements that a screen reader has not heard yet.
-    pub fn speech(&mut self) -> &mut Speech {
-        &mut self.speech
     }
 
     fn set_playing(&mut self, playing: bool) {

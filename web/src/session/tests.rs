@@ -82,9 +82,9 @@ fn a_frame_ends_when_its_time_is_up() {
 #[test]
 fn a_crashed_leader_is_replaced_and_the_hint_follows() {
     let (mut session, leader) = led();
-    assert_eq!(session.tour(), Tour::Crash);
+    assert_eq!(session.tour, Tour::Crash);
     session.grant(Wish::Act(Act::Crash(leader)));
-    assert_eq!(session.tour(), Tour::Restart { node: leader, led: true });
+    assert_eq!(session.tour, Tour::Restart { node: leader, led: true });
     let machine = session.world().machine(NodeId(leader)).expect("it exists");
     assert_eq!(machine.status(), Status::Crashed);
     play_until(&mut session, "another leader", |session| {
@@ -120,15 +120,15 @@ fn time_stands_while_a_message_is_looked_at() {
     let (mut session, _) = led();
     let id = session.world().flights().next().expect("a leader sends at once").id;
     session.grant(Wish::Select(Selection::Message(id)));
-    assert!(!session.playing());
+    assert!(!session.playing);
     session.grant(Wish::Select(Selection::Nothing));
-    assert!(session.playing());
+    assert!(session.playing);
 
     session.grant(Wish::Pause);
     session.grant(Wish::SelectMessage(ListStep::Next));
-    assert!(matches!(session.selection(), Selection::Message(_)));
+    assert!(matches!(session.selection, Selection::Message(_)));
     session.grant(Wish::Select(Selection::Nothing));
-    assert!(!session.playing(), "it stood before");
+    assert!(!session.playing, "it stood before");
 }
 
 /// A letter acts on what is selected when it is processed, so that fast typing loses no letter.
@@ -167,13 +167,13 @@ fn messages_are_dropped_one_after_the_other_by_their_letter() {
     assert_eq!(session.world().flights().filter(|flight| flight.held()).count(), 1);
     session.grant(Wish::Letter { key: 'U', focused: None });
     let mut dropped = 0;
-    while let Selection::Message(id) = session.selection() {
+    while let Selection::Message(id) = session.selection {
         session.grant(Wish::Letter { key: 'D', focused: None });
         assert!(session.world().flight(id).is_none());
         dropped += 1;
     }
     assert!(dropped >= before && count(&session) == 0);
-    assert!(!session.playing());
+    assert!(!session.playing);
 }
 
 #[test]
@@ -227,9 +227,9 @@ fn a_scenario_starts_from_its_beginning_and_its_own_seed() {
     session.grant(Wish::LoadScenario(1));
     assert_eq!(session.scenarios().1, 1);
     assert!(!session.scenarios().0[1].name.is_empty());
-    assert!(session.world().leader().is_none() && session.playing());
+    assert!(session.world().leader().is_none() && session.playing);
     session.grant(Wish::Restart { seed: 7 });
-    assert_eq!((session.seed(), session.world().setup().seed), (7, 7));
+    assert_eq!((session.seed, session.world().setup().seed), (7, 7));
     session.grant(Wish::LoadScenario(usize::MAX));
     assert_eq!(session.scenarios().1, 1, "there is no such scenario");
 }
@@ -238,7 +238,7 @@ fn a_scenario_starts_from_its_beginning_and_its_own_seed() {
 #[test]
 fn a_violation_stops_the_run() {
     let mut session = before_a_violation();
-    play_until(&mut session, "a violation", |session| !session.playing());
+    play_until(&mut session, "a violation", |session| !session.playing);
     let last = session.past().events.back().expect("something happened");
     assert!(!session.checks().violations().is_empty());
     assert_eq!(last.at, session.world().now());
@@ -256,10 +256,10 @@ fn a_server_that_joins_gets_a_place_of_its_own() {
         scenario.setup.nodes == 3 && changes
     });
     session.grant(Wish::Speed(10.0));
-    assert_eq!(session.geometry().nodes, 3);
+    assert_eq!(session.geometry.nodes, 3);
     play_until(&mut session, "a fourth server", |session| session.world().machines().len() == 4);
-    assert_eq!(session.geometry().nodes, 4);
-    assert_ne!(session.geometry().node(3), session.geometry().node(0));
+    assert_eq!(session.geometry.nodes, 4);
+    assert_ne!(session.geometry.node(3), session.geometry.node(0));
 }
 
 /// The leader changes the cluster one step at a time; a change that it would refuse is not made.
@@ -272,10 +272,10 @@ fn a_change_of_the_cluster_that_comes_too_early_is_refused() {
     let remove = |node| Wish::Act(Act::Member { node, change: MemberChange::Remove });
     session.grant(remove(others[0]));
     assert_eq!(session.refusal(), None);
-    let steps = session.branches().timeline().journal().len();
+    let steps = session.branches.timeline().journal().len();
     session.grant(remove(others[1]));
     assert_eq!(session.refusal(), Some(text::CHANGE_UNDER_WAY));
-    assert_eq!(session.branches().timeline().journal().len(), steps);
+    assert_eq!(session.branches.timeline().journal().len(), steps);
     session.advance(1_000.0, || false);
     session.grant(remove(others[0]));
     assert_eq!(session.refusal(), Some(text::BAD_CHANGE));
@@ -287,13 +287,13 @@ fn a_change_of_the_cluster_that_comes_too_early_is_refused() {
 fn a_screen_reader_hears_of_links_and_commits_in_one_sentence_each() {
     let (mut session, leader) = led();
     session.grant(Wish::Speed(1.0));
-    session.speech().take();
+    session.speech.take();
     session.grant(Wish::Act(Act::Isolate(leader)));
-    assert_eq!(session.speech().take(), ["4 links are cut."]);
+    assert_eq!(session.speech.take(), ["4 links are cut."]);
     session.grant(Wish::Act(Act::Rejoin(leader)));
-    assert_eq!(session.speech().take(), ["4 links work again."]);
+    assert_eq!(session.speech.take(), ["4 links work again."]);
     session.advance(2_000.0, || false);
-    let sentence = session.speech().take_committed().unwrap_or_default();
+    let sentence = session.speech.take_committed().unwrap_or_default();
     assert!(sentence.starts_with("Entries ") && sentence.ends_with(" are committed."), "{sentence}");
-    assert_eq!(session.speech().take_committed(), None);
+    assert_eq!(session.speech.take_committed(), None);
 }

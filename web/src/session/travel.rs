@@ -7,7 +7,7 @@ use std::ops::Range;
 
 use mini_raft_core::sim::{Command, Event};
 use mini_raft_core::time::Micros;
-use mini_raft_core::timeline::{BranchId, Branches, Place, Timeline};
+use mini_raft_core::timeline::{BranchId, Place, Timeline};
 
 use super::history::first_wanted;
 use super::{GoneMessages, NoticeView, PageSession, Tone};
@@ -25,11 +25,6 @@ const LEAP_ON: Micros = Micros::from_millis(10_000);
 const NAME_LETTERS_MAX: usize = 40;
 
 impl PageSession {
-    /// The time span that the timeline shows, in microseconds. `None` shows the whole run.
-    pub fn timeline_window(&self) -> Option<(u64, u64)> {
-        self.timeline_window
-    }
-
     /// The comparison of the present branch with another one, if that one still exists.
     pub fn compare(&self) -> Option<CompareWish> {
         self.compare.filter(|compare| self.compared(compare.branch).is_some())
@@ -42,11 +37,6 @@ impl PageSession {
         } else {
             self.branches.other(BranchId(branch))
         }
-    }
-
-    /// The branches of the run.
-    pub fn branches(&self) -> &Branches {
-        &self.branches
     }
 
     /// The summary of the present branch, for the timeline.

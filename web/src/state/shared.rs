@@ -39,14 +39,14 @@ pub struct ScenarioView {
 impl SharedViews {
     /// Creates the views from the run.
     pub fn new(run: RunHandle, choices: Choices) -> SharedViews {
-        let causes = run.view(Refresh::Event, |session| match session.selection() {
+        let causes = run.view(Refresh::Event, |session| match session.selection {
             Selection::Event(event) => causes_view(session.past(), event),
             _ => CausesView::default(),
         });
         let overlays = choices.overlays;
         // The description of a run depends on its steps.
         let steps = |session: &PageSession| {
-            let branches = session.branches();
+            let branches = &session.branches;
             (session.run_number(), branches.current().id, branches.timeline().journal().len())
         };
         SharedViews {
@@ -70,5 +70,5 @@ pub fn use_shared() -> SharedViews {
 fn scenario_view(session: &PageSession) -> ScenarioView {
     let (scenarios, current) = session.scenarios();
     let names = scenarios.iter().map(|scenario| scenario_name(&scenario.name)).collect();
-    ScenarioView { current, names, about: session.about(), seed: session.seed() }
+    ScenarioView { current, names, about: session.about(), seed: session.seed }
 }

@@ -97,7 +97,7 @@ impl KeyPair {
 /// Returns the view, or `None` if the session compares no branches.
 pub(super) fn compare_view(session: &PageSession) -> Option<CompareView> {
     let wish = session.compare()?;
-    let branches = session.branches();
+    let branches = &session.branches;
     let present = branches.timeline();
     let other = session.compared(wish.branch)?;
     let now = session.world().now();

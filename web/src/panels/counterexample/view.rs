@@ -55,7 +55,7 @@ pub(super) struct HuntView {
 
 /// Returns the card, or `None` if there is no counterexample. A lesson has the same place.
 pub(super) fn case_view(session: &PageSession) -> Option<CaseView> {
-    if session.course().open().is_some() {
+    if session.course.open().is_some() {
         return None;
     }
     let (case, hunt) = (session.case(), session.hunt());

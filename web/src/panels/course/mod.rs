@@ -21,7 +21,7 @@ const PRACTICE: &str = "Random runs that stop where it gets interesting. There i
 #[component]
 pub fn Course() -> impl IntoView {
     let Choices { course_open: open, lessons, .. } = use_choices();
-    let saved = use_run().view(Refresh::Event, |session| session.course().saved());
+    let saved = use_run().view(Refresh::Event, |session| session.course.saved());
     Effect::new(move |_| lessons.set(saved.get()));
     view! { <Modal name="course" title="Learn Raft" open><Contents/></Modal> }
 }

@@ -68,7 +68,7 @@ impl UnitState {
 
 /// Returns the list of lessons.
 pub(super) fn course_view(session: &PageSession) -> CourseView {
-    let course = session.course();
+    let course = &session.course;
     let open = course.open().map(|open| open.unit);
     let mut items = Vec::new();
     for (at, (name, lesson)) in course.lessons().iter().enumerate() {

@@ -22,7 +22,7 @@ use crate::wish::{EventFilter, EventsAbout, Selection, Wish};
 #[component]
 pub fn Events() -> impl IntoView {
     let run = use_run();
-    let points = run.view(Refresh::Event, |session| session.breaks().to_vec());
+    let points = run.view(Refresh::Event, |session| session.breaks.clone());
     let lines = run.view(Refresh::Text, latest);
     view! {
         <div class="events">
@@ -38,7 +38,7 @@ pub fn Events() -> impl IntoView {
 #[component]
 fn Filter() -> impl IntoView {
     let wishes = use_wishes();
-    let filter = use_run().view(Refresh::Event, |session| session.event_filter());
+    let filter = use_run().view(Refresh::Event, |session| session.event_filter);
     let choose_about = move |event| {
         let slug = event_target_value(&event);
         let about = ABOUT.iter().find(|(_, other, _)| *other == slug).map_or(EventsAbout::All, |it| it.0);

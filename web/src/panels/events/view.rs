@@ -30,7 +30,7 @@ pub(super) struct EventLine {
 
 /// Returns the latest events that match the user's filter, newest first.
 pub(super) fn latest(session: &PageSession) -> Vec<EventLine> {
-    let (filter, past) = (session.event_filter(), session.past());
+    let (filter, past) = (session.event_filter, session.past());
     match filter.about {
         EventsAbout::Elections => lines(past.events, session.lasting().iter(), filter),
         _ => lines(past.events, past.important.milestones(), filter),

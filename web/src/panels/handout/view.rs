@@ -75,7 +75,7 @@ pub(super) fn handout(session: &PageSession) -> HandoutView {
     };
     HandoutView {
         title: text::scenario_name(&scenarios[chosen].name),
-        moment: format!("At {} of the run with seed {}", text::moment(session.world().now()), session.seed()),
+        moment: format!("At {} of the run with seed {}", text::moment(session.world().now()), session.seed),
         left_out: if first > 1 { format!("Without the first {} entries", first - 1) } else { String::new() },
         blocks: (first..=last).step_by(COLUMNS as usize).map(block).collect(),
     }

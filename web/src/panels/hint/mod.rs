@@ -19,10 +19,10 @@ use crate::wish::{LessonWish, Unit, Wish};
 /// scenario.
 #[component]
 pub fn Hint() -> impl IntoView {
-    let hint = use_run().view(Refresh::Event, |session| hint_view(session.tour(), session.world()));
+    let hint = use_run().view(Refresh::Event, |session| hint_view(session.tour, session.world()));
     let scenario = use_shared().scenario;
     let Choices { tour, newcomer, lessons, embedded, .. } = use_choices();
-    let in_lesson = use_run().view(Refresh::Event, |session| session.course().open().is_some());
+    let in_lesson = use_run().view(Refresh::Event, |session| session.course.open().is_some());
     let shows_lesson = use_run().view(Refresh::Event, PageSession::shows_lesson);
     let is_first = move || scenario.read().current == 0;
     let offers = Memo::new(move |_| {

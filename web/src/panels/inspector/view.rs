@@ -207,7 +207,7 @@ pub(super) fn title(world: &World, selection: Selection) -> String {
 
 /// Builds the inspector of the session.
 pub fn inspector_view(session: &PageSession) -> InspectorView {
-    let view = session.with_all_known(|past| inspector_view_of(session.world(), past, session.selection()));
+    let view = session.with_all_known(|past| inspector_view_of(session.world(), past, session.selection));
     let link = view.link.and_then(|link| link::changeable(link, session.source()));
     let view = InspectorView { link, ..view };
     if session.is_asked() { view.without_reasons() } else { view }

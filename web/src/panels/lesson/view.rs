@@ -96,7 +96,7 @@ pub(super) struct AnswerView {
 
 /// Returns the card of the open lesson.
 pub(super) fn lesson_view(session: &PageSession) -> Option<LessonView> {
-    let course = session.course();
+    let course = &session.course;
     let (open, progress, part) = (course.open()?, course.progress(), course.part()?);
     let OpenLesson { lesson, parts, .. } = open;
     let task = match part {
@@ -202,7 +202,7 @@ fn step(part: LessonPart, progress: &LessonProgress) -> StepView {
 
 /// Returns the state of a card or a task, but not what is missing, because the student should find that out.
 fn state(standing: &Standing, is_task: bool, open: &OpenLesson, session: &PageSession) -> JudgementView {
-    let is_untouched = || session.branches().timeline().present().last_deed().is_none();
+    let is_untouched = || session.branches.timeline().present().last_deed().is_none();
     let (name, words) = match standing {
         // A card that is true from the start asks only to look. But a student may also act at that very moment.
         Standing::Met(at) if !is_task && *at <= open.lesson.start.at && is_untouched() => {

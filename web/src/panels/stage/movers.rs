@@ -30,11 +30,11 @@ pub struct Movers {
 impl Movers {
     /// Shows everything at its present position.
     pub fn show(&mut self, session: &PageSession) {
-        let selected = match session.selection() {
+        let selected = match session.selection {
             Selection::Message(id) => Some(id),
             _ => None,
         };
-        let (geometry, moves) = (session.geometry(), session.playing());
+        let (geometry, moves) = (&session.geometry, session.playing);
         self.place(session.placed(), geometry, moves, selected, |id| session.face(id));
         if let Some(canvas) = &self.canvas {
             canvas.end(geometry, timers(session.world()));

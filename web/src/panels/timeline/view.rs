@@ -90,12 +90,12 @@ impl TimelineView {
 
 /// Builds the timeline of the session.
 pub(super) fn timeline(session: &PageSession) -> TimelineView {
-    let branches = session.branches();
+    let branches = &session.branches;
     let present = branches.timeline();
     let ends = branches.others().map(|(_, other)| other.end()).chain([present.end()]);
     let whole_us = whole(ends.max().unwrap_or_default().0, least_us(session));
     let now_us = session.world().now().0;
-    let (from_us, to_us) = span(session.timeline_window(), whole_us, now_us);
+    let (from_us, to_us) = span(session.timeline_window, whole_us, now_us);
     TimelineView {
         is_whole: (from_us, to_us) == (0, whole_us),
         branches: branch_views(branches),

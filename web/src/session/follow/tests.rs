@@ -15,7 +15,7 @@ fn playing_with_leader() -> (PageSession, u32) {
 }
 
 fn selected_event(session: &PageSession) -> u64 {
-    match session.selection() {
+    match session.selection {
         Selection::Event(seq) => seq,
         other => panic!("no event is selected, but {other:?}"),
     }
@@ -43,9 +43,9 @@ fn a_key_follows_the_causes_back_and_another_returns() {
         assert_eq!(selected_event(&session), *event);
     }
     session.grant(Wish::Follow(Follow::Back));
-    assert_eq!(session.selection(), Selection::Node(leader));
+    assert_eq!(session.selection, Selection::Node(leader));
     session.grant(Wish::Follow(Follow::Back));
-    assert_eq!(session.selection(), Selection::Node(leader), "there is nothing before it");
+    assert_eq!(session.selection, Selection::Node(leader), "there is nothing before it");
 }
 
 /// Moving to an effect and then to its cause returns to the same event.
@@ -61,7 +61,7 @@ fn an_effect_leads_back_to_its_cause() {
     assert_eq!(selected_event(&session), stood);
     session.grant(Wish::Select(Selection::Nothing));
     session.grant(Wish::Follow(Follow::Back));
-    assert_eq!(session.selection(), Selection::Nothing, "another choice ends the way");
+    assert_eq!(session.selection, Selection::Nothing, "another choice ends the way");
 }
 
 /// If a field has never changed, or its last change is forgotten, the page says so.
@@ -71,7 +71,7 @@ fn a_field_that_never_changed_says_so() {
     session.grant(Wish::Restart { seed: 7 });
     session.grant(Wish::Follow(Follow::Field(NodeField { node: 0, name: FieldName::Log })));
     assert_eq!(session.refusal(), Some(FORGOTTEN_FIELD));
-    assert_eq!(session.selection(), Selection::Nothing);
+    assert_eq!(session.selection, Selection::Nothing);
 }
 
 /// A lost message stays on the stage for a moment. Selecting it there selects the event that ended it.

@@ -8,7 +8,7 @@ fn stopped(points: &[BreakPoint]) -> PageSession {
     let mut session = session();
     session.grant(Wish::Break(points.to_vec()));
     session.grant(Wish::Speed(10.0));
-    play_until(&mut session, "a break-point", |session| !session.playing());
+    play_until(&mut session, "a break-point", |session| !session.playing);
     session
 }
 
@@ -22,7 +22,7 @@ fn it_stands_at_the_very_event_and_says_what_stopped_it() {
     let leader = session.world().leader().expect("just elected");
     let last = session.past().events.back().expect("it happened");
     // The new leader sends its first messages in the same step, so its election need not be the last event.
-    let Selection::Event(event) = session.selection() else { panic!("the event is selected") };
+    let Selection::Event(event) = session.selection else { panic!("the event is selected") };
     assert!(event <= last.seq && last.at == session.world().now());
     assert_eq!(session.notice().title, "Paused by a break-point: when any node becomes the leader.");
     assert!(session.notice().lines[0].starts_with(&leader.to_string()), "{:?}", session.notice());
@@ -34,9 +34,9 @@ fn time_runs_on_from_there_to_the_next_one() {
     let first = session.past().events.len();
     session.grant(Wish::Play);
     assert!(session.notice().title.is_empty(), "it is no news any more");
-    play_until(&mut session, "the next", |session| !session.playing());
+    play_until(&mut session, "the next", |session| !session.playing);
     assert!(session.past().events.len() > first);
-    let message = session.past().events.iter().rev().find(|event| stops(&session.breaks()[0], event));
+    let message = session.past().events.iter().rev().find(|event| stops(&session.breaks[0], event));
     assert_eq!(message.map(|event| event.at), Some(session.world().now()));
 }
 
@@ -57,16 +57,16 @@ fn a_broken_law_stops_no_run_where_that_is_switched_off() {
     let mut session = before_a_violation();
     session.grant(Wish::Break(vec![BreakPoint { on: false, ..AT_FIRST }]));
     play_until(&mut session, "a violation", |session| !session.checks().violations().is_empty());
-    assert!(session.playing());
+    assert!(session.playing);
 }
 
 #[test]
 fn they_stay_with_the_run_and_another_one_begins_without() {
     let mut session = stopped(&[on(When::Leads, None)]);
     session.grant(Wish::Restart { seed: 7 });
-    assert_eq!(session.breaks(), [on(When::Leads, None)]);
+    assert_eq!(session.breaks, [on(When::Leads, None)]);
     session.grant(Wish::LoadScenario(1));
-    assert_eq!(session.breaks(), [AT_FIRST]);
+    assert_eq!(session.breaks, [AT_FIRST]);
 }
 
 /// A jump beyond the known part stops at a break-point too. A violation from before the jump does not stop it.

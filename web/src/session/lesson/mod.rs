@@ -22,11 +22,6 @@ use crate::model::fragment::LessonLink;
 use crate::wish::{LessonWish, ListStep, Unit};
 
 impl PageSession {
-    /// The lessons, and the student's progress.
-    pub fn course(&self) -> &Course {
-        &self.course
-    }
-
     /// Whether the page shows the run of the open lesson.
     pub fn shows_lesson(&self) -> bool {
         self.shown_lesson().is_some()

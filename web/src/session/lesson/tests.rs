@@ -21,7 +21,7 @@ fn opened(lesson: usize, step: usize) -> PageSession {
 }
 
 fn step_of(session: &PageSession, wanted: LessonPart) -> usize {
-    let open = session.course().open().expect("a lesson is open");
+    let open = session.course.open().expect("a lesson is open");
     open.parts.iter().position(|part| *part == wanted).expect("the lesson has this part")
 }
 
@@ -32,9 +32,9 @@ fn is_met(session: &PageSession) -> bool {
 /// The page can show each step of each lesson, and the run then stops.
 #[test]
 fn every_step_is_shown_when_a_student_asks_for_it() {
-    let count = session().course().lessons().len();
+    let count = session().course.lessons().len();
     for lesson in 0..count {
-        let parts = opened(lesson, 0).course().open().expect("it is open").parts.clone();
+        let parts = opened(lesson, 0).course.open().expect("it is open").parts.clone();
         let can_be_shown =
             |(_, part): &(usize, LessonPart)| matches!(part, LessonPart::Card(_) | LessonPart::Task(_));
         for (step, part) in parts.into_iter().enumerate().filter(can_be_shown) {
@@ -46,8 +46,8 @@ fn every_step_is_shown_when_a_student_asks_for_it() {
             }
             learn(&mut session, LessonWish::Show);
             play_until(&mut session, &format!("lesson {lesson}: {part:?}"), is_met);
-            assert!(!session.playing(), "lesson {lesson}: {part:?}: the run stops where it is done");
-            assert!(session.course().progress().solved.is_empty(), "only the student solves a task");
+            assert!(!session.playing, "lesson {lesson}: {part:?}: the run stops where it is done");
+            assert!(session.course.progress().solved.is_empty(), "only the student solves a task");
         }
     }
 }
@@ -58,17 +58,17 @@ fn the_run_waits_for_the_prediction_and_then_shows_the_answer() {
     let question = step_of(&session, LessonPart::Question);
     learn(&mut session, LessonWish::GoTo(question));
     session.grant(Wish::Play);
-    assert_eq!((session.playing(), session.refusal()), (false, Some(ANSWER_FIRST)));
+    assert_eq!((session.playing, session.refusal()), (false, Some(ANSWER_FIRST)));
     assert!(session.is_asked());
 
     learn(&mut session, LessonWish::Answer(vec!["node-4".to_owned()]));
-    assert!(!session.is_asked() && !session.course().progress().seen);
+    assert!(!session.is_asked() && !session.course.progress().seen);
     session.grant(Wish::Play);
-    play_until(&mut session, "a leader", |session| !session.playing());
-    let progress = session.course().progress();
+    play_until(&mut session, "a leader", |session| !session.playing);
+    let progress = session.course.progress();
     assert!(progress.seen && progress.at == question + 1);
     let leader = session.world().leader().expect("the run stops at the election");
-    assert_eq!(session.course().open().map(|open| open.right.clone()), Some(leader.to_string()));
+    assert_eq!(session.course.open().map(|open| open.right.clone()), Some(leader.to_string()));
 }
 
 #[test]
@@ -76,7 +76,7 @@ fn the_step_after_a_skipped_card_tells_the_answer() {
     let mut session = opened(0, 1);
     learn(&mut session, LessonWish::Answer(vec!["node-4".to_owned()]));
     let told = |session: &PageSession| {
-        (session.course().progress().seen, session.course().open().is_some_and(|open| open.tells_late))
+        (session.course.progress().seen, session.course.open().is_some_and(|open| open.tells_late))
     };
     assert_eq!(told(&session), (false, false));
     learn(&mut session, LessonWish::Turn(ListStep::Next));
@@ -92,15 +92,15 @@ fn any_way_to_the_goal_solves_a_task_and_the_progress_is_kept() {
     learn(&mut session, LessonWish::GoTo(task));
     session.grant(Wish::Act(Act::TimeOut(3)));
     session.grant(Wish::Play);
-    play_until(&mut session, "it is solved", |session| !session.playing());
-    assert_eq!(session.course().progress().solved, [0]);
+    play_until(&mut session, "it is solved", |session| !session.playing);
+    assert_eq!(session.course.progress().solved, [0]);
 
-    let saved = session.course().saved();
+    let saved = session.course.saved();
     let mut other = opened(0, 0);
     assert!(other.course.restore(&saved) && !other.course.restore("{}"));
-    assert_eq!(other.course().saved(), saved);
+    assert_eq!(other.course.saved(), saved);
     learn(&mut other, LessonWish::Open(Unit::Lesson(0)));
-    assert_eq!(other.course().progress(), session.course().progress());
+    assert_eq!(other.course.progress(), session.course.progress());
 }
 
 #[test]
@@ -109,12 +109,12 @@ fn a_student_returns_to_the_lesson_from_another_run() {
     session.grant(Wish::Act(Act::Crash(1)));
     let events = session.world().event_count();
     session.grant(Wish::LoadScenario(2));
-    assert!(!session.shows_lesson() && session.course().open().is_some());
+    assert!(!session.shows_lesson() && session.course.open().is_some());
     learn(&mut session, LessonWish::Return);
     assert!(session.shows_lesson());
     assert_eq!(session.world().event_count(), events, "it is as it was left");
     learn(&mut session, LessonWish::Leave);
-    assert!(session.course().open().is_none());
+    assert!(session.course.open().is_none());
     learn(&mut session, LessonWish::Open(Unit::Lesson(0)));
     assert_eq!(session.world().event_count(), events);
 }
@@ -123,8 +123,8 @@ fn a_student_returns_to_the_lesson_from_another_run() {
 fn a_link_opens_a_step_as_if_the_steps_before_had_been_done() {
     let mut session = session();
     session.grant(Wish::OpenLink("#lesson=1.4".to_owned()));
-    assert_eq!(session.course().progress().at, 3);
-    assert!(session.world().leader().is_some() && !session.playing());
+    assert_eq!(session.course.progress().at, 3);
+    assert!(session.world().leader().is_some() && !session.playing);
     session.grant(Wish::OpenLink("#lesson=99".to_owned()));
     assert!(session.notice().title.contains("there are only"), "{}", session.notice().title);
 }
@@ -137,7 +137,7 @@ fn ask(unit: Unit) -> PageSession {
 
 /// Answers the open question with these choices, by place.
 fn choose(session: &mut PageSession, places: &[usize]) {
-    let open = session.course().open().expect("a question is open");
+    let open = session.course.open().expect("a question is open");
     let all = choices(&open.lesson.prediction.answer, session.world());
     learn(session, LessonWish::Answer(places.iter().map(|position| all[*position].clone()).collect()));
 }
@@ -146,27 +146,27 @@ fn choose(session: &mut PageSession, places: &[usize]) {
 fn a_missed_question_is_on_the_next_sheet_again_and_the_progress_has_all_answers() {
     let first = Unit::Question { sheet: 0, question: 0 };
     let mut session = ask(first);
-    assert!(session.is_asked() && session.course().next() == Some(Unit::Question { sheet: 0, question: 1 }));
-    let count = session.course().questions(1).len();
+    assert!(session.is_asked() && session.course.next() == Some(Unit::Question { sheet: 0, question: 1 }));
+    let count = session.course.questions(1).len();
     choose(&mut session, &[1]);
-    assert!(session.course().progress().missed && session.course().progress().seen);
-    assert_eq!(session.course().questions(1).len(), count + 1);
+    assert!(session.course.progress().missed && session.course.progress().seen);
+    assert_eq!(session.course.questions(1).len(), count + 1);
 
-    let saved = session.course().saved();
+    let saved = session.course.saved();
     let mut other = ask(Unit::Lesson(0));
     assert!(other.course.restore(&saved));
-    assert_eq!(other.course().questions(1).len(), count + 1);
+    assert_eq!(other.course.questions(1).len(), count + 1);
     let old = r#"{"mini_raft_progress":1,"lessons":{"01_first_leader":{"at":2,"said":"node-1","seen":true,"solved":[0]}}}"#;
     assert!(other.course.restore(old), "the file of an earlier version");
-    assert_eq!(other.course().progress_in("01_first_leader").solved, [0]);
+    assert_eq!(other.course.progress_in("01_first_leader").solved, [0]);
 }
 
 #[test]
 fn a_sheet_comes_after_its_lesson_and_leads_to_the_next() {
     let mut session = ask(Unit::Lesson(4));
-    let last = session.course().open().expect("it is open").parts.len() - 1;
+    let last = session.course.open().expect("it is open").parts.len() - 1;
     learn(&mut session, LessonWish::GoTo(last));
-    let places = |session: &PageSession| session.course().open().map(|open| open.unit);
+    let places = |session: &PageSession| session.course.open().map(|open| open.unit);
     learn(&mut session, LessonWish::Turn(ListStep::Next));
     assert_eq!(places(&session), Some(Unit::Question { sheet: 0, question: 0 }));
     learn(&mut session, LessonWish::GoTo(4));
@@ -185,12 +185,12 @@ fn a_missed_random_question_comes_back_until_it_is_right() {
     let mut numbers = Vec::new();
     for _ in 0..6 {
         learn(&mut session, LessonWish::Turn(ListStep::Next));
-        let open = session.course().open().expect("it is open");
+        let open = session.course.open().expect("it is open");
         let right =
             marks::in_words(&open.lesson.prediction.answer, &open.lesson.answer().expect("an answer"));
         numbers.push(open.unit);
         learn(&mut session, LessonWish::Answer(right));
-        assert!(!session.course().progress().missed);
+        assert!(!session.course.progress().missed);
     }
     assert_eq!(numbers, [3, 2, 4, 5, 6, 7].map(Unit::Practice));
 }
@@ -201,17 +201,17 @@ fn a_wrong_mark_is_answered_with_a_branch() {
     for number in 1..=3 {
         let mut session = ask(Unit::Practice(number));
         choose(&mut session, &[]);
-        let wrong = session.course().open().expect("it is open").wrong.clone();
+        let wrong = session.course.open().expect("it is open").wrong.clone();
         assert!(
             !wrong.is_empty() && wrong.iter().all(|wrong| !wrong.steps.is_empty()),
             "{number}: {wrong:?}"
         );
         let began = session.world().now();
         learn(&mut session, LessonWish::ShowMark(0));
-        assert!(session.playing());
-        play_until(&mut session, "it is shown", |session| !session.playing());
+        assert!(session.playing);
+        play_until(&mut session, "it is shown", |session| !session.playing);
         assert!(session.refusal().is_none() && session.world().now() > began, "{number}");
-        assert_eq!(session.course().next_practice(), number + 1);
+        assert_eq!(session.course.next_practice(), number + 1);
     }
 }
 
@@ -255,9 +255,9 @@ fn what_was_done_by_hand_becomes_a_lesson() {
     learn(&mut session, LessonWish::Show);
     play_until(&mut session, "the solution", is_met);
 
-    let link = session.course().link();
+    let link = session.course.link();
     other.grant(Wish::OpenLink(link.clone()));
-    assert_eq!((other.course().part(), other.course().link()), (Some(LessonPart::Task(0)), link));
+    assert_eq!((other.course.part(), other.course.link()), (Some(LessonPart::Task(0)), link));
 }
 
 /// A goal may be true only for a while, and the leader from before the lesson does not *become* the leader in it.

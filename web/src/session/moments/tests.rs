@@ -17,7 +17,7 @@ fn opened() -> PageSession {
 }
 
 fn stands(session: &mut PageSession) -> (Micros, String) {
-    play_until(session, "time stands", |session| !session.playing());
+    play_until(session, "time stands", |session| !session.playing);
     (session.now(), session.notice().title.clone())
 }
 
@@ -33,7 +33,7 @@ fn time_stands_at_each_moment_once_and_goes_on_from_there() {
     session.grant(Wish::Play);
     session.grant(Wish::Speed(10.0));
     play_until(&mut session, "both are passed", |session| session.now() > Micros::from_millis(1_000));
-    assert!(session.playing());
+    assert!(session.playing);
 }
 
 /// Playback pauses exactly at the key moment, at any speed and with frames of any length.
@@ -55,7 +55,7 @@ fn what_was_said_of_the_scenario_is_not_said_of_another_run() {
     session.grant(Wish::Play);
     session.grant(Wish::Speed(10.0));
     play_until(&mut session, "it is passed", |session| session.now() > Micros::from_millis(1_000));
-    assert!(session.playing(), "{:?}", session.notice());
+    assert!(session.playing, "{:?}", session.notice());
 
     session.grant(Wish::Save(FileFormat::Scenario));
     let file = session.take_download().expect("a file");
@@ -78,7 +78,7 @@ fn what_was_said_of_the_scenario_is_not_said_of_another_run() {
 fn one_goes_to_any_moment_and_is_told_what_is_to_be_seen_there() {
     let mut session = opened();
     session.grant(Wish::Visit { at_us: 2_000_000 });
-    assert_eq!((session.now().0, session.playing()), (2_000_000, false));
+    assert_eq!((session.now().0, session.playing), (2_000_000, false));
     session.grant(Wish::Visit { at_us: 900_000 });
     assert_eq!((session.now().0, session.notice().title.as_str()), (900_000, "Another leads"));
 }

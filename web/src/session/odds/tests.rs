@@ -44,7 +44,7 @@ fn an_opened_future_is_the_one_that_was_counted() {
         session.branches.timeline_mut().seek(led_at, &mut Vec::new());
         assert!(session.world().leader().is_some(), "{future:?}");
     }
-    assert_eq!(session.branches().others().count(), 3, "the run as it was, and two futures");
+    assert_eq!(session.branches.others().count(), 3, "the run as it was, and two futures");
 }
 
 /// Undoing an opened future returns to the original run.
@@ -52,13 +52,13 @@ fn an_opened_future_is_the_one_that_was_counted() {
 fn an_opened_future_can_be_undone_and_shared() {
     let mut session = after_a_crash();
     ask(&mut session, 1);
-    let before = session.branches().timeline().journal().to_vec();
+    let before = session.branches.timeline().journal().to_vec();
     session.grant(Wish::Odds(OddsWish::Open(5)));
     session.grant(Wish::Share);
     assert!(session.share().script.contains(r#""do": "chance", "seed": 5"#), "{}", session.share().script);
     assert!(!session.share().fragment.is_empty(), "{}", session.share().trouble);
     session.grant(Wish::Undo);
-    assert_eq!(session.branches().timeline().journal(), before);
+    assert_eq!(session.branches.timeline().journal(), before);
 }
 
 /// The futures of a past moment do not contain what the user did later.

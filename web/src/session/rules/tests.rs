@@ -19,7 +19,7 @@ fn every_rule_breaks_at_the_next_event() {
         let case = session.case().unwrap_or_else(|| panic!("{rule} has a counterexample"));
         assert_eq!(case.rules, [*rule]);
         assert!(case.kept.present().checks().broken().is_empty(), "{rule}: with the rule, something breaks");
-        assert!(!session.playing() && !session.is_broken(), "{rule}");
+        assert!(!session.playing && !session.is_broken(), "{rule}");
         assert!(session.checks().broken().is_empty(), "{rule}");
         let breaks_a_law = case.why.broken.is_some();
         session.grant(Wish::StepForward);

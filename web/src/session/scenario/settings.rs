@@ -126,7 +126,7 @@ mod tests {
         }
         session.grant(Wish::Configure(values));
         session.grant(Wish::Play);
-        play_until(&mut session, "it is solved", |session| session.course().progress().solved == [1]);
+        play_until(&mut session, "it is solved", |session| session.course.progress().solved == [1]);
     }
 
     #[test]

@@ -130,7 +130,7 @@ fn a_link_leads_to_the_same_moment() {
     other.grant(Wish::Speed(0.5));
     other.grant(Wish::OpenLink(fragment.clone()));
     other.grant(Wish::Speed(0.5));
-    assert!(!other.playing() && other.current == other.library_count);
+    assert!(!other.playing && other.current == other.library_count);
     assert_eq!(other.world().now(), session.world().now());
     let view = |session: &PageSession| {
         let nodes = session
@@ -150,7 +150,7 @@ fn a_link_leads_to_the_same_moment() {
     assert_eq!(other.branches.timeline().event_count(), session.branches.timeline().event_count());
 
     other.grant(Wish::OpenLink(fragment + "&embed=stage&play"));
-    assert!(other.playing());
+    assert!(other.playing);
 }
 
 #[test]
@@ -193,7 +193,7 @@ fn a_link_that_asks_for_too_much_opens_as_far_as_it_can() {
     let mut session = session();
     session.grant(Wish::OpenLink(format!("#s={link}&t=3600000000")));
     assert!(session.branches.timeline().event_count() < 2 * OPENING_EVENTS_MAX);
-    assert!(session.now() < Micros(3_600_000_000) && !session.playing());
+    assert!(session.now() < Micros(3_600_000_000) && !session.playing);
     assert_eq!(session.notice().lines.last().map(String::as_str), Some(text::share::LINK_TOO_FAR));
 }
 
@@ -262,7 +262,7 @@ fn a_file_is_opened_or_refused_with_the_place_of_each_mistake() {
         (session.world().machines().len(), session.scenarios().0.last().map(|it| it.name.as_str())),
         (7, Some("mine"))
     );
-    assert!(session.playing());
+    assert!(session.playing);
     session.grant(Wish::LoadScenario(0));
     assert_eq!(session.scenarios().0.len(), session.library_count, "the menu holds it while it runs");
 }
@@ -332,7 +332,7 @@ fn a_changed_run_says_what_was_changed() {
     session.grant(Wish::GoOn);
     session.grant(Wish::LeaveOut(steps.len() - 1));
     assert!(session.about().contains("changed. Left out: "), "{}", session.about());
-    let branch = session.branches().current().id.0;
+    let branch = session.branches.current().id.0;
     session.grant(Wish::NameBranch { branch, name: "Goes well".to_owned() });
     let sent = Scenario::from_json(&session.scenario().to_file()).expect("it can be opened");
     assert_eq!((sent.name.as_str(), sent.about), ("Goes well", session.about()));

@@ -60,7 +60,7 @@ fn one_goes_on_beyond_the_end_at_once() {
     session.grant(at(3_000));
     session.grant(Wish::Play);
     session.grant(Wish::GoOn);
-    assert_eq!((session.now(), session.playing()), (ms(30_000), false));
+    assert_eq!((session.now(), session.playing), (ms(30_000), false));
     session.grant(Wish::GoOn);
     assert_eq!(session.now(), ms(40_000));
     assert_painted(&session, "all of it is in the summary");
@@ -90,7 +90,7 @@ fn a_drag_stops_at_the_end_of_what_is_known() {
     session.grant(at(1_000));
     session.grant(at(9_000));
     assert_eq!(session.now(), ms(2_000));
-    assert!(!session.playing());
+    assert!(!session.playing);
 }
 
 /// The old future is kept as a branch, and the user can return to it.
@@ -101,7 +101,7 @@ fn an_act_in_the_past_begins_a_branch() {
     session.grant(at(1_000));
     let fell = leader(&session);
     session.grant(Wish::Act(Act::Crash(fell)));
-    assert_eq!(session.branches().others().count(), 1);
+    assert_eq!(session.branches.others().count(), 1);
     session.go_to(ms(3_000));
     assert_painted(&session, "in the new branch");
     let new = shown(&session);
@@ -112,11 +112,11 @@ fn an_act_in_the_past_begins_a_branch() {
     session.grant(Wish::SwitchBranch(1));
     assert_eq!(shown(&session), new);
     session.grant(Wish::NameBranch { branch: 0, name: "  calm  ".to_owned() });
-    let (first, _) = session.branches().others().next().expect("the old one");
+    let (first, _) = session.branches.others().next().expect("the old one");
     assert_eq!(text::branches::name(first), "calm");
-    assert!(text::branches::name(session.branches().current()).ends_with("crashes"));
+    assert!(text::branches::name(session.branches.current()).ends_with("crashes"));
     session.grant(Wish::DeleteBranch(0));
-    assert_eq!(session.branches().others().count(), 0);
+    assert_eq!(session.branches.others().count(), 0);
 }
 
 #[test]
@@ -136,7 +136,7 @@ fn what_was_done_is_undone_and_done_again() {
     session.grant(Wish::Redo);
     session.grant(Wish::Redo);
     assert_eq!(shown(&session), after);
-    assert_eq!(session.branches().others().count(), 0, "nothing is left of it");
+    assert_eq!(session.branches.others().count(), 0, "nothing is left of it");
     assert_painted(&session, "done again");
 }
 
@@ -174,7 +174,7 @@ fn from_event_to_event_of_a_kind() {
         session.grant(Wish::StepEvent(turn));
         let event = session.selected_event().expect("one is selected");
         let event = session.past().event(event).expect("it is remembered").clone();
-        assert!(is_listed(&event, session.event_filter()));
+        assert!(is_listed(&event, session.event_filter));
         assert_eq!(event.at, session.now());
         seen.push(event.seq);
     }
@@ -222,7 +222,7 @@ fn an_election_of_long_ago_is_found_and_what_led_to_it() {
     assert_eq!(session.refusal(), None);
     assert!(session.now() < ms(2_000), "{:?}", session.now());
     // The cause of an event is found even if the event is selected from far away.
-    let Selection::Event(event) = session.selection() else { panic!("it is selected") };
+    let Selection::Event(event) = session.selection else { panic!("it is selected") };
     session.grant(Wish::GoOn);
     session.grant(Wish::Select(Selection::Event(event)));
     session.grant(Wish::Follow(Follow::Cause));
@@ -268,22 +268,22 @@ fn a_scenario_is_left_where_one_acts() {
     session.grant(Wish::Pause);
     session.grant(Wish::Act(Act::Crash(3)));
     assert_eq!(session.notice().title, text::branches::GOES_ON);
-    let (stood, steps) = (session.now(), session.branches().timeline().journal().len());
+    let (stood, steps) = (session.now(), session.branches.timeline().journal().len());
     take(&mut session, 0);
-    assert!(session.playing() && session.rest().is_empty());
-    assert_eq!((session.now(), session.branches().others().count()), (stood, 1));
+    assert!(session.playing && session.rest().is_empty());
+    assert_eq!((session.now(), session.branches.others().count()), (stood, 1));
     session.grant(Wish::Undo);
-    assert_eq!((session.now(), session.branches().timeline().journal().len()), (stood, steps));
+    assert_eq!((session.now(), session.branches.timeline().journal().len()), (stood, steps));
 
     // Future steps can also be left out one by one, without moving there.
     let rest = session.rest().len();
     let names = |count: usize| format!("and {} more. Press play.", count - 1);
     for left in 1..4 {
-        let last = session.branches().timeline().journal().len() - 1;
+        let last = session.branches.timeline().journal().len() - 1;
         session.grant(Wish::LeaveOut(last));
-        assert_eq!((session.now(), session.branches().timeline().journal().len()), (stood, steps - left));
+        assert_eq!((session.now(), session.branches.timeline().journal().len()), (stood, steps - left));
     }
-    assert_eq!(session.branches().others().count(), 2, "all of them in one branch");
+    assert_eq!(session.branches.others().count(), 2, "all of them in one branch");
     assert!(session.notice().title.ends_with(&names(3)), "{:?}", session.notice());
     session.grant(Wish::LeaveOutRest);
     assert!(session.notice().title.ends_with(&names(rest)), "{:?}", session.notice());
