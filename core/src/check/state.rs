@@ -122,7 +122,7 @@ impl States {
             let applied = AppliedEntry {
                 by: node,
                 term: entry.term,
-                content: content(&entry.payload),
+                content: applied_content(entry),
                 outcome: outcome.cloned(),
                 digest,
                 retry: self.apply(entry).map(Box::new),
@@ -194,9 +194,15 @@ impl States {
     }
 }
 
+/// Returns a hash of what an entry means to a state machine. A configuration means as little as a no-op, and recordings
+/// do not tell the two apart when they are applied.
+fn applied_content(entry: &Entry) -> u64 {
+    content(if let Payload::Command(_) = entry.payload { &entry.payload } else { &Payload::Noop })
+}
+
 /// Returns whether others applied the same entry at this index, so that only the outcome can differ.
 fn is_state_alone(entry: &Entry, applied: &AppliedEntry) -> bool {
-    applied.term == entry.term && applied.content == content(&entry.payload)
+    applied.term == entry.term && applied.content == applied_content(entry)
 }
 
 /// Returns the property that this server violates by applying `entry` with this outcome and digest, with the evidence.
@@ -218,7 +224,7 @@ fn compare(
         );
         return Some((Property::StateMachineSafety, detail));
     }
-    if applied.content != content(&entry.payload) {
+    if applied.content != applied_content(entry) {
         let detail = format!("{node} applied another command with {id} than {by}.");
         return Some((Property::StateMachineSafety, detail));
     }
@@ -250,6 +256,8 @@ fn compare(
 mod tests {
     use super::super::history::{History, append};
     use crate::kv::{ClientId, KvCommand, Op, Outcome};
+    use crate::raft::{Configuration, Entry, Index, Payload, Term};
+    use crate::sim::EventKind;
 
     fn swap(request: u64, expected: Option<&str>, value: &str) -> KvCommand {
         let op = Op::Cas { key: "k".into(), expected: expected.map(Into::into), value: value.into() };
@@ -269,6 +277,16 @@ mod tests {
         let mut history = History::new();
         history.applies(0, (1, 1), &a).applies(1, (1, 1), &b);
         assert_eq!(history.broken(), ["state-machine-safety"]);
+    }
+
+    #[test]
+    fn an_applied_configuration_may_be_recorded_as_a_no_op() {
+        let payload = Payload::Configuration(Configuration::of_size(3).into());
+        let entry = Entry { term: Term(1), index: Index(1), payload };
+        let mut history = History::new();
+        let digest = history.machines[0].digest();
+        history.on(0, EventKind::Apply { entry, outcome: None, digest }).applies_noop(1, (1, 1));
+        assert_eq!(history.broken(), [""; 0]);
     }
 
     /// Two servers that reach different states with the same entries violate state-machine-safety, which is reported
