@@ -5,6 +5,11 @@ use mini_raft_core::raft::Rule;
 /// Says that a scenario shows nothing.
 pub const SHOWS_NOTHING: &str = "Nothing goes wrong in this run";
 
+/// Returns every rule: its name in scenarios, its text, and its section in the paper.
+pub fn all() -> impl Iterator<Item = [&'static str; 3]> {
+    Rule::ALL.iter().map(|rule| [rule.name(), rule.about(), rule.section()])
+}
+
 /// Returns the question that a counterexample of this rule answers. The answer is always no.
 pub fn question(rule: Rule) -> &'static str {
     match rule {

@@ -2,14 +2,13 @@
 //! see `panels::counterexample`.
 
 mod shelf;
+mod view;
 
 use leptos::prelude::*;
-use mini_raft_core::raft::Rule;
 
-use self::shelf::SHELF;
+use self::view::{RuleGroupView, RuleView, groups};
 use crate::browser;
 use crate::state::{use_choices, use_wishes};
-use crate::text::rules::question;
 use crate::ui::Modal;
 use crate::wish::{RulesWish, Wish};
 
@@ -37,27 +36,28 @@ fn Contents() -> impl IntoView {
                 </button>
                 <span class="note">"Tick them, and the page searches for a run that goes wrong."</span>
             </p>
-            {SHELF.iter().map(|&(title, rules)| view! { <Group title rules ticked/> }).collect_view()}
+            {groups().into_iter().map(|group| view! { <Group group ticked/> }).collect_view()}
         </div>
     }
 }
 
 #[component]
-fn Group(title: &'static str, rules: &'static [Rule], ticked: RwSignal<Vec<&'static str>>) -> impl IntoView {
+fn Group(group: RuleGroupView, ticked: RwSignal<Vec<&'static str>>) -> impl IntoView {
+    let RuleGroupView { title, items } = group;
     view! {
         <section>
             <h3>{title}</h3>
             <ul class="rules" aria-label=title>
-                {rules.iter().map(|&rule| view! { <Item rule ticked/> }).collect_view()}
+                {items.into_iter().map(|item| view! { <Item item ticked/> }).collect_view()}
             </ul>
         </section>
     }
 }
 
 #[component]
-fn Item(rule: Rule, ticked: RwSignal<Vec<&'static str>>) -> impl IntoView {
+fn Item(item: RuleView, ticked: RwSignal<Vec<&'static str>>) -> impl IntoView {
     let open = use_open();
-    let (name, about) = (rule.name(), rule.about());
+    let RuleView { name, question, about, section } = item;
     let tick = move |event| {
         ticked.update(|ticked| {
             ticked.retain(|other| *other != name);
@@ -70,8 +70,8 @@ fn Item(rule: Rule, ticked: RwSignal<Vec<&'static str>>) -> impl IntoView {
         <li>
             <input type="checkbox" aria-label=format!("Leave out, with others: {about}") on:change=tick/>
             <button type="button" data-rule=name on:click=move |_| open(&[name])>
-                <b>{question(rule)}</b>
-                <small>{rule.section()}</small>
+                <b>{question}</b>
+                <small>{section}</small>
                 <span class="note">{about}</span>
             </button>
         </li>

@@ -95,21 +95,3 @@ pub(super) const SHELF: &[(&str, &[Rule])] = &[
         ],
     ),
 ];
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use crate::text::rules::question;
-
-    #[test]
-    fn every_rule_is_in_the_list_once() {
-        let mut shown: Vec<Rule> = SHELF.iter().flat_map(|(_, rules)| rules.iter().copied()).collect();
-        shown.sort_unstable();
-        let mut all = Rule::ALL.to_vec();
-        all.sort_unstable();
-        assert_eq!(shown, all);
-        for rule in shown {
-            assert!(question(rule).ends_with('?') && rule.about().ends_with('.'), "{rule}");
-        }
-    }
-}

@@ -4,14 +4,13 @@
 mod tests;
 
 use leptos::prelude::*;
-use mini_raft_core::raft::Rule;
 use web_sys::SubmitEvent;
 
 use crate::browser;
 use crate::session::SettingsView;
 use crate::state::{Refresh, use_run, use_wishes};
-use crate::text::plural;
 use crate::text::settings::{SETTINGS, Setting};
+use crate::text::{plural, rules};
 use crate::wish::Wish;
 
 /// The form.
@@ -62,8 +61,7 @@ fn Rules(typed: RwSignal<Vec<String>>) -> impl IntoView {
         0 => "All rules of Raft are kept".to_owned(),
         some => format!("{} of Raft left out", plural(some as u64, "rule", "rules")),
     };
-    let rule = move |rule: &Rule| {
-        let name = rule.name();
+    let rule = move |[name, about, section]: [&'static str; 3]| {
         let is_kept = move || !typed.read().iter().skip(SETTINGS.len()).any(|other| other == name);
         let change = move |event| {
             typed.update(|typed| {
@@ -74,16 +72,16 @@ fn Rules(typed: RwSignal<Vec<String>>) -> impl IntoView {
             });
         };
         view! {
-            <label title=rule.section()>
+            <label title=section>
                 <input type="checkbox" autocomplete="off" prop:checked=is_kept on:change=change/>
-                {rule.about()}
+                {about}
             </label>
         }
     };
     view! {
         <details class="settings-rules" on:toggle=move |_| is_open.update(|is_open| *is_open = !*is_open)>
             <summary>{summary}</summary>
-            <Show when=move || is_open.get()>{Rule::ALL.iter().map(rule).collect_view()}</Show>
+            <Show when=move || is_open.get()>{rules::all().map(rule).collect_view()}</Show>
         </details>
     }
 }
