@@ -5,8 +5,8 @@ use crate::raft::NodeId;
 use crate::scenario::descent::{self, Found, Mistakes, Object};
 use crate::scenario::read::Frame;
 use crate::scenario::read_expect::condition;
-use crate::scenario::read_step::steps_of;
-use crate::scenario::{self, Action, EventLike, Step, limits};
+use crate::scenario::read_step::steps;
+use crate::scenario::{self, Action, EventLike, limits};
 use crate::time::Micros;
 
 /// A sentence or two, in bytes.
@@ -26,98 +26,66 @@ const LOG: usize = 12;
 
 /// See [`Lesson::from_json`].
 pub(super) fn lesson(text: &str) -> Result<Lesson, Mistakes> {
-    let mut mistakes = Mistakes::default();
-    match whole(&Found::root(&descent::parse(text)?), &mut mistakes) {
-        Some(lesson) if mistakes.0.is_empty() => Ok(lesson),
-        _ => Err(mistakes),
-    }
+    descent::file(&descent::parse(text)?, Lesson::VERSION, whole)
 }
 
 /// See [`Sheet::from_json`].
 pub(super) fn sheet(text: &str) -> Result<Sheet, Mistakes> {
-    let mut mistakes = Mistakes::default();
-    match whole_sheet(&Found::root(&descent::parse(text)?), &mut mistakes) {
-        Some(sheet) if mistakes.0.is_empty() => Ok(sheet),
-        _ => Err(mistakes),
-    }
+    descent::file(&descent::parse(text)?, Lesson::VERSION, whole_sheet)
 }
 
-fn whole_sheet(root: &Found<'_>, mistakes: &mut Mistakes) -> Option<Sheet> {
-    let object = root.object(mistakes)?;
-    version(&object, mistakes)?;
-    let title = label(&object, "title", mistakes);
-    let after = object.required("after", mistakes).and_then(|found| found.whole(1..=99, mistakes));
-    let questions = list(&object, "questions", QUESTIONS, mistakes, lone_question);
-    object.refuse_others(mistakes);
-    Some(Sheet { title: title?, after: after? as usize, questions })
+fn whole_sheet(object: &Object<'_>) -> Option<Sheet> {
+    let title = label(object, "title");
+    let after = object.required("after").whole(1..=99);
+    let questions = object.required("questions").one_or_more(QUESTIONS, lone_question);
+    object.refuse_others();
+    Some(Sheet { title: title?, after: after? as usize, questions: questions? })
 }
 
 /// A question of a sheet, with its name.
-fn lone_question(found: &Found<'_>, mistakes: &mut Mistakes) -> Option<(String, Lesson)> {
-    let object = found.object(mistakes)?;
-    let name = label(&object, "name", mistakes);
-    let title = label(&object, "title", mistakes);
-    let start = start(&object, mistakes)?;
-    let frame = frame(&start, &object, mistakes);
-    let steps = object.optional("steps").map(|found| steps_of(&found, &frame, mistakes)).unwrap_or_default();
-    let prediction = asked(&object, 1, &frame, mistakes);
-    object.refuse_others(mistakes);
+fn lone_question(found: &Found<'_>) -> Option<(String, Lesson)> {
+    let object = found.object()?;
+    let name = label(&object, "name");
+    let title = label(&object, "title");
+    let start = start(&object)?;
+    let frame = frame(&start, &object);
+    let steps = steps(&object.optional("steps"), &frame);
+    let prediction = asked(&object, 1, &frame);
+    object.refuse_others();
     let (cards, tasks, until) = (Vec::new(), Vec::new(), frame.until);
     let (title, prediction) = (title?, prediction?);
     let idea = prediction.because.clone();
     Some((name?, Lesson { title, idea, start, cards, prediction, tasks, steps, until }))
 }
 
-/// Checks the version. `None` stops the reading.
-fn version(object: &Object<'_>, mistakes: &mut Mistakes) -> Option<()> {
-    let found = object.required("version", mistakes)?;
-    if found.value.as_u64() == Some(Lesson::VERSION) {
-        return Some(());
-    }
-    found.wrong_type(&format!("{}, the version that this program reads", Lesson::VERSION), mistakes)
-}
-
-fn whole(root: &Found<'_>, mistakes: &mut Mistakes) -> Option<Lesson> {
-    let object = root.object(mistakes)?;
-    version(&object, mistakes)?;
-    let title = label(&object, "title", mistakes);
-    let idea = sentence(&object, "idea", mistakes);
+fn whole(object: &Object<'_>) -> Option<Lesson> {
+    let title = label(object, "title");
+    let idea = sentence(&object.required("idea"));
     // Without its scenario, nothing else in the lesson can be judged.
-    let start = start(&object, mistakes)?;
-    let frame = frame(&start, &object, mistakes);
-    let cards = list(&object, "cards", CARDS, mistakes, |found, mistakes| card(found, &frame, mistakes));
-    let steps = steps(&object, "steps", &frame, mistakes);
-    let prediction = object.required("prediction", mistakes);
-    let prediction = prediction.and_then(|found| prediction_of(&found, cards.len(), &frame, mistakes));
-    let tasks = list(&object, "tasks", TASKS, mistakes, |found, mistakes| task(found, &start, mistakes));
-    object.refuse_others(mistakes);
-    Some(Lesson {
-        title: title?,
-        idea: idea?,
-        start,
-        cards,
-        prediction: prediction?,
-        tasks,
-        steps,
-        until: frame.until,
-    })
+    let start = start(object)?;
+    let frame = frame(&start, object);
+    let cards = object.required("cards").one_or_more(CARDS, |found| card(found, &frame)).unwrap_or_default();
+    let steps = steps(&object.required("steps"), &frame);
+    let prediction = prediction(&object.required("prediction"), cards.len(), &frame);
+    let tasks = object.required("tasks").one_or_more(TASKS, |found| task(found, &start));
+    object.refuse_others();
+    let (title, idea, prediction, tasks) = (title?, idea?, prediction?, tasks?);
+    Some(Lesson { title, idea, start, cards, prediction, tasks, steps, until: frame.until })
 }
 
 /// The run that `scenario` names or contains, up to `at_ms`.
-fn start(object: &Object<'_>, mistakes: &mut Mistakes) -> Option<StartingPoint> {
-    let at = object.required("at_ms", mistakes);
-    let at = at.and_then(|found| found.millis((Micros::ZERO, limits::SPAN), mistakes));
-    let found = object.required("scenario", mistakes)?;
+fn start(object: &Object<'_>) -> Option<StartingPoint> {
+    let at = object.required("at_ms").millis((Micros::ZERO, limits::SPAN));
+    let found = object.required("scenario");
     let mut scenario = if found.value.is_string() {
         let names = scenario::library().iter().map(|builtin| (builtin.stem, builtin));
-        found.choice("scenario", names, mistakes)?.scenario()
+        found.choice("scenario", names)?.scenario()
     } else {
         match scenario::of_value(found.value) {
             Ok(scenario) => scenario,
             Err(inner) => {
                 for mistake in inner.0 {
-                    let dot = if mistake.place.is_empty() { "" } else { "." };
-                    mistakes.add(format!("{}{dot}{}", found.place, mistake.place), mistake.problem);
+                    found.refuse_part(&mistake.place, mistake.problem);
                 }
                 return None;
             }
@@ -130,151 +98,112 @@ fn start(object: &Object<'_>, mistakes: &mut Mistakes) -> Option<StartingPoint> 
 }
 
 /// What steps and conditions must fit: the nodes of the scenario, and `until_ms` of this object.
-fn frame(start: &StartingPoint, object: &Object<'_>, mistakes: &mut Mistakes) -> Frame {
-    let until = object.required("until_ms", mistakes);
-    let until = until.and_then(|found| found.millis((start.at, limits::SPAN), mistakes));
+fn frame(start: &StartingPoint, object: &Object<'_>) -> Frame {
+    let until = object.required("until_ms").millis((start.at, limits::SPAN));
     Frame { nodes: start.scenario.setup.nodes, until: until.unwrap_or(limits::SPAN) }
 }
 
-fn card(found: &Found<'_>, frame: &Frame, mistakes: &mut Mistakes) -> Option<Card> {
-    let object = found.object(mistakes)?;
-    let say = sentence(&object, "say", mistakes);
-    let when = object.optional("when").and_then(|found| condition(&found, frame, mistakes));
-    object.refuse_others(mistakes);
+fn card(found: &Found<'_>, frame: &Frame) -> Option<Card> {
+    let object = found.object()?;
+    let say = sentence(&object.required("say"));
+    let when = condition(&object.optional("when"), frame);
+    object.refuse_others();
     Some(Card { say: say?, when })
 }
 
-fn prediction_of(
-    found: &Found<'_>,
-    cards: usize,
-    frame: &Frame,
-    mistakes: &mut Mistakes,
-) -> Option<Prediction> {
-    let object = found.object(mistakes)?;
-    let before = object.required("before", mistakes);
-    let before = before.and_then(|found| found.whole(1..=cards as u64 + 1, mistakes));
-    let prediction = asked(&object, before.unwrap_or(1) as usize, frame, mistakes);
-    object.refuse_others(mistakes);
+fn prediction(found: &Found<'_>, cards: usize, frame: &Frame) -> Option<Prediction> {
+    let object = found.object()?;
+    let before = object.required("before").whole(1..=cards as u64 + 1);
+    let prediction = asked(&object, before.unwrap_or(1) as usize, frame);
+    object.refuse_others();
     prediction
 }
 
 /// The question in this object, with its answer and the reason.
-fn asked(object: &Object<'_>, before: usize, frame: &Frame, mistakes: &mut Mistakes) -> Option<Prediction> {
-    let ask = sentence(object, "ask", mistakes);
-    let answer = object.required("answer", mistakes).and_then(|found| question(&found, frame, mistakes));
-    let because = sentence(object, "because", mistakes);
+fn asked(object: &Object<'_>, before: usize, frame: &Frame) -> Option<Prediction> {
+    let ask = sentence(&object.required("ask"));
+    let answer = question(&object.required("answer"), frame);
+    let because = sentence(&object.required("because"));
     Some(Prediction { before, ask: ask?, answer: answer?, because: because? })
 }
 
-fn question(found: &Found<'_>, frame: &Frame, mistakes: &mut Mistakes) -> Option<Question> {
-    let object = found.object(mistakes)?;
-    let event = |found: Found<'_>, mistakes: &mut Mistakes| EventLike::read(&found, frame, mistakes);
-    let node = |found: Found<'_>, mistakes: &mut Mistakes| {
+fn question(found: &Found<'_>, frame: &Frame) -> Option<Question> {
+    let object = found.object()?;
+    let node = |found: Found<'_>| {
         let id = found.value.as_str().and_then(|name| name.parse::<NodeId>().ok());
-        id.filter(|id| id.0 < frame.nodes).or_else(|| found.wrong_type("a node by its id", mistakes))
+        id.filter(|id| id.0 < frame.nodes).or_else(|| found.wrong_type("a node by its id"))
     };
-    let question = if object.optional("choices").is_some() {
-        let choices =
-            list(&object, "choices", CHOICES, mistakes, |found, mistakes| choice(found, frame, mistakes));
-        Some(Question::Choices(choices))
-    } else if let Some(count) = object.optional("count") {
-        let before = object.optional("before").and_then(|found| event(found, mistakes));
-        event(count, mistakes).map(|count| Question::Number { count, before })
-    } else if let Some(nodes) = object.optional("nodes") {
-        event(nodes, mistakes).map(Question::Nodes)
-    } else if let Some(removed) = object.optional("removed") {
-        node(removed, mistakes).map(Question::Removed)
-    } else if let Some(at) = object.optional("could_win_at_ms") {
-        at.millis((Micros::ZERO, frame.until), mistakes).map(Question::CouldWin)
-    } else if object.optional("several").is_some() {
-        let choices =
-            list(&object, "several", CHOICES, mistakes, |found, mistakes| choice(found, frame, mistakes));
-        Some(Question::Several(choices))
-    } else if let Some(could_be_lost) = object.optional("could_be_lost") {
-        node(could_be_lost, mistakes).map(Question::CouldBeLost)
-    } else if let Some(forgotten) = object.optional("forgotten") {
-        node(forgotten, mistakes).map(Question::Forgotten)
-    } else if object.optional("logs").is_some() {
-        let logs = list(&object, "logs", CHOICES, mistakes, terms);
-        let beside = object.optional("beside").and_then(|found| terms(&found, mistakes));
-        Some(Question::Logs(Logs { logs, beside }))
+    let choices = |found: Found<'_>| found.one_or_more(CHOICES, |found| choice(found, frame));
+    let question = if let Some(found) = object.given("choices") {
+        choices(found).map(Question::Choices)
+    } else if let Some(found) = object.given("count") {
+        let before = EventLike::read(&object.optional("before"), frame);
+        EventLike::read(&found, frame).map(|count| Question::Number { count, before })
+    } else if let Some(found) = object.given("nodes") {
+        EventLike::read(&found, frame).map(Question::Nodes)
+    } else if let Some(found) = object.given("removed") {
+        node(found).map(Question::Removed)
+    } else if let Some(found) = object.given("could_win_at_ms") {
+        found.millis((Micros::ZERO, frame.until)).map(Question::CouldWin)
+    } else if let Some(found) = object.given("several") {
+        choices(found).map(Question::Several)
+    } else if let Some(found) = object.given("could_be_lost") {
+        node(found).map(Question::CouldBeLost)
+    } else if let Some(found) = object.given("forgotten") {
+        node(found).map(Question::Forgotten)
+    } else if let Some(found) = object.given("logs") {
+        let (logs, beside) = (found.one_or_more(CHOICES, terms), terms(&object.optional("beside")));
+        logs.map(|logs| Question::Logs(Logs { logs, beside }))
     } else {
         let kinds =
             "choices, count, nodes, removed, could_win_at_ms, several, could_be_lost, forgotten, logs";
-        found.wrong(format!("give one of {kinds}"), mistakes)
+        found.wrong(format!("give one of {kinds}"))
     };
-    object.refuse_others(mistakes);
+    object.refuse_others();
     question
 }
 
 /// The log with entries of these terms.
-fn terms(found: &Found<'_>, mistakes: &mut Mistakes) -> Option<Vec<u64>> {
-    found.list(LOG, mistakes)?.iter().map(|term| term.whole(0..=99, mistakes)).collect()
+fn terms(found: &Found<'_>) -> Option<Vec<u64>> {
+    found.list(LOG)?.iter().map(|term| term.whole(0..=99)).collect()
 }
 
-fn choice(found: &Found<'_>, frame: &Frame, mistakes: &mut Mistakes) -> Option<Choice> {
-    let object = found.object(mistakes)?;
-    let say = sentence(&object, "say", mistakes);
-    let when = object.required("when", mistakes).and_then(|found| condition(&found, frame, mistakes));
-    object.refuse_others(mistakes);
+fn choice(found: &Found<'_>, frame: &Frame) -> Option<Choice> {
+    let object = found.object()?;
+    let say = sentence(&object.required("say"));
+    let when = condition(&object.required("when"), frame);
+    object.refuse_others();
     Some(Choice { say: say?, when: when? })
 }
 
-fn task(found: &Found<'_>, lesson: &StartingPoint, mistakes: &mut Mistakes) -> Option<Task> {
-    let object = found.object(mistakes)?;
-    let has_start = object.optional("scenario").is_some();
-    let own = if has_start { Some(start(&object, mistakes)?) } else { None };
-    let frame = frame(own.as_ref().unwrap_or(lesson), &object, mistakes);
-    let say = sentence(&object, "say", mistakes);
-    let when = object.required("when", mistakes).and_then(|found| condition(&found, &frame, mistakes));
-    let forbid = match object.optional("forbid") {
-        Some(_) => list(&object, "forbid", Action::ALL.len(), mistakes, forbidden),
-        None => Vec::new(),
-    };
-    let hints = list(&object, "hints", HINTS, mistakes, |found, mistakes| {
-        found.text(1..=SENTENCE_BYTES, mistakes).map(str::to_owned)
-    });
-    let solution = steps(&object, "solution", &frame, mistakes);
-    let wrong =
-        list(&object, "wrong", TASKS, mistakes, |found, mistakes| Some(steps_of(found, &frame, mistakes)));
-    object.refuse_others(mistakes);
-    Some(Task { say: say?, when: when?, start: own, forbid, hints, solution, wrong, until: frame.until })
+fn task(found: &Found<'_>, lesson: &StartingPoint) -> Option<Task> {
+    let object = found.object()?;
+    let own = if object.given("scenario").is_some() { Some(start(&object)?) } else { None };
+    let frame = frame(own.as_ref().unwrap_or(lesson), &object);
+    let say = sentence(&object.required("say"));
+    let when = condition(&object.required("when"), &frame);
+    let forbid = object.optional("forbid").one_or_more(Action::ALL.len(), forbidden).unwrap_or_default();
+    let hints = object.required("hints").one_or_more(HINTS, sentence);
+    let solution = steps(&object.required("solution"), &frame);
+    let wrong = object.required("wrong").one_or_more(TASKS, |found| Some(steps(found, &frame)));
+    object.refuse_others();
+    let (say, when, hints, wrong) = (say?, when?, hints?, wrong?);
+    Some(Task { say, when, start: own, forbid, hints, solution, wrong, until: frame.until })
 }
 
-fn forbidden(found: &Found<'_>, mistakes: &mut Mistakes) -> Option<Forbidden> {
-    let object = found.object(mistakes)?;
+fn forbidden(found: &Found<'_>) -> Option<Forbidden> {
+    let object = found.object()?;
     let acts = Action::ALL.iter().map(|act| (act.as_str(), act.as_str()));
-    let act = object.required("do", mistakes).and_then(|found| found.choice("action", acts, mistakes));
-    let why = sentence(&object, "why", mistakes);
-    object.refuse_others(mistakes);
+    let act = object.required("do").choice("action", acts);
+    let why = sentence(&object.required("why"));
+    object.refuse_others();
     Some(Forbidden { act: act?, why: why? })
 }
 
-/// A required list, which must not be empty.
-fn list<T>(
-    object: &Object<'_>,
-    name: &'static str,
-    max: usize,
-    mistakes: &mut Mistakes,
-    mut item: impl FnMut(&Found<'_>, &mut Mistakes) -> Option<T>,
-) -> Vec<T> {
-    let Some(found) = object.required(name, mistakes) else { return Vec::new() };
-    let items = found.list(max, mistakes);
-    if items.as_ref().is_some_and(Vec::is_empty) {
-        mistakes.add(found.place, "must not be empty");
-    }
-    items.unwrap_or_default().iter().filter_map(|found| item(found, mistakes)).collect()
+fn sentence(found: &Found<'_>) -> Option<String> {
+    found.text(1..=SENTENCE_BYTES).map(str::to_owned)
 }
 
-fn steps(object: &Object<'_>, name: &'static str, frame: &Frame, mistakes: &mut Mistakes) -> Vec<Step> {
-    let found = object.required(name, mistakes);
-    found.map_or_else(Vec::new, |found| steps_of(&found, frame, mistakes))
-}
-
-fn sentence(object: &Object<'_>, name: &'static str, mistakes: &mut Mistakes) -> Option<String> {
-    object.required(name, mistakes)?.text(1..=SENTENCE_BYTES, mistakes).map(str::to_owned)
-}
-
-fn label(object: &Object<'_>, name: &'static str, mistakes: &mut Mistakes) -> Option<String> {
-    object.required(name, mistakes)?.text(1..=limits::LABEL_BYTES, mistakes).map(str::to_owned)
+fn label(object: &Object<'_>, name: &'static str) -> Option<String> {
+    object.required(name).text(1..=limits::LABEL_BYTES).map(str::to_owned)
 }

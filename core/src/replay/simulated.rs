@@ -2,7 +2,7 @@
 
 use crate::hash::Fnv1a;
 use crate::json::read::{SyntaxError, parse};
-use crate::scenario::{Mistake, Mistakes, Scenario, of_value};
+use crate::scenario::{Mistakes, Scenario, of_value};
 use crate::trace::Summary;
 
 /// What the trace of a simulation says about its run.
@@ -38,12 +38,12 @@ pub fn simulated(text: &str) -> Option<Result<Simulated, Mistakes>> {
 }
 
 fn scenario(first: &str) -> Result<Scenario, Mistakes> {
-    let wrong = |place: String, problem: String| Mistakes(vec![Mistake { place, problem }]);
-    let value = parse(first)
-        .map_err(|SyntaxError { column, problem, .. }| wrong(format!("line 1, column {column}"), problem))?;
+    let value = parse(first).map_err(|SyntaxError { column, problem, .. }| {
+        Mistakes::one(format!("line 1, column {column}"), problem)
+    })?;
     match value.get("scenario") {
         Some(scenario) => of_value(scenario),
-        None => Err(wrong("line 1".to_owned(), "it has no scenario".to_owned())),
+        None => Err(Mistakes::one("line 1", "it has no scenario")),
     }
 }
 

@@ -5,7 +5,7 @@ use std::fmt;
 use serde::Serialize;
 use serde_json::{Map, Value};
 
-use super::descent::{Found, Mistakes};
+use super::descent::Found;
 use super::read::Frame;
 use crate::raft::NodeId;
 
@@ -67,29 +67,29 @@ impl EventLike {
         self.fields.iter().all(|(name, wanted)| line.get(name).is_some_and(|found| fits(wanted, found)))
     }
 
-    pub(crate) fn read(found: &Found<'_>, frame: &Frame, mistakes: &mut Mistakes) -> Option<EventLike> {
-        let object = found.object(mistakes)?;
+    pub(crate) fn read(found: &Found<'_>, frame: &Frame) -> Option<EventLike> {
+        let object = found.object()?;
         let events = EVENTS.iter().map(|(name, fields)| (*name, (*name, *fields)));
-        let (ev, fields) = object.required("ev", mistakes)?.choice("event", events, mistakes)?;
+        let (ev, fields) = object.required("ev").choice("event", events)?;
         let mut known = Map::new();
         known.insert("ev".to_owned(), ev.into());
         for name in ["node", "term"].into_iter().chain(fields.split_whitespace()) {
-            let Some(found) = object.optional(name) else { continue };
+            let Some(found) = object.given(name) else { continue };
             if ["node", "for"].contains(&name) {
-                nodes(&found, frame, mistakes);
+                nodes(&found, frame);
             }
             if found.value.to_string().len() > VALUE_BYTES {
-                found.wrong::<()>(format!("longer than {VALUE_BYTES} bytes"), mistakes);
+                found.refuse(format!("longer than {VALUE_BYTES} bytes"));
             }
             known.insert(name.to_owned(), found.value.clone());
         }
-        object.refuse_others(mistakes);
+        object.refuse_others();
         Some(EventLike { fields: known })
     }
 }
 
 /// Adds a mistake if this is neither a node nor a list of nodes.
-fn nodes(found: &Found<'_>, frame: &Frame, mistakes: &mut Mistakes) {
+fn nodes(found: &Found<'_>, frame: &Frame) {
     let names = found.value.as_array().map_or(std::slice::from_ref(found.value), Vec::as_slice);
     let is_node = |name: &Value| {
         let id = name.as_str().and_then(|name| name.parse::<NodeId>().ok());
@@ -97,7 +97,7 @@ fn nodes(found: &Found<'_>, frame: &Frame, mistakes: &mut Mistakes) {
     };
     if !names.iter().all(is_node) {
         let last = NodeId(frame.nodes - 1);
-        found.wrong_type::<()>(&format!("nodes from {} to {last}", NodeId(0)), mistakes);
+        found.wrong_type::<()>(&format!("nodes from {} to {last}", NodeId(0)));
     }
 }
 
@@ -115,11 +115,8 @@ fn fits(wanted: &Value, found: &Value) -> bool {
 impl fmt::Display for EventLike {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "event {}", self.ev())?;
-        let mut before = " (";
-        for (name, value) in self.fields.iter().filter(|(name, _)| *name != "ev") {
-            write!(f, "{before}{name}: {value}")?;
-            before = ", ";
-        }
-        f.write_str(if before == ", " { ")" } else { "" })
+        let others = self.fields.iter().filter(|(name, _)| *name != "ev");
+        let others: Vec<String> = others.map(|(name, value)| format!("{name}: {value}")).collect();
+        if others.is_empty() { Ok(()) } else { write!(f, " ({})", others.join(", ")) }
     }
 }

@@ -87,7 +87,7 @@ impl Scenario {
     /// # Errors
     /// Returns every mistake that could be found, each with its position.
     pub fn from_json(text: &str) -> Result<Scenario, Mistakes> {
-        read::scenario(text)
+        of_value(&descent::parse(text)?)
     }
 
     /// Writes the scenario in one line, from which [`Scenario::from_json`] reads the same scenario. Most fields are

@@ -14,7 +14,7 @@ use crate::time::Micros;
 pub(crate) const ANY_SPAN: (Micros, Micros) = (Micros::ZERO, limits::SPAN);
 /// The range of durations that must be at least a millisecond.
 const REAL_SPAN: (Micros, Micros) = (Micros::from_millis(1), limits::SPAN);
-const PROBABILITY: (f64, f64) = (0.0, 1.0);
+pub(super) const PROBABILITY: (f64, f64) = (0.0, 1.0);
 
 /// Limits for the steps and expectations. They come from other fields of the scenario.
 pub(crate) struct Frame {
@@ -24,120 +24,77 @@ pub(crate) struct Frame {
     pub(crate) until: Micros,
 }
 
-/// See [`Scenario::from_json`].
-pub(crate) fn scenario(text: &str) -> Result<Scenario, Mistakes> {
-    of_value(&descent::parse(text)?)
-}
-
-/// Reads a scenario that is part of another JSON value.
+/// Reads a scenario, which may be part of another JSON value.
 pub(crate) fn of_value(value: &Value) -> Result<Scenario, Mistakes> {
-    let mut mistakes = Mistakes::default();
-    match whole(&Found::root(value), &mut mistakes) {
-        Some(scenario) if mistakes.0.is_empty() => Ok(scenario),
-        _ => Err(mistakes),
-    }
+    descent::file(value, Scenario::VERSION, whole)
 }
 
 /// Reads a whole scenario. After a mistake, it continues with a default value, to find the other mistakes.
-fn whole(root: &Found<'_>, mistakes: &mut Mistakes) -> Option<Scenario> {
-    let object = root.object(mistakes)?;
-    version(&object, mistakes)?;
-    let text = |name: &'static str, max, mistakes: &mut Mistakes| {
-        let found = object.optional(name)?;
-        found.text(0..=max, mistakes).map(str::to_owned)
-    };
-    let name = text("name", limits::LABEL_BYTES, mistakes).unwrap_or_default();
-    let about = text("about", limits::ABOUT_BYTES, mistakes).unwrap_or_default();
-    let nodes = object
-        .required("nodes", mistakes)
-        .and_then(|found| found.whole(1..=u64::from(limits::NODES), mistakes))
-        // If the number of nodes is invalid, steps may name every possible node, so that they cause no further
-        // mistakes.
-        .map_or(limits::NODES, |nodes| nodes as u32);
-    let until = object
-        .required("until_ms", mistakes)
-        .and_then(|found| found.millis(ANY_SPAN, mistakes))
-        .unwrap_or(limits::SPAN);
-    let frame = Frame { nodes: if grows(&object) { limits::NODES } else { nodes }, until };
-    let setup = setup(&object, nodes, mistakes);
-    let steps = read_step::steps(&object, &frame, mistakes);
-    let expect = read_expect::expectations(&object, &frame, mistakes);
-    let key_moments = key_moments(&object, until, mistakes);
-    object.refuse_others(mistakes);
+fn whole(object: &Object<'_>) -> Option<Scenario> {
+    let name = object.optional("name").text(0..=limits::LABEL_BYTES).unwrap_or_default().to_owned();
+    let about = object.optional("about").text(0..=limits::ABOUT_BYTES).unwrap_or_default().to_owned();
+    let nodes = object.required("nodes").whole(1..=u64::from(limits::NODES));
+    // If the number of nodes is invalid, steps may name every possible node, so that they cause no further mistakes.
+    let nodes = nodes.map_or(limits::NODES, |nodes| nodes as u32);
+    let until = object.required("until_ms").millis(ANY_SPAN).unwrap_or(limits::SPAN);
+    let steps = object.optional("steps");
+    let frame = Frame { nodes: if grows(steps.value) { limits::NODES } else { nodes }, until };
+    let setup = setup(object, nodes);
+    let steps = read_step::steps(&steps, &frame);
+    let expect = read_expect::expectations(&object.optional("expect"), &frame);
+    let key_moments = key_moments(&object.optional("moments"), until);
+    object.refuse_others();
     Some(Scenario { name, about, setup, steps, until, expect, key_moments })
 }
 
-fn key_moments(object: &Object<'_>, until: Micros, mistakes: &mut Mistakes) -> Vec<KeyMoment> {
-    let list = object.optional("moments").and_then(|found| found.list(limits::MOMENTS, mistakes));
+fn key_moments(found: &Found<'_>, until: Micros) -> Vec<KeyMoment> {
     let mut moments: Vec<KeyMoment> = Vec::new();
-    for found in list.unwrap_or_default() {
-        let Some(moment) = key_moment(&found, until, mistakes) else { continue };
+    for found in found.list(limits::MOMENTS).unwrap_or_default() {
+        let Some(moment) = key_moment(&found, until) else { continue };
         if moments.iter().any(|other| other.at == moment.at) {
-            mistakes.add(format!("{}.at_ms", found.place), "another moment has this time");
+            found.refuse_part("at_ms", "another moment has this time".to_owned());
         }
         moments.push(moment);
     }
     moments
 }
 
-fn key_moment(found: &Found<'_>, until: Micros, mistakes: &mut Mistakes) -> Option<KeyMoment> {
-    let object = found.object(mistakes)?;
-    let at =
-        object.required("at_ms", mistakes).and_then(|found| found.millis((Micros::ZERO, until), mistakes));
-    let title =
-        object.required("title", mistakes).and_then(|found| found.text(1..=limits::LABEL_BYTES, mistakes));
-    object.refuse_others(mistakes);
+fn key_moment(found: &Found<'_>, until: Micros) -> Option<KeyMoment> {
+    let object = found.object()?;
+    let at = object.required("at_ms").millis((Micros::ZERO, until));
+    let title = object.required("title").text(1..=limits::LABEL_BYTES);
+    object.refuse_others();
     Some(KeyMoment { at: at?, title: title?.to_owned() })
 }
 
 /// Returns whether a step changes the membership. Such a step can create nodes, so the scenario may name every possible
 /// node.
-fn grows(object: &Object<'_>) -> bool {
+fn grows(steps: &Value) -> bool {
     let changes = |step: &Value| step.get("do").is_some_and(|action| action == Action::Members.as_str());
-    let steps = object.optional("steps").and_then(|found| found.value.as_array());
-    steps.is_some_and(|steps| steps.iter().any(changes))
+    steps.as_array().is_some_and(|steps| steps.iter().any(changes))
 }
 
-/// Checks the version. `None` stops the reading, because nothing else in a file of another version can be checked.
-fn version(object: &Object<'_>, mistakes: &mut Mistakes) -> Option<()> {
-    let found = object.required("version", mistakes)?;
-    if found.value.as_u64() == Some(Scenario::VERSION) {
-        return Some(());
-    }
-    found.wrong_type(&format!("{}, the version that this program reads", Scenario::VERSION), mistakes)
-}
-
-fn setup(object: &Object<'_>, nodes: u32, mistakes: &mut Mistakes) -> Setup {
-    let defaults = Setup::default();
-    let part = |name| object.optional(name);
+fn setup(object: &Object<'_>, nodes: u32) -> Setup {
     Setup {
         nodes,
-        seed: part("seed").and_then(|found| found.whole(0..=u64::MAX, mistakes)).unwrap_or(defaults.seed),
-        config: part("config").and_then(|found| config(&found, mistakes)).unwrap_or_default(),
-        network: part("network").and_then(|found| network(&found, mistakes)).unwrap_or_default(),
-        disk: part("disk").and_then(|found| disk(&found, mistakes)).unwrap_or_default(),
-        clients: part("clients").and_then(|found| clients(&found, mistakes)).unwrap_or_default(),
-        without: part("without").and_then(|found| without(&found, mistakes)).unwrap_or_default(),
+        seed: object.optional("seed").whole(0..=u64::MAX).unwrap_or(Setup::default().seed),
+        config: config(&object.optional("config")).unwrap_or_default(),
+        network: network(&object.optional("network")).unwrap_or_default(),
+        disk: disk(&object.optional("disk")).unwrap_or_default(),
+        clients: clients(&object.optional("clients")).unwrap_or_default(),
+        without: without(&object.optional("without")).unwrap_or_default(),
     }
 }
 
-fn config(found: &Found<'_>, mistakes: &mut Mistakes) -> Option<NodeSetup> {
-    let object = found.object(mistakes)?;
+fn config(found: &Found<'_>) -> Option<NodeSetup> {
+    let object = found.object()?;
     let mut config = NodeSetup::default();
     let part = |name| object.optional(name);
-    if let Some(range) = part("election_timeout_ms").and_then(|found| found.millis_range(REAL_SPAN, mistakes))
-    {
-        config.election_timeout = range;
-    }
-    if let Some(span) = part("heartbeat_ms").and_then(|found| found.millis(REAL_SPAN, mistakes)) {
-        config.heartbeat = span;
-    }
-    if let Some(choice) = part("pre_vote").and_then(|found| found.bool(mistakes)) {
-        config.pre_vote = choice;
-    }
-    if let Some(choice) = part("check_quorum").and_then(|found| found.bool(mistakes)) {
-        config.check_quorum = choice;
-    }
+    config.election_timeout =
+        part("election_timeout_ms").millis_range(REAL_SPAN).unwrap_or(config.election_timeout);
+    config.heartbeat = part("heartbeat_ms").millis(REAL_SPAN).unwrap_or(config.heartbeat);
+    config.pre_vote = part("pre_vote").bool().unwrap_or(config.pre_vote);
+    config.check_quorum = part("check_quorum").bool().unwrap_or(config.check_quorum);
     for (name, max, limit) in [
         ("max_entries_per_append", 10_000, &mut config.max_entries_per_append),
         ("max_inflight", 10_000, &mut config.max_inflight),
@@ -146,32 +103,27 @@ fn config(found: &Found<'_>, mistakes: &mut Mistakes) -> Option<NodeSetup> {
         ("max_uncommitted_bytes", limits::BYTES, &mut config.bytes.max_uncommitted),
         ("snapshot_chunk_bytes", limits::BYTES, &mut config.bytes.snapshot_chunk),
     ] {
-        if let Some(count) = part(name).and_then(|found| found.whole(1..=max, mistakes)) {
+        if let Some(count) = part(name).whole(1..=max) {
             *limit = count as u32;
         }
     }
-    if let Some(percent) = part("lease_drift_percent").and_then(|found| found.whole(0..=99, mistakes)) {
-        config.lease_drift_percent = Some(percent as u32);
-    }
-    config.session_timeout = part("session_timeout_ms").and_then(|found| found.millis(REAL_SPAN, mistakes));
-    if let Some(count) = part("snapshot_every").and_then(|found| found.whole(0..=1_000_000_000, mistakes)) {
-        config.snapshot_every = count;
-    }
-    object.refuse_others(mistakes);
+    config.lease_drift_percent = part("lease_drift_percent").whole(0..=99).map(|percent| percent as u32);
+    config.session_timeout = part("session_timeout_ms").millis(REAL_SPAN);
+    config.snapshot_every = part("snapshot_every").whole(0..=1_000_000_000).unwrap_or(config.snapshot_every);
+    object.refuse_others();
     if config.heartbeat >= config.election_timeout.0 {
-        let problem = format!(
+        found.refuse(format!(
             "a heartbeat every {} comes too late for an election timeout of {}: heartbeat_ms must be below it",
             config.heartbeat, config.election_timeout.0
-        );
-        mistakes.add(found.place.clone(), problem);
+        ));
     }
     Some(config)
 }
 
-fn network(found: &Found<'_>, mistakes: &mut Mistakes) -> Option<NetworkSetup> {
-    let object = found.object(mistakes)?;
-    let change = read_step::network_change(&object, mistakes);
-    object.refuse_others(mistakes);
+fn network(found: &Found<'_>) -> Option<NetworkSetup> {
+    let object = found.object()?;
+    let change = read_step::network_change(&object);
+    object.refuse_others();
     let defaults = NetworkSetup::default();
     Some(NetworkSetup {
         latency: change.latency.unwrap_or(defaults.latency),
@@ -180,89 +132,64 @@ fn network(found: &Found<'_>, mistakes: &mut Mistakes) -> Option<NetworkSetup> {
     })
 }
 
-/// Reads the optional field `name` of `object` as a probability.
-pub(crate) fn probability(object: &Object<'_>, name: &'static str, mistakes: &mut Mistakes) -> Option<f64> {
-    object.optional(name)?.fraction(PROBABILITY, mistakes)
-}
-
-fn disk(found: &Found<'_>, mistakes: &mut Mistakes) -> Option<DiskSetup> {
-    let object = found.object(mistakes)?;
+fn disk(found: &Found<'_>) -> Option<DiskSetup> {
+    let object = found.object()?;
     let defaults = DiskSetup::default();
-    let sync = object.optional("sync_ms").and_then(|found| found.millis_range(ANY_SPAN, mistakes));
-    let keep = probability(&object, "keep", mistakes);
-    object.refuse_others(mistakes);
+    let sync = object.optional("sync_ms").millis_range(ANY_SPAN);
+    let keep = object.optional("keep").fraction(PROBABILITY);
+    object.refuse_others();
     Some(DiskSetup { sync: sync.unwrap_or(defaults.sync), keep: keep.unwrap_or(defaults.keep) })
 }
 
-fn clients(found: &Found<'_>, mistakes: &mut Mistakes) -> Option<Vec<ClientSetup>> {
+fn clients(found: &Found<'_>) -> Option<Vec<ClientSetup>> {
     let mut clients: Vec<ClientSetup> = Vec::new();
-    for found in found.list(limits::CLIENTS, mistakes)? {
-        let Some(client) = client(&found, mistakes) else {
+    for found in found.list(limits::CLIENTS)? {
+        let Some(client) = client(&found) else {
             continue;
         };
         if clients.iter().any(|other| other.id == client.id) {
-            let problem = format!("there is a client {} already", quote(&client.id.0));
-            mistakes.add(format!("{}.id", found.place), problem);
+            found.refuse_part("id", format!("there is a client {} already", quote(&client.id.0)));
         }
         clients.push(client);
     }
     Some(clients)
 }
 
-fn client(found: &Found<'_>, mistakes: &mut Mistakes) -> Option<ClientSetup> {
-    let object = found.object(mistakes)?;
-    let id = object.required("id", mistakes).and_then(|found| client_id(&found, mistakes));
-    let every = match object.optional("every_ms") {
-        Some(found) => found.millis(REAL_SPAN, mistakes),
-        None => Some(Micros::from_millis(100)),
-    };
-    let mix = match object.optional("mix") {
-        Some(found) => mix(&found, mistakes),
-        None => Some(Mix::default()),
-    };
-    let keys = match object.optional("keys") {
-        Some(found) => found.whole(1..=limits::CLIENT_KEYS, mistakes),
-        None => Some(3),
-    };
-    object.refuse_others(mistakes);
+fn client(found: &Found<'_>) -> Option<ClientSetup> {
+    let object = found.object()?;
+    let id = client_id(&object.required("id"));
+    let every = object.optional("every_ms").or(Micros::from_millis(100), |found| found.millis(REAL_SPAN));
+    let mix = object.optional("mix").or(Mix::default(), mix);
+    let keys = object.optional("keys").or(3, |found| found.whole(1..=limits::CLIENT_KEYS));
+    object.refuse_others();
     Some(ClientSetup { id: id?, every: every?, mix: mix?, keys: keys? as u32 })
 }
 
 /// Reads a client's name. It must not be the name of a node, because a message names its sender and its receiver, and
 /// each can be a client or a node.
-pub(crate) fn client_id(found: &Found<'_>, mistakes: &mut Mistakes) -> Option<ClientId> {
-    let text = found.text(1..=limits::LABEL_BYTES, mistakes)?;
+pub(crate) fn client_id(found: &Found<'_>) -> Option<ClientId> {
+    let text = found.text(1..=limits::LABEL_BYTES)?;
     if text.parse::<NodeId>().is_ok() {
-        return found.wrong(format!("{} is the name of a node", quote(text)), mistakes);
+        return found.wrong(format!("{} is the name of a node", quote(text)));
     }
     Some(ClientId::new(text))
 }
 
 /// Reads the weights of a client's operations. A missing weight is 0.
-fn mix(found: &Found<'_>, mistakes: &mut Mistakes) -> Option<Mix> {
-    let object = found.object(mistakes)?;
-    let mut weight = |name| match object.optional(name) {
-        Some(found) => found.whole(0..=limits::WEIGHT, mistakes).map(|weight| weight as u32),
-        None => Some(0),
-    };
+fn mix(found: &Found<'_>) -> Option<Mix> {
+    let object = found.object()?;
+    let weight = |name| Some(object.optional(name).or(0, |found| found.whole(0..=limits::WEIGHT))? as u32);
     let (set, get, cas) = (weight("set"), weight("get"), weight("cas"));
     let (delete, append) = (weight("delete"), weight("append"));
-    object.refuse_others(mistakes);
+    object.refuse_others();
     let mix = Mix { set: set?, get: get?, cas: cas?, delete: delete?, append: append? };
     if mix.set + mix.get + mix.cas + mix.delete + mix.append == 0 {
-        return found.wrong("one weight must be above 0", mistakes);
+        return found.wrong("one weight must be above 0");
     }
     Some(mix)
 }
 
-fn without(found: &Found<'_>, mistakes: &mut Mistakes) -> Option<Vec<Rule>> {
-    let names = || Rule::ALL.iter().map(|rule| (rule.name(), *rule));
-    let mut rules = Vec::new();
-    for found in found.list(Rule::ALL.len(), mistakes)? {
-        match found.choice("rule", names(), mistakes) {
-            Some(rule) if rules.contains(&rule) => mistakes.add(found.place, format!("{rule} appears twice")),
-            rule => rules.extend(rule),
-        }
-    }
-    Some(rules)
+fn without(found: &Found<'_>) -> Option<Vec<Rule>> {
+    let names: Vec<_> = Rule::ALL.iter().map(|rule| (rule.name(), *rule)).collect();
+    found.choices("rule", &names)
 }
