@@ -9,6 +9,14 @@ pub fn root() -> PathBuf {
     here.parent().expect("the tests are a folder of the checkout").to_path_buf()
 }
 
+/// Returns the text of the file at this path below the root.
+///
+/// # Panics
+/// If it cannot be read.
+pub fn read(path: &str) -> String {
+    fs::read_to_string(root().join(path)).unwrap_or_else(|error| panic!("cannot read {path}: {error}"))
+}
+
 /// A text file of the project.
 #[derive(Debug, Clone)]
 pub struct SourceFile {
@@ -30,8 +38,7 @@ pub fn files_below(folder: &str, endings: &[&str]) -> Vec<SourceFile> {
         let name = path.strip_prefix(&root).expect("it is below the root");
         let name = name.to_string_lossy().replace('\\', "/");
         if endings.iter().any(|ending| name.ends_with(ending)) {
-            let text = fs::read_to_string(path).unwrap_or_else(|error| panic!("cannot read {name}: {error}"));
-            found.push(SourceFile { path: name, text });
+            found.push(SourceFile { text: read(&name), path: name });
         }
     });
     found.sort_by(|a, b| a.path.cmp(&b.path));

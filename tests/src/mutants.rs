@@ -1,11 +1,9 @@
 //! Reads `tests/data/mutants.json`. For each rule of Raft, this file has the first random run that fails without the
 //! rule, as `make mutants` found it.
 
-use std::fs;
-
 use serde_json::Value;
 
-use crate::files::root;
+use crate::files::read;
 
 /// The result of the search for one rule.
 pub struct Row {
@@ -24,8 +22,8 @@ pub struct Row {
 /// # Panics
 /// If the file cannot be read.
 pub fn rows() -> Vec<Row> {
-    let text = fs::read_to_string(root().join("tests/data/mutants.json")).expect("the file can be read");
-    let rows: Vec<Value> = serde_json::from_str(&text).expect("the file is a list");
+    let rows: Vec<Value> =
+        serde_json::from_str(&read("tests/data/mutants.json")).expect("the file is a list");
     let text_of = |value: &Value| value.as_str().unwrap_or_default().to_owned();
     let row = |row: &Value| Row {
         rule: text_of(&row["rule"]),

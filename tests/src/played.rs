@@ -1,7 +1,7 @@
 //! Plays scenarios and keeps their events, for tests that check more than the scenario's expectations.
 
 use mini_raft_core::play::play;
-use mini_raft_core::raft::{EntryId, Index, Node, NodeId, Switchable, Term};
+use mini_raft_core::raft::{EntryId, Fact, Index, Node, NodeId, RoleName, Switchable, Term};
 use mini_raft_core::run::Run;
 use mini_raft_core::scenario::{self, Scenario};
 use mini_raft_core::sim::{Event, EventKind};
@@ -68,20 +68,8 @@ impl Played {
 
     /// The leaders that were elected, with their terms, in order.
     pub fn leaders(&self) -> Vec<(NodeId, Term)> {
-        let won = |event: &Event| match &event.kind {
-            EventKind::Fact(fact) => {
-                let is_leader = matches!(
-                    fact,
-                    mini_raft_core::raft::Fact::RoleChanged {
-                        to: mini_raft_core::raft::RoleName::Leader,
-                        ..
-                    }
-                );
-                is_leader.then(|| (event.node.expect("a role is a node's"), event.term))
-            }
-            _ => None,
-        };
-        self.events.iter().filter_map(won).collect()
+        let won = self.events.iter().filter(|event| became_leader(event));
+        won.map(|event| (event.node.expect("a role is a node's"), event.term)).collect()
     }
 
     /// The events of this node.
@@ -98,6 +86,11 @@ impl Played {
             .collect();
         assert!(logs.windows(2).all(|pair| pair[0] == pair[1]), "{logs:?}");
     }
+}
+
+/// Whether a node wins an election with this event.
+pub fn became_leader(event: &Event) -> bool {
+    matches!(event.kind, EventKind::Fact(Fact::RoleChanged { to: RoleName::Leader, .. }))
 }
 
 /// A scenario of the library.

@@ -6,7 +6,7 @@
 
 use std::collections::BTreeMap;
 
-use mini_raft_tests::files::{SourceFile, files_below, root};
+use mini_raft_tests::files::{SourceFile, files_below, read};
 use mini_raft_tests::source::named_paths;
 
 /// For each top-level module of the core: the other modules that it may name. Every module may name itself.
@@ -311,7 +311,7 @@ fn the_page_and_the_server_do_not_know_each_other_and_the_core_knows_neither() {
 
 #[test]
 fn the_core_depends_on_nothing_that_does_io() {
-    let manifest = std::fs::read_to_string(root().join("core/Cargo.toml")).expect("core has a manifest");
+    let manifest = read("core/Cargo.toml");
     let dependencies: Vec<&str> = manifest
         .lines()
         .skip_while(|line| *line != "[dependencies]")

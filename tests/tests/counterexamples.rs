@@ -16,7 +16,7 @@ use mini_raft_core::scenario::Scenario;
 use mini_raft_core::swarm::{Exercise, examine};
 use mini_raft_core::time::Micros;
 use mini_raft_tests::files::root;
-use mini_raft_tests::search::for_each_seed;
+use mini_raft_tests::search::filter_map;
 
 /// Maximum number of seeds for each rule.
 const SEEDS_MAX: u64 = 3_000;
@@ -27,21 +27,21 @@ const PLAYED_ON: Micros = Micros::from_millis(10_000);
 /// Maximum number of runs to make one small.
 const SHRINK_RUNS_MAX: u64 = 1_500;
 
+fn rules_and_aims() -> Vec<(Rule, Aim)> {
+    Rule::ALL.iter().flat_map(|rule| [(*rule, Aim::Law), (*rule, Aim::Harm)]).collect()
+}
+
 #[test]
 fn what_is_stored_goes_wrong_only_without_its_rule() {
-    let all: Vec<(Rule, Aim)> =
-        Rule::ALL.iter().flat_map(|rule| [(*rule, Aim::Law), (*rule, Aim::Harm)]).collect();
     if env::var_os("MINI_RAFT_UPDATE").is_some() {
-        let found = for_each_seed(0..all.len() as u64, |place| {
-            let (rule, aim) = all[place as usize];
+        let found = filter_map(&rules_and_aims(), |&(rule, aim)| {
             stored(rule, aim).or_else(|| smallest(rule, aim)).map(|scenario| scenario.to_json() + "\n")
         });
-        let text: String = found.into_iter().flatten().collect();
-        fs::write(root().join("core/src/counterexample/stored.jsonl"), text).expect("the file is writable");
+        let path = root().join("core/src/counterexample/stored.jsonl");
+        fs::write(path, found.concat()).expect("the file is writable");
         return;
     }
-    let wrong = for_each_seed(0..all.len() as u64, |place| {
-        let (rule, aim) = all[place as usize];
+    let wrong = filter_map(&rules_and_aims(), |&(rule, aim)| {
         let Some(scenario) = stored(rule, aim) else {
             return is_wanted(rule, aim).then(|| format!("{rule} has none for {aim:?}"));
         };
@@ -54,7 +54,6 @@ fn what_is_stored_goes_wrong_only_without_its_rule() {
             None => Some(format!("nothing goes wrong without {rule}")),
         }
     });
-    let wrong: Vec<String> = wrong.into_iter().flatten().collect();
     assert!(wrong.is_empty(), "{}", wrong.join("\n"));
 }
 
@@ -85,10 +84,7 @@ fn entries_behind_a_snapshot_that_does_not_match_harm_nobody() {
 /// A person may play on after the law has broken. A failed assertion would end the page.
 #[test]
 fn every_run_can_go_on() {
-    let all: Vec<(Rule, Aim)> =
-        Rule::ALL.iter().flat_map(|rule| [(*rule, Aim::Law), (*rule, Aim::Harm)]).collect();
-    let ended = for_each_seed(0..all.len() as u64, |place| {
-        let (rule, aim) = all[place as usize];
+    let ended = filter_map(&rules_and_aims(), |&(rule, aim)| {
         let scenario = stored(rule, aim)?;
         let play_on = || {
             let mut run = Run::new(scenario.setup.clone(), scenario.moments(), &mut Vec::new());
@@ -96,7 +92,6 @@ fn every_run_can_go_on() {
         };
         catch_unwind(AssertUnwindSafe(play_on)).is_err().then(|| format!("{rule}, {aim:?}"))
     });
-    let ended: Vec<String> = ended.into_iter().flatten().collect();
     assert!(ended.is_empty(), "these fail an assertion: {}", ended.join("; "));
 }
 

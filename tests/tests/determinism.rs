@@ -5,16 +5,13 @@
 //! `MINI_RAFT_UPDATE=1 cargo test -p mini-raft-tests --test determinism` writes the file again. Review the difference.
 
 use std::collections::BTreeMap;
-use std::path::PathBuf;
 
 use mini_raft_core::play::fingerprint;
 use mini_raft_core::scenario;
-use mini_raft_tests::files::root;
+use mini_raft_tests::files::{read, root};
 use mini_raft_tests::played::builtin;
 
-fn path() -> PathBuf {
-    root().join("tests/data/trace_hashes.json")
-}
+const HASHES: &str = "tests/data/trace_hashes.json";
 
 #[test]
 fn traces_are_those_of_the_committed_file() {
@@ -24,9 +21,9 @@ fn traces_are_those_of_the_committed_file() {
         .collect();
     let text = serde_json::to_string_pretty(&found).expect("names and hashes are JSON") + "\n";
     if std::env::var_os("MINI_RAFT_UPDATE").is_some() {
-        std::fs::write(path(), &text).expect("the file can be written");
+        std::fs::write(root().join(HASHES), &text).expect("the file can be written");
     }
-    let committed = std::fs::read_to_string(path()).expect("the file is there");
+    let committed = read(HASHES);
     let committed: BTreeMap<&str, String> = serde_json::from_str(&committed).expect("names and hashes");
     let changed: Vec<&str> = found
         .iter()

@@ -8,7 +8,7 @@ use mini_raft_core::raft::{Body, EntryId, Fact, NodeId, Term};
 use mini_raft_core::sim::event::{MessageKind, SnapshotOrigin};
 use mini_raft_core::sim::{Endpoint, EventKind, NetworkPayload};
 use mini_raft_core::time::Micros;
-use mini_raft_tests::played::Played;
+use mini_raft_tests::played::{Played, became_leader};
 
 /// Figure 7: the run begins with the six logs (a) to (f) and the leader's log, and ends with all logs equal to the
 /// leader's.
@@ -97,12 +97,7 @@ fn pre_vote_keeps_the_term() {
 fn transfer_does_not_wait_for_a_timeout() {
     let played = Played::to_end("transfer_to_up_to_date");
     let wished_at = Micros::from_millis(2_000);
-    let won = played.events_of(3).find(|event| {
-        matches!(
-            event.kind,
-            EventKind::Fact(Fact::RoleChanged { to: mini_raft_core::raft::RoleName::Leader, .. })
-        )
-    });
+    let won = played.events_of(3).find(|event| became_leader(event));
     let span = won.expect("node-3 leads").at - wished_at;
     // The last entries, TimeoutNow, RequestVote and its reply: four messages of at most 15 ms, and two syncs of 2 ms.
     assert!(span <= Micros::from_millis(75), "{span}");

@@ -8,7 +8,7 @@ use mini_raft_core::raft::{Fact, Index, NodeId, RoleName, Term};
 use mini_raft_core::sim::event::SnapshotOrigin;
 use mini_raft_core::sim::{Event, EventKind, NetworkPayload};
 use mini_raft_core::time::Micros;
-use mini_raft_tests::played::{Played, builtin};
+use mini_raft_tests::played::{Played, became_leader, builtin};
 
 /// §5.2: one of several nodes without a leader wins term 1, and all others follow it from then on.
 #[test]
@@ -219,8 +219,4 @@ fn test_metrics_tracking() {
 
 fn is_peer(payload: &NetworkPayload) -> bool {
     matches!(payload, NetworkPayload::Peer(_))
-}
-
-fn became_leader(event: &Event) -> bool {
-    matches!(event.kind, EventKind::Fact(Fact::RoleChanged { to: RoleName::Leader, .. }))
 }

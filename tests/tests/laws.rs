@@ -6,7 +6,7 @@ use std::collections::BTreeSet;
 use std::fs;
 
 use mini_raft_core::scenario::Scenario;
-use mini_raft_tests::files::{SourceFile, files_below, root};
+use mini_raft_tests::files::{SourceFile, files_below, read, root};
 
 /// The names of all laws, by subject.
 const CATALOGUE: &[(&str, &[&str])] = &[
@@ -291,7 +291,7 @@ fn remark_above_test(source: &str, name: &str) -> Option<String> {
 #[test]
 fn every_law_is_shown_and_the_page_says_where() {
     let shown = Shown::all();
-    let page = fs::read_to_string(root().join(PAGE)).expect("the page can be read");
+    let page = read(PAGE);
     let (rules, written) = page.split_once(MARK).expect("the page says where its written part begins");
     let mut rest = "\n| Subject | Shown by |\n|---|---|\n".to_owned();
     let mut missing = Vec::new();

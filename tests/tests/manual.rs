@@ -3,7 +3,7 @@
 
 use std::collections::BTreeSet;
 
-use mini_raft_tests::files::{SourceFile, files_below, root};
+use mini_raft_tests::files::{SourceFile, files_below, read, root};
 
 fn pages() -> Vec<SourceFile> {
     let pages: Vec<SourceFile> =
@@ -51,7 +51,7 @@ fn links_lead_to_files_and_headings_that_exist() {
 
 #[test]
 fn make_targets_that_pages_name_exist() {
-    let makefile = std::fs::read_to_string(root().join("Makefile")).expect("there is a Makefile");
+    let makefile = read("Makefile");
     for page in pages() {
         for named in page.text.split("`make ").skip(1).filter_map(|rest| rest.split(['`', ' ']).next()) {
             assert!(makefile.contains(&format!("\n{named}: ")), "{}: there is no `make {named}`", page.path);

@@ -8,7 +8,7 @@
 use mini_raft_core::raft::{Breaks, Rule};
 use mini_raft_core::swarm::{Exercise, draw, examine, unmask};
 use mini_raft_tests::mutants::{Row, rows};
-use mini_raft_tests::search::for_each_seed;
+use mini_raft_tests::search::filter_map;
 
 /// The maximum number of seeds that the search may need.
 const SEEDS_MAX: u64 = 3_000;
@@ -24,25 +24,19 @@ fn the_table_has_every_rule_that_can_be_found() {
 
 #[test]
 fn every_rule_left_out_is_found_where_the_table_says() {
-    let rows = rows();
-    let wrong = for_each_seed(0..rows.len() as u64, |place| {
-        let Row { rule, seed, wrong, .. } = &rows[place as usize];
+    let wrong = filter_map(&rows(), |Row { rule, seed, wrong, .. }| {
         let seed = seed.filter(|seed| *seed < SEEDS_MAX);
         let Some(seed) = seed else { return Some(format!("{rule} is not found in {SEEDS_MAX} runs")) };
         let finding = unmask(rule.parse().expect("a rule"), seed);
         let found = finding.map_or("nothing", |finding| finding.wrong.name());
         (found != wrong).then(|| format!("without {rule}, seed {seed} shows {found}, not {wrong}"))
     });
-    let wrong: Vec<_> = wrong.into_iter().flatten().collect();
     assert!(wrong.is_empty(), "run `make mutants`:\n{}", wrong.join("\n"));
 }
 
 #[test]
 fn with_all_rules_the_same_seeds_show_nothing() {
-    let rows = rows();
-    for_each_seed(0..rows.len() as u64, |place| {
-        if let Some(seed) = rows[place as usize].seed {
-            assert_eq!(examine(&draw(seed), &mut Exercise::default()), None, "seed {seed}");
-        }
-    });
+    let found =
+        filter_map(&rows(), |row| Some((row.seed, examine(&draw(row.seed?), &mut Exercise::default())?)));
+    assert_eq!(found, []);
 }

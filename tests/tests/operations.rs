@@ -1,11 +1,7 @@
 //! Checks that every fault of `tests/data/faults.txt` has its effect and its tests, and that `docs/http-api.md` has the
 //! code of every error.
 
-use mini_raft_tests::files::{files_below, root};
-
-fn read(path: &str) -> String {
-    std::fs::read_to_string(root().join(path)).unwrap_or_else(|error| panic!("cannot read {path}: {error}"))
-}
+use mini_raft_tests::files::{files_below, read};
 
 #[test]
 fn every_fault_has_an_effect_and_tests() {

@@ -4,8 +4,8 @@
 //! kinds of faults. All checks watch the run. After some seconds, the faults end, and within a time limit there must be
 //! a leader and a new commit. The test also counts the faults of all seeds, to ensure that they really happened.
 
-use mini_raft_core::run::Run;
 use mini_raft_core::swarm::{Exercise, draw, examine};
+use mini_raft_tests::played::Played;
 use mini_raft_tests::search::for_each_seed;
 
 const SEEDS: u64 = 400;
@@ -75,11 +75,9 @@ fn assert_rich(exercise: &Exercise) {
 #[test]
 fn the_same_seed_gives_the_same_run() {
     let events_of = |seed: u64| {
-        let scenario = draw(seed);
-        let mut events = Vec::new();
-        Run::new(scenario.setup.clone(), scenario.moments(), &mut events)
-            .run_until(scenario.until, &mut events);
-        events
+        let mut played = Played::of(draw(seed));
+        played.go_to_end();
+        played.events
     };
     for seed in 0..20 {
         let events = events_of(seed);

@@ -6,7 +6,7 @@ use std::fs;
 use mini_raft_core::play::play;
 use mini_raft_core::raft::Rule;
 use mini_raft_core::scenario::Scenario;
-use mini_raft_tests::files::{files_below, root};
+use mini_raft_tests::files::{files_below, read, root};
 use mini_raft_tests::{golden, mutants};
 
 const PAGE: &str = "docs/protocol.md";
@@ -22,10 +22,6 @@ struct Row {
     switch: Option<String>,
     /// What follows the switch in its cell: the seed and the broken property, if the search found one.
     seed: String,
-}
-
-fn page() -> String {
-    fs::read_to_string(root().join(PAGE)).expect("the page can be read")
 }
 
 /// Returns the texts between backticks.
@@ -53,7 +49,7 @@ fn rows_of<const COLUMNS: usize>(page: &str) -> Vec<(usize, [&str; COLUMNS])> {
 /// Returns the rows of the tables of rules. Each has a rule with its switch and seed below, a section, the code, and
 /// the script or scenario that shows the rule, followed by the unit test if that has another name.
 fn rows() -> Vec<Row> {
-    let page = page();
+    let page = read(PAGE);
     let rows = rows_of(&page).into_iter().map(|(line, [rule, _section, code, shown_by])| {
         let [file, function] = &quoted(code)[..] else {
             panic!("line {line}: the code is a file and a function")
@@ -105,7 +101,7 @@ fn every_function_and_test_named_exists() {
 /// For each rule, there is a golden script or a scenario in which a reader can watch it.
 #[test]
 fn every_script_and_scenario_named_exists() {
-    let text = page();
+    let text = read(PAGE);
     for Row { line, shown_by, .. } in rows() {
         let stem = shown_by.rsplit('/').next().and_then(|file| file.split('.').next()).unwrap_or_default();
         assert!(
@@ -140,7 +136,7 @@ fn every_script_and_scenario_beside_a_switch_notices_when_its_rule_is_left_out()
     let mut silent = Vec::new();
     for Row { line, shown_by, switch, .. } in rows() {
         let Some(rule) = switch.map(|name| name.parse::<Rule>().expect("a rule")) else { continue };
-        let text = fs::read_to_string(root().join("docs").join(&shown_by)).expect("a script or a scenario");
+        let text = read(&format!("docs/{shown_by}"));
         let noticed = if shown_by.ends_with(".json") {
             let mut scenario = Scenario::from_json(&text).expect("a scenario without mistakes");
             scenario.setup.without.push(rule);
@@ -180,7 +176,7 @@ fn every_seed_is_that_of_the_search() {
         assert!(lines.is_empty(), "{PAGE}: the seeds of the lines {lines:?} are old: run `make mutants`");
         return;
     }
-    let mut lines: Vec<String> = page().lines().map(str::to_owned).collect();
+    let mut lines: Vec<String> = read(PAGE).lines().map(str::to_owned).collect();
     for row in &stale {
         let line = &mut lines[row.line - 1];
         // The first cell ends with the switch's closing backtick and the seed.

@@ -4,10 +4,10 @@ use mini_raft_core::kv::{ClientId, Op};
 use mini_raft_core::lesson::{Lesson, Logs, Mark, Question, RightAnswer, builtin, library, sheets};
 use mini_raft_core::raft::{EntryId, Index, Log, NodeId};
 use mini_raft_core::run::Run;
-use mini_raft_core::scenario;
 use mini_raft_core::sim::{Command, Machine, Setup, Target};
 use mini_raft_core::swarm;
 use mini_raft_core::time::Micros;
+use mini_raft_tests::played::Played;
 
 fn questions() -> Vec<(String, Lesson)> {
     sheets().into_iter().flat_map(|(_, sheet)| sheet.questions).collect()
@@ -135,10 +135,8 @@ fn possible_logs_exist() {
         assert_eq!(made(&single.logs[place]), single.logs[place]);
     }
     let followers = logs_in_question("logs-beside-a-leader");
-    let figure_7 = scenario::builtin("replicate_figure7_logs_converge").expect("it is there").scenario();
-    let mut run = Run::new(figure_7.setup.clone(), figure_7.moments(), &mut Vec::new());
-    run.run_until(Micros::from_millis(309), &mut Vec::new());
-    let found: Vec<Vec<u64>> = logs(&run).map(terms).collect();
+    let figure_7 = Played::to("replicate_figure7_logs_converge", 309);
+    let found: Vec<Vec<u64>> = logs(&figure_7.run).map(terms).collect();
     assert_eq!(followers.beside.as_ref(), found.first());
     for place in (0..followers.logs.len()).filter(|place| followers.can_exist(*place)) {
         assert!(found.contains(&followers.logs[place]), "{:?}", followers.logs[place]);
@@ -149,11 +147,10 @@ fn possible_logs_exist() {
 #[test]
 fn impossible_logs_do_not_exist() {
     for seed in 0..60 {
-        let scenario = swarm::draw(seed);
-        let mut run = Run::new(scenario.setup.clone(), scenario.moments(), &mut Vec::new());
-        run.run_until(Micros::from_millis(3_000), &mut Vec::new());
+        let mut played = Played::of(swarm::draw(seed));
+        played.go_to(Micros::from_millis(3_000));
         let whole: Vec<Vec<u64>> =
-            logs(&run).filter(|log| log.snapshot_id().index.0 == 0).map(terms).collect();
+            logs(&played.run).filter(|log| log.snapshot_id().index.0 == 0).map(terms).collect();
         for beside in &whole {
             let logs = Logs { logs: whole.clone(), beside: Some(beside.clone()) };
             assert!((0..whole.len()).all(|place| logs.can_exist(place)), "seed {seed}: {whole:?}");

@@ -1,6 +1,6 @@
 //! Rules for all files of the repository, whatever their subject.
 
-use mini_raft_tests::files::{files_below, root};
+use mini_raft_tests::files::{files_below, read};
 
 const TEXTS: &[&str] = &[
     ".rs", ".toml", ".md", ".mjs", ".js", ".css", ".html", ".svg", ".sh", ".json", ".yml", ".txt", ".tla",
@@ -99,7 +99,7 @@ fn deployed_nodes_restart_within_limits_and_images_hold_no_data() {
         ("docs/deploy/statefulset.yaml", &[image, "imagePullPolicy: IfNotPresent", "kind: NetworkPolicy"]),
         (".dockerignore", &[".mini-raft", "client-token", "peer-secret"]),
     ] {
-        let text = std::fs::read_to_string(root().join(path)).expect(path);
+        let text = read(path);
         for setting in settings {
             assert!(
                 text.lines().any(|line| line.trim_start().starts_with(setting)),

@@ -6,6 +6,7 @@ use mini_raft_core::scenario::{self, Check, Scenario};
 use mini_raft_core::time::Micros;
 use mini_raft_core::trace::TraceWriter;
 use mini_raft_tests::outsider;
+use mini_raft_tests::played::builtin;
 
 fn trace_of(scenario: &Scenario) -> String {
     let mut trace = String::new();
@@ -13,10 +14,6 @@ fn trace_of(scenario: &Scenario) -> String {
     play(scenario, |event| writer.event(event, &mut trace));
     writer.end(scenario.until, &mut trace);
     trace
-}
-
-fn builtin(stem: &str) -> Scenario {
-    scenario::builtin(stem).expect("it is in the library").scenario()
 }
 
 /// Returns the trace of a run with crashes, elections, conflicts and reads.

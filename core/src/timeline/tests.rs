@@ -9,16 +9,15 @@ fn timeline(events: &mut Vec<Event>) -> Timeline {
     busy_until_a_crash(2_000, events)
 }
 
+/// A world with a client that asks at intervals of this many milliseconds.
+fn with_client(every: u64) -> Setup {
+    let client = ClientSetup { id: ClientId::new("c1"), every: ms(every), mix: Mix::default(), keys: 3 };
+    Setup { clients: vec![client], ..Setup::default() }
+}
+
 /// A run with a busy client, whose leader crashes after this many milliseconds.
 pub(super) fn busy_until_a_crash(millis: u64, events: &mut Vec<Event>) -> Timeline {
-    let mut setup = Setup::default();
-    setup.clients.push(ClientSetup {
-        id: ClientId::new("c1"),
-        every: Micros::from_millis(50),
-        mix: Mix::default(),
-        keys: 3,
-    });
-    Timeline::new(setup, vec![(ms(millis), Command::Crash { node: Target::Leader })], events)
+    Timeline::new(with_client(50), vec![(ms(millis), Command::Crash { node: Target::Leader })], events)
 }
 
 pub(super) fn ms(millis: u64) -> Micros {
@@ -216,14 +215,8 @@ fn who_revisits_a_moment_is_told_what_led_to_it() {
 /// Checkpoints share memory: data that several servers have is stored once in each of them.
 #[test]
 fn a_checkpoint_holds_equal_snapshots_once() {
-    let mut setup = Setup::default();
+    let mut setup = with_client(20);
     setup.config.snapshot_every = 20;
-    setup.clients.push(ClientSetup {
-        id: ClientId::new("c1"),
-        every: Micros::from_millis(20),
-        mix: Mix::default(),
-        keys: 3,
-    });
     let mut timeline = Timeline::new(setup, Vec::new(), &mut Vec::new());
     // An empty log among the others does not prevent the sharing.
     let second = timeline.present().world().machines()[1].id();

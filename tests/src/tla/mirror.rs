@@ -4,7 +4,7 @@ use std::collections::VecDeque;
 
 use mini_raft_core::raft::{NodeId, Write, WriteId};
 
-use super::recording::{Kept, Waiting};
+use super::recording::Kept;
 
 /// The state of one server.
 #[derive(Default)]
@@ -78,8 +78,8 @@ impl Mirror {
 
     /// Handles the core's writes that have become durable: those that are in `before`, but not in `after`. Returns how
     /// many writes of the specification they complete.
-    pub(super) fn complete(&mut self, before: &[WriteId], after: &[Waiting]) -> usize {
-        let done = |id: &WriteId| !after.iter().any(|waiting| waiting.id == *id);
+    pub(super) fn complete(&mut self, before: &[WriteId], after: &[Write]) -> usize {
+        let done = |id: &WriteId| !after.iter().any(|write| write.id == *id);
         let Some(last) = before.iter().copied().filter(done).max() else { return 0 };
         if let Some((_, end)) = self.writes.iter().rev().find(|(id, _)| *id <= last) {
             self.disk = *end;
@@ -92,18 +92,18 @@ impl Mirror {
 
     /// Assigns the new writes of the specification to the core's writes after a moment of the run. One write of the
     /// core can contain several writes of the specification.
-    pub(super) fn assign(&mut self, before: &[WriteId], after: &[Waiting]) {
-        let new: Vec<&Waiting> = after.iter().filter(|waiting| !before.contains(&waiting.id)).collect();
-        for (place, Waiting { id, write }) in new.iter().enumerate() {
+    pub(super) fn assign(&mut self, before: &[WriteId], after: &[Write]) {
+        let new: Vec<&Write> = after.iter().filter(|write| !before.contains(&write.id)).collect();
+        for (place, write) in new.iter().enumerate() {
             let end = self.writes.last().map_or(self.disk, |(_, end)| *end).after(write);
-            self.writes.push((*id, end));
+            self.writes.push((write.id, end));
             let is_last = place + 1 == new.len();
             let upto = if is_last {
                 self.waiting.len()
             } else {
                 self.waiting.iter().rposition(|(at, id)| id.is_none() && *at == end).map_or(0, |at| at + 1)
             };
-            self.waiting.range_mut(..upto).for_each(|(_, of)| *of = of.or(Some(*id)));
+            self.waiting.range_mut(..upto).for_each(|(_, of)| *of = of.or(Some(write.id)));
         }
         let last = self.writes.last().map(|(id, _)| *id);
         self.waiting.iter_mut().for_each(|(_, of)| *of = of.or(last));

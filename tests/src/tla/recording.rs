@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use mini_raft_core::raft::{Entry, EntryId, NodeId, RoleName, WriteId};
+use mini_raft_core::raft::{Entry, EntryId, NodeId, RoleName, Write, WriteId};
 use mini_raft_core::run::Run;
 use mini_raft_core::scenario::Scenario;
 use mini_raft_core::sim::{Event, EventKind, Machine, NetworkPayload};
@@ -28,7 +28,7 @@ pub(super) struct Moment {
     /// The state afterwards of each server that was involved; `None` if its process had ended.
     pub seen: Vec<(NodeId, Option<Seen>)>,
     /// For each disk whose pending writes changed: the writes before the moment, and after it.
-    pub waiting: Vec<(NodeId, Vec<WriteId>, Vec<Waiting>)>,
+    pub waiting: Vec<(NodeId, Vec<WriteId>, Vec<Write>)>,
 }
 
 /// A part of a moment.
@@ -37,15 +37,6 @@ pub(super) enum Part {
     Step(NodeId, Vec<Event>),
     /// The network lost or duplicated a message.
     Network(Event),
-}
-
-/// A write that waits for the disk.
-#[derive(Clone)]
-pub(super) struct Waiting {
-    /// The id of the write.
-    pub id: WriteId,
-    /// The write.
-    pub write: mini_raft_core::raft::Write,
 }
 
 /// The part of a server's state that survives a crash. Of the log, it has only the end.
@@ -153,9 +144,8 @@ fn moment(run: &Run, events: Vec<Event>, waiting: &mut Vec<Vec<WriteId>>) -> Opt
     waiting.resize(machines.len(), Vec::new());
     let mut changes = Vec::new();
     for (machine, before) in machines.iter().zip(waiting) {
-        let after: Vec<Waiting> =
-            machine.disk().pending().map(|write| Waiting { id: write.id, write: write.clone() }).collect();
-        let ids: Vec<WriteId> = after.iter().map(|waiting| waiting.id).collect();
+        let after: Vec<Write> = machine.disk().pending().cloned().collect();
+        let ids: Vec<WriteId> = after.iter().map(|write| write.id).collect();
         if ids != *before {
             changes.push((machine.id(), std::mem::replace(before, ids), after));
         }

@@ -6,7 +6,6 @@ use serde_json::json;
 
 use crate::kv::{KvCommand, Op, Outcome};
 use crate::raft::{Entry, Index, NodeId, Payload, ProgressState};
-use crate::sim::event::SnapshotOrigin;
 use crate::sim::{Event, EventKind, Machine, NetworkPayload, World};
 use crate::time::Micros;
 use crate::trace::parts;
@@ -75,10 +74,15 @@ pub(super) fn told(event: &Event, world: &World, done: &mut Done) -> Option<Stri
             one("fact", format_args!(",{}", &json[1..json.len() - 1]))
         }
         EventKind::Vote { candidate, .. } => one("vote", format_args!(r#","for":"{candidate}""#)),
-        EventKind::Append { entries } => Some(line(event, "append", |out| {
-            add_entries(out, entries.iter());
-        })),
-        EventKind::Truncate { from } => one("truncate", format_args!(r#","from":{from}"#)),
+        EventKind::Append { .. }
+        | EventKind::Truncate { .. }
+        | EventKind::Commit { .. }
+        | EventKind::Snapshot { .. }
+        | EventKind::Restart { .. } => {
+            let mut out = format!(r#"{{"t_us":{}"#, event.at.0);
+            parts::add_event(&mut out, Some((event.node?, event.term)), &event.kind, store_command);
+            Some(out + "}")
+        }
         EventKind::Sync { .. } => {
             // Entries that were removed meanwhile do not count.
             let node = world.machine(event.node?)?.node()?;
@@ -86,7 +90,6 @@ pub(super) fn told(event: &Event, world: &World, done: &mut Done) -> Option<Stri
             let term = node.log().term_at(index).unwrap_or_default();
             one("sync", format_args!(r#","index":{index},"entry_term":{term}"#))
         }
-        EventKind::Commit { index } => one("commit", format_args!(r#","index":{index}"#)),
         EventKind::Apply { entry, outcome, digest } => Some(line(event, "apply", |out| {
             add(out, format_args!(r#","index":{},"entry_term":{},"command":"#, entry.index, entry.term));
             match &entry.payload {
@@ -102,13 +105,6 @@ pub(super) fn told(event: &Event, world: &World, done: &mut Done) -> Option<Stri
             };
             add(out, format_args!(r#","result":{result},"digest":"{digest:016x}""#));
         })),
-        EventKind::Snapshot { last_included: last, origin } => {
-            let how = if *origin == SnapshotOrigin::Taken { "taken" } else { "installed" };
-            one(
-                "snapshot",
-                format_args!(r#","index":{},"snapshot_term":{},"how":"{how}""#, last.index, last.term),
-            )
-        }
         EventKind::Send { message, payload, .. } | EventKind::Deliver { message, payload, .. } => {
             let NetworkPayload::Peer(peer) = &**payload else { return None };
             let ev = if matches!(event.kind, EventKind::Send { .. }) { "send" } else { "deliver" };
@@ -118,23 +114,12 @@ pub(super) fn told(event: &Event, world: &World, done: &mut Done) -> Option<Stri
             }))
         }
         EventKind::Crash { .. } => one("crash", format_args!("")),
-        EventKind::Restart { hard_state, last, snapshot_index } => {
-            let vote = hard_state.voted_for.map_or("null".to_owned(), |id| format!(r#""{id}""#));
-            let (index, term) = (last.index, last.term);
-            one(
-                "restart",
-                format_args!(
-                    r#","voted_for":{vote},"last_index":{index},"last_term":{term},"snapshot_index":{snapshot_index}"#
-                ),
-            )
-        }
         _ => None,
     }
 }
 
 pub(super) fn view(at: Micros, machine: &Machine) -> String {
     let (node, kv) = (machine.node().expect("it runs"), machine.kv().expect("it runs"));
-    let names = |ids: Vec<NodeId>| -> Vec<String> { ids.iter().map(ToString::to_string).collect() };
     let progress: Vec<_> = node
         .progress()
         .map(|(id, progress)| {
@@ -154,7 +139,7 @@ pub(super) fn view(at: Micros, machine: &Machine) -> String {
         "role": node.role(), "voted_for": node.voted_for(), "leader": node.leader(),
         "commit_index": node.commit_index(), "last_applied": node.last_applied(),
         "durable_index": node.durable_index(), "before_index": base.index, "before_term": base.term,
-        "configuration_index": node.configuration_index(), "votes_granted": names(node.votes_granted().collect()),
+        "configuration_index": node.configuration_index(), "votes_granted": node.votes_granted().collect::<Vec<NodeId>>(),
         "progress": progress, "keys": keys,
     });
     let rest = rest.to_string();

@@ -6,8 +6,12 @@ use crate::rng::Rng;
 use crate::sim::command::TimerMove;
 use crate::sim::{Setup, Target};
 
-fn branches(events: &mut Vec<Event>) -> Branches {
-    Branches::new(busy_until_a_crash(1_500, events))
+/// Returns the only branch of a busy run, at this moment.
+fn branches_at(millis: u64) -> (Branches, Vec<Event>) {
+    let mut events = Vec::new();
+    let mut timeline = busy_until_a_crash(1_500, &mut events);
+    timeline.seek(ms(millis), &mut events);
+    (Branches::new(timeline), events)
 }
 
 const CRASH: Command = Command::Crash { node: Target::Leader };
@@ -34,9 +38,7 @@ fn recalled(branches: &mut Branches) -> Vec<Event> {
 /// The old future stays, and is the same after returning to it.
 #[test]
 fn an_act_in_the_past_keeps_the_old_future() {
-    let mut events = Vec::new();
-    let mut branches = branches(&mut events);
-    branches.timeline_mut().seek(ms(1_000), &mut events);
+    let (mut branches, mut events) = branches_at(1_000);
     branches.act(&[PAUSE], &mut events).expect("there is a leader");
     branches.timeline_mut().seek(ms(4_000), &mut events);
     let first = (branches.current().id, recalled(&mut branches));
@@ -81,9 +83,7 @@ fn a_step_is_left_out_in_a_branch_of_its_own() {
 /// Undoing restores a step that was left out, unless something was done since: then that is undone.
 #[test]
 fn leaving_out_is_undone() {
-    let mut events = Vec::new();
-    let mut branches = branches(&mut events);
-    branches.timeline_mut().seek(ms(1_000), &mut events);
+    let (mut branches, mut events) = branches_at(1_000);
     branches.act(&[CRASH], &mut events).expect("there is a leader");
     let first = branches.current().id;
     let steps = branches.timeline().journal().to_vec();
@@ -124,9 +124,7 @@ fn later_steps_are_left_out_without_going_there() {
 /// Switching stays at the same moment, or goes to the end of a shorter branch.
 #[test]
 fn one_switches_at_the_same_moment() {
-    let mut events = Vec::new();
-    let mut branches = branches(&mut events);
-    branches.timeline_mut().seek(ms(2_000), &mut events);
+    let (mut branches, mut events) = branches_at(2_000);
     branches.timeline_mut().seek(ms(800), &mut events);
     branches.act(&[CRASH], &mut events).expect("there is a leader");
     for (here, there) in [(1_700, 1_700), (3_000, 2_000)] {
@@ -142,9 +140,7 @@ fn one_switches_at_the_same_moment() {
 /// A refused act changes nothing, even if some of its commands were possible.
 #[test]
 fn a_refused_act_changes_nothing() {
-    let mut events = Vec::new();
-    let mut branches = branches(&mut events);
-    branches.timeline_mut().seek(ms(1_000), &mut events);
+    let (mut branches, _) = branches_at(1_000);
     let before = recalled(&mut branches);
     let no_candidate = Command::Crash { node: Target::Candidate };
     assert!(branches.act(&[CRASH, no_candidate], &mut Vec::new()).is_err());
@@ -155,9 +151,7 @@ fn a_refused_act_changes_nothing() {
 /// Undoing continues the run as if the deed had never been done. Redoing restores the run, without additional branches.
 #[test]
 fn undone_and_done_again() {
-    let mut events = Vec::new();
-    let mut branches = branches(&mut events);
-    branches.timeline_mut().seek(ms(2_500), &mut events);
+    let (mut branches, mut events) = branches_at(2_500);
     let untouched = recalled(&mut branches);
     branches.timeline_mut().seek(ms(800), &mut events);
     branches.act(&[PAUSE, SPREAD], &mut events).expect("there is a leader");
@@ -183,9 +177,7 @@ fn undone_and_done_again() {
 /// redone.
 #[test]
 fn what_was_done_last_is_undone() {
-    let mut events = Vec::new();
-    let mut branches = branches(&mut events);
-    branches.timeline_mut().seek(ms(1_000), &mut events);
+    let (mut branches, mut events) = branches_at(1_000);
     branches.act(&[CRASH], &mut events).expect("there is a leader");
     let crashed = recalled(&mut branches);
     assert!(branches.undo(&mut events));
@@ -199,8 +191,7 @@ fn what_was_done_last_is_undone() {
 /// New branches replace branches without names, the oldest first.
 #[test]
 fn branches_are_bounded_and_names_protect() {
-    let mut events = Vec::new();
-    let mut branches = branches(&mut events);
+    let (mut branches, mut events) = branches_at(0);
     assert!(branches.rename(BranchId(0), Some("kept".to_owned())));
     for _ in 0..2 * BRANCHES_MAX as u64 {
         branches.timeline_mut().seek(ms(900), &mut events);
@@ -219,8 +210,7 @@ fn branches_are_bounded_and_names_protect() {
 fn every_branch_is_what_its_journal_makes() {
     for seed in 0..12 {
         let mut rng = Rng::new(seed);
-        let mut events = Vec::new();
-        let mut branches = branches(&mut events);
+        let (mut branches, mut events) = branches_at(0);
         for _ in 0..25 {
             let now = branches.timeline().present().now();
             match rng.below(8) {
