@@ -76,6 +76,10 @@ pub(crate) fn millis<S: Serializer>(span: &Micros, serializer: S) -> Result<S::O
     }
 }
 
+/// A span that is written by [`millis`].
+#[derive(serde::Serialize)]
+pub(crate) struct Millis(#[serde(serialize_with = "millis")] pub(crate) Micros);
+
 /// Like [`millis`], for an optional span. Call it only if there is one.
 pub(crate) fn some_millis<S: Serializer>(span: &Option<Micros>, serializer: S) -> Result<S::Ok, S::Error> {
     millis(&span.unwrap_or_default(), serializer)
@@ -86,8 +90,6 @@ pub(crate) fn millis_range<S: Serializer>(
     (low, high): &(Micros, Micros),
     serializer: S,
 ) -> Result<S::Ok, S::Error> {
-    #[derive(serde::Serialize)]
-    struct Millis(#[serde(serialize_with = "millis")] Micros);
     [Millis(*low), Millis(*high)].serialize(serializer)
 }
 

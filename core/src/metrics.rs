@@ -291,16 +291,13 @@ mod tests {
     use crate::raft::{Body, Message, NodeId, RoleReason, Term};
     use crate::sim::event::{ClientError, DropReason, Endpoint};
 
+    #[derive(Default)]
     struct Feed {
         metrics: Metrics,
         seq: u64,
     }
 
     impl Feed {
-        fn new() -> Feed {
-            Feed { metrics: Metrics::new(), seq: 0 }
-        }
-
         fn at(&mut self, millis: u64, kind: EventKind) {
             let at = Micros::from_millis(millis);
             let event = Event { seq: self.seq, at, cause: None, node: Some(NodeId(0)), term: Term(1), kind };
@@ -342,7 +339,7 @@ mod tests {
     /// The dashboard's numbers cover the last minute, or the whole run where they say so.
     #[test]
     fn test_metrics_tracking() {
-        let mut feed = Feed::new();
+        let mut feed = Feed::default();
         feed.elected(200);
         feed.at(300, EventKind::Commit { index: Index(3) });
         // Another server learns of the commit later: the entries do not count twice.
@@ -379,7 +376,7 @@ mod tests {
 
     #[test]
     fn a_second_leaves_the_window_as_a_whole() {
-        let mut feed = Feed::new();
+        let mut feed = Feed::default();
         feed.elected(999);
         feed.elected(1_000);
         assert_eq!(feed.view(59_999).elections, 2);
@@ -390,7 +387,7 @@ mod tests {
 
     #[test]
     fn at_the_start_there_is_nothing() {
-        let view = Feed::new().view(0);
+        let view = Feed::default().view(0);
         let expected = MetricsView { seconds: vec![SecondView::default()], ..MetricsView::default() };
         assert_eq!(view, expected);
     }
@@ -398,7 +395,7 @@ mod tests {
     /// Only the seconds of the window and the operations under way are kept.
     #[test]
     fn memory_is_bounded() {
-        let mut feed = Feed::new();
+        let mut feed = Feed::default();
         for second in 0..1_000 {
             feed.operation(second * 1_000, second * 1_000 + 5, Ok(Outcome::Done));
         }
@@ -409,7 +406,7 @@ mod tests {
 
     #[test]
     fn the_slowest_of_a_hundred_is_not_the_99th() {
-        let mut feed = Feed::new();
+        let mut feed = Feed::default();
         (0..99).for_each(|_| feed.operation(100, 110, Ok(Outcome::Done)));
         feed.operation(100, 900, Ok(Outcome::Done));
         let p99 = feed.view(950).latency_p99.unwrap();

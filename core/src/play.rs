@@ -46,7 +46,7 @@ pub struct Verdict {
     #[serde(rename = "at_ms", serialize_with = "json::millis")]
     pub at: Micros,
     /// The expectation.
-    #[serde(flatten, serialize_with = "field")]
+    #[serde(flatten)]
     pub check: Check,
     /// Whether the expectation was met.
     #[serde(flatten, serialize_with = "outcome")]
@@ -245,10 +245,6 @@ fn pending(scenario: &Scenario) -> Vec<Verdict> {
         }
     }
     verdicts
-}
-
-fn field<S: Serializer>(check: &Check, serializer: S) -> Result<S::Ok, S::Error> {
-    expect::fields(std::slice::from_ref(check), serializer)
 }
 
 fn outcome<S: Serializer>(result: &Result<(), Unmet>, serializer: S) -> Result<S::Ok, S::Error> {

@@ -43,8 +43,7 @@ pub fn escaped_json(json: &str) -> String {
 /// Shows a text from outside in a message: in quotation marks, on one line, and without characters that
 /// [steer](steers).
 ///
-/// Unlike `{:?}`, it does not need the standard library's tables of printable characters, which would add 3 KB to the
-/// page.
+/// Unlike `{:?}`, it keeps the joiners and combining marks that many scripts need.
 pub(crate) struct Quoted<'a>(pub(crate) &'a str);
 
 impl fmt::Display for Quoted<'_> {

@@ -391,11 +391,7 @@ impl Timeline {
 
     fn thin(&mut self) {
         self.old_interval *= 2;
-        let mut place = 0;
-        self.old.retain(|_| {
-            place += 1;
-            place % 2 == 1
-        });
+        self.old = self.old.drain(..).step_by(2).collect();
     }
 
     /// Returns the last checkpoint for which the condition is true. The condition must also be true for all earlier

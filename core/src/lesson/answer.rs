@@ -1,13 +1,13 @@
 //! Finds the right answer of a lesson's prediction in the lesson's run.
 
+use std::collections::BTreeSet;
+
 use super::trial::could_win;
 use super::{Choice, Lesson, Mark, Question};
 use crate::judge::is_like;
 use crate::raft::{EntryId, Log, NodeId};
 use crate::run::Run;
-use crate::scenario::EventLike;
-use crate::sim::{Command, Event, EventKind, Machine};
-use crate::time::Micros;
+use crate::sim::{Event, EventKind, Machine};
 
 /// The answer to a [`Question`].
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -50,11 +50,15 @@ impl Lesson {
                 }
                 Some(RightAnswer::Number(events.iter().filter(|event| is_like(count, event)).count() as u64))
             }
-            Question::Nodes(wanted) => Some(RightAnswer::Nodes(nodes(wanted, &self.events()))),
+            Question::Nodes(wanted) => {
+                let events = self.events().into_iter().filter(|event| is_like(wanted, event));
+                let nodes: BTreeSet<NodeId> = events.filter_map(|event| event.node).collect();
+                Some(RightAnswer::Nodes(nodes.into_iter().collect()))
+            }
             Question::Removed(node) => Some(RightAnswer::Entries(*node, self.removed(*node))),
             Question::CouldWin(at) => {
                 // Later steps of the lesson would disturb the elections.
-                let mut steps = self.moments();
+                let mut steps = self.start.moments(&self.steps);
                 steps.retain(|(due, _)| due <= at);
                 let mut run = Run::new(self.start.scenario.setup.clone(), steps, &mut Vec::new());
                 run.run_until(*at, &mut Vec::new());
@@ -66,13 +70,7 @@ impl Lesson {
 
     /// The run in which everything is done that the cards ask for, at its start.
     pub fn run(&self) -> Run {
-        Run::new(self.start.scenario.setup.clone(), self.moments(), &mut Vec::new())
-    }
-
-    fn moments(&self) -> Vec<(Micros, Command)> {
-        let mut steps = self.start.scenario.moments();
-        steps.extend(self.steps.iter().map(|step| (step.at, step.command.clone())));
-        steps
+        Run::new(self.start.scenario.setup.clone(), self.start.moments(&self.steps), &mut Vec::new())
     }
 
     /// The places of the choices that are true at the end of the run.
@@ -107,16 +105,4 @@ impl Lesson {
         }
         removed
     }
-}
-
-/// The nodes on which such an event happened.
-fn nodes(wanted: &EventLike, events: &[Event]) -> Vec<NodeId> {
-    let mut nodes: Vec<NodeId> = Vec::new();
-    for node in events.iter().filter(|event| is_like(wanted, event)).filter_map(|event| event.node) {
-        if !nodes.contains(&node) {
-            nodes.push(node);
-        }
-    }
-    nodes.sort_unstable();
-    nodes
 }

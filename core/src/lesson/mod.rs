@@ -231,6 +231,11 @@ impl Sheet {
 }
 
 impl StartingPoint {
+    /// The steps of the scenario, and then these.
+    fn moments(&self, steps: &[Step]) -> Vec<(Micros, Command)> {
+        self.scenario.steps.iter().chain(steps).map(|step| (step.at, step.command.clone())).collect()
+    }
+
     fn begin(&self, checks: Vec<Check>, events: &mut Vec<Event>) -> Timeline {
         let mut timeline = Timeline::new(self.scenario.setup.clone(), self.scenario.moments(), events);
         timeline.watch_from(self.at, checks);

@@ -117,26 +117,19 @@ impl Trial {
 impl Question {
     /// Everything that a student can mark in this world; nothing if the question has another kind of answer.
     pub fn marks(&self, world: &World) -> Vec<Mark> {
-        let last_entries = |node: NodeId| {
-            let log = world.machine(node).map(log);
-            let first = |log: &Log| {
-                log.first_index().max(Index((log.last().index.0 + 1).saturating_sub(ENTRIES_MAX)))
-            };
-            let entries = log.into_iter().flat_map(|log| log.iter_from(first(log)));
-            entries.map(|entry| Mark::Entry(entry.id())).collect::<Vec<Mark>>()
+        let last_entries = |node: NodeId, count: u64| -> Vec<Mark> {
+            let Some(log) = world.machine(node).map(log) else { return Vec::new() };
+            let first = log.first_index().max(Index((log.last().index.0 + 1).saturating_sub(count)));
+            log.iter_from(first).map(|entry| Mark::Entry(entry.id())).collect()
         };
         match self {
             Question::Nodes(_) | Question::CouldWin(_) => {
                 world.machines().iter().map(|machine| Mark::Node(machine.id())).collect()
             }
-            Question::Removed(node) => {
-                let log = world.machine(*node).map(log);
-                let entries = log.into_iter().flat_map(|log| log.iter_from(log.first_index()));
-                entries.map(|entry| Mark::Entry(entry.id())).collect()
-            }
-            Question::CouldBeLost(node) => last_entries(*node),
+            Question::Removed(node) => last_entries(*node, u64::MAX),
+            Question::CouldBeLost(node) => last_entries(*node, ENTRIES_MAX),
             Question::Forgotten(node) => {
-                let mut marks = last_entries(*node);
+                let mut marks = last_entries(*node, ENTRIES_MAX);
                 if let Some(node) = world.machine(*node).and_then(Machine::node) {
                     marks.extend(node.voted_for().map(|vote| Mark::Vote(vote, node.current_term())));
                     let index = node.commit_index();

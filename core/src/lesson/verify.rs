@@ -39,10 +39,8 @@ impl Lesson {
 impl StartingPoint {
     /// Plays these steps, with a judge for each check. Returns the run at its end, or `None` if it has too many events.
     pub fn play(&self, steps: &[Step], checks: Vec<Check>, until: Micros) -> Option<Run> {
-        let mut moments = self.scenario.moments();
-        moments.extend(steps.iter().map(|step| (step.at, step.command.clone())));
         let (mut events, mut left) = (Vec::new(), EVENTS_MAX);
-        let mut run = Run::new(self.scenario.setup.clone(), moments, &mut events);
+        let mut run = Run::new(self.scenario.setup.clone(), self.moments(steps), &mut events);
         run.watch_from(self.at, checks);
         while run.next_at().is_some_and(|at| at <= until) {
             events.clear();

@@ -270,7 +270,11 @@ impl Reader {
         self.world.undergo(&event)?;
         self.record.add(event);
         if crashes {
-            self.lose(at, Some(number), |to| node.map(Endpoint::Node).as_ref() == Some(to));
+            let is_gone = |to: &Endpoint| node.map(Endpoint::Node).as_ref() == Some(to);
+            let gone = self.world.flights().filter(|flight| is_gone(&flight.to)).map(|flight| flight.id);
+            for message in gone.collect::<Vec<u64>>() {
+                self.drop_message(message, at, Some(number), DropReason::Down);
+            }
         } else if let Some((message, to)) = sent
             && self.is_down(to)
         {
@@ -308,15 +312,6 @@ impl Reader {
             };
             let is_cut = link.is_some_and(|link| link.cut);
             self.drop_message(message, at, None, if is_cut { DropReason::Cut } else { DropReason::Lost });
-        }
-    }
-
-    /// Drops the messages to these receivers.
-    fn lose(&mut self, at: Micros, cause: Option<u64>, is_gone: impl Fn(&Endpoint) -> bool) {
-        let gone: Vec<u64> =
-            self.world.flights().filter(|flight| is_gone(&flight.to)).map(|flight| flight.id).collect();
-        for message in gone {
-            self.drop_message(message, at, cause, DropReason::Down);
         }
     }
 

@@ -3,7 +3,7 @@
 use serde::ser::{Serialize, SerializeMap, Serializer};
 
 use super::EventLike;
-use crate::json::{millis, some_millis};
+use crate::json::{Millis, some_millis};
 use crate::kv;
 use crate::raft::{Index, Log, Node, NodeId, Payload, RoleName, Switchable, Term};
 use crate::sim::{Machine, Status, Target, World};
@@ -131,7 +131,7 @@ impl Serialize for LeaderIs {
 }
 
 /// Writes each check as a field.
-pub(crate) fn fields<S: Serializer>(checks: &[Check], serializer: S) -> Result<S::Ok, S::Error> {
+fn fields<S: Serializer>(checks: &[Check], serializer: S) -> Result<S::Ok, S::Error> {
     let mut fields = serializer.serialize_map(None)?;
     checks.iter().try_for_each(|check| field(check, &mut fields))?;
     fields.end()
@@ -149,8 +149,6 @@ fn field<M: SerializeMap>(check: &Check, fields: &mut M) -> Result<(), M::Error>
         node: Target,
         role: RoleName,
     }
-    #[derive(serde::Serialize)]
-    struct Millis(#[serde(serialize_with = "millis")] Micros);
     let name = check.name();
     match check {
         Check::Leader(leader) => fields.serialize_entry(name, leader),
@@ -372,19 +370,15 @@ impl Check {
 
 impl EntryIs {
     fn described(&self) -> String {
-        let mut text =
-            if self.times == 1 { "an entry".to_owned() } else { format!("{} entries", self.times) };
+        let what = if self.times == 1 { "an entry".to_owned() } else { format!("{} entries", self.times) };
         let parts = [
             self.index.map(|index| format!("index {index}")),
             self.term.map(|term| format!("term {term}")),
             self.key.as_ref().map(|key| format!("key {}", Quoted(key))),
             self.value.as_ref().map(|value| format!("value {}", Quoted(value))),
         ];
-        for (place, part) in parts.into_iter().flatten().enumerate() {
-            text.push_str(if place == 0 { " of " } else { ", " });
-            text.push_str(&part);
-        }
-        text
+        let parts: Vec<String> = parts.into_iter().flatten().collect();
+        if parts.is_empty() { what } else { format!("{what} of {}", parts.join(", ")) }
     }
 
     /// The number of logs that have it.
@@ -458,7 +452,7 @@ fn role(world: &World, target: Target) -> Result<RoleName, String> {
 fn named(target: Target) -> String {
     match target {
         Target::Node(id) => id.to_string(),
-        role => format!("the {}", role),
+        role => format!("the {role}"),
     }
 }
 

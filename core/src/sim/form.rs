@@ -156,17 +156,14 @@ pub(crate) fn ended<S: Serializer>(
     serializer: S,
 ) -> Result<S::Ok, S::Error> {
     #[derive(Serialize)]
-    struct Form<'a> {
-        ok: bool,
-        #[serde(skip_serializing_if = "Option::is_none")]
-        result: Option<Came<'a>>,
-        #[serde(skip_serializing_if = "Option::is_none")]
-        error: Option<ClientError>,
+    #[serde(untagged)]
+    enum Form<'a> {
+        Done { ok: bool, result: Came<'a> },
+        Failed { ok: bool, error: ClientError },
     }
-    Form {
-        ok: ended.is_ok(),
-        result: ended.as_ref().ok().map(|outcome| Came::of(Some(outcome))),
-        error: ended.as_ref().err().copied(),
+    match ended {
+        Ok(outcome) => Form::Done { ok: true, result: Came::of(Some(outcome)) },
+        Err(error) => Form::Failed { ok: false, error: *error },
     }
     .serialize(serializer)
 }
@@ -178,13 +175,11 @@ pub(crate) fn served_by<S: Serializer>(
 ) -> Result<S::Ok, S::Error> {
     #[derive(Serialize)]
     struct Form {
-        #[serde(skip_serializing_if = "Option::is_none")]
-        served_by: Option<NodeId>,
-        #[serde(skip_serializing_if = "Option::is_none")]
-        served_index: Option<Index>,
+        served_by: NodeId,
+        served_index: Index,
     }
-    Form { served_by: served_by.map(|(node, _)| node), served_index: served_by.map(|(_, index)| index) }
-        .serialize(serializer)
+    // A flattened `None` adds no fields.
+    served_by.map(|(served_by, served_index)| Form { served_by, served_index }).serialize(serializer)
 }
 
 /// The content of a message. Its term (`msg_term`) follows `kind`; sender and receiver are fields of the event.

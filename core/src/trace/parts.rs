@@ -3,7 +3,7 @@
 //! The format does not depend on the driver of the core. The simulator uses these parts for its traces. A real server,
 //! which has other commands, uses them for the lines of its own events.
 
-use serde::{Serialize, Serializer};
+use serde::Serialize;
 
 pub use super::line::add_event;
 use super::line::behind;
@@ -24,12 +24,8 @@ pub fn add_message(out: &mut String, told: &Message, command: CommandForm) {
 /// Adds a configuration to a JSON object that already has fields: `voters`, `learners`, `outgoing`, and `admitted` if
 /// it admits any server.
 pub fn add_configuration(out: &mut String, told: &Configuration) {
-    struct Parts<'a>(&'a Configuration);
-    impl Serialize for Parts<'_> {
-        fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-            message::configuration::serialize(self.0, serializer)
-        }
-    }
+    #[derive(Serialize)]
+    struct Parts<'a>(#[serde(with = "message::configuration")] &'a Configuration);
     add_fields(out, &json::text(&Parts(told)));
 }
 
