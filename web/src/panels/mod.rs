@@ -1,9 +1,15 @@
 //! What is on the page: a folder for each panel, with its component, the view model that it draws, and its words.
 //!
-//! A panel names another one only if it holds it. A component derives what it shows from the run with
-//! [`RunHandle::view`](crate::state::RunHandle::view), and sends wishes. Its styles are in the file of the same name in
-//! `style/`, which `index.html` links; `parts.css` has those that panels share. `PANELS` in `side/mod.rs` lists the
-//! panels with a tab. `dashboard` is a simple example.
+//! A panel names another one only if it holds it. A new panel has these parts; `network` is a small example, and
+//! `dashboard` has a table of nodes:
+//!
+//! - `view.rs` derives the view model from the session. Only this file may use the core's `raft` and `sim`. Its tests
+//!   run natively, on a `model::sample::Sample`.
+//! - `mod.rs` has the component. It gets the view model from [`RunHandle::view`](crate::state::RunHandle::view), makes
+//!   lists with `ui::For`, and sends wishes. `use_wishes().select` keeps the tab, and `use_inspect` opens the inspector.
+//!   `tests.rs` tests the component in a browser.
+//! - `style/NAME.css`, which `index.html` links, has its styles. `parts.css` has those that panels share.
+//! - A line in `PANELS`, in `side/mod.rs`, gives it a tab. With more than five tabs, their row scrolls.
 #![allow(unreachable_pub, reason = "Leptos writes a public function beside each component")]
 
 pub mod author;

@@ -43,7 +43,7 @@ impl WishQueue {
         self.send(Wish::Act(act));
     }
 
-    /// Selects an object.
+    /// Selects an object. For a node, this also opens its menu on the stage.
     pub fn select(self, selection: Selection) {
         self.send(Wish::Select(selection));
     }
