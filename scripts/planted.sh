@@ -55,6 +55,13 @@ search() {
     echo "$seed"
 }
 
+# Prints the seed that the list has for this fault, if it still finds it.
+replay() {
+    local seed
+    seed=$(sed -n "s/^$1 //p" "$list")
+    [ -z "$seed" ] || first_failure "$1" "$seed"
+}
+
 main() {
     build
     local names=("$@") name seed missed=0
@@ -64,12 +71,13 @@ main() {
     for name in "${names[@]}"; do
         if [ -n "${SEARCH:-}" ]; then
             seed=$(search "$name")
+            # A rare fault keeps its seed while that finds it.
+            [ -n "$seed" ] || seed=$(replay "$name")
             sed -i "/^$name /d" "$list"
             [ -z "$seed" ] || echo "$name $seed" >>"$list"
             sort -o "$list" "$list"
         else
-            seed=$(sed -n "s/^$name //p" "$list")
-            [ -z "$seed" ] || seed=$(first_failure "$name" "$seed")
+            seed=$(replay "$name")
         fi
         # Without the fault, the same run must pass, or its failure would say nothing.
         if [ -n "$seed" ] && "$program" check --server --seeds "$seed" >/dev/null; then

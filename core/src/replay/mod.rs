@@ -232,7 +232,8 @@ impl Reader {
     /// nothing.
     fn has_lost_its_disk(&self, id: NodeId, kind: &EventKind) -> bool {
         let had_a_log = |machine: &Machine| machine.disk().log().last() != EntryId::ZERO;
-        matches!(kind, EventKind::Restart { hard_state, .. } if hard_state.current_term == Term::ZERO)
+        let EventKind::Restart { hard_state, last, .. } = kind else { return false };
+        (hard_state.current_term, *last) == (Term::ZERO, EntryId::ZERO)
             && self.is_down(id)
             && self.world.machine(id).is_some_and(had_a_log)
     }

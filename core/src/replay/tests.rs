@@ -257,7 +257,14 @@ fn a_broken_law_is_found_in_a_record() {
     let cases: &[(&[String], &[&str])] = &[
         // Raft promises nothing about a disk that is lost as a whole.
         (&[crash.clone(), empty.to_owned()], &[]),
-        (&[crash, restart(99)], &["durability"]),
+        (&[crash.clone(), restart(99)], &["durability"]),
+        (
+            &[
+                crash,
+                restart(100).replace(r#""term":5,"voted_for":"node-0""#, r#""term":0,"voted_for":null"#),
+            ],
+            &["durability"],
+        ),
         // A slow disk finishes a vote of an earlier term.
         (&[late_vote.to_owned()], &[]),
         (&[append(0, 101, 5), append(1, 101, 5), sync(0, 101, 5), sync(1, 101, 5), commit(0, 101)], &[]),

@@ -285,6 +285,7 @@ impl SimulatedCluster {
             _ => return,
         };
         self.struck.entry(name).and_modify(|count| *count -= 1);
+        self.struck.retain(|_, count| *count > 0);
     }
 
     /// Cuts the power of the nodes that share the fate of this one.

@@ -42,7 +42,7 @@ fn clusters_of_real_nodes_are_played() {
 }
 
 /// The page opens the recording as that of a real cluster, and its checks raise no false alarm. A checker that knows
-/// only the format accepts it, too.
+/// only the format accepts it too, unless a disk is lost: no line says so.
 #[test]
 fn a_simulated_run_is_recorded() {
     let scratch = Scratch::new("simulated.jsonl");

@@ -3,13 +3,12 @@
 //! A panel names another one only if it holds it. A new panel has these parts; `network` is a small example, and
 //! `dashboard` has a table of nodes:
 //!
-//! - `view.rs` derives the view model from the session. Only this file may use the core's `raft` and `sim`. Its tests
-//!   run natively, on a `model::sample::Sample`.
+//! - `view.rs` derives the view model from the session. Its tests run natively, on a `model::sample::Sample`.
 //! - `mod.rs` has the component. It gets the view model from [`RunHandle::view`](crate::state::RunHandle::view), makes
 //!   lists with `ui::For`, and sends wishes. `use_wishes().select` keeps the tab, and `use_inspect` opens the inspector.
-//!   `tests.rs` tests the component in a browser.
+//!   A file with a component may not name the core's `raft` or `sim`. `tests.rs` tests it in a browser.
 //! - `style/NAME.css`, which `index.html` links, has its styles. `parts.css` has those that panels share.
-//! - A line in `PANELS`, in `side/mod.rs`, gives it a tab. With more than five tabs, their row scrolls.
+//! - It is declared below, and a line in `PANELS` (`side/mod.rs`) gives it a tab. More than five tabs scroll.
 #![allow(unreachable_pub, reason = "Leptos writes a public function beside each component")]
 
 pub mod author;

@@ -101,7 +101,7 @@ pub(super) fn run(
     let reduced =
         (minimize && failed.is_some() && !stop.load(Ordering::Relaxed)).then(|| reduce(&first, &stop));
     // From now on, a signal ends the process at once.
-    stop.store(true, Ordering::Relaxed);
+    let is_interrupted = stop.swap(true, Ordering::Relaxed);
     pipe::to_stdout(&match format {
         OutputFormat::Json => as_json(&sum, reduced.as_ref(), &played, jobs, elapsed),
         OutputFormat::Text => as_text(&sum, reduced.as_ref(), jobs, elapsed, Style::of_stdout()),
@@ -112,6 +112,9 @@ pub(super) fn run(
     if played.end < seeds.end {
         pipe::to_stderr(&format!("interrupted: go on with --seeds {}..{}\n", played.end, seeds.end))?;
         return Ok(ExitCode::from(INTERRUPTED));
+    }
+    if is_interrupted && minimize && failed.is_some() {
+        pipe::to_stderr("interrupted: fewer faults may be enough\n")?;
     }
     Ok(sum.exit_code())
 }
