@@ -114,6 +114,8 @@ const PAGE: &[(&str, &[&str])] = &[
     ("ui", &["browser", "state", "text", "wish"]),
     // The basis for tests of components.
     ("mounted", &["browser", "session", "state"]),
+    // A test that the core gives the same runs as wasm.
+    ("determinism", &[]),
     ("panels", &["model", "browser", "session", "mounted", "state", "text", "ui", "wish"]),
     ("keyboard", &["model", "browser", "mounted", "state", "ui", "wish"]),
     ("driver", &["browser", "panels", "session", "state"]),

@@ -24,6 +24,8 @@
 
 pub mod app;
 pub mod browser;
+#[cfg(all(test, target_arch = "wasm32"))]
+mod determinism;
 pub mod driver;
 pub mod keyboard;
 pub mod model;
