@@ -187,8 +187,9 @@ fn assert_rejected(rule: Rule, scenario: &Scenario, action: &str) {
 /// The same for the rules of snapshots and changes of membership, in random runs up to their first violation.
 #[test]
 fn a_random_run_without_a_rule_of_snapshots_or_configurations_is_rejected() {
+    // These seeds have short runs. A long one takes the checker more than a minute.
     let cases = [
-        (Rule::SnapshotKeepsMatching, "InstallSnapshot", 251),
+        (Rule::SnapshotKeepsMatching, "InstallSnapshot", 606),
         (Rule::SnapshotDropsConflict, "InstallSnapshot", 27),
         (Rule::SnapshotNeverGoesBack, "InstallSnapshot", 35),
         (Rule::SnapshotCarriesConfiguration, "BecomeLeader", 59),
