@@ -57,7 +57,14 @@ pub struct LocalCluster {
     /// Whether this is the first start of the cluster. An empty data directory is then a new one, not one that lost its
     /// data.
     is_first_start: bool,
-    _lock: File,
+    lock: File,
+}
+
+impl Drop for LocalCluster {
+    fn drop(&mut self) {
+        // Closing is not enough: a child process that is just starting has a copy of the file, and so of the lock.
+        let _ = self.lock.unlock();
+    }
 }
 
 impl LocalCluster {
@@ -100,14 +107,16 @@ impl LocalCluster {
             manifest.give_flags(kept, dir)?;
         }
         manifest.save(dir)?;
-        Ok(LocalCluster { flags: once, ..LocalCluster::with(manifest, dir, program, lock) })
+        let mut cluster = LocalCluster::with(manifest, dir, program, lock);
+        cluster.flags = once;
+        Ok(cluster)
     }
 
     fn with(manifest: Manifest, dir: &Path, program: &Path, lock: File) -> LocalCluster {
         let (dir, program) = (dir.to_owned(), program.to_owned());
         let (children, log_begins) = (Vec::new(), BTreeMap::new());
         let (flags, is_first_start) = (Vec::new(), false);
-        LocalCluster { dir, manifest, program, children, log_begins, flags, is_first_start, _lock: lock }
+        LocalCluster { dir, manifest, program, children, log_begins, flags, is_first_start, lock }
     }
 
     /// Makes nodes require the token in this file of clients, from their next start on, whichever command starts them.

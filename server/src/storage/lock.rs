@@ -55,6 +55,8 @@ impl Drop for Lock {
     fn drop(&mut self) {
         // Nobody uses the directory any more, so the process id in the file is out of date.
         let _ = self.file.set_len(0);
+        // Closing is not enough: a child process that is just starting has a copy of the file, and so of the lock.
+        let _ = self.file.unlock();
     }
 }
 
@@ -95,6 +97,15 @@ mod tests {
     use std::fs;
 
     use super::*;
+
+    #[test]
+    fn a_copy_of_the_file_in_a_starting_child_does_not_keep_the_lock() {
+        let dir = tempfile::tempdir().expect("a directory");
+        let lock = Lock::take(dir.path()).expect("nobody uses it");
+        let _copy = lock.file.try_clone().expect("a copy, as `fork` makes it");
+        drop(lock);
+        Lock::take(dir.path()).expect("nobody uses it any more");
+    }
 
     #[test]
     fn a_directory_that_is_removed_moved_or_replaced_is_missed() {
