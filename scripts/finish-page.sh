@@ -1,8 +1,8 @@
 #!/bin/sh
-# Trunk's post_build hook: processes a release build of the page with the program in page/.
+# Trunk's post_build hook: finishes the page with the program in page/. A debug build gets only its style sheet.
 set -eu
 
-[ "$TRUNK_PROFILE" = release ] || exit 0
+if [ "$TRUNK_PROFILE" = release ]; then step=finish; else step=style; fi
 cd "$TRUNK_SOURCE_DIR"
 exec cargo run --quiet --locked --manifest-path page/Cargo.toml --target-dir "${CARGO_TARGET_DIR:-target}/tool" \
-    --no-default-features -- finish "$TRUNK_STAGING_DIR"
+    --no-default-features -- "$step" "$TRUNK_STAGING_DIR"

@@ -12,7 +12,8 @@ use std::process::Command;
 use anyhow::{Context, Result, bail};
 use wasm_bindgen_cli_support::Bindgen;
 
-use crate::finish::{fingerprint, finish, read, write, write_named};
+use crate::files::{fingerprint, read, write, write_named};
+use crate::finish::finish;
 use crate::html::{Tag, replace, tags};
 
 /// The name of the page's program.
@@ -117,10 +118,6 @@ fn follow(tag: &Tag, root: &Path, folder: &Path, program: &Path, effort: Effort)
             fs::copy(&source, folder.join(name))
                 .with_context(|| format!("{} cannot be copied", source.display()))?;
             Ok(String::new())
-        }
-        Some("css") => {
-            let name = write_named(folder, stem, "css", &read(&source)?)?;
-            Ok(format!("<link rel=\"stylesheet\" href=\"./{name}\" />"))
         }
         // The element's end tag stays in the page.
         None => {

@@ -1,14 +1,16 @@
-//! Prepares a page for publication: joins its style sheets, and adds a strict Content-Security-Policy and the worker
-//! that makes the page work offline.
+//! Prepares a page for publication: adds its style sheet, a strict Content-Security-Policy, and the worker that makes
+//! the page work offline.
 
 use std::fs;
-use std::path::{Path, PathBuf};
+use std::path::Path;
 
 use anyhow::{Context, Result};
-use data_encoding::{BASE64, HEXLOWER};
+use data_encoding::BASE64;
 use sha2::{Digest, Sha256};
 
-use crate::html::{replace, tags, without_comments};
+use crate::files::{files_in, fingerprint, read, write, write_named};
+use crate::html::{tags, without_comments};
+use crate::style::add_style;
 
 /// The comment in `index.html` that marks the place of the policy. It comes early, so that the policy covers everything
 /// after it.
@@ -16,40 +18,12 @@ const POLICY_PLACE: &str = "<!-- The Content-Security-Policy comes here";
 
 /// Finishes the page in `folder`, which trunk or [`crate::build`] has built.
 pub(crate) fn finish(root: &Path, folder: &Path) -> Result<()> {
+    add_style(root, folder)?;
     let page = folder.join("index.html");
-    let html = read(&page)?;
-    let html = join_style_sheets(&html, folder)?;
-    let html = add_offline_script(&html, root, folder)?;
+    let html = add_offline_script(&read(&page)?, root, folder)?;
     let html = without_comments(&add_policy(&html)?);
     write(&page, &html)?;
     write_offline_worker(root, folder)
-}
-
-/// Replaces all style sheets by a single one, with the same rules in the same order.
-fn join_style_sheets(html: &str, folder: &Path) -> Result<String> {
-    let links = tags(html, "link").into_iter().filter(|link| link.attribute("rel") == Some("stylesheet"));
-    let mut css = String::new();
-    let mut changes = Vec::new();
-    for link in links {
-        let sheet = folder.join(link.attribute("href").context("a style sheet has no address")?);
-        css += &compact(&read(&sheet)?);
-        fs::remove_file(&sheet)?;
-        changes.push((link.place, String::new()));
-    }
-    if let Some((_, first)) = changes.first_mut() {
-        let name = write_named(folder, "style", "css", &css)?;
-        *first = format!("<link rel=\"stylesheet\" href=\"./{name}\" />");
-    }
-    Ok(replace(html, changes))
-}
-
-/// Returns a style sheet without its comments, its indentation and its empty lines.
-fn compact(css: &str) -> String {
-    let mut parts = css.split("/*");
-    let first = parts.next().unwrap_or_default();
-    let rules: String =
-        [first].into_iter().chain(parts.filter_map(|part| Some(part.split_once("*/")?.1))).collect();
-    rules.lines().map(str::trim).filter(|line| !line.is_empty()).flat_map(|line| [line, "\n"]).collect()
 }
 
 /// Adds the script that starts the worker of [`write_offline_worker`].
@@ -93,53 +67,20 @@ fn add_policy(html: &str) -> Result<String> {
 
 /// Writes `sw.js`, the worker that caches all files that are in the folder at this point.
 fn write_offline_worker(root: &Path, folder: &Path) -> Result<()> {
-    let mut files = Vec::new();
-    collect_files(folder, &mut files)?;
+    let mut files = files_in(folder)?;
     files.sort();
-    let mut hash = Sha256::new();
+    let mut contents = Vec::new();
     let mut names = Vec::new();
     for file in &files {
-        hash.update(fs::read(file)?);
+        contents.extend(fs::read(file)?);
         let name = file.strip_prefix(folder)?.to_str().context("a file's name is not UTF-8")?;
         // Browsers request the folder, not index.html by name.
         names.push(format!("\"./{}\"", if name == "index.html" { "" } else { name }));
     }
     let worker = read(&root.join("web/offline/sw.js"))?
         .replace("const FILES = []", &format!("const FILES = [{}]", names.join(",")))
-        .replace("const FINGERPRINT = \"\"", &format!("const FINGERPRINT = \"{}\"", short(&hash.finalize())));
+        .replace("const FINGERPRINT = \"\"", &format!("const FINGERPRINT = \"{}\"", fingerprint(&contents)));
     write(&folder.join("sw.js"), &worker)
-}
-
-fn collect_files(folder: &Path, files: &mut Vec<PathBuf>) -> Result<()> {
-    for entry in fs::read_dir(folder)? {
-        let path = entry?.path();
-        if path.is_dir() { collect_files(&path, files)? } else { files.push(path) }
-    }
-    Ok(())
-}
-
-/// Writes a file with a hash of its content in its name, so that browsers can cache it for ever. Returns the name.
-pub(crate) fn write_named(folder: &Path, stem: &str, ending: &str, text: &str) -> Result<String> {
-    let name = format!("{stem}-{}.{ending}", fingerprint(text.as_bytes()));
-    write(&folder.join(&name), text)?;
-    Ok(name)
-}
-
-/// Returns the hash that a file's name contains.
-pub(crate) fn fingerprint(bytes: &[u8]) -> String {
-    short(&Sha256::digest(bytes))
-}
-
-fn short(hash: &[u8]) -> String {
-    HEXLOWER.encode(&hash[..8])
-}
-
-pub(crate) fn read(file: &Path) -> Result<String> {
-    fs::read_to_string(file).with_context(|| format!("{} cannot be read", file.display()))
-}
-
-pub(crate) fn write(file: &Path, text: &str) -> Result<()> {
-    fs::write(file, text).with_context(|| format!("{} cannot be written", file.display()))
 }
 
 #[cfg(test)]
@@ -150,7 +91,7 @@ mod tests {
     use crate::root;
 
     const BUILT: &str = "<html><head>\n<!-- The Content-Security-Policy comes here. -->\n\
-        <link rel=\"stylesheet\" href=\"./b.css\">\n<link rel=\"stylesheet\" href=\"./a.css\">\n\
+        <!-- The style sheet comes here. -->\n\
         <script type=\"module\">start()</script>\n</head></html>\n";
 
     #[test]
@@ -158,9 +99,7 @@ mod tests {
         let folder = env::temp_dir().join(format!("mini-raft-page-{}", process::id()));
         let folder = folder.as_path();
         fs::create_dir(folder).unwrap();
-        for (name, text) in [("index.html", BUILT), ("a.css", "/* Why. */\n\n  a{}\n"), ("b.css", "b{}\n")] {
-            fs::write(folder.join(name), text).unwrap();
-        }
+        fs::write(folder.join("index.html"), BUILT).unwrap();
         finish(&root(), folder).unwrap();
 
         let mut names: Vec<String> = fs::read_dir(folder)
@@ -170,10 +109,9 @@ mod tests {
         names.sort();
         let [_, offline, style, worker] = &names[..] else { panic!("{names:?}") };
         assert_eq!(worker, "sw.js");
-        assert_eq!(read(&folder.join(style)).unwrap(), "b{}\na{}\n", "the order decides which rule wins");
 
         let html = read(&folder.join("index.html")).unwrap();
-        assert_eq!(html.matches("stylesheet").count(), 1, "{html}");
+        assert!(html.contains(&format!("<link rel=\"stylesheet\" href=\"./{style}\" />")), "{html}");
         // The hash of `start()`, by `openssl dgst -sha256 -binary | base64`.
         assert!(
             html.contains("'wasm-unsafe-eval' 'sha256-DIm7WJS6ZKDYe5qFLPy+h4JFI9Bol5QmYC57mt3Fb00='"),

@@ -66,6 +66,7 @@ pub(crate) fn without_comments(html: &str) -> String {
 
 /// Replaces ranges of the document by texts. The ranges must be in order and not overlap. An empty text also removes
 /// the white space after the range.
+#[cfg(feature = "build")]
 pub(crate) fn replace(html: &str, changes: Vec<(Range<usize>, String)>) -> String {
     let mut changed = String::new();
     let mut rest_from = 0;
@@ -79,7 +80,7 @@ pub(crate) fn replace(html: &str, changes: Vec<(Range<usize>, String)>) -> Strin
     changed + &html[rest_from..]
 }
 
-#[cfg(test)]
+#[cfg(all(test, feature = "build"))]
 mod tests {
     use super::{replace, tags, without_comments};
 

@@ -4,14 +4,17 @@
 //! mini-raft-page build FOLDER [quick]   builds the page into FOLDER (`quick`: in less time, but larger and slower)
 //! mini-raft-page serve PORT             builds the page, and serves it on 127.0.0.1
 //! mini-raft-page finish FOLDER          prepares the page that trunk has built in FOLDER for publication
+//! mini-raft-page style FOLDER           adds only the style sheet to that page, for a debug build
 //! ```
 
 #[cfg(feature = "build")]
 mod build;
+mod files;
 mod finish;
 mod html;
 #[cfg(feature = "build")]
 mod serve;
+mod style;
 
 use std::path::{Path, PathBuf};
 
@@ -24,6 +27,7 @@ fn main() -> Result<()> {
     let arguments: Vec<&str> = arguments.iter().map(String::as_str).collect();
     match arguments[..] {
         ["finish", folder] => finish::finish(&root(), Path::new(folder)),
+        ["style", folder] => style::add_style(&root(), Path::new(folder)),
         #[cfg(feature = "build")]
         ["build", folder] => build::build(&root(), Path::new(folder), Effort::Full),
         #[cfg(feature = "build")]
@@ -36,7 +40,7 @@ fn main() -> Result<()> {
             build::build(&root(), &folder, Effort::Quick)?;
             serve::serve(&server, &folder)
         }
-        _ => bail!("usage: mini-raft-page build FOLDER [quick] | serve PORT | finish FOLDER"),
+        _ => bail!("usage: mini-raft-page build FOLDER [quick] | serve PORT | finish FOLDER | style FOLDER"),
     }
 }
 

@@ -21,7 +21,7 @@ use self::sheet::DiagramLayout;
 use self::view::{DiagramView, diagram, on_paper, paper_windows};
 use crate::state::{Refresh, WishQueue, use_run, use_shared, use_wishes};
 
-/// The width and the height of the diagram on paper. `style/print.css` has the same size, which fits A4 and Letter.
+/// The width and the height of the diagram on paper. `style/handout.css` has the same size, which fits A4 and Letter.
 const PAPER_PX: (f64, f64) = (680.0, 900.0);
 
 /// The panel.
