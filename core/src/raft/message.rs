@@ -1,7 +1,8 @@
 //! Messages between servers: the RPCs of the paper as one-way messages, requests and replies alike.
 //!
 //! The fields define the format of messages, as JSON and as compact bytes. So a change of a field needs a new version
-//! of that format. `core/src/sim/form/message.rs` has the names of the fields in traces.
+//! of that format. `core/src/sim/form/message.rs` has the names of the fields in traces, and
+//! `core/src/scenario/event_like.rs` lists those that a check may name.
 
 use std::sync::Arc;
 

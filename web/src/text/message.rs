@@ -1,7 +1,10 @@
 //! Descriptions of messages in the terms of the Raft paper: names, summaries and fields.
 
 use mini_raft_core::kv::Outcome;
-use mini_raft_core::raft::{AppendOutcome, Body, Message};
+use mini_raft_core::raft::{
+    AppendEntries, AppendEntriesReply, AppendOutcome, Body, InstallSnapshot, InstallSnapshotReply, Message,
+    ReadIndex, ReadIndexReply, RequestVote, VoteReply,
+};
 use mini_raft_core::sim::NetworkPayload;
 use mini_raft_core::sim::event::ClientAnswer;
 
@@ -155,44 +158,47 @@ fn peer(message: &Message) -> String {
     }
 }
 
+/// The patterns name every field, so that the compiler asks for the words of a new one.
 fn peer_fields(message: &Message) -> Vec<(&'static str, String)> {
     let mut fields = vec![("term", message.term.to_string())];
     match &message.body {
         Body::RequestVote(request) | Body::PreVote(request) => {
+            let RequestVote { campaign_term, last_log, leadership_transfer } = *request;
             fields.push(("candidate_id", message.from.to_string()));
-            if request.campaign_term != message.term {
-                fields.push(("campaign_term", request.campaign_term.to_string()));
+            if campaign_term != message.term {
+                fields.push(("campaign_term", campaign_term.to_string()));
             }
-            fields.push(("last_log_index", request.last_log.index.to_string()));
-            fields.push(("last_log_term", request.last_log.term.to_string()));
-            if request.leadership_transfer {
+            fields.push(("last_log_index", last_log.index.to_string()));
+            fields.push(("last_log_term", last_log.term.to_string()));
+            if leadership_transfer {
                 fields.push(("leadership_transfer", "true".to_owned()));
             }
         }
         Body::RequestVoteReply(reply) | Body::PreVoteReply(reply) => {
-            fields.push(("vote_granted", reply.vote_granted.to_string()));
-            fields.push(("campaign_term", reply.campaign_term.to_string()));
+            let VoteReply { campaign_term, vote_granted } = reply;
+            fields.push(("vote_granted", vote_granted.to_string()));
+            fields.push(("campaign_term", campaign_term.to_string()));
         }
-        Body::AppendEntries(append) => {
+        Body::AppendEntries(AppendEntries { prev_log, entries, leader_commit, round }) => {
             fields.push(("leader_id", message.from.to_string()));
-            fields.push(("prev_log_index", append.prev_log.index.to_string()));
-            fields.push(("prev_log_term", append.prev_log.term.to_string()));
-            if append.entries.is_empty() {
+            fields.push(("prev_log_index", prev_log.index.to_string()));
+            fields.push(("prev_log_term", prev_log.term.to_string()));
+            if entries.is_empty() {
                 fields.push(("entries[]", "none (heartbeat)".to_owned()));
             }
-            for entry in append.entries.iter().take(ENTRIES_MAX) {
+            for entry in entries.iter().take(ENTRIES_MAX) {
                 let value =
                     format!("{} · term {} · {}", entry.index, entry.term, payload_label(&entry.payload));
                 fields.push(("entries[]", value));
             }
-            if append.entries.len() > ENTRIES_MAX {
-                fields.push(("entries[]", format!("and {} more", append.entries.len() - ENTRIES_MAX)));
+            if entries.len() > ENTRIES_MAX {
+                fields.push(("entries[]", format!("and {} more", entries.len() - ENTRIES_MAX)));
             }
-            fields.push(("leader_commit", append.leader_commit.to_string()));
-            fields.push(("round", append.round.to_string()));
+            fields.push(("leader_commit", leader_commit.to_string()));
+            fields.push(("round", round.to_string()));
         }
-        Body::AppendEntriesReply(reply) => {
-            match reply.outcome {
+        Body::AppendEntriesReply(AppendEntriesReply { round, forgetful, outcome }) => {
+            match *outcome {
                 AppendOutcome::Success { match_index } => {
                     fields.push(("success", "true".to_owned()));
                     fields.push(("match_index", match_index.to_string()));
@@ -204,25 +210,35 @@ fn peer_fields(message: &Message) -> Vec<(&'static str, String)> {
                     fields.push(("conflict_index", conflict_index.to_string()));
                 }
             }
-            fields.push(("round", reply.round.to_string()));
+            fields.push(("round", round.to_string()));
+            fields.extend(forgetful.map(|incarnation| ("forgetful", incarnation.to_string())));
         }
-        Body::InstallSnapshot(install) => {
+        Body::InstallSnapshot(InstallSnapshot {
+            last_included,
+            configuration: _,
+            offset,
+            data,
+            done,
+            round,
+        }) => {
             fields.push(("leader_id", message.from.to_string()));
-            fields.push(("last_included_index", install.last_included.index.to_string()));
-            fields.push(("last_included_term", install.last_included.term.to_string()));
-            fields.push(("offset", install.offset.to_string()));
-            fields.push(("data[]", plural(install.data.len() as u64, "byte", "bytes")));
-            fields.push(("done", install.done.to_string()));
-            fields.push(("round", install.round.to_string()));
+            fields.push(("last_included_index", last_included.index.to_string()));
+            fields.push(("last_included_term", last_included.term.to_string()));
+            fields.push(("offset", offset.to_string()));
+            fields.push(("data[]", plural(data.len() as u64, "byte", "bytes")));
+            fields.push(("done", done.to_string()));
+            fields.push(("round", round.to_string()));
         }
-        Body::InstallSnapshotReply(reply) => {
-            fields.push(("match_index", reply.match_index.to_string()));
-            fields.push(("round", reply.round.to_string()));
+        Body::InstallSnapshotReply(InstallSnapshotReply { round, forgetful, next_offset, match_index }) => {
+            fields.push(("next_offset", next_offset.to_string()));
+            fields.push(("match_index", match_index.to_string()));
+            fields.push(("round", round.to_string()));
+            fields.extend(forgetful.map(|incarnation| ("forgetful", incarnation.to_string())));
         }
-        Body::ReadIndex(request) => fields.push(("read", request.read.0.to_string())),
-        Body::ReadIndexReply(reply) => {
-            fields.push(("read", reply.read.0.to_string()));
-            fields.push(("read_index", or_none(reply.read_index)));
+        Body::ReadIndex(ReadIndex { read }) => fields.push(("read", read.0.to_string())),
+        Body::ReadIndexReply(ReadIndexReply { read, read_index }) => {
+            fields.push(("read", read.0.to_string()));
+            fields.push(("read_index", or_none(*read_index)));
         }
         Body::TimeoutNow => {}
     }
@@ -231,7 +247,7 @@ fn peer_fields(message: &Message) -> Vec<(&'static str, String)> {
 
 #[cfg(test)]
 mod tests {
-    use mini_raft_core::raft::{AppendEntries, Entry, EntryId, Index, NodeId, Payload, Term};
+    use mini_raft_core::raft::{Entry, EntryId, Index, NodeId, Payload, Term};
 
     use super::*;
 
