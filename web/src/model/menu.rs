@@ -1,6 +1,9 @@
-//! The menu of a node: the possible actions, and which of them make sense now.
+//! The menus of a node and of a message: the possible actions, and which of them make sense now.
+
+use mini_raft_core::sim::{Flight, World};
 
 use super::stage::{MemberKind, NodeState, NodeView, StageView};
+use crate::text;
 use crate::wish::{Act, MemberChange};
 
 /// The rate of a fast clock, which gains a second in each second.
@@ -97,6 +100,24 @@ fn items(stage: &StageView, view: &NodeView) -> Vec<MenuItem> {
         item(if view.is_slow { "Usual disk" } else { "Slow disk" }, 'O', Act::Disk { node, sync_ms }, true),
         joins,
         learns,
+    ]
+}
+
+/// Returns the menu items of a message. A message that waits at a paused node has already arrived: only the release of
+/// a message that was held back is still possible.
+pub fn message_items(world: &World, flight: &Flight, delay_ms: u32) -> Vec<MenuItem> {
+    let (id, held, under_way) = (flight.id, flight.held(), !flight.waiting);
+    let hold = if held { Act::Release(id) } else { Act::Hold(id) };
+    let why_not = if world.record().is_some() { text::live::NO_MESSAGES } else { "" };
+    let item = |name, key, act, enabled| {
+        let enabled = enabled && why_not.is_empty();
+        MenuItem { name, key, act, enabled, why_not: why_not.to_owned() }
+    };
+    vec![
+        item("Drop", 'D', Act::Drop(id), under_way),
+        item(if held { "Release" } else { "Hold" }, 'H', hold, held || under_way),
+        item("Duplicate", 'U', Act::Duplicate(id), under_way),
+        item("Delay", 'L', Act::Delay { message: id, ms: delay_ms }, under_way),
     ]
 }
 

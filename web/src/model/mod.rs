@@ -18,7 +18,6 @@ pub mod geometry;
 pub mod important;
 pub mod log;
 pub mod menu;
-pub mod message;
 pub mod past;
 pub mod practice;
 pub mod related;
@@ -37,8 +36,7 @@ pub(crate) use flight::ends;
 pub use flight::{Face, MessageShape, Motion, PlacedFlight, face, place_flights};
 pub use geometry::{Geometry, LineSegment, Point, RouteEnd};
 pub use important::{ImportantEvents, is_lasting};
-pub use menu::{MenuItem, MenuView, act_of_key, menu_view};
-pub use message::{MessageView, message_items, message_view};
+pub use menu::{MenuItem, MenuView, act_of_key, menu_view, message_items};
 pub use source::RunSource;
 pub use speed::{
     SLIDER_STEPS, SPEED_AT_FIRST, clamp_speed, speed_at, speed_before, speed_between, speed_words, step_of,

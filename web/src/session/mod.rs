@@ -143,6 +143,8 @@ pub struct PageSession {
     event_count: u64,
     /// A number that changes whenever anything other than the present moment may have changed.
     pub revision: u64,
+    /// How often the run has moved at once to a distant moment of its branch.
+    pub leaps: u64,
 }
 
 impl PageSession {
@@ -198,6 +200,7 @@ impl PageSession {
             earliest: Micros::ZERO,
             event_count: 0,
             revision: 0,
+            leaps: 0,
         };
         session.reset_run_info();
         session.process_events();

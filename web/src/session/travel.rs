@@ -19,7 +19,7 @@ use crate::wish::{CompareWish, ListStep, Selection, Wish};
 const SEARCH_SPAN: Micros = Micros::from_millis(20_000);
 /// Length of a step while the run continues during a search.
 const SEARCH_STEP: Micros = Micros::from_millis(100);
-/// Length of a jump beyond the known part of the run.
+/// Length of a jump beyond the known part of the run. A longer move is a leap.
 const LEAP_ON: Micros = Micros::from_millis(10_000);
 /// Maximum length of a branch's name, in characters.
 const NAME_LETTERS_MAX: usize = 40;
@@ -83,6 +83,7 @@ impl PageSession {
     }
 
     fn move_to(&mut self, at: Micros) {
+        self.leaps += u64::from(at.0.abs_diff(self.now().0) > LEAP_ON.0);
         self.gone_messages = GoneMessages::default();
         self.remainder_us = 0.0;
         self.speech.forget_committed();

@@ -5,10 +5,12 @@
 pub mod choices;
 mod run;
 mod shared;
+mod steady;
 pub mod wishes;
 
 pub use choices::{Choices, ColourTheme, is_small_window, mark_page, tab, use_choices};
 pub use run::{Refresh, RunHandle, use_run};
 pub use shared::{SharedViews, use_shared};
+pub use steady::steady;
 pub(crate) use wishes::use_inspect;
 pub use wishes::{WishQueue, use_wishes};

@@ -2,7 +2,7 @@
 
 use leptos::prelude::*;
 
-use super::{Choices, Refresh, RunHandle};
+use super::{Choices, Refresh, RunHandle, steady};
 use crate::model::{CausesView, Overlays, StageView, WhatIfView, causes_view, what_if_view};
 use crate::session::PageSession;
 use crate::text::scenario_name;
@@ -16,9 +16,9 @@ pub struct SharedViews {
     /// The nodes, the links and the clients on the stage.
     pub stage: Memo<StageView>,
     /// The causes of the selected event.
-    pub causes: Memo<CausesView>,
+    pub causes: Signal<CausesView>,
     /// The content of the "what if" overlays.
-    pub what_if: Memo<WhatIfView>,
+    pub what_if: Signal<WhatIfView>,
     /// Whether a lesson has asked a question. Until the answer, the page explains nothing.
     pub is_asked: Memo<bool>,
 }
@@ -44,6 +44,10 @@ impl SharedViews {
             _ => CausesView::default(),
         });
         let overlays = choices.overlays;
+        let what_if = run.view(Refresh::Event, move |session| {
+            let shown = if session.is_asked() { Overlays::default() } else { overlays.get() };
+            what_if_view(session.world(), shown)
+        });
         // The description of a run depends on its steps.
         let steps = |session: &PageSession| {
             let branches = &session.branches;
@@ -52,11 +56,8 @@ impl SharedViews {
         SharedViews {
             scenario: run.view_of(steps, scenario_view),
             stage: run.view(Refresh::Event, PageSession::stage),
-            causes,
-            what_if: run.view(Refresh::Event, move |session| {
-                let shown = if session.is_asked() { Overlays::default() } else { overlays.get() };
-                what_if_view(session.world(), shown)
-            }),
+            causes: steady(move || causes.get()),
+            what_if: steady(move || what_if.get()),
             is_asked: run.view(Refresh::Event, PageSession::is_asked),
         }
     }

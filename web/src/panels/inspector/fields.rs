@@ -24,6 +24,7 @@ pub(super) fn Fields(view: Signal<InspectorView>, section: &'static str) -> impl
         <dl>
             <For each=names key=Clone::clone let((place, name))>
                 <FieldRow
+                    view
                     name
                     field=Signal::derive(move || fields.read().get(place).cloned().unwrap_or_default())
                 />
@@ -33,51 +34,55 @@ pub(super) fn Fields(view: Signal<InspectorView>, section: &'static str) -> impl
 }
 
 #[component]
-fn FieldRow(name: String, field: Signal<FieldView>) -> impl IntoView {
-    let value = Memo::new(move |_| field.read().value.clone());
+fn FieldRow(view: Signal<InspectorView>, name: String, field: Signal<FieldView>) -> impl IntoView {
     let name = match field.read_untracked().last_change_of {
-        Some(field) => view! { <FieldButton field text=name/> }.into_any(),
+        Some(field) => view! { <FieldButton field>{name}</FieldButton> }.into_any(),
         None => name.into_any(),
     };
+    let watched = watch(view, move || field.read().value.clone());
     view! {
         <dt>{name}</dt>
-        <dd data-hue=move || field.read().term.and_then(hue) data-changed=change_mark(value.into())>
-            {move || value.get()}
+        <dd data-hue=move || field.read().term.and_then(hue) data-changed=move || watched.read().mark>
+            {move || watched.read().value.clone()}
         </dd>
     }
 }
 
 /// A button with the name or the value of a field. A click leads to the event that last changed the field.
 #[component]
-fn FieldButton(field: NodeField, #[prop(into)] text: Signal<String>) -> impl IntoView {
+fn FieldButton(field: NodeField, children: Children) -> impl IntoView {
     let wishes = use_wishes();
     let follow = move |_| wishes.send(Wish::Follow(Follow::Field(field)));
     view! {
-        <button
-            class="ask"
-            type="button"
-            title="Why? See the event that last changed it"
-            data-changed=change_mark(text)
-            on:click=follow
-        >
-            {move || text.get()}
+        <button class="ask" type="button" title="Why? See the event that last changed it" on:click=follow>
+            {children()}
         </button>
     }
 }
 
-/// Returns the `data-changed` attribute of an element that shows this value. The attribute alternates with each change,
-/// so that the animation starts again.
-fn change_mark(value: Signal<String>) -> impl Fn() -> Option<&'static str> + Clone + Send + 'static {
-    let changes = Memo::new(move |before: Option<&(String, u32)>| {
-        let now = value.get();
-        let times = before.map_or(0, |(shown, times)| times + u32::from(*shown != now));
-        (now, times)
-    });
-    move || match changes.read().1 {
-        0 => None,
-        times if times % 2 == 1 => Some("odd"),
-        _ => Some("even"),
-    }
+/// A value, and whether it has changed.
+#[derive(Clone, PartialEq)]
+struct Watched<T> {
+    value: T,
+    /// The attribute `data-changed`. It alternates with each change, so that the animation starts again.
+    mark: Option<&'static str>,
+    leaps: u64,
+}
+
+/// Follows a value. A leap in time is no change: it would mark almost every field.
+fn watch<T>(view: Signal<InspectorView>, value: impl Fn() -> T + Send + Sync + 'static) -> Memo<Watched<T>>
+where
+    T: PartialEq + Send + Sync + 'static,
+{
+    Memo::new(move |before: Option<&Watched<T>>| {
+        let (value, leaps) = (value(), view.read().leaps);
+        let mark = before.filter(|before| before.leaps == leaps).and_then(|before| match before.mark {
+            mark if before.value == value => mark,
+            Some("odd") => Some("even"),
+            _ => Some("odd"),
+        });
+        Watched { value, mark, leaps }
+    })
 }
 
 /// A table with the `next_index` and `match_index` of each follower, and how much of the leader's log the follower
@@ -101,15 +106,22 @@ pub(super) fn Peers(view: Signal<InspectorView>) -> impl IntoView {
                 </tr>
             </thead>
             <tbody>
-                <For each=nodes key=|node| *node let:node><Peer leader node row=row(node)/></For>
+                <For each=nodes key=|node| *node let:node><Peer view leader node row=row(node)/></For>
             </tbody>
         </table>
     }
 }
 
 #[component]
-fn Peer(leader: u32, node: u32, row: Signal<PeerRow>) -> impl IntoView {
-    let field = |name| NodeField { node: leader, name };
+fn Peer(view: Signal<InspectorView>, leader: u32, node: u32, row: Signal<PeerRow>) -> impl IntoView {
+    let index = |name, of: fn(&PeerRow) -> u64| {
+        let index = watch(view, move || of(&row.read()));
+        view! {
+            <FieldButton field=NodeField { node: leader, name } attr:data-changed=move || index.read().mark>
+                {move || index.read().value}
+            </FieldButton>
+        }
+    };
     let part = move |row: &PeerRow| fraction(row.match_index as f64, row.last_index as f64);
     let held = move || format!("{:.1}", 100.0 * part(&row.read()));
     let sends = move || match &*row.read() {
@@ -119,17 +131,9 @@ fn Peer(leader: u32, node: u32, row: Signal<PeerRow>) -> impl IntoView {
     view! {
         <tr>
             <th scope="row">{format!("node-{node}")}</th>
-            <td>
-                <FieldButton
-                    field=field(FieldName::NextIndex(node))
-                    text=Signal::derive(move || row.read().next_index.to_string())
-                />
-            </td>
+            <td>{index(FieldName::NextIndex(node), |row| row.next_index)}</td>
             <td class="peers-match">
-                <FieldButton
-                    field=field(FieldName::MatchIndex(node))
-                    text=Signal::derive(move || row.read().match_index.to_string())
-                />
+                {index(FieldName::MatchIndex(node), |row| row.match_index)}
                 <svg viewBox="0 0 100 3" preserveAspectRatio="none" aria-hidden="true">
                     <rect class="peers-all" width={100} height={3}></rect>
                     <rect class="peers-held" height="3" width=held></rect>

@@ -70,7 +70,14 @@ async fn a_field_that_changed_is_marked_and_another_subject_is_not() {
     settled().await;
     assert_eq!(mounted.find("[data-changed='even']").text_content().as_deref(), Some("15"));
 
-    view.set(node(3, 2));
+    view.set(InspectorView { leaps: 1, ..node(1, 900) });
+    settled().await;
+    assert_eq!(mounted.count("[data-changed]"), 0, "the values of a distant moment are not changes");
+    view.update(|view| view.peers[0].match_index = 14);
+    settled().await;
+    assert_eq!(mounted.find("button[data-changed='odd']").text_content().as_deref(), Some("14"));
+
+    view.set(InspectorView { leaps: 1, ..node(3, 2) });
     settled().await;
     assert_eq!(mounted.count("[data-changed]"), 0, "another node's values are not changes");
 }

@@ -45,6 +45,8 @@ pub struct InspectorView {
     pub related: Vec<RelatedView>,
     /// The chain of causes of an event.
     pub chain: Option<ChainView>,
+    /// See [`PageSession::leaps`].
+    pub leaps: u64,
 }
 
 /// The subject of the inspector.
@@ -209,7 +211,7 @@ pub(super) fn title(world: &World, selection: Selection) -> String {
 pub fn inspector_view(session: &PageSession) -> InspectorView {
     let view = session.with_all_known(|past| inspector_view_of(session.world(), past, session.selection));
     let link = view.link.and_then(|link| link::changeable(link, session.source()));
-    let view = InspectorView { link, ..view };
+    let view = InspectorView { link, leaps: session.leaps, ..view };
     if session.is_asked() { view.without_reasons() } else { view }
 }
 

@@ -29,7 +29,7 @@ impl LogCellView {
         };
         let name = format!("entry {index} of node-{node}, term {term}, {label}, {state}{safety}");
         [
-            ("id", Some(cell_id(node, *index))),
+            ("id", self.is_selected.then(|| cell_id(node, *index))),
             ("title", Some(label.to_string())),
             ("aria-colindex", Some(index.to_string())),
             ("aria-label", Some(name)),
@@ -43,7 +43,7 @@ impl LogCellView {
     }
 }
 
-/// Returns the id of a cell, for `aria-activedescendant`.
+/// Returns the id of the selected cell, for `aria-activedescendant`.
 pub(super) fn cell_id(node: u32, index: u64) -> String {
     format!("log-{node}-{index}")
 }

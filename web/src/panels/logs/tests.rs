@@ -97,7 +97,6 @@ async fn whatever_comes_into_view_stands_in_order_and_shows_nothing_of_what_left
             };
             for (name, value) in [
                 ("data-log", format!("node-0:{index}")),
-                ("id", format!("log-0-{index}")),
                 ("title", format!("n={index}")),
                 ("data-state", state.to_owned()),
                 ("data-selected", (index == 15).to_string()),
@@ -105,6 +104,7 @@ async fn whatever_comes_into_view_stands_in_order_and_shows_nothing_of_what_left
             ] {
                 assert_eq!(attribute(cell, name), value, "{name} in {range:?}");
             }
+            assert_eq!(cell.get_attribute("id").as_deref(), (index == 15).then_some("log-0-15"));
             assert!(!cell.has_attribute("data-safe"), "nobody asked");
         }
     }

@@ -75,7 +75,7 @@ pub fn Side() -> impl IntoView {
                             aria-labelledby=tab_id(name)
                             hidden=move || !is_open()
                         >
-                            <Show when=is_open>{contents()}</Show>
+                            <Show when=move || is_open() && !projector.get()>{contents()}</Show>
                         </div>
                     }
                 })

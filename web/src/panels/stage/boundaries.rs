@@ -2,15 +2,15 @@
 
 use leptos::prelude::*;
 
-use crate::model::StageView;
+use super::view::LinksView;
 use crate::ui::For;
 
 /// A line around each group of nodes, while the network is partitioned.
 #[component]
-pub(super) fn Boundaries(stage: Signal<StageView>) -> impl IntoView {
-    let paths = Memo::new(move |_| stage.read().boundaries.clone());
+pub(super) fn Boundaries(view: Signal<LinksView>) -> impl IntoView {
+    let paths = Memo::new(move |_| view.read().boundaries.clone());
     let width =
-        move |more: f64| move || format!("{:.0}", 2.0 * stage.read().geometry.boundary_radius() + more);
+        move |more: f64| move || format!("{:.0}", 2.0 * view.read().geometry.boundary_radius() + more);
     let lines = move |class: &'static str, more: f64| {
         view! {
             <For each=move || paths.get() key=String::clone let:path>

@@ -4,7 +4,8 @@ use leptos::prelude::*;
 use leptos::task::spawn_local;
 use web_sys::MouseEvent;
 
-use crate::model::{Geometry, MenuItem, MessageView, Point, StageView};
+use super::view::MessageView;
+use crate::model::{Geometry, MenuItem, Point, StageView};
 use crate::state::{use_inspect, use_wishes};
 use crate::ui::{For, catch_focus};
 use crate::wish::{ListStep, Selection, Wish};

@@ -4,18 +4,19 @@
 use leptos::prelude::*;
 use web_sys::{KeyboardEvent, MouseEvent};
 
+use super::view::LinksView;
 use crate::browser;
+use crate::model::RouteEnd;
 use crate::model::geometry::{line, translate};
-use crate::model::{RouteEnd, StageView};
 use crate::state::{use_inspect, use_shared, use_wishes};
 use crate::ui::{For, pressable, shows_focus};
 use crate::wish::{Act, Selection};
 
 /// All lanes. Together they are one stop for the Tab key, and the arrow keys move between them.
 #[component]
-pub(super) fn Lanes(stage: Signal<StageView>) -> impl IntoView {
+pub(super) fn Lanes(view: Signal<LinksView>) -> impl IntoView {
     let links = Memo::new(move |_| -> Vec<(u32, u32)> {
-        stage.read().lanes.iter().map(|lane| (lane.from, lane.to)).collect()
+        view.read().lanes.iter().map(|lane| (lane.from, lane.to)).collect()
     });
     // The link that has the focus, or had it last.
     let focused = RwSignal::new((0, 1));
@@ -40,22 +41,21 @@ pub(super) fn Lanes(stage: Signal<StageView>) -> impl IntoView {
     view! {
         <g class="lanes" role="group" aria-label="Links" on:keydown=turn>
             <For each=move || links.get() key=|link| *link let((from, to))>
-                <Lane stage focused from to/>
+                <Lane view focused from to/>
             </For>
         </g>
     }
 }
 
 #[component]
-fn Lane(stage: Signal<StageView>, focused: RwSignal<(u32, u32)>, from: u32, to: u32) -> impl IntoView {
+fn Lane(view: Signal<LinksView>, focused: RwSignal<(u32, u32)>, from: u32, to: u32) -> impl IntoView {
     let (wishes, inspect) = (use_wishes(), use_inspect());
     let causes = use_shared().causes;
-    let view = Memo::new(move |_| {
-        stage.read().lanes.iter().find(|lane| (lane.from, lane.to) == (from, to)).copied()
-    });
-    let is_cut = move || view.get().is_some_and(|lane| lane.cut);
-    let is_selected = move || view.get().is_some_and(|lane| lane.selected);
-    let way = Memo::new(move |_| stage.read().geometry.lane(RouteEnd::Node(from), RouteEnd::Node(to)));
+    let lane =
+        Memo::new(move |_| view.read().lanes.iter().find(|lane| (lane.from, lane.to) == (from, to)).copied());
+    let is_cut = move || lane.get().is_some_and(|lane| lane.cut);
+    let is_selected = move || lane.get().is_some_and(|lane| lane.selected);
+    let way = Memo::new(move |_| view.read().geometry.lane(RouteEnd::Node(from), RouteEnd::Node(to)));
     let path = move || line(way.read().from, way.read().to);
     let arrow = move || {
         let (from, to) = (way.read().from, way.read().to);

@@ -16,6 +16,7 @@ mod shapes;
 #[cfg(all(test, target_arch = "wasm32"))]
 mod tests;
 mod timers;
+mod view;
 mod what_if;
 
 use leptos::prelude::*;
@@ -32,13 +33,14 @@ use self::menu::NodeMenu;
 use self::messages::Messages;
 pub use self::movers::Movers;
 use self::nodes::Nodes;
-use crate::model::{StageView, message_view};
+use self::view::{links_view, message_view};
+use crate::model::StageView;
 use crate::panels::counterexample::Counterexample;
 use crate::panels::hint::Hint;
 use crate::panels::lesson::Lesson;
 use crate::panels::notice::Notice;
 use crate::session::PageSession;
-use crate::state::{Refresh, use_run, use_shared, use_wishes};
+use crate::state::{Refresh, steady, use_run, use_shared, use_wishes};
 use crate::ui::{is_press, target_of, watch_size};
 use crate::wish::{Act, Selection, Wish};
 
@@ -84,6 +86,7 @@ pub fn Stage() -> impl IntoView {
 fn Drawing(stage: Signal<StageView>, focus_menu: RwSignal<bool>, draws: RwSignal<bool>) -> impl IntoView {
     let wishes = use_wishes();
     let lasso = Lasso::new(stage, draws);
+    let links = steady(move || links_view(&stage.read()));
     let clear = move |event: &Event| {
         if is_press(event) && target_of(event).is_some_and(|target| target.tag_name() == "svg") {
             wishes.select(Selection::Nothing);
@@ -126,9 +129,9 @@ fn Drawing(stage: Signal<StageView>, focus_menu: RwSignal<bool>, draws: RwSignal
                     <rect class="hatch-line" width={2.5} height="7"></rect>
                 </pattern>
             </defs>
-            <Boundaries stage/>
+            <Boundaries view=links/>
             <Clients stage/>
-            <Lanes stage/>
+            <Lanes view=links/>
             // Messages are below the nodes: a client's request may pass over a node, whose text must stay readable.
             <Messages/>
             <Nodes stage focus_menu/>

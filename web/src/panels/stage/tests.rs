@@ -13,10 +13,11 @@ use super::lanes::Lanes;
 use super::menu::NodeMenu;
 use super::messages::Messages;
 use super::nodes::Nodes;
+use super::view::{MessageView, links_view};
 use super::what_if::WhatIf;
 use crate::model::{
-    CountedVote, Face, Geometry, LaneView, MenuItem, MessageShape, MessageView, Motion, NodeState, NodeView,
-    Overlays, PlacedFlight, Point, StageView, menu_view,
+    CountedVote, Face, Geometry, LaneView, MenuItem, MessageShape, Motion, NodeState, NodeView, Overlays,
+    PlacedFlight, Point, StageView, menu_view,
 };
 use crate::mounted::{Mounted, attribute, settled};
 use crate::state::use_choices;
@@ -94,7 +95,8 @@ async fn a_click_on_a_node_selects_it() {
 #[wasm_bindgen_test]
 async fn a_click_on_a_lane_cuts_that_direction_and_another_heals_it() {
     let view = RwSignal::new(stage());
-    let mounted = Mounted::new(move || view! { <svg><Lanes stage=view.into()/></svg> });
+    let links = Signal::derive(move || links_view(&view.read()));
+    let mounted = Mounted::new(move || view! { <svg><Lanes view=links/></svg> });
     let lane = mounted.find("[data-link='node-0:node-1']");
     assert_eq!(attribute(&lane, "data-cut"), "false");
     mounted.click("[data-link='node-0:node-1'] .lane-hit");

@@ -45,6 +45,17 @@ fn summary(session: &PageSession) -> Strip {
     strip
 }
 
+#[test]
+fn only_a_move_to_a_distant_moment_is_a_leap() {
+    let mut session = played(30_000);
+    let before = session.leaps;
+    session.grant(at(25_000));
+    session.grant(Wish::StepBack);
+    assert_eq!(session.leaps, before);
+    session.grant(at(1_000));
+    assert_eq!(session.leaps, before + 1);
+}
+
 fn assert_painted(session: &PageSession, when: &str) {
     let painted = |strip: &Strip| {
         let commits: Vec<_> = strip.commits().collect();

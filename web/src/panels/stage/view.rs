@@ -1,0 +1,63 @@
+//! The view models of the selected message and of the links. Those of the nodes and their menus are in `model`, because
+//! the keys and other panels need them, too.
+
+use mini_raft_core::sim::World;
+
+use crate::model::flight::{ends, hue_of};
+use crate::model::{Geometry, LaneView, MenuItem, Point, StageView, message_items};
+use crate::text::message_name;
+
+/// A message in flight.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub(super) struct MessageView {
+    /// Its id.
+    pub(super) id: u64,
+    /// The name of its kind.
+    pub(super) title: String,
+    /// The hue of its term; none for a client's message.
+    pub(super) hue: Option<u8>,
+    /// The sender's name.
+    pub(super) from: String,
+    /// The receiver's name.
+    pub(super) to: String,
+    /// Its position on the stage.
+    pub(super) at: Point,
+    /// The delay that the user can add, in milliseconds.
+    pub(super) delay_ms: u32,
+    /// The menu items.
+    pub(super) items: Vec<MenuItem>,
+}
+
+/// Builds the view of a message in flight; `None` if it is not in flight.
+pub(super) fn message_view(
+    world: &World,
+    geometry: &Geometry,
+    id: u64,
+    delay_ms: u32,
+) -> Option<MessageView> {
+    let flight = world.flight(id)?;
+    let (from, to) = ends(world, &flight.from, &flight.to)?;
+    Some(MessageView {
+        id,
+        title: message_name(&flight.payload),
+        hue: hue_of(&flight.payload),
+        from: flight.from.to_string(),
+        to: flight.to.to_string(),
+        at: geometry.lane(from, to).at(flight.progress(world.now())),
+        items: message_items(world, flight, delay_ms),
+        delay_ms,
+    })
+}
+
+/// The part of the stage that seldom changes.
+#[derive(Clone, Debug, PartialEq)]
+pub(super) struct LinksView {
+    pub(super) geometry: Geometry,
+    pub(super) lanes: Vec<LaneView>,
+    pub(super) boundaries: Vec<String>,
+}
+
+/// Returns the links of a stage.
+pub(super) fn links_view(stage: &StageView) -> LinksView {
+    LinksView { geometry: stage.geometry, lanes: stage.lanes.clone(), boundaries: stage.boundaries.clone() }
+}
