@@ -25,8 +25,13 @@ const FAST = 90;
 /** Positions of the sliders for a latency of 361 ms, and for duplicating every message. */
 const LATENCY = 85;
 const DUPLICATION = 100;
-const FRAMES_MS = 20_000;
-const JUMPS = 300;
+/** The number of turns with frames, and the length of each. */
+const FRAME_TURNS = 5;
+const FRAMES_MS = 4_000;
+/** The number of turns with jumps, and of the jumps in each. */
+const JUMP_TURNS = 15;
+const JUMPS = 20;
+const RATE_TURNS = 9;
 const LOADS = 7;
 
 /** A scenario with the load of the default one, but without snapshots, so that logs are not compacted. */
@@ -53,9 +58,11 @@ try {
     sites.push(await serveSite({ folder: join(resolve(folder), "/") }));
   }
   for (const part of wanted.length ? wanted : Object.keys(PARTS)) {
-    for (turn = 0; turn < sites.length; turn += 1) {
-      console.error(`measuring: ${part}${turn ? ", beside" : ""} …`);
-      await PARTS[part]();
+    console.error(`measuring: ${part} …`);
+    // A part yields when it is the other page's turn. The speed of a machine changes from minute to minute.
+    const runs = sites.map(() => PARTS[part]());
+    for (let done = false; !done; ) {
+      for (turn = 0; turn < sites.length; turn += 1) ({ done } = await runs[turn].next());
     }
   }
 } finally {
@@ -90,66 +97,87 @@ function noteSpans(what, spans, goal) {
 }
 
 /** Measures how many simulated seconds pass per second, for logs of different lengths. The page records the history. */
-async function rate() {
-  // At 100,000 entries, a log is compacted even without snapshots in the scenario. A key press adds about 50 entries.
-  const places = [
-    { entries: 10, times: 5 },
-    { entries: 1_000, times: 5 },
-    { entries: 98_000, times: 1 },
-  ];
+async function* rate() {
+  // At 100,000 entries, a log is compacted even without snapshots in the scenario. A key press adds about 50 entries,
+  // so this log ends a little below that.
   const presses = 20;
-  for (const { entries, times } of places) {
-    const rates = [];
-    for (let time = 0; time < times; time += 1) {
-      await withPage(async (page) => {
-        await open(page, UNCOMPACTED);
-        await growTo(page, entries);
-        const ms = await goOn(page, presses);
-        rates.push((presses * SECONDS_OF_A_PRESS) / (ms / 1_000));
-      });
-    }
-    note(`simulated seconds a second, from ${whole(entries)} entries on`, median(rates), whole, "flat");
+  const long = await pausedPage();
+  await open(long, UNCOMPACTED);
+  await growTo(long, 90_000);
+  // The browser compiles the code for speed only after it has run for a while, so both pages run for as long.
+  const short = await pausedPage();
+  await open(short, UNCOMPACTED);
+  await growTo(short, 90_000);
+  await Promise.all([rest(long), rest(short)]);
+  const rates = { short: [], long: [] };
+  const rateOf = async (page) => (presses * SECONDS_OF_A_PRESS) / ((await goOn(page, presses)) / 1_000);
+  for (let time = 0; time < RATE_TURNS; time += 1) {
+    yield;
+    await open(short, UNCOMPACTED);
+    await growTo(short, 1_000);
+    rates.short.push(await rateOf(short));
+    await rest(short);
+    rates.long.push(await rateOf(long));
+    await rest(long);
   }
+  await Promise.all([long.context().close(), short.context().close()]);
+  note("simulated seconds a second, from 1,000 entries on", median(rates.short), whole);
+  note("  between 90,000 and 100,000 entries", median(rates.long), whole, "as from 1,000");
 }
 
 /**
  * Measures frames while the run plays, with about 200 messages in flight and logs of 1,000 entries. Every message
  * arrives twice and takes 360 ms. That is longer than the election timeouts, so all nodes ask for votes again and again.
  */
-async function frames() {
-  await withPage(async (page) => {
-    await open(page, UNCOMPACTED);
-    await growTo(page, 1_000);
-    await page.getByRole("tab", { name: "Network" }).click();
-    const all = (name) => page.getByRole("slider", { name }).first();
-    await all("Greatest latency").fill(String(LATENCY));
-    await all("Least latency").fill(String(LATENCY));
-    await all("Duplication").fill(String(DUPLICATION));
-    await speed(page, FAST);
+async function* frames() {
+  const page = await pausedPage();
+  await open(page, UNCOMPACTED);
+  await growTo(page, 1_000);
+  await page.getByRole("tab", { name: "Network" }).click();
+  const all = (name) => page.getByRole("slider", { name }).first();
+  await all("Greatest latency").fill(String(LATENCY));
+  await all("Least latency").fill(String(LATENCY));
+  await all("Duplication").fill(String(DUPLICATION));
+  await speed(page, FAST);
+  await play(page);
+  await passes(page, 5_000);
+  await page.getByRole("tab", { name: "Dashboard" }).click();
+  await speed(page, USUAL_SPEED);
+  const turns = [];
+  for (let time = 0; time < FRAME_TURNS; time += 1) {
+    await pause(page);
+    await rest(page);
+    yield;
     await play(page);
-    await passes(page, 5_000);
-    await page.getByRole("tab", { name: "Dashboard" }).click();
-    await speed(page, USUAL_SPEED);
-    const { works, gaps, messages } = await page.evaluate((ms) => window.watched.follow(ms), FRAMES_MS);
-    noteSpans("the work of a frame", works, "16.7 ms");
-    noteSpans("from frame to frame", gaps, "16.7 ms");
-    note("  messages in flight, on average", mean(messages), whole, "200");
-  });
+    turns.push(await page.evaluate((ms) => window.watched.follow(ms), FRAMES_MS));
+  }
+  const [works, gaps, messages] = ["works", "gaps", "messages"].map((name) => turns.flatMap((one) => one[name]));
+  noteSpans("the work of a frame", works, "16.7 ms");
+  noteSpans("from frame to frame", gaps, "16.7 ms");
+  note("  messages in flight, on average", mean(messages), whole, "200");
+  await page.context().close();
 }
 
 /** Measures jumps between random moments of an hour of history. */
-async function jump() {
-  await withPage(async (page) => {
-    await goOn(page, 3_600 / SECONDS_OF_A_PRESS);
-    const spans = await page.evaluate((count) => window.watched.jumps(".time-track", count), JUMPS);
-    noteSpans("a jump in an hour of history", spans, "16.7 ms");
-  });
+async function* jump() {
+  const page = await pausedPage();
+  await goOn(page, 3_600 / SECONDS_OF_A_PRESS);
+  const spans = [];
+  for (let time = 0; time < JUMP_TURNS; time += 1) {
+    await rest(page);
+    yield;
+    spans.push(...(await page.evaluate((count) => window.watched.jumps(".time-track", count), JUMPS)));
+  }
+  await rest(page);
+  noteSpans("a jump in an hour of history", spans, "16.7 ms");
+  await page.context().close();
 }
 
 /** Measures the time from opening the page with an empty cache until a node is elected. */
-async function start() {
+async function* start() {
   const spans = { leader: [], wasm: [] };
   for (let load = 0; load < LOADS; load += 1) {
+    yield;
     const context = await browser.newContext({ viewport: { width: 1440, height: 900 } });
     const page = await context.newPage();
     await page.addInitScript(() => {
@@ -172,22 +200,23 @@ async function start() {
 }
 
 /** Measures the memory of the page after different numbers of simulated hours. */
-async function memory() {
-  await withPage(async (page, session) => {
-    for (const hours of [1, 5, 10]) {
-      await growOn(page, hours);
-      await session.send("HeapProfiler.collectGarbage");
-      const { usedSize } = await session.send("Runtime.getHeapUsage");
-      const wasm = await page.evaluate(() => window.watched.wasmBytes());
-      const goal = hours === 10 ? "as after 5" : "";
-      note(`memory after ${hours} h: wasm`, wasm, megabytes, goal);
-      note(`memory after ${hours} h: scripts`, usedSize, megabytes, goal);
-    }
-  });
+async function* memory() {
+  const page = await pausedPage();
+  const session = await page.context().newCDPSession(page);
+  for (const hours of [1, 5, 10]) {
+    await growOn(page, hours);
+    await session.send("HeapProfiler.collectGarbage");
+    const { usedSize } = await session.send("Runtime.getHeapUsage");
+    const wasm = await page.evaluate(() => window.watched.wasmBytes());
+    const goal = hours === 10 ? "as after 5" : "";
+    note(`memory after ${hours} h: wasm`, wasm, megabytes, goal);
+    note(`memory after ${hours} h: scripts`, usedSize, megabytes, goal);
+  }
+  await page.context().close();
 }
 
-/** Opens a page, pauses it when there is a leader, and calls `body` with it. The page measures its frames. */
-async function withPage(body) {
+/** Opens a page that measures its frames, and pauses it when there is a leader. */
+async function pausedPage() {
   const context = await browser.newContext({ viewport: { width: 1440, height: 900 } });
   context.setDefaultTimeout(600_000);
   const page = await context.newPage();
@@ -195,9 +224,13 @@ async function withPage(body) {
   await page.goto(sites[turn].url);
   await leader(page);
   await pause(page);
-  const session = await context.newCDPSession(page);
-  await body(page, session);
-  await context.close();
+  return page;
+}
+
+/** Waits until the page has nothing left to animate or to fill in, so that it does not slow down the next turn. */
+async function rest(page) {
+  await page.evaluate(() => document.getAnimations().forEach((animation) => animation.cancel()));
+  await page.waitForTimeout(300);
 }
 
 async function open(page, scenario) {

@@ -37,7 +37,8 @@ export function watchFrames() {
     });
 
   /** A small random generator with a seed, so that the jumps are the same in each run. */
-  const random = (seed) => () => {
+  let seed = 1;
+  const place = () => {
     seed = (seed * 48_271) % 2_147_483_647;
     return seed / 2_147_483_647;
   };
@@ -77,7 +78,6 @@ export function watchFrames() {
     /** Clicks at this many random positions of an element. Returns how long each click took until it was painted. */
     jumps: async (selector, count) => {
       const { left, top, width } = document.querySelector(selector).getBoundingClientRect();
-      const place = random(1);
       const spans = [];
       for (let jump = 0; jump < count; jump += 1) {
         await nextFrame();

@@ -9,6 +9,10 @@
 #[allow(dead_code)]
 #[path = "../../../../core/src/long_map.rs"]
 mod long_map;
+// The map of the server's store needs nothing else of the server.
+#[allow(dead_code)]
+#[path = "../../../../server/src/store/shared_map.rs"]
+mod shared_map;
 
 use std::collections::BTreeMap;
 use std::hint::black_box;
@@ -25,6 +29,7 @@ use mini_raft_core::timeline::Timeline;
 use peak_alloc::PeakAlloc;
 
 use crate::long_map::LongMap;
+use crate::shared_map::SharedMap;
 
 #[global_allocator]
 static ALLOCATOR: PeakAlloc = PeakAlloc;
@@ -136,14 +141,16 @@ fn checkpoint_us(run: &Run) -> f64 {
     start.elapsed().as_secs_f64() * 1e6 / f64::from(CHECKPOINTS)
 }
 
-/// What the core's own map gains over that of the standard library, when a copy is made after every few changes.
+/// What the maps of the core and of the server gain over that of the standard library, when a copy is made after every few changes.
 fn maps() {
-    println!("{:>12}  {:>14}  {:>14}", "keys", "LongMap, µs", "BTreeMap, µs");
+    println!("{:>12}  {:>14}  {:>14}  {:>14}", "keys", "LongMap, µs", "SharedMap, µs", "BTreeMap, µs");
     for keys in [10, 1_000, 100_000] {
         let own = checkpointed_us(keys, |map: &mut LongMap<_, _>, key, value| map.insert(key, value));
+        let shared =
+            checkpointed_us(keys, |map: &mut SharedMap<_, _>, key, value| drop(map.insert(key, value)));
         let standard =
             checkpointed_us(keys, |map: &mut BTreeMap<_, _>, key, value| drop(map.insert(key, value)));
-        println!("{keys:>12}  {own:>14.1}  {standard:>14.1}");
+        println!("{keys:>12}  {own:>14.1}  {shared:>14.1}  {standard:>14.1}");
     }
 }
 
