@@ -240,3 +240,25 @@ fn a_run_is_judged_afterwards_as_when_it_is_played() {
         assert!(timeline.present().now() > scenario.until, "the run stays where it is");
     }
 }
+
+/// The compiler does not see the names that a check may use, so this test tells of a new field that would be refused.
+#[test]
+fn a_check_may_name_every_field_of_a_message_but_its_entries() {
+    let mut lines = std::collections::BTreeMap::new();
+    for builtin in library() {
+        // The beginning of each run is enough, and takes less time.
+        play(&builtin.scenario(), |event| {
+            if event.seq < 2_000
+                && matches!(event.kind, crate::sim::EventKind::Send { .. })
+                && let Some(serde_json::Value::Object(mut line)) = crate::trace::line_of(event)
+            {
+                line.retain(|name, _| !["t_us", "node", "entries"].contains(&name.as_str()));
+                lines.insert(Vec::from_iter(line.keys().cloned()), serde_json::Value::Object(line));
+            }
+        });
+    }
+    assert!(lines.len() > 5, "{lines:?}");
+    for line in lines.values() {
+        scenario(&format!(r#""expect":[{{"event":{line}}}]"#));
+    }
+}

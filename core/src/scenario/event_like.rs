@@ -120,30 +120,3 @@ impl fmt::Display for EventLike {
         if others.is_empty() { Ok(()) } else { write!(f, " ({})", others.join(", ")) }
     }
 }
-
-#[cfg(test)]
-mod tests {
-    use std::collections::BTreeSet;
-
-    use super::MESSAGE;
-    use crate::play::play;
-    use crate::scenario::library::library;
-    use crate::sim::EventKind;
-    use crate::trace::line_of;
-
-    /// The compiler does not see these names, so this test tells of a new field that a check would refuse.
-    #[test]
-    fn a_check_may_name_every_field_of_a_message_but_its_entries() {
-        let mut others = BTreeSet::new();
-        for builtin in library() {
-            play(&builtin.scenario(), |event| {
-                // The beginning of each run is enough, and takes less time.
-                let is_wanted = event.seq < 2_000 && matches!(event.kind, EventKind::Send { .. });
-                let line = is_wanted.then(|| line_of(event)).flatten();
-                let names = line.iter().filter_map(|line| line.as_object()).flat_map(|line| line.keys());
-                others.extend(names.filter(|name| !MESSAGE.split(' ').any(|known| known == *name)).cloned());
-            });
-        }
-        assert_eq!(Vec::from_iter(others), ["entries", "ev", "node", "t_us", "term"]);
-    }
-}

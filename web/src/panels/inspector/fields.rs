@@ -62,7 +62,7 @@ fn FieldButton(field: NodeField, children: Children) -> impl IntoView {
 
 /// A value, and whether it has changed.
 #[derive(Clone, PartialEq)]
-struct Watched<T> {
+struct MarkedValue<T> {
     value: T,
     /// The attribute `data-changed`. It alternates with each change, so that the animation starts again.
     mark: Option<&'static str>,
@@ -70,18 +70,21 @@ struct Watched<T> {
 }
 
 /// Follows a value. A leap in time is no change: it would mark almost every field.
-fn watch<T>(view: Signal<InspectorView>, value: impl Fn() -> T + Send + Sync + 'static) -> Memo<Watched<T>>
+fn watch<T>(
+    view: Signal<InspectorView>,
+    value: impl Fn() -> T + Send + Sync + 'static,
+) -> Memo<MarkedValue<T>>
 where
     T: PartialEq + Send + Sync + 'static,
 {
-    Memo::new(move |before: Option<&Watched<T>>| {
+    Memo::new(move |before: Option<&MarkedValue<T>>| {
         let (value, leaps) = (value(), view.read().leaps);
         let mark = before.filter(|before| before.leaps == leaps).and_then(|before| match before.mark {
             mark if before.value == value => mark,
             Some("odd") => Some("even"),
             _ => Some("odd"),
         });
-        Watched { value, mark, leaps }
+        MarkedValue { value, mark, leaps }
     })
 }
 
