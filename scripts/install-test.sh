@@ -37,11 +37,12 @@ try() {
 }
 
 cd "$folder"
-CARGO_TARGET_DIR=$target cargo install --debug --locked --git "file://$repository" --root "$folder" mini-raft-server
-try "$folder/bin/mini-raft"
-
 name=mini-raft-$(rustc -vV | sed -n 's/^host: //p')
 "$repository/scripts/package.sh" "$target/debug/mini-raft" "$name"
 tar -xzf "$repository/target/package/$name.tar.gz"
 try "$folder/$name/mini-raft"
+
+# This comes second, because it moves the program out of the target folder.
+CARGO_TARGET_DIR=$target cargo install --debug --locked --git "file://$repository" --root "$folder" mini-raft-server
+try "$folder/bin/mini-raft"
 echo "both ways to install the program work, and it serves the page"
