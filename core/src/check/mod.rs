@@ -29,6 +29,8 @@ mod state;
 #[cfg(test)]
 mod history;
 
+use std::collections::BTreeSet;
+
 pub use property::Property;
 pub use report::PropertyStatus;
 
@@ -124,15 +126,9 @@ impl Checks {
 
     /// Returns the names of the properties that were violated so far, each once, in alphabetical order.
     pub fn broken(&self) -> Vec<&'static str> {
-        let mut names = Vec::new();
-        for (_, violation) in self.violations() {
-            // This is a sorted set. The type of the standard library would make the page larger.
-            let place = names.partition_point(|name| *name < violation.property);
-            if names.get(place) != Some(&violation.property) {
-                names.insert(place, violation.property);
-            }
-        }
-        names
+        let mut names = BTreeSet::new();
+        names.extend(self.violations().iter().map(|(_, violation)| violation.property));
+        names.into_iter().collect()
     }
 
     /// Returns how often a property was violated so far.

@@ -8,6 +8,8 @@
 //! [`CausesView`] collects the causes of an event, for all panels that highlight them. It leaves out most earlier
 //! events, although nearly every event of a few round trips ago could have had some influence. Its size is limited.
 
+use std::collections::{BTreeMap, BTreeSet};
+
 use mini_raft_core::raft::{Body, Fact, Message, NodeId, RoleName, RoleReason};
 use mini_raft_core::sim::{Command, DropReason, Endpoint, Event, EventKind, NetworkPayload, Target};
 
@@ -24,18 +26,16 @@ pub struct CausesView {
     /// The event itself. With `None`, nothing is highlighted.
     pub event: Option<u64>,
     /// The numbers of its causes, without its own.
-    pub events: Vec<u64>,
+    pub events: BTreeSet<u64>,
     /// The ids of the messages that were sent, delivered or dropped in these events.
-    pub messages: Vec<u64>,
-    /// The nodes on which the causes and the event itself happened.
-    pub nodes: Vec<u32>,
+    pub messages: BTreeSet<u64>,
     /// The links that the messages took between nodes: sender and receiver.
-    pub ways: Vec<(u32, u32)>,
+    pub ways: BTreeSet<(u32, u32)>,
     /// The log entries that these events concern: the node that has the log, the first and the last index.
-    pub entries: Vec<(u32, u64, u64)>,
-    /// The time span of these events on each of the nodes, the event itself included: the node, and the first and the
-    /// last moment in microseconds.
-    pub spans: Vec<(u32, u64, u64)>,
+    pub entries: BTreeSet<(u32, u64, u64)>,
+    /// The nodes on which the causes and the event itself happened, each with the first and the last such moment, in
+    /// microseconds.
+    pub spans: BTreeMap<u32, (u64, u64)>,
 }
 
 /// The origin of a chain of causes.
@@ -64,27 +64,12 @@ impl CausesView {
     /// Returns how an event is highlighted: `self` for the selected event, `cause` for its causes, and `None` for all
     /// others.
     pub fn mark(&self, event: u64) -> Option<&'static str> {
-        if self.event == Some(event) {
-            Some("self")
-        } else {
-            self.events.binary_search(&event).is_ok().then_some("cause")
-        }
+        if self.event == Some(event) { Some("self") } else { self.events.contains(&event).then_some("cause") }
     }
 
     /// Returns the moments of the first and the last of these events, in microseconds.
     pub fn span(&self) -> Option<(u64, u64)> {
-        let first = self.spans.iter().map(|(_, first, _)| *first).min()?;
-        Some((first, self.spans.iter().fold(first, |latest, (_, _, last)| latest.max(*last))))
-    }
-
-    fn extend_span(&mut self, node: u32, at_us: u64) {
-        match self.spans.binary_search_by_key(&node, |(node, ..)| *node) {
-            Ok(place) => {
-                let (_, first, last) = &mut self.spans[place];
-                (*first, *last) = (at_us.min(*first), at_us.max(*last));
-            }
-            Err(place) => self.spans.insert(place, (node, at_us, at_us)),
-        }
+        self.spans.values().copied().reduce(|one, other| (one.0.min(other.0), one.1.max(other.1)))
     }
 }
 
@@ -125,22 +110,22 @@ pub fn causes_view(past: Past, seq: u64) -> CausesView {
     }
     for event in found {
         if event.seq != seq {
-            add(&mut view.events, event.seq);
+            view.events.insert(event.seq);
         }
         if let Some(node) = event.node {
-            add(&mut view.nodes, node.0);
-            view.extend_span(node.0, event.at.0);
+            let (first, last) = view.spans.entry(node.0).or_insert((event.at.0, event.at.0));
+            (*first, *last) = (event.at.0.min(*first), event.at.0.max(*last));
         }
         if let Some(entries) = entries_of(event) {
-            add(&mut view.entries, entries);
+            view.entries.insert(entries);
         }
         if let EventKind::Send { message, from, to, .. }
         | EventKind::Deliver { message, from, to, .. }
         | EventKind::Drop { message, from, to, .. } = &event.kind
         {
-            add(&mut view.messages, *message);
+            view.messages.insert(*message);
             if let (Endpoint::Node(from), Endpoint::Node(to)) = (from, to) {
-                add(&mut view.ways, (from.0, to.0));
+                view.ways.insert((from.0, to.0));
             }
         }
     }
@@ -161,13 +146,6 @@ fn entries_of(event: &Event) -> Option<(u32, u64, u64)> {
         _ => return None,
     };
     Some((node.0, first.0, last.0))
-}
-
-/// Adds a value to a sorted list, unless the list has it already. Sorting the list at the end would cost the page more.
-fn add<T: Ord>(list: &mut Vec<T>, value: T) {
-    if let Err(place) = list.binary_search(&value) {
-        list.insert(place, value);
-    }
 }
 
 /// Returns the main cause of an event: the fact of the same step that explains it, or else the event that triggered it.

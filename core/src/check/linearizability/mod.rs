@@ -9,6 +9,7 @@
 
 mod key;
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use super::property::Property;
@@ -23,8 +24,8 @@ use key::{Judgement, KeyHistory, KeyOperation};
 /// The histories of all keys.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Histories {
-    /// The history of each key, sorted by its name.
-    keys: Vec<(Arc<str>, Arc<KeyHistory>)>,
+    /// The history of each key.
+    keys: BTreeMap<Arc<str>, Arc<KeyHistory>>,
     /// Changes that were never answered and may still take effect.
     doubtful: Vec<Doubtful>,
     undecided: u64,
@@ -109,14 +110,7 @@ impl Histories {
     }
 
     fn key(&mut self, name: &Arc<str>) -> &mut KeyHistory {
-        let place = match self.keys.binary_search_by(|(other, _)| other.cmp(name)) {
-            Ok(place) => place,
-            Err(place) => {
-                self.keys.insert(place, (name.clone(), Arc::new(KeyHistory::default())));
-                place
-            }
-        };
-        Arc::make_mut(&mut self.keys[place].1)
+        Arc::make_mut(self.keys.entry(name.clone()).or_default())
     }
 }
 

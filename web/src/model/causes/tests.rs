@@ -55,7 +55,7 @@ fn a_majority_rests_on_each_of_its_answers() {
     let grounds = grounds(sample.past(), won);
     assert_eq!(grounds.iter().filter(counted).count(), 3, "three votes: {grounds:?}");
     let view = causes_view(sample.past(), won.seq);
-    assert!(view.nodes.len() >= 3 && view.nodes.contains(&leader.0), "{view:?}");
+    assert!(view.spans.len() >= 3 && view.spans.contains_key(&leader.0), "{view:?}");
     let voters: Vec<u32> =
         view.ways.iter().filter(|(_, to)| *to == leader.0).map(|(from, _)| *from).collect();
     assert!(voters.len() >= 2, "{view:?}");
@@ -100,7 +100,6 @@ fn an_applied_entry_goes_back_to_a_client() {
     );
     let (first, last) = view.span().expect("it took time");
     assert!(first < last && last == committed.at.0, "{view:?}");
-    assert_eq!(view.spans.iter().map(|(node, ..)| *node).collect::<Vec<_>>(), view.nodes);
 }
 
 /// Each effect of an event has that event among its causes.

@@ -81,7 +81,7 @@ fn draw(arrow: &Arrow, sheet: &DiagramLayout, d: &mut String) {
 
 /// Returns the parts of the nodes' lines in which the causes of the selected event happened.
 pub(super) fn stretches(view: &DiagramView, sheet: &DiagramLayout) -> Vec<PathView> {
-    let stretch = |(node, first, last): &(u32, u64, u64)| {
+    let stretch = |(node, (first, last)): (&u32, &(u64, u64))| {
         let node = Lifeline::Node(*node);
         line(sheet.point(node, *first), sheet.point(node, *last))
     };

@@ -92,8 +92,8 @@ impl DiagramView {
 
     /// Returns whether causes of the selected event are in view. These then stand out, and the rest fades.
     pub(super) fn is_lit(&self) -> bool {
-        let in_view = |(_, first, last): &(u32, u64, u64)| *first <= self.to_us && *last >= self.from_us;
-        !self.causes.events.is_empty() && self.causes.spans.iter().any(in_view)
+        let in_view = |(first, last): &(u64, u64)| *first <= self.to_us && *last >= self.from_us;
+        !self.causes.events.is_empty() && self.causes.spans.values().any(in_view)
     }
 
     /// Returns the part of the view that stands out: the selected event and its causes.
@@ -103,8 +103,7 @@ impl DiagramView {
         }
         let causes = &self.causes;
         let is_lit = |event: u64| causes.mark(event).is_some();
-        let arrows =
-            self.arrows.iter().filter(|arrow| causes.messages.binary_search(&arrow.message.id).is_ok());
+        let arrows = self.arrows.iter().filter(|arrow| causes.messages.contains(&arrow.message.id));
         let calls = self.calls.iter().filter(|call| is_lit(call.began.event) || is_lit(call.moment().event));
         DiagramView {
             now_us: self.now_us,

@@ -63,7 +63,7 @@ fn Lane(view: Signal<LinksView>, focused: RwSignal<(u32, u32)>, from: u32, to: u
     };
     let label =
         move || format!("link from node-{from} to node-{to}, {}", if is_cut() { "cut" } else { "working" });
-    let is_cause = move || causes.read().ways.binary_search(&(from, to)).is_ok().then_some("true");
+    let is_cause = move || causes.read().ways.contains(&(from, to)).then_some("true");
     let toggle = move |_| {
         wishes.act(if untrack(is_cut) { Act::Heal { from, to } } else { Act::Cut { from, to } });
         wishes.select(Selection::Link { from, to });

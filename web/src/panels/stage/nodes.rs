@@ -59,7 +59,7 @@ fn Button(
         wishes.select(Selection::Node(node));
     };
     let would_lose = move || note.read().loss.as_ref().map(|loss| loss.any.to_string());
-    let is_cause = move || causes.read().nodes.binary_search(&node).is_ok().then_some("true");
+    let is_cause = move || causes.read().spans.contains_key(&node).then_some("true");
     view! {
         <g
             class="node"
