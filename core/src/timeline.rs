@@ -18,11 +18,12 @@ use crate::scenario::Check;
 use crate::sim::{Command, Event, Record, Setup};
 use crate::time::Micros;
 
-/// Number of events between two checkpoints.
-const INTERVAL_EVENTS: u64 = 512;
+/// Number of events between two checkpoints. A step back replays them twice, which takes about two milliseconds. Closer
+/// checkpoints slow down the run, above all one with long logs. The short runs of the tests need closer ones.
+const INTERVAL_EVENTS: u64 = if cfg!(test) { 512 } else { 2_048 };
 
 /// Number of recent checkpoints, all of which are kept.
-const RECENT_MAX: usize = 32;
+const RECENT_MAX: usize = 8;
 
 /// Minimum number of events between two older checkpoints: as many as can be replayed between two frames of the page.
 const OLD_INTERVAL_EVENTS: u64 = 4_096;

@@ -106,7 +106,7 @@ impl Commits {
     fn commits(
         &mut self,
         leader: NodeId,
-        server: KnownServer,
+        server: &KnownServer,
         index: Index,
         servers: &KnownServers,
         lineage: &Lineage,

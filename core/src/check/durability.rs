@@ -168,7 +168,7 @@ pub(super) fn acknowledged(body: &Body) -> Option<Index> {
 
 fn acknowledges(
     node: NodeId,
-    server: KnownServer,
+    server: &KnownServer,
     index: Index,
     lineage: &Lineage,
     report: &mut EventViolations<'_>,
@@ -187,7 +187,7 @@ fn acknowledges(
 /// Checks that committed entries do not disappear from a disk, unless they were truncated before.
 fn loses(
     node: NodeId,
-    server: KnownServer,
+    server: &KnownServer,
     last: EntryId,
     kept: Option<Index>,
     lineage: &Lineage,
@@ -211,7 +211,7 @@ fn loses(
 
 fn finds_log(
     node: NodeId,
-    server: KnownServer,
+    server: &KnownServer,
     last: EntryId,
     lineage: &Lineage,
     report: &mut EventViolations<'_>,

@@ -43,7 +43,7 @@ pub(super) fn observe(
 }
 
 /// Returns the first index that this event removes from a log, and how it does so; `None` if it removes nothing.
-fn loss(server: KnownServer, kind: &EventKind, lineage: &Lineage) -> Option<(Index, String)> {
+fn loss(server: &KnownServer, kind: &EventKind, lineage: &Lineage) -> Option<(Index, String)> {
     let end = server.log_end;
     match kind {
         EventKind::Truncate { from } if *from <= end.index => {

@@ -2,13 +2,14 @@
 
 use std::sync::Arc;
 
-/// Values at consecutive positions. A clone copies one pointer for each [`CHUNK`] values.
+/// Values at consecutive positions. A clone copies two pointers.
 #[derive(Clone, Debug)]
 pub(super) struct Sequence<T> {
     /// The position of the first remembered value.
     first: u64,
-    /// All chunks are full except the last.
-    chunks: Vec<Arc<Vec<T>>>,
+    /// All chunks except the last.
+    full: Arc<Vec<Arc<Vec<T>>>>,
+    newest: Arc<Vec<T>>,
 }
 
 /// The number of values that are shared, copied and forgotten together.
@@ -17,33 +18,36 @@ const CHUNK: usize = 256;
 impl<T: Clone> Sequence<T> {
     /// Creates an empty list whose first value will be at position `first`.
     pub(super) fn starting_at(first: u64) -> Sequence<T> {
-        Sequence { first, chunks: Vec::new() }
+        Sequence { first, full: Arc::default(), newest: Arc::default() }
     }
 
     /// Returns the position of the next value.
     pub(super) fn end(&self) -> u64 {
-        let last_len = self.chunks.last().map_or(0, |chunk| chunk.len());
-        self.first + (self.chunks.len().saturating_sub(1) * CHUNK + last_len) as u64
+        self.first + (self.full.len() * CHUNK + self.newest.len()) as u64
     }
 
     pub(super) fn get(&self, place: u64) -> Option<&T> {
         let offset = usize::try_from(place.checked_sub(self.first)?).ok()?;
-        self.chunks.get(offset / CHUNK)?.get(offset % CHUNK)
+        match offset.checked_sub(self.full.len() * CHUNK) {
+            Some(offset) => self.newest.get(offset),
+            None => self.full[offset / CHUNK].get(offset % CHUNK),
+        }
     }
 
     pub(super) fn push(&mut self, value: T) {
-        match self.chunks.last_mut() {
-            Some(chunk) if chunk.len() < CHUNK => Arc::make_mut(chunk).push(value),
-            _ => self.chunks.push(Arc::new(vec![value])),
+        if self.newest.len() == CHUNK {
+            Arc::make_mut(&mut self.full).push(std::mem::take(&mut self.newest));
         }
+        Arc::make_mut(&mut self.newest).push(value);
     }
 
     /// Forgets the values before this position, except up to a chunk of them.
     pub(super) fn forget_before(&mut self, place: u64) {
-        let chunks = place.saturating_sub(self.first) / CHUNK as u64;
-        let forgotten = chunks.min(self.chunks.len().saturating_sub(1) as u64);
-        self.chunks.drain(..forgotten as usize);
-        self.first += forgotten * CHUNK as u64;
+        let chunks = (place.saturating_sub(self.first) / CHUNK as u64).min(self.full.len() as u64);
+        if chunks > 0 {
+            Arc::make_mut(&mut self.full).drain(..chunks as usize);
+            self.first += chunks * CHUNK as u64;
+        }
     }
 }
 

@@ -47,8 +47,8 @@ impl KnownServers {
     }
 
     /// Returns the known state of a server. A server without events is empty.
-    pub(super) fn get(&self, id: NodeId) -> KnownServer {
-        self.by_id.get(&id).copied().unwrap_or(KnownServer::EMPTY)
+    pub(super) fn get(&self, id: NodeId) -> &KnownServer {
+        self.by_id.get(&id).unwrap_or(&KnownServer::EMPTY)
     }
 
     pub(super) fn iter(&self) -> impl Iterator<Item = (NodeId, &KnownServer)> {
@@ -68,7 +68,7 @@ impl KnownServers {
     /// Updates the known state with an event.
     pub(super) fn update(&mut self, event: &Event, lineage: &Lineage) {
         if let Some(id) = event.node {
-            self.by_id.entry(id).or_insert(KnownServer::EMPTY).update(&event.kind, lineage);
+            self.by_id.entry(id).or_insert_with(|| KnownServer::EMPTY).update(&event.kind, lineage);
         }
     }
 }

@@ -53,6 +53,10 @@ enum Rounding {
 
 /// `span · numerator / denominator`, saturating.
 fn scale(span: u64, numerator: u64, denominator: u64, rounding: Rounding) -> u64 {
+    // Most clocks are accurate, and wasm has no instruction that divides 128 bits.
+    if numerator == denominator {
+        return span;
+    }
     let product = u128::from(span) * u128::from(numerator);
     let denominator = u128::from(denominator);
     let scaled = match rounding {
