@@ -51,9 +51,10 @@ impl PageSession {
     /// Returns the first new event that meets a break-point, among those for which `is_new` returns true.
     pub(super) fn first_stop(&self, is_new: impl Fn(&Event) -> bool) -> Option<(BreakPoint, Event)> {
         let checks = self.checks();
-        let new = self.fresh.iter().filter(|event| is_new(event) && !is_repeated(event, checks));
-        new.flat_map(|event| Some((*self.breaks.iter().find(|point| stops(point, event))?, event.clone())))
-            .next()
+        let point_of = |event| self.breaks.iter().find(|point| stops(point, event));
+        let counts = |event| is_new(event) && !is_repeated(event, checks);
+        let event = self.fresh.iter().find(|event| point_of(event).is_some() && counts(event))?;
+        Some((*point_of(event)?, event.clone()))
     }
 
     /// Pauses just after this event, which is in the past.

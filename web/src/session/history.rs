@@ -73,23 +73,22 @@ impl EventHistory {
         }
     }
 
-    /// Speeds up a long move forward, to the moment with `count` past events. All but the latest new events go straight
-    /// into the summaries, and only the latest stay in `events` for [`EventHistory::extend`]. If the new events do not
-    /// continue the present, all of them stay.
+    /// Speeds up a move forward, to the moment with `count` past events: takes the new events straight into the past.
+    /// If they do not lead from the present to that moment, they stay in `events` for [`EventHistory::extend`].
     pub(super) fn skim(&mut self, events: &mut Vec<Event>, count: u64) {
-        let many = events.len().saturating_sub(PAST_MAX);
         let follows = events.first().is_some_and(|first| first.seq == self.count);
-        if many == 0 || !follows || self.count + events.len() as u64 != count {
+        if !follows || self.count + events.len() as u64 != count {
             return;
         }
-        for event in &events[..many] {
+        for event in events.iter() {
             self.summary.observe(event);
             self.important.observe(event);
         }
-        events.drain(..many);
-        self.past.clear();
+        events.drain(..events.len().saturating_sub(PAST_MAX));
+        self.past.drain(..(self.past.len() + events.len()).saturating_sub(PAST_MAX));
+        self.past.extend(events.drain(..));
         self.future.clear();
-        self.count += many as u64;
+        self.count = count;
     }
 
     /// Returns whether enough events are kept around this moment to show it without a replay.
@@ -280,12 +279,11 @@ mod tests {
         }
         slow.extend(events(700..9_000));
         slow.move_to(9_000, |_| ());
-        let mut rest: Vec<Event> = events(700..9_000).collect();
-        quick.skim(&mut rest, 9_000);
-        assert_eq!(rest.len(), PAST_MAX);
-        quick.extend(rest.into_iter());
-        assert_eq!(quick.gap(9_000), None);
-        quick.move_to(9_000, |_| ());
+        for (first, count) in [(700, 800), (800, 8_500), (8_500, 9_000)] {
+            let mut new: Vec<Event> = events(first..count).collect();
+            quick.skim(&mut new, count);
+            assert_eq!((new.len(), quick.gap(count)), (0, None));
+        }
         assert_eq!((past(&quick), &quick.summary.strip), (past(&slow), &slow.summary.strip));
         let milestones =
             |history: &EventHistory| history.important().milestones().cloned().collect::<Vec<Event>>();

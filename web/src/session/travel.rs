@@ -21,6 +21,8 @@ const SEARCH_SPAN: Micros = Micros::from_millis(20_000);
 const SEARCH_STEP: Micros = Micros::from_millis(100);
 /// Length of a jump beyond the known part of the run. A longer move is a leap.
 const LEAP_ON: Micros = Micros::from_millis(10_000);
+/// Number of parts of such a jump. The events of a part are processed while the processor's cache still has them.
+const LEAP_STRIDES: u64 = 20;
 /// Maximum length of a branch's name, in characters.
 const NAME_LETTERS_MAX: usize = 40;
 
@@ -63,10 +65,13 @@ impl PageSession {
         let timeline = self.branches.timeline();
         let known_until = timeline.end();
         let first_new = if timeline.is_at_end() { self.event_count } else { u64::MAX };
-        self.move_to(known_until + LEAP_ON);
-        let stop = self.first_stop(|event| event.at > known_until || event.seq >= first_new);
         let result_was_shown = self.result_was_shown();
-        self.process_silently();
+        let stop = (1..=LEAP_STRIDES).find_map(|stride| {
+            self.move_to(known_until + Micros(LEAP_ON.0 * stride / LEAP_STRIDES));
+            let stop = self.first_stop(|event| event.at > known_until || event.seq >= first_new);
+            self.process_silently();
+            stop
+        });
         if let Some((point, event)) = stop {
             self.stop_at(&event);
             // The jump may have passed the end of the scenario. The result is shown when playback reaches the end.
