@@ -16,21 +16,20 @@ pub(super) fn Fields(view: Signal<InspectorView>, section: &'static str) -> impl
         let section = view.sections.iter().find(|candidate| candidate.title == section);
         section.map(|section| section.fields.clone()).unwrap_or_default()
     });
-    let names = move || {
+    // A field keeps its elements when others appear before it. A key of the state machine may have another field's name.
+    let keys = move || {
         let fields = fields.read();
-        fields.iter().enumerate().map(|(place, field)| (place, field.name.clone())).collect::<Vec<_>>()
+        let key = |(place, field): (usize, &FieldView)| {
+            (field.name.clone(), fields[..place].iter().filter(|other| other.name == field.name).count())
+        };
+        fields.iter().enumerate().map(key).collect::<Vec<_>>()
     };
-    view! {
-        <dl>
-            <For each=names key=Clone::clone let((place, name))>
-                <FieldRow
-                    view
-                    name
-                    field=Signal::derive(move || fields.read().get(place).cloned().unwrap_or_default())
-                />
-            </For>
-        </dl>
-    }
+    let row = move |(name, repeats): (String, usize)| {
+        let own = name.clone();
+        let find = move || fields.read().iter().filter(|field| field.name == own).nth(repeats).cloned();
+        view! { <FieldRow view name field=Signal::derive(move || find().unwrap_or_default())/> }
+    };
+    view! { <dl><For each=keys key=Clone::clone children=row/></dl> }
 }
 
 #[component]
