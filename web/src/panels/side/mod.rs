@@ -7,11 +7,7 @@ use leptos::html;
 use leptos::prelude::*;
 use web_sys::{KeyboardEvent, MouseEvent};
 
-use super::dashboard::Dashboard;
-use super::diagram::Diagram;
-use super::events::Events;
-use super::inspector::{Inspector, title};
-use super::network::Network;
+use super::inspector::title;
 use super::state::State;
 use crate::browser;
 use crate::state::{Choices, Refresh, is_small_window, tab, use_choices, use_run};
@@ -23,19 +19,23 @@ struct Panel {
     name: &'static str,
     /// What its tab says.
     label: &'static str,
-    /// What is in it. A panel without contents stands elsewhere on a wide page, and has a tab only on a narrow one.
-    contents: Option<fn() -> AnyView>,
+    /// What is in it. A panel without a body stands elsewhere on a wide page, and has a tab only on a narrow one.
+    body: Option<fn() -> AnyView>,
 }
 
 /// All panels, in the order of their tabs. A new panel is a folder beside this one, and a line here.
 const PANELS: &[Panel] = &[
-    Panel { name: tab::LOGS, label: "Logs", contents: None },
-    Panel { name: tab::STATE, label: "State", contents: None },
-    Panel { name: tab::INSPECTOR, label: "Inspector", contents: Some(|| view! { <Inspector/> }.into_any()) },
-    Panel { name: "dashboard", label: "Dashboard", contents: Some(|| view! { <Dashboard/> }.into_any()) },
-    Panel { name: "network", label: "Network", contents: Some(|| view! { <Network/> }.into_any()) },
-    Panel { name: tab::EVENTS, label: "Events", contents: Some(|| view! { <Events/> }.into_any()) },
-    Panel { name: tab::DIAGRAM, label: "Diagram", contents: Some(|| view! { <Diagram/> }.into_any()) },
+    Panel { name: tab::LOGS, label: "Logs", body: None },
+    Panel { name: tab::STATE, label: "State", body: None },
+    Panel {
+        name: tab::INSPECTOR,
+        label: "Inspector",
+        body: Some(|| super::inspector::Inspector().into_any()),
+    },
+    Panel { name: "dashboard", label: "Dashboard", body: Some(|| super::dashboard::Dashboard().into_any()) },
+    Panel { name: "network", label: "Network", body: Some(|| super::network::Network().into_any()) },
+    Panel { name: tab::EVENTS, label: "Events", body: Some(|| super::events::Events().into_any()) },
+    Panel { name: tab::DIAGRAM, label: "Diagram", body: Some(|| super::diagram::Diagram().into_any()) },
 ];
 
 /// The tabs and the open panel.
@@ -62,8 +62,8 @@ pub fn Side() -> impl IntoView {
             <Tabs open narrow/>
             {PANELS
                 .iter()
-                .filter_map(|panel| Some((panel.name, panel.contents?)))
-                .map(|(name, contents)| {
+                .filter_map(|panel| Some((panel.name, panel.body?)))
+                .map(|(name, body)| {
                     let is_open = move || *open.read() == name;
                     view! {
                         <div
@@ -75,7 +75,7 @@ pub fn Side() -> impl IntoView {
                             aria-labelledby=tab_id(name)
                             hidden=move || !is_open()
                         >
-                            <Show when=move || is_open() && !projector.get()>{contents()}</Show>
+                            <Show when=move || is_open() && !projector.get()>{body()}</Show>
                         </div>
                     }
                 })
@@ -156,7 +156,7 @@ fn Tab(panel: &'static Panel, open: RwSignal<String>) -> impl IntoView {
 
 /// The panels that have a tab on a page of this width.
 fn tabs(narrow: bool) -> impl Iterator<Item = &'static Panel> {
-    PANELS.iter().filter(move |panel| narrow || panel.contents.is_some())
+    PANELS.iter().filter(move |panel| narrow || panel.body.is_some())
 }
 
 fn tab_id(name: &str) -> String {
