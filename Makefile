@@ -135,9 +135,11 @@ lint: ## Check format, clippy (natively and for wasm), documentation, scripts, Y
 	cargo fmt --manifest-path tests/interface/Cargo.toml --check
 	@# The benchmark has a separate lock file, which must contain the core's dependencies.
 	cargo metadata --manifest-path tests/bench/Cargo.toml --locked --format-version 1 >/dev/null
-	cargo clippy --workspace --all-targets --locked -- -D warnings
+	cargo clippy --workspace --exclude mini-raft-web --all-targets --locked -- -D warnings
+	RUSTDOCFLAGS="-D warnings" cargo doc --workspace --exclude mini-raft-web --no-deps --locked
+	@# As wasm, the page has all its code, the native tests too. So Leptos is checked only once.
 	cargo clippy -p mini-raft-web --all-targets $(WASM) --locked -- -D warnings
-	RUSTDOCFLAGS="-D warnings" cargo doc --workspace --no-deps --locked
+	RUSTDOCFLAGS="-D warnings" cargo doc -p mini-raft-web $(WASM) --no-deps --locked
 	@$(RUN) scripts/lint-scripts.sh
 
 .PHONY: fmt
