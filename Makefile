@@ -96,7 +96,8 @@ setup-test: ## Test that set-up downloads tools, and compiles those that it cann
 	scripts/setup-test.sh
 
 .PHONY: install-test
-install-test: build ## Test `cargo install --git` and a packed program from an empty folder
+install-test: ## Test `cargo install --git` and a packed program from an empty folder
+	@grep -qs Content-Security-Policy dist/index.html || $(MAKE) build
 	scripts/build-server.sh
 	scripts/install-test.sh
 

@@ -1,8 +1,6 @@
 #!/usr/bin/env bash
 # Tests both ways to install the program without a clone: `cargo install --git`, and the archive of a release. Each
 # program must serve the page that it contains. `make install-test` first builds the program for the archive.
-#
-# `cargo install` uses the last commit of this repository, without uncommitted changes.
 set -euo pipefail
 
 repository=$(realpath "$(dirname "${BASH_SOURCE[0]}")/..")
@@ -42,7 +40,16 @@ name=mini-raft-$(rustc -vV | sed -n 's/^host: //p')
 tar -xzf "$repository/target/package/$name.tar.gz"
 try "$folder/$name/mini-raft"
 
+# Cargo cannot fetch from a clone with a part of the history, so it gets a new repository with the tracked files.
+source=$target/install-test
+rm -rf "$source"
+git init --quiet "$source"
+(cd "$repository" && git ls-files -z | xargs -0 cp --parents -t "$source")
+git -C "$source" add --all --force
+git -C "$source" -c user.name=test -c user.email=test@example.com commit --quiet --no-gpg-sign --message "All files"
+
 # This comes second, because it moves the program out of the target folder.
-CARGO_TARGET_DIR=$target cargo install --debug --locked --git "file://$repository" --root "$folder" mini-raft-server
+CARGO_TARGET_DIR=$target cargo install --debug --locked --git "file://$source" --root "$folder" mini-raft-server \
+    --config profile.dev.package.mini-raft-core.opt-level=0
 try "$folder/bin/mini-raft"
 echo "both ways to install the program work, and it serves the page"

@@ -27,8 +27,6 @@ jobs:
       - uses: actions/checkout@08c6903cd8c0fde910a37f88322edcfb5dd907a8 # v5.0.0
         with:
           persist-credentials: false
-          # `cargo install --git` cannot fetch from a part of the history.
-          fetch-depth: 0
       - uses: actions/setup-node@49933ea5288caeca8642d1e84afbd3f7d6820020 # v4.4.0
         with:
           node-version: 22
@@ -59,18 +57,3 @@ jobs:
         run: make check-server SEEDS=0..500
       - name: Check that they find every planted fault
         run: make planted
-
-  install:
-    name: Install
-    runs-on: ubuntu-24.04
-    timeout-minutes: 60
-    permissions:
-      contents: read
-    steps:
-      - uses: actions/checkout@08c6903cd8c0fde910a37f88322edcfb5dd907a8 # v5.0.0
-        with:
-          persist-credentials: false
-          # `cargo install --git` cannot fetch from a part of the history.
-          fetch-depth: 0
-      - name: Install the program without a clone, in both ways
-        run: make install-test QUICK=1
