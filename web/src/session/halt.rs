@@ -23,10 +23,7 @@ impl PageSession {
         let mut stop = None;
         let count = self.extend_history();
         let is_record = self.is_record();
-        // A lesson judges its run itself. In some, a student has to break a law.
-        let is_judged = self.shows_lesson();
-        let playing = self.playing;
-        let counts = |point: &&BreakPoint| playing && !(is_judged && point.when == When::Broken);
+        let points = if self.playing { self.points_in_force() } else { Vec::new() };
         let checks = self.branches.timeline().present().checks();
         self.history.move_to(count, |event| {
             self.gone_messages.note(event, &self.placed);
@@ -35,7 +32,7 @@ impl PageSession {
             }
             self.speech.note(event);
             if stop.is_none() && !is_repeated(event, checks) {
-                let point = self.breaks.iter().filter(counts).find(|point| stops(point, event));
+                let point = points.iter().find(|point| stops(point, event));
                 stop = point.map(|point| (*point, event.clone()));
             }
         });
@@ -50,18 +47,25 @@ impl PageSession {
 
     /// Returns the first new event that meets a break-point, among those for which `is_new` returns true.
     pub(super) fn first_stop(&self, is_new: impl Fn(&Event) -> bool) -> Option<(BreakPoint, Event)> {
-        let checks = self.checks();
-        let point_of = |event| self.breaks.iter().find(|point| stops(point, event));
+        let (checks, points) = (self.checks(), self.points_in_force());
+        let point_of = |event| points.iter().find(|point| stops(point, event));
         let counts = |event| is_new(event) && !is_repeated(event, checks);
         let event = self.fresh.iter().find(|event| point_of(event).is_some() && counts(event))?;
         Some((*point_of(event)?, event.clone()))
+    }
+
+    /// Returns the break-points that can pause this run. A lesson judges its run itself, and in some, a student has to
+    /// break a law.
+    fn points_in_force(&self) -> Vec<BreakPoint> {
+        let is_judged = self.shows_lesson();
+        self.breaks.iter().copied().filter(|point| !(is_judged && point.when == When::Broken)).collect()
     }
 
     /// Pauses just after this event, which is in the past.
     pub(super) fn stop_at(&mut self, event: &Event) {
         self.set_playing(false);
         let is_new = self.branches.timeline().is_at_end() && !self.is_record();
-        if event.seq + 1 < self.event_count {
+        if event.seq + 1 < self.event_count || event.at < self.now() {
             self.go_to(Micros(event.at.0.saturating_sub(1)));
             while self.event_count <= event.seq && self.branches.timeline_mut().step_forward(&mut self.fresh)
             {

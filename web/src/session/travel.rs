@@ -65,6 +65,7 @@ impl PageSession {
         let timeline = self.branches.timeline();
         let known_until = timeline.end();
         let first_new = if timeline.is_at_end() { self.event_count } else { u64::MAX };
+        self.leaps += u64::from(self.now() < known_until);
         let result_was_shown = self.result_was_shown();
         let stop = (1..=LEAP_STRIDES).find_map(|stride| {
             self.move_to(known_until + Micros(LEAP_ON.0 * stride / LEAP_STRIDES));

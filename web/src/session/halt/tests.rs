@@ -83,3 +83,25 @@ fn who_goes_on_at_once_stops_there_too() {
     let title = &session.notice().title;
     assert!(title.starts_with("The scenario ends at 4.500 s"), "the end was not reached before: {title}");
 }
+
+#[test]
+fn a_jump_that_stops_just_before_the_end_keeps_the_result_for_later() {
+    let mut session = session();
+    session.grant(Wish::OpenScript(r#"{"version":1,"nodes":3,"until_ms":450}"#.to_owned()));
+    session.grant(Wish::Break(vec![on(When::Leads, None)]));
+    session.grant(Wish::GoOn);
+    assert!(session.world().leader().is_some() && session.world().now() < Micros::from_millis(450));
+    session.grant(Wish::GoOn);
+    assert!(session.notice().title.starts_with("The scenario ends"), "{:?}", session.notice());
+}
+
+#[test]
+fn it_stands_at_the_event_even_if_nothing_has_happened_since() {
+    let mut session = stopped(&[on(When::Leads, None)]);
+    session.grant(Wish::Break(Vec::new()));
+    session.grant(Wish::GoOn);
+    let last = session.past().events.back().expect("much has happened").clone();
+    assert!(last.at < session.world().now());
+    session.stop_at(&last);
+    assert_eq!((session.world().now(), session.event_count), (last.at, last.seq + 1));
+}

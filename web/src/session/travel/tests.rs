@@ -54,6 +54,13 @@ fn only_a_move_to_a_distant_moment_is_a_leap() {
     assert_eq!(session.leaps, before);
     session.grant(at(1_000));
     assert_eq!(session.leaps, before + 1);
+    session.grant(at(29_000));
+    let before = session.leaps;
+    session.grant(Wish::GoOn);
+    assert!(session.leaps > before, "it moves by eleven seconds");
+    let before = session.leaps;
+    session.grant(Wish::GoOn);
+    assert_eq!(session.leaps, before);
 }
 
 fn assert_painted(session: &PageSession, when: &str) {
