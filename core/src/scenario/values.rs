@@ -1,8 +1,6 @@
 //! Reads and replaces single values of a scenario, for a form with settings. A path such as `config.heartbeat_ms` names
 //! a value.
 
-use std::ops::Range;
-
 use serde_json::Value;
 
 use super::{Mistakes, Scenario};
@@ -10,11 +8,11 @@ use crate::json;
 
 impl Scenario {
     /// Returns the values at these paths, such as `nodes` and `config.election_timeout_ms[1]`, as texts. The values
-    /// must be numbers or booleans that [`Scenario::to_json`] always writes, and that come before the steps. If there
-    /// is no value at a path, its text is empty.
+    /// must be numbers or booleans that [`Scenario::to_json`] always writes. If there is no value at a path, its
+    /// text is empty.
     pub fn values_at<'p>(&self, places: impl IntoIterator<Item = &'p str>) -> Vec<String> {
-        let text = self.to_json();
-        let value = |place| find(&text, place).map(|found| text[found].to_owned()).unwrap_or_default();
+        let tree = self.tree();
+        let value = |place| tree.pointer(&pointer(place)).map(Value::to_string).unwrap_or_default();
         places.into_iter().map(value).collect()
     }
 
@@ -26,39 +24,31 @@ impl Scenario {
         &self,
         values: impl IntoIterator<Item = (&'v str, &'v str)>,
     ) -> Result<Scenario, Mistakes> {
-        let mut text = self.to_json();
+        let mut tree = self.tree();
         for (place, typed) in values {
-            if let Some(found) = find(&text, place) {
-                text.replace_range(found, &scalar(typed.trim()));
+            if let Some(value) = tree.pointer_mut(&pointer(place)) {
+                *value = scalar(typed.trim());
             }
         }
-        Scenario::from_json(&text)
+        Scenario::from_json(&tree.to_string())
+    }
+
+    fn tree(&self) -> Value {
+        json::read::parse(&self.to_json()).unwrap_or_default()
     }
 }
 
-/// Returns the position of a value in the JSON: after the first field name that equals the last part of the path. No
-/// string can contain the same characters as that field name, because quotation marks in strings are escaped.
-fn find(text: &str, place: &str) -> Option<Range<usize>> {
-    let name = place.rsplit('.').next().unwrap_or(place);
-    let (name, item) = name.split_once('[').unwrap_or((name, ""));
-    let field = format!("\"{name}\":");
-    let mut start = text.find(&field)? + field.len();
-    if !item.is_empty() {
-        start += 1;
-    }
-    if item == "1]" {
-        start += text[start..].find(',')? + 1;
-    }
-    let length = text[start..].find([',', ']', '}'])?;
-    Some(start..start + length)
+/// Converts a path to a JSON pointer.
+fn pointer(place: &str) -> String {
+    place.split(['.', '[']).flat_map(|part| ["/", part.trim_end_matches(']')]).collect()
 }
 
 /// Converts a typed text to JSON. Numbers and booleans stay as they are. Anything else becomes a string, so that the
 /// mistake about it quotes the text.
-fn scalar(typed: &str) -> String {
+fn scalar(typed: &str) -> Value {
     match json::read::parse(typed) {
-        Ok(Value::Number(_) | Value::Bool(_)) => typed.to_owned(),
-        _ => json::text(&typed),
+        Ok(value @ (Value::Number(_) | Value::Bool(_))) => value,
+        _ => typed.into(),
     }
 }
 

@@ -9,7 +9,7 @@ use mini_raft_core::sim::Command;
 use mini_raft_core::sim::command::LinkTargets;
 use mini_raft_core::sim::event::{ClientError, Event, EventKind};
 use mini_raft_core::time::Micros;
-use serde_json::Value;
+use serde_json::{Value, json};
 
 use super::PageSession;
 use super::live::LiveCluster;
@@ -75,7 +75,7 @@ impl PageSession {
             Act::Request { op, to, .. } => self.send_operation(op, *to),
             Act::Crash(node) => self.post(to_node(*node, "chaos/crash"), String::new(), Crash),
             Act::Pause(node) => {
-                self.post(to_node(*node, "chaos/pause"), format!("{{\"ms\":{PAUSE_MS}}}"), Reported)
+                self.post(to_node(*node, "chaos/pause"), json!({ "ms": PAUSE_MS }).to_string(), Reported)
             }
             Act::Isolate(node) => self.set_links(true, |from, to| from == *node || to == *node),
             Act::Rejoin(node) => self.set_links(false, |from, to| from == *node || to == *node),
@@ -88,7 +88,7 @@ impl PageSession {
                 self.set_links(true, |a, b| group.contains(&a) != group.contains(&b));
             }
             Act::TransferTo(node) => {
-                self.post(to_leader("transfer"), format!("{{\"to\":\"node-{node}\"}}"), Reported)
+                self.post(to_leader("transfer"), json!({ "to": NodeId(*node) }).to_string(), Reported)
             }
             Act::TakeSnapshot(node) => self.post(to_node(*node, "snapshot"), String::new(), Reported),
             Act::Member { node, change } => {
@@ -97,7 +97,7 @@ impl PageSession {
                     MemberChange::Learn => "learners",
                     MemberChange::Remove => "remove",
                 };
-                self.post(to_leader("members"), format!("{{\"{list}\":[\"node-{node}\"]}}"), Reported);
+                self.post(to_leader("members"), json!({ list: [NodeId(*node)] }).to_string(), Reported);
             }
             // All other actions have been refused before.
             _ => {}
@@ -112,8 +112,8 @@ impl PageSession {
             if peers.is_empty() {
                 continue;
             }
-            let names: Vec<String> = peers.iter().map(|node| format!("\"node-{node}\"")).collect();
-            let body = format!("{{\"peers\":[{}],\"direction\":\"out\"}}", names.join(","));
+            let names: Vec<NodeId> = peers.iter().copied().map(NodeId).collect();
+            let body = json!({ "peers": names, "direction": "out" }).to_string();
             let path = to_node(from, if cut { "chaos/cut" } else { "chaos/heal" });
             let command = |to| {
                 let (from, to, both) = (NodeId(from).into(), NodeId(to).into(), false);
@@ -177,7 +177,7 @@ impl PageSession {
             (412, _) => Ok(Outcome::Swapped(false)),
             (200..300, Op::Cas { .. }) => Ok(Outcome::Swapped(true)),
             (200..300, _) => Ok(Outcome::Done),
-            _ if text.contains("\"not_applied\"") => Err(ClientError::Rejected),
+            _ if field_of(text, "outcome").as_deref() == Some("not_applied") => Err(ClientError::Rejected),
             _ => Err(ClientError::Unknown),
         };
         if result.is_err() && !text.is_empty() {
@@ -211,8 +211,12 @@ fn to_leader(what: &str) -> String {
 
 /// Returns the explanation in an error response, or the whole response if it is not that of a node.
 fn detail_of(problem: &str) -> String {
-    let json: Value = serde_json::from_str(problem).unwrap_or_default();
-    json["detail"].as_str().unwrap_or(problem).to_owned()
+    field_of(problem, "detail").unwrap_or_else(|| problem.to_owned())
+}
+
+fn field_of(problem: &str, name: &str) -> Option<String> {
+    let json: Value = serde_json::from_str(problem).ok()?;
+    json[name].as_str().map(str::to_owned)
 }
 
 /// Percent-encodes a key for a path.

@@ -307,7 +307,7 @@ mod tests {
         let bodies = [r#"["node-2"]"#, r#"["node-2"]"#, r#"["node-0","node-1"]"#];
         for (node, (request, peers)) in requests.iter().zip(bodies).enumerate() {
             assert_eq!(request.path, format!("v1/cluster/node-{node}/chaos/cut"));
-            assert_eq!(request.body, format!(r#"{{"peers":{peers},"direction":"out"}}"#));
+            assert_eq!(request.body, format!(r#"{{"direction":"out","peers":{peers}}}"#));
         }
         assert_eq!(requests.len(), 3);
         // A cut link is shown once its node has confirmed the cut.
@@ -326,7 +326,7 @@ mod tests {
         let requests: Vec<_> =
             session.take_cluster_requests().into_iter().map(|request| (request.path, request.body)).collect();
         let request = |node: u32, what: &str, peers: &str| {
-            let body = format!(r#"{{"peers":[{peers}],"direction":"out"}}"#);
+            let body = format!(r#"{{"direction":"out","peers":[{peers}]}}"#);
             (format!("v1/cluster/node-{node}/chaos/{what}"), body)
         };
         let expected = [
