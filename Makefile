@@ -97,6 +97,7 @@ setup-test: ## Test that set-up downloads tools, and compiles those that it cann
 
 .PHONY: install-test
 install-test: ## Test `cargo install --git` and a packed program from an empty folder
+	@scripts/setup.sh rust
 	@grep -qs Content-Security-Policy dist/index.html || $(MAKE) build
 	scripts/build-server.sh
 	scripts/install-test.sh

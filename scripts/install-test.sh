@@ -40,16 +40,20 @@ name=mini-raft-$(rustc -vV | sed -n 's/^host: //p')
 tar -xzf "$repository/target/package/$name.tar.gz"
 try "$folder/$name/mini-raft"
 
-# Cargo cannot fetch from a clone with a part of the history, so it gets a new repository with the tracked files.
+# Cargo cannot fetch from a clone with a part of the history, so it gets a new repository with the tracked files. With
+# a fixed date, the same files give the same commit, which Cargo compiles only once.
 source=$target/install-test
 rm -rf "$source"
 git init --quiet "$source"
 (cd "$repository" && git ls-files -z | xargs -0 cp --parents -t "$source")
 git -C "$source" add --all --force
-git -C "$source" -c user.name=test -c user.email=test@example.com commit --quiet --no-gpg-sign --message "All files"
+GIT_AUTHOR_DATE=2000-01-01T00:00:00Z GIT_COMMITTER_DATE=2000-01-01T00:00:00Z \
+    git -C "$source" -c user.name=test -c user.email=test@example.com commit --quiet --no-gpg-sign --message "All files"
 
-# This comes second, because it moves the program out of the target folder.
-CARGO_TARGET_DIR=$target cargo install --debug --locked --git "file://$source" --root "$folder" mini-raft-server \
+# This comes second, because it moves the program out of the target folder. The program simulates nothing here, so its
+# core need not be optimised.
+CARGO_TARGET_DIR=$target MINI_RAFT_PAGE_TARGET=$target \
+    cargo install --debug --locked --git "file://$source" --root "$folder" mini-raft-server \
     --config profile.dev.package.mini-raft-core.opt-level=0
 try "$folder/bin/mini-raft"
 echo "both ways to install the program work, and it serves the page"

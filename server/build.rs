@@ -25,9 +25,9 @@ fn main() {
 /// have to compile it.
 fn build_page(root: &Path, out: &Path) -> PathBuf {
     let page = out.join("page");
-    // Cargo locks only the folder of the profile that it builds. The page has its own profiles, so both builds can use
-    // the same target folder.
-    let target = env::var_os("CARGO_TARGET_DIR").map_or_else(|| out.join("target"), PathBuf::from);
+    // The page gets a target folder of its own. In a shared one, Cargo would take the page of another commit for this
+    // one. Only the test of installing wants that: it has just built the same files.
+    let target = env::var_os("MINI_RAFT_PAGE_TARGET").map_or_else(|| out.join("target"), PathBuf::from);
     let mut cargo = Command::new(env::var_os("CARGO").expect("cargo says where it is"));
     cargo.args(["run", "--locked", "--manifest-path", "page/Cargo.toml", "--target-dir"]);
     cargo.arg(target.join("tool")).args(["--", "build"]).arg(&page);

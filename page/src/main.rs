@@ -44,8 +44,8 @@ fn main() -> Result<()> {
     }
 }
 
-/// The root folder of the workspace.
+/// The root folder of the workspace in which Cargo has started this program. It may have been compiled in another one.
 fn root() -> PathBuf {
-    let package = Path::new(env!("CARGO_MANIFEST_DIR"));
+    let package = PathBuf::from(std::env::var_os("CARGO_MANIFEST_DIR").expect("Cargo starts this program"));
     package.parent().expect("the package is in the workspace").to_path_buf()
 }
