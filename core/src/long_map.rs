@@ -107,7 +107,6 @@ impl<K: Ord + Clone, V: Clone> LongMap<K, V> {
 
     /// Returns the part to which the key belongs, and the key's position in it: `Ok` if it exists, `Err` if it would be
     /// inserted there.
-    #[inline(never)]
     fn place<Q: Ord + ?Sized>(&self, key: &Q) -> (usize, Result<usize, usize>)
     where
         K: Borrow<Q>,

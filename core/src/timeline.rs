@@ -18,8 +18,8 @@ use crate::scenario::Check;
 use crate::sim::{Command, Event, Record, Setup};
 use crate::time::Micros;
 
-/// Number of events between two checkpoints. A step back replays them twice, which takes about two milliseconds. Closer
-/// checkpoints slow down the run, above all one with long logs. The short runs of the tests need closer ones.
+/// Number of events between two checkpoints. A move into the recent past replays at most as many, and a step back
+/// twice as many. Closer checkpoints slow down the run. The tests have them, so that their short runs pass many.
 const INTERVAL_EVENTS: u64 = if cfg!(test) { 512 } else { 2_048 };
 
 /// Number of recent checkpoints, all of which are kept.

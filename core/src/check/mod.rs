@@ -127,7 +127,9 @@ impl Checks {
     /// Returns the names of the properties that were violated so far, each once, in alphabetical order.
     pub fn broken(&self) -> Vec<&'static str> {
         let mut names = BTreeSet::new();
-        names.extend(self.violations().iter().map(|(_, violation)| violation.property));
+        for (_, violation) in self.violations() {
+            names.insert(violation.property);
+        }
         names.into_iter().collect()
     }
 

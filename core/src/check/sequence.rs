@@ -62,6 +62,7 @@ mod tests {
         for value in 7..2_000u64 {
             assert_eq!(sequence.end(), value);
             sequence.push(value);
+            assert_eq!((sequence.get(value), sequence.get(value + 1)), (Some(&value), None));
         }
         let whole = sequence.clone();
         sequence.forget_before(1_000);

@@ -20,7 +20,7 @@ const EVENTS_MAX: usize = 400;
 /// Maximum number of events in a chain of causes.
 const CHAIN_MAX: usize = 200;
 
-/// The causes of an event, for highlighting. The lists are sorted and have no duplicates.
+/// The causes of an event, for highlighting.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct CausesView {
     /// The event itself. With `None`, nothing is highlighted.

@@ -83,6 +83,22 @@ async fn a_field_that_changed_is_marked_and_another_subject_is_not() {
 }
 
 #[wasm_bindgen_test]
+async fn a_field_keeps_its_element_when_others_appear_even_of_its_name() {
+    let view = RwSignal::new(node(1, 13));
+    let mounted = Mounted::new(move || view! { <Selected view/> });
+    settled().await;
+    let first = mounted.find("dd");
+    view.update(|view| {
+        let fields = &mut view.sections[0].fields;
+        fields.push(FieldView { value: "again".to_owned(), ..fields[0].clone() });
+        fields.insert(0, FieldView { name: "new".to_owned(), ..FieldView::default() });
+    });
+    settled().await;
+    assert_eq!(mounted.find("dd:nth-of-type(2)"), first);
+    assert_eq!(mounted.find("dd:nth-of-type(4)").text_content().as_deref(), Some("again"));
+}
+
+#[wasm_bindgen_test]
 async fn the_sliders_of_a_link_change_it_alone_and_stay_where_they_are_held() {
     let link = LinkSettings { from: 1, to: 2, cut: false, sliders: Some([5.0, 20.0, 0.1, 0.0]) };
     let subject = Subject::Selected(Selection::Link { from: 1, to: 2 });

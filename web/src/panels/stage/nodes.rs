@@ -102,15 +102,17 @@ fn Button(
 fn Votes(view: Memo<NodeView>) -> impl IntoView {
     let votes = Memo::new(move |_| view.read().votes.clone());
     let pip = |place: usize, vote: CountedVote, first: f64| {
-        let (name, markup) = match vote {
-            CountedVote::Granted => ("granted", r#"<circle r="3"/>"#),
-            CountedVote::Denied => {
-                ("denied", r#"<circle r="3"/><path d="M-2.6 -2.6l5.2 5.2m0 -5.2l-5.2 5.2"/>"#)
-            }
-            CountedVote::Open => ("open", r#"<circle r="3"/>"#),
+        let name = match vote {
+            CountedVote::Granted => "granted",
+            CountedVote::Denied => "denied",
+            CountedVote::Open => "open",
         };
-        let at = format!("translate({:.0} -25)", first + 8.0 * place as f64);
-        view! { <g class="pip" data-vote=name transform=at inner_html=markup></g> }
+        view! {
+            <g class="pip" data-vote=name transform=format!("translate({:.0} -25)", first + 8.0 * place as f64)>
+                <circle r={3}></circle>
+                {(vote == CountedVote::Denied).then(|| view! { <path d={"M-2.6 -2.6l5.2 5.2m0 -5.2l-5.2 5.2"}></path> })}
+            </g>
+        }
     };
     move || {
         let votes = votes.read();

@@ -1,5 +1,7 @@
 //! Exports a run as a trace, as a Rust test, or as a log for ShiViz.
 
+use std::collections::BTreeMap;
+
 use mini_raft_core::play::play;
 use mini_raft_core::raft::Fact;
 use mini_raft_core::scenario::Scenario;
@@ -76,8 +78,8 @@ struct ShiViz {
     hosts: Vec<(Endpoint, String)>,
     /// The vector clock of each host.
     clocks: Vec<Vec<u64>>,
-    /// The sender's vector clock for each message, in the order of the messages' ids.
-    sent: Vec<(u64, Vec<u64>)>,
+    /// The sender's vector clock for each message, by its id.
+    sent: BTreeMap<u64, Vec<u64>>,
 }
 
 impl ShiViz {
@@ -97,16 +99,15 @@ impl ShiViz {
         };
         let place = self.place_of(host);
         if let EventKind::Deliver { message, .. } = &event.kind
-            && let Ok(found) = self.sent.binary_search_by_key(message, |(id, _)| *id)
+            && let Some(known) = self.sent.get(message)
         {
-            let known = self.sent[found].1.clone();
             for (mine, theirs) in self.clocks[place].iter_mut().zip(known) {
-                *mine = (*mine).max(theirs);
+                *mine = (*mine).max(*theirs);
             }
         }
         self.clocks[place][place] += 1;
         if let EventKind::Send { message, .. } = &event.kind {
-            self.sent.push((*message, self.clocks[place].clone()));
+            self.sent.insert(*message, self.clocks[place].clone());
         }
         self.write(place, event);
     }
@@ -147,8 +148,6 @@ fn one_line(text: &str) -> String {
 
 #[cfg(test)]
 mod tests {
-    use std::collections::BTreeMap;
-
     use super::*;
 
     fn scenario(text: &str) -> Scenario {
