@@ -25,7 +25,7 @@ pub(crate) use event::drop_reason;
 pub use event::{LINKS_CHANGED, announcement, command, committed, event, outcome};
 pub use fact::fact;
 pub(crate) use fact::refusal;
-pub use message::{message, message_fields, message_name};
+pub use message::{message, message_name};
 
 use mini_raft_core::kv::{ClientId, KvCommand, Op};
 use mini_raft_core::raft::{EntryId, Index, NodeId, Payload, RoleName};
@@ -138,11 +138,6 @@ pub fn log_end(id: EntryId) -> String {
     } else {
         format!("entry {} of term {}", id.index, id.term)
     }
-}
-
-/// Formats the id of a log entry as a value: `17 (term 3)`, or `0` if there is none.
-pub fn entry_id(id: EntryId) -> String {
-    if id.index == Index::ZERO { "0".to_owned() } else { format!("{} (term {})", id.index, id.term) }
 }
 
 /// Returns the readable name of a property: `Election safety` for `election-safety`.

@@ -38,9 +38,7 @@ pub use geometry::{Geometry, LineSegment, Point, RouteEnd};
 pub use important::{ImportantEvents, is_lasting};
 pub use menu::{MenuItem, MenuView, act_of_key, menu_view, message_items};
 pub use source::RunSource;
-pub use speed::{
-    SLIDER_STEPS, SPEED_AT_FIRST, clamp_speed, speed_at, speed_before, speed_between, speed_words, step_of,
-};
+pub use speed::{SLIDER_STEPS, SPEED_AT_FIRST, clamp_speed, speed_at, speed_before, speed_between, step_of};
 pub use stage::{ClientView, CountedVote, LaneView, NodeState, NodeView, StageView, stage_view};
 pub use strip::Strip;
 pub use whatif::{Overlay, Overlays, WhatIfView, what_if_view};

@@ -51,24 +51,6 @@ pub fn step_of(speed: f64) -> u32 {
     ((clamp_speed(speed) / SPEED_MIN).log(SLIDER_RANGE) * f64::from(SLIDER_STEPS)).round() as u32
 }
 
-/// Returns a speed as the page shows it: `1/50`, `1/2`, `0.8×`, `2.5×`.
-pub fn speed_words(speed: f64) -> String {
-    // Speeds between a half and one are not close to a fraction of this form.
-    if speed < 0.55 {
-        let slower = 1.0 / speed;
-        let unit = match slower {
-            100.0.. => 10.0,
-            20.0.. => 5.0,
-            _ => 1.0,
-        };
-        format!("1/{}", ((slower / unit).round() * unit) as u64)
-    } else if speed < 9.5 {
-        format!("{}×", (speed * 10.0).round() / 10.0)
-    } else {
-        format!("{}×", speed.round() as u64)
-    }
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -82,18 +64,6 @@ mod tests {
         }
         let factor = speed_at(1) / speed_at(0);
         assert!((speed_at(60) / speed_at(59) - factor).abs() < 1e-9);
-    }
-
-    #[test]
-    fn speeds_read_well() {
-        assert_eq!(speed_words(SPEED_MIN), "1/500");
-        assert_eq!(speed_words(SPEED_AT_FIRST), "1/50");
-        assert_eq!(speed_words(0.5), "1/2");
-        assert_eq!(speed_words(0.67), "0.7×");
-        assert_eq!(speed_words(0.94), "0.9×");
-        assert_eq!(speed_words(1.0), "1×");
-        assert_eq!(speed_words(2.54), "2.5×");
-        assert_eq!(speed_words(SPEED_MAX), "10×");
     }
 
     #[test]
@@ -112,21 +82,6 @@ mod tests {
         assert_eq!(before(50, 0.1), 0.05);
         assert_eq!(before(1, 0.1), BEFORE_MOMENT);
         assert_eq!(before(1, SPEED_MIN), SPEED_MIN);
-    }
-
-    /// A higher step of the slider never shows a lower speed, and no speed is shown as `1/1`.
-    #[test]
-    fn speeds_read_in_their_order() {
-        let value = |words: &str| match words.strip_prefix("1/") {
-            Some(slower) => 1.0 / slower.parse::<f64>().expect("a number"),
-            None => words.trim_end_matches('×').parse().expect("a number"),
-        };
-        let read: Vec<f64> = (0..=SLIDER_STEPS).map(|step| value(&speed_words(speed_at(step)))).collect();
-        assert!(read.is_sorted(), "{read:?}");
-        for (step, read) in (0..).zip(read) {
-            let error = read / speed_at(step);
-            assert!((0.74..1.35).contains(&error), "{} reads {read}", speed_at(step));
-        }
     }
 
     #[test]

@@ -3,8 +3,6 @@
 /// The name of the watched cluster in the menu of scenarios.
 pub const NAME: &str = "Live cluster";
 
-/// The reason why a property is not checked on a watched cluster.
-pub const NOT_JUDGED: &str = "Not judged here: the page does not see the requests of other clients.";
 /// The reason why requests are impossible while the node that serves the page is unreachable.
 pub const NOBODY_TO_ASK: &str = "The node that serves this page does not answer, so the cluster cannot be reached \
      from here. Ask another node, or wait.";

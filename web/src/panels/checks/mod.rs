@@ -10,10 +10,12 @@ use mini_raft_core::check::Property;
 
 use self::view::{ChecksView, ViolationView, checks_view};
 use crate::state::{Refresh, tab, use_choices, use_inspect, use_run, use_wishes};
-use crate::text::live::NOT_JUDGED;
 use crate::text::{self, plural};
 use crate::ui::{CloseButton, For};
 use crate::wish::{Selection, Wish};
+
+/// The reason why a property is not checked on a watched cluster.
+const NOT_JUDGED: &str = "Not judged here: the page does not see the requests of other clients.";
 
 /// Shows the badge and the list.
 #[component]

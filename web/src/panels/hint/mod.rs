@@ -1,6 +1,7 @@
 //! The hint line. It describes the scenario. In the first scenario, it offers the lessons to a first visitor, or shows the
 //! tour, which marks the elements of the page that a step is about.
 
+mod links;
 #[cfg(all(test, target_arch = "wasm32"))]
 mod tests;
 mod view;
@@ -8,11 +9,11 @@ mod words;
 
 use leptos::prelude::*;
 
+use self::links::{TextPart, parts};
 use self::view::hint_view;
 use crate::browser;
 use crate::session::PageSession;
 use crate::state::{Choices, Refresh, mark_page, use_choices, use_run, use_shared, use_wishes};
-use crate::text::moments::{TextPart, parts};
 use crate::wish::{LessonWish, Unit, Wish};
 
 /// Shows the offer to learn or the current step of the tour in the first scenario, and the description of any other

@@ -7,6 +7,7 @@ mod event;
 mod leaderless;
 mod link;
 mod message;
+mod message_fields;
 mod node;
 mod what_if;
 

@@ -3,6 +3,7 @@
 #[cfg(all(test, target_arch = "wasm32"))]
 mod tests;
 mod view;
+mod words;
 
 use leptos::html;
 use leptos::prelude::*;
@@ -10,8 +11,9 @@ use mini_raft_core::time::Micros;
 use web_sys::KeyboardEvent;
 
 pub use self::view::{ClockView, clock_view};
+use self::words::{TIME_RULE, speed_words};
 use crate::browser;
-use crate::model::{SLIDER_STEPS, speed_at, speed_words, step_of};
+use crate::model::{SLIDER_STEPS, speed_at, step_of};
 use crate::state::{Refresh, use_choices, use_run, use_wishes};
 use crate::text::{moment, moments};
 use crate::ui::{Glyph, Icon};
@@ -149,7 +151,7 @@ fn GoTo(clock: Signal<ClockView>) -> impl IntoView {
             }
             None => {
                 // The browser shows the message at the field, and reads it aloud.
-                field.set_custom_validity(moments::RULE);
+                field.set_custom_validity(TIME_RULE);
                 field.report_validity();
             }
         }

@@ -3,6 +3,7 @@
 use mini_raft_core::raft::{Body, Clause, Fact, Message};
 use mini_raft_core::sim::{Event, EventKind, NetworkPayload};
 
+use super::message_fields::message_fields;
 use super::{BECAUSE, ChainView, FieldView, InspectorView, Past, RelatedView, Section, Why};
 use crate::model::causes::{Root, because, chain};
 use crate::panels::inspector::words;
@@ -96,7 +97,7 @@ fn message(kind: &EventKind) -> Option<Section> {
     else {
         return None;
     };
-    let fields = text::message_fields(payload).into_iter().map(|(name, value)| FieldView::new(name, value));
+    let fields = message_fields(payload).into_iter().map(|(name, value)| FieldView::new(name, value));
     Some(Section { title: "Message", note: "in the paper's words", fields: fields.collect() })
 }
 

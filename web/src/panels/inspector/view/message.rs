@@ -4,6 +4,7 @@ use mini_raft_core::raft::Term;
 use mini_raft_core::sim::{Event, EventKind, Flight, NetworkPayload, World};
 use mini_raft_core::time::Micros;
 
+use super::message_fields::message_fields;
 use super::{FieldView, InspectorView, Past, Section, Why};
 use crate::model::causes::because;
 use crate::model::related::sending;
@@ -32,7 +33,7 @@ pub(super) fn view(world: &World, past: Past, id: u64) -> Option<InspectorView> 
     way.extend(sent.map(|event| FieldView::new("sent", format!("at {}", text::moment(event.at)))));
     way.push(FieldView::new("now", state));
     let term = term_of(payload);
-    let fields = text::message_fields(payload)
+    let fields = message_fields(payload)
         .into_iter()
         .map(|(name, value)| FieldView {
             term: term.filter(|_| name == "term"),

@@ -1,7 +1,7 @@
 //! The inspector of a node: persistent state, volatile state, leader state, state machine, storage.
 
 use mini_raft_core::raft::{
-    HardState, Log, Node, NodeId, ProgressState, RoleName, Switchable, Term, VoteRefusal,
+    EntryId, HardState, Log, Node, NodeId, ProgressState, RoleName, Switchable, Term, VoteRefusal,
 };
 use mini_raft_core::sim::{Event, EventKind, Machine, Status, World};
 
@@ -164,7 +164,7 @@ fn storage(world: &World, machine: &Machine) -> Section {
         || "none".to_owned(),
         |snapshot| {
             let bytes = text::plural(snapshot.data.len() as u64, "byte", "bytes");
-            format!("up to {}, {bytes}", text::entry_id(snapshot.last_included))
+            format!("up to {}, {bytes}", entry_id(snapshot.last_included))
         },
     );
     let unsynced = match disk.first_unsynced() {
@@ -188,6 +188,11 @@ fn storage(world: &World, machine: &Machine) -> Section {
         fields.push(FieldView::new("a sync takes", format!("{} to {}", text::span(min), text::span(max))));
     }
     Section { title: "Storage", note: "its disk", fields }
+}
+
+/// Formats the id of a log entry as a value: `17 (term 3)`, or `0` if there is none.
+fn entry_id(id: EntryId) -> String {
+    if id == EntryId::ZERO { "0".to_owned() } else { format!("{} (term {})", id.index, id.term) }
 }
 
 fn log_range(log: &Log) -> String {
