@@ -37,11 +37,11 @@ impl PageSession {
             }
         });
         self.update_present(count);
+        let result_was_shown = self.result_was_shown();
         self.show_result();
         self.stop_where_it_came_true();
         if let Some((point, event)) = stop {
-            self.stop_at(&event);
-            self.show_stop(&point, &event);
+            self.stop(&point, &event, result_was_shown);
         }
     }
 
@@ -62,7 +62,7 @@ impl PageSession {
     }
 
     /// Pauses just after this event, which is in the past.
-    pub(super) fn stop_at(&mut self, event: &Event) {
+    fn stop_at(&mut self, event: &Event) {
         self.set_playing(false);
         let is_new = self.branches.timeline().is_at_end() && !self.is_record();
         if event.seq + 1 < self.event_count || event.at < self.now() {
@@ -81,8 +81,11 @@ impl PageSession {
         self.select(Selection::Event(event.seq));
     }
 
-    /// Shows which break-point has paused the run, and at which event.
-    pub(super) fn show_stop(&mut self, point: &BreakPoint, event: &Event) {
+    /// Pauses at the event that has met a break-point, and says so. If the run has just passed the end of its scenario,
+    /// the result is shown when it gets there again.
+    pub(super) fn stop(&mut self, point: &BreakPoint, event: &Event, result_was_shown: bool) {
+        self.stop_at(event);
+        self.hide_result(result_was_shown);
         let tone = if point.when == When::Broken { Tone::Bad } else { Tone::Plain };
         let title = format!("Paused by a break-point: when {}.", text::breaks::label(point));
         self.show_pause_reason(NoticeView::new(tone, title, vec![text::event(event)]));

@@ -239,8 +239,8 @@ impl PageSession {
 mod tests {
     use super::*;
     use crate::session::record::tests::recording;
-    use crate::session::tests::session;
-    use crate::wish::{Act, ClusterReply, Wish};
+    use crate::session::tests::{play_until, session};
+    use crate::wish::{Act, BreakPoint, ClusterReply, When, Wish};
 
     fn watched(chaos: bool) -> PageSession {
         let mut session = session();
@@ -292,6 +292,17 @@ mod tests {
         session.grant(Wish::Hear(String::new()));
         assert!(session.is_lost());
         assert_eq!(session.elsewhere(), "http://127.0.0.1:8002");
+    }
+
+    #[test]
+    fn at_a_break_point_the_page_is_in_the_past_of_the_cluster() {
+        let mut session = watched(false);
+        session.grant(Wish::Seek { at_us: 301_000 });
+        session.grant(Wish::Break(vec![BreakPoint { when: When::Leads, node: None, on: true }]));
+        session.grant(Wish::Play);
+        play_until(&mut session, "the break-point", |session| !session.playing);
+        assert_eq!(session.world().now(), Micros(800_000));
+        assert_eq!(session.source(), RunSource::Live { chaos: false, now: false });
     }
 
     #[test]

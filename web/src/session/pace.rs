@@ -29,7 +29,7 @@ impl PageSession {
             self.branches.timeline_mut().seek(slice_end, &mut self.fresh);
             self.process_events();
             // At the end of a record, playback continues with whatever is recorded next.
-            if self.now() < slice_end {
+            if self.playing && self.now() < slice_end {
                 self.live.iter_mut().for_each(|live| live.follows = true);
                 return;
             }

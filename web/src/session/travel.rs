@@ -74,10 +74,7 @@ impl PageSession {
             stop
         });
         if let Some((point, event)) = stop {
-            self.stop_at(&event);
-            // The jump may have passed the end of the scenario. The result is shown when playback reaches the end.
-            self.hide_result(result_was_shown);
-            self.show_stop(&point, &event);
+            self.stop(&point, &event, result_was_shown);
         }
         self.announce_moment();
     }

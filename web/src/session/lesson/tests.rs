@@ -280,3 +280,21 @@ fn the_answers_of_a_teachers_lesson_are_about_what_happens_in_it() {
     let second = session.world().leader().expect("a leader");
     assert_eq!(right("the servers that become the leader"), Some(RightAnswer::Nodes(vec![second])));
 }
+
+/// A lesson judges its run itself, so a broken law stops no skip in it.
+#[test]
+fn a_skip_in_a_lesson_passes_a_broken_law() {
+    let lessons = session().course.lessons().to_vec();
+    let lesson =
+        lessons.iter().position(|(_, lesson)| lesson.title == "Break it").expect("it is in the course");
+    let mut session = opened(lesson, 0);
+    learn(&mut session, LessonWish::Answer(vec!["something".to_owned()]));
+    let task = step_of(&session, LessonPart::Task(0));
+    learn(&mut session, LessonWish::GoTo(task));
+    learn(&mut session, LessonWish::Show);
+    play_until(&mut session, "the last step of the solution", |session| session.world().leader().is_none());
+    assert!(session.checks().violations().is_empty());
+    session.grant(Wish::GoOn);
+    assert!(!session.checks().violations().is_empty());
+    assert!(session.world().now().0 > 10_000_000, "{:?}", session.notice());
+}
