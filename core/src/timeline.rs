@@ -19,7 +19,7 @@ use crate::sim::{Command, Event, Record, Setup};
 use crate::time::Micros;
 
 /// Number of events between two checkpoints. A move into the recent past replays at most as many, and a step back
-/// twice as many. Closer checkpoints slow down the run. The tests have them, so that their short runs pass many.
+/// twice as many. Closer checkpoints would slow down the run. Unit tests need closer ones, for their runs are short.
 const INTERVAL_EVENTS: u64 = if cfg!(test) { 512 } else { 2_048 };
 
 /// Number of recent checkpoints, all of which are kept.

@@ -3,7 +3,7 @@
 
 use serde_json::Value;
 
-use super::{Mistakes, Scenario};
+use super::{Mistakes, Scenario, descent, of_value};
 use crate::json;
 
 impl Scenario {
@@ -11,8 +11,10 @@ impl Scenario {
     /// must be numbers or booleans that [`Scenario::to_json`] always writes. If there is no value at a path, its
     /// text is empty.
     pub fn values_at<'p>(&self, places: impl IntoIterator<Item = &'p str>) -> Vec<String> {
-        let tree = self.tree();
-        let value = |place| tree.pointer(&pointer(place)).map(Value::to_string).unwrap_or_default();
+        // Expectations may be nested more deeply than JSON is read.
+        let text = Scenario { expect: Vec::new(), ..self.clone() }.to_json();
+        let tree: Value = serde_json::from_str(&text).unwrap_or_default();
+        let value = |place| tree.pointer(&pointer(place)).map(json::text).unwrap_or_default();
         places.into_iter().map(value).collect()
     }
 
@@ -24,17 +26,13 @@ impl Scenario {
         &self,
         values: impl IntoIterator<Item = (&'v str, &'v str)>,
     ) -> Result<Scenario, Mistakes> {
-        let mut tree = self.tree();
+        let mut tree = descent::parse(&self.to_json())?;
         for (place, typed) in values {
             if let Some(value) = tree.pointer_mut(&pointer(place)) {
                 *value = scalar(typed.trim());
             }
         }
-        Scenario::from_json(&tree.to_string())
-    }
-
-    fn tree(&self) -> Value {
-        json::read::parse(&self.to_json()).unwrap_or_default()
+        of_value(&tree)
     }
 }
 
@@ -72,9 +70,10 @@ mod tests {
             "config.pre_vote",
             "disk.sync_ms[0]",
             "disk.sync_ms[1]",
+            "network.loss",
             "config.unknown",
         ];
-        assert_eq!(scenario().values_at(places), ["5", "50", "150", "300", "true", "0.5", "2", ""]);
+        assert_eq!(scenario().values_at(places), ["5", "50", "150", "300", "true", "0.5", "2", "0.0", ""]);
     }
 
     #[test]
