@@ -41,7 +41,7 @@ tar -xzf "$repository/target/package/$name.tar.gz"
 try "$folder/$name/mini-raft"
 
 # Cargo cannot fetch from a clone with a part of the history, so it gets a new repository with the tracked files. With
-# a fixed date, the same files give the same commit, which Cargo compiles only once.
+# a fixed date, the same files give the same commit, of which Cargo keeps only one checkout.
 source=$target/install-test
 rm -rf "$source"
 git init --quiet "$source"
@@ -50,10 +50,12 @@ git -C "$source" add --all --force
 GIT_AUTHOR_DATE=2000-01-01T00:00:00Z GIT_COMMITTER_DATE=2000-01-01T00:00:00Z \
     git -C "$source" -c user.name=test -c user.email=test@example.com commit --quiet --no-gpg-sign --message "All files"
 
-# This comes second, because it moves the program out of the target folder. The program simulates nothing here, so its
-# core need not be optimised.
-CARGO_TARGET_DIR=$target MINI_RAFT_PAGE_TARGET=$target \
-    cargo install --debug --locked --git "file://$source" --root "$folder" mini-raft-server \
+# Cargo does not look for changes in fetched sources, so it would install the program of an earlier test.
+cargo clean --quiet --manifest-path "$repository/Cargo.toml" --target-dir "$target" -p mini-raft-server -p mini-raft-core
+# With QUICK, the page's wasm file is that of `make build`, which saves minutes.
+[ -z "${QUICK:-}" ] || export MINI_RAFT_PAGE_TARGET=$target
+# The program simulates nothing here, so its core need not be optimised.
+CARGO_TARGET_DIR=$target cargo install --debug --locked --git "file://$source" --root "$folder" mini-raft-server \
     --config profile.dev.package.mini-raft-core.opt-level=0
 try "$folder/bin/mini-raft"
 echo "both ways to install the program work, and it serves the page"

@@ -25,8 +25,8 @@ fn main() {
 /// have to compile it.
 fn build_page(root: &Path, out: &Path) -> PathBuf {
     let page = out.join("page");
-    // The page gets a target folder of its own. In a shared one, Cargo would take the page of another commit for this
-    // one. Only the test of installing wants that: it has just built the same files.
+    // The page gets a target folder of its own: in a shared one, Cargo would take a clone's page for this one. The
+    // quick test of installing wants just that.
     let target = env::var_os("MINI_RAFT_PAGE_TARGET").map_or_else(|| out.join("target"), PathBuf::from);
     let mut cargo = Command::new(env::var_os("CARGO").expect("cargo says where it is"));
     cargo.args(["run", "--locked", "--manifest-path", "page/Cargo.toml", "--target-dir"]);
