@@ -1,5 +1,5 @@
 //! Reads and replaces single values of a scenario, for a form with settings. A path such as `config.heartbeat_ms` names
-//! a value.
+//! a value, and so does its last part alone.
 
 use serde_json::Value;
 
@@ -14,8 +14,8 @@ impl Scenario {
         // Expectations may be nested more deeply than JSON is read.
         let text = Scenario { expect: Vec::new(), ..self.clone() }.to_json();
         let tree: Value = serde_json::from_str(&text).unwrap_or_default();
-        let value = |place| tree.pointer(&pointer(place)).map(json::text).unwrap_or_default();
-        places.into_iter().map(value).collect()
+        let value = |place| tree.pointer(&pointer(&tree, place)?).map(json::text);
+        places.into_iter().map(|place| value(place).unwrap_or_default()).collect()
     }
 
     /// Returns the scenario with other values at some paths. The new values may be any texts that a user typed.
@@ -28,7 +28,7 @@ impl Scenario {
     ) -> Result<Scenario, Mistakes> {
         let mut tree = descent::parse(&self.to_json())?;
         for (place, typed) in values {
-            if let Some(value) = tree.pointer_mut(&pointer(place)) {
+            if let Some(value) = pointer(&tree, place).and_then(|pointer| tree.pointer_mut(&pointer)) {
                 *value = scalar(typed.trim());
             }
         }
@@ -36,9 +36,11 @@ impl Scenario {
     }
 }
 
-/// Converts a path to a JSON pointer.
-fn pointer(place: &str) -> String {
-    place.split(['.', '[']).flat_map(|part| ["/", part.trim_end_matches(']')]).collect()
+/// Returns the JSON pointer of the value that a path names, if there is one.
+fn pointer(tree: &Value, place: &str) -> Option<String> {
+    let path: String = place.split(['.', '[']).flat_map(|part| ["/", part.trim_end_matches(']')]).collect();
+    let objects = ["", "/config", "/network", "/disk", "/clients/0", "/clients/0/mix"];
+    objects.iter().map(|object| format!("{object}{path}")).find(|pointer| tree.pointer(pointer).is_some())
 }
 
 /// Converts a typed text to JSON. Numbers and booleans stay as they are. Anything else becomes a string, so that the
@@ -74,6 +76,13 @@ mod tests {
             "config.unknown",
         ];
         assert_eq!(scenario().values_at(places), ["5", "50", "150", "300", "true", "0.5", "2", "0.0", ""]);
+    }
+
+    #[test]
+    fn the_last_part_of_a_path_is_enough() {
+        assert_eq!(scenario().values_at(["heartbeat_ms", "sync_ms[1]", "loss"]), ["50", "2", "0.0"]);
+        let changed = scenario().with_values([("pre_vote", "false")]).expect("it is right");
+        assert!(!changed.setup.config.pre_vote);
     }
 
     #[test]
