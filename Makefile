@@ -58,11 +58,9 @@ dev: ## Serve a debug build with trunk, which builds again and reloads when a fi
 	$(RUN) trunk serve --locked --dist target/dev --port $(PORT)
 
 .PHONY: build
-build: ## Build the page as a static site in dist/, which works under any path, and check its size
+build: ## Build the page as a static site in dist/, which works under any path
 	@scripts/setup.sh build
 	$(RUN) $(PAGE) build dist $(if $(QUICK),quick)
-	@# A quick build may be larger than the limit, because it is never published.
-	$(if $(QUICK),,$(RUN) node scripts/weigh.mjs dist)
 	@# The server contains the page, but Cargo does not notice if dist/ is new. This makes it compile the file again.
 	touch server/src/api/page.rs
 

@@ -1,6 +1,6 @@
 // Measures the performance of the built page in dist/ in headless Chromium, and prints the results with the goals.
 //
-//   scripts/with-tools.sh node scripts/bench-page.mjs [PART …]      rate, frames, jump, start, memory (default: all)
+//   scripts/with-tools.sh node scripts/bench-page.mjs [PART …]      rate, frames, jump, start, memory, weight (default: all)
 //
 // With BESIDE=FOLDER, the script also measures the page in that folder, for example an older version, and prints the
 // ratio of the results. The two pages take turns, so the ratio is meaningful on a busy machine too.
@@ -8,9 +8,9 @@
 // The work is the same in each run, but the times are meaningful only on an idle machine. This is a measurement, not a
 // test: missing a goal is not an error.
 
-import { execFileSync } from "node:child_process";
+import { readFile, readdir } from "node:fs/promises";
 import { join, resolve } from "node:path";
-import { fileURLToPath } from "node:url";
+import { gzipSync } from "node:zlib";
 
 import { launchBrowser } from "../tests/e2e/browser.mjs";
 import { frame, leader, passes, pause, play, speed } from "../tests/e2e/cluster.mjs";
@@ -45,8 +45,9 @@ const UNCOMPACTED = {
   until_ms: 3_600_000,
 };
 
-const PARTS = { rate, frames, jump, start, memory };
+const PARTS = { rate, frames, jump, start, memory, weight };
 const wanted = process.argv.slice(2);
+const folders = [DIST, process.env.BESIDE].filter(Boolean).map((folder) => join(resolve(folder), "/"));
 const browser = await launchBrowser();
 const sites = [];
 /** The results: the name of the measurement, the number for each page, the function that formats it, and the goal. */
@@ -54,9 +55,7 @@ const rows = [];
 /** The index of the page that is being measured. */
 let turn = 0;
 try {
-  for (const folder of [DIST, process.env.BESIDE].filter(Boolean)) {
-    sites.push(await serveSite({ folder: join(resolve(folder), "/") }));
-  }
+  for (const folder of folders) sites.push(await serveSite({ folder }));
   for (const part of wanted.length ? wanted : Object.keys(PARTS)) {
     console.error(`measuring: ${part} …`);
     // A part yields when it is the other page's turn. The speed of a machine changes from minute to minute.
@@ -77,9 +76,6 @@ print([
     return [what, ...numbers.map(write), ...(isBeside ? [ratio] : []), goal];
   }),
 ]);
-console.log();
-const weigh = fileURLToPath(new URL("weigh.mjs", import.meta.url));
-console.log(execFileSync(process.execPath, [weigh, DIST, "--any-weight"], { encoding: "utf8" }).trimEnd());
 
 /** Records a result of the current page. */
 function note(what, number, write, goal = "") {
@@ -215,6 +211,16 @@ async function* memory() {
   await page.context().close();
 }
 
+/** Measures what a visitor downloads from a static host, which compresses each file with gzip. */
+async function* weight() {
+  const entries = await readdir(folders[turn], { recursive: true, withFileTypes: true });
+  const paths = entries.filter((entry) => entry.isFile()).map(({ parentPath, name }) => join(parentPath, name));
+  const files = await Promise.all(paths.map((path) => readFile(path)));
+  const total = (buffers) => buffers.reduce((sum, { length }) => sum + length, 0);
+  note("weight with gzip", total(files.map((file) => gzipSync(file))), kilobytes);
+  note("  uncompressed", total(files), kilobytes);
+}
+
 /** Opens a page that measures its frames, and pauses it when there is a leader. */
 async function pausedPage() {
   const context = await browser.newContext({ viewport: { width: 1440, height: 900 } });
@@ -286,6 +292,10 @@ function whole(value) {
 
 function milliseconds(value) {
   return `${value.toFixed(1)} ms`;
+}
+
+function kilobytes(value) {
+  return `${whole(value / 1e3)} KB`;
 }
 
 function megabytes(value) {
