@@ -20,6 +20,7 @@ SCENARIO ?= scenarios/reelection_after_leader_failure.json
 RUN := scripts/with-tools.sh
 PAGE := cargo run --locked --manifest-path page/Cargo.toml --target-dir "$${CARGO_TARGET_DIR:-target}/tool" --
 WASM := --target wasm32-unknown-unknown
+CORE := -p mini-raft-protocol -p mini-raft-sim -p mini-raft-course
 # The files of core that only its tests use. `make cov` ignores them.
 TEST_CODE := /tests/|/tests\.rs$$|/check/history\.rs$$|/scenario/strategies\.rs$$
 
@@ -197,12 +198,12 @@ fuzz: ## Test the parsers with 100,000 hostile inputs each: messages, frames, li
 	PROPTEST_CASES=$(CASES) cargo test --release --locked -p mini-raft-tests --test hostile --test damaged
 	PROPTEST_CASES=$(CASES) cargo test --release --locked -p mini-raft-server --test damaged
 	@# The parsers' unit tests: for scenarios, links and commands in core, for frames and messages in the server.
-	PROPTEST_CASES=$(CASES) cargo test --release --locked -p mini-raft-core -p mini-raft-server --lib -- hostile damaged any_
+	PROPTEST_CASES=$(CASES) cargo test --release --locked $(CORE) -p mini-raft-node --lib -- hostile damaged any_
 
 .PHONY: cov
 cov: ## Measure how much of core its own tests cover, and fail below 95 % of the lines
 	@scripts/setup.sh cov
-	$(RUN) cargo llvm-cov --package mini-raft-core --locked --ignore-filename-regex '$(TEST_CODE)' --fail-under-lines 95
+	$(RUN) cargo llvm-cov $(CORE) --locked --ignore-filename-regex '$(TEST_CODE)' --fail-under-lines 95
 
 .PHONY: mutation
 mutation: ## Change the code of Raft in 900 ways, one at a time, and check that its tests notice (half an hour)

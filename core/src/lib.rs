@@ -1,6 +1,9 @@
 //! Mini-Raft's core: the Raft consensus algorithm without I/O, a deterministic simulator, and checks of Raft's
 //! properties.
 //!
+//! This crate only re-exports three others: `mini-raft-protocol` (the algorithm), `mini-raft-sim` and
+//! `mini-raft-course`. A program that needs only [`raft`], [`time`] and [`rng`] can depend on the first alone.
+//!
 //! # Driving a node
 //!
 //! A [`Node`](raft::Node) does no I/O and has no clock.
@@ -98,29 +101,8 @@
 //! - A version always produces the same trace for the same scenario, byte for byte. A later version may produce another
 //!   one after a bug was fixed.
 
-#[macro_use]
-mod words;
-
-pub mod check;
-pub mod counterexample;
-pub mod judge;
-pub mod kv;
-pub mod lesson;
-pub mod metrics;
-pub mod odds;
-pub mod play;
-pub mod raft;
-pub mod replay;
-pub mod rng;
-pub mod run;
-pub mod scenario;
-pub mod sim;
-pub mod swarm;
-pub mod text;
-pub mod time;
-pub mod timeline;
-pub mod trace;
-
-mod hash;
-mod json;
-mod long_map;
+pub use mini_raft_course::{counterexample, lesson, odds};
+pub use mini_raft_protocol::{self as raft, rng, time};
+pub use mini_raft_sim::{
+    check, judge, kv, metrics, play, replay, run, scenario, sim, swarm, text, timeline, trace,
+};

@@ -16,7 +16,7 @@ pageTest("The page starts under a path that is not the root", async ({ page, url
 pageTest("After a crash, the page shows the message for a bug report", { allow: [/panicked/, /unreachable/] }, async ({ page }) => {
   await page.evaluate(() => {
     // When the program panics, it writes this to the console, and the browser dispatches this event.
-    console.error("panicked at core/src/run.rs:7:9:\nno such node\n\nStack:\n\nError");
+    console.error("panicked at core/sim/src/run.rs:7:9:\nno such node\n\nStack:\n\nError");
     dispatchEvent(new ErrorEvent("error", { error: new WebAssembly.RuntimeError("unreachable") }));
   });
   const said = await page.locator("#start").textContent();

@@ -226,7 +226,7 @@ fn a_panel_names_no_other_panel_but_those_that_it_holds() {
 #[test]
 fn the_key_value_machine_knows_only_the_ids_and_bytes_of_raft() {
     let mut wrong = Vec::new();
-    for file in files_below("core/src/kv", &[".rs"]) {
+    for file in files_below("core/sim/src/kv", &[".rs"]) {
         for path in named_paths(&file.text, &module_of(&file, "core/src/"), &[]) {
             let of_raft = path.segments.get(1).is_some_and(|module| module == "raft");
             let may_know = path.segments.get(2).is_some_and(|item| OF_RAFT_FOR_KV.contains(&item.as_str()));
@@ -369,7 +369,7 @@ fn defined_type(line: &str) -> Option<&str> {
     rest.split(|letter: char| !letter.is_alphanumeric()).next()
 }
 
-/// Returns the module path of a file below its crate's `src`: `core/src/raft/log.rs` is `["raft", "log"]`.
+/// Returns the module path of a file below its crate's `src`: `core/raft/src/log.rs` is `["raft", "log"]`.
 fn module_of<'a>(file: &'a SourceFile, src: &str) -> Vec<&'a str> {
     let path = file.path.strip_prefix(src).expect("the file is below src");
     let path = path.strip_suffix(".rs").expect("it is a Rust file");

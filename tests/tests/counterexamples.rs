@@ -1,4 +1,4 @@
-//! The stored counterexamples of the rules: `core/src/counterexample/stored.jsonl`.
+//! The stored counterexamples of the rules: `core/course/src/counterexample/stored.jsonl`.
 //!
 //! Those with fixed latencies were written by hand. This searches for those that are missing, and writes the file again:
 //! ```sh
@@ -37,7 +37,7 @@ fn what_is_stored_goes_wrong_only_without_its_rule() {
         let found = filter_map(&rules_and_aims(), |&(rule, aim)| {
             stored(rule, aim).or_else(|| smallest(rule, aim)).map(|scenario| scenario.to_json() + "\n")
         });
-        let path = root().join("core/src/counterexample/stored.jsonl");
+        let path = root().join("core/course/src/counterexample/stored.jsonl");
         fs::write(path, found.concat()).expect("the file is writable");
         return;
     }

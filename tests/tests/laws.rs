@@ -235,7 +235,7 @@ impl Shown {
         Shown {
             scripts: below(&["tests/golden"], ".txt"),
             scenarios: below(&["scenarios", "tests/scenarios"], ".json"),
-            sources: below(&["core/src", "tests/tests", "server/tests"], ".rs"),
+            sources: below(&["core", "tests/tests", "server/tests"], ".rs"),
         }
     }
 

@@ -5,7 +5,7 @@ use mini_raft_tests::files::{files_below, read};
 
 #[test]
 fn every_fault_has_an_effect_and_tests() {
-    let sources: Vec<String> = ["core/src", "server/src", "server/tests", "tests/tests"]
+    let sources: Vec<String> = ["core", "server/src", "server/tests", "tests/tests"]
         .iter()
         .flat_map(|folder| files_below(folder, &[".rs"]))
         .map(|file| file.text)

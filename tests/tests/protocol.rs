@@ -67,7 +67,7 @@ fn rows() -> Vec<Row> {
 /// Returns all sources that may contain a test.
 fn sources() -> Vec<String> {
     let below = |folder| files_below(folder, &[".rs"]).into_iter().map(|file| file.text);
-    below("core/src").chain(below("tests/tests")).collect()
+    below("core").chain(below("tests/tests")).collect()
 }
 
 /// Returns the bodies of the tests with this name.
@@ -86,7 +86,7 @@ fn every_function_and_test_named_exists() {
     let sources = sources();
     for Row { line, file, function, .. } in &rows {
         let path =
-            if file.contains('/') { root().join(file) } else { root().join("core/src/raft").join(file) };
+            if file.contains('/') { root().join(file) } else { root().join("core/raft/src").join(file) };
         let source = fs::read_to_string(&path).unwrap_or_else(|_| panic!("line {line}: there is no {file}"));
         assert!(
             source.contains(&format!("fn {function}(")),

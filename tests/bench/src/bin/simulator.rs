@@ -7,7 +7,7 @@
 
 // The core keeps this map to itself.
 #[allow(dead_code)]
-#[path = "../../../../core/src/long_map.rs"]
+#[path = "../../../../core/sim/src/long_map.rs"]
 mod long_map;
 // The map of the server's store needs nothing else of the server.
 #[allow(dead_code)]

@@ -1,0 +1,59 @@
+//! Random continuations of a run in which a law has just broken.
+//!
+//! A broken law harms somebody only if more goes wrong at once: an entry that was acknowledged too early is lost only in
+//! a crash before its sync. Random runs from the start hardly ever hit that moment.
+
+use mini_raft_protocol::NodeId;
+use mini_raft_protocol::rng::Rng;
+use mini_raft_protocol::time::Micros;
+use mini_raft_sim::kv::{ClientId, Op};
+use mini_raft_sim::scenario::{Scenario, Step};
+use mini_raft_sim::sim::{Command, Target};
+
+/// The greatest pauses between two moves, in microseconds: none, a sync, a round trip, an election.
+const PAUSES_US: [u64; 5] = [0, 1_000, 10_000, 50_000, 400_000];
+/// How long the healed cluster runs in the end, so that every server applies what is committed.
+const SETTLING: Micros = Micros::from_millis(1_000);
+
+/// Returns this scenario with crashes, partitions, elections and writes after its end.
+pub(super) fn continued(mut scenario: Scenario, seed: u64) -> Scenario {
+    let mut rng = Rng::new(seed);
+    let nodes: Vec<Target> = (0..scenario.setup.nodes).map(|id| Target::Node(NodeId(id))).collect();
+    let mut at = scenario.until;
+    let mut add = |at, commands: Vec<Command>| {
+        scenario.steps.extend(commands.into_iter().map(|command| Step { at, command }));
+    };
+    for number in 0..rng.between(4, 14) {
+        let pause_max = PAUSES_US[rng.below(PAUSES_US.len() as u64) as usize];
+        at += Micros(1 + rng.between(0, pause_max));
+        add(at, draw_move(number, &nodes, &mut rng));
+    }
+    at += rng.span(Micros(1), SETTLING);
+    add(at, vec![Command::Heal { link: None }]);
+    add(at, nodes.iter().map(|&node| Command::Restart { node }).collect());
+    Scenario { until: at + SETTLING, ..scenario }
+}
+
+fn draw_move(number: u64, nodes: &[Target], rng: &mut Rng) -> Vec<Command> {
+    let node = nodes[rng.below(nodes.len() as u64) as usize];
+    let (some, others): (Vec<Target>, Vec<Target>) =
+        nodes.iter().partition(|other| **other == node || rng.chance(0.4));
+    let crashes = some.iter().map(|&node| Command::Crash { node });
+    let restarts = some.iter().map(|&node| Command::Restart { node });
+    match rng.below(9) {
+        0 => crashes.collect(),
+        1 => restarts.collect(),
+        2 | 3 => crashes.chain(restarts).collect(),
+        4 if others.is_empty() => vec![Command::Heal { link: None }],
+        4 => vec![Command::Partition { groups: vec![some, others] }],
+        5 => vec![Command::Timeout { node }],
+        6 => {
+            let slow = Micros::from_millis(rng.between(5, 100));
+            some.iter().map(|&node| Command::Disk { node, sync: Some((slow, slow)), fails: false }).collect()
+        }
+        _ => {
+            let op = Op::Set { key: "x".into(), value: number.to_string().into() };
+            vec![Command::Request { client: ClientId::new(&format!("w{number}")), op, to: node, once: false }]
+        }
+    }
+}

@@ -1,0 +1,55 @@
+//! Searches for counterexamples with random scenarios.
+
+use mini_raft_protocol::{Breaks, Index, Rule};
+use mini_raft_sim::check::Property;
+use mini_raft_sim::scenario::{Check, Expect, Scenario};
+use mini_raft_sim::swarm::{Exercise, Finding, Wrong, draw, examine, minimize};
+
+use super::aftermath::continued;
+use super::{Aim, is_visible, stored};
+
+/// Runs the random scenario of this seed without the rules. Returns the scenario and its problem, if it shows what the
+/// rules prevent.
+pub fn search(rules: &[Rule], aim: Aim, seed: u64) -> Option<(Scenario, Finding)> {
+    // Harm is most likely right after a law has broken. Every fourth run begins anew, to find other ways.
+    let broken = rules.first().filter(|_| aim == Aim::Harm && !seed.is_multiple_of(4));
+    let mut scenario = match broken.and_then(|rule| stored(*rule, Aim::Law)) {
+        Some(scenario) => continued(scenario, seed),
+        None => draw(seed),
+    };
+    scenario.setup.without = rules.to_vec();
+    if rules.contains(&Rule::OneChangeAtATime) && !rules.contains(&Rule::ChangeNeedsMajority) {
+        // This additional safeguard refuses most of the changes that do harm without the rule.
+        scenario.setup.without.push(Rule::ChangeNeedsMajority);
+    }
+    if aim == Aim::Harm {
+        scenario.expect = vec![Expect { at: None, checks: vec![only_harm()] }];
+    }
+    let finding = examine(&scenario, &mut Exercise::default())?;
+    let breaks = |kinds: [Breaks; 2]| rules.iter().any(|rule| kinds.contains(&rule.breaks()));
+    let is_it = match finding.wrong {
+        Wrong::Broken(_) => breaks([Breaks::Safety, Breaks::Client]),
+        Wrong::Stuck => breaks([Breaks::Liveness, Breaks::Pace]),
+        _ => false,
+    };
+    is_it.then_some((scenario, finding))
+}
+
+/// Returns the smallest scenario that goes wrong in the same way, after at most `runs_max` runs.
+pub fn shrink(found: &(Scenario, Finding), runs_max: u64) -> Scenario {
+    let (scenario, finding) = found;
+    let mut scenario = minimize(scenario, finding, runs_max).scenario;
+    if finding.wrong != Wrong::Stuck {
+        scenario.expect.clear();
+    }
+    scenario
+}
+
+/// Returns an expectation that is always met, and permits all violations that nobody sees.
+fn only_harm() -> Check {
+    let hidden = Property::ALL.iter().map(|property| property.name()).filter(|name| !is_visible(name));
+    Check::Any(vec![
+        Check::Violations(hidden.map(str::to_owned).collect()),
+        Check::CommittedAtLeast(Index::ZERO),
+    ])
+}

@@ -1,0 +1,109 @@
+//! Finds the right answer of a lesson's prediction in the lesson's run.
+
+use std::collections::BTreeSet;
+
+use mini_raft_protocol::{EntryId, Log, NodeId};
+use mini_raft_sim::judge::is_like;
+use mini_raft_sim::run::Run;
+use mini_raft_sim::sim::{Event, EventKind, Machine};
+
+use super::trial::could_win;
+use super::{Choice, Lesson, Mark, Question};
+
+/// The answer to a [`Question`].
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum RightAnswer {
+    /// The place of the right choice.
+    Choice(usize),
+    /// The number.
+    Number(u64),
+    /// The nodes to mark, by id.
+    Nodes(Vec<NodeId>),
+    /// The entries to mark, all in the log of one node.
+    Entries(NodeId, Vec<EntryId>),
+    /// The places of all right choices.
+    Choices(Vec<usize>),
+    /// The marks.
+    Marks(Vec<Mark>),
+}
+
+impl Lesson {
+    /// The right answer of the prediction; `None` if the run of the lesson does not decide it.
+    ///
+    /// This plays the run, which takes some milliseconds.
+    pub fn answer(&self) -> Option<RightAnswer> {
+        match &self.prediction.answer {
+            Question::Choices(choices) => match self.right(choices)[..] {
+                [right] => Some(RightAnswer::Choice(right)),
+                _ => None,
+            },
+            Question::Several(choices) => Some(RightAnswer::Choices(self.right(choices))),
+            Question::Logs(logs) => Some(RightAnswer::Choices(
+                (0..logs.logs.len()).filter(|place| logs.can_exist(*place)).collect(),
+            )),
+            question @ Question::CouldBeLost(_) => Some(RightAnswer::Marks(self.could_be_lost(question))),
+            question @ Question::Forgotten(node) => Some(RightAnswer::Marks(self.forgotten(question, *node))),
+            Question::Number { count, before } => {
+                let mut events = self.events();
+                let is_end = |event: &Event| before.as_ref().is_some_and(|before| is_like(before, event));
+                if let Some(end) = events.iter().position(is_end) {
+                    events.truncate(end);
+                }
+                Some(RightAnswer::Number(events.iter().filter(|event| is_like(count, event)).count() as u64))
+            }
+            Question::Nodes(wanted) => {
+                let events = self.events().into_iter().filter(|event| is_like(wanted, event));
+                let nodes: BTreeSet<NodeId> = events.filter_map(|event| event.node).collect();
+                Some(RightAnswer::Nodes(nodes.into_iter().collect()))
+            }
+            Question::Removed(node) => Some(RightAnswer::Entries(*node, self.removed(*node))),
+            Question::CouldWin(at) => {
+                // Later steps of the lesson would disturb the elections.
+                let mut steps = self.start.moments(&self.steps);
+                steps.retain(|(due, _)| due <= at);
+                let mut run = Run::new(self.start.scenario.setup.clone(), steps, &mut Vec::new());
+                run.run_until(*at, &mut Vec::new());
+                let nodes = run.world().machines().iter().map(Machine::id);
+                Some(RightAnswer::Nodes(nodes.filter(|node| could_win(run.clone(), *node)).collect()))
+            }
+        }
+    }
+
+    /// The run in which everything is done that the cards ask for, at its start.
+    pub fn run(&self) -> Run {
+        Run::new(self.start.scenario.setup.clone(), self.start.moments(&self.steps), &mut Vec::new())
+    }
+
+    /// The places of the choices that are true at the end of the run.
+    fn right(&self, choices: &[Choice]) -> Vec<usize> {
+        let mut run = self.run();
+        run.watch_from(self.start.at, choices.iter().map(|choice| choice.when.clone()).collect());
+        run.run_until(self.until, &mut Vec::new());
+        (0..choices.len()).filter(|place| run.judges()[*place].holds()).collect()
+    }
+
+    /// The events from the beginning of the lesson on.
+    fn events(&self) -> Vec<Event> {
+        let mut events = Vec::new();
+        self.run().run_until(self.until, &mut events);
+        events.retain(|event| event.at >= self.start.at);
+        events
+    }
+
+    /// The entries that a node removes from its log during the lesson.
+    fn removed(&self, node: NodeId) -> Vec<EntryId> {
+        let (mut run, mut events, mut removed) = (self.run(), Vec::new(), Vec::new());
+        run.run_until(self.start.at, &mut Vec::new());
+        while run.next_at().is_some_and(|at| at <= self.until) {
+            let log = run.world().machine(node).and_then(Machine::node).map(|node| node.log().clone());
+            run.step(&mut events);
+            for event in events.drain(..).filter(|event| event.node == Some(node)) {
+                if let EventKind::Truncate { from } = event.kind {
+                    removed
+                        .extend(log.iter().flat_map(|log: &Log| log.iter_from(from)).map(|entry| entry.id()));
+                }
+            }
+        }
+        removed
+    }
+}

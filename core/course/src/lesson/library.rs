@@ -1,0 +1,66 @@
+//! The lessons and sheets of questions that come with the program: the files of `lessons/`.
+//!
+//! The name of a new file goes into one of the lists in this module. `docs/formats.md` describes the fields.
+
+use super::{Lesson, Sheet};
+
+/// A lesson of the library, or a sheet.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct BuiltinLesson {
+    /// The file's name without `.json`: what links call it.
+    pub stem: &'static str,
+    /// The whole file.
+    pub json: &'static str,
+}
+
+impl BuiltinLesson {
+    /// The lesson in the file.
+    pub fn lesson(&self) -> Lesson {
+        Lesson::from_json(self.json).unwrap_or_else(|mistakes| panic!("{}: {mistakes}", self.stem))
+    }
+}
+
+/// Every sheet with questions, with the name of its file, in the order of the course.
+pub fn sheets() -> Vec<(&'static str, Sheet)> {
+    let sheet = |builtin: &BuiltinLesson| match Sheet::from_json(builtin.json) {
+        Ok(sheet) => (builtin.stem, sheet),
+        Err(mistakes) => panic!("{}: {mistakes}", builtin.stem),
+    };
+    SHEETS.iter().map(sheet).collect()
+}
+
+/// Every lesson of the library, in the order of the course.
+pub fn library() -> &'static [BuiltinLesson] {
+    LIBRARY
+}
+
+/// The lesson of this name, if there is one.
+pub fn builtin(stem: &str) -> Option<&'static BuiltinLesson> {
+    LIBRARY.iter().find(|builtin| builtin.stem == stem)
+}
+
+macro_rules! library {
+    ($($stem:literal,)*) => {
+        &[$(BuiltinLesson { stem: $stem, json: include_str!(concat!("../../../../lessons/", $stem, ".json")) },)*]
+    };
+}
+
+const LIBRARY: &[BuiltinLesson] = library![
+    "01_first_leader",
+    "02_committed",
+    "03_two_leaders",
+    "04_split_vote",
+    "05_entries_that_vanish",
+    "06_who_may_win",
+    "07_majority_not_enough",
+    "08_last_word",
+    "09_lost_disk",
+    "10_the_one_who_returns",
+    "11_clocks",
+    "12_asked_twice",
+    "13_members",
+    "14_snapshot",
+    "15_break_it",
+];
+
+const SHEETS: &[BuiltinLesson] = library!["05_questions", "08_questions", "14_questions",];

@@ -1,0 +1,254 @@
+//! Lessons: a run, a few sentences about it, a prediction, and tasks that a judge decides.
+//!
+//! A lesson is a JSON file; [`Lesson::from_json`] names every mistake with its place, and [`library`] holds the lessons
+//! that come with the program. Nothing in a lesson is taken on trust: the answer of its prediction is computed from a
+//! run, and tests play its solutions and its wrong attempts.
+//!
+//! A [`Sheet`] has questions between two lessons. Each is a lesson that consists of nothing but its question.
+
+mod answer;
+mod library;
+mod logs;
+mod read;
+#[cfg(test)]
+mod tests;
+mod trial;
+mod verify;
+
+pub use answer::RightAnswer;
+pub use library::{BuiltinLesson, builtin, library, sheets};
+pub use logs::Logs;
+pub use trial::Mark;
+
+use mini_raft_protocol::NodeId;
+use mini_raft_protocol::time::Micros;
+use mini_raft_sim::judge::Standing;
+use mini_raft_sim::reader::Action;
+use mini_raft_sim::run::Run;
+use mini_raft_sim::scenario::{Check, EventLike, Mistakes, Scenario, Step};
+use mini_raft_sim::sim::{Command, Event};
+use mini_raft_sim::timeline::Timeline;
+
+/// A lesson.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Lesson {
+    /// Its title.
+    pub title: String,
+    /// What the student knows afterwards, in one sentence. It is shown at the end.
+    pub idea: String,
+    /// The run in which it begins.
+    pub start: StartingPoint,
+    /// What to do and to look at, in this order. A question of a [`Sheet`] has none.
+    pub cards: Vec<Card>,
+    /// What is asked on the way.
+    pub prediction: Prediction,
+    /// What to do without guidance; at least one, except for a question of a [`Sheet`].
+    pub tasks: Vec<Task>,
+    /// What the cards ask for, done at good moments. With these steps the run shows what the cards say.
+    pub steps: Vec<Step>,
+    /// The end of that run.
+    pub until: Micros,
+}
+
+/// A run, and the moment at which it is handed to the student.
+#[derive(Clone, Debug, PartialEq)]
+pub struct StartingPoint {
+    /// The scenario, without what it would do after that moment.
+    pub scenario: Scenario,
+    /// The moment.
+    pub at: Micros,
+}
+
+/// One thing to do or to look at.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Card {
+    /// What to do or to look at, in one sentence.
+    pub say: String,
+    /// The condition that is true once the student has done it or can see it; `None` if only the student can tell.
+    pub when: Option<Check>,
+}
+
+/// A question that the student answers before the run does.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Prediction {
+    /// The number of the card before which it is asked, from 1. The number after that of the last card means that it is
+    /// asked at the end.
+    pub before: usize,
+    /// The question.
+    pub ask: String,
+    /// What kind of answer it has.
+    pub answer: Question,
+    /// Why the answer is right, in one or two sentences. It is shown after the student has answered.
+    pub because: String,
+}
+
+/// How a question is answered, and how the right answer is found in a run.
+///
+/// A new kind also needs its reader in `read.rs` and a row in `docs/formats.md`.
+#[derive(Clone, Debug, PartialEq)]
+pub enum Question {
+    /// The student chooses. Exactly one choice is right.
+    Choices(Vec<Choice>),
+    /// The student gives a number: how many such events there are.
+    Number {
+        /// Which events.
+        count: EventLike,
+        /// Only events before the first one of this kind.
+        before: Option<EventLike>,
+    },
+    /// The student marks nodes: those on which such an event happens.
+    Nodes(EventLike),
+    /// The student marks entries: those that this node removes from its log.
+    Removed(NodeId),
+    /// The student marks nodes: those that would win an election if their timers ended at this moment.
+    CouldWin(Micros),
+    /// The student marks all choices that are right.
+    Several(Vec<Choice>),
+    /// The student marks entries of this node: those that another leader can still remove, when the lesson begins.
+    CouldBeLost(NodeId),
+    /// The student marks what this node would not know any more after a crash, when the lesson begins.
+    Forgotten(NodeId),
+    /// The student marks the logs that can exist.
+    Logs(Logs),
+}
+
+/// One possible answer.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Choice {
+    /// The answer.
+    pub say: String,
+    /// It is right if this is true at the end of the lesson's run.
+    pub when: Check,
+}
+
+/// Questions between two lessons, each about a run of its own.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Sheet {
+    /// Its title.
+    pub title: String,
+    /// The number of lessons that come before it.
+    pub after: usize,
+    /// The questions, each with a name that no other question has.
+    pub questions: Vec<(String, Lesson)>,
+}
+
+/// Something to achieve.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Task {
+    /// What to achieve.
+    pub say: String,
+    /// It is achieved when this is true for the first time.
+    pub when: Check,
+    /// The run in which it begins, if not that of the lesson.
+    pub start: Option<StartingPoint>,
+    /// Acts that are not allowed, because they would miss the point.
+    pub forbid: Vec<Forbidden>,
+    /// Up to three hints, each of which says more than the one before.
+    pub hints: Vec<String>,
+    /// Steps that achieve it.
+    pub solution: Vec<Step>,
+    /// Attempts that look good and do not achieve it.
+    pub wrong: Vec<Vec<Step>>,
+    /// The end of the runs with the solution, which has achieved the task by then, and with the wrong attempts.
+    pub until: Micros,
+}
+
+/// An act that is not allowed in a task.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Forbidden {
+    /// The act, as `do` of a step names it.
+    pub act: &'static str,
+    /// The reason, in one sentence.
+    pub why: String,
+}
+
+impl Lesson {
+    /// The version of the form that this program reads.
+    pub const VERSION: u64 = 1;
+
+    /// Reads a lesson.
+    ///
+    /// # Errors
+    /// Returns every mistake that could be found, each with its place.
+    pub fn from_json(text: &str) -> Result<Lesson, Mistakes> {
+        read::lesson(text)
+    }
+
+    /// Returns the run at the moment at which the lesson begins. From that moment on judges watch it, now, after every
+    /// move in time and in every branch: see [`Lesson::card`] and [`Lesson::task`].
+    pub fn begin(&self, events: &mut Vec<Event>) -> Timeline {
+        self.start.begin(self.checks(), events)
+    }
+
+    /// How a card stands, in a run that [`Lesson::begin`] began; `None` if only the student knows.
+    pub fn card(&self, place: usize, run: &Run) -> Option<Standing> {
+        run.standing(self.judge_of_card(place)?)
+    }
+
+    /// The place of a card's judge in such a run.
+    pub fn judge_of_card(&self, place: usize) -> Option<usize> {
+        self.cards.get(place)?.when.as_ref()?;
+        Some(self.cards[..place].iter().filter(|card| card.when.is_some()).count())
+    }
+
+    /// How a task stands, in a run that [`Lesson::begin`] began, or [`Lesson::begin_task`] if the task has a start of its
+    /// own.
+    pub fn task(&self, place: usize, run: &Run) -> Option<Standing> {
+        run.standing(self.judge_of_task(place)?)
+    }
+
+    /// The place of a task's judge in such a run.
+    pub fn judge_of_task(&self, place: usize) -> Option<usize> {
+        Some(match self.tasks.get(place)?.start {
+            Some(_) => 0,
+            None => self.cards.iter().filter(|card| card.when.is_some()).count() + place,
+        })
+    }
+
+    /// The run at the moment at which a task begins; see [`Lesson::task`].
+    pub fn begin_task(&self, place: usize, events: &mut Vec<Event>) -> Option<Timeline> {
+        let task = self.tasks.get(place)?;
+        Some(match &task.start {
+            Some(start) => start.begin(vec![task.when.clone()], events),
+            None => self.begin(events),
+        })
+    }
+
+    /// The checks of the cards that have one, then those of all tasks.
+    fn checks(&self) -> Vec<Check> {
+        let cards = self.cards.iter().filter_map(|card| card.when.clone());
+        cards.chain(self.tasks.iter().map(|task| task.when.clone())).collect()
+    }
+}
+
+impl Sheet {
+    /// Reads a sheet.
+    ///
+    /// # Errors
+    /// Returns every mistake that could be found, each with its place.
+    pub fn from_json(text: &str) -> Result<Sheet, Mistakes> {
+        read::sheet(text)
+    }
+}
+
+impl StartingPoint {
+    /// The steps of the scenario, and then these.
+    fn moments(&self, steps: &[Step]) -> Vec<(Micros, Command)> {
+        self.scenario.steps.iter().chain(steps).map(|step| (step.at, step.command.clone())).collect()
+    }
+
+    fn begin(&self, checks: Vec<Check>, events: &mut Vec<Event>) -> Timeline {
+        let mut timeline = Timeline::new(self.scenario.setup.clone(), self.scenario.moments(), events);
+        timeline.watch_from(self.at, checks);
+        timeline.seek(self.at, events);
+        timeline
+    }
+}
+
+impl Task {
+    /// Why this command is not allowed in the task; `None` if it is.
+    pub fn forbids(&self, command: &Command) -> Option<&str> {
+        let act = Action::of(command).as_str();
+        self.forbid.iter().find(|forbidden| forbidden.act == act).map(|forbidden| forbidden.why.as_str())
+    }
+}

@@ -1,0 +1,84 @@
+//! Tests of the form of lessons: what is wrong is named with its place.
+
+use super::*;
+
+const RIGHT: &str = include_str!("../../../../lessons/01_first_leader.json");
+
+/// The mistakes of the first lesson with this change.
+fn mistakes(from: &str, to: &str) -> String {
+    assert!(RIGHT.contains(from), "{from}");
+    Lesson::from_json(&RIGHT.replacen(from, to, 1)).expect_err("this lesson is wrong").to_string()
+}
+
+#[test]
+fn what_is_wrong_is_told_with_its_place() {
+    for (from, to, expected) in [
+        ("\"version\": 1", "\"version\": 2", "version: expected 1, the version that this program reads"),
+        ("\"title\"", "\"titel\"", "missing field \"title\"\ntitel: unknown field"),
+        ("\"initial_election\"", "\"no_such\"", "scenario: unknown scenario \"no_such\", one of default,"),
+        ("\"initial_election\"", "{\"version\":1,\"until_ms\":9}", "scenario: missing field \"nodes\""),
+        ("\"leader\": false", "\"leader\": 7", "cards[0].when.leader: expected true, false or a node"),
+        ("\"before\": 2", "\"before\": 9", "prediction.before: expected a whole number from 1 to 4"),
+        ("\"nodes\": {", "\"knots\": {", "prediction.answer: give one of choices, count, nodes,"),
+        ("\"node\": \"node-3\" }", "\"node\": \"node-7\" }", "tasks[0].when.event.node: expected nodes from"),
+        ("\"do\": \"timeout\"", "\"do\": \"wait\"", "tasks[0].solution[0].do: unknown action \"wait\""),
+        ("\"at_ms\": 250", "\"at_ms\": 2500", "tasks[0].wrong[0][0].at_ms: expected a number from 0 to 1000"),
+    ] {
+        let found = mistakes(from, to);
+        assert!(found.starts_with(expected), "{to}\n expected {expected}\n found    {found}");
+    }
+}
+
+/// All mistakes are found at once.
+#[test]
+fn two_mistakes_are_both_told() {
+    let text = RIGHT.replace("\"say\"", "\"tell\"");
+    let mistakes = Lesson::from_json(&text).expect_err("nothing says anything").to_string();
+    assert!(mistakes.contains("cards[0]: missing field \"say\""), "{mistakes}");
+    assert!(mistakes.contains("tasks[0]: missing field \"say\""), "{mistakes}");
+}
+
+#[test]
+fn a_task_may_forbid_an_act() {
+    let lesson = RIGHT.replacen(
+        "\"hints\"",
+        "\"forbid\": [{ \"do\": \"crash\", \"why\": \"Nobody may fall.\" }], \"hints\"",
+        1,
+    );
+    let task = &Lesson::from_json(&lesson).expect("it is right").tasks[0];
+    let node = mini_raft_sim::sim::Target::Leader;
+    assert_eq!(task.forbids(&Command::Crash { node }), Some("Nobody may fall."));
+    assert_eq!(task.forbids(&Command::Restart { node }), None);
+}
+
+/// The run begins at the moment at which the lesson begins, and the judges of the cards and of the tasks are not mixed
+/// up.
+#[test]
+fn a_lesson_begins_with_its_judges() {
+    let lesson = builtin("01_first_leader").expect("it is in the library").lesson();
+    let mut events = Vec::new();
+    let mut timeline = lesson.begin(&mut events);
+    assert_eq!(timeline.present().now(), lesson.start.at);
+    timeline.command(Command::Timeout { node: NodeId(3).into() }, &mut events).expect("it runs");
+    timeline.seek(Micros::from_millis(500), &mut events);
+    let run = timeline.present();
+    assert!((0..3).all(|place| matches!(lesson.card(place, run), Some(Standing::Met(_)))));
+    assert!(matches!(lesson.task(0, run), Some(Standing::Met(_))));
+    assert_eq!((lesson.card(3, run), lesson.task(1, run)), (None, None));
+}
+
+#[test]
+fn mistakes_that_show_only_in_a_run_are_told_with_their_places() {
+    let places = |lesson: &Lesson| -> Vec<String> {
+        lesson.verify().err().into_iter().flat_map(|mistakes| mistakes.0).map(|it| it.place).collect()
+    };
+    let mut lesson = Lesson::from_json(RIGHT).expect("it is right");
+    assert_eq!(places(&lesson), [""; 0]);
+    let choice = Choice { say: "Yes.".to_owned(), when: Check::Leaders(1) };
+    lesson.prediction.answer = Question::Choices(vec![choice.clone(), choice]);
+    lesson.tasks[0].solution.clear();
+    assert_eq!(places(&lesson), ["prediction.answer.choices", "tasks[0].solution"]);
+    lesson.until = Micros::from_millis(3_600_000);
+    lesson.tasks[0].until = lesson.until;
+    assert_eq!(places(&lesson), ["until_ms", "tasks[0].until_ms"]);
+}

@@ -1,0 +1,231 @@
+//! Short futures of a run that answer a question: an election, another leader, a crash. Their steps also show the
+//! student why an answer is right or wrong.
+
+use mini_raft_protocol::time::Micros;
+use mini_raft_protocol::{EntryId, Index, Log, NodeId, RoleName, Term};
+use mini_raft_sim::run::Run;
+use mini_raft_sim::scenario::Step;
+use mini_raft_sim::sim::command::MessageFilter;
+use mini_raft_sim::sim::event::MessageKind;
+use mini_raft_sim::sim::{Command, Machine, NetworkPayload, Status, Target, World};
+
+use super::{Lesson, Question};
+
+/// Number of times that a node asks for votes before it counts as one that cannot win. If its term is old, it loses the
+/// first time.
+const TRIES: u32 = 3;
+/// The time for one election.
+const ELECTION: Micros = Micros::from_millis(100);
+/// The time in which a new leader makes all logs like its own.
+const REPLICATION: Micros = Micros::from_millis(600);
+/// The number of entries that a student can mark: the last ones of a log.
+const ENTRIES_MAX: u64 = 6;
+
+/// Something that a student can mark.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Mark {
+    /// A node.
+    Node(NodeId),
+    /// An entry.
+    Entry(EntryId),
+    /// The vote of a node for this candidate, in this term.
+    Vote(NodeId, Term),
+    /// The commit index of a node.
+    CommitIndex(Index),
+}
+
+/// A possible future of a run, and the steps that were carried out in it.
+struct Trial {
+    run: Run,
+    steps: Vec<Step>,
+}
+
+impl Trial {
+    fn new(run: Run) -> Trial {
+        Trial { run, steps: Vec::new() }
+    }
+
+    /// Does this, if it is possible.
+    fn does(&mut self, command: Command) -> bool {
+        let at = self.run.now();
+        let is_done = self.run.command(command.clone(), &mut Vec::new()).is_ok();
+        if is_done {
+            self.steps.push(Step { at, command });
+        }
+        is_done
+    }
+
+    fn waits(&mut self, span: Micros) {
+        self.run.run_until(self.run.now() + span, &mut Vec::new());
+    }
+
+    /// Lets a node ask for votes until it leads. Returns false if it does not win.
+    fn elects(&mut self, node: NodeId) -> bool {
+        (0..TRIES).any(|_| {
+            // A node that is down cannot.
+            let asks = self.does(Command::Timeout { node: Target::Node(node) });
+            self.waits(ELECTION);
+            let role = self.run.world().machine(node).and_then(Machine::node).map(|node| node.role());
+            asks && role == Some(RoleName::Leader)
+        })
+    }
+
+    /// Lets a node win an election with the votes of those nodes whose logs are no more up-to-date than its own. All
+    /// other nodes crash first, and restart afterwards. Returns false if the node does not win.
+    fn lets_lead(&mut self, heir: NodeId) -> bool {
+        let world = self.run.world();
+        let Some(last) = world.machine(heir).map(|machine| log(machine).last()) else { return false };
+        let (helpers, others): (Vec<&Machine>, Vec<&Machine>) =
+            world.machines().iter().partition(|machine| log(machine).last() <= last);
+        if helpers.len() <= others.len() {
+            return false;
+        }
+        let node = |machine: &Machine| Target::Node(machine.id());
+        let is_append = |payload: &NetworkPayload| payload.kind() == MessageKind::AppendEntries;
+        let under_way = world.flights().filter(|flight| is_append(&flight.payload)).count() as u32;
+        let kind = Some(MessageKind::AppendEntries);
+        let lost = MessageFilter { kind, from: None, to: None, count: under_way, id: None };
+        let mut commands: Vec<Command> = Vec::new();
+        let up = others.iter().filter(|machine| machine.status() != Status::Crashed);
+        commands.extend(up.map(|machine| Command::Crash { node: node(machine) }));
+        commands.extend((under_way > 0).then_some(Command::Drop(lost)));
+        commands.push(Command::Heal { link: None });
+        commands.extend(helpers.iter().filter_map(|machine| match machine.status() {
+            Status::Running => None,
+            Status::Paused => Some(Command::Resume { node: node(machine) }),
+            Status::Crashed => Some(Command::Restart { node: node(machine) }),
+        }));
+        let others: Vec<Target> = others.into_iter().map(node).collect();
+        commands.into_iter().for_each(|command| {
+            self.does(command);
+        });
+        let leads = self.elects(heir);
+        for node in others {
+            self.does(Command::Restart { node });
+        }
+        self.waits(REPLICATION);
+        leads
+    }
+
+    fn is_lost(&self, entry: EntryId) -> bool {
+        !self.run.world().machines().iter().any(|machine| {
+            let log = log(machine);
+            log.holds(entry) || log.snapshot_id().index >= entry.index
+        })
+    }
+}
+
+impl Question {
+    /// Everything that a student can mark in this world; nothing if the question has another kind of answer.
+    pub fn marks(&self, world: &World) -> Vec<Mark> {
+        let last_entries = |node: NodeId, count: u64| -> Vec<Mark> {
+            let Some(log) = world.machine(node).map(log) else { return Vec::new() };
+            let first = log.first_index().max(Index((log.last().index.0 + 1).saturating_sub(count)));
+            log.iter_from(first).map(|entry| Mark::Entry(entry.id())).collect()
+        };
+        match self {
+            Question::Nodes(_) | Question::CouldWin(_) => {
+                world.machines().iter().map(|machine| Mark::Node(machine.id())).collect()
+            }
+            Question::Removed(node) => last_entries(*node, u64::MAX),
+            Question::CouldBeLost(node) => last_entries(*node, ENTRIES_MAX),
+            Question::Forgotten(node) => {
+                let mut marks = last_entries(*node, ENTRIES_MAX);
+                if let Some(node) = world.machine(*node).and_then(Machine::node) {
+                    marks.extend(node.voted_for().map(|vote| Mark::Vote(vote, node.current_term())));
+                    let index = node.commit_index();
+                    marks.extend((index > Index::ZERO).then_some(Mark::CommitIndex(index)));
+                }
+                marks
+            }
+            Question::Choices(_) | Question::Number { .. } | Question::Several(_) | Question::Logs(_) => {
+                Vec::new()
+            }
+        }
+    }
+}
+
+impl Lesson {
+    /// Returns the steps from the beginning of the lesson that show whether this mark is right. Empty if there are
+    /// none.
+    pub fn trial(&self, mark: Mark) -> Vec<Step> {
+        let trial = match (&self.prediction.answer, mark) {
+            (Question::CouldWin(at), Mark::Node(node)) if *at == self.start.at => {
+                let mut trial = Trial::new(self.at_start());
+                trial.elects(node);
+                trial
+            }
+            (Question::CouldBeLost(_), Mark::Entry(entry)) => {
+                let mut trials = self.other_leaders();
+                // If nobody can remove the entry, any other leader shows that it stays.
+                let place = trials.iter().position(|trial| trial.is_lost(entry)).unwrap_or_default();
+                if trials.is_empty() {
+                    return Vec::new();
+                }
+                trials.swap_remove(place)
+            }
+            (Question::Forgotten(node), _) => self.crash(*node),
+            _ => return Vec::new(),
+        };
+        trial.steps
+    }
+
+    /// The run at the beginning of the lesson.
+    pub(super) fn at_start(&self) -> Run {
+        let mut run =
+            Run::new(self.start.scenario.setup.clone(), self.start.scenario.moments(), &mut Vec::new());
+        run.run_until(self.start.at, &mut Vec::new());
+        run
+    }
+
+    /// Returns a future for each node that can become the leader, in which it does.
+    fn other_leaders(&self) -> Vec<Trial> {
+        let run = self.at_start();
+        let lead = |machine: &Machine| {
+            let mut trial = Trial::new(run.clone());
+            trial.lets_lead(machine.id()).then_some(trial)
+        };
+        run.world().machines().iter().filter_map(lead).collect()
+    }
+
+    fn crash(&self, node: NodeId) -> Trial {
+        let mut trial = Trial::new(self.at_start());
+        let node = Target::Node(node);
+        trial.does(Command::Crash { node });
+        trial.does(Command::Restart { node });
+        trial
+    }
+
+    /// Returns the entries that are in no log any more after some node has led.
+    pub(super) fn could_be_lost(&self, question: &Question) -> Vec<Mark> {
+        let trials = self.other_leaders();
+        let is_lost = |mark: &Mark| match mark {
+            Mark::Entry(entry) => trials.iter().any(|trial| trial.is_lost(*entry)),
+            _ => false,
+        };
+        question.marks(self.at_start().world()).into_iter().filter(is_lost).collect()
+    }
+
+    /// Returns the marks of everything that a node no longer knows after a crash.
+    pub(super) fn forgotten(&self, question: &Question, id: NodeId) -> Vec<Mark> {
+        let trial = self.crash(id);
+        let Some(node) = trial.run.world().machine(id).and_then(Machine::node) else { return Vec::new() };
+        let is_forgotten = |mark: &Mark| match mark {
+            Mark::Entry(entry) => !node.log().holds(*entry),
+            Mark::Vote(vote, term) => (node.voted_for(), node.current_term()) != (Some(*vote), *term),
+            Mark::CommitIndex(index) => node.commit_index() != *index,
+            Mark::Node(_) => false,
+        };
+        question.marks(self.at_start().world()).into_iter().filter(is_forgotten).collect()
+    }
+}
+
+/// Whether a node wins an election in this run if its timer ends now.
+pub(super) fn could_win(run: Run, node: NodeId) -> bool {
+    Trial::new(run).elects(node)
+}
+
+/// The log of a machine; that on its disk if it is down.
+fn log(machine: &Machine) -> &Log {
+    machine.node().map_or(machine.disk().log(), |node| node.log())
+}

@@ -1,0 +1,54 @@
+//! Finds the mistakes of a lesson that show only when it is played.
+
+use mini_raft_protocol::time::Micros;
+use mini_raft_sim::run::Run;
+use mini_raft_sim::scenario::{Check, Mistakes, Step};
+
+use super::{Lesson, StartingPoint};
+
+/// Maximum number of events in a run of a lesson. The page plays such a run at once, and the lesson may come from anybody.
+const EVENTS_MAX: usize = 300_000;
+
+impl Lesson {
+    /// Plays the lesson and the solutions of its tasks.
+    ///
+    /// # Errors
+    /// Names each run that is too long, each solution that misses its goal, and a prediction without a right answer.
+    pub fn verify(&self) -> Result<(), Mistakes> {
+        let mut mistakes = Mistakes::default();
+        let too_long = format!("more than {EVENTS_MAX} events happen until then");
+        if self.start.play(&self.steps, Vec::new(), self.until).is_none() {
+            mistakes.add("until_ms", &too_long);
+        } else if self.answer().is_none() {
+            mistakes.add("prediction.answer.choices", "exactly one choice must be true at until_ms");
+        }
+        for (number, task) in self.tasks.iter().enumerate() {
+            let start = task.start.as_ref().unwrap_or(&self.start);
+            match start.play(&task.solution, vec![task.when.clone()], task.until) {
+                None => mistakes.add(format!("tasks[{number}].until_ms"), &too_long),
+                Some(run) if run.judges().iter().any(|judge| judge.met_at().is_some()) => {}
+                Some(_) => {
+                    let problem = "these steps do not make \"when\" true before until_ms";
+                    mistakes.add(format!("tasks[{number}].solution"), problem);
+                }
+            }
+        }
+        if mistakes.0.is_empty() { Ok(()) } else { Err(mistakes) }
+    }
+}
+
+impl StartingPoint {
+    /// Plays these steps, with a judge for each check. Returns the run at its end, or `None` if it has too many events.
+    pub fn play(&self, steps: &[Step], checks: Vec<Check>, until: Micros) -> Option<Run> {
+        let (mut events, mut left) = (Vec::new(), EVENTS_MAX);
+        let mut run = Run::new(self.scenario.setup.clone(), self.moments(steps), &mut events);
+        run.watch_from(self.at, checks);
+        while run.next_at().is_some_and(|at| at <= until) {
+            events.clear();
+            run.step(&mut events);
+            left = left.checked_sub(events.len())?;
+        }
+        run.run_until(until, &mut events);
+        Some(run)
+    }
+}

@@ -1,0 +1,109 @@
+use super::bench::Bench;
+use super::election::{request_vote, vote_granted};
+use crate::time::Micros;
+use crate::*;
+
+/// Thesis 6.2: a leader that hears from no majority for an election timeout steps down, and tells its clients.
+#[test]
+fn checkquorum_isolated_leader_steps_down() {
+    let mut bench = Bench::new(5);
+    bench.elect(0);
+    bench.isolate(0);
+    let proposal = bench.propose(0, "lost");
+    for _ in 0..4 {
+        bench.pass(Micros::from_millis(50));
+        bench.network.clear();
+    }
+    assert_eq!(bench.node(0).role(), RoleName::Follower);
+    assert!(bench.answers[0].contains(&Answer::ProposalUnknown { proposal }));
+    assert!(bench.has_fact(0, |fact| matches!(
+        fact,
+        Fact::RoleChanged { why: RoleReason::QuorumLost { heard: 1, needed: 3, .. }, .. }
+    )));
+}
+
+/// Thesis 6.2: a leader steps down exactly at the end of the timeout, or later if its process slept. Without
+/// CheckQuorum, it never does.
+#[test]
+fn checkquorum_is_due_after_the_least_election_timeout() {
+    let leads_after = |spans: &[u64], config: fn(&mut Config)| {
+        let mut bench = Bench::with(3, config, []);
+        bench.elect(0);
+        bench.isolate(0);
+        spans.iter().for_each(|micros| bench.pass(Micros(*micros)));
+        bench.node(0).role() == RoleName::Leader
+    };
+    let after = 150_000;
+    assert!(leads_after(&[after - 1], |_| {}));
+    assert!(!leads_after(&[after], |_| {}));
+    assert!(!leads_after(&[after + 50_000], |_| {}));
+    // An earlier check finds a majority, and sets the next check to the end of the timeout.
+    assert!(!leads_after(&[100_001, 49_999], |_| {}));
+    assert!(leads_after(&[after * 10], |config| config.check_quorum = false));
+}
+
+/// Thesis 6.2: a leader that hears from a majority has nothing to do before the next heartbeat or the next check.
+#[test]
+fn checkquorum_leader_sleeps_until_something_is_due() {
+    let mut bench = Bench::with(3, |config| config.heartbeat_interval = Micros::from_millis(140), []);
+    bench.time_out(0);
+    bench.deliver_all();
+    assert_eq!(bench.node(0).role(), RoleName::Leader);
+    assert!(bench.node(0).deadline() > bench.now, "its first messages are sent");
+    for _ in 0..10 {
+        bench.pass(Micros::from_millis(140));
+        bench.deliver_all();
+        assert!(bench.node(0).deadline() > bench.now);
+    }
+}
+
+/// Thesis 6.2: a slow but answering majority keeps its leader.
+#[test]
+fn checkquorum_active_leader_stays() {
+    let mut bench = Bench::new(5);
+    bench.elect(0);
+    bench.crash(3);
+    bench.crash(4);
+    for _ in 0..20 {
+        bench.heartbeat(0);
+    }
+    assert_eq!(bench.node(0).role(), RoleName::Leader);
+}
+
+/// Thesis 4.2.3: while a leader is alive, a voter withholds its vote and does not even adopt the candidate's term.
+/// Later, it grants the vote.
+#[test]
+fn checkquorum_vote_withheld_then_granted() {
+    let asked = |rule: Option<Rule>| {
+        let mut bench = Bench::with(3, |_| {}, rule);
+        bench.elect(0);
+        let end = bench.node(1).log().last();
+        bench.inject(2, 1, 7, request_vote(7, end));
+        let at_once = (vote_granted(&mut bench, 2), bench.node(1).current_term());
+        bench.now += Micros::from_millis(150);
+        bench.inject(2, 1, 7, request_vote(7, end));
+        (at_once, vote_granted(&mut bench, 2))
+    };
+    assert_eq!(asked(None), ((false, Term(1)), true));
+    assert_eq!(asked(Some(Rule::VotesWithheld)), ((true, Term(7)), true), "a living leader is deposed");
+}
+
+/// Thesis 4.2.3: a server that raised its term in isolation is ignored when it asks for votes. Its reply to the
+/// leader's heartbeat frees it.
+#[test]
+fn checkquorum_stuck_high_term_node_freed() {
+    let heartbeat = |rule: Option<Rule>| {
+        let mut bench = Bench::with(3, |config| config.pre_vote = false, rule);
+        bench.elect(0);
+        bench.isolate(2);
+        bench.time_out(2);
+        bench.time_out(2);
+        bench.network.clear();
+        bench.heal();
+        bench.heartbeat(0);
+        (bench.node(0).role(), bench.node(0).current_term())
+    };
+    assert_eq!(heartbeat(None), (RoleName::Follower, Term(3)), "the next leader leads all");
+    let leads_without_it = (RoleName::Leader, Term(1));
+    assert_eq!(heartbeat(Some(Rule::StaleLeaderAnswered)), leads_without_it, "for ever");
+}

@@ -1,0 +1,288 @@
+use std::sync::Arc;
+
+use super::bench::Bench;
+use crate::time::Micros;
+use crate::*;
+
+/// Figure 2: a server sends its vote only once it is on stable storage, so that it cannot vote twice after a crash.
+#[test]
+fn persist_term_and_vote() {
+    let vote = |rule: Option<Rule>| {
+        let mut bench = Bench::with(3, |_| {}, rule);
+        bench.disks[0].slow = true;
+        let request =
+            RequestVote { campaign_term: Term(1), last_log: EntryId::ZERO, leadership_transfer: false };
+        bench.inject(1, 0, 1, Body::RequestVote(request));
+        bench
+    };
+    let mut bench = vote(None);
+    assert!(bench.network.is_empty(), "the vote is told before it is durable");
+    bench.sync(0);
+    assert_eq!(bench.network.len(), 1);
+    bench.crash(0);
+    bench.start(0);
+    assert_eq!((bench.node(0).current_term(), bench.node(0).voted_for()), (Term(1), Some(NodeId(1))));
+
+    let mut broken = vote(Some(Rule::VoteIsDurable));
+    assert_eq!(broken.network.len(), 1, "without the rule the vote is told at once");
+    broken.crash(0);
+    broken.start(0);
+    assert_eq!(broken.node(0).voted_for(), None, "and forgotten by a crash");
+}
+
+/// Figure 2: a candidate asks for votes, and counts its own, once its term and vote are durable.
+#[test]
+fn persist_before_send_of_a_candidacy() {
+    let mut bench = Bench::with(3, |config| config.pre_vote = false, []);
+    bench.disks[0].slow = true;
+    bench.time_out(0);
+    assert!(bench.network.is_empty());
+    assert_eq!(bench.node(0).votes_granted().count(), 0);
+    bench.sync(0);
+    assert_eq!(bench.network.len(), 2);
+    assert_eq!(bench.node(0).votes_granted().collect::<Vec<_>>(), [NodeId(0)]);
+}
+
+/// Figure 2: a follower acknowledges entries once they are on stable storage.
+#[test]
+fn persist_before_send_of_an_acknowledgement() {
+    let follow = |rule: Option<Rule>| {
+        let mut bench = Bench::with(2, |_| {}, rule);
+        bench.elect(1);
+        bench.disks[0].slow = true;
+        bench.propose(1, "x");
+        bench.deliver_all();
+        bench
+    };
+    let mut bench = follow(None);
+    assert_eq!(bench.node(1).commit_index(), Index(1));
+    bench.sync(0);
+    bench.deliver_all();
+    assert_eq!(bench.node(1).commit_index(), Index(2));
+
+    let broken = follow(Some(Rule::AckAfterSync));
+    assert_eq!(
+        broken.node(1).commit_index(),
+        Index(2),
+        "without the rule it acknowledges what a crash can lose"
+    );
+}
+
+/// Figure 2: a server acknowledges entries only in a term that survives a crash.
+#[test]
+fn persist_term_with_its_entries() {
+    let term_after_crash = |rule: Option<Rule>| {
+        let mut bench = Bench::with(3, |_| {}, rule);
+        bench.disks[0].slow = true;
+        let entry = Entry { term: Term(1), index: Index(1), payload: Payload::Noop };
+        let entries = Arc::from([entry]);
+        let request = AppendEntries { prev_log: EntryId::ZERO, entries, leader_commit: Index(0), round: 0 };
+        bench.inject(1, 0, 1, Body::AppendEntries(request));
+        bench.sync(0);
+        assert_eq!(bench.take_messages_to(1).len(), 1, "it acknowledges");
+        bench.crash(0);
+        bench.start(0);
+        assert_eq!(bench.terms(0), [1]);
+        bench.node(0).current_term()
+    };
+    assert_eq!(term_after_crash(None), Term(1));
+    let without = term_after_crash(Some(Rule::TermBeforeEntries));
+    assert_eq!(without, Term::ZERO, "without the rule the leader of an older term may come back");
+}
+
+/// A slow disk does not silence a follower: it answers heartbeats with the last index that is durable so far.
+#[test]
+fn slow_disk_answers_heartbeats() {
+    let mut bench = Bench::new(2);
+    bench.elect(1);
+    bench.disks[0].slow = true;
+    bench.propose(1, "x");
+    bench.deliver_all();
+    for _ in 0..10 {
+        bench.heartbeat(1);
+    }
+    assert_eq!(bench.node(1).role(), RoleName::Leader, "it hears from a majority");
+    assert_eq!(bench.node(1).commit_index(), Index(1));
+}
+
+/// Thesis 10.2.1: a leader can commit with its followers alone while its own write is under way. It counts itself once
+/// that write is complete.
+#[test]
+fn persist_leader_own_disk_slow() {
+    let mut bench = Bench::new(5);
+    bench.elect(0);
+    bench.disks[0].slow = true;
+    bench.propose(0, "x");
+    bench.deliver_while(|message| message.to.0 <= 2);
+    assert_eq!(
+        bench.node(0).commit_index(),
+        Index(1),
+        "two followers, and the leader's own disk is not done"
+    );
+    bench.heartbeat(0);
+    assert_eq!(bench.node(0).commit_index(), Index(2), "four followers are a majority without the leader");
+    bench.sync(0);
+
+    let mut broken = Bench::without(5, Rule::LeaderCountsAfterSync);
+    broken.elect(0);
+    broken.disks[0].slow = true;
+    broken.propose(0, "x");
+    broken.deliver_while(|message| message.to.0 <= 2);
+    assert_eq!(broken.node(0).commit_index(), Index(2), "without the rule it counts what a crash can lose");
+}
+
+/// A late report of a write does not make an entry durable that has since replaced the written one.
+#[test]
+fn persist_async_aba() {
+    let durable_index_after = |rule: Option<Rule>| {
+        let mut bench = Bench::with(3, |_| {}, rule);
+        bench.disks[0].slow = true;
+        let append = |term| {
+            let entry = Entry { term: Term(term), index: Index(1), payload: Payload::Noop };
+            let (prev_log, entries) = (EntryId::ZERO, Arc::from([entry]));
+            Body::AppendEntries(AppendEntries { prev_log, entries, leader_commit: Index(0), round: 0 })
+        };
+        // Entry 1 of term 1 is written, replaced by one of term 2, and returns with the leader of term 3.
+        bench.inject(1, 0, 1, append(1));
+        bench.inject(2, 0, 2, append(2));
+        bench.inject(1, 0, 3, append(1));
+        let writes = bench.disks[0].queue.iter().map(|write| write.id);
+        let (first, last) = (writes.clone().min(), writes.max());
+        [first, last].map(|id| {
+            bench.step(0, Input::WriteDone(id.expect("a write is queued")));
+            bench.node(0).durable_index().0
+        })
+    };
+    assert_eq!(
+        durable_index_after(None),
+        [0, 1],
+        "after the first write the disk is about to lose that entry again"
+    );
+    assert_eq!(
+        durable_index_after(Some(Rule::WriteMatchedById)),
+        [1, 1],
+        "without the rule it counts too early"
+    );
+}
+
+/// Figure 2: a server loses its commit index in a crash and learns it again. It applies every entry exactly once.
+#[test]
+fn persist_commit_recovered() {
+    let mut bench = Bench::new(3);
+    bench.elect(0);
+    bench.propose(0, "a");
+    bench.propose(0, "b");
+    bench.deliver_all();
+    bench.heartbeat(0);
+    bench.crash(1);
+    bench.start(1);
+    assert_eq!(bench.node(1).commit_index(), Index(0));
+    assert_eq!(bench.terms(1), [1, 1, 1]);
+    bench.heartbeat(0);
+    assert_eq!(bench.commands(1), ["a", "b"]);
+}
+
+/// Acknowledged entries survive a power failure of all nodes.
+#[test]
+fn persist_unsynced_tail_lost() {
+    let mut bench = Bench::new(3);
+    bench.elect(0);
+    bench.propose(0, "acknowledged");
+    bench.deliver_all();
+    (0..3).for_each(|id| bench.disks[id].slow = true);
+    bench.propose(0, "unsynced");
+    bench.deliver_all();
+    (0..3).for_each(|id| bench.crash(id));
+    (0..3).for_each(|id| bench.disks[id as usize].slow = false);
+    (0..3).for_each(|id| bench.start(id));
+    bench.network.clear();
+    bench.elect(1);
+    bench.heartbeat(1);
+    for id in 0..3 {
+        assert_eq!(bench.commands(id), ["acknowledged"]);
+    }
+}
+
+/// If rules are left out, a new entry may be committed at once, so that a change of membership has more to append. It
+/// continues in a later step, because a step appends only once.
+#[test]
+fn membership_change_that_commits_at_once_appends_once_in_a_step() {
+    let mut bench = Bench::with(2, |_| {}, [Rule::CommitMajority, Rule::LeaderCountsAfterSync]);
+    bench.add_stranger(2);
+    bench.elect(0);
+    bench.disks[0].slow = true;
+    let change = MembershipChange { add: vec![NodeId(2)], remove: vec![NodeId(1)], learners: Vec::new() };
+    bench.step(0, Input::ChangeMembership { id: ProposalId(1_000), change });
+    // The new server's first heartbeat is due.
+    bench.step(0, Input::TimerCheck);
+    for _ in 0..20 {
+        let Some(message) = bench.network.pop_front() else { break };
+        bench.step(message.to.0, Input::Message(message));
+        if bench.node(0).configuration().is_joint() {
+            bench.propose(0, "x");
+        }
+    }
+    assert_eq!(bench.node(0).configuration(), &Configuration::new([NodeId(0), NodeId(2)]));
+}
+
+/// Without `Rule::WriteMatchedById`, a completed write also releases the acknowledgements up to its index, but no
+/// earlier or other messages.
+#[test]
+fn persist_matched_by_index_lets_go_by_index() {
+    let append = |term: u64, count: u64| {
+        let entry = |index| Entry { term: Term(term), index: Index(index), payload: Payload::Noop };
+        Body::AppendEntries(AppendEntries {
+            prev_log: EntryId::ZERO,
+            entries: (1..=count).map(entry).collect(),
+            leader_commit: Index(0),
+            round: 0,
+        })
+    };
+    let let_go_after_the_first_write = |rule: Option<Rule>| {
+        let mut bench = Bench::with(3, |_| {}, rule);
+        bench.disks[0].slow = true;
+        bench.inject(1, 0, 1, append(1, 1));
+        bench.inject(2, 0, 2, append(2, 1));
+        bench.inject(1, 0, 3, append(3, 2));
+        bench.now += Micros::from_millis(1_000);
+        let vote =
+            RequestVote { campaign_term: Term(4), last_log: EntryId::new(3, 2), leadership_transfer: false };
+        bench.inject(2, 0, 4, Body::RequestVote(vote));
+        let first = bench.disks[0].queue[0].id;
+        bench.step(0, Input::WriteDone(first));
+        bench.network.drain(..).map(|message| message.term.0).collect::<Vec<_>>()
+    };
+    assert_eq!(let_go_after_the_first_write(None), [1]);
+    assert_eq!(
+        let_go_after_the_first_write(Some(Rule::WriteMatchedById)),
+        [1, 2],
+        "without the rule entry 1 of term 2 is acknowledged, which is not on disk"
+    );
+}
+
+/// §5.3: a heartbeat causes no write.
+#[test]
+fn persist_nothing_for_a_heartbeat() {
+    let mut bench = Bench::new(2);
+    bench.elect(1);
+    bench.disks[0].slow = true;
+    bench.heartbeat(1);
+    assert!(bench.disks[0].queue.is_empty());
+}
+
+/// `Persistent::take` first truncates the log, then appends the new entries.
+#[test]
+fn a_write_in_memory_cuts_before_it_appends() {
+    let entry = |term, index| Entry { term: Term(term), index: Index(index), payload: Payload::Noop };
+    let mut durable =
+        Persistent { entries: vec![entry(1, 1), entry(1, 2), entry(1, 3)], ..Persistent::default() };
+    let write = Write {
+        id: WriteId(1),
+        hard_state: None,
+        snapshot: None,
+        truncate_from: Some(Index(2)),
+        entries: Arc::from([entry(2, 2)]),
+    };
+    durable.take(write);
+    assert_eq!(durable.entries, [entry(1, 1), entry(2, 2)]);
+}

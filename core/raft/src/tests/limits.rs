@@ -1,0 +1,369 @@
+use std::sync::Arc;
+
+use super::bench::Bench;
+use super::snapshots::behind_a_snapshot;
+use crate::time::Micros;
+use crate::*;
+
+/// At the limit of uncommitted bytes, a leader refuses proposals, but not its own no-op. A commit makes room again.
+#[test]
+fn replicate_uncommitted_limit() {
+    let mut bench = Bench::with(3, |config| config.max_uncommitted_bytes = 10, []);
+    bench.elect(0);
+    bench.isolate(0);
+    bench.propose(0, "12345678901");
+    let refused = bench.propose(0, "x");
+    let refusal = Refusal::TooMuchUncommitted;
+    assert_eq!(bench.answers[0], [Answer::ProposalRefused { proposal: refused, refusal }]);
+    bench.heal();
+    bench.heartbeat(0);
+    bench.heartbeat(0);
+    bench.propose(0, "y");
+    bench.deliver_all();
+    assert_eq!(bench.commands(0), ["12345678901", "y"]);
+}
+
+/// A commit makes room only for the bytes that it has committed.
+#[test]
+fn replicate_uncommitted_limit_counts_what_is_left() {
+    let mut bench = Bench::with(3, |config| config.max_uncommitted_bytes = 10, []);
+    bench.elect(0);
+    bench.isolate(0);
+    bench.propose(0, "four");
+    bench.propose(0, "nine more");
+    let outcome = AppendOutcome::Success { match_index: Index(2) };
+    let reply = AppendEntriesReply { round: 0, forgetful: None, outcome };
+    bench.inject(1, 0, 1, Body::AppendEntriesReply(reply));
+    assert_eq!(bench.commands(0), ["four"]);
+    bench.propose(0, "x");
+    let refused = bench.propose(0, "y");
+    let answers: Vec<_> = bench.answers[0]
+        .iter()
+        .filter_map(|answer| match answer {
+            Answer::ProposalRefused { proposal, .. } => Some(*proposal),
+            _ => None,
+        })
+        .collect();
+    assert_eq!(answers, [refused]);
+}
+
+/// A message has no more bytes than its limit, except a single larger entry.
+#[test]
+fn replicate_message_byte_limit() {
+    let mut bench = Bench::with(2, |config| config.max_bytes_per_append = 10, []);
+    bench.elect(0);
+    bench.isolate(1);
+    for command in ["1234", "5678", "90", "a command of many bytes", "12"] {
+        bench.propose(0, command);
+        bench.deliver_all();
+    }
+    bench.heal();
+    let mut sizes = Vec::new();
+    for _ in 0..3 {
+        bench.pass(Micros::from_millis(50));
+        bench.deliver_while(|message| {
+            if let Body::AppendEntries(request) = &message.body
+                && !request.entries.is_empty()
+            {
+                sizes.push(request.entries.iter().map(Entry::command_bytes).sum::<u64>());
+            }
+            true
+        });
+    }
+    assert_eq!(sizes, [10, 23, 2]);
+    bench.heartbeat(0);
+    assert_eq!(bench.commands(1).len(), 5);
+}
+
+/// Commands proposed together go out in one message, as far as its limits allow.
+#[test]
+fn replicate_batch_within_message_limits() {
+    let sizes_of = |configure: fn(&mut Config), commands: &[&str]| {
+        let mut bench = Bench::with(2, configure, []);
+        bench.elect(0);
+        bench.propose_all(0, commands);
+        let mut sizes = Vec::new();
+        bench.deliver_while(|message| {
+            if let Body::AppendEntries(request) = &message.body {
+                sizes.extend((!request.entries.is_empty()).then_some(request.entries.len()));
+            }
+            true
+        });
+        bench.heartbeat(0);
+        assert_eq!(bench.commands(1), commands);
+        sizes
+    };
+    assert_eq!(sizes_of(|config| config.max_bytes_per_append = 8, &["1234", "5678"]), [2]);
+    assert_eq!(sizes_of(|config| config.max_bytes_per_append = 8, &["1234", "56789"]), [1, 1]);
+    assert_eq!(sizes_of(|config| config.max_bytes_per_append = 8, &["123456789"]), [1]);
+    assert_eq!(sizes_of(|config| config.max_entries_per_append = 2, &["1", "2"]), [2]);
+    assert_eq!(sizes_of(|config| config.max_entries_per_append = 2, &["1", "2", "3"]), [2, 1]);
+}
+
+/// A failed write stops a server for good: it steps down, drops the messages that wait for the disk, and answers
+/// nobody.
+#[test]
+fn persist_write_failure_stops_node() {
+    let mut bench = Bench::new(3);
+    bench.elect(0);
+    bench.disks[0].slow = true;
+    let proposal = bench.propose(0, "x");
+    bench.network.clear();
+    bench.disks[0].queue.clear();
+    bench.step(0, Input::WriteFailed);
+    assert!(bench.node(0).is_halted());
+    assert!(!bench.node(0).waits_for_disk(), "no write is under way any more");
+    assert!(bench.answers[0].contains(&Answer::ProposalUnknown { proposal }));
+    bench.propose(0, "y");
+    bench.now += Micros::from_millis(1_000);
+    bench.step(0, Input::TimerCheck);
+    assert!(bench.network.is_empty());
+    assert_eq!(bench.node(0).deadline(), Micros::MAX);
+
+    let mut broken = Bench::without(3, Rule::WriteFailureStops);
+    broken.elect(0);
+    broken.step(0, Input::WriteFailed);
+    assert!(!broken.node(0).is_halted());
+}
+
+/// Figure 13: a leader sends a snapshot in chunks, each after the reply to the one before.
+#[test]
+fn snapshot_in_chunks() {
+    let mut bench = chunked();
+    let mut offsets = Vec::new();
+    bench.pass(Micros::from_millis(50));
+    bench.deliver_while(|message| {
+        if let Body::InstallSnapshot(chunk) = &message.body {
+            offsets.push(chunk.offset);
+        }
+        true
+    });
+    // "state at 2" is ten bytes.
+    assert_eq!(offsets, [0, 4, 8]);
+    assert_eq!(
+        bench.restored[2].as_ref().map(|snapshot| snapshot.data.clone()),
+        Some(Arc::from(*b"state at 2"))
+    );
+}
+
+/// Figure 13: with lost and repeated chunks, and after a restart, a follower gets the whole snapshot, and never a
+/// mixture.
+#[test]
+fn snapshot_chunks_lost_reordered_resumed() {
+    let mut bench = chunked();
+    let mut chunks = 0;
+    for _ in 0..20 {
+        bench.pass(Micros::from_millis(50));
+        bench.deliver_while(|message| {
+            let chunk = matches!(message.body, Body::InstallSnapshot(_));
+            chunks += u32::from(chunk);
+            // Every second chunk is lost.
+            !chunk || chunks % 2 == 0
+        });
+    }
+    assert_eq!(bench.node(2).log().snapshot_id(), EntryId::new(1, 2));
+
+    let mut bench = chunked();
+    bench.pass(Micros::from_millis(50));
+    let first = bench.take_messages_to(2);
+    first.iter().chain(&first).for_each(|message| bench.step(2, Input::Message(message.clone())));
+    bench.crash(2);
+    bench.start(2);
+    bench.deliver_all();
+    for _ in 0..6 {
+        bench.heartbeat(0);
+    }
+    let whole: Bytes = Arc::from(*b"state at 2");
+    assert_eq!(bench.restored[2].as_ref().map(|snapshot| snapshot.data.clone()), Some(whole));
+}
+
+/// A chunk of another leader or of another snapshot starts a new transfer.
+#[test]
+fn snapshot_chunks_of_two_leaders_are_not_mixed() {
+    let mut bench = Bench::new(3);
+    let chunk = |index, offset, data: &[u8], done| {
+        Body::InstallSnapshot(InstallSnapshot {
+            last_included: EntryId::new(1, index),
+            configuration: Arc::new(Configuration::of_size(3)),
+            offset,
+            data: Arc::from(data),
+            done,
+            round: 0,
+        })
+    };
+    bench.inject(1, 0, 1, chunk(5, 0, b"AAAA", false));
+    bench.inject(2, 0, 2, chunk(5, 4, b"bb", true));
+    assert!(bench.restored[0].is_none(), "the second half of another leader's snapshot");
+    bench.inject(2, 0, 2, chunk(5, 0, b"bbbb", false));
+    bench.inject(2, 0, 2, chunk(6, 4, b"cc", true));
+    assert!(bench.restored[0].is_none(), "the second half of another snapshot");
+    bench.inject(2, 0, 2, chunk(5, 0, b"bbbb", false));
+    bench.inject(2, 0, 2, chunk(5, 4, b"dd", true));
+    assert_eq!(bench.restored[0].as_ref().map(|snapshot| snapshot.data.clone()), Some(Arc::from(*b"bbbbdd")));
+}
+
+/// A follower drops the received chunks of a snapshot if it gets their entries in another way, or if the leader's term
+/// ends.
+#[test]
+fn snapshot_parts_are_forgotten_when_they_are_of_no_use() {
+    let with_a_part = || {
+        let mut bench = chunked();
+        bench.pass(Micros::from_millis(50));
+        bench.deliver_while(|message| !matches!(&message.body, Body::InstallSnapshot(it) if it.offset > 0));
+        assert!(bench.node(2).incoming.is_some());
+        bench
+    };
+    let mut bench = with_a_part();
+    let entry = |index| Entry { term: Term(1), index: Index(index), payload: Payload::Noop };
+    let entries = Arc::from([entry(1), entry(2)]);
+    let request = AppendEntries { prev_log: EntryId::ZERO, entries, leader_commit: Index(2), round: 0 };
+    bench.inject(0, 2, 1, Body::AppendEntries(request.clone()));
+    assert!(bench.node(2).incoming.is_none());
+
+    let mut bench = with_a_part();
+    let later = InstallSnapshot {
+        last_included: EntryId::new(1, 5),
+        configuration: Arc::new(Configuration::of_size(3)),
+        offset: 0,
+        data: Arc::from(*b"part"),
+        done: false,
+        round: 0,
+    };
+    bench.inject(0, 2, 1, Body::InstallSnapshot(later));
+    bench.inject(0, 2, 1, Body::AppendEntries(request));
+    assert!(bench.node(2).incoming.is_some(), "this snapshot is still newer");
+
+    let mut bench = with_a_part();
+    bench.inject(1, 2, 2, Body::TimeoutNow);
+    assert!(bench.node(2).incoming.is_none());
+}
+
+/// Returns a bench of three servers. Its leader has a snapshot of ten bytes, in chunks of four, which node-2 needs.
+fn chunked() -> Bench {
+    chunked_with(|config| config.snapshot_chunk_bytes = 4)
+}
+
+fn chunked_with(config: fn(&mut Config)) -> Bench {
+    behind_a_snapshot(Bench::with(3, config, []))
+}
+
+/// A follower ignores a snapshot that no correct leader can have: with an index that leaves none for later entries, or
+/// with a later term than the leader's. Regression: such a snapshot put a log ahead of its term, or left no index for
+/// entries.
+#[test]
+fn snapshot_malformed_is_ignored() {
+    for last_included in [EntryId::new(1, u64::MAX), EntryId::new(7, 9)] {
+        let mut bench = Bench::new(3);
+        bench.elect(0);
+        let chunk = InstallSnapshot {
+            last_included,
+            configuration: Arc::new(Configuration::of_size(3)),
+            offset: 0,
+            data: Arc::from([]),
+            done: true,
+            round: 0,
+        };
+        bench.inject(0, 1, 1, Body::InstallSnapshot(chunk));
+        assert_eq!(bench.node(1).log().last(), EntryId::new(1, 1));
+        assert!(bench.restored[1].is_none());
+        bench.elect(1);
+        bench.propose(1, "x");
+        bench.deliver_all();
+        assert_eq!(bench.commands(1), ["x"]);
+    }
+}
+
+/// The servers can still elect a leader after forged messages, however high the terms are and whoever receives them.
+/// Regression: a message with the greatest term ended elections forever.
+#[test]
+fn a_forged_term_does_not_end_elections() {
+    let forged = |bench: &mut Bench, to: u32, term: u64| {
+        let reply = AppendEntriesReply {
+            round: 0,
+            forgetful: None,
+            outcome: AppendOutcome::Success { match_index: Index(0) },
+        };
+        bench.inject((to + 1) % 3, to, term, Body::AppendEntriesReply(reply));
+    };
+    let far = [1 << 62, (1 << 62) + 1, 1 << 63, u64::MAX];
+    for term in far {
+        for driven_apart in [&[0][..], &[0, 1, 2], &[0, 1, 1, 1, 2, 2]] {
+            let mut bench = Bench::new(3);
+            bench.elect(0);
+            driven_apart.iter().for_each(|to| forged(&mut bench, *to, term));
+            let leads = |bench: &Bench, id| bench.node(id).role() == RoleName::Leader;
+            for _ in 0..300 {
+                bench.pass(Micros::from_millis(10));
+                bench.deliver_all();
+            }
+            let leader = (0..3).find(|id| leads(&bench, *id)).expect("somebody leads");
+            bench.propose(leader, "x");
+            bench.deliver_all();
+            for id in 0..3 {
+                assert_eq!(bench.node(id).leader(), Some(NodeId(leader)), "{term}, {driven_apart:?}");
+            }
+            assert_eq!(bench.commands(leader), ["x"]);
+        }
+    }
+}
+
+/// Figure 13: a lost chunk is sent again after the minimum election timeout, if the follower has replied to a later
+/// message. Until then, the leader sends only small heartbeats. A repeated reply, or one with an offset after the end,
+/// triggers no chunk.
+#[test]
+fn snapshot_chunks_are_sent_again_when_they_are_lost() {
+    let mut bench = chunked_with(|config| {
+        config.snapshot_chunk_bytes = 4;
+        config.check_quorum = false;
+    });
+    let chunks = |bench: &mut Bench| {
+        let mut lost = 0;
+        bench.deliver_while(|message| {
+            let is_chunk = matches!(message.body, Body::InstallSnapshot(_));
+            lost += u32::from(is_chunk);
+            !is_chunk
+        });
+        lost
+    };
+    bench.step(0, Input::TimerCheck);
+    bench.deliver_while(|message| !matches!(message.body, Body::InstallSnapshot(_)));
+    let begun = |bench: &Bench| {
+        bench.node(0).progress().any(|(_, progress)| matches!(progress.state, ProgressState::Snapshot { .. }))
+    };
+    while !begun(&bench) {
+        bench.pass(Micros::from_millis(50));
+        bench.deliver_while(|message| !matches!(message.body, Body::InstallSnapshot(_)));
+    }
+    bench.step(0, Input::TimerCheck);
+    assert!(bench.network.is_empty(), "the chunk stands for a heartbeat");
+    let answer = |next_offset| {
+        let reply = InstallSnapshotReply { round: 0, forgetful: None, match_index: Index(0), next_offset };
+        Body::InstallSnapshotReply(reply)
+    };
+    for offset in [0, 10, 11] {
+        bench.inject(2, 0, 1, answer(offset));
+        assert_eq!(chunks(&mut bench), 0, "an answer at {offset} moves nothing");
+    }
+    let passes = |bench: &mut Bench, span| {
+        bench.pass(Micros::from_millis(span));
+        chunks(bench)
+    };
+    // Each step sends a heartbeat. Replies to the first ones show that the chunk is lost, but the timeout has not
+    // passed yet.
+    assert_eq!([50, 50, 49, 50].map(|span| passes(&mut bench, span)), [0, 0, 0, 1]);
+    bench.pass(Micros::from_millis(100));
+    bench.network.clear();
+    assert_eq!(passes(&mut bench, 100), 0, "nothing that came after this one was answered");
+    assert_eq!(passes(&mut bench, 50), 1);
+}
+
+/// A server adopts the greatest term that one message may bring, and follows the leader of that term.
+#[test]
+fn the_farthest_term_in_reach_is_a_term() {
+    let mut bench = Bench::new(3);
+    let farthest = (1 << 62) + (1 << 32);
+    let heartbeat =
+        AppendEntries { prev_log: EntryId::ZERO, entries: Arc::from([]), leader_commit: Index(0), round: 0 };
+    bench.inject(1, 0, farthest, Body::AppendEntries(heartbeat));
+    assert_eq!((bench.node(0).current_term(), bench.node(0).leader()), (Term(farthest), Some(NodeId(1))));
+}

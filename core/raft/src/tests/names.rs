@@ -1,0 +1,69 @@
+use std::sync::Arc;
+
+use crate::*;
+
+/// The name of a reason, of a role and of a rule is the same in traces, on the page and in JSON.
+#[test]
+fn names_are_the_same_everywhere() {
+    let reasons = [
+        RoleReason::ElectionTimeout,
+        RoleReason::PreVoteWon { votes: 2, needed: 2 },
+        RoleReason::ElectionWon { votes: 2, needed: 2 },
+        RoleReason::HigherTerm { from: NodeId(1), term: Term(2), handed_to: None },
+        RoleReason::LeaderDiscovered { leader: NodeId(1) },
+        RoleReason::QuorumLost {
+            heard: 1,
+            needed: 2,
+            missing: Servers::default(),
+            silent_for: crate::time::Micros::ZERO,
+        },
+        RoleReason::TimeoutNow { leader: NodeId(1) },
+        RoleReason::Removed { index: Index(1) },
+        RoleReason::WriteFailed,
+    ];
+    for reason in reasons {
+        assert_eq!(serde_json::to_value(reason).expect("JSON")["reason"], reason.slug());
+    }
+    for role in [RoleName::Follower, RoleName::PreCandidate, RoleName::Candidate, RoleName::Leader] {
+        assert_eq!(serde_json::to_value(role).expect("JSON"), role.as_str());
+        assert_eq!(role.to_string(), role.as_str());
+    }
+    for rule in Rule::ALL {
+        assert_eq!(rule.to_string(), rule.name());
+    }
+}
+
+/// Recording of facts can be turned on and off, and changes nothing else.
+#[test]
+fn facts_are_switched_on_and_off() {
+    let at = crate::time::Micros::from_millis;
+    let config = Config::new(NodeId(0), Configuration::of_size(3));
+    let mut out = Output::default();
+    let mut node = Node::new(config, Paper, Persistent::default(), at(0), &mut out);
+    for (wanted, time) in [(true, 1_000), (false, 2_000)] {
+        node.record_facts(wanted);
+        out.clear();
+        node.step(at(time), Input::TimerCheck, &mut out);
+        assert_eq!(!out.facts.is_empty(), wanted);
+    }
+}
+
+/// A driver that reuses its output starts each step with an empty one.
+#[test]
+fn a_cleared_output_is_as_new() {
+    let mut config = Config::new(NodeId(0), Configuration::of_size(1));
+    config.facts = true;
+    let mut out = Output::default();
+    let snapshot = Snapshot {
+        last_included: EntryId::new(1, 1),
+        configuration: Arc::new(Configuration::of_size(1)),
+        data: Arc::from([]),
+    };
+    let found = Persistent { snapshot: Some(Arc::new(snapshot)), ..Persistent::default() };
+    let mut node = Node::new(config, Paper, found, crate::time::Micros::ZERO, &mut out);
+    let far = crate::time::Micros::from_millis(1_000);
+    node.step(far, Input::TimerCheck, &mut out);
+    assert!(out.restore.is_some() && !out.writes.is_empty() && !out.facts.is_empty());
+    out.clear();
+    assert_eq!(out, Output::default());
+}

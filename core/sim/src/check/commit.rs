@@ -1,0 +1,358 @@
+//! Checks of leader-completeness and commit-monotonic, and that a committed entry is on the disks of a majority.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use mini_raft_protocol::{Configuration, EntryId, Fact, Index, NodeId, RoleName, Term};
+
+use super::lineage::Lineage;
+use super::property::Property;
+use super::report::EventViolations;
+use super::server::{KnownServer, KnownServers};
+use crate::sim::event::{Event, EventKind, SnapshotOrigin};
+
+/// The entries that leaders have committed.
+///
+/// Only a leader commits (§5.3). Followers learn of it, so their commit index is no evidence.
+#[derive(Clone, Debug)]
+pub(super) struct Commits {
+    /// The first configuration of the cluster.
+    configuration: Arc<Configuration>,
+    /// The configuration in use on each server, and the one before it.
+    in_use: BTreeMap<NodeId, [Arc<Configuration>; 2]>,
+    /// The last entry committed in each term.
+    by_term: BTreeMap<Term, EntryId>,
+    /// The last entry committed in any term.
+    committed: EntryId,
+}
+
+/// The number of terms whose commits are remembered. No leader of an older term can be elected any more.
+const TERMS_REMEMBERED: usize = 256;
+
+impl Commits {
+    pub(super) fn new(configuration: Configuration) -> Commits {
+        let (configuration, in_use) = (Arc::new(configuration), BTreeMap::new());
+        Commits { configuration, in_use, by_term: BTreeMap::new(), committed: EntryId::ZERO }
+    }
+
+    /// Returns the last committed entry. The log that ends with it is the committed log.
+    pub(super) fn committed(&self) -> EntryId {
+        self.committed
+    }
+
+    /// Returns the index up to which the log that ends with `log_end` was committed in this term or before.
+    pub(super) fn committed_by(&self, term: Term, log_end: EntryId, lineage: &Lineage) -> Index {
+        let commits = self.by_term.iter().filter(|(committed_in, _)| **committed_in <= term);
+        commits.map(|(_, entry)| lineage.common(log_end, *entry)).max().unwrap_or_default()
+    }
+
+    pub(super) fn observe(
+        &mut self,
+        event: &Event,
+        servers: &KnownServers,
+        lineage: &Lineage,
+        report: &mut EventViolations<'_>,
+    ) {
+        let Some(node) = event.node else {
+            return;
+        };
+        let server = servers.get(node);
+        match &event.kind {
+            EventKind::Fact(Fact::RoleChanged { to: RoleName::Leader, term, .. }) => {
+                self.leads(node, *term, server.log_end, lineage, report)
+            }
+            EventKind::Fact(Fact::ConfigurationInUse { configuration, .. }) => {
+                let before = self.in_use.get(&node).map_or(&self.configuration, |[now, _]| now).clone();
+                self.in_use.insert(node, [configuration.clone(), before]);
+            }
+            EventKind::Sight { node: sight, .. } => {
+                let (_, in_use) = &sight.configuration;
+                self.in_use.insert(node, [in_use.clone(), in_use.clone()]);
+            }
+            EventKind::Crash { .. } => {
+                self.in_use.remove(&node);
+            }
+            EventKind::Commit { index } => {
+                never_back(node, "committed", server.commit_index, *index, report);
+                if server.leads(event.term) {
+                    self.commits(node, server, *index, servers, lineage, report);
+                }
+            }
+            EventKind::Apply { entry, .. } => applies(node, server.last_applied, entry.index, report),
+            EventKind::Snapshot { last_included, origin: SnapshotOrigin::Installed } => {
+                let index = last_included.index;
+                never_back(node, "applied", server.last_applied, index, report);
+            }
+            _ => {}
+        }
+    }
+
+    /// Checks that a new leader has all entries committed in earlier terms.
+    fn leads(
+        &self,
+        leader: NodeId,
+        term: Term,
+        log_end: EntryId,
+        lineage: &Lineage,
+        report: &mut EventViolations<'_>,
+    ) {
+        let Some((earlier, committed)) = self.by_term.range(..term).next_back() else {
+            return;
+        };
+        if !lineage.contains(log_end, *committed) {
+            incomplete(leader, term, *earlier, *committed, lineage.common(log_end, *committed), report);
+        }
+    }
+
+    fn commits(
+        &mut self,
+        leader: NodeId,
+        server: &KnownServer,
+        index: Index,
+        servers: &KnownServers,
+        lineage: &Lineage,
+        report: &mut EventViolations<'_>,
+    ) {
+        let term = server.role_term;
+        let Some(entry) = lineage.at(server.log_end, index) else {
+            let detail = format!("{leader} commits index {index}; its log ends with {}.", server.log_end);
+            report.broken(Property::Durability, detail, [index], [leader]);
+            return;
+        };
+        // A recording may report later, or never, what other servers have on disk.
+        if !lineage.has_begun_late() {
+            self.on_a_majority(leader, entry, servers, lineage, report);
+        }
+        // A leader of a later term must have the entry too, even if it was elected before the old leader commits.
+        for (id, other) in servers.iter() {
+            if other.role == RoleName::Leader
+                && other.role_term > term
+                && !lineage.contains(other.log_end, entry)
+            {
+                let common = lineage.common(other.log_end, entry);
+                incomplete(id, other.role_term, term, entry, common, report);
+            }
+        }
+        self.by_term.insert(term, entry);
+        if self.by_term.len() > TERMS_REMEMBERED {
+            self.by_term.pop_first();
+        }
+        // If all rules are followed, the entry extends the committed log. Otherwise, the first committed log stays.
+        if lineage.contains(entry, self.committed) {
+            self.committed = entry;
+        }
+    }
+
+    fn on_a_majority(
+        &self,
+        leader: NodeId,
+        entry: EntryId,
+        servers: &KnownServers,
+        lineage: &Lineage,
+        report: &mut EventViolations<'_>,
+    ) {
+        // A disk that was wiped counts with the log that it had before.
+        let holds = |id: NodeId| {
+            let server = servers.get(id);
+            servers.is_unseen(id)
+                || lineage.contains(server.disk_end, entry)
+                || lineage.contains(server.wiped_end, entry)
+        };
+        let born = [self.configuration.clone(), self.configuration.clone()];
+        // The leader may have started to use the next configuration in the same step in which it committed.
+        let configurations = self.in_use.get(&leader).unwrap_or(&born);
+        if !configurations.iter().any(|configuration| configuration.decides(0, holds)) {
+            let configuration = &configurations[0];
+            let voters = configuration.all_voters().into_iter();
+            let (holders, others): (Vec<NodeId>, Vec<NodeId>) = voters.partition(|id| holds(*id));
+            report.broken(
+                Property::Durability,
+                format!(
+                    "{leader} commits {entry}, which is on {} of {} disks; {} are a majority.",
+                    holders.len(),
+                    holders.len() + others.len(),
+                    configuration.quorum()
+                ),
+                [entry.index],
+                std::iter::once(leader).chain(holders),
+            );
+        }
+    }
+}
+
+fn incomplete(
+    leader: NodeId,
+    term: Term,
+    earlier: Term,
+    committed: EntryId,
+    common: Index,
+    report: &mut EventViolations<'_>,
+) {
+    let first = common.next();
+    let missing = if first == committed.index {
+        committed.to_string()
+    } else {
+        format!("the entries from {first} on to {committed}")
+    };
+    report.broken(
+        Property::LeaderCompleteness,
+        format!("{leader} leads term {term} without {missing}, committed in term {earlier}."),
+        [first, committed.index],
+        [leader],
+    );
+}
+
+fn never_back(node: NodeId, what: &str, before: Index, after: Index, report: &mut EventViolations<'_>) {
+    if after < before {
+        report.broken(
+            Property::CommitMonotonic,
+            format!("{node} had {what} up to index {before}, and went back to {after}."),
+            [after, before],
+            [node],
+        );
+    }
+}
+
+fn applies(node: NodeId, before: Index, index: Index, report: &mut EventViolations<'_>) {
+    if index != before.next() {
+        report.broken(
+            Property::CommitMonotonic,
+            format!("{node} applied index {index} right after index {before}."),
+            [before, index],
+            [node],
+        );
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::super::history::History;
+
+    /// Returns a history in which node-0 leads term 1, and has committed index 1 with node-1.
+    fn committed_once() -> History {
+        let mut history = History::new();
+        history.leads(0, 1).stores(0, &[(1, 1)]).stores(1, &[(1, 1)]).commits(0, 1);
+        assert_eq!(history.broken(), [""; 0]);
+        history
+    }
+
+    /// A leader that lacks an entry committed in an earlier term violates leader-completeness.
+    #[test]
+    fn a_leader_without_a_committed_entry() {
+        let mut history = committed_once();
+        history.leads(1, 2);
+        assert_eq!(history.broken(), [""; 0]);
+        history.leads(2, 3);
+        assert_eq!(history.broken(), ["leader-completeness"]);
+        assert_eq!(history.details(), ["node-2 leads term 3 without 1@1, committed in term 1."]);
+    }
+
+    /// A leader of an earlier term that is elected late does not need entries committed in later terms.
+    #[test]
+    fn a_late_leader_of_an_earlier_term_needs_nothing_of_later_ones() {
+        let mut history = History::new();
+        history.leads(0, 5).stores(0, &[(5, 1)]).stores(1, &[(5, 1)]).commits(0, 1).leads(2, 4);
+        assert_eq!(history.broken(), [""; 0]);
+    }
+
+    /// If an old leader commits an entry after a new one was elected, the new one must have it too.
+    #[test]
+    fn an_old_leader_commits_what_the_new_one_lacks() {
+        let mut history = History::new();
+        history.leads(0, 1).stores(0, &[(1, 1)]).stores(1, &[(1, 1)]).leads(2, 2).commits(0, 1);
+        assert_eq!(history.broken(), ["leader-completeness"]);
+
+        let mut history = History::new();
+        history.leads(0, 1).stores(0, &[(1, 1)]).stores(1, &[(1, 1)]).leads(1, 2).commits(0, 1);
+        assert_eq!(history.broken(), [""; 0]);
+    }
+
+    /// A follower's commit index alone requires nothing of later leaders.
+    #[test]
+    fn a_follower_commits_nothing() {
+        let mut history = History::new();
+        history.appends(0, &[(1, 1)]).commits(0, 1).leads(2, 2);
+        assert_eq!(history.broken(), [""; 0]);
+    }
+
+    /// A commit index that decreases violates commit-monotonic. After a crash, it starts at the snapshot.
+    #[test]
+    fn a_commit_index_goes_back() {
+        let mut history = History::new();
+        history.appends(1, &[(1, 1), (1, 2)]).syncs(1, (1, 2)).commits(1, 2).crashes(1);
+        history.restarts(1, 1, None, (1, 2)).commits(1, 1).commits(1, 2);
+        assert_eq!(history.broken(), [""; 0]);
+        history.commits(1, 1);
+        assert_eq!(history.broken(), ["commit-monotonic"]);
+    }
+
+    /// Servers apply each entry once, in order, and no snapshot goes back.
+    #[test]
+    fn entries_are_applied_out_of_order() {
+        for wrong in [(1, 2), (1, 4)] {
+            let mut history = History::new();
+            history.applies_noop(0, (1, 1)).applies_noop(0, (1, 2));
+            assert_eq!(history.broken(), [""; 0]);
+            history.applies_noop(0, wrong);
+            assert_eq!(history.broken(), ["commit-monotonic"]);
+        }
+        let mut history = History::new();
+        history.applies_noop(0, (1, 1)).installs(0, (1, 4)).applies_noop(0, (1, 5));
+        assert_eq!(history.broken(), [""; 0]);
+        history.installs(0, (1, 4));
+        assert_eq!(history.broken(), ["commit-monotonic"]);
+    }
+
+    /// A leader that commits an entry which is only on its own disk violates durability.
+    #[test]
+    fn a_commit_without_a_majority() {
+        let mut history = History::new();
+        history.leads(0, 1).stores(0, &[(1, 1)]).appends(1, &[(1, 1)]).commits(0, 1);
+        assert_eq!(history.broken(), ["durability"]);
+        assert_eq!(history.details(), ["node-0 commits 1@1, which is on 1 of 3 disks; 2 are a majority."]);
+    }
+
+    /// The leader's own disk need not be in the majority (thesis 10.2.1). A disk that was wiped still counts, even if
+    /// it is wiped again.
+    #[test]
+    fn a_commit_on_the_disks_of_others() {
+        let mut history = History::new();
+        history.leads(0, 1).appends(0, &[(1, 1)]).stores(1, &[(1, 1)]).stores(2, &[(1, 1)]);
+        history.crashes(2).wipes(2).wipes(2).commits(0, 1);
+        assert_eq!(history.broken(), [""; 0]);
+    }
+
+    #[test]
+    fn a_commit_beyond_the_log() {
+        let mut history = committed_once();
+        history.commits(0, 2);
+        assert_eq!(history.broken(), ["durability"]);
+    }
+
+    /// The checks still know that compacted entries were in the logs.
+    #[test]
+    fn commits_after_everybody_has_compacted() {
+        let mut history = committed_once();
+        history.stores(2, &[(1, 1)]);
+        for node in [0, 1, 2, 0, 1, 2] {
+            history.compacts(node, (1, 1));
+        }
+        history.leads(1, 2).stores(1, &[(2, 2)]).stores(2, &[(2, 2)]).commits(1, 2);
+        history.stores(0, &[(2, 2)]).leads(0, 3);
+        assert_eq!(history.broken(), [""; 0]);
+        history.leads(2, 4).truncates(1, 2).syncs(1, (1, 1)).follows(1, 4).leads(1, 5);
+        assert!(history.broken().contains(&"leader-completeness"));
+    }
+
+    /// If a server installs a snapshot while its disk is behind, the checks still know what is on that disk.
+    #[test]
+    fn a_snapshot_that_is_not_on_disk_yet() {
+        let mut history = committed_once();
+        history.stores(2, &[(1, 1)]).leads(1, 2).stores(1, &[(2, 2)]).stores(0, &[(2, 2)]).commits(1, 2);
+        for node in [0, 1, 2, 0, 1] {
+            history.compacts(node, (2, 2));
+        }
+        history.installs(2, (2, 2)).acknowledges_snapshot(2, 1, 1).crashes(2).restarts(2, 2, None, (1, 1));
+        assert_eq!(history.broken(), [""; 0]);
+    }
+}

@@ -1,0 +1,241 @@
+//! Checks of election-safety, vote-once and term-monotonic.
+
+use std::collections::BTreeMap;
+
+use mini_raft_protocol::{Body, Fact, HardState, NodeId, RoleName, Term};
+
+use super::property::Property;
+use super::report::EventViolations;
+use crate::sim::event::{Endpoint, Event, EventKind, NetworkPayload};
+
+/// The leaders and votes of each term, and the term of each server.
+///
+/// A server has voted when its vote is on disk, when it has told the candidate, or when it wins an election as a
+/// candidate that counts its own vote. The vote stays valid when the disk is wiped, because the candidate still relies
+/// on it. Once a later configuration has admitted the server again, it is a new voter: its earlier votes decide no
+/// election any more.
+#[derive(Clone, Debug, Default)]
+pub(super) struct Elections {
+    leaders: BTreeMap<Term, NodeId>,
+    votes: BTreeMap<(Term, NodeId), NodeId>,
+    terms: BTreeMap<NodeId, ServerTerms>,
+}
+
+/// The terms of one server.
+#[derive(Clone, Copy, Debug, Default)]
+struct ServerTerms {
+    /// The last term in which the server was seen since it started.
+    current: Term,
+    /// The last term in which the server made a promise that must survive a crash: a vote or an acknowledgement.
+    promised: Term,
+}
+
+/// The number of remembered terms. No message of an older term is still under way.
+const TERMS_REMEMBERED: usize = 512;
+
+impl Elections {
+    pub(super) fn observe(&mut self, event: &Event, report: &mut EventViolations<'_>) {
+        let Some(node) = event.node else {
+            return;
+        };
+        match &event.kind {
+            EventKind::Fact(Fact::RoleChanged { to: RoleName::Leader, term, .. }) => {
+                self.leads(node, *term, report);
+                self.votes(node, *term, node, report);
+            }
+            EventKind::Sight { node: sight, .. } => {
+                let HardState { current_term, voted_for, .. } = sight.hard_state;
+                if sight.role == RoleName::Leader {
+                    self.leads(node, current_term, report);
+                }
+                voted_for.into_iter().for_each(|candidate| self.votes(node, current_term, candidate, report));
+            }
+            EventKind::Vote { candidate, term } => {
+                self.votes(node, *term, *candidate, report);
+                self.promises(node, *term);
+            }
+            EventKind::Send { to: Endpoint::Node(to), payload, .. } => {
+                let NetworkPayload::Peer(message) = &**payload else {
+                    return;
+                };
+                match &message.body {
+                    Body::RequestVoteReply(reply) if reply.vote_granted => {
+                        self.votes(node, reply.campaign_term, *to, report);
+                        self.promises(node, reply.campaign_term);
+                    }
+                    Body::AppendEntriesReply(_) | Body::InstallSnapshotReply(_)
+                        if super::durability::acknowledged(&message.body).is_some() =>
+                    {
+                        self.promises(node, message.term);
+                    }
+                    _ => {}
+                }
+            }
+            EventKind::Restart { hard_state, .. } => {
+                self.restarts(node, *hard_state, report);
+                return;
+            }
+            EventKind::Wipe => {
+                self.terms.remove(&node);
+                return;
+            }
+            EventKind::Fact(Fact::AdmittedAnew { .. }) => self.votes.retain(|(_, voter), _| *voter != node),
+            EventKind::Fact(_)
+            | EventKind::Append { .. }
+            | EventKind::Truncate { .. }
+            | EventKind::Sync { .. }
+            | EventKind::Commit { .. }
+            | EventKind::Apply { .. } => {}
+            // The node may be down at these events, so its term says nothing.
+            _ => return,
+        }
+        self.is_in(node, event.term, report);
+    }
+
+    fn leads(&mut self, node: NodeId, term: Term, report: &mut EventViolations<'_>) {
+        let leader = *self.leaders.entry(term).or_insert(node);
+        if leader != node {
+            report.broken(
+                Property::ElectionSafety,
+                format!("{node} became leader of term {term}, which {leader} leads or led."),
+                [],
+                [leader, node],
+            );
+        }
+        if self.leaders.len() > TERMS_REMEMBERED {
+            self.leaders.pop_first();
+        }
+    }
+
+    fn votes(&mut self, voter: NodeId, term: Term, candidate: NodeId, report: &mut EventViolations<'_>) {
+        let first = *self.votes.entry((term, voter)).or_insert(candidate);
+        if first != candidate {
+            report.broken(
+                Property::VoteOnce,
+                format!("{voter} votes for {candidate} in term {term}, after voting for {first} in it."),
+                [],
+                [voter, first, candidate],
+            );
+        }
+        let oldest = term.0.saturating_sub(TERMS_REMEMBERED as u64);
+        while let Some(((term, _), _)) = self.votes.first_key_value()
+            && term.0 < oldest
+        {
+            self.votes.pop_first();
+        }
+    }
+
+    fn promises(&mut self, node: NodeId, term: Term) {
+        let terms = self.terms.entry(node).or_default();
+        terms.promised = terms.promised.max(term);
+    }
+
+    fn is_in(&mut self, node: NodeId, term: Term, report: &mut EventViolations<'_>) {
+        let terms = self.terms.entry(node).or_default();
+        if term < terms.current {
+            report.broken(
+                Property::TermMonotonic,
+                format!("{node} went from term {} back to term {term}.", terms.current),
+                [],
+                [node],
+            );
+        }
+        terms.current = term;
+    }
+
+    fn restarts(&mut self, node: NodeId, found: HardState, report: &mut EventViolations<'_>) {
+        let terms = self.terms.entry(node).or_default();
+        if found.current_term < terms.promised {
+            report.broken(
+                Property::TermMonotonic,
+                format!(
+                    "{node} found term {} on its disk, though it made a promise in term {}.",
+                    found.current_term, terms.promised
+                ),
+                [],
+                [node],
+            );
+        }
+        terms.current = found.current_term;
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::super::history::History;
+
+    /// Two leaders in one term violate election-safety. One leader in each of two terms does not, nor a leader that is
+    /// reported twice.
+    #[test]
+    fn two_leaders_in_a_term() {
+        let mut history = History::new();
+        history.leads(0, 1).leads(1, 2).leads(1, 2);
+        assert_eq!(history.broken(), [""; 0]);
+        history.leads(2, 2);
+        assert_eq!(history.broken(), ["election-safety"]);
+        assert_eq!(history.details(), ["node-2 became leader of term 2, which node-1 leads or led."]);
+    }
+
+    /// A second vote in the same term violates vote-once, whether it is sent or on disk. The same vote again does not.
+    #[test]
+    fn two_votes_in_a_term() {
+        let mut history = History::new();
+        history.in_term(0, 3).votes(0, 3, 1).grants(0, 3, 1).grants(0, 3, 1);
+        history.in_term(0, 4).votes(0, 4, 2);
+        assert_eq!(history.broken(), [""; 0]);
+        history.votes(0, 4, 1);
+        assert_eq!(history.broken(), ["vote-once"]);
+    }
+
+    /// A candidate that votes for another in its own term, and wins, has voted twice.
+    #[test]
+    fn a_candidate_that_gives_its_own_vote_away() {
+        let mut history = History::new();
+        history.in_term(0, 1).votes(0, 1, 2);
+        assert_eq!(history.broken(), [""; 0]);
+        history.leads(0, 1);
+        assert_eq!(history.broken(), ["vote-once"]);
+    }
+
+    /// A vote stays valid when the disk with it is wiped.
+    #[test]
+    fn a_wiped_server_votes_again() {
+        let mut history = History::new();
+        history.in_term(0, 3).votes(0, 3, 1).grants(0, 3, 1).crashes(0).wipes(0).restarts(0, 0, None, (0, 0));
+        assert_eq!(history.broken(), [""; 0]);
+        history.in_term(0, 3).votes(0, 3, 2);
+        assert_eq!(history.broken(), ["vote-once"]);
+    }
+
+    /// A server that lost its disk and was admitted again is a new voter.
+    #[test]
+    fn a_wiped_server_votes_again_after_it_was_admitted() {
+        let mut history = History::new();
+        history.in_term(0, 3).votes(0, 3, 1).votes(1, 3, 1).crashes(0).wipes(0).restarts(0, 0, None, (0, 0));
+        history.in_term(0, 2).is_admitted_anew(0).in_term(0, 3).votes(0, 3, 2);
+        assert_eq!(history.broken(), [""; 0]);
+        history.votes(0, 3, 1);
+        assert_eq!(history.broken(), ["vote-once"]);
+    }
+
+    /// A term that decreases violates term-monotonic.
+    #[test]
+    fn a_term_goes_back() {
+        let mut history = History::new();
+        history.follows(0, 4).follows(0, 4).follows(0, 5);
+        assert_eq!(history.broken(), [""; 0]);
+        history.follows(0, 4);
+        assert_eq!(history.broken(), ["term-monotonic"]);
+    }
+
+    /// A crash may lose a term in which the server made no promise, but not one in which it voted or acknowledged
+    /// entries.
+    #[test]
+    fn a_promised_term_is_lost() {
+        let mut history = History::new();
+        history.follows(0, 4).crashes(0).restarts(0, 3, None, (0, 0));
+        assert_eq!(history.broken(), [""; 0]);
+        history.follows(0, 5).acknowledges(0, 1, 0).crashes(0).restarts(0, 4, None, (0, 0));
+        assert_eq!(history.broken(), ["term-monotonic"]);
+    }
+}

@@ -1,0 +1,257 @@
+//! The predecessor of every log entry, stored in a few numbers thanks to Log Matching.
+//!
+//! One leader creates all entries of a term, one after the other. So in every log, the entries of a term start at the
+//! same index and after the same entry. The checks therefore store only this start for each term, and a whole log is
+//! known by its last entry. If a run violates Log Matching, the first log seen counts as right, and what differs from
+//! it is the violation.
+//!
+//! A recording of real nodes begins in the middle of their work. Earlier entries are unknown then, and cause no
+//! violations.
+
+use std::collections::BTreeMap;
+
+use mini_raft_protocol::{Entry, EntryId, Index, NodeId, Payload, Term};
+
+use super::sequence::Sequence;
+use crate::hash::FieldHasher;
+
+/// The known entries of all logs.
+#[derive(Clone, Debug, Default)]
+pub(super) struct Lineage {
+    terms: BTreeMap<Term, TermEntries>,
+    /// Whether logs had entries before the recording began.
+    began_late: bool,
+}
+
+/// The entries of one term.
+#[derive(Clone, Debug)]
+struct TermEntries {
+    first: Index,
+    /// The entry before the first one. It has a lower term, or the same term if the beginning of the term was not
+    /// recorded.
+    before: EntryId,
+    /// A hash of each entry's content, by index.
+    contents: Sequence<u64>,
+}
+
+/// How an entry differs from the known entry with the same term and index.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Mismatch {
+    /// The entry does not follow its predecessor: the index is not the next one, or the term is lower.
+    OutOfOrder,
+    /// The entry has another predecessor than in other logs.
+    Predecessor {
+        /// The predecessor in other logs; `None` if the term starts at a later index there.
+        elsewhere: Option<EntryId>,
+    },
+    /// The entry has another content than in other logs.
+    Content,
+}
+
+impl Lineage {
+    /// Creates the lineage of logs whose first entries are unknown.
+    pub(super) fn began_late() -> Lineage {
+        Lineage { began_late: true, ..Lineage::default() }
+    }
+
+    /// Returns whether logs had entries before the recording began.
+    pub(super) fn has_begun_late(&self) -> bool {
+        self.began_late
+    }
+
+    /// Records an entry that follows `before` in a log. Returns an error if it differs from other logs.
+    pub(super) fn add(&mut self, before: EntryId, entry: &Entry) -> Result<(), Mismatch> {
+        let in_order = entry.index == before.index.next() && entry.term >= before.term;
+        let began_late = self.began_late;
+        let known = self.terms.get_mut(&entry.term);
+        // An earlier entry of the term than those known so far replaces what is known of it.
+        let known = known.filter(|line| line.before.term < entry.term || entry.index >= line.first);
+        let Some(line) = known else {
+            // An entry out of order gets no ancestors. Its predecessor is `EntryId::ZERO`, which precedes no later
+            // index.
+            let has_ancestors = in_order && (began_late || before.term < entry.term);
+            let origin = if has_ancestors { before } else { EntryId::ZERO };
+            let mut contents = Sequence::starting_at(entry.index.0);
+            contents.push(content(&entry.payload));
+            let line = TermEntries { first: entry.index, before: origin, contents };
+            self.terms.insert(entry.term, line);
+            return if in_order { Ok(()) } else { Err(Mismatch::OutOfOrder) };
+        };
+        if !in_order {
+            return Err(Mismatch::OutOfOrder);
+        }
+        let elsewhere = line.before_index(entry.term, entry.index);
+        if elsewhere != Some(before) {
+            return Err(Mismatch::Predecessor { elsewhere });
+        }
+        let content = content(&entry.payload);
+        if line.contents.end() == entry.index.0 {
+            line.contents.push(content);
+        }
+        match line.contents.get(entry.index.0) {
+            Some(known) if *known != content => Err(Mismatch::Content),
+            _ => Ok(()),
+        }
+    }
+
+    /// Returns the entry at `index` in the log that ends with `end`; `None` if the log is shorter, or the entry is
+    /// forgotten.
+    pub(super) fn at(&self, end: EntryId, index: Index) -> Option<EntryId> {
+        let mut end = end;
+        while index <= end.index {
+            if index == end.index {
+                return Some(end);
+            }
+            let line = self.terms.get(&end.term)?;
+            if index >= line.first {
+                return Some(EntryId { term: end.term, index });
+            }
+            if line.before.term == end.term {
+                return None;
+            }
+            end = line.before;
+        }
+        None
+    }
+
+    /// Returns whether the log that ends with `end` has this entry. If a recording began late, unknown entries count as
+    /// present.
+    pub(super) fn contains(&self, end: EntryId, entry: EntryId) -> bool {
+        match self.at(end, entry.index) {
+            Some(found) => found == entry,
+            None => self.began_late && entry.index <= end.index,
+        }
+    }
+
+    /// Returns the last index up to which the logs that end with `a` and `b` are the same.
+    pub(super) fn common(&self, a: EntryId, b: EntryId) -> Index {
+        let (mut a, mut b) = (a, b);
+        while a.term != b.term {
+            let later = if a.term > b.term { &mut a } else { &mut b };
+            let term = later.term;
+            match self.terms.get(&term) {
+                Some(line) => *later = line.before,
+                None if self.began_late => break,
+                None => *later = EntryId::ZERO,
+            }
+            if later.term == term {
+                break;
+            }
+        }
+        a.index.min(b.index)
+    }
+
+    /// Forgets the terms before this entry, which all logs have in common.
+    pub(super) fn forget_before(&mut self, compacted: EntryId) {
+        self.terms = self.terms.split_off(&compacted.term);
+    }
+
+    /// Forgets the contents of the entries before this index, but not their terms.
+    pub(super) fn forget_contents_before(&mut self, index: Index) {
+        for line in self.terms.values_mut() {
+            line.contents.forget_before(index.0);
+        }
+    }
+}
+
+impl TermEntries {
+    /// Returns the entry before the one at `index`, if this term has one there.
+    fn before_index(&self, term: Term, index: Index) -> Option<EntryId> {
+        let previous = EntryId { term, index: index.prev() };
+        match index.cmp(&self.first) {
+            std::cmp::Ordering::Less => None,
+            std::cmp::Ordering::Equal => Some(self.before),
+            std::cmp::Ordering::Greater => Some(previous),
+        }
+    }
+}
+
+/// Returns a hash of an entry's content.
+pub(super) fn content(payload: &Payload) -> u64 {
+    match payload {
+        Payload::Noop => FieldHasher::new().number(0).finish(),
+        Payload::Command(command) => FieldHasher::new().number(1).field(command).finish(),
+        Payload::Configuration(configuration) => {
+            let sets = [configuration.voters(), configuration.outgoing(), configuration.learners()];
+            let numbers = sets.into_iter().flat_map(|set| std::iter::once(set.len() as u64).chain(ids(set)));
+            numbers.fold(FieldHasher::new().number(2), FieldHasher::number).finish()
+        }
+    }
+}
+
+fn ids(set: &[NodeId]) -> impl Iterator<Item = u64> {
+    set.iter().map(|id| u64::from(id.0))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn noop(term: u64, index: u64) -> Entry {
+        Entry { term: Term(term), index: Index(index), payload: Payload::Noop }
+    }
+
+    /// Returns the lineage of the logs `1@1 2@1 3@1`, `1@1 2@1 3@3 4@3` and `1@1 2@2`.
+    fn three_branches() -> Lineage {
+        let mut lineage = Lineage::default();
+        for log in [&[(1, 1), (1, 2), (1, 3)][..], &[(1, 1), (1, 2), (3, 3), (3, 4)], &[(1, 1), (2, 2)]] {
+            let mut before = EntryId::ZERO;
+            for (term, index) in log {
+                let entry = noop(*term, *index);
+                assert_eq!(lineage.add(before, &entry), Ok(()));
+                before = entry.id();
+            }
+        }
+        lineage
+    }
+
+    #[test]
+    fn a_log_is_known_by_its_last_entry() {
+        let lineage = three_branches();
+        let end = EntryId::new(3, 4);
+        let log: Vec<Option<EntryId>> = (1..=5).map(|index| lineage.at(end, Index(index))).collect();
+        let expected = [(1, 1), (1, 2), (3, 3), (3, 4)].map(|(term, index)| Some(EntryId::new(term, index)));
+        assert_eq!(log[..4], expected);
+        assert_eq!(log[4], None);
+        assert!(!lineage.contains(end, EntryId::new(2, 2)));
+        assert!(lineage.contains(end, EntryId::ZERO));
+    }
+
+    #[test]
+    fn two_logs_are_the_same_up_to_where_they_part() {
+        let lineage = three_branches();
+        let common = |a: (u64, u64), b: (u64, u64)| {
+            let (a, b) = (EntryId::new(a.0, a.1), EntryId::new(b.0, b.1));
+            assert_eq!(lineage.common(a, b), lineage.common(b, a));
+            lineage.common(a, b).0
+        };
+        assert_eq!(common((1, 3), (3, 4)), 2);
+        assert_eq!(common((2, 2), (3, 4)), 1);
+        assert_eq!(common((2, 2), (1, 3)), 1);
+        assert_eq!(common((3, 3), (3, 4)), 3);
+        assert_eq!(common((3, 3), (0, 0)), 0);
+    }
+
+    #[test]
+    fn what_differs_from_elsewhere_is_a_mismatch() {
+        let mut lineage = three_branches();
+        let other_origin = lineage.add(EntryId::new(2, 2), &noop(3, 3));
+        let elsewhere = Some(EntryId::new(1, 2));
+        assert_eq!(other_origin, Err(Mismatch::Predecessor { elsewhere }));
+        let before_the_first = lineage.add(EntryId::new(1, 1), &noop(3, 2));
+        assert_eq!(before_the_first, Err(Mismatch::Predecessor { elsewhere: None }));
+        assert_eq!(lineage.add(EntryId::new(1, 1), &noop(1, 3)), Err(Mismatch::OutOfOrder));
+        assert_eq!(lineage.add(EntryId::new(3, 4), &noop(2, 5)), Err(Mismatch::OutOfOrder));
+        let other_content = Entry { payload: Payload::Command([1][..].into()), ..noop(3, 4) };
+        assert_eq!(lineage.add(EntryId::new(3, 3), &other_content), Err(Mismatch::Content));
+        assert_eq!(lineage.add(EntryId::new(3, 3), &noop(3, 4)), Ok(()));
+    }
+
+    #[test]
+    fn what_lies_before_the_snapshots_is_forgotten() {
+        let mut lineage = three_branches();
+        lineage.forget_before(EntryId::new(3, 4));
+        assert_eq!(lineage.terms.keys().copied().collect::<Vec<_>>(), [Term(3)]);
+        assert!(lineage.contains(EntryId::new(3, 4), EntryId::new(3, 3)));
+    }
+}

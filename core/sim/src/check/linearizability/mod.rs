@@ -1,0 +1,118 @@
+//! Checks of linearizability: clients see of each key what a single copy of it would show them.
+//!
+//! There must be an order of all operations on a key in which each takes effect at one moment between its beginning and
+//! its end (Herlihy and Wing, 1990). Keys are independent of each other, so each has its own search; see [`key`].
+//!
+//! An operation without an answer may take effect at any later moment, or never. But once its client has been told the
+//! outcome of a later change, every server knows that later request and ignores the earlier one (thesis 6.3). From then
+//! on, the earlier operation is over, so that a long run need not remember it.
+
+mod key;
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use key::{Judgement, KeyHistory, KeyOperation};
+use mini_raft_protocol::{Index, NodeId};
+
+use super::property::Property;
+use super::report::EventViolations;
+use crate::kv::{ClientId, Op, Outcome};
+use crate::sim::event::{ClientError, Event, EventKind};
+use crate::text::Quoted;
+
+/// The histories of all keys.
+#[derive(Clone, Debug, Default)]
+pub(super) struct Histories {
+    /// The history of each key.
+    keys: BTreeMap<Arc<str>, Arc<KeyHistory>>,
+    /// Changes that were never answered and may still take effect.
+    doubtful: Vec<Doubtful>,
+    undecided: u64,
+}
+
+/// A change that was never answered.
+#[derive(Clone, Debug)]
+struct Doubtful {
+    client: ClientId,
+    request: u64,
+    key: Arc<str>,
+}
+
+impl Histories {
+    pub(super) fn observe(&mut self, event: &Event, report: &mut EventViolations<'_>) {
+        match &event.kind {
+            EventKind::Invoke { client, request, op } => {
+                let operation = KeyOperation { client: client.clone(), request: *request, op: op.clone() };
+                let judgement = self.key(op.key()).begins(operation);
+                self.judged(op.key(), judgement, None, report);
+            }
+            EventKind::Return { client, request, op, result, served_by } => {
+                let judgement = match result {
+                    Ok(outcome) => self.answered(client, *request, op, outcome, report),
+                    Err(ClientError::Rejected) => self.key(op.key()).rejected(client, *request),
+                    Err(ClientError::Unknown) => {
+                        if self.key(op.key()).never_answered(client, *request) {
+                            let (client, key) = (client.clone(), op.key().clone());
+                            self.doubtful.push(Doubtful { client, request: *request, key });
+                        }
+                        Judgement::Explained
+                    }
+                };
+                self.judged(op.key(), judgement, *served_by, report);
+            }
+            _ => {}
+        }
+    }
+
+    /// Returns how often the search for an order was given up, because there were too many possibilities. Nothing is
+    /// then said about that key until a read shows its value again.
+    pub(super) fn undecided(&self) -> u64 {
+        self.undecided
+    }
+
+    fn answered(
+        &mut self,
+        client: &ClientId,
+        request: u64,
+        op: &Op,
+        outcome: &Outcome,
+        report: &mut EventViolations<'_>,
+    ) -> Judgement {
+        if !matches!(op, Op::Get { .. }) {
+            let is_over = |it: &Doubtful| it.client == *client;
+            for Doubtful { request, key, .. } in
+                self.doubtful.extract_if(.., |it| is_over(it)).collect::<Vec<_>>()
+            {
+                let judgement = self.key(&key).over(client, request);
+                self.judged(&key, judgement, None, report);
+            }
+        }
+        self.key(op.key()).answered(client, request, outcome)
+    }
+
+    fn judged(
+        &mut self,
+        key: &str,
+        judgement: Judgement,
+        served_by: Option<(NodeId, Index)>,
+        report: &mut EventViolations<'_>,
+    ) {
+        match judgement {
+            Judgement::Explained => {}
+            Judgement::Undecided => self.undecided += 1,
+            Judgement::Impossible(why) => {
+                let (nodes, indexes) = served_by.unzip();
+                let detail = format!("Of {}: {why}", Quoted(key));
+                report.broken(Property::Linearizability, detail, indexes, nodes);
+            }
+        }
+    }
+
+    fn key(&mut self, name: &Arc<str>) -> &mut KeyHistory {
+        Arc::make_mut(self.keys.entry(name.clone()).or_default())
+    }
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,174 @@
+//! The state of each server, as known from the events so far.
+
+use std::collections::BTreeMap;
+
+use mini_raft_protocol::{Configuration, Entry, EntryId, Fact, Index, NodeId, RoleName, Term};
+
+use super::lineage::Lineage;
+use crate::sim::event::{Event, EventKind, SnapshotOrigin};
+
+/// The known state of all servers.
+#[derive(Clone, Debug)]
+pub(super) struct KnownServers {
+    by_id: BTreeMap<NodeId, KnownServer>,
+}
+
+/// The known state of one server.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct KnownServer {
+    pub(super) role: RoleName,
+    /// The term in which the server has this role.
+    pub(super) role_term: Term,
+    /// The last entry of its log in memory.
+    pub(super) log_end: EntryId,
+    /// The last entry of its log on disk.
+    pub(super) disk_end: EntryId,
+    /// The index up to which the log on disk has not been truncated in memory since both were last equal. A crash may
+    /// leave any state between the two.
+    pub(super) uncut: Index,
+    /// The greatest last entry of a log that was on a lost disk of this server.
+    pub(super) wiped_end: EntryId,
+    pub(super) commit_index: Index,
+    pub(super) last_applied: Index,
+    /// The last index that its snapshot covers.
+    pub(super) snapshot_index: Index,
+    /// The last index that its previous snapshot covers. A crash may bring that snapshot back, if the new one is not on
+    /// disk yet.
+    pub(super) older_snapshot_index: Index,
+}
+
+impl KnownServers {
+    pub(super) fn new(configuration: &Configuration) -> KnownServers {
+        KnownServers { by_id: configuration.voters().iter().map(|id| (*id, KnownServer::EMPTY)).collect() }
+    }
+
+    /// Returns whether the server's state is unknown, because it has no event in the recording yet.
+    pub(super) fn is_unseen(&self, id: NodeId) -> bool {
+        !self.by_id.contains_key(&id)
+    }
+
+    /// Returns the known state of a server. A server without events is empty.
+    pub(super) fn get(&self, id: NodeId) -> &KnownServer {
+        self.by_id.get(&id).unwrap_or(&KnownServer::EMPTY)
+    }
+
+    pub(super) fn iter(&self) -> impl Iterator<Item = (NodeId, &KnownServer)> {
+        self.by_id.iter().map(|(id, server)| (*id, server))
+    }
+
+    /// Returns the last entry that every server has compacted, and that the log on each disk has in common with the
+    /// committed log. No server will ever go back before it.
+    pub(super) fn compacted(&self, committed: EntryId, lineage: &Lineage) -> EntryId {
+        let kept = |server: &KnownServer| {
+            server.older_snapshot_index.min(lineage.common(server.disk_end, committed))
+        };
+        let index = self.by_id.values().map(kept).min().unwrap_or(Index::ZERO);
+        lineage.at(committed, index).unwrap_or(EntryId::ZERO)
+    }
+
+    /// Updates the known state with an event.
+    pub(super) fn update(&mut self, event: &Event, lineage: &Lineage) {
+        if let Some(id) = event.node {
+            self.by_id.entry(id).or_insert_with(|| KnownServer::EMPTY).update(&event.kind, lineage);
+        }
+    }
+}
+
+impl KnownServer {
+    const EMPTY: KnownServer = KnownServer {
+        role: RoleName::Follower,
+        role_term: Term::ZERO,
+        log_end: EntryId::ZERO,
+        disk_end: EntryId::ZERO,
+        uncut: Index(u64::MAX),
+        wiped_end: EntryId::ZERO,
+        commit_index: Index::ZERO,
+        last_applied: Index::ZERO,
+        snapshot_index: Index::ZERO,
+        older_snapshot_index: Index::ZERO,
+    };
+
+    /// Returns whether the server leads this term.
+    pub(super) fn leads(&self, term: Term) -> bool {
+        self.role == RoleName::Leader && self.role_term == term
+    }
+
+    fn update(&mut self, kind: &EventKind, lineage: &Lineage) {
+        match kind {
+            EventKind::Fact(Fact::RoleChanged { to, term, .. }) => {
+                self.role = *to;
+                self.role_term = *term;
+            }
+            EventKind::Append { entries } => {
+                if let Some(last) = entries.last() {
+                    self.log_end = last.id();
+                }
+            }
+            EventKind::Truncate { from } => {
+                let last = from.prev();
+                self.uncut = self.uncut.min(last);
+                if last < self.log_end.index {
+                    self.log_end = lineage
+                        .at(self.log_end, last)
+                        .unwrap_or(EntryId { term: self.log_end.term, index: last });
+                }
+            }
+            EventKind::Sync { last } => {
+                self.disk_end = *last;
+                if *last == self.log_end {
+                    self.uncut = Index(u64::MAX);
+                }
+            }
+            EventKind::Commit { index } => self.commit_index = *index,
+            EventKind::Apply { entry, .. } => self.last_applied = entry.index,
+            EventKind::Snapshot { last_included, origin } => {
+                self.older_snapshot_index = self.snapshot_index;
+                self.snapshot_index = last_included.index;
+                if *origin == SnapshotOrigin::Installed {
+                    self.install(*last_included, lineage);
+                }
+            }
+            EventKind::Sight { node, .. } => {
+                let log_end = node.last_log();
+                let on_disk =
+                    node.entries.iter().rev().map(Entry::id).find(|id| id.index <= node.durable_index);
+                *self = KnownServer {
+                    role: node.role,
+                    role_term: node.hard_state.current_term,
+                    log_end,
+                    disk_end: on_disk.unwrap_or(node.before),
+                    uncut: Index(u64::MAX),
+                    wiped_end: self.wiped_end,
+                    commit_index: node.commit_index,
+                    last_applied: node.last_applied,
+                    snapshot_index: node.before.index,
+                    older_snapshot_index: node.before.index,
+                };
+            }
+            EventKind::Crash { .. } => self.role = RoleName::Follower,
+            EventKind::Restart { last, snapshot_index, .. } => {
+                self.log_end = *last;
+                self.disk_end = *last;
+                self.uncut = Index(u64::MAX);
+                self.commit_index = *snapshot_index;
+                self.last_applied = *snapshot_index;
+                self.snapshot_index = *snapshot_index;
+                self.older_snapshot_index = *snapshot_index;
+            }
+            EventKind::Wipe => {
+                *self = KnownServer { wiped_end: self.wiped_end.max(self.disk_end), ..KnownServer::EMPTY };
+            }
+            _ => {}
+        }
+    }
+
+    /// Installs a snapshot (Figure 13, rules 6 to 8).
+    fn install(&mut self, last_included: EntryId, lineage: &Lineage) {
+        if !lineage.contains(self.log_end, last_included) {
+            self.log_end = last_included;
+            self.uncut = self.uncut.min(lineage.common(self.disk_end, last_included));
+        }
+        self.commit_index = self.commit_index.max(last_included.index);
+        self.last_applied = last_included.index;
+    }
+}

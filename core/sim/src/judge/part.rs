@@ -1,0 +1,263 @@
+//! What a judge remembers of each part of its check.
+
+use mini_raft_protocol::Fact;
+use mini_raft_protocol::time::Micros;
+
+use crate::scenario::{Check, EventLike, Unmet};
+use crate::sim::{Event, EventKind, World};
+use crate::trace;
+
+/// Everything that a judge can see at one moment of a run.
+#[derive(Clone, Copy)]
+pub(super) struct Evidence<'a> {
+    pub(super) at: Micros,
+    pub(super) world: &'a World,
+    /// The names of the properties that were broken so far.
+    pub(super) broken: &'a [&'a str],
+    /// The events of this step.
+    pub(super) events: &'a [Event],
+}
+
+/// What is known of one part of a check.
+#[derive(Clone, Debug)]
+pub(super) struct CheckPart {
+    /// The part sees nothing before this moment.
+    began: Micros,
+    /// Whether it has seen nothing yet.
+    is_new: bool,
+    truth: Truth,
+    /// The moment from which `truth` has had its present value.
+    since: Micros,
+    /// The parts of which this part consists. For a sequence, these are only the parts that have begun.
+    parts: Vec<CheckPart>,
+}
+
+/// Whether something is true, and whether that can change.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+struct Truth {
+    holds: bool,
+    is_settled: bool,
+}
+
+impl Truth {
+    const FOREVER: Truth = Truth { holds: true, is_settled: true };
+
+    /// Returns the truth of something that stays true once it has happened.
+    fn once(happened: bool) -> Truth {
+        Truth { holds: happened, is_settled: happened }
+    }
+
+    fn opposite(self) -> Truth {
+        Truth { holds: !self.holds, ..self }
+    }
+}
+
+impl CheckPart {
+    pub(super) fn new(began: Micros) -> CheckPart {
+        CheckPart { began, is_new: true, truth: Truth::default(), since: began, parts: Vec::new() }
+    }
+
+    pub(super) fn holds(&self) -> bool {
+        self.truth.holds
+    }
+
+    pub(super) fn is_settled(&self) -> bool {
+        self.truth.is_settled
+    }
+
+    pub(super) fn since(&self) -> Micros {
+        self.since
+    }
+
+    pub(super) fn update(&mut self, check: &Check, view: &Evidence<'_>) {
+        if self.truth.is_settled {
+            return;
+        }
+        let (truth, since) = self.look(check, view);
+        if truth != self.truth {
+            (self.truth, self.since) = (truth, since);
+        }
+        self.is_new = false;
+    }
+
+    /// Returns whether the check is true now, and the moment since when, in case that has changed.
+    fn look(&mut self, check: &Check, view: &Evidence<'_>) -> (Truth, Micros) {
+        match check {
+            Check::Event(wanted) => {
+                let happened = view.events.iter().any(|event| is_like(wanted, event));
+                (Truth::once(happened), view.at)
+            }
+            Check::Passed(span) => {
+                let due = self.began + *span;
+                (Truth::once(view.at >= due), due)
+            }
+            Check::Not(check) => {
+                let part = &self.update_all(std::slice::from_ref(&**check), view)[0];
+                (part.truth.opposite(), part.since)
+            }
+            Check::All(list) => {
+                let parts = self.update_all(list, view);
+                let is_lost = parts.iter().any(|part| part.is_settled() && !part.holds());
+                let truth = Truth {
+                    holds: parts.iter().all(CheckPart::holds),
+                    is_settled: is_lost || parts.iter().all(CheckPart::is_settled),
+                };
+                (truth, parts.iter().map(CheckPart::since).max().unwrap_or(view.at))
+            }
+            Check::Any(list) => {
+                let parts = self.update_all(list, view);
+                let is_won = parts.iter().any(|part| part.is_settled() && part.holds());
+                let truth = Truth {
+                    holds: parts.iter().any(CheckPart::holds),
+                    is_settled: is_won || parts.iter().all(CheckPart::is_settled),
+                };
+                let true_since = parts.iter().filter(|part| part.holds()).map(CheckPart::since).min();
+                (truth, true_since.unwrap_or(view.at))
+            }
+            Check::Then(list) => self.look_at_sequence(list, view),
+            Check::While { guard, check } => self.look_within(guard, check, view),
+            // To look for an entry in all logs takes long, and is useless while no log changes.
+            Check::Entry(_) if !self.is_new && !view.events.iter().any(changes_a_log) => {
+                (self.truth, self.since)
+            }
+            state => {
+                let holds = state.judge(view.world, view.broken).is_ok();
+                // Only events change the world. So what a part sees first was already true when the part began.
+                (Truth { holds, is_settled: false }, if self.is_new { self.began } else { view.at })
+            }
+        }
+    }
+
+    fn look_at_sequence(&mut self, list: &[Check], view: &Evidence<'_>) -> (Truth, Micros) {
+        let (mut view, mut began) = (*view, self.began);
+        for (place, check) in list.iter().enumerate() {
+            if place == self.parts.len() {
+                self.parts.push(CheckPart::new(began));
+            }
+            let is_last_begun = place + 1 == self.parts.len();
+            let part = &mut self.parts[place];
+            if is_last_begun {
+                part.update(check, &view);
+                if !part.holds() {
+                    return (part.truth, view.at);
+                }
+                // The event that ends a part does not belong to the next one.
+                view.events = &[];
+            }
+            began = part.since;
+        }
+        (Truth::FOREVER, began)
+    }
+
+    fn look_within(&mut self, guard: &Check, check: &Check, view: &Evidence<'_>) -> (Truth, Micros) {
+        let mut view = *view;
+        if self.parts.is_empty() {
+            self.parts = vec![CheckPart::new(self.began); 2];
+        }
+        let [guarding, within] = &mut self.parts[..] else { return (Truth::default(), view.at) };
+        let mut goes_on = guarding.holds();
+        guarding.update(guard, &view);
+        if guarding.is_settled() && !guarding.holds() {
+            *guarding = CheckPart::new(view.at);
+            view.events = &[];
+            guarding.update(guard, &view);
+            goes_on = false;
+        }
+        if !guarding.holds() {
+            return (Truth::default(), view.at);
+        }
+        if !goes_on {
+            *within = CheckPart::new(guarding.since);
+            view.events = &[];
+        }
+        within.update(check, &view);
+        (Truth::once(within.holds()), within.since)
+    }
+
+    /// Shows the parts of a part everything that there is to see.
+    fn update_all(&mut self, list: &[Check], view: &Evidence<'_>) -> &[CheckPart] {
+        if self.parts.is_empty() {
+            self.parts = vec![CheckPart::new(self.began); list.len()];
+        }
+        for (part, check) in self.parts.iter_mut().zip(list) {
+            part.update(check, view);
+        }
+        &self.parts
+    }
+
+    /// Returns what is missing. If the check has several parts, this is about one that is not true. Call it only if the
+    /// check is not true.
+    pub(super) fn unmet(&self, check: &Check, world: &World, broken: &[&str]) -> Unmet {
+        let expected = check.wanted();
+        let begun = self.parts.iter().zip(check.parts());
+        let found = match check {
+            Check::Event(_) if self.began == Micros::ZERO => "none".to_owned(),
+            Check::Event(_) => format!("none since {}", self.began),
+            Check::Passed(_) => format!("a shorter one since {}", self.began),
+            Check::Not(_) => format!("it at {}", self.since),
+            Check::Any(_) => "nothing of it".to_owned(),
+            Check::All(_) | Check::Then(_) | Check::While { .. } => {
+                // A part that can no longer become true says more than one that may.
+                let missing = begun.filter(|(part, _)| !part.holds());
+                let missing = missing.min_by_key(|(part, _)| !part.is_settled());
+                return match missing {
+                    Some((part, check)) => part.unmet(check, world, broken),
+                    None => Unmet { expected, found: "nothing yet".to_owned() },
+                };
+            }
+            state => match state.judge(world, broken) {
+                Err(unmet) => return unmet,
+                Ok(()) => "it only now".to_owned(),
+            },
+        };
+        Unmet { expected, found }
+    }
+}
+
+fn changes_a_log(event: &Event) -> bool {
+    matches!(
+        event.kind,
+        EventKind::Append { .. }
+            | EventKind::Truncate { .. }
+            | EventKind::Snapshot { .. }
+            | EventKind::Sync { .. }
+            | EventKind::Crash { .. }
+            | EventKind::Restart { .. }
+            | EventKind::Wipe
+    )
+}
+
+/// Whether this is an event of the wanted kind.
+pub fn is_like(wanted: &EventLike, event: &Event) -> bool {
+    // Most events are of another kind, and need no line.
+    wanted.ev() == ev(&event.kind) && trace::line_of(event).is_some_and(|line| wanted.matches(&line))
+}
+
+/// The name of an event in a trace; empty if the trace leaves it out.
+fn ev(kind: &EventKind) -> &'static str {
+    match kind {
+        EventKind::Fact(Fact::RoleChanged { .. }) => "role",
+        EventKind::Fact(Fact::ConfigurationInUse { .. }) => "config",
+        EventKind::Fact(_) | EventKind::Sight { .. } => "",
+        EventKind::Vote { .. } => "vote",
+        EventKind::Append { .. } => "append",
+        EventKind::Truncate { .. } => "truncate",
+        EventKind::Sync { .. } => "sync",
+        EventKind::Commit { .. } => "commit",
+        EventKind::Apply { .. } => "apply",
+        EventKind::Snapshot { .. } => "snapshot",
+        EventKind::Send { .. } => "send",
+        EventKind::Deliver { .. } => "deliver",
+        EventKind::Drop { .. } => "drop",
+        EventKind::Crash { .. } => "crash",
+        EventKind::Restart { .. } => "restart",
+        EventKind::Wipe => "wipe",
+        EventKind::Pause => "pause",
+        EventKind::Resume => "resume",
+        EventKind::Fault(_) => "fault",
+        EventKind::Invoke { .. } => "invoke",
+        EventKind::Return { .. } => "return",
+        EventKind::Skipped { .. } => "skipped",
+        EventKind::Violation(_) => "violation",
+    }
+}

@@ -1,0 +1,459 @@
+//! A run: a world, the steps of its scenario, the actions of a person, and the checks that watch all events.
+//!
+//! This module is beside `sim`, as are `timeline` and `play`: they need checks, traces and scenarios, which `sim` must
+//! not know.
+
+mod pending;
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use mini_raft_protocol::time::Micros;
+use pending::PendingSteps;
+
+use crate::check::Checks;
+use crate::judge::{Judge, Standing};
+use crate::metrics::Metrics;
+use crate::scenario::{Check, Unmet};
+use crate::sim::{Command, Event, EventKind, Record, Setup, World};
+
+/// The complete state of a run. A clone is a checkpoint.
+#[derive(Clone, Debug)]
+pub struct Run {
+    world: World,
+    checks: Checks,
+    metrics: Metrics,
+    /// The steps with their times: first those already done, then those still to come.
+    steps: Arc<Vec<(Micros, Command)>>,
+    /// The origin of each step.
+    origins: Arc<Vec<StepOrigin>>,
+    /// How many steps are done.
+    done: usize,
+    /// How many steps and items of the agenda are done.
+    items: u64,
+    /// The time of the last item of the agenda that is done.
+    last_item_at: Option<Micros>,
+    pending: PendingSteps,
+    judges: Vec<Judge>,
+}
+
+/// The origin of a step.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum StepOrigin {
+    /// The scenario, at this place.
+    Scenario(usize),
+    /// A person. The number is that of the deed, from 1.
+    Person(u64),
+}
+
+/// One or more commands that a person gave together.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Deed {
+    /// The place of the deed's first command in the journal.
+    pub place: usize,
+    /// The time of the deed.
+    pub at: Micros,
+    /// The commands, at least one.
+    pub commands: Vec<Command>,
+}
+
+impl Run {
+    /// Creates a run at time 0 with the steps of a scenario. Steps of the same moment keep their order.
+    pub fn new(setup: Setup, steps: Vec<(Micros, Command)>, events: &mut Vec<Event>) -> Run {
+        let mut in_order = BTreeMap::new();
+        for (place, (at, command)) in steps.into_iter().enumerate() {
+            in_order.insert((at, place), command);
+        }
+        let checks = Checks::new(&setup);
+        let (origins, steps) = in_order
+            .into_iter()
+            .map(|((at, place), command)| (StepOrigin::Scenario(place), (at, command)))
+            .unzip();
+        let first = events.len();
+        let mut run = Run {
+            world: World::new(&setup, events),
+            checks,
+            metrics: Metrics::new(),
+            steps: Arc::new(steps),
+            origins: Arc::new(origins),
+            done: 0,
+            items: 0,
+            last_item_at: None,
+            pending: PendingSteps::default(),
+            judges: Vec::new(),
+        };
+        run.check(first, None, events);
+        run
+    }
+
+    /// Creates a run that replays a record, before its first event.
+    pub fn of_record(record: Arc<Record>) -> Run {
+        Run {
+            world: World::of_record(record),
+            checks: Checks::of_record(),
+            metrics: Metrics::new(),
+            steps: Arc::default(),
+            origins: Arc::default(),
+            done: 0,
+            items: 0,
+            last_item_at: None,
+            pending: PendingSteps::default(),
+            judges: Vec::new(),
+        }
+    }
+
+    /// The simulated world.
+    pub fn world(&self) -> &World {
+        &self.world
+    }
+
+    /// The checks, and what they have found so far.
+    pub fn checks(&self) -> &Checks {
+        &self.checks
+    }
+
+    /// The statistics of the last minute.
+    pub fn metrics(&self) -> &Metrics {
+        &self.metrics
+    }
+
+    /// Lets judges watch for these checks from the start, instead of those before. Call it before the first step.
+    pub fn watch_for(&mut self, checks: Vec<Check>) {
+        self.watch_from(Micros::ZERO, checks);
+    }
+
+    /// The same for judges that see nothing before this moment.
+    pub fn watch_from(&mut self, from: Micros, checks: Vec<Check>) {
+        self.judges = checks.into_iter().map(|check| Judge::new(check, from)).collect();
+        self.observe(self.now(), &[]);
+    }
+
+    /// The judges, in the order of their checks.
+    pub fn judges(&self) -> &[Judge] {
+        &self.judges
+    }
+
+    /// How the check of a judge stands; `None` if there is no judge at this place.
+    pub fn standing(&self, judge: usize) -> Option<Standing> {
+        Some(self.judges.get(judge)?.standing(&self.world, &self.checks.broken()))
+    }
+
+    /// Whether a check is true at the present moment. If it needs a judge, one must watch the run for it.
+    pub(crate) fn result(&self, check: &Check) -> Result<(), Unmet> {
+        let broken = self.checks.broken();
+        match self.judges.iter().find(|judge| judge.check() == check) {
+            Some(judge) => judge.now(&self.world, &broken),
+            None => check.judge(&self.world, &broken),
+        }
+    }
+
+    /// The simulated time.
+    pub fn now(&self) -> Micros {
+        self.world.now()
+    }
+
+    /// The time of the next step, item of the agenda or event of a record; `None` if there is none.
+    pub fn next_at(&self) -> Option<Micros> {
+        let step = self.steps.get(self.done).map(|(at, _)| *at);
+        step.into_iter().chain(self.world.next_at()).min()
+    }
+
+    /// How many steps and items of the agenda are done, including a person's actions.
+    pub fn items(&self) -> u64 {
+        self.items
+    }
+
+    /// The commands given to the world so far, with their times: those of the scenario and those of a person.
+    pub fn journal(&self) -> &[(Micros, Command)] {
+        &self.steps[..self.done]
+    }
+
+    /// The journal, followed by the known later steps.
+    pub(crate) fn steps(&self) -> &[(Micros, Command)] {
+        &self.steps
+    }
+
+    /// Carries out the next step, or processes the next item of the agenda, at its time. At the same moment, steps come
+    /// first. Returns false if there is nothing left to do.
+    pub fn step(&mut self, events: &mut Vec<Event>) -> bool {
+        let Some(next_at) = self.next_at() else {
+            return false;
+        };
+        let first = events.len();
+        self.items += 1;
+        self.observe(next_at, &[]);
+        let step = match self.steps.get(self.done) {
+            Some((at, _)) if *at == next_at => self.do_step(events),
+            _ => {
+                self.world.step(events);
+                self.last_item_at = Some(next_at);
+                None
+            }
+        };
+        self.check(first, step, events);
+        true
+    }
+
+    /// Continues up to and including `t`. Time never goes back.
+    pub fn run_until(&mut self, t: Micros, events: &mut Vec<Event>) {
+        while self.next_at().is_some_and(|at| at <= t) {
+            self.step(events);
+        }
+        self.world.advance_to(t);
+        self.observe(self.now(), &[]);
+    }
+
+    /// The last deed of a person so far.
+    pub fn last_deed(&self) -> Option<Deed> {
+        let past = &self.origins[..self.done];
+        let last = past.iter().rposition(|origin| matches!(origin, StepOrigin::Person(_)))?;
+        let place =
+            past[..last].iter().rposition(|origin| *origin != past[last]).map_or(0, |before| before + 1);
+        let commands = self.steps[place..=last].iter().map(|(_, command)| command.clone()).collect();
+        Some(Deed { place, at: self.steps[place].0, commands })
+    }
+
+    /// Carries out commands of a person now, as one deed, and adds them to the journal.
+    ///
+    /// The journal has only the times of commands, and when it is replayed, the steps of a moment come before its
+    /// agenda. If the present moment has already begun, this method therefore finishes it first, and carries out the
+    /// commands a microsecond later.
+    ///
+    /// # Errors
+    /// Returns the reason if a command is impossible. The commands before it have then been carried out, and are in the
+    /// journal.
+    pub fn act(&mut self, commands: &[Command], events: &mut Vec<Event>) -> Result<(), String> {
+        let number = self.origins[..self.done].iter().fold(0, |most, origin| match origin {
+            StepOrigin::Person(number) => most.max(*number),
+            StepOrigin::Scenario(_) => most,
+        });
+        commands.iter().try_for_each(|command| self.obey(command, number + 1, events))
+    }
+
+    /// Carries out one command of a person; see [`Run::act`].
+    ///
+    /// # Errors
+    /// Returns the reason if the command is impossible. It is then not in the journal.
+    pub fn command(&mut self, command: Command, events: &mut Vec<Event>) -> Result<(), String> {
+        self.act(&[command], events)
+    }
+
+    fn obey(&mut self, command: &Command, number: u64, events: &mut Vec<Event>) -> Result<(), String> {
+        let mut at = self.now();
+        if self.last_item_at == Some(at) {
+            self.run_until(at, events);
+            at += Micros(1);
+        }
+        // At the same moment, a scenario's steps come before a person's.
+        while self.steps.get(self.done).is_some_and(|(due, _)| *due <= at) {
+            self.step(events);
+        }
+        self.world.advance_to(at);
+        self.observe(at, &[]);
+        let first = events.len();
+        self.world.command(command, events)?;
+        Arc::make_mut(&mut self.steps).insert(self.done, (at, command.clone()));
+        Arc::make_mut(&mut self.origins).insert(self.done, StepOrigin::Person(number));
+        self.done += 1;
+        self.items += 1;
+        self.check(first, Some(self.done - 1), events);
+        Ok(())
+    }
+
+    /// The number of steps that are done.
+    pub(crate) fn done(&self) -> usize {
+        self.done
+    }
+
+    /// Advances time to `t`. Nothing may be due before.
+    pub(crate) fn wait_until(&mut self, t: Micros) {
+        self.world.advance_to(t);
+        self.observe(t, &[]);
+    }
+
+    /// Returns this run with all steps of `later`, a run that continued from this one, including a person's later
+    /// actions.
+    pub(crate) fn with_steps_of(mut self, later: &Run) -> Run {
+        assert!(self.done <= later.steps.len(), "the later run went on from the earlier one");
+        self.steps = later.steps.clone();
+        self.origins = later.origins.clone();
+        self
+    }
+
+    /// Removes a step that is still to come.
+    pub(crate) fn leave_out(&mut self, place: usize) {
+        assert!(place >= self.done, "the step is done");
+        Arc::make_mut(&mut self.steps).remove(place);
+        Arc::make_mut(&mut self.origins).remove(place);
+    }
+
+    /// Returns a clone to be kept for long, in which the servers' logs share memory.
+    pub(crate) fn checkpoint(&mut self) -> Run {
+        self.world.share_logs();
+        self.clone()
+    }
+
+    /// Replaces the record that the run replays by one that continues it.
+    pub(crate) fn follow(&mut self, record: &Arc<Record>) {
+        self.world.follow(record);
+    }
+
+    /// Removes a person's later actions. The scenario's steps stay.
+    pub(crate) fn forget_later_actions(&mut self) {
+        let is_kept =
+            |place: usize| place < self.done || matches!(self.origins[place], StepOrigin::Scenario(_));
+        let kept: Vec<usize> = (0..self.steps.len()).filter(|place| is_kept(*place)).collect();
+        if kept.len() < self.steps.len() {
+            let steps = kept.iter().map(|place| self.steps[*place].clone()).collect();
+            let origins = kept.iter().map(|place| self.origins[*place]).collect();
+            (self.steps, self.origins) = (Arc::new(steps), Arc::new(origins));
+        }
+    }
+
+    /// Carries out the next step. Returns its place in the scenario; for a person's action, its place in the journal.
+    fn do_step(&mut self, events: &mut Vec<Event>) -> Option<usize> {
+        let steps = self.steps.clone();
+        let (at, command) = &steps[self.done];
+        self.world.advance_to(*at);
+        let origin = self.origins[self.done];
+        self.done += 1;
+        // A saved run has a person's actions as steps of its scenario. Both runs must report a refusal with the same event.
+        let step = match origin {
+            StepOrigin::Scenario(step) => step,
+            StepOrigin::Person(_) => self.done - 1,
+        };
+        if let Err(why) = self.world.command(command, events) {
+            self.world.add_event(None, EventKind::Skipped { step, why }, events);
+        }
+        Some(step)
+    }
+
+    /// Passes the events from `first` on to the checks, and adds the violations that they find. `step` is the step that
+    /// caused the events, if one did.
+    fn check(&mut self, first: usize, step: Option<usize>, events: &mut Vec<Event>) {
+        for place in first..events.len() {
+            let cause = events[place].seq;
+            if let Some((step, why)) = self.pending.observe(&events[place], step) {
+                self.world.add_event(Some(cause), EventKind::Skipped { step, why }, events);
+            }
+            self.metrics.observe(&events[place]);
+            for violation in self.checks.observe(&events[place]) {
+                self.world.add_event(Some(cause), EventKind::Violation(violation), events);
+            }
+        }
+        self.observe(self.now(), &events[first..]);
+    }
+
+    /// Shows the judges the world at this moment, after these events.
+    fn observe(&mut self, at: Micros, events: &[Event]) {
+        if self.judges.is_empty() {
+            return;
+        }
+        let broken = self.checks.broken();
+        for judge in &mut self.judges {
+            judge.observe(at, &self.world, &broken, events);
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::kv::ClientId;
+    use crate::sim::command::{MessageFilter, TimerMove};
+    use crate::sim::{ClientSetup, Mix, Target};
+    use mini_raft_protocol::rng::Rng;
+
+    fn setup() -> Setup {
+        let mut setup = Setup::default();
+        setup.network.loss = 0.02;
+        setup.clients.push(ClientSetup {
+            id: ClientId::new("c1"),
+            every: Micros::from_millis(50),
+            mix: Mix::default(),
+            keys: 3,
+        });
+        setup
+    }
+
+    fn some_command(rng: &mut Rng) -> Command {
+        match rng.below(6) {
+            0 => Command::Crash { node: Target::Leader },
+            1 => Command::Restart { node: Target::Node(mini_raft_protocol::NodeId(rng.below(5) as u32)) },
+            2 => Command::Timers { how: TimerMove::Align },
+            3 => Command::Timeout { node: Target::Follower },
+            4 => Command::Snapshot { node: Target::Leader },
+            _ => Command::Drop(MessageFilter { kind: None, from: None, to: None, count: 3, id: None }),
+        }
+    }
+
+    /// The journal of a run reproduces its events, even if a person acted in the middle of a moment.
+    #[test]
+    fn a_journal_replays_to_the_same_events() {
+        for seed in 0..20 {
+            let mut rng = Rng::new(seed);
+            let mut events = Vec::new();
+            let steps: Vec<_> =
+                (1..5).map(|second| (Micros::from_millis(second * 700), some_command(&mut rng))).collect();
+            let mut run = Run::new(setup(), steps, &mut events);
+            for _ in 0..40 {
+                for _ in 0..rng.below(60) {
+                    run.step(&mut events);
+                }
+                if rng.chance(0.5) {
+                    let t = run.now() + Micros(rng.below(20_000));
+                    run.run_until(t, &mut events);
+                }
+                for _ in 0..rng.below(3) {
+                    let _ = run.command(some_command(&mut rng), &mut events);
+                }
+            }
+            let end = run.now() + Micros::from_millis(1_000);
+            run.run_until(end, &mut events);
+            let mut replayed = Vec::new();
+            let mut replay = Run::new(setup(), run.journal().to_vec(), &mut replayed);
+            replay.run_until(end, &mut replayed);
+            let but_places = |events: &[Event]| {
+                let is_step = |event: &&Event| !matches!(event.kind, EventKind::Skipped { .. });
+                let kinds = events.iter().filter(is_step).map(|event| (event.at, event.kind.clone()));
+                kinds.collect::<Vec<_>>()
+            };
+            assert!(but_places(&replayed) == but_places(&events), "seed {seed}");
+            assert_eq!(replay.journal(), run.journal());
+        }
+    }
+
+    /// A step without a target is skipped, and reported with its original place in the scenario.
+    #[test]
+    fn a_step_without_a_target_is_skipped() {
+        let crash = |node| Command::Crash { node };
+        let steps = vec![(Micros(20), crash(Target::Leader)), (Micros(10), crash(Target::Candidate))];
+        let mut events = Vec::new();
+        let mut run = Run::new(Setup::default(), steps, &mut events);
+        run.run_until(Micros(30), &mut events);
+        let skipped: Vec<_> = events
+            .iter()
+            .filter_map(|event| match &event.kind {
+                EventKind::Skipped { step, why } => Some((event.at, *step, why.as_str())),
+                _ => None,
+            })
+            .collect();
+        assert_eq!(
+            skipped,
+            [(Micros(10), 1, "there is no running candidate"), (Micros(20), 0, "there is no leader")]
+        );
+        assert_eq!(run.now(), Micros(30));
+    }
+
+    /// A refused command is not in the journal.
+    #[test]
+    fn a_refused_action_leaves_no_trace() {
+        let mut events = Vec::new();
+        let mut run = Run::new(Setup::default(), Vec::new(), &mut events);
+        assert_eq!(
+            run.command(Command::Crash { node: Target::Leader }, &mut events),
+            Err("there is no leader".to_owned())
+        );
+        assert!(run.journal().is_empty() && events.is_empty());
+    }
+}

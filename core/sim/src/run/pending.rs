@@ -1,0 +1,82 @@
+//! Steps that a server may still refuse after it has accepted them: changes of membership, transfers and elections.
+
+use mini_raft_protocol::{Fact, NodeId, RoleName};
+
+use crate::sim::{Command, Event, EventKind, Target};
+
+/// The kind of request.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum StepKind {
+    Members,
+    Transfer(Target),
+    Election,
+}
+
+/// A request that has not failed so far.
+#[derive(Clone, Copy, Debug)]
+struct PendingStep {
+    kind: StepKind,
+    /// The server that got the request.
+    node: NodeId,
+    /// The number of the event with which it began.
+    seq: u64,
+    /// The place of the step.
+    step: usize,
+}
+
+/// The requests that may still fail.
+#[derive(Clone, Debug, Default)]
+pub(super) struct PendingSteps(Vec<PendingStep>);
+
+impl PendingSteps {
+    /// Handles the next event; `step` is the step that caused it, if one did. If the event shows that a request has
+    /// failed, returns the place of the request's step and the reason.
+    pub(super) fn observe(&mut self, event: &Event, step: Option<usize>) -> Option<(usize, String)> {
+        let node = event.node?;
+        match &event.kind {
+            EventKind::Fault(command) => {
+                let kind = match command {
+                    Command::Members { .. } => StepKind::Members,
+                    Command::Transfer { to } => StepKind::Transfer(*to),
+                    Command::Timeout { .. } => StepKind::Election,
+                    _ => return None,
+                };
+                // A server that accepts another change has finished the one before.
+                self.0.retain(|open| open.node != node || open.kind != kind || kind != StepKind::Members);
+                self.0.push(PendingStep { kind, node, seq: event.seq, step: step? });
+            }
+            EventKind::Fact(Fact::RoleChanged { from: RoleName::Leader, .. }) | EventKind::Crash { .. } => {
+                self.0.retain(|open| open.node != node);
+            }
+            EventKind::Fact(fact) => {
+                let (kind, why) = refused(node, fact)?;
+                let is_it = |open: &PendingStep| {
+                    let caused = kind != StepKind::Election || event.cause == Some(open.seq);
+                    open.node == node && open.kind == kind && caused
+                };
+                let place = self.0.iter().position(is_it)?;
+                return Some((self.0.remove(place).step, why));
+            }
+            _ => {}
+        }
+        None
+    }
+}
+
+/// Returns the refused request and the reason, if this fact is a refusal.
+fn refused(node: NodeId, fact: &Fact) -> Option<(StepKind, String)> {
+    Some(match fact {
+        Fact::ChangeRefused { refusal } => {
+            (StepKind::Members, format!("{node} does not change the cluster: {refusal}"))
+        }
+        Fact::TransferAborted { to, why } => {
+            let kind = StepKind::Transfer(Target::Node(*to));
+            (kind, format!("{node} does not hand leadership over to {to}: {why}"))
+        }
+        Fact::ElectionNotStarted { lost_disk } => {
+            let why = if *lost_disk { "lost its disk" } else { "has no vote" };
+            (StepKind::Election, format!("{node} starts no election: it {why}"))
+        }
+        _ => return None,
+    })
+}

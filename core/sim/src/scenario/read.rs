@@ -1,0 +1,195 @@
+//! Reads scenarios from JSON, except for their steps and expectations.
+
+use mini_raft_protocol::NodeId;
+use mini_raft_protocol::rules::Rule;
+use mini_raft_protocol::time::Micros;
+use serde_json::Value;
+
+use super::descent::{self, Found, Mistakes, Object, quote};
+use super::{Action, KeyMoment, Scenario, limits, read_expect, read_step};
+use crate::kv::ClientId;
+use crate::sim::{ClientSetup, DiskSetup, Mix, NetworkSetup, NodeSetup, Setup};
+
+/// The range of durations that may be 0.
+pub(crate) const ANY_SPAN: (Micros, Micros) = (Micros::ZERO, limits::SPAN);
+/// The range of durations that must be at least a millisecond.
+const REAL_SPAN: (Micros, Micros) = (Micros::from_millis(1), limits::SPAN);
+pub(super) const PROBABILITY: (f64, f64) = (0.0, 1.0);
+
+/// Limits for the steps and expectations. They come from other fields of the scenario.
+pub struct Frame {
+    /// The number of nodes that steps and expectations may name.
+    pub nodes: u32,
+    /// The end of the run.
+    pub until: Micros,
+}
+
+/// Reads a scenario, which may be part of another JSON value.
+pub fn of_value(value: &Value) -> Result<Scenario, Mistakes> {
+    descent::file(value, Scenario::VERSION, whole)
+}
+
+/// Reads a whole scenario. After a mistake, it continues with a default value, to find the other mistakes.
+fn whole(object: &Object<'_>) -> Option<Scenario> {
+    let name = object.optional("name").text(0..=limits::LABEL_BYTES).unwrap_or_default().to_owned();
+    let about = object.optional("about").text(0..=limits::ABOUT_BYTES).unwrap_or_default().to_owned();
+    let nodes = object.required("nodes").whole(1..=u64::from(limits::NODES));
+    // If the number of nodes is invalid, steps may name every possible node, so that they cause no further mistakes.
+    let nodes = nodes.map_or(limits::NODES, |nodes| nodes as u32);
+    let until = object.required("until_ms").millis(ANY_SPAN).unwrap_or(limits::SPAN);
+    let steps = object.optional("steps");
+    let frame = Frame { nodes: if grows(steps.value) { limits::NODES } else { nodes }, until };
+    let setup = setup(object, nodes);
+    let steps = read_step::steps(&steps, &frame);
+    let expect = read_expect::expectations(&object.optional("expect"), &frame);
+    let key_moments = key_moments(&object.optional("moments"), until);
+    object.refuse_others();
+    Some(Scenario { name, about, setup, steps, until, expect, key_moments })
+}
+
+fn key_moments(found: &Found<'_>, until: Micros) -> Vec<KeyMoment> {
+    let mut moments: Vec<KeyMoment> = Vec::new();
+    for found in found.list(limits::MOMENTS).unwrap_or_default() {
+        let Some(moment) = key_moment(&found, until) else { continue };
+        if moments.iter().any(|other| other.at == moment.at) {
+            found.refuse_part("at_ms", "another moment has this time".to_owned());
+        }
+        moments.push(moment);
+    }
+    moments
+}
+
+fn key_moment(found: &Found<'_>, until: Micros) -> Option<KeyMoment> {
+    let object = found.object()?;
+    let at = object.required("at_ms").millis((Micros::ZERO, until));
+    let title = object.required("title").text(1..=limits::LABEL_BYTES);
+    object.refuse_others();
+    Some(KeyMoment { at: at?, title: title?.to_owned() })
+}
+
+/// Returns whether a step changes the membership. Such a step can create nodes, so the scenario may name every possible
+/// node.
+fn grows(steps: &Value) -> bool {
+    let changes = |step: &Value| step.get("do").is_some_and(|action| action == Action::Members.as_str());
+    steps.as_array().is_some_and(|steps| steps.iter().any(changes))
+}
+
+fn setup(object: &Object<'_>, nodes: u32) -> Setup {
+    Setup {
+        nodes,
+        seed: object.optional("seed").whole(0..=u64::MAX).unwrap_or(Setup::default().seed),
+        config: config(&object.optional("config")).unwrap_or_default(),
+        network: network(&object.optional("network")).unwrap_or_default(),
+        disk: disk(&object.optional("disk")).unwrap_or_default(),
+        clients: clients(&object.optional("clients")).unwrap_or_default(),
+        without: without(&object.optional("without")).unwrap_or_default(),
+    }
+}
+
+fn config(found: &Found<'_>) -> Option<NodeSetup> {
+    let object = found.object()?;
+    let mut config = NodeSetup::default();
+    let part = |name| object.optional(name);
+    config.election_timeout =
+        part("election_timeout_ms").millis_range(REAL_SPAN).unwrap_or(config.election_timeout);
+    config.heartbeat = part("heartbeat_ms").millis(REAL_SPAN).unwrap_or(config.heartbeat);
+    config.pre_vote = part("pre_vote").bool().unwrap_or(config.pre_vote);
+    config.check_quorum = part("check_quorum").bool().unwrap_or(config.check_quorum);
+    for (name, max, limit) in [
+        ("max_entries_per_append", 10_000, &mut config.max_entries_per_append),
+        ("max_inflight", 10_000, &mut config.max_inflight),
+        ("max_bytes_per_append", limits::BYTES, &mut config.bytes.max_per_append),
+        ("max_inflight_bytes", limits::BYTES, &mut config.bytes.max_inflight),
+        ("max_uncommitted_bytes", limits::BYTES, &mut config.bytes.max_uncommitted),
+        ("snapshot_chunk_bytes", limits::BYTES, &mut config.bytes.snapshot_chunk),
+    ] {
+        if let Some(count) = part(name).whole(1..=max) {
+            *limit = count as u32;
+        }
+    }
+    config.lease_drift_percent = part("lease_drift_percent").whole(0..=99).map(|percent| percent as u32);
+    config.session_timeout = part("session_timeout_ms").millis(REAL_SPAN);
+    config.snapshot_every = part("snapshot_every").whole(0..=1_000_000_000).unwrap_or(config.snapshot_every);
+    object.refuse_others();
+    if config.heartbeat >= config.election_timeout.0 {
+        found.refuse(format!(
+            "a heartbeat every {} comes too late for an election timeout of {}: heartbeat_ms must be below it",
+            config.heartbeat, config.election_timeout.0
+        ));
+    }
+    Some(config)
+}
+
+fn network(found: &Found<'_>) -> Option<NetworkSetup> {
+    let object = found.object()?;
+    let change = read_step::network_change(&object);
+    object.refuse_others();
+    let defaults = NetworkSetup::default();
+    Some(NetworkSetup {
+        latency: change.latency.unwrap_or(defaults.latency),
+        loss: change.loss.unwrap_or(defaults.loss),
+        duplicate: change.duplicate.unwrap_or(defaults.duplicate),
+    })
+}
+
+fn disk(found: &Found<'_>) -> Option<DiskSetup> {
+    let object = found.object()?;
+    let defaults = DiskSetup::default();
+    let sync = object.optional("sync_ms").millis_range(ANY_SPAN);
+    let keep = object.optional("keep").fraction(PROBABILITY);
+    object.refuse_others();
+    Some(DiskSetup { sync: sync.unwrap_or(defaults.sync), keep: keep.unwrap_or(defaults.keep) })
+}
+
+fn clients(found: &Found<'_>) -> Option<Vec<ClientSetup>> {
+    let mut clients: Vec<ClientSetup> = Vec::new();
+    for found in found.list(limits::CLIENTS)? {
+        let Some(client) = client(&found) else {
+            continue;
+        };
+        if clients.iter().any(|other| other.id == client.id) {
+            found.refuse_part("id", format!("there is a client {} already", quote(&client.id.0)));
+        }
+        clients.push(client);
+    }
+    Some(clients)
+}
+
+fn client(found: &Found<'_>) -> Option<ClientSetup> {
+    let object = found.object()?;
+    let id = client_id(&object.required("id"));
+    let every = object.optional("every_ms").or(Micros::from_millis(100), |found| found.millis(REAL_SPAN));
+    let mix = object.optional("mix").or(Mix::default(), mix);
+    let keys = object.optional("keys").or(3, |found| found.whole(1..=limits::CLIENT_KEYS));
+    object.refuse_others();
+    Some(ClientSetup { id: id?, every: every?, mix: mix?, keys: keys? as u32 })
+}
+
+/// Reads a client's name. It must not be the name of a node, because a message names its sender and its receiver, and
+/// each can be a client or a node.
+pub(crate) fn client_id(found: &Found<'_>) -> Option<ClientId> {
+    let text = found.text(1..=limits::LABEL_BYTES)?;
+    if text.parse::<NodeId>().is_ok() {
+        return found.wrong(format!("{} is the name of a node", quote(text)));
+    }
+    Some(ClientId::new(text))
+}
+
+/// Reads the weights of a client's operations. A missing weight is 0.
+fn mix(found: &Found<'_>) -> Option<Mix> {
+    let object = found.object()?;
+    let weight = |name| Some(object.optional(name).or(0, |found| found.whole(0..=limits::WEIGHT))? as u32);
+    let (set, get, cas) = (weight("set"), weight("get"), weight("cas"));
+    let (delete, append) = (weight("delete"), weight("append"));
+    object.refuse_others();
+    let mix = Mix { set: set?, get: get?, cas: cas?, delete: delete?, append: append? };
+    if mix.set + mix.get + mix.cas + mix.delete + mix.append == 0 {
+        return found.wrong("one weight must be above 0");
+    }
+    Some(mix)
+}
+
+fn without(found: &Found<'_>) -> Option<Vec<Rule>> {
+    let names: Vec<_> = Rule::ALL.iter().map(|rule| (rule.name(), *rule)).collect();
+    found.choices("rule", &names)
+}

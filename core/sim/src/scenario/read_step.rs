@@ -1,0 +1,248 @@
+//! Reads the steps of a scenario from JSON.
+
+use std::sync::Arc;
+
+use mini_raft_protocol::NodeId;
+use mini_raft_protocol::time::Micros;
+
+use super::descent::{Found, Object, quote};
+use super::read::{ANY_SPAN, Frame, PROBABILITY, client_id};
+use super::{Action, Step, limits};
+use crate::kv::Op;
+use crate::sim::Target;
+use crate::sim::command::{Command, LinkTargets, MessageFilter, NetworkChange, TimerMove};
+use crate::sim::event::MessageKind;
+
+/// The fields with settings of the network.
+const NETWORK_FIELDS: [&str; 3] = ["latency_ms", "loss", "duplicate"];
+
+/// Reads a list of steps.
+pub fn steps(found: &Found<'_>, frame: &Frame) -> Vec<Step> {
+    let items = found.list(limits::STEPS).unwrap_or_default();
+    let steps: Vec<Step> = items.iter().filter_map(|found| step(found, frame)).collect();
+    let is_operation = |step: &&Step| matches!(step.command, Command::Request { .. });
+    let operations = steps.iter().filter(is_operation).count();
+    if operations > limits::OPERATIONS {
+        found.refuse(format!("{operations} client operations, at most {} are allowed", limits::OPERATIONS));
+    }
+    steps
+}
+
+fn step(found: &Found<'_>, frame: &Frame) -> Option<Step> {
+    let object = found.object()?;
+    let at = object.required("at_ms").millis((Micros::ZERO, frame.until));
+    let names = Action::ALL.iter().map(|action| (action.as_str(), *action));
+    let action = object.required("do").choice("action", names)?;
+    let reader = StepReader { object, frame };
+    let command = reader.command(action);
+    reader.object.refuse_others();
+    Some(Step { at: at?, command: command? })
+}
+
+/// Reads a node, given by its id or its role.
+pub(crate) fn target(found: &Found<'_>, frame: &Frame) -> Option<Target> {
+    let text = found.text(0..=usize::MAX)?;
+    match text {
+        "leader" => return Some(Target::Leader),
+        "follower" => return Some(Target::Follower),
+        "candidate" => return Some(Target::Candidate),
+        _ => {}
+    }
+    match text.parse::<NodeId>() {
+        Ok(id) if id.0 < frame.nodes => Some(Target::Node(id)),
+        _ => {
+            let last = NodeId(frame.nodes - 1);
+            let problem = format!(
+                "unknown node {}, one of {} to {last}, leader, follower, candidate",
+                quote(text),
+                NodeId(0)
+            );
+            found.wrong(problem)
+        }
+    }
+}
+
+/// Reads the settings of the network in `object`. Missing settings do not change.
+pub(crate) fn network_change(object: &Object<'_>) -> NetworkChange {
+    NetworkChange {
+        latency: object.optional("latency_ms").millis_range(ANY_SPAN),
+        loss: object.optional("loss").fraction(PROBABILITY),
+        duplicate: object.optional("duplicate").fraction(PROBABILITY),
+    }
+}
+
+/// Reads the fields of a step.
+struct StepReader<'v, 'f> {
+    object: Object<'v>,
+    frame: &'f Frame,
+}
+
+impl StepReader<'_, '_> {
+    fn command(&self, action: Action) -> Option<Command> {
+        Some(match action {
+            Action::Crash => Command::Crash { node: self.node("node")? },
+            Action::Restart => Command::Restart { node: self.node("node")? },
+            Action::Wipe => Command::Wipe { node: self.node("node")? },
+            Action::Pause => Command::Pause { node: self.node("node")? },
+            Action::Resume => Command::Resume { node: self.node("node")? },
+            Action::Cut => {
+                let LinkTargets { from, to, both } = self.link()?;
+                Command::Cut { from, to, both }
+            }
+            Action::Heal => Command::Heal { link: self.healed_link()? },
+            Action::Partition => Command::Partition { groups: self.groups()? },
+            Action::Network => self.network()?,
+            Action::Disk => {
+                let node = self.node("node");
+                let fails = self.object.optional("fails").bool().unwrap_or_default();
+                // `sync_ms` is optional only if the disk fails.
+                let sync = match fails {
+                    true => {
+                        self.object.optional("sync_ms").or(None, |it| it.millis_range(ANY_SPAN).map(Some))?
+                    }
+                    false => Some(self.object.required("sync_ms").millis_range(ANY_SPAN)?),
+                };
+                Command::Disk { node: node?, sync, fails }
+            }
+            Action::Clock => {
+                let node = self.node("node");
+                let rate = self.object.required("rate").fraction(limits::CLOCK_RATE);
+                Command::Clock { node: node?, rate: rate? }
+            }
+            Action::Timeout => Command::Timeout { node: self.node("node")? },
+            Action::Timers => {
+                let moves = [("spread", TimerMove::Spread), ("align", TimerMove::Align)];
+                Command::Timers { how: self.object.required("how").choice("way to move timers", moves)? }
+            }
+            Action::Chance => Command::Chance { seed: self.object.required("seed").whole(0..=u64::MAX)? },
+            Action::Transfer => Command::Transfer { to: self.node("to")? },
+            Action::Members => self.members()?,
+            Action::Snapshot => Command::Snapshot { node: self.node("node")? },
+            Action::Drop => Command::Drop(self.messages()?),
+            Action::Hold => Command::Hold(self.messages()?),
+            Action::Release => Command::Release(self.messages()?),
+            Action::Duplicate => Command::Duplicate(self.messages()?),
+            Action::Delay => {
+                let filter = self.messages();
+                let by = self.object.required("by_ms").millis(ANY_SPAN);
+                Command::Delay { filter: filter?, by: by? }
+            }
+            Action::Get => self.request(|key| Some(Op::Get { key: key? }))?,
+            Action::Delete => self.request(|key| Some(Op::Delete { key: key? }))?,
+            Action::Set => {
+                let value = self.value();
+                self.request(|key| Some(Op::Set { key: key?, value: value? }))?
+            }
+            Action::Append => {
+                let value = self.value();
+                self.request(|key| Some(Op::Append { key: key?, value: value? }))?
+            }
+            Action::Cas => {
+                // Null stands for "no such key".
+                let expected = self.object.required("expected").text_or_null().map(|it| it.map(Arc::from));
+                let value = self.value();
+                self.request(|key| Some(Op::Cas { key: key?, expected: expected?, value: value? }))?
+            }
+        })
+    }
+
+    fn node(&self, name: &'static str) -> Option<Target> {
+        target(&self.object.required(name), self.frame)
+    }
+
+    /// Reads an optional node. The outer `None` stands for a mistake, and the inner one for a missing field.
+    fn optional_node(&self, name: &'static str) -> Option<Option<Target>> {
+        self.object.optional(name).or(None, |found| target(found, self.frame).map(Some))
+    }
+
+    fn link(&self) -> Option<LinkTargets> {
+        let (from, to) = (self.node("from"), self.node("to"));
+        let both = self.object.optional("both").or(true, Found::bool);
+        let (from, to) = (from?, to?);
+        if from == to {
+            self.object.refuse("a link needs two different nodes");
+            return None;
+        }
+        Some(LinkTargets { from, to, both: both? })
+    }
+
+    fn healed_link(&self) -> Option<Option<LinkTargets>> {
+        let names_a_link = ["from", "to", "both"].iter().any(|name| self.object.given(name).is_some());
+        if names_a_link { self.link().map(Some) } else { Some(None) }
+    }
+
+    fn groups(&self) -> Option<Vec<Vec<Target>>> {
+        let nodes = self.frame.nodes as usize;
+        let mut seen = Vec::new();
+        let mut groups = Vec::new();
+        for found in self.object.required("groups").list(nodes)? {
+            let mut group = Vec::new();
+            for found in found.list(nodes)? {
+                let node = target(&found, self.frame)?;
+                if seen.contains(&node) {
+                    return found.wrong("this node is in a group already");
+                }
+                seen.push(node);
+                group.push(node);
+            }
+            groups.push(group);
+        }
+        Some(groups)
+    }
+
+    fn members(&self) -> Option<Command> {
+        let [add, remove, learners] = ["add", "remove", "learners"].map(|name| self.nodes(name));
+        let (add, remove, learners) = (add?, remove?, learners?);
+        if add.is_empty() && remove.is_empty() && learners.is_empty() {
+            self.object.refuse("nothing changes: give one of add, remove, learners");
+            return None;
+        }
+        Some(Command::Members { add, remove, learners })
+    }
+
+    /// Reads a list of nodes. A missing field is an empty list.
+    fn nodes(&self, name: &'static str) -> Option<Vec<Target>> {
+        let items = self.object.optional(name).or(Vec::new(), |found| found.list(limits::NODES as usize))?;
+        let nodes: Vec<Target> = items.iter().filter_map(|found| target(found, self.frame)).collect();
+        (nodes.len() == items.len()).then_some(nodes)
+    }
+
+    fn network(&self) -> Option<Command> {
+        let from = self.optional_node("from");
+        let to = self.optional_node("to");
+        if NETWORK_FIELDS.iter().all(|name| self.object.optional(name).is_missing) {
+            self.object.refuse(format!("nothing changes: give one of {}", NETWORK_FIELDS.join(", ")));
+        }
+        let change = network_change(&self.object);
+        Some(Command::Network { from: from?, to: to?, change })
+    }
+
+    fn messages(&self) -> Option<MessageFilter> {
+        let kinds = MessageKind::ALL.iter().map(|kind| (kind.as_str(), Some(*kind)));
+        let kind = self.object.optional("kind").or(None, |found| found.choice("kind of message", kinds));
+        let from = self.optional_node("from");
+        let to = self.optional_node("to");
+        let count = self.object.optional("count").or(1, |found| found.whole(1..=limits::COUNT));
+        let id = self.object.optional("id").or(None, |found| found.whole(0..=u64::MAX).map(Some));
+        Some(MessageFilter { kind: kind?, from: from?, to: to?, count: count? as u32, id: id? })
+    }
+
+    /// Reads a client's request. `op` creates the operation from the key, or returns `None` if the key or another field
+    /// of the operation has a mistake.
+    fn request(&self, op: impl FnOnce(Option<Arc<str>>) -> Option<Op>) -> Option<Command> {
+        let client = client_id(&self.object.required("client"));
+        let key = self.object.required("key").text(1..=limits::KEY_BYTES).map(Arc::from);
+        let to = self.optional_node("to");
+        let once = self.object.optional("once").or(false, Found::bool);
+        Some(Command::Request {
+            client: client?,
+            op: op(key)?,
+            to: to?.unwrap_or(Target::Leader),
+            once: once?,
+        })
+    }
+
+    fn value(&self) -> Option<Arc<str>> {
+        self.object.required("value").text(0..=limits::VALUE_BYTES).map(Arc::from)
+    }
+}

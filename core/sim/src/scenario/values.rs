@@ -1,0 +1,120 @@
+//! Reads and replaces single values of a scenario, for a form with settings. A path such as `config.heartbeat_ms` names
+//! a value, and so does its last part alone.
+
+use serde_json::Value;
+
+use super::{Mistakes, Scenario, descent, of_value};
+use crate::json;
+
+impl Scenario {
+    /// Returns the values at these paths, such as `nodes` and `config.election_timeout_ms[1]`, as texts. The values
+    /// must be numbers or booleans that [`Scenario::to_json`] always writes. If there is no value at a path, its
+    /// text is empty.
+    pub fn values_at<'p>(&self, places: impl IntoIterator<Item = &'p str>) -> Vec<String> {
+        // Expectations may be nested more deeply than JSON is read.
+        let text = Scenario { expect: Vec::new(), ..self.clone() }.to_json();
+        let tree: Value = serde_json::from_str(&text).unwrap_or_default();
+        let value = |place| tree.pointer(&pointer(&tree, place)?).map(json::text);
+        places.into_iter().map(|place| value(place).unwrap_or_default()).collect()
+    }
+
+    /// Returns the scenario with other values at some paths. The new values may be any texts that a user typed.
+    ///
+    /// # Errors
+    /// Returns the mistakes of the changed scenario, like [`Scenario::from_json`].
+    pub fn with_values<'v>(
+        &self,
+        values: impl IntoIterator<Item = (&'v str, &'v str)>,
+    ) -> Result<Scenario, Mistakes> {
+        let mut tree = descent::parse(&self.to_json())?;
+        for (place, typed) in values {
+            if let Some(value) = pointer(&tree, place).and_then(|pointer| tree.pointer_mut(&pointer)) {
+                *value = scalar(typed.trim());
+            }
+        }
+        of_value(&tree)
+    }
+}
+
+/// Returns the JSON pointer of the value that a path names, if there is one.
+fn pointer(tree: &Value, place: &str) -> Option<String> {
+    let path: String = place.split(['.', '[']).flat_map(|part| ["/", part.trim_end_matches(']')]).collect();
+    let objects = ["", "/config", "/network", "/disk", "/clients/0", "/clients/0/mix"];
+    objects.iter().map(|object| format!("{object}{path}")).find(|pointer| tree.pointer(pointer).is_some())
+}
+
+/// Converts a typed text to JSON. Numbers and booleans stay as they are. Anything else becomes a string, so that the
+/// mistake about it quotes the text.
+fn scalar(typed: &str) -> Value {
+    match json::read::parse(typed) {
+        Ok(value @ (Value::Number(_) | Value::Bool(_))) => value,
+        _ => typed.into(),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn scenario() -> Scenario {
+        let text = r#"{"version":1,"name":"a \"nodes\":9","nodes":5,"until_ms":9,"disk":{"sync_ms":[0.5,2]},
+            "steps":[{"at_ms":1,"do":"crash","node":"node-4"}]}"#;
+        Scenario::from_json(text).expect("it is right")
+    }
+
+    #[test]
+    fn values_are_found_by_their_place() {
+        let places = [
+            "nodes",
+            "config.heartbeat_ms",
+            "config.election_timeout_ms[0]",
+            "config.election_timeout_ms[1]",
+            "config.pre_vote",
+            "disk.sync_ms[0]",
+            "disk.sync_ms[1]",
+            "network.loss",
+            "config.unknown",
+        ];
+        assert_eq!(scenario().values_at(places), ["5", "50", "150", "300", "true", "0.5", "2", "0.0", ""]);
+    }
+
+    #[test]
+    fn the_last_part_of_a_path_is_enough() {
+        assert_eq!(scenario().values_at(["heartbeat_ms", "sync_ms[1]", "loss"]), ["50", "2", "0.0"]);
+        let changed = scenario().with_values([("pre_vote", "false")]).expect("it is right");
+        assert!(!changed.setup.config.pre_vote);
+    }
+
+    #[test]
+    fn typed_values_take_the_place_of_the_old_ones() {
+        let typed =
+            [("nodes", " 7 "), ("config.election_timeout_ms[1]", "400.5"), ("config.pre_vote", "false")];
+        let changed = scenario().with_values(typed).expect("all are right");
+        let mut expected = scenario();
+        expected.setup.nodes = 7;
+        expected.setup.config.election_timeout.1 = mini_raft_protocol::time::Micros(400_500);
+        expected.setup.config.pre_vote = false;
+        assert_eq!(changed, expected);
+    }
+
+    /// A typed text can change only one value, and no other part of the scenario.
+    #[test]
+    fn what_is_wrong_is_told_with_its_place() {
+        for (place, typed, expected) in [
+            ("nodes", "10", "nodes: expected a whole number from 1 to 9, found the number 10"),
+            ("nodes", "", "nodes: expected a whole number from 1 to 9, found the string \"\""),
+            ("nodes", "3,\"seed\":1", "nodes: expected a whole number from 1 to 9, found"),
+            ("nodes", "007", "nodes: expected a whole number"),
+            ("config.heartbeat_ms", "[1]", "config.heartbeat_ms: expected a number from 1 to 3600000, found"),
+            (
+                "config.election_timeout_ms[0]",
+                "301",
+                "config.election_timeout_ms: the minimum is above the maximum",
+            ),
+            ("nodes", "3", "steps[0].node: "),
+        ] {
+            let mistakes = scenario().with_values([(place, typed)]).expect_err(typed).to_string();
+            assert!(mistakes.starts_with(expected), "{typed}: {mistakes}");
+        }
+    }
+}

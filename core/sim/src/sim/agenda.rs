@@ -1,0 +1,94 @@
+//! The agenda: what a world will do, ordered by time. Items of the same moment keep the order in which they were added.
+
+use mini_raft_protocol::NodeId;
+use mini_raft_protocol::time::Micros;
+
+use super::client::ClientPlace;
+use crate::long_map::LongMap;
+
+/// What a world does when an item of its agenda is due.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum AgendaItem {
+    /// A node's deadline has come.
+    Timer(NodeId),
+    /// A disk has finished a sync.
+    Sync(NodeId),
+    /// A message arrives or is lost, by its id.
+    Flight(u64),
+    /// A client begins the next operation of its schedule.
+    NextOperation(ClientPlace),
+    /// A client sends its request again, or gives up waiting for an answer.
+    Retry(ClientPlace),
+}
+
+/// Identifies an item on the agenda, for its removal.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) struct AgendaSlot {
+    at: Micros,
+    order: u64,
+}
+
+impl AgendaSlot {
+    /// When the item is due.
+    pub(super) fn at(self) -> Micros {
+        self.at
+    }
+}
+
+/// The agenda of a world. The order of items is total, so a run is deterministic.
+#[derive(Clone, Debug, Default)]
+pub(super) struct Agenda {
+    items: LongMap<AgendaSlot, AgendaItem>,
+    next_order: u64,
+}
+
+impl Agenda {
+    /// Adds an item, after all others of the same moment.
+    pub(super) fn add(&mut self, at: Micros, item: AgendaItem) -> AgendaSlot {
+        let slot = AgendaSlot { at, order: self.next_order };
+        self.next_order += 1;
+        self.items.insert(slot, item);
+        slot
+    }
+
+    /// Removes an item. Does nothing if the item is no longer on the agenda.
+    pub(super) fn remove(&mut self, slot: AgendaSlot) {
+        self.items.remove(&slot);
+    }
+
+    /// When the next item is due; `None` if the agenda is empty.
+    pub(super) fn next_at(&self) -> Option<Micros> {
+        self.items.first().map(|(slot, _)| slot.at)
+    }
+
+    /// Removes the next item and returns it with its time.
+    pub(super) fn pop(&mut self) -> Option<(Micros, AgendaItem)> {
+        self.items.pop_first().map(|(slot, item)| (slot.at, item))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn earlier_first_and_at_one_moment_in_the_order_of_asking() {
+        let mut agenda = Agenda::default();
+        agenda.add(Micros(5), AgendaItem::Flight(1));
+        let removed = agenda.add(Micros(3), AgendaItem::Flight(2));
+        agenda.add(Micros(5), AgendaItem::Flight(3));
+        agenda.add(Micros(4), AgendaItem::Flight(4));
+        agenda.remove(removed);
+        assert_eq!(agenda.next_at(), Some(Micros(4)));
+        let order: Vec<_> = std::iter::from_fn(|| agenda.pop()).collect();
+        assert_eq!(
+            order,
+            [
+                (Micros(4), AgendaItem::Flight(4)),
+                (Micros(5), AgendaItem::Flight(1)),
+                (Micros(5), AgendaItem::Flight(3))
+            ]
+        );
+        agenda.remove(removed);
+    }
+}

@@ -1,0 +1,353 @@
+//! Messages: how they are sent, lost and delivered, and how commands hold, drop, duplicate or delay them.
+
+use std::sync::Arc;
+
+use mini_raft_protocol::time::Micros;
+use mini_raft_protocol::{Input, NodeId};
+
+use super::agenda::AgendaItem;
+use super::event::{DropReason, Endpoint, Event, EventKind, MessageKind, NetworkPayload};
+use super::machine::{RequestInProgress, Status, WaitingInput};
+use super::network::Flight;
+use super::world::{EventOrigin, World};
+
+/// What a command does to a message.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Handling {
+    Drop,
+    Hold,
+    Release,
+    Duplicate,
+    Delay(Micros),
+}
+
+/// Matches messages by kind, sender and receiver; `None` matches any.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) struct Pattern {
+    pub(super) kind: Option<MessageKind>,
+    pub(super) from: Option<NodeId>,
+    pub(super) to: Option<NodeId>,
+}
+
+/// A command's effect on messages that are still to be sent.
+#[derive(Clone, Debug)]
+pub(super) struct Order {
+    handling: Handling,
+    pattern: Pattern,
+    left: u32,
+}
+
+impl World {
+    /// Sends a message, and a copy of it if the network duplicates it. `origin` is the origin of the send event.
+    pub(super) fn send(
+        &mut self,
+        from: Endpoint,
+        to: Endpoint,
+        payload: NetworkPayload,
+        origin: EventOrigin,
+        events: &mut Vec<Event>,
+    ) {
+        let way = self.network.draw(&from, &to);
+        let now = self.now;
+        let flight = Flight {
+            id: 0,
+            from,
+            to,
+            bytes: payload.bytes(),
+            payload: Arc::new(payload),
+            sent_at: now,
+            arrives_at: now + way.latency,
+            lost: way.lost_after.map(|(span, why)| (now + span, why)),
+            held_at: None,
+            waiting: false,
+            sent_by: 0,
+            copy_latency: way.copy_latency,
+            slot: None,
+        };
+        let message = self.launch(flight, origin, events);
+        if way.is_doubled {
+            self.double(message, origin, events);
+        }
+        let Some(handling) = self.next_order(message) else {
+            return;
+        };
+        match handling {
+            Handling::Drop => {
+                if let Some(flight) = self.flights.get_mut(&message) {
+                    // Half-way, so that a viewer sees where the message ends.
+                    let half = Micros((flight.arrives_at - flight.sent_at).0 / 2);
+                    flight.lost = Some((flight.sent_at + half, DropReason::ByHand));
+                    self.schedule(message);
+                }
+            }
+            Handling::Hold => self.hold(message),
+            Handling::Duplicate => self.double(message, origin, events),
+            Handling::Delay(by) => self.delay(message, by),
+            Handling::Release => {}
+        }
+    }
+
+    /// Ends a message's flight: the message is lost, arrives, or waits at a paused server.
+    pub(super) fn flight_ends(&mut self, message: u64, events: &mut Vec<Event>) {
+        let Some(flight) = self.flights.get_mut(&message) else {
+            return;
+        };
+        flight.slot = None;
+        if let Some((_, why)) = flight.lost {
+            let cause = flight.sent_by;
+            return self.drop_flight(message, why, Some(cause), events);
+        }
+        let Endpoint::Node(to) = flight.to else {
+            return self.deliver(message, events);
+        };
+        match self.machine_mut(to).status() {
+            Status::Running => self.deliver(message, events),
+            Status::Paused => self.wait_at(to, message),
+            Status::Crashed => {
+                let cause = self.flights.get(&message).map(|flight| flight.sent_by);
+                self.drop_flight(message, DropReason::Down, cause, events);
+            }
+        }
+    }
+
+    /// Passes a message to its receiver.
+    pub(super) fn deliver(&mut self, message: u64, events: &mut Vec<Event>) {
+        let Some(flight) = self.flights.remove(&message) else {
+            return;
+        };
+        self.network.put_down(&flight);
+        let Flight { from, to, payload, sent_by, .. } = flight;
+        let origin = match to {
+            Endpoint::Node(id) => self.on(id, Some(sent_by)),
+            Endpoint::Client(_) => EventOrigin { cause: Some(sent_by), ..EventOrigin::default() },
+        };
+        let kind =
+            EventKind::Deliver { message, from: from.clone(), to: to.clone(), payload: payload.clone() };
+        let delivered = self.emit(origin, kind, events);
+        match (&*payload, &from, &to) {
+            (NetworkPayload::Peer(message), _, Endpoint::Node(to)) => {
+                self.drive(*to, Input::Message(message.clone()), Some(delivered), events);
+            }
+            (NetworkPayload::Request { client, request, op, since }, _, Endpoint::Node(to)) => {
+                let (client, op) = (client.clone(), op.clone());
+                let asked = RequestInProgress { client, request: *request, op, since: *since };
+                self.ask(*to, asked, Some(delivered), events);
+            }
+            (
+                NetworkPayload::Reply { request, answer, .. },
+                Endpoint::Node(from),
+                Endpoint::Client(client),
+            ) => {
+                self.client_hears(client, *from, *request, answer, delivered, events);
+            }
+            _ => unreachable!("a message for the wrong kind of receiver"),
+        }
+    }
+
+    /// Removes a message that will not arrive.
+    pub(super) fn drop_flight(
+        &mut self,
+        message: u64,
+        why: DropReason,
+        cause: Option<u64>,
+        events: &mut Vec<Event>,
+    ) {
+        let Some(flight) = self.flights.remove(&message) else {
+            return;
+        };
+        self.network.put_down(&flight);
+        if let Some(slot) = flight.slot {
+            self.agenda.remove(slot);
+        }
+        let origin = EventOrigin { cause, ..EventOrigin::default() };
+        let kind =
+            EventKind::Drop { message, from: flight.from, to: flight.to, payload: flight.payload, why };
+        self.emit(origin, kind, events);
+    }
+
+    /// Applies `handling` to `count` matching messages: first to those under way, the oldest first, then to the next
+    /// ones sent.
+    pub(super) fn handle(
+        &mut self,
+        handling: Handling,
+        pattern: Pattern,
+        count: u32,
+        cause: u64,
+        events: &mut Vec<Event>,
+    ) {
+        let matching: Vec<u64> = self
+            .flights
+            .values()
+            .filter(|flight| handling.concerns(flight) && pattern.matches(flight))
+            .map(|flight| flight.id)
+            .take(count as usize)
+            .collect();
+        for message in &matching {
+            self.handle_one(handling, *message, cause, events);
+        }
+        let mut left = count - matching.len() as u32;
+        if handling == Handling::Release {
+            // Releasing also cancels earlier commands to hold messages that are not sent yet.
+            for order in &mut self.orders {
+                if order.handling == Handling::Hold && order.pattern == pattern {
+                    let spared = order.left.min(left);
+                    order.left -= spared;
+                    left -= spared;
+                }
+            }
+            self.orders.retain(|order| order.left > 0);
+        } else if left > 0 {
+            self.orders.push(Order { handling, pattern, left });
+        }
+    }
+
+    /// Applies `handling` to one message under way.
+    pub(super) fn handle_one(
+        &mut self,
+        handling: Handling,
+        message: u64,
+        cause: u64,
+        events: &mut Vec<Event>,
+    ) {
+        match handling {
+            Handling::Drop => self.drop_flight(message, DropReason::ByHand, Some(cause), events),
+            Handling::Hold => self.hold(message),
+            Handling::Release => self.release(message),
+            Handling::Delay(by) => self.delay(message, by),
+            Handling::Duplicate => {
+                let origin = EventOrigin { cause: Some(cause), ..EventOrigin::default() };
+                self.double(message, origin, events);
+            }
+        }
+    }
+
+    /// Starts a message's flight. Drops the message at once if the link is full.
+    fn launch(&mut self, flight: Flight, origin: EventOrigin, events: &mut Vec<Event>) -> u64 {
+        let id = self.next_message;
+        self.next_message += 1;
+        let kind = EventKind::Send {
+            message: id,
+            from: flight.from.clone(),
+            to: flight.to.clone(),
+            payload: flight.payload.clone(),
+        };
+        let sent_by = self.emit(origin, kind, events);
+        let flight = Flight { id, sent_by, ..flight };
+        let fits = self.network.take_up(&flight);
+        self.flights.insert(id, flight);
+        if fits {
+            self.schedule(id);
+        } else {
+            self.drop_flight(id, DropReason::Full, Some(sent_by), events);
+        }
+        id
+    }
+
+    /// Puts a message's arrival or loss on the agenda, or removes it while the message is held or waiting.
+    fn schedule(&mut self, message: u64) {
+        let Some(flight) = self.flights.get_mut(&message) else {
+            return;
+        };
+        if let Some(slot) = flight.slot.take() {
+            self.agenda.remove(slot);
+        }
+        if !flight.held() && !flight.waiting {
+            let at = flight.ends_at().max(self.now);
+            flight.slot = Some(self.agenda.add(at, AgendaItem::Flight(message)));
+        }
+    }
+
+    fn hold(&mut self, message: u64) {
+        let now = self.now;
+        if let Some(flight) = self.flights.get_mut(&message) {
+            flight.held_at.get_or_insert(now);
+        }
+        self.schedule(message);
+    }
+
+    fn release(&mut self, message: u64) {
+        let now = self.now;
+        if let Some(flight) = self.flights.get_mut(&message) {
+            flight.go_on(now);
+        }
+        self.schedule(message);
+    }
+
+    fn delay(&mut self, message: u64, by: Micros) {
+        let now = self.now;
+        if let Some(flight) = self.flights.get_mut(&message) {
+            flight.slow_down(now, by);
+        }
+        self.schedule(message);
+    }
+
+    /// Sends a copy of a message.
+    fn double(&mut self, message: u64, origin: EventOrigin, events: &mut Vec<Event>) {
+        let Some(flight) = self.flights.get(&message) else {
+            return;
+        };
+        let copy = Flight {
+            arrives_at: self.now + flight.copy_latency,
+            lost: None,
+            held_at: None,
+            slot: None,
+            ..flight.clone()
+        };
+        if let NetworkPayload::Request { client, request, .. }
+        | NetworkPayload::Reply { client, request, .. } = &*flight.payload
+        {
+            // A server may refuse one of two equal requests and accept the other. Of two equal refusals, the client may
+            // receive the second after the same server has accepted another attempt.
+            let client = client.clone();
+            self.doubt(&client, *request);
+        }
+        let origin = EventOrigin { cause: origin.cause.or(Some(copy.sent_by)), ..origin };
+        self.launch(copy, origin, events);
+    }
+
+    fn wait_at(&mut self, id: NodeId, message: u64) {
+        if let Some(flight) = self.flights.get_mut(&message) {
+            flight.waiting = true;
+        }
+        let process = self.machine_mut(id).process.as_mut();
+        if let Some(waiting) = process.and_then(|process| process.waiting.as_mut()) {
+            waiting.push(WaitingInput::Message(message));
+        }
+    }
+
+    /// Takes what the oldest matching order does to this message.
+    fn next_order(&mut self, message: u64) -> Option<Handling> {
+        let flight = self.flights.get(&message)?;
+        let place = self.orders.iter().position(|order| order.pattern.matches(flight))?;
+        let order = &mut self.orders[place];
+        let handling = order.handling;
+        order.left -= 1;
+        if order.left == 0 {
+            self.orders.remove(place);
+        }
+        Some(handling)
+    }
+}
+
+impl Handling {
+    /// Whether this can be done to the message.
+    pub(super) fn concerns(self, flight: &Flight) -> bool {
+        flight.under_way()
+            && match self {
+                Handling::Drop | Handling::Duplicate | Handling::Delay(_) => true,
+                Handling::Hold => !flight.held(),
+                Handling::Release => flight.held(),
+            }
+    }
+}
+
+impl Pattern {
+    fn matches(&self, flight: &Flight) -> bool {
+        let is = |wanted: Option<NodeId>, end: &Endpoint| {
+            wanted.is_none_or(|wanted| *end == Endpoint::Node(wanted))
+        };
+        self.kind.is_none_or(|kind| kind == flight.payload.kind())
+            && is(self.from, &flight.from)
+            && is(self.to, &flight.to)
+    }
+}

@@ -1,0 +1,295 @@
+//! What clients do: begin operations, follow hints to the leader, wait, retry, and finally give up.
+
+use mini_raft_protocol::time::Micros;
+use mini_raft_protocol::{Index, NodeId};
+
+use super::agenda::AgendaItem;
+use super::client::{Client, ClientPlace, Finished, Operation, QueuedOperation};
+use super::event::{ClientAnswer, ClientError, Endpoint, Event, EventKind, NetworkPayload};
+use super::world::{EventOrigin, World};
+use crate::kv::{ClientId, Op, Outcome};
+
+/// How long a client tries before it gives up an operation.
+const GIVE_UP_AFTER: Micros = Micros::from_millis(10_000);
+
+/// Minimum time that a client waits for an answer before it asks another server. It waits longer if the network is
+/// slow.
+const ATTEMPT_MIN: Micros = Micros::from_millis(500);
+
+/// How many hints to a leader a client follows at once. Then it pauses, because two servers may name each other.
+const REDIRECTS_MAX: u32 = 3;
+
+impl World {
+    /// Adds a requested operation to a client's queue. The client sends it as soon as the operation before has ended.
+    pub(super) fn request(&mut self, id: &ClientId, queued: QueuedOperation, events: &mut Vec<Event>) {
+        let client = match self.client_place(id) {
+            Some(place) => place,
+            None => self.add_client(Client::by_hand(self.seed, id.clone())),
+        };
+        self.client_mut(client).queue.push(queued);
+        self.begin_next(client, events);
+    }
+
+    /// Begins the next operation of a client's schedule, which is due now.
+    pub(super) fn next_operation(&mut self, client: ClientPlace, events: &mut Vec<Event>) {
+        self.begin_next(client, events);
+    }
+
+    /// Retries an operation after a pause, or after an attempt without an answer.
+    pub(super) fn retry(&mut self, client: ClientPlace, events: &mut Vec<Event>) {
+        let (now, nodes) = (self.now, self.servers());
+        let this = self.client_mut(client);
+        this.retry = None;
+        let Some(operation) = &mut this.operation else {
+            return;
+        };
+        operation.may_be_done |= operation.awaiting;
+        operation.redirects = 0;
+        if now >= operation.started_at + GIVE_UP_AFTER {
+            let cause = operation.invoked_by;
+            return self.give_up(client, cause, events);
+        }
+        let (last, invoked_by) = (operation.to, operation.invoked_by);
+        if operation.awaiting {
+            this.believed_leader = None;
+        }
+        let to = match this.believed_leader {
+            Some(leader) => leader,
+            None => this.another_than(last, nodes),
+        };
+        self.attempt(client, to, invoked_by, events);
+    }
+
+    /// Handles a server's answer.
+    pub(super) fn client_hears(
+        &mut self,
+        id: &ClientId,
+        from: NodeId,
+        request: u64,
+        answer: &ClientAnswer,
+        cause: u64,
+        events: &mut Vec<Event>,
+    ) {
+        let Some(client) = self.client_place(id) else {
+            return;
+        };
+        let this = self.client_mut(client);
+        let Some(operation) = this.operation.as_mut().filter(|it| it.request == request) else {
+            return;
+        };
+        // An answer to an earlier attempt says nothing about the current one.
+        let is_of_last_attempt = operation.awaiting && operation.to == from;
+        match answer {
+            ClientAnswer::NotLeader { .. } if is_of_last_attempt && operation.once => {
+                self.give_up(client, cause, events);
+            }
+            ClientAnswer::Unknown if is_of_last_attempt && operation.once => {
+                operation.may_be_done = true;
+                self.give_up(client, cause, events);
+            }
+            // The client's next request opens a session. A request that came without `since` had no effect; any other
+            // may have had one.
+            ClientAnswer::Done { outcome: Outcome::Expired(now), index } if is_of_last_attempt => {
+                match this.since.replace(*now) {
+                    None => self.attempt(client, from, cause, events),
+                    Some(_) => {
+                        let served_by = Some((from, *index));
+                        self.finish(client, Err(ClientError::Unknown), served_by, cause, events);
+                    }
+                }
+            }
+            ClientAnswer::Done { outcome: Outcome::Expired(_), .. } => {}
+            ClientAnswer::Done { outcome: Outcome::TooLong, index } => {
+                this.believed_leader = Some(from);
+                self.finish(client, Err(ClientError::Rejected), Some((from, *index)), cause, events);
+            }
+            ClientAnswer::Done { outcome, index } => {
+                // Followers answer reads, too, so only a write shows who leads.
+                if !matches!(operation.op, Op::Get { .. }) {
+                    this.believed_leader = Some(from);
+                }
+                let served_by = Some((from, *index));
+                self.finish(client, Ok(outcome.clone()), served_by, cause, events);
+            }
+            ClientAnswer::NotLeader { leader } if is_of_last_attempt => {
+                this.believed_leader = leader.filter(|leader| *leader != from);
+                match this.believed_leader {
+                    Some(leader) if operation.redirects < REDIRECTS_MAX => {
+                        operation.redirects += 1;
+                        self.attempt(client, leader, cause, events);
+                    }
+                    _ => self.rest(client),
+                }
+            }
+            ClientAnswer::Unknown if is_of_last_attempt => {
+                operation.may_be_done = true;
+                this.believed_leader = None;
+                self.rest(client);
+            }
+            ClientAnswer::Unknown => operation.may_be_done = true,
+            ClientAnswer::NotLeader { .. } => {}
+        }
+    }
+
+    /// Notes that a server may carry out this request without the client learning of it.
+    pub(super) fn doubt(&mut self, id: &ClientId, request: u64) {
+        if let Some(client) = self.client_place(id) {
+            let operation = self.client_mut(client).operation.as_mut();
+            if let Some(operation) = operation.filter(|operation| operation.request == request) {
+                operation.may_be_done = true;
+            }
+        }
+    }
+
+    /// Begins the next requested operation, or one of the client's schedule that is due, unless one is under way.
+    fn begin_next(&mut self, client: ClientPlace, events: &mut Vec<Event>) {
+        let (now, nodes) = (self.now, self.servers());
+        let this = self.client_mut(client);
+        if this.operation.is_some() {
+            return;
+        }
+        if !this.queue.is_empty() {
+            let queued = this.queue.remove(0);
+            return self.begin(client, queued, events);
+        }
+        if this.next_own_at.is_none_or(|at| at > now) {
+            return;
+        }
+        this.next_own_at = None;
+        if let Some((every, op)) = this.draw_op() {
+            let to = this.whom_to_ask(nodes);
+            let next = now + every.max(Micros(1));
+            this.next_own_at = Some(next);
+            self.agenda.add(next, AgendaItem::NextOperation(client));
+            self.begin(client, QueuedOperation { op, to, once: false }, events);
+        }
+    }
+
+    fn begin(&mut self, client: ClientPlace, queued: QueuedOperation, events: &mut Vec<Event>) {
+        let QueuedOperation { op, to, once } = queued;
+        let this = self.client_mut(client);
+        let request = this.next_request();
+        let kind = EventKind::Invoke { client: this.id().clone(), request, op: op.clone() };
+        let invoked_by = self.emit(EventOrigin::default(), kind, events);
+        let started_at = self.now;
+        self.client_mut(client).operation = Some(Operation {
+            request,
+            op,
+            attempts: 0,
+            started_at,
+            to,
+            awaiting: false,
+            may_be_done: false,
+            redirects: 0,
+            invoked_by,
+            once,
+        });
+        self.attempt(client, to, invoked_by, events);
+    }
+
+    /// Sends the request of the operation under way to this server.
+    fn attempt(&mut self, client: ClientPlace, to: NodeId, cause: u64, events: &mut Vec<Event>) {
+        let this = self.client_mut(client);
+        let id = this.id().clone();
+        let Some(operation) = &mut this.operation else {
+            return;
+        };
+        operation.attempts += 1;
+        operation.to = to;
+        operation.awaiting = true;
+        let (request, op, once, since) =
+            (operation.request, operation.op.clone(), operation.once, this.since);
+        let payload = NetworkPayload::Request { client: id.clone(), request, op, since };
+        let origin = EventOrigin { cause: Some(cause), ..EventOrigin::default() };
+        self.send(Endpoint::Client(id), Endpoint::Node(to), payload, origin, events);
+        let patience = if once {
+            GIVE_UP_AFTER
+        } else {
+            let slowest = self.network.default_setup().latency.1;
+            ATTEMPT_MIN.max(Micros(slowest.0.saturating_mul(6)))
+        };
+        self.retry_in(client, patience);
+    }
+
+    /// Ends the operation under way without a result.
+    fn give_up(&mut self, client: ClientPlace, cause: u64, events: &mut Vec<Event>) {
+        let operation = self.client_mut(client).operation.as_ref();
+        let may_be_done = operation.is_some_and(|operation| operation.may_be_done);
+        let error = if may_be_done { ClientError::Unknown } else { ClientError::Rejected };
+        self.finish(client, Err(error), None, cause, events);
+    }
+
+    fn rest(&mut self, client: ClientPlace) {
+        let this = self.client_mut(client);
+        let span = this.backoff();
+        if let Some(operation) = &mut this.operation {
+            operation.awaiting = false;
+        }
+        self.retry_in(client, span);
+    }
+
+    /// Schedules the next retry after this span, but not after the moment at which the client gives up.
+    fn retry_in(&mut self, client: ClientPlace, span: Micros) {
+        let now = self.now;
+        let this = self.client_mut(client);
+        let before = this.retry.take();
+        let give_up_at =
+            this.operation.as_ref().map_or(now, |operation| operation.started_at + GIVE_UP_AFTER);
+        if let Some(slot) = before {
+            self.agenda.remove(slot);
+        }
+        let at = (now + span).min(give_up_at).max(now);
+        self.client_mut(client).retry = Some(self.agenda.add(at, AgendaItem::Retry(client)));
+    }
+
+    fn finish(
+        &mut self,
+        client: ClientPlace,
+        result: Result<Outcome, ClientError>,
+        served_by: Option<(NodeId, Index)>,
+        cause: u64,
+        events: &mut Vec<Event>,
+    ) {
+        let ended_at = self.now;
+        let this = self.client_mut(client);
+        let Some(operation) = this.operation.take() else {
+            return;
+        };
+        let retry = this.retry.take();
+        let finished = Finished {
+            request: operation.request,
+            op: operation.op,
+            started_at: operation.started_at,
+            ended_at,
+            result,
+            served_by,
+        };
+        let kind = EventKind::Return {
+            client: this.id().clone(),
+            request: finished.request,
+            op: finished.op.clone(),
+            result: finished.result.clone(),
+            served_by,
+        };
+        this.finish(finished);
+        if let Some(slot) = retry {
+            self.agenda.remove(slot);
+        }
+        let origin = EventOrigin { cause: Some(cause), ..EventOrigin::default() };
+        self.emit(origin, kind, events);
+        self.begin_next(client, events);
+    }
+
+    /// The number of servers, including those that joined later.
+    fn servers(&self) -> u32 {
+        self.machines.len() as u32
+    }
+
+    fn client_place(&self, id: &ClientId) -> Option<ClientPlace> {
+        self.clients.iter().position(|client| client.id() == id).map(ClientPlace)
+    }
+
+    fn client_mut(&mut self, place: ClientPlace) -> &mut Client {
+        &mut self.clients[place.0]
+    }
+}

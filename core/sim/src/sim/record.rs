@@ -1,0 +1,84 @@
+//! A record of what happened to real nodes, event by event. A [`World`](super::World) can replay it.
+
+use mini_raft_protocol::time::Micros;
+
+use super::event::{Event, EventKind};
+use crate::long_map::LongMap;
+
+/// A list of events in order. It can grow while a world replays it.
+///
+/// Clones share the events.
+#[derive(Clone, Debug)]
+pub struct Record {
+    nodes: u32,
+    /// The events by their numbers, which have no gaps.
+    events: LongMap<u64, Event>,
+    /// When messages arrived, by their ids.
+    arrivals: LongMap<u64, Micros>,
+    next: u64,
+    until: Micros,
+}
+
+impl Record {
+    /// An empty record of this many nodes.
+    pub fn new(nodes: u32) -> Record {
+        let (events, arrivals) = (LongMap::default(), LongMap::default());
+        Record { nodes, events, arrivals, next: 0, until: Micros::ZERO }
+    }
+
+    /// The number of nodes.
+    pub fn nodes(&self) -> u32 {
+        self.nodes
+    }
+
+    /// The number that the next event will get. Numbers begin at 0.
+    pub fn next(&self) -> u64 {
+        self.next
+    }
+
+    /// The number of the first event that is still kept; that of the next event if there is none.
+    pub fn first(&self) -> u64 {
+        self.events.first().map_or(self.next, |(number, _)| *number)
+    }
+
+    /// The moment up to which the record is complete.
+    pub fn until(&self) -> Micros {
+        self.until
+    }
+
+    /// Marks the record as complete up to this moment: no further event will be earlier.
+    pub fn extend_to(&mut self, until: Micros) {
+        self.until = self.until.max(until);
+    }
+
+    /// Adds the next event. An event that claims to be earlier than the end of the record gets the time of that end.
+    pub fn add(&mut self, event: Event) {
+        let at = self.until.max(event.at);
+        if let EventKind::Deliver { message, .. } = &event.kind {
+            self.arrivals.insert(*message, at);
+        }
+        self.events.insert(self.next, Event { seq: self.next, at, ..event });
+        (self.next, self.until) = (self.next + 1, at);
+    }
+
+    /// Removes the events before this one.
+    pub fn forget_before(&mut self, number: u64) {
+        while let Some((first, _)) = self.events.first()
+            && *first < number
+        {
+            if let Some((_, Event { kind: EventKind::Deliver { message, .. }, .. })) = self.events.pop_first()
+            {
+                self.arrivals.remove(&message);
+            }
+        }
+    }
+
+    pub(super) fn event(&self, number: u64) -> Option<&Event> {
+        self.events.get(&number)
+    }
+
+    /// When this message arrived; `None` if the record does not say.
+    pub(super) fn arrival(&self, message: u64) -> Option<Micros> {
+        self.arrivals.get(&message).copied()
+    }
+}

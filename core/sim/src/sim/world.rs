@@ -1,0 +1,284 @@
+//! The world: its agenda, servers, network and clients, and the loop in which time passes.
+
+use std::sync::Arc;
+
+use mini_raft_protocol::rng::Rng;
+use mini_raft_protocol::time::Micros;
+use mini_raft_protocol::{EntryId, Node, NodeId, Output, RoleName, Switchable, Term};
+
+use super::agenda::{Agenda, AgendaItem};
+use super::client::{Client, ClientPlace};
+use super::command::Command;
+use super::event::{Event, EventKind};
+use super::machine::{Machine, Status};
+use super::messages::Order;
+use super::network::{Flight, Network};
+use super::setup::Setup;
+use super::streams::{self, StreamPurpose};
+use super::undergo::Playback;
+use crate::long_map::LongMap;
+
+/// A deterministic world: the same setup, with the same commands at the same moments, produces the same events.
+///
+/// A clone is cheap, because it shares logs and payloads. Checkpoints are such clones.
+#[derive(Clone, Debug)]
+pub struct World {
+    pub(super) setup: Arc<Setup>,
+    pub(super) now: Micros,
+    pub(super) agenda: Agenda,
+    pub(super) machines: Vec<Machine>,
+    pub(super) network: Network,
+    pub(super) flights: LongMap<u64, Flight>,
+    pub(super) next_message: u64,
+    /// What commands will do to messages that are not sent yet.
+    pub(super) orders: Vec<Order>,
+    pub(super) clients: Vec<Client>,
+    /// The seed of all random numbers: that of the setup, or of the last [`Command::Chance`].
+    pub(super) seed: u64,
+    /// Random numbers for [`Command::Timers`].
+    pub(super) timers: Rng,
+    pub(super) next_event: u64,
+    /// The last entry that any server has known to be committed.
+    committed: EntryId,
+    /// The record that this world replays instead of processing its agenda, if there is one.
+    pub(super) playback: Option<Playback>,
+    /// A buffer that all steps reuse.
+    pub(super) output: Output,
+}
+
+/// The cause, node and term of an event.
+#[derive(Clone, Copy, Debug, Default)]
+pub(super) struct EventOrigin {
+    pub(super) cause: Option<u64>,
+    pub(super) node: Option<NodeId>,
+    pub(super) term: Term,
+}
+
+impl World {
+    /// Creates a world at time 0: every server starts with an empty disk, and the clients begin.
+    pub fn new(setup: &Setup, events: &mut Vec<Event>) -> World {
+        let ids = (0..setup.nodes).map(NodeId);
+        let mut world = World {
+            now: Micros::ZERO,
+            agenda: Agenda::default(),
+            machines: ids.map(|id| Machine::new(setup, id)).collect(),
+            network: Network::new(setup.seed, setup.nodes, &setup.network),
+            flights: LongMap::default(),
+            next_message: 0,
+            orders: Vec::new(),
+            clients: Vec::new(),
+            seed: setup.seed,
+            timers: streams::world(setup.seed, StreamPurpose::Timers),
+            next_event: 0,
+            committed: EntryId::ZERO,
+            playback: None,
+            output: Output::default(),
+            setup: Arc::new(setup.clone()),
+        };
+        for id in (0..setup.nodes).map(NodeId) {
+            world.start(id, None, events);
+        }
+        for client in &setup.clients {
+            world.add_client(Client::automatic(setup.seed, client));
+        }
+        world
+    }
+
+    /// The settings of the world.
+    pub fn setup(&self) -> &Setup {
+        &self.setup
+    }
+
+    /// The simulated time.
+    pub fn now(&self) -> Micros {
+        self.now
+    }
+
+    /// The time of the next item on the agenda, or of the next event in the record; `None` if there is none.
+    pub fn next_at(&self) -> Option<Micros> {
+        match &self.playback {
+            Some(playback) => playback.next_at(),
+            None => self.agenda.next_at(),
+        }
+    }
+
+    /// Advances time to the next item on the agenda and processes it, or replays the next event of the record. Returns
+    /// false if there is none.
+    pub fn step(&mut self, events: &mut Vec<Event>) -> bool {
+        if self.playback.is_some() {
+            return self.play_back(events);
+        }
+        let Some((at, item)) = self.agenda.pop() else {
+            return false;
+        };
+        assert!(at >= self.now, "the agenda holds something from the past");
+        self.now = at;
+        match item {
+            AgendaItem::Timer(id) => self.timer_is_due(id, events),
+            AgendaItem::Sync(id) => self.sync_is_done(id, events),
+            AgendaItem::Flight(message) => self.flight_ends(message, events),
+            AgendaItem::NextOperation(client) => self.next_operation(client, events),
+            AgendaItem::Retry(client) => self.retry(client, events),
+        }
+        true
+    }
+
+    /// Advances time to `t`, but not beyond the next item on the agenda or the end of the record. Time never goes back.
+    pub fn advance_to(&mut self, t: Micros) {
+        let end = self.playback.as_ref().map_or(Micros::MAX, Playback::until);
+        let limit = self.next_at().unwrap_or(end);
+        self.now = self.now.max(t.min(limit));
+    }
+
+    /// Carries out a command now.
+    ///
+    /// # Errors
+    /// Returns the reason if the command is impossible, for example because there is no leader. Nothing has changed
+    /// then.
+    pub fn command(&mut self, command: &Command, events: &mut Vec<Event>) -> Result<(), String> {
+        if self.playback.is_some() {
+            return Err("this run replays a recording, so nothing can be changed in it".to_owned());
+        }
+        self.obey(command, events)
+    }
+
+    /// Shares memory between the equal parts of the servers' logs. This saves memory if a clone of the world is kept
+    /// long.
+    pub(crate) fn share_logs(&mut self) {
+        for place in 0..self.machines.len() {
+            let (before, rest) = self.machines.split_at_mut(place);
+            let Machine { disk, process, .. } = &mut rest[0];
+            if let Some(other) = before.iter().max_by_key(|machine| machine.disk.log().last().index) {
+                disk.share_log_with(&other.disk);
+            }
+            if let Some(process) = process {
+                process.node.share_log_with(disk.log());
+            }
+        }
+    }
+
+    /// The servers, by id.
+    pub fn machines(&self) -> &[Machine] {
+        &self.machines
+    }
+
+    /// The server with this id; `None` if it does not exist.
+    pub fn machine(&self, id: NodeId) -> Option<&Machine> {
+        self.machines.get(id.0 as usize)
+    }
+
+    /// The messages that are under way, held back, or waiting at a paused server, in the order in which they were sent.
+    pub fn flights(&self) -> impl Iterator<Item = &Flight> {
+        self.flights.values()
+    }
+
+    /// One of these messages, by its id.
+    pub fn flight(&self, message: u64) -> Option<&Flight> {
+        self.flights.get(&message)
+    }
+
+    /// The links between servers.
+    pub fn network(&self) -> &Network {
+        &self.network
+    }
+
+    /// The clients: first those of the setup, then those that commands created.
+    pub fn clients(&self) -> impl Iterator<Item = &Client> {
+        self.clients.iter()
+    }
+
+    /// The leader with the highest term. If several have the same term, the one with the lowest id. It may be paused or
+    /// cut off.
+    pub fn leader(&self) -> Option<NodeId> {
+        self.leading().map(Node::id)
+    }
+
+    /// The state of the [`leader`](World::leader).
+    pub fn leading(&self) -> Option<&Node<Switchable>> {
+        let leaders =
+            self.machines.iter().filter_map(Machine::node).filter(|node| node.role() == RoleName::Leader);
+        // Of several with the same term, `max_by_key` returns the last one.
+        leaders.rev().max_by_key(|node| node.current_term())
+    }
+
+    /// The number of events so far, which is also the number of the next one.
+    pub fn event_count(&self) -> u64 {
+        self.next_event
+    }
+
+    /// Adds an event that does not come from the world itself, such as a violation that a check found. Returns its
+    /// number.
+    pub fn add_event(&mut self, cause: Option<u64>, kind: EventKind, events: &mut Vec<Event>) -> u64 {
+        if let Some(playback) = &mut self.playback {
+            playback.add();
+        }
+        let origin = EventOrigin { cause, ..EventOrigin::default() };
+        self.emit(origin, kind, events)
+    }
+
+    pub(super) fn emit(&mut self, origin: EventOrigin, kind: EventKind, events: &mut Vec<Event>) -> u64 {
+        let seq = self.next_event;
+        self.next_event += 1;
+        events.push(Event {
+            seq,
+            at: self.now,
+            cause: origin.cause,
+            node: origin.node,
+            term: origin.term,
+            kind,
+        });
+        seq
+    }
+
+    /// The last entry that any server has known to be committed, even if all these servers are down now.
+    pub fn committed(&self) -> EntryId {
+        self.committed
+    }
+
+    /// Updates [`World::committed`] after a server's commit index may have advanced.
+    pub(super) fn note_committed(&mut self, id: NodeId) {
+        let Some(node) = self.machines[id.0 as usize].node() else { return };
+        let index = node.commit_index();
+        if index > self.committed.index
+            && let Some(term) = node.log().term_at(index)
+        {
+            self.committed = EntryId { term, index };
+        }
+    }
+
+    pub(super) fn machine_mut(&mut self, id: NodeId) -> &mut Machine {
+        &mut self.machines[id.0 as usize]
+    }
+
+    /// The origin of an event on this server, with the server's current term.
+    pub(super) fn on(&self, id: NodeId, cause: Option<u64>) -> EventOrigin {
+        let machine = &self.machines[id.0 as usize];
+        let term = match machine.node() {
+            Some(node) => node.current_term(),
+            None => machine.disk().hard_state().current_term,
+        };
+        EventOrigin { cause, node: Some(id), term }
+    }
+
+    pub(super) fn runs(&self, id: NodeId) -> bool {
+        self.machine(id).is_some_and(|machine| machine.status() == Status::Running)
+    }
+
+    /// Restarts all random numbers from this seed.
+    pub(super) fn reseed(&mut self, seed: u64) {
+        self.seed = seed;
+        self.timers = streams::world(seed, StreamPurpose::Timers);
+        self.network.reseed(seed);
+        self.machines.iter_mut().for_each(|machine| machine.reseed(seed));
+        self.clients.iter_mut().for_each(|client| client.reseed(seed));
+    }
+
+    pub(super) fn add_client(&mut self, client: Client) -> ClientPlace {
+        let place = ClientPlace(self.clients.len());
+        if let Some(at) = client.next_own_at {
+            self.agenda.add(at, AgendaItem::NextOperation(place));
+        }
+        self.clients.push(client);
+        place
+    }
+}

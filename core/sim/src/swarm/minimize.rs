@@ -1,0 +1,222 @@
+//! Reduces a scenario that fails to the smallest one that fails in the same way.
+//!
+//! This is delta debugging (Zeller and Hildebrandt, 2002). It leaves out steps in ever smaller groups, and then
+//! simplifies everything else, as long as the same problem remains. It repeats both until nothing helps.
+
+use mini_raft_protocol::NodeId;
+use mini_raft_protocol::time::Micros;
+
+use super::RECOVERY;
+use super::examine::{Finding, Wrong, examine};
+use super::exercise::Exercise;
+use crate::scenario::{Scenario, Step};
+use crate::sim::{ByteLimits, Command, DiskSetup, Mix, NetworkSetup, NodeSetup, Setup, Target};
+
+/// The result of minimizing a scenario.
+#[derive(Clone, Debug)]
+pub struct Minimized {
+    /// The smallest scenario that was found.
+    pub scenario: Scenario,
+    /// What is wrong with it.
+    pub finding: Finding,
+    /// How many runs the search needed.
+    pub runs: u64,
+}
+
+/// Searches for the smallest scenario that fails like `scenario` with `finding`, in at most `runs_max` runs.
+pub fn minimize(scenario: &Scenario, finding: &Finding, runs_max: u64) -> Minimized {
+    // The titles of key moments describe the whole run, and may be wrong for a part of it.
+    let scenario = Scenario { key_moments: Vec::new(), ..scenario.clone() };
+    let until = scenario.until;
+    let best = Minimized { scenario, finding: finding.clone(), runs: 0 };
+    let kept_from = match finding.wrong {
+        Wrong::Stuck => Some(until - RECOVERY),
+        _ => None,
+    };
+    let mut search = Minimizer { best, runs_max, kept_from };
+    search.end_early();
+    loop {
+        let before = search.best.scenario.clone();
+        search.leave_out_steps();
+        search.leave_out_clients();
+        search.make_world_plain();
+        search.make_steps_plain();
+        if search.best.scenario == before || search.best.runs >= runs_max {
+            return search.best;
+        }
+    }
+}
+
+struct Minimizer {
+    best: Minimized,
+    runs_max: u64,
+    /// For a run without progress: when the faults end. The steps from then on must stay, because they repair the
+    /// cluster; without them, missing progress would be no bug.
+    kept_from: Option<Micros>,
+}
+
+impl Minimizer {
+    /// Keeps a scenario if it still fails in the same way. Returns whether it does.
+    fn try_one(&mut self, mut scenario: Scenario) -> bool {
+        if self.best.runs >= self.runs_max || scenario == self.best.scenario {
+            return false;
+        }
+        self.best.runs += 1;
+        let Some(finding) = examine(&scenario, &mut Exercise::default()) else { return false };
+        if !finding.is_like(&self.best.finding) {
+            return false;
+        }
+        if ends_it(finding.wrong) {
+            scenario.end_at(finding.at);
+        }
+        self.best = Minimized { scenario, finding, runs: self.best.runs };
+        true
+    }
+
+    fn try_change(&mut self, change: impl FnOnce(&mut Scenario)) -> bool {
+        let mut scenario = self.best.scenario.clone();
+        change(&mut scenario);
+        self.try_one(scenario)
+    }
+
+    /// Ends the scenario at the violation, since nothing later matters, and drops its expectations.
+    fn end_early(&mut self) {
+        if ends_it(self.best.finding.wrong) {
+            let at = self.best.finding.at;
+            self.best.scenario.end_at(at);
+            self.try_change(|scenario| scenario.expect.clear());
+        }
+    }
+
+    /// The number of steps that may be left out or changed. These come first.
+    fn free_steps(&self) -> usize {
+        let steps = &self.best.scenario.steps;
+        self.kept_from.map_or(steps.len(), |from| steps.partition_point(|step| step.at < from))
+    }
+
+    fn leave_out_steps(&mut self) {
+        let mut size = self.free_steps().div_ceil(2);
+        while size > 0 {
+            let mut end = self.free_steps();
+            while end > 0 {
+                let begin = end.saturating_sub(size);
+                self.try_change(|scenario| drop(scenario.steps.drain(begin..end)));
+                end = begin.min(self.free_steps());
+            }
+            size = if size == 1 { 0 } else { size.div_ceil(2) };
+        }
+    }
+
+    fn leave_out_clients(&mut self) {
+        for place in (0..self.best.scenario.setup.clients.len()).rev() {
+            self.try_change(|scenario| drop(scenario.setup.clients.remove(place)));
+        }
+        for place in 0..self.best.scenario.setup.clients.len() {
+            self.try_change(|scenario| scenario.setup.clients[place].keys = 1);
+            let plain = [
+                Mix { set: 1, get: 0, cas: 0, delete: 0, append: 0 },
+                Mix { set: 1, get: 1, cas: 0, delete: 0, append: 0 },
+            ];
+            if !plain.contains(&self.best.scenario.setup.clients[place].mix) {
+                let mut mixes = plain.into_iter();
+                while let Some(mix) = mixes.next()
+                    && !self.try_change(|scenario| scenario.setup.clients[place].mix = mix)
+                {}
+            }
+            self.try_change(|scenario| {
+                scenario.setup.clients[place].every = Micros::from_millis(100);
+            });
+        }
+    }
+
+    fn make_world_plain(&mut self) {
+        for nodes in 1..self.best.scenario.setup.nodes {
+            if self.try_change(|scenario| leave_out_nodes(scenario, nodes)) {
+                break;
+            }
+        }
+        type Change = fn(&mut Setup);
+        let changes: [Change; 13] = [
+            |setup| setup.network = NetworkSetup::default(),
+            |setup| setup.network.loss = 0.0,
+            |setup| setup.network.duplicate = 0.0,
+            |setup| setup.network.latency = NetworkSetup::default().latency,
+            |setup| setup.disk = DiskSetup::default(),
+            |setup| setup.config = NodeSetup::default(),
+            |setup| setup.config.snapshot_every = NodeSetup::default().snapshot_every,
+            |setup| setup.config.max_entries_per_append = NodeSetup::default().max_entries_per_append,
+            |setup| setup.config.max_inflight = NodeSetup::default().max_inflight,
+            |setup| setup.config.bytes = ByteLimits::default(),
+            |setup| setup.config.pre_vote = true,
+            |setup| setup.config.check_quorum = true,
+            |setup| {
+                setup.config.election_timeout = NodeSetup::default().election_timeout;
+                setup.config.heartbeat = NodeSetup::default().heartbeat;
+            },
+        ];
+        for change in changes {
+            self.try_change(|scenario| change(&mut scenario.setup));
+        }
+    }
+
+    fn make_steps_plain(&mut self) {
+        // Round the times, for the reader.
+        for grain in [100_000, 10_000, 1_000] {
+            let round = |at: Micros| Micros(at.0 / grain * grain);
+            let free = self.free_steps();
+            self.try_change(|scenario| {
+                scenario.steps[..free].iter_mut().for_each(|step| step.at = round(step.at));
+            });
+            for place in 0..self.free_steps() {
+                self.try_change(|scenario| {
+                    if let Some(step) = scenario.steps.get_mut(place) {
+                        step.at = round(step.at);
+                    }
+                    scenario.steps.sort_by_key(|step| step.at);
+                });
+            }
+        }
+        for place in 0..self.free_steps() {
+            self.try_change(|scenario| {
+                if let Some(step) = scenario.steps.get_mut(place) {
+                    make_plain(&mut step.command);
+                }
+            });
+        }
+    }
+}
+
+/// Whether the run can end at this problem.
+fn ends_it(wrong: Wrong) -> bool {
+    matches!(wrong, Wrong::Broken(_) | Wrong::Endless | Wrong::Panic)
+}
+
+/// Simplifies a command: it affects only one matching message, or cuts a link in only one direction.
+fn make_plain(command: &mut Command) {
+    match command {
+        Command::Drop(filter) | Command::Hold(filter) | Command::Duplicate(filter) => filter.count = 1,
+        Command::Cut { both, .. } => *both = false,
+        _ => {}
+    }
+}
+
+/// Reduces the cluster to this many nodes, and leaves out the steps about others.
+fn leave_out_nodes(scenario: &mut Scenario, nodes: u32) {
+    scenario.setup.nodes = nodes;
+    let is_there = |target: &Target| !matches!(target, Target::Node(NodeId(id)) if *id >= nodes);
+    for step in &mut scenario.steps {
+        if let Command::Partition { groups } = &mut step.command {
+            groups.iter_mut().for_each(|group| group.retain(is_there));
+        }
+    }
+    scenario.steps.retain(|Step { command, .. }| command.targets().iter().all(is_there));
+    scenario
+        .expect
+        .retain(|expect| expect.checks.iter().all(|check| check.target().is_none_or(|it| is_there(&it))));
+    // An expectation can also name nodes in its parts. What cannot be read again is left out.
+    let others = Scenario { expect: Vec::new(), ..scenario.clone() };
+    scenario.expect.retain(|expect| {
+        let alone = Scenario { expect: vec![expect.clone()], ..others.clone() };
+        Scenario::from_json(&alone.to_json()).is_ok()
+    });
+}

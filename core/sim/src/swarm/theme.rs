@@ -1,0 +1,188 @@
+//! The theme of a run: which faults it combines, how fast they follow each other, and in what kind of world.
+
+use mini_raft_protocol::rng::Rng;
+use mini_raft_protocol::time::Micros;
+
+use super::faults::SwarmFaultKind;
+use crate::sim::{Mix, Setup};
+
+/// The main subject of a run.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum RunTheme {
+    /// Any faults, with any weights.
+    Anything,
+    /// Constant elections, and late messages of old terms.
+    Storm,
+    /// Changes of membership while leaders are cut off or crash.
+    Churn,
+    /// Reads from all servers while leadership changes.
+    Reads,
+    /// Leases while leaders are cut off and clocks drift.
+    Leases,
+}
+
+/// The themes with their weights, which add up to twelve.
+const THEMES: [(RunTheme, u64); 5] = [
+    (RunTheme::Anything, 3),
+    (RunTheme::Storm, 3),
+    (RunTheme::Churn, 3),
+    (RunTheme::Reads, 2),
+    (RunTheme::Leases, 1),
+];
+
+/// Ranges of the time between two steps, in milliseconds, from frantic to calm.
+const RHYTHMS: [(u64, u64); 5] = [(1, 30), (2, 80), (5, 150), (10, 500), (50, 1_200)];
+
+/// Possible drifts of clocks in runs about leases, in percent.
+const DRIFTS: [u32; 4] = [0, 20, 40, 50];
+
+impl RunTheme {
+    pub(super) fn draw(rng: &mut Rng) -> RunTheme {
+        pick(&THEMES, rng)
+    }
+
+    /// The kinds of faults, each with its weight; empty for any.
+    pub(super) fn kinds(self) -> &'static [(SwarmFaultKind, u64)] {
+        match self {
+            RunTheme::Anything => &[],
+            RunTheme::Storm => &[
+                (SwarmFaultKind::Crash, 1),
+                (SwarmFaultKind::CrashLeader, 1),
+                (SwarmFaultKind::Restart, 4),
+                (SwarmFaultKind::Timeout, 4),
+                (SwarmFaultKind::LeaderAway, 2),
+                (SwarmFaultKind::Coup, 2),
+                (SwarmFaultKind::Halves, 2),
+                (SwarmFaultKind::Cut, 1),
+                (SwarmFaultKind::Heal, 2),
+                (SwarmFaultKind::Disk, 1),
+                (SwarmFaultKind::Duplicate, 1),
+                (SwarmFaultKind::Hold, 2),
+                (SwarmFaultKind::Release, 1),
+            ],
+            RunTheme::Churn => &[
+                (SwarmFaultKind::Members, 3),
+                (SwarmFaultKind::Rift, 3),
+                (SwarmFaultKind::LeaderAway, 2),
+                (SwarmFaultKind::Coup, 3),
+                (SwarmFaultKind::Halves, 2),
+                (SwarmFaultKind::Heal, 3),
+                (SwarmFaultKind::CrashLeader, 1),
+                (SwarmFaultKind::Restart, 2),
+                (SwarmFaultKind::Timeout, 2),
+            ],
+            RunTheme::Reads => &[
+                (SwarmFaultKind::Ask, 8),
+                (SwarmFaultKind::LeaderAway, 2),
+                (SwarmFaultKind::Coup, 2),
+                (SwarmFaultKind::Heal, 2),
+                (SwarmFaultKind::Transfer, 1),
+                (SwarmFaultKind::Clock, 1),
+                (SwarmFaultKind::Hold, 1),
+                (SwarmFaultKind::Release, 1),
+                (SwarmFaultKind::Timeout, 1),
+            ],
+            RunTheme::Leases => &[
+                (SwarmFaultKind::Ask, 6),
+                (SwarmFaultKind::LeaderAway, 3),
+                (SwarmFaultKind::Coup, 1),
+                (SwarmFaultKind::Heal, 1),
+                (SwarmFaultKind::Transfer, 1),
+                (SwarmFaultKind::Clock, 2),
+                (SwarmFaultKind::Hold, 1),
+                (SwarmFaultKind::Release, 1),
+            ],
+        }
+    }
+
+    /// Draws the range of the time between two steps.
+    pub(super) fn rhythm(self, rng: &mut Rng) -> (Micros, Micros) {
+        let rhythms = match self {
+            RunTheme::Anything => &RHYTHMS[1..],
+            RunTheme::Storm => &RHYTHMS[..2],
+            RunTheme::Churn => &RHYTHMS[1..4],
+            RunTheme::Reads => &RHYTHMS[..3],
+            RunTheme::Leases => &RHYTHMS[1..4],
+        };
+        let (shortest, longest) = rhythms[rng.below(rhythms.len() as u64) as usize];
+        (Micros::from_millis(shortest), Micros::from_millis(longest))
+    }
+
+    /// Adapts a setup to the theme.
+    pub(super) fn shape(self, setup: &mut Setup, rng: &mut Rng) {
+        let config = &mut setup.config;
+        match self {
+            RunTheme::Anything => {}
+            RunTheme::Storm => {
+                setup.nodes = [3, 4, 5, 5, 5, 7][rng.below(6) as usize];
+                config.max_entries_per_append = rng.between(1, 2) as u32;
+                config.max_inflight = rng.between(1, 3) as u32;
+                config.check_quorum = rng.chance(0.1);
+                config.pre_vote = rng.chance(0.2);
+                setup.clients.truncate(2);
+            }
+            RunTheme::Churn => {
+                setup.nodes = [1, 2, 3, 3, 3, 4][rng.below(6) as usize];
+                config.check_quorum = rng.chance(0.3);
+                config.pre_vote = rng.chance(0.3);
+                setup.network.latency.1 = setup.network.latency.1.min(Micros(30_000));
+                setup.clients.truncate(2);
+            }
+            RunTheme::Reads => {
+                setup.nodes = [2, 3, 3, 3, 5][rng.below(5) as usize];
+                config.check_quorum = rng.chance(0.5);
+                // The new leader comes soon, while the old one still answers reads.
+                if rng.chance(0.5) {
+                    quick(setup, rng);
+                }
+                read_often(setup);
+            }
+            RunTheme::Leases => {
+                setup.nodes = [3, 3, 3, 5][rng.below(4) as usize];
+                config.check_quorum = true;
+                config.lease_drift_percent = Some(DRIFTS[rng.below(DRIFTS.len() as u64) as usize]);
+                // With frequent heartbeats, a leader with a slow clock keeps followers with fast ones.
+                config.heartbeat = Micros(config.election_timeout.0.0 / rng.between(4, 8));
+                quick(setup, rng);
+                read_often(setup);
+            }
+        }
+        let config = &mut setup.config;
+        if !config.check_quorum {
+            config.lease_drift_percent = None;
+        }
+    }
+}
+
+/// Makes elections and commits fast.
+fn quick(setup: &mut Setup, rng: &mut Rng) {
+    let timeout = &mut setup.config.election_timeout;
+    timeout.1 = timeout.0 + Micros(rng.between(10_000, 60_000));
+    setup.network.latency = (Micros(500), Micros(rng.between(1_000, 10_000)));
+    setup.disk.sync.1 = setup.disk.sync.1.min(Micros(3_000));
+}
+
+/// Makes clients request often and use few keys. Some only read, so that they do not wait for a write of a leader that
+/// cannot commit.
+fn read_often(setup: &mut Setup) {
+    for (number, client) in setup.clients.iter_mut().enumerate() {
+        client.keys = client.keys.min(2);
+        client.mix.get = client.mix.get.max(2);
+        client.every = client.every.min(Micros::from_millis(80));
+        if number % 2 == 1 {
+            client.mix = Mix { set: 0, get: 1, cas: 0, delete: 0, append: 0 };
+            client.every = client.every.min(Micros::from_millis(30));
+        }
+    }
+}
+
+/// Draws one of the choices, according to their weights.
+pub(super) fn pick<T: Copy>(choices: &[(T, u64)], rng: &mut Rng) -> T {
+    let mut drawn = rng.below(choices.iter().map(|(_, weight)| weight).sum());
+    let hit = choices.iter().find(|(_, weight)| {
+        let hit = drawn < *weight;
+        drawn = drawn.saturating_sub(*weight);
+        hit
+    });
+    hit.expect("what is drawn is below the sum").0
+}

@@ -1,0 +1,41 @@
+//! Writes messages, configurations and log entries as parts of a line.
+//!
+//! The format does not depend on the driver of the core. The simulator uses these parts for its traces. A real server,
+//! which has other commands, uses them for the lines of its own events.
+
+use serde::Serialize;
+
+pub use super::line::add_event;
+use super::line::behind;
+use crate::json;
+pub use crate::json::CommandForm;
+use crate::sim::form::message::{self, BodyForm};
+use mini_raft_protocol::{Configuration, Entry, Message};
+
+/// Adds a message to a JSON object that already has fields: `kind`, `msg_term` and the message's own fields.
+pub fn add_message(out: &mut String, told: &Message, command: CommandForm) {
+    #[derive(Serialize)]
+    struct Said<'a>(#[serde(with = "BodyForm")] &'a mini_raft_protocol::Body);
+    let text = json::told(&Said(&told.body), command);
+    let (kind, rest) = behind(&text, r#""kind":""#);
+    add_fields(out, &format!("{kind},\"msg_term\":{}{rest}", told.term));
+}
+
+/// Adds a configuration to a JSON object that already has fields: `voters`, `learners`, `outgoing`, and `admitted` if
+/// it admits any server.
+pub fn add_configuration(out: &mut String, told: &Configuration) {
+    #[derive(Serialize)]
+    struct Parts<'a>(#[serde(with = "message::configuration")] &'a Configuration);
+    add_fields(out, &json::text(&Parts(told)));
+}
+
+/// Appends an entry of a log, an object.
+pub fn entry(out: &mut String, entry: &Entry, command: CommandForm) {
+    out.push_str(&json::told(&message::entries::Borrowed(entry), command));
+}
+
+/// Adds the fields of another, non-empty object to a JSON object that already has fields.
+fn add_fields(out: &mut String, object: &str) {
+    out.push(',');
+    out.push_str(&object[1..object.len() - 1]);
+}
