@@ -63,7 +63,7 @@ build: ## Build the page as a static site in dist/, which works under any path
 	@scripts/setup.sh build
 	$(RUN) $(PAGE) build dist $(if $(QUICK),quick)
 	@# The server contains the page, but Cargo does not notice if dist/ is new. This makes it compile the file again.
-	touch server/src/api/page.rs
+	touch server/src/page.rs
 
 .PHONY: trunk
 trunk: ## Build the page with trunk in target/trunk, and check that it has the same files as dist/

@@ -21,7 +21,7 @@ step=4
 
 # Copies the tracked files, applies all patches and compiles the server. All other crates are those of `make unit`: Cargo
 # takes them from there, because the files keep their times, and for the reason in build-server.sh. The package of the
-# server gets another name, or Cargo would take the faults for the real server.
+# server gets another name and the node another version, or Cargo would take the faults for the real server.
 build() {
     rm -rf "$copy"
     mkdir -p "$copy"
@@ -32,6 +32,8 @@ build() {
     done
     sed -i 's/^name = "mini-raft"$/name = "mini-raft-planted"/' "$copy/server/Cargo.toml"
     sed -i 's/\bmini-raft-server\b/mini-raft-server-planted/' "$copy"/{Cargo.toml,Cargo.lock,server/Cargo.toml}
+    sed -i 's/^version.workspace = true$/version = "0.0.0-planted"/' "$copy/server/node/Cargo.toml"
+    sed -i '/^name = "mini-raft-node"$/{n;s/.*/version = "0.0.0-planted"/;}' "$copy/Cargo.lock"
     local targets=(--workspace --test wire)
     [ -z "$profile" ] || targets=(--release --package mini-raft-server-planted)
     cargo build --locked --bin mini-raft-planted "${targets[@]}" --manifest-path "$copy/Cargo.toml" --target-dir "$target"

@@ -6,7 +6,7 @@ use mini_raft_core::scenario::{Scenario, library};
 use mini_raft_core::sim::event::MessageKind;
 use mini_raft_core::sim::{Event, EventKind, NetworkPayload, World};
 use mini_raft_core::swarm;
-use mini_raft_server::wire::codec::{decode, decode_json, encode, encode_json};
+use mini_raft_node::wire::codec::{decode, decode_json, encode, encode_json};
 
 /// So many random runs, with disks lost, members changed and leaders deposed.
 const RANDOM_RUNS: u64 = 60;

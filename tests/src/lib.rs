@@ -10,5 +10,4 @@ pub mod outsider;
 pub mod played;
 pub mod released;
 pub mod search;
-pub mod source;
 pub mod tla;

@@ -5,7 +5,7 @@ use mini_raft_tests::files::{files_below, read};
 
 #[test]
 fn every_fault_has_an_effect_and_tests() {
-    let sources: Vec<String> = ["core", "server/src", "server/tests", "tests/tests"]
+    let sources: Vec<String> = ["core", "server", "tests/tests"]
         .iter()
         .flat_map(|folder| files_below(folder, &[".rs"]))
         .map(|file| file.text)
@@ -45,12 +45,12 @@ fn is_test_in(source: &str, name: &str) -> bool {
 fn every_code_of_an_error_is_documented() {
     let docs = read("docs/http-api.md");
     let mut codes = Vec::new();
-    for file in files_below("server/src/api", &[".rs"]) {
+    for file in files_below("server/node/src/api", &[".rs"]) {
         // As in `Problem::new(StatusCode::GONE, "compacted", …)`.
         let after_statuses = file.text.split("StatusCode::").skip(1).filter_map(|rest| rest.split_once(','));
         codes.extend(after_statuses.filter_map(|(_, rest)| leading_text(rest)));
     }
-    let rejected = read("server/src/wire/open.rs");
+    let rejected = read("server/node/src/wire/open.rs");
     let (_, of_frames) = rejected.split_once("fn code(").expect("the codes of frames");
     let (of_frames, _) = of_frames.split_once("\n    }\n").expect("the end of a function");
     codes.extend(of_frames.split("=>").skip(1).filter_map(leading_text));
@@ -70,8 +70,8 @@ fn leading_text(source: &str) -> Option<String> {
 fn no_node_asks_the_wall_clock() {
     let mut asked = Vec::new();
     for folder in ["node", "store", "storage", "wire", "api", "settings"] {
-        let files = files_below(&format!("server/src/{folder}"), &[".rs"]);
-        assert!(!files.is_empty(), "server/src/{folder} is gone: where is it now?");
+        let files = files_below(&format!("server/node/src/{folder}"), &[".rs"]);
+        assert!(!files.is_empty(), "server/node/src/{folder} is gone: where is it now?");
         asked.extend(files.into_iter().filter(|file| file.text.contains("SystemTime")).map(|file| file.path));
     }
     assert!(asked.is_empty(), "these ask the wall clock: {asked:?}");

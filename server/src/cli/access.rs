@@ -5,10 +5,9 @@ use std::path::{Path, PathBuf};
 
 use anyhow::{Context, bail, ensure};
 use data_encoding::BASE64;
-
-use crate::client::{Authorities, Http, NodeUrl, Token};
-use crate::cluster::{token_flag, token_in};
-use crate::shell::shell_word;
+use mini_raft_harness::cluster::{token_flag, token_in};
+use mini_raft_node::client::{Authorities, Http, NodeUrl, Token};
+use mini_raft_node::shell::shell_word;
 
 /// The flag for the token of the clients.
 #[derive(Clone, Debug, clap::Args)]

@@ -8,14 +8,14 @@ use bytes::Bytes;
 use clap::ValueEnum;
 use hdrhistogram::Histogram;
 use indicatif::{ProgressBar, ProgressStyle};
+use mini_raft_node::client::ClusterClient;
+use mini_raft_node::client::kv::{RequestedConsistency, WriteCondition};
 use serde::Serialize;
 use tokio::task::JoinSet;
 
 use super::target::{TimedTarget, duration};
 use super::text::{harmless, json_text};
 use super::{FAILED, OutputFormat, pipe, runtime};
-use crate::client::ClusterClient;
-use crate::client::kv::{RequestedConsistency, WriteCondition};
 
 /// Maximum latency that is recorded, in microseconds. Longer ones count as this one.
 const LATENCY_US_MAX: u64 = 60_000_000;

@@ -5,6 +5,11 @@ use std::process::ExitCode;
 use std::time::Duration;
 
 use anyhow::bail;
+use mini_raft_harness::chaos::nemesis::{can_cut_links, restore};
+use mini_raft_harness::chaos::run::{ChaosProgress, sweep};
+use mini_raft_harness::chaos::{ChaosFaultKind, ChaosPlan, ChaosReport, run as run_plan};
+use mini_raft_harness::cluster::{ClusterShape, LocalCluster, Started, flags_must_be_right};
+use mini_raft_node::shell::shell_word;
 
 use super::access::TokenFile;
 use super::interrupt::{Interrupted, interrupted};
@@ -12,11 +17,6 @@ use super::start::this_program;
 use super::target::duration;
 use super::text::{Style, counted, harmless, harmless_lines, json_text, thousands};
 use super::{FAILED, OutputFormat, pipe, progress, runtime};
-use crate::chaos::nemesis::{can_cut_links, restore};
-use crate::chaos::run::{ChaosProgress, sweep};
-use crate::chaos::{ChaosFaultKind, ChaosPlan, ChaosReport, run as run_plan};
-use crate::cluster::{ClusterShape, LocalCluster, Started, flags_must_be_right};
-use crate::shell::shell_word;
 
 /// Timeout for starting a cluster that this command creates itself.
 const START_MAX: Duration = Duration::from_secs(60);

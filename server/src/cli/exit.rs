@@ -1,6 +1,6 @@
 //! The exit codes of the commands that talk to a cluster.
 
-use crate::client::{CallFailure, ReportedEffect, ReportedProblem};
+use mini_raft_node::client::{CallFailure, ReportedEffect, ReportedProblem};
 
 use super::interrupt::{INTERRUPTED, Interrupted};
 use super::{BAD_INPUT, FAILED, pipe};

@@ -7,8 +7,7 @@ use std::path::Path;
 
 use anyhow::{Context, bail};
 use mini_raft_core::scenario::{self, Scenario, limits};
-
-use crate::settings::file_text::utf16_unit;
+use mini_raft_node::settings::file_text::utf16_unit;
 
 /// The beginning of every trace.
 const TRACE: &[u8] = b"{\"t_us\":";

@@ -6,15 +6,15 @@ use std::process::ExitCode;
 use anyhow::bail;
 use data_encoding::BASE64;
 use mini_raft_core::raft::{Configuration, Entry, EntryId, NodeId, Payload};
+use mini_raft_harness::cluster::manifest::Manifest;
+use mini_raft_node::shell::shell_word;
+use mini_raft_node::storage::{Inspection, StorageProblem};
+use mini_raft_node::store::{Condition, StoreCommand, StoreOp};
 use serde_json::{Value, json};
 
 use super::kv::insert_value;
 use super::text::{Style, counted, harmless, json_text, thousands};
 use super::{FAILED, OutputFormat, pipe};
-use crate::cluster::manifest::Manifest;
-use crate::shell::shell_word;
-use crate::storage::{Inspection, StorageProblem};
-use crate::store::{Condition, StoreCommand, StoreOp};
 
 /// Maximum number of characters of a value in the output for people.
 const VALUE_SHOWN: usize = 60;

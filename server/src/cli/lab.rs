@@ -6,12 +6,12 @@ use std::process::ExitCode;
 use std::thread;
 
 use anyhow::{Context, bail};
+use mini_raft_node::api::lab_router;
 use tokio::net::TcpListener;
 
 use super::interrupt::interrupted;
 use super::pipe;
 use super::runtime::block_on;
-use crate::api::lab_router;
 
 /// Open the laboratory in the browser: a simulated cluster, without any real one.
 ///
@@ -35,7 +35,7 @@ pub(super) struct Args {
 }
 
 pub(super) fn run(args: &Args) -> anyhow::Result<ExitCode> {
-    let Some(router) = lab_router() else {
+    let Some(router) = lab_router(crate::page::file) else {
         bail!("this program was built without the page: run `make build` in its source, then build it again");
     };
     block_on(async {

@@ -2,9 +2,8 @@
 
 use std::io::{IsTerminal, stderr};
 
+use mini_raft_node::settings::LogFormat;
 use tracing_subscriber::EnvFilter;
-
-use crate::settings::LogFormat;
 
 /// Starts the log. `filter` has the syntax of [`EnvFilter`], such as `info` or `mini_raft_server=debug`. It has been
 /// checked with the settings.

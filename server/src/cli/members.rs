@@ -3,14 +3,14 @@
 use std::process::ExitCode;
 use std::time::Duration;
 
+use mini_raft_node::client::CallFailure;
+use mini_raft_node::client::admin::{Members, MembersChange};
+use mini_raft_node::client::view::ClusterView;
 use serde_json::json;
 
 use super::target::{ClusterTarget, STATUS_MAX, TimedTarget, duration};
 use super::text::{harmless, json_text};
 use super::{OutputFormat, exit, pipe, runtime};
-use crate::client::CallFailure;
-use crate::client::admin::{Members, MembersChange};
-use crate::client::view::ClusterView;
 
 /// Show the members of a cluster, or change them.
 ///

@@ -3,10 +3,10 @@
 use std::process::ExitCode;
 
 use anyhow::Result;
+use mini_raft_node::node;
+use mini_raft_node::settings::{NodeArgs, NodeSettings};
 
 use super::logging;
-use crate::node;
-use crate::settings::{NodeArgs, NodeSettings};
 
 /// Run one node of a cluster, in the foreground.
 #[derive(Debug, clap::Args)]
@@ -32,7 +32,7 @@ pub(super) fn run(args: &Args) -> Result<ExitCode> {
     for warning in &settings.warnings {
         tracing::warn!("{warning}");
     }
-    match node::run(settings) {
+    match node::run(settings, crate::page::file) {
         Ok(code) => Ok(code),
         Err(error) => {
             tracing::error!("{error:#}");

@@ -9,6 +9,9 @@ use std::sync::atomic::Ordering;
 use std::time::Duration;
 
 use anyhow::Context;
+use mini_raft_harness::cluster::private;
+use mini_raft_node::client::CallFailure;
+use mini_raft_node::recording::{Count, Gathering, gather, write};
 use serde_json::json;
 use tokio::sync::watch;
 
@@ -16,9 +19,6 @@ use super::interrupt::interrupted;
 use super::target::{ClusterTarget, duration};
 use super::text::{counted, harmless, json_line};
 use super::{OutputFormat, pipe, progress, runtime};
-use crate::client::CallFailure;
-use crate::cluster::private;
-use crate::recording::{Count, Gathering, gather, write};
 
 /// Record what happens on all nodes of a cluster.
 ///

@@ -5,10 +5,10 @@ use std::path::PathBuf;
 use std::process::ExitCode;
 
 use anyhow::{Context, bail};
+use mini_raft_node::settings::secret_file;
+use mini_raft_node::shell::shell_word;
 
 use super::pipe;
-use crate::settings::secret_file;
-use crate::shell::shell_word;
 
 /// Write a new random secret to a file that only you can read.
 ///

@@ -5,14 +5,16 @@ use std::process::ExitCode;
 use std::time::Duration;
 
 use anyhow::{Context, ensure};
+use mini_raft_harness::cluster::{
+    ClusterShape, LocalCluster, Started, TOKEN_FLAG, flags_must_be_right, token_flag,
+};
+use mini_raft_node::client::ReportedPeer;
+use mini_raft_node::storage::{Inspection, ProblemKind, StorageProblem};
 use serde_json::json;
 
 use super::target::{DIR, dir_argument, duration};
 use super::text::{Style, harmless, harmless_lines, json_text};
 use super::{FAILED, OutputFormat, complaint, pipe, progress, runtime};
-use crate::client::ReportedPeer;
-use crate::cluster::{ClusterShape, LocalCluster, Started, TOKEN_FLAG, flags_must_be_right, token_flag};
-use crate::storage::{Inspection, ProblemKind, StorageProblem};
 
 /// Start a cluster of processes on this machine.
 ///

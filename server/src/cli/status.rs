@@ -6,14 +6,14 @@ mod table;
 use std::process::ExitCode;
 use std::time::Duration;
 
+use mini_raft_node::client::view::{ClusterHealth, ClusterView, Membership, NodeAnswer};
+use mini_raft_node::client::{ApiRequest, NodeUrl};
 use serde_json::{Value, json};
 
 use super::access::Access;
 use super::target::{ClusterTarget, STATUS_MAX, duration};
 use super::text::{Style, harmless, json_text, width_of_stdout};
 use super::{FAILED, OutputFormat, pipe, runtime};
-use crate::client::view::{ClusterHealth, ClusterView, Membership, NodeAnswer};
-use crate::client::{ApiRequest, NodeUrl};
 
 /// Show the state of every node of a cluster.
 ///

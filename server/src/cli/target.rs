@@ -7,14 +7,15 @@ use std::time::Duration;
 use anyhow::{Context, anyhow, bail};
 use clap::parser::ValueSource;
 use clap::{ArgMatches, FromArgMatches};
+use mini_raft_node::client::view::nodes_known_to;
+use mini_raft_node::client::{CallFailure, ClusterClient, Http, NodeUrl, ReportedPeer};
 
 use super::access::Access;
-use crate::client::view::nodes_known_to;
-use crate::client::{CallFailure, ClusterClient, Http, NodeUrl, ReportedPeer};
-pub(super) use crate::cluster::manifest::USUAL_DIR as DIR;
-use crate::cluster::manifest::{Manifest, ManifestNode};
-use crate::shell::shell_word;
-use crate::storage::has_lost_an_earlier_disk;
+
+pub(super) use mini_raft_harness::cluster::manifest::USUAL_DIR as DIR;
+use mini_raft_harness::cluster::manifest::{Manifest, ManifestNode};
+use mini_raft_node::shell::shell_word;
+use mini_raft_node::storage::has_lost_an_earlier_disk;
 
 /// Timeout for the status of one node.
 pub(super) const STATUS_MAX: Duration = Duration::from_secs(1);

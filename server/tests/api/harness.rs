@@ -7,8 +7,8 @@ use std::time::{Duration, Instant};
 
 use bytes::Bytes;
 use hyper::Method;
-use mini_raft_server::client::{ApiRequest, Http, NodeUrl, Reply};
-use mini_raft_server::cluster::{ClusterShape, LocalCluster, Started};
+use mini_raft_harness::cluster::{ClusterShape, LocalCluster, Started};
+use mini_raft_node::client::{ApiRequest, Http, NodeUrl, Reply};
 use serde_json::Value;
 use tempfile::TempDir;
 

@@ -1,7 +1,7 @@
 //! Keys: headers for caches and browsers, conditions, and keys that are not allowed.
 
 use hyper::Method;
-use mini_raft_server::client::ApiRequest;
+use mini_raft_node::client::ApiRequest;
 
 use super::harness::{TestNode, code_of, header};
 

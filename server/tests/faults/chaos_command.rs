@@ -3,8 +3,8 @@
 use std::path::Path;
 use std::process::{Command, Stdio};
 
-use mini_raft_server::cluster::manifest::Manifest;
-use mini_raft_server::cluster::process::{OsProcess, Signal};
+use mini_raft_harness::cluster::manifest::Manifest;
+use mini_raft_harness::cluster::process::{OsProcess, Signal};
 use serde_json::Value;
 
 use super::harness::PROGRAM;

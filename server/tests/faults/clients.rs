@@ -5,7 +5,7 @@ use std::net::TcpStream;
 use std::process::{Child, Stdio};
 use std::time::Duration;
 
-use mini_raft_server::client::NodeUrl;
+use mini_raft_node::client::NodeUrl;
 
 use super::harness::{TestCluster, eventually, without};
 use super::raw::{connect, status, status_of, text_until_closed};
@@ -198,7 +198,7 @@ fn has_protective_headers(answer: &str) -> bool {
 /// All endpoints in the description of the API, in the form `GET /v1/status`.
 fn endpoints() -> Vec<String> {
     let description: serde_json::Value =
-        serde_json::from_str(include_str!("../../src/api/openapi.json")).expect("JSON");
+        serde_json::from_str(include_str!("../../node/src/api/openapi.json")).expect("JSON");
     let paths = description["paths"].as_object().expect("paths");
     let lines = paths.iter().flat_map(|(path, methods)| {
         let path = path.replace("{key}", "a").replace("{node}", "node-1").replace("{path}", "status");

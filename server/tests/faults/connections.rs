@@ -3,7 +3,7 @@
 use std::io::Write;
 use std::net::TcpStream;
 
-use mini_raft_server::client::ApiRequest;
+use mini_raft_node::client::ApiRequest;
 use rustix::process::{Resource, Rlimit, getrlimit, setrlimit};
 
 use super::harness::{TestCluster, eventually, without};

@@ -5,8 +5,8 @@ use std::fs;
 use std::path::Path;
 use std::process::{Child, Command, Output};
 
-use mini_raft_server::client::ApiRequest;
-use mini_raft_server::client::admin::MembersChange;
+use mini_raft_node::client::ApiRequest;
+use mini_raft_node::client::admin::MembersChange;
 use serde_json::Value;
 
 use super::harness::{TestCluster, eventually, without};

@@ -3,7 +3,7 @@
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use mini_raft_server::client::ApiRequest;
+use mini_raft_node::client::ApiRequest;
 
 use super::harness::{TestCluster, eventually, problem, put_once, without};
 

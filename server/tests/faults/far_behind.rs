@@ -4,8 +4,8 @@ use std::io::Write;
 use std::time::Duration;
 
 use futures_util::future::join_all;
-use mini_raft_server::chaos::nemesis::{ChaosFault, PartitionShape};
-use mini_raft_server::client::ApiRequest;
+use mini_raft_harness::chaos::nemesis::{ChaosFault, PartitionShape};
+use mini_raft_node::client::ApiRequest;
 use serde_json::{Value, json};
 
 use super::disks::inject;

@@ -5,8 +5,8 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 
-use mini_raft_server::client::ApiRequest;
-use mini_raft_server::client::kv::WriteCondition;
+use mini_raft_node::client::ApiRequest;
+use mini_raft_node::client::kv::WriteCondition;
 use rustix::process::{Pid, Signal, kill_process};
 
 use super::directories::copy;

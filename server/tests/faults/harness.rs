@@ -6,11 +6,11 @@ use std::process::{Child, Command, ExitStatus, Stdio};
 use std::time::Duration;
 
 use bytes::Bytes;
-use mini_raft_server::client::kv::{RequestedConsistency, WriteCondition};
-use mini_raft_server::client::view::{ClusterView, status_of};
-use mini_raft_server::client::{ApiRequest, ClusterClient, Http, NodeStatus, NodeUrl, Reply};
-use mini_raft_server::cluster::manifest::Manifest;
-use mini_raft_server::cluster::{ClusterShape, LocalCluster, Started};
+use mini_raft_harness::cluster::manifest::Manifest;
+use mini_raft_harness::cluster::{ClusterShape, LocalCluster, Started};
+use mini_raft_node::client::kv::{RequestedConsistency, WriteCondition};
+use mini_raft_node::client::view::{ClusterView, status_of};
+use mini_raft_node::client::{ApiRequest, ClusterClient, Http, NodeStatus, NodeUrl, Reply};
 use serde_json::Value;
 use tempfile::TempDir;
 use tokio::time::{Instant, sleep};

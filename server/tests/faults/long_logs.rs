@@ -5,10 +5,10 @@ use std::collections::BTreeSet;
 use std::path::Path;
 
 use mini_raft_core::raft::{Entry, HardState, Index, NodeId, Payload, Term, Write, WriteId};
-use mini_raft_server::client::ApiRequest;
-use mini_raft_server::cluster::manifest::Manifest;
-use mini_raft_server::storage::{DirectoryOwner, Storage, StorageOptions};
-use mini_raft_server::store::{Condition, StoreCommand, StoreOp};
+use mini_raft_harness::cluster::manifest::Manifest;
+use mini_raft_node::client::ApiRequest;
+use mini_raft_node::storage::{DirectoryOwner, Storage, StorageOptions};
+use mini_raft_node::store::{Condition, StoreCommand, StoreOp};
 use rustix::process::{Pid, Signal, kill_process};
 use serde_json::Value;
 

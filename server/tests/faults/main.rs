@@ -9,7 +9,7 @@
 //! In most tests, the nodes themselves cut and slow down their links. In one, the kernel drops packets between Linux
 //! network namespaces; another fills a small file system in memory. Where the system does not allow that, these two are
 //! skipped. The hidden flag `--inject-disk-faults FILE` makes the disk of a node slow, full or broken:
-//! `server/src/storage/faults.rs` documents the file.
+//! `server/node/src/storage/faults.rs` documents the file.
 
 mod busy;
 mod chaos_command;

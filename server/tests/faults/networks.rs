@@ -10,12 +10,12 @@ use std::path::PathBuf;
 use std::process::{Child, Command, Stdio};
 use std::time::Duration;
 
-use mini_raft_server::chaos::judge::{HistoryVerdict, judge};
-use mini_raft_server::chaos::run::{equal_in_the_end, read_back};
-use mini_raft_server::chaos::workload::{Workload, WorkloadPace};
-use mini_raft_server::client::view::ClusterView;
-use mini_raft_server::client::{ClusterClient, Http, NodeStatus, ReportedPeer};
-use mini_raft_server::settings::secret_file;
+use mini_raft_harness::chaos::judge::{HistoryVerdict, judge};
+use mini_raft_harness::chaos::run::{equal_in_the_end, read_back};
+use mini_raft_harness::chaos::workload::{Workload, WorkloadPace};
+use mini_raft_node::client::view::ClusterView;
+use mini_raft_node::client::{ClusterClient, Http, NodeStatus, ReportedPeer};
+use mini_raft_node::settings::secret_file;
 use tempfile::TempDir;
 
 use super::harness::{PROGRAM, eventually};

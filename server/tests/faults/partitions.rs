@@ -2,8 +2,8 @@
 
 use std::time::Duration;
 
-use mini_raft_server::chaos::nemesis::{ChaosFault, PartitionShape};
-use mini_raft_server::client::{ApiRequest, NodeStatus};
+use mini_raft_harness::chaos::nemesis::{ChaosFault, PartitionShape};
+use mini_raft_node::client::{ApiRequest, NodeStatus};
 
 use super::harness::{TestCluster, eventually, problem, put_once, without};
 

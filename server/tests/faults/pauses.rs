@@ -1,9 +1,9 @@
 //! Processes that are paused, and then go on as if nothing had happened.
 
 use bytes::Bytes;
-use mini_raft_server::client::ApiRequest;
-use mini_raft_server::client::kv::WriteCondition;
-use mini_raft_server::cluster::process::Signal;
+use mini_raft_harness::cluster::process::Signal;
+use mini_raft_node::client::ApiRequest;
+use mini_raft_node::client::kv::WriteCondition;
 
 use super::harness::{PATIENCE, TestCluster, eventually, put_once, without};
 

@@ -8,9 +8,9 @@ use data_encoding::BASE64URL_NOPAD;
 use hyper::Method;
 use mini_raft_core::raft::message::{Body, Message, RequestVote};
 use mini_raft_core::raft::{EntryId, Index, NodeId, Term};
-use mini_raft_server::client::{ApiRequest, NodeStatus, Reply};
-use mini_raft_server::cluster::manifest::Manifest;
-use mini_raft_server::wire::{BootId, Hello, Nonce, PeerIdentity, Sealer, Secret};
+use mini_raft_harness::cluster::manifest::Manifest;
+use mini_raft_node::client::{ApiRequest, NodeStatus, Reply};
+use mini_raft_node::wire::{BootId, Hello, Nonce, PeerIdentity, Sealer, Secret};
 
 use super::harness::{TestCluster, problem};
 

@@ -4,7 +4,7 @@ use std::io::{Read, Write};
 use std::net::TcpStream;
 use std::time::Instant;
 
-use mini_raft_server::client::NodeUrl;
+use mini_raft_node::client::NodeUrl;
 
 use super::harness::PATIENCE;
 

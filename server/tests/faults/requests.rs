@@ -5,7 +5,7 @@ use std::io::Write;
 use super::harness::{TestCluster, put_once, without};
 use super::raw::{connect, status_of};
 
-use mini_raft_server::client::ApiRequest;
+use mini_raft_node::client::ApiRequest;
 
 /// Each of these requests is refused with a 4xx status or by closing the connection, and the node goes on.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]

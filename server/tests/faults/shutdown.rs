@@ -7,9 +7,9 @@ use std::sync::atomic::{AtomicBool, Ordering};
 
 use rustix::process::{Pid, Signal, kill_process};
 
-use mini_raft_server::client::feed::{FeedItem, FeedSubscription};
-use mini_raft_server::client::{ApiRequest, Http};
-use mini_raft_server::cluster::process;
+use mini_raft_harness::cluster::process;
+use mini_raft_node::client::feed::{FeedItem, FeedSubscription};
+use mini_raft_node::client::{ApiRequest, Http};
 
 use super::harness::{PATIENCE, TestCluster, eventually, problem, put_once, without};
 use super::raw;

@@ -1,8 +1,8 @@
 //! Snapshots that a node takes of its own state while it serves requests.
 
 use bytes::Bytes;
-use mini_raft_server::client::ApiRequest;
-use mini_raft_server::client::kv::WriteCondition;
+use mini_raft_node::client::ApiRequest;
+use mini_raft_node::client::kv::WriteCondition;
 use serde_json::Value;
 
 use super::disks::inject;

@@ -6,8 +6,8 @@ use std::time::Duration;
 
 use mini_raft_core::kv::{Op, Outcome};
 use mini_raft_core::sim::event::ClientError;
-use mini_raft_server::chaos::history::{HistoryRecorder, RecordedOperation};
-use mini_raft_server::chaos::{ChaosFaultKind, ChaosPlan, ChaosReport, run};
+use mini_raft_harness::chaos::history::{HistoryRecorder, RecordedOperation};
+use mini_raft_harness::chaos::{ChaosFaultKind, ChaosPlan, ChaosReport, run};
 use porcupine_rs::{CheckResult, Model};
 
 use super::harness::TestCluster;
@@ -50,7 +50,7 @@ async fn storm(kinds: &[ChaosFaultKind], span: Duration, kills: u64) -> ChaosRep
     let seed = u64::from(u32::from_le_bytes(seed));
     println!("seed {seed}");
     let plan = ChaosPlan { kinds: kinds.to_vec(), span, kills, seed, prefix: "storm/".to_owned() };
-    let mut tell = |moment: &mini_raft_server::chaos::run::ChaosProgress<'_>| {
+    let mut tell = |moment: &mini_raft_harness::chaos::run::ChaosProgress<'_>| {
         println!("{:>6} ms: {}", moment.since_start.as_millis(), moment.what);
     };
     let ran = run(&mut test.cluster, &plan, &mut tell).await.expect("the run can be judged");

@@ -4,7 +4,7 @@ use std::fs::Permissions;
 use std::os::unix::fs::PermissionsExt;
 use std::time::Duration;
 
-use mini_raft_server::chaos::nemesis::{ChaosFault, PartitionShape};
+use mini_raft_harness::chaos::nemesis::{ChaosFault, PartitionShape};
 
 use super::harness::{TestCluster, eventually, without};
 

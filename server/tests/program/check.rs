@@ -32,7 +32,7 @@ fn a_search_that_finds_nothing_exits_0_and_counts_what_happened() {
     assert!(text.starts_with("3 runs in ") && text.ends_with("passed\n"), "{text}");
 }
 
-/// Real nodes on simulated machines: `server/src/simulation/`.
+/// Real nodes on simulated machines: `server/harness/src/simulation/`.
 #[test]
 fn clusters_of_real_nodes_are_played() {
     let (code, report) = json(&["check", "--server", "--seeds", "0..2"]);

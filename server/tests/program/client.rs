@@ -3,10 +3,10 @@
 use std::time::Duration;
 
 use bytes::Bytes;
-use mini_raft_server::client::admin::MembersChange;
-use mini_raft_server::client::kv::{RequestedConsistency, WriteCondition};
-use mini_raft_server::client::{CallFailure, ClusterClient, NodeUrl, REPEAT_SPAN};
-use mini_raft_server::store::REQUEST_KEPT_MS;
+use mini_raft_node::client::admin::MembersChange;
+use mini_raft_node::client::kv::{RequestedConsistency, WriteCondition};
+use mini_raft_node::client::{CallFailure, ClusterClient, NodeUrl, REPEAT_SPAN};
+use mini_raft_node::store::REQUEST_KEPT_MS;
 use tokio::net::TcpListener;
 
 use super::fake::{Act, fake, ok, problem, redirect, stranger};

@@ -4,7 +4,7 @@ use std::net::TcpListener;
 use std::process::{Command, Output, Stdio};
 use std::time::{Duration, Instant};
 
-use mini_raft_server::cluster::process::{OsProcess, Signal};
+use mini_raft_harness::cluster::process::{OsProcess, Signal};
 use serde_json::Value;
 use tempfile::TempDir;
 

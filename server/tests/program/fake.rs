@@ -10,7 +10,7 @@ use axum::Router;
 use axum::body::Body;
 use axum::extract::{Request, State};
 use axum::response::Response;
-use mini_raft_server::client::NodeUrl;
+use mini_raft_node::client::NodeUrl;
 use tokio::net::TcpListener;
 
 /// What a fake node does with one request.

@@ -2,11 +2,11 @@
 
 use std::time::Duration;
 
-use mini_raft_server::client::feed::{FeedItem, FeedSubscription};
-use mini_raft_server::client::kv::WriteCondition;
-use mini_raft_server::client::{ClusterClient, Http, NodeUrl};
-use mini_raft_server::cluster::process::Signal;
-use mini_raft_server::cluster::{ClusterShape, LocalCluster, Started};
+use mini_raft_harness::cluster::process::Signal;
+use mini_raft_harness::cluster::{ClusterShape, LocalCluster, Started};
+use mini_raft_node::client::feed::{FeedItem, FeedSubscription};
+use mini_raft_node::client::kv::WriteCondition;
+use mini_raft_node::client::{ClusterClient, Http, NodeUrl};
 use serde_json::Value;
 
 /// Timeout, far longer than any step takes.

@@ -4,7 +4,7 @@
 use std::fs::File;
 use std::process::{Command, Output};
 
-use mini_raft_server::client::NodeUrl;
+use mini_raft_node::client::NodeUrl;
 use serde_json::Value;
 
 use super::fake::{Act, fake, ok, problem};

@@ -6,11 +6,11 @@ use std::path::Path;
 use std::process::{Child, Command, Stdio};
 use std::time::Duration;
 
-use mini_raft_server::client::kv::{RequestedConsistency, WriteCondition};
-use mini_raft_server::client::view::ClusterView;
-use mini_raft_server::client::{ClusterClient, Http};
-use mini_raft_server::cluster::process::Signal;
-use mini_raft_server::cluster::{ClusterShape, LocalCluster, Started};
+use mini_raft_harness::cluster::process::Signal;
+use mini_raft_harness::cluster::{ClusterShape, LocalCluster, Started};
+use mini_raft_node::client::kv::{RequestedConsistency, WriteCondition};
+use mini_raft_node::client::view::ClusterView;
+use mini_raft_node::client::{ClusterClient, Http};
 use mini_raft_tests::outsider;
 
 use super::script;
@@ -62,7 +62,7 @@ impl Scene {
     /// Ends the recorder as Ctrl-C does, and returns the trace that it wrote.
     fn recorded(&mut self) -> String {
         let mut child = self.recorder.take().expect("it runs");
-        let process = mini_raft_server::cluster::process::OsProcess::of_pid(child.id()).expect("it runs");
+        let process = mini_raft_harness::cluster::process::OsProcess::of_pid(child.id()).expect("it runs");
         let pid = rustix::process::Pid::from_raw(process.pid as i32).expect("a pid");
         rustix::process::kill_process(pid, rustix::process::Signal::INT).expect("it may be told");
         assert!(child.wait().expect("it ends").success());

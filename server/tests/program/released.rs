@@ -13,7 +13,7 @@ use mini_raft_core::scenario::{Scenario, link};
 use mini_raft_core::sim::EventKind;
 use mini_raft_core::time::Micros;
 use mini_raft_core::timeline::Timeline;
-use mini_raft_server::cluster::{LocalCluster, Started};
+use mini_raft_harness::cluster::{LocalCluster, Started};
 use mini_raft_tests::outsider;
 use mini_raft_tests::released::{unpacked, versions};
 use serde_json::Value;

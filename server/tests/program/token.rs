@@ -5,8 +5,8 @@ use std::os::unix::fs::PermissionsExt;
 use std::process::Output;
 use std::time::Duration;
 
-use mini_raft_server::client::{ApiRequest, Authorities, Http};
-use mini_raft_server::cluster::token_in;
+use mini_raft_harness::cluster::token_in;
+use mini_raft_node::client::{ApiRequest, Authorities, Http};
 use serde_json::Value;
 use tempfile::TempDir;
 use tokio::runtime::Runtime;

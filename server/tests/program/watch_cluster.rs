@@ -10,12 +10,12 @@ use mini_raft_core::replay::Reader;
 use mini_raft_core::run::Run;
 use mini_raft_core::sim::Status;
 use mini_raft_core::time::Micros;
-use mini_raft_server::client::feed::{FeedItem, FeedSubscription};
-use mini_raft_server::client::kv::WriteCondition;
-use mini_raft_server::client::view::ClusterView;
-use mini_raft_server::client::{ApiRequest, Http, NodeUrl, Reply};
-use mini_raft_server::cluster::process::Signal;
-use mini_raft_server::cluster::{ClusterShape, LocalCluster, Started};
+use mini_raft_harness::cluster::process::Signal;
+use mini_raft_harness::cluster::{ClusterShape, LocalCluster, Started};
+use mini_raft_node::client::feed::{FeedItem, FeedSubscription};
+use mini_raft_node::client::kv::WriteCondition;
+use mini_raft_node::client::view::ClusterView;
+use mini_raft_node::client::{ApiRequest, Http, NodeUrl, Reply};
 use serde_json::{Value, json};
 
 /// Timeout, far longer than any step takes.

@@ -3,7 +3,7 @@
 use std::io::ErrorKind;
 
 use super::work::{Model, Step, apply, command, life, open};
-use mini_raft_server::simulation::disk::{Failure, Loss, MemoryDisk};
+use mini_raft_harness::simulation::disk::{Failure, Loss, MemoryDisk};
 
 /// Seeds of lives: random sequences of steps (`work.rs`). Together they contain every kind of step, also at the ends of
 /// segments.

@@ -1,10 +1,10 @@
 //! Changed bytes, and files that were cut or removed.
 
 use mini_raft_core::raft::{Entry, Index, Persistent};
-use mini_raft_server::storage::{ProblemKind, UnusableDirectory};
+use mini_raft_node::storage::{ProblemKind, UnusableDirectory};
 
 use super::work::{Model, Step, apply, life, open};
-use mini_raft_server::simulation::disk::MemoryDisk;
+use mini_raft_harness::simulation::disk::MemoryDisk;
 
 /// How the process ends after the last step.
 #[derive(Clone, Copy)]

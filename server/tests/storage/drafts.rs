@@ -5,7 +5,7 @@ use std::sync::Arc;
 use mini_raft_core::raft::{EntryId, Snapshot, Write};
 
 use super::work::{command, no_write, open};
-use mini_raft_server::simulation::disk::{Loss, MemoryDisk};
+use mini_raft_harness::simulation::disk::{Loss, MemoryDisk};
 
 fn snapshot(index: u64, data: &[u8]) -> Arc<Snapshot> {
     let last_included = EntryId::new(7, index);

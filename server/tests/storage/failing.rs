@@ -3,10 +3,10 @@
 use std::io::ErrorKind;
 
 use mini_raft_core::raft::Write;
-use mini_raft_server::storage::WriteError;
+use mini_raft_node::storage::WriteError;
 
 use super::work::{Model, Step, apply, life, no_write, open};
-use mini_raft_server::simulation::disk::{Failure, Loss, MemoryDisk};
+use mini_raft_harness::simulation::disk::{Failure, Loss, MemoryDisk};
 
 const STEPS: usize = 60;
 

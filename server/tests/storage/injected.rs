@@ -3,7 +3,7 @@
 use std::fs;
 use std::sync::Arc;
 
-use mini_raft_server::storage::{
+use mini_raft_node::storage::{
     DiskFault, Faults, FileOperation, InjectedError, Storage, StorageOptions, WriteError,
 };
 

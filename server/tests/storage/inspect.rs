@@ -4,8 +4,8 @@ use std::fs;
 use std::path::Path;
 use std::process::{Command, Output};
 
-use mini_raft_server::storage::{Storage, StorageOptions};
-use mini_raft_server::store::{self, Condition, StoreOp};
+use mini_raft_node::storage::{Storage, StorageOptions};
+use mini_raft_node::store::{self, Condition, StoreOp};
 use serde_json::Value;
 
 use super::work::{Step, apply, command, identity, life};

@@ -1,6 +1,6 @@
 //! A node's data directory under crashes, damage and failing disks.
 //!
-//! The tests use a file system in memory (`server/src/simulation/disk.rs`). It loses unsynced data in a power failure,
+//! The tests use a file system in memory (`server/harness/src/simulation/disk.rs`). It loses unsynced data in a power failure,
 //! and after a failed sync, as Linux does.
 
 mod crash;

@@ -3,10 +3,10 @@
 use std::sync::Arc;
 
 use mini_raft_core::raft::{Configuration, EntryId, HardState, Index, NodeId, Snapshot, Term, Write};
-use mini_raft_server::storage::{ProblemKind, Promise, Storage, UnusableDirectory};
+use mini_raft_node::storage::{ProblemKind, Promise, Storage, UnusableDirectory};
 
 use super::work::{command, no_write, open};
-use mini_raft_server::simulation::disk::{Loss, MemoryDisk};
+use mini_raft_harness::simulation::disk::{Loss, MemoryDisk};
 
 const LOG: &str = "log/0000000000000001.log";
 

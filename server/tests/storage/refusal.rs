@@ -4,7 +4,7 @@ use std::fs;
 use std::path::Path;
 
 use mini_raft_core::raft::{NodeId, Persistent};
-use mini_raft_server::storage::{DirectoryOwner, ProblemKind, Storage, StorageOptions, UnusableDirectory};
+use mini_raft_node::storage::{DirectoryOwner, ProblemKind, Storage, StorageOptions, UnusableDirectory};
 
 use super::work::{command, identity, options};
 

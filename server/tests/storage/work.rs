@@ -7,12 +7,12 @@ use mini_raft_core::raft::{
     Configuration, Entry, EntryId, HardState, Incarnation, Index, NodeId, Payload, Persistent, Snapshot,
     Term, Write, WriteId,
 };
-use mini_raft_server::storage::{
+use mini_raft_node::storage::{
     DirectoryOwner, Recovered, Storage, StorageOptions, UnusableDirectory, WriteError,
 };
 
 use super::rng::Rng;
-use mini_raft_server::simulation::disk::MemoryDisk;
+use mini_raft_harness::simulation::disk::MemoryDisk;
 
 pub(crate) fn identity() -> DirectoryOwner {
     DirectoryOwner { cluster: "test".to_owned(), node: NodeId(3) }

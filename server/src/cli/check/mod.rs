@@ -14,11 +14,11 @@ use anyhow::{Context, bail, ensure};
 use mini_raft_core::raft::Rule;
 use mini_raft_core::scenario::Scenario;
 use mini_raft_core::swarm::{Minimized, Wrong, minimize};
+use report::{SearchReport, Smallest};
+use search::{FailedRun, Search};
 
 use super::text::{Style, harmless};
 use super::{FAILED, OutputFormat, input, pipe, progress, rules};
-use report::{SearchReport, Smallest};
-use search::{FailedRun, Search};
 
 /// Maximum number of runs for finding the smallest scenario.
 const MINIMIZE_RUNS_MAX: u64 = 3_000;

@@ -5,12 +5,12 @@ use std::path::PathBuf;
 use std::time::Duration;
 
 use mini_raft_core::swarm::{Finding, Wrong};
+use mini_raft_node::shell::shell_word;
 use serde_json::{Value, json};
 
 use super::super::text::{Style, harmless, json_text, pad, thousands};
 use super::Args;
 use super::search::{FailedRun, Search, SearchResult};
-use crate::shell::shell_word;
 
 /// A search and its outcome.
 pub(super) struct SearchReport<'a> {

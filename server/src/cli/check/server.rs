@@ -12,17 +12,17 @@ use std::time::{Duration, Instant};
 
 use anyhow::Context;
 use mini_raft_core::rng::Rng;
+use mini_raft_harness::cluster::private;
+use mini_raft_harness::simulation::plan::SimulationPlan;
+use mini_raft_harness::simulation::run::{self, RunReport, play, smallest};
+use mini_raft_harness::simulation::story::Story;
+use mini_raft_node::recording;
 use serde_json::json;
 
 use super::super::interrupt::{self, INTERRUPTED};
 use super::super::text::{Style, counted, harmless, harmless_lines, json_text, thousands};
 use super::super::{FAILED, OutputFormat, pipe, progress};
 use super::report::columns;
-use crate::cluster::private;
-use crate::recording;
-use crate::simulation::plan::SimulationPlan;
-use crate::simulation::run::{self, RunReport, play, smallest};
-use crate::simulation::story::Story;
 
 /// All runs together.
 #[derive(Default)]

@@ -5,6 +5,9 @@ use std::time::Duration;
 
 use anyhow::Context;
 use bytes::Bytes;
+use mini_raft_node::client::kv::{RequestedConsistency, WriteCondition};
+use mini_raft_node::client::view::ClusterView;
+use mini_raft_node::client::{CallFailure, ClusterClient, NodeStatus};
 use serde_json::json;
 use tokio::time::Instant;
 
@@ -12,9 +15,6 @@ use super::super::text::{counted, pad};
 use super::cast::{Cast, PATIENCE};
 use super::teller::Teller;
 use super::writer::{self, DemoWriter, WriteOutcomes};
-use crate::client::kv::{RequestedConsistency, WriteCondition};
-use crate::client::view::ClusterView;
-use crate::client::{CallFailure, ClusterClient, NodeStatus};
 
 /// Number of acknowledged writes before the leader is killed, and after another one has been elected.
 const WRITES_BEFORE: u64 = 50;

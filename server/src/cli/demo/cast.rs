@@ -3,12 +3,11 @@
 use std::time::Duration;
 
 use anyhow::{Context, bail};
+use mini_raft_harness::cluster::LocalCluster;
+use mini_raft_node::client::kv::RequestedConsistency;
+use mini_raft_node::client::view::{ClusterHealth, ClusterView};
+use mini_raft_node::client::{ClusterClient, Http, NodeStatus, NodeUrl, ReportedPeer};
 use tokio::time::{Instant, sleep};
-
-use crate::client::kv::RequestedConsistency;
-use crate::client::view::{ClusterHealth, ClusterView};
-use crate::client::{ClusterClient, Http, NodeStatus, NodeUrl, ReportedPeer};
-use crate::cluster::LocalCluster;
 
 /// Timeout for every change that must happen.
 pub(super) const PATIENCE: Duration = Duration::from_secs(30);

@@ -12,16 +12,16 @@ use std::process::ExitCode;
 use std::time::Duration;
 
 use anyhow::Context;
+use cast::Cast;
+use mini_raft_harness::cluster::process::Signal;
+use mini_raft_harness::cluster::{ClusterShape, LocalCluster, flags_must_be_right};
+use teller::{DemoPace, Teller};
 use tempfile::TempDir;
 
 use super::access::TokenFile;
 use super::interrupt::{INTERRUPTED, interrupted};
 use super::start::this_program;
 use super::{FAILED, OutputFormat, complaint, pipe, runtime};
-use crate::cluster::process::Signal;
-use crate::cluster::{ClusterShape, LocalCluster, flags_must_be_right};
-use cast::Cast;
-use teller::{DemoPace, Teller};
 
 /// Timeout for stopping the nodes at the end.
 const STOP_MAX: Duration = Duration::from_secs(3);

@@ -4,12 +4,11 @@ use std::time::Duration;
 
 use anyhow::Context;
 use bytes::Bytes;
+use mini_raft_node::client::ClusterClient;
+use mini_raft_node::client::kv::WriteCondition;
 use tokio::sync::{oneshot, watch};
 use tokio::task::JoinHandle;
 use tokio::time::Instant;
-
-use crate::client::ClusterClient;
-use crate::client::kv::WriteCondition;
 
 /// The beginning of all its keys.
 pub(super) const PREFIX: &str = "ledger/";

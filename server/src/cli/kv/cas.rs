@@ -5,14 +5,14 @@ use std::time::Instant;
 
 use bytes::Bytes;
 use clap::ArgGroup;
+use mini_raft_node::client::kv::{FetchedValue, RequestedConsistency, WriteCondition, WriteReceipt};
+use mini_raft_node::client::{CallFailure, ClusterClient};
 use serde_json::json;
 
 use super::super::target::TimedTarget;
 use super::super::text::json_text;
 use super::super::{FAILED, OutputFormat, exit, pipe, runtime};
 use super::{key, print_written, value_of};
-use crate::client::kv::{FetchedValue, RequestedConsistency, WriteCondition, WriteReceipt};
-use crate::client::{CallFailure, ClusterClient};
 
 /// Write a key if it has the expected value (compare and set).
 ///

@@ -3,14 +3,14 @@
 use std::process::ExitCode;
 
 use anyhow::Context;
+use mini_raft_node::client::ClusterClient;
+use mini_raft_node::client::kv::{KeyItem, RequestedConsistency};
 use serde_json::{Map, Value, json};
 
 use super::super::target::TimedTarget;
 use super::super::text::{harmless, json_text};
 use super::super::{OutputFormat, exit, pipe, runtime};
 use super::{ConsistencyArg, insert_value};
-use crate::client::ClusterClient;
-use crate::client::kv::{KeyItem, RequestedConsistency};
 
 /// Maximum number of keys in one answer of a cluster.
 const PAGE_ITEMS_MAX: u64 = 1_000;

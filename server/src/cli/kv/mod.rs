@@ -11,12 +11,12 @@ use anyhow::{Context, bail};
 use bytes::Bytes;
 use clap::ValueEnum;
 use data_encoding::BASE64;
+use mini_raft_node::client::kv::{FetchedValue, RequestedConsistency, WriteCondition, WriteReceipt};
 use serde_json::{Map, Value, json};
 
 use super::target::TimedTarget;
 use super::text::{harmless_bytes, json_text};
 use super::{FAILED, OutputFormat, exit, pipe, runtime};
-use crate::client::kv::{FetchedValue, RequestedConsistency, WriteCondition, WriteReceipt};
 
 /// The longest key and the largest value that a cluster takes.
 const KEY_BYTES_MAX: u64 = 1 << 10;

@@ -9,15 +9,15 @@ use std::sync::Mutex;
 use anyhow::{Context, ensure};
 use bytes::Bytes;
 use futures_util::future::try_join_all;
+use mini_raft_node::client::kv::{KeyItem, KeyPage, WriteCondition};
+use mini_raft_node::client::{CallFailure, ClusterClient};
+use mini_raft_node::settings::file_text::decode;
 use serde_json::json;
 
 use super::super::target::TimedTarget;
 use super::super::text::json_text;
 use super::super::{OutputFormat, exit, pipe, progress, runtime};
 use super::{KEY_BYTES_MAX, VALUE_BYTES_MAX};
-use crate::client::kv::{KeyItem, KeyPage, WriteCondition};
-use crate::client::{CallFailure, ClusterClient};
-use crate::settings::file_text::decode;
 
 /// Number of writes at the same time. The cluster syncs them to disk together.
 const WRITERS: usize = 16;

@@ -1,9 +1,10 @@
 //! The state of a cluster, for people: one line for each node, as wide as the terminal allows, then
 //! notes and useful commands.
 
+use mini_raft_node::client::view::{ClusterHealth, ClusterView, LOST_MAJORITY, Membership, NodeAnswer};
+
 use super::super::target::ClusterTarget;
 use super::super::text::{Style, harmless, pad, wrap};
-use crate::client::view::{ClusterHealth, ClusterView, LOST_MAJORITY, Membership, NodeAnswer};
 
 /// The names of the columns. A new one must come last, because scripts may count the columns.
 const NAMES: [&str; 10] =
@@ -165,7 +166,7 @@ mod tests {
     use clap::{Args, Command, FromArgMatches};
 
     use super::*;
-    use crate::client::{NodeUrl, ReportedPeer};
+    use mini_raft_node::client::{NodeUrl, ReportedPeer};
 
     fn target(args: &[&str]) -> ClusterTarget {
         let matches =

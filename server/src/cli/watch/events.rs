@@ -3,9 +3,10 @@
 use std::collections::VecDeque;
 use std::time::SystemTime;
 
+use mini_raft_node::client::NodeStatus;
+use mini_raft_node::client::view::{ClusterHealth, ClusterView};
+
 use super::super::text::thousands;
-use crate::client::NodeStatus;
-use crate::client::view::{ClusterHealth, ClusterView};
 
 /// Maximum number of events that are kept. No screen shows more.
 const KEPT: usize = 200;

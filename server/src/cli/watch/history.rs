@@ -3,8 +3,8 @@
 use std::collections::VecDeque;
 use std::time::{Duration, Instant};
 
-use crate::client::view::ClusterView;
-use crate::client::{NodeStatus, ReportedCounters};
+use mini_raft_node::client::view::ClusterView;
+use mini_raft_node::client::{NodeStatus, ReportedCounters};
 
 /// Maximum age of a sample.
 pub(super) const SPAN: Duration = Duration::from_secs(60);

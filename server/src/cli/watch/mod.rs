@@ -15,6 +15,11 @@ use std::process::ExitCode;
 use std::time::{Duration, Instant, SystemTime};
 
 use anyhow::{Context, bail};
+use events::Events;
+use history::SampleHistory;
+use look::Look;
+use mini_raft_node::client::view::ClusterView;
+use mini_raft_node::client::{Http, ReportedPeer};
 use ratatui::Terminal;
 use ratatui::backend::TestBackend;
 use ratatui::crossterm::event::{self, Event, KeyCode, KeyEvent, KeyEventKind, KeyModifiers};
@@ -25,11 +30,6 @@ use super::interrupt::interrupted;
 use super::target::{ClusterTarget, STATUS_MAX, duration};
 use super::text::json_line;
 use super::{OutputFormat, pipe, runtime, status};
-use crate::client::view::ClusterView;
-use crate::client::{Http, ReportedPeer};
-use events::Events;
-use history::SampleHistory;
-use look::Look;
 
 /// Width and height of a frame as text, if there is no terminal.
 const USUAL_SIZE: (u16, u16) = (100, 30);

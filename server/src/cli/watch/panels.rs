@@ -1,5 +1,7 @@
 //! The parts of the screen.
 
+use mini_raft_node::client::NodeStatus;
+use mini_raft_node::client::view::{ClusterHealth, ClusterView, Membership, NodeAnswer};
 use ratatui::Frame;
 use ratatui::layout::{Constraint, Rect};
 use ratatui::style::Style;
@@ -9,8 +11,6 @@ use ratatui::widgets::{Block, Cell, Paragraph, Row, Sparkline, Table};
 use super::super::text::{brief, harmless, thousands};
 use super::events::ChangeKind;
 use super::{Board, draw};
-use crate::client::NodeStatus;
-use crate::client::view::{ClusterHealth, ClusterView, Membership, NodeAnswer};
 
 /// Minimum width for a sign before each role.
 const WITH_SIGNS: u16 = 64;

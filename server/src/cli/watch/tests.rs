@@ -2,9 +2,10 @@
 
 use std::time::{Duration, Instant, UNIX_EPOCH};
 
+use mini_raft_node::client::view::NodeAnswer;
+use mini_raft_node::client::{NodeStatus, NodeUrl};
+
 use super::*;
-use crate::client::view::NodeAnswer;
-use crate::client::{NodeStatus, NodeUrl};
 
 fn node(number: u16, role: &str, term: u64, commit_index: u64) -> NodeAnswer {
     let lost = commit_index / 50;

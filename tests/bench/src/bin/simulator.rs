@@ -11,7 +11,7 @@
 mod long_map;
 // The map of the server's store needs nothing else of the server.
 #[allow(dead_code)]
-#[path = "../../../../server/src/store/shared_map.rs"]
+#[path = "../../../../server/node/src/store/shared_map.rs"]
 mod shared_map;
 
 use std::collections::BTreeMap;

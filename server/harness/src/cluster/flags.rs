@@ -1,0 +1,161 @@
+//! Additional flags for the nodes of a cluster. Flags that no node would accept are reported once, before any node is
+//! started and before the cluster stores them.
+
+use std::path::{Path, absolute};
+
+use anyhow::{Context, anyhow};
+use clap::{Args, Command, FromArgMatches};
+use mini_raft_node::client::Token;
+use mini_raft_node::settings::{ClientToken, NodeArgs, NodeSettings};
+
+use super::{TOKEN_VARIABLE, make_secret};
+
+/// Lets anyone who reaches a node harm it. So the flag applies only to the nodes of one start, and the cluster does not
+/// store it.
+pub(super) const CHAOS: &str = "--enable-chaos";
+/// Names the file with the token that nodes require of clients.
+pub const TOKEN: &str = "--client-token-file";
+/// Flags that name a file. Their paths must be absolute, because nodes may be started again from another directory.
+const OF_FILES: [&str; 3] = ["--config", TOKEN, "--inject-disk-faults"];
+
+/// Checks flags as a node does.
+///
+/// # Errors
+/// Lists everything that is wrong with the flags.
+pub fn must_be_right(flags: &[String]) -> anyhow::Result<()> {
+    if flags.is_empty() {
+        return Ok(());
+    }
+    let dir = tempfile::tempdir().context("cannot create a temporary directory")?;
+    let secret = dir.path().join("secret");
+    make_secret(&secret)?;
+    // The flags that each node of a cluster gets anyway, with valid values.
+    let usual = ["--id=node-0", "--peers=node-0=http://127.0.0.1:8000", "--cluster=c", "--data=d"];
+    let usual =
+        usual.map(str::to_owned).into_iter().chain([format!("--peer-secret-file={}", secret.display())]);
+    Ok(NodeSettings::load(&parsed(usual.chain(flags.iter().cloned()))?).map(drop)?)
+}
+
+fn parsed(flags: impl Iterator<Item = String>) -> anyhow::Result<NodeArgs> {
+    let command = NodeArgs::augment_args(Command::new("node").no_binary_name(true).disable_help_flag(true));
+    let args = command.try_get_matches_from(flags).and_then(|matches| NodeArgs::from_arg_matches(&matches));
+    args.map_err(|error| {
+        let text = error.to_string();
+        let first = text.lines().next().unwrap_or_default().trim_start_matches("error: ");
+        anyhow!("{first}, among the flags of the nodes: `mini-raft node --help` lists them")
+    })
+}
+
+/// Whether the flag applies to one start only.
+pub(super) fn is_for_one_start(flag: &str) -> bool {
+    flag.strip_prefix(CHAOS).is_some_and(|rest| rest.is_empty() || rest.starts_with('='))
+}
+
+/// Makes the paths in flags absolute, so that a process in any directory can use them. A flag with a path gets the form
+/// `--flag=FILE`.
+pub(super) fn for_any_directory(flags: &[String]) -> Vec<String> {
+    let mut flags = flags.iter();
+    let mut whole = Vec::new();
+    while let Some(flag) = flags.next() {
+        let (name, file) = match flag.split_once('=') {
+            Some((name, file)) if OF_FILES.contains(&name) => (name, Some(file)),
+            None if OF_FILES.contains(&flag.as_str()) => (flag.as_str(), flags.next().map(String::as_str)),
+            _ => ("", None),
+        };
+        whole.push(file.map_or(flag.clone(), |file| with_file(name, Path::new(file))));
+    }
+    whole
+}
+
+/// Returns the token that nodes with these flags require of clients; `None` if they require none. The nodes'
+/// configuration file may name it, too.
+///
+/// # Errors
+/// If the token cannot be read.
+pub(super) fn token_of_nodes(flags: &[String]) -> anyhow::Result<Option<Token>> {
+    // Nodes are started without this variable, so it is ignored here as well.
+    let environment = |name: &str| std::env::var_os(name).filter(|_| name != TOKEN_VARIABLE);
+    let token = NodeSettings::client_token_of(&parsed(flags.iter().cloned())?, &environment)?;
+    token.map(|token| as_clients_show_it(&token)).transpose()
+}
+
+/// Reads the token in this file.
+///
+/// # Errors
+/// If there is no token. The error does not reveal what the file contains.
+pub fn token_in(file: &Path) -> anyhow::Result<Token> {
+    as_clients_show_it(&ClientToken::of_file(file)?)
+}
+
+fn as_clients_show_it(token: &ClientToken) -> anyhow::Result<Token> {
+    Ok(Token::of_authorization(&token.authorization())?)
+}
+
+/// Returns the flag that makes nodes require the token in this file.
+pub fn token_flag(file: &Path) -> String {
+    with_file(TOKEN, file)
+}
+
+/// Returns a flag that names this file by its absolute path.
+fn with_file(name: &str, file: &Path) -> String {
+    // An empty path has no absolute form. The node reports it.
+    format!("{name}={}", absolute(file).unwrap_or_else(|_| file.to_owned()).display())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn wrong(flags: &[&str]) -> String {
+        must_be_right(&owned(flags)).map_or_else(|error| error.to_string(), |()| String::new())
+    }
+
+    fn owned(flags: &[&str]) -> Vec<String> {
+        flags.iter().map(|&flag| flag.to_owned()).collect()
+    }
+
+    #[test]
+    fn flags_are_right_if_a_node_takes_them() {
+        assert_eq!(wrong(&[]), "");
+        assert_eq!(wrong(&["--enable-chaos", "--election-timeout-ms", "300,600"]), "");
+        assert!(wrong(&["--bogus"]).starts_with("unexpected argument '--bogus' found, among"));
+        assert!(wrong(&["--id", "node-1"]).contains("--id"), "a cluster names its nodes itself");
+        let two = wrong(&["--election-timeout-ms", "600,300", "--max-watchers", "x"]);
+        assert!(two.contains("600 is not below 300") && two.contains("--max-watchers"), "{two}");
+    }
+
+    #[test]
+    fn the_token_of_the_nodes_may_be_named_in_their_configuration_file() {
+        let dir = tempfile::tempdir().expect("a directory");
+        let file = |name: &str, text: &str| {
+            let path = dir.path().join(name);
+            std::fs::write(&path, text).expect("a file");
+            path.display().to_string()
+        };
+        let (own, other) = (file("own", "correct-horse-battery"), file("other", "battery-staple-horse"));
+        let config = format!("--config={}", file("c.toml", &format!("client_token_file = '{own}'")));
+        let token = |flags: &[&str]| token_of_nodes(&owned(flags)).expect("it can be read");
+        let token_in = |path: &str| Some(super::token_in(Path::new(path)).expect("a token"));
+        assert_eq!(token(&["--log-format=json"]), None);
+        assert_eq!(token(&[&config]), token_in(&own));
+        assert_eq!(token(&[&config, &format!("--client-token-file={other}")]), token_in(&other));
+        assert!(token_of_nodes(&owned(&["--client-token-file=/nowhere"])).is_err());
+    }
+
+    #[test]
+    fn files_are_found_from_everywhere() {
+        let here = std::env::current_dir().expect("a directory");
+        let here = here.to_str().expect("UTF-8");
+        let flags =
+            owned(&["--config", "a.toml", "--log-format", "json", "--client-token-file=x/t", "--config=/b"]);
+        let (config, token) = (format!("--config={here}/a.toml"), format!("--client-token-file={here}/x/t"));
+        let expected = [&config, "--log-format", "json", &token, "--config=/b"];
+        assert_eq!(for_any_directory(&flags), expected);
+    }
+
+    #[test]
+    fn chaos_is_for_one_start() {
+        assert!(is_for_one_start("--enable-chaos") && is_for_one_start("--enable-chaos=true"));
+        assert!(!is_for_one_start("--enable-chaos-of-another-kind") && !is_for_one_start("--join"));
+    }
+}

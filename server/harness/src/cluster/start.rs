@@ -1,0 +1,458 @@
+//! Starts all nodes, and waits until they serve requests.
+
+use std::net::{Ipv4Addr, TcpListener};
+use std::path::Path;
+use std::time::Duration;
+
+use anyhow::{Context, bail};
+use hyper::StatusCode;
+use mini_raft_node::client::view::{ClusterHealth, ClusterView, LOST_MAJORITY, NodeAnswer};
+use mini_raft_node::client::{ApiRequest, NodeStatus, ReportedLoading, ReportedPeer};
+use serde::Serialize;
+use tokio::time::{Instant, sleep};
+
+use super::manifest::Manifest;
+use super::process::Signal;
+use super::{LocalCluster, must_be_free, port_must_be_free, stop_command};
+
+/// Delay between two checks whether the nodes serve requests.
+const LOOK_EVERY: Duration = Duration::from_millis(50);
+/// Timeout for the answer of one node.
+const ANSWER_MAX: Duration = Duration::from_millis(500);
+/// Range in which free ports are searched, below the ports of outgoing connections (from 32768 on, unless Linux is
+/// configured otherwise).
+const FREE_PORT_MIN: u16 = 20_000;
+const FREE_PORT_MAX: u16 = 32_000;
+/// Number of lines that are shown of a node's log if the node has ended.
+const LOG_LINES: usize = 12;
+
+/// What a user asks for when a cluster is created or started. An existing cluster keeps what is `None` here.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct ClusterShape {
+    /// Number of nodes; 5 by default.
+    pub nodes: Option<u16>,
+    /// Port of the first node; the other nodes use the ports after it. The default is 8000, and 0 selects any free
+    /// ports.
+    pub base_port: Option<u16>,
+    /// Additional flags of `mini-raft node`, for every node that is started from now on. If empty, the earlier flags
+    /// stay.
+    pub flags: Vec<String>,
+}
+
+/// The result of a start.
+#[derive(Clone, Debug)]
+pub struct Started {
+    /// The nodes whose processes were started.
+    pub started: Vec<String>,
+    /// The nodes that could not be started, or did not follow the leader in time.
+    pub failed: Vec<Failed>,
+    /// The current state of the cluster.
+    pub view: ClusterView,
+    /// Time that the start took, until a leader was ready and all nodes followed it.
+    pub took: Duration,
+}
+
+/// A node that did not start properly, while the others go on without it.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+pub struct Failed {
+    /// The name of the node.
+    pub id: String,
+    /// What is wrong with it.
+    pub why: String,
+}
+
+impl Started {
+    /// Returns the same result if every node serves requests.
+    ///
+    /// # Errors
+    /// Names the nodes that do not.
+    pub fn complete(self) -> anyhow::Result<Started> {
+        if self.failed.is_empty() { Ok(self) } else { bail!("{}", in_words(&self.failed)) }
+    }
+}
+
+/// The time limit for nodes that start. A node with a long log takes a while, so the limit is extended as long as such
+/// a node makes progress.
+struct StartDeadline {
+    within: Duration,
+    deadline: Instant,
+    /// The progress of each node that is loading its data.
+    loaded: Vec<(String, ReportedLoading)>,
+}
+
+impl StartDeadline {
+    fn beginning(within: Duration, now: Instant) -> StartDeadline {
+        StartDeadline { within, deadline: now + within, loaded: Vec::new() }
+    }
+
+    /// Whether the time is over. If a node has made progress since the last call, the time begins again.
+    fn ends(&mut self, view: &ClusterView, now: Instant) -> bool {
+        let loaded: Vec<_> = view.loading().map(|(id, how_far)| (id.to_owned(), how_far.clone())).collect();
+        if loaded != self.loaded {
+            (self.deadline, self.loaded) = (now + self.within, loaded);
+        }
+        now >= self.deadline
+    }
+}
+
+/// One attempt to start all nodes that do not run.
+#[derive(Default)]
+struct Attempt {
+    started: Vec<String>,
+    failed: Vec<Failed>,
+    /// Whether the nodes with their data are no majority. Then they keep running, so that their keys can be copied.
+    is_for_rescue: bool,
+}
+
+impl LocalCluster {
+    /// Starts every node that does not run, and waits until a leader is ready and all nodes follow it. `within` limits
+    /// the time; it begins again whenever a node has loaded more of its data from the disk. If a node is just about to
+    /// end, this waits for its end and starts it again. `progress` gets a description of the state in between.
+    ///
+    /// A node that ends by itself, or whose port another program uses, is left out as long as the others are a
+    /// majority.
+    ///
+    /// # Errors
+    /// If the other nodes are no majority, or if no leader is ready in time. The nodes that were started are killed
+    /// then, except if most disks are lost: the keys of the others can still be copied.
+    pub async fn start(
+        &mut self,
+        within: Duration,
+        progress: &mut dyn FnMut(&str),
+    ) -> anyhow::Result<Started> {
+        let (began, mut attempt) = (Instant::now(), Attempt::default());
+        for member in self.manifest.nodes.iter().filter(|member| !member.is_running()) {
+            match must_be_free(member) {
+                // The first start of a cluster needs all its nodes.
+                Err(error) if !self.manifest.formed => return Err(error),
+                Err(error) => {
+                    attempt.failed.push(Failed { id: member.id.clone(), why: format!("{error:#}") });
+                }
+                Ok(()) => {}
+            }
+        }
+        self.running_nodes_must_let_us_in().await?;
+        // Saved before any process runs: a node may take part in the cluster, and vote, even if this program is killed
+        // meanwhile.
+        self.is_first_start = !std::mem::replace(&mut self.manifest.formed, true);
+        self.manifest.save(&self.dir)?;
+        let reached = self.until_most_follow(&mut attempt, within, progress).await;
+        self.is_first_start = false;
+        match reached {
+            Ok(view) => {
+                let took = began.elapsed();
+                let Attempt { started, failed, .. } = attempt;
+                Ok(Started { started, failed, view, took })
+            }
+            Err(error) if attempt.is_for_rescue => Err(error),
+            Err(error) => {
+                for id in &attempt.started {
+                    // A node that has ended by itself cannot be signalled, which does not matter here.
+                    let _ = self.signal(id, Signal::Kill);
+                    self.ended(id).await?;
+                }
+                Err(error)
+            }
+        }
+    }
+
+    /// Fails if a running node refuses the cluster's token. The token's file may have changed since the node was
+    /// started.
+    async fn running_nodes_must_let_us_in(&self) -> anyhow::Result<()> {
+        let (http, status) = (self.http()?, ApiRequest::get("/v1/status".to_owned()));
+        for member in self.manifest.nodes.iter().filter(|member| member.is_running()) {
+            let reply = http.ask(&member.url(), &status, ANSWER_MAX).await;
+            if reply.is_ok_and(|reply| reply.status == StatusCode::UNAUTHORIZED) {
+                bail!(
+                    "{} runs, and requires another token than the one that is now in the token's file: stop the nodes \
+                     with {}, then start them again",
+                    member.id,
+                    stop_command(&self.dir)
+                );
+            }
+        }
+        Ok(())
+    }
+
+    async fn until_most_follow(
+        &mut self,
+        attempt: &mut Attempt,
+        within: Duration,
+        progress: &mut dyn FnMut(&str),
+    ) -> anyhow::Result<ClusterView> {
+        let http = self.http()?;
+        let mut patience = StartDeadline::beginning(within, Instant::now());
+        self.others_must_be_a_majority(attempt)?;
+        loop {
+            self.start_what_does_not_run(attempt)?;
+            self.others_must_be_a_majority(attempt)?;
+            // If a node's port is in use, another program would answer. So this node is not asked.
+            let is_left_out = |node: &ReportedPeer| attempt.failed.iter().any(|failed| failed.id == node.id);
+            let (left_out, nodes): (Vec<ReportedPeer>, Vec<ReportedPeer>) =
+                self.nodes().into_iter().partition(is_left_out);
+            let mut view = ClusterView::of(&http, &nodes, ANSWER_MAX).await;
+            let silent = |node| NodeAnswer { node, status: Err("it is left out".to_owned()) };
+            view.nodes.extend(left_out.into_iter().map(silent));
+            let is_down = view.health() == ClusterHealth::Down;
+            let late = late(&view, &attempt.failed);
+            if !is_down && late.is_empty() {
+                return Ok(view);
+            }
+            progress(&how_far(&view));
+            if patience.ends(&view, Instant::now()) {
+                if is_down {
+                    attempt.is_for_rescue = view.has_lost_its_majority();
+                    let failed = in_words(&attempt.failed);
+                    bail!("the cluster did not get ready in time: {}\n{failed}", what_is_missing(&view));
+                }
+                attempt.failed.extend(late);
+                return Ok(view);
+            }
+            sleep(LOOK_EVERY).await;
+        }
+    }
+
+    fn others_must_be_a_majority(&self, attempt: &Attempt) -> anyhow::Result<()> {
+        if attempt.failed.len() * 2 >= self.manifest.nodes.len() {
+            bail!("{}", in_words(&attempt.failed));
+        }
+        Ok(())
+    }
+
+    /// Starts each node only once. A node that has ended since then counts as failed.
+    fn start_what_does_not_run(&mut self, attempt: &mut Attempt) -> anyhow::Result<()> {
+        self.reap();
+        let missing = self.manifest.nodes.iter().filter(|member| !member.is_running());
+        for id in missing.map(|member| member.id.clone()).collect::<Vec<_>>() {
+            if attempt.failed.iter().any(|failed| failed.id == id) {
+                continue;
+            }
+            if attempt.started.contains(&id) {
+                let why = self.how_it_ended(&id);
+                attempt.failed.push(Failed { id, why });
+                continue;
+            }
+            self.spawn(&id)?;
+            attempt.started.push(id);
+        }
+        Ok(())
+    }
+
+    fn how_it_ended(&self, id: &str) -> String {
+        let (log, file) = (self.end_of_last_log(id, LOG_LINES), self.log_file(id));
+        format!("it has ended; the end of its log, {}:\n{log}", file.display())
+    }
+
+    /// Waits until a leader is ready and all nodes follow it.
+    ///
+    /// # Errors
+    /// If a node ends, or if the deadline passes first.
+    pub async fn until_ready(
+        &mut self,
+        deadline: Instant,
+        progress: &mut dyn FnMut(&str),
+    ) -> anyhow::Result<ClusterView> {
+        let (http, nodes) = (self.http()?, self.nodes());
+        loop {
+            let view = ClusterView::of(&http, &nodes, ANSWER_MAX).await;
+            if view.all_follow() && view.answers().count() == nodes.len() {
+                return Ok(view);
+            }
+            self.none_has_ended()?;
+            progress(&how_far(&view));
+            if Instant::now() >= deadline {
+                bail!("the cluster did not get ready in time: {}", what_is_missing(&view));
+            }
+            sleep(LOOK_EVERY).await;
+        }
+    }
+
+    fn none_has_ended(&mut self) -> anyhow::Result<()> {
+        self.reap();
+        let Some(dead) = self.manifest.nodes.iter().find(|member| !member.is_running()) else {
+            return Ok(());
+        };
+        bail!("{}: {}", dead.id, self.how_it_ended(&dead.id));
+    }
+}
+
+impl ClusterShape {
+    /// Returns the ports of a new cluster. Fails if another program uses one of them.
+    pub(super) fn free_ports(&self) -> anyhow::Result<Vec<u16>> {
+        let ports = self.ports()?;
+        for (number, &port) in ports.iter().enumerate() {
+            port_must_be_free(
+                &format!("node-{number}"),
+                port,
+                "end that one, or choose another --base-port",
+            )?;
+        }
+        Ok(ports)
+    }
+
+    fn ports(&self) -> anyhow::Result<Vec<u16>> {
+        let count = self.nodes.unwrap_or(5);
+        match self.base_port.unwrap_or(8000) {
+            0 => free_ports(count),
+            base => {
+                let last = base.checked_add(count - 1).with_context(|| {
+                    format!("{count} ports from {base} on go beyond 65535: take a lower --base-port")
+                })?;
+                Ok((base..=last).collect())
+            }
+        }
+    }
+
+    /// Fails if the existing cluster has another shape. A cluster keeps its shape, so a user who asks for another one
+    /// probably means another cluster.
+    pub(super) fn must_fit(&self, manifest: &Manifest, dir: &Path) -> anyhow::Result<()> {
+        let (count, base) = (manifest.nodes.len(), manifest.nodes[0].port);
+        let fits = self.nodes.is_none_or(|wanted| usize::from(wanted) == count)
+            && self.base_port.is_none_or(|wanted| wanted == base);
+        if !fits {
+            bail!(
+                "the cluster in {} has {count} nodes from port {base} on: start it without --nodes and --base-port, or \
+                 choose another --dir for a new cluster",
+                dir.display()
+            );
+        }
+        Ok(())
+    }
+}
+
+/// Finds ports on which nobody listens, and which the system does not use for outgoing connections. Such a connection
+/// could take the port of a node that is down, even by connecting to itself.
+fn free_ports(count: u16) -> anyhow::Result<Vec<u16>> {
+    const TRIES: usize = 1_000;
+    let mut listeners: Vec<TcpListener> = Vec::new();
+    for _ in 0..TRIES {
+        if listeners.len() == usize::from(count) {
+            // All listeners are open at the same time, so their ports differ.
+            let port = |listener: &TcpListener| listener.local_addr().map(|address| address.port());
+            return listeners.iter().map(port).collect::<Result<_, _>>().context("there are no free ports");
+        }
+        let mut random = [0; 2];
+        getrandom::fill(&mut random).context("the system gives no random bytes")?;
+        let port = FREE_PORT_MIN + u16::from_le_bytes(random) % (FREE_PORT_MAX - FREE_PORT_MIN);
+        listeners.extend(TcpListener::bind((Ipv4Addr::LOCALHOST, port)));
+    }
+    bail!("there are no {count} free ports from {FREE_PORT_MIN} to {FREE_PORT_MAX}")
+}
+
+fn in_words(failed: &[Failed]) -> String {
+    failed.iter().map(|failed| format!("{}: {}", failed.id, failed.why)).collect::<Vec<_>>().join("\n")
+}
+
+/// Returns the nodes that do not answer, are about to end, are still loading, or do not follow the leader although they
+/// should. Skips those in `left_out`.
+fn late(view: &ClusterView, left_out: &[Failed]) -> Vec<Failed> {
+    let why = |node: &NodeAnswer| match &node.status {
+        Err(why) => Some(why.clone()),
+        Ok(status) if status.stopping => Some("it is about to end".to_owned()),
+        Ok(NodeStatus { loading: Some(loading), .. }) => Some(format!("it is still {}", loading.in_words())),
+        Ok(status) if view.is_member(&status.id) && !view.follows(status) => {
+            Some(format!("it does not follow the leader: it is a {} in term {}", status.role, status.term))
+        }
+        Ok(_) => None,
+    };
+    let nodes = view.nodes.iter().filter(|node| left_out.iter().all(|it| it.id != node.node.id));
+    nodes.filter_map(|node| Some(Failed { id: node.node.id.clone(), why: why(node)? })).collect()
+}
+
+fn how_far(view: &ClusterView) -> String {
+    let full: Vec<&str> = view.with_full_disks().collect();
+    if !full.is_empty() {
+        return format!("there is no room on the disk of {}", full.join(", "));
+    }
+    let loading: Vec<(&str, &ReportedLoading)> = view.loading().collect();
+    match loading.as_slice() {
+        [] => {}
+        [(id, loading)] => return format!("{id} is {}", loading.in_words()),
+        several => {
+            let least = several.iter().map(|(_, loading)| loading.percent()).min().unwrap_or_default();
+            return format!("{} nodes are loading their data, the slowest has {least} %", several.len());
+        }
+    }
+    let (answering, all) = (view.answers().count(), view.nodes.len());
+    match view.leader() {
+        Some(leader) => {
+            format!("{answering} of {all} nodes answer, {} leads in term {}", leader.id, leader.term)
+        }
+        None => format!("{answering} of {all} nodes answer, no leader yet"),
+    }
+}
+
+fn what_is_missing(view: &ClusterView) -> String {
+    if view.has_lost_its_majority() {
+        return format!("{}: {LOST_MAJORITY}", how_far(view));
+    }
+    let silent: Vec<String> = view
+        .nodes
+        .iter()
+        .filter_map(|node| node.status.as_ref().err().map(|why| format!("{}: {why}", node.node.id)))
+        .collect();
+    if silent.is_empty() { how_far(view) } else { silent.join("; ") }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use mini_raft_node::client::{NodeUrl, ReportedPeer};
+
+    #[test]
+    fn ports_follow_each_other_and_free_ones_differ() {
+        let shape = |nodes, base_port| ClusterShape {
+            nodes: Some(nodes),
+            base_port: Some(base_port),
+            ..ClusterShape::default()
+        };
+        assert_eq!(shape(3, 9000).ports().expect("ports"), [9000, 9001, 9002]);
+        assert_eq!(shape(1, 65535).ports().expect("ports"), [65535]);
+        assert!(shape(2, 65535).ports().is_err());
+        let mut free = shape(9, 0).ports().expect("ports");
+        free.sort_unstable();
+        free.dedup();
+        assert_eq!(free.len(), 9);
+    }
+
+    /// The view of a node that has loaded this much of its data, or all of it if `loaded` is `None`.
+    fn view(loaded: Option<u64>) -> ClusterView {
+        let loading =
+            loaded.map(|done| format!(r#","loading":{{"doing":"reading","done":{done},"total":50}}"#));
+        let status = format!(
+            r#"{{"id":"node-0","role":"follower","term":0,"commit_index":0,"last_applied":0,"last_index":0{}}}"#,
+            loading.unwrap_or_default()
+        );
+        let node = ReportedPeer { id: "node-0".to_owned(), url: NodeUrl::local(1) };
+        ClusterView {
+            nodes: vec![NodeAnswer { node, status: Ok(serde_json::from_str(&status).expect("a status")) }],
+        }
+    }
+
+    #[test]
+    fn a_node_is_waited_for_as_long_as_it_loads_more() {
+        let (began, within) = (Instant::now(), Duration::from_secs(30));
+        let mut patience = StartDeadline::beginning(within, began);
+        let mut ends = |spans: u32, loaded| patience.ends(&view(loaded), began + within * spans);
+        assert!((0..20).all(|done| !ends(done, Some(done.into()))));
+        assert!(ends(20, Some(19)), "it stands still");
+        // After everything is loaded, the node has the usual time again.
+        assert!(!ends(21, None) && ends(22, None));
+        assert_eq!(how_far(&view(Some(20))), "node-0 is reading its data, 40 %");
+        // Five nodes, each with a phrase of its own, would need several lines.
+        let nodes = [10, 20, 30].into_iter().flat_map(|done| view(Some(done)).nodes).collect();
+        assert_eq!(how_far(&ClusterView { nodes }), "3 nodes are loading their data, the slowest has 20 %");
+    }
+
+    #[test]
+    fn a_cluster_that_exists_keeps_its_shape() {
+        let manifest = Manifest::new("c".to_owned(), &[9000, 9001, 9002]);
+        let fits = |nodes, base_port| {
+            ClusterShape { nodes, base_port, ..ClusterShape::default() }
+                .must_fit(&manifest, Path::new("d"))
+                .is_ok()
+        };
+        assert!(fits(None, None) && fits(Some(3), None) && fits(Some(3), Some(9000)));
+        assert!(!fits(Some(5), None) && !fits(None, Some(8000)));
+    }
+}

@@ -1,0 +1,461 @@
+//! A simulated cluster: its nodes, its faults and its clock.
+//!
+//! Time goes on in slices of one millisecond. In each, every process runs on its own; then the network delivers what has
+//! arrived. Nothing arrives in the slice in which it was sent, so the order of the processes does not matter.
+
+mod strike;
+
+use std::collections::BTreeMap;
+use std::io::ErrorKind;
+use std::process::ExitCode;
+use std::sync::Arc;
+
+use mini_raft_node::node::{Directory, Surroundings, serve};
+use mini_raft_node::platform::Listener;
+use mini_raft_protocol::rng::Rng;
+use tokio::sync::{mpsc, oneshot};
+
+use super::addresses::{place_of, settings_of};
+use super::disk::{Loss, MemoryDisk};
+use super::fault::{CLIENTS, DISK_ERROR, OLD_DISK, POWER};
+use super::machine::{DiskSpeed, Hardware, ProcessEnd, Processor, SimulatedProcess};
+use super::network::{Disturbance, Listening, MachineId, MemoryNetwork, RECORDER};
+use super::plan::SimulationPlan;
+use super::story::Story;
+
+/// Parts of the last words of a node whose disk the others refuse: an old copy, or an empty disk that took itself for
+/// the node's first.
+const OLD_COPY: &str = "its data directory is an old copy";
+const NOT_THE_FIRST: &str = "knows another disk of this node";
+
+/// How long an operator takes to start a node again that could not run.
+const RETRY_MS: u64 = 100;
+
+type NodeProcess = SimulatedProcess<anyhow::Result<ExitCode>>;
+
+/// A simulated cluster.
+pub(super) struct SimulatedCluster {
+    plan: SimulationPlan,
+    /// The time since the start, in milliseconds.
+    pub(super) now_ms: u64,
+    network: MemoryNetwork,
+    story: Story,
+    nodes: Vec<SimulatedNode>,
+    /// What happens later: by time, in the order in which it was decided.
+    agenda: BTreeMap<(u64, u64), Later>,
+    decided: u64,
+    /// How often each kind of fault has struck.
+    pub(super) struck: BTreeMap<&'static str, u64>,
+    /// What must not happen, but did.
+    pub(super) problems: Vec<String>,
+}
+
+struct SimulatedNode {
+    disk: MemoryDisk,
+    disk_speed: DiskSpeed,
+    processor: Processor,
+    process: Option<NodeProcess>,
+    stop: Option<oneshot::Sender<()>>,
+    starts: u64,
+    is_paused: bool,
+    /// Whether its disk is full, which a restart does not change.
+    is_full: bool,
+    /// The rate of its clock in thousandths, and what is left over of the last slice.
+    rate: u64,
+    rest: u64,
+    /// What ends the process soon.
+    fate: Option<Fate>,
+    /// How long the process stays away when it has ended.
+    away_ms: u64,
+    /// The reasons for which the others may refuse its disk, if it has lost one. Any other refusal is a fault.
+    refusals: &'static [&'static str],
+    /// The copy of its disk that it gets back.
+    copy: Option<MemoryDisk>,
+}
+
+impl SimulatedNode {
+    fn set_full(&mut self, is_full: bool) {
+        self.is_full = is_full;
+        self.disk.set_full(is_full);
+    }
+
+    /// Whether an operation of its disk has failed since the process started.
+    fn has_had_disk_error(&self) -> bool {
+        matches!(self.fate, Some(Fate::DiskError(at)) if self.disk.operations() > at)
+    }
+
+    fn lose_disk(&mut self) {
+        (self.disk, self.refusals) = (new_disk(), &[NOT_THE_FIRST]);
+    }
+}
+
+#[derive(Clone, Debug)]
+enum Fate {
+    /// The power of these nodes fails.
+    Power { nodes: Vec<usize>, loss: Loss, breaks_disk: bool, for_ms: u64 },
+    /// This operation of the disk fails.
+    DiskError(usize),
+}
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+enum Later {
+    Strike(usize),
+    CutPower(usize),
+    Start(usize),
+    Resume(usize),
+    Mend(Vec<(usize, usize)>, Disturbance),
+    MakeRoom(usize),
+    SpeedUp(usize),
+    Relieve(usize),
+    SetClock(usize),
+    /// Breaks all connections of a node, and does so again until this time.
+    Reset {
+        node: usize,
+        is_half: bool,
+        pause_ms: u64,
+        until_ms: u64,
+    },
+    /// Gives a node the copy of its disk, and starts it after so many milliseconds.
+    Restore(usize, u64),
+}
+
+impl SimulatedCluster {
+    /// Starts all nodes of a new cluster.
+    pub(super) fn start(plan: SimulationPlan, story: Story) -> SimulatedCluster {
+        let network = MemoryNetwork::new(plan.seed, plan.travel_ms, story.clone());
+        let node = || SimulatedNode {
+            disk: new_disk(),
+            disk_speed: plan.disk_speed,
+            processor: plan.processor,
+            process: None,
+            stop: None,
+            starts: 0,
+            is_paused: false,
+            is_full: false,
+            rate: 1000,
+            rest: 0,
+            fate: None,
+            away_ms: 0,
+            refusals: &[],
+            copy: None,
+        };
+        let nodes = (0..plan.nodes).map(|_| node()).collect();
+        let mut cluster = SimulatedCluster {
+            now_ms: 0,
+            network,
+            story,
+            nodes,
+            agenda: BTreeMap::new(),
+            decided: 0,
+            struck: BTreeMap::new(),
+            problems: Vec::new(),
+            plan,
+        };
+        for number in 0..cluster.plan.strikes.len() {
+            cluster.decide(cluster.plan.strikes[number].at_ms, Later::Strike(number));
+        }
+        (0..cluster.nodes.len()).for_each(|node| cluster.start_node(node));
+        cluster
+    }
+
+    fn decide(&mut self, at_ms: u64, later: Later) {
+        self.decided += 1;
+        self.agenda.insert((at_ms, self.decided), later);
+    }
+
+    fn decide_in(&mut self, span_ms: u64, later: Later) {
+        self.decide(self.now_ms + span_ms, later);
+    }
+
+    /// Decides this in place of the same for an earlier fault, which would cut the new one short.
+    fn decide_instead_in(&mut self, span_ms: u64, later: Later) {
+        self.agenda.retain(|_, earlier| *earlier != later);
+        self.decide_in(span_ms, later);
+    }
+
+    /// Lets a millisecond pass.
+    pub(super) fn go_on(&mut self) {
+        while let Some(entry) = self.agenda.first_entry()
+            && entry.key().0 <= self.now_ms
+        {
+            let later = entry.remove();
+            self.carry_out(later);
+        }
+        for number in 0..self.nodes.len() {
+            let node = &mut self.nodes[number];
+            let Some(process) = &mut node.process else { continue };
+            let due = node.rest + node.rate;
+            node.rest = due % 1000;
+            match node.is_paused {
+                true => process.pause_for(due / 1000),
+                false => process.run_for(due / 1000),
+            }
+            if let Some(end) = process.ended() {
+                self.after(number, end);
+            }
+        }
+        self.now_ms += 1;
+        self.network.go_on_until(self.now_ms);
+    }
+
+    fn carry_out(&mut self, later: Later) {
+        match later {
+            Later::Strike(number) => self.strike(self.plan.strikes[number].fault.clone()),
+            Later::CutPower(node) => {
+                if let Some(Fate::Power { .. }) = self.nodes[node].fate {
+                    self.cut_power(node);
+                }
+            }
+            Later::Start(node) => self.start_node(node),
+            Later::Resume(node) => self.nodes[node].is_paused = false,
+            Later::Mend(links, fault) => {
+                for (from, to) in links {
+                    self.network.mend(from as MachineId, to as MachineId, fault);
+                }
+            }
+            Later::MakeRoom(node) => self.nodes[node].set_full(false),
+            Later::SpeedUp(node) => self.set_disk_speed(node, self.plan.disk_speed),
+            Later::Relieve(node) => self.set_processor(node, self.plan.processor),
+            Later::SetClock(node) => self.nodes[node].rate = 1000,
+            Later::Reset { node, is_half, pause_ms, until_ms } => {
+                match is_half {
+                    true => self.network.close_half(node as MachineId),
+                    false => self.network.reset(node as MachineId),
+                }
+                if self.now_ms + pause_ms < until_ms {
+                    self.decide_in(pause_ms, Later::Reset { node, is_half, pause_ms, until_ms });
+                }
+            }
+            Later::Restore(node, for_ms) => {
+                // A leader acknowledges no entries, so nobody can tell that its disk lacks some (docs/operations.md).
+                let can_be_noticed = self.is_up(node) && !self.has_voted_for_itself(node);
+                if let Some(copy) = self.nodes[node].copy.take().filter(|_| can_be_noticed) {
+                    self.end_process(node);
+                    self.nodes[node].disk = copy.after_kill();
+                    // A copy from before the first start is an empty disk.
+                    self.nodes[node].refusals = &[OLD_COPY, NOT_THE_FIRST];
+                    *self.struck.entry(OLD_DISK).or_default() += 1;
+                    self.decide_in(for_ms, Later::Start(node));
+                }
+            }
+        }
+    }
+
+    /// Whether the process runs, and nothing is about to end it.
+    fn is_up(&self, node: usize) -> bool {
+        self.nodes[node].process.is_some() && self.nodes[node].fate.is_none()
+    }
+
+    /// Whether the node is, or may be, the leader of its term.
+    fn has_voted_for_itself(&self, node: usize) -> bool {
+        let state = self.nodes[node].disk.files().read("state.json").ok().flatten().unwrap_or_default();
+        serde_json::from_slice::<serde_json::Value>(&state)
+            .is_ok_and(|state| state["voted_for"] == format!("node-{node}"))
+    }
+
+    fn set_disk_speed(&mut self, node: usize, speed: DiskSpeed) {
+        self.nodes[node].disk_speed = speed;
+        if let Some(process) = &self.nodes[node].process {
+            process.host.disk_speed.set(speed);
+        }
+    }
+
+    fn set_processor(&mut self, node: usize, processor: Processor) {
+        self.nodes[node].processor = processor;
+        if let Some(process) = &self.nodes[node].process {
+            process.host.processor.set(processor);
+        }
+    }
+
+    /// Ends a process at once. Its machine goes on, and closes its connections.
+    fn end_process(&mut self, number: usize) {
+        self.end_fate(number);
+        let node = &mut self.nodes[number];
+        node.disk.freeze();
+        (node.process, node.stop, node.is_paused) = (None, None, false);
+        self.network.stop_listening(number as MachineId);
+    }
+
+    /// Forgets what was to end the process of this node. A fault that has not struck by now does not count.
+    fn end_fate(&mut self, number: usize) {
+        let has_struck = self.nodes[number].has_had_disk_error();
+        let name = match self.nodes[number].fate.take() {
+            Some(Fate::Power { .. }) => POWER,
+            Some(Fate::DiskError(_)) if !has_struck => DISK_ERROR,
+            _ => return,
+        };
+        self.struck.entry(name).and_modify(|count| *count -= 1);
+        self.struck.retain(|_, count| *count > 0);
+    }
+
+    /// Cuts the power of the nodes that share the fate of this one.
+    fn cut_power(&mut self, first: usize) {
+        let Some(Fate::Power { nodes, loss, breaks_disk, for_ms }) = self.nodes[first].fate.take() else {
+            return;
+        };
+        for (number, node) in (0..).zip(nodes) {
+            self.story.remark(self.now_ms, format_args!("node-{node} loses its power"));
+            if self.nodes[node].process.is_none() {
+                // It has ended by itself, and starts when its time has come. Its disk loses what was not synced now.
+                self.nodes[node].disk = self.nodes[node].disk.after_power_failure(loss);
+                continue;
+            }
+            self.network.cut_power(node as MachineId);
+            self.end_process(node);
+            self.nodes[node].disk = self.nodes[node].disk.after_power_failure(loss);
+            if breaks_disk && node == first {
+                self.nodes[node].lose_disk();
+            }
+            // Machines do not start at the same moment.
+            let later_ms = Rng::stream(self.plan.seed ^ self.now_ms, node as u64).below(400) * number.min(1);
+            self.decide_in(for_ms + later_ms, Later::Start(node));
+        }
+    }
+
+    /// Handles the end of a process.
+    fn after(&mut self, number: usize, end: ProcessEnd<anyhow::Result<ExitCode>>) {
+        let node = &mut self.nodes[number];
+        if matches!(node.fate, Some(Fate::Power { .. })) && node.disk.is_dead() {
+            return self.cut_power(number);
+        }
+        let was_told_to = node.stop.is_none();
+        let mut away_ms = std::mem::take(&mut node.away_ms);
+        match end {
+            ProcessEnd::Panicked(message) => {
+                self.problems.push(format!("node-{number} panicked: {message}"));
+                return self.end_process(number);
+            }
+            ProcessEnd::Aborted(_) | ProcessEnd::Returned(Err(_)) if node.has_had_disk_error() => {}
+            ProcessEnd::Returned(Ok(_)) if was_told_to => {}
+            // There is no room for what a start has to write.
+            ProcessEnd::Returned(Err(why))
+                if format!("{why:#}").contains(&ErrorKind::StorageFull.to_string()) =>
+            {
+                away_ms += RETRY_MS;
+            }
+            ProcessEnd::Returned(Err(why))
+                if node.refusals.iter().any(|reason| why.to_string().contains(reason)) =>
+            {
+                // An operator reads the message, and follows it.
+                self.story.tell(
+                    self.now_ms,
+                    number as MachineId,
+                    "disk refused",
+                    [why.to_string().len() as u64, 0, 0],
+                    format_args!("the disk of node-{number} is refused: {why}"),
+                );
+                self.end_process(number);
+                self.nodes[number].lose_disk();
+                return self.decide_in(away_ms + RETRY_MS, Later::Start(number));
+            }
+            ProcessEnd::Aborted(why) => self.problems.push(format!("node-{number} gave up: {why}")),
+            ProcessEnd::Returned(Err(why)) => self.problems.push(format!("node-{number} ended: {why:#}")),
+            ProcessEnd::Returned(Ok(_)) => self.problems.push(format!("node-{number} ended by itself")),
+        }
+        self.end_process(number);
+        self.nodes[number].disk = self.nodes[number].disk.after_kill();
+        self.decide_in(away_ms, Later::Start(number));
+    }
+
+    fn start_node(&mut self, number: usize) {
+        if self.nodes[number].process.is_some() {
+            return;
+        }
+        let place = number as MachineId;
+        let (to, arriving) = mpsc::unbounded_channel();
+        let muted = Arc::default();
+        self.network.listen(place, Listening { to, muted: Arc::clone(&muted) });
+        let node = &mut self.nodes[number];
+        node.starts += 1;
+        node.disk.set_full(node.is_full);
+        let settings = settings_of(&self.plan, number, node.starts);
+        let (stop, stopped) = oneshot::channel::<()>();
+        node.stop = Some(stop);
+        let surroundings = Surroundings {
+            page: |_| None,
+            listener: Listener::Simulated(arriving),
+            directory: Directory::Simulated {
+                files: node.disk.files(),
+                segment_bytes: self.plan.segment_bytes,
+            },
+            stop: async move {
+                if stopped.await.is_err() {
+                    std::future::pending().await
+                }
+            },
+        };
+        let parts = Hardware {
+            place,
+            network: self.network.clone(),
+            find: place_of,
+            disk: node.disk.clone(),
+            disk_speed: node.disk_speed,
+            processor: node.processor,
+            seed: Rng::stream(self.plan.seed, (place + 1) << 32 | node.starts).next_u64(),
+            story: self.story.clone(),
+        };
+        self.story.tell(
+            self.now_ms,
+            place,
+            "start",
+            [node.starts, 0, 0],
+            format_args!("node-{number} starts"),
+        );
+        node.process = Some(SimulatedProcess::start(parts, muted, serve(settings, surroundings)));
+    }
+
+    /// Ends all faults. Nodes that are down start soon.
+    pub(super) fn end_faults(&mut self) {
+        let waiting = std::mem::take(&mut self.agenda);
+        for later in waiting.into_values() {
+            match later {
+                Later::Strike(_) | Later::Mend(..) | Later::Restore(..) | Later::Reset { .. } => {}
+                later => self.decide_in(0, later),
+            }
+        }
+        self.network.heal();
+        // An error that has happened may still end its process.
+        for number in 0..self.nodes.len() {
+            let node = &self.nodes[number];
+            if matches!(node.fate, Some(Fate::DiskError(_))) && !node.has_had_disk_error() {
+                node.disk.make_room();
+                self.end_fate(number);
+            }
+        }
+    }
+
+    /// Whether all nodes run, and no fault is to come.
+    pub(super) fn is_whole(&self) -> bool {
+        self.agenda.is_empty() && self.nodes.iter().all(|node| node.process.is_some())
+    }
+
+    /// The parts of a machine for all clients.
+    pub(super) fn client_machine(&self) -> Hardware {
+        self.machine_at(CLIENTS as MachineId)
+    }
+
+    /// The parts of a machine that records the run.
+    pub(super) fn recording_machine(&self) -> Hardware {
+        self.machine_at(RECORDER)
+    }
+
+    /// The parts of a machine without a node.
+    fn machine_at(&self, place: MachineId) -> Hardware {
+        Hardware {
+            place,
+            network: self.network.clone(),
+            find: place_of,
+            disk: MemoryDisk::new(),
+            disk_speed: (0, 0),
+            processor: Processor::IDLE,
+            seed: Rng::stream(self.plan.seed, place).next_u64(),
+            story: self.story.clone(),
+        }
+    }
+}
+
+fn new_disk() -> MemoryDisk {
+    let disk = MemoryDisk::new();
+    disk.keep_no_log();
+    disk
+}

@@ -1,0 +1,47 @@
+//! Whole clusters of the nodes that this program ships, on simulated time, network and disks. A seed determines
+//! everything that happens, so every run can be repeated.
+//!
+//! | module | purpose |
+//! |---|---|
+//! | [`plan`] | draws a cluster and its faults from a seed |
+//! | [`fault`] | the faults, and their descriptions |
+//! | [`mod@run`] | plays a run, and says what went wrong |
+//! | `cluster` | the nodes, their faults and the time |
+//! | `addresses` | the addresses and settings of the nodes |
+//! | `machine` | a machine, and the process that runs on it |
+//! | `network` | connections between machines |
+//! | [`disk`] | a disk that forgets, fails and fills |
+//! | `clients` | what clients do, and check in the end |
+//! | `plain` | clients that share no code with ours |
+//! | `operator` | hands leadership over, takes snapshots, changes the members |
+//! | `watchers` | clients that watch for changes, and what they must see |
+//! | [`story`] | the hash of all events |
+//!
+//! # Design
+//! The nodes run on tokio, whose clock can stand still. What else they ask of the system is in [`mini_raft_node::platform`]. The
+//! code between it and the core is that of real nodes, with hyper's connections and axum's router.
+//!
+//! The other way is to separate decisions from I/O, as the core does. Tried on the questions of an empty disk
+//! (`node/birth.rs`), it ran five times as fast. But it doubled the code, and left a loop for the I/O that no simulation
+//! would run.
+//!
+//! The core's simulator keeps its own driver and state machine, because they do another job: a world is a value that the
+//! page copies to go back in time, which tasks cannot be, and its commands are text with sessions, not HTTP's bytes.
+//!
+//! Every process has a runtime of its own. With one runtime for all, a killed process would leave its tasks behind, and
+//! no process could be paused or have a slower clock than the others.
+
+pub mod disk;
+pub mod fault;
+pub mod plan;
+pub mod run;
+pub mod story;
+
+mod addresses;
+mod clients;
+mod cluster;
+mod machine;
+mod network;
+mod operator;
+mod plain;
+mod watchers;

@@ -1,0 +1,431 @@
+//! A simulated network: connections between machines, with delays, cuts and what TCP makes of them.
+//!
+//! Bytes arrive in order, some milliseconds after they were sent. What does not get through is sent again and again, as
+//! TCP does, until the sender has waited for too long. A machine without power says nothing; one whose process has ended
+//! refuses new connections, and resets those of the process.
+//!
+//! How long bytes travel depends only on the seed, the connection and their place in it. So it does not matter in which
+//! order the tasks of one process send them.
+
+mod half;
+#[cfg(test)]
+mod tests;
+
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use std::io::{self, ErrorKind};
+use std::sync::atomic::AtomicBool;
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::task::{Context, Poll, Waker};
+
+use mini_raft_node::platform::Pipe;
+use mini_raft_protocol::rng::Rng;
+use tokio::sync::mpsc::UnboundedSender;
+
+use self::half::Half;
+use super::fault::name_of;
+use super::story::Story;
+
+/// A machine, by its number.
+pub(super) type MachineId = u64;
+
+/// The machine that records a run. It is a guest: the run is the same without it.
+pub(super) const RECORDER: MachineId = 1001;
+
+/// Maximum number of bytes that are on their way, or wait to be read, in one direction of a connection.
+const WINDOW: usize = 128 << 10;
+/// Delays before something is sent again, in milliseconds.
+const AGAIN_MIN_MS: u64 = 50;
+const AGAIN_MAX_MS: u64 = 1000;
+
+/// A network. Clones are the same one.
+#[derive(Clone, Debug)]
+pub(super) struct MemoryNetwork(Arc<Mutex<NetworkState>>);
+
+#[derive(Debug)]
+struct NetworkState {
+    seed: u64,
+    now_ms: u64,
+    /// The least and the greatest time that bytes travel, beyond one millisecond.
+    travel_ms: (u64, u64),
+    links: BTreeMap<(MachineId, MachineId), Vec<Disturbance>>,
+    without_power: BTreeSet<MachineId>,
+    listeners: BTreeMap<MachineId, Listening>,
+    connections: BTreeMap<u64, [ConnectionEnd; 2]>,
+    /// How many connections each machine has asked for.
+    asked: BTreeMap<MachineId, u64>,
+    /// When something arrives: the time, the connection, and the end that sent it.
+    agenda: BTreeSet<(u64, u64, usize)>,
+    story: Story,
+}
+
+/// A process that accepts connections.
+#[derive(Clone, Debug)]
+pub(super) struct Listening {
+    /// Where the connections go.
+    pub(super) to: UnboundedSender<Box<dyn Pipe>>,
+    /// Set when the process has died, although its tasks still run.
+    pub(super) muted: Arc<AtomicBool>,
+}
+
+/// A fault of the link from one machine to another.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Disturbance {
+    /// Nothing gets through.
+    Cut,
+    /// Bytes travel for up to so many milliseconds longer.
+    Delay(u64),
+}
+
+/// One end of a connection: what it has sent, and what has arrived for it.
+#[derive(Debug, Default)]
+struct ConnectionEnd {
+    place: MachineId,
+    /// The process has not closed it.
+    is_open: bool,
+    /// The other end has answered.
+    is_connected: bool,
+    silence_max_ms: u64,
+    /// What is on its way to the other end, in order.
+    flying: VecDeque<TcpSegment>,
+    flying_bytes: usize,
+    sent: u64,
+    /// Whether the process has said that it sends nothing more.
+    has_ended: bool,
+    arrived: VecDeque<u8>,
+    /// Whether the other end sends nothing more.
+    is_at_end: bool,
+    broken: Option<ErrorKind>,
+    reader: Option<Waker>,
+    writer: Option<Waker>,
+}
+
+#[derive(Debug)]
+struct TcpSegment {
+    due_ms: u64,
+    /// Since when it is on its way, if it did not get through at first.
+    stuck_since_ms: Option<u64>,
+    what: SegmentKind,
+}
+
+#[derive(Debug)]
+enum SegmentKind {
+    /// Asks for a connection.
+    Open,
+    /// Answers that request.
+    Accept,
+    Data(Vec<u8>),
+    /// The sender sends nothing more.
+    End,
+    Reset(ErrorKind),
+}
+
+impl MemoryNetwork {
+    /// Creates a network on which bytes travel for a time in this range, beyond one millisecond.
+    pub(super) fn new(seed: u64, travel_ms: (u64, u64), story: Story) -> MemoryNetwork {
+        MemoryNetwork(Arc::new(Mutex::new(NetworkState {
+            seed,
+            now_ms: 0,
+            travel_ms,
+            links: BTreeMap::new(),
+            without_power: BTreeSet::new(),
+            listeners: BTreeMap::new(),
+            connections: BTreeMap::new(),
+            asked: BTreeMap::new(),
+            agenda: BTreeSet::new(),
+            story,
+        })))
+    }
+
+    fn state(&self) -> MutexGuard<'_, NetworkState> {
+        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// Lets everything arrive that is due until then.
+    pub(super) fn go_on_until(&self, now_ms: u64) {
+        let mut state = self.state();
+        state.now_ms = now_ms;
+        while let Some((due_ms, id, from)) = state.agenda.first().copied().filter(|(due, ..)| *due <= now_ms)
+        {
+            state.agenda.remove(&(due_ms, id, from));
+            state.arrive(self, id, from);
+        }
+    }
+
+    /// The time on this network.
+    pub(super) fn now_ms(&self) -> u64 {
+        self.state().now_ms
+    }
+
+    /// Adds a fault to the link from one machine to another.
+    pub(super) fn disturb(&self, from: MachineId, to: MachineId, fault: Disturbance) {
+        self.state().links.entry((from, to)).or_default().push(fault);
+    }
+
+    /// Ends one fault of a link. Its other faults go on.
+    pub(super) fn mend(&self, from: MachineId, to: MachineId, fault: Disturbance) {
+        if let Some(faults) = self.state().links.get_mut(&(from, to))
+            && let Some(place) = faults.iter().position(|other| *other == fault)
+        {
+            faults.remove(place);
+        }
+    }
+
+    /// Mends all links.
+    pub(super) fn heal(&self) {
+        self.state().links.clear();
+    }
+
+    /// Hands the connections to this machine, which has power, to a process.
+    pub(super) fn listen(&self, place: MachineId, process: Listening) {
+        let mut state = self.state();
+        state.without_power.remove(&place);
+        state.listeners.insert(place, process);
+    }
+
+    /// Refuses connections to this machine: no process listens any more.
+    pub(super) fn stop_listening(&self, place: MachineId) {
+        self.state().listeners.remove(&place);
+    }
+
+    /// Takes a machine away, with its connections. Nothing answers the other ends.
+    pub(super) fn cut_power(&self, place: MachineId) {
+        let mut state = self.state();
+        state.without_power.insert(place);
+        state.listeners.remove(&place);
+        // The recorder learns of it at once, or it would wait in vain while the node starts again.
+        let struck = state.connections.values_mut().filter(|ends| ends[0].place != RECORDER);
+        for end in struck.flatten().filter(|end| end.place == place) {
+            end.is_open = false;
+            end.flying.clear();
+            end.flying_bytes = 0;
+            end.has_ended = true;
+            end.arrived.clear();
+        }
+    }
+
+    /// Breaks all connections of this machine, as a firewall does that forgets them. Both ends notice it.
+    pub(super) fn reset(&self, place: MachineId) {
+        let mut state = self.state();
+        for id in state.connections_of(place) {
+            (0..2).for_each(|end| state.end(id, end).break_with(ErrorKind::ConnectionReset));
+            state.forget_if_closed(id);
+        }
+    }
+
+    /// Closes one direction of each connection of this machine, as a proxy may do: the receiver reads the end, and the
+    /// sender is not told. The other direction still works.
+    pub(super) fn close_half(&self, place: MachineId) {
+        let mut state = self.state();
+        for id in state.connections_of(place) {
+            let end = Rng::stream(state.seed ^ id, state.now_ms).below(2) as usize;
+            if state.end(id, 0).is_connected {
+                state.send(id, end, SegmentKind::End);
+            }
+        }
+    }
+
+    /// Opens a connection between two machines. `muted` tells that the process has died, although its tasks still run.
+    pub(super) async fn connect(
+        self,
+        from: MachineId,
+        to: Option<MachineId>,
+        silence_max_ms: u64,
+        muted: Arc<AtomicBool>,
+    ) -> io::Result<Box<dyn Pipe>> {
+        let to = to.ok_or(ErrorKind::NotFound)?;
+        let end = {
+            let mut state = self.state();
+            let asked = state.asked.entry(from).or_default();
+            *asked += 1;
+            let id = from << 32 | *asked;
+            let end =
+                |place, is_open| ConnectionEnd { place, is_open, silence_max_ms, ..ConnectionEnd::default() };
+            state.connections.insert(id, [end(from, true), end(to, false)]);
+            state.send(id, 0, SegmentKind::Open);
+            Half { network: self.clone(), id, end: 0, muted }
+        };
+        std::future::poll_fn(|context| {
+            let mut state = self.state();
+            let own = state.end(end.id, 0);
+            if let Some(broken) = own.broken {
+                return Poll::Ready(Err(io::Error::from(broken)));
+            }
+            if own.is_connected {
+                return Poll::Ready(Ok(()));
+            }
+            own.reader = Some(context.waker().clone());
+            Poll::Pending
+        })
+        .await?;
+        Ok(Box::new(end))
+    }
+}
+
+impl NetworkState {
+    fn end(&mut self, id: u64, end: usize) -> &mut ConnectionEnd {
+        &mut self.connections.get_mut(&id).expect("a connection stays until both ends are closed")[end]
+    }
+
+    /// The connections of this machine that a fault can strike.
+    fn connections_of(&self, place: MachineId) -> Vec<u64> {
+        let is_struck = |ends: &[ConnectionEnd; 2]| {
+            ends.iter().any(|end| end.place == place) && ends.iter().all(|end| end.place != RECORDER)
+        };
+        self.connections.iter().filter(|(_, ends)| is_struck(ends)).map(|(id, _)| *id).collect()
+    }
+
+    fn faults_of(&self, from: MachineId, to: MachineId) -> &[Disturbance] {
+        self.links.get(&(from, to)).map_or(&[], Vec::as_slice)
+    }
+
+    /// Puts this on its way to the other end.
+    fn send(&mut self, id: u64, from: usize, what: SegmentKind) {
+        let ends = &self.connections[&id];
+        let delay_of = |fault: &Disturbance| if let Disturbance::Delay(ms) = fault { *ms } else { 0 };
+        let delay_ms = self.faults_of(ends[from].place, ends[1 - from].place).iter().map(delay_of).sum();
+        let mut rng = Rng::stream(self.seed ^ id, 2 * ends[from].sent + from as u64);
+        let travels_ms = rng.between(self.travel_ms.0, self.travel_ms.1) + rng.between(0, delay_ms);
+        let due_ms = self.now_ms + 1 + travels_ms;
+        let own = self.end(id, from);
+        own.sent += 1;
+        if let SegmentKind::Data(bytes) = &what {
+            own.flying_bytes += bytes.len();
+        }
+        // Nothing overtakes what was sent before.
+        let due_ms = own.flying.back().map_or(due_ms, |last| due_ms.max(last.due_ms));
+        own.flying.push_back(TcpSegment { due_ms, stuck_since_ms: None, what });
+        if own.flying.len() == 1 {
+            self.agenda.insert((due_ms, id, from));
+        }
+    }
+
+    /// Handles the first segment that this end has sent, if it is due.
+    fn arrive(&mut self, network: &MemoryNetwork, id: u64, from: usize) {
+        let Some(ends) = self.connections.get(&id) else { return };
+        let (sender, receiver) = (ends[from].place, ends[1 - from].place);
+        let is_cut = self.faults_of(sender, receiver).contains(&Disturbance::Cut);
+        let gets_through = sender == RECORDER || !(is_cut || self.without_power.contains(&receiver));
+        let now_ms = self.now_ms;
+        let own = self.end(id, from);
+        let Some(first) = own.flying.front_mut() else { return };
+        if first.due_ms > now_ms {
+            let due_ms = first.due_ms;
+            self.agenda.insert((due_ms, id, from));
+            return;
+        }
+        if !gets_through {
+            let since_ms = *first.stuck_since_ms.get_or_insert(now_ms);
+            if now_ms - since_ms >= own.silence_max_ms {
+                own.break_with(ErrorKind::TimedOut);
+                return self.forget_if_closed(id);
+            }
+            first.due_ms = now_ms + (now_ms - since_ms).clamp(AGAIN_MIN_MS, AGAIN_MAX_MS);
+            let due_ms = first.due_ms;
+            self.agenda.insert((due_ms, id, from));
+            return;
+        }
+        let segment = own.flying.pop_front().expect("it is there");
+        if let SegmentKind::Data(bytes) = &segment.what {
+            own.flying_bytes -= bytes.len();
+        }
+        if let Some(next) = own.flying.front() {
+            let due_ms = next.due_ms.max(now_ms);
+            self.agenda.insert((due_ms, id, from));
+        }
+        self.hear(network, id, 1 - from, segment.what);
+        self.forget_if_closed(id);
+    }
+
+    /// Handles what has arrived at this end.
+    fn hear(&mut self, network: &MemoryNetwork, id: u64, at: usize, what: SegmentKind) {
+        let (name, bytes) = match &what {
+            SegmentKind::Open => ("open", 0),
+            SegmentKind::Accept => ("accept", 0),
+            SegmentKind::Data(bytes) => ("data", bytes.len() as u64),
+            SegmentKind::End => ("end", 0),
+            SegmentKind::Reset(_) => ("reset", 0),
+        };
+        let [first, second] = [0, 1].map(|end| self.end(id, end).place);
+        let place = [first, second][at];
+        if first != RECORDER {
+            let [to, from] = [place, [second, first][at]].map(|place| name_of(place as usize));
+            let words = format_args!("{from} > {to}, connection {}: {name}, {bytes} bytes", id as u32);
+            self.story.tell(self.now_ms, place, name, [id, at as u64, bytes], words);
+        }
+        match what {
+            SegmentKind::Open => {
+                // A process that is stopping has closed its listener.
+                let listening = self.listeners.get(&place).filter(|process| !process.to.is_closed()).cloned();
+                let accepted = listening.is_some_and(|Listening { to, muted }| {
+                    to.send(Box::new(Half { network: network.clone(), id, end: at, muted })).is_ok()
+                });
+                self.end(id, at).is_open = accepted;
+                self.send(
+                    id,
+                    at,
+                    if accepted {
+                        SegmentKind::Accept
+                    } else {
+                        SegmentKind::Reset(ErrorKind::ConnectionRefused)
+                    },
+                );
+            }
+            SegmentKind::Accept => {
+                let own = self.end(id, at);
+                own.is_connected = true;
+                own.wake();
+            }
+            SegmentKind::Reset(kind) => self.end(id, at).break_with(kind),
+            // TCP answers so when no process has the connection any more.
+            SegmentKind::Data(_) if !self.end(id, at).is_open => {
+                self.send(id, at, SegmentKind::Reset(ErrorKind::ConnectionReset));
+            }
+            // The connection is half closed, and the sender does not know.
+            SegmentKind::Data(_) if self.end(id, at).is_at_end => {}
+            SegmentKind::Data(bytes) => {
+                let own = self.end(id, at);
+                own.arrived.extend(bytes);
+                own.wake();
+            }
+            SegmentKind::End => {
+                let own = self.end(id, at);
+                own.is_at_end = true;
+                own.wake();
+            }
+        }
+    }
+
+    /// Removes a connection that no process has any more, and on which nothing is on its way.
+    fn forget_if_closed(&mut self, id: u64) {
+        let is_closed = |end: &ConnectionEnd| !end.is_open && end.flying.is_empty();
+        if self.connections.get(&id).is_some_and(|ends| ends.iter().all(is_closed)) {
+            self.connections.remove(&id);
+        }
+    }
+}
+
+impl ConnectionEnd {
+    fn wake(&mut self) {
+        for waker in [self.reader.take(), self.writer.take()].into_iter().flatten() {
+            waker.wake();
+        }
+    }
+
+    fn break_with(&mut self, kind: ErrorKind) {
+        self.broken.get_or_insert(kind);
+        self.flying.clear();
+        self.flying_bytes = 0;
+        self.wake();
+    }
+
+    fn nothing_to_read(&mut self, context: &mut Context<'_>) -> Poll<io::Result<()>> {
+        match self.broken {
+            Some(kind) => Poll::Ready(Err(kind.into())),
+            None if self.is_at_end => Poll::Ready(Ok(())),
+            None => {
+                self.reader = Some(context.waker().clone());
+                Poll::Pending
+            }
+        }
+    }
+}

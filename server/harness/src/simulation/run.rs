@@ -1,0 +1,257 @@
+//! A whole run: a cluster begins, faults strike it under load, all of them end, and its clients judge it.
+
+use std::collections::BTreeMap;
+use std::sync::{Arc, Mutex, PoisonError};
+
+use anyhow::Context;
+use mini_raft_node::client::{Http, ReportedPeer};
+use mini_raft_node::recording::{Gathering, gather};
+use tokio::sync::watch;
+
+use super::clients::{Seen, peers_of, use_cluster};
+use super::cluster::SimulatedCluster;
+use super::machine::{ProcessEnd, SimulatedProcess};
+use super::plain::without_filling;
+use super::plan::SimulationPlan;
+use super::story::Story;
+use crate::chaos::run::judged;
+
+/// How long the clients may take to check everything after the last fault.
+const END_MAX_MS: u64 = 400_000;
+
+/// The result of a run.
+#[derive(Clone, Debug, Default)]
+pub struct RunReport {
+    /// What went wrong.
+    pub problems: Vec<String>,
+    /// How often each kind of fault has struck.
+    pub struck: BTreeMap<&'static str, u64>,
+    /// How much time was simulated, in milliseconds.
+    pub simulated_ms: u64,
+    /// How many operations of clients were answered.
+    pub answered: u64,
+    /// How many acknowledged writes were read back.
+    pub acknowledged: u64,
+    /// How many keys have a history for which the check of linearizability gave up.
+    pub undecided: u64,
+    /// How long the cluster took to serve after the faults, in milliseconds.
+    pub served_after_ms: u64,
+    /// The hash of all events, and their number.
+    pub hash: (u64, u64),
+}
+
+/// Plays a run.
+pub fn play(plan: &SimulationPlan, story: &Story) -> RunReport {
+    play_before(plan, story, &mut None)
+}
+
+/// Plays a run, and records what its nodes report.
+///
+/// # Errors
+/// When the recorder fails.
+pub fn record(plan: &SimulationPlan) -> anyhow::Result<(RunReport, Gathering)> {
+    let mut witness = Some(Witness::default());
+    let report = play_before(plan, &Story::default(), &mut witness);
+    Ok((report, witness.and_then(Witness::end).context("the recorder failed")?))
+}
+
+/// The process that records a run.
+#[derive(Default)]
+struct Witness {
+    process: Option<SimulatedProcess<Gathering>>,
+    stop: watch::Sender<bool>,
+}
+
+impl Witness {
+    fn begin(&mut self, cluster: &SimulatedCluster, nodes: Vec<ReportedPeer>) {
+        let stop = self.stop.subscribe();
+        let recording = async move { gather(&Http::new(), nodes, stop, Arc::default()).await };
+        self.process = Some(SimulatedProcess::start(cluster.recording_machine(), Arc::default(), recording));
+    }
+
+    fn go_on(&mut self) {
+        if let Some(process) = &mut self.process {
+            process.run_for(1);
+        }
+    }
+
+    /// Ends the recording. The nodes stand still meanwhile.
+    fn end(mut self) -> Option<Gathering> {
+        self.stop.send_replace(true);
+        self.go_on();
+        match self.process?.ended()? {
+            ProcessEnd::Returned(gathering) => Some(gathering),
+            _ => None,
+        }
+    }
+}
+
+fn play_before(plan: &SimulationPlan, story: &Story, witness: &mut Option<Witness>) -> RunReport {
+    let mut cluster = SimulatedCluster::start(plan.clone(), story.clone());
+    let seen = Arc::new(Mutex::new(Seen::default()));
+    let (heal, healed) = watch::channel(false);
+    let script = use_cluster(plan.clone(), healed, seen.clone());
+    let mut clients = SimulatedProcess::start(cluster.client_machine(), Arc::default(), script);
+    if let Some(witness) = witness {
+        witness.begin(&cluster, peers_of(plan));
+    }
+    let mut ended = false;
+    let deadline_ms = plan.faulty_ms + END_MAX_MS;
+    loop {
+        if cluster.now_ms == plan.faulty_ms {
+            cluster.end_faults();
+        }
+        if cluster.now_ms > plan.faulty_ms && !*heal.borrow() && cluster.is_whole() {
+            heal.send_replace(true);
+        }
+        cluster.go_on();
+        clients.run_for(1);
+        if let Some(witness) = witness {
+            witness.go_on();
+        }
+        match clients.ended() {
+            None => {}
+            Some(ProcessEnd::Returned(())) => ended = true,
+            Some(end) => cluster.problems.push(format!("the clients failed: {end:?}")),
+        }
+        if ended || !cluster.problems.is_empty() {
+            break;
+        }
+        if cluster.now_ms > deadline_ms {
+            cluster.problems.push("the cluster does not come to rest after the last fault".to_owned());
+            break;
+        }
+    }
+    drop(clients);
+    let seen = std::mem::take(&mut *seen.lock().unwrap_or_else(PoisonError::into_inner));
+    let mut problems = std::mem::take(&mut cluster.problems);
+    problems.extend(seen.problems);
+    let mut undecided = 0;
+    if ended {
+        let judged = judged(seen.recorder.by_key());
+        undecided = judged.undecided.len() as u64;
+        problems.extend(judged.broken.iter().map(|(key, what)| format!("{key} is not linearizable. {what}")));
+    }
+    RunReport {
+        problems: problems.iter().map(|problem| without_filling(problem)).collect(),
+        struck: std::mem::take(&mut cluster.struck),
+        simulated_ms: cluster.now_ms,
+        answered: seen.answered,
+        acknowledged: seen.acknowledged,
+        undecided,
+        served_after_ms: seen.served_after_ms,
+        hash: story.hash(),
+    }
+}
+
+/// Leaves out the operator and faults of a run that fails, as long as it still `fails`: first many faults together, then
+/// single ones.
+pub fn smallest(plan: &SimulationPlan, fails: impl Fn(&SimulationPlan) -> bool) -> SimulationPlan {
+    let mut smallest = plan.clone();
+    let alone = SimulationPlan { is_operated: false, ..plan.clone() };
+    if plan.is_operated && fails(&alone) {
+        smallest = alone;
+    }
+    let mut size = smallest.strikes.len();
+    while size > 0 {
+        let mut place = 0;
+        while place < smallest.strikes.len() {
+            let mut smaller = smallest.clone();
+            smaller.strikes.drain(place..(place + size).min(smallest.strikes.len()));
+            if fails(&smaller) {
+                smallest = smaller;
+            } else {
+                place += size;
+            }
+        }
+        size /= 2;
+    }
+    smallest
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::simulation::disk::Loss;
+    use crate::simulation::fault::SimulatedFault;
+    use crate::simulation::machine::Processor;
+    use crate::simulation::plan::Strike;
+
+    /// A run in which faults strike for a few seconds only.
+    fn short(seed: u64) -> SimulationPlan {
+        SimulationPlan { faulty_ms: 5000, ..SimulationPlan::draw(seed) }
+    }
+
+    #[test]
+    fn a_cluster_without_faults_serves_its_clients() {
+        let report = play(&short(1).without_faults(), &Story::default());
+        assert_eq!(report.problems, [""; 0]);
+        assert!(report.acknowledged > 10, "{report:?}");
+    }
+
+    /// Such a copy has an empty log. If it passed for a new disk, its vote could elect a leader that lacks acknowledged
+    /// writes.
+    #[test]
+    fn a_copy_from_before_the_first_election_is_refused() {
+        let is_refused = |node| {
+            let strikes = vec![Strike {
+                at_ms: 300,
+                fault: SimulatedFault::Restore { node, age_ms: 2000, for_ms: 50 },
+            }];
+            let plan = SimulationPlan { strikes, processor: Processor::IDLE, is_operated: false, ..short(1) };
+            let story = Story::in_words();
+            assert_eq!(play(&plan, &story).problems, [""; 0]);
+            story
+                .take_lines()
+                .iter()
+                .any(|line| line.contains(&format!("the disk of node-{node} is refused")))
+        };
+        // One of the two may lead, and is spared then.
+        assert!(is_refused(0) || is_refused(1));
+    }
+
+    #[test]
+    fn the_smallest_failure_has_only_the_faults_that_it_needs() {
+        let plan = (0..).map(SimulationPlan::draw).find(|plan| plan.strikes.len() > 9).expect("a long one");
+        let needed = [plan.strikes[2].at_ms, plan.strikes[7].at_ms];
+        let has =
+            |plan: &SimulationPlan, at_ms: &u64| plan.strikes.iter().any(|strike| strike.at_ms == *at_ms);
+        let smallest = smallest(&plan, |plan| needed.iter().all(|at_ms| has(plan, at_ms)));
+        assert_eq!(smallest.strikes.iter().map(|strike| strike.at_ms).collect::<Vec<_>>(), needed);
+    }
+
+    #[test]
+    fn a_recorded_run_is_the_same_and_follows_nodes_that_lose_their_power() {
+        let power = SimulatedFault::Power {
+            nodes: vec![0, 1],
+            operations: 0,
+            loss: Loss::All,
+            breaks_disk: false,
+            for_ms: 500,
+        };
+        let overload = SimulatedFault::Overload { node: 0, entry_ms: 50, for_ms: 3000 };
+        let strikes = vec![Strike { at_ms: 1500, fault: overload }, Strike { at_ms: 2000, fault: power }];
+        let plan = SimulationPlan { strikes, ..short(2) };
+        let (report, gathering) = record(&plan).expect("a recording");
+        assert_eq!(report.hash, play(&plan, &Story::default()).hash);
+        assert_eq!(gathering.silent().count(), 0);
+        assert_eq!(
+            mini_raft_node::recording::write(gathering, std::io::sink()).expect("it is written").ends,
+            2
+        );
+    }
+
+    #[test]
+    fn the_same_seed_gives_the_same_run() {
+        let [(one, first), (two, second)] = [(); 2].map(|()| {
+            let story = Story::in_words();
+            (play(&short(2), &story), story.take_lines())
+        });
+        if let Some(place) = (0..first.len()).find(|place| first.get(*place) != second.get(*place)) {
+            let (from, to) = (place.saturating_sub(5), place + 1);
+            panic!("they differ: {:#?}\n{:#?}", &first[from..to], second.get(from..to));
+        }
+        assert_eq!(one.hash, two.hash);
+        assert_ne!(one.hash, play(&short(3), &Story::default()).hash, "another seed gives another run");
+    }
+}

@@ -1,0 +1,140 @@
+//! `/v1/cluster`: access to the whole cluster through this node. The node's page needs it, because a browser lets the
+//! page connect only to the node that served it.
+//!
+//! Attackers could use such a relay to reach hosts that are closed to them. So this node relays requests only to
+//! the configured nodes, and only to a few of their paths. It relays `/v1/chaos` only if it has that path
+//! itself, and `/v1/cluster` never, so that relays cannot be chained. `guard` has already checked whether the
+//! client may use this node at all.
+
+use std::convert::Infallible;
+use std::sync::Arc;
+
+use axum::body::Body;
+use axum::extract::{Path, Request, State};
+use axum::http::{HeaderMap, StatusCode, Uri};
+use axum::response::sse::Event;
+use axum::response::{IntoResponse, Response};
+use futures_util::stream::{self, StreamExt};
+use mini_raft_protocol::NodeId;
+use serde::Deserialize;
+
+use super::problem::Problem;
+use super::request::{options_of, read_body};
+use super::{App, forward, sse};
+use crate::client::ReportedPeer;
+use crate::recording;
+use crate::store::command::VALUE_MAX;
+
+/// Maximum number of clients that follow the whole cluster at once. Each takes a reader's slot on every node.
+pub(super) const FOLLOWERS_MAX: usize = 6;
+
+/// The paths below `/v1/` that are relayed, besides those of single keys and of chaos.
+const RELAYED: [&str; 6] = ["kv", "status", "transfer", "snapshot", "members", EVENTS];
+/// The path of an endless stream.
+const EVENTS: &str = "events";
+
+#[derive(Debug, Default, Deserialize)]
+#[serde(deny_unknown_fields)]
+struct ClusterEventsOptions {
+    #[serde(default)]
+    from: Option<String>,
+}
+
+/// `GET /v1/cluster/events`: the events of all nodes, merged into one order, as lines of a recorded trace.
+pub(super) async fn events(
+    State(app): State<App>,
+    uri: Uri,
+    headers: HeaderMap,
+) -> Result<Response, Problem> {
+    let ClusterEventsOptions { from } = options_of(&uri)?;
+    let from = sse::last_event_id(&headers).map(str::to_owned).or(from).unwrap_or_default();
+    let after = places(&from).ok_or_else(|| {
+        Problem::bad_request(format!("from={from:?} is not the id of an event of the whole cluster"))
+    })?;
+    let place = app.followers.clone().try_acquire_owned();
+    let place = Arc::new(place.map_err(|_| sse::no_place("readers of the whole cluster"))?);
+    let nodes = app.peers().filter_map(|(id, url)| {
+        let node = ReportedPeer { id: id.to_string(), url: url.parse().ok()? };
+        let after = after.iter().find(|(of, _)| *of == node.id).map(|(_, event)| (*event).to_owned());
+        Some((node, after))
+    });
+    let parts = recording::live(&app.client(), nodes.collect()).map_err(|error| {
+        tracing::warn!(%error, "the cluster cannot be followed");
+        Problem::new(StatusCode::TOO_MANY_REQUESTS, "overloaded", "the system has no thread for it now")
+    })?;
+    let events = stream::unfold((parts, place), |(mut parts, place)| async {
+        let recording::LineBatch { id, lines } = parts.recv().await?;
+        let event = Event::default().data(lines);
+        let event = if id.is_empty() { event } else { event.id(id) };
+        Some((Ok::<_, Infallible>(event), (parts, place)))
+    });
+    Ok(sse::response_of(events.take_until(app.stopped())))
+}
+
+/// `/v1/cluster/NODE/…`: relays the request to `/v1/…` of that node.
+pub(super) async fn relay(
+    State(app): State<App>,
+    Path((node, path)): Path<(String, String)>,
+    request: Request,
+) -> Response {
+    let id = node.parse::<NodeId>().ok();
+    let Some(url) = id.and_then(|id| app.url_of(id)) else {
+        let detail = format!("{node:?} is no node of this cluster");
+        return Problem::new(StatusCode::NOT_FOUND, "not_found", detail).into_response();
+    };
+    let is_relayed = RELAYED.contains(&path.as_str())
+        || path.starts_with("kv/")
+        || (app.identity.chaos && path.starts_with("chaos/"));
+    // Taken from the URI, because `path` is already decoded: a key must stay percent-encoded.
+    let rest = request.uri().path_and_query().and_then(|whole| {
+        whole.as_str().strip_prefix("/v1/cluster/")?.split_once('/').map(|(_, rest)| rest.to_owned())
+    });
+    let uri = rest.filter(|_| is_relayed).and_then(|rest| format!("{url}/v1/{rest}").parse::<Uri>().ok());
+    let Some(uri) = uri else {
+        let detail = "this node does not relay requests for this path";
+        return Problem::new(StatusCode::NOT_FOUND, "not_found", detail).into_response();
+    };
+    let (head, body) = request.into_parts();
+    match read_body(body, VALUE_MAX).await {
+        Ok(payload) => {
+            let answer = forward::pass_on(&app, head, payload, uri, &node).await;
+            // An endless stream also ends when this node stops.
+            let until_stopped =
+                |body: Body| Body::from_stream(body.into_data_stream().take_until(app.stopped()));
+            if path == EVENTS { answer.map(until_stopped) } else { answer }
+        }
+        Err(problem) => problem.into_response(),
+    }
+}
+
+/// Parses the last event of each node that the client has received: `node-0=4eec241c87e8a7af.26,node-1=…`.
+fn places(from: &str) -> Option<Vec<(&str, &str)>> {
+    let parts = from.split(',').filter(|part| !part.is_empty());
+    parts
+        .map(|part| {
+            let (node, event) = part.split_once('=')?;
+            let (boot, seq) = event.split_once('.')?;
+            u64::from_str_radix(boot, 16).ok()?;
+            seq.parse::<u64>().ok()?;
+            // The event becomes part of a URL, so it may contain no other characters.
+            event.bytes().all(|byte| byte.is_ascii_alphanumeric() || byte == b'.').then_some((node, event))
+        })
+        .collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_place_names_an_event_of_each_node_and_nothing_else() {
+        assert_eq!(places(""), Some(vec![]));
+        let two = [("node-0", "4eec241c87e8a7af.26"), ("node-1", "1.2")];
+        assert_eq!(places("node-0=4eec241c87e8a7af.26,node-1=1.2"), Some(two.to_vec()));
+        for wrong in
+            ["x", "node-0", "node-0=1", "node-0=1.2&from=start", "node-0=+1.2", "node-0=1.2.3", "node-0=g.1"]
+        {
+            assert_eq!(places(wrong), None, "{wrong}");
+        }
+    }
+}

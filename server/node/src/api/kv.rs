@@ -1,0 +1,352 @@
+//! `/v1/kv`: keys and raw values.
+
+use axum::Json;
+use axum::body::Body;
+use axum::extract::{Request, State};
+use axum::http::request::Parts;
+use axum::http::{HeaderMap, HeaderName, HeaderValue, StatusCode, Uri, header};
+use axum::response::{IntoResponse, Response};
+use mini_raft_protocol::{Index, Term};
+use serde::{Deserialize, Serialize};
+use tokio::time::Instant;
+
+use super::App;
+use super::etag::{self, ConditionalRead, condition_of};
+use super::idempotency;
+use super::problem::Problem;
+use super::request::{self, ForwardOnly, options_of, read_body, without_body};
+use crate::node::{CompletedRead, Consistency, NodeFailure, Query, ReadResult};
+use crate::platform::spawn_blocking;
+use crate::store::command::{KEY_MAX, VALUE_MAX};
+use crate::store::{Fingerprint, RecordPage, RequestKey, StoreCommand, StoreOp, WriteResult};
+
+/// Maximum and default number of keys in one page of a list.
+const PAGE_MAX: usize = 1000;
+
+/// Larger values are encoded on a separate thread. That takes milliseconds, and would block the thread that serves all
+/// clients and peers.
+const LARGE: usize = 64 << 10;
+
+/// The beginning of every key's path.
+pub(super) const PATH_OF_KEYS: &str = "/v1/kv/";
+/// The route of a key.
+pub(super) const ROUTE_OF_A_KEY: &str = "/v1/kv/{*key}";
+
+const RAFT_INDEX: HeaderName = HeaderName::from_static("raft-index");
+const RAFT_TERM: HeaderName = HeaderName::from_static("raft-term");
+const SERVED_BY: HeaderName = HeaderName::from_static("served-by");
+
+/// The query parameters of a read.
+#[derive(Debug, Default, Deserialize)]
+#[serde(deny_unknown_fields)]
+struct ReadOptions {
+    #[serde(default)]
+    consistency: Option<String>,
+    #[serde(default, rename = "forward")]
+    _forward: bool,
+}
+
+/// The query parameters of a list.
+#[derive(Debug, Default, Deserialize)]
+#[serde(deny_unknown_fields)]
+struct ListOptions {
+    #[serde(default)]
+    prefix: String,
+    #[serde(default)]
+    limit: Option<usize>,
+    #[serde(default)]
+    cursor: Option<String>,
+    #[serde(default)]
+    consistency: Option<String>,
+    #[serde(default, rename = "forward")]
+    _forward: bool,
+}
+
+/// `PUT /v1/kv/{key}`: the body becomes the value.
+pub(super) async fn put(State(app): State<App>, request: Request) -> Result<Response, Problem> {
+    let (head, body) = request.into_parts();
+    let key = key_of(&head.uri)?;
+    options_of::<ForwardOnly>(&head.uri)?;
+    if key == "." || key == ".." {
+        return Err(unreachable_key(&key));
+    }
+    let condition = condition_of(&head.headers)?;
+    let value = read_body(body, VALUE_MAX).await?;
+    let request = idempotency::key_of(&head.headers)?.map(str::to_owned);
+    let is_large = value.len() > LARGE;
+    let encode = move || Encoded::of(request, StoreOp::Put { key: &key, value: &value, condition });
+    let encoded = if is_large {
+        // This fails only if the process is ending.
+        let ended = |_| app.problem(NodeFailure::Ended { maybe_done: false }, &head.uri);
+        spawn_blocking(encode).await.map_err(ended)?
+    } else {
+        encode()
+    };
+    write(&app, &head, encoded).await
+}
+
+/// `DELETE /v1/kv/{key}`.
+pub(super) async fn delete(State(app): State<App>, request: Request) -> Result<Response, Problem> {
+    let (head, body) = request.into_parts();
+    let key = key_of(&head.uri)?;
+    options_of::<ForwardOnly>(&head.uri)?;
+    let condition = condition_of(&head.headers)?;
+    without_body(body).await?;
+    let request = idempotency::key_of(&head.headers)?.map(str::to_owned);
+    write(&app, &head, Encoded::of(request, StoreOp::Delete { key: &key, condition })).await
+}
+
+/// A write, encoded for the log.
+struct Encoded {
+    /// The `Idempotency-Key` of the request, if it has one, and the fingerprint of the operation.
+    request: Option<(String, Fingerprint)>,
+    command: Vec<u8>,
+}
+
+impl Encoded {
+    fn of(key: Option<String>, op: StoreOp<'_>) -> Encoded {
+        let request = key.map(|key| (key, Fingerprint::of(&op)));
+        // The leader's actor sets the time.
+        let command = StoreCommand { at_ms: 0, request: request_key(request.as_ref()), op }.encode();
+        Encoded { request, command }
+    }
+}
+
+fn request_key(request: Option<&(String, Fingerprint)>) -> Option<RequestKey<'_>> {
+    request.map(|(key, fingerprint)| RequestKey { key, fingerprint: *fingerprint })
+}
+
+async fn write(app: &App, head: &Parts, encoded: Encoded) -> Result<Response, Problem> {
+    let Encoded { request, command } = encoded;
+    let began = Instant::now();
+    let written = match request_key(request.as_ref()) {
+        Some(request) => app.node.write_once(request, command).await,
+        None => app.node.write(command).await,
+    };
+    let written = match written {
+        Ok(written) => written,
+        Err(failure) => return Err(app.problem_of_waiting(failure, &head.uri).await),
+    };
+    app.counters.wrote(began.elapsed());
+    let mut response = match written.outcome {
+        WriteResult::Created { mod_index } => etag::put_on(StatusCode::CREATED.into_response(), mod_index),
+        WriteResult::Replaced { mod_index } => etag::put_on(StatusCode::OK.into_response(), mod_index),
+        WriteResult::Deleted { existed: true } => StatusCode::NO_CONTENT.into_response(),
+        WriteResult::Deleted { existed: false } => not_found().into_response(),
+        WriteResult::PreconditionFailed { current: None } => {
+            precondition_failed("there is no such key".to_owned()).into_response()
+        }
+        WriteResult::PreconditionFailed { current: Some(index) } => another_version(index),
+        WriteResult::IdempotencyConflict => Problem::new(
+            StatusCode::UNPROCESSABLE_ENTITY,
+            "idempotency_conflict",
+            "this Idempotency-Key was used for another request: use a new one for each request",
+        )
+        .into_response(),
+        WriteResult::Malformed => Problem::new(
+            StatusCode::INTERNAL_SERVER_ERROR,
+            "malformed_entry",
+            "the entry in the log is no command: nothing was done",
+        )
+        .into_response(),
+    };
+    describe(app, response.headers_mut(), written.entry.index, written.entry.term);
+    Ok(response)
+}
+
+/// `GET /v1/kv/{key}`.
+pub(super) async fn get(State(app): State<App>, request: Request) -> Result<Response, Problem> {
+    let (head, body) = request.into_parts();
+    let query = Query::Key(key_of(&head.uri)?);
+    let options: ReadOptions = options_of(&head.uri)?;
+    // Every node refuses a malformed condition, also a follower that would redirect the client.
+    etag::judge(&head.headers, "")?;
+    without_body(body).await?;
+    let CompletedRead { applied, term, found } =
+        read(&app, &head.uri, query, options.consistency.as_deref()).await?;
+    let mut response = match found {
+        ReadResult::Key(Some(record)) => match etag::judge(&head.headers, &record.mod_index.to_string())? {
+            ConditionalRead::Send => {
+                let kind = [(header::CONTENT_TYPE, "application/octet-stream")];
+                etag::put_on((kind, Body::from(record.value)).into_response(), record.mod_index)
+            }
+            ConditionalRead::NotModified => {
+                etag::put_on(StatusCode::NOT_MODIFIED.into_response(), record.mod_index)
+            }
+            ConditionalRead::PreconditionFailed => another_version(record.mod_index),
+        },
+        ReadResult::Key(None) | ReadResult::Page(_) => not_found().into_response(),
+    };
+    describe(&app, response.headers_mut(), applied, term);
+    Ok(response)
+}
+
+/// `GET /v1/kv`: keys in order, a page at a time.
+pub(super) async fn list(State(app): State<App>, request: Request) -> Result<Response, Problem> {
+    let (head, body) = request.into_parts();
+    let options: ListOptions = options_of(&head.uri)?;
+    without_body(body).await?;
+    let limit = options.limit.unwrap_or(PAGE_MAX);
+    if !(1..=PAGE_MAX).contains(&limit) {
+        return Err(Problem::bad_request(format!("limit is {limit}, and must be from 1 to {PAGE_MAX}")));
+    }
+    let after = options.cursor.as_deref().map(cursor::read).transpose()?;
+    let query = Query::Prefix { prefix: options.prefix, after, limit };
+    let CompletedRead { applied, term, found } =
+        read(&app, &head.uri, query, options.consistency.as_deref()).await?;
+    let page = match found {
+        ReadResult::Page(page) => PageView::of(&page),
+        ReadResult::Key(_) => PageView::default(),
+    };
+    let mut response = Json(page).into_response();
+    describe(&app, response.headers_mut(), applied, term);
+    Ok(response)
+}
+
+async fn read(
+    app: &App,
+    uri: &Uri,
+    query: Query,
+    consistency: Option<&str>,
+) -> Result<CompletedRead, Problem> {
+    let consistency = match consistency {
+        None | Some("linearizable") => Consistency::Linearizable,
+        Some("lease") => Consistency::Lease,
+        Some("stale") => Consistency::Stale,
+        Some(other) => {
+            return Err(Problem::bad_request(format!(
+                "consistency is {other:?}, and must be one of linearizable, lease, stale"
+            )));
+        }
+    };
+    match app.node.read(query, consistency).await {
+        Ok(read) => {
+            app.counters.read();
+            Ok(read)
+        }
+        Err(failure) => Err(app.problem_of_waiting(failure, uri).await),
+    }
+}
+
+/// A page of keys as JSON.
+#[derive(Debug, Default, Serialize)]
+struct PageView {
+    items: Vec<KeyItemView>,
+    next_cursor: Option<String>,
+}
+
+/// A key and its value as JSON. The value is a text if it is valid UTF-8, else base64.
+#[derive(Debug, Serialize)]
+struct KeyItemView {
+    key: String,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    value: Option<String>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    value_base64: Option<String>,
+    mod_index: u64,
+}
+
+impl PageView {
+    fn of(page: &RecordPage) -> PageView {
+        let items = page.items.iter().map(|(key, record)| {
+            let text = std::str::from_utf8(&record.value).ok().map(str::to_owned);
+            let base64 = text.is_none().then(|| data_encoding::BASE64.encode(&record.value));
+            KeyItemView {
+                key: key.to_string(),
+                value: text,
+                value_base64: base64,
+                mod_index: record.mod_index,
+            }
+        });
+        PageView { items: items.collect(), next_cursor: page.next.as_deref().map(cursor::write) }
+    }
+}
+
+/// The position after a page of a list. It is the last key of that page, so that changes between two pages do not make
+/// the list skip other keys.
+mod cursor {
+    use data_encoding::BASE64URL_NOPAD;
+
+    use super::Problem;
+
+    pub(super) fn write(last: &str) -> String {
+        BASE64URL_NOPAD.encode(last.as_bytes())
+    }
+
+    /// Decodes a cursor. The API never issues one that is not UTF-8. Such a cursor is accepted all the same, because
+    /// any text is a valid position among the keys.
+    pub(super) fn read(cursor: &str) -> Result<String, Problem> {
+        let bytes = BASE64URL_NOPAD.decode(cursor.as_bytes()).map_err(|_| {
+            Problem::bad_request("this API never issues such a cursor: leave it out to start anew")
+        })?;
+        Ok(String::from_utf8_lossy(&bytes).into_owned())
+    }
+}
+
+fn key_of(uri: &Uri) -> Result<String, Problem> {
+    let encoded = uri.path().strip_prefix(PATH_OF_KEYS).unwrap_or_default();
+    let key = request::percent_decoded(encoded)
+        .ok_or_else(|| Problem::bad_request("the key is not UTF-8, percent-encoded"))?;
+    if key.is_empty() {
+        return Err(Problem::bad_request("the key is empty: use /v1/kv/{key}, with at least one byte"));
+    }
+    if key.len() > KEY_MAX {
+        return Err(Problem::new(
+            StatusCode::URI_TOO_LONG,
+            "key_too_long",
+            format!("the key has {} bytes, and may have {KEY_MAX}", key.len()),
+        ));
+    }
+    Ok(key)
+}
+
+fn not_found() -> Problem {
+    Problem::new(StatusCode::NOT_FOUND, "not_found", "there is no such key")
+}
+
+/// The error for the keys `.` and `..`. Many HTTP clients resolve them as path segments, however they are encoded, and
+/// request another path.
+fn unreachable_key(key: &str) -> Problem {
+    Problem::new(
+        StatusCode::BAD_REQUEST,
+        "unreachable_key",
+        format!(
+            "the key {key:?} cannot be written, because many HTTP clients could not read it: use another key"
+        ),
+    )
+}
+
+fn precondition_failed(detail: String) -> Problem {
+    Problem::new(StatusCode::PRECONDITION_FAILED, "precondition_failed", detail)
+}
+
+/// Answers a request whose condition names only other versions than the current one.
+fn another_version(mod_index: u64) -> Response {
+    let problem = precondition_failed(format!("the key has the ETag \"{mod_index}\""));
+    etag::put_on(problem.into_response(), mod_index)
+}
+
+fn describe(app: &App, headers: &mut HeaderMap, index: Index, term: Term) {
+    headers.insert(RAFT_INDEX, HeaderValue::from(index.0));
+    headers.insert(RAFT_TERM, HeaderValue::from(term.0));
+    headers.insert(SERVED_BY, app.served_by());
+}
+
+#[cfg(test)]
+mod tests {
+    use super::cursor;
+
+    /// The API's description allows every such cursor, so the node accepts also those that it never issues.
+    #[test]
+    fn a_cursor_is_a_key_in_base64url_and_every_other_text_in_it_is_a_place_too() {
+        for key in ["a", "a/b c", "ä", "\u{10ffff}"] {
+            assert_eq!(cursor::read(&cursor::write(key)).ok().as_deref(), Some(key));
+        }
+        for no_text in ["_w", "gICA"] {
+            assert!(cursor::read(no_text).is_ok(), "{no_text}");
+        }
+        for wrong in ["!!", "a", "_x", "YQ=="] {
+            assert!(cursor::read(wrong).is_err(), "{wrong}");
+        }
+    }
+}

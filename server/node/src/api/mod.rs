@@ -1,0 +1,265 @@
+//! The HTTP server of a node, for clients, operators and peers.
+//!
+//! `router` lists all endpoints; each file has one group of them. [`serve`] accepts connections within limits, and
+//! `front` receives their requests. Every error is a `problem::Problem`.
+
+mod access;
+mod admin;
+mod chaos;
+mod cluster;
+mod counters;
+mod etag;
+mod events;
+mod exposition;
+mod forward;
+mod front;
+mod guard;
+mod idempotency;
+mod idle;
+mod kv;
+mod lingering_close;
+mod metrics;
+mod newcomers;
+mod open_files;
+mod openapi;
+mod page;
+mod peer;
+mod problem;
+mod request;
+mod serve;
+mod slots;
+mod sse;
+mod status;
+mod watch;
+mod write_timeout;
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+use std::time::Duration;
+
+use axum::Router;
+use axum::extract::State;
+use axum::http::{HeaderValue, StatusCode, Uri};
+use axum::middleware;
+use axum::response::Response;
+use axum::routing::{get, post};
+use bytes::Bytes;
+use http_body_util::Full;
+use hyper_util::client::legacy::Client;
+use mini_raft_protocol::NodeId;
+use tokio::sync::{Semaphore, watch as watch_channel};
+use tokio::time::Instant;
+
+use self::counters::{ApiCounters, CountersView};
+use self::problem::Problem;
+use crate::client::connections;
+use crate::feed::Feed;
+use crate::node::{DiskGauge, NodeFailure, NodeHandle, PeerDoor};
+use crate::platform::Connector;
+use crate::settings::{ClientToken, NodeSettings, PublicNames};
+
+pub use page::{PageFile, PageFiles, lab_router};
+pub use serve::{HttpServer, serve};
+
+/// Maximum time to find out why a request timed out. Its client has already waited for the whole timeout.
+const LOOK_MAX: Duration = Duration::from_millis(50);
+
+/// The state that all handlers share. Clones are cheap.
+#[derive(Clone)]
+pub struct App(Arc<AppState>);
+
+impl std::ops::Deref for App {
+    type Target = AppState;
+
+    fn deref(&self) -> &AppState {
+        &self.0
+    }
+}
+
+/// See [`App`].
+pub struct AppState {
+    identity: ApiIdentity,
+    served_by: HeaderValue,
+    node: NodeHandle,
+    door: PeerDoor,
+    gauge: Arc<DiskGauge>,
+    counters: ApiCounters,
+    requests: metrics::RequestMetrics,
+    rejected_frames: metrics::RejectedFrames,
+    watchers: Arc<Semaphore>,
+    followers: Arc<Semaphore>,
+    unproven: Semaphore,
+    feed: Arc<Feed>,
+    stopping: watch_channel::Receiver<bool>,
+    http: Client<Connector, Full<Bytes>>,
+    client_token: Option<ClientToken>,
+    election_timeout: Duration,
+    started: Instant,
+    page: PageFiles,
+}
+
+/// The parts of the process that the handlers use.
+pub struct ApiParts {
+    /// Sends requests to the actor of the node.
+    pub node: NodeHandle,
+    /// Authenticates peers.
+    pub door: PeerDoor,
+    /// Measurements of the disk thread.
+    pub gauge: Arc<DiskGauge>,
+    /// The events of the node.
+    pub feed: Arc<Feed>,
+    /// Becomes true when the node stops: then streams end.
+    pub stopping: watch_channel::Receiver<bool>,
+    /// The page that the node serves.
+    pub page: PageFiles,
+}
+
+/// This node and the other nodes of its cluster.
+#[derive(Clone, Debug)]
+struct ApiIdentity {
+    /// This node.
+    id: NodeId,
+    /// The cluster's name.
+    cluster: String,
+    /// The configured URL of every node, without a slash at the end.
+    urls: BTreeMap<NodeId, String>,
+    /// The hosts of those URLs.
+    hosts: Vec<String>,
+    /// Further names under which clients reach this node.
+    public: PublicNames,
+    /// Whether `/v1/chaos` exists.
+    chaos: bool,
+}
+
+impl App {
+    /// The state of a node with these settings.
+    pub fn new(settings: &NodeSettings, parts: ApiParts) -> App {
+        let ApiParts { node, door, gauge, feed, stopping, page } = parts;
+        App(Arc::new(AppState {
+            identity: ApiIdentity {
+                id: settings.id,
+                cluster: settings.cluster.to_string(),
+                urls: settings.peers.iter().map(|peer| (peer.id, peer.url.to_string())).collect(),
+                hosts: settings.peers.iter().map(|peer| peer.url.host().to_owned()).collect(),
+                public: settings.public_names.clone(),
+                chaos: settings.enable_chaos,
+            },
+            served_by: HeaderValue::try_from(settings.id.to_string())
+                .expect("a node's name is a header's value"),
+            node,
+            door,
+            gauge,
+            counters: ApiCounters::default(),
+            requests: metrics::RequestMetrics::default(),
+            rejected_frames: metrics::RejectedFrames::default(),
+            watchers: Arc::new(Semaphore::new(settings.limits.watchers)),
+            followers: Arc::new(Semaphore::new(cluster::FOLLOWERS_MAX)),
+            unproven: Semaphore::new(peer::UNPROVEN_MAX),
+            feed,
+            stopping,
+            http: connections(),
+            client_token: settings.client_token.clone(),
+            election_timeout: settings.election_timeout_min,
+            started: Instant::now(),
+            page,
+        }))
+    }
+
+    fn id(&self) -> NodeId {
+        self.identity.id
+    }
+
+    fn cluster(&self) -> &str {
+        &self.identity.cluster
+    }
+
+    fn peers(&self) -> impl Iterator<Item = (NodeId, &str)> {
+        self.identity.urls.iter().map(|(id, url)| (*id, url.as_str()))
+    }
+
+    fn url_of(&self, id: NodeId) -> Option<&str> {
+        self.identity.urls.get(&id).map(String::as_str)
+    }
+
+    fn uptime(&self) -> Duration {
+        self.started.elapsed()
+    }
+
+    /// Completes when the node stops, so that endless streams can end.
+    fn stopped(&self) -> impl Future<Output = ()> + Send + use<> {
+        let mut stopping = self.stopping.clone();
+        async move { drop(stopping.wait_for(|stopping| *stopping).await) }
+    }
+
+    fn served_by(&self) -> HeaderValue {
+        self.served_by.clone()
+    }
+
+    fn problem(&self, failure: NodeFailure, uri: &Uri) -> Problem {
+        Problem::of(failure, self, request::path_and_query(uri))
+    }
+
+    /// Like `problem`, for a read or a write. If the request timed out while this node was still applying its log, the
+    /// problem says so.
+    async fn problem_of_waiting(&self, failure: NodeFailure, uri: &Uri) -> Problem {
+        let has_waited = matches!(failure, NodeFailure::TimedOut { .. });
+        let problem = self.problem(failure, uri);
+        if !has_waited {
+            return problem;
+        }
+        let status = tokio::time::timeout(LOOK_MAX, self.node.status()).await;
+        match status.ok().and_then(|status| status.ok()?.loading) {
+            Some(loading) => problem.because(format!("this node is {}", status::how_far(loading))),
+            None => problem,
+        }
+    }
+}
+
+/// All endpoints.
+fn router(app: App) -> Router {
+    let mut clients = Router::new()
+        .route("/v1/kv", get(kv::list))
+        .route("/v1/kv/", get(kv::list))
+        .route(kv::ROUTE_OF_A_KEY, get(kv::get).put(kv::put).delete(kv::delete))
+        .route("/v1/members", post(admin::members))
+        .route("/v1/transfer", post(admin::transfer))
+        .route("/v1/snapshot", post(admin::snapshot))
+        .route(
+            "/v1/cluster/{node}/{*path}",
+            get(cluster::relay).put(cluster::relay).post(cluster::relay).delete(cluster::relay),
+        )
+        .layer(middleware::from_fn_with_state(app.clone(), forward::layer))
+        .route("/v1/watch", get(watch::watch))
+        .route("/v1/events", get(events::events))
+        .route("/v1/cluster/events", get(cluster::events))
+        .route("/v1/session", post(access::session))
+        .route("/v1/status", get(status::status))
+        .route("/version", get(status::version))
+        .route("/metrics", get(metrics::metrics))
+        .route("/v1/openapi.json", get(openapi::document));
+    if app.identity.chaos {
+        clients = clients.merge(chaos::router());
+    }
+    let clients = clients
+        .route_layer(middleware::from_fn_with_state(app.clone(), access::check))
+        // These need no token: they say only whether the node works, and the page has no data in it.
+        .route("/livez", get(status::livez))
+        .route("/readyz", get(status::readyz))
+        .route("/", get(page::file).options(status::readyz).fallback(page::file))
+        .route_layer(middleware::from_fn_with_state(app.clone(), metrics::count))
+        .method_not_allowed_fallback(other_methods)
+        .fallback(page::file)
+        // Not for peers: their frames are authenticated.
+        .layer(middleware::from_fn_with_state(app.clone(), guard::check));
+    let peers = peer::router().method_not_allowed_fallback(other_methods);
+    let completed = middleware::map_response_with_state(app.clone(), completed);
+    clients.merge(peers).layer(completed).with_state(app)
+}
+
+async fn completed(State(app): State<App>, answer: Response) -> Response {
+    access::completed_for_everybody(&app, answer)
+}
+
+async fn other_methods() -> Problem {
+    Problem::new(StatusCode::METHOD_NOT_ALLOWED, "method_not_allowed", "this path does not allow this method")
+}

@@ -1,0 +1,148 @@
+//! `/`: the visualizer, built into this binary.
+
+use std::borrow::Cow;
+
+use axum::Router;
+use axum::extract::{Request, State};
+use axum::http::{HeaderMap, HeaderValue, Method, StatusCode, header};
+use axum::response::{Html, IntoResponse, Response};
+use data_encoding::HEXLOWER;
+
+use super::App;
+use super::etag::{self, ConditionalRead};
+use super::problem::Problem;
+
+/// Looks up a file of the built page by its path.
+pub type PageFiles = fn(&str) -> Option<PageFile>;
+
+/// A file of the built page.
+pub struct PageFile {
+    /// Its bytes.
+    pub content: Cow<'static, [u8]>,
+    /// The hash of its bytes.
+    pub sha256: [u8; 32],
+}
+
+/// The answer to `/` if this binary was built without the page.
+const WITHOUT_PAGE: &str = "<!doctype html><html lang=\"en\"><title>Mini-Raft</title><p>This binary was built without the \
+     visualizer. Build the page first, with <code>make build</code>, then the server again. Meanwhile: \
+     <a href=\"/v1/status\">status</a>, <a href=\"/metrics\">metrics</a>, <a href=\"/v1/openapi.json\">API</a>.</html>";
+
+/// Serves a file of the page, or 404. The header `Served-By` tells the page that it comes from a node, so that it shows
+/// the cluster of that node. The header `Raft-Chaos` tells it that it may cause faults.
+pub(super) async fn file(State(app): State<App>, request: Request) -> Response {
+    let mut response = guarded_file(app.page, &request);
+    let headers = response.headers_mut();
+    headers.insert("served-by", app.served_by());
+    if app.identity.chaos {
+        headers.insert("raft-chaos", HeaderValue::from_static("on"));
+    }
+    response
+}
+
+/// Serves the page without a node, so that it shows a simulation. `None` if this program was built without the page.
+pub fn lab_router(page: PageFiles) -> Option<Router> {
+    page("index.html")?;
+    Some(Router::new().fallback(async move |request: Request| guarded_file(page, &request)))
+}
+
+/// A file of the page, or 404, with the headers that protect a page from other sites.
+fn guarded_file(page: PageFiles, request: &Request) -> Response {
+    let mut response = file_of(page, request);
+    let headers = response.headers_mut();
+    // Prevents clickjacking: another site could show this page in an invisible frame, and have
+    // its visitors click in it.
+    let policy = HeaderValue::from_static("frame-ancestors 'self'");
+    headers.insert(header::CONTENT_SECURITY_POLICY, policy);
+    headers.insert(header::X_CONTENT_TYPE_OPTIONS, HeaderValue::from_static("nosniff"));
+    response
+}
+
+fn file_of(page: PageFiles, request: &Request) -> Response {
+    let path = request.uri().path().trim_start_matches('/');
+    let path = if path.is_empty() { "index.html" } else { path };
+    let is_there = path == "index.html" || page(path).is_some();
+    if is_there && request.method() != Method::GET && request.method() != Method::HEAD {
+        let detail = "the page can only be read: use GET";
+        let problem = Problem::new(StatusCode::METHOD_NOT_ALLOWED, "method_not_allowed", detail);
+        return ([(header::ALLOW, "GET, HEAD")], problem).into_response();
+    }
+    let packed = accepts_brotli(request.headers()).then(|| page(&format!("{path}.br"))).flatten();
+    let encoding = packed.is_some().then_some("br");
+    match packed.or_else(|| page(path)) {
+        Some(file) => respond(request.headers(), path, file, encoding),
+        None if path == "index.html" => Html(WITHOUT_PAGE).into_response(),
+        None => Problem::new(StatusCode::NOT_FOUND, "not_found", "there is nothing under this path")
+            .into_response(),
+    }
+}
+
+fn respond(asked: &HeaderMap, path: &str, file: PageFile, encoding: Option<&'static str>) -> Response {
+    let tag = HEXLOWER.encode(&file.sha256);
+    let lasting = if is_named_by_content(path) { "public, max-age=31536000, immutable" } else { "no-cache" };
+    // A 304 needs these headers too: a cache updates those of its stored file from the latest answer.
+    let headers = [
+        (header::CACHE_CONTROL, lasting.to_owned()),
+        (header::ETAG, format!("\"{tag}\"")),
+        (header::VARY, "accept-encoding".to_owned()),
+    ];
+    match etag::judge(asked, &tag) {
+        Ok(ConditionalRead::NotModified) => return (StatusCode::NOT_MODIFIED, headers).into_response(),
+        Ok(ConditionalRead::PreconditionFailed) => {
+            let detail = "this file of the page has changed";
+            return Problem::new(StatusCode::PRECONDITION_FAILED, "precondition_failed", detail)
+                .into_response();
+        }
+        // A malformed condition is ignored: the client gets the file.
+        Ok(ConditionalRead::Send) | Err(_) => {}
+    }
+    let mut response = (headers, [(header::CONTENT_TYPE, kind_of(path))], file.content).into_response();
+    if let Some(encoding) = encoding {
+        let encoding = HeaderValue::from_static(encoding);
+        response.headers_mut().insert(header::CONTENT_ENCODING, encoding);
+    }
+    response
+}
+
+/// Whether the name contains a hash of the content, so that changed content has a new name. `index.html` has no hash.
+/// Nor have the files that browsers request under fixed names: the icons, the manifest and the service worker.
+fn is_named_by_content(path: &str) -> bool {
+    let is_hash = |part: &str| part.len() == 16 && part.bytes().all(|byte| byte.is_ascii_hexdigit());
+    path.split(['-', '_', '.']).any(is_hash)
+}
+
+fn accepts_brotli(headers: &HeaderMap) -> bool {
+    let accepted = headers.get(header::ACCEPT_ENCODING).and_then(|accepted| accepted.to_str().ok());
+    let mut names = accepted.unwrap_or_default().split(',').map(str::trim);
+    names.any(|name| name == "br" || (name.starts_with("br;") && !name.ends_with("q=0")))
+}
+
+fn kind_of(path: &str) -> &'static str {
+    match path.rsplit('.').next() {
+        Some("html") => "text/html; charset=utf-8",
+        Some("js") => "text/javascript; charset=utf-8",
+        Some("css") => "text/css; charset=utf-8",
+        Some("wasm") => "application/wasm",
+        Some("svg") => "image/svg+xml",
+        Some("json") => "application/json",
+        Some("webmanifest") => "application/manifest+json",
+        Some("png") => "image/png",
+        Some("ico") => "image/x-icon",
+        _ => "application/octet-stream",
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::is_named_by_content;
+
+    #[test]
+    fn only_what_is_named_by_its_content_is_kept_for_long() {
+        for path in ["style-c9e1b93dc39cda5b.css", "mini-raft-web-55ce7e76d7b337b2_bg.wasm"] {
+            assert!(is_named_by_content(path), "{path}");
+        }
+        for path in ["index.html", "sw.js", "manifest.webmanifest", "icon.png"] {
+            assert!(!is_named_by_content(path), "{path}");
+        }
+    }
+}

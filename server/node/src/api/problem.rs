@@ -1,0 +1,318 @@
+//! Errors as `application/problem+json` (RFC 9457), with what a client needs to continue: whether the request took
+//! effect, who leads, and when to retry.
+
+use axum::Json;
+use axum::http::{HeaderValue, StatusCode, header};
+use axum::response::{IntoResponse, Response};
+use mini_raft_protocol::{NodeId, Refusal, Term};
+use serde::Serialize;
+
+use super::App;
+use super::status::how_far;
+use crate::node::{Declined, Missing, NodeFailure};
+
+/// The error code that a node sends while it stops.
+const STOPPING: &str = "stopping";
+
+/// Whether the request has taken effect.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "snake_case")]
+pub(super) enum Effect {
+    /// It certainly has not, and never will.
+    NotApplied,
+    /// It may have taken effect, or may still do so.
+    Unknown,
+}
+
+/// An error in the form that clients receive.
+#[derive(Clone, Debug)]
+pub(super) struct Problem(Box<ProblemFields>);
+
+#[derive(Clone, Debug, Serialize)]
+struct ProblemFields {
+    r#type: &'static str,
+    title: &'static str,
+    #[serde(serialize_with = "code_of")]
+    status: StatusCode,
+    detail: String,
+    code: &'static str,
+    outcome: Effect,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    node: Option<NodeId>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    term: Option<Term>,
+    leader: Option<NodeId>,
+    leader_url: Option<String>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    retry_after_ms: Option<u64>,
+    /// The nodes without which there is no majority.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    missing: Vec<NodeId>,
+    #[serde(skip)]
+    location: Option<String>,
+}
+
+impl Problem {
+    /// Creates a problem with this status and code, for a request that took no effect.
+    pub(super) fn new(status: StatusCode, code: &'static str, detail: impl Into<String>) -> Problem {
+        Problem(Box::new(ProblemFields {
+            r#type: "about:blank",
+            title: status.canonical_reason().unwrap_or("Error"),
+            status,
+            detail: detail.into(),
+            code,
+            outcome: Effect::NotApplied,
+            node: None,
+            term: None,
+            leader: None,
+            leader_url: None,
+            retry_after_ms: None,
+            missing: Vec::new(),
+            location: None,
+        }))
+    }
+
+    /// Creates a problem for an invalid request.
+    pub(super) fn bad_request(detail: impl Into<String>) -> Problem {
+        Problem::new(StatusCode::BAD_REQUEST, "bad_request", detail)
+    }
+
+    /// Says that the request may have taken effect.
+    pub(super) fn unknown(mut self) -> Problem {
+        self.0.outcome = Effect::Unknown;
+        self
+    }
+
+    /// Says that a first step of the request, `done`, took effect before the problem occurred.
+    pub(super) fn after(mut self, done: &str) -> Problem {
+        self.0.detail = format!("{done}: {}", self.0.detail);
+        self.unknown()
+    }
+
+    /// Replaces the detail with this reason.
+    pub(super) fn because(mut self, why: String) -> Problem {
+        self.0.detail = why;
+        self
+    }
+
+    /// Sets the delay after which the client should retry.
+    pub(super) fn retry_after_ms(mut self, milliseconds: u64) -> Problem {
+        self.0.retry_after_ms = Some(milliseconds);
+        self
+    }
+
+    /// Converts a failure of the node. `path` is the path and query of the client's request. A redirect to the leader
+    /// uses the leader's configured URL, never the `Host` that the client sent.
+    pub(super) fn of(failure: NodeFailure, app: &App, path: &str) -> Problem {
+        match failure {
+            NodeFailure::Declined(Declined::Refused(refusal)) => Problem::refused(refusal, app, path),
+            NodeFailure::Declined(Declined::Unknown) => Problem::new(
+                StatusCode::GATEWAY_TIMEOUT,
+                "leadership_lost",
+                "this node lost leadership before the write was committed: the write may or may not take effect. Read \
+                 the key, or retry with the same Idempotency-Key",
+            )
+            .unknown(),
+            NodeFailure::Declined(Declined::DiskFull) => Problem::new(
+                StatusCode::INSUFFICIENT_STORAGE,
+                "disk_full",
+                "the disk of this node is full: it accepts no writes until there is room",
+            )
+            .retry_after_ms(1000),
+            NodeFailure::Declined(Declined::TooManyRequests) => Problem::new(
+                StatusCode::TOO_MANY_REQUESTS,
+                "overloaded",
+                "the cluster has no room to remember another Idempotency-Key: it keeps each for a minute",
+            )
+            .retry_after_ms(1000),
+            NodeFailure::Declined(Declined::NoLease) => Problem::new(
+                StatusCode::CONFLICT,
+                "no_lease",
+                "lease reads are off on this cluster: start the nodes with --lease-reads-drift-percent, or use \
+                 consistency=linearizable",
+            ),
+            NodeFailure::Declined(Declined::TransferFailed(why)) => {
+                Problem::new(StatusCode::CONFLICT, "transfer_failed", why.as_ref())
+            }
+            NodeFailure::Declined(Declined::NothingToSnapshot) => {
+                Problem::new(StatusCode::CONFLICT, "nothing_to_snapshot", "no entry is applied yet")
+            }
+            NodeFailure::Declined(Declined::NoThread) => Problem::new(
+                StatusCode::TOO_MANY_REQUESTS,
+                "overloaded",
+                "the system has no thread for a snapshot now",
+            )
+            .retry_after_ms(1000),
+            NodeFailure::Declined(Declined::Stopping) => {
+                Problem::new(StatusCode::SERVICE_UNAVAILABLE, STOPPING, "this node is stopping: ask another one")
+                    .retry_after_ms(0)
+            }
+            NodeFailure::Loading(loading) => Problem::new(
+                StatusCode::SERVICE_UNAVAILABLE,
+                "starting",
+                format!("this node is starting: it is {}", how_far(loading)),
+            )
+            .retry_after_ms(200),
+            NodeFailure::Starting => Problem::new(
+                StatusCode::SERVICE_UNAVAILABLE,
+                "starting",
+                "this node is starting: its disk is empty, and it asks its peers whether it has served here before",
+            )
+            .retry_after_ms(200),
+            NodeFailure::Overloaded => Problem::new(
+                StatusCode::TOO_MANY_REQUESTS,
+                "overloaded",
+                "too many requests are waiting here",
+            )
+            .retry_after_ms(100),
+            NodeFailure::KeyInUse => Problem::new(
+                StatusCode::CONFLICT,
+                "request_under_way",
+                "another request with this Idempotency-Key is under way: use a new one for each request",
+            )
+            .unknown(),
+            NodeFailure::TimedOut { missing: Missing::Majority, maybe_done: true } if app.gauge.is_full() => {
+                let detail = "the disk of this node is full: the write waits until there is room";
+                Problem::new(StatusCode::GATEWAY_TIMEOUT, "timeout", detail).unknown()
+            }
+            NodeFailure::TimedOut { missing, maybe_done } => {
+                let detail = match missing {
+                    Missing::Majority => "no majority of the cluster answered in time",
+                    Missing::Leader => "no other leader came up in time",
+                    Missing::Snapshot => "the snapshot was not taken in time",
+                    Missing::Moment => "this node is too busy to answer",
+                };
+                let problem = Problem::new(StatusCode::GATEWAY_TIMEOUT, "timeout", detail);
+                if maybe_done { problem.unknown() } else { problem.retry_after_ms(500) }
+            }
+            NodeFailure::Ended { maybe_done } => {
+                let detail = "this node has ended before it came to an answer: ask another one";
+                let problem = Problem::new(StatusCode::SERVICE_UNAVAILABLE, STOPPING, detail);
+                if maybe_done { problem.unknown() } else { problem.retry_after_ms(0) }
+            }
+        }
+    }
+
+    fn refused(refusal: Refusal, app: &App, path: &str) -> Problem {
+        match refusal {
+            Refusal::NotLeader { leader: Some(leader) } => match app.url_of(leader) {
+                Some(url) => {
+                    let detail = format!("{leader} is the leader: ask it, or add ?forward=true");
+                    let mut problem = Problem::new(StatusCode::TEMPORARY_REDIRECT, "not_leader", detail);
+                    problem.0.leader = Some(leader);
+                    problem.0.leader_url = Some(url.to_owned());
+                    problem.0.location = Some(format!("{url}{path}"));
+                    problem
+                }
+                None => Problem::no_leader(format!("{leader} is the leader, and its address is not known here")),
+            },
+            Refusal::NotLeader { leader: None } => {
+                Problem::no_leader("no leader is known: an election is under way, or no majority can be reached")
+            }
+            Refusal::Transferring { to } => Problem::new(
+                StatusCode::SERVICE_UNAVAILABLE,
+                "transferring",
+                format!("leadership is being handed to {to}"),
+            )
+            .retry_after_ms(100),
+            Refusal::TooMuchUncommitted => Problem::new(
+                StatusCode::TOO_MANY_REQUESTS,
+                "overloaded",
+                "too many bytes wait for a majority to store them",
+            )
+            .retry_after_ms(200),
+            Refusal::ChangeUnderWay => Problem::new(
+                StatusCode::CONFLICT,
+                "change_under_way",
+                "another change of the membership is under way, or the leader is too new to make one: try again",
+            )
+            .retry_after_ms(500),
+            Refusal::BadChange => Problem::new(
+                StatusCode::CONFLICT,
+                "bad_change",
+                "the members are already as requested, a node is named twice, or nobody would be left to vote: nothing \
+                 was changed",
+            ),
+            Refusal::CatchUpTooSlow => Problem::new(
+                StatusCode::CONFLICT,
+                "catch_up_too_slow",
+                "a new server did not catch up with the log in time: it runs, so the network or its disk is too slow. \
+                 It is now a learner and still receives the log: try again",
+            ),
+            Refusal::MajorityMissing { missing } => {
+                let detail = format!(
+                    "no majority would be left, and nobody could lead any more: {missing} did not answer, or lost the disk. \
+                     Start what does not run, or remove it instead of the others. Nothing was changed"
+                );
+                let mut problem = Problem::new(StatusCode::CONFLICT, "majority_missing", detail);
+                problem.0.missing = missing.as_slice().to_vec();
+                problem
+            }
+        }
+    }
+
+    fn no_leader(detail: impl Into<String>) -> Problem {
+        Problem::new(StatusCode::SERVICE_UNAVAILABLE, "no_leader", detail).retry_after_ms(300)
+    }
+
+    /// Adds what this node knows: its own name, the term and the leader.
+    fn seen_by(mut self, app: &App) -> Problem {
+        let (term, leader) = app.node.leadership();
+        self.0.node = Some(app.id());
+        // Term 0 means that this node does not take part in the cluster yet.
+        self.0.term = Some(term).filter(|term| *term > Term::ZERO);
+        self.0.leader = self.0.leader.or(leader);
+        self.0.leader_url = self.0.leader.and_then(|leader| app.url_of(leader)).map(str::to_owned);
+        self
+    }
+}
+
+/// Adds what this node knows about itself and the leader, if the answer is a problem.
+pub(super) fn completed(app: &App, mut response: Response) -> Response {
+    match response.extensions_mut().remove::<Problem>() {
+        Some(problem) => response.map(|_| problem.seen_by(app).into_response().into_body()),
+        None => response,
+    }
+}
+
+impl IntoResponse for Problem {
+    fn into_response(self) -> Response {
+        let Problem(parts) = &self;
+        let (location, retry_after_ms) = (parts.location.clone(), parts.retry_after_ms);
+        let mut response = (parts.status, Json(parts)).into_response();
+        let headers = response.headers_mut();
+        headers.insert(header::CONTENT_TYPE, HeaderValue::from_static("application/problem+json"));
+        if let Some(location) = location.and_then(|location| HeaderValue::try_from(location).ok()) {
+            headers.insert(header::LOCATION, location);
+        }
+        if let Some(milliseconds) = retry_after_ms {
+            headers.insert(header::RETRY_AFTER, HeaderValue::from(milliseconds.div_ceil(1000)));
+        }
+        // The node is ending: the next request on this connection would fail.
+        if self.0.code == STOPPING {
+            headers.insert(header::CONNECTION, HeaderValue::from_static("close"));
+        }
+        // `completed` takes the problem from here and adds what this node knows.
+        response.extensions_mut().insert(self);
+        response
+    }
+}
+
+fn code_of<S: serde::Serializer>(status: &StatusCode, serializer: S) -> Result<S::Ok, S::Error> {
+    serializer.serialize_u16(status.as_u16())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn who_is_told_that_the_node_ends_connects_elsewhere() {
+        let connection = |code| {
+            let response = Problem::new(StatusCode::SERVICE_UNAVAILABLE, code, "").into_response();
+            response.headers().get(header::CONNECTION).cloned()
+        };
+        assert_eq!(connection(STOPPING), Some(HeaderValue::from_static("close")));
+        assert_eq!(connection("no_leader"), None);
+    }
+}

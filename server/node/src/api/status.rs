@@ -1,0 +1,112 @@
+//! The state of the node, for people, programs and orchestrators.
+
+use axum::Json;
+use axum::extract::State;
+use axum::http::{StatusCode, Uri};
+use axum::response::{IntoResponse, Response};
+use mini_raft_protocol::NodeId;
+use serde::{Deserialize, Serialize};
+use serde_json::json;
+
+use super::problem::Problem;
+use super::request::options_of;
+use super::{App, CountersView};
+use crate::client;
+use crate::node::{ActorStatus, Doing, Loading, NodeFailure};
+
+/// The answer to `GET /v1/status`.
+#[derive(Debug, Serialize)]
+struct StatusView {
+    #[serde(flatten)]
+    status: ActorStatus,
+    cluster: String,
+    leader_url: Option<String>,
+    peers: Vec<PeerView>,
+    /// Whether `/v1/chaos` exists.
+    chaos: bool,
+    uptime_ms: u64,
+    version: &'static str,
+    counters: CountersView,
+}
+
+#[derive(Debug, Serialize)]
+struct PeerView {
+    id: NodeId,
+    url: String,
+}
+
+pub(super) async fn status(State(app): State<App>, uri: Uri) -> Result<Response, Problem> {
+    let status = how_it_is(&app, &uri).await?;
+    let view = StatusView {
+        leader_url: status.leader.and_then(|leader| app.url_of(leader)).map(str::to_owned),
+        counters: app.counters.view(&status, app.gauge.syncs()),
+        status,
+        cluster: app.cluster().to_owned(),
+        peers: app.peers().map(|(id, url)| PeerView { id, url: url.to_owned() }).collect(),
+        chaos: app.identity.chaos,
+        uptime_ms: app.uptime().as_millis() as u64,
+        version: env!("CARGO_PKG_VERSION"),
+    };
+    Ok(Json(view).into_response())
+}
+
+/// Returns the node's status, also while the node still reads its data directory.
+async fn how_it_is(app: &App, uri: &Uri) -> Result<ActorStatus, Problem> {
+    match app.node.status().await {
+        Err(NodeFailure::Loading(loading)) => Ok(ActorStatus::while_loading(app.id(), loading)),
+        status => status.map_err(|failure| app.problem(failure, uri)),
+    }
+}
+
+/// Describes what this node does before it is ready, in the words of the command line.
+pub(super) fn how_far(loading: Loading) -> String {
+    let Loading { doing, done, total } = loading;
+    let doing = match doing {
+        Doing::Reading => "reading",
+        Doing::Applying => "applying",
+    };
+    client::ReportedLoading { doing: doing.to_owned(), done, total }.in_words()
+}
+
+/// `GET /livez`: the process runs and answers requests.
+pub(super) async fn livez() -> &'static str {
+    "ok\n"
+}
+
+#[derive(Debug, Default, Deserialize)]
+#[serde(deny_unknown_fields)]
+struct ReadyOptions {
+    /// `?verbose` as well as `?verbose=true`.
+    #[serde(default)]
+    verbose: Option<String>,
+}
+
+/// `GET /readyz`: this node can serve requests, or forward them to a leader.
+pub(super) async fn readyz(State(app): State<App>, uri: Uri) -> Result<Response, Problem> {
+    let options: ReadyOptions = options_of(&uri)?;
+    let status = how_it_is(&app, &uri).await?;
+    let loading = status.loading.map(how_far);
+    let code = if status.ready { StatusCode::OK } else { StatusCode::SERVICE_UNAVAILABLE };
+    if options.verbose.is_none() {
+        let text = match loading {
+            _ if status.ready => "ok\n".to_owned(),
+            Some(loading) => format!("not ready: {loading}\n"),
+            None => "not ready\n".to_owned(),
+        };
+        return Ok((code, text).into_response());
+    }
+    let line = |good: bool, name: &str| format!("[{}] {name}\n", if good { '+' } else { '-' });
+    let how_far = loading.map_or_else(String::new, |loading| format!(" ({loading})"));
+    let text = [
+        line(status.caught_up, &format!("what was committed before the start is applied{how_far}")),
+        line(status.leader.is_some(), "a leader is known"),
+        line(!status.forgetful, "the disk was never lost, or the cluster has admitted the node again"),
+        line(!status.disk_full, "there is room on the disk"),
+    ];
+    Ok((code, text.concat()).into_response())
+}
+
+/// `GET /version`.
+pub(super) async fn version(State(app): State<App>) -> Json<serde_json::Value> {
+    Json(json!({ "name": "mini-raft", "version": env!("CARGO_PKG_VERSION"), "node": app.id() }))
+}

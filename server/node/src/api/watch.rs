@@ -1,0 +1,157 @@
+//! `GET /v1/watch`: changes of keys as they are applied, as server-sent events.
+
+use std::convert::Infallible;
+use std::sync::Arc;
+use std::time::Duration;
+
+use axum::extract::State;
+use axum::http::{HeaderMap, StatusCode, Uri};
+use axum::response::Response;
+use axum::response::sse::Event;
+use futures_util::stream::{self, Stream, StreamExt};
+use mini_raft_protocol::RoleName;
+use serde::{Deserialize, Serialize};
+use tokio::sync::OwnedSemaphorePermit;
+use tokio::time::timeout;
+
+use super::problem::Problem;
+use super::request::options_of;
+use super::{App, sse};
+use crate::client::view::status_of;
+use crate::node::Watcher;
+use crate::store::{Compacted, KeyChange, ValueChange};
+
+/// Timeout for asking the leader for its status.
+const LEADER_SPAN_MAX: Duration = Duration::from_secs(2);
+
+#[derive(Debug, Default, Deserialize)]
+#[serde(deny_unknown_fields)]
+struct WatchOptions {
+    #[serde(default)]
+    prefix: String,
+    /// The index from which the client wants changes.
+    #[serde(default)]
+    from: Option<u64>,
+}
+
+/// A change as JSON.
+#[derive(Debug, Serialize)]
+struct ChangeView<'a> {
+    index: u64,
+    key: &'a str,
+    deleted: bool,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    value: Option<&'a str>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    value_base64: Option<String>,
+}
+
+pub(super) async fn watch(State(app): State<App>, uri: Uri, headers: HeaderMap) -> Result<Response, Problem> {
+    let WatchOptions { prefix, from } = options_of(&uri)?;
+    let last_id = sse::last_event_id(&headers);
+    let last_seen = last_id.and_then(|id| id.parse::<u64>().ok());
+    let from = last_seen.map(|index| index.saturating_add(1)).or(from);
+    let place = app.watchers.clone().try_acquire_owned().map_err(|_| sse::no_place("watchers"))?;
+    let watch = |from| app.node.watch(prefix.clone(), from).map_err(|failure| app.problem(failure, &uri));
+    let (watcher, first) = match (watch(from)?, last_seen) {
+        // An `EventSource` gives up at any status but 200, and does not show that status to the page. So the
+        // stream itself says that changes are missing, and continues with new ones.
+        (Err(Compacted { oldest }), _) if last_seen.is_some() || sse::accepts_only_events(&headers) => {
+            let watcher = watch(None)?;
+            let first = watcher.as_ref().ok().map(|now| lagged(from.unwrap_or(1), oldest, now.position()));
+            (watcher, first)
+        }
+        // The last id is not an index, so it is unknown which changes the client has missed.
+        (Ok(watcher), None) if last_id.is_some() => {
+            let now = watcher.position();
+            (Ok(watcher), Some(lagged(1, now, now)))
+        }
+        (watcher, _) => (watcher, None),
+    };
+    let watcher = watcher.map_err(|compacted| {
+        let detail =
+            format!("{compacted}: list the keys, then watch from the index after that answer's Raft-Index");
+        Problem::new(StatusCode::GONE, "compacted", detail)
+    })?;
+    let first = first.unwrap_or_else(|| position_of(&watcher));
+    let events =
+        stream::once(async { Ok(first) }).chain(events(app.clone(), watcher, place, sse::POSITION_SPAN));
+    Ok(sse::response_of(events.take_until(Box::pin(app.stopped()))))
+}
+
+/// Sends the changes in parts. Each part is read after the previous one is sent, so that a slow client takes the memory
+/// of one part at most. While there are no changes, the stream sends its position every `quiet_span`.
+fn events(
+    app: App,
+    watcher: Watcher,
+    place: OwnedSemaphorePermit,
+    quiet_span: Duration,
+) -> impl Stream<Item = Result<Event, Infallible>> {
+    let parts = stream::unfold(Some((app, watcher, place)), move |following| async move {
+        let (app, mut watcher, place) = following?;
+        let part = match timeout(quiet_span, watcher.next()).await {
+            Ok(Ok(changes)) => changes.iter().map(event_of).collect(),
+            Err(_) if watcher.is_ahead() => match next_index_of_cluster(&app, watcher.position()).await {
+                Some(next) => {
+                    watcher.go_on_from(next);
+                    vec![lagged(1, next, next)]
+                }
+                None => vec![position_of(&watcher)],
+            },
+            Err(_) => vec![position_of(&watcher)],
+            // The client has missed changes. The stream says so, and ends.
+            Ok(Err(Compacted { oldest })) => {
+                return Some((vec![lagged(watcher.position(), oldest, oldest)], None));
+            }
+        };
+        Some((part, Some((app, watcher, place))))
+    });
+    parts.flat_map(|part| stream::iter(part.into_iter().map(Ok)))
+}
+
+/// Returns where a watcher must continue if it waits for an index beyond the end of the log. The last change that its
+/// client has seen is then from another cluster, or from this one before it was created anew. Only the leader can tell,
+/// because this node's log may be behind.
+async fn next_index_of_cluster(app: &App, wanted: u64) -> Option<u64> {
+    let here = app.node.status().await.ok()?;
+    if wanted <= here.last_applied.0 + 1 {
+        return None;
+    }
+    let (is_ready, last_index, commit_index) = if here.role == RoleName::Leader {
+        (here.ready, here.last_index.0, here.commit_index.0)
+    } else {
+        let leader = app.url_of(here.leader?)?.parse().ok()?;
+        let leader = status_of(&app.client(), &leader, LEADER_SPAN_MAX).await.ok()?;
+        (leader.is_leader() && leader.ready, leader.last_index, leader.commit_index)
+    };
+    (is_ready && wanted > last_index + 1).then_some(commit_index + 1)
+}
+
+/// The current position. A client that loses its connection now continues with the first change after it.
+fn position_of(watcher: &Watcher) -> Event {
+    sse::position(watcher.position().saturating_sub(1))
+}
+
+/// Tells the client that changes from index `from` on are missing, and that this node has only those from `oldest` on.
+/// A client that loses its connection after this event continues with `next`.
+fn lagged(from: u64, oldest: u64, next: u64) -> Event {
+    let data = format!(r#"{{"from":{from},"oldest":{oldest}}}"#);
+    sse::position(next.saturating_sub(1)).event("lagged").data(data)
+}
+
+fn event_of(change: &Arc<KeyChange>) -> Event {
+    let value = match &change.value {
+        ValueChange::Put(value) => Some(value),
+        ValueChange::Deleted => None,
+    };
+    let text = value.and_then(|value| std::str::from_utf8(value).ok());
+    let view = ChangeView {
+        index: change.index,
+        key: &change.key,
+        deleted: value.is_none(),
+        value: text,
+        value_base64: value.filter(|_| text.is_none()).map(|value| data_encoding::BASE64.encode(value)),
+    };
+    let json = serde_json::to_string(&view).expect("a change has texts and numbers alone");
+    Event::default().event("change").id(change.index.to_string()).data(json)
+}

@@ -1,0 +1,280 @@
+//! The actor: one task that owns the core and the store, and carries out what the core asks for.
+//!
+//! Each turn of its loop handles the waiting arrivals, and passes client requests to the core in groups (`groups.rs`).
+//! The actor never waits for the disk or the network.
+
+use std::collections::BTreeMap;
+use std::pin::pin;
+use std::time::Duration;
+
+use mini_raft_protocol::time::Micros;
+use mini_raft_protocol::{
+    Answer, Body, EntryId, Index, Input, MembershipChange, Message, Node, NodeId, Output, Paper, ProposalId,
+    ReadId, RoleName, Term,
+};
+use tokio::task::yield_now;
+use tokio::time::{Instant, sleep};
+
+use super::applying::Committed;
+use super::changes::SharedChanges;
+use super::disk::DiskHandle;
+use super::groups::{Gathered, WaitingRead};
+use super::handle::LeadershipWatch;
+use super::inbox::{Arrival, Arrivals, Inbox};
+use super::log_on_disk::LogOnDisk;
+use super::peers::PeerQueues;
+use super::promises::Promises;
+use super::reasons::LeaderContact;
+use super::request::{ActorRequest, Asker, CompletedWrite, Declined, DiskStanding};
+use super::snapshot_due::SnapshotDue;
+use super::transfers::{STALL_MAX, Transfers};
+use crate::feed::FeedRecorder;
+use crate::storage::Drafter;
+use crate::store::{ClusterClock, Store};
+
+/// Maximum number of arrivals handled in one turn, so that timers fire on time.
+const TURN_MAX: usize = 1024;
+
+pub(super) struct Actor {
+    pub(super) node: Node<Paper>,
+    pub(super) store: Store,
+    pub(super) committed: Committed,
+    pub(super) disk: DiskHandle,
+    pub(super) log_on_disk: LogOnDisk,
+    pub(super) peers: PeerQueues,
+    pub(super) promises: Promises,
+    pub(super) arrivals: Arrivals,
+    pub(super) inbox: Inbox,
+    pub(super) epoch: Instant,
+    pub(super) heard: LeaderContact,
+    /// When this leader last asked its silent followers for an answer (`asking.rs`).
+    pub(super) asked_at: Micros,
+    pub(super) drafter: Drafter,
+    pub(super) snapshot_due: SnapshotDue,
+    pub(super) out: Output,
+    pub(super) waiting: UnansweredRequests,
+    pub(super) gathered: Gathered,
+    pub(super) stopping: Option<Instant>,
+    /// Pause after the current turn: an injected fault, or the time that the turn has taken on a simulated machine.
+    pub(super) pause: Duration,
+    /// Clock that stamps commands, and the term in which it was started.
+    pub(super) cluster_clock: Option<(Term, ClusterClock)>,
+    pub(super) changes: SharedChanges,
+    pub(super) recorder: FeedRecorder,
+    /// Publishes the current leader to the rest of the process.
+    pub(super) leadership: LeadershipWatch,
+    /// Role, term and leader as last reported in the process log.
+    pub(super) told: (RoleName, Term, Option<NodeId>),
+    /// How often this node has stood for election since it started.
+    pub(super) elections: u64,
+    /// Number of times this node has learned of a new leader.
+    pub(super) leader_changes: u64,
+}
+
+/// Requests that the actor has not answered yet.
+#[derive(Default)]
+pub(super) struct UnansweredRequests {
+    last_id: u64,
+    pub(super) writes: BTreeMap<ProposalId, Asker<Result<CompletedWrite, Declined>>>,
+    pub(super) changes: BTreeMap<ProposalId, Asker<Result<EntryId, Declined>>>,
+    pub(super) reads: BTreeMap<ReadId, Vec<WaitingRead>>,
+    pub(super) transfers: Transfers,
+    pub(super) snapshots: Vec<Asker<Result<EntryId, Declined>>>,
+}
+
+impl UnansweredRequests {
+    pub(super) fn next_id(&mut self) -> u64 {
+        self.last_id += 1;
+        self.last_id
+    }
+}
+
+impl Actor {
+    /// Runs until the node is told to stop and has answered all requests, or has no more time for them.
+    pub(super) async fn run(mut self) {
+        self.obey();
+        self.recorder.begin(&self.node, &self.store);
+        // This timer is always set, and is due before the time limits of requests. Otherwise each of those would wake
+        // the runtime.
+        let mut alarm = pin!(sleep(Duration::ZERO));
+        loop {
+            let wait = Duration::from_micros(self.node.deadline().0.saturating_sub(self.now().0));
+            alarm.as_mut().reset(Instant::now() + wait.min(STALL_MAX / 4));
+            tokio::select! {
+                biased;
+                arrival = self.arrivals.next() => match arrival {
+                    Some(arrival) => self.take(arrival),
+                    None => return,
+                },
+                () = yield_now(), if self.committed.has_more() => {}
+                () = &mut alarm => {}
+            }
+            self.take_ready();
+            self.hear_what_lies_unread().await;
+            self.gather().await;
+            self.hand_over_groups();
+            if self.now() >= self.node.deadline() {
+                self.step(Input::TimerCheck);
+            }
+            self.leave_a_stalled_disk();
+            self.ask_silent_followers();
+            self.obey();
+            self.settle_transfers();
+            self.tell_who_leads();
+            self.recorder.publish();
+            if self.may_stop() {
+                self.take_leave();
+                return self.disk.close();
+            }
+            if !self.pause.is_zero() {
+                sleep(std::mem::take(&mut self.pause)).await;
+            }
+        }
+    }
+
+    pub(super) fn now(&self) -> Micros {
+        Micros(self.epoch.elapsed().as_micros() as u64)
+    }
+
+    pub(super) fn step(&mut self, input: Input) {
+        self.note_heard(&input);
+        let now = self.now();
+        self.recorder.before(&self.node, &input);
+        self.node.step(now, input, &mut self.out);
+        self.recorder.after(&self.node, &self.out);
+    }
+
+    /// Handles waiting arrivals, fewer than `TURN_MAX`, so that timers fire on time.
+    pub(super) fn take_ready(&mut self) {
+        for _ in 1..TURN_MAX {
+            let Some(arrival) = self.arrivals.ready() else { break };
+            self.take(arrival);
+        }
+    }
+
+    fn take(&mut self, arrival: Arrival) {
+        match arrival {
+            Arrival::Peer { message, frame, place } => {
+                drop(place);
+                if matches!(message.body, Body::InstallSnapshot(_)) {
+                    // The next step may hand out a snapshot that covers the entries handed out before. Those come
+                    // first, because `obey` restores a snapshot before it applies entries.
+                    self.obey();
+                }
+                self.promises.heard(&message);
+                self.recorder.delivered(&self.node, &message, frame);
+                self.step(Input::Message(message));
+            }
+            Arrival::WriteDone(id) => {
+                self.log_on_disk.done(id);
+                self.step(Input::WriteDone(id));
+            }
+            Arrival::Request(request) => self.hear(request),
+            Arrival::Restored { index, store, bytes } => self.restored(index, *store, bytes),
+            Arrival::SnapshotDrafted(draft) => self.snapshot_drafted(draft),
+            Arrival::Hello { peer, term, last, answer } => {
+                let _ = answer.send(self.promises.hello(peer, term, last));
+            }
+            Arrival::DiskLost(peer) => self.promises.disk_lost(peer, self.node.current_term()),
+            Arrival::Standing { answer } => {
+                let _ = answer.send(DiskStanding {
+                    term: self.node.current_term(),
+                    last_log: self.log_on_disk.end(),
+                    forgetful: self.node.forgets().is_some(),
+                });
+            }
+            Arrival::Stop => self.begin_to_stop(),
+        }
+    }
+
+    fn hear(&mut self, request: ActorRequest) {
+        match request {
+            ActorRequest::Write { command, answer } => self.propose(command, answer),
+            ActorRequest::Read { query, consistency, answer } => self.read(query, consistency, answer),
+            ActorRequest::Members { answer, .. } if self.stopping.is_some() => {
+                answer.tell(Err(Declined::Stopping))
+            }
+            ActorRequest::Transfer { answer, .. } if self.stopping.is_some() => {
+                answer.tell(Err(Declined::Stopping))
+            }
+            ActorRequest::Snapshot { answer } if self.stopping.is_some() => {
+                answer.tell(Err(Declined::Stopping))
+            }
+            ActorRequest::Members { change, answer } => self.change_members(change, answer),
+            ActorRequest::Transfer { to, answer } => self.transfer(to, answer),
+            ActorRequest::Snapshot { answer } => self.snapshot_wanted(answer),
+            ActorRequest::View { answer } => {
+                self.obey();
+                answer.tell(self.recorder.view(&self.node, self.committed.applied(), &self.store));
+            }
+            ActorRequest::Status { answer } => {
+                answer.tell(self.status());
+            }
+            ActorRequest::Pause(duration) => self.pause = duration,
+        }
+    }
+
+    fn change_members(&mut self, change: MembershipChange, answer: Asker<Result<EntryId, Declined>>) {
+        let id = ProposalId(self.waiting.next_id());
+        self.waiting.changes.insert(id, answer);
+        self.step(Input::ChangeMembership { id, change });
+    }
+
+    /// Carries out what the core asks for, in the order of the fields of [`Output`].
+    pub(super) fn obey(&mut self) {
+        let mut out = std::mem::take(&mut self.out);
+        self.tell_losses(&out.facts);
+        if let Some(last) = out.writes.last() {
+            self.log_on_disk.given(last.id, self.node.log().last());
+            self.disk.write(std::mem::take(&mut out.writes));
+        }
+        for message in out.messages.drain(..) {
+            let progress = self.node.progress().find(|(id, _)| *id == message.to);
+            let matched = progress.map_or(Index::ZERO, |(_, progress)| progress.match_index);
+            let told = |message: &Message, frame| self.recorder.sent(&self.node, message, frame);
+            self.peers.send(message, matched, told);
+        }
+        if let Some(snapshot) = out.restore.take() {
+            self.restore(snapshot);
+        }
+        self.take_committed(&mut out.apply, &mut out.answers);
+        out.clear();
+        self.out = out;
+        self.recorder.obeyed();
+    }
+
+    /// Answers the requests that wait for this result. `Answer::Applied` is always a membership change here: a write is
+    /// answered when the store applies it (`applying.rs`).
+    pub(super) fn answer(&mut self, answer: Answer) {
+        match answer {
+            Answer::Applied { proposal, entry } => {
+                if let Some(waiter) = self.waiting.changes.remove(&proposal) {
+                    waiter.tell(Ok(entry));
+                }
+            }
+            Answer::ProposalRefused { proposal, refusal } => {
+                self.decline(proposal, Declined::Refused(self.without_lost_leader(refusal)));
+            }
+            Answer::ProposalUnknown { proposal } => self.decline(proposal, Declined::Unknown),
+            Answer::ReadReady { read, .. } => {
+                for (query, waiter) in self.waiting.reads.remove(&read).unwrap_or_default() {
+                    waiter.tell(Ok(self.look(&query)));
+                }
+            }
+            Answer::ReadRefused { read, refusal } => {
+                let refusal = self.without_lost_leader(refusal);
+                for (_, waiter) in self.waiting.reads.remove(&read).unwrap_or_default() {
+                    waiter.tell(Err(Declined::Refused(refusal)));
+                }
+            }
+        }
+    }
+
+    pub(super) fn decline(&mut self, proposal: ProposalId, why: Declined) {
+        if let Some(waiter) = self.waiting.writes.remove(&proposal) {
+            waiter.tell(Err(why));
+        } else if let Some(waiter) = self.waiting.changes.remove(&proposal) {
+            waiter.tell(Err(why));
+        }
+    }
+}

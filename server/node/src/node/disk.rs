@@ -1,0 +1,344 @@
+//! The disk thread, which owns the storage and makes all waiting writes durable with one sync.
+
+use std::collections::BTreeMap;
+use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
+use std::sync::mpsc::RecvTimeoutError;
+use std::sync::{Arc, Mutex};
+use std::time::Duration;
+
+use mini_raft_protocol::{NodeId, Write, WriteId};
+use tokio::sync::oneshot;
+use tokio::time::Instant;
+
+use crate::platform::{self, JobQueue, Jobs, pause_thread, start_worker, work_of_disk};
+use crate::storage::{SnapshotDraft, Storage, WriteError};
+
+/// Idle time after which the storage notes how far the log reaches. A busy client's next write comes long before that,
+/// so no write has to wait for the note.
+const SETTLE_AFTER: Duration = Duration::from_millis(500);
+
+/// Maximum time without that note while there is always something to write. Two extra syncs in this time go unnoticed.
+const SETTLE_MAX: Duration = Duration::from_secs(2);
+
+/// Delay before a write is retried on a full disk.
+const FULL_DISK_PAUSE: Duration = Duration::from_millis(250);
+
+/// A job for the disk thread.
+#[derive(Debug)]
+enum Job {
+    /// Make these writes durable, together with all others that are waiting.
+    Write(Vec<Write>),
+    /// Use this file for a snapshot that is in one of the next writes.
+    Adopt(SnapshotDraft),
+    /// Remember the disk of a peer, unless one is known already. The answer is the disk that was known before, if any.
+    RememberPeer { peer: NodeId, disk_id: u64, answer: oneshot::Sender<Option<u64>> },
+    /// Record that this disk takes part in a cluster that began with these voters. `certain` says whether the disk is
+    /// known to be the node's first.
+    Born { first_voters: Vec<NodeId>, certain: bool, answer: oneshot::Sender<()> },
+    /// End the thread, after all earlier jobs.
+    Close,
+}
+
+/// Gives jobs to the disk thread.
+#[derive(Clone, Debug)]
+pub(super) struct DiskHandle {
+    jobs: Jobs<Job>,
+    closed: Arc<AtomicBool>,
+    gauge: Arc<DiskGauge>,
+    known_peers: KnownPeers,
+}
+
+/// The first disk known of each peer, as recorded on stable storage.
+type KnownPeers = Arc<Mutex<BTreeMap<NodeId, u64>>>;
+
+/// The disk was closed, because the node is stopping.
+struct Closed;
+
+/// The disk thread has ended, because the process is about to end.
+#[derive(Debug, thiserror::Error)]
+#[error("this node is stopping")]
+pub(super) struct DiskThreadEnded;
+
+/// What the disk thread reports about itself while it works.
+#[derive(Debug)]
+pub struct DiskGauge {
+    epoch: Instant,
+    /// Microseconds after `epoch` at which the sync under way began; 0 if there is none.
+    busy_since_us: AtomicU64,
+    full: AtomicBool,
+    syncs: AtomicU64,
+    sync_us: AtomicU64,
+}
+
+impl Default for DiskGauge {
+    fn default() -> DiskGauge {
+        DiskGauge {
+            epoch: Instant::now(),
+            busy_since_us: AtomicU64::new(0),
+            full: AtomicBool::new(false),
+            syncs: AtomicU64::new(0),
+            sync_us: AtomicU64::new(0),
+        }
+    }
+}
+
+impl DiskGauge {
+    /// How long the disk operation in progress has taken so far; zero if there is none.
+    pub fn busy_for(&self) -> Duration {
+        match self.busy_since_us.load(Ordering::Relaxed) {
+            0 => Duration::ZERO,
+            since => self.epoch.elapsed().saturating_sub(Duration::from_micros(since)),
+        }
+    }
+
+    /// Whether a write is waiting for room on a full disk.
+    pub fn is_full(&self) -> bool {
+        self.full.load(Ordering::Relaxed)
+    }
+
+    /// The number of syncs, and how long they took together, in microseconds.
+    pub fn syncs(&self) -> (u64, u64) {
+        (self.syncs.load(Ordering::Relaxed), self.sync_us.load(Ordering::Relaxed))
+    }
+
+    fn begin(&self) -> Instant {
+        let since = self.epoch.elapsed().as_micros() as u64;
+        self.busy_since_us.store(since.max(1), Ordering::Relaxed);
+        Instant::now()
+    }
+
+    fn rest(&self) {
+        self.busy_since_us.store(0, Ordering::Relaxed);
+    }
+
+    /// Ends a write, which counts as a sync.
+    fn end(&self, began: Instant) {
+        self.rest();
+        self.syncs.fetch_add(1, Ordering::Relaxed);
+        self.sync_us.fetch_add(began.elapsed().as_micros() as u64, Ordering::Relaxed);
+    }
+}
+
+impl DiskHandle {
+    /// Starts the thread, which reports about itself in `gauge`. It calls `done` with the last write of each group,
+    /// when the group is durable.
+    pub(super) fn start(
+        storage: Storage,
+        gauge: Arc<DiskGauge>,
+        done: impl Fn(WriteId) + Send + 'static,
+    ) -> std::io::Result<(DiskHandle, platform::Worker)> {
+        let known_peers = Arc::new(Mutex::new(storage.peer_disks()));
+        let closed = Arc::new(AtomicBool::new(false));
+        let (closed_too, gauge_too, peers_too) = (closed.clone(), gauge.clone(), known_peers.clone());
+        let (jobs, thread) = start_worker("disk", move |queue| {
+            let worker = DiskWorker {
+                storage,
+                queue,
+                closed: closed_too,
+                gauge: gauge_too,
+                known_peers: peers_too,
+                unsettled_since: Some(Instant::now()),
+                done,
+            };
+            worker.run()
+        })?;
+        Ok((DiskHandle { jobs, closed, gauge, known_peers }, thread))
+    }
+
+    pub(super) fn gauge(&self) -> &Arc<DiskGauge> {
+        &self.gauge
+    }
+
+    /// Writes these, after everything that was given to the disk before.
+    pub(super) fn write(&self, writes: Vec<Write>) {
+        self.send(Job::Write(writes));
+    }
+
+    /// Passes on the file of a snapshot that is in one of the next writes.
+    pub(super) fn adopt(&self, draft: SnapshotDraft) {
+        self.send(Job::Adopt(draft));
+    }
+
+    /// Remembers the disk of a peer, unless one is known already, and returns the disk that was known before. For a
+    /// known peer the answer comes from memory, so a full or slow disk does not keep it from connecting.
+    pub(super) async fn remember_peer(
+        &self,
+        peer: NodeId,
+        disk_id: u64,
+    ) -> Result<Option<u64>, DiskThreadEnded> {
+        if let Some(known) = known(&self.known_peers, peer) {
+            return Ok(Some(known));
+        }
+        let (answer, known) = oneshot::channel();
+        self.send(Job::RememberPeer { peer, disk_id, answer });
+        known.await.map_err(|_| DiskThreadEnded)
+    }
+
+    /// Records durably that this disk takes part in a cluster that began with these voters, and that it is certain to
+    /// be the node's first.
+    pub(super) async fn born(&self, first_voters: Vec<NodeId>) {
+        self.begin(first_voters, true).await;
+    }
+
+    /// Like [`born`](Self::born), but it is not certain yet that this disk is the node's first.
+    pub(super) async fn found(&self, first_voters: Vec<NodeId>) {
+        self.begin(first_voters, false).await;
+    }
+
+    async fn begin(&self, first_voters: Vec<NodeId>, certain: bool) {
+        let (answer, done) = oneshot::channel();
+        self.send(Job::Born { first_voters, certain, answer });
+        // An answer always comes, unless the process ends.
+        let _ = done.await;
+    }
+
+    /// Ends the thread when everything is written that there is room for.
+    pub(super) fn close(&self) {
+        self.closed.store(true, Ordering::Release);
+        self.send(Job::Close);
+    }
+
+    fn send(&self, job: Job) {
+        // The thread ends only when the node is stopping: nobody waits for the job then.
+        self.jobs.send(job);
+    }
+}
+
+struct DiskWorker<F> {
+    storage: Storage,
+    queue: JobQueue<Job>,
+    /// Whether the node is stopping, and no longer waits for room on a full disk.
+    closed: Arc<AtomicBool>,
+    gauge: Arc<DiskGauge>,
+    known_peers: KnownPeers,
+    /// Since when there has been something that the storage has not noted yet: a write, or what was found at the start.
+    unsettled_since: Option<Instant>,
+    done: F,
+}
+
+fn known(peers: &KnownPeers, peer: NodeId) -> Option<u64> {
+    peers.lock().expect("nobody panics with it").get(&peer).copied()
+}
+
+impl<F: Fn(WriteId) + Send> DiskWorker<F> {
+    async fn run(mut self) {
+        if let Err(Closed) = self.work().await
+            && let Err(error) = self.storage.close()
+        {
+            tracing::warn!("the directory was not tidied up at the end: {error}");
+        }
+    }
+
+    /// Does all jobs until the disk is closed, or nothing can send a job any more.
+    async fn work(&mut self) -> Result<(), Closed> {
+        let mut group: Vec<Write> = Vec::new();
+        while let Some(job) = self.next_job().await {
+            let mut next = Some(job);
+            while let Some(Job::Write(writes)) = next {
+                group.extend(writes);
+                next = self.queue.ready();
+            }
+            if let Some(last) = group.last().map(|write| write.id) {
+                self.durably(|storage| storage.write(&group)).await?;
+                group.clear();
+                (self.done)(last);
+                self.unsettled_since.get_or_insert_with(Instant::now);
+            }
+            match next {
+                // Nothing waits: a good moment for work that can be done at any time.
+                None | Some(Job::Write(_)) => {
+                    self.if_there_is_room(Storage::tidy);
+                }
+                Some(Job::Adopt(draft)) => self.storage.adopt(draft),
+                Some(Job::RememberPeer { peer, disk_id, answer }) => {
+                    let known = known(&self.known_peers, peer);
+                    if known.is_none() {
+                        self.durably(|storage| storage.remember_peer_disk(peer, disk_id)).await?;
+                        self.known_peers.lock().expect("nobody panics with it").insert(peer, disk_id);
+                    }
+                    let _ = answer.send(known);
+                }
+                Some(Job::Born { first_voters, certain, answer }) => {
+                    self.durably(|storage| match certain {
+                        true => storage.born(&first_voters),
+                        false => storage.found(&first_voters),
+                    })
+                    .await?;
+                    let _ = answer.send(());
+                }
+                Some(Job::Close) => return Err(Closed),
+            }
+        }
+        Ok(())
+    }
+
+    /// Waits for the next job. Returns `None` when nothing can send one any more.
+    async fn next_job(&mut self) -> Option<Job> {
+        loop {
+            let wait = match self.unsettled_since {
+                Some(since) => SETTLE_AFTER.min(SETTLE_MAX.saturating_sub(since.elapsed())),
+                // Nothing was written here, but peers may have made new promises, which the storage notes too.
+                None => SETTLE_MAX,
+            };
+            if !wait.is_zero() {
+                match self.queue.next(wait).await {
+                    Err(RecvTimeoutError::Timeout) => {}
+                    job => return job.ok(),
+                }
+            }
+            let settled = self.if_there_is_room(Storage::settle);
+            self.unsettled_since = (!settled).then(Instant::now);
+        }
+    }
+
+    /// Does work that can wait, and returns whether it was done. A full disk only postpones it. The gauge shows the
+    /// disk as busy meanwhile, because the next jobs wait for this one.
+    fn if_there_is_room(&mut self, work: impl FnOnce(&mut Storage) -> Result<(), WriteError>) -> bool {
+        self.gauge.begin();
+        let result = work(&mut self.storage);
+        self.gauge.rest();
+        match result {
+            Ok(()) => true,
+            Err(WriteError::Full { .. }) => false,
+            Err(error) => give_up(&error),
+        }
+    }
+
+    /// Repeats a write until it is durable. It waits for room on a full disk: nothing was written, so the contents of
+    /// the disk are certain, and nobody was promised the write, so a node that stops may leave it undone. After any
+    /// other failure it is unknown what is on stable storage, and no sync may be retried (the kernel may have discarded
+    /// the pages): the process ends at once.
+    async fn durably(
+        &mut self,
+        mut write: impl FnMut(&mut Storage) -> Result<(), WriteError>,
+    ) -> Result<(), Closed> {
+        loop {
+            let began = self.gauge.begin();
+            work_of_disk().await;
+            let result = write(&mut self.storage);
+            work_of_disk().await;
+            self.gauge.end(began);
+            match result {
+                Ok(()) => {
+                    if self.gauge.full.swap(false, Ordering::Relaxed) {
+                        tracing::info!("there is room on the disk again");
+                    }
+                    return Ok(());
+                }
+                Err(WriteError::Full { .. }) if self.closed.load(Ordering::Acquire) => return Err(Closed),
+                Err(error @ WriteError::Full { .. }) => {
+                    if !self.gauge.full.swap(true, Ordering::Relaxed) {
+                        tracing::error!(%error, "the disk is full: no writes until there is room");
+                    }
+                    // Nothing tells when there is room on a disk.
+                    pause_thread(FULL_DISK_PAUSE).await;
+                }
+                Err(error) => give_up(&error),
+            }
+        }
+    }
+}
+
+pub(super) fn give_up(error: &WriteError) -> ! {
+    platform::abort(&format!("a write failed, and what is on disk is not known: {error}"))
+}

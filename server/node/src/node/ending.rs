@@ -1,0 +1,58 @@
+//! Stops a node: hands leadership over, and answers every request that still waits.
+
+use std::time::Duration;
+
+use mini_raft_protocol::{Input, RoleName};
+use tokio::time::Instant;
+
+use super::actor::{Actor, UnansweredRequests};
+use super::request::Declined;
+
+impl Actor {
+    pub(super) fn begin_to_stop(&mut self) {
+        if self.stopping.is_some() {
+            return;
+        }
+        self.stopping = Some(Instant::now());
+        if self.node.role() == RoleName::Leader
+            && let Some(to) = self.successor()
+        {
+            tracing::info!(%to, "handing leadership over before the end");
+            self.step(Input::TransferLeadership(to));
+        }
+    }
+
+    /// Whether the node may stop now: it was told to, no longer leads others and has answered all requests, or has run
+    /// out of time for that.
+    pub(super) fn may_stop(&self) -> bool {
+        let Some(since) = self.stopping else { return false };
+        let patience = Duration::from_micros(self.node.config().election_timeout_max.0) * 2;
+        let alone = self.node.configuration().voters().len() <= 1;
+        let led = self.node.role() == RoleName::Leader && !alone;
+        let UnansweredRequests { writes, changes, reads, transfers, .. } = &self.waiting;
+        let all_know = writes.is_empty() && changes.is_empty() && reads.is_empty() && transfers.is_empty();
+        (!led && all_know) || since.elapsed() > patience
+    }
+
+    /// Answers the requests that still wait, because this node will not learn what becomes of them.
+    pub(super) fn take_leave(&mut self) {
+        let UnansweredRequests { writes, changes, reads, transfers, snapshots, .. } =
+            std::mem::take(&mut self.waiting);
+        // These commands may be in a log, and may still be committed.
+        for (_, asker) in writes {
+            asker.tell(Err(Declined::Unknown));
+        }
+        for (_, asker) in changes {
+            asker.tell(Err(Declined::Unknown));
+        }
+        for (_, asker) in reads.into_values().flatten() {
+            asker.tell(Err(Declined::Stopping));
+        }
+        for asker in snapshots {
+            asker.tell(Err(Declined::Stopping));
+        }
+        for (_, asker) in transfers {
+            asker.tell(Err(Declined::TransferFailed("this node stops before another one leads".into())));
+        }
+    }
+}

@@ -1,0 +1,389 @@
+//! Lets the rest of the process reach the actor.
+
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::time::Duration;
+
+use mini_raft_protocol::{EntryId, MembershipChange, Message, NodeId, Term};
+use tokio::sync::oneshot::error::RecvError;
+use tokio::sync::{Semaphore, oneshot, watch};
+
+use super::changes::{SharedChanges, Watcher};
+use super::inbox::{Arrival, Inbox};
+use super::loading::{Loading, ReadingGauge};
+use super::repeats::Repeats;
+use super::request::{
+    ActorRequest, Asker, CompletedRead, CompletedWrite, Consistency, Declined, DiskStanding, Query,
+};
+use super::status::ActorStatus;
+use crate::feed::{FeedView, FrameId};
+use crate::store::{Compacted, RequestKey};
+
+/// Maximum number of peers' messages that wait for the actor. Further ones are dropped, as on a bad network.
+const PEER_BACKLOG_MAX: usize = 8192;
+/// Maximum number of waiting requests other than reads and writes.
+const QUESTIONS_MAX: usize = 256;
+/// Time limit for a client's request.
+const REQUEST_SPAN_MAX: Duration = Duration::from_millis(4_800);
+/// Time limit for a snapshot, and for a membership change: a new server must catch up first.
+const CHANGE_SPAN_MAX: Duration = Duration::from_secs(30);
+
+/// Why a request failed.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum NodeFailure {
+    /// The actor declined it.
+    Declined(Declined),
+    /// The node is still reading its data directory.
+    Loading(Loading),
+    /// The node does not take part yet: it asks its peers whether its empty disk is a new one.
+    Starting,
+    /// Too many requests are waiting already.
+    Overloaded,
+    /// A different request with the same idempotency key is in progress.
+    KeyInUse,
+    /// No answer came in time.
+    TimedOut {
+        /// What the request waited for.
+        missing: Missing,
+        /// Whether the request may still take effect.
+        maybe_done: bool,
+    },
+    /// The node stopped without an answer.
+    Ended {
+        /// Whether the request may still take effect.
+        maybe_done: bool,
+    },
+}
+
+/// What a request waited for when its time ran out.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Missing {
+    /// Answers from a majority.
+    Majority,
+    /// A new leader.
+    Leader,
+    /// The snapshot.
+    Snapshot,
+    /// An answer from this node's busy actor.
+    Moment,
+}
+
+/// The time limit of a request, and what to report when it is over.
+#[derive(Clone, Copy, Debug)]
+struct RequestTimeLimit {
+    span_max: Duration,
+    missing: Missing,
+    maybe_done: bool,
+}
+
+/// For requests that go through the log.
+const WRITE: RequestTimeLimit =
+    RequestTimeLimit { span_max: REQUEST_SPAN_MAX, missing: Missing::Majority, maybe_done: true };
+/// For requests that the actor answers at once.
+const GLANCE: RequestTimeLimit =
+    RequestTimeLimit { span_max: REQUEST_SPAN_MAX, missing: Missing::Moment, maybe_done: false };
+
+/// Sends requests and messages to the actor. Clones are cheap.
+#[derive(Clone, Debug)]
+pub struct NodeHandle {
+    inbox: Inbox,
+    reading: ReadingGauge,
+    taking_part: Arc<AtomicBool>,
+    waiting: Arc<Semaphore>,
+    questions: Arc<Semaphore>,
+    peer_backlog: Arc<Semaphore>,
+    repeats: Repeats,
+    leadership: LeadershipWatch,
+    changes: SharedChanges,
+}
+
+/// The term and the leader, as last reported by the actor. Clones share the same value.
+#[derive(Clone, Debug, Default)]
+pub(super) struct LeadershipWatch(watch::Sender<(Term, Option<NodeId>)>);
+
+impl LeadershipWatch {
+    pub(super) fn tell(&self, term: Term, leader: Option<NodeId>) {
+        self.0.send_replace((term, leader));
+    }
+
+    fn told(&self) -> (Term, Option<NodeId>) {
+        *self.0.borrow()
+    }
+}
+
+impl NodeHandle {
+    pub(super) fn new(inbox: Inbox, waiting_max: usize) -> NodeHandle {
+        NodeHandle {
+            inbox,
+            reading: ReadingGauge::default(),
+            taking_part: Arc::default(),
+            waiting: Arc::new(Semaphore::new(waiting_max)),
+            questions: Arc::new(Semaphore::new(QUESTIONS_MAX)),
+            peer_backlog: Arc::new(Semaphore::new(PEER_BACKLOG_MAX)),
+            repeats: Repeats::default(),
+            leadership: LeadershipWatch::default(),
+            changes: SharedChanges::beginning_at(1),
+        }
+    }
+
+    /// The current term, and the leader if this node knows one, without asking the actor. The term is 0 before the
+    /// actor runs.
+    pub fn leadership(&self) -> (Term, Option<NodeId>) {
+        self.leadership.told()
+    }
+
+    /// Waits until [`leadership`](Self::leadership) meets a condition.
+    pub async fn leadership_is(&self, so: impl Fn(Term, Option<NodeId>) -> bool) {
+        // The wait does not fail: this handle holds a sender too.
+        drop(self.leadership.0.subscribe().wait_for(|(term, leader)| so(*term, *leader)).await);
+    }
+
+    /// Where the actor publishes the term and the leader.
+    pub(super) fn leadership_board(&self) -> LeadershipWatch {
+        self.leadership.clone()
+    }
+
+    /// Where the actor adds the changes of the store.
+    pub(super) fn changes(&self) -> SharedChanges {
+        self.changes.clone()
+    }
+
+    /// Progress in reading the data directory.
+    pub(super) fn reading(&self) -> &ReadingGauge {
+        &self.reading
+    }
+
+    /// Why the node does not accept requests yet.
+    pub fn not_yet(&self) -> NodeFailure {
+        self.reading.now().map_or(NodeFailure::Starting, NodeFailure::Loading)
+    }
+
+    /// Starts to accept requests.
+    pub(super) fn take_part(&self) {
+        self.taking_part.store(true, Ordering::Release);
+    }
+
+    /// Whether the actor runs.
+    pub fn takes_part(&self) -> bool {
+        self.taking_part.load(Ordering::Acquire)
+    }
+
+    /// Puts a command through the log.
+    pub async fn write(&self, command: Vec<u8>) -> Result<CompletedWrite, NodeFailure> {
+        let request = |answer| ActorRequest::Write { command, answer };
+        self.ask(&self.waiting, WRITE, request).await?.map_err(NodeFailure::Declined)
+    }
+
+    /// Like [`write`](Self::write), for a request with an idempotency key. If the same request is already in progress,
+    /// this waits for its answer, and puts nothing through the log.
+    pub async fn write_once(
+        &self,
+        request: RequestKey<'_>,
+        command: Vec<u8>,
+    ) -> Result<CompletedWrite, NodeFailure> {
+        if !self.takes_part() {
+            return Err(self.not_yet());
+        }
+        let (said, begun) = self.repeats.join_or_begin(request, &self.waiting)?;
+        match begun {
+            Some(answer) => self.inbox.put(Arrival::Request(ActorRequest::Write { command, answer })),
+            // Frees the command now: it may be large, and the wait may be long.
+            None => drop(command),
+        }
+        WRITE.wait_for(said).await?.map_err(NodeFailure::Declined)
+    }
+
+    /// Reads from the store.
+    pub async fn read(&self, query: Query, consistency: Consistency) -> Result<CompletedRead, NodeFailure> {
+        let patience =
+            RequestTimeLimit { span_max: REQUEST_SPAN_MAX, missing: Missing::Majority, maybe_done: false };
+        let request = |answer| ActorRequest::Read { query, consistency, answer };
+        self.ask(&self.waiting, patience, request).await?.map_err(NodeFailure::Declined)
+    }
+
+    /// Changes the membership (§6).
+    pub async fn change_members(&self, change: MembershipChange) -> Result<EntryId, NodeFailure> {
+        let patience =
+            RequestTimeLimit { span_max: CHANGE_SPAN_MAX, missing: Missing::Majority, maybe_done: true };
+        let request = |answer| ActorRequest::Members { change, answer };
+        self.ask(&self.questions, patience, request).await?.map_err(NodeFailure::Declined)
+    }
+
+    /// Hands leadership over (thesis 3.10).
+    pub async fn transfer(&self, to: Option<NodeId>) -> Result<(NodeId, Term), NodeFailure> {
+        let patience =
+            RequestTimeLimit { span_max: REQUEST_SPAN_MAX, missing: Missing::Leader, maybe_done: true };
+        let request = |answer| ActorRequest::Transfer { to, answer };
+        self.ask(&self.questions, patience, request).await?.map_err(NodeFailure::Declined)
+    }
+
+    /// Takes a snapshot now (§7).
+    pub async fn take_snapshot(&self) -> Result<EntryId, NodeFailure> {
+        let patience =
+            RequestTimeLimit { span_max: CHANGE_SPAN_MAX, missing: Missing::Snapshot, maybe_done: true };
+        let request = |answer| ActorRequest::Snapshot { answer };
+        self.ask(&self.questions, patience, request).await?.map_err(NodeFailure::Declined)
+    }
+
+    /// Watches changes of keys with this prefix, from index `from`, or from now on without one. Returns [`Compacted`]
+    /// if changes from that index on are no longer kept.
+    pub fn watch(
+        &self,
+        prefix: String,
+        from: Option<u64>,
+    ) -> Result<Result<Watcher, Compacted>, NodeFailure> {
+        if !self.takes_part() {
+            return Err(self.not_yet());
+        }
+        Ok(self.changes.watch(prefix, from))
+    }
+
+    /// The current state of the node for the feed, which records from now on.
+    pub async fn view(&self) -> Result<FeedView, NodeFailure> {
+        self.ask(&self.questions, GLANCE, |answer| ActorRequest::View { answer }).await
+    }
+
+    /// The status of the node.
+    pub async fn status(&self) -> Result<ActorStatus, NodeFailure> {
+        self.ask(&self.questions, GLANCE, |answer| ActorRequest::Status { answer }).await
+    }
+
+    /// Pauses the actor for this time: an injected fault.
+    pub fn pause(&self, duration: Duration) {
+        self.inbox.put(Arrival::Request(ActorRequest::Pause(duration)));
+    }
+
+    /// Passes a peer's message to the actor. The message is dropped if the actor does not run yet, or too many are
+    /// waiting.
+    pub fn deliver(&self, message: Message, frame: FrameId) {
+        if !self.takes_part() {
+            return;
+        }
+        if let Ok(place) = self.peer_backlog.clone().try_acquire_owned() {
+            self.inbox.put(Arrival::Peer { message, frame, place });
+        }
+    }
+
+    /// Tells the actor that a peer has come back without the disk on which it made its promises.
+    pub(super) fn disk_lost(&self, peer: NodeId) {
+        self.inbox.put(Arrival::DiskLost(peer));
+    }
+
+    /// Checks whether a peer that starts has less on its disk than it promised. If so, returns the reason in words.
+    pub(super) async fn younger_than_promised(
+        &self,
+        peer: NodeId,
+        term: Term,
+        last: EntryId,
+    ) -> Option<String> {
+        if !self.takes_part() {
+            return None;
+        }
+        let (answer, said) = oneshot::channel();
+        self.inbox.put(Arrival::Hello { peer, term, last, answer });
+        said.await.unwrap_or(None)
+    }
+
+    /// What this node tells its peers about its disk; `None` before the actor runs.
+    pub(super) async fn standing(&self) -> Option<DiskStanding> {
+        if !self.takes_part() {
+            return None;
+        }
+        let (answer, said) = oneshot::channel();
+        self.inbox.put(Arrival::Standing { answer });
+        said.await.ok()
+    }
+
+    /// Tells the actor to stop.
+    pub(super) fn stop(&self) {
+        self.inbox.put(Arrival::Stop);
+    }
+
+    /// Sends a request to the actor and waits for the answer. The request keeps its slot until the actor has answered
+    /// it, even if the client no longer waits.
+    async fn ask<T>(
+        &self,
+        places: &Arc<Semaphore>,
+        patience: RequestTimeLimit,
+        request: impl FnOnce(Asker<T>) -> ActorRequest,
+    ) -> Result<T, NodeFailure> {
+        if !self.takes_part() {
+            return Err(self.not_yet());
+        }
+        let place = places.clone().try_acquire_owned().map_err(|_| NodeFailure::Overloaded)?;
+        let (answer, said) = oneshot::channel();
+        self.inbox.put(Arrival::Request(request(Asker::new(answer, place))));
+        patience.wait_for(said).await
+    }
+}
+
+impl RequestTimeLimit {
+    async fn wait_for<T>(self, said: impl Future<Output = Result<T, RecvError>>) -> Result<T, NodeFailure> {
+        let RequestTimeLimit { span_max, missing, maybe_done } = self;
+        match tokio::time::timeout(span_max, said).await {
+            Ok(Ok(said)) => Ok(said),
+            Ok(Err(_)) => Err(NodeFailure::Ended { maybe_done }),
+            Err(_) => Err(NodeFailure::TimedOut { missing, maybe_done }),
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::future::Future;
+    use std::pin::pin;
+    use std::task::{Context, Waker};
+
+    use super::super::inbox::inbox;
+    use super::*;
+    use crate::store::Fingerprint;
+
+    /// The command of a client that disconnects stays with the actor. The next one is accepted only when that is
+    /// answered.
+    #[tokio::test]
+    async fn the_place_of_a_write_is_taken_until_the_actor_answers_it() {
+        let (inbox, mut arrivals) = inbox();
+        let node = NodeHandle::new(inbox, 1);
+        node.take_part();
+        let mut context = Context::from_waker(Waker::noop());
+        assert!(pin!(node.write(vec![1])).poll(&mut context).is_pending(), "and its client goes away");
+        assert_eq!(node.write(vec![2]).await.expect_err("no place"), NodeFailure::Overloaded);
+        let Some(Arrival::Request(ActorRequest::Write { answer, .. })) = arrivals.next().await else {
+            panic!("the command is there")
+        };
+        answer.tell(Err(Declined::Unknown));
+        assert!(pin!(node.write(vec![3])).poll(&mut context).is_pending());
+    }
+
+    /// The client of the first request has disconnected or given up.
+    #[tokio::test]
+    async fn a_request_that_comes_again_joins_the_first_until_the_actor_answers_it() {
+        let (inbox, mut arrivals) = inbox();
+        let node = NodeHandle::new(inbox, 1);
+        node.take_part();
+        let request = |fingerprint| RequestKey { key: "k", fingerprint: Fingerprint([fingerprint; 16]) };
+        let mut context = Context::from_waker(Waker::noop());
+        assert!(pin!(node.write_once(request(1), vec![1])).poll(&mut context).is_pending());
+        let mut again = pin!(node.write_once(request(1), vec![1]));
+        assert!(again.as_mut().poll(&mut context).is_pending());
+        assert_eq!(node.write_once(request(2), vec![2]).await.expect_err("another"), NodeFailure::KeyInUse);
+        let Some(Arrival::Request(ActorRequest::Write { answer, .. })) = arrivals.next().await else {
+            panic!("the command is there")
+        };
+        assert!(arrivals.ready().is_none(), "once");
+        answer.tell(Err(Declined::DiskFull));
+        assert_eq!(again.await.expect_err("as it was told"), NodeFailure::Declined(Declined::DiskFull));
+        assert!(pin!(node.write_once(request(2), vec![2])).poll(&mut context).is_pending());
+        assert!(arrivals.ready().is_some(), "the key is free again");
+    }
+
+    #[tokio::test]
+    async fn a_node_that_has_ended_is_not_taken_for_one_without_a_majority() {
+        let (inbox, arrivals) = inbox();
+        let node = NodeHandle::new(inbox, 1);
+        node.take_part();
+        drop(arrivals);
+        assert_eq!(node.status().await.expect_err("it ended"), NodeFailure::Ended { maybe_done: false });
+        assert_eq!(node.write(vec![1]).await.expect_err("it ended"), NodeFailure::Ended { maybe_done: true });
+    }
+}

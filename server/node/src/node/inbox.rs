@@ -1,0 +1,106 @@
+//! The actor's two input queues: what keeps the cluster together never waits behind client requests.
+
+use mini_raft_protocol::{EntryId, Index, Message, NodeId, Term, WriteId};
+use tokio::sync::mpsc::{UnboundedReceiver, UnboundedSender, unbounded_channel};
+use tokio::sync::{OwnedSemaphorePermit, oneshot};
+
+use super::request::{ActorRequest, DiskStanding};
+use crate::feed::FrameId;
+use crate::storage::SnapshotDraft;
+use crate::store::Store;
+
+/// An input of the actor.
+#[derive(Debug)]
+pub(super) enum Arrival {
+    /// A message from a peer, and the frame that carried it. `place` is the message's slot in the backlog.
+    Peer { message: Message, frame: FrameId, place: OwnedSemaphorePermit },
+    /// A request from the rest of the process.
+    Request(ActorRequest),
+    /// This write and those before it are durable.
+    WriteDone(WriteId),
+    /// The file of a snapshot is durable, but not in use yet. `None` if there was no room for it.
+    SnapshotDrafted(Option<SnapshotDraft>),
+    /// A thread has restored the store from the snapshot that ends at `index` and has this many bytes.
+    Restored { index: Index, store: Box<Store>, bytes: u64 },
+    /// A peer has started, with this term and last log entry. The answer has a reason to refuse the peer, if that is
+    /// less than it promised.
+    Hello { peer: NodeId, term: Term, last: EntryId, answer: oneshot::Sender<Option<String>> },
+    /// A peer has come back without the disk on which it made its promises.
+    DiskLost(NodeId),
+    /// Asks what this node tells its peers about its disk.
+    Standing { answer: oneshot::Sender<DiskStanding> },
+    /// The process should end: hand leadership over, then stop.
+    Stop,
+}
+
+/// The sending end of the queues. Clones send to the same queues.
+#[derive(Clone, Debug)]
+pub(super) struct Inbox {
+    cluster: UnboundedSender<Arrival>,
+    requests: UnboundedSender<Arrival>,
+}
+
+/// The receiving end of the queues.
+#[derive(Debug)]
+pub(super) struct Arrivals {
+    cluster: UnboundedReceiver<Arrival>,
+    requests: UnboundedReceiver<Arrival>,
+}
+
+/// Creates the queues, and returns both ends.
+pub(super) fn inbox() -> (Inbox, Arrivals) {
+    let ((to_cluster, cluster), (to_requests, requests)) = (unbounded_channel(), unbounded_channel());
+    (Inbox { cluster: to_cluster, requests: to_requests }, Arrivals { cluster, requests })
+}
+
+impl Inbox {
+    /// Queues an arrival for the actor.
+    pub(super) fn put(&self, arrival: Arrival) {
+        let queue = match arrival {
+            Arrival::Request(_) => &self.requests,
+            _ => &self.cluster,
+        };
+        // This fails only when the actor has ended, because the process is about to end.
+        let _ = queue.send(arrival);
+    }
+}
+
+impl Arrivals {
+    /// Waits for the next arrival. Returns `None` when nothing can send one any more.
+    pub(super) async fn next(&mut self) -> Option<Arrival> {
+        tokio::select! {
+            biased;
+            arrival = self.cluster.recv() => arrival,
+            arrival = self.requests.recv() => arrival,
+        }
+    }
+
+    /// Returns the next arrival, if one is waiting.
+    pub(super) fn ready(&mut self) -> Option<Arrival> {
+        self.cluster.try_recv().or_else(|_| self.requests.try_recv()).ok()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::time::Duration;
+
+    use super::*;
+
+    /// However many clients wait, messages from the disk and the peers come first.
+    #[tokio::test]
+    async fn what_clients_want_comes_after_what_the_cluster_needs() {
+        let (inbox, mut arrivals) = inbox();
+        for _ in 0..3 {
+            inbox.put(Arrival::Request(ActorRequest::Pause(Duration::ZERO)));
+        }
+        inbox.put(Arrival::WriteDone(WriteId(1)));
+        inbox.put(Arrival::WriteDone(WriteId(2)));
+        assert!(matches!(arrivals.next().await, Some(Arrival::WriteDone(WriteId(1)))));
+        assert!(matches!(arrivals.ready(), Some(Arrival::WriteDone(WriteId(2)))));
+        for _ in 0..3 {
+            assert!(matches!(arrivals.next().await, Some(Arrival::Request(_))));
+        }
+        assert!(arrivals.ready().is_none());
+    }
+}

@@ -1,0 +1,112 @@
+//! Two queues of messages to one peer: what is small and urgent never waits behind log entries or a snapshot.
+//!
+//! Votes and answers are urgent. So is an AppendEntries without entries, if it names an entry that the follower is
+//! known to have: it only asks whether the follower is there. Messages that replicate the log keep their order. So do
+//! the heartbeats among them: each names the last entry that was sent before it, so that its refusal shows that entries
+//! were lost.
+
+use mini_raft_protocol::{Body, Index, Message};
+use tokio::sync::mpsc::{Receiver, Sender, channel};
+
+/// Maximum number of messages in each queue. Further ones are dropped.
+const QUEUE_MAX: usize = 1024;
+
+/// A message, and the counter of the frame that will carry it.
+#[derive(Debug)]
+pub(super) struct Numbered {
+    pub(super) message: Message,
+    pub(super) counter: u64,
+}
+
+/// The sending end of the queues.
+#[derive(Debug)]
+pub(super) struct Outbox {
+    urgent: Sender<Numbered>,
+    replication: Sender<Numbered>,
+}
+
+/// The receiving end of the queues.
+#[derive(Debug)]
+pub(super) struct Messages {
+    urgent: Receiver<Numbered>,
+    replication: Receiver<Numbered>,
+}
+
+/// Creates the queues, and returns both ends.
+pub(super) fn outbox() -> (Outbox, Messages) {
+    let ((to_urgent, urgent), (to_replication, replication)) = (channel(QUEUE_MAX), channel(QUEUE_MAX));
+    (Outbox { urgent: to_urgent, replication: to_replication }, Messages { urgent, replication })
+}
+
+impl Outbox {
+    /// Queues a message, and returns whether there was room. Otherwise the message is dropped: a full queue means that
+    /// the peer reads nothing. The peer is known to have the log up to `matched`.
+    pub(super) fn put(&self, numbered: Numbered, matched: Index) -> bool {
+        let queue = match &numbered.message.body {
+            Body::AppendEntries(append) if append.entries.is_empty() && append.prev_log.index <= matched => {
+                &self.urgent
+            }
+            Body::AppendEntries(_) | Body::InstallSnapshot(_) => &self.replication,
+            _ => &self.urgent,
+        };
+        queue.try_send(numbered).is_ok()
+    }
+}
+
+impl Messages {
+    /// Waits for the next message. Returns `None` when there will be no more.
+    pub(super) async fn next(&mut self) -> Option<Numbered> {
+        tokio::select! {
+            biased;
+            message = self.urgent.recv() => message,
+            message = self.replication.recv() => message,
+        }
+    }
+
+    /// Returns the next message, if one is waiting.
+    pub(super) fn ready(&mut self) -> Option<Numbered> {
+        self.urgent.try_recv().or_else(|_| self.replication.try_recv()).ok()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use mini_raft_protocol::message::{AppendEntries, RequestVote};
+    use mini_raft_protocol::{EntryId, NodeId, Term};
+
+    use super::*;
+
+    fn numbered(counter: u64, body: Body) -> Numbered {
+        Numbered { message: Message { from: NodeId(0), to: NodeId(1), term: Term(3), body }, counter }
+    }
+
+    /// A heartbeat after this entry.
+    fn append(index: u64) -> Body {
+        Body::AppendEntries(AppendEntries {
+            prev_log: EntryId::new(1, index),
+            entries: [].into(),
+            leader_commit: Index(1),
+            round: 1,
+        })
+    }
+
+    fn vote() -> Body {
+        let last_log = EntryId::new(1, 1);
+        Body::RequestVote(RequestVote { campaign_term: Term(3), last_log, leadership_transfer: false })
+    }
+
+    /// A queue full of entries neither delays nor drops a vote, and does not make a leader take its follower for dead.
+    #[tokio::test]
+    async fn votes_and_answers_go_before_the_log_which_keeps_its_order() {
+        let (outbox, mut messages) = outbox();
+        for counter in 1..=QUEUE_MAX as u64 + 1 {
+            outbox.put(numbered(counter, append(9)), Index(8));
+        }
+        outbox.put(numbered(2000, vote()), Index(8));
+        outbox.put(numbered(2001, append(8)), Index(8));
+        assert_eq!(messages.next().await.map(|it| it.counter), Some(2000));
+        let rest: Vec<u64> = std::iter::from_fn(|| messages.ready()).map(|it| it.counter).collect();
+        assert_eq!((rest[0], &rest[1..4]), (2001, &[1, 2, 3][..]));
+        assert_eq!(rest.len(), 1 + QUEUE_MAX, "the last one found no room");
+    }
+}

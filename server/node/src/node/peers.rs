@@ -1,0 +1,323 @@
+//! Connections to the peers. One task per peer keeps a connection open, and sends all its messages in one long request:
+//! the core's messages need no HTTP response, and a reply may have to wait for a disk.
+//!
+//! A message that cannot be sent now is dropped, as a network drops messages: the core sends again what matters.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicU64, Ordering};
+use std::time::Duration;
+
+use anyhow::{Context, Result, anyhow, bail};
+use bytes::{Bytes, BytesMut};
+use http_body_util::channel::Channel;
+use hyper::body::Incoming;
+use hyper::{Response, StatusCode};
+use mini_raft_protocol::{Body, Entry, Index, Message, NodeId};
+use tokio::sync::mpsc::Sender;
+use tokio::time::{Instant, sleep, timeout};
+
+use super::connection::{SEND_SPAN_MAX, answer_in};
+use super::door::{LARGE, PeerDoor};
+use super::express::Express;
+use super::links::Passage;
+use super::outbox::{Messages, Numbered, Outbox, outbox};
+use super::refusals::{RefusalLog, Refused};
+use crate::feed::FrameId;
+use crate::platform::spawn_blocking;
+
+/// Size from which no more messages are added to a piece.
+const PIECE_BYTES_MAX: usize = 256 << 10;
+/// Delays before a task connects again: the first one, and the upper limit.
+const PAUSE_MIN: Duration = Duration::from_millis(20);
+const PAUSE_MAX: Duration = Duration::from_millis(500);
+
+/// Time after which a connection counts as a good one.
+const LASTED: Duration = Duration::from_secs(1);
+
+/// The queues of messages to all peers.
+pub(super) struct PeerQueues {
+    door: PeerDoor,
+    queues: BTreeMap<NodeId, Outbox>,
+    express: BTreeMap<NodeId, Sender<Numbered>>,
+    tally: Arc<MessageTally>,
+}
+
+fn is_large(message: &Message) -> bool {
+    let bytes = match &message.body {
+        Body::AppendEntries(append) => append.entries.iter().map(Entry::command_bytes).sum(),
+        Body::InstallSnapshot(install) => install.data.len() as u64,
+        _ => 0,
+    };
+    bytes > LARGE as u64
+}
+
+/// How many messages there were for peers, and how many of them never left this node.
+#[derive(Debug, Default)]
+struct MessageTally {
+    messages: AtomicU64,
+    lost: AtomicU64,
+}
+
+impl MessageTally {
+    fn lose(&self, messages: u64) {
+        self.lost.fetch_add(messages, Ordering::Relaxed);
+    }
+}
+
+impl PeerQueues {
+    /// Starts the tasks for all peers.
+    pub(super) fn start(door: &PeerDoor) -> PeerQueues {
+        let tally = Arc::<MessageTally>::default();
+        let link = |peer| {
+            let (outbox, messages) = outbox();
+            let (door, tally, refusals) = (door.clone(), tally.clone(), RefusalLog::default());
+            tokio::spawn(PeerLink { peer, door, messages, tally, refusals }.run());
+            (peer, outbox)
+        };
+        let express = |peer| (peer, Express::start(peer, door.clone()));
+        PeerQueues {
+            door: door.clone(),
+            queues: door.others().map(link).collect(),
+            express: door.others().map(express).collect(),
+            tally: tally.clone(),
+        }
+    }
+
+    /// The number of messages to peers, and how many of them never left this node.
+    pub(super) fn messages_and_lost(&self) -> (u64, u64) {
+        (self.tally.messages.load(Ordering::Relaxed), self.tally.lost.load(Ordering::Relaxed))
+    }
+
+    /// Sends a message, or drops it if too many are waiting. Before that, it calls `told` with the id of the frame that
+    /// will carry the message. The peer is known to have the log up to `matched`.
+    pub(super) fn send(&self, message: Message, matched: Index, told: impl FnOnce(&Message, FrameId)) {
+        if let Some(queue) = self.queues.get(&message.to) {
+            self.put(message, told, |numbered| queue.put(numbered, matched));
+        }
+    }
+
+    /// Like [`send`](Self::send), for a question that must not wait behind what is on its way to the peer.
+    pub(super) fn ask(&self, question: Message, told: impl FnOnce(&Message, FrameId)) {
+        if let Some(queue) = self.express.get(&question.to) {
+            self.put(question, told, |numbered| queue.try_send(numbered).is_ok());
+        }
+    }
+
+    fn put(
+        &self,
+        message: Message,
+        told: impl FnOnce(&Message, FrameId),
+        into_queue: impl FnOnce(Numbered) -> bool,
+    ) {
+        let Some(sealer) = self.door.sealer(message.to) else { return };
+        let counter = sealer.next_counter();
+        told(&message, FrameId { boot: self.door.boot(), counter });
+        self.tally.messages.fetch_add(1, Ordering::Relaxed);
+        if !into_queue(Numbered { message, counter }) {
+            self.tally.lose(1);
+        }
+    }
+}
+
+struct PeerLink {
+    peer: NodeId,
+    door: PeerDoor,
+    messages: Messages,
+    tally: Arc<MessageTally>,
+    refusals: RefusalLog,
+}
+
+/// Sealed messages that are sent together.
+struct Piece {
+    bytes: Bytes,
+    messages: u64,
+}
+
+impl PeerLink {
+    async fn run(mut self) {
+        let mut pause = PAUSE_MIN;
+        let mut told = false;
+        loop {
+            let began = Instant::now();
+            let ended = self.connected().await;
+            let lasted = began.elapsed() > LASTED;
+            match ended {
+                Ok(()) => return,
+                Err(error) => {
+                    if let Some(refused) = error.downcast_ref() {
+                        self.refusals.hear(Instant::now(), refused);
+                    }
+                    if lasted || !told {
+                        tracing::info!(peer = %self.peer, "no connection: {error:#}");
+                    }
+                }
+            }
+            // A connection that lasted was a good one: its end is told, and it is tried again at once.
+            (told, pause) = if lasted { (false, PAUSE_MIN) } else { (true, (pause * 2).min(PAUSE_MAX)) };
+            sleep(pause).await;
+            // These messages are out of date by now.
+            while self.messages.ready().is_some() {
+                self.tally.lose(1);
+            }
+        }
+    }
+
+    /// Connects, and sends messages until the connection breaks. Returns `Ok` only when the process ends.
+    async fn connected(&mut self) -> Result<()> {
+        let (mut connection, _) = self.door.connect(self.peer).await?;
+        let (mut pieces, frames) = Channel::<Bytes>::new(4);
+        let seal = self.door.sealer(self.peer).context("no such peer")?.stream();
+        let response = connection.stream(seal, frames);
+        tokio::pin!(response);
+        tracing::debug!(peer = %self.peer, "connected");
+        let lasted = sleep(LASTED);
+        tokio::pin!(lasted);
+        loop {
+            let message = tokio::select! {
+                biased;
+                response = &mut response => return Err(self.ended(response?).await),
+                () = &mut lasted, if self.refusals.has_begun() => {
+                    self.refusals.end(self.peer);
+                    continue;
+                }
+                message = self.messages.next() => message,
+            };
+            let Some(message) = message else { return Ok(()) };
+            let Some(Piece { bytes, messages }) = self.piece(message).await else {
+                self.tally.lose(1);
+                continue;
+            };
+            let sent = tokio::select! {
+                biased;
+                sent = timeout(SEND_SPAN_MAX, pieces.send_data(bytes)) => sent,
+                response = &mut response => return Err(self.ended(response?).await),
+            };
+            match sent {
+                Ok(Ok(())) => {}
+                failed => {
+                    self.tally.lose(messages);
+                    bail!(if failed.is_err() {
+                        "the peer takes nothing in"
+                    } else {
+                        "the connection is broken"
+                    });
+                }
+            }
+        }
+    }
+
+    /// Seals a message in a frame. Another thread does that for a large message, so that this one can serve others
+    /// meanwhile.
+    async fn sealed(&self, numbered: Numbered) -> Option<Bytes> {
+        let (door, peer, is_large) = (self.door.clone(), self.peer, is_large(&numbered.message));
+        let seal = move || {
+            let Numbered { message, counter } = numbered;
+            Some(door.sealer(peer)?.message_numbered(&message, counter).prefixed())
+        };
+        if is_large { spawn_blocking(seal).await.ok()? } else { seal() }
+    }
+
+    /// Returns why the peer has ended the stream, which would otherwise last as long as both nodes run.
+    async fn ended(&self, response: Response<Incoming>) -> anyhow::Error {
+        match answer_in(response).await {
+            Ok((status, body)) => why_ended(self.peer, status, &body),
+            Err(error) => error,
+        }
+    }
+
+    /// Seals the message and those that wait behind it as one piece. Returns `None` if a fault of the link drops the
+    /// message.
+    async fn piece(&mut self, first: Numbered) -> Option<Piece> {
+        match self.door.links().to(self.peer) {
+            Passage::Now => {}
+            Passage::After(delay) => sleep(delay).await,
+            Passage::Lost => return None,
+        }
+        let first = self.sealed(first).await?;
+        let Some(second) = self.messages.ready() else { return Some(Piece { bytes: first, messages: 1 }) };
+        let mut piece = BytesMut::from(first);
+        piece.extend_from_slice(&self.sealed(second).await?);
+        let mut messages = 2;
+        while piece.len() < PIECE_BYTES_MAX
+            && let Some(next) = self.messages.ready()
+        {
+            piece.extend_from_slice(&self.sealed(next).await?);
+            messages += 1;
+        }
+        Some(Piece { bytes: piece.freeze(), messages })
+    }
+}
+
+/// Says why a peer has answered the request that carries a stream.
+fn why_ended(peer: NodeId, status: StatusCode, body: &[u8]) -> anyhow::Error {
+    if status.is_success() {
+        return anyhow!("{peer} has closed it: it is stopping, or this node has opened another");
+    }
+    Refused::of(peer, status, body).into()
+}
+
+#[cfg(test)]
+mod tests {
+    use mini_raft_protocol::message::AppendEntries;
+    use mini_raft_protocol::{EntryId, Term};
+    use tokio::io::AsyncReadExt;
+    use tokio::net::TcpListener;
+
+    use super::super::handle::NodeHandle;
+    use super::super::inbox::inbox;
+    use super::super::links::LinkFaults;
+    use super::*;
+    use crate::settings::{NodeArgs, NodeSettings};
+
+    #[test]
+    fn the_usual_end_of_a_stream_is_told_in_words() {
+        let why = |status| why_ended(NodeId(2), status, b"").to_string();
+        assert!(
+            why(StatusCode::NO_CONTENT).starts_with("node-2 has closed it"),
+            "{}",
+            why(StatusCode::NO_CONTENT)
+        );
+        assert!(why(StatusCode::CONFLICT).contains("409"), "{}", why(StatusCode::CONFLICT));
+    }
+
+    /// The usual connection never works in this test, as if it were full of entries.
+    #[tokio::test]
+    async fn a_question_has_a_connection_of_its_own() {
+        let listener = TcpListener::bind("127.0.0.1:0").await.expect("a port");
+        let port = listener.local_addr().expect("an address").port();
+        let secret = tempfile::NamedTempFile::new().expect("a file");
+        std::fs::write(secret.path(), "a secret of the test").expect("it is written");
+        let args = NodeArgs {
+            id: Some("node-0".to_owned()),
+            listen: Some("127.0.0.1:1".to_owned()),
+            peers: Some(format!("node-0=http://127.0.0.1:1,node-1=http://127.0.0.1:{port}")),
+            data: Some("unused".to_owned()),
+            peer_secret_file: secret.path().to_str().map(str::to_owned),
+            ..NodeArgs::default()
+        };
+        let settings = NodeSettings::load(&args).expect("settings");
+        let (inbox, _events) = inbox();
+        let door =
+            PeerDoor::new(&settings, NodeHandle::new(inbox, 1), LinkFaults::default()).expect("a door");
+        let body = Body::AppendEntries(AppendEntries {
+            prev_log: EntryId::ZERO,
+            entries: [].into(),
+            leader_commit: Index::ZERO,
+            round: 1,
+        });
+        let question = Message { from: NodeId(0), to: NodeId(1), term: Term(1), body };
+        PeerQueues::start(&door).ask(question, |_, _| {});
+        let asked = async {
+            loop {
+                let (mut stream, _) = listener.accept().await.expect("a connection");
+                let mut request = [0; 28];
+                if stream.read_exact(&mut request).await.is_ok() {
+                    return request;
+                }
+            }
+        };
+        let request = timeout(Duration::from_secs(30), asked).await.expect("a question");
+        assert_eq!(request, *b"POST /raft/v1/append-entries");
+    }
+}

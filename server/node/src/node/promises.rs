@@ -1,0 +1,166 @@
+//! Records what each peer has promised to this node: its votes, and the entries that it acknowledged. A peer that
+//! starts with less than that has an old copy of its disk, and can break the promises that it does not remember.
+//!
+//! Every node keeps this record, not only the leader: former leaders and candidates know what they were told. Each
+//! promise was on the peer's stable storage when the peer made it. This node writes its record to disk some time later,
+//! with the next note of how far its log reaches. So after a restart it does not enforce the promises that it had not
+//! written yet.
+//!
+//! A leader acknowledges no entries, so its peers cannot detect a copy of its disk from its own term.
+
+use std::collections::BTreeMap;
+use std::sync::{MutexGuard, PoisonError};
+
+use mini_raft_protocol::{AppendOutcome, Body, EntryId, Index, Message, NodeId, Term};
+
+use crate::storage::{Promise, PromiseBook};
+
+/// The greatest promise of each peer. Clones share the same record.
+#[derive(Clone, Debug, Default)]
+pub(super) struct Promises(PromiseBook);
+
+impl Promises {
+    /// Starts with the promises in this book.
+    pub(super) fn of(book: PromiseBook) -> Promises {
+        Promises(book)
+    }
+
+    fn book(&self) -> MutexGuard<'_, BTreeMap<NodeId, Promise>> {
+        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// Records what a message promises. Its sender was authenticated.
+    pub(super) fn heard(&self, message: &Message) {
+        let index = match &message.body {
+            // These are sent only when a vote is durable: the sender's vote for itself, or the one that it grants.
+            Body::RequestVote(_) => Index::ZERO,
+            Body::RequestVoteReply(reply) if reply.vote_granted => Index::ZERO,
+            Body::AppendEntriesReply(reply) if reply.forgetful.is_none() => match reply.outcome {
+                AppendOutcome::Success { match_index } => match_index,
+                AppendOutcome::Failure { .. } => return,
+            },
+            Body::InstallSnapshotReply(reply)
+                if reply.forgetful.is_none() && reply.match_index > Index::ZERO =>
+            {
+                reply.match_index
+            }
+            _ => return,
+        };
+        let mut book = self.book();
+        let promise = book.entry(message.from).or_default();
+        *promise = (*promise).max(Promise { term: message.term, index });
+    }
+
+    /// Checks a peer that starts with this term and this last log entry. If that is less than the peer promised,
+    /// returns the reason in words.
+    pub(super) fn hello(&self, peer: NodeId, term: Term, last: EntryId) -> Option<String> {
+        let mut book = self.book();
+        let promise = book.entry(peer).or_default();
+        let Promise { term: promised, index } = *promise;
+        if term < promised || (term == promised && last.index < index) {
+            return Some(format!(
+                "{peer} acknowledged the log up to {index} in term {promised}, and comes up with a disk of term \
+                 {term} whose log ends at {}: its data directory is an old copy",
+                last.index
+            ));
+        }
+        // The peer's term may not be durable yet, but that of its last entry is.
+        *promise = (*promise).max(Promise { term: last.term, index: last.index });
+        None
+    }
+
+    /// Adjusts the promise of a peer that has lost its disk. The promise stays known, because a copy of that disk may
+    /// come back. But the peer may have stood for election in a term that no other node has reached, and may now come
+    /// back in the current one. So the promise is lowered to the current term.
+    pub(super) fn disk_lost(&self, peer: NodeId, current_term: Term) {
+        let mut book = self.book();
+        if let Some(promise) = book.get_mut(&peer).filter(|promise| promise.term > current_term) {
+            *promise = Promise { term: current_term, index: Index::ZERO };
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use mini_raft_protocol::{AppendEntriesReply, RequestVote, VoteReply};
+
+    use super::*;
+
+    const PEER: NodeId = NodeId(1);
+
+    fn said(term: u64, body: Body) -> Message {
+        Message { from: PEER, to: NodeId(0), term: Term(term), body }
+    }
+
+    fn acknowledged(term: u64, index: u64) -> Message {
+        let outcome = AppendOutcome::Success { match_index: Index(index) };
+        said(term, Body::AppendEntriesReply(AppendEntriesReply { round: 1, forgetful: None, outcome }))
+    }
+
+    fn after(messages: &[Message]) -> Promises {
+        let promises = Promises::default();
+        messages.iter().for_each(|message| promises.heard(message));
+        promises
+    }
+
+    fn is_welcome(promises: &Promises, term: u64, last: (u64, u64)) -> bool {
+        promises.hello(PEER, Term(term), EntryId::new(last.0, last.1)).is_none()
+    }
+
+    #[test]
+    fn a_peer_with_less_than_it_acknowledged_in_a_term_is_refused() {
+        // A late message does not lower the promise.
+        let promises = after(&[acknowledged(4, 90), acknowledged(7, 100), acknowledged(5, 300)]);
+        for (term, last) in [(6, (6, 500)), (7, (7, 99)), (7, (6, 99))] {
+            assert!(!is_welcome(&promises, term, last), "term {term}, {last:?}");
+        }
+        let why = promises.hello(PEER, Term(7), EntryId::new(7, 99)).expect("a refusal");
+        assert!(why.contains("up to 100 in term 7") && why.contains("ends at 99"), "{why}");
+        // In a later term another leader may have cut off what was not committed.
+        assert!(is_welcome(&promises, 8, (6, 80)) && is_welcome(&promises, 7, (7, 100)));
+    }
+
+    #[test]
+    fn a_peer_of_a_term_before_its_vote_is_refused() {
+        let asks =
+            RequestVote { campaign_term: Term(7), last_log: EntryId::ZERO, leadership_transfer: false };
+        let answers = |vote_granted| VoteReply { campaign_term: Term(7), vote_granted };
+        for body in [Body::RequestVote(asks), Body::RequestVoteReply(answers(true))] {
+            let promises = after(&[said(7, body.clone())]);
+            assert!(!is_welcome(&promises, 6, (6, 500)), "{body:?}");
+            assert!(is_welcome(&promises, 7, (6, 1)), "{body:?}");
+        }
+        for body in
+            [Body::PreVote(asks), Body::PreVoteReply(answers(true)), Body::RequestVoteReply(answers(false))]
+        {
+            assert!(
+                is_welcome(&after(&[said(7, body.clone())]), 6, (6, 1)),
+                "{body:?}: it need not be durable"
+            );
+        }
+    }
+
+    #[test]
+    fn a_log_that_was_shown_is_shown_again() {
+        let promises = Promises::default();
+        assert!(is_welcome(&promises, 9, (7, 100)), "nothing is known of it");
+        assert!(!is_welcome(&promises, 6, (6, 100)) && !is_welcome(&promises, 7, (7, 99)));
+        assert!(
+            is_welcome(&promises, 8, (6, 90)),
+            "term 9 may not have been durable, and it may have been cut"
+        );
+    }
+
+    #[test]
+    fn a_peer_that_lost_its_disk_is_held_to_what_others_know_of() {
+        let asks =
+            RequestVote { campaign_term: Term(7), last_log: EntryId::ZERO, leadership_transfer: false };
+        let promises = after(&[acknowledged(6, 100), said(7, Body::RequestVote(asks))]);
+        promises.disk_lost(PEER, Term(6));
+        assert!(!is_welcome(&promises, 5, (5, 200)), "a copy of the old disk");
+        assert!(is_welcome(&promises, 6, (6, 120)), "admitted anew in term 6");
+        let promises = after(&[acknowledged(6, 100)]);
+        promises.disk_lost(PEER, Term(6));
+        assert!(!is_welcome(&promises, 6, (6, 99)), "a copy of the old disk");
+    }
+}

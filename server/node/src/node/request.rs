@@ -1,0 +1,188 @@
+//! Requests to the actor from the rest of the process, and their answers.
+
+use std::sync::Arc;
+
+use mini_raft_protocol::{EntryId, Index, MembershipChange, NodeId, Refusal, Term};
+use tokio::sync::{OwnedSemaphorePermit, oneshot};
+
+use super::repeats::InProgressGuard;
+use super::status::ActorStatus;
+use crate::feed::FeedView;
+use crate::store::{KeyRecord, RecordPage, WriteResult};
+
+/// Answers one request and frees its slot. The slot stays taken after the client disconnects, because the request is
+/// still being processed.
+#[derive(Debug)]
+pub(super) struct Asker<T> {
+    answer: oneshot::Sender<T>,
+    _place: OwnedSemaphorePermit,
+    _mark: Option<InProgressGuard>,
+}
+
+impl<T> Asker<T> {
+    /// Sends the answer to `answer`, and keeps the slot `place` until then.
+    pub(super) fn new(answer: oneshot::Sender<T>, place: OwnedSemaphorePermit) -> Asker<T> {
+        Asker { answer, _place: place, _mark: None }
+    }
+
+    /// Like [`new`](Self::new), for a request with an idempotency key, which `mark` keeps in progress until it is
+    /// answered.
+    pub(super) fn of_request(
+        answer: oneshot::Sender<T>,
+        place: OwnedSemaphorePermit,
+        mark: InProgressGuard,
+    ) -> Asker<T> {
+        Asker { answer, _place: place, _mark: Some(mark) }
+    }
+
+    /// Sends the answer and frees the slot. If the client no longer waits, the answer is dropped.
+    pub(super) fn tell(self, answer: T) {
+        let _ = self.answer.send(answer);
+    }
+}
+
+/// A request to the actor. If a client no longer waits, its answer is dropped, and the request is processed all the
+/// same.
+#[derive(Debug)]
+pub(super) enum ActorRequest {
+    /// A command for the log.
+    Write {
+        /// The encoded command, to which the actor adds the time.
+        command: Vec<u8>,
+        /// The result of the command.
+        answer: Asker<Result<CompletedWrite, Declined>>,
+    },
+    /// A read from the store.
+    Read {
+        /// What to read.
+        query: Query,
+        /// How fresh it must be.
+        consistency: Consistency,
+        /// What was read.
+        answer: Asker<Result<CompletedRead, Declined>>,
+    },
+    /// A change of the membership (§6).
+    Members {
+        /// The change.
+        change: MembershipChange,
+        /// The entry of the new configuration, when it is committed.
+        answer: Asker<Result<EntryId, Declined>>,
+    },
+    /// A transfer of leadership (thesis 3.10); answered when there is a new leader, or when the transfer has failed.
+    Transfer {
+        /// The new leader. Without it, the follower that has most of the log is asked to lead, and any new leader is a
+        /// success.
+        to: Option<NodeId>,
+        /// The new leader and its term.
+        answer: Asker<Result<(NodeId, Term), Declined>>,
+    },
+    /// A snapshot now (§7); answered when the log is compacted in memory.
+    Snapshot {
+        /// The last entry that the snapshot covers.
+        answer: Asker<Result<EntryId, Declined>>,
+    },
+    /// The current state of the node, for the feed.
+    View {
+        /// The state.
+        answer: Asker<FeedView>,
+    },
+    /// The status of the node.
+    Status {
+        /// The status.
+        answer: Asker<ActorStatus>,
+    },
+    /// An injected fault: the actor does nothing for this time.
+    Pause(std::time::Duration),
+}
+
+/// What this node tells its peers about its disk.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct DiskStanding {
+    /// Its `current_term`.
+    pub(super) term: Term,
+    /// The last entry of its log on stable storage.
+    pub(super) last_log: EntryId,
+    /// Whether it has lost its disk and was not admitted anew yet.
+    pub(super) forgetful: bool,
+}
+
+/// What to read.
+#[derive(Clone, Debug)]
+pub enum Query {
+    /// One key.
+    Key(String),
+    /// The keys with this prefix, in order.
+    Prefix {
+        /// The prefix.
+        prefix: String,
+        /// Only keys after this one.
+        after: Option<String>,
+        /// Maximum number of keys.
+        limit: usize,
+    },
+}
+
+/// The result of a read.
+#[derive(Debug)]
+pub struct CompletedRead {
+    /// The last entry that the store had applied.
+    pub applied: Index,
+    /// The term of the node that answered.
+    pub term: Term,
+    /// What was asked for.
+    pub found: ReadResult,
+}
+
+/// What was found.
+#[derive(Debug)]
+pub enum ReadResult {
+    /// The value of a key.
+    Key(Option<KeyRecord>),
+    /// A page of keys.
+    Page(RecordPage),
+}
+
+/// How fresh a read must be.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Default)]
+pub enum Consistency {
+    /// The reader sees everything that was acknowledged before the read began (ReadIndex, thesis 6.4, or a lease where
+    /// one is allowed).
+    #[default]
+    Linearizable,
+    /// By the leader's lease alone (thesis 6.4.1): refused where leases are off.
+    Lease,
+    /// The reader sees the current state of this node, which may be out of date.
+    Stale,
+}
+
+/// A command that was applied.
+#[derive(Clone, Debug)]
+pub struct CompletedWrite {
+    /// The log entry of the command.
+    pub entry: EntryId,
+    /// The result of the command.
+    pub outcome: WriteResult,
+}
+
+/// Why the actor declined a request.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Declined {
+    /// The core refused: nothing was done.
+    Refused(Refusal),
+    /// The command is in a log, and may or may not be committed.
+    Unknown,
+    /// The disk is full, so the node accepts no writes.
+    DiskFull,
+    /// There is no room to remember one more idempotency key.
+    TooManyRequests,
+    /// Leases are not in use on this cluster.
+    NoLease,
+    /// A transfer of leadership failed, for this reason.
+    TransferFailed(Arc<str>),
+    /// There is nothing to take a snapshot of.
+    NothingToSnapshot,
+    /// The system has no thread for a snapshot now.
+    NoThread,
+    /// The node is stopping.
+    Stopping,
+}

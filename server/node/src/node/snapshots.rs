@@ -1,0 +1,95 @@
+//! Snapshots of this node's own state (§7). The actor freezes the store; another thread encodes, writes and syncs it.
+//!
+//! Neither the actor nor the disk thread waits for that, however large the store is. The core learns of a snapshot when
+//! its file is durable. The disk thread then puts the file to use, in order with the writes, and the snapshot replaces
+//! the log up to its last entry.
+
+use std::sync::Arc;
+
+use mini_raft_protocol::{EntryId, Index, Input, Snapshot};
+
+use super::actor::Actor;
+use super::inbox::Arrival;
+use super::request::{Asker, Declined};
+use crate::platform::spawn_thread;
+use crate::storage::{SnapshotDraft, WriteError};
+
+impl Actor {
+    pub(super) fn snapshot_wanted(&mut self, answer: Asker<Result<EntryId, Declined>>) {
+        if self.node.last_applied() == Index::ZERO {
+            answer.tell(Err(Declined::NothingToSnapshot));
+        } else if self.node.last_applied() == self.node.log().snapshot_id().index {
+            answer.tell(Ok(self.node.log().snapshot_id()));
+        } else {
+            // The snapshot is taken when the store has applied everything that the core has handed out.
+            self.waiting.snapshots.push(answer);
+        }
+    }
+
+    /// Takes a snapshot if one is due or was asked for, but not while the store is behind the core.
+    pub(super) fn take_snapshot_if_due(&mut self) {
+        if !self.committed.is_all_applied() {
+            return;
+        }
+        let (entries, log_is_needed) = (self.node.entries_to_compact(), self.node.log_is_needed());
+        if self.snapshot_due.is_due(entries, log_is_needed) || !self.waiting.snapshots.is_empty() {
+            self.take_snapshot();
+        }
+    }
+
+    /// Freezes the store, which is cheap, and lets another thread do the rest. Does nothing if another snapshot is in
+    /// progress.
+    fn take_snapshot(&mut self) {
+        let Some(pen) = self.drafter.take_pen() else { return };
+        let index = self.node.last_applied();
+        let term =
+            self.node.log().term_at(index).expect("the last entry applied is in the log, or its snapshot's");
+        let configuration = self.node.applied_configuration().clone();
+        let (state, inbox) = (self.store.freeze(), self.inbox.clone());
+        self.snapshot_due.begun();
+        let draft = move || {
+            let (last_included, data) = (EntryId { term, index }, state.encode().into());
+            let draft = match pen.write(Arc::new(Snapshot { last_included, configuration, data })) {
+                Ok(draft) => Some(draft),
+                Err(error @ WriteError::Full { .. }) => {
+                    tracing::warn!(%error, "no snapshot was taken, as there is no room for it");
+                    None
+                }
+                Err(error) => super::disk::give_up(&error),
+            };
+            inbox.put(Arrival::SnapshotDrafted(draft));
+        };
+        if let Err(error) = spawn_thread("snapshot", draft) {
+            tracing::warn!(%error, "no snapshot was taken, as there is no thread for it");
+            self.no_snapshot(Declined::NoThread);
+        }
+    }
+
+    /// Handles a snapshot whose file is durable; `None` if there was no room for it.
+    pub(super) fn snapshot_drafted(&mut self, draft: Option<SnapshotDraft>) {
+        let Some(draft) = draft else { return self.no_snapshot(Declined::DiskFull) };
+        let Snapshot { last_included, data, .. } = &**draft.snapshot();
+        let (index, data) = (last_included.index, data.clone());
+        self.snapshot_due.taken(data.len() as u64);
+        self.step(Input::SnapshotTaken { index, data: data.clone() });
+        // The file is not used if a later snapshot has come from the leader meanwhile.
+        if self.node.snapshot().is_some_and(|newest| Arc::ptr_eq(&newest.data, &data)) {
+            self.disk.adopt(draft);
+        }
+        let covered = self.node.log().snapshot_id();
+        for asker in self.waiting.snapshots.drain(..) {
+            asker.tell(Ok(covered));
+        }
+    }
+
+    fn no_snapshot(&mut self, why: Declined) {
+        self.snapshot_due.put_off(self.entries_since_snapshot());
+        for asker in self.waiting.snapshots.drain(..) {
+            asker.tell(Err(why.clone()));
+        }
+    }
+
+    fn entries_since_snapshot(&self) -> u64 {
+        self.node.last_applied().0 - self.node.log().snapshot_id().index.0
+    }
+}

@@ -1,0 +1,187 @@
+//! The status of a node, as `/v1/status` reports it.
+
+use mini_raft_protocol::{Index, NodeId, RoleName, Term};
+use serde::Serialize;
+
+use super::actor::Actor;
+use super::loading::Loading;
+
+/// The state of a node at one moment.
+#[derive(Clone, Debug, Serialize)]
+pub struct ActorStatus {
+    /// This node.
+    pub id: NodeId,
+    /// Its role.
+    #[serde(serialize_with = "role_name")]
+    pub role: RoleName,
+    /// `current_term`.
+    pub term: Term,
+    /// The leader, if this node knows one.
+    pub leader: Option<NodeId>,
+    /// `commit_index`.
+    pub commit_index: Index,
+    /// `last_applied`.
+    pub last_applied: Index,
+    /// The last entry of the log.
+    pub last_index: Index,
+    /// The last entry of the log on stable storage.
+    pub durable_index: Index,
+    /// The last entry that the newest snapshot covers; 0 without one.
+    pub snapshot_index: Index,
+    /// The servers whose votes count.
+    pub voters: Vec<NodeId>,
+    /// The old voters, while the configuration is joint.
+    pub outgoing: Vec<NodeId>,
+    /// The servers that get the log, but have no vote.
+    pub learners: Vec<NodeId>,
+    /// Whether this server lost its disk and was not admitted anew yet.
+    pub forgetful: bool,
+    /// Whether the disk is full.
+    pub disk_full: bool,
+    /// Whether the process is about to end.
+    pub stopping: bool,
+    /// Whether the node can serve clients: it knows a leader, has applied what was committed when it started, counts in
+    /// the cluster, has room on its disk, and is not about to end.
+    pub ready: bool,
+    /// Progress with the log that the node started with; `None` when that is done.
+    pub loading: Option<Loading>,
+    /// Whether the node has applied what was committed when it started.
+    #[serde(skip)]
+    pub caught_up: bool,
+    /// How often this node has stood for election since it started.
+    #[serde(skip)]
+    pub elections: u64,
+    /// Number of times this node has learned of a new leader.
+    #[serde(skip)]
+    pub leader_changes: u64,
+    /// Number of messages to its peers since the node started.
+    #[serde(skip)]
+    pub messages: u64,
+    /// How many of these messages it could not send.
+    #[serde(skip)]
+    pub messages_lost: u64,
+    /// How many keys the store has.
+    pub keys: u64,
+    /// A hash of the store: equal on all nodes that have applied the same entries.
+    pub digest: String,
+    /// What a leader knows of the other servers; empty on other nodes.
+    pub progress: Vec<PeerProgress>,
+}
+
+/// What a leader knows of another server.
+#[derive(Clone, Debug, Serialize)]
+pub struct PeerProgress {
+    /// The server.
+    pub id: NodeId,
+    /// `match_index` of Figure 2.
+    pub match_index: Index,
+    /// `next_index` of Figure 2.
+    pub next_index: Index,
+    /// Whether it lost its disk and was not admitted anew yet.
+    pub forgetful: bool,
+}
+
+impl ActorStatus {
+    /// The status of a node that is still reading its data directory, and does not know its contents yet.
+    pub fn while_loading(id: NodeId, loading: Loading) -> ActorStatus {
+        ActorStatus {
+            id,
+            role: RoleName::Follower,
+            term: Term::ZERO,
+            leader: None,
+            commit_index: Index::ZERO,
+            last_applied: Index::ZERO,
+            last_index: Index::ZERO,
+            durable_index: Index::ZERO,
+            snapshot_index: Index::ZERO,
+            voters: Vec::new(),
+            outgoing: Vec::new(),
+            learners: Vec::new(),
+            forgetful: false,
+            disk_full: false,
+            stopping: false,
+            ready: false,
+            loading: Some(loading),
+            caught_up: false,
+            elections: 0,
+            leader_changes: 0,
+            messages: 0,
+            messages_lost: 0,
+            keys: 0,
+            digest: String::new(),
+            progress: Vec::new(),
+        }
+    }
+}
+
+impl Actor {
+    /// Logs, counts and publishes a change of the role, the term or the leader.
+    pub(super) fn tell_who_leads(&mut self) {
+        let now = (self.node.role(), self.node.current_term(), self.leader());
+        if now != self.told {
+            let stands = matches!(now.0, RoleName::Candidate | RoleName::Leader);
+            self.elections += u64::from(stands && now.1 > self.told.1);
+            self.leader_changes += u64::from(now.2.is_some() && now.2 != self.told.2);
+            let leader = now.2.map(|leader| leader.to_string());
+            tracing::info!(
+                role = now.0.as_str(),
+                term = now.1.0,
+                leader,
+                "the role, the term or the leader changed"
+            );
+            self.leadership.tell(now.1, now.2);
+            self.told = now;
+        }
+    }
+
+    pub(super) fn status(&self) -> ActorStatus {
+        let node = &self.node;
+        let configuration = node.configuration();
+        let disk_full = self.disk.gauge().is_full();
+        let (forgetful, caught_up) = (node.forgets().is_some(), self.committed.has_caught_up());
+        let (messages, messages_lost) = self.peers.messages_and_lost();
+        ActorStatus {
+            id: node.id(),
+            role: node.role(),
+            term: node.current_term(),
+            leader: self.leader(),
+            commit_index: node.commit_index(),
+            last_applied: self.committed.applied(),
+            last_index: node.log().last().index,
+            durable_index: node.durable_index(),
+            snapshot_index: node.log().snapshot_id().index,
+            voters: configuration.voters().to_vec(),
+            outgoing: configuration.outgoing().to_vec(),
+            learners: configuration.learners().to_vec(),
+            forgetful,
+            disk_full,
+            stopping: self.stopping.is_some(),
+            ready: self.leader().is_some()
+                && caught_up
+                && !forgetful
+                && !disk_full
+                && self.stopping.is_none(),
+            loading: self.loading(),
+            caught_up,
+            elections: self.elections,
+            leader_changes: self.leader_changes,
+            messages,
+            messages_lost,
+            keys: self.store.len() as u64,
+            digest: format!("{:016x}", self.store.digest()),
+            progress: node
+                .progress()
+                .map(|(id, progress)| PeerProgress {
+                    id,
+                    match_index: progress.match_index,
+                    next_index: progress.next_index,
+                    forgetful: progress.forgetful.is_some(),
+                })
+                .collect(),
+        }
+    }
+}
+
+fn role_name<S: serde::Serializer>(role: &RoleName, serializer: S) -> Result<S::Ok, S::Error> {
+    serializer.serialize_str(role.as_str())
+}

@@ -1,0 +1,156 @@
+//! Hands leadership over (thesis 3.10), because a client asked for it or because this node's disk is full or hangs.
+//! Answers the requests for that when the outcome is known.
+
+use std::time::Duration;
+
+use mini_raft_protocol::{Input, NodeId, Refusal, RoleName, Term};
+
+use super::actor::Actor;
+use super::request::{Asker, Declined};
+
+/// A leader whose disk takes longer than this for one sync hands leadership over.
+pub(super) const STALL_MAX: Duration = Duration::from_millis(1000);
+
+/// The outcome of a transfer: the new leader and its term.
+type Transferred = Result<(NodeId, Term), Declined>;
+
+/// The requests for another leader that wait for an answer, each with the leader that it names, if any.
+pub(super) type Transfers = Vec<(Option<NodeId>, Asker<Transferred>)>;
+
+/// The leader, as this node sees it, and the node to which it is handing leadership.
+#[derive(Clone, Copy, Debug)]
+struct LeaderSeen {
+    role: RoleName,
+    term: Term,
+    leader: Option<NodeId>,
+    transferring_to: Option<NodeId>,
+}
+
+impl Actor {
+    pub(super) fn transfer(&mut self, to: Option<NodeId>, answer: Asker<Transferred>) {
+        if self.node.role() != RoleName::Leader {
+            let refusal = Refusal::NotLeader { leader: self.leader() };
+            answer.tell(Err(Declined::Refused(refusal)));
+            return;
+        }
+        if to == Some(self.node.id()) {
+            answer.tell(Ok((self.node.id(), self.node.current_term())));
+            return;
+        }
+        if let Some(learner) = to.filter(|to| !self.node.configuration().voters().contains(to)) {
+            answer.tell(Err(Declined::TransferFailed(
+                format!("{learner} has no vote, so it cannot lead").into(),
+            )));
+            return;
+        }
+        let Some(successor) = to.or_else(|| self.successor()) else {
+            answer.tell(Err(Declined::TransferFailed("there is no other voter".into())));
+            return;
+        };
+        self.waiting.transfers.push((to, answer));
+        self.step(Input::TransferLeadership(successor));
+    }
+
+    /// The other voter that has most of the log.
+    pub(super) fn successor(&self) -> Option<NodeId> {
+        let voters = self.node.configuration().voters();
+        let candidates = self.node.progress().filter(|(id, _)| voters.contains(id));
+        candidates.max_by_key(|(_, progress)| (progress.match_index, progress.heard_at)).map(|(id, _)| id)
+    }
+
+    /// Answers the requests for another leader whose outcome is known.
+    pub(super) fn settle_transfers(&mut self) {
+        let seen = LeaderSeen {
+            role: self.node.role(),
+            term: self.node.current_term(),
+            leader: self.node.leader(),
+            transferring_to: self.node.transferring_to(),
+        };
+        for (wanted, answer) in std::mem::take(&mut self.waiting.transfers) {
+            match outcome(wanted, seen) {
+                Some(transferred) => answer.tell(transferred),
+                None => self.waiting.transfers.push((wanted, answer)),
+            }
+        }
+    }
+
+    /// Hands leadership over if this leader's disk is full or hangs: all clients would have to wait for it.
+    pub(super) fn leave_a_stalled_disk(&mut self) {
+        let gauge = self.disk.gauge();
+        let (is_full, busy) = (gauge.is_full(), gauge.busy_for());
+        let stalled = is_full || busy > STALL_MAX;
+        if !stalled || self.node.role() != RoleName::Leader || self.node.transferring_to().is_some() {
+            return;
+        }
+        if let Some(to) = self.successor() {
+            let why = match is_full {
+                true => "the disk is full".to_owned(),
+                false => format!("one sync of the disk has taken {} ms already", busy.as_millis()),
+            };
+            tracing::warn!(%to, "{why}: leadership is handed over to {to}");
+            self.step(Input::TransferLeadership(to));
+        }
+    }
+}
+
+/// The outcome of a transfer to `wanted`, or to any other node without it; `None` while it is not known.
+fn outcome(wanted: Option<NodeId>, seen: LeaderSeen) -> Option<Transferred> {
+    let failed = |why: String| Some(Err(Declined::TransferFailed(why.into())));
+    match (seen.role, seen.transferring_to, seen.leader) {
+        (RoleName::Leader, Some(to), _) if wanted.is_some_and(|wanted| wanted != to) => {
+            failed(format!("a later request is transferring leadership to {to}"))
+        }
+        (RoleName::Leader, Some(_), _) => None,
+        (RoleName::Leader, None, _) => {
+            let whom = wanted.map_or("the other node".to_owned(), |wanted| wanted.to_string());
+            failed(format!(
+                "leadership stayed here: {whom} did not answer, did not get the whole log in time, or lost its disk and its vote"
+            ))
+        }
+        (_, _, None) => None,
+        (_, _, Some(leader)) if wanted.is_some_and(|wanted| wanted != leader) => {
+            failed(format!("{leader} was elected in its place, and leads in term {}", seen.term))
+        }
+        (_, _, Some(leader)) => Some(Ok((leader, seen.term))),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const ONE: NodeId = NodeId(1);
+    const TWO: NodeId = NodeId(2);
+
+    fn leading(transferring_to: Option<NodeId>) -> LeaderSeen {
+        LeaderSeen { role: RoleName::Leader, term: Term(3), leader: Some(NodeId(0)), transferring_to }
+    }
+
+    fn following(leader: Option<NodeId>) -> LeaderSeen {
+        LeaderSeen { role: RoleName::Follower, term: Term(4), leader, transferring_to: None }
+    }
+
+    fn has_failed(outcome: Option<Transferred>) -> bool {
+        matches!(outcome, Some(Err(Declined::TransferFailed(_))))
+    }
+
+    #[test]
+    fn only_the_leader_that_was_asked_for_is_a_success() {
+        assert_eq!(outcome(Some(ONE), following(Some(ONE))), Some(Ok((ONE, Term(4)))));
+        assert!(has_failed(outcome(Some(ONE), following(Some(TWO)))));
+        assert_eq!(outcome(None, following(Some(TWO))), Some(Ok((TWO, Term(4)))), "anybody was asked for");
+    }
+
+    #[test]
+    fn while_it_is_not_decided_nothing_is_said() {
+        assert_eq!(outcome(Some(ONE), leading(Some(ONE))), None);
+        assert_eq!(outcome(None, leading(Some(ONE))), None);
+        assert_eq!(outcome(Some(ONE), following(None)), None);
+    }
+
+    #[test]
+    fn a_transfer_that_stays_or_gives_way_to_another_has_failed() {
+        assert!(has_failed(outcome(Some(ONE), leading(None))));
+        assert!(has_failed(outcome(Some(ONE), leading(Some(TWO)))));
+    }
+}

@@ -1,0 +1,141 @@
+//! Writes a recording as a trace.
+
+use std::io::{self, Write};
+
+use mini_raft_sim::text::escaped_json;
+use serde_json::json;
+
+use super::gather::{Gathering, LINES_MAX, NodeStory};
+use super::merge::{MergedKind, Merger, Placed};
+
+/// What a recording does not say, in words for its readers.
+pub(super) const UNKNOWN: &[&str] = &[
+    "t_us is the latest time at which an event can have happened, by the recorder's clock; node_us is the node's own \
+     time",
+    "what happened on a node before its first line is known only from its view",
+    "a message that is not delivered was lost, or was under way at the end, or arrived where nobody listened",
+    "what a process did last before it was killed may be missing",
+    "clients are not seen: there is no invoke and no return",
+];
+
+/// What was written into a trace.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct RecordingSummary {
+    /// How many lines come before `end`.
+    pub events: u64,
+    /// How many nodes have lines.
+    pub nodes: u64,
+    /// How often a process ended.
+    pub ends: u64,
+    /// How many messages arrived whose sending was not recorded.
+    pub unseen: u64,
+}
+
+/// Writes the whole recording.
+///
+/// # Errors
+/// When it cannot be written.
+pub fn write(gathering: Gathering, out: impl Write) -> io::Result<RecordingSummary> {
+    let Gathering { stories, span_us } = gathering;
+    let heard = |story: &&NodeStory| !story.heard.is_empty();
+    let lines: usize = stories.iter().map(|story| story.heard.len()).sum();
+    let mut summary = RecordingSummary {
+        events: 0,
+        nodes: stories.iter().filter(heard).count() as u64,
+        ends: 0,
+        unseen: 0,
+    };
+    let nodes: Vec<serde_json::Value> = stories
+        .iter()
+        .map(|story| json!({ "id": story.node.id, "url": story.node.url, "lines": story.heard.len() }))
+        .collect();
+    let recorded = json!({ "nodes": nodes, "span_us": span_us, "cut_short": lines as u64 > LINES_MAX, "unknown": UNKNOWN });
+    let mut file = Lines { out, hash: 0xcbf2_9ce4_8422_2325, lines: 0 };
+    file.line(&start(&recorded))?;
+    let (ids, mut merger): (Vec<String>, _) =
+        (stories.iter().map(|story| story.node.id.clone()).collect(), Merger::new(stories.len()));
+    for (node, story) in stories.into_iter().enumerate() {
+        story.heard.into_iter().for_each(|heard| merger.hear(node, heard));
+        if story.is_gone {
+            merger.is_gone(node);
+        }
+    }
+    let mut last_us = 0;
+    while let Some(placed) = merger.next(u64::MAX) {
+        last_us = placed.t_us;
+        match &placed.what {
+            MergedKind::Crash { .. } => summary.ends += 1,
+            MergedKind::Line { message: Some((_, false)), .. } => summary.unseen += 1,
+            _ => {}
+        }
+        file.line(&text_of(&ids[placed.node], placed))?;
+    }
+    summary.events = file.lines;
+    let end = json!({ "t_us": span_us.max(last_us), "ev": "end", "events": file.lines, "hash": format!("{:016x}", file.hash) });
+    file.line(&end.to_string())?;
+    file.out.flush()?;
+    Ok(summary)
+}
+
+/// The first line of a trace.
+pub(super) fn start(recorded: &serde_json::Value) -> String {
+    format!(r#"{{"t_us":0,"ev":"start","version":1,"recorded":{recorded}}}"#)
+}
+
+/// The line as it stands in a trace: at its time by the recorder's clock, with the node's own time and number at its
+/// end.
+pub(super) fn text_of(node: &str, placed: Placed) -> String {
+    let Placed { t_us, what, .. } = placed;
+    let of_its_life = |ev, term| format!(r#"{{"t_us":{t_us},"ev":"{ev}","node":"{node}","term":{term}}}"#);
+    let (heard, message) = match what {
+        MergedKind::Crash { term } => return of_its_life("crash", term),
+        MergedKind::Pause { term } => return of_its_life("pause", term),
+        MergedKind::Resume { term } => return of_its_life("resume", term),
+        MergedKind::Line { heard, message } => (heard, message),
+    };
+    let (brief, line) = (&heard.brief, &heard.line);
+    // Every line of a feed begins with its time and its number.
+    let own = format!(r#"{{"t_us":{},"seq":{},"#, brief.t_us, brief.seq);
+    let rest = line.strip_prefix(&own).and_then(|rest| rest.strip_suffix('}')).unwrap_or_default();
+    let rest = match (&brief.id, message) {
+        (Some(id), Some((number, _))) => {
+            rest.replacen(&format!(r#""id":"{id}""#), &format!(r#""id":{number}"#), 1)
+        }
+        _ => rest.to_owned(),
+    };
+    let unseen = if matches!(message, Some((_, false))) { r#","unseen":true"# } else { "" };
+    format!(r#"{{"t_us":{t_us},{rest}{unseen},"node_us":{},"seq":{}}}"#, brief.t_us, brief.seq)
+}
+
+/// A file of lines with the hash of what was written.
+struct Lines<W> {
+    out: W,
+    /// FNV-1a of 64 bits.
+    hash: u64,
+    lines: u64,
+}
+
+impl<W: Write> Lines<W> {
+    fn line(&mut self, line: &str) -> io::Result<()> {
+        // Clients wrote the keys and values, and somebody may print the file.
+        let line = escaped_json(line);
+        for byte in line.bytes().chain([b'\n']) {
+            self.hash = (self.hash ^ u64::from(byte)).wrapping_mul(0x0000_0100_0000_01b3);
+        }
+        self.lines += 1;
+        self.out.write_all(line.as_bytes())?;
+        self.out.write_all(b"\n")
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_recorded_value_cannot_steer_a_terminal() {
+        let mut file = Lines { out: Vec::new(), hash: 0, lines: 0 };
+        file.line("{\"value\":\"a\u{202e}b\u{9b}\"}").expect("memory takes it");
+        assert_eq!(file.out, b"{\"value\":\"a\\u202eb\\u009b\"}\n");
+    }
+}

@@ -1,0 +1,117 @@
+//! The flags of a node.
+
+use std::path::PathBuf;
+
+use clap::Args;
+
+/// Settings for tests, which help and error messages leave out.
+pub(super) const HIDDEN: [&str; 1] = ["inject_disk_faults"];
+
+/// The flags of a node. Their values stay text here: they are checked together with those of the environment and the
+/// file, so that all mistakes are reported at once.
+#[derive(Clone, Debug, Default, Args)]
+pub struct NodeArgs {
+    /// A TOML file with settings.
+    #[arg(long, value_name = "FILE")]
+    pub config: Option<PathBuf>,
+    /// Which node this is: node-0, node-1, …
+    #[arg(long, value_name = "NODE")]
+    pub id: Option<String>,
+    /// The address to listen on [default: this node's address in --peers, if that is a loopback address].
+    #[arg(long, value_name = "HOST:PORT")]
+    pub listen: Option<String>,
+    /// All nodes of the cluster, this one too: node-0=http://127.0.0.1:8000,node-1=http://127.0.0.1:8001,…
+    #[arg(long, value_name = "NODE=URL,…")]
+    pub peers: Option<String>,
+    /// The data directory. Each node needs its own.
+    #[arg(long, value_name = "DIR")]
+    pub data: Option<String>,
+    /// The cluster's name [default: derived from --peers]. Set it if the addresses may change later.
+    #[arg(long, value_name = "NAME")]
+    pub cluster: Option<String>,
+    /// A file with the secret that all nodes share, at least 16 bytes [default, on 127.0.0.1 only: a secret of this
+    /// user]. It protects only the traffic between nodes and keeps no client out.
+    #[arg(long, value_name = "FILE")]
+    pub peer_secret_file: Option<String>,
+    /// A file with the token that clients must send, at least 16 visible characters, the same on all nodes [default:
+    /// none: anybody who can reach the port has full access]. Nothing is encrypted: use a proxy with TLS on networks
+    /// that you do not trust.
+    #[arg(long, value_name = "FILE")]
+    pub client_token_file: Option<String>,
+    /// Further host names and origins under which clients reach this node through a proxy or a service:
+    /// `kv,https://raft.example.com`. Requests to names that are neither here nor in --peers are refused.
+    #[arg(long, value_name = "NAME-OR-URL,…")]
+    pub public_names: Option<String>,
+    /// The range of the election timeout [default: 500,1000].
+    #[arg(long, value_name = "MIN,MAX")]
+    pub election_timeout_ms: Option<String>,
+    /// How often a leader sends heartbeats [default: 100].
+    #[arg(long, value_name = "MS")]
+    pub heartbeat_ms: Option<String>,
+    /// Take a snapshot after this many log entries, or after 64 MiB [default: 10000]. Nodes with higher numbers wait
+    /// for up to 50 % more entries, so that not all nodes are busy at the same time.
+    #[arg(long, value_name = "ENTRIES")]
+    pub snapshot_every: Option<String>,
+    /// The maximum number of open connections [default: 1024].
+    #[arg(long, value_name = "COUNT")]
+    pub max_connections: Option<String>,
+    /// The maximum number of writes that wait to be committed [default: 1024].
+    #[arg(long, value_name = "COUNT")]
+    pub max_proposals: Option<String>,
+    /// The maximum number of clients that watch for changes [default: 256].
+    #[arg(long, value_name = "COUNT")]
+    pub max_watchers: Option<String>,
+    /// Answer lease reads, for clocks that run at most this many percent faster or slower than true time [default:
+    /// off]. Linearizable reads then use the lease too. The clock of a suspended machine stands still, so the node may
+    /// answer with old values when it resumes.
+    #[arg(long, value_name = "PERCENT|off")]
+    pub lease_reads_drift_percent: Option<String>,
+    /// Let all clients cut off, pause and crash this node with /v1/chaos.
+    #[arg(long, value_name = "true|false", num_args = 0..=1, default_missing_value = "true", require_equals = true)]
+    pub enable_chaos: Option<String>,
+    /// The cluster is new: begin as soon as a majority of its nodes runs. Remove this flag when all nodes have started: with
+    /// it, a node that loses its disk can found a second cluster with nodes that never ran before.
+    #[arg(long, value_name = "true|false", num_args = 0..=1, default_missing_value = "true", require_equals = true)]
+    pub new_cluster: Option<String>,
+    /// Join a running cluster: wait until this node is added with `mini-raft members --add`.
+    #[arg(long, value_name = "true|false", num_args = 0..=1, default_missing_value = "true", require_equals = true)]
+    pub join: Option<String>,
+    /// The form of log lines [default: text].
+    #[arg(long, value_name = "text|json")]
+    pub log_format: Option<String>,
+    /// Which lines to log: a level, or a filter as in info,mini_raft_node::node=debug [default: info].
+    #[arg(long, value_name = "FILTER")]
+    pub log_filter: Option<String>,
+    /// A file that says how the disk fails; for tests.
+    #[arg(long, value_name = "FILE", hide = true)]
+    pub inject_disk_faults: Option<String>,
+}
+
+impl NodeArgs {
+    /// The key of each setting, as in the file, with the value of its flag.
+    pub(super) fn flags(&self) -> [(&'static str, Option<&str>); 21] {
+        [
+            ("id", self.id.as_deref()),
+            ("listen", self.listen.as_deref()),
+            ("peers", self.peers.as_deref()),
+            ("data", self.data.as_deref()),
+            ("cluster", self.cluster.as_deref()),
+            ("peer_secret_file", self.peer_secret_file.as_deref()),
+            ("client_token_file", self.client_token_file.as_deref()),
+            ("public_names", self.public_names.as_deref()),
+            ("election_timeout_ms", self.election_timeout_ms.as_deref()),
+            ("heartbeat_ms", self.heartbeat_ms.as_deref()),
+            ("snapshot_every", self.snapshot_every.as_deref()),
+            ("max_connections", self.max_connections.as_deref()),
+            ("max_proposals", self.max_proposals.as_deref()),
+            ("max_watchers", self.max_watchers.as_deref()),
+            ("lease_reads_drift_percent", self.lease_reads_drift_percent.as_deref()),
+            ("enable_chaos", self.enable_chaos.as_deref()),
+            ("new_cluster", self.new_cluster.as_deref()),
+            ("join", self.join.as_deref()),
+            ("log_format", self.log_format.as_deref()),
+            ("log_filter", self.log_filter.as_deref()),
+            ("inject_disk_faults", self.inject_disk_faults.as_deref()),
+        ]
+    }
+}

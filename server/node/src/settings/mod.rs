@@ -1,0 +1,172 @@
+//! The settings of a node, from flags, environment variables and a TOML file. All mistakes are reported at once.
+//!
+//! Each setting has one name in three spellings: `--election-timeout-ms`, `MINI_RAFT_ELECTION_TIMEOUT_MS`, and
+//! `election_timeout_ms` in the file. Flags take precedence over variables, and variables over the file; [`defaults`]
+//! has the rest.
+//!
+//! - [`args`]: the flags.
+//! - [`sources`]: collects the given values and their places.
+//! - [`values`]: parses single values.
+//! - [`peers`]: the nodes of the cluster and their addresses.
+//! - [`public_names`]: further names under which clients reach a node.
+//! - [`secret_file`], [`client_token`]: read the secret of the cluster and the token of its clients from files.
+//! - [`mistakes`]: describe what is wrong, where, and how to mend it.
+
+pub mod args;
+pub mod client_token;
+pub mod mistakes;
+pub mod peers;
+pub mod public_names;
+pub mod secret_file;
+pub mod sources;
+pub mod values;
+
+pub mod file_text;
+mod resolve;
+mod secret_text;
+
+use std::net::SocketAddr;
+use std::path::PathBuf;
+use std::time::Duration;
+
+use mini_raft_protocol::time::Micros;
+use mini_raft_protocol::{ClockDrift, Config, Configuration, NodeId};
+
+use crate::wire::{ClusterId, Secret};
+pub use args::NodeArgs;
+pub use client_token::ClientToken;
+pub use mistakes::{SettingOrigin, SettingsMistake, SettingsMistakes};
+pub use peers::{Peer, PeerUrl};
+pub use public_names::PublicNames;
+use sources::Environment;
+pub use values::LogFormat;
+
+/// The default values.
+pub mod defaults {
+    /// Minimum election timeout, in milliseconds. The paper's 150 ms are for a machine that does nothing else: with
+    /// five nodes on two cores, a node may wait for the processor longer than that.
+    pub const ELECTION_TIMEOUT_MIN_MS: u64 = 500;
+    /// Maximum election timeout, in milliseconds.
+    pub const ELECTION_TIMEOUT_MAX_MS: u64 = 1000;
+    /// Interval between the heartbeats of a leader, in milliseconds.
+    pub const HEARTBEAT_MS: u64 = 100;
+    /// Minimum number of log entries between two snapshots. Nodes with higher numbers wait for up to 50 % more entries.
+    pub const SNAPSHOT_EVERY: u64 = 10_000;
+    /// Maximum number of open connections.
+    pub const MAX_CONNECTIONS: usize = 1024;
+    /// Maximum number of proposals that wait for their outcome.
+    pub const MAX_PROPOSALS: usize = 1024;
+    /// Maximum number of clients that watch for changes.
+    pub const MAX_WATCHERS: usize = 256;
+    /// The filter for log lines.
+    pub const LOG_FILTER: &str = "info";
+}
+
+/// The valid settings of a node.
+#[derive(Clone, Debug)]
+pub struct NodeSettings {
+    /// The id of the node.
+    pub id: NodeId,
+    /// The address on which the node listens.
+    pub listen: SocketAddr,
+    /// All nodes of the cluster, sorted by id, including this one.
+    pub peers: Vec<Peer>,
+    /// The data directory of the node.
+    pub data: PathBuf,
+    /// The name of the cluster.
+    pub cluster: ClusterId,
+    /// The secret that the nodes share.
+    pub secret: Secret,
+    /// The token that clients must send; `None` gives everybody access.
+    pub client_token: Option<ClientToken>,
+    /// Further names under which clients reach the node.
+    pub public_names: PublicNames,
+    /// Minimum election timeout.
+    pub election_timeout_min: Duration,
+    /// Maximum election timeout.
+    pub election_timeout_max: Duration,
+    /// Interval between the heartbeats that the node sends when it leads.
+    pub heartbeat: Duration,
+    /// Minimum number of log entries between two snapshots. Nodes with higher numbers wait for up to 50 % more entries.
+    pub snapshot_every: u64,
+    /// Limits for what the node does at the same time.
+    pub limits: Limits,
+    /// The clock drift for which the node answers lease reads; `None` if it answers none.
+    pub lease_reads: Option<ClockDrift>,
+    /// Whether `/v1/chaos` exists.
+    pub enable_chaos: bool,
+    /// Whether the cluster is new. A node with an empty disk then begins as soon as it has heard from a majority.
+    pub new_cluster: bool,
+    /// Whether the node joins a running cluster. It does not vote before it is added.
+    pub join: bool,
+    /// The form of log lines.
+    pub log_format: LogFormat,
+    /// Which lines are logged, in the form of `tracing`: `info,mini_raft_node::node=debug`.
+    pub log_filter: String,
+    /// A file that describes simulated disk faults; for tests.
+    pub inject_disk_faults: Option<PathBuf>,
+    /// Messages to log at the start, about settings that are valid but perhaps not intended.
+    pub warnings: Vec<String>,
+}
+
+/// Limits for what a node does at the same time. Beyond them, clients are told to try again later.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Limits {
+    /// Maximum number of open connections.
+    pub connections: usize,
+    /// Maximum number of proposals that wait for their outcome.
+    pub proposals: usize,
+    /// Maximum number of clients that watch for changes.
+    pub watchers: usize,
+}
+
+impl NodeSettings {
+    /// The settings from flags, from this process's environment, and from the file that either names.
+    pub fn load(args: &NodeArgs) -> Result<NodeSettings, SettingsMistakes> {
+        resolve::resolve(args, &|name| std::env::var_os(name))
+    }
+
+    /// The token that a node with these flags and variables requires of its clients. Other settings are not checked.
+    ///
+    /// # Errors
+    /// When the token or the file with the settings cannot be read.
+    pub fn client_token_of(
+        args: &NodeArgs,
+        environment: Environment<'_>,
+    ) -> Result<Option<ClientToken>, SettingsMistakes> {
+        resolve::client_token(args, environment)
+    }
+
+    /// The other nodes of the cluster.
+    pub fn others(&self) -> impl Iterator<Item = &Peer> {
+        self.peers.iter().filter(|peer| peer.id != self.id)
+    }
+
+    /// The voters of a cluster that begins with these settings; none if the node joins a running cluster.
+    pub fn first_voters(&self) -> Vec<NodeId> {
+        if self.join { Vec::new() } else { self.peers.iter().map(|peer| peer.id).collect() }
+    }
+
+    /// The URL of a node of the cluster.
+    pub fn url_of(&self, id: NodeId) -> Option<&PeerUrl> {
+        self.peers.iter().find(|peer| peer.id == id).map(|peer| &peer.url)
+    }
+
+    /// The configuration of the Raft core. Each start of the node needs another seed.
+    pub fn raft_config(&self, seed: u64) -> Config {
+        let configuration = Configuration::new(self.first_voters());
+        let micros =
+            |span: Duration| Micros(u64::try_from(span.as_micros()).expect("settings are below an hour"));
+        Config {
+            election_timeout_min: micros(self.election_timeout_min),
+            election_timeout_max: micros(self.election_timeout_max),
+            heartbeat_interval: micros(self.heartbeat),
+            lease_reads: self.lease_reads,
+            seed,
+            ..Config::new(self.id, configuration)
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,94 @@
+//! The exchange that begins a session between two nodes. Each learns the other's current run, and the asking node
+//! learns whether the other one knows its disk.
+
+use mini_raft_protocol::EntryId;
+use mini_raft_protocol::Term;
+use serde::{Deserialize, Serialize};
+
+use super::codec::BadMessage;
+use super::seal::BootId;
+
+const HELLO_VERSION: u8 = 2;
+
+/// Maximum length of the text of a refusal, in bytes.
+const REFUSAL_MAX: usize = 1024;
+
+/// A number drawn at random for one hello, so that an answer to another one is not taken for its answer.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Nonce(pub [u8; 16]);
+
+/// What a node says of itself before it sends messages.
+///
+/// Anyone who recorded it can send it to its receiver again: see the [module above](super).
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Hello {
+    /// Identifies this hello.
+    pub nonce: Nonce,
+    /// The random id of the data directory, drawn when it was created. Another id means that the old directory is lost.
+    pub disk_id: u64,
+    /// The directory was empty at this start.
+    pub fresh: bool,
+    /// Its `current_term`.
+    pub term: Term,
+    /// The last entry of its log on stable storage.
+    pub last_log: EntryId,
+    /// The node has lost its disk and knows it: it neither votes nor counts until it is admitted anew, and is not held
+    /// to what it acknowledged before. After it is admitted, this stays true until it restarts.
+    pub forgetful: bool,
+}
+
+/// The answer to a hello.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct HelloReply {
+    /// The nonce of the hello.
+    pub nonce: Nonce,
+    /// The answering node's boot id.
+    pub boot: BootId,
+    /// The number of the new session, which each of its frames carries. It is 0 if no session begins: after a refusal,
+    /// and for a node whose empty disk is not the known one.
+    pub session: u64,
+    /// The first disk with which the asking node said hello to the answering one; `None` if it never did before.
+    pub known_disk: Option<u64>,
+    /// Why messages from the asking node will be refused, in words for its log; `None` if they will be accepted.
+    pub refusal: Option<String>,
+}
+
+impl Hello {
+    pub(super) fn encode(&self) -> Vec<u8> {
+        encode(self)
+    }
+
+    pub(super) fn decode(bytes: &[u8]) -> Result<Hello, BadMessage> {
+        decode(bytes)
+    }
+}
+
+impl HelloReply {
+    pub(super) fn encode(&self) -> Vec<u8> {
+        encode(self)
+    }
+
+    pub(super) fn decode(bytes: &[u8]) -> Result<HelloReply, BadMessage> {
+        let reply: HelloReply = decode(bytes)?;
+        if reply.refusal.as_ref().is_some_and(|text| text.len() > REFUSAL_MAX) {
+            return Err(BadMessage::Impossible(format!("a refusal of more than {REFUSAL_MAX} bytes")));
+        }
+        Ok(reply)
+    }
+}
+
+fn encode<T: Serialize>(value: &T) -> Vec<u8> {
+    postcard::to_extend(value, vec![HELLO_VERSION]).expect("a hello has nothing of unknown length")
+}
+
+fn decode<'a, T: Deserialize<'a>>(bytes: &'a [u8]) -> Result<T, BadMessage> {
+    let (&version, rest) = bytes.split_first().ok_or_else(|| BadMessage::Form("it is empty".to_owned()))?;
+    if version != HELLO_VERSION {
+        return Err(BadMessage::Version { found: version });
+    }
+    match postcard::take_from_bytes(rest) {
+        Ok((value, [])) => Ok(value),
+        Ok((_, rest)) => Err(BadMessage::Form(format!("{} bytes follow its end", rest.len()))),
+        Err(wrong) => Err(BadMessage::Form(wrong.to_string())),
+    }
+}
