@@ -12,12 +12,14 @@ use std::sync::Arc;
 
 use mini_raft_node::node::{Directory, Surroundings, serve};
 use mini_raft_node::platform::Listener;
+use mini_raft_node::storage::{DirectoryOwner, Storage, StorageOptions};
 use mini_raft_protocol::rng::Rng;
+use mini_raft_protocol::{EntryId, NodeId};
 use tokio::sync::{mpsc, oneshot};
 
 use super::addresses::{place_of, settings_of};
 use super::disk::{Loss, MemoryDisk};
-use super::fault::{CLIENTS, DISK_ERROR, OLD_DISK, POWER};
+use super::fault::{CLIENTS, DISK_ERROR, OLD_DISK, POWER, SimulatedFault};
 use super::machine::{DiskSpeed, Hardware, ProcessEnd, Processor, SimulatedProcess};
 use super::network::{Disturbance, Listening, MachineId, MemoryNetwork, RECORDER};
 use super::plan::SimulationPlan;
@@ -30,6 +32,9 @@ const NOT_THE_FIRST: &str = "knows another disk of this node";
 
 /// How long an operator takes to start a node again that could not run.
 const RETRY_MS: u64 = 100;
+
+/// How long a leader takes at most to tell its followers of a write that its disk has completed.
+const DISK_REPORT_MS: u64 = 300;
 
 type NodeProcess = SimulatedProcess<anyhow::Result<ExitCode>>;
 
@@ -115,6 +120,8 @@ enum Later {
         pause_ms: u64,
         until_ms: u64,
     },
+    /// Like `Restore`, but a leader first gets the time to tell its followers that it has more than the copy.
+    PrepareRestore(usize, u64),
     /// Gives a node the copy of its disk, and starts it after so many milliseconds.
     Restore(usize, u64),
 }
@@ -226,10 +233,17 @@ impl SimulatedCluster {
                     self.decide_in(pause_ms, Later::Reset { node, is_half, pause_ms, until_ms });
                 }
             }
+            Later::PrepareRestore(node, for_ms) => {
+                // Nobody notices a copy that lacks only the writes of a leader's last moment (docs/operations.md).
+                if self.has_voted_for_itself(node) && self.is_ahead_of_its_copy(node) {
+                    let wait_ms = self.slowest_write_ms(node) + DISK_REPORT_MS;
+                    self.decide_in(wait_ms, Later::Restore(node, for_ms));
+                } else {
+                    self.carry_out(Later::Restore(node, for_ms));
+                }
+            }
             Later::Restore(node, for_ms) => {
-                // A leader acknowledges no entries, so nobody can tell that its disk lacks some (docs/operations.md).
-                let can_be_noticed = self.is_up(node) && !self.has_voted_for_itself(node);
-                if let Some(copy) = self.nodes[node].copy.take().filter(|_| can_be_noticed) {
+                if let Some(copy) = self.nodes[node].copy.take().filter(|_| self.is_up(node)) {
                     self.end_process(node);
                     self.nodes[node].disk = copy.after_kill();
                     // A copy from before the first start is an empty disk.
@@ -251,6 +265,28 @@ impl SimulatedCluster {
         let state = self.nodes[node].disk.files().read("state.json").ok().flatten().unwrap_or_default();
         serde_json::from_slice::<serde_json::Value>(&state)
             .is_ok_and(|state| state["voted_for"] == format!("node-{node}"))
+    }
+
+    /// Whether the log on the node's disk has grown since the copy was made.
+    fn is_ahead_of_its_copy(&self, node: usize) -> bool {
+        let cluster = settings_of(&self.plan, node, 1).cluster.to_string();
+        let owner = DirectoryOwner { cluster, node: NodeId(node as u32) };
+        let options = StorageOptions { segment_bytes: self.plan.segment_bytes, ..StorageOptions::default() };
+        let log_end = |disk: &MemoryDisk| -> Option<EntryId> {
+            let (_, found) = Storage::open_in(disk.after_kill().files(), &owner, options.clone()).ok()?;
+            let covered = found.persistent.snapshot.map(|snapshot| snapshot.last_included);
+            found.persistent.entries.last().map(|entry| entry.id()).or(covered)
+        };
+        log_end(&self.nodes[node].disk) > self.nodes[node].copy.as_ref().and_then(log_end)
+    }
+
+    /// The longest time that a write of this node takes in this run.
+    fn slowest_write_ms(&self, number: usize) -> u64 {
+        let slowed = self.plan.strikes.iter().filter_map(|strike| match strike.fault {
+            SimulatedFault::SlowDisk { node, speed, .. } if node == number => Some(speed.1),
+            _ => None,
+        });
+        slowed.fold(self.plan.disk_speed.1, u64::max)
     }
 
     fn set_disk_speed(&mut self, node: usize, speed: DiskSpeed) {
@@ -409,7 +445,8 @@ impl SimulatedCluster {
         let waiting = std::mem::take(&mut self.agenda);
         for later in waiting.into_values() {
             match later {
-                Later::Strike(_) | Later::Mend(..) | Later::Restore(..) | Later::Reset { .. } => {}
+                Later::Strike(_) | Later::Mend(..) | Later::Reset { .. } => {}
+                Later::PrepareRestore(..) | Later::Restore(..) => {}
                 later => self.decide_in(0, later),
             }
         }

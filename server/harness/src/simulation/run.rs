@@ -189,25 +189,41 @@ mod tests {
         assert!(report.acknowledged > 10, "{report:?}");
     }
 
+    /// Plays a run in which this node gets back a copy that was made at this time. Returns whether the others refuse it.
+    fn is_copy_refused(node: usize, at_ms: u64) -> bool {
+        let fault = SimulatedFault::Restore { node, age_ms: 1500, for_ms: 50 };
+        let strikes = vec![Strike { at_ms, fault }];
+        let plan =
+            SimulationPlan { nodes: 3, strikes, processor: Processor::IDLE, is_operated: false, ..short(1) };
+        let story = Story::in_words();
+        assert_eq!(play(&plan, &story).problems, [""; 0]);
+        story.take_lines().iter().any(|line| line.contains(&format!("the disk of node-{node} is refused")))
+    }
+
     /// Such a copy has an empty log. If it passed for a new disk, its vote could elect a leader that lacks acknowledged
     /// writes.
     #[test]
     fn a_copy_from_before_the_first_election_is_refused() {
-        let is_refused = |node| {
-            let strikes = vec![Strike {
-                at_ms: 300,
-                fault: SimulatedFault::Restore { node, age_ms: 2000, for_ms: 50 },
-            }];
-            let plan = SimulationPlan { strikes, processor: Processor::IDLE, is_operated: false, ..short(1) };
-            let story = Story::in_words();
-            assert_eq!(play(&plan, &story).problems, [""; 0]);
-            story
-                .take_lines()
-                .iter()
-                .any(|line| line.contains(&format!("the disk of node-{node} is refused")))
-        };
-        // One of the two may lead, and is spared then.
-        assert!(is_refused(0) || is_refused(1));
+        assert!(is_copy_refused(0, 300));
+    }
+
+    /// One of the three leads from before the copy until it is killed.
+    #[test]
+    fn an_old_copy_is_refused_whether_its_node_led_or_followed() {
+        assert_eq!([0, 1, 2].map(|node| is_copy_refused(node, 2000)), [true; 3]);
+    }
+
+    /// The followers commit entries that the leader's slow disk lacks. A refusal would be a problem of the run.
+    #[test]
+    fn a_leader_that_loses_its_power_behind_its_followers_is_no_old_copy() {
+        for node in 0..3 {
+            let slow = SimulatedFault::SlowDisk { node, speed: (800, 900), for_ms: 1000 };
+            let (nodes, loss) = (vec![node], Loss::All);
+            let power = SimulatedFault::Power { nodes, operations: 0, loss, breaks_disk: false, for_ms: 20 };
+            let strikes = vec![Strike { at_ms: 2000, fault: slow }, Strike { at_ms: 2700, fault: power }];
+            let plan = SimulationPlan { nodes: 3, strikes, is_operated: false, ..short(1) };
+            assert_eq!(play(&plan, &Story::default()).problems, [""; 0], "node-{node}");
+        }
     }
 
     #[test]

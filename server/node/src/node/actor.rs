@@ -168,6 +168,9 @@ impl Actor {
             Arrival::WriteDone(id) => {
                 self.log_on_disk.done(id);
                 self.step(Input::WriteDone(id));
+                if self.node.role() == RoleName::Leader {
+                    self.peers.report_disk(self.disk_standing());
+                }
             }
             Arrival::Request(request) => self.hear(request),
             Arrival::Restored { index, store, bytes } => self.restored(index, *store, bytes),
@@ -177,13 +180,17 @@ impl Actor {
             }
             Arrival::DiskLost(peer) => self.promises.disk_lost(peer, self.node.current_term()),
             Arrival::Standing { answer } => {
-                let _ = answer.send(DiskStanding {
-                    term: self.node.current_term(),
-                    last_log: self.log_on_disk.end(),
-                    forgetful: self.node.forgets().is_some(),
-                });
+                let _ = answer.send(self.disk_standing());
             }
             Arrival::Stop => self.begin_to_stop(),
+        }
+    }
+
+    fn disk_standing(&self) -> DiskStanding {
+        DiskStanding {
+            term: self.node.current_term(),
+            last_log: self.log_on_disk.end(),
+            forgetful: self.node.forgets().is_some(),
         }
     }
 

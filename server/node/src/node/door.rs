@@ -315,6 +315,15 @@ impl PeerDoor {
         Ok((connection, reply))
     }
 
+    /// Makes a hello for the stream to a peer, which tells the peer how far this leader's disk is. Nobody reads the
+    /// answer, so the session stays the same.
+    pub(super) fn disk_report(&self, peer: NodeId, standing: DiskStanding) -> Option<Bytes> {
+        let DiskStanding { term, last_log, forgetful } = standing;
+        let disk_id = self.0.own_disk.get()?.disk_id;
+        let hello = Hello { nonce: Nonce([0; 16]), disk_id, fresh: false, term, last_log, forgetful };
+        Some(self.sealer(peer)?.hello(&hello).prefixed())
+    }
+
     /// Opens one more connection to a peer, for frames of the current session.
     pub(super) async fn connect_within_session(&self, peer: NodeId) -> Result<PeerConnection> {
         let address = self.0.peers.get(&peer).context("no such peer")?;

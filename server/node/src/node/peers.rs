@@ -2,10 +2,17 @@
 //! the core's messages need no HTTP response, and a reply may have to wait for a disk.
 //!
 //! A message that cannot be sent now is dropped, as a network drops messages: the core sends again what matters.
+//!
+//! Two rules here protect against old copies of a data directory (`promises.rs`):
+//!
+//! - A leader adds a *disk report* to its messages: a hello with the end of the log on its disk. Every released version
+//!   remembers a hello, so the report needs no new kind of frame.
+//! - A node that has started takes part in no election until each peer has answered its hello, or has failed to. So a
+//!   peer that knows better can refuse it before its vote counts.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
-use std::sync::atomic::{AtomicU64, Ordering};
+use std::sync::atomic::{AtomicU64, AtomicUsize, Ordering};
 use std::time::Duration;
 
 use anyhow::{Context, Result, anyhow, bail};
@@ -15,6 +22,7 @@ use hyper::body::Incoming;
 use hyper::{Response, StatusCode};
 use mini_raft_protocol::{Body, Entry, Index, Message, NodeId};
 use tokio::sync::mpsc::Sender;
+use tokio::sync::watch;
 use tokio::time::{Instant, sleep, timeout};
 
 use super::connection::{SEND_SPAN_MAX, answer_in};
@@ -23,6 +31,7 @@ use super::express::Express;
 use super::links::Passage;
 use super::outbox::{Messages, Numbered, Outbox, outbox};
 use super::refusals::{RefusalLog, Refused};
+use super::request::DiskStanding;
 use crate::feed::FrameId;
 use crate::platform::spawn_blocking;
 
@@ -35,12 +44,25 @@ const PAUSE_MAX: Duration = Duration::from_millis(500);
 /// Time after which a connection counts as a good one.
 const LASTED: Duration = Duration::from_secs(1);
 
+/// Minimum time between two disk reports to a peer, which keeps their cost independent of the load.
+const REPORT_INTERVAL: Duration = Duration::from_millis(20);
+
 /// The queues of messages to all peers.
 pub(super) struct PeerQueues {
     door: PeerDoor,
     queues: BTreeMap<NodeId, Outbox>,
     express: BTreeMap<NodeId, Sender<Numbered>>,
     tally: Arc<MessageTally>,
+    disk_report: watch::Sender<Option<DiskStanding>>,
+    /// Number of peers that have neither accepted this node's first hello nor failed to answer it.
+    first_hellos_open: Arc<AtomicUsize>,
+}
+
+fn is_for_election(message: &Message) -> bool {
+    matches!(
+        message.body,
+        Body::RequestVote(_) | Body::RequestVoteReply(_) | Body::PreVote(_) | Body::PreVoteReply(_)
+    )
 }
 
 fn is_large(message: &Message) -> bool {
@@ -69,10 +91,21 @@ impl PeerQueues {
     /// Starts the tasks for all peers.
     pub(super) fn start(door: &PeerDoor) -> PeerQueues {
         let tally = Arc::<MessageTally>::default();
+        let disk_report = watch::Sender::new(None);
+        let first_hellos_open = Arc::new(AtomicUsize::new(door.others().count()));
         let link = |peer| {
             let (outbox, messages) = outbox();
-            let (door, tally, refusals) = (door.clone(), tally.clone(), RefusalLog::default());
-            tokio::spawn(PeerLink { peer, door, messages, tally, refusals }.run());
+            let link = PeerLink {
+                peer,
+                door: door.clone(),
+                messages,
+                tally: tally.clone(),
+                refusals: RefusalLog::default(),
+                disk_report: disk_report.subscribe(),
+                next_report_at: Instant::now(),
+                first_hellos_open: Some(first_hellos_open.clone()),
+            };
+            tokio::spawn(link.run());
             (peer, outbox)
         };
         let express = |peer| (peer, Express::start(peer, door.clone()));
@@ -80,8 +113,16 @@ impl PeerQueues {
             door: door.clone(),
             queues: door.others().map(link).collect(),
             express: door.others().map(express).collect(),
-            tally: tally.clone(),
+            tally,
+            disk_report,
+            first_hellos_open,
         }
+    }
+
+    /// Tells all peers how far this leader's disk is. The report travels with a later message, at the latest with a
+    /// heartbeat.
+    pub(super) fn report_disk(&self, standing: DiskStanding) {
+        self.disk_report.send_replace(Some(standing));
     }
 
     /// The number of messages to peers, and how many of them never left this node.
@@ -92,8 +133,9 @@ impl PeerQueues {
     /// Sends a message, or drops it if too many are waiting. Before that, it calls `told` with the id of the frame that
     /// will carry the message. The peer is known to have the log up to `matched`.
     pub(super) fn send(&self, message: Message, matched: Index, told: impl FnOnce(&Message, FrameId)) {
+        let is_too_early = is_for_election(&message) && self.first_hellos_open.load(Ordering::Relaxed) > 0;
         if let Some(queue) = self.queues.get(&message.to) {
-            self.put(message, told, |numbered| queue.put(numbered, matched));
+            self.put(message, told, |numbered| !is_too_early && queue.put(numbered, matched));
         }
     }
 
@@ -126,6 +168,10 @@ struct PeerLink {
     messages: Messages,
     tally: Arc<MessageTally>,
     refusals: RefusalLog,
+    disk_report: watch::Receiver<Option<DiskStanding>>,
+    next_report_at: Instant,
+    /// The counter in [`PeerQueues`]; `None` once this link has lowered it.
+    first_hellos_open: Option<Arc<AtomicUsize>>,
 }
 
 /// Sealed messages that are sent together.
@@ -165,7 +211,12 @@ impl PeerLink {
 
     /// Connects, and sends messages until the connection breaks. Returns `Ok` only when the process ends.
     async fn connected(&mut self) -> Result<()> {
-        let (mut connection, _) = self.door.connect(self.peer).await?;
+        let connected = self.door.connect(self.peer).await;
+        let is_refused = connected.as_ref().is_ok_and(|(_, reply)| reply.refusal.is_some());
+        if let Some(open) = self.first_hellos_open.take_if(|_| !is_refused) {
+            open.fetch_sub(1, Ordering::Relaxed);
+        }
+        let (mut connection, _) = connected?;
         let (mut pieces, frames) = Channel::<Bytes>::new(4);
         let seal = self.door.sealer(self.peer).context("no such peer")?.stream();
         let response = connection.stream(seal, frames);
@@ -235,17 +286,29 @@ impl PeerLink {
             Passage::Lost => return None,
         }
         let first = self.sealed(first).await?;
-        let Some(second) = self.messages.ready() else { return Some(Piece { bytes: first, messages: 1 }) };
         let mut piece = BytesMut::from(first);
-        piece.extend_from_slice(&self.sealed(second).await?);
-        let mut messages = 2;
+        let mut messages = 1;
         while piece.len() < PIECE_BYTES_MAX
             && let Some(next) = self.messages.ready()
         {
             piece.extend_from_slice(&self.sealed(next).await?);
             messages += 1;
         }
+        if let Some(report) = self.due_disk_report() {
+            piece.extend_from_slice(&report);
+        }
         Some(Piece { bytes: piece.freeze(), messages })
+    }
+
+    /// Returns the sealed disk report if there is a new one, and the last one is old enough. A report that is lost with
+    /// its connection is not sent again: the hello of the next connection says at least as much.
+    fn due_disk_report(&mut self) -> Option<Bytes> {
+        if !self.disk_report.has_changed().ok()? || Instant::now() < self.next_report_at {
+            return None;
+        }
+        self.next_report_at = Instant::now() + REPORT_INTERVAL;
+        let standing = (*self.disk_report.borrow_and_update())?;
+        self.door.disk_report(self.peer, standing)
     }
 }
 
@@ -260,7 +323,7 @@ fn why_ended(peer: NodeId, status: StatusCode, body: &[u8]) -> anyhow::Error {
 #[cfg(test)]
 mod tests {
     use mini_raft_protocol::message::AppendEntries;
-    use mini_raft_protocol::{EntryId, Term};
+    use mini_raft_protocol::{EntryId, Term, VoteReply};
     use tokio::io::AsyncReadExt;
     use tokio::net::TcpListener;
 
@@ -281,10 +344,8 @@ mod tests {
         assert!(why(StatusCode::CONFLICT).contains("409"), "{}", why(StatusCode::CONFLICT));
     }
 
-    /// The usual connection never works in this test, as if it were full of entries.
-    #[tokio::test]
-    async fn a_question_has_a_connection_of_its_own() {
-        let listener = TcpListener::bind("127.0.0.1:0").await.expect("a port");
+    /// The door of node-0, whose only peer has this listener.
+    fn door_to(listener: &TcpListener) -> PeerDoor {
         let port = listener.local_addr().expect("an address").port();
         let secret = tempfile::NamedTempFile::new().expect("a file");
         std::fs::write(secret.path(), "a secret of the test").expect("it is written");
@@ -298,8 +359,34 @@ mod tests {
         };
         let settings = NodeSettings::load(&args).expect("settings");
         let (inbox, _events) = inbox();
-        let door =
-            PeerDoor::new(&settings, NodeHandle::new(inbox, 1), LinkFaults::default()).expect("a door");
+        PeerDoor::new(&settings, NodeHandle::new(inbox, 1), LinkFaults::default()).expect("a door")
+    }
+
+    #[tokio::test]
+    async fn no_vote_leaves_a_node_before_its_first_hellos_have_ended() {
+        let listener = TcpListener::bind("127.0.0.1:0").await.expect("a port");
+        let peers = PeerQueues::start(&door_to(&listener));
+        let is_queued = |body| {
+            let before = peers.messages_and_lost().1;
+            peers.send(Message { from: NodeId(0), to: NodeId(1), term: Term(1), body }, Index::ZERO, |_, _| {});
+            peers.messages_and_lost().1 == before
+        };
+        let vote = || Body::RequestVoteReply(VoteReply { campaign_term: Term(1), vote_granted: true });
+        assert!(!is_queued(vote()) && is_queued(Body::TimeoutNow));
+        // A peer that never answers must not keep the node from voting.
+        let voted = async {
+            while !is_queued(vote()) {
+                sleep(PAUSE_MIN).await;
+            }
+        };
+        timeout(Duration::from_secs(30), voted).await.expect("a vote");
+    }
+
+    /// The usual connection never works in this test, as if it were full of entries.
+    #[tokio::test]
+    async fn a_question_has_a_connection_of_its_own() {
+        let listener = TcpListener::bind("127.0.0.1:0").await.expect("a port");
+        let door = door_to(&listener);
         let body = Body::AppendEntries(AppendEntries {
             prev_log: EntryId::ZERO,
             entries: [].into(),

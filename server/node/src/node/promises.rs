@@ -6,7 +6,8 @@
 //! with the next note of how far its log reaches. So after a restart it does not enforce the promises that it had not
 //! written yet.
 //!
-//! A leader acknowledges no entries, so its peers cannot detect a copy of its disk from its own term.
+//! A leader acknowledges no entries. Instead, it repeats its hello on the open connection, with the end of the log on
+//! its own disk (`peers.rs`). Its `leader_commit` is no promise: followers can commit entries that its disk lacks.
 
 use std::collections::BTreeMap;
 use std::sync::{MutexGuard, PoisonError};
@@ -51,15 +52,15 @@ impl Promises {
         *promise = (*promise).max(Promise { term: message.term, index });
     }
 
-    /// Checks a peer that starts with this term and this last log entry. If that is less than the peer promised,
-    /// returns the reason in words.
+    /// Checks a peer whose hello names this term and this last log entry. If that is less than the peer promised,
+    /// returns the reason in words. Otherwise the entry becomes a promise.
     pub(super) fn hello(&self, peer: NodeId, term: Term, last: EntryId) -> Option<String> {
         let mut book = self.book();
         let promise = book.entry(peer).or_default();
         let Promise { term: promised, index } = *promise;
         if term < promised || (term == promised && last.index < index) {
             return Some(format!(
-                "{peer} acknowledged the log up to {index} in term {promised}, and comes up with a disk of term \
+                "{peer} had the log up to {index} in term {promised}, and comes up with a disk of term \
                  {term} whose log ends at {}: its data directory is an old copy",
                 last.index
             ));
@@ -82,7 +83,7 @@ impl Promises {
 
 #[cfg(test)]
 mod tests {
-    use mini_raft_protocol::{AppendEntriesReply, RequestVote, VoteReply};
+    use mini_raft_protocol::{AppendEntries, AppendEntriesReply, RequestVote, VoteReply};
 
     use super::*;
 
@@ -149,6 +150,17 @@ mod tests {
             is_welcome(&promises, 8, (6, 90)),
             "term 9 may not have been durable, and it may have been cut"
         );
+    }
+
+    /// The leader has crashed with entries that two followers have committed, and that its own disk lacks.
+    #[test]
+    fn a_leader_is_held_to_its_own_disk_and_not_to_its_commit_index() {
+        let promises = Promises::default();
+        assert!(is_welcome(&promises, 7, (7, 100)));
+        let (prev_log, leader_commit) = (EntryId::new(7, 120), Index(120));
+        let heartbeat = AppendEntries { prev_log, entries: [].into(), leader_commit, round: 1 };
+        promises.heard(&said(7, Body::AppendEntries(heartbeat)));
+        assert!(is_welcome(&promises, 7, (7, 100)) && !is_welcome(&promises, 7, (7, 99)));
     }
 
     #[test]

@@ -17,7 +17,8 @@ const REFUSAL_MAX: usize = 1024;
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Nonce(pub [u8; 16]);
 
-/// What a node says of itself before it sends messages.
+/// What a node says of itself before it sends messages. A leader repeats it within its stream of frames, where it gets
+/// no answer, so that its followers know how far its disk is.
 ///
 /// Anyone who recorded it can send it to its receiver again: see the [module above](super).
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

@@ -113,7 +113,7 @@ impl SimulatedCluster {
             }
             SimulatedFault::Restore { node, age_ms, for_ms } => {
                 self.nodes[node].copy = Some(self.nodes[node].disk.copy());
-                self.decide_in(age_ms, Later::Restore(node, for_ms));
+                self.decide_in(age_ms, Later::PrepareRestore(node, for_ms));
             }
             SimulatedFault::Reset { node, is_half, pause_ms, for_ms } => {
                 self.carry_out(Later::Reset { node, is_half, pause_ms, until_ms: self.now_ms + for_ms });
