@@ -111,7 +111,8 @@ impl<R: Rules> Node<R> {
     /// Returns whether `entries` conflict with committed entries, which cannot be undone.
     ///
     /// Leader Completeness: a leader has every committed entry, so it never conflicts with one. Such a message is
-    /// forged, or comes from a run with a rule left out.
+    /// forged, comes from a run with a rule left out, or from a majority that lost data. A real node checks for it
+    /// before the core does, and reports it.
     fn conflicts_with_committed(&self, entries: &[Entry]) -> bool {
         let differs = |entry: &Entry| self.log.get(entry.index).is_some_and(|ours| ours.term != entry.term);
         entries.iter().take_while(|entry| entry.index <= self.commit_index).any(differs)

@@ -61,6 +61,19 @@ impl<R: Rules> Node<R> {
         }
     }
 
+    /// Commits the log up to `index`, or to its end if it is shorter, and adds the entries to `out.apply`.
+    ///
+    /// A server forgets its commit index at a restart. This is for a driver that stored it, and cannot wait for a
+    /// leader. `index` must be an earlier [`commit_index`](Self::commit_index) of this server, and the entries up to it
+    /// must have been on stable storage.
+    pub fn restore_commit_index(&mut self, index: Index, out: &mut Output) {
+        let index = index.min(self.log.last().index);
+        if index > self.commit_index {
+            self.committed_to(index);
+            self.apply_committed(out);
+        }
+    }
+
     /// Adds the entries that are committed but not applied yet to `out.apply` (Figure 2, All Servers), and answers
     /// their proposals.
     pub(super) fn apply_committed(&mut self, out: &mut Output) {

@@ -27,7 +27,8 @@ Examples:
   mini-raft status --url http://127.0.0.1:8003 --format json
 
 Exit status:
-  0  the state of the cluster was printed, whatever it is
+  0  the state of the cluster was printed, also if it is degraded or down
+  1  it was printed, and a leader has contradicted the committed entries of a node
   2  the command line is wrong, or there is no cluster in that directory
   3  no node at --url answers")]
 pub(super) struct Args {
@@ -81,7 +82,7 @@ pub(super) fn run(args: &Args) -> anyhow::Result<ExitCode> {
         OutputFormat::Json => json_text(&as_json(&view, &args.target)),
         OutputFormat::Text => table::as_text(&view, &args.target, Style::of_stdout(), width_of_stdout()),
     })?;
-    Ok(ExitCode::SUCCESS)
+    Ok(if view.contradictions().next().is_none() { ExitCode::SUCCESS } else { ExitCode::from(FAILED) })
 }
 
 pub(super) fn health(args: &HealthArgs) -> anyhow::Result<ExitCode> {
@@ -136,6 +137,7 @@ fn node_as_json(node: &NodeAnswer, view: &ClusterView, target: &ClusterTarget) -
         "reachable": status.is_some(),
         "member": view.membership(&node.node.id).map(Membership::name),
         "lost_disk": status.map(|status| status.forgetful),
+        "contradiction": status.map(|status| &status.contradiction),
         "disk_full": status.map(|status| status.disk_full),
         "role": status.map(|status| &status.role),
         "term": status.map(|status| status.term),

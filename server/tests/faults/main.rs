@@ -23,6 +23,7 @@ mod harness;
 mod long_logs;
 mod membership;
 mod networks;
+mod old_copies;
 mod partitions;
 mod pauses;
 mod peers;

@@ -349,6 +349,7 @@ fn late(view: &ClusterView, left_out: &[Failed]) -> Vec<Failed> {
     let why = |node: &NodeAnswer| match &node.status {
         Err(why) => Some(why.clone()),
         Ok(status) if status.stopping => Some("it is about to end".to_owned()),
+        Ok(NodeStatus { contradiction: Some(why), .. }) => Some(why.clone()),
         Ok(NodeStatus { loading: Some(loading), .. }) => Some(format!("it is still {}", loading.in_words())),
         Ok(status) if view.is_member(&status.id) && !view.follows(status) => {
             Some(format!("it does not follow the leader: it is a {} in term {}", status.role, status.term))

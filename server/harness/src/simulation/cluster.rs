@@ -34,7 +34,7 @@ const NOT_THE_FIRST: &str = "knows another disk of this node";
 const RETRY_MS: u64 = 100;
 
 /// How long a leader takes at most to tell its followers of a write that its disk has completed.
-const DISK_REPORT_MS: u64 = 300;
+const DISK_REPORT_MS: u64 = 500;
 
 type NodeProcess = SimulatedProcess<anyhow::Result<ExitCode>>;
 

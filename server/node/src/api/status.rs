@@ -88,20 +88,22 @@ pub(super) async fn readyz(State(app): State<App>, uri: Uri) -> Result<Response,
     let loading = status.loading.map(how_far);
     let code = if status.ready { StatusCode::OK } else { StatusCode::SERVICE_UNAVAILABLE };
     if options.verbose.is_none() {
-        let text = match loading {
+        let text = match status.contradiction.or(loading) {
             _ if status.ready => "ok\n".to_owned(),
-            Some(loading) => format!("not ready: {loading}\n"),
+            Some(reason) => format!("not ready: {reason}\n"),
             None => "not ready\n".to_owned(),
         };
         return Ok((code, text).into_response());
     }
     let line = |good: bool, name: &str| format!("[{}] {name}\n", if good { '+' } else { '-' });
     let how_far = loading.map_or_else(String::new, |loading| format!(" ({loading})"));
+    let why = status.contradiction.as_ref().map_or_else(String::new, |why| format!(" ({why})"));
     let text = [
         line(status.caught_up, &format!("what was committed before the start is applied{how_far}")),
         line(status.leader.is_some(), "a leader is known"),
         line(!status.forgetful, "the disk was never lost, or the cluster has admitted the node again"),
         line(!status.disk_full, "there is room on the disk"),
+        line(status.contradiction.is_none(), &format!("no leader has contradicted committed entries{why}")),
     ];
     Ok((code, text.concat()).into_response())
 }

@@ -61,6 +61,9 @@ pub struct NodeStatus {
     /// Whether it lost its disk and does not count until the leader has admitted it anew.
     #[serde(default)]
     pub forgetful: bool,
+    /// Why it takes no part: a leader contradicted entries that it has committed. `None` if none did.
+    #[serde(default)]
+    pub contradiction: Option<String>,
     /// Whether its disk is full. Then it accepts nothing new until there is room.
     #[serde(default)]
     pub disk_full: bool,

@@ -126,9 +126,9 @@ impl ClusterView {
 
     /// Whether the cluster can serve requests.
     pub fn health(&self) -> ClusterHealth {
-        let forgets = self.answers().any(|status| status.forgetful);
+        let all_count = self.answers().all(|status| !status.forgetful && status.contradiction.is_none());
         match self.leader() {
-            Some(leader) if leader.ready && self.all_follow() && !forgets => ClusterHealth::Healthy,
+            Some(leader) if leader.ready && self.all_follow() && all_count => ClusterHealth::Healthy,
             Some(leader) if leader.ready => ClusterHealth::Degraded,
             _ => ClusterHealth::Down,
         }
@@ -177,6 +177,11 @@ impl ClusterView {
     /// The nodes that are still loading their data, each with its progress.
     pub fn loading(&self) -> impl Iterator<Item = (&str, &ReportedLoading)> {
         self.answers().filter_map(|status| Some((status.id.as_str(), status.loading.as_ref()?)))
+    }
+
+    /// The nodes whose committed entries a leader has contradicted, each with its explanation.
+    pub fn contradictions(&self) -> impl Iterator<Item = (&str, &str)> {
+        self.answers().filter_map(|status| Some((status.id.as_str(), status.contradiction.as_deref()?)))
     }
 
     /// The nodes whose disks are full.

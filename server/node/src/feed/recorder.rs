@@ -126,14 +126,19 @@ impl FeedRecorder {
 
     /// Remembers the state of the node before a step.
     pub fn before(&mut self, node: &Node<Paper>, input: &Input) {
+        self.before_change(node);
+        if let Input::WriteDone(id) = input {
+            self.before.write_done = Some(*id);
+        }
+    }
+
+    /// Like [`before`](Self::before), for a change that no input causes.
+    pub fn before_change(&mut self, node: &Node<Paper>) {
         self.before = Before {
             commit_index: node.commit_index(),
             snapshot: node.log().snapshot_id(),
             durable_index: node.durable_index(),
-            write_done: match input {
-                Input::WriteDone(id) => Some(*id),
-                _ => None,
-            },
+            write_done: None,
         };
     }
 

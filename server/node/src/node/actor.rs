@@ -10,7 +10,7 @@ use std::time::Duration;
 use mini_raft_protocol::time::Micros;
 use mini_raft_protocol::{
     Answer, Body, EntryId, Index, Input, MembershipChange, Message, Node, NodeId, Output, Paper, ProposalId,
-    ReadId, RoleName, Term,
+    ReadId, Refusal, RoleName, Term,
 };
 use tokio::task::yield_now;
 use tokio::time::{Instant, sleep};
@@ -25,11 +25,11 @@ use super::log_on_disk::LogOnDisk;
 use super::peers::PeerQueues;
 use super::promises::Promises;
 use super::reasons::LeaderContact;
-use super::request::{ActorRequest, Asker, CompletedWrite, Declined, DiskStanding};
+use super::request::{ActorRequest, Asker, CompletedWrite, Consistency, Declined, DiskStanding};
 use super::snapshot_due::SnapshotDue;
 use super::transfers::{STALL_MAX, Transfers};
 use crate::feed::FeedRecorder;
-use crate::storage::Drafter;
+use crate::storage::{Contradiction, Drafter};
 use crate::store::{ClusterClock, Store};
 
 /// Maximum number of arrivals handled in one turn, so that timers fire on time.
@@ -43,6 +43,8 @@ pub(super) struct Actor {
     pub(super) log_on_disk: LogOnDisk,
     pub(super) peers: PeerQueues,
     pub(super) promises: Promises,
+    /// Why this node takes no part in its cluster; `None` while it does.
+    pub(super) contradiction: Option<Contradiction>,
     pub(super) arrivals: Arrivals,
     pub(super) inbox: Inbox,
     pub(super) epoch: Instant,
@@ -94,6 +96,10 @@ impl Actor {
     pub(super) async fn run(mut self) {
         self.obey();
         self.recorder.begin(&self.node, &self.store);
+        if let Some(contradiction) = self.contradiction {
+            self.withdraw(contradiction);
+            self.obey();
+        }
         // This timer is always set, and is due before the time limits of requests. Otherwise each of those would wake
         // the runtime.
         let mut alarm = pin!(sleep(Duration::ZERO));
@@ -119,6 +125,7 @@ impl Actor {
             self.leave_a_stalled_disk();
             self.ask_silent_followers();
             self.obey();
+            self.note_commit();
             self.settle_transfers();
             self.tell_who_leads();
             self.recorder.publish();
@@ -156,6 +163,10 @@ impl Actor {
         match arrival {
             Arrival::Peer { message, frame, place } => {
                 drop(place);
+                self.check_for_contradiction(&message);
+                if self.contradiction.is_some() {
+                    return;
+                }
                 if matches!(message.body, Body::InstallSnapshot(_)) {
                     // The next step may hand out a snapshot that covers the entries handed out before. Those come
                     // first, because `obey` restores a snapshot before it applies entries.
@@ -195,7 +206,17 @@ impl Actor {
     }
 
     fn hear(&mut self, request: ActorRequest) {
+        // A node that was the only voter of its own history would otherwise go on serving as its leader.
+        let is_withdrawn = self.contradiction.is_some();
+        let no_leader = Declined::Refused(Refusal::NotLeader { leader: None });
         match request {
+            ActorRequest::Write { answer, .. } if is_withdrawn => answer.tell(Err(no_leader)),
+            ActorRequest::Members { answer, .. } if is_withdrawn => answer.tell(Err(no_leader)),
+            ActorRequest::Read {
+                consistency: Consistency::Linearizable | Consistency::Lease,
+                answer,
+                ..
+            } if is_withdrawn => answer.tell(Err(no_leader)),
             ActorRequest::Write { command, answer } => self.propose(command, answer),
             ActorRequest::Read { query, consistency, answer } => self.read(query, consistency, answer),
             ActorRequest::Members { answer, .. } if self.stopping.is_some() => {
@@ -234,6 +255,9 @@ impl Actor {
         if let Some(last) = out.writes.last() {
             self.log_on_disk.given(last.id, self.node.log().last());
             self.disk.write(std::mem::take(&mut out.writes));
+        }
+        if self.contradiction.is_some() {
+            out.messages.clear();
         }
         for message in out.messages.drain(..) {
             let progress = self.node.progress().find(|(id, _)| *id == message.to);

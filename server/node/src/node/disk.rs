@@ -11,7 +11,7 @@ use tokio::sync::oneshot;
 use tokio::time::Instant;
 
 use crate::platform::{self, JobQueue, Jobs, pause_thread, start_worker, work_of_disk};
-use crate::storage::{SnapshotDraft, Storage, WriteError};
+use crate::storage::{Contradiction, SnapshotDraft, Storage, WriteError};
 
 /// Idle time after which the storage notes how far the log reaches. A busy client's next write comes long before that,
 /// so no write has to wait for the note.
@@ -35,6 +35,8 @@ enum Job {
     /// Record that this disk takes part in a cluster that began with these voters. `certain` says whether the disk is
     /// known to be the node's first.
     Born { first_voters: Vec<NodeId>, certain: bool, answer: oneshot::Sender<()> },
+    /// Record that a leader contradicted committed entries.
+    Contradiction(Contradiction),
     /// End the thread, after all earlier jobs.
     Close,
 }
@@ -192,6 +194,11 @@ impl DiskHandle {
         let _ = done.await;
     }
 
+    /// Records durably that a leader contradicted committed entries, after everything that was given to the disk before.
+    pub(super) fn record_contradiction(&self, contradiction: Contradiction) {
+        self.send(Job::Contradiction(contradiction));
+    }
+
     /// Ends the thread when everything is written that there is room for.
     pub(super) fn close(&self) {
         self.closed.store(true, Ordering::Release);
@@ -265,6 +272,9 @@ impl<F: Fn(WriteId) + Send> DiskWorker<F> {
                     })
                     .await?;
                     let _ = answer.send(());
+                }
+                Some(Job::Contradiction(contradiction)) => {
+                    self.durably(|storage| storage.record_contradiction(contradiction)).await?;
                 }
                 Some(Job::Close) => return Err(Closed),
             }

@@ -8,6 +8,7 @@
 //! | `door` | | authenticates this node to its peers, and the peers to this node |
 //! | `log_on_disk` | | tracks where the log on disk ends, which the node reports to its peers when it connects |
 //! | `promises` | | records what each peer has promised, to detect a peer that starts with an old copy of its disk |
+//! | `contradiction` | | stops taking part when a leader contradicts committed entries |
 //! | `reasons` | | logs why this node lost leadership or its leader |
 //! | `refusals` | | logs peers that refuse this node, and frames that this node refuses |
 //! | `outbox` | | queues messages for one peer |
@@ -42,6 +43,7 @@ mod asking;
 mod birth;
 mod changes;
 mod connection;
+mod contradiction;
 mod disk;
 mod door;
 mod ending;

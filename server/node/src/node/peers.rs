@@ -368,7 +368,11 @@ mod tests {
         let peers = PeerQueues::start(&door_to(&listener));
         let is_queued = |body| {
             let before = peers.messages_and_lost().1;
-            peers.send(Message { from: NodeId(0), to: NodeId(1), term: Term(1), body }, Index::ZERO, |_, _| {});
+            peers.send(
+                Message { from: NodeId(0), to: NodeId(1), term: Term(1), body },
+                Index::ZERO,
+                |_, _| {},
+            );
             peers.messages_and_lost().1 == before
         };
         let vote = || Body::RequestVoteReply(VoteReply { campaign_term: Term(1), vote_granted: true });

@@ -8,6 +8,9 @@
 //!
 //! A leader acknowledges no entries. Instead, it repeats its hello on the open connection, with the end of the log on
 //! its own disk (`peers.rs`). Its `leader_commit` is no promise: followers can commit entries that its disk lacks.
+//!
+//! Under its own id, the node records the last entry that it has committed (`contradiction.rs`). Released versions read
+//! such a record and ignore it.
 
 use std::collections::BTreeMap;
 use std::sync::{MutexGuard, PoisonError};
@@ -68,6 +71,18 @@ impl Promises {
         // The peer's term may not be durable yet, but that of its last entry is.
         *promise = (*promise).max(Promise { term: last.term, index: last.index });
         None
+    }
+
+    /// Records that this node, whose id is `own`, has committed this entry and has it on disk.
+    pub(super) fn committed(&self, own: NodeId, EntryId { term, index }: EntryId) {
+        let mut book = self.book();
+        let promise = book.entry(own).or_default();
+        *promise = (*promise).max(Promise { term, index });
+    }
+
+    /// The index that [`committed`](Self::committed) has recorded, in this run of the node or in an earlier one.
+    pub(super) fn committed_index(&self, own: NodeId) -> Index {
+        self.book().get(&own).map_or(Index::ZERO, |promise| promise.index)
     }
 
     /// Adjusts the promise of a peer that has lost its disk. The promise stays known, because a copy of that disk may

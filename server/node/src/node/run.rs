@@ -180,6 +180,7 @@ pub async fn serve(
         log_on_disk,
         peers,
         promises,
+        contradiction: recovered.contradiction,
         arrivals,
         inbox,
         epoch,

@@ -36,6 +36,8 @@ pub struct ActorStatus {
     pub learners: Vec<NodeId>,
     /// Whether this server lost its disk and was not admitted anew yet.
     pub forgetful: bool,
+    /// Why this node takes no part: a leader contradicted entries that it has committed. `None` if none did.
+    pub contradiction: Option<String>,
     /// Whether the disk is full.
     pub disk_full: bool,
     /// Whether the process is about to end.
@@ -98,6 +100,7 @@ impl ActorStatus {
             outgoing: Vec::new(),
             learners: Vec::new(),
             forgetful: false,
+            contradiction: None,
             disk_full: false,
             stopping: false,
             ready: false,
@@ -154,6 +157,7 @@ impl Actor {
             outgoing: configuration.outgoing().to_vec(),
             learners: configuration.learners().to_vec(),
             forgetful,
+            contradiction: self.contradiction.map(|contradiction| contradiction.to_string()),
             disk_full,
             stopping: self.stopping.is_some(),
             ready: self.leader().is_some()

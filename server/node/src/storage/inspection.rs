@@ -47,7 +47,7 @@ pub struct Inspection {
     /// The latest configuration in the log, with its entry. If the log has none, that of the snapshot, with the last
     /// entry that the snapshot covers.
     pub configuration: Option<(EntryId, Arc<Configuration>)>,
-    /// What the next start will cut off or remove.
+    /// What the next start will cut off or remove, and why the node will take no part in its cluster.
     pub notes: Vec<String>,
     /// Damage that does not keep a node from starting.
     pub survivable: Vec<StorageProblem>,
@@ -183,5 +183,6 @@ fn notes(files: &dyn Files, reading: &Reading) -> Vec<String> {
     });
     let left_over = reading.leftovers.iter().filter(|name| *name != SPARE);
     let left_over = left_over.map(|name| format!("{}: left over", place(files, name).display()));
-    torn.into_iter().chain(left_over).collect()
+    let contradiction = reading.contradiction.map(|contradiction| contradiction.to_string());
+    contradiction.into_iter().chain(torn).chain(left_over).collect()
 }

@@ -97,6 +97,7 @@ pub(super) fn open(
         born: state.born,
         first_voters: state.first_voters.clone(),
         disk_id: state.disk.0,
+        contradiction: reading.contradiction,
         notes,
     };
     let position = reading.log.position;

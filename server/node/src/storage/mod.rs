@@ -7,6 +7,7 @@
 //! | `log/spare` | the next segment, created in advance (`making.rs`) |
 //! | `snapshot.json`, `snapshot.previous.json` | the two newest snapshots (`snapshot.rs`) |
 //! | `snapshot.damaged.json` | a damaged snapshot that the node did not need, kept for examination |
+//! | `contradiction.json` | exists only if a leader contradicted committed entries (`contradiction.rs`) |
 //! | `LOCK` | the process that uses the directory (`lock.rs`) |
 //!
 //! # What makes a write durable
@@ -45,6 +46,7 @@
 //! Two more faults go unnoticed: a failed sync of a directory above this one while it is created, and one in four
 //! billion random changes, because the checksums have 32 bits.
 
+mod contradiction;
 mod draft;
 mod error;
 mod faults;
@@ -71,6 +73,7 @@ use std::sync::{Arc, PoisonError};
 
 use mini_raft_protocol::{Index, NodeId, Persistent, Snapshot, Write};
 
+pub use contradiction::Contradiction;
 pub use draft::{Drafter, Pen, SnapshotDraft};
 pub use error::{ProblemKind, StorageProblem, UnusableDirectory, WriteError};
 pub use faults::{DiskFault, Faults, FileOperation, InjectedError};
@@ -124,6 +127,8 @@ pub struct Recovered {
     pub first_voters: Vec<NodeId>,
     /// The identity of the disk.
     pub disk_id: u64,
+    /// What was given to [`Storage::record_contradiction`]; `None` if nothing was.
+    pub contradiction: Option<Contradiction>,
     /// What was made, cut, skipped or removed, as sentences for the log of the process.
     pub notes: Vec<String>,
 }
@@ -337,6 +342,11 @@ impl Storage {
                 state.peer_disks.insert(peer, Hex(disk_id));
             })
         })
+    }
+
+    /// Records, durably, that a leader contradicted committed entries. Every later start finds the record.
+    pub fn record_contradiction(&mut self, contradiction: Contradiction) -> Result<(), WriteError> {
+        self.unless_failed(|storage| contradiction.write(&*storage.files))
     }
 
     fn unless_failed(

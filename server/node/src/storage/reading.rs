@@ -4,8 +4,10 @@ use std::sync::Arc;
 
 use mini_raft_protocol::{EntryId, Persistent, Snapshot};
 use serde::Deserialize;
+use serde::de::DeserializeOwned;
 
 use super::DirectoryOwner;
+use super::contradiction::{CONTRADICTION, Contradiction};
 use super::draft::OWN_DRAFT;
 use super::error::{FileError, ProblemKind, StorageProblem, place};
 use super::files::Files;
@@ -42,6 +44,7 @@ pub(super) struct Reading {
     /// Whether the directory belongs to another program.
     pub(super) is_not_ours: bool,
     pub(super) state: Option<StateFile>,
+    pub(super) contradiction: Option<Contradiction>,
     pub(super) log: Replay,
     pub(super) snapshots: Vec<SnapshotFile>,
     pub(super) choice: SnapshotChoice,
@@ -103,7 +106,7 @@ impl Reading {
                 "none",
             ));
         } else {
-            match read_state(files)? {
+            match read_sealed(files, STATE)? {
                 Ok(state) => {
                     reading.problems.extend(identity.and_then(|identity| foreign(files, &state, identity)));
                     reading.state = Some(state);
@@ -123,6 +126,12 @@ impl Reading {
         reading.read_snapshots(files)?;
         if reading.problems.is_empty() {
             reading.choose_snapshot(files);
+        }
+        if has(CONTRADICTION) {
+            match read_sealed(files, CONTRADICTION)? {
+                Ok(contradiction) => reading.contradiction = Some(contradiction),
+                Err(problem) => reading.problems.push(problem),
+            }
         }
         Ok(reading)
     }
@@ -275,9 +284,12 @@ pub(super) fn segment_name(dir: &str, number: u64) -> String {
     format!("{dir}/{number:016}.log")
 }
 
-fn read_state(files: &dyn Files) -> Result<Result<StateFile, StorageProblem>, FileError> {
-    let bytes = files.read(STATE).map_err(FileError::with(files, STATE, "reading"))?.unwrap_or_default();
-    Ok(checked(files, STATE, &bytes).and_then(|_| sealed::parse(&bytes).map_err(damage(files, STATE))))
+fn read_sealed<T: DeserializeOwned>(
+    files: &dyn Files,
+    name: &str,
+) -> Result<Result<T, StorageProblem>, FileError> {
+    let bytes = files.read(name).map_err(FileError::with(files, name, "reading"))?.unwrap_or_default();
+    Ok(checked(files, name, &bytes).and_then(|_| sealed::parse(&bytes).map_err(damage(files, name))))
 }
 
 fn read_snapshot(

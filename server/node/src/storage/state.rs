@@ -43,7 +43,8 @@ pub(super) struct StateFile {
     pub(super) last_segment: u64,
     /// The identity of the disk with which each peer was first seen.
     pub(super) peer_disks: BTreeMap<NodeId, Hex>,
-    /// The promises of the peers when the file was written. Directories of earlier versions do not have this field.
+    /// The promises of the peers when the file was written, and under the node's own id an entry that it has committed.
+    /// Directories of earlier versions do not have this field.
     #[serde(default)]
     pub(super) promises: BTreeMap<NodeId, Promise>,
     #[serde(rename = "checksum", default, skip_serializing)]

@@ -110,6 +110,7 @@ fn row(node: &NodeAnswer, view: &ClusterView, target: &ClusterTarget) -> [String
 fn notes(view: &ClusterView, with_reasons: bool) -> Vec<String> {
     let mut notes: Vec<String> =
         view.loading().map(|(id, loading)| format!("{} is {}", harmless(id), loading.in_words())).collect();
+    notes.extend(view.contradictions().map(|(id, why)| format!("{}: {}", harmless(id), harmless(why))));
     notes.extend(view.with_full_disks().map(|id| {
         format!("the disk of {} is full: the node stores no new entries until there is room", harmless(id))
     }));

@@ -1,0 +1,56 @@
+//! `contradiction.json`: the record that a leader contradicted entries that this node has committed.
+
+use std::fmt;
+
+use mini_raft_protocol::{Index, NodeId, Term};
+use serde::{Deserialize, Serialize};
+
+use super::error::WriteError;
+use super::files::Files;
+use super::sealed::seal;
+use super::segment::FORMAT;
+use super::state::{STATE_DRAFT, rename, sync_dir, write_draft};
+
+pub(super) const CONTRADICTION: &str = "contradiction.json";
+
+/// A leader's log differs from the entries that this node has committed. It prints as an explanation for operators.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(expecting = "an object")]
+pub struct Contradiction {
+    /// The leader.
+    pub leader: NodeId,
+    /// Its term.
+    pub term: Term,
+    /// A committed entry that the leader lacks.
+    pub index: Index,
+    /// The last entry that this node has committed.
+    pub committed: Index,
+}
+
+impl Contradiction {
+    /// Makes the file durable. It borrows the draft of `state.json`, which a start removes if a crash has left it.
+    pub(super) fn write(&self, files: &dyn Files) -> Result<(), WriteError> {
+        #[derive(Serialize)]
+        struct File {
+            format: u32,
+            #[serde(flatten)]
+            contradiction: Contradiction,
+        }
+        let (bytes, _) = seal(&File { format: FORMAT, contradiction: *self });
+        write_draft(files, STATE_DRAFT, &bytes)?;
+        rename(files, STATE_DRAFT, CONTRADICTION)?;
+        sync_dir(files, "")
+    }
+}
+
+impl fmt::Display for Contradiction {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let Contradiction { leader, term, index, committed } = self;
+        write!(
+            f,
+            "this node has committed the log up to entry {committed}, but {leader}, the leader of term {term}, \
+             contradicts entry {index}. This node may hold the only copy of acknowledged writes, so it keeps its log \
+             and takes no part: decide as docs/operations.md says under \"Contradicted entries\""
+        )
+    }
+}
