@@ -110,11 +110,11 @@ impl Restored {
 async fn an_old_copy_of_the_leader_is_refused_by_a_follower_and_no_write_is_lost() {
     let Restored { mut test, copies: [leader, follower], survivor } = Restored::from_backup().await;
     test.spawn_by_hand(&leader, &[]);
-    test.spawn_by_hand(&follower, &[]);
     let end = eventually("the end of the former leader", async || test.ended_by_hand(&leader)).await;
     let log = test.log(&leader);
     assert!(!end.success() && log.contains(&format!("{survivor} refuses this node")), "{end}: {log}");
     assert!(log.contains("old copy"), "{log}");
+    test.cluster.spawn(&follower).expect("it starts");
     assert_eq!(test.get("late9").await.as_deref(), Some("v"));
 }
 
@@ -123,6 +123,9 @@ async fn a_node_whose_committed_entries_are_contradicted_keeps_them_until_an_ope
     let mut restored = Restored::from_backup().await;
     let survivor = restored.survivor.clone();
     restored.test.cluster.signal(&survivor, Signal::Stop).expect("it pauses");
+    restored.elect_a_copy().await;
+    // A hello from before the election may still wait for its answer, which would be a refusal.
+    restored.test.cluster.kill_together(&restored.copies).await.expect("they end");
     restored.elect_a_copy().await;
     restored.test.cluster.signal(&survivor, Signal::Continue).expect("it goes on");
     restored.assert_survivor_objects().await;
