@@ -2,8 +2,9 @@
 
 use std::process::ExitCode;
 
-use anyhow::Result;
+use anyhow::{Context, Result};
 use mini_raft_node::node;
+use mini_raft_node::platform::stderr;
 use mini_raft_node::settings::{NodeArgs, NodeSettings};
 
 use super::logging;
@@ -20,6 +21,7 @@ Each flag has a variable, such as MINI_RAFT_LISTEN for --listen, and a key in th
 Flags take precedence over variables, and variables over the file.
 
 On SIGTERM or Ctrl-C, the node transfers its leadership, answers the requests in progress, and ends with exit code 0.
+It logs SIGHUP and continues.
 Exit codes: 0 stopped; 1 it could not start, or a peer refused it; 2 bad settings, all of them named.")]
 pub(super) struct Args {
     #[command(flatten)]
@@ -28,15 +30,11 @@ pub(super) struct Args {
 
 pub(super) fn run(args: &Args) -> Result<ExitCode> {
     let settings = NodeSettings::load(&args.node)?;
-    logging::start(settings.log_format, &settings.log_filter);
-    for warning in &settings.warnings {
-        tracing::warn!("{warning}");
-    }
-    match node::run(settings, crate::page::file) {
-        Ok(code) => Ok(code),
-        Err(error) => {
-            tracing::error!("{error:#}");
-            Ok(ExitCode::from(super::FAILED))
-        }
-    }
+    logging::start(settings.log_format, &settings.log_filter).context("cannot start the log")?;
+    let code = node::run(settings, crate::page::file).unwrap_or_else(|error| {
+        tracing::error!("{error:#}");
+        ExitCode::from(super::FAILED)
+    });
+    stderr::flush();
+    Ok(code)
 }

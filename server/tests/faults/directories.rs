@@ -145,7 +145,7 @@ async fn a_node_whose_disk_was_wiped_comes_back_as_a_learner_and_is_admitted_ane
     test.all_equal().await;
     let status = test.status(&id).await.expect("a status");
     assert!(status.forgetful && !status.ready && !status.is_leader(), "{status:?}");
-    assert!(test.log(&id).contains("has lost its disk"), "{}", test.log(&id));
+    test.logs(&id, "has lost its disk").await;
     // One change of the members admits the node. It takes both steps: first without a vote, then with one.
     let change = MembersChange { add: vec![id.clone()], ..MembersChange::default() };
     let members = test.client().change_members(&change).await.expect("it is admitted");
@@ -345,7 +345,7 @@ async fn a_founder_ends_when_a_peer_turns_out_to_know_another_disk_of_it() {
 
     let _node_0 = start("node-0");
     eventually("its end", async || node_1.0.try_wait().expect("it is this test's child")).await;
-    assert!(test.log("node-1").contains("node-0 knows another disk of this node"), "{}", test.log("node-1"));
+    test.logs("node-1", "node-0 knows another disk of this node").await;
     fs::remove_dir_all(test.data("node-1")).expect("it is emptied, as the message says");
     let _node_1 = start("node-1");
     eventually("word of the loss", async || test.status("node-1").await.ok()?.forgetful.then_some(())).await;

@@ -68,6 +68,14 @@ impl TestCluster {
         std::fs::read_to_string(self.cluster.log_file(id)).expect("a log")
     }
 
+    /// Waits until the log of a node contains this text. A thread of its own writes the log, so it may lag behind.
+    pub(crate) async fn logs(&self, id: &str, text: &str) {
+        eventually(&format!("\"{text}\" in the log of {id}"), async || {
+            self.log(id).contains(text).then_some(())
+        })
+        .await;
+    }
+
     /// `mini-raft node` as the cluster starts it, but without `--data`. The test can read its error output.
     pub(crate) fn node_command(&self, id: &str) -> Command {
         self.node_command_of(id, &Manifest::load(self.cluster.dir()).expect("a manifest").cluster)
@@ -95,6 +103,11 @@ impl TestCluster {
     /// Like [`restart_by_hand`](Self::restart_by_hand), but without waiting.
     pub(crate) fn spawn_by_hand(&mut self, id: &str, flags: &[&str]) {
         let log = OpenOptions::new().append(true).open(self.cluster.log_file(id)).expect("a log");
+        self.spawn_logging_to(id, flags, log);
+    }
+
+    /// Like [`spawn_by_hand`](Self::spawn_by_hand), but with this standard error.
+    pub(crate) fn spawn_logging_to(&mut self, id: &str, flags: &[&str], log: impl Into<Stdio>) {
         let mut command = self.node_command(id);
         command.args(flags).arg("--data").arg(self.data(id)).stderr(log);
         self.by_hand.push((id.to_owned(), command.spawn().expect("it starts")));

@@ -20,6 +20,7 @@ mod disks;
 mod far_behind;
 mod full_disks;
 mod harness;
+mod logging;
 mod long_logs;
 mod membership;
 mod networks;

@@ -29,7 +29,7 @@ async fn a_snapshot_that_hangs_holds_up_no_write_and_a_kill_in_its_middle_loses_
     inject(&faults, "[]");
     let flag = faults.to_str().expect("UTF-8").to_owned();
     test.restart_by_hand("node-0", &["--snapshot-every", "10", "--inject-disk-faults", &flag]).await;
-    assert!(test.log("node-0").contains("removed snapshot.own.json.new, which a crash had left over"));
+    test.logs("node-0", "removed snapshot.own.json.new, which a crash had left over").await;
     for number in 0..40 {
         assert_eq!(test.get(&format!("k{number}")).await.as_deref(), Some("v"), "k{number} was acknowledged");
     }

@@ -19,7 +19,7 @@ async fn the_log_says_why_leadership_was_lost_and_who_was_silent() {
     let fault = ChaosFault::partition(PartitionShape::Halves, &order, Duration::from_secs(3));
     let http = test.http.clone();
     fault.strike(&mut test.cluster, &http).await.expect("links are cut");
-    let next = test.leader_of(&others).await;
+    test.leader_of(&others).await;
     eventually("the end of its leadership", async || {
         let log = test.log(&leader);
         let line = log.lines().find(|line| line.contains("lost the leadership: only 1 of the 2"))?;
@@ -27,7 +27,8 @@ async fn the_log_says_why_leadership_was_lost_and_who_was_silent() {
     })
     .await;
     let lost = format!("nothing was heard of {leader} for ");
-    assert!(others.iter().any(|other| test.log(other).contains(&lost)), "{}", test.log(&next.id));
+    eventually(&lost, async || others.iter().any(|other| test.log(other).contains(&lost)).then_some(()))
+        .await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -62,6 +63,7 @@ async fn peers_with_different_secrets_both_say_so_until_it_is_mended() {
 async fn a_node_that_lets_everybody_in_says_so() {
     let mut test = TestCluster::start(1, &[]).await;
     let (id, warning) = ("node-0", "there is no --client-token-file: whoever reaches 127.0.0.1:");
+    test.logs(id, warning).await;
     assert_eq!(test.log(id).matches(warning).count(), 1);
     test.cluster.kill(id).await.expect("it ends");
     let token = test.scratch("token");

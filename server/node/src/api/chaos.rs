@@ -83,6 +83,7 @@ async fn pause(State(app): State<App>, request: Request) -> Result<StatusCode, P
 async fn crash(request: Request) -> Result<StatusCode, Problem> {
     let Nothing {} = json_of(request).await?;
     tracing::warn!("crashing, since somebody asked for it");
+    crate::platform::stderr::flush();
     std::process::abort()
 }
 

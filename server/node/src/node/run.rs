@@ -1,5 +1,6 @@
 //! A node from its start to its end.
 
+use std::backtrace::{Backtrace, BacktraceStatus};
 use std::io;
 use std::net::SocketAddr;
 use std::path::Path;
@@ -32,7 +33,7 @@ use super::reasons::LeaderContact;
 use super::snapshot_due::SnapshotDue;
 use crate::api;
 use crate::feed::{Feed, FeedRecorder};
-use crate::platform::Listener;
+use crate::platform::{Listener, stderr};
 use crate::settings::NodeSettings;
 use crate::storage::{Faults, Presence, Recovered};
 
@@ -69,6 +70,9 @@ async fn on_this_system(
     faults: Option<Arc<Faults>>,
 ) -> Result<ExitCode> {
     let stop = stop_wanted()?;
+    for warning in &settings.warnings {
+        tracing::warn!("{warning}");
+    }
     let listener = TcpListener::bind(settings.listen).await;
     let listener = listener.map_err(|error| cannot_listen(settings.listen, error))?;
     let directory = Directory::Real(faults);
@@ -249,10 +253,22 @@ fn cannot_listen(address: SocketAddr, error: io::Error) -> anyhow::Error {
     anyhow::anyhow!("cannot listen on {address} ({error}): {mend}")
 }
 
-/// Returns a future that waits until the process is asked to end.
+/// Handles signals from now on. Returns a future that waits until the process is asked to end.
 fn stop_wanted() -> Result<impl Future<Output = ()>> {
     let mut terminate = signal(SignalKind::terminate()).context("SIGTERM cannot be waited for")?;
     let mut interrupt = signal(SignalKind::interrupt()).context("SIGINT cannot be waited for")?;
+    // Tools that rotate logs send SIGHUP, and `nohup` promises that a closed terminal ends nothing.
+    let mut hangup = signal(SignalKind::hangup()).context("SIGHUP cannot be waited for")?;
+    tokio::spawn(async move {
+        while hangup.recv().await.is_some() {
+            tracing::warn!(
+                "SIGHUP is ignored: restart the node to change its settings, or stop it with SIGTERM"
+            );
+        }
+    });
+    // With a handler, which stays installed, a write beyond `ulimit -f` fails instead of ending the process.
+    let file_too_large = SignalKind::from_raw(rustix::process::Signal::XFSZ.as_raw());
+    drop(signal(file_too_large).context("SIGXFSZ cannot be handled")?);
     Ok(async move {
         tokio::select! {
             _ = terminate.recv() => {}
@@ -283,9 +299,15 @@ fn config_of(settings: &NodeSettings, recovered: &Recovered, birth: Birth) -> Re
 /// Makes a panic in any thread end the process, not the thread alone: it means that an assumption of this program is
 /// wrong.
 fn end_with_a_panic() {
-    let usual = std::panic::take_hook();
-    std::panic::set_hook(Box::new(move |panic| {
-        usual(panic);
+    // The default hook writes directly to standard error. If that blocked, the process would never end.
+    std::panic::set_hook(Box::new(|panic| {
+        let (thread, backtrace) = (std::thread::current(), Backtrace::capture());
+        let mut text = format!("thread '{}' {panic}\n", thread.name().unwrap_or("<unnamed>"));
+        if backtrace.status() == BacktraceStatus::Captured {
+            text += &backtrace.to_string();
+        }
+        stderr::write(text.as_bytes());
+        stderr::flush();
         std::process::abort()
     }));
 }
@@ -303,6 +325,7 @@ mod tests {
     #[test]
     fn a_panic_in_any_thread_ends_the_process() {
         if std::env::var_os(PANIC).is_some() {
+            crate::platform::stderr::start(|_| Vec::new()).expect("a thread");
             end_with_a_panic();
             let thread = std::thread::spawn(|| panic!("on purpose"));
             assert!(thread.join().is_err());
@@ -313,5 +336,6 @@ mod tests {
         again.args(["--exact", "node::run::tests::a_panic_in_any_thread_ends_the_process"]);
         let output = again.env(PANIC, "1").output().expect("it can be run again");
         assert_eq!(output.status.signal(), Some(6), "SIGABRT: {output:?}");
+        assert!(String::from_utf8_lossy(&output.stderr).contains("on purpose"), "{output:?}");
     }
 }

@@ -7,6 +7,7 @@
 
 mod connections;
 mod connector;
+pub mod stderr;
 mod threads;
 
 use std::cell::RefCell;
@@ -88,6 +89,9 @@ pub fn abort(why: &str) -> ! {
     tracing::error!("{why}");
     match machine() {
         Some(machine) => machine.abort(why),
-        None => std::process::abort(),
+        None => {
+            stderr::flush();
+            std::process::abort()
+        }
     }
 }
