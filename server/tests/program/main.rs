@@ -16,5 +16,6 @@ mod quickstart;
 mod record;
 mod released;
 mod script;
+mod systemd;
 mod token;
 mod watch_cluster;

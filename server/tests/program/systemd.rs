@@ -1,0 +1,58 @@
+//! Starts a node with the command of `docs/deploy/mini-raft.service`.
+
+use std::fs;
+use std::net::{Ipv4Addr, TcpListener};
+use std::process::{Child, Output, Stdio};
+
+use mini_raft_tests::files::read;
+use tempfile::TempDir;
+
+use super::script::{mini_raft, run, stderr};
+
+/// A running service. Dropping it ends the process.
+struct Service(Child);
+
+impl Drop for Service {
+    fn drop(&mut self) {
+        // This fails if the process has ended by itself.
+        let _ = self.0.kill();
+        let _ = self.0.wait();
+    }
+}
+
+/// Only `LoadCredential` and `ExecStart` count here, because systemd ignores other lines that its version does not
+/// understand.
+#[test]
+fn the_node_of_the_systemd_unit_requires_its_token_and_does_not_start_without_it() {
+    let dir = TempDir::new().expect("a directory");
+    let root = dir.path().to_str().expect("UTF-8");
+    let unit = read("docs/deploy/mini-raft.service")
+        .replace("\\\n", " ")
+        .replace("/etc/mini-raft", root)
+        .replace("${CREDENTIALS_DIRECTORY}", root)
+        .replace("${STATE_DIRECTORY}", &format!("{root}/data"));
+    let values = |key: &'static str| unit.lines().filter_map(move |line| line.strip_prefix(key));
+    for (name, _) in values("LoadCredential=").filter_map(|value| value.split_once(':')) {
+        assert!(run(&["secret", &format!("{root}/{name}")]).status.success());
+    }
+    let address = TcpListener::bind((Ipv4Addr::LOCALHOST, 0)).and_then(|it| it.local_addr()).expect("a port");
+    let url = format!("http://{address}");
+    let config = format!("id = 'node-0'\nlisten = '{address}'\n[peers]\nnode-0 = '{url}'\n");
+    fs::write(dir.path().join("node.toml"), config).expect("a file");
+    let command: Vec<&str> = values("ExecStart=").flat_map(str::split_whitespace).skip(1).collect();
+
+    let service = Service(mini_raft(&command).stderr(Stdio::null()).spawn().expect("it starts"));
+    let token = format!("{root}/client-token");
+    let set = |flags: &[&str]| -> Output {
+        run(&[&["set", "k", "v", "--timeout", "60", "--url", &url], flags].concat())
+    };
+    let with_token = set(&["--client-token-file", &token]);
+    assert!(with_token.status.success(), "{}", stderr(&with_token));
+    let without_token = set(&[]);
+    assert_eq!(without_token.status.code(), Some(2), "{}", stderr(&without_token));
+    drop(service);
+
+    fs::remove_file(&token).expect("it is ours");
+    let refused = run(&command);
+    assert!(refused.status.code() == Some(2) && stderr(&refused).contains(&token), "{}", stderr(&refused));
+}
