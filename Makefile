@@ -37,7 +37,7 @@ help: ## List the targets
 	@echo "  MINI_RAFT_CHROMIUM  the browser for the tests (default: the Chromium or Chrome on PATH)"
 	@echo "  CHROMEDRIVER        its driver (default: the chromedriver on PATH)"
 	@echo "  MINI_RAFT_FIREFOX   the Firefox for the tests (default: the one on PATH, if it is no snap)"
-	@echo "  MINI_RAFT_NO_SKIPS  1: fail if a program for a check is missing, instead of skipping the check, as in CI"
+	@echo "  MINI_RAFT_NO_SKIPS  1: fail if this machine cannot run a test or a check, instead of skipping it, as in CI"
 	@echo "  BROWSERS            how many tests of the page run at the same time (default: 3)"
 	@echo "  QUICK               1: build a slower page and simulated server in less time, as CI does for its tests"
 	@echo "  PORT                where \`make serve\` listens (default: 8080)"
@@ -80,7 +80,7 @@ test: ## Run all tests, and print how long each part took: build, unit, api-test
 
 .PHONY: unit
 unit: ## Run all Rust tests that need no browser
-	@scripts/setup.sh rust
+	@scripts/setup.sh unit
 	cargo test --workspace --locked --no-fail-fast
 	cargo test --manifest-path page/Cargo.toml --locked --target-dir "$${CARGO_TARGET_DIR:-target}/tool"
 	cargo test --manifest-path tests/interface/Cargo.toml --locked --target-dir "$${CARGO_TARGET_DIR:-target}/interface"

@@ -10,7 +10,7 @@ cd "$(dirname "${BASH_SOURCE[0]}")/.."
 has() {
     local program=$1 what=$2
     command -v "$program" >/dev/null 2>&1 && return
-    echo "lint: no $program found, so $what not checked"
+    echo "SKIPPED: no $program found, so $what not checked" >&2
     [ "${MINI_RAFT_NO_SKIPS:-}" != 1 ] || exit 1
     return 1
 }

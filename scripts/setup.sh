@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Installs what Mini-Raft's build and tests need, and only what is missing.
 #
-#   scripts/setup.sh [PART...]      parts: rust build trunk wasm-test browser e2e api lint cov mutation; none means all but
+#   scripts/setup.sh [PART...]      parts: rust unit build trunk wasm-test browser e2e api lint cov mutation; none means all but
 #                                   the last, which only `make mutation` needs
 #
 # Tools go into .tools in the checkout, or into $MINI_RAFT_TOOLS, which several checkouts may share. The script replaces
@@ -27,7 +27,7 @@ has() { command -v "$1" >/dev/null 2>&1; }
 
 main() {
     local part
-    if [ $# -eq 0 ]; then set -- build trunk wasm-test browser e2e api lint cov; fi
+    if [ $# -eq 0 ]; then set -- unit build trunk wasm-test browser e2e api lint cov; fi
     mkdir -p "$TOOLS"
     # Several checkouts may share the folder. While one installs tools, the others wait.
     if has flock; then
@@ -37,6 +37,7 @@ main() {
     for part in "$@"; do
         case $part in
             rust) need_rust ;;
+            unit) need_rust; want_iproute2 ;;
             build) need_rust; need_node; need_wasm_opt ;;
             trunk) need_rust; need_wasm_bindgen; need_trunk ;;
             wasm-test) need_rust; need_wasm_bindgen ;;
@@ -46,7 +47,7 @@ main() {
             lint) need_rust; want_linters ;;
             cov) need_rust; need_llvm_tools; need_llvm_cov ;;
             mutation) need_rust; need_mutants ;;
-            *) fail "unknown part \"$part\", one of rust build trunk wasm-test browser e2e api lint cov mutation" ;;
+            *) fail "unknown part \"$part\", one of rust unit build trunk wasm-test browser e2e api lint cov mutation" ;;
         esac
     done
 }
@@ -192,6 +193,13 @@ need_python_packages() {
 want_proxies() {
     has_server nginx && has_server haproxy && has openssl && return
     want_system_packages "nginx and HAProxy, behind which the HTTP API is tested" 30 nginx haproxy openssl
+}
+
+# Installs `ip`, with which tests give nodes their own networks. It is optional: without it, only those tests are skipped.
+want_iproute2() {
+    if [ "$(uname -s)" = Linux ] && ! has ip; then
+        want_system_packages "iproute2, with which tests cut networks" 10 iproute2
+    fi
 }
 
 # On Debian, servers are in a folder that is on the PATH of root only.

@@ -40,6 +40,8 @@ jobs:
           key: ci-${{ runner.os }}-${{ hashFiles('rust-toolchain.toml', 'scripts/env.sh', 'scripts/setup.sh', '**/package-lock.json') }}-${{ hashFiles('Cargo.lock') }}
           restore-keys: |
             ci-${{ runner.os }}-${{ hashFiles('rust-toolchain.toml', 'scripts/env.sh', 'scripts/setup.sh', '**/package-lock.json') }}-
+      - name: Allow the user namespaces in which tests cut networks and fill a disk
+        run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
       - name: Lint and test
         run: .ci/run
 

@@ -8,6 +8,16 @@ import pytest
 from running import Cluster
 
 
+@pytest.hookimpl(wrapper=True)
+def pytest_runtest_makereport():
+    """Makes every skipped test fail if MINI_RAFT_NO_SKIPS=1."""
+    report = yield
+    if report.skipped and os.environ.get("MINI_RAFT_NO_SKIPS") == "1":
+        report.outcome = "failed"
+        report.longrepr = f"MINI_RAFT_NO_SKIPS=1 allows no skipped test: {report.longrepr}"
+    return report
+
+
 @pytest.fixture(scope="session")
 def program():
     return Path(os.environ["MINI_RAFT"])
@@ -22,14 +32,11 @@ def cluster(program, tmp_path_factory):
 
 @pytest.fixture(scope="session")
 def installed():
-    """Returns a function that finds an installed program. Without the program, the test is skipped, or fails if
-    MINI_RAFT_NO_SKIPS=1."""
+    """Returns a function that finds an installed program. Without the program, the test is skipped."""
 
     def find(name):
         # On Debian, servers are in a folder that is on the PATH of root only.
         found = shutil.which(name, path=f"{os.environ['PATH']}:/usr/sbin")
-        if found is None and os.environ.get("MINI_RAFT_NO_SKIPS") == "1":
-            pytest.fail(f"{name} is not installed, and MINI_RAFT_NO_SKIPS=1 allows no skipped test")
         if found is None:
             pytest.skip(f"{name} is not installed (Debian: apt-get install {name})")
         return found

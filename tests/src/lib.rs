@@ -10,4 +10,7 @@ pub mod outsider;
 pub mod played;
 pub mod released;
 pub mod search;
+mod skip;
 pub mod tla;
+
+pub use skip::skip;

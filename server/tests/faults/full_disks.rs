@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::fs;
 use std::path::{Path, PathBuf};
-use std::process::{Command, Stdio};
+use std::process::Command;
 
 use mini_raft_node::client::ApiRequest;
 use mini_raft_node::client::kv::WriteCondition;
@@ -12,6 +12,7 @@ use rustix::process::{Pid, Signal, kill_process};
 use super::directories::copy;
 use super::disks::{inject, large};
 use super::harness::{TestCluster, eventually, problem, put_once, without};
+use super::namespaces::run_inside;
 
 /// Starts a single node with these flags. Returns the cluster, and the file that controls the faults of the node's
 /// disk.
@@ -171,8 +172,13 @@ async fn a_sync_that_finds_no_room_ends_the_process_and_loses_nothing() {
 }
 
 /// No fault is simulated here. The system itself reports that there is no space, at whichever operation that happens.
-#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_file_system_that_is_really_full_loses_nothing_and_goes_on_when_there_is_room() {
+#[test]
+#[cfg_attr(not(target_os = "linux"), ignore = "only Linux has namespaces")]
+fn a_file_system_that_is_really_full_loses_nothing_and_goes_on_when_there_is_room() {
+    run_inside(&["mount", "-t", "tmpfs", "tmpfs", env!("CARGO_TARGET_TMPDIR")], fill_a_real_file_system());
+}
+
+async fn fill_a_real_file_system() {
     let mut test = TestCluster::start(3, &["--snapshot-every", "30"]).await;
     let id = test.leader().await.id;
     test.put("before", "v").await;
@@ -180,10 +186,7 @@ async fn a_file_system_that_is_really_full_loses_nothing_and_goes_on_when_there_
     let (data, kept) = (test.data(&id), test.scratch("kept"));
     fs::rename(&data, &kept).expect("it is moved");
     fs::create_dir(&data).expect("a directory");
-    let Some(small) = Mounted::at(&data, "24m") else {
-        eprintln!("SKIPPED: no file system can be mounted here (that takes root on Linux)");
-        return;
-    };
+    let small = Mounted::at(&data, "24m");
     for entry in fs::read_dir(&kept).expect("a directory") {
         let entry = entry.expect("an entry");
         let (from, to) = (entry.path(), data.join(entry.file_name()));
@@ -226,14 +229,14 @@ fn full(operation: &str, file: &str) -> String {
 struct Mounted(PathBuf);
 
 impl Mounted {
-    /// Mounts a file system of this size in this directory. Returns `None` if that is not allowed.
-    fn at(dir: &Path, size: &str) -> Option<Mounted> {
-        let options = format!("size={size},mode=0700");
-        mount(&["-t", "tmpfs", "-o", &options, "tmpfs"], dir).then(|| Mounted(dir.to_owned()))
+    /// Mounts a file system of this size in this directory.
+    fn at(dir: &Path, size: &str) -> Mounted {
+        mount(&["-t", "tmpfs", "-o", &format!("size={size},mode=0700"), "tmpfs"], dir);
+        Mounted(dir.to_owned())
     }
 
     fn grow(&self, size: &str) {
-        assert!(mount(&["-o", &format!("remount,size={size}")], &self.0), "it cannot be made larger");
+        mount(&["-o", &format!("remount,size={size}"), "tmpfs"], &self.0);
     }
 }
 
@@ -248,7 +251,7 @@ impl Drop for Mounted {
     }
 }
 
-fn mount(arguments: &[&str], dir: &Path) -> bool {
-    let mounted = Command::new("mount").args(arguments).arg(dir).stderr(Stdio::null()).status();
-    mounted.is_ok_and(|status| status.success())
+fn mount(arguments: &[&str], dir: &Path) {
+    let status = Command::new("mount").args(arguments).arg(dir).status().expect("mount can be run");
+    assert!(status.success(), "mount {}", arguments.join(" "));
 }

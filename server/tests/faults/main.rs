@@ -8,7 +8,9 @@
 //!
 //! In most tests, the nodes themselves cut and slow down their links. In one, the kernel drops packets between Linux
 //! network namespaces; another fills a small file system in memory. Where the system does not allow that, these two are
-//! skipped. The hidden flag `--inject-disk-faults FILE` makes the disk of a node slow, full or broken:
+//! skipped, or fail with `MINI_RAFT_NO_SKIPS=1`.
+//!
+//! The hidden flag `--inject-disk-faults FILE` makes the disk of a node slow, full or broken:
 //! `server/node/src/storage/faults.rs` documents the file.
 
 mod busy;
@@ -23,6 +25,7 @@ mod harness;
 mod logging;
 mod long_logs;
 mod membership;
+mod namespaces;
 mod networks;
 mod old_copies;
 mod partitions;

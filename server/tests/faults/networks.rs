@@ -1,9 +1,5 @@
 //! Partitions made by the network itself. Each node has its own network (a namespace of the kernel), with one virtual
 //! cable to a switch. The nodes do not know of the faults, and no error tells them that a packet was lost.
-//!
-//! The test starts itself a second time, inside new namespaces. There it is root, so that it can change the network,
-//! but it has no rights outside. The namespaces and all processes in them end together with it. If the system does not
-//! allow this, the test says so.
 
 use std::io::Write;
 use std::path::PathBuf;
@@ -19,10 +15,9 @@ use mini_raft_node::settings::secret_file;
 use tempfile::TempDir;
 
 use super::harness::{PROGRAM, eventually};
+use super::namespaces::{ip, run_inside};
 use super::storms::judged_by_others;
 
-/// The variable that is set in the process inside the namespaces.
-const INSIDE: &str = "MINI_RAFT_TEST_NETWORKS";
 /// Duration of a fault: several election timeouts.
 const HELD: Duration = Duration::from_secs(4);
 const ANSWER_MAX: Duration = Duration::from_secs(2);
@@ -52,28 +47,9 @@ enum Packets {
 /// During each of these faults, the other nodes go on with a new leader, and clients are served again. No write is
 /// lost, and no read is stale.
 #[test]
+#[cfg_attr(not(target_os = "linux"), ignore = "only Linux has namespaces")]
 fn partitions_made_by_the_network_lose_nothing_and_the_majority_goes_on() {
-    if std::env::var_os(INSIDE).is_some() {
-        let runtime = tokio::runtime::Builder::new_multi_thread().worker_threads(2).enable_all().build();
-        return runtime.expect("a runtime").block_on(inside());
-    }
-    let own = ["--user", "--map-root-user", "--net", "--pid", "--fork", "--kill-child", "--mount-proc"];
-    let mut unshare = Command::new("unshare");
-    unshare.args(own).args(["ip", "link", "add", "probe", "type", "veth", "peer", "name", "other"]);
-    match unshare.output() {
-        Ok(output) if output.status.success() => {}
-        output => {
-            eprintln!(
-                "SKIPPED: no networks can be made here (that takes namespaces and iproute2): {output:?}"
-            );
-            return;
-        }
-    }
-    let program = std::env::current_exe().expect("this program");
-    let name = "networks::partitions_made_by_the_network_lose_nothing_and_the_majority_goes_on";
-    let mut again = Command::new("unshare");
-    again.args(own).arg(program).args(["--exact", name, "--nocapture"]).env(INSIDE, "1");
-    assert!(again.status().expect("it runs").success(), "it failed inside; see above");
+    run_inside(&["ip", "link", "add", "probe", "type", "veth", "peer", "name", "other"], inside());
 }
 
 async fn inside() {
@@ -125,7 +101,6 @@ impl Network {
         });
         let dir = tempfile::tempdir().expect("a directory");
         let mut test = Network { nodes: nodes.collect(), processes: Vec::new(), http: Http::new(), dir };
-        ip(&["link", "set", "lo", "up"]);
         ip(&["link", "add", "switch", "type", "bridge"]);
         ip(&["addr", "add", "10.77.0.254/24", "dev", "switch"]);
         ip(&["link", "set", "switch", "up"]);
@@ -263,9 +238,4 @@ fn address(node: u8) -> String {
 /// The name of the cable's end at the switch.
 fn wire(node: u8) -> String {
     format!("wire-{node}")
-}
-
-fn ip(arguments: &[&str]) {
-    let status = Command::new("ip").args(arguments).status().expect("ip can be run");
-    assert!(status.success(), "ip {}", arguments.join(" "));
 }

@@ -243,7 +243,7 @@ impl Lab {
         Lab { port: port.map(str::to_owned), program }
     }
 
-    /// Whether it was built without the page. Checks that it then says what to do.
+    /// Whether it was built without the page. Checks that it then says what to do, and skips the test.
     fn has_no_page(&mut self) -> bool {
         if self.port.is_some() {
             return false;
@@ -252,6 +252,7 @@ impl Lab {
         self.program.stderr.take().expect("a pipe").read_to_string(&mut complaint).expect("it speaks UTF-8");
         assert_eq!(self.program.wait().expect("it ends").code(), Some(2), "{complaint}");
         assert!(complaint.contains("make build"), "{complaint}");
+        mini_raft_tests::skip("the program was built without the page: run `make build` first");
         true
     }
 
