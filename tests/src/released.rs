@@ -1,5 +1,6 @@
 //! Files that released versions wrote, in `tests/data/released`. It has a folder for each version, named by its commit,
-//! with the disks of a cluster, their keys, a recording of the cluster, and links.
+//! with the disks of a cluster, their keys, a recording of the cluster, and links. Later versions also have a teacher's
+//! lesson, a progress file and a browser's storage.
 
 use std::fs;
 use std::io::Read;

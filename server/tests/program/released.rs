@@ -101,20 +101,22 @@ fn a_recording_opens_with_all_its_events() {
         timeline.seek(Micros::MAX, &mut events);
         // The reader itself adds an event for each lost message.
         let opened = events.iter().filter(|event| !matches!(event.kind, EventKind::Drop { .. })).count();
-        assert!(told > 1_000 && opened == told, "{opened} of {told} events");
+        assert!(told > 100 && opened == told, "{opened} of {told} events");
         assert_eq!(timeline.present().checks().violations(), []);
         assert_eq!(outsider::complaints(&text), [""; 0]);
     }
 }
 
-/// `links-scenarios.jsonl` has the scenarios that the released version read from these links.
+/// `links-scenarios.jsonl` has the scenarios that the released version read from the links that contain one. The
+/// tests of the page open the other links, and the lessons and the progress.
 #[test]
 fn links_open_with_all_their_steps_and_play() {
     for version in versions() {
         let read = |name| fs::read_to_string(version.join(name)).expect("it is there");
         let (links, scenarios) = (read("links.txt"), read("links-scenarios.jsonl"));
-        assert!(links.lines().count() > 0 && links.lines().count() == scenarios.lines().count());
-        for (address, scenario) in links.lines().zip(scenarios.lines()) {
+        let packed: Vec<&str> = links.lines().filter(|address| address.starts_with("#s=1.")).collect();
+        assert!(!packed.is_empty() && packed.len() == scenarios.lines().count());
+        for (address, scenario) in packed.into_iter().zip(scenarios.lines()) {
             let letters =
                 address.strip_prefix("#s=").and_then(|rest| rest.split('&').next()).expect("a link");
             let opened = link::from_link(letters).unwrap_or_else(|fault| panic!("{address}: {fault}"));

@@ -17,6 +17,8 @@ pub mod odds;
 mod opening;
 mod pace;
 mod record;
+#[cfg(test)]
+mod released_tests;
 pub mod rules;
 mod scenario;
 mod select;
