@@ -107,9 +107,9 @@ torture: ## Kill, pause and partition the processes of two clusters for half an 
 	MINI_RAFT_TORTURE=1 cargo test --release --locked -p mini-raft-server --test faults -- --nocapture storms
 
 .PHONY: golden
-golden: ## Update the output in tests/golden/ and the laws in docs/protocol.md; review the difference before you commit it
+golden: ## Update the output in tests/golden/; review the difference before you commit it
 	@scripts/setup.sh rust
-	UPDATE_GOLDENFILES=1 cargo test --locked -p mini-raft-tests --test golden --test laws -- --test-threads=1
+	UPDATE_GOLDENFILES=1 cargo test --locked -p mini-raft-tests --test golden
 
 .PHONY: wasm-test
 wasm-test: ## Test the page's parts as wasm in headless Chromium

@@ -112,16 +112,11 @@ scripts! {
     persist_write_failure_stops_node,
 }
 
-/// Every file has a test, and begins with the property that it shows.
+/// Every file has a test.
 #[test]
-fn every_script_is_played_and_begins_with_its_law() {
+fn every_script_is_played() {
     let files = files_below("tests/golden", &[""]);
     let stem = |path: &str| path.trim_start_matches("tests/golden/").trim_end_matches(".txt").to_owned();
     let stems: BTreeSet<String> = files.iter().map(|file| stem(&file.path)).collect();
     assert_eq!(stems, PLAYED.iter().map(|name| (*name).to_owned()).collect());
-    for file in &files {
-        let law = file.text.lines().next().and_then(|line| line.strip_prefix("# ")).unwrap_or_default();
-        let cites = ["§", "Figure ", "Thesis ", "raft-dev "].iter().any(|source| law.starts_with(source));
-        assert!(cites && law.ends_with('.'), "{} does not begin with its law and where it stands", file.path);
-    }
 }

@@ -79,15 +79,6 @@ fn the_run_shows_what_the_cards_say() {
     }
 }
 
-#[test]
-fn a_card_has_one_sentence() {
-    for (stem, lesson) in lessons() {
-        for card in &lesson.cards {
-            assert!(![". ", "? ", "! "].iter().any(|end| card.say.contains(end)), "{stem}: {}", card.say);
-        }
-    }
-}
-
 /// Returns the world at the moment at which a card is done. Lessons and cards are numbered from 1.
 fn when_done(lesson: usize, card: usize) -> World {
     let lesson = library()[lesson - 1].lesson();

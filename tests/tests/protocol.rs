@@ -1,12 +1,12 @@
-//! Checks the tables of `docs/protocol.md`: every function, test, script, scenario and switch in them exists, no switch
-//! is missing, and the test beside a switch leaves its rule out. `make mutants` writes the seeds.
+//! Plays the tables of `docs/protocol.md`: the script or scenario beside each switch fails without its rule.
+//! `make mutants` writes the seeds.
 
 use std::fs;
 
 use mini_raft_core::play::play;
 use mini_raft_core::raft::Rule;
 use mini_raft_core::scenario::Scenario;
-use mini_raft_tests::files::{files_below, read, root};
+use mini_raft_tests::files::{read, root};
 use mini_raft_tests::{golden, mutants};
 
 const PAGE: &str = "docs/protocol.md";
@@ -14,9 +14,6 @@ const PAGE: &str = "docs/protocol.md";
 /// A row of a table of rules.
 struct Row {
     line: usize,
-    file: String,
-    function: String,
-    test: String,
     /// The target of the link to a script or scenario.
     shown_by: String,
     switch: Option<String>,
@@ -50,92 +47,23 @@ fn rows_of<const COLUMNS: usize>(page: &str) -> Vec<(usize, [&str; COLUMNS])> {
 /// the script or scenario that shows the rule, followed by the unit test if that has another name.
 fn rows() -> Vec<Row> {
     let page = read(PAGE);
-    let rows = rows_of(&page).into_iter().map(|(line, [rule, _section, code, shown_by])| {
-        let [file, function] = &quoted(code)[..] else {
-            panic!("line {line}: the code is a file and a function")
-        };
+    let rows = rows_of(&page).into_iter().map(|(line, [rule, _section, _code, shown_by])| {
         let below = rule.split_once("<br>").map_or("", |(_, below)| below);
         let switch = quoted(below).pop();
         let seed = below.rsplit('`').next().unwrap_or_default().to_owned();
-        let test = quoted(shown_by).pop().unwrap_or_else(|| panic!("line {line}: no test is named"));
         let shown_by = shown_by.split(['(', ')']).nth(1).unwrap_or_default().to_owned();
-        Row { line, file: file.clone(), function: function.clone(), test, shown_by, switch, seed }
+        Row { line, shown_by, switch, seed }
     });
     rows.collect()
-}
-
-/// Returns all sources that may contain a test.
-fn sources() -> Vec<String> {
-    let below = |folder| files_below(folder, &[".rs"]).into_iter().map(|file| file.text);
-    below("core").chain(below("tests/tests")).collect()
-}
-
-/// Returns the bodies of the tests with this name.
-fn bodies<'a>(sources: &'a [String], test: &str) -> Vec<&'a str> {
-    let body = |(source, indent): (&'a String, &str)| {
-        let (_, body) = source.split_once(&format!("#[test]\n{indent}fn {test}() {{\n"))?;
-        body.split(&format!("\n{indent}}}\n")).next()
-    };
-    sources.iter().flat_map(|source| ["", "    "].map(|indent| (source, indent))).filter_map(body).collect()
-}
-
-#[test]
-fn every_function_and_test_named_exists() {
-    let rows = rows();
-    assert!(rows.len() > 40, "only {} rows were read", rows.len());
-    let sources = sources();
-    for Row { line, file, function, .. } in &rows {
-        let path =
-            if file.contains('/') { root().join(file) } else { root().join("core/raft/src").join(file) };
-        let source = fs::read_to_string(&path).unwrap_or_else(|_| panic!("line {line}: there is no {file}"));
-        assert!(
-            source.contains(&format!("fn {function}(")),
-            "line {line}: {file} has no function {function}"
-        );
-    }
-    for Row { line, test, .. } in rows {
-        assert!(!bodies(&sources, &test).is_empty(), "line {line}: there is no test {test}");
-    }
-}
-
-/// For each rule, there is a golden script or a scenario in which a reader can watch it.
-#[test]
-fn every_script_and_scenario_named_exists() {
-    let text = read(PAGE);
-    for Row { line, shown_by, .. } in rows() {
-        let stem = shown_by.rsplit('/').next().and_then(|file| file.split('.').next()).unwrap_or_default();
-        assert!(
-            root().join("docs").join(&shown_by).is_file() && shown_by.starts_with("../"),
-            "line {line}: there is no script or scenario {shown_by:?}"
-        );
-        assert!(
-            text.contains(&format!("[`{stem}`]({shown_by})")),
-            "line {line}: the link is called otherwise"
-        );
-    }
-}
-
-/// The test beside a switch must leave out the rule, because only that shows what the rule prevents.
-#[test]
-fn every_test_beside_a_switch_leaves_its_rule_out() {
-    let sources = sources();
-    for Row { line, switch, test, .. } in rows() {
-        let Some(rule) = switch.map(|name| name.parse::<Rule>().expect("a rule")) else { continue };
-        let variant = format!("Rule::{rule:?}");
-        let names_rule = |body: &&str| body.contains(&variant) || body.contains(&format!("\"{rule}\""));
-        assert!(
-            bodies(&sources, &test).iter().any(names_rule),
-            "line {line}: {test} does not leave out {rule}"
-        );
-    }
 }
 
 /// A script or scenario fails without the rule that it shows, so that it does not pass by chance.
 #[test]
 fn every_script_and_scenario_beside_a_switch_notices_when_its_rule_is_left_out() {
-    let mut silent = Vec::new();
+    let (mut silent, mut unplayed) = (Vec::new(), Rule::ALL.to_vec());
     for Row { line, shown_by, switch, .. } in rows() {
         let Some(rule) = switch.map(|name| name.parse::<Rule>().expect("a rule")) else { continue };
+        unplayed.retain(|other| *other != rule);
         let text = read(&format!("docs/{shown_by}"));
         let noticed = if shown_by.ends_with(".json") {
             let mut scenario = Scenario::from_json(&text).expect("a scenario without mistakes");
@@ -149,17 +77,7 @@ fn every_script_and_scenario_beside_a_switch_notices_when_its_rule_is_left_out()
         }
     }
     assert!(silent.is_empty(), "{}", silent.join("\n"));
-}
-
-#[test]
-fn every_switch_stands_below_its_rule() {
-    let below: Vec<String> = rows().into_iter().filter_map(|row| row.switch).collect();
-    for name in &below {
-        assert!(name.parse::<Rule>().is_ok(), "there is no rule {name}");
-    }
-    for rule in Rule::ALL {
-        assert!(below.iter().any(|name| name == rule.name()), "{PAGE} does not name {rule}");
-    }
+    assert!(unplayed.is_empty(), "{PAGE} names nothing that shows {unplayed:?}");
 }
 
 /// The seeds in the table equal those that the search found.

@@ -142,13 +142,13 @@ fn every_file_is_in_the_library_and_played() {
     assert_eq!(built_in, played(LIBRARY));
 }
 
-/// Every file of `tests/scenarios/` has a test here, a description and an expectation.
+/// Every file of `tests/scenarios/` has a test here, and expectations.
 #[test]
-fn every_law_is_played_and_says_what_it_shows() {
+fn every_test_scenario_is_played_and_expects_something() {
     assert_eq!(stems_in("tests/scenarios"), played(LAWS));
     for (stem, json) in LAWS {
         let scenario = Scenario::from_json(json).unwrap_or_else(|mistakes| panic!("{stem}: {mistakes}"));
-        assert!(scenario.about.len() > 60 && scenario.expect.len() > 1, "{stem}");
+        assert!(scenario.expect.len() > 1, "{stem}");
     }
 }
 

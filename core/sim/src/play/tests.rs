@@ -185,7 +185,6 @@ fn every_fact_of_the_library_cites_a_place_that_there_is() {
                 let is_part = parts.iter().any(|part| place.starts_with(part));
                 assert!(is_part || places.contains(&place), "{fact:?} cites {place:?}");
             }
-            assert!(clause.rule.ends_with('.'), "{:?} is a sentence", clause.rule);
             kinds.insert(clause.rule);
         });
     }

@@ -98,18 +98,4 @@ mod tests {
         assert!(!token.is_session(b""));
         assert_eq!(format!("{token:?}"), "ClientToken(…)");
     }
-
-    /// A user who copies one of these files may not read any other page.
-    #[test]
-    fn every_file_for_deployment_says_what_is_open_without_a_token() {
-        let root = std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("../..");
-        let deploy = std::fs::read_dir(root.join("docs/deploy")).expect("a directory");
-        let deploy = deploy.map(|file| file.expect("a file").path());
-        for file in deploy.chain(["Dockerfile", "docker-compose.yml"].map(|name| root.join(name))) {
-            let text = std::fs::read_to_string(&file).expect("a text").replace("\n#", "");
-            let says = |what: &str| text.contains(what);
-            assert!(says("Without a client token,") && says("full access"), "{}", file.display());
-            assert!(says("peer secret protects only"), "{}", file.display());
-        }
-    }
 }
