@@ -13,6 +13,8 @@
 //! The program has this module instead of a crate, because it is short and limits its output while it reads, and
 //! because today's links must still be readable in ten years.
 
+use data_encoding::BASE64URL_NOPAD;
+
 use super::{Mistakes, Scenario, limits};
 use crate::hash::Fnv1a;
 use crate::text::Quoted;
@@ -24,7 +26,6 @@ pub const LINK_LETTERS_MAX: usize = 8_192;
 const TEXT_BYTES_MAX: usize = limits::TEXT_BYTES;
 
 const VERSION: &str = "1";
-const LETTERS: &[u8; 64] = b"ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_";
 
 /// Minimum length of a repetition. A shorter one takes as much space as its text.
 const MATCH_BYTES_MIN: usize = 4;
@@ -137,31 +138,15 @@ pub fn text_from_link(link: &str) -> Result<String, LinkFault> {
 /// Adds the checksum, converts everything to base64url, and puts the version in front.
 fn seal(pieces: &[u8]) -> String {
     let bytes = [&checksum(pieces)[..], pieces].concat();
-    let mut link = format!("{VERSION}.");
-    for group in bytes.chunks(3) {
-        let bits = group.iter().fold(0, |bits, byte| bits << 8 | u32::from(*byte)) << (8 * (3 - group.len()));
-        for place in 0..=group.len() {
-            link.push(char::from(LETTERS[(bits >> (18 - 6 * place)) as usize % 64]));
-        }
-    }
-    link
+    format!("{VERSION}.{}", BASE64URL_NOPAD.encode(&bytes))
 }
 
 fn bytes_of(letters: &str) -> Result<Vec<u8>, LinkFault> {
-    let mut bytes = Vec::with_capacity(letters.len());
-    let (mut bits, mut count) = (0_u32, 0);
-    for letter in letters.chars() {
-        let value = LETTERS.iter().position(|other| char::from(*other) == letter);
-        bits = bits << 6 | value.ok_or(LinkFault::Letter(letter))? as u32;
-        count += 6;
-        if count >= 8 {
-            count -= 8;
-            bytes.push((bits >> count) as u8);
-        }
-    }
-    // The last letter can have unused bits, which must be 0. A single letter has too few bits for a byte.
-    let rest = bits & ((1 << count) - 1);
-    if count == 6 || rest != 0 { Err(LinkFault::Damaged) } else { Ok(bytes) }
+    BASE64URL_NOPAD.decode(letters.as_bytes()).map_err(|_| {
+        // The decoder reports a wrong length before a wrong letter, but the letter tells the reader more.
+        let is_foreign = |letter: &char| !letter.is_ascii_alphanumeric() && !matches!(letter, '-' | '_');
+        letters.chars().find(is_foreign).map_or(LinkFault::Damaged, LinkFault::Letter)
+    })
 }
 
 fn checksum(pieces: &[u8]) -> [u8; 4] {
