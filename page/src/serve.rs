@@ -31,22 +31,14 @@ pub(crate) fn serve(server: &Server, folder: &Path) -> Result<()> {
 }
 
 /// Opens the file for a URL, and returns it with its content type. `None` for files outside the folder.
-fn open(folder: &Path, url: &str) -> Option<(File, &'static str)> {
+fn open(folder: &Path, url: &str) -> Option<(File, String)> {
     let path = url.split(['?', '#']).next()?.trim_start_matches('/');
     let path = Path::new(if path.is_empty() { "index.html" } else { path });
     if !path.components().all(|part| matches!(part, Component::Normal(_))) {
         return None;
     }
-    let kind = match path.extension()?.to_str()? {
-        "css" => "text/css; charset=utf-8",
-        "html" => "text/html; charset=utf-8",
-        "js" => "text/javascript; charset=utf-8",
-        "png" => "image/png",
-        "svg" => "image/svg+xml",
-        "wasm" => "application/wasm",
-        "webmanifest" => "application/manifest+json",
-        _ => return None,
-    };
+    let kind = mime_guess::from_path(path).first()?;
+    let kind = if kind.type_() == "text" { format!("{kind}; charset=utf-8") } else { kind.to_string() };
     Some((File::open(folder.join(path)).ok()?, kind))
 }
 
@@ -59,7 +51,7 @@ mod tests {
     fn only_files_of_the_folder_are_served() {
         let folder = root().join("web/assets");
         assert_eq!(
-            open(&folder, "/start.js?x=1").map(|(_, kind)| kind),
+            open(&folder, "/start.js?x=1").map(|(_, kind)| kind).as_deref(),
             Some("text/javascript; charset=utf-8")
         );
         for url in ["/../offline/sw.js", "//etc/passwd", "/missing.js", "/"] {

@@ -96,7 +96,7 @@ fn respond(asked: &HeaderMap, path: &str, file: PageFile, encoding: Option<&'sta
         // A malformed condition is ignored: the client gets the file.
         Ok(ConditionalRead::Send) | Err(_) => {}
     }
-    let mut response = (headers, [(header::CONTENT_TYPE, kind_of(path))], file.content).into_response();
+    let mut response = (headers, [(header::CONTENT_TYPE, content_type(path))], file.content).into_response();
     if let Some(encoding) = encoding {
         let encoding = HeaderValue::from_static(encoding);
         response.headers_mut().insert(header::CONTENT_ENCODING, encoding);
@@ -117,24 +117,29 @@ fn accepts_brotli(headers: &HeaderMap) -> bool {
     names.any(|name| name == "br" || (name.starts_with("br;") && !name.ends_with("q=0")))
 }
 
-fn kind_of(path: &str) -> &'static str {
-    match path.rsplit('.').next() {
-        Some("html") => "text/html; charset=utf-8",
-        Some("js") => "text/javascript; charset=utf-8",
-        Some("css") => "text/css; charset=utf-8",
-        Some("wasm") => "application/wasm",
-        Some("svg") => "image/svg+xml",
-        Some("json") => "application/json",
-        Some("webmanifest") => "application/manifest+json",
-        Some("png") => "image/png",
-        Some("ico") => "image/x-icon",
-        _ => "application/octet-stream",
-    }
+fn content_type(path: &str) -> String {
+    let kind = mime_guess::from_path(path).first_or_octet_stream();
+    if kind.type_() == "text" { format!("{kind}; charset=utf-8") } else { kind.to_string() }
 }
 
 #[cfg(test)]
 mod tests {
-    use super::is_named_by_content;
+    use super::{content_type, is_named_by_content};
+
+    /// With `nosniff`, a browser refuses these files under another type.
+    #[test]
+    fn the_files_of_the_page_have_the_types_that_browsers_require() {
+        for (path, expected) in [
+            ("index.html", "text/html; charset=utf-8"),
+            ("sw.js", "text/javascript; charset=utf-8"),
+            ("style.css", "text/css; charset=utf-8"),
+            ("page_bg.wasm", "application/wasm"),
+            ("favicon.svg", "image/svg+xml"),
+            ("manifest.webmanifest", "application/manifest+json"),
+        ] {
+            assert_eq!(content_type(path), expected);
+        }
+    }
 
     #[test]
     fn only_what_is_named_by_its_content_is_kept_for_long() {
