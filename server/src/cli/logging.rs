@@ -8,7 +8,7 @@ use mini_raft_node::settings::LogFormat;
 use tracing::{Dispatch, dispatcher};
 use tracing_subscriber::EnvFilter;
 
-/// Starts the log. `filter` has the syntax of [`EnvFilter`], such as `info` or `mini_raft_server=debug`. It has been
+/// Starts the log. `filter` has the syntax of [`EnvFilter`], such as `info` or `mini_raft_node=debug`. It has been
 /// checked with the settings. The caller must call [`stderr::flush`] before the process ends.
 pub(super) fn start(format: LogFormat, filter: &str) -> anyhow::Result<()> {
     // The report has the format of all other lines, but passes neither the user's filter nor the queue.
@@ -20,7 +20,9 @@ pub(super) fn start(format: LogFormat, filter: &str) -> anyhow::Result<()> {
         });
         formatted.try_recv().unwrap_or_default()
     })?;
-    Ok(dispatcher::set_global_default(subscriber(format, filter, stderr::write))?)
+    // Filters that were written for released versions name the node's modules under the crate that had them then.
+    let filter = format!("{},{filter}", filter.replace("mini_raft_server", "mini_raft_node"));
+    Ok(dispatcher::set_global_default(subscriber(format, &filter, stderr::write))?)
 }
 
 fn subscriber(format: LogFormat, filter: &str, output: impl Fn(&[u8]) + Send + Sync + 'static) -> Dispatch {

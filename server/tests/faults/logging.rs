@@ -113,3 +113,11 @@ async fn a_node_logs_sighup_and_sigxfsz_does_not_end_it() {
     serves_and_stops(&mut test).await;
     assert!(test.log(ID).ends_with("stopped\n"), "the last line is written: {}", test.log(ID));
 }
+
+#[tokio::test]
+async fn a_filter_of_a_released_version_selects_the_same_lines() {
+    let mut test = stopped().await;
+    test.restart_by_hand(ID, &["--log-filter", "off,mini_raft_server::node=info"]).await;
+    serves_and_stops(&mut test).await;
+    assert!(test.log(ID).ends_with("stopped\n"), "{}", test.log(ID));
+}
