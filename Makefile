@@ -20,7 +20,7 @@ SCENARIO ?= scenarios/reelection_after_leader_failure.json
 RUN := scripts/with-tools.sh
 PAGE := cargo run --locked --manifest-path page/Cargo.toml --target-dir "$${CARGO_TARGET_DIR:-target}/tool" --
 WASM := --target wasm32-unknown-unknown
-CORE := -p mini-raft-protocol -p mini-raft-sim -p mini-raft-course
+CORE := -p mini-raft-protocol -p mini-raft-map -p mini-raft-sim -p mini-raft-course
 # The files of core that only its tests use. `make cov` ignores them.
 TEST_CODE := /tests/|/tests\.rs$$|/check/history\.rs$$|/scenario/strategies\.rs$$
 

@@ -3,13 +3,13 @@
 use std::sync::Arc;
 
 use bytes::Bytes;
+use mini_raft_map::SharedMap;
 use serde::{Deserialize, Serialize};
 
 use super::command::{StoreCommand, StoreOp};
 use super::hash::StoreHasher;
 use super::history::{KeyChange, ValueChange};
 use super::requests::{REQUESTS_BYTES_MAX, REQUESTS_MAX, RememberedRequests};
-use super::shared_map::SharedMap;
 use super::snapshot::{BadSnapshot, Frozen};
 
 /// Maximum size of the values on one page of a list, in bytes. A single larger value still gets a page.

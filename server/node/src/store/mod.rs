@@ -12,7 +12,7 @@
 //! random number, and limits are constants, not settings. Equal states have equal [digests](Store::digest) and equal
 //! snapshots, byte for byte.
 //!
-//! [`Store::freeze`] copies no keys and no values. They are in shared parts ([`shared_map`]), and a frozen state keeps
+//! [`Store::freeze`] copies no keys and no values. They are in shared parts ([`mini_raft_map`]), and a frozen state keeps
 //! the parts that were current. This takes one pointer for about fifty keys. So another thread can encode a snapshot
 //! while the store applies further commands.
 
@@ -21,7 +21,6 @@ pub mod command;
 pub mod history;
 pub mod machine;
 pub mod requests;
-pub mod shared_map;
 pub mod snapshot;
 
 mod hash;

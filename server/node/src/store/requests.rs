@@ -11,10 +11,11 @@
 
 use std::sync::Arc;
 
+use mini_raft_map::SharedMap;
+
 use super::command::{Fingerprint, RequestKey};
 use super::hash::StoreHasher;
 use super::machine::WriteResult;
-use super::shared_map::SharedMap;
 
 /// How long a request is remembered after its last use, in milliseconds of the cluster's time.
 pub const REQUEST_REMEMBERED_MS: u64 = 10 * 60 * 1000;

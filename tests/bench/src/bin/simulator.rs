@@ -9,10 +9,6 @@
 #[allow(dead_code)]
 #[path = "../../../../core/sim/src/long_map.rs"]
 mod long_map;
-// The map of the server's store needs nothing else of the server.
-#[allow(dead_code)]
-#[path = "../../../../server/node/src/store/shared_map.rs"]
-mod shared_map;
 
 use std::collections::BTreeMap;
 use std::hint::black_box;
@@ -26,10 +22,10 @@ use mini_raft_core::scenario::Scenario;
 use mini_raft_core::swarm::{Exercise, draw, examine};
 use mini_raft_core::time::Micros;
 use mini_raft_core::timeline::Timeline;
+use mini_raft_map::SharedMap;
 use peak_alloc::PeakAlloc;
 
 use crate::long_map::LongMap;
-use crate::shared_map::SharedMap;
 
 #[global_allocator]
 static ALLOCATOR: PeakAlloc = PeakAlloc;
