@@ -19,12 +19,14 @@ pub mod steps;
 
 mod event;
 mod fact;
+mod literals;
 mod message;
 
 pub(crate) use event::drop_reason;
 pub use event::{LINKS_CHANGED, announcement, command, committed, event, outcome};
 pub use fact::fact;
 pub(crate) use fact::refusal;
+pub use literals::literals;
 pub use message::{message, message_name};
 
 use mini_raft_core::kv::{ClientId, KvCommand, Op};

@@ -7,6 +7,7 @@
 //! - `mod.rs` has the component. It gets the view model from [`RunHandle::view`](crate::state::RunHandle::view), makes
 //!   lists with `ui::For`, and sends wishes. `use_wishes().select` keeps the tab, and `use_inspect` opens the inspector.
 //!   A file with a component may not name the core's `raft` or `sim`. `tests.rs` tests it in a browser.
+//! - An element with a name, a key, a value or code has `translate="no"`; `ui::sentence` marks those within a text.
 //! - `style/NAME.css` has its styles, and every build finds it. `parts.css` has those that panels share.
 //! - It is declared below, and a line in `PANELS` (`side/mod.rs`) gives it a tab. More than five tabs scroll.
 #![allow(unreachable_pub, reason = "Leptos writes a public function beside each component")]

@@ -36,6 +36,7 @@ pub fn Copied(
                 class="copied"
                 readonly
                 spellcheck="false"
+                translate="no"
                 rows=rows
                 aria-label=name
                 node_ref=field

@@ -9,7 +9,7 @@ use mini_raft_core::scenario::link::text_to_link;
 use crate::browser;
 use crate::session::{Fitting, LessonForm, Material, PageSession};
 use crate::state::{Refresh, use_choices, use_run, use_wishes};
-use crate::ui::{Copied, Modal};
+use crate::ui::{Copied, Modal, sentence};
 use crate::wish::Wish;
 
 /// What the dialog is for.
@@ -66,7 +66,7 @@ fn Form(material: Material) -> impl IntoView {
         choose(&mut form.goal, &goals);
         choose(&mut form.answer, &answers);
     });
-    let steps = steps.into_iter().map(|step| view! { <li>{step}</li> }).collect_view();
+    let steps = steps.into_iter().map(|step| view! { <li>{sentence(step)}</li> }).collect_view();
     view! {
         <p>{ABOUT}</p>
         <section>
@@ -129,7 +129,8 @@ fn Finished(form: RwSignal<LessonForm>) -> impl IntoView {
     let (run, wishes, open) = (use_run(), use_wishes(), use_choices().author_open);
     let draft = run.view(Refresh::Event, move |session| session.draft(&form.read()));
     let is_wrong = move || !draft.read().1.is_empty();
-    let mistakes = move || draft.get().1.into_iter().map(|line| view! { <li>{line}</li> }).collect_view();
+    let mistakes =
+        move || draft.get().1.into_iter().map(|line| view! { <li>{sentence(line)}</li> }).collect_view();
     let link = Signal::derive(move || match text_to_link(&draft.read().0) {
         Ok(link) if !is_wrong() => format!("{}#own={link}", browser::address()),
         _ => String::new(),

@@ -11,7 +11,7 @@ use mini_raft_core::check::Property;
 use self::view::{ChecksView, ViolationView, checks_view};
 use crate::state::{Refresh, tab, use_choices, use_inspect, use_run, use_wishes};
 use crate::text::{self, plural};
-use crate::ui::{CloseButton, For};
+use crate::ui::{CloseButton, For, sentence};
 use crate::wish::{Selection, Wish};
 
 /// The reason why a property is not checked on a watched cluster.
@@ -94,7 +94,7 @@ fn Violation(violation: ViolationView) -> impl IntoView {
         <li>
             <b>{property}</b>
             " "
-            {detail}
+            {sentence(detail)}
             <button
                 class="link"
                 type="button"

@@ -12,7 +12,7 @@ use crate::browser;
 use crate::model::hue;
 use crate::panels::playback::{Steps, clock_view};
 use crate::state::{Refresh, use_run, use_wishes};
-use crate::ui::{dialog_while, is_on_backdrop};
+use crate::ui::{dialog_while, is_on_backdrop, sentence};
 use crate::wish::{CompareWish, Wish};
 
 /// The labels of the current branch and of the other one.
@@ -86,7 +86,7 @@ fn contents(view: &CompareView) -> impl IntoView + use<> {
             <dl class="compare-sides">
                 {view.sides.iter().zip(SIDES).map(|(of, sign)| side(of, sign)).collect_view()}
             </dl>
-            <p class="compare-first" data-first-difference=place>{about(first)}</p>
+            <p class="compare-first" data-first-difference=place>{sentence(about(first))}</p>
             <h3>"Logs"</h3>
             {logs(view)}
             <h3>"State machines"</h3>
@@ -109,7 +109,11 @@ fn side(SideView { name, at, leader, broken }: &SideView, sign: &'static str) ->
     view! {
         <div>
             <dt>{sign}</dt>
-            <dd><b>{name.clone()}</b>{format!("{at}, {leader}")}<span class="compare-broken">{broken.clone()}</span></dd>
+            <dd>
+                <b>{sentence(name)}</b>
+                {sentence(format!("{at}, {leader}"))}
+                <span class="compare-broken">{broken.clone()}</span>
+            </dd>
         </div>
     }
 }
@@ -129,14 +133,15 @@ fn logs(view: &CompareView) -> impl IntoView + use<> {
 
 /// Returns the row with a node's log in one of the two branches.
 fn log(view: &CompareView, pair: &NodePair, side: usize) -> impl IntoView + use<> {
-    let name =
-        (side == 0).then(|| view! { <th rowspan="2" scope="rowgroup">{format!("node-{}", pair.node)}</th> });
+    let name = (side == 0).then(
+        || view! { <th translate="no" rowspan="2" scope="rowgroup">{format!("node-{}", pair.node)}</th> },
+    );
     let cell = |index| {
         let log = pair.rows[side].as_ref();
         let entry = log.and_then(|log| Some((log, log.cells.iter().find(|cell| cell.index == index)?)));
         let entry = entry.map(|(log, entry)| {
             view! {
-                <span data-hue=hue(entry.term) data-state=log.reach.state_of(index).name()>
+                <span translate="no" data-hue=hue(entry.term) data-state=log.reach.state_of(index).name()>
                     <small>{entry.term}</small>
                     {entry.label.clone()}
                 </span>
@@ -163,7 +168,10 @@ fn log(view: &CompareView, pair: &NodePair, side: usize) -> impl IntoView + use<
 }
 
 fn keys(view: &CompareView) -> impl IntoView + use<> {
-    let nodes = view.nodes.iter().map(|pair| view! { <th scope="col">{format!("node-{}", pair.node)}</th> });
+    let nodes = view
+        .nodes
+        .iter()
+        .map(|pair| view! { <th translate="no" scope="col">{format!("node-{}", pair.node)}</th> });
     let more = (view.more_keys > 0).then(|| format!("… and {} more keys", view.more_keys));
     view! {
         <div class="compare-wide" tabindex="0" data-scrolls="">
@@ -197,5 +205,5 @@ fn key(pair: &KeyPair) -> impl IntoView + use<> {
         }
     };
     let cells = pair.values.iter().enumerate().map(cell).collect_view();
-    view! { <tr><th scope="row">{pair.key.clone()}</th>{cells}</tr> }
+    view! { <tr translate="no"><th scope="row">{pair.key.clone()}</th>{cells}</tr> }
 }

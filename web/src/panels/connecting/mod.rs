@@ -5,6 +5,7 @@ use leptos::prelude::*;
 
 use crate::session::PageSession;
 use crate::state::{Refresh, use_run, use_wishes};
+use crate::ui::sentence;
 use crate::wish::Wish;
 
 /// Shows which node the page connects to. If the node does not answer, a button opens a simulation instead.
@@ -15,7 +16,7 @@ pub fn Connecting() -> impl IntoView {
     let is_lost = run.view(Refresh::Event, PageSession::is_lost);
     view! {
         <main class="start" data-source="connecting" role="status">
-            <strong>{move || format!("Connecting to {} …", node.read())}</strong>
+            <strong>{move || sentence(format!("Connecting to {} …", node.read()))}</strong>
             <Show when=move || is_lost.get()>
                 <p>"The node does not answer. The page keeps trying to reach it."</p>
                 <p>

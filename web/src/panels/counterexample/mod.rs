@@ -12,6 +12,7 @@ use crate::browser;
 use crate::session::PageSession;
 use crate::state::{Refresh, use_choices, use_run, use_wishes};
 use crate::text::count;
+use crate::ui::sentence;
 use crate::wish::{RulesWish, Wish};
 
 /// Shows the counterexample, if there is one. The page's address is then the link to it.
@@ -62,7 +63,7 @@ fn Case(view: Signal<CaseView>) -> impl IntoView {
                 <h2 id="case-title">{move || view.read().title.clone()}</h2>
             </header>
             <div class="lesson-now" tabindex="0" data-scrolls="" node_ref=text>
-                <p class="case-rule">{move || view.read().rule.clone()}</p>
+                <p class="case-rule">{move || sentence(&view.read().rule)}</p>
                 <ol class="case-cards">
                     {move || cards.get().into_iter().map(|card| view! { <Card card/> }).collect_view()}
                 </ol>
@@ -82,9 +83,9 @@ fn Card(card: ExplanationCardView) -> impl IntoView {
     view! {
         <li>
             <button type="button" on:click=go>
-                <b>{title}</b>
+                <b>{sentence(title)}</b>
                 <small>{at}</small>
-                {lines.into_iter().map(|line| view! { <span>{line}</span> }).collect_view()}
+                {lines.into_iter().map(|line| view! { <span>{sentence(line)}</span> }).collect_view()}
             </button>
         </li>
     }

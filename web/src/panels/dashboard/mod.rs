@@ -9,7 +9,7 @@ use leptos::prelude::*;
 use self::view::{MetricRow, MetricsTable, NodeRow, Overview, metrics, overview};
 use crate::model::hue;
 use crate::state::{Refresh, use_inspect, use_run};
-use crate::ui::For;
+use crate::ui::{For, sentence};
 use crate::wish::Selection;
 
 /// The panel.
@@ -34,7 +34,7 @@ fn Cluster(#[prop(into)] view: Signal<Overview>) -> impl IntoView {
             <h2>"Cluster overview"</h2>
             <p class="health" data-health=move || health().0>
                 <b>{move || health().1}</b>
-                <span>{move || health().2}</span>
+                <span>{move || sentence(health().2)}</span>
             </p>
             <dl class="tiles">
                 <Tile name="Total nodes" view of=|view| view.nodes.len()/>
@@ -92,7 +92,7 @@ fn Node(row: Signal<NodeRow>) -> impl IntoView {
     let name = move || format!("node-{}", row.read().node);
     view! {
         <tr data-state=move || row.read().state data-hue=move || hue(row.read().term)>
-            <th scope="row">
+            <th translate="no" scope="row">
                 <button class="link" on:click=move |_| inspect(Selection::Node(row.read_untracked().node))>
                     {name}
                 </button>

@@ -77,7 +77,7 @@ pub(super) fn Drawing(state: DiagramState) -> impl IntoView {
                 </For>
             </g>
             <Layer class="diagram-calls" view sheet of=bars/>
-            <g class="diagram-asked">
+            <g translate="no" class="diagram-asked">
                 <For each=move || labels(&view.read(), &sheet.read()) key=Clone::clone let((look, transform, text))>
                     <text transform=transform dy="3.5" data-look=look>{text}</text>
                 </For>
@@ -92,7 +92,7 @@ pub(super) fn Drawing(state: DiagramState) -> impl IntoView {
             </g>
             // The background of the names hides everything from before the span in view.
             <rect class="diagram-head" width="100%" height=move || sheet.read().top()></rect>
-            <g class="diagram-names">
+            <g translate="no" class="diagram-names">
                 <For each=move || names(&view.read(), &sheet.read()) key=Clone::clone let((x, name))>
                     <text x=x y="16">{name}</text>
                 </For>

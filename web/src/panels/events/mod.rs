@@ -15,7 +15,7 @@ use self::view::{EventLine, latest};
 use crate::model::hue;
 use crate::state::{Refresh, use_inspect, use_run, use_shared, use_wishes};
 use crate::text::moment;
-use crate::ui::For;
+use crate::ui::{For, sentence};
 use crate::wish::{EventFilter, EventsAbout, Selection, Wish};
 
 /// The panel.
@@ -74,7 +74,9 @@ fn NodeOptions(all: &'static str, chosen: Signal<Option<u32>>) -> impl IntoView 
     view! {
         <option value="all" prop:selected=move || chosen.get().is_none()>{all}</option>
         <For each=move || 0..stage.read().nodes.len() as u32 key=|node| *node let:node>
-            <option value=node prop:selected=move || chosen.get() == Some(node)>{format!("node-{node}")}</option>
+            <option translate="no" value=node prop:selected=move || chosen.get() == Some(node)>
+                {format!("node-{node}")}
+            </option>
         </For>
     }
 }
@@ -105,7 +107,7 @@ fn Line(line: EventLine) -> impl IntoView {
             <button aria-current=move || (causes.read().event == Some(event)).then_some("true") on:click=open>
                 <time>{moment(Micros(at_us))}</time>
                 <span class="events-term" data-hue=term.and_then(hue)>{term.map(|term| format!("T{term}"))}</span>
-                <span>{text}</span>
+                <span>{sentence(text)}</span>
             </button>
         </li>
     }

@@ -51,7 +51,7 @@ fn Block(block: BlockView) -> impl IntoView {
     let row = |RowView { name, state, cells }| {
         view! {
             <tr>
-                <th scope="row">{name} " " <small>{state}</small></th>
+                <th scope="row"><span translate="no">{name}</span> " " <small>{state}</small></th>
                 {cells.into_iter().map(cell).collect_view()}
             </tr>
         }
@@ -71,7 +71,7 @@ fn Block(block: BlockView) -> impl IntoView {
 
 fn cell(cell: Option<CellView>) -> impl IntoView {
     let drawn = |CellView { term, hue, state, label }| {
-        view! { <span data-hue=hue data-state=state><b>{term}</b> " " {label}</span> }
+        view! { <span translate="no" data-hue=hue data-state=state><b>{term}</b> " " {label}</span> }
     };
     view! { <td>{cell.map(drawn)}</td> }
 }

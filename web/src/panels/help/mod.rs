@@ -8,7 +8,7 @@ use leptos::prelude::*;
 
 use self::words::{KEYS, LEGEND, TRY};
 use crate::state::{use_choices, use_wishes};
-use crate::ui::Modal;
+use crate::ui::{Modal, sentence};
 use crate::wish::Wish;
 
 /// The dialog. It is open while `choices.help_open` is true.
@@ -26,7 +26,9 @@ fn Contents() -> impl IntoView {
         choices.tour.set(true);
         wishes.send(Wish::Tour);
     };
-    let legend = |(what, means): &(&'static str, &'static str)| view! { <dt>{*what}</dt><dd>{*means}</dd> };
+    let legend = |(what, means): &(&'static str, &'static str)| {
+        view! { <dt>{sentence(what)}</dt><dd>{sentence(means)}</dd> }
+    };
     view! {
         <div class="help-scroll" tabindex="0" data-scrolls="">
             <p>
@@ -37,7 +39,7 @@ fn Contents() -> impl IntoView {
                 <button type="button" on:click=begin_tour>"Take the tour: five steps, a minute"</button>
             </p>
             <h3>"Try this"</h3>
-            <ol>{TRY.iter().map(|line| view! { <li>{*line}</li> }).collect_view()}</ol>
+            <ol>{TRY.iter().map(|line| view! { <li>{sentence(line)}</li> }).collect_view()}</ol>
             <h3>"What you see"</h3>
             <dl class="help-legend">{LEGEND.iter().map(legend).collect_view()}</dl>
             <h3>"Keys"</h3>
@@ -57,7 +59,7 @@ fn Contents() -> impl IntoView {
 
 #[component]
 fn Row(keys: &'static [&'static str], does: &'static str) -> impl IntoView {
-    let keys = keys.iter().map(|key| view! { <kbd>{*key}</kbd>" " });
+    let keys = keys.iter().map(|key| view! { <kbd translate="no">{*key}</kbd>" " });
     view! {
         <tr>
             <th scope="row">{keys.collect_view()}</th>

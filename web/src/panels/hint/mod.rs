@@ -14,6 +14,7 @@ use self::view::hint_view;
 use crate::browser;
 use crate::session::PageSession;
 use crate::state::{Choices, Refresh, mark_page, use_choices, use_run, use_shared, use_wishes};
+use crate::ui::sentence;
 use crate::wish::{LessonWish, Unit, Wish};
 
 /// Shows the offer to learn or the current step of the tour in the first scenario, and the description of any other
@@ -87,7 +88,7 @@ fn Offer() -> impl IntoView {
 fn WithMoments(text: String) -> impl IntoView {
     let wishes = use_wishes();
     let part = move |part| match part {
-        TextPart::Words(words) => words.into_any(),
+        TextPart::Words(words) => sentence(words),
         TextPart::Moment(written, at) => view! {
             <button
                 class="link moment"

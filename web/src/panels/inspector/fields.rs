@@ -5,7 +5,7 @@ use leptos::prelude::*;
 use super::view::{FieldView, InspectorView, PeerRow};
 use crate::model::{fraction, hue};
 use crate::state::use_wishes;
-use crate::ui::For;
+use crate::ui::{For, sentence};
 use crate::wish::{FieldName, Follow, NodeField, Wish};
 
 /// The fields of a section.
@@ -35,14 +35,14 @@ pub(super) fn Fields(view: Signal<InspectorView>, section: &'static str) -> impl
 #[component]
 fn FieldRow(view: Signal<InspectorView>, name: String, field: Signal<FieldView>) -> impl IntoView {
     let name = match field.read_untracked().last_change_of {
-        Some(field) => view! { <FieldButton field>{name}</FieldButton> }.into_any(),
-        None => name.into_any(),
+        Some(field) => view! { <FieldButton field>{sentence(name)}</FieldButton> }.into_any(),
+        None => sentence(name),
     };
     let watched = watch(view, move || field.read().value.clone());
     view! {
-        <dt>{name}</dt>
+        <dt translate=field.read_untracked().is_key.then_some("no")>{name}</dt>
         <dd data-hue=move || field.read().term.and_then(hue) data-changed=move || watched.read().mark>
-            {move || watched.read().value.clone()}
+            {move || sentence(&watched.read().value)}
         </dd>
     }
 }
@@ -102,8 +102,8 @@ pub(super) fn Peers(view: Signal<InspectorView>) -> impl IntoView {
             <thead>
                 <tr>
                     <th scope="col">"node"</th>
-                    <th scope="col">"next_index"</th>
-                    <th scope="col">"match_index"</th>
+                    <th translate="no" scope="col">"next_index"</th>
+                    <th translate="no" scope="col">"match_index"</th>
                     <th scope="col">"sends"</th>
                 </tr>
             </thead>
@@ -132,7 +132,7 @@ fn Peer(view: Signal<InspectorView>, leader: u32, node: u32, row: Signal<PeerRow
     };
     view! {
         <tr>
-            <th scope="row">{format!("node-{node}")}</th>
+            <th translate="no" scope="row">{format!("node-{node}")}</th>
             <td>{index(FieldName::NextIndex(node), |row| row.next_index)}</td>
             <td class="peers-match">
                 {index(FieldName::MatchIndex(node), |row| row.match_index)}

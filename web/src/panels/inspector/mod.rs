@@ -13,7 +13,7 @@ use self::view::{InspectorView, LEADER_STATE, Why, inspector_view};
 use crate::model::hue;
 use crate::session::PageSession;
 use crate::state::{Refresh, use_inspect, use_run, use_wishes};
-use crate::ui::{For, LinkSliders};
+use crate::ui::{For, LinkSliders, sentence};
 use crate::wish::{Act, Selection, Wish};
 
 /// The panel.
@@ -41,7 +41,7 @@ fn Selected(#[prop(into)] view: Signal<InspectorView>) -> impl IntoView {
     let link = Memo::new(move |_| view.read().link.map(|link| (link.from, link.to)));
     view! {
         <div class="inspector" data-hue=move || view.read().term.and_then(hue)>
-            <h2 class="inspector-heading">{move || view.read().heading.clone()}</h2>
+            <h2 class="inspector-heading">{move || sentence(&view.read().heading)}</h2>
             <Show when=move || view.read().why.is_some()>
                 <MainQuestion why=Signal::derive(move || view.read().why.clone().unwrap_or_default())/>
             </Show>
@@ -71,8 +71,8 @@ fn MainQuestion(why: Signal<Why>) -> impl IntoView {
     let has_answer = move || !why.read().answer.is_empty();
     view! {
         <div class="why">
-            <b>{move || why.read().question.clone()}</b>
-            <Show when=has_answer><p>{move || why.read().answer.clone()}</p></Show>
+            <b>{move || sentence(&why.read().question)}</b>
+            <Show when=has_answer><p>{move || sentence(&why.read().answer)}</p></Show>
             <Grounds why/>
         </div>
     }
@@ -87,8 +87,8 @@ fn Question(view: Signal<InspectorView>, question: String) -> impl IntoView {
     });
     view! {
         <details>
-            <summary>{question}</summary>
-            <p>{move || why.read().answer.clone()}</p>
+            <summary>{sentence(question)}</summary>
+            <p>{move || sentence(&why.read().answer)}</p>
             <Grounds why/>
         </details>
     }
@@ -100,7 +100,7 @@ fn Grounds(why: Signal<Why>) -> impl IntoView {
     let (rule, event) = (Memo::new(move |_| why.read().rule), Memo::new(move |_| why.read().event));
     let rule = move || {
         rule.get().map(|rule| {
-            view! { <p class="why-rule"><span class="why-section">{rule.section}</span>" "{rule.rule}</p> }
+            view! { <p class="why-rule"><span class="why-section">{rule.section}</span>" "{sentence(rule.rule)}</p> }
         })
     };
     let event = move || {
@@ -128,7 +128,7 @@ fn Chain(view: Signal<InspectorView>) -> impl IntoView {
     };
     view! {
         <section class="chain" aria-label="How it came about">
-            <h3>"How it came about "<small>"because … "<kbd>"Q"</kbd></small></h3>
+            <h3>"How it came about "<small>"because … "<kbd translate="no">"Q"</kbd></small></h3>
             <ol>
                 {steps}
                 <li class="chain-root">
@@ -153,7 +153,7 @@ fn Earlier(at_us: u64, event: u64) -> impl IntoView {
 fn EventButton(event: u64, text: String) -> impl IntoView {
     let inspect = use_inspect();
     let go = move |_| inspect(Selection::Event(event));
-    view! { <button class="link" data-event=event on:click=go>{text}</button> }
+    view! { <button class="link" data-event=event on:click=go>{sentence(text)}</button> }
 }
 
 /// One direction of a link: its sliders, and a button that cuts or heals it.

@@ -168,8 +168,8 @@ async fn a_field_is_asked_and_a_further_question_stays_open_while_its_answer_cha
             fields: vec![FieldView {
                 name: "commit_index".to_owned(),
                 value: "13".to_owned(),
-                term: None,
                 last_change_of: Some(field),
+                ..FieldView::default()
             }],
         }],
         ..InspectorView::default()

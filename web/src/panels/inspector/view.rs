@@ -93,6 +93,8 @@ pub struct Section {
 pub struct FieldView {
     /// The name, as in the paper.
     pub name: String,
+    /// Whether the name is a key of the state machine instead.
+    pub is_key: bool,
     /// The value.
     pub value: String,
     /// The term whose colour the value has.
@@ -181,7 +183,7 @@ impl Why {
 
 impl FieldView {
     fn new(name: impl Into<String>, value: impl ToString) -> FieldView {
-        FieldView { name: name.into(), value: value.to_string(), term: None, last_change_of: None }
+        FieldView { name: name.into(), value: value.to_string(), ..FieldView::default() }
     }
 
     fn of_term(name: &str, term: Term) -> FieldView {

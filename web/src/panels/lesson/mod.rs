@@ -12,6 +12,7 @@ use self::question::{AnswerCard, Question};
 use self::view::{AnswerView, JudgementView, LessonView, StepView, lesson_view};
 use crate::browser;
 use crate::state::{Choices, Refresh, tab, use_choices, use_run, use_wishes};
+use crate::ui::sentence;
 use crate::wish::{LessonWish, ListStep, Wish};
 
 /// Shows the open lesson, if there is one. The page's address is then the link to the current step.
@@ -115,7 +116,8 @@ fn Current(view: Signal<LessonView>) -> impl IntoView {
     let state = Memo::new(move |_| view.read().state.clone());
     let rules = Memo::new(move |_| view.read().rules.clone());
     let hints = Memo::new(move |_| view.read().hints.clone());
-    let lines = |lines: Vec<String>| lines.into_iter().map(|line| view! { <li>{line}</li> }).collect_view();
+    let lines =
+        |lines: Vec<String>| lines.into_iter().map(|line| view! { <li>{sentence(line)}</li> }).collect_view();
     let link = Memo::new(move |_| view.read().link.clone());
     let text = NodeRef::<html::Div>::new();
     // A step begins with its first line, and so does an answer, which stands where the choices were. A verdict and a hint
@@ -135,7 +137,7 @@ fn Current(view: Signal<LessonView>) -> impl IntoView {
     // A screen reader announces only changes inside an element that already exists.
     view! {
         <div class="lesson-now" tabindex="0" data-scrolls="" node_ref=text>
-            <p class="lesson-say" role="status">{move || view.read().say.clone()}</p>
+            <p class="lesson-say" role="status">{move || sentence(&view.read().say)}</p>
             {move || question.get().map(|question| view! { <Question question/> })}
             <ul class="lesson-rules">{move || lines(rules.get())}</ul>
             <ol class="lesson-hints" aria-live="polite">{move || lines(hints.get())}</ol>

@@ -7,6 +7,7 @@ use super::view::{AnswerView, QuestionView};
 use super::{use_send, words};
 use crate::browser;
 use crate::model::hue;
+use crate::ui::sentence;
 use crate::wish::LessonWish;
 
 /// The possible answers, or a field for a number.
@@ -39,7 +40,7 @@ pub(super) fn Question(question: QuestionView) -> impl IntoView {
             });
         };
         let kind = if many { "checkbox" } else { "radio" };
-        let words = if are_logs { view! { <Log terms=label/> }.into_any() } else { label.into_any() };
+        let words = if are_logs { view! { <Log terms=label/> }.into_any() } else { sentence(label) };
         view! { <label><input type=kind name="prediction" autocomplete="off" on:change=choose/> {words}</label> }
     };
     let beside = (!beside.is_empty()).then(|| view! { <p class="lesson-beside"><Log terms=beside/></p> });
@@ -88,11 +89,11 @@ pub(super) fn AnswerCard(answer: AnswerView) -> impl IntoView {
         }
     };
     let wrong = wrong.into_iter().enumerate().map(|(place, (why, can_show))| {
-        view! { <li>{can_show.then(|| show(place))} " " {why}</li> }
+        view! { <li>{can_show.then(|| show(place))} " " {sentence(why)}</li> }
     });
     view! {
         <div class="lesson-answer" data-right=is_right.map(|is_right| is_right.to_string())>
-            <p>"You said: " <b>{words::within_a_sentence(&said)}</b> ". " {told}</p>
+            <p>"You said: " <b>{sentence(words::within_a_sentence(&said))}</b> ". " {sentence(told)}</p>
             <ul class="lesson-wrong">{wrong.collect_view()}</ul>
         </div>
     }

@@ -82,7 +82,7 @@ fn Legend() -> impl IntoView {
             <li><i class="logs-sample" data-state="applied"></i>"applied here"</li>
             <li class="logs-legend-safety"><i class="logs-sample" data-safe="yes"></i>"safe"</li>
             <li class="logs-legend-safety"><i class="logs-sample" data-safe="no"></i>"could be lost"</li>
-            <li class="logs-legend-marks"><b>"]"</b>"match_index"<b>"["</b>"next_index"</li>
+            <li translate="no" class="logs-legend-marks"><b>"]"</b>"match_index"<b>"["</b>"next_index"</li>
         </ul>
     }
 }

@@ -59,9 +59,9 @@ pub(super) fn Row(view: Signal<LogView>, node: u32, columns: Columns) -> impl In
     let first = move || row.read().cells.first().map_or(0, |cell| cell.index);
     view! {
         <div class="logs-row" role="row" data-down=move || (!row.read().up).to_string()>
-            <span class="logs-name" role="rowheader" data-leader=is_leader>
+            <span translate="no" class="logs-name" role="rowheader" data-leader=is_leader>
                 {format!("node-{node}")}
-                {move || without_vote.get().map(|word| view! { " " <small>{word}</small> })}
+                {move || without_vote.get().map(|word| view! { " " <small translate="yes">{word}</small> })}
             </span>
             <Show when=move || { snapshot.get() > 0 }><Snapshot last=snapshot columns/></Show>
             <div class="logs-cells" role="presentation" style:left=move || px(columns.start.get().left_px(first()))>
@@ -113,7 +113,7 @@ fn Cell(view: Memo<Option<LogCellView>>) -> impl IntoView {
     });
     let text = move |of: fn(&LogCellView) -> String| move || view.read().as_ref().map(of).unwrap_or_default();
     view! {
-        <div class="logs-cell" role="gridcell" node_ref=element>
+        <div translate="no" class="logs-cell" role="gridcell" node_ref=element>
             <small>{text(|cell| cell.entry.term.to_string())}</small>
             " "
             <span>{text(|cell| cell.entry.label.to_string())}</span>

@@ -13,7 +13,7 @@ use crate::model::RunSource;
 use crate::session::PageSession;
 use crate::state::{Refresh, use_run, use_wishes};
 use crate::text::plural;
-use crate::ui::LinkSliders;
+use crate::ui::{LinkSliders, sentence};
 use crate::wish::{Act, MemberChange};
 
 /// The panel.
@@ -60,7 +60,7 @@ fn AddNode(next: Signal<u32>) -> impl IntoView {
         // At the maximum number of nodes, the button is disabled, so the focus has to move.
         browser::catch_focus("#panel-network");
     };
-    view! { <button disabled=is_full on:click=add>{move || format!("Add node-{}", next.get())}</button> }
+    view! { <button disabled=is_full on:click=add>{move || sentence(format!("Add node-{}", next.get()))}</button> }
 }
 
 /// Says how many links are cut, or have settings that differ from the sliders.

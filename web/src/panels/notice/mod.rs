@@ -5,6 +5,7 @@ use leptos::prelude::*;
 use crate::browser;
 use crate::session::{NoticeView, Offer, Tone};
 use crate::state::{Refresh, use_run, use_wishes};
+use crate::ui::sentence;
 use crate::wish::Wish;
 
 /// Shows the current notice with a button that closes it. Shows nothing if there is no notice.
@@ -25,7 +26,7 @@ pub fn Notice() -> impl IntoView {
 #[component]
 fn Card(view: NoticeView) -> impl IntoView {
     let wishes = use_wishes();
-    let lines = view.lines.into_iter().map(|line| view! { <li>{line}</li> }).collect::<Vec<_>>();
+    let lines = view.lines.into_iter().map(|line| view! { <li>{sentence(line)}</li> }).collect::<Vec<_>>();
     let offer = move |Offer { name, wishes: offered }: Offer| {
         let take = move |_| {
             wishes.send(Wish::DismissNotice);
@@ -39,7 +40,7 @@ fn Card(view: NoticeView) -> impl IntoView {
     view! {
         <div class="notice" data-tone=view.tone.name()>
             <div>
-                <p><b>{view.title}</b></p>
+                <p><b>{sentence(view.title)}</b></p>
                 {(!lines.is_empty()).then(|| view! { <ul>{lines}</ul> })}
             </div>
             {(!offers.is_empty()).then(|| view! { <p class="offers">{offers}</p> })}

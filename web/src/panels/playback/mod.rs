@@ -110,6 +110,7 @@ fn Clock(#[prop(into)] clock: Signal<ClockView>) -> impl IntoView {
             <span
                 class="clock"
                 role="timer"
+                translate="no"
                 aria-label="Simulated time"
                 aria-live="off"
                 data-clock=""

@@ -18,7 +18,7 @@ use self::view::{ScenarioCardView, ScenarioGroupView, groups};
 use crate::browser;
 use crate::session::PageSession;
 use crate::state::{Refresh, use_choices, use_run, use_wishes};
-use crate::ui::Modal;
+use crate::ui::{Modal, sentence};
 use crate::wish::Wish;
 
 /// The dialog, open while `choices.scenarios_open` is true. It closes when a run begins.
@@ -175,6 +175,7 @@ fn Script() -> impl IntoView {
             </p>
             <textarea
                 id="script"
+                translate="no"
                 rows="16"
                 spellcheck="false"
                 autocapitalize="off"
@@ -185,16 +186,18 @@ fn Script() -> impl IntoView {
             ></textarea>
             <div id="script-faults" role="alert">
                 <ul class="faults">
-                    {move || faults.get().into_iter().map(|fault| view! { <li>{fault}</li> }).collect_view()}
+                    {move || faults.get().into_iter().map(|fault| view! { <li>{sentence(fault)}</li> }).collect_view()}
                 </ul>
             </div>
             <p class="files">
                 <button class="primary" type="button" on:click=play>"Run this script"</button>
             </p>
             <p class="note">
-                "nodes 1 to 9 · heartbeat_ms below the election timeout, both from 1 · loss and duplicate 0 to 1 · at most 2,000 \
+                "nodes 1 to 9 · " <span translate="no">"heartbeat_ms"</span>
+                " below the election timeout, both from 1 · loss and duplicate 0 to 1 · at most 2,000 \
                  steps, 200 of them a client's operation · an hour of simulated time · keys of 64 bytes, values of 256. The same \
-                 text is a file for the command line: mini-raft sim FILE."
+                 text is a file for the command line: "
+                <span translate="no">"mini-raft sim FILE"</span> "."
             </p>
         </section>
     }

@@ -11,7 +11,7 @@ use super::inspector::title;
 use super::state::State;
 use crate::browser;
 use crate::state::{Choices, Refresh, is_small_window, tab, use_choices, use_run};
-use crate::ui::{For, target_of};
+use crate::ui::{For, sentence, target_of};
 
 /// A panel that a tab opens.
 struct Panel {
@@ -149,7 +149,7 @@ fn Tab(panel: &'static Panel, open: RwSignal<String>) -> impl IntoView {
             title=move || is_inspector.then(label)
             on:click=choose
         >
-            {label}
+            {move || sentence(label())}
         </button>
     }
 }

@@ -58,7 +58,9 @@ fn TokenForm() -> impl IntoView {
             </label>
             <p class="trouble" id="sign-in-trouble" role="alert">{trouble}</p>
             <p class="note" id="sign-in-where">
-                "It is the text in the file that the nodes were started with (--client-token-file). Whoever runs the cluster can \
+                "It is the text in the file that the nodes were started with ("
+                <span translate="no">"--client-token-file"</span>
+                "). Whoever runs the cluster can \
                  give it to you."
             </p>
             <button class="primary" type="submit">"Sign in"</button>

@@ -48,9 +48,9 @@ fn Card(message: Signal<MessageView>, stage: Signal<StageView>) -> impl IntoView
         >
             <header>
                 <h2 title=title>{title}</h2>
-                <p>{move || message.read().from.clone()} " → " {move || message.read().to.clone()}</p>
+                <p translate="no">{move || message.read().from.clone()} " → " {move || message.read().to.clone()}</p>
                 <button class="next" type="button" on:click=move |_| wishes.send(Wish::SelectMessage(ListStep::Next))>
-                    "Next " <kbd aria-hidden="true">"M"</kbd>
+                    "Next " <kbd translate="no" aria-hidden="true">"M"</kbd>
                 </button>
                 <button
                     class="close"

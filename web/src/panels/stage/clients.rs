@@ -51,7 +51,7 @@ fn Client(stage: Signal<StageView>, place: usize) -> impl IntoView {
                     height="30"
                     rx="15"
                 ></rect>
-                <text y="4">{word} {name}</text>
+                <text translate="no" y="4">{word} {name}</text>
             </g>
         </g>
     }

@@ -8,7 +8,7 @@ use web_sys::KeyboardEvent;
 use crate::browser;
 use crate::model::{MenuItem, MenuView, Point, StageView};
 use crate::state::use_wishes;
-use crate::ui::{For, focus_node};
+use crate::ui::{For, focus_node, sentence};
 use crate::wish::{Selection, Wish};
 
 /// The width and height reserved for the menu, in CSS pixels: with one column, and with two on a small stage.
@@ -75,7 +75,7 @@ fn Menu(
             on:keydown=on_key
             node_ref=element
         >
-            <h2>{move || menu.read().title.clone()}</h2>
+            <h2>{move || sentence(&menu.read().title)}</h2>
             <For each=move || menu.get().items key=|item| (item.name, item.key) let:item>
                 <Item node menu item/>
             </For>

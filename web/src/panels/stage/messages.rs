@@ -44,6 +44,7 @@ pub(super) fn Messages() -> impl IntoView {
         <g
             class="messages"
             id=LAYER
+            translate="no"
             on:pointerdown=move |event| press(&event)
             on:pointerup=move |event| press(&event)
             on:click=move |event| press(&event)

@@ -131,7 +131,7 @@ fn Words(view: Memo<NodeView>, node: u32) -> impl IntoView {
     };
     view! {
         <g class="node-text" aria-hidden="true" data-hue=move || hue(view.read().term)>
-            <text class="node-name" y="-3">{format!("node-{node}")}</text>
+            <text translate="no" class="node-name" y="-3">{format!("node-{node}")}</text>
             <text class="node-word" y="12">{move || view.read().word()}</text>
             <text class="node-numbers" y="28">{move || numbers(&view.read())}</text>
             <g class="node-badge" transform="translate(36 -36)">

@@ -61,7 +61,7 @@ fn Switch(overlay: Overlay) -> impl IntoView {
                 on:change=move |_| shown.update(|shown| *shown = shown.toggled(overlay))
             />
             <span>
-                {name(overlay)} " " <kbd aria-hidden="true">{overlay.letter().to_string()}</kbd>
+                {name(overlay)} " " <kbd translate="no" aria-hidden="true">{overlay.letter().to_string()}</kbd>
                 <small>{about(overlay)}</small>
             </span>
         </label>

@@ -82,7 +82,7 @@ pub(super) fn RequestForm(#[prop(into)] view: Signal<MachinesView>) -> impl Into
                     <select aria-label="Ask" bind:value=to>
                         <option value="leader">"the leader"</option>
                         <For each=move || nodes.get() key=|node| *node let:node>
-                            <option value=node>{format!("node-{node}")}</option>
+                            <option translate="no" value=node>{format!("node-{node}")}</option>
                         </For>
                     </select>
                 </label>

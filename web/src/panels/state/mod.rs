@@ -13,7 +13,7 @@ use self::form::RequestForm;
 use self::view::{MachinesView, state_view};
 use crate::browser;
 use crate::state::{Refresh, use_run};
-use crate::ui::For;
+use crate::ui::{For, sentence};
 
 /// The panel.
 #[component]
@@ -93,7 +93,7 @@ fn Head(view: Signal<MachinesView>, node: u32) -> impl IntoView {
 fn Row(view: Signal<MachinesView>, key: Arc<str>) -> impl IntoView {
     let name = key.clone();
     view! {
-        <tr>
+        <tr translate="no">
             <th scope="row" title=key.clone()>{key.clone()}</th>
             <For each=move || 0..view.read().nodes.len() key=|place| *place let:place>
                 <Value view key=name.clone() place/>
@@ -140,8 +140,8 @@ fn Requests(view: Signal<MachinesView>) -> impl IntoView {
         });
         view! {
             <li class="state-request" data-state=move || request.read().state.name()>
-                <b title=asked.clone()>{asked.clone()}</b>
-                <span>{move || request.read().came_to.clone()}</span>
+                <b translate="no" title=asked.clone()>{asked.clone()}</b>
+                <span>{move || sentence(&request.read().came_to)}</span>
             </li>
         }
     };

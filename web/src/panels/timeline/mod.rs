@@ -16,7 +16,7 @@ use self::tools::Tools;
 use self::track::Track;
 use self::view::{BranchView, TimelineView, timeline};
 use crate::state::{Refresh, WishQueue, use_run, use_wishes};
-use crate::ui::For;
+use crate::ui::{For, sentence};
 use crate::wish::Wish;
 
 /// Factor by which a button or a key zooms.
@@ -113,7 +113,7 @@ fn Bar(state: TimelineState, branch: BranchView) -> impl IntoView {
             on:click=move |_| state.wishes.send(Wish::SwitchBranch(branch))
         >
             <i></i>
-            <span>{name.clone()}</span>
+            <span>{sentence(&name)}</span>
         </button>
     }
 }

@@ -25,7 +25,7 @@ pub fn Top() -> impl IntoView {
     let projector = choices.projector;
     view! {
         <header class="top">
-            <h1 class="brand">"Mini-Raft"</h1>
+            <h1 translate="no" class="brand">"Mini-Raft"</h1>
             <button
                 class="opener learn"
                 type="button"

@@ -11,7 +11,7 @@ use crate::browser;
 use crate::model::RunSource;
 use crate::state::{Refresh, use_run, use_shared, use_wishes};
 use crate::text::{moment, plural};
-use crate::ui::For;
+use crate::ui::{For, sentence};
 use crate::wish::Wish;
 
 /// The list of steps, which is closed at first. Only a simulation has one.
@@ -66,7 +66,7 @@ fn Step(view: Memo<StepsView>, step: StepLine) -> impl IntoView {
             >
                 {moment(Micros(at_us))}
             </button>
-            <span>{text}</span>
+            <span>{sentence(text)}</span>
             <button type="button" aria-label=name on:click=leave_out>"Leave out"</button>
         </li>
     }

@@ -147,7 +147,7 @@ fn state_machine(machine: &Machine) -> Section {
         .into_iter()
         .flat_map(|kv| kv.iter())
         .take(KEYS_MAX)
-        .map(|(key, value)| FieldView::new(&**key, format!("“{value}”")))
+        .map(|(key, value)| FieldView { is_key: true, ..FieldView::new(&**key, format!("“{value}”")) })
         .collect();
     match kv.map_or(0, |kv| kv.len()) {
         0 => fields.push(FieldView::new("no keys", "")),

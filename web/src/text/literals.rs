@@ -1,0 +1,76 @@
+//! Finds the parts of a sentence that mean the same in every language: names, keys, values and code.
+
+use std::ops::Range;
+
+/// Returns the byte ranges of the literals in a sentence, in order.
+///
+/// These are `node-3`, `next_index`, `--join`, `“Oslo”`, `city = Oslo`, and the key and the value in `set city to Oslo`.
+pub fn literals(sentence: &str) -> Vec<Range<usize>> {
+    let mut found = Vec::new();
+    let mut value_start = None;
+    let mut start = 0;
+    while let Some(first) = sentence[start..].chars().next() {
+        let (before, rest) = sentence.split_at(start);
+        let word = first_word(rest);
+        let is_key = (before.ends_with("set ") || before.ends_with("Set "))
+            && before.split_whitespace().next_back().is_some_and(|verb| verb.eq_ignore_ascii_case("set"))
+            && rest[word.len()..].starts_with(" to ");
+        let is_literal = is_key || value_start == Some(start) || is_code(word);
+        if is_key {
+            value_start = Some(start + word.len() + " to ".len());
+        }
+        let length = quotation_length(rest)
+            .or_else(|| assignment_length(rest))
+            .or((is_literal && !word.is_empty()).then_some(word.len()));
+        found.extend(length.map(|length| start..start + length));
+        start += length.unwrap_or(word.len().max(first.len_utf8()));
+    }
+    found
+}
+
+/// Returns the word at the start of the text, which is empty if something else is there.
+fn first_word(text: &str) -> &str {
+    let end = text.find(|sign: char| !sign.is_alphanumeric() && sign != '_' && sign != '-');
+    &text[..end.unwrap_or(text.len())]
+}
+
+fn is_code(word: &str) -> bool {
+    let is_node = word.strip_prefix("node-").is_some_and(|number| number.parse::<u32>().is_ok());
+    is_node || word.contains('_') || word.starts_with("--")
+}
+
+fn quotation_length(text: &str) -> Option<usize> {
+    text.starts_with('“').then(|| text.find('”')).flatten().map(|end| end + '”'.len_utf8())
+}
+
+fn assignment_length(text: &str) -> Option<usize> {
+    let key = first_word(text);
+    let rest = [" = ", "=", "+="].iter().find_map(|sign| text[key.len()..].strip_prefix(sign))?;
+    let value = first_word(rest);
+    (!key.is_empty() && !value.is_empty()).then_some(text.len() - rest.len() + value.len())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::literals;
+
+    fn found(sentence: &str) -> Vec<&str> {
+        literals(sentence).into_iter().map(|range| &sentence[range]).collect()
+    }
+
+    #[test]
+    fn names_keys_values_and_code_are_literals() {
+        assert_eq!(found("node-1's next_index for node-4."), ["node-1", "next_index", "node-4"]);
+        assert_eq!(found("Send city = Bergen, then k+=é (--join)"), ["city = Bergen", "k+=é", "--join"]);
+        assert_eq!(found("Set city to Oslo in the form"), ["city", "Oslo"]);
+        assert_eq!(found("set 城 to “a b” if it is “”"), ["城", "“a b”", "“”"]);
+    }
+
+    #[test]
+    fn ordinary_words_are_not() {
+        for sentence in ["", "A node-local pre-vote", "It resets, and is reset back to zero", "“open", "a = "]
+        {
+            assert_eq!(found(sentence), [""; 0], "{sentence}");
+        }
+    }
+}
