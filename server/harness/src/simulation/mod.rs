@@ -22,7 +22,7 @@
 //! code between it and the core is that of real nodes, with hyper's connections and axum's router.
 //!
 //! The other way is to separate decisions from I/O, as the core does. Tried on the questions of an empty disk
-//! (`node/birth.rs`), it ran five times as fast. But it doubled the code, and left a loop for the I/O that no simulation
+//! (`node/bootstrap`), it ran five times as fast. But it doubled the code, and left a loop for the I/O that no simulation
 //! would run.
 //!
 //! The core's simulator keeps its own driver and state machine, because they do another job: a world is a value that the

@@ -12,7 +12,7 @@ use mini_raft_protocol::{NodeId, Payload, Persistent};
 use tokio::sync::{oneshot, watch};
 use tokio::time::Instant;
 
-use super::birth::{HelloVerdict, Probation};
+use super::bootstrap::{HelloVerdict, Probation};
 use super::connection::PeerConnection;
 use super::disk::{DiskHandle, DiskThreadEnded};
 use super::handle::NodeHandle;

@@ -23,7 +23,7 @@
 //! | `groups` | | passes client requests to the core in groups |
 //! | `transfers` | | hands leadership over |
 //! | `ending` | | answers all requests and hands leadership over when the node is told to stop |
-//! | `birth` | before the actor | finds out whether an empty disk is new or replaces a lost one |
+//! | `bootstrap` | before the actor | finds out whether an empty disk is new or replaces a lost one |
 //! | `snapshots` | one thread per snapshot | encodes the store and writes it beside the log |
 //! | `snapshot_due` | | decides when to compact the log |
 //! | `changes` | | keeps the latest changes of the store for watchers |
@@ -40,7 +40,7 @@
 mod actor;
 mod applying;
 mod asking;
-mod birth;
+mod bootstrap;
 mod changes;
 mod connection;
 mod contradiction;

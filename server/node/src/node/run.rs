@@ -18,7 +18,7 @@ use tokio::time::Instant;
 
 use super::actor::{Actor, UnansweredRequests};
 use super::applying::Committed;
-use super::birth::{self, Birth};
+use super::bootstrap::{self, Bootstrap};
 use super::disk::{DiskGauge, DiskHandle};
 use super::door::{PeerDoor, random};
 use super::groups::Gathered;
@@ -152,9 +152,9 @@ pub async fn serve(
     door.open(&recovered, disk.clone(), promises.clone());
     handle.reading().finish();
 
-    let birth = tokio::select! {
+    let bootstrap = tokio::select! {
         biased;
-        birth = birth::settle(&settings, &recovered, &door, &disk) => birth,
+        bootstrap = bootstrap::run(&settings, &recovered, &door, &disk) => bootstrap,
         error = &mut removed => return Err(error),
         () = &mut stop => {
             server.stop().await;
@@ -162,7 +162,7 @@ pub async fn serve(
         }
     };
     let peers = PeerQueues::start(&door);
-    let config = config_of(&settings, &recovered, birth)?;
+    let config = config_of(&settings, &recovered, bootstrap)?;
     let (mut out, epoch, found) = (Output::default(), Instant::now(), recovered.persistent.hard_state);
     let snapshot_bytes = recovered.persistent.snapshot.as_ref().map_or(0, |it| it.data.len() as u64);
     let node = Node::new(config, Paper, recovered.persistent, Micros::ZERO, &mut out);
@@ -277,12 +277,12 @@ fn stop_wanted() -> Result<impl Future<Output = ()>> {
     })
 }
 
-fn config_of(settings: &NodeSettings, recovered: &Recovered, birth: Birth) -> Result<Config> {
-    let (first_voters, lost_disk) = match birth {
-        Birth::TakesPart { first_voters } => (first_voters, None),
+fn config_of(settings: &NodeSettings, recovered: &Recovered, bootstrap: Bootstrap) -> Result<Config> {
+    let (first_voters, lost_disk) = match bootstrap {
+        Bootstrap::TakesPart { first_voters } => (first_voters, None),
         // The core has already written the loss to disk, or the node was admitted since. The core continues from there.
-        Birth::Lost if !recovered.fresh => (settings.first_voters(), None),
-        Birth::Lost => (settings.first_voters(), Some(Incarnation(recovered.disk_id))),
+        Bootstrap::Lost if !recovered.fresh => (settings.first_voters(), None),
+        Bootstrap::Lost => (settings.first_voters(), Some(Incarnation(recovered.disk_id))),
     };
     Ok(Config {
         configuration: Configuration::new(first_voters),

@@ -42,7 +42,7 @@ const LAST_CALL: Duration = Duration::from_millis(100);
 
 /// What the node has found out about its disk.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) enum Birth {
+pub(super) enum Bootstrap {
     /// The node takes part, in a cluster that began with these voters.
     TakesPart {
         /// Voters of the configuration that applies before the first one in the log.
@@ -53,12 +53,12 @@ pub(super) enum Birth {
 }
 
 /// Finds out whether this node's disk is its first, and asks the peers if the disk is empty.
-pub(super) async fn settle(
+pub(super) async fn run(
     settings: &NodeSettings,
     recovered: &Recovered,
     door: &PeerDoor,
     disk: &DiskHandle,
-) -> Birth {
+) -> Bootstrap {
     let Recovered { born, fresh, first_voters: recorded, .. } = recovered;
     // A node that joins a cluster does not found one.
     let founds = settings.new_cluster && !settings.join;
@@ -69,15 +69,15 @@ pub(super) async fn settle(
         );
     }
     if *born {
-        return Birth::TakesPart { first_voters: recorded.clone() };
+        return Bootstrap::TakesPart { first_voters: recorded.clone() };
     }
     if !fresh {
         if recorded.is_empty() {
-            return Birth::Lost;
+            return Bootstrap::Lost;
         }
         // The process ended before enough peers had answered.
         door.begin_probation(recorded.clone(), BTreeSet::new());
-        return Birth::TakesPart { first_voters: recorded.clone() };
+        return Bootstrap::TakesPart { first_voters: recorded.clone() };
     }
     let first_voters = settings.first_voters();
     match ask(recovered.disk_id, founds, door).await {
@@ -90,7 +90,7 @@ pub(super) async fn settle(
             }
             // The core writes the loss to disk. If the node restarts before that, it asks its peers again.
             door.comes_back_without_its_disk();
-            return Birth::Lost;
+            return Bootstrap::Lost;
         }
         EarlierDisk::None => disk.born(first_voters.clone()).await,
         EarlierDisk::NoneYet(vouchers) => {
@@ -98,7 +98,7 @@ pub(super) async fn settle(
             door.begin_probation(first_voters.clone(), vouchers);
         }
     }
-    Birth::TakesPart { first_voters }
+    Bootstrap::TakesPart { first_voters }
 }
 
 /// What the peers know about an earlier disk of this node.
