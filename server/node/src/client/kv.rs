@@ -79,6 +79,9 @@ pub struct KeyPage {
     /// The cursor for the next page; `None` on the last page.
     #[serde(default)]
     pub next_cursor: Option<String>,
+    /// How the read was served.
+    #[serde(skip)]
+    pub served: Served,
 }
 
 /// A key with its value.
@@ -200,7 +203,8 @@ impl ClusterClient {
         if let Some(cursor) = cursor {
             path.push_str(&format!("&cursor={}", percent_encoded(cursor)));
         }
-        self.call(&ApiRequest::get(path)).await?.json()
+        let reply = self.call(&ApiRequest::get(path)).await?;
+        Ok(KeyPage { served: Served::of(&reply), ..reply.json()? })
     }
 
     async fn write(

@@ -4,13 +4,13 @@ use std::process::ExitCode;
 
 use anyhow::Context;
 use mini_raft_node::client::ClusterClient;
-use mini_raft_node::client::kv::{KeyItem, RequestedConsistency};
+use mini_raft_node::client::kv::{KeyItem, RequestedConsistency, Served};
 use serde_json::{Map, Value, json};
 
 use super::super::target::TimedTarget;
 use super::super::text::{harmless, json_text};
 use super::super::{OutputFormat, exit, pipe, runtime};
-use super::{ConsistencyArg, insert_value};
+use super::{ConsistencyArg, insert_value, stale};
 
 /// Maximum number of keys in one answer of a cluster.
 const PAGE_ITEMS_MAX: u64 = 1_000;
@@ -22,6 +22,9 @@ const PAGE_ITEMS_MAX: u64 = 1_000;
 ///
 /// The command reads more than 1,000 keys in several steps. If others write meanwhile, the list may contain some of
 /// their writes and miss earlier ones.
+///
+/// With --consistency stale, the command fails if the node has applied nothing. It warns if the node has no leader, or
+/// has not caught up since its start.
 #[derive(Debug, clap::Args)]
 #[command(after_help = format!("\
 Examples:
@@ -71,15 +74,22 @@ async fn read(
 ) -> anyhow::Result<Vec<KeyItem>> {
     let mut items: Vec<KeyItem> = Vec::new();
     let mut cursor = None;
+    // Different nodes may serve the pages. The one that is furthest behind matters.
+    let mut oldest: Option<Served> = None;
     loop {
         let left = limit - items.len() as u64;
         let page = client.list_with(prefix, left.min(PAGE_ITEMS_MAX), cursor.as_deref(), consistency).await?;
         items.extend(page.items);
         cursor = page.next_cursor;
+        let served = oldest.filter(|oldest| oldest.index <= page.served.index).unwrap_or(page.served);
         if cursor.is_none() || items.len() as u64 >= limit {
             items.truncate(usize::try_from(limit).unwrap_or(usize::MAX));
+            if consistency == RequestedConsistency::Stale {
+                stale::check(client, &served).await?;
+            }
             return Ok(items);
         }
+        oldest = Some(served);
     }
 }
 

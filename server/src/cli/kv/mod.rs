@@ -3,6 +3,7 @@
 pub(super) mod cas;
 pub(super) mod list;
 pub(super) mod restore;
+mod stale;
 
 use std::io::{IsTerminal, Read, stdin, stdout};
 use std::process::ExitCode;
@@ -11,7 +12,7 @@ use anyhow::{Context, bail};
 use bytes::Bytes;
 use clap::ValueEnum;
 use data_encoding::BASE64;
-use mini_raft_node::client::kv::{FetchedValue, RequestedConsistency, WriteCondition, WriteReceipt};
+use mini_raft_node::client::kv::{FetchedValue, RequestedConsistency, Served, WriteCondition, WriteReceipt};
 use serde_json::{Map, Value, json};
 
 use super::target::TimedTarget;
@@ -135,7 +136,13 @@ pub(super) fn set(args: &SetArgs) -> anyhow::Result<ExitCode> {
 
 pub(super) fn get(args: &GetArgs) -> anyhow::Result<ExitCode> {
     let mut client = args.asked.client()?;
-    let found = runtime::block_on(async { Ok(client.get(&args.key, args.consistency.into()).await?) })?;
+    let found = runtime::block_on(async {
+        let found = client.get(&args.key, args.consistency.into()).await?;
+        if found.is_none() && args.consistency == ConsistencyArg::Stale {
+            stale::check(&mut client, &Served::default()).await?;
+        }
+        Ok(found)
+    })?;
     let Some(found) = found else {
         return no_such_key(args.format, &args.key);
     };
