@@ -53,7 +53,7 @@ metadata:
 spec:
   serviceName: mini-raft
   replicas: 5
-  # Start all pods at once: none is ready before a majority runs.
+  # Start all pods at once: a new cluster begins only when all of them run.
   podManagementPolicy: Parallel
   selector:
     matchLabels: { app: mini-raft }

@@ -304,17 +304,11 @@ async fn a_wiped_node_is_no_founder_whatever_flags_it_keeps() {
         })
         .await;
         running.push(Running::start(&test, order[1], flags));
-        if flags == NEW {
-            // With the flag, one answer is enough for node-1 to learn of its loss. Without the flag, it waits for both.
-            eventually("word of the loss", async || {
-                test.status("node-1").await.ok()?.forgetful.then_some(())
-            })
-            .await;
-        }
-        running.push(Running::start(&test, "node-0", flags));
-        assert_eq!(test.get("acked").await.as_deref(), Some("precious"), "{flags:?}, {order:?}");
+        // One answer is enough for node-1 to learn of its loss.
         eventually("word of the loss", async || test.status("node-1").await.ok()?.forgetful.then_some(()))
             .await;
+        running.push(Running::start(&test, "node-0", flags));
+        assert_eq!(test.get("acked").await.as_deref(), Some("precious"), "{flags:?}, {order:?}");
         test.all_equal().await;
     }
 }

@@ -13,6 +13,7 @@
 //! The hidden flag `--inject-disk-faults FILE` makes the disk of a node slow, full or broken:
 //! `server/node/src/storage/faults.rs` documents the file.
 
+mod bootstrap;
 mod busy;
 mod chaos_command;
 mod clients;

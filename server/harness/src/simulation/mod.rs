@@ -21,9 +21,8 @@
 //! The nodes run on tokio, whose clock can stand still. What else they ask of the system is in [`mini_raft_node::platform`]. The
 //! code between it and the core is that of real nodes, with hyper's connections and axum's router.
 //!
-//! The other way is to separate decisions from I/O, as the core does. Tried on the questions of an empty disk
-//! (`node/bootstrap`), it ran five times as fast. But it doubled the code, and left a loop for the I/O that no simulation
-//! would run.
+//! The other way is to separate all decisions from I/O, as the core does. That runs faster, but leaves loops for the I/O
+//! that no simulation would run.
 //!
 //! The core's simulator keeps its own driver and state machine, because they do another job: a world is a value that the
 //! page copies to go back in time, which tasks cannot be, and its commands are text with sessions, not HTTP's bytes.

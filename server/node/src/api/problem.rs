@@ -156,7 +156,7 @@ impl Problem {
             NodeFailure::Starting => Problem::new(
                 StatusCode::SERVICE_UNAVAILABLE,
                 "starting",
-                "this node is starting: its disk is empty, and it asks its peers whether it has served here before",
+                "this node is starting: its disk is empty, and it waits for answers from its peers, which its log names",
             )
             .retry_after_ms(200),
             NodeFailure::Overloaded => Problem::new(

@@ -43,7 +43,7 @@ pub enum Membership {
     Learner,
     /// It no longer belongs to the cluster.
     Removed,
-    /// It was started with `--join`, and does not belong to the cluster yet.
+    /// It waits to be added to the cluster.
     NotAdded,
 }
 

@@ -16,6 +16,7 @@ use hyper_util::rt::TokioIo;
 use tokio::time::timeout;
 
 use crate::platform::connect;
+use crate::settings::ClientToken;
 use crate::wire::MAX_FRAME;
 
 /// How long a peer may take to accept a connection, or to answer.
@@ -49,7 +50,24 @@ impl PeerConnection {
 
     /// Sends one frame and returns the whole answer. Fails if the peer takes too long.
     pub(super) async fn ask(&mut self, endpoint: &str, frame: Bytes) -> Result<(StatusCode, Bytes)> {
-        let response = self.send(request_to(endpoint), Full::new(frame).boxed());
+        self.exchange(request_to(endpoint), frame).await
+    }
+
+    /// Reads a path of the API for clients. Fails if the peer takes too long.
+    pub(super) async fn get(
+        &mut self,
+        path: &str,
+        token: Option<&ClientToken>,
+    ) -> Result<(StatusCode, Bytes)> {
+        let mut request = Request::get(path);
+        if let Some(token) = token {
+            request = request.header(header::AUTHORIZATION, token.authorization());
+        }
+        self.exchange(request, Bytes::new()).await
+    }
+
+    async fn exchange(&mut self, request: Builder, body: Bytes) -> Result<(StatusCode, Bytes)> {
+        let response = self.send(request, Full::new(body).boxed());
         let response = timeout(ANSWER_SPAN_MAX, response).await.context("no answer")??;
         answer_in(response).await
     }

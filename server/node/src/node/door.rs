@@ -170,11 +170,11 @@ impl PeerDoor {
         self.0.peers.keys().copied()
     }
 
-    /// Puts this node on probation: it founds a cluster before it is certain that its disk is its first. The answers to
-    /// its hellos will tell.
-    pub(super) fn begin_probation(&self, first_voters: Vec<NodeId>, vouchers: BTreeSet<NodeId>) {
+    /// Puts this node on probation: it votes before it is certain that its disk is its first. The answers to its hellos
+    /// will tell.
+    pub(super) fn begin_probation(&self, id: NodeId, first_voters: Vec<NodeId>, witnesses: BTreeSet<NodeId>) {
         if let Some(own) = self.0.own_disk.get() {
-            own.probation.begin(first_voters, vouchers);
+            own.probation.begin(id, first_voters, witnesses);
         }
     }
 
@@ -296,8 +296,18 @@ impl PeerDoor {
 
     /// Connects to a peer and exchanges hellos. Frames that are sealed from now on belong to the new session.
     pub(super) async fn connect(&self, peer: NodeId) -> Result<(PeerConnection, HelloReply)> {
-        let PeerAddress { sealer, authority } = self.0.peers.get(&peer).context("no such peer")?;
-        let mut connection = PeerConnection::open(authority).await?;
+        let mut connection = self.open_connection(peer).await?;
+        let reply = self.say_hello(peer, &mut connection).await?;
+        Ok((connection, reply))
+    }
+
+    /// Exchanges hellos over a connection to this peer, which begins a new session.
+    pub(super) async fn say_hello(
+        &self,
+        peer: NodeId,
+        connection: &mut PeerConnection,
+    ) -> Result<HelloReply> {
+        let sealer = self.sealer(peer).context("no such peer")?;
         let hello = self.hello().await?;
         let (status, body) = connection.ask("hello", sealer.hello(&hello).frame()).await?;
         if status != StatusCode::OK {
@@ -312,7 +322,7 @@ impl PeerDoor {
             self.0.refused.send_replace(Some(format!("{peer} refuses this node: {why}")));
         }
         self.hear_about_own_disk(peer, reply.known_disk)?;
-        Ok((connection, reply))
+        Ok(reply)
     }
 
     /// Makes a hello for the stream to a peer, which tells the peer how far this leader's disk is. Nobody reads the
@@ -324,8 +334,8 @@ impl PeerDoor {
         Some(self.sealer(peer)?.hello(&hello).prefixed())
     }
 
-    /// Opens one more connection to a peer, for frames of the current session.
-    pub(super) async fn connect_within_session(&self, peer: NodeId) -> Result<PeerConnection> {
+    /// Opens a connection to a peer. The current session goes on.
+    pub(super) async fn open_connection(&self, peer: NodeId) -> Result<PeerConnection> {
         let address = self.0.peers.get(&peer).context("no such peer")?;
         PeerConnection::open(&address.authority).await
     }
@@ -334,7 +344,7 @@ impl PeerDoor {
     fn hear_about_own_disk(&self, peer: NodeId, known_disk: Option<u64>) -> Result<()> {
         let Some(own) = self.0.own_disk.get() else { return Ok(()) };
         let knows_another = known_disk.is_some_and(|known| known != own.disk_id);
-        match own.probation.hear(peer, self.0.peers.len(), knows_another) {
+        match own.probation.hear(peer, knows_another) {
             HelloVerdict::GoOn => {}
             HelloVerdict::Passed(first_voters) => {
                 let disk = own.disk.clone();

@@ -47,7 +47,7 @@ impl Express {
     async fn ask(&self, connection: Option<PeerConnection>, question: Numbered) -> Option<PeerConnection> {
         let mut connection = match connection.filter(|open| !open.is_closed()) {
             Some(open) => open,
-            None => self.door.connect_within_session(self.peer).await.ok()?,
+            None => self.door.open_connection(self.peer).await.ok()?,
         };
         let Numbered { message, counter } = question;
         let frame = self.door.sealer(self.peer)?.message_numbered(&message, counter).frame();

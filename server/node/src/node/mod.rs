@@ -23,7 +23,7 @@
 //! | `groups` | | passes client requests to the core in groups |
 //! | `transfers` | | hands leadership over |
 //! | `ending` | | answers all requests and hands leadership over when the node is told to stop |
-//! | `bootstrap` | before the actor | finds out whether an empty disk is new or replaces a lost one |
+//! | `bootstrap` | before the actor | decides whether a node with an empty disk founds a cluster, joins one, or has lost a disk |
 //! | `snapshots` | one thread per snapshot | encodes the store and writes it beside the log |
 //! | `snapshot_due` | | decides when to compact the log |
 //! | `changes` | | keeps the latest changes of the store for watchers |

@@ -50,6 +50,11 @@ impl Refused {
         self.code == Rejected::NotAuthentic.code()
     }
 
+    /// Whether the peer does not take part yet.
+    pub(super) fn is_starting(&self) -> bool {
+        self.code == "starting"
+    }
+
     /// Reads the refusal from the peer's answer.
     pub(super) fn of(peer: NodeId, status: StatusCode, body: &[u8]) -> Refused {
         let Document { code, detail } = serde_json::from_slice(body).unwrap_or_default();

@@ -279,10 +279,10 @@ fn stop_wanted() -> Result<impl Future<Output = ()>> {
 
 fn config_of(settings: &NodeSettings, recovered: &Recovered, bootstrap: Bootstrap) -> Result<Config> {
     let (first_voters, lost_disk) = match bootstrap {
-        Bootstrap::TakesPart { first_voters } => (first_voters, None),
+        Bootstrap::FirstDisk { first_voters } => (first_voters, None),
         // The core has already written the loss to disk, or the node was admitted since. The core continues from there.
-        Bootstrap::Lost if !recovered.fresh => (settings.first_voters(), None),
-        Bootstrap::Lost => (settings.first_voters(), Some(Incarnation(recovered.disk_id))),
+        Bootstrap::LostDisk if !recovered.fresh => (settings.first_voters(), None),
+        Bootstrap::LostDisk => (settings.first_voters(), Some(Incarnation(recovered.disk_id))),
     };
     Ok(Config {
         configuration: Configuration::new(first_voters),

@@ -70,7 +70,7 @@ pub struct NodeArgs {
     #[arg(long, value_name = "true|false", num_args = 0..=1, default_missing_value = "true", require_equals = true)]
     pub enable_chaos: Option<String>,
     /// The cluster is new: begin as soon as a majority of its nodes runs. Remove this flag when all nodes have started: with
-    /// it, a node that loses its disk can found a second cluster with nodes that never ran before.
+    /// it, empty nodes can found a second cluster while all nodes with data are down.
     #[arg(long, value_name = "true|false", num_args = 0..=1, default_missing_value = "true", require_equals = true)]
     pub new_cluster: Option<String>,
     /// Join a running cluster: wait until this node is added with `mini-raft members --add`.

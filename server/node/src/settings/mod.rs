@@ -95,7 +95,7 @@ pub struct NodeSettings {
     pub lease_reads: Option<ClockDrift>,
     /// Whether `/v1/chaos` exists.
     pub enable_chaos: bool,
-    /// Whether the cluster is new. A node with an empty disk then begins as soon as it has heard from a majority.
+    /// Whether the cluster is new. A node with an empty disk then waits only for a majority of the nodes.
     pub new_cluster: bool,
     /// Whether the node joins a running cluster. It does not vote before it is added.
     pub join: bool,

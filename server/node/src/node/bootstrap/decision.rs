@@ -1,0 +1,173 @@
+//! Decides how a node with an empty disk begins, from its flags and its peers' answers. Nothing here does I/O.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use mini_raft_protocol::{Index, NodeId};
+
+/// A node with an empty disk, and its flags.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct EmptyNode {
+    pub(super) id: NodeId,
+    pub(super) new_cluster: bool,
+    pub(super) join: bool,
+}
+
+/// The answers of all listed peers in one round.
+pub(super) type Answers = BTreeMap<NodeId, Answer>;
+
+/// What asking a peer has shown.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(super) enum Answer {
+    /// It accepts no connection.
+    Down,
+    /// It runs, but did not answer, for this reason. It may be reading a long log, or have a full disk.
+    Failed(String),
+    /// It knows another disk of the asking node.
+    KnowsOtherDisk,
+    /// It knows no other disk, and has no log.
+    Empty,
+    /// It knows no other disk, and has a log.
+    HasLog {
+        last_index: Index,
+        /// The voters of its cluster; none if it does not know them yet.
+        voters: Vec<NodeId>,
+    },
+}
+
+/// What the node does after a round.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(super) enum Decision {
+    Start(Start),
+    Wait(WaitReason),
+}
+
+/// How the node begins.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(super) enum Start {
+    /// As one of these voters.
+    Voter { voters: Vec<NodeId> },
+    /// As one of these voters, although only the `witnesses` have said that they know no other disk.
+    OnProbation { voters: Vec<NodeId>, witnesses: BTreeSet<NodeId> },
+    /// Without voters, so that it stands for no election until a leader adds it.
+    Join,
+    /// As a node that lost its disk.
+    LostDisk,
+}
+
+/// Why the node cannot begin yet.
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+pub(super) enum WaitReason {
+    #[error("{peer} runs and may have a log, but does not answer: {why}")]
+    PeerFailed { peer: NodeId, why: String },
+    #[error(
+        "it founds a cluster only after all peers have answered: start {}. If no node has data yet, --new-cluster \
+         waits only for a majority",
+        names(.0)
+    )]
+    PeersDown(Vec<NodeId>),
+    #[error(
+        "{0} has a log, so the cluster exists, but no peer that answers knows its voters: start one of them"
+    )]
+    VotersUnknown(NodeId),
+    #[error("it needs an answer from {missing} more of these nodes: {}", names(.silent))]
+    TooFewAnswers { missing: usize, silent: Vec<NodeId> },
+}
+
+/// Applies the rule of the [module above](super).
+pub(super) fn decide(node: EmptyNode, answers: &Answers) -> Decision {
+    if answers.values().any(|answer| *answer == Answer::KnowsOtherDisk) {
+        return Decision::Start(Start::LostDisk);
+    }
+    let decided = if node.join {
+        join(answers)
+    } else {
+        match voters_of_existing_cluster(answers) {
+            Err(reason) => Err(reason),
+            Ok(Some(voters)) if voters.contains(&node.id) => vote(node, voters.to_vec(), answers),
+            Ok(Some(_)) => join(answers),
+            Ok(None) => found(node, answers),
+        }
+    };
+    decided.map_or_else(Decision::Wait, Decision::Start)
+}
+
+/// The voters according to the longest log that names any; `None` if no peer has reported a log.
+fn voters_of_existing_cluster(answers: &Answers) -> Result<Option<&[NodeId]>, WaitReason> {
+    let logs = answers.iter().filter_map(|(peer, answer)| match answer {
+        Answer::HasLog { last_index, voters } => Some((*peer, *last_index, voters.as_slice())),
+        _ => None,
+    });
+    match logs.max_by_key(|(_, last_index, voters)| (!voters.is_empty(), *last_index)) {
+        None => Ok(None),
+        Some((peer, _, [])) => Err(WaitReason::VotersUnknown(peer)),
+        Some((_, _, voters)) => Ok(Some(voters)),
+    }
+}
+
+/// Founds a cluster of all listed nodes. No peer has reported a log.
+fn found(node: EmptyNode, answers: &Answers) -> Result<Start, WaitReason> {
+    no_running_peer_failed(answers)?;
+    let down = silent_among(answers.keys().copied(), answers);
+    if !node.new_cluster && !down.is_empty() {
+        return Err(WaitReason::PeersDown(down));
+    }
+    let voters: BTreeSet<NodeId> = answers.keys().copied().chain([node.id]).collect();
+    vote(node, voters.into_iter().collect(), answers)
+}
+
+/// Begins as one of the `voters`, if enough of the others know no other disk.
+fn vote(node: EmptyNode, voters: Vec<NodeId>, answers: &Answers) -> Result<Start, WaitReason> {
+    let others: Vec<NodeId> = voters.iter().copied().filter(|voter| *voter != node.id).collect();
+    let silent = silent_among(others.iter().copied(), answers);
+    let witnesses: BTreeSet<NodeId> = others.iter().copied().filter(|it| !silent.contains(it)).collect();
+    if witnesses.len() >= witnesses_needed(others.len()) {
+        return Ok(Start::Voter { voters });
+    }
+    no_running_peer_failed(answers)?;
+    let needed =
+        if node.new_cluster { majority_with_us(others.len()) } else { witnesses_needed(others.len()) };
+    if witnesses.len() < needed {
+        return Err(WaitReason::TooFewAnswers { missing: needed - witnesses.len(), silent });
+    }
+    Ok(Start::OnProbation { voters, witnesses })
+}
+
+/// Joins, if enough peers know no other disk. Even a node that joins votes when it is asked.
+fn join(answers: &Answers) -> Result<Start, WaitReason> {
+    let silent = silent_among(answers.keys().copied(), answers);
+    let missing = witnesses_needed(answers.len()).saturating_sub(answers.len() - silent.len());
+    if missing == 0 {
+        return Ok(Start::Join);
+    }
+    no_running_peer_failed(answers)?;
+    Err(WaitReason::TooFewAnswers { missing, silent })
+}
+
+fn no_running_peer_failed(answers: &Answers) -> Result<(), WaitReason> {
+    answers.iter().try_for_each(|(peer, answer)| match answer {
+        Answer::Failed(why) => Err(WaitReason::PeerFailed { peer: *peer, why: why.clone() }),
+        _ => Ok(()),
+    })
+}
+
+/// Those of the `nodes` that have not answered, or are not listed.
+fn silent_among(nodes: impl Iterator<Item = NodeId>, answers: &Answers) -> Vec<NodeId> {
+    nodes.filter(|node| !matches!(answers.get(node), Some(Answer::Empty | Answer::HasLog { .. }))).collect()
+}
+
+/// Number of the `others` that must answer before it is certain that this node had no other disk.
+pub(super) fn witnesses_needed(others: usize) -> usize {
+    if others == 0 { 0 } else { others / 2 + 1 }
+}
+
+/// Number of the `others` that form a majority of all nodes together with this one.
+fn majority_with_us(others: usize) -> usize {
+    others.div_ceil(2)
+}
+
+fn names(nodes: &[NodeId]) -> String {
+    nodes.iter().map(NodeId::to_string).collect::<Vec<_>>().join(", ")
+}
+
+#[cfg(test)]
+mod tests;
