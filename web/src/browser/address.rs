@@ -3,6 +3,8 @@
 use leptos::prelude::window;
 use wasm_bindgen::JsValue;
 
+use crate::model::fragment::as_meant;
+
 /// How the links to the parts of the course begin.
 const LESSON_LINKS: [&str; 4] = ["#lesson=", "#questions=", "#practice=", "#own="];
 
@@ -12,9 +14,10 @@ pub fn address() -> String {
     address.split('#').next().unwrap_or_default().to_owned()
 }
 
-/// Returns the fragment of the page's URL, with its `#`. Empty if there is none.
+/// Returns the fragment of the page's URL, with its `#`, and without what a chat program has added. Empty if there is
+/// none.
 pub fn fragment() -> String {
-    window().location().hash().unwrap_or_default()
+    as_meant(&window().location().hash().unwrap_or_default())
 }
 
 /// Makes this link to a lesson the page's address. An empty text removes such a link. This opens nothing.

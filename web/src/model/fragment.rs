@@ -8,6 +8,7 @@
 //! visible panels, and `play` starts the playback at once.
 
 use mini_raft_core::scenario::limits;
+use mini_raft_core::text::steers;
 use mini_raft_core::time::Micros;
 
 use crate::wish::Unit;
@@ -49,6 +50,33 @@ pub struct LessonLink {
 
 /// What a link to a run can begin with.
 const STARTS: [&str; 6] = ["s=", "lesson=", "questions=", "practice=", "own=", "break="];
+
+/// Returns the fragment that its sender meant. Chat and mail programs escape the signs of a link, put invisible
+/// characters into a long one, and take the punctuation or the words after it for a part of it.
+pub fn as_meant(fragment: &str) -> String {
+    // A link that has passed a redirect may be escaped twice.
+    let text = percent_decoded(&percent_decoded(fragment)).replace("&amp;", "&");
+    let is_added = |letter| steers(letter) || matches!(letter, '\\' | '\u{ad}');
+    let text = text.strip_prefix('#').unwrap_or(&text).replace(is_added, "");
+    let is_foreign = |letter: char| !letter.is_ascii_alphanumeric() && !"-_.,=&".contains(letter);
+    // A packed scenario may end with `-` or `_`.
+    let link = text.split(is_foreign).next().unwrap_or_default().trim_end_matches(['.', ',', '&']);
+    if link.is_empty() { String::new() } else { format!("#{link}") }
+}
+
+/// Replaces each `%XX` by its byte. Any other `%` stays.
+fn percent_decoded(text: &str) -> String {
+    let mut pieces = text.split('%');
+    let mut bytes = pieces.next().unwrap_or_default().as_bytes().to_vec();
+    for piece in pieces {
+        let escape = piece.split_at_checked(2);
+        match escape.and_then(|(digits, rest)| Some((u8::from_str_radix(digits, 16).ok()?, rest))) {
+            Some((byte, rest)) => bytes.extend([byte].into_iter().chain(rest.bytes())),
+            None => bytes.extend([b'%'].into_iter().chain(piece.bytes())),
+        }
+    }
+    String::from_utf8_lossy(&bytes).into_owned()
+}
 
 /// Splits a link into its parts. Returns `None` if the fragment is not a link to a run, and an error message if the
 /// link is invalid.
@@ -162,6 +190,39 @@ mod tests {
             assert_eq!(lesson(&lesson_link(unit, "", 0)), Some(LessonLink { unit, step: None }));
         }
         assert!(parse("#lesson=3.2&projector").and_then(Result::ok).is_some_and(|found| found.projector));
+    }
+
+    #[test]
+    fn every_kind_of_link_survives_a_chat_program() {
+        for link in [
+            "#s=1.ab-c_",
+            "#s=log_matching&t=109000",
+            "#s=default&embed=stage,logs&play",
+            "#lesson=3",
+            "#lesson=3.2&projector",
+            "#questions=1.3",
+            "#practice=17",
+            "#own=1.abc-&step=2",
+            "#break=log-up-to-date,commit-majority",
+            "#embed",
+        ] {
+            let ends = ["", ".", ")", ",", ">", "。", ").", "...", "!", "?", "%3E", "%E3%80%82", "，请看", "%22", "%20", "](x)"];
+            let escaped = link.replace('=', "%3D").replace('&', "%26").replace(',', "%2c");
+            let forms = [
+                link.to_owned(),
+                escaped.replace('%', "%25"),
+                escaped,
+                link.replace('&', "&amp;"),
+                link.replace('_', "\\_"),
+                link.replace('=', "=%E2%80%8B"),
+            ];
+            for delivered in forms.iter().flat_map(|form| ends.map(|end| format!("{form}{end}"))) {
+                assert_eq!(as_meant(&delivered), link, "{delivered}");
+            }
+        }
+        for nothing in ["", "#", "#.", "#%", "#%é"] {
+            assert_eq!(as_meant(nothing), "");
+        }
     }
 
     #[test]

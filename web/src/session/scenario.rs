@@ -207,7 +207,8 @@ impl PageSession {
 
     /// Opens the fragment of the page's URL, if it is a link to a run.
     pub(super) fn open_link(&mut self, fragment: &str) {
-        let Some(parsed) = fragment::parse(fragment) else { return };
+        let fragment = fragment::as_meant(fragment);
+        let Some(parsed) = fragment::parse(&fragment) else { return };
         if let Err((fault, lines)) = self.try_link(parsed) {
             self.load(0, self.scenarios[0].setup.seed);
             self.set_playing(false);

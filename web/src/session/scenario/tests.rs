@@ -158,7 +158,8 @@ fn a_bad_link_names_its_fault_and_the_first_scenario_opens() {
     for (link, expected) in [
         ("#s=2.abcd", "it does not begin with the version that this page reads, 1"),
         ("#s=1.abcd", "a part of it is missing or was changed"),
-        ("#s=1.<b>", "a link has no letter \"<\""),
+        ("#s=1.a,b", "a link has no letter \",\""),
+        ("#s%3D1.abcd).", "a part of it is missing or was changed"),
         ("#s=1.abcd&t=never", "t: expected whole microseconds"),
         ("#s=1.abcd&run=rm", "it has a part that this page does not know"),
         ("#s=", "it does not begin with the version"),
