@@ -132,7 +132,10 @@ fn open_files(is_visible: Memo<bool>) {
             // These dialogs have the buttons for files, and would cover the result.
             choices.scenarios_open.set(false);
             choices.course_open.set(false);
-            wishes.send(Wish::OpenFile { name, text });
+            wishes.send(match text {
+                Ok(text) => Wish::OpenFile { name, text },
+                Err(cause) => Wish::RefuseFile { name, cause },
+            });
         }
     });
 }

@@ -134,6 +134,13 @@ pub enum Wish {
         /// The content.
         text: String,
     },
+    /// Says why a file cannot be read as text.
+    RefuseFile {
+        /// The file's name.
+        name: String,
+        /// The cause, and how to mend it.
+        cause: String,
+    },
     /// Runs this edited scenario.
     OpenScript(String),
     /// Starts the tour of the page from the beginning.

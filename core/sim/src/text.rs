@@ -1,4 +1,5 @@
-//! Shows texts from outside, such as keys, values and names, in messages of this program.
+//! Shows texts from outside, such as keys, values and names, in messages of this program. Says what is wrong
+//! with the characters of a file.
 
 use std::fmt::{self, Write};
 
@@ -38,6 +39,47 @@ pub fn escaped_json(json: &str) -> String {
         }
     }
     escaped
+}
+
+/// Returns the bytes of a file as text, without a byte-order mark.
+///
+/// # Errors
+/// Says what the file is instead of UTF-8 text, and after a semicolon how to mend it.
+pub fn from_utf8(bytes: &[u8]) -> Result<&str, String> {
+    const ARCHIVES: [&[u8]; 4] = [b"\x1f\x8b", b"\xfd7zXZ", b"\x28\xb5\x2f\xfd", b"PK\x03\x04"];
+    if ARCHIVES.iter().any(|start| bytes.starts_with(start)) {
+        return Err("it is compressed, or a document of a word processor; unpack it, or save it as plain text".into());
+    }
+    // UTF-16 begins with a byte-order mark, or with ASCII characters, whose other byte is 0.
+    if let [0xff, 0xfe, ..] | [0xfe, 0xff, ..] | [1..=255, 0, 1..=255, 0, ..] | [0, 1..=255, 0, 1..=255, ..] = bytes {
+        return Err("it is UTF-16 text, which some editors call \"Unicode\"; save it as UTF-8".into());
+    }
+    let error = match str::from_utf8(bytes) {
+        Ok(text) => return Ok(text.strip_prefix('\u{feff}').unwrap_or(text)),
+        Err(_) if bytes.contains(&0) => return Err("it is not a text file; choose another one".into()),
+        Err(error) => error,
+    };
+    let (valid, rest) = bytes.split_at(error.valid_up_to());
+    let line = valid.iter().filter(|byte| **byte == b'\n').count() + 1;
+    Err(format!(
+        "it is not UTF-8 text: line {line} has the byte 0x{:02x}, as in Windows-1252 (\"ANSI\") or another old \
+         encoding; save it as UTF-8",
+        rest[0]
+    ))
+}
+
+/// Names the first character of `rest` if it looks like a space or like nothing, but is no space for a parser. `rest`
+/// is a text from the place at which a parser has stopped. Text that was copied from a web page or a slide often has
+/// such characters.
+pub fn false_space(rest: &str) -> Option<String> {
+    let letter = rest.chars().next().filter(|letter| !letter.is_ascii())?;
+    let (name, mend) = match letter {
+        '\u{a0}' | '\u{2007}' | '\u{202f}' => ("a no-break space", "replace each with an ordinary space"),
+        _ if letter.is_whitespace() => ("a special space", "replace each with an ordinary space"),
+        _ if steers(letter) || letter == '\u{ad}' => ("an invisible character", "take it out"),
+        _ => return None,
+    };
+    Some(format!("this is {name} (U+{:04X}): {mend}", u32::from(letter)))
 }
 
 /// Shows a text from outside in a message: in quotation marks, on one line, and without characters that
@@ -80,6 +122,23 @@ mod tests {
         for text in ["שלום", "مرحبا", "👩\u{200d}🚀", "می\u{200c}خواهم", "e\u{301}", "10\u{a0}km"]
         {
             assert_eq!(Quoted(text).to_string(), format!("\"{text}\""));
+        }
+    }
+
+    #[test]
+    fn a_file_that_is_not_utf_8_is_named_for_what_it_is() {
+        assert_eq!(from_utf8("\u{feff}Zürich".as_bytes()), Ok("Zürich"));
+        for (bytes, expected) in [
+            (&b"{\n\"Z\xfcrich\""[..], "line 2 has the byte 0xfc, as in Windows-1252"),
+            (b"\xff\xfe{\0", "UTF-16"),
+            (b"\xfe\xff\0{", "UTF-16"),
+            (b"{\0}\0", "UTF-16"),
+            (b"\0{\0}", "UTF-16"),
+            (b"\x1f\x8b\x08\0", "compressed"),
+            (b"\x89PNG\r\n\x1a\n\0", "not a text file"),
+        ] {
+            let cause = from_utf8(bytes).expect_err("it is not UTF-8");
+            assert!(cause.contains(expected), "{bytes:?}: {cause}");
         }
     }
 }

@@ -7,6 +7,7 @@ use anyhow::{Context, bail, ensure};
 use data_encoding::BASE64;
 use mini_raft_harness::cluster::{token_flag, token_in};
 use mini_raft_node::client::{Authorities, Http, NodeUrl, Token};
+use mini_raft_node::settings::file_text::{decode, first_false_space};
 use mini_raft_node::shell::shell_word;
 
 /// The flag for the token of the clients.
@@ -93,18 +94,44 @@ impl Access {
             return Authorities::of_system()
                 .context("name a file with the certificate of the proxy's authority with --ca-file");
         };
-        let text = fs::read(file).with_context(|| format!("cannot read {}", file.display()))?;
-        Authorities::in_pem(&text).with_context(|| format!("cannot use {}", file.display()))
+        let bytes = fs::read(file).with_context(|| format!("cannot read {}", file.display()))?;
+        // Only the certificates must be ASCII. The comments between them may have any encoding.
+        let text = decode(&bytes).unwrap_or_else(|_| String::from_utf8_lossy(&bytes));
+        Authorities::in_pem(text.as_bytes()).with_context(|| match first_false_space(&text) {
+            Some(cause) => format!("cannot use {} ({cause})", file.display()),
+            None => format!("cannot use {}", file.display()),
+        })
     }
 }
 
 /// Reads the name and the password in this file, as a proxy expects them (RFC 7617). An error does not show
 /// the content of the file.
 fn login_in(file: &Path) -> anyhow::Result<Token> {
-    let text = fs::read_to_string(file).with_context(|| format!("cannot read {}", file.display()))?;
-    let login = text.trim_start_matches('\u{feff}').trim_end_matches(['\r', '\n']);
+    let bytes = fs::read(file).with_context(|| format!("cannot read {}", file.display()))?;
+    let Ok(text) = decode(&bytes) else {
+        // The usual message would show a byte of the password.
+        bail!("{} is not UTF-8 text, but perhaps Windows-1252 (\"ANSI\"): save it as UTF-8", file.display());
+    };
+    let login = text.trim_end_matches(['\r', '\n']);
     if !login.contains(':') || login.contains(char::is_control) {
         bail!("{} holds no login: write NAME:PASSWORD into it, on one line", file.display());
     }
     Ok(Token::of_authorization(&format!("Basic {}", BASE64.encode(login.as_bytes())))?)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_login_in_another_encoding_is_read_or_named_without_its_content() {
+        let folder = tempfile::tempdir().expect("a folder");
+        let file = folder.path().join("login");
+        let wide: Vec<u8> = "\u{feff}me:secret\r\n".encode_utf16().flat_map(u16::to_le_bytes).collect();
+        fs::write(&file, wide).expect("a file");
+        assert!(login_in(&file).is_ok());
+        fs::write(&file, b"me:caf\xe9").expect("a file");
+        let refused = login_in(&file).map(drop).expect_err("it is Windows-1252").to_string();
+        assert!(refused.contains("Windows-1252") && !refused.contains("0xe9"), "{refused}");
+    }
 }

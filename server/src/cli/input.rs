@@ -7,6 +7,7 @@ use std::path::Path;
 
 use anyhow::{Context, bail};
 use mini_raft_core::scenario::{self, Scenario, limits};
+use mini_raft_core::text::from_utf8;
 use mini_raft_node::settings::file_text::utf16_unit;
 
 /// The beginning of every trace.
@@ -64,18 +65,13 @@ fn read_text(source: impl Read) -> anyhow::Result<String> {
     if bytes.len() > limits::TEXT_BYTES {
         bail!("it is longer than {} bytes", limits::TEXT_BYTES);
     }
-    if utf16_unit(&bytes).is_some() {
-        bail!(
-            "it is UTF-16 text, which some editors call \"Unicode\": save it as UTF-8\n\
-             Windows PowerShell writes UTF-16 with >; `… | Out-File -Encoding utf8 FILE` writes UTF-8"
-        );
+    match from_utf8(&bytes) {
+        Ok(text) => Ok(text.to_owned()),
+        Err(cause) if utf16_unit(&bytes).is_some() => bail!(
+            "{cause}\nWindows PowerShell writes UTF-16 with >; `… | Out-File -Encoding utf8 FILE` writes UTF-8"
+        ),
+        Err(cause) => bail!(cause),
     }
-    String::from_utf8(bytes).map_err(|error| {
-        let place = error.utf8_error().valid_up_to();
-        let line = error.as_bytes()[..place].iter().filter(|byte| **byte == b'\n').count() + 1;
-        let byte = error.as_bytes()[place];
-        anyhow::anyhow!("it is not UTF-8 text: line {line} has the byte 0x{byte:02x}; save it as UTF-8")
-    })
 }
 
 #[cfg(test)]
@@ -103,6 +99,6 @@ mod tests {
             }
         }
         let refused = read_text(&b"{\n\"name\": \"Z\xfcrich\"}"[..]).expect_err("it is Latin-1").to_string();
-        assert_eq!(refused, "it is not UTF-8 text: line 2 has the byte 0xfc; save it as UTF-8");
+        assert!(refused.contains("line 2 has the byte 0xfc, as in Windows-1252"), "{refused}");
     }
 }

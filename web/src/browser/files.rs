@@ -2,9 +2,10 @@
 
 use std::rc::Rc;
 
-use js_sys::Array;
+use js_sys::{Array, Uint8Array};
 use leptos::prelude::{document, window};
 use leptos::task::spawn_local;
+use mini_raft_core::text::from_utf8;
 use wasm_bindgen::{JsCast, JsValue};
 use web_sys::{Blob, BlobPropertyBag, DragEvent, File, HtmlAnchorElement, HtmlInputElement, Url};
 
@@ -16,16 +17,12 @@ const FILE_BYTES_MAX: u64 = 256 << 20;
 const DOWNLOAD_MS: i32 = 10_000;
 
 /// Calls `opened` with the name and the text of each file that the user drops on the page, or chooses in an `<input>`
-/// with the attribute `data-opens`. For a file that is too large, the text is a short message instead.
-pub fn on_file(opened: impl Fn(String, String) + 'static) {
+/// with the attribute `data-opens`. If a file cannot be read as text, `opened` gets the cause instead.
+pub fn on_file(opened: impl Fn(String, Result<String, String>) + 'static) {
     let opened = Rc::new(opened);
     let open = move |file: File| {
         let opened = opened.clone();
-        spawn_local(async move {
-            if let Some(text) = read(&file).await {
-                opened(file.name(), text);
-            }
-        });
+        spawn_local(async move { opened(file.name(), read(&file).await) });
     };
     let open_chosen = open.clone();
     let on_change = move |event: web_sys::Event| {
@@ -50,13 +47,26 @@ pub fn on_file(opened: impl Fn(String, String) + 'static) {
     listen(&window(), "drop", Box::new(on_drop));
 }
 
-/// Returns the text of a file. `None` if it cannot be read, as with a folder.
-async fn read(file: &File) -> Option<String> {
-    let bytes = file.size() as u64;
-    if bytes > FILE_BYTES_MAX {
-        return Some(format!("{bytes} bytes are too many"));
+/// Returns the text of a file, or why it has none.
+async fn read(file: &File) -> Result<String, String> {
+    check_size(file.size() as u64)?;
+    let unreadable = "the browser cannot read it: it is a folder, or it was moved or changed meanwhile";
+    let content = file.array_buffer().await.map_err(|_| unreadable)?;
+    text_of(&Uint8Array::new(&content).to_vec())
+}
+
+fn check_size(bytes: u64) -> Result<(), String> {
+    if bytes <= FILE_BYTES_MAX {
+        return Ok(());
     }
-    file.text().await.ok()?.as_string()
+    let (size, limit) = (bytes.div_ceil(1 << 20), FILE_BYTES_MAX >> 20);
+    Err(format!("it is too large: it has {size} MiB, and the page opens at most {limit} MiB; record a shorter time"))
+}
+
+fn text_of(bytes: &[u8]) -> Result<String, String> {
+    // A trace that was cut short may end in the middle of a character.
+    let cut = str::from_utf8(bytes).err().filter(|error| error.error_len().is_none());
+    from_utf8(&bytes[..cut.map_or(bytes.len(), |error| error.valid_up_to())]).map(str::to_owned)
 }
 
 /// Saves a text as a file. `kind` is its media type.
@@ -83,4 +93,17 @@ pub(super) fn save(name: &str, content: &Blob) -> Result<(), JsValue> {
         let _ = Url::revoke_object_url(&url);
     });
     Ok(())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_file_is_refused_for_its_size_or_its_encoding_but_not_for_a_cut_character() {
+        assert_eq!(check_size(FILE_BYTES_MAX), Ok(()));
+        assert!(check_size(FILE_BYTES_MAX + 1).is_err_and(|cause| cause.contains("too large: it has 257 MiB")));
+        assert!(text_of(b"\"Caf\xe9\"").is_err_and(|cause| cause.contains("Windows-1252")));
+        assert_eq!(text_of(b"\"Caf\xc3").as_deref(), Ok("\"Caf"));
+    }
 }

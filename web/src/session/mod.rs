@@ -294,6 +294,7 @@ impl PageSession {
             Wish::Share => self.look_at_share(),
             Wish::Save(format) => self.save(format),
             Wish::OpenFile { name, text } => self.open_file(&name, &text),
+            Wish::RefuseFile { name, cause } => self.refuse_file(&name, vec![cause]),
             Wish::OpenScript(text) => self.open_script(&text),
             Wish::Tour => self.begin_tour(),
             Wish::Lesson(wish) => self.learn(wish),

@@ -5,7 +5,7 @@ use std::fmt;
 use serde::de::{Deserialize, Deserializer, Error, MapAccess, SeqAccess, Visitor};
 use serde_json::{Map, Number, Value};
 
-use crate::text::Quoted;
+use crate::text::{Quoted, false_space};
 
 /// Why a text is not valid JSON.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -32,8 +32,8 @@ pub(crate) fn parse(text: &str) -> Result<Value, SyntaxError> {
     let at = text.floor_char_boundary(line_start + error.column().saturating_sub(1));
     let (read, rest) = text.split_at(if error.is_eof() { text.len() } else { at });
     let place = format!(" at line {} column {}", error.line(), error.column());
-    let problem = match familiar(read, rest) {
-        Some(problem) => problem.to_owned(),
+    let problem = match familiar(read, rest).map(str::to_owned).or_else(|| false_space(rest)) {
+        Some(problem) => problem,
         None if error.is_eof() => "the text ends before the value does".to_owned(),
         None => error.to_string().replace(&place, ""),
     };
@@ -164,6 +164,10 @@ mod tests {
             ("# why\n{}", "1:1 JSON has no comments: take this one out"),
             ("{}\n// why", "2:1 JSON has no comments: take this one out"),
             ("{“a”: 1}", "1:2 JSON has its texts in straight double quotes, as in \"text\""),
+            ("{\n\u{a0} \"a\": 1}", "2:1 this is a no-break space (U+00A0): replace each with an ordinary space"),
+            ("{\"a\":\u{202f}1}", "1:6 this is a no-break space (U+202F): replace each with an ordinary space"),
+            ("[1\u{3000}]", "1:3 this is a special space (U+3000): replace each with an ordinary space"),
+            ("{}\u{200b}", "1:3 this is an invisible character (U+200B): take it out"),
             ("{\"a\": 'b'}", "1:7 JSON has its texts in straight double quotes, as in \"text\""),
         ] {
             let SyntaxError { line, column, problem } = parse(text).expect_err("this is no JSON");

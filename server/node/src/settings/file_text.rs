@@ -3,15 +3,41 @@
 
 use std::borrow::Cow;
 
+use anyhow::anyhow;
+use mini_raft_sim::text::{false_space, from_utf8};
+use serde::de::DeserializeOwned;
+
 const BYTE_ORDER_MARK: char = '\u{feff}';
 
-/// The text of a file in UTF-8 or UTF-16, without a byte-order mark; `None` if it is neither.
-pub fn decode(bytes: &[u8]) -> Option<Cow<'_, str>> {
-    if let Some(text) = decode_utf16(bytes) {
-        return Some(Cow::Owned(text));
+/// The text of a file in UTF-8 or UTF-16, without a byte-order mark.
+///
+/// # Errors
+/// Says what the file is instead, and how to mend it.
+pub fn decode(bytes: &[u8]) -> Result<Cow<'_, str>, String> {
+    match decode_utf16(bytes) {
+        Some(text) => Ok(Cow::Owned(text)),
+        None => from_utf8(bytes).map(Cow::Borrowed),
     }
-    let text = std::str::from_utf8(bytes).ok()?;
-    Some(Cow::Borrowed(text.strip_prefix(BYTE_ORDER_MARK).unwrap_or(text)))
+}
+
+/// Reads the JSON of a file.
+///
+/// # Errors
+/// Says what is wrong, and where. Names a character that only looks like a space.
+pub fn from_json<T: DeserializeOwned>(text: &str) -> anyhow::Result<T> {
+    serde_json::from_str(text).map_err(|error| {
+        let line = text.lines().nth(error.line().saturating_sub(1)).unwrap_or_default();
+        let (read, rest) = line.split_at(line.floor_char_boundary(error.column().saturating_sub(1)));
+        match false_space(rest) {
+            Some(cause) => anyhow!("line {}, column {}: {cause}", error.line(), read.chars().count() + 1),
+            None => error.into(),
+        }
+    })
+}
+
+/// Names the first character of this text that only looks like a space.
+pub fn first_false_space(text: &str) -> Option<String> {
+    text.char_indices().find_map(|(at, _)| false_space(&text[at..]))
 }
 
 /// How to read a pair of bytes, if the text begins like UTF-16: with a byte-order mark, or with an ASCII character,
@@ -49,12 +75,12 @@ mod tests {
             let encoded =
                 [file.clone().into_bytes(), wide(&file, u16::to_le_bytes), wide(&file, u16::to_be_bytes)];
             for bytes in encoded {
-                assert_eq!(decode(&bytes).as_deref(), Some(text), "{bytes:?}");
+                assert_eq!(decode(&bytes).as_deref(), Ok(text), "{bytes:?}");
             }
         }
-        assert_eq!(decode(b"").as_deref(), Some(""));
+        assert_eq!(decode(b"").as_deref(), Ok(""));
         for binary in [&b"\xff\xfe random bytes."[..], b"\xc3(", &[0xff; 4]] {
-            assert_eq!(decode(binary), None, "{binary:?}");
+            assert!(decode(binary).is_err(), "{binary:?}");
         }
     }
 }

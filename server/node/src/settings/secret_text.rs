@@ -20,11 +20,11 @@ impl SecretText<'_> {
         let as_released = file.strip_suffix(b"\n").unwrap_or(file);
         let as_released = as_released.strip_suffix(b"\r").unwrap_or(as_released);
         let bytes = match decode(file) {
-            Some(text) => {
+            Ok(text) => {
                 let lines: Vec<&str> = text.lines().map(str::trim).filter(|line| !line.is_empty()).collect();
                 Cow::Owned(lines.join("\n").into_bytes())
             }
-            None => Cow::Borrowed(as_released),
+            Err(_) => Cow::Borrowed(as_released),
         };
         SecretText { bytes, as_released }
     }

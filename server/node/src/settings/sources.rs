@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 use toml::de::{DeTable, DeValue};
 
 use super::args::{HIDDEN, NodeArgs};
-use super::file_text::decode;
+use super::file_text::{decode, first_false_space};
 use super::mistakes::{BadValue, SettingOrigin, SettingsMistake, variable};
 
 /// A value as it was written.
@@ -64,12 +64,15 @@ fn from_file(
             return BTreeMap::new();
         }
     };
-    let Some(text) = decode(&bytes) else {
-        let place = SettingOrigin::File { path: path.to_owned(), line: None, key: String::new() };
-        mistakes.push(BadValue::new("it is not text in UTF-8", "save it as UTF-8").at(place));
-        return BTreeMap::new();
-    };
-    from_toml(&text, path, keys, mistakes)
+    match decode(&bytes) {
+        Ok(text) => from_toml(&text, path, keys, mistakes),
+        Err(cause) => {
+            let place = SettingOrigin::File { path: path.to_owned(), line: None, key: String::new() };
+            let (what, mend) = cause.split_once("; ").unwrap_or((&cause, "save it as UTF-8"));
+            mistakes.push(BadValue::new(what, mend).at(place));
+            BTreeMap::new()
+        }
+    }
 }
 
 /// The values in a TOML text. Numbers, lists and tables become text in the form of a flag.
@@ -88,7 +91,9 @@ fn from_toml(
     if !errors.is_empty() {
         mistakes.extend(errors.iter().map(|error| {
             let what = format!("not TOML: {}", error.message());
-            BadValue::new(what, "see toml.io for the form").at(place(error.span().map(|span| span.start), ""))
+            let mend = error.span().and_then(|span| first_false_space(text.get(span)?));
+            let mend = mend.unwrap_or_else(|| "see toml.io for the form".to_owned());
+            BadValue::new(what, mend).at(place(error.span().map(|span| span.start), ""))
         }));
         return BTreeMap::new();
     }

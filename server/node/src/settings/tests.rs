@@ -229,7 +229,12 @@ fn a_settings_file_means_the_same_however_it_was_saved() {
     assert!(found[0].starts_with("~/wide.toml:3: speed: there is no such setting"), "{found:#?}");
     fs::write(&file, b"id = '\xfc'").expect("a file");
     let found = user.mistakes(&[&rest[..], &[text(&file)]].concat());
-    assert_eq!(found, ["~/wide.toml: it is not text in UTF-8; save it as UTF-8"]);
+    assert!(found[0].contains("line 1 has the byte 0xfc, as in Windows-1252"), "{found:#?}");
+    for line in ["\u{a0}id = 'node-2'", "id\u{a0}= 'node-2'", "id =\u{a0}'node-2'", "max_watchers = 30\u{a0}"] {
+        fs::write(&file, line).expect("a file");
+        let found = user.mistakes(&[&rest[..], &[text(&file)]].concat());
+        assert!(found.iter().any(|mistake| mistake.contains("no-break space")), "{line}: {found:#?}");
+    }
 }
 
 #[test]

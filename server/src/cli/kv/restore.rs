@@ -6,12 +6,12 @@ use std::path::PathBuf;
 use std::process::ExitCode;
 use std::sync::Mutex;
 
-use anyhow::{Context, ensure};
+use anyhow::{Context, anyhow, ensure};
 use bytes::Bytes;
 use futures_util::future::try_join_all;
 use mini_raft_node::client::kv::{KeyItem, KeyPage, WriteCondition};
 use mini_raft_node::client::{CallFailure, ClusterClient};
-use mini_raft_node::settings::file_text::decode;
+use mini_raft_node::settings::file_text::{decode, from_json};
 use serde_json::json;
 
 use super::super::target::TimedTarget;
@@ -57,7 +57,7 @@ pub(in super::super) fn run(args: &Args) -> anyhow::Result<ExitCode> {
     } else {
         bytes = fs::read(&args.file).with_context(|| format!("cannot read {name}"))?;
     }
-    let text = decode(&bytes).with_context(|| format!("{name} is not text in UTF-8: save it as UTF-8"))?;
+    let text = decode(&bytes).map_err(|cause| anyhow!("cannot read {name}: {cause}"))?;
     let pairs = pairs_in(&text).with_context(|| {
         format!("{name} is no output of `mini-raft list --format json`, nothing was written")
     })?;
@@ -74,11 +74,11 @@ pub(in super::super) fn run(args: &Args) -> anyhow::Result<ExitCode> {
 /// Reads keys and values from the output of `mini-raft list`, or from an answer of `GET /v1/kv`.
 fn pairs_in(text: &str) -> anyhow::Result<Vec<(String, Bytes)>> {
     let items = if text.trim_start().starts_with('{') {
-        let page: KeyPage = serde_json::from_str(text)?;
+        let page: KeyPage = from_json(text)?;
         ensure!(page.next_cursor.is_none(), "it is one page of several: join their items into one list");
         page.items
     } else {
-        serde_json::from_str(text)?
+        from_json(text)?
     };
     let pair = |item: KeyItem| {
         let (key, value) = (&item.key, item.bytes());
@@ -147,5 +147,11 @@ mod tests {
         ] {
             assert!(pairs_in(wrong).is_err(), "{wrong}");
         }
+    }
+
+    #[test]
+    fn a_no_break_space_is_named_with_its_place() {
+        let refused = pairs_in("[\n{\"key\":\"ä\",\u{a0}\"value\":\"1\"}]").expect_err("it is no JSON");
+        assert!(refused.to_string().starts_with("line 2, column 12: this is a no-break space"), "{refused}");
     }
 }
