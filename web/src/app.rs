@@ -25,9 +25,9 @@ use crate::panels::timeline::Timeline;
 use crate::panels::top::Top;
 use crate::session::PageSession;
 use crate::state::{
-    Choices, Refresh, RunHandle, SharedViews, WishQueue, mark_page, use_choices, use_run, use_wishes,
+    Choices, Refresh, RunHandle, SharedViews, WishQueue, keep_progress, mark_page, use_choices, use_run, use_wishes,
 };
-use crate::wish::{LessonWish, Wish};
+use crate::wish::Wish;
 
 /// Mounts the page in the document's body, once it is known whether a cluster node has served it. That decides what the
 /// page shows.
@@ -46,8 +46,7 @@ fn mount(node: RwSignal<Option<ServingNode>>) {
         if let Some(watch) = connection.wish_to_watch().filter(|_| !address_names_a_run()) {
             run.update(|session| session.grant(watch));
         }
-        let progress = choices.lessons.get_untracked();
-        run.update(|session| session.grant(Wish::Lesson(LessonWish::Restore(progress))));
+        keep_progress(run, choices);
         provide_context(choices);
         provide_context(wishes);
         provide_context(connection);

@@ -176,8 +176,10 @@ impl PageSession {
         if self.open_trace(name, text) {
             return;
         }
-        if self.course.restore(text) {
-            return self.show_notice(NoticeView::short(Tone::Good, text::lesson::PROGRESS_OPENED));
+        match self.course.merge_file(text) {
+            Some(Ok(())) => return self.show_notice(NoticeView::short(Tone::Good, text::lesson::PROGRESS_OPENED)),
+            Some(Err(cause)) => return self.refuse_file(name, vec![cause]),
+            None => {}
         }
         let opened = match is_lesson(text) {
             true => self.open_own_lesson(text, 0),

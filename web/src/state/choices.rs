@@ -2,6 +2,7 @@
 
 use leptos::prelude::*;
 
+use crate::browser::Storage;
 use crate::model::{Overlays, SPEED_AT_FIRST, speed_at, step_of};
 use crate::session::LessonForm;
 
@@ -23,8 +24,8 @@ pub struct Choices {
     pub newcomer: RwSignal<bool>,
     /// Whether the page shows its tour. Not stored.
     pub tour: RwSignal<bool>,
-    /// The progress in the lessons, as a file has it. Empty before the first one.
-    pub lessons: RwSignal<String>,
+    /// Whether the student has progress in the lessons that the browser has not promised to keep. Not stored.
+    pub progress_at_risk: RwSignal<bool>,
     /// Whether single letters, digits and signs are keyboard shortcuts.
     pub letters: RwSignal<bool>,
     /// Whether the page has the layout for projectors, large and with few panels. Not stored.
@@ -104,7 +105,7 @@ impl Default for Choices {
             overlays: RwSignal::default(),
             newcomer: RwSignal::new(true),
             tour: RwSignal::default(),
-            lessons: RwSignal::default(),
+            progress_at_risk: RwSignal::default(),
             letters: RwSignal::new(true),
             projector: RwSignal::default(),
             embedded: RwSignal::default(),
@@ -143,7 +144,6 @@ impl Choices {
             choices.overlays.set(Overlays::of_letters(&letters));
         }
         choices.newcomer.set(!is_off("tour"));
-        choices.lessons.set(recall("lessons").unwrap_or_default());
         choices.letters.set(!is_off("letters"));
         if let Some(step) = recall("speed").and_then(|step| step.parse().ok()) {
             choices.speed.set(speed_at(step));
@@ -164,7 +164,6 @@ impl Choices {
         Effect::new(move |_| remember("tab", &self.tab.read()));
         Effect::new(move |_| remember("overlays", &self.overlays.get().letters()));
         Effect::new(move |_| remember("tour", if self.newcomer.get() { "on" } else { OFF }));
-        Effect::new(move |_| remember("lessons", &self.lessons.read()));
         Effect::new(move |_| remember("letters", if self.letters.get() { "on" } else { OFF }));
         Effect::new(move |_| {
             let step = step_of(self.speed.get());
@@ -206,19 +205,11 @@ fn is_off(name: &str) -> bool {
     recall(name).is_some_and(|value| value == OFF)
 }
 
-/// Returns the browser's storage, or `None` if a private window or a policy forbids it. Then the page works without
-/// stored preferences.
-fn storage() -> Option<web_sys::Storage> {
-    window().local_storage().ok().flatten()
-}
-
 fn recall(name: &str) -> Option<String> {
-    storage()?.get_item(&format!("mini-raft.{name}")).ok().flatten()
+    Storage::Local.get(name)
 }
 
 fn remember(name: &str, value: &str) {
-    if let Some(storage) = storage() {
-        // If the storage is full, the preference is lost, which does no harm.
-        let _ = storage.set_item(&format!("mini-raft.{name}"), value);
-    }
+    // If the storage is full, the preference is lost, which does no harm.
+    Storage::Local.set(name, value);
 }

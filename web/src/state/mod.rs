@@ -3,12 +3,14 @@
 //! preferences.
 
 pub mod choices;
+mod progress;
 mod run;
 mod shared;
 mod steady;
 pub mod wishes;
 
 pub use choices::{Choices, ColourTheme, is_small_window, mark_page, tab, use_choices};
+pub use progress::keep_progress;
 pub use run::{Refresh, RunHandle, use_run};
 pub use shared::{SharedViews, use_shared};
 pub use steady::steady;

@@ -5,7 +5,7 @@ pub const ANSWER_FIRST: &str =
     "First answer the question of the lesson, at its step “?”: what do you think will happen?";
 
 /// The notice after a file with the progress was opened.
-pub const PROGRESS_OPENED: &str = "Your progress in the lessons was replaced by that in the file.";
+pub const PROGRESS_OPENED: &str = "Your progress in the lessons now includes that in the file.";
 
 /// What separates the parts of an answer.
 const BETWEEN: &str = ", ";

@@ -43,8 +43,6 @@ pub enum LessonWish {
     Show,
     /// Plays what shows that this mark of the answer was wrong, or missing.
     ShowMark(usize),
-    /// Replaces the progress by what the browser has stored.
-    Restore(String),
     /// Saves the progress as a file.
     Save,
 }

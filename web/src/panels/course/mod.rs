@@ -6,8 +6,8 @@ use leptos::prelude::*;
 
 use self::view::{UnitView, course_view};
 use crate::browser;
-use crate::state::{Choices, Refresh, use_choices, use_run, use_wishes};
-use crate::ui::Modal;
+use crate::state::{Refresh, use_choices, use_run, use_wishes};
+use crate::ui::{Modal, SaveReminder};
 use crate::wish::{LessonWish, Unit, Wish};
 
 /// How long a lesson takes, and what happens in it.
@@ -17,12 +17,10 @@ const ABOUT: &str = "Each lesson takes a few minutes. You try something, predict
 /// What practice is.
 const PRACTICE: &str = "Random runs that stop where it gets interesting. There is always another one.";
 
-/// The dialog. It is open while `choices.course_open` is true. This component also keeps the progress in the browser.
+/// The dialog. It is open while `choices.course_open` is true.
 #[component]
 pub fn Course() -> impl IntoView {
-    let Choices { course_open: open, lessons, .. } = use_choices();
-    let saved = use_run().view(Refresh::Event, |session| session.course.saved());
-    Effect::new(move |_| lessons.set(saved.get()));
+    let open = use_choices().course_open;
     view! { <Modal name="course" title="Learn Raft" open><Contents/></Modal> }
 }
 
@@ -44,6 +42,7 @@ fn Contents() -> impl IntoView {
                 <button type="button" on:click=practice>{move || format!("Practice {}", view.read().practice)}</button>
                 <span class="note">{PRACTICE}</span>
             </p>
+            <SaveReminder/>
             <ol class="lessons" aria-label="Lessons">
                 {move || items.get().into_iter().map(|item| view! { <Item item/> }).collect_view()}
             </ol>
@@ -54,7 +53,7 @@ fn Contents() -> impl IntoView {
                     "Open a saved one …"
                     <input class="for-screen-readers" type="file" accept=".json,application/json" data-opens=""/>
                 </label>
-                <span class="note">"This browser keeps it, too."</span>
+                <span class="note">"Opening a file adds to your progress in this browser."</span>
             </p>
         </div>
     }

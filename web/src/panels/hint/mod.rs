@@ -23,12 +23,13 @@ use crate::wish::{LessonWish, Unit, Wish};
 pub fn Hint() -> impl IntoView {
     let hint = use_run().view(Refresh::Event, |session| hint_view(session.tour, session.world()));
     let scenario = use_shared().scenario;
-    let Choices { tour, newcomer, lessons, embedded, .. } = use_choices();
+    let Choices { tour, newcomer, embedded, .. } = use_choices();
+    let has_begun = use_run().view(Refresh::Event, |session| session.course.is_begun());
     let in_lesson = use_run().view(Refresh::Event, |session| session.course.open().is_some());
     let shows_lesson = use_run().view(Refresh::Event, PageSession::shows_lesson);
     let is_first = move || scenario.read().current == 0;
     let offers = Memo::new(move |_| {
-        let is_new = newcomer.get() && lessons.read().is_empty();
+        let is_new = newcomer.get() && !has_begun.get();
         is_new && !embedded.get() && !tour.get() && is_first() && !in_lesson.get()
     });
     let step = Memo::new(move |_| hint.get().step.filter(|_| is_first() && tour.get()));

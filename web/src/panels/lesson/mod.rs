@@ -12,7 +12,7 @@ use self::question::{AnswerCard, Question};
 use self::view::{AnswerView, JudgementView, LessonView, StepView, lesson_view};
 use crate::browser;
 use crate::state::{Choices, Refresh, tab, use_choices, use_run, use_wishes};
-use crate::ui::sentence;
+use crate::ui::{SaveReminder, sentence};
 use crate::wish::{LessonWish, ListStep, Wish};
 
 /// Shows the open lesson, if there is one. The page's address is then the link to the current step.
@@ -119,6 +119,7 @@ fn Current(view: Signal<LessonView>) -> impl IntoView {
     let lines =
         |lines: Vec<String>| lines.into_iter().map(|line| view! { <li>{sentence(line)}</li> }).collect_view();
     let link = Memo::new(move |_| view.read().link.clone());
+    let ends_lesson = use_run().view(Refresh::Event, |session| session.course.is_at_end_of_lesson());
     let text = NodeRef::<html::Div>::new();
     // A step begins with its first line, and so does an answer, which stands where the choices were. A verdict and a hint
     // are the last lines. "Not yet" is no reason to hide the task.
@@ -145,6 +146,7 @@ fn Current(view: Signal<LessonView>) -> impl IntoView {
                 {move || answer.get().map(|answer| view! { <AnswerCard answer/> })}
                 {move || view! { <State state=state.get()/> }}
             </div>
+            <Show when=move || ends_lesson.get()><SaveReminder/></Show>
         </div>
     }
 }

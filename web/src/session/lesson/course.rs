@@ -1,14 +1,13 @@
 //! The lessons and the questions between them in their order, and the student's progress.
 
 use std::cell::OnceCell;
-use std::collections::BTreeMap;
 
 use mini_raft_core::lesson::{self, Lesson, Sheet};
 use mini_raft_core::scenario::Step;
 use mini_raft_core::time::Micros;
-use serde::{Deserialize, Serialize};
 
 use super::marks::{WrongMark, in_words, wrong_marks};
+use super::progress::{LessonProgress, Saved};
 use crate::model::fragment::lesson_link;
 use crate::model::practice;
 use crate::session::Download;
@@ -26,6 +25,8 @@ pub struct Course {
     /// The sheets of questions with their names.
     sheets: OnceCell<Vec<(&'static str, Sheet)>>,
     saved: Saved,
+    /// The progress when it was last merged with the browser's storage.
+    synced: Saved,
     /// The progress in an open lesson that is not part of the course.
     passing: LessonProgress,
     /// The file of the last lesson that somebody has made, packed for a link. Empty if it is too long.
@@ -33,38 +34,6 @@ pub struct Course {
     open: Option<OpenLesson>,
     /// Whether the student has left the open lesson. The run and the step stay as they are.
     is_left: bool,
-}
-
-/// The progress, as a file has it. Files of earlier versions lack `practice`, `practice_missed` and `missed`.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-struct Saved {
-    /// The version of the form.
-    mini_raft_progress: u32,
-    /// The progress in each lesson that was begun, by the name of the lesson. A question has the name of its sheet, a dot,
-    /// and its own.
-    lessons: BTreeMap<String, LessonProgress>,
-    /// The number of the last random question that was answered.
-    #[serde(default)]
-    practice: u64,
-    /// The numbers of the random questions whose last answer was wrong, the oldest first.
-    #[serde(default)]
-    practice_missed: Vec<u64>,
-}
-
-/// How far a student has come in a lesson.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(default)]
-pub struct LessonProgress {
-    /// The current step, counted from 0.
-    pub at: usize,
-    /// The prediction, in words.
-    pub said: Option<String>,
-    /// Whether the run has shown the answer.
-    pub seen: bool,
-    /// The tasks that are solved, counted from 0.
-    pub solved: Vec<usize>,
-    /// Whether the answer was wrong.
-    pub missed: bool,
 }
 
 /// A part of a lesson.
@@ -189,6 +158,11 @@ impl Course {
     /// The current part of the open lesson.
     pub fn part(&self) -> Option<LessonPart> {
         self.open()?.parts.get(self.progress().at).copied()
+    }
+
+    /// Whether the student is at the last step of a lesson of the course.
+    pub fn is_at_end_of_lesson(&self) -> bool {
+        self.part() == Some(LessonPart::Idea) && self.name().is_some()
     }
 
     /// The name of the open lesson in the progress. None if its progress is not kept.
@@ -363,27 +337,63 @@ impl Course {
         }
     }
 
-    /// The progress as text, for the browser's storage. Empty if no lesson was begun.
-    pub fn saved(&self) -> String {
-        if self.saved.lessons.is_empty() && self.saved.practice == 0 {
-            return String::new();
-        }
-        let saved = Saved { mini_raft_progress: 1, ..self.saved.clone() };
-        serde_json::to_string_pretty(&saved).unwrap_or_default()
-    }
-
     /// The progress as a file.
     pub(super) fn download(&self) -> Download {
-        Download { name: "mini-raft-progress.json".to_owned(), kind: "application/json", text: self.saved() }
+        let text = self.saved.to_json();
+        Download { name: "mini-raft-progress.json".to_owned(), kind: "application/json", text }
     }
 
-    /// Replaces the progress by that of a file. Returns false if the text is something else.
-    pub(in crate::session) fn restore(&mut self, text: &str) -> bool {
-        let Ok(saved) = serde_json::from_str::<Saved>(text) else { return false };
+    /// Whether the student has opened a lesson or answered a question.
+    pub fn is_begun(&self) -> bool {
+        self.saved != Saved::default()
+    }
+
+    /// Whether the student has answered a question or solved a task.
+    pub fn has_results(&self) -> bool {
+        let has_result = |lesson: &LessonProgress| lesson.said.is_some() || !lesson.solved.is_empty();
+        self.saved.practice > 0 || self.saved.lessons.values().any(has_result)
+    }
+
+    /// The progress, if it has changed since the last [`Course::sync`].
+    pub fn unsynced(&self) -> Option<String> {
+        (self.saved != self.synced).then(|| self.saved.to_json())
+    }
+
+    /// Merges the progress with the text in the browser's storage, which another tab may have changed. Returns the text
+    /// to store, unless the storage has it already.
+    pub fn sync(&mut self, stored: &str) -> Option<String> {
+        let stored = Saved::from_json(stored).and_then(Result::ok).unwrap_or_default();
+        let mut merged = stored.clone();
+        merged.add_changes(&self.synced, &self.saved);
+        let text = (merged != stored).then(|| merged.to_json());
+        // Another tab does not turn the pages of this one.
+        if let Some(open) = self.name().and_then(|name| merged.lessons.get_mut(&name)) {
+            open.at = self.progress().at;
+        }
+        self.synced = merged.clone();
+        self.replace_progress(merged);
+        text
+    }
+
+    /// Adds the progress of a file. Returns `None` if the text is another kind of file, and an error if it is damaged.
+    pub(in crate::session) fn merge_file(&mut self, text: &str) -> Option<Result<(), String>> {
+        Some(Saved::from_json(text)?.map(|file| {
+            let mut merged = self.saved.clone();
+            merged.add_file(&file);
+            self.replace_progress(merged);
+        }))
+    }
+
+    fn replace_progress(&mut self, saved: Saved) {
+        let (name, before) = (self.name(), self.progress());
         self.saved = saved;
-        // The steps of the open lesson are those of its progress.
-        self.open = None;
-        true
+        let after = self.progress();
+        if self.name() != name || after.at != before.at {
+            // The run on the screen belongs to another step, or to a question that has moved in its sheet.
+            self.open = None;
+        } else if after.said != before.said {
+            self.find_out();
+        }
     }
 }
 

@@ -3,6 +3,7 @@
 mod author;
 mod course;
 mod marks;
+mod progress;
 mod run;
 #[cfg(test)]
 mod tests;
@@ -15,8 +16,9 @@ use mini_raft_core::sim::Command;
 use mini_raft_core::time::Micros;
 
 pub use self::author::{Fitting, LessonForm, Material};
-pub use self::course::{Course, LessonPart, LessonProgress, OpenLesson};
+pub use self::course::{Course, LessonPart, OpenLesson};
 pub use self::marks::{WrongMark, choices};
+pub use self::progress::LessonProgress;
 use super::PageSession;
 use crate::model::fragment::LessonLink;
 use crate::wish::{LessonWish, ListStep, Unit};
@@ -103,9 +105,6 @@ impl PageSession {
             LessonWish::StartOver => self.begin_lesson_run(),
             LessonWish::Show => self.show_how(),
             LessonWish::ShowMark(position) => self.show_mark(position),
-            LessonWish::Restore(text) => {
-                self.course.restore(&text);
-            }
             LessonWish::Save => self.hand_out(self.course.download()),
         }
         if self.waits_for_answer() {

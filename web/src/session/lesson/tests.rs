@@ -95,10 +95,10 @@ fn any_way_to_the_goal_solves_a_task_and_the_progress_is_kept() {
     play_until(&mut session, "it is solved", |session| !session.playing);
     assert_eq!(session.course.progress().solved, [0]);
 
-    let saved = session.course.saved();
+    let saved = session.course.download().text;
     let mut other = opened(0, 0);
-    assert!(other.course.restore(&saved) && !other.course.restore("{}"));
-    assert_eq!(other.course.saved(), saved);
+    assert_eq!((other.course.merge_file(&saved), other.course.merge_file("{}")), (Some(Ok(())), None));
+    assert_eq!(other.course.download().text, saved);
     learn(&mut other, LessonWish::Open(Unit::Lesson(0)));
     assert_eq!(other.course.progress(), session.course.progress());
 }
@@ -152,12 +152,12 @@ fn a_missed_question_is_on_the_next_sheet_again_and_the_progress_has_all_answers
     assert!(session.course.progress().missed && session.course.progress().seen);
     assert_eq!(session.course.questions(1).len(), count + 1);
 
-    let saved = session.course.saved();
+    let saved = session.course.download().text;
     let mut other = ask(Unit::Lesson(0));
-    assert!(other.course.restore(&saved));
+    assert_eq!(other.course.merge_file(&saved), Some(Ok(())));
     assert_eq!(other.course.questions(1).len(), count + 1);
     let old = r#"{"mini_raft_progress":1,"lessons":{"01_first_leader":{"at":2,"said":"node-1","seen":true,"solved":[0]}}}"#;
-    assert!(other.course.restore(old), "the file of an earlier version");
+    assert_eq!(other.course.merge_file(old), Some(Ok(())), "the file of an earlier version");
     assert_eq!(other.course.progress_in("01_first_leader").solved, [0]);
 }
 

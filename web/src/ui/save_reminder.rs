@@ -1,0 +1,22 @@
+//! Reminds the student to save the progress as a file.
+
+use leptos::prelude::*;
+
+use crate::state::{use_choices, use_wishes};
+use crate::wish::{LessonWish, Wish};
+
+/// A line with a button, while the browser has not promised to keep the progress. Safari, for one, deletes a site's
+/// storage after seven days without a visit.
+#[component]
+pub fn SaveReminder() -> impl IntoView {
+    let (wishes, is_at_risk) = (use_wishes(), use_choices().progress_at_risk);
+    let save = move |_| wishes.send(Wish::Lesson(LessonWish::Save));
+    view! {
+        <Show when=move || is_at_risk.get()>
+            <p class="note save-reminder">
+                "This browser may delete your progress, for example after a week without a visit. "
+                <button class="link" type="button" on:click=save>"Save your progress"</button>
+            </p>
+        </Show>
+    }
+}
