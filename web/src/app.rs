@@ -25,7 +25,8 @@ use crate::panels::timeline::Timeline;
 use crate::panels::top::Top;
 use crate::session::PageSession;
 use crate::state::{
-    Choices, Refresh, RunHandle, SharedViews, WishQueue, keep_progress, mark_page, use_choices, use_run, use_wishes,
+    Choices, Refresh, RunHandle, SharedViews, WishQueue, keep_progress, mark_page, use_choices, use_run,
+    use_wishes,
 };
 use crate::wish::Wish;
 
@@ -57,7 +58,7 @@ fn mount(node: RwSignal<Option<ServingNode>>) {
         }
         let news = RwSignal::new(String::new());
         driver::start(run, wishes, choices, connection, news);
-        follow_address(wishes, choices);
+        follow_layout(choices);
         browser::follow_focus();
         keyboard::listen();
         view! { <Page news/> }
@@ -101,9 +102,9 @@ fn Page(news: RwSignal<String>) -> impl IntoView {
     }
 }
 
-/// Opens the run that the fragment of the page's URL names, now and whenever the fragment changes.
-fn follow_address(wishes: WishQueue, choices: Choices) {
-    let open = move || {
+/// Applies the layout that the fragment of the page's URL names, now and whenever the fragment changes.
+fn follow_layout(choices: Choices) {
+    let apply = move || {
         let address = browser::fragment();
         let parsed = fragment::parse(&address).and_then(Result::ok).unwrap_or_default();
         choices.embedded.set(parsed.panels.is_some());
@@ -112,10 +113,9 @@ fn follow_address(wishes: WishQueue, choices: Choices) {
         }
         let panels = parsed.panels.map(|panels| panels.join(" ")).filter(|panels| !panels.is_empty());
         mark_page("data-embed", panels.as_deref());
-        wishes.send(Wish::OpenLink(address));
     };
-    open();
-    window_event_listener_untyped("hashchange", move |_| open());
+    apply();
+    window_event_listener_untyped("hashchange", move |_| apply());
 }
 
 /// Whether the page's URL names a run. The page of a node then shows that run instead of its cluster.

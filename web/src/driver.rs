@@ -10,9 +10,11 @@ use wasm_bindgen::JsCast;
 use wasm_bindgen::closure::Closure;
 
 use crate::browser::{self, Connection, WebWorker};
+use crate::navigation::Navigation;
 use crate::panels::stage::Movers;
 use crate::session::{Download, PageSession, WorkerTask};
 use crate::state::{Choices, Refresh, RunHandle, WishQueue};
+use crate::wish::Wish;
 
 /// Maximum time for the simulation in one frame, in milliseconds.
 const ADVANCE_MS_MAX: f64 = 8.0;
@@ -41,6 +43,7 @@ pub fn start(
         wishes,
         choices,
         connection,
+        navigation: Navigation::start(run, connection, move || wishes.wake()),
         worker: None,
         news,
         movers: Movers::default(),
@@ -124,6 +127,7 @@ struct Driver {
     wishes: WishQueue,
     choices: Choices,
     connection: Connection,
+    navigation: Navigation,
     worker: Option<WebWorker>,
     news: RwSignal<String>,
     movers: Movers,
@@ -143,7 +147,14 @@ struct Driver {
 impl Driver {
     /// Processes one frame. Returns when the next one is needed, and which views need an update.
     fn frame(&mut self, session: &mut PageSession, now_ms: f64) -> (NextFrame, Vec<Refresh>) {
+        self.navigation.follow_browser(session);
         let wishes = self.wishes.take();
+        // Dragging the timeline replaces no run, and has no time to spare.
+        let may_change_run =
+            session.is_reading() || wishes.iter().any(|wish| !matches!(wish, Wish::Seek { .. }));
+        if may_change_run {
+            self.navigation.save(session);
+        }
         if wishes.is_empty() && session.is_shallow() {
             session.deepen();
         }
@@ -177,6 +188,11 @@ impl Driver {
         let started_ms = clock.as_ref().map_or(0.0, web_sys::Performance::now);
         let out_of_time = || clock.as_ref().is_some_and(|clock| clock.now() - started_ms > ADVANCE_MS_MAX);
         session.read_on(out_of_time);
+        self.navigation.follow_session(session);
+        if may_change_run {
+            // A tab that crashes has no time to save.
+            self.navigation.save(session);
+        }
         session.advance(span_ms, out_of_time);
         session.forget_shown(now_ms);
         let (due, text_waits) = self.due(session, now_ms);

@@ -32,6 +32,7 @@ pub mod keyboard;
 pub mod model;
 #[cfg(all(test, target_arch = "wasm32"))]
 mod mounted;
+mod navigation;
 pub mod panels;
 pub mod session;
 pub mod state;

@@ -38,8 +38,8 @@ pub struct Run {
 }
 
 /// The origin of a step.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum StepOrigin {
+#[derive(Clone, Copy, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
+pub(crate) enum StepOrigin {
     /// The scenario, at this place.
     Scenario(usize),
     /// A person. The number is that of the deed, from 1.
@@ -278,6 +278,23 @@ impl Run {
         self.steps = later.steps.clone();
         self.origins = later.origins.clone();
         self
+    }
+
+    /// The origin of each of [`Run::steps`].
+    pub(crate) fn origins(&self) -> &[StepOrigin] {
+        &self.origins
+    }
+
+    /// Creates a run at time 0 with the judges of this one, which must be at its start. The steps are in the order of
+    /// time.
+    pub(crate) fn restarted(
+        &self,
+        setup: Setup,
+        steps: Vec<((Micros, Command), StepOrigin)>,
+        events: &mut Vec<Event>,
+    ) -> Run {
+        let (steps, origins) = steps.into_iter().unzip();
+        Run { origins: Arc::new(origins), judges: self.judges.clone(), ..Run::new(setup, steps, events) }
     }
 
     /// Removes a step that is still to come.

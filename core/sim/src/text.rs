@@ -48,10 +48,14 @@ pub fn escaped_json(json: &str) -> String {
 pub fn from_utf8(bytes: &[u8]) -> Result<&str, String> {
     const ARCHIVES: [&[u8]; 4] = [b"\x1f\x8b", b"\xfd7zXZ", b"\x28\xb5\x2f\xfd", b"PK\x03\x04"];
     if ARCHIVES.iter().any(|start| bytes.starts_with(start)) {
-        return Err("it is compressed, or a document of a word processor; unpack it, or save it as plain text".into());
+        return Err(
+            "it is compressed, or a document of a word processor; unpack it, or save it as plain text".into(),
+        );
     }
     // UTF-16 begins with a byte-order mark, or with ASCII characters, whose other byte is 0.
-    if let [0xff, 0xfe, ..] | [0xfe, 0xff, ..] | [1..=255, 0, 1..=255, 0, ..] | [0, 1..=255, 0, 1..=255, ..] = bytes {
+    if let [0xff, 0xfe, ..] | [0xfe, 0xff, ..] | [1..=255, 0, 1..=255, 0, ..] | [0, 1..=255, 0, 1..=255, ..] =
+        bytes
+    {
         return Err("it is UTF-16 text, which some editors call \"Unicode\"; save it as UTF-8".into());
     }
     let error = match str::from_utf8(bytes) {

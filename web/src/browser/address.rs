@@ -1,7 +1,7 @@
-//! The page's URL.
+//! The page's URL, and its entries in the browser's history.
 
+use js_sys::{Date, Math};
 use leptos::prelude::window;
-use wasm_bindgen::JsValue;
 
 use crate::model::fragment::as_meant;
 
@@ -23,8 +23,48 @@ pub fn fragment() -> String {
 /// Makes this link to a lesson the page's address. An empty text removes such a link. This opens nothing.
 pub fn show_link(link: &str) {
     if let (Some(fragment), Ok(history)) = (with_link(&fragment(), link), window().history()) {
-        let _ = history.replace_state_with_url(&JsValue::NULL, "", Some(&(address() + &fragment)));
+        let state = history.state().unwrap_or_default();
+        let _ = history.replace_state_with_url(&state, "", Some(&(address() + &fragment)));
     }
+}
+
+/// Returns the id of the current history entry. `None` if the browser has just made the entry, for a link.
+pub fn entry_id() -> Option<String> {
+    window().history().ok()?.state().ok()?.as_string()
+}
+
+/// Gives the current history entry a new id, and returns it.
+pub fn name_entry() -> String {
+    let id = new_entry_id();
+    let _ = window().history().and_then(|history| history.replace_state(&id.as_str().into(), ""));
+    id
+}
+
+/// Adds a history entry with this link, and returns its id.
+pub fn push_entry(link: &str) -> String {
+    // Back in a page that embeds this one must not go through the frame's runs.
+    if window().top().ok().flatten().is_some_and(|top| top != window()) {
+        return replace_entry(link);
+    }
+    let (id, url) = (new_entry_id(), address() + &with_layout(&fragment(), link));
+    let _ = window()
+        .history()
+        .and_then(|history| history.push_state_with_url(&id.as_str().into(), "", Some(&url)));
+    id
+}
+
+/// Replaces the current history entry by one with this link, and returns its id.
+pub fn replace_entry(link: &str) -> String {
+    let (id, url) = (new_entry_id(), address() + &with_layout(&fragment(), link));
+    let _ = window()
+        .history()
+        .and_then(|history| history.replace_state_with_url(&id.as_str().into(), "", Some(&url)));
+    id
+}
+
+/// Returns an id that sorts after earlier ones. The random part tells apart the frames of one tab.
+fn new_entry_id() -> String {
+    format!("{}-{}", Date::now() as u64, (Math::random() * 1e9) as u32)
 }
 
 /// Returns the fragment that replaces the present one to show this link. `None` if the present one stays.
@@ -33,6 +73,11 @@ fn with_link(present: &str, link: &str) -> Option<String> {
     if link.is_empty() && !LESSON_LINKS.iter().any(|start| present.starts_with(start)) {
         return None;
     }
+    Some(with_layout(present, link))
+}
+
+/// Adds to a link the parts of the present fragment that choose the layout.
+fn with_layout(present: &str, link: &str) -> String {
     let mut fragment = link.to_owned();
     // After a reload, the page is embedded or on a projector as before.
     for part in present.strip_prefix('#').unwrap_or_default().split('&') {
@@ -41,7 +86,7 @@ fn with_link(present: &str, link: &str) -> Option<String> {
             fragment.push_str(part);
         }
     }
-    Some(fragment)
+    fragment
 }
 
 #[cfg(test)]

@@ -60,7 +60,9 @@ fn check_size(bytes: u64) -> Result<(), String> {
         return Ok(());
     }
     let (size, limit) = (bytes.div_ceil(1 << 20), FILE_BYTES_MAX >> 20);
-    Err(format!("it is too large: it has {size} MiB, and the page opens at most {limit} MiB; record a shorter time"))
+    Err(format!(
+        "it is too large: it has {size} MiB, and the page opens at most {limit} MiB; record a shorter time"
+    ))
 }
 
 fn text_of(bytes: &[u8]) -> Result<String, String> {
@@ -102,7 +104,9 @@ mod tests {
     #[test]
     fn a_file_is_refused_for_its_size_or_its_encoding_but_not_for_a_cut_character() {
         assert_eq!(check_size(FILE_BYTES_MAX), Ok(()));
-        assert!(check_size(FILE_BYTES_MAX + 1).is_err_and(|cause| cause.contains("too large: it has 257 MiB")));
+        assert!(
+            check_size(FILE_BYTES_MAX + 1).is_err_and(|cause| cause.contains("too large: it has 257 MiB"))
+        );
         assert!(text_of(b"\"Caf\xe9\"").is_err_and(|cause| cause.contains("Windows-1252")));
         assert_eq!(text_of(b"\"Caf\xc3").as_deref(), Ok("\"Caf"));
     }

@@ -18,7 +18,7 @@ use wasm_bindgen::JsCast;
 use wasm_bindgen::closure::Closure;
 use web_sys::{Element, Event, EventTarget, HtmlElement};
 
-pub use self::address::{address, fragment, show_link};
+pub use self::address::{address, entry_id, fragment, name_entry, push_entry, replace_entry, show_link};
 pub use self::clipboard::copy;
 pub use self::files::{download, on_file};
 pub use self::focus::{catch_focus, focus, focus_beside, focus_once_drawn, follow_focus, reveal};

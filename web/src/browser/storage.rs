@@ -29,6 +29,18 @@ impl Storage {
         self.open().is_some_and(|storage| storage.set_item(&format!("{PREFIX}{name}"), value).is_ok())
     }
 
+    /// Removes the value with this name.
+    pub fn remove(self, name: &str) {
+        let _ = self.open().map(|storage| storage.remove_item(&format!("{PREFIX}{name}")));
+    }
+
+    /// Returns the names of all values.
+    pub fn names(self) -> Vec<String> {
+        let Some(storage) = self.open() else { return Vec::new() };
+        let keys = (0..storage.length().unwrap_or(0)).filter_map(|index| storage.key(index).ok().flatten());
+        keys.filter_map(|key| Some(key.strip_prefix(PREFIX)?.to_owned())).collect()
+    }
+
     fn open(self) -> Option<web_sys::Storage> {
         match self {
             Storage::Local => window().local_storage().ok().flatten(),

@@ -206,7 +206,24 @@ mod tests {
             "#break=log-up-to-date,commit-majority",
             "#embed",
         ] {
-            let ends = ["", ".", ")", ",", ">", "。", ").", "...", "!", "?", "%3E", "%E3%80%82", "，请看", "%22", "%20", "](x)"];
+            let ends = [
+                "",
+                ".",
+                ")",
+                ",",
+                ">",
+                "。",
+                ").",
+                "...",
+                "!",
+                "?",
+                "%3E",
+                "%E3%80%82",
+                "，请看",
+                "%22",
+                "%20",
+                "](x)",
+            ];
             let escaped = link.replace('=', "%3D").replace('&', "%26").replace(',', "%2c");
             let forms = [
                 link.to_owned(),

@@ -39,6 +39,11 @@ pub(super) struct EventHistory {
 }
 
 impl EventHistory {
+    /// Creates a history that knows the summaries of these branches, and is in none of them yet.
+    pub(super) fn of_branches(summaries: Vec<(BranchId, BranchSummary)>) -> EventHistory {
+        EventHistory { branch: u32::MAX, aside: summaries, ..EventHistory::default() }
+    }
+
     /// The latest events before the present, the oldest first.
     pub(super) fn past(&self) -> &VecDeque<Event> {
         &self.past

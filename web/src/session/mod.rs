@@ -2,6 +2,7 @@
 
 mod acts;
 mod advice;
+mod bookmark;
 mod branch_summary;
 mod cluster;
 mod follow;
@@ -37,6 +38,7 @@ use mini_raft_core::sim::{Event, World};
 use mini_raft_core::time::Micros;
 use mini_raft_core::timeline::{BranchId, Branches};
 
+pub use self::bookmark::{Bookmark, Subject};
 pub use self::cluster::ClusterRequest;
 use self::cluster::ClusterRequests;
 use self::gone_messages::GoneMessages;

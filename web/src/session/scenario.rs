@@ -23,7 +23,7 @@ use crate::text;
 const STRIDE: Micros = Micros::from_millis(20);
 /// Maximum number of events before the moment of a link, so that a stranger's link cannot block the page. An hour of
 /// usual traffic has fewer.
-const OPENING_EVENTS_MAX: u64 = 2_500_000;
+pub(super) const OPENING_EVENTS_MAX: u64 = 2_500_000;
 
 /// The settings and the exports of the run, and what the user has been told about its scenario.
 #[derive(Default)]
@@ -177,7 +177,9 @@ impl PageSession {
             return;
         }
         match self.course.merge_file(text) {
-            Some(Ok(())) => return self.show_notice(NoticeView::short(Tone::Good, text::lesson::PROGRESS_OPENED)),
+            Some(Ok(())) => {
+                return self.show_notice(NoticeView::short(Tone::Good, text::lesson::PROGRESS_OPENED));
+            }
             Some(Err(cause)) => return self.refuse_file(name, vec![cause]),
             None => {}
         }

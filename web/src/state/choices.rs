@@ -38,7 +38,7 @@ pub struct Choices {
     pub help_open: RwSignal<bool>,
     /// Whether the dialog that makes a lesson is open. Not stored.
     pub author_open: RwSignal<bool>,
-    /// What a teacher has filled in there. Not stored.
+    /// What a teacher has filled in there. Stored for this tab only.
     pub author_form: RwSignal<LessonForm>,
     /// Whether the dialog with the lessons is open. Not stored.
     pub course_open: RwSignal<bool>,
@@ -144,6 +144,8 @@ impl Choices {
             choices.overlays.set(Overlays::of_letters(&letters));
         }
         choices.newcomer.set(!is_off("tour"));
+        let author_form = Storage::Tab.get("author").and_then(|text| serde_json::from_str(&text).ok());
+        choices.author_form.set(author_form.unwrap_or_default());
         choices.letters.set(!is_off("letters"));
         if let Some(step) = recall("speed").and_then(|step| step.parse().ok()) {
             choices.speed.set(speed_at(step));
@@ -164,6 +166,9 @@ impl Choices {
         Effect::new(move |_| remember("tab", &self.tab.read()));
         Effect::new(move |_| remember("overlays", &self.overlays.get().letters()));
         Effect::new(move |_| remember("tour", if self.newcomer.get() { "on" } else { OFF }));
+        Effect::new(move |_| {
+            Storage::Tab.set("author", &serde_json::to_string(&*self.author_form.read()).unwrap_or_default());
+        });
         Effect::new(move |_| remember("letters", if self.letters.get() { "on" } else { OFF }));
         Effect::new(move |_| {
             let step = step_of(self.speed.get());

@@ -35,6 +35,11 @@ impl WishQueue {
             }
             queue.push(wish);
         });
+        self.wake();
+    }
+
+    /// Requests a frame.
+    pub fn wake(self) {
         self.wake.with_value(|wake| wake());
     }
 

@@ -45,3 +45,11 @@ pub fn link_stands(at: Micros, steps: usize, plays: bool) -> String {
     let waits = if plays { "" } else { " Press play, and time goes on." };
     format!("A run{steps}, opened at {}.{waits}", super::moment(at))
 }
+
+/// Notice that a reload or Back could not reach the moment at which the user left the run.
+pub const BOOKMARK_TOO_FAR: &str = "You left this run at a later moment. So much happens before it that the page stopped here. Your later steps follow when you play.";
+
+/// Notice that a reload or Back leads to a recording, which is too large for the browser's storage.
+pub fn recording_not_kept(name: &str) -> String {
+    format!("The page does not keep recordings. Open {name} again to see it.")
+}

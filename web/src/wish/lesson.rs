@@ -3,7 +3,7 @@
 use super::ListStep;
 
 /// A lesson, or a question that stands alone.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 pub enum Unit {
     /// The lesson at this position of the course.
     Lesson(usize),

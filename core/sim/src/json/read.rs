@@ -164,8 +164,14 @@ mod tests {
             ("# why\n{}", "1:1 JSON has no comments: take this one out"),
             ("{}\n// why", "2:1 JSON has no comments: take this one out"),
             ("{“a”: 1}", "1:2 JSON has its texts in straight double quotes, as in \"text\""),
-            ("{\n\u{a0} \"a\": 1}", "2:1 this is a no-break space (U+00A0): replace each with an ordinary space"),
-            ("{\"a\":\u{202f}1}", "1:6 this is a no-break space (U+202F): replace each with an ordinary space"),
+            (
+                "{\n\u{a0} \"a\": 1}",
+                "2:1 this is a no-break space (U+00A0): replace each with an ordinary space",
+            ),
+            (
+                "{\"a\":\u{202f}1}",
+                "1:6 this is a no-break space (U+202F): replace each with an ordinary space",
+            ),
             ("[1\u{3000}]", "1:3 this is a special space (U+3000): replace each with an ordinary space"),
             ("{}\u{200b}", "1:3 this is an invisible character (U+200B): take it out"),
             ("{\"a\": 'b'}", "1:7 JSON has its texts in straight double quotes, as in \"text\""),

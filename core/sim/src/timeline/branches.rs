@@ -4,6 +4,7 @@
 //! journals differ, and share their checkpoints until there. So there is no tree to maintain, and any branch can be
 //! deleted.
 
+mod saved;
 #[cfg(test)]
 mod tests;
 

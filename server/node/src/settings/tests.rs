@@ -230,7 +230,8 @@ fn a_settings_file_means_the_same_however_it_was_saved() {
     fs::write(&file, b"id = '\xfc'").expect("a file");
     let found = user.mistakes(&[&rest[..], &[text(&file)]].concat());
     assert!(found[0].contains("line 1 has the byte 0xfc, as in Windows-1252"), "{found:#?}");
-    for line in ["\u{a0}id = 'node-2'", "id\u{a0}= 'node-2'", "id =\u{a0}'node-2'", "max_watchers = 30\u{a0}"] {
+    for line in ["\u{a0}id = 'node-2'", "id\u{a0}= 'node-2'", "id =\u{a0}'node-2'", "max_watchers = 30\u{a0}"]
+    {
         fs::write(&file, line).expect("a file");
         let found = user.mistakes(&[&rest[..], &[text(&file)]].concat());
         assert!(found.iter().any(|mistake| mistake.contains("no-break space")), "{line}: {found:#?}");

@@ -16,7 +16,8 @@ use crate::text;
 const AFTERMATH: Micros = Micros::from_millis(500);
 
 /// What the author of a lesson fills in. Texts with several items have a line for each.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, serde::Deserialize)]
+#[serde(default)]
 pub struct LessonForm {
     /// The title.
     pub title: String,
@@ -136,7 +137,7 @@ impl PageSession {
 
 impl LessonForm {
     /// A form in which every text is filled in.
-    pub(super) fn sample() -> LessonForm {
+    pub(in crate::session) fn sample() -> LessonForm {
         let text = || "…".to_owned();
         LessonForm {
             title: text(),

@@ -4,6 +4,7 @@ use std::cell::OnceCell;
 
 use mini_raft_core::lesson::{self, Lesson, Sheet};
 use mini_raft_core::scenario::Step;
+use mini_raft_core::scenario::link::text_to_link;
 use mini_raft_core::time::Micros;
 
 use super::marks::{WrongMark, in_words, wrong_marks};
@@ -29,7 +30,9 @@ pub struct Course {
     synced: Saved,
     /// The progress in an open lesson that is not part of the course.
     passing: LessonProgress,
-    /// The file of the last lesson that somebody has made, packed for a link. Empty if it is too long.
+    /// The file of the last lesson that somebody has made.
+    own_file: String,
+    /// That file, packed for a link. Empty if it is too long.
     packed: String,
     open: Option<OpenLesson>,
     /// Whether the student has left the open lesson. The run and the step stay as they are.
@@ -236,9 +239,25 @@ impl Course {
     }
 
     /// Opens a lesson that somebody has made, from the beginning.
-    pub(super) fn enter_own(&mut self, lesson: Lesson, packed: String) {
-        (self.is_left, self.packed) = (false, packed);
+    pub(super) fn enter_own(&mut self, lesson: Lesson, file: &str) {
+        (self.is_left, self.own_file) = (false, file.to_owned());
+        self.packed = text_to_link(file).unwrap_or_default();
         self.open_lesson(Unit::Own, lesson);
+    }
+
+    /// The file of the last lesson that somebody has made.
+    pub(in crate::session) fn own_file(&self) -> &str {
+        &self.own_file
+    }
+
+    /// Takes over the progress that the open lesson had before a reload, if the course does not keep it.
+    pub(super) fn resume(&mut self, progress: &LessonProgress) {
+        if self.name().is_none() {
+            self.passing = progress.clone();
+            if progress.said.is_some() {
+                self.find_out();
+            }
+        }
     }
 
     fn open_lesson(&mut self, unit: Unit, lesson: Lesson) {

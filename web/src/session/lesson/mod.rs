@@ -1,6 +1,7 @@
 //! The lessons: which one is open, how far the student has come, and the run that belongs to it.
 
 mod author;
+mod bookmark;
 mod course;
 mod marks;
 mod progress;
@@ -11,11 +12,11 @@ mod tests;
 use mini_raft_core::judge::Standing;
 use mini_raft_core::lesson::Lesson;
 use mini_raft_core::scenario::Mistakes;
-use mini_raft_core::scenario::link::text_to_link;
 use mini_raft_core::sim::Command;
 use mini_raft_core::time::Micros;
 
 pub use self::author::{Fitting, LessonForm, Material};
+pub(super) use self::bookmark::LessonBookmark;
 pub use self::course::{Course, LessonPart, OpenLesson};
 pub use self::marks::{WrongMark, choices};
 pub use self::progress::LessonProgress;
@@ -130,7 +131,7 @@ impl PageSession {
     pub(super) fn open_own_lesson(&mut self, text: &str, step: usize) -> Result<(), Mistakes> {
         let lesson = Lesson::from_json(text)?;
         lesson.verify()?;
-        self.course.enter_own(lesson, text_to_link(text).unwrap_or_default());
+        self.course.enter_own(lesson, text);
         self.course.go_to(step);
         self.begin_lesson_run();
         self.play_as_fast(self.speed_of_lesson());

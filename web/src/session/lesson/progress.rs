@@ -163,7 +163,11 @@ mod tests {
 
     #[test]
     fn a_missed_question_that_was_answered_right_does_not_come_back() {
-        let practised = |practice, missed: &[u64]| Saved { practice, practice_missed: missed.to_vec(), ..Saved::default() };
+        let practised = |practice, missed: &[u64]| Saved {
+            practice,
+            practice_missed: missed.to_vec(),
+            ..Saved::default()
+        };
         let mut stored = practised(5, &[2, 5]);
         stored.add_changes(&practised(4, &[2]), &practised(4, &[3]));
         assert_eq!(stored, practised(5, &[5, 3]));
@@ -176,7 +180,9 @@ mod tests {
     #[test]
     fn an_older_file_adds_to_newer_progress() {
         let mut course = tab("", Unit::Lesson(0));
-        course.note(|progress| (progress.at, progress.solved, progress.said) = (4, vec![1], Some("new".to_owned())));
+        course.note(|progress| {
+            (progress.at, progress.solved, progress.said) = (4, vec![1], Some("new".to_owned()))
+        });
         let file = r#"{"mini_raft_progress":1,"lessons":{
             "01_first_leader":{"at":2,"said":"old","solved":[0]},"another":{"at":3}}}"#;
         assert_eq!(course.merge_file(file), Some(Ok(())));

@@ -1,0 +1,197 @@
+//! Saves all branches of a run as text, and restores them by playing their journals again.
+
+use mini_raft_protocol::time::Micros;
+use serde::{Deserialize, Serialize};
+
+use super::{Branch, BranchId, Branches, Origin};
+use crate::json;
+use crate::run::{Deed, Run, StepOrigin};
+use crate::scenario::{Scenario, Step, limits};
+use crate::sim::{Command, Event, Setup};
+use crate::timeline::Timeline;
+
+#[derive(Serialize, Deserialize)]
+struct SavedBranches {
+    current: SavedBranch,
+    aside: Vec<SavedBranch>,
+    undone: Vec<SavedDeed>,
+    is_makeshift: bool,
+    left_out: Option<u32>,
+    next_id: u32,
+}
+
+#[derive(Serialize, Deserialize)]
+struct SavedBranch {
+    id: u32,
+    name: Option<String>,
+    origin: SavedOrigin,
+    /// The time in microseconds, the command and the origin of each step.
+    steps: Vec<(u64, SavedCommand, StepOrigin)>,
+    present: SavedPosition,
+    end: SavedPosition,
+}
+
+#[derive(Serialize, Deserialize)]
+enum SavedOrigin {
+    Opened,
+    Did(u32, SavedDeed),
+    Undid(u32, SavedDeed),
+}
+
+#[derive(Serialize, Deserialize)]
+struct SavedDeed {
+    place: usize,
+    at_us: u64,
+    commands: Vec<SavedCommand>,
+}
+
+/// The time alone is not exact: a person can stop between two events of one moment.
+#[derive(Clone, Copy, Serialize, Deserialize)]
+struct SavedPosition {
+    at_us: u64,
+    items: u64,
+}
+
+/// A command as a step of a scenario at time 0. Each is read alone, because a run may have more steps and last longer
+/// than a scenario.
+#[derive(Serialize, Deserialize)]
+struct SavedCommand(String);
+
+impl Branches {
+    /// Returns the text from which [`Branches::restore`] makes the same branches. It is for keeping a run for a short
+    /// time: another version may be unable to read it.
+    pub fn save(&self) -> String {
+        json::text(&SavedBranches {
+            current: SavedBranch::of(&self.current, &self.present),
+            aside: self.others().map(|(branch, timeline)| SavedBranch::of(branch, timeline)).collect(),
+            undone: self.undone.iter().map(SavedDeed::of).collect(),
+            is_makeshift: self.is_makeshift,
+            left_out: self.left_out.map(|id| id.0),
+            next_id: self.next_id,
+        })
+    }
+
+    /// Returns the branches that [`Branches::save`] has saved of a run with this setup, watched by the judges of this
+    /// run. Returns `None` if the text is something else.
+    ///
+    /// Calls `played` with each event of each branch. The present branch ends early after `events_max` events, and the
+    /// others share as many. A branch that ends early keeps its later steps.
+    pub fn restore(
+        &self,
+        setup: &Setup,
+        text: &str,
+        events_max: u64,
+        mut played: impl FnMut(BranchId, &Event),
+    ) -> Option<Branches> {
+        let saved: SavedBranches = serde_json::from_str(text).ok()?;
+        let start = &self.present.old[0];
+        let (current, present) = saved.current.play(start, setup, events_max, &mut played)?;
+        let mut aside = Vec::new();
+        for other in &saved.aside {
+            let share = events_max / saved.aside.len() as u64;
+            let (branch, mut timeline) = other.play(start, setup, share, &mut played)?;
+            timeline.rest();
+            aside.push((branch, timeline));
+        }
+        Some(Branches {
+            present,
+            current,
+            aside,
+            undone: saved.undone.iter().map(SavedDeed::read).collect::<Option<_>>()?,
+            is_makeshift: saved.is_makeshift,
+            left_out: saved.left_out.map(BranchId),
+            next_id: saved.next_id,
+        })
+    }
+}
+
+impl SavedBranch {
+    fn of(branch: &Branch, timeline: &Timeline) -> SavedBranch {
+        let run = timeline.present();
+        let steps = run.steps().iter().zip(run.origins());
+        SavedBranch {
+            id: branch.id.0,
+            name: branch.name.clone(),
+            origin: match &branch.origin {
+                Origin::Opened => SavedOrigin::Opened,
+                Origin::Did { from, deed } => SavedOrigin::Did(from.0, SavedDeed::of(deed)),
+                Origin::Undid { from, deed } => SavedOrigin::Undid(from.0, SavedDeed::of(deed)),
+            },
+            steps: steps.map(|((at, command), origin)| (at.0, SavedCommand::of(command), *origin)).collect(),
+            present: SavedPosition { at_us: run.now().0, items: run.items() },
+            end: SavedPosition { at_us: timeline.end.at.0, items: timeline.end.items },
+        }
+    }
+
+    /// Plays the branch to its end, and goes back to its present.
+    fn play(
+        &self,
+        start: &Run,
+        setup: &Setup,
+        events_max: u64,
+        played: &mut impl FnMut(BranchId, &Event),
+    ) -> Option<(Branch, Timeline)> {
+        let origin = match &self.origin {
+            SavedOrigin::Opened => Origin::Opened,
+            SavedOrigin::Did(from, deed) => Origin::Did { from: BranchId(*from), deed: deed.read()? },
+            SavedOrigin::Undid(from, deed) => Origin::Undid { from: BranchId(*from), deed: deed.read()? },
+        };
+        let id = BranchId(self.id);
+        let steps =
+            self.steps.iter().map(|(at, command, origin)| Some(((Micros(*at), command.read()?), *origin)));
+        let mut events = Vec::new();
+        let mut timeline =
+            Timeline::of_run(start.restarted(setup.clone(), steps.collect::<Option<_>>()?, &mut events));
+        events.iter().for_each(|event| played(id, event));
+        self.end.reach(&mut timeline, events_max, |event| played(id, event));
+        let is_before = |run: &Run| run.items() <= self.present.items;
+        timeline.present = Run::clone(timeline.last_checkpoint(is_before)).with_steps_of(&timeline.present);
+        self.present.reach(&mut timeline, events_max, |_| ());
+        Some((Branch { id, name: self.name.clone(), origin }, timeline))
+    }
+}
+
+impl SavedPosition {
+    /// Plays forward to this position, or until the run has `events_max` events.
+    fn reach(self, timeline: &mut Timeline, events_max: u64, mut played: impl FnMut(&Event)) {
+        let (at, mut events) = (Micros(self.at_us), Vec::new());
+        while timeline.present.items() < self.items
+            && timeline.present.next_at().is_some_and(|next| next <= at)
+        {
+            if timeline.event_count() >= events_max {
+                return;
+            }
+            timeline.step(&mut events);
+            events.drain(..).for_each(|event| played(&event));
+        }
+        timeline.present.wait_until(at);
+        timeline.extend_end();
+    }
+}
+
+impl SavedDeed {
+    fn of(deed: &Deed) -> SavedDeed {
+        SavedDeed {
+            place: deed.place,
+            at_us: deed.at.0,
+            commands: deed.commands.iter().map(SavedCommand::of).collect(),
+        }
+    }
+
+    fn read(&self) -> Option<Deed> {
+        let commands = self.commands.iter().map(SavedCommand::read).collect::<Option<_>>()?;
+        Some(Deed { place: self.place, at: Micros(self.at_us), commands })
+    }
+}
+
+impl SavedCommand {
+    fn of(command: &Command) -> SavedCommand {
+        SavedCommand(json::text(&Step { at: Micros::ZERO, command: command.clone() }))
+    }
+
+    fn read(&self) -> Option<Command> {
+        let (version, nodes, step) = (Scenario::VERSION, limits::NODES, &self.0);
+        let scenario = format!(r#"{{"version":{version},"nodes":{nodes},"until_ms":1,"steps":[{step}]}}"#);
+        Some(Scenario::from_json(&scenario).ok()?.steps.pop()?.command)
+    }
+}

@@ -1,0 +1,181 @@
+// A student's work outlasts a second tab, a reload and Back; links and files open or say why not.
+
+import assert from "node:assert/strict";
+import { mkdtemp, readFile, rm, truncate, writeFile } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+
+import { becomes, choose, play, standing, time } from "./cluster.mjs";
+import { accessibilityFindings, eventually, pageTest } from "./harness.mjs";
+
+const START = { fragment: "#s=initial_election&t=0" };
+
+const card = (page) => page.locator(".lesson");
+const press = (page, name) => card(page).getByRole("button", { name, exact: true }).click();
+const says = (page, text) => card(page).getByText(text).first().waitFor();
+const course = (page) => page.getByRole("dialog", { name: "Learn Raft" });
+const openCourse = (page) => page.getByRole("button", { name: "Lessons", exact: true }).click();
+const hashIs = (page, hash) => eventually(page, `the address ${hash}`, (hash) => location.hash === hash, hash);
+
+/** Solves the task of lesson 1, which is open. */
+async function solve(page) {
+  await press(page, "Task");
+  await choose(page, "node-3", "Time out");
+  await play(page);
+  await says(page, "Solved.");
+}
+
+async function predict(page, choice) {
+  await card(page).getByLabel(choice, { exact: true }).check();
+  await press(page, "That is my prediction");
+}
+
+/** Opens a file, given by its path or by its bytes. */
+async function openFile(page, file) {
+  await openCourse(page);
+  const chosen = typeof file === "string" ? file : { name: "file.json", mimeType: "application/json", buffer: file };
+  await course(page).locator("input[type=file]").setInputFiles(chosen);
+}
+
+/** Lets the browser give this answer when the page asks for persistent storage. */
+function answerPersist(page, granted) {
+  return page.addInitScript((granted) => {
+    navigator.storage.persist = async () => ((window.asked = true), granted);
+  }, granted);
+}
+
+pageTest("A second tab and an older file erase no progress", { fragment: "#lesson=1" }, async ({ page, context, url }) => {
+  const other = await context.newPage();
+  await other.goto(`${url}#lesson=2`);
+  await openCourse(other);
+  await course(other).getByText("0 of 15 done").waitFor();
+  await solve(page);
+  await course(other).getByText("1 of 15 done").waitFor();
+  await other.keyboard.press("Escape");
+  await press(other, "Next");
+  await hashIs(other, "#lesson=2.2");
+  await openFile(other, Buffer.from('{"mini_raft_progress":1,"lessons":{"01_first_leader":{"at":1}}}'));
+  await other.getByText("now includes that in the file").waitFor();
+  await page.close();
+  await other.reload();
+  await openCourse(other);
+  await course(other).getByText("1 of 15 done").waitFor();
+});
+
+pageTest("Without persistent storage, the page reminds the student to save", { open: false }, async ({ page, openPage }) => {
+  await answerPersist(page, false);
+  await openPage("#lesson=1.2");
+  await says(page, "Which server will lead?");
+  assert.equal(await page.evaluate(() => window.asked), undefined, "there is nothing to lose yet");
+  await solve(page);
+  await press(page, "Next");
+  await says(page, "This browser may delete your progress");
+  assert.deepEqual(await accessibilityFindings(page), []);
+  const [download] = await Promise.all([page.waitForEvent("download"), press(page, "Save your progress")]);
+  assert.deepEqual(JSON.parse(await readFile(await download.path(), "utf8")).lessons["01_first_leader"].solved, [0]);
+  await openCourse(page);
+  await course(page).getByText("This browser may delete your progress").waitFor();
+});
+
+pageTest("With persistent storage, there is no reminder", { open: false }, async ({ page, openPage }) => {
+  await answerPersist(page, true);
+  await openPage("#lesson=1.2");
+  await predict(page, "node-1");
+  await eventually(page, "the request for persistent storage", () => window.asked);
+  await openCourse(page);
+  await course(page).getByText("0 of 15 done").waitFor();
+  assert.equal(await page.getByText("This browser may delete your progress").count(), 0);
+});
+
+pageTest("A reload keeps the run, the teacher's texts, and the answer in the teacher's lesson", START, async ({ page }) => {
+  const dialog = page.getByRole("dialog", { name: "Make a lesson of this run" });
+  const openAuthor = async () => {
+    await page.getByRole("button", { name: "Share and save" }).click();
+    await page.getByRole("button", { name: "Make a lesson of this run" }).click();
+    await dialog.getByLabel("Title").waitFor();
+  };
+  await choose(page, "node-2", "Time out");
+  await play(page);
+  await becomes(page, "node-2", { role: "leader" });
+  await openAuthor();
+  await standing(page);
+  for (const field of await dialog.locator(".author-fields textarea").all()) await field.fill("Let node-2 lead.");
+  const leftAt = await time(page);
+  await page.reload();
+  await becomes(page, "node-2", { role: "leader" });
+  assert.equal(await time(page), leftAt);
+  await openAuthor();
+  assert.equal(await dialog.getByLabel("Title").inputValue(), "Let node-2 lead.");
+
+  await dialog.getByRole("button", { name: "Try it" }).click();
+  await press(page, "Next");
+  await predict(page, "Yes.");
+  await card(page).locator('[data-done="true"]').waitFor();
+  await page.reload();
+  await card(page).locator('[data-done="true"]').waitFor();
+  await page.goBack();
+  await card(page).waitFor({ state: "detached" });
+  assert.equal(await time(page), leftAt);
+});
+
+pageTest("Back and Forward go through the chosen scenarios and lessons, as they were left", async ({ page }) => {
+  const entries = () => page.evaluate(() => history.length);
+  const first = await entries();
+  await choose(page, "node-4", "Crash");
+  await becomes(page, "node-4", { role: "down" });
+  await page.getByRole("combobox", { name: "Scenario" }).selectOption({ index: 2 });
+  const scenario = await (await eventually(page, "its link", () => location.hash)).jsonValue();
+  await openCourse(page);
+  await course(page).getByRole("button", { name: "Begin lesson 1" }).click();
+  await hashIs(page, "#lesson=1.1");
+  await press(page, "Next");
+  await hashIs(page, "#lesson=1.2");
+  assert.equal(await entries(), first + 2, "a step is no entry");
+
+  await page.goBack();
+  await card(page).waitFor({ state: "detached" });
+  await hashIs(page, scenario);
+  await page.goBack();
+  await becomes(page, "node-4", { role: "down" });
+  await page.goForward();
+  await page.goForward();
+  await says(page, "Which server will lead?");
+  assert.equal(await entries(), first + 2);
+});
+
+pageTest("Links open as chat programs deliver them, and a wrong one stays wrong", { fragment: "#lesson%3D1.2" }, async ({ page, openPage }) => {
+  await says(page, "Which server will lead?");
+  await openPage("#questions=1.3。");
+  await says(page, "Question 3 of");
+  await openPage("#s=initial_election&t=1000&projector>.");
+  await eventually(page, "the layout for projectors", () => "projector" in document.documentElement.dataset);
+  await eventually(page, "the moment", () => document.querySelector("[data-clock]").dataset.timeUs === "1000");
+  await openPage("#lesson=99)");
+  await page.getByRole("alert").getByText("there are only").waitFor();
+  await page.reload();
+  await page.getByRole("alert").getByText("there are only").waitFor();
+});
+
+pageTest("A file that cannot be opened is refused with the cause", START, async ({ page }) => {
+  const scenario = '{"version":1,"name":"Zürich","nodes":3,"until_ms":9}';
+  const folder = await mkdtemp(join(tmpdir(), "mini-raft-"));
+  try {
+    const large = join(folder, "large.jsonl");
+    await writeFile(large, "");
+    await truncate(large, 300 << 20);
+    for (const [file, cause] of [
+      [large, "it is too large: it has 300 MiB"],
+      [Buffer.from(scenario, "latin1"), "Windows-1252"],
+      [Buffer.from(scenario, "utf16le"), "UTF-16"],
+      [Buffer.from(scenario.replace(",", ",\u00a0")), "column 14: this is a no-break space"],
+      [Buffer.from('{"mini_raft_progress":1,"lessons":7}'), "the progress in it is damaged"],
+    ]) {
+      await openFile(page, file);
+      await page.getByRole("alert").getByText(cause).waitFor();
+    }
+  } finally {
+    await rm(folder, { recursive: true });
+  }
+  await openFile(page, Buffer.from(`\ufeff${scenario}`));
+  await page.getByText("Opened file.json.").waitFor();
+});

@@ -1,0 +1,150 @@
+//! A session that is restored from a bookmark goes on like the one that was saved.
+
+use mini_raft_core::judge::Standing;
+use mini_raft_core::kv::Op;
+
+use super::*;
+use crate::session::record::tests::recording;
+use crate::session::tests::{led, play_until, session};
+use crate::session::{LessonForm, LessonPart};
+use crate::wish::{Act, LessonWish, Wish};
+
+/// Returns the session of a page that was loaded again.
+fn reloaded(before: &mut PageSession) -> PageSession {
+    let text = serde_json::to_string(&Bookmark::of(before)).expect("it can be written");
+    let mut after = session();
+    after.course.sync(&before.course.sync("").unwrap_or_default());
+    let bookmark: Bookmark = serde_json::from_str(&text).expect("it can be read");
+    assert!(bookmark.restore(&mut after), "{text}");
+    after
+}
+
+fn assert_same(before: &PageSession, after: &PageSession) {
+    let state = |session: &PageSession| {
+        let last_event = session.history.past().back().cloned();
+        (
+            session.now(),
+            last_event,
+            session.branches.save(),
+            session.playing,
+            session.standing(),
+            Subject::of(session),
+        )
+    };
+    assert_eq!(state(before), state(after));
+    assert_eq!(before.lasting(), after.lasting());
+    assert_eq!(
+        (before.course.part(), before.course.progress()),
+        (after.course.part(), after.course.progress())
+    );
+}
+
+fn play_for(session: &mut PageSession, us: u64) {
+    let until = session.now().0 + us;
+    session.grant(Wish::Play);
+    play_until(session, "time passes", |session| session.now().0 >= until);
+}
+
+#[test]
+fn a_run_keeps_its_branches_and_what_can_be_undone() {
+    let (mut before, leader) = led();
+    let op = Op::Set { key: "città".into(), value: "\"Oslo\"".into() };
+    before.grant(Wish::Act(Act::Request { op, to: None, once: false }));
+    before.grant(Wish::Act(Act::Isolate(leader)));
+    let isolated_at = before.now().0;
+    play_for(&mut before, 900_000);
+    before.grant(Wish::Seek { at_us: isolated_at + 100_000 });
+    before.grant(Wish::Act(Act::Crash(leader)));
+    before.grant(Wish::NameBranch { branch: 1, name: "crash".to_owned() });
+    play_for(&mut before, 200_000);
+    before.grant(Wish::Act(Act::Clock { node: 0, rate: 1.25 }));
+    before.grant(Wish::Undo);
+    before.grant(Wish::StepBack);
+
+    let mut after = reloaded(&mut before);
+    assert_same(&before, &after);
+    assert_eq!(after.branches.others().count(), 2);
+    for wish in [Wish::Redo, Wish::StepForward, Wish::SwitchBranch(0), Wish::Undo, Wish::Undo] {
+        before.grant(wish.clone());
+        after.grant(wish);
+        assert_same(&before, &after);
+    }
+}
+
+#[test]
+fn every_scenario_and_counterexample_continues() {
+    let links = library().iter().map(|builtin| format!("#s={}&t=150000", builtin.stem));
+    for link in links.chain(["#break=log-up-to-date".to_owned()]) {
+        let mut before = session();
+        before.grant(Wish::OpenLink(link.clone()));
+        before.grant(Wish::LeaveOut(0));
+        let after = reloaded(&mut before);
+        assert_same(&before, &after);
+        assert_eq!(
+            (before.current, before.case().is_some()),
+            (after.current, after.case().is_some()),
+            "{link}"
+        );
+    }
+}
+
+#[test]
+fn every_task_continues_and_a_shown_solution_solves_nothing() {
+    for lesson in 0..session().course.lessons().len() {
+        let mut before = session();
+        before.grant(Wish::Lesson(LessonWish::Open(Unit::Lesson(lesson))));
+        let parts = before.course.open().expect("it is open").parts.clone();
+        for step in (0..parts.len()).filter(|step| matches!(parts[*step], LessonPart::Task(_))) {
+            before.grant(Wish::Lesson(LessonWish::GoTo(step)));
+            before.grant(Wish::Lesson(LessonWish::Show));
+            play_until(&mut before, "the solution", |session| !session.playing);
+            let after = reloaded(&mut before);
+            assert_same(&before, &after);
+            assert!(
+                matches!(after.standing(), Some(Standing::Met(_)))
+                    && after.course.progress().solved.is_empty()
+            );
+        }
+    }
+}
+
+#[test]
+fn the_answers_in_a_teachers_lesson_and_in_practice_stay() {
+    let mut teacher = session();
+    teacher.grant(Wish::OpenLink("#s=initial_election&t=0".to_owned()));
+    teacher.grant(Wish::Act(Act::TimeOut(2)));
+    play_for(&mut teacher, 100_000);
+    let goal = teacher.material().goals[0].json.clone();
+    let (text, _) = teacher.draft(&LessonForm { goal, ..LessonForm::sample() });
+    for open in
+        [Wish::OpenFile { name: "lesson.json".to_owned(), text }, Wish::OpenLink("#practice=3".to_owned())]
+    {
+        let mut before = session();
+        before.grant(open);
+        before.grant(Wish::Lesson(LessonWish::Answer(vec!["No.".to_owned()])));
+        let after = reloaded(&mut before);
+        assert_same(&before, &after);
+        assert_eq!(after.course.progress().said.as_deref(), Some("No."));
+        let right = |session: &PageSession| session.course.open().expect("it is open").right.clone();
+        assert_eq!(right(&before), right(&after));
+    }
+}
+
+#[test]
+fn a_run_that_is_too_long_to_play_again_keeps_its_later_steps() {
+    let (mut session, leader) = led();
+    session.grant(Wish::Act(Act::Crash(leader)));
+    let (setup, saved) = (session.world().setup(), session.branches.save());
+    let restored = session.branches.restore(setup, &saved, 10, |_, _| ()).expect("it was saved");
+    assert!(restored.timeline().end() < session.now());
+    assert_eq!(restored.timeline().journal(), session.branches.timeline().journal());
+    assert!(session.branches.restore(setup, "{}", 10, |_, _| ()).is_none());
+}
+
+#[test]
+fn a_recording_is_asked_for_again() {
+    let mut before = session();
+    before.grant(Wish::OpenFile { name: "night.jsonl".to_owned(), text: recording() });
+    before.read_on(|| false);
+    assert!(reloaded(&mut before).notice().title.contains("Open night.jsonl again"));
+}
