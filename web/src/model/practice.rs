@@ -79,18 +79,15 @@ fn scenario(kind: PracticeKind, seed: u64) -> Option<Scenario> {
     if scenario.setup.nodes != NODES {
         return None;
     }
-    let is_seen = |step: &Step| {
-        let command = &step.command;
-        step.at <= LAST
-            && matches!(
-                command,
-                Command::Crash { .. }
-                    | Command::Restart { .. }
-                    | Command::Cut { .. }
-                    | Command::Heal { .. }
-                    | Command::Partition { .. }
-                    | Command::Timeout { .. }
-            )
+    // The swarm also names servers that join later. Here none joins, and a scenario with such a name cannot be read again.
+    let exists = |target: &Target| !matches!(target, Target::Node(id) if id.0 >= NODES);
+    let is_seen = |step: &Step| match &step.command {
+        _ if step.at > LAST => false,
+        Command::Crash { node } | Command::Restart { node } | Command::Timeout { node } => exists(node),
+        Command::Cut { from, to, .. } => exists(from) && exists(to),
+        Command::Heal { link } => link.is_none_or(|link| exists(&link.from) && exists(&link.to)),
+        Command::Partition { groups } => groups.iter().flatten().all(exists),
+        _ => false,
     };
     scenario.steps.retain(is_seen);
     let mix = Mix { set: 1, get: 0, cas: 0, delete: 0, append: 0 };
@@ -233,6 +230,14 @@ mod tests {
                 other => panic!("{number}: {other:?}"),
             };
             assert!(right > 0 && right < marks, "{number}: {right} of {marks}");
+        }
+    }
+
+    /// Otherwise, the run of a question could be neither shared nor restored after a reload.
+    #[test]
+    fn the_scenario_of_a_question_can_be_read_again() {
+        for scenario in (0..300).filter_map(|seed| scenario(PracticeKind::Elections, seed)) {
+            assert_eq!(Scenario::from_json(&scenario.to_json()).map(drop), Ok(()), "{}", scenario.setup.seed);
         }
     }
 }
