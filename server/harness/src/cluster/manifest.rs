@@ -5,8 +5,9 @@ use std::io::{ErrorKind, Write};
 use std::net::{Ipv4Addr, TcpStream};
 use std::path::Path;
 
-use anyhow::{Context, bail};
+use anyhow::{Context, anyhow, bail};
 use mini_raft_node::client::{NodeUrl, ReportedPeer, Token};
+use mini_raft_node::settings::file_text::{decode, from_json};
 use mini_raft_node::shell::shell_word;
 use serde::{Deserialize, Serialize};
 use tempfile::NamedTempFile;
@@ -91,8 +92,8 @@ impl Manifest {
     /// If there is no cluster, or the file is damaged.
     pub fn load(dir: &Path) -> anyhow::Result<Manifest> {
         let path = dir.join(FILE);
-        let text = match fs::read_to_string(&path) {
-            Ok(text) => text,
+        let bytes = match fs::read(&path) {
+            Ok(bytes) => bytes,
             Err(error) if matches!(error.kind(), ErrorKind::NotFound | ErrorKind::NotADirectory) => {
                 let named = if dir == Path::new(USUAL_DIR) {
                     String::new()
@@ -107,7 +108,8 @@ impl Manifest {
             }
             Err(error) => return Err(error).context(format!("cannot read {}", path.display())),
         };
-        let mut manifest: Manifest = serde_json::from_str(&text).with_context(|| {
+        let text = decode(&bytes).map_err(|cause| anyhow!("cannot read {}: {cause}", path.display()))?;
+        let mut manifest: Manifest = from_json(&text).with_context(|| {
             format!(
                 "{} is damaged: put back a copy of it, or name another directory with --dir",
                 path.display()
