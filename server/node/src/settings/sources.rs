@@ -91,7 +91,10 @@ fn from_toml(
     if !errors.is_empty() {
         mistakes.extend(errors.iter().map(|error| {
             let what = format!("not TOML: {}", error.message());
-            let mend = error.span().and_then(|span| first_false_space(text.get(span)?));
+            // The span of something that is missing is empty, and stands before the wrong character.
+            let near =
+                error.span().and_then(|span| text.get(span.start..text.ceil_char_boundary(span.end + 1)));
+            let mend = near.and_then(first_false_space);
             let mend = mend.unwrap_or_else(|| "see toml.io for the form".to_owned());
             BadValue::new(what, mend).at(place(error.span().map(|span| span.start), ""))
         }));
