@@ -107,9 +107,9 @@ fn the_file_of_a_teachers_lesson_opens_with_all_its_parts_and_can_be_solved() {
 fn the_progress_of_a_file_and_of_a_browser_is_kept() {
     let storage: Value = serde_json::from_str(released!("09daaf4/local-storage.json")).expect("JSON");
     let stored = storage["mini-raft.lessons"].as_str().expect("a text").to_owned();
-    for (opened, at) in
-        [(file(released!("09daaf4/progress.json")), 5), (after(Wish::Lesson(LessonWish::Restore(stored))), 4)]
-    {
+    let mut returning = PageSession::new(1.0);
+    assert_eq!(returning.course.sync(&stored), None, "the storage stays as it is");
+    for (opened, at) in [(file(released!("09daaf4/progress.json")), 5), (returning, 4)] {
         let expected = LessonProgress { at, solved: vec![0], ..LessonProgress::default() };
         assert_eq!(opened.course.progress_in("01_first_leader"), expected);
     }
