@@ -62,7 +62,7 @@ pageTest("A second tab and an older file erase no progress", { fragment: "#lesso
   await course(other).getByText("1 of 15 done").waitFor();
 });
 
-pageTest("Without persistent storage, the page reminds the student to save", { open: false }, async ({ page, openPage }) => {
+pageTest("Without persistent storage, the page reminds the student to save", { open: false, viewport: { width: 1366, height: 650 } }, async ({ page, openPage }) => {
   await answerPersist(page, false);
   await openPage("#lesson=1.2");
   await says(page, "Which server will lead?");
@@ -71,7 +71,7 @@ pageTest("Without persistent storage, the page reminds the student to save", { o
   await press(page, "Next");
   await says(page, "This browser may delete your progress");
   assert.deepEqual(await accessibilityFindings(page), []);
-  const [download] = await Promise.all([page.waitForEvent("download"), press(page, "Save your progress")]);
+  const [download] = await Promise.all([page.waitForEvent("download"), press(page, "Save it as a file")]);
   assert.deepEqual(JSON.parse(await readFile(await download.path(), "utf8")).lessons["01_first_leader"].solved, [0]);
   await openCourse(page);
   await course(page).getByText("This browser may delete your progress").waitFor();

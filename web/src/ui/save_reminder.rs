@@ -14,8 +14,8 @@ pub fn SaveReminder() -> impl IntoView {
     view! {
         <Show when=move || is_at_risk.get()>
             <p class="note save-reminder">
-                "This browser may delete your progress, for example after a week without a visit. "
-                <button class="link" type="button" on:click=save>"Save your progress"</button>
+                "This browser may delete your progress. "
+                <button class="link" type="button" on:click=save>"Save it as a file"</button>
             </p>
         </Show>
     }

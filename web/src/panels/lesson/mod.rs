@@ -119,7 +119,6 @@ fn Current(view: Signal<LessonView>) -> impl IntoView {
     let lines =
         |lines: Vec<String>| lines.into_iter().map(|line| view! { <li>{sentence(line)}</li> }).collect_view();
     let link = Memo::new(move |_| view.read().link.clone());
-    let ends_lesson = use_run().view(Refresh::Event, |session| session.course.is_at_end_of_lesson());
     let text = NodeRef::<html::Div>::new();
     // A step begins with its first line, and so does an answer, which stands where the choices were. A verdict and a hint
     // are the last lines. "Not yet" is no reason to hide the task.
@@ -146,7 +145,6 @@ fn Current(view: Signal<LessonView>) -> impl IntoView {
                 {move || answer.get().map(|answer| view! { <AnswerCard answer/> })}
                 {move || view! { <State state=state.get()/> }}
             </div>
-            <Show when=move || ends_lesson.get()><SaveReminder/></Show>
         </div>
     }
 }
@@ -171,6 +169,7 @@ fn Buttons(view: Signal<LessonView>) -> impl IntoView {
         let view = view.read();
         view.question.is_none() && matches!(view.state.name, "" | "done")
     };
+    let ends_lesson = use_run().view(Refresh::Event, |session| session.course.is_at_end_of_lesson());
     let is_last = move || view.read().next == words::ALL_LESSONS;
     let next = move |_| {
         // An answer that is chosen, but not given yet, must not get lost.
@@ -213,6 +212,7 @@ fn Buttons(view: Signal<LessonView>) -> impl IntoView {
                 "Show me"
             </button>
         </div>
+        <Show when=move || ends_lesson.get()><SaveReminder/></Show>
         <button class="skip" type="button" on:click=to_form>"To the form for requests"</button>
     }
 }
