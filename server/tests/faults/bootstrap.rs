@@ -43,10 +43,6 @@ fn run(test: &TestCluster, id: &str, args: &[&str]) -> Output {
     command.stdin(Stdio::null()).output().expect("the program runs")
 }
 
-async fn logs(test: &TestCluster, id: &str, text: &str) {
-    eventually(text, async || test.log(id).contains(text).then_some(())).await;
-}
-
 async fn status_when(test: &TestCluster, id: &str, is_so: impl Fn(&NodeStatus) -> bool) -> NodeStatus {
     eventually("the expected status", async || test.status(id).await.ok().filter(&is_so)).await
 }
@@ -72,7 +68,7 @@ async fn new_nodes_beside_a_log_wait_to_be_added_whatever_their_flags() {
         let _new = ["node-1", "node-2"].map(|id| start(&test, id, 3, flags));
         for id in ["node-1", "node-2"] {
             assert_eq!(voters(&test, id).await, [""; 0], "{id} with {flags:?}");
-            logs(&test, id, &format!("members --add {id}")).await;
+            test.logs(id, &format!("members --add {id}")).await;
         }
         let added = run(&test, "node-0", &["members", "--add", "node-1", "--add", "node-2"]);
         assert!(added.status.success(), "{added:?}");
@@ -90,7 +86,7 @@ async fn new_nodes_wait_for_the_one_peer_that_is_down() {
     let new = &test.ids()[1..];
     let _new: Vec<Node> = new.iter().map(|id| start(&test, id, 5, &[])).collect();
     for id in new {
-        logs(&test, id, "start node-0. ").await;
+        test.logs(id, "start node-0. ").await;
     }
     let _old = start(&test, "node-0", 5, &[]);
     for id in new {
@@ -109,11 +105,11 @@ async fn a_peer_that_runs_but_keeps_its_status_secret_prevents_a_new_cluster() {
     assert!(Command::new(PROGRAM).arg("secret").arg(&token).output().expect("it runs").status.success());
     let with_token = ["--client-token-file", token.to_str().expect("UTF-8")];
     let _old = start(&test, "node-0", 3, &with_token);
-    logs(&test, "node-0", "listening").await;
+    test.logs("node-0", "listening").await;
     let _without = start(&test, "node-1", 3, &["--new-cluster"]);
     let _with = start(&test, "node-2", 3, &with_token);
-    logs(&test, "node-1", "the same --client-token-file").await;
-    logs(&test, "node-2", "members --add node-2").await;
+    test.logs("node-1", "the same --client-token-file").await;
+    test.logs("node-2", "members --add node-2").await;
     assert!(test.status("node-1").await.is_err(), "it has not begun");
 }
 
