@@ -4,9 +4,10 @@ use leptos::mount::mount_to_body;
 use leptos::prelude::*;
 
 use crate::browser::{self, Connection, ServingNode, use_connection};
-use crate::driver;
+use crate::frame_loop;
 use crate::keyboard;
 use crate::model::fragment;
+use crate::msg::Wish;
 use crate::panels::author::Author;
 use crate::panels::compare::Compare;
 use crate::panels::connecting::Connecting;
@@ -18,17 +19,16 @@ use crate::panels::odds::Odds;
 use crate::panels::rules::Rules;
 use crate::panels::scenarios::Scenarios;
 use crate::panels::share::Share;
-use crate::panels::side::Side;
+use crate::panels::sidebar::Side;
 use crate::panels::sign_in::SignIn;
 use crate::panels::stage::Stage;
 use crate::panels::timeline::Timeline;
-use crate::panels::top::Top;
+use crate::panels::top_bar::Top;
 use crate::session::PageSession;
 use crate::state::{
     Choices, Refresh, RunHandle, SharedViews, WishQueue, keep_progress, mark_page, use_choices, use_run,
     use_wishes,
 };
-use crate::wish::Wish;
 
 /// Mounts the page in the document's body, once it is known whether a cluster node has served it. That decides what the
 /// page shows.
@@ -57,7 +57,7 @@ fn mount(node: RwSignal<Option<ServingNode>>) {
             start.remove();
         }
         let news = RwSignal::new(String::new());
-        driver::start(run, wishes, choices, connection, news);
+        frame_loop::start(run, wishes, choices, connection, news);
         follow_layout(choices);
         browser::follow_focus();
         keyboard::listen();

@@ -1,6 +1,6 @@
 //! The Mini-Raft visualizer: five Raft nodes in the browser, running the real core on a simulated network.
 //!
-//! A panel derives its view from the [`session::PageSession`] through [`state::RunHandle`], and sends [`wish::Wish`]es.
+//! A panel derives its view from the [`session::PageSession`] through [`state::RunHandle`], and sends [`msg::Wish`]es.
 //! In each frame, the [`driver`] passes these to the session, advances the simulated time, updates the panels' views,
 //! and moves the animated elements directly.
 //!
@@ -26,16 +26,16 @@
 pub mod app;
 pub mod browser;
 #[cfg(all(test, target_arch = "wasm32"))]
-mod determinism;
-pub mod driver;
+mod determinism_test;
+pub mod frame_loop;
 pub mod keyboard;
 pub mod model;
-#[cfg(all(test, target_arch = "wasm32"))]
-mod mounted;
+pub mod msg;
 mod navigation;
 pub mod panels;
 pub mod session;
 pub mod state;
+#[cfg(all(test, target_arch = "wasm32"))]
+mod test_support;
 pub mod text;
 pub mod ui;
-pub mod wish;

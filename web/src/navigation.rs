@@ -10,9 +10,9 @@ use leptos::prelude::window_event_listener_untyped;
 
 use crate::browser::{self, Connection, Storage};
 use crate::model::fragment;
+use crate::msg::Wish;
 use crate::session::{Bookmark, PageSession, Subject, Tone};
 use crate::state::RunHandle;
-use crate::wish::Wish;
 
 /// How the names of bookmarks in the storage begin. The id of the entry follows.
 const BOOKMARK: &str = "bookmark.";

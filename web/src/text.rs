@@ -7,7 +7,7 @@
 //! decisions about the run.
 
 pub mod branches;
-pub mod breaks;
+pub mod breakpoints;
 pub mod lesson;
 pub mod live;
 pub mod moments;

@@ -7,8 +7,8 @@ mod address;
 mod clipboard;
 mod files;
 mod focus;
+mod image_export;
 mod node;
-mod picture;
 mod storage;
 mod worker;
 
@@ -22,8 +22,8 @@ pub use self::address::{address, entry_id, fragment, name_entry, push_entry, rep
 pub use self::clipboard::copy;
 pub use self::files::{download, on_file};
 pub use self::focus::{catch_focus, focus, focus_beside, focus_once_drawn, follow_focus, reveal};
+pub use self::image_export::{PictureFormat, save_picture};
 pub use self::node::{Connection, ServingNode, SignInError, once_node_is_known, use_connection};
-pub use self::picture::{PictureFormat, save_picture};
 pub use self::storage::{Storage, on_stored, persist_storage};
 pub use self::worker::{WebWorker, work};
 

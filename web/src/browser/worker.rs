@@ -7,10 +7,10 @@ use wasm_bindgen::{JsCast, JsValue};
 use web_sys::{DedicatedWorkerGlobalScope, Event, HtmlLinkElement, MessageEvent};
 
 use super::{find, listen};
+use crate::msg::{OddsWish, Wish};
 use crate::session::odds::answer;
 use crate::session::rules::{SEARCH, search};
 use crate::state::WishQueue;
-use crate::wish::{OddsWish, Wish};
 
 /// The answer in place of a worker's. As in its own answers, `!` marks an error.
 const NO_WORKER: &str = "!the browser does not start a worker";

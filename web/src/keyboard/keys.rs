@@ -1,7 +1,7 @@
 //! The actions of the keyboard shortcuts.
 
-use crate::model::whatif::Overlay;
-use crate::wish::{Follow, ListStep, Selection, Wish};
+use crate::model::what_if::Overlay;
+use crate::msg::{Follow, ListStep, Selection, Wish};
 
 /// Number of steps by which a key moves the speed slider.
 const STEPS_OF_A_KEY: i32 = 5;

@@ -13,9 +13,9 @@ use self::keys::{KeyWish, wish_of_key, wish_of_remote};
 use self::layout::latin;
 use crate::browser;
 use crate::model::{speed_at, step_of};
+use crate::msg::{OddsWish, Selection, Wish};
 use crate::state::{SharedViews, tab, use_choices, use_shared, use_wishes};
 use crate::ui::{focus_by_digit, target_of};
-use crate::wish::{OddsWish, Selection, Wish};
 
 /// Selects controls that the space bar would activate, and that got the focus from a click.
 const POINTED: &str =

@@ -6,8 +6,8 @@ use std::rc::Rc;
 use leptos::prelude::*;
 use wasm_bindgen_test::wasm_bindgen_test;
 
-use crate::mounted::Mounted;
-use crate::wish::{Selection, Wish};
+use crate::msg::{Selection, Wish};
+use crate::test_support::Mounted;
 
 /// This is one test, because the listener outlives it, and would take the keys of another one.
 #[wasm_bindgen_test]

@@ -13,7 +13,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use mini_raft_core::raft::{Body, Fact, Message, NodeId, RoleName, RoleReason};
 use mini_raft_core::sim::{Command, DropReason, Endpoint, Event, EventKind, NetworkPayload, Target};
 
-use super::past::Past;
+use super::past_events::Past;
 
 /// Maximum number of events in a [`CausesView`], including the selected one.
 const EVENTS_MAX: usize = 400;

@@ -6,9 +6,9 @@ use mini_raft_core::raft::{AppendOutcome, Body, Fact, NodeId};
 use mini_raft_core::sim::{Endpoint, Event, EventKind, NetworkPayload};
 use mini_raft_core::time::Micros;
 
-use super::calls::Calls;
-use super::flight::hue_of;
+use super::client_calls::Calls;
 use super::keep;
+use super::messages_in_flight::hue_of;
 use super::stage::NodeState;
 
 /// Maximum number of messages: ten minutes of the default cluster.
@@ -278,7 +278,7 @@ mod tests {
     use mini_raft_core::sim::{Command, Target};
 
     use super::*;
-    use crate::model::sample::Sample;
+    use crate::model::test_run::Sample;
 
     fn find(diagram_data: &DiagramData, id: u64) -> Option<SentMessage> {
         diagram_data.messages.iter().find(|message| message.id == id).copied()

@@ -11,7 +11,7 @@ use mini_raft_core::scenario::limits;
 use mini_raft_core::text::steers;
 use mini_raft_core::time::Micros;
 
-use crate::wish::Unit;
+use crate::msg::Unit;
 
 /// The panels that `embed` may name; the stage is always shown.
 pub const PANELS: [&str; 4] = ["stage", "logs", "side", "top"];

@@ -3,8 +3,8 @@
 use mini_raft_core::sim::{Flight, World};
 
 use super::stage::{MemberKind, NodeState, NodeView, StageView};
+use crate::msg::{Act, MemberChange};
 use crate::text;
-use crate::wish::{Act, MemberChange};
 
 /// The rate of a fast clock, which gains a second in each second.
 const FAST_CLOCK: f64 = 2.0;

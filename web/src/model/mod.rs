@@ -6,42 +6,42 @@ use std::sync::Arc;
 
 use mini_raft_core::sim::{Machine, World};
 
-pub mod calls;
 pub mod causes;
-pub mod colour;
+pub mod client_calls;
 pub mod diagram_data;
 pub mod election;
-pub mod filter;
-pub mod flight;
+pub mod event_filter;
 pub mod fragment;
 pub mod geometry;
-pub mod important;
+pub mod important_events;
 pub mod log;
 pub mod menu;
-pub mod past;
+pub mod messages_in_flight;
+pub mod past_events;
 pub mod practice;
-pub mod related;
-#[cfg(test)]
-pub(crate) mod sample;
-pub mod source;
+pub mod related_events;
+pub mod run_source;
 pub mod speed;
 pub mod stage;
-pub mod strip;
-pub mod whatif;
+pub mod term_colour;
+#[cfg(test)]
+pub(crate) mod test_run;
+pub mod timeline_summary;
+pub mod what_if;
 
 pub use causes::{CausesView, causes_view};
-pub use colour::{HUES, hue};
-pub use filter::is_listed;
-pub(crate) use flight::ends;
-pub use flight::{Face, MessageShape, Motion, PlacedFlight, face, place_flights};
+pub use event_filter::is_listed;
 pub use geometry::{Geometry, LineSegment, Point, RouteEnd};
-pub use important::{ImportantEvents, is_lasting};
+pub use important_events::{ImportantEvents, is_lasting};
 pub use menu::{MenuItem, MenuView, act_of_key, menu_view, message_items};
-pub use source::RunSource;
+pub(crate) use messages_in_flight::ends;
+pub use messages_in_flight::{Face, MessageShape, Motion, PlacedFlight, face, place_flights};
+pub use run_source::RunSource;
 pub use speed::{SLIDER_STEPS, SPEED_AT_FIRST, clamp_speed, speed_at, speed_before, speed_between, step_of};
 pub use stage::{ClientView, CountedVote, LaneView, NodeState, NodeView, StageView, stage_view};
-pub use strip::Strip;
-pub use whatif::{Overlay, Overlays, WhatIfView, what_if_view};
+pub use term_colour::{HUES, hue};
+pub use timeline_summary::Strip;
+pub use what_if::{Overlay, Overlays, WhatIfView, what_if_view};
 
 /// Adds an item to a list of at most `most` items. If the list is full, the oldest item is removed.
 pub(crate) fn keep<T>(list: &mut VecDeque<T>, item: T, most: usize) {

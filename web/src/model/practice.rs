@@ -14,8 +14,8 @@ use mini_raft_core::swarm;
 use mini_raft_core::time::Micros;
 
 use super::log::{log_of, running};
-use super::whatif::ballot::ballot;
-use super::whatif::safety::safe_up_to;
+use super::what_if::ballot::ballot;
+use super::what_if::safety::safe_up_to;
 
 /// The number of servers. All have room on the stage, and a majority is not obvious.
 const NODES: u32 = 5;

@@ -4,8 +4,8 @@ use mini_raft_core::raft::{Node, NodeId, RoleName};
 use mini_raft_core::sim::{Machine, Status, World};
 
 use super::geometry::Geometry;
-use super::source::RunSource;
-use crate::wish::Selection;
+use super::run_source::RunSource;
+use crate::msg::Selection;
 
 /// The content of the stage, without the moving messages.
 #[derive(Clone, Debug, Default, PartialEq)]

@@ -3,7 +3,7 @@
 //! A panel names another one only if it holds it. A new panel has these parts; `network` is a small example, and
 //! `dashboard` has a table of nodes:
 //!
-//! - `view.rs` derives the view model from the session. Its tests run natively, on a `model::sample::Sample`.
+//! - `view.rs` derives the view model from the session. Its tests run natively, on a `model::test_run::Sample`.
 //! - `mod.rs` has the component. It gets the view model from [`RunHandle::view`](crate::state::RunHandle::view), makes
 //!   lists with `ui::For`, and sends wishes. `use_wishes().select` keeps the tab, and `use_inspect` opens the inspector.
 //!   A file with a component may not name the core's `raft` or `sim`. `tests.rs` tests it in a browser.
@@ -23,8 +23,8 @@ pub mod diagram;
 pub mod events;
 pub mod handout;
 pub mod help;
-pub mod hint;
 pub mod inspector;
+pub mod intro;
 pub mod lesson;
 pub mod logs;
 pub mod network;
@@ -35,10 +35,10 @@ pub mod rules;
 pub mod scenarios;
 pub mod settings;
 pub mod share;
-pub mod side;
+pub mod sidebar;
 pub mod sign_in;
 pub mod source;
 pub mod stage;
-pub mod state;
+pub mod state_machines;
 pub mod timeline;
-pub mod top;
+pub mod top_bar;

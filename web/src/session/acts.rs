@@ -8,8 +8,8 @@ use mini_raft_core::sim::{Command, Target, World};
 use mini_raft_core::time::Micros;
 
 use super::{NoticeView, PageSession, advice};
+use crate::msg::{Act, MemberChange, NetworkWish};
 use crate::text::{self, YOU};
-use crate::wish::{Act, MemberChange, NetworkWish};
 
 impl PageSession {
     /// Carries out an action on the simulation or the watched cluster, or says why it is refused.

@@ -8,9 +8,9 @@ use mini_raft_core::time::Micros;
 
 use super::notice::{NoticeView, Tone};
 use crate::model::election::{best_ballot, can_elect};
-use crate::model::whatif::ballot::ballot;
-use crate::model::whatif::words;
-use crate::wish::{Act, Wish};
+use crate::model::what_if::ballot::ballot;
+use crate::model::what_if::strings;
+use crate::msg::{Act, Wish};
 
 /// Time within which the election begins, in addition to the delays of messages.
 const SOON: Micros = Micros::from_millis(60);
@@ -67,8 +67,8 @@ pub(super) fn on(act: &Act, commands: &[Command], run: &Run) -> Option<NoticeVie
 
 /// Explains why a vote cannot be split if no node can win, and offers to bring back all nodes.
 fn of_lost_majority(world: &World) -> NoticeView {
-    let why =
-        best_ballot(world).map(|best| format!("{} {}", words::could_win(best.node), words::ballot(&best)));
+    let why = best_ballot(world)
+        .map(|best| format!("{} {}", strings::could_win(best.node), strings::ballot(&best)));
     let notice = NoticeView::new(Tone::Plain, NOBODY_CAN_WIN, why.into_iter().collect());
     let mut acts: Vec<Act> = world.machines().iter().filter_map(brings_back).collect();
     if world.network().links().any(|(_, _, link)| link.cut) {
@@ -115,7 +115,7 @@ fn of_time_out(world: &World, machine: &Machine, heard: Option<NodeId>) -> Notic
                 ));
             }
             let title = format!("{node} cannot win an election now.");
-            NoticeView::new(Tone::Plain, title, vec![words::ballot(&ballot)])
+            NoticeView::new(Tone::Plain, title, vec![strings::ballot(&ballot)])
         }
     }
 }

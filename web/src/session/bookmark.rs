@@ -15,8 +15,8 @@ use super::history::EventHistory;
 use super::lesson::LessonBookmark;
 use super::scenario::OPENING_EVENTS_MAX;
 use super::{NoticeView, PageSession, Tone};
+use crate::msg::Unit;
 use crate::text;
-use crate::wish::Unit;
 
 /// What the page shows, in a form that can be stored.
 #[derive(Debug, Serialize, Deserialize)]

@@ -13,8 +13,8 @@ use serde_json::{Value, json};
 
 use super::PageSession;
 use super::live::LiveCluster;
+use crate::msg::{Act, ClusterReply, MemberChange};
 use crate::text::{self, YOU};
-use crate::wish::{Act, ClusterReply, MemberChange};
 
 /// How long a node stays paused, in milliseconds.
 const PAUSE_MS: u32 = 5_000;

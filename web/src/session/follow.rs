@@ -8,9 +8,9 @@ use mini_raft_core::raft::NodeId;
 
 use self::field::last_change;
 use super::PageSession;
-use crate::model::past::Past;
-use crate::model::related::{LED_TO, reason, related};
-use crate::wish::{Follow, Selection};
+use crate::model::past_events::Past;
+use crate::model::related_events::{LED_TO, reason, related};
+use crate::msg::{Follow, Selection};
 
 /// Maximum number of selections to which the user can go back.
 const TRAIL_MAX: usize = 100;

@@ -10,8 +10,8 @@ use mini_raft_core::time::Micros;
 
 use self::stops::stops;
 use super::{NoticeView, PageSession, Tone};
+use crate::msg::{BreakPoint, Selection, When};
 use crate::text;
-use crate::wish::{BreakPoint, Selection, When};
 
 /// The default break-point: a safety check fails.
 pub(super) const AT_FIRST: BreakPoint = BreakPoint { when: When::Broken, node: None, on: true };
@@ -87,7 +87,7 @@ impl PageSession {
         self.stop_at(event);
         self.hide_result(result_was_shown);
         let tone = if point.when == When::Broken { Tone::Bad } else { Tone::Plain };
-        let title = format!("Paused by a break-point: when {}.", text::breaks::label(point));
+        let title = format!("Paused by a break-point: when {}.", text::breakpoints::label(point));
         self.show_pause_reason(NoticeView::new(tone, title, vec![text::event(event)]));
     }
 }

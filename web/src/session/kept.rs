@@ -6,8 +6,8 @@ use mini_raft_core::timeline::Branches;
 use super::history::EventHistory;
 use super::notice::{NoticeView, Tone};
 use super::{PageSession, Speech};
+use crate::msg::{BreakPoint, Wish};
 use crate::text::branches::{KEPT, RETURN};
-use crate::wish::{BreakPoint, Wish};
 
 /// A run that another one has replaced, as the user left it.
 pub(super) struct Kept {
@@ -93,8 +93,8 @@ mod tests {
     use mini_raft_core::sim::Status;
 
     use super::*;
+    use crate::msg::Act;
     use crate::session::tests::{led, play_until, session, take};
-    use crate::wish::Act;
 
     fn is_down(session: &PageSession) -> bool {
         session.world().machines().iter().any(|machine| machine.status() == Status::Crashed)

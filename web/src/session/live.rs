@@ -238,9 +238,9 @@ impl PageSession {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::msg::{Act, BreakPoint, ClusterReply, When, Wish};
     use crate::session::record::tests::recording;
     use crate::session::tests::{play_until, session};
-    use crate::wish::{Act, BreakPoint, ClusterReply, When, Wish};
 
     fn watched(chaos: bool) -> PageSession {
         let mut session = session();

@@ -59,11 +59,11 @@ pub use self::scenario::{Download, SettingsView, ShareView};
 pub use self::speech::Speech;
 pub use self::tour::Tour;
 use crate::model::{Face, Geometry, PlacedFlight, clamp_speed, face, place_flights};
-use crate::text;
-use crate::wish::{
+use crate::msg::{
     BreakPoint, CompareWish, DiagramWindow, EventFilter, Follow, LessonWish, ListStep, OddsWish, Selection,
     Wish,
 };
+use crate::text;
 
 /// Simulated time that playback advances between two checks of the frame's time budget.
 const SLICE: Micros = Micros::from_millis(4);

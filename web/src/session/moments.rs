@@ -11,8 +11,8 @@ use mini_raft_core::time::Micros;
 
 use super::scenario::is_as_written;
 use super::{NoticeView, PageSession, Tone};
+use crate::msg::ListStep;
 use crate::text;
-use crate::wish::ListStep;
 
 impl PageSession {
     /// The key moments of the run, as far as it is the one that the scenario describes.

@@ -3,8 +3,8 @@
 use mini_raft_core::play::Verdict;
 
 use super::PageSession;
+use crate::msg::Wish;
 use crate::text;
-use crate::wish::Wish;
 
 /// How long a notice is shown, in milliseconds. Bad news and the reason for a pause stay longer.
 const SHOWN_MS: f64 = 10_000.0;

@@ -15,8 +15,8 @@ use self::question::{hear, question};
 use super::PageSession;
 use super::scenario::scenario_of;
 use crate::model::log::running;
+use crate::msg::{OddsWish, Selection};
 use crate::text;
-use crate::wish::{OddsWish, Selection};
 
 /// Length of a future, in maximum election timeouts. It leaves time for some failed elections.
 const TIMEOUTS: u64 = 10;

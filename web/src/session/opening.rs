@@ -10,7 +10,7 @@ use super::gone_messages::GoneMessages;
 use super::history::EventHistory;
 use super::speech::Speech;
 use super::{PageSession, halt};
-use crate::wish::Selection;
+use crate::msg::Selection;
 
 /// Real time between the opening of a scenario and the first election timeout, in seconds.
 const LEAD_S: f64 = 0.05;

@@ -180,10 +180,10 @@ impl PendingRecording {
 
 #[cfg(test)]
 pub(super) mod tests {
+    use crate::msg::{Act, FileFormat, Wish};
     use crate::session::PageSession;
     use crate::session::tests::{play_until, session};
     use crate::text;
-    use crate::wish::{Act, FileFormat, Wish};
 
     /// Returns a recording of three nodes. The second leads in term 1 until it crashes, and the third leads in term 2.
     pub(in crate::session) fn recording() -> String {

@@ -10,7 +10,7 @@ use serde_json::Value;
 
 use super::tests::{play_until, session};
 use super::{LessonPart, LessonProgress, PageSession, Tone};
-use crate::wish::{LessonWish, Unit, Wish};
+use crate::msg::{LessonWish, Unit, Wish};
 
 macro_rules! released {
     ($path:literal) => {

@@ -16,8 +16,8 @@ use self::hunt::hear;
 pub use self::hunt::{Hunt, SEARCH, search};
 use super::odds::WorkerTask;
 use super::{NoticeView, PageSession, Tone};
+use crate::msg::{CompareWish, OddsWish, RulesWish, Selection};
 use crate::text;
-use crate::wish::{CompareWish, OddsWish, RulesWish, Selection};
 
 /// How long the run with all rules goes on after the law broke in the other one, so that both can be played side by
 /// side.

@@ -3,7 +3,7 @@
 use super::PageSession;
 use super::acts::commands;
 use crate::model::{MenuView, StageView, act_of_key, menu_view, message_items, stage_view};
-use crate::wish::{Act, ListStep, Selection};
+use crate::msg::{Act, ListStep, Selection};
 
 impl PageSession {
     /// Returns the view of the stage, without the moving messages.

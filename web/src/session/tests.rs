@@ -6,7 +6,7 @@ use mini_raft_core::sim::{Command, Status};
 
 use super::*;
 use crate::model::Motion;
-use crate::wish::{Act, ListStep, MemberChange};
+use crate::msg::{Act, ListStep, MemberChange};
 
 /// The duration of a frame at 60 frames a second, in milliseconds.
 const FRAME_MS: f64 = 1_000.0 / 60.0;

@@ -3,7 +3,7 @@
 use mini_raft_core::raft::NodeId;
 use mini_raft_core::sim::World;
 
-use crate::wish::Act;
+use crate::msg::Act;
 
 /// The next task of the tour.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]

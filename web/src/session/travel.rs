@@ -12,8 +12,8 @@ use mini_raft_core::timeline::{BranchId, Place, Timeline};
 use super::history::first_wanted;
 use super::{GoneMessages, NoticeView, PageSession, Tone};
 use crate::model::{Strip, is_listed};
+use crate::msg::{CompareWish, ListStep, Selection, Wish};
 use crate::text;
-use crate::wish::{CompareWish, ListStep, Selection, Wish};
 
 /// Time span in which all events are searched. Further away, only the events that are kept for longer are searched.
 const SEARCH_SPAN: Micros = Micros::from_millis(20_000);

@@ -2,17 +2,17 @@
 //! [`SharedViews`] give components data, [`WishQueue`] takes the user's requests, and [`Choices`] holds the user's
 //! preferences.
 
-pub mod choices;
+mod deduplicated;
+pub mod dispatcher;
+pub mod preferences;
 mod progress;
-mod run;
-mod shared;
-mod steady;
-pub mod wishes;
+mod run_handle;
+mod shared_views;
 
-pub use choices::{Choices, ColourTheme, is_small_window, mark_page, tab, use_choices};
+pub use deduplicated::steady;
+pub(crate) use dispatcher::use_inspect;
+pub use dispatcher::{WishQueue, use_wishes};
+pub use preferences::{Choices, ColourTheme, is_small_window, mark_page, tab, use_choices};
 pub use progress::keep_progress;
-pub use run::{Refresh, RunHandle, use_run};
-pub use shared::{SharedViews, use_shared};
-pub use steady::steady;
-pub(crate) use wishes::use_inspect;
-pub use wishes::{WishQueue, use_wishes};
+pub use run_handle::{Refresh, RunHandle, use_run};
+pub use shared_views::{SharedViews, use_shared};

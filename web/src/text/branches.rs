@@ -5,7 +5,7 @@ use mini_raft_core::time::Micros;
 use mini_raft_core::timeline::{Branch, BranchId, Branches, Origin};
 
 use super::{command, moment, plural};
-use crate::wish::ListStep;
+use crate::msg::ListStep;
 
 /// Notice after an action at a past moment, which starts a new branch.
 pub const BEGUN: &str = "A new branch begins here. The old future is kept, and you can return to it.";

@@ -3,7 +3,7 @@
 use mini_raft_core::scenario::limits;
 use mini_raft_core::time::Micros;
 
-use crate::wish::ListStep;
+use crate::msg::ListStep;
 
 /// The reason why the page did not reach a requested moment.
 pub const TOO_FAR: &str = "so much happens before that moment that the page stopped here";

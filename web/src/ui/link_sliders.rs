@@ -3,8 +3,8 @@
 use leptos::prelude::*;
 
 use super::{Slider, SliderScale};
+use crate::msg::{Act, NetworkWish};
 use crate::state::use_wishes;
-use crate::wish::{Act, NetworkWish};
 
 /// The names and scales of the sliders, in their order on the page.
 const SLIDERS: [(&str, SliderScale); 4] = [

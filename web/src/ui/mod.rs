@@ -1,7 +1,7 @@
 //! Components and functions that several panels share.
 
-pub mod close;
-pub mod copied;
+pub mod close_button;
+pub mod copy_field;
 pub mod focus;
 pub mod icon;
 pub mod link_sliders;
@@ -15,8 +15,8 @@ pub mod size;
 pub mod slider;
 pub mod wheel;
 
-pub use close::CloseButton;
-pub use copied::Copied;
+pub use close_button::CloseButton;
+pub use copy_field::Copied;
 pub use focus::{catch_focus, focus_by_digit, focus_node, is_press, pressable, shows_focus, target_of};
 pub use icon::{Glyph, Icon};
 pub use link_sliders::LinkSliders;

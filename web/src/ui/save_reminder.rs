@@ -2,8 +2,8 @@
 
 use leptos::prelude::*;
 
+use crate::msg::{LessonWish, Wish};
 use crate::state::{use_choices, use_wishes};
-use crate::wish::{LessonWish, Wish};
 
 /// A line with a button, while the browser has not promised to keep the progress. Safari, for one, deletes a site's
 /// storage after seven days without a visit.

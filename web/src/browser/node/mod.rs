@@ -1,9 +1,9 @@
 //! The connection to the node of a real cluster that serves the page: requests, the sign-in, and the stream of events.
 
 mod compare_and_set;
+mod detect;
 mod http;
-mod lateness;
-mod serving;
+mod lag;
 mod stream;
 
 use leptos::prelude::*;
@@ -12,13 +12,13 @@ use serde_json::Value;
 use web_sys::RequestRedirect;
 
 use self::compare_and_set::{CasStep, compare_and_set};
+pub use self::detect::{ServingNode, once_node_is_known};
 use self::http::{HttpAnswer, fetch, options};
-pub use self::serving::{ServingNode, once_node_is_known};
 use self::stream::Stream;
 use super::now_ms;
+use crate::msg::{ClusterReply, Wish};
 use crate::session::ClusterRequest;
 use crate::state::WishQueue;
-use crate::wish::{ClusterReply, Wish};
 
 /// The HTTP status with which a node asks for a token.
 const UNAUTHORIZED: u16 = 401;

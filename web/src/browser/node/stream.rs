@@ -7,10 +7,10 @@ use wasm_bindgen::JsCast;
 use web_sys::{EventSource, MessageEvent};
 
 use super::http::{fetch, options};
-use super::lateness::Lateness;
+use super::lag::Lateness;
 use super::{Connection, UNAUTHORIZED};
 use crate::browser::{delay, listen};
-use crate::wish::Wish;
+use crate::msg::Wish;
 
 /// Delay before the page opens the stream again after an error, in milliseconds. The browser's own retries would end
 /// after a response that is not an event stream.

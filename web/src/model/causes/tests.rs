@@ -5,7 +5,7 @@ use mini_raft_core::sim::{ClientSetup, Mix, Setup};
 use mini_raft_core::time::Micros;
 
 use super::*;
-use crate::model::sample::{Sample, other_than};
+use crate::model::test_run::{Sample, other_than};
 use crate::text;
 
 fn find(sample: &Sample, is_it: impl Fn(&EventKind) -> bool) -> &Event {

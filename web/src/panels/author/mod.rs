@@ -7,10 +7,10 @@ use leptos::prelude::*;
 use mini_raft_core::scenario::link::text_to_link;
 
 use crate::browser;
+use crate::msg::Wish;
 use crate::session::{Fitting, LessonForm, Material, PageSession};
 use crate::state::{Refresh, use_choices, use_run, use_wishes};
 use crate::ui::{Copied, Modal, sentence};
-use crate::wish::Wish;
 
 /// What the dialog is for.
 const ABOUT: &str = "What you have done by hand becomes the solution of a task. Fill in what your students read. They can open \

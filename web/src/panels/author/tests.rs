@@ -4,8 +4,8 @@ use leptos::prelude::*;
 use wasm_bindgen_test::wasm_bindgen_test;
 
 use super::Form;
-use crate::mounted::{Mounted, settled};
 use crate::session::{Fitting, Material};
+use crate::test_support::{Mounted, settled};
 
 #[wasm_bindgen_test]
 async fn the_form_offers_what_fits_the_run() {

@@ -9,10 +9,10 @@ use leptos::prelude::*;
 use mini_raft_core::check::Property;
 
 use self::view::{ChecksView, ViolationView, checks_view};
+use crate::msg::{Selection, Wish};
 use crate::state::{Refresh, tab, use_choices, use_inspect, use_run, use_wishes};
 use crate::text::{self, plural};
 use crate::ui::{CloseButton, For, sentence};
-use crate::wish::{Selection, Wish};
 
 /// The reason why a property is not checked on a watched cluster.
 const NOT_JUDGED: &str = "Not judged here: the page does not see the requests of other clients.";

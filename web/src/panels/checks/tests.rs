@@ -6,8 +6,8 @@ use wasm_bindgen_test::wasm_bindgen_test;
 
 use super::BadgeAndList;
 use super::view::{ChecksView, ViolationView};
-use crate::mounted::{Mounted, attribute, settled};
-use crate::wish::{Selection, Wish};
+use crate::msg::{Selection, Wish};
+use crate::test_support::{Mounted, attribute, settled};
 
 fn checks(violations: u64) -> ChecksView {
     let detail = ViolationView {

@@ -10,10 +10,10 @@ use web_sys::MouseEvent;
 use self::view::{CompareView, Difference, KeyPair, NodePair, SideView, compare_view};
 use crate::browser;
 use crate::model::hue;
+use crate::msg::{CompareWish, Wish};
 use crate::panels::playback::{Steps, clock_view};
 use crate::state::{Refresh, use_run, use_wishes};
 use crate::ui::{dialog_while, is_on_backdrop, sentence};
-use crate::wish::{CompareWish, Wish};
 
 /// The labels of the current branch and of the other one.
 const SIDES: [&str; 2] = ["A", "B"];

@@ -8,9 +8,9 @@ use mini_raft_core::sim::{Machine, Status, World};
 
 use crate::model::all_keys;
 use crate::model::log::{LogRow, log_of, log_rows};
+use crate::msg::CompareWish;
 use crate::session::PageSession;
 use crate::text;
-use crate::wish::CompareWish;
 
 /// The number of columns with log entries, and how many of them precede the first difference.
 const COLUMNS: u64 = 12;
@@ -215,7 +215,7 @@ mod tests {
     use mini_raft_core::sim::{Command, Setup, Target};
 
     use super::*;
-    use crate::model::sample::Sample;
+    use crate::model::test_run::Sample;
 
     fn two() -> (Sample, Sample) {
         let mut pair = [0, 1].map(|_| {

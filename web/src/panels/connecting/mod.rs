@@ -3,10 +3,10 @@
 
 use leptos::prelude::*;
 
+use crate::msg::Wish;
 use crate::session::PageSession;
 use crate::state::{Refresh, use_run, use_wishes};
 use crate::ui::sentence;
-use crate::wish::Wish;
 
 /// Shows which node the page connects to. If the node does not answer, a button opens a simulation instead.
 #[component]

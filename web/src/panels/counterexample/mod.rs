@@ -1,19 +1,19 @@
 //! The card beside the ring that explains what goes wrong without a rule, and shows the search for another run.
 
 mod consequence;
+mod strings;
 mod view;
-mod words;
 
 use leptos::html;
 use leptos::prelude::*;
 
 use self::view::{CaseView, ExplanationCardView, HuntView, case_view};
 use crate::browser;
+use crate::msg::{RulesWish, Wish};
 use crate::session::PageSession;
 use crate::state::{Refresh, use_choices, use_run, use_wishes};
 use crate::text::count;
 use crate::ui::sentence;
-use crate::wish::{RulesWish, Wish};
 
 /// Shows the counterexample, if there is one. The page's address is then the link to it.
 #[component]
@@ -100,7 +100,7 @@ fn Buttons(view: Signal<CaseView>) -> impl IntoView {
         Some((_, wish)) => wishes.send(wish),
         None => send(RulesWish::GoBefore),
     };
-    let next = move || view.read().next.as_ref().map_or(words::AGAIN, |(name, _)| *name);
+    let next = move || view.read().next.as_ref().map_or(strings::AGAIN, |(name, _)| *name);
     view! {
         <div class="lesson-turn" hidden=move || !has_run()>
             <button class="case-next primary" type="button" on:click=go_on>{next}</button>
@@ -116,7 +116,7 @@ fn Buttons(view: Signal<CaseView>) -> impl IntoView {
             </button>
             <button
                 type="button"
-                title=move || if view.read().is_only_slow { words::NO_SEARCH } else { words::SEARCH }
+                title=move || if view.read().is_only_slow { strings::NO_SEARCH } else { strings::SEARCH }
                 disabled=move || view.read().is_only_slow || view.read().hunt.as_ref().is_some_and(|hunt| hunt.is_looking)
                 on:click=move |_| send(RulesWish::Search)
             >

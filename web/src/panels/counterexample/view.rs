@@ -5,10 +5,10 @@ use mini_raft_core::raft::{Breaks, Rule};
 use mini_raft_core::sim::{Event, EventKind};
 
 use super::consequence::{conduct, consequence, harmless};
-use super::words;
+use super::strings;
+use crate::msg::{RulesWish, Wish};
 use crate::session::{Case, PageSession};
 use crate::text;
-use crate::wish::{RulesWish, Wish};
 
 /// The card.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -64,15 +64,15 @@ pub(super) fn case_view(session: &PageSession) -> Option<CaseView> {
     let hunt = hunt.map(|hunt| HuntView {
         runs: hunt.runs,
         told: if hunt.is_looking {
-            words::search(hunt.is_shrinking).to_owned()
+            strings::search(hunt.is_shrinking).to_owned()
         } else {
             hunt.trouble.clone()
         },
         is_looking: hunt.is_looking,
     });
     Some(CaseView {
-        title: words::title(rules),
-        rule: words::rules(rules),
+        title: strings::title(rules),
+        rule: strings::rules(rules),
         cards: case.map(|case| cards(&case.rules, &case.why)).unwrap_or_default(),
         next: case.and_then(|case| next(case, session.is_broken())),
         link: case
@@ -86,14 +86,14 @@ pub(super) fn case_view(session: &PageSession) -> Option<CaseView> {
 
 fn next(case: &Case, is_broken: bool) -> Option<(&'static str, Wish)> {
     if !is_broken {
-        return Some((words::BREAK, Wish::StepForward));
+        return Some((strings::BREAK, Wish::StepForward));
     }
     let rules: Vec<String> = case.rules.iter().map(|rule: &Rule| rule.name().to_owned()).collect();
     let may_harm = case.aim == Aim::Law
         && case.why.broken.is_some()
         && !case.why.is_visible()
         && of_the_rule(&case.rules, harmless).is_none();
-    let label = if case.is_harm_stored { words::HARM } else { words::SEARCH_FOR_HARM };
+    let label = if case.is_harm_stored { strings::HARM } else { strings::SEARCH_FOR_HARM };
     may_harm.then_some((label, Wish::Rules(RulesWish::Open { rules, harm: true })))
 }
 
@@ -105,18 +105,18 @@ fn cards(rules: &[Rule], why: &Explanation) -> Vec<ExplanationCardView> {
     let [without, with] = of_the_rule(rules, |rule| Some(conduct(rule))).unwrap_or_default();
     let told = |event: &Option<Event>, conduct: &str| match event {
         _ if !conduct.is_empty() => format!("{node} {conduct}."),
-        None => words::NOTHING.to_owned(),
-        Some(event) if event.at == parted_at => words::in_detail(event),
-        Some(event) => words::later(event),
+        None => strings::NOTHING.to_owned(),
+        Some(event) if event.at == parted_at => strings::in_detail(event),
+        Some(event) => strings::later(event),
     };
     let see = |event: &Event| Wish::JumpTo { at_us: event.at.0, event: event.seq };
-    let [no, promise] = words::TITLES;
+    let [no, promise] = strings::TITLES;
     let mut cards = vec![ExplanationCardView {
         title: no,
         at: text::moment(parted_at),
         lines: vec![
-            format!("{} {}", words::WITHOUT, told(&why.without, without)),
-            format!("{} {}", words::WITH, told(&why.with, with)),
+            format!("{} {}", strings::WITHOUT, told(&why.without, without)),
+            format!("{} {}", strings::WITH, told(&why.with, with)),
         ],
         see: why.without.as_ref().map_or(Wish::Seek { at_us: parted_at.0 }, see),
     }];
@@ -126,9 +126,9 @@ fn cards(rules: &[Rule], why: &Explanation) -> Vec<ExplanationCardView> {
         why.promise.as_ref().filter(|made| !is_for_clients || matches!(made.kind, EventKind::Return { .. }));
     let consequences = rules.iter().map(|rule| consequence(*rule).to_owned());
     cards.push(ExplanationCardView {
-        title: if made.is_some() { promise } else { words::WHAT_FOLLOWS },
+        title: if made.is_some() { promise } else { strings::WHAT_FOLLOWS },
         at: text::moment(made.map_or(parted_at, |made| made.at)),
-        lines: made.map(words::promise).into_iter().chain(consequences).collect(),
+        lines: made.map(strings::promise).into_iter().chain(consequences).collect(),
         see: made.map_or(Wish::Seek { at_us: parted_at.0 }, see),
     });
     let mut harmed = match why.broken.as_ref().map(|event| &event.kind) {
@@ -138,11 +138,11 @@ fn cards(rules: &[Rule], why: &Explanation) -> Vec<ExplanationCardView> {
                 format!("This breaks a law: {}.", text::property(violation.property)),
             ]
         }
-        _ => vec![words::stuck(why.missing.as_ref())],
+        _ => vec![strings::stuck(why.missing.as_ref())],
     };
     harmed.extend(of_the_rule(rules, harmless).map(str::to_owned));
     cards.push(ExplanationCardView {
-        title: words::harm(why.broken.is_some(), why.is_visible()),
+        title: strings::harm(why.broken.is_some(), why.is_visible()),
         at: text::moment(why.at),
         lines: harmed,
         see: Wish::Rules(RulesWish::GoBefore),
@@ -185,7 +185,7 @@ mod tests {
                     [0, 1].map(|line| cards[0].lines[line].split_once(':').map(|parts| parts.1));
                 assert_ne!(without, with, "{rule}");
                 let first = cards[0].lines.join(" ");
-                assert!(!first.contains(words::NOTHING) && !first.contains("checksum"), "{rule}: {first}");
+                assert!(!first.contains(strings::NOTHING) && !first.contains("checksum"), "{rule}: {first}");
                 let promised_at = why.promise.as_ref().map_or(why.at, |promise| promise.at);
                 assert!(why.parted_at() <= promised_at && promised_at <= why.at, "{rule}");
                 assert_eq!(cards.last().map(|card| &*card.at), Some(&*text::moment(why.at)), "{rule}");

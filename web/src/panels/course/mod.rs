@@ -6,9 +6,9 @@ use leptos::prelude::*;
 
 use self::view::{UnitView, course_view};
 use crate::browser;
+use crate::msg::{LessonWish, Unit, Wish};
 use crate::state::{Refresh, use_choices, use_run, use_wishes};
 use crate::ui::{Modal, SaveReminder};
-use crate::wish::{LessonWish, Unit, Wish};
 
 /// How long a lesson takes, and what happens in it.
 const ABOUT: &str = "Each lesson takes a few minutes. You try something, predict what will happen, watch it, and then solve a \

@@ -2,8 +2,8 @@
 
 use mini_raft_core::lesson::{Lesson, Sheet};
 
+use crate::msg::Unit;
 use crate::session::{Course, LessonProgress, PageSession};
-use crate::wish::Unit;
 
 /// The list.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]

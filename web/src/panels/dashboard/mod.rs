@@ -8,9 +8,9 @@ use leptos::prelude::*;
 
 use self::view::{MetricRow, MetricsTable, NodeRow, Overview, metrics, overview};
 use crate::model::hue;
+use crate::msg::Selection;
 use crate::state::{Refresh, use_inspect, use_run};
 use crate::ui::{For, sentence};
-use crate::wish::Selection;
 
 /// The panel.
 #[component]

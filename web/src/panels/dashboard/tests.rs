@@ -5,8 +5,8 @@ use wasm_bindgen_test::wasm_bindgen_test;
 
 use super::view::{HealthView, MetricRow, MetricsTable, NodeRow, Overview};
 use super::{Cluster, LastMinute};
-use crate::mounted::{Mounted, attribute, settled};
-use crate::wish::{Selection, Wish};
+use crate::msg::{Selection, Wish};
+use crate::test_support::{Mounted, attribute, settled};
 
 #[wasm_bindgen_test]
 async fn the_cluster_and_its_nodes_are_shown_and_a_node_is_opened_by_its_name() {

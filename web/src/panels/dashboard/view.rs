@@ -239,7 +239,7 @@ mod tests {
     use mini_raft_core::sim::{Command, Target};
 
     use super::*;
-    use crate::model::sample::Sample;
+    use crate::model::test_run::Sample;
 
     #[test]
     fn health_is_what_the_leader_reaches() {

@@ -1,12 +1,12 @@
 //! Draws the operations of clients as bars, from their start down to their end. Each bar with enough room has a label
 //! along it.
 
+use super::layout::DiagramLayout;
 use super::paths::add_to;
-use super::sheet::DiagramLayout;
+use super::strings;
 use super::view::DiagramView;
-use super::words;
 use crate::model::Point;
-use crate::model::calls::Call;
+use crate::model::client_calls::Call;
 use crate::model::diagram_data::Lifeline;
 use crate::ui::PathView;
 
@@ -37,7 +37,7 @@ pub(super) fn bars(view: &DiagramView, sheet: &DiagramLayout) -> Vec<PathView> {
 pub(super) fn labels(view: &DiagramView, sheet: &DiagramLayout) -> Vec<(&'static str, String, String)> {
     let label = |call: &Call| {
         let (from, to) = ends(call, view, sheet);
-        let text = words::call_label(call);
+        let text = strings::call_label(call);
         if call.look() == "broken" {
             let place = format!("translate({:.1} {:.1})", from.x - HALF_PX - LETTER_PX, from.middle(to).y);
             return (to.y > sheet.top()).then_some(("broken", place, text));
@@ -63,8 +63,8 @@ pub(super) fn ends(call: &Call, view: &DiagramView, sheet: &DiagramLayout) -> (P
 mod tests {
     use super::super::view::diagram_of;
     use super::*;
-    use crate::model::sample::Sample;
-    use crate::wish::DiagramWindow;
+    use crate::model::test_run::Sample;
+    use crate::msg::DiagramWindow;
 
     #[test]
     fn a_bar_is_open_below_until_its_operation_ends_and_has_words_where_there_is_room() {

@@ -6,11 +6,11 @@ use mini_raft_core::time::Micros;
 
 use super::DiagramState;
 use super::bars::{bars, labels};
-use super::hit::{Hit, selected};
+use super::hit_test::{Hit, selected};
+use super::layout::DiagramLayout;
 use super::paths::{paths, stretches, symbols};
-use super::sheet::DiagramLayout;
+use super::strings;
 use super::view::{Band, DiagramView};
-use super::words;
 use crate::model::diagram_data::Lifeline;
 use crate::model::geometry::line;
 use crate::model::{Point, hue};
@@ -36,7 +36,7 @@ pub(super) fn Drawing(state: DiagramState) -> impl IntoView {
             class="diagram-sheet"
             tabindex="0"
             role="group"
-            aria-label=words::NAME
+            aria-label=strings::NAME
             data-scrolls=""
             data-diagram=""
             data-from-us=move || view.read().from_us
@@ -137,7 +137,7 @@ fn lines(view: &DiagramView, sheet: &DiagramLayout) -> Vec<String> {
 
 /// Returns the horizontal position and the name of each line.
 fn names(view: &DiagramView, sheet: &DiagramLayout) -> Vec<(String, String)> {
-    let short = |name| if sheet.is_narrow() { words::short_line(name) } else { name };
+    let short = |name| if sheet.is_narrow() { strings::short_line(name) } else { name };
     view.lines.iter().map(|(of, name)| (format!("{:.1}", sheet.x(*of)), short(name).to_owned())).collect()
 }
 

@@ -2,22 +2,22 @@
 
 mod bars;
 mod drawing;
-mod hands;
-mod hit;
+mod hit_test;
+mod input;
+mod layout;
 mod paths;
 mod pinch;
-mod sheet;
+mod strings;
 #[cfg(all(test, target_arch = "wasm32"))]
 mod tests;
 mod view;
-mod words;
 
 use leptos::prelude::*;
 
 use self::drawing::Drawing;
-use self::hands::Hand;
-use self::hit::{Hit, selected};
-use self::sheet::DiagramLayout;
+use self::hit_test::{Hit, selected};
+use self::input::Hand;
+use self::layout::DiagramLayout;
 use self::view::{DiagramView, diagram, on_paper, paper_windows};
 use crate::state::{Refresh, WishQueue, use_run, use_shared, use_wishes};
 
@@ -44,7 +44,7 @@ fn Panel(#[prop(into)] view: Signal<DiagramView>) -> impl IntoView {
     let text = move || {
         let view = view.read();
         let found = hover.get().or_else(|| selected(&view, &sheet.read()));
-        found.map_or_else(|| words::how_to_read(view.left_out), |hit| hit.text)
+        found.map_or_else(|| strings::how_to_read(view.left_out), |hit| hit.text)
     };
     view! {
         <div class="diagram">
@@ -82,7 +82,7 @@ fn Paper(place: usize) -> impl IntoView {
 #[component]
 fn Tools(state: DiagramState) -> impl IntoView {
     let view = state.view;
-    let span = move || words::span_in_view(view.read().to_us - view.read().from_us);
+    let span = move || strings::span_in_view(view.read().to_us - view.read().from_us);
     view! {
         <div class="diagram-tools">
             <button type="button" aria-label="Zoom in" title="Zoom in" on:click=move |_| state.zoom_in()>"+"</button>

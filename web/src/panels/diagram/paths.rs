@@ -1,6 +1,6 @@
 //! Draws arrows and marks as SVG paths. All that look alike share one path, so that thousands can be drawn at once.
 
-use super::sheet::DiagramLayout;
+use super::layout::DiagramLayout;
 use super::view::{Arrow, DiagramView};
 use crate::model::Point;
 use crate::model::diagram_data::{Lifeline, MarkKind, SentMessage};
@@ -116,8 +116,8 @@ mod tests {
 
     use super::super::view::diagram_of;
     use super::*;
-    use crate::model::sample::Sample;
-    use crate::wish::DiagramWindow;
+    use crate::model::test_run::Sample;
+    use crate::msg::DiagramWindow;
 
     #[test]
     fn what_looks_alike_is_one_path_and_every_arrow_is_in_one() {

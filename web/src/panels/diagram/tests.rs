@@ -7,8 +7,8 @@ use super::Panel;
 use super::view::{Band, DiagramView};
 use crate::model::NodeState;
 use crate::model::diagram_data::Lifeline;
-use crate::mounted::{Mounted, attribute, settled};
-use crate::wish::{DiagramWindow, Wish};
+use crate::msg::{DiagramWindow, Wish};
+use crate::test_support::{Mounted, attribute, settled};
 
 #[wasm_bindgen_test]
 async fn each_node_has_a_line_with_its_life_and_keys_go_through_time() {

@@ -4,13 +4,13 @@
 use mini_raft_core::raft::Fact;
 use mini_raft_core::sim::{Event, EventKind, World};
 
-use crate::model::calls::Call;
 use crate::model::causes::{CausesView, chain};
+use crate::model::client_calls::Call;
 use crate::model::diagram_data::{DiagramData, DiagramMark, EventTime, Lifeline, SentMessage, StateChange};
-use crate::model::past::Past;
+use crate::model::past_events::Past;
 use crate::model::stage::NodeState;
+use crate::msg::DiagramWindow;
 use crate::session::PageSession;
-use crate::wish::DiagramWindow;
 
 /// Maximum number of drawn messages. If there are more, the light ones are left out first, then the oldest.
 const DRAWN_MAX: usize = 2_500;
@@ -240,7 +240,7 @@ mod tests {
 
     use super::*;
     use crate::model::causes::causes_view;
-    use crate::model::sample::Sample;
+    use crate::model::test_run::Sample;
 
     fn view(sample: &Sample, window: DiagramWindow) -> DiagramView {
         diagram_of(sample.world(), sample.past(), window)

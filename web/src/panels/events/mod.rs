@@ -1,6 +1,6 @@
 //! The events panel: break-points, the steps of the run, and its latest events.
 
-mod breaks;
+mod breakpoints;
 mod steps;
 #[cfg(all(test, target_arch = "wasm32"))]
 mod tests;
@@ -9,14 +9,14 @@ mod view;
 use leptos::prelude::*;
 use mini_raft_core::time::Micros;
 
-use self::breaks::Breaks;
+use self::breakpoints::Breaks;
 use self::steps::Steps;
 use self::view::{EventLine, latest};
 use crate::model::hue;
+use crate::msg::{EventFilter, EventsAbout, Selection, Wish};
 use crate::state::{Refresh, use_inspect, use_run, use_shared, use_wishes};
 use crate::text::moment;
 use crate::ui::{For, sentence};
-use crate::wish::{EventFilter, EventsAbout, Selection, Wish};
 
 /// The panel.
 #[component]

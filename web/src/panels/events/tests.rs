@@ -5,13 +5,13 @@ use wasm_bindgen::JsCast;
 use wasm_bindgen_test::wasm_bindgen_test;
 use web_sys::{HtmlInputElement, HtmlSelectElement};
 
-use super::breaks::Breaks;
+use super::breakpoints::Breaks;
 use super::view::EventLine;
 use super::{Events, Latest};
-use crate::mounted::{Mounted, attribute, send, settled};
+use crate::msg::{BreakPoint, EventFilter, EventsAbout, Selection, When, Wish};
 use crate::session::Tone;
 use crate::state::{tab, use_choices};
-use crate::wish::{BreakPoint, EventFilter, EventsAbout, Selection, When, Wish};
+use crate::test_support::{Mounted, attribute, send, settled};
 
 #[wasm_bindgen_test]
 async fn an_event_of_the_list_is_gone_to_and_opens_in_the_inspector() {

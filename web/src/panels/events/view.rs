@@ -6,9 +6,9 @@ use mini_raft_core::raft::Fact;
 use mini_raft_core::sim::{Event, EventKind};
 
 use crate::model::is_listed;
+use crate::msg::{EventFilter, EventsAbout};
 use crate::session::{PageSession, Tone};
 use crate::text;
-use crate::wish::{EventFilter, EventsAbout};
 
 /// Maximum number of events in the list.
 const LINES_MAX: usize = 200;
@@ -83,7 +83,7 @@ fn tone(kind: &EventKind) -> Tone {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::model::sample::Sample;
+    use crate::model::test_run::Sample;
 
     fn texts(sample: &Sample, filter: EventFilter) -> Vec<String> {
         lines(&sample.events, sample.important.milestones(), filter)

@@ -98,7 +98,7 @@ fn cell(row: &LogRow, index: u64) -> Option<CellView> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::wish::Wish;
+    use crate::msg::Wish;
 
     #[test]
     fn a_handout_has_every_entry_of_every_log() {

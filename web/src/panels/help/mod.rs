@@ -1,15 +1,15 @@
 //! The help: an introduction, things to try, a legend, and the keyboard shortcuts.
 
+mod strings;
 #[cfg(all(test, target_arch = "wasm32"))]
 mod tests;
-mod words;
 
 use leptos::prelude::*;
 
-use self::words::{KEYS, LEGEND, TRY};
+use self::strings::{KEYS, LEGEND, TRY};
+use crate::msg::Wish;
 use crate::state::{use_choices, use_wishes};
 use crate::ui::{Modal, sentence};
-use crate::wish::Wish;
 
 /// The dialog. It is open while `choices.help_open` is true.
 #[component]

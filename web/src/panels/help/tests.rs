@@ -4,9 +4,9 @@ use leptos::prelude::*;
 use wasm_bindgen_test::wasm_bindgen_test;
 
 use super::Help;
-use crate::mounted::{Mounted, settled};
+use crate::msg::Wish;
 use crate::state::use_choices;
-use crate::wish::Wish;
+use crate::test_support::{Mounted, settled};
 
 #[wasm_bindgen_test]
 async fn the_help_is_a_dialog_that_the_choice_opens_and_a_button_closes() {

@@ -4,9 +4,9 @@ use leptos::prelude::*;
 
 use super::view::{FieldView, InspectorView, PeerRow};
 use crate::model::{fraction, hue};
+use crate::msg::{FieldName, Follow, NodeField, Wish};
 use crate::state::use_wishes;
 use crate::ui::{For, sentence};
-use crate::wish::{FieldName, Follow, NodeField, Wish};
 
 /// The fields of a section.
 #[component]

@@ -1,20 +1,20 @@
 //! The inspector: the selected item with its fields, and the reasons for its state.
 
 mod fields;
+mod strings;
 #[cfg(all(test, target_arch = "wasm32"))]
 mod tests;
 mod view;
-mod words;
 
 use leptos::prelude::*;
 
 use self::fields::{Fields, Peers};
 use self::view::{InspectorView, LEADER_STATE, Why, inspector_view};
 use crate::model::hue;
+use crate::msg::{Act, Selection, Wish};
 use crate::session::PageSession;
 use crate::state::{Refresh, use_inspect, use_run, use_wishes};
 use crate::ui::{For, LinkSliders, sentence};
-use crate::wish::{Act, Selection, Wish};
 
 /// The panel.
 #[component]

@@ -11,9 +11,9 @@ use super::view::{
     ChainView, FieldView, InspectorView, LEADER_STATE, LinkSettings, PeerRow, RelatedView, Section, Subject,
     Why,
 };
-use crate::model::related::BECAUSE;
-use crate::mounted::{Mounted, attribute, send, settled};
-use crate::wish::{Act, FieldName, Follow, NetworkWish, NodeField, Selection, Wish};
+use crate::model::related_events::BECAUSE;
+use crate::msg::{Act, FieldName, Follow, NetworkWish, NodeField, Selection, Wish};
+use crate::test_support::{Mounted, attribute, send, settled};
 
 fn node(id: u32, commit_index: u64) -> InspectorView {
     let field =

@@ -14,11 +14,11 @@ mod what_if;
 use mini_raft_core::raft::{Clause, Index, NodeId, Term};
 use mini_raft_core::sim::{Event, World};
 
-use crate::model::past::Past;
-use crate::model::related::{BECAUSE, related};
+use crate::model::past_events::Past;
+use crate::model::related_events::{BECAUSE, related};
+use crate::msg::{FieldName, NodeField, Selection};
 use crate::session::PageSession;
 use crate::text;
-use crate::wish::{FieldName, NodeField, Selection};
 
 /// The title of the section that shows [`InspectorView::peers`].
 pub const LEADER_STATE: &str = "Leader state";

@@ -1,8 +1,8 @@
 //! The card of a lesson, beside the ring: one sentence at a time, the question, the task, and help with it.
 
 mod question;
+mod strings;
 mod view;
-mod words;
 
 use leptos::html;
 use leptos::prelude::*;
@@ -11,9 +11,9 @@ use wasm_bindgen::JsCast;
 use self::question::{AnswerCard, Question};
 use self::view::{AnswerView, JudgementView, LessonView, StepView, lesson_view};
 use crate::browser;
+use crate::msg::{LessonWish, ListStep, Wish};
 use crate::state::{Choices, Refresh, tab, use_choices, use_run, use_wishes};
 use crate::ui::{SaveReminder, sentence};
-use crate::wish::{LessonWish, ListStep, Wish};
 
 /// Shows the open lesson, if there is one. The page's address is then the link to the current step.
 #[component]
@@ -170,7 +170,7 @@ fn Buttons(view: Signal<LessonView>) -> impl IntoView {
         view.question.is_none() && matches!(view.state.name, "" | "done")
     };
     let ends_lesson = use_run().view(Refresh::Event, |session| session.course.is_at_end_of_lesson());
-    let is_last = move || view.read().next == words::ALL_LESSONS;
+    let is_last = move || view.read().next == strings::ALL_LESSONS;
     let next = move |_| {
         // An answer that is chosen, but not given yet, must not get lost.
         if let Ok(Some(give)) = document().query_selector(".lesson-question:has(:checked) button") {

@@ -4,11 +4,11 @@ use leptos::prelude::*;
 use web_sys::SubmitEvent;
 
 use super::view::{AnswerView, QuestionView};
-use super::{use_send, words};
+use super::{strings, use_send};
 use crate::browser;
 use crate::model::hue;
+use crate::msg::LessonWish;
 use crate::ui::sentence;
-use crate::wish::LessonWish;
 
 /// The possible answers, or a field for a number.
 #[component]
@@ -93,7 +93,7 @@ pub(super) fn AnswerCard(answer: AnswerView) -> impl IntoView {
     });
     view! {
         <div class="lesson-answer" data-right=is_right.map(|is_right| is_right.to_string())>
-            <p>"You said: " <b>{sentence(words::within_a_sentence(&said))}</b> ". " {sentence(told)}</p>
+            <p>"You said: " <b>{sentence(strings::within_a_sentence(&said))}</b> ". " {sentence(told)}</p>
             <ul class="lesson-wrong">{wrong.collect_view()}</ul>
         </div>
     }

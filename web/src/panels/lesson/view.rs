@@ -3,10 +3,10 @@
 use mini_raft_core::judge::Standing;
 use mini_raft_core::lesson::Question;
 
-use super::words;
+use super::strings;
+use crate::msg::Unit;
 use crate::session::{Course, LessonPart, LessonProgress, OpenLesson, PageSession, choices};
 use crate::text::lesson::log;
-use crate::wish::Unit;
 
 /// The card.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -141,10 +141,10 @@ pub(super) fn lesson_view(session: &PageSession) -> Option<LessonView> {
                 Question::Logs(logs) => logs.beside.as_deref().map(log).unwrap_or_default(),
                 _ => String::new(),
             },
-            submit: if is_lone { words::ANSWER } else { words::PREDICTION },
+            submit: if is_lone { strings::ANSWER } else { strings::PREDICTION },
         }),
         answer: answer(open, part, &progress),
-        rules: task.map_or_else(Vec::new, |task| task.forbid.iter().map(words::rule).collect()),
+        rules: task.map_or_else(Vec::new, |task| task.forbid.iter().map(strings::rule).collect()),
         hints: hints.iter().take(open.hints).cloned().collect(),
         has_hint: open.hints < hints.len(),
         can_show: match part {
@@ -154,11 +154,11 @@ pub(super) fn lesson_view(session: &PageSession) -> Option<LessonView> {
             LessonPart::Idea => false,
         },
         next: match (open.unit, course.next()) {
-            _ if progress.at + 1 < parts.len() => words::NEXT,
-            (_, None) => words::ALL_LESSONS,
-            (_, Some(Unit::Lesson(_))) => words::NEXT_LESSON,
-            (Unit::Lesson(_), Some(_)) => words::QUESTIONS,
-            _ => words::NEXT_QUESTION,
+            _ if progress.at + 1 < parts.len() => strings::NEXT,
+            (_, None) => strings::ALL_LESSONS,
+            (_, Some(Unit::Lesson(_))) => strings::NEXT_LESSON,
+            (Unit::Lesson(_), Some(_)) => strings::QUESTIONS,
+            _ => strings::NEXT_QUESTION,
         },
     })
 }
@@ -184,7 +184,7 @@ fn questions(course: &Course, sheet: usize) -> Vec<StepView> {
             _ => (", right", "true"),
         };
         let number = (position + 1).to_string();
-        StepView { name: format!("{} {number}{state}", words::QUESTION), sign: number, done }
+        StepView { name: format!("{} {number}{state}", strings::QUESTION), sign: number, done }
     };
     course.answers(sheet).into_iter().enumerate().map(question).collect()
 }
@@ -192,9 +192,9 @@ fn questions(course: &Course, sheet: usize) -> Vec<StepView> {
 fn step(part: LessonPart, progress: &LessonProgress) -> StepView {
     let (name, sign, is_done) = match part {
         LessonPart::Card(card) => (format!("Sentence {}", card + 1), (card + 1).to_string(), false),
-        LessonPart::Question => (words::QUESTION.to_owned(), "?".to_owned(), progress.said.is_some()),
-        LessonPart::Task(task) => (words::TASK.to_owned(), "★".to_owned(), progress.solved.contains(&task)),
-        LessonPart::Idea => (words::IDEA.to_owned(), "!".to_owned(), false),
+        LessonPart::Question => (strings::QUESTION.to_owned(), "?".to_owned(), progress.said.is_some()),
+        LessonPart::Task(task) => (strings::TASK.to_owned(), "★".to_owned(), progress.solved.contains(&task)),
+        LessonPart::Idea => (strings::IDEA.to_owned(), "!".to_owned(), false),
     };
     let (state, done) = if is_done { (", done", "true") } else { ("", "false") };
     StepView { name: name + state, sign, done }
@@ -208,12 +208,12 @@ fn state(standing: &Standing, is_task: bool, open: &OpenLesson, session: &PageSe
         Standing::Met(at) if !is_task && *at <= open.lesson.start.at && is_untouched() => {
             return JudgementView::default();
         }
-        Standing::Met(_) if open.was_shown => ("done", words::SHOWN),
-        Standing::Met(_) => ("done", if is_task { words::SOLVED } else { words::DONE }),
+        Standing::Met(_) if open.was_shown => ("done", strings::SHOWN),
+        Standing::Met(_) => ("done", if is_task { strings::SOLVED } else { strings::DONE }),
         // A card says what to do.
         _ if !is_task => return JudgementView::default(),
-        Standing::Open(_) => ("open", words::OPEN),
-        Standing::Failed(_) => ("failed", words::FAILED),
+        Standing::Open(_) => ("open", strings::OPEN),
+        Standing::Failed(_) => ("failed", strings::FAILED),
     };
     JudgementView { name, words }
 }
@@ -225,11 +225,11 @@ fn answer(open: &OpenLesson, part: LessonPart, progress: &LessonProgress) -> Opt
         part == LessonPart::Question || part == LessonPart::Card(prediction.before - 1) || open.tells_late;
     let said = progress.said.clone().filter(|_| is_here)?;
     if !progress.seen {
-        return Some(AnswerView { said, told: words::WATCH.to_owned(), ..AnswerView::default() });
+        return Some(AnswerView { said, told: strings::WATCH.to_owned(), ..AnswerView::default() });
     }
     let is_right = said == open.right;
     let is_lone = open.lesson.cards.is_empty();
-    let told = words::told(is_right, is_lone, &open.right, &prediction.because);
-    let wrong = open.wrong.iter().map(|wrong| (words::wrong(wrong), !wrong.steps.is_empty())).collect();
+    let told = strings::told(is_right, is_lone, &open.right, &prediction.because);
+    let wrong = open.wrong.iter().map(|wrong| (strings::wrong(wrong), !wrong.steps.is_empty())).collect();
     Some(AnswerView { said, is_right: Some(is_right), told, wrong })
 }

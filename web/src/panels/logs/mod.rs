@@ -18,9 +18,9 @@ use self::cell::{BuiltColumns, cell_id};
 use self::row::{Columns, Row};
 use self::view::{LogView, entry_of, log_view, next_entry};
 use crate::model::Overlay;
+use crate::msg::{Selection, Wish};
 use crate::state::{Refresh, WishQueue, use_choices, use_inspect, use_run, use_wishes};
 use crate::ui::{For, target_of, watch_size};
-use crate::wish::{Selection, Wish};
 
 /// Minimum width of a column in which an entry shows its content. In a narrower one, it shows only its term.
 const WITH_LABEL_PX: u32 = 64;

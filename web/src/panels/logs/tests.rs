@@ -7,8 +7,8 @@ use super::LogStrip;
 use super::axis::{Axis, AxisStart, COLUMN_PX};
 use super::view::LogView;
 use crate::model::log::{LogCell, LogProgress, LogRow, Reach};
-use crate::mounted::{Mounted, attribute, settled};
-use crate::wish::{Selection, Wish};
+use crate::msg::{Selection, Wish};
+use crate::test_support::{Mounted, attribute, settled};
 
 fn cells(indexes: std::ops::RangeInclusive<u64>) -> Vec<LogCell> {
     indexes.map(|index| LogCell { index, term: 3, label: format!("n={index}").into() }).collect()

@@ -5,8 +5,8 @@ use mini_raft_core::sim::{Machine, World};
 
 use super::axis::{Axis, AxisStart, COLUMN_PX};
 use crate::model::log::{LogProgress, LogRow, log_of, log_rows};
+use crate::msg::Selection;
 use crate::session::PageSession;
-use crate::wish::Selection;
 
 /// Number of additional columns on either side of those in view, so that a quick scroll finds them ready.
 /// A strip that follows the end has none.
@@ -114,7 +114,7 @@ mod tests {
 
     use super::*;
     use crate::model::log::{CellState, running};
-    use crate::model::sample::Sample;
+    use crate::model::test_run::Sample;
 
     fn states(row: &LogRow) -> Vec<CellState> {
         row.cells.iter().map(|cell| row.reach.state_of(cell.index)).collect()

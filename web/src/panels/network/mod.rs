@@ -10,11 +10,11 @@ use self::view::{NODES_MAX, NetworkView, network_view};
 use super::settings::Settings;
 use crate::browser;
 use crate::model::RunSource;
+use crate::msg::{Act, MemberChange};
 use crate::session::PageSession;
 use crate::state::{Refresh, use_run, use_wishes};
 use crate::text::plural;
 use crate::ui::{LinkSliders, sentence};
-use crate::wish::{Act, MemberChange};
 
 /// The panel.
 #[component]

@@ -6,8 +6,8 @@ use wasm_bindgen_test::wasm_bindgen_test;
 use web_sys::HtmlInputElement;
 
 use super::Network;
-use crate::mounted::{Mounted, send, settled};
-use crate::wish::{Act, MemberChange, NetworkWish, Wish};
+use crate::msg::{Act, MemberChange, NetworkWish, Wish};
+use crate::test_support::{Mounted, send, settled};
 
 #[wasm_bindgen_test]
 async fn a_slider_changes_the_network_and_keeps_the_range_in_order() {

@@ -42,7 +42,7 @@ mod tests {
     use mini_raft_core::sim::{Command, Target};
 
     use super::*;
-    use crate::model::sample::Sample;
+    use crate::model::test_run::Sample;
 
     #[test]
     fn cut_directions_and_nodes_are_counted() {

@@ -3,10 +3,10 @@
 use leptos::prelude::*;
 
 use crate::browser;
+use crate::msg::Wish;
 use crate::session::{NoticeView, Offer, Tone};
 use crate::state::{Refresh, use_run, use_wishes};
 use crate::ui::sentence;
-use crate::wish::Wish;
 
 /// Shows the current notice with a button that closes it. Shows nothing if there is no notice.
 #[component]

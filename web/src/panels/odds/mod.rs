@@ -2,19 +2,19 @@
 //! branch.
 
 mod chart;
+mod strings;
 #[cfg(all(test, target_arch = "wasm32"))]
 mod tests;
 mod view;
-mod words;
 
 use leptos::prelude::*;
 
 use self::chart::{BarView, ChartView, Pick};
 use self::view::{OddsView, odds};
+use crate::msg::{OddsWish, Wish};
 use crate::session::odds::FUTURES;
 use crate::state::{Refresh, use_choices, use_run, use_wishes};
 use crate::ui::Modal;
-use crate::wish::{OddsWish, Wish};
 
 /// The size of a chart, in units of the SVG.
 const WIDTH: f64 = 300.0;
@@ -54,14 +54,14 @@ fn Futures(#[prop(into)] view: Signal<OddsView>) -> impl IntoView {
             <p>{move || view.read().about.clone()}</p>
             <p class="odds-progress">
                 <progress aria-label="Futures looked at" max=FUTURES value=count></progress>
-                <span>{move || words::progress(count())}</span>
+                <span>{move || strings::progress(count())}</span>
                 <button type="button" on:click=turn>
                     {move || if view.read().is_looking { "Stop" } else { "Look again" }}
                 </button>
             </p>
             <p class="trouble" role="alert">{move || view.read().trouble.clone()}</p>
             <div class="odds-charts">{charts}</div>
-            <p class="note">{words::NOTE}</p>
+            <p class="note">{strings::NOTE}</p>
         </div>
     }
 }

@@ -6,8 +6,8 @@ use wasm_bindgen_test::wasm_bindgen_test;
 use super::Futures;
 use super::chart::{BarView, ChartView, Pick};
 use super::view::OddsView;
-use crate::mounted::{Mounted, attribute, settled};
-use crate::wish::{OddsWish, Wish};
+use crate::msg::{OddsWish, Wish};
+use crate::test_support::{Mounted, attribute, settled};
 
 #[wasm_bindgen_test]
 async fn a_future_is_opened_by_its_bar_and_by_its_button() {

@@ -3,7 +3,7 @@
 use mini_raft_core::odds::Future;
 
 use super::chart::{ChartView, Measurement, Pick, chart};
-use super::words;
+use super::strings;
 use crate::session::PageSession;
 use crate::session::odds::Futures;
 
@@ -35,7 +35,7 @@ pub(super) fn odds_of(futures: &Futures) -> OddsView {
         charts.extend(broken(futures));
     }
     OddsView {
-        about: words::about(futures.now, futures.span),
+        about: strings::about(futures.now, futures.span),
         count: futures.known.len() as u64,
         is_looking: futures.is_looking,
         trouble: futures.trouble.clone(),
@@ -46,26 +46,26 @@ pub(super) fn odds_of(futures: &Futures) -> OddsView {
 /// Returns the chart of the time until a majority follows a leader.
 fn leaders(futures: &Futures) -> ChartView {
     let values = values(futures, |future| future.led_after.map(|after| after.0));
-    let summary = words::leaders(&values, futures.known.len(), futures.span);
+    let summary = strings::leaders(&values, futures.known.len(), futures.span);
     // If there is such a leader already, the sentence is enough.
     let values = if values.iter().all(|value| value.amount == 0) { Vec::new() } else { values };
-    chart("leader", "Until a leader is at work".to_owned(), summary, values, words::after)
+    chart("leader", "Until a leader is at work".to_owned(), summary, values, strings::after)
 }
 
 /// Returns the chart of the time until the entry is committed.
 fn commits(futures: &Futures) -> ChartView {
     let values = values(futures, |future| future.committed_after.map(|after| after.0));
     let lost = futures.known.iter().filter(|future| future.is_lost).count();
-    let summary = words::commits(&values, futures, lost);
+    let summary = strings::commits(&values, futures, lost);
     let title = format!("Until entry {} is committed", futures.entry.index);
-    chart("commit", title, summary, values, words::after)
+    chart("commit", title, summary, values, strings::after)
 }
 
 /// Returns the chart of the availability: the percentage of the time in which a majority follows a leader.
 fn availability(futures: &Futures) -> ChartView {
     let part = |future: &Future| future.led_for.0 * 100 / futures.span.0.max(1);
     let values = values(futures, |future| Some(part(future)));
-    let summary = words::availability(&values, futures.span);
+    let summary = strings::availability(&values, futures.span);
     let values = if values.iter().all(|value| value.amount == 100) { Vec::new() } else { values };
     let title = "How much of the time a leader is at work".to_owned();
     chart("availability", title, summary, values, |part| format!("{part} %"))
@@ -75,7 +75,7 @@ fn availability(futures: &Futures) -> ChartView {
 fn broken(futures: &Futures) -> Option<ChartView> {
     let broken: Vec<&Future> = futures.known.iter().filter(|future| future.is_broken).collect();
     let first = broken.first()?;
-    let summary = words::broken(broken.len(), futures.known.len());
+    let summary = strings::broken(broken.len(), futures.known.len());
     let pick = Pick { label: "one of them".to_owned(), seed: first.seed };
     let (name, title) = ("broken", "Laws of Raft".to_owned());
     Some(ChartView { name, title, summary, picks: vec![pick], ..ChartView::default() })

@@ -1,23 +1,23 @@
 //! Playback: step, play, speed, and the clock.
 
+mod strings;
 #[cfg(all(test, target_arch = "wasm32"))]
 mod tests;
 mod view;
-mod words;
 
 use leptos::html;
 use leptos::prelude::*;
 use mini_raft_core::time::Micros;
 use web_sys::KeyboardEvent;
 
+use self::strings::{TIME_RULE, speed_words};
 pub use self::view::{ClockView, clock_view};
-use self::words::{TIME_RULE, speed_words};
 use crate::browser;
 use crate::model::{SLIDER_STEPS, speed_at, step_of};
+use crate::msg::Wish;
 use crate::state::{Refresh, use_choices, use_run, use_wishes};
 use crate::text::{moment, moments};
 use crate::ui::{Glyph, Icon};
-use crate::wish::Wish;
 
 /// The playback controls.
 #[component]

@@ -6,8 +6,8 @@ use wasm_bindgen_test::wasm_bindgen_test;
 use web_sys::HtmlInputElement;
 
 use super::{Clock, ClockView, Speed, Steps};
-use crate::mounted::{Mounted, attribute, send, settled};
-use crate::wish::Wish;
+use crate::msg::Wish;
+use crate::test_support::{Mounted, attribute, send, settled};
 
 #[wasm_bindgen_test]
 async fn playback_says_what_its_button_would_do() {

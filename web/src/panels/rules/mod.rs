@@ -1,16 +1,16 @@
 //! The dialog with all rules that a run can leave out. The counterexample of the chosen one then stands beside the ring:
 //! see `panels::counterexample`.
 
-mod shelf;
+mod topics;
 mod view;
 
 use leptos::prelude::*;
 
 use self::view::{RuleGroupView, RuleView, groups};
 use crate::browser;
+use crate::msg::{RulesWish, Wish};
 use crate::state::{use_choices, use_wishes};
 use crate::ui::Modal;
-use crate::wish::{RulesWish, Wish};
 
 /// What the student does here.
 const ABOUT: &str = "Take a rule of Raft away, and see a small run that goes wrong without it.";

@@ -2,7 +2,7 @@
 
 use mini_raft_core::raft::Rule;
 
-use super::shelf::SHELF;
+use super::topics::SHELF;
 use crate::text::rules::question;
 
 /// The rules about one subject.

@@ -3,11 +3,11 @@
 use leptos::prelude::*;
 use mini_raft_core::scenario::library;
 
-use super::shelf::QUESTIONS;
+use super::topics::QUESTIONS;
 use super::view::OPENED;
 use crate::browser;
+use crate::msg::Wish;
 use crate::state::{use_shared, use_wishes};
-use crate::wish::Wish;
 
 /// Scenarios that answer the same question: the question, and the place and name of each scenario.
 type MenuGroup = (&'static str, Vec<(usize, String)>);

@@ -2,10 +2,10 @@
 //! the run. The menu of scenarios has the same groups.
 
 mod menu;
-mod picture;
-mod shelf;
 #[cfg(all(test, target_arch = "wasm32"))]
 mod tests;
+mod thumbnail;
+mod topics;
 mod view;
 
 use leptos::html;
@@ -13,13 +13,13 @@ use leptos::prelude::*;
 use web_sys::KeyboardEvent;
 
 pub use self::menu::ScenarioMenu;
-use self::picture::Picture;
+use self::thumbnail::Picture;
 use self::view::{ScenarioCardView, ScenarioGroupView, groups};
 use crate::browser;
+use crate::msg::Wish;
 use crate::session::PageSession;
 use crate::state::{Refresh, use_choices, use_run, use_wishes};
 use crate::ui::{Modal, sentence};
-use crate::wish::Wish;
 
 /// The dialog, open while `choices.scenarios_open` is true. It closes when a run begins.
 #[component]

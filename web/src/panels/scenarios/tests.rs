@@ -6,9 +6,9 @@ use wasm_bindgen_test::wasm_bindgen_test;
 use web_sys::{HtmlInputElement, HtmlTextAreaElement};
 
 use super::Scenarios;
-use crate::mounted::{Mounted, attribute, send, settled};
+use crate::msg::Wish;
 use crate::state::{Refresh, RunHandle, use_choices, use_run};
-use crate::wish::Wish;
+use crate::test_support::{Mounted, attribute, send, settled};
 
 /// Opens the dialog, and grants its wish to have the script.
 async fn open() -> (Mounted, RunHandle) {

@@ -2,8 +2,8 @@
 
 use mini_raft_core::scenario::library;
 
-use super::picture::{Picture, picture};
-use super::shelf::{LEVELS, QUESTIONS};
+use super::thumbnail::{Picture, picture};
+use super::topics::{LEVELS, QUESTIONS};
 use crate::session::PageSession;
 use crate::text::scenario_name;
 
@@ -72,7 +72,7 @@ mod tests {
     use std::collections::BTreeSet;
 
     use super::*;
-    use crate::wish::Wish;
+    use crate::msg::Wish;
 
     /// Few pictures are the same, because a picture helps the user to find a scenario again.
     #[test]

@@ -7,11 +7,11 @@ use leptos::prelude::*;
 use web_sys::SubmitEvent;
 
 use crate::browser;
+use crate::msg::Wish;
 use crate::session::SettingsView;
 use crate::state::{Refresh, use_run, use_wishes};
 use crate::text::settings::{SETTINGS, Setting};
 use crate::text::{plural, rules};
-use crate::wish::Wish;
 
 /// The form.
 #[component]

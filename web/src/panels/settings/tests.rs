@@ -6,10 +6,10 @@ use wasm_bindgen_test::wasm_bindgen_test;
 use web_sys::HtmlInputElement;
 
 use super::SettingsForm;
-use crate::mounted::{Mounted, attribute, send, settled};
+use crate::msg::Wish;
 use crate::session::{PageSession, SettingsView};
+use crate::test_support::{Mounted, attribute, send, settled};
 use crate::text::settings::SETTINGS;
-use crate::wish::Wish;
 
 #[wasm_bindgen_test]
 async fn what_is_typed_is_sent_and_stays_when_it_is_refused() {

@@ -8,11 +8,11 @@ use leptos::prelude::*;
 use crate::browser::{self, PictureFormat, use_connection};
 use crate::model::RunSource;
 use crate::model::fragment::PANELS;
+use crate::msg::{FileFormat, Wish};
 use crate::session::{PageSession, ShareView};
 use crate::state::{Refresh, use_choices, use_run, use_wishes};
 use crate::text;
 use crate::ui::{Copied, Modal};
-use crate::wish::{FileFormat, Wish};
 
 /// Chat programs refuse longer links.
 const CHAT_LETTERS_MAX: usize = 2_000;

@@ -7,8 +7,8 @@ use web_sys::{HtmlElement, HtmlTextAreaElement};
 
 use super::{Embed, Link};
 use crate::browser;
-use crate::mounted::{Mounted, settled};
 use crate::session::ShareView;
+use crate::test_support::{Mounted, settled};
 
 #[wasm_bindgen_test]
 async fn the_link_and_the_embed_code_lead_to_the_run_and_show_what_was_chosen() {

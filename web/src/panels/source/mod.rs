@@ -10,8 +10,8 @@ use leptos::prelude::*;
 use self::view::source_view;
 use crate::browser::{Connection, use_connection};
 use crate::model::RunSource;
+use crate::msg::Wish;
 use crate::state::{Refresh, use_choices, use_run, use_wishes};
-use crate::wish::Wish;
 
 /// Shows the source in a word. Buttons start to watch a real cluster, or return to its present from an earlier moment.
 #[component]

@@ -5,9 +5,9 @@ use wasm_bindgen_test::wasm_bindgen_test;
 
 use super::Source;
 use crate::browser::{Connection, ServingNode};
-use crate::mounted::{Mounted, attribute, settled};
+use crate::msg::Wish;
 use crate::state::use_wishes;
-use crate::wish::Wish;
+use crate::test_support::{Mounted, attribute, settled};
 
 /// The page may be mounted before its node has answered.
 #[wasm_bindgen_test]

@@ -7,8 +7,8 @@ use std::rc::Rc;
 use leptos::prelude::*;
 use web_sys::{Element, HtmlCanvasElement, Path2d};
 
-use super::figure::{Surface, paint};
 use super::shapes::reach;
+use super::sprite::{Surface, paint};
 use super::timers::TimerRing;
 use crate::model::{Geometry, HUES, MessageShape, PlacedFlight};
 

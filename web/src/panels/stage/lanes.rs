@@ -8,9 +8,9 @@ use super::view::LinksView;
 use crate::browser;
 use crate::model::RouteEnd;
 use crate::model::geometry::{line, translate};
+use crate::msg::{Act, Selection};
 use crate::state::{use_inspect, use_shared, use_wishes};
 use crate::ui::{For, pressable, shows_focus};
-use crate::wish::{Act, Selection};
 
 /// All lanes. Together they are one stop for the Tab key, and the arrow keys move between them.
 #[component]

@@ -4,9 +4,9 @@ use leptos::prelude::*;
 use web_sys::PointerEvent;
 
 use crate::model::{Geometry, Point, StageView};
+use crate::msg::Act;
 use crate::state::{WishQueue, use_wishes};
 use crate::ui::{position_in_handler, target_of};
-use crate::wish::Act;
 
 /// Minimum length of a line, as a fraction of the stage's shorter side, so that a slip of the hand does not partition
 /// the cluster.

@@ -7,9 +7,9 @@ use web_sys::{Element, Event};
 use super::canvas::Figure;
 use super::shapes::{draw, pill_text};
 use crate::model::{Face, MessageShape, Motion, PlacedFlight};
+use crate::msg::Selection;
 use crate::state::use_wishes;
 use crate::ui::{is_press, target_of};
-use crate::wish::Selection;
 
 /// The id of the group that holds the messages.
 pub(super) const LAYER: &str = "messages";

@@ -1,18 +1,18 @@
 //! The stage: the ring of nodes, the lanes between them, messages in flight, and clients.
 
+mod animation;
 mod boundaries;
 mod canvas;
-mod card;
 mod clients;
-mod figure;
-mod foot;
+mod footer;
 mod lanes;
 mod lasso;
-mod menu;
+mod message_card;
 mod messages;
-mod movers;
+mod node_menu;
 mod nodes;
 mod shapes;
+mod sprite;
 #[cfg(all(test, target_arch = "wasm32"))]
 mod tests;
 mod timers;
@@ -22,27 +22,27 @@ mod what_if;
 use leptos::prelude::*;
 use web_sys::Event;
 
+pub use self::animation::Movers;
 use self::boundaries::Boundaries;
 use self::canvas::CANVAS;
-use self::card::MessageCard;
 use self::clients::Clients;
-use self::foot::Foot;
+use self::footer::Foot;
 use self::lanes::Lanes;
 use self::lasso::Lasso;
-use self::menu::NodeMenu;
+use self::message_card::MessageCard;
 use self::messages::Messages;
-pub use self::movers::Movers;
+use self::node_menu::NodeMenu;
 use self::nodes::Nodes;
 use self::view::{links_view, message_view};
 use crate::model::StageView;
+use crate::msg::{Act, Selection, Wish};
 use crate::panels::counterexample::Counterexample;
-use crate::panels::hint::Hint;
+use crate::panels::intro::Hint;
 use crate::panels::lesson::Lesson;
 use crate::panels::notice::Notice;
 use crate::session::PageSession;
 use crate::state::{Refresh, steady, use_run, use_shared, use_wishes};
 use crate::ui::{is_press, target_of, watch_size};
-use crate::wish::{Act, Selection, Wish};
 
 /// The stage with its hints, menus and buttons.
 #[component]

@@ -4,11 +4,11 @@ use leptos::prelude::*;
 
 use super::what_if::Notes;
 use crate::model::stage::MemberKind;
-use crate::model::whatif::{Chance, NodeNote};
+use crate::model::what_if::{Chance, NodeNote};
 use crate::model::{CountedVote, NodeState, NodeView, StageView, hue};
+use crate::msg::Selection;
 use crate::state::{use_shared, use_wishes};
 use crate::ui::{For, pressable};
-use crate::wish::Selection;
 
 /// Minimum scale at which a node shows more than its name.
 const TINY: f64 = 0.58;

@@ -8,10 +8,10 @@ use leptos::prelude::*;
 use wasm_bindgen_test::wasm_bindgen_test;
 
 use super::Movers;
-use super::card::MessageCard;
 use super::lanes::Lanes;
-use super::menu::NodeMenu;
+use super::message_card::MessageCard;
 use super::messages::Messages;
+use super::node_menu::NodeMenu;
 use super::nodes::Nodes;
 use super::view::{MessageView, links_view};
 use super::what_if::WhatIf;
@@ -19,9 +19,9 @@ use crate::model::{
     CountedVote, Face, Geometry, LaneView, MenuItem, MessageShape, Motion, NodeState, NodeView, Overlays,
     PlacedFlight, Point, StageView, menu_view,
 };
-use crate::mounted::{Mounted, attribute, settled};
+use crate::msg::{Act, Selection, Wish};
 use crate::state::use_choices;
-use crate::wish::{Act, Selection, Wish};
+use crate::test_support::{Mounted, attribute, settled};
 
 fn leader() -> NodeView {
     NodeView {

@@ -36,7 +36,7 @@ fn running(machine: &Machine, world: &World) -> Option<(f64, Option<u8>)> {
 mod tests {
 
     use super::*;
-    use crate::model::sample::Sample;
+    use crate::model::test_run::Sample;
 
     #[test]
     fn followers_have_a_timer_that_runs_down_and_the_leader_has_none() {

@@ -3,7 +3,7 @@
 
 use mini_raft_core::sim::World;
 
-use crate::model::flight::{ends, hue_of};
+use crate::model::messages_in_flight::{ends, hue_of};
 use crate::model::{Geometry, LaneView, MenuItem, Point, StageView, message_items};
 use crate::text::message_name;
 

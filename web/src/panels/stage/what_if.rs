@@ -3,8 +3,8 @@
 use leptos::prelude::*;
 
 use crate::model::StageView;
-use crate::model::whatif::words::{about, chance, overlay as name};
-use crate::model::whatif::{NodeNote, Overlay};
+use crate::model::what_if::strings::{about, chance, overlay as name};
+use crate::model::what_if::{NodeNote, Overlay};
 use crate::state::{use_choices, use_shared};
 use crate::text::lesson::ANSWER_FIRST;
 use crate::ui::CloseButton;

@@ -5,10 +5,10 @@ use mini_raft_core::time::Micros;
 
 use super::view::{BranchView, TimelineView};
 use crate::browser;
+use crate::msg::{CompareWish, Wish};
 use crate::state::use_wishes;
 use crate::text::moment;
 use crate::ui::{CloseButton, For, Glyph, Icon};
-use crate::wish::{CompareWish, Wish};
 
 /// The selector of the open list. The list gets the focus when the row that had it is rendered again.
 const LIST: &str = "#branches:popover-open";

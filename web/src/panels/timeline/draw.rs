@@ -1,7 +1,7 @@
 //! Draws the timeline as paths and labels, for a strip of a given width.
 
 use super::view::{ReignView, TimelineView};
-use crate::model::strip::{StripKind, StripMark};
+use crate::model::timeline_summary::{StripKind, StripMark};
 use crate::model::{HUES, hue};
 use crate::ui::PathView;
 

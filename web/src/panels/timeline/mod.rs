@@ -15,9 +15,9 @@ use self::draw::TimeAxis;
 use self::tools::Tools;
 use self::track::Track;
 use self::view::{BranchView, TimelineView, timeline};
+use crate::msg::Wish;
 use crate::state::{Refresh, WishQueue, use_run, use_wishes};
 use crate::ui::{For, sentence};
-use crate::wish::Wish;
 
 /// Factor by which a button or a key zooms.
 const ZOOM: f64 = 1.5;

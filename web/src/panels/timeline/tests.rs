@@ -6,8 +6,8 @@ use wasm_bindgen_test::wasm_bindgen_test;
 use super::Timeline;
 use super::branches::Branches;
 use super::view::{BranchView, TimelineView};
-use crate::mounted::{Mounted, attribute, settled};
-use crate::wish::Wish;
+use crate::msg::Wish;
+use crate::test_support::{Mounted, attribute, settled};
 
 #[wasm_bindgen_test]
 async fn keys_go_through_the_run_and_change_how_much_is_in_view() {

@@ -5,9 +5,9 @@ use leptos::prelude::*;
 use super::branches::Branches;
 use super::{TimelineState, ZOOM};
 use crate::browser;
+use crate::msg::{ListStep, Wish};
 use crate::state::use_wishes;
 use crate::ui::{Glyph, Icon};
-use crate::wish::{ListStep, Wish};
 
 #[component]
 pub(super) fn Tools(state: TimelineState) -> impl IntoView {

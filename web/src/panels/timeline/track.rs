@@ -5,10 +5,10 @@ use web_sys::{KeyboardEvent, MouseEvent, PointerEvent, WheelEvent};
 
 use super::draw::{Label, labels, paths};
 use super::{TimelineState, ZOOM};
+use crate::msg::Wish;
 use crate::state::use_shared;
 use crate::text;
 use crate::ui::{For, Paths, handler_of, position_in_handler, watch_size, wheel_turn};
-use crate::wish::Wish;
 
 /// Step of an arrow key, and of Page Up and Page Down, as a fraction of the span in view.
 const STEP: f64 = 0.005;

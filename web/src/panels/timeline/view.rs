@@ -4,7 +4,7 @@ use mini_raft_core::time::Micros;
 use mini_raft_core::timeline::{BranchId, Branches, parting};
 
 use crate::model::first_round;
-use crate::model::strip::{Strip, StripMark};
+use crate::model::timeline_summary::{Strip, StripMark};
 use crate::session::PageSession;
 use crate::text;
 
@@ -185,8 +185,8 @@ fn branch_views(branches: &Branches) -> Vec<BranchView> {
 mod tests {
 
     use super::*;
-    use crate::model::sample::Sample;
-    use crate::model::strip::StripKind;
+    use crate::model::test_run::Sample;
+    use crate::model::timeline_summary::StripKind;
 
     fn strip(sample: &Sample) -> Strip {
         let mut strip = Strip::default();

@@ -4,10 +4,10 @@ use mini_raft_core::judge::Standing;
 use mini_raft_core::kv::Op;
 
 use super::*;
+use crate::msg::{Act, LessonWish, Wish};
 use crate::session::record::tests::recording;
 use crate::session::tests::{led, play_until, session};
 use crate::session::{LessonForm, LessonPart};
-use crate::wish::{Act, LessonWish, Wish};
 
 /// Returns the session of a page that was loaded again.
 fn reloaded(before: &mut PageSession) -> PageSession {

@@ -3,8 +3,8 @@
 use mini_raft_core::raft::{Body, Fact, HardState, Message, NodeId, RoleName};
 use mini_raft_core::sim::{Endpoint, Event, EventKind, NetworkPayload, World};
 
-use crate::model::past::Past;
-use crate::wish::{FieldName, NodeField};
+use crate::model::past_events::Past;
+use crate::msg::{FieldName, NodeField};
 
 /// Returns the last event that changed this field, if it is remembered.
 pub(super) fn last_change<'a>(world: &World, past: Past<'a>, field: NodeField) -> Option<&'a Event> {
@@ -73,7 +73,7 @@ fn moves_next(kind: &EventKind, of: NodeId) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::model::sample::{Sample, other_than};
+    use crate::model::test_run::{Sample, other_than};
     use crate::text;
 
     #[test]

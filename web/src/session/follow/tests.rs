@@ -4,7 +4,7 @@ use mini_raft_core::sim::EventKind;
 
 use super::*;
 use crate::model::causes::{Root, chain};
-use crate::wish::{Act, FieldName, NodeField, Wish};
+use crate::msg::{Act, FieldName, NodeField, Wish};
 
 fn playing_with_leader() -> (PageSession, u32) {
     let mut session = PageSession::new(1.0);

@@ -3,7 +3,7 @@
 use mini_raft_core::raft::{Fact, RoleName};
 use mini_raft_core::sim::{Endpoint, Event, EventKind};
 
-use crate::wish::{BreakPoint, When};
+use crate::msg::{BreakPoint, When};
 
 /// Returns whether an event meets a break-point.
 pub(super) fn stops(point: &BreakPoint, event: &Event) -> bool {
@@ -26,7 +26,7 @@ mod tests {
     use mini_raft_core::raft::NodeId;
 
     use super::*;
-    use crate::model::sample::Sample;
+    use crate::model::test_run::Sample;
 
     fn stopping(sample: &Sample, when: When, node: Option<u32>) -> Vec<&Event> {
         let point = BreakPoint { when, node, on: true };

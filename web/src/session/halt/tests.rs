@@ -1,8 +1,8 @@
 //! Tests of break-points.
 
 use super::*;
+use crate::msg::{Act, Wish};
 use crate::session::tests::{before_a_violation, loaded, play_until, session};
-use crate::wish::{Act, Wish};
 
 fn stopped(points: &[BreakPoint]) -> PageSession {
     let mut session = session();

@@ -3,8 +3,8 @@
 use serde::{Deserialize, Serialize};
 
 use super::{LessonPart, LessonProgress};
+use crate::msg::Unit;
 use crate::session::PageSession;
-use crate::wish::Unit;
 
 /// The open lesson, apart from its run.
 #[derive(Debug, Serialize, Deserialize)]

@@ -11,9 +11,9 @@ use super::marks::{WrongMark, in_words, wrong_marks};
 use super::progress::{LessonProgress, Saved};
 use crate::model::fragment::lesson_link;
 use crate::model::practice;
+use crate::msg::Unit;
 use crate::session::Download;
-use crate::text::lesson as words;
-use crate::wish::Unit;
+use crate::text::lesson as strings;
 
 /// Number of new random questions after which one that was answered wrong comes again.
 const MISSED_EVERY: u64 = 3;
@@ -330,7 +330,7 @@ impl Course {
         });
         self.note(|progress| {
             // Without a card that shows the answer, it is told at once.
-            (progress.said, progress.seen) = (Some(words::answer(said)), !has_card);
+            (progress.said, progress.seen) = (Some(strings::answer(said)), !has_card);
         });
         self.find_out();
         let Some(open) = &self.open else { return };
@@ -350,7 +350,7 @@ impl Course {
         let lesson = &open.lesson;
         let question = &lesson.prediction.answer;
         let right = lesson.answer().map(|right| in_words(question, &right)).unwrap_or_default();
-        open.right = words::answer(&right);
+        open.right = strings::answer(&right);
         if lesson.cards.is_empty() && said != open.right {
             open.wrong = wrong_marks(lesson, &said, &right);
         }

@@ -5,10 +5,10 @@ use mini_raft_core::raft::EntryId;
 use mini_raft_core::scenario::Step;
 use mini_raft_core::sim::World;
 
-use crate::model::whatif::ballot::ballot;
-use crate::model::whatif::rival::rival;
-use crate::model::whatif::safety::{keeps_promises, safe_up_to};
-use crate::model::whatif::words;
+use crate::model::what_if::ballot::ballot;
+use crate::model::what_if::rival::rival;
+use crate::model::what_if::safety::{keeps_promises, safe_up_to};
+use crate::model::what_if::strings;
 use crate::text::lesson as texts;
 
 /// A mark that was wrong, or that is missing.
@@ -71,11 +71,11 @@ pub(super) fn wrong_marks(lesson: &Lesson, said: &str, right: &[String]) -> Vec<
 fn why(question: &Question, world: &World, mark: Mark) -> String {
     match (question, mark) {
         (_, Mark::Node(node)) => {
-            world.machine(node).map(|machine| words::ballot(&ballot(world, machine))).unwrap_or_default()
+            world.machine(node).map(|machine| strings::ballot(&ballot(world, machine))).unwrap_or_default()
         }
         (Question::CouldBeLost(node), Mark::Entry(entry)) => {
             let is_safe = safe_up_to(world).get(node.0 as usize).is_some_and(|safe| entry.index <= *safe);
-            words::safe(is_safe, !keeps_promises(world), rival(world, entry).as_ref())
+            strings::safe(is_safe, !keeps_promises(world), rival(world, entry).as_ref())
         }
         (_, Mark::Entry(entry)) => {
             let Question::Forgotten(node) = question else { return String::new() };

@@ -22,7 +22,7 @@ pub use self::marks::{WrongMark, choices};
 pub use self::progress::LessonProgress;
 use super::PageSession;
 use crate::model::fragment::LessonLink;
-use crate::wish::{LessonWish, ListStep, Unit};
+use crate::msg::{LessonWish, ListStep, Unit};
 
 impl PageSession {
     /// Whether the page shows the run of the open lesson.

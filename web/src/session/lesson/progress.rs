@@ -108,8 +108,8 @@ fn add_new<'a, T: Copy + PartialEq + 'a>(list: &mut Vec<T>, items: impl IntoIter
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::msg::Unit;
     use crate::session::Course;
-    use crate::wish::Unit;
 
     /// Opens a lesson in a tab that has just read the storage.
     fn tab(storage: &str, unit: Unit) -> Course {

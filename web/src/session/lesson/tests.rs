@@ -4,9 +4,9 @@ use mini_raft_core::judge::Standing;
 use mini_raft_core::lesson::RightAnswer;
 
 use super::*;
+use crate::msg::{Act, Wish};
 use crate::session::tests::{play_until, session};
 use crate::text::lesson::ANSWER_FIRST;
-use crate::wish::{Act, Wish};
 
 fn learn(session: &mut PageSession, wish: LessonWish) {
     session.grant(Wish::Lesson(wish));

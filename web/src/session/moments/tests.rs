@@ -3,8 +3,8 @@
 use mini_raft_core::scenario::Scenario;
 
 use super::*;
+use crate::msg::{Act, FileFormat, Wish};
 use crate::session::tests::{loaded, play_until, session};
-use crate::wish::{Act, FileFormat, Wish};
 
 const SCRIPT: &str = r#"{"version":1,"name":"Two looks","nodes":3,"until_ms":3000,
     "steps":[{"at_ms":600,"do":"crash","node":"leader"}],

@@ -1,7 +1,7 @@
 //! Tests that an opened future is the one that the worker has simulated.
 
 use super::*;
-use crate::wish::{Act, Wish};
+use crate::msg::{Act, Wish};
 
 fn after_a_crash() -> PageSession {
     let mut session = PageSession::new(1.0);

@@ -1,8 +1,8 @@
 //! What the page shows of counterexamples, tested without a browser.
 
 use super::*;
+use crate::msg::{Act, OddsWish, Wish};
 use crate::session::tests::session;
-use crate::wish::{Act, OddsWish, Wish};
 
 fn open(session: &mut PageSession, rules: &[&str], harm: bool) {
     let rules = rules.iter().map(|rule| (*rule).to_owned()).collect();

@@ -97,8 +97,8 @@ mod tests {
     use mini_raft_core::raft::Rule;
 
     use super::*;
+    use crate::msg::Wish;
     use crate::session::tests::{play_until, session};
-    use crate::wish::Wish;
 
     fn scenario() -> Scenario {
         let text = r#"{"version":1,"name":"mine","nodes":5,"until_ms":9,

@@ -6,8 +6,8 @@ use mini_raft_core::scenario::{Scenario, library, limits};
 use super::export::{rust_test, shiviz, slug, trace};
 use super::{PageSession, lines};
 use crate::model::fragment;
+use crate::msg::FileFormat;
 use crate::text;
-use crate::wish::FileFormat;
 
 /// Maximum number of events in an export that lists them. More would fill the memory.
 const EXPORT_EVENTS_MAX: u64 = 500_000;

@@ -8,8 +8,8 @@ use mini_raft_core::sim::{Event, EventKind};
 use mini_raft_core::trace::TraceWriter;
 
 use super::*;
+use crate::msg::{Act, FileFormat, NetworkWish, Wish};
 use crate::session::tests::{loaded, session};
-use crate::wish::{Act, FileFormat, NetworkWish, Wish};
 
 fn saved(session: &PageSession) -> Scenario {
     scenario_of(&session.scenarios[session.current], session.branches.timeline())

@@ -3,8 +3,8 @@
 use mini_raft_core::sim::EventKind;
 
 use super::*;
+use crate::msg::{Act, EventFilter, EventsAbout, Follow, Wish};
 use crate::session::tests::{loaded, take};
-use crate::wish::{Act, EventFilter, EventsAbout, Follow, Wish};
 
 fn ms(millis: u64) -> Micros {
     Micros::from_millis(millis)

@@ -9,10 +9,10 @@ use mini_raft_core::time::Micros;
 use self::view::{StepLine, StepsView, steps};
 use crate::browser;
 use crate::model::RunSource;
+use crate::msg::Wish;
 use crate::state::{Refresh, use_run, use_shared, use_wishes};
 use crate::text::{moment, plural};
 use crate::ui::{For, sentence};
-use crate::wish::Wish;
 
 /// The list of steps, which is closed at first. Only a simulation has one.
 #[component]

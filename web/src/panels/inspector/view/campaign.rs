@@ -6,7 +6,7 @@ use mini_raft_core::raft::{
 use mini_raft_core::sim::{Event, EventKind, NetworkPayload, World};
 
 use super::{Past, Why};
-use crate::panels::inspector::words::{self, VoterReply};
+use crate::panels::inspector::strings::{self, VoterReply};
 use crate::text;
 
 /// Explains why the last campaign of this node failed. Returns `None` if the node won, or never started one.
@@ -29,11 +29,11 @@ pub(super) fn why_not_won(world: &World, past: Past, node: &Node<Switchable>) ->
     let others = configuration.all_voters().into_iter().filter(|voter| *voter != id);
     let answers: Option<Vec<_>> =
         is_remembered.then(|| others.map(|voter| (voter, record.reply_of(voter))).collect());
-    let mut answer = words::campaign(id, pre_vote, began.at, configuration.quorum(), answers.as_deref());
+    let mut answer = strings::campaign(id, pre_vote, began.at, configuration.quorum(), answers.as_deref());
     if let Some((event, _)) = ended {
         answer = format!("{answer} Then {}", text::event(event));
     }
-    let question = words::not_won(id, pre_vote, term, ended.is_some());
+    let question = strings::not_won(id, pre_vote, term, ended.is_some());
     Some(Why { event: Some(began.seq), ..Why::new(question, answer, majority(pre_vote)) })
 }
 

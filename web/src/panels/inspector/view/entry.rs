@@ -8,7 +8,7 @@ use mini_raft_core::sim::{self, Machine, Status, World};
 
 use super::{FieldView, InspectorView, Section, Why, what_if};
 use crate::model::log::{is_committed, log_of, running};
-use crate::model::whatif::safety::keeps_promises;
+use crate::model::what_if::safety::keeps_promises;
 use crate::text;
 
 const MAJORITY: Clause = Clause {
@@ -351,9 +351,9 @@ mod tests {
     use mini_raft_core::sim::{Command, Target};
 
     use super::*;
-    use crate::model::sample::Sample;
+    use crate::model::test_run::Sample;
+    use crate::msg::Selection;
     use crate::panels::inspector::view::inspector_view_of;
-    use crate::wish::Selection;
 
     /// Returns the answer to the question why the entry at `index` of this node is committed or not.
     fn answer(sample: &Sample, node: NodeId, index: u64) -> String {

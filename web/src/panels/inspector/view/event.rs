@@ -6,7 +6,7 @@ use mini_raft_core::sim::{Event, EventKind, NetworkPayload};
 use super::message_fields::message_fields;
 use super::{BECAUSE, ChainView, FieldView, InspectorView, Past, RelatedView, Section, Why};
 use crate::model::causes::{Root, because, chain};
-use crate::panels::inspector::words;
+use crate::panels::inspector::strings;
 use crate::text;
 
 /// Maximum number of listed steps in a long chain: the latest ones, and the earliest ones.
@@ -112,12 +112,12 @@ fn chain_view(past: Past, event: &Event) -> ChainView {
     let steps = (0..causes.len()).filter(is_shown).map(|place| RelatedView {
         event: causes[place].seq,
         how: BECAUSE,
-        text: words::brief(causes[place]),
+        text: strings::brief(causes[place]),
     });
     ChainView {
         steps: steps.collect(),
         left_out: (left_out > 0).then_some((NEAR_MAX, left_out)),
-        root: words::root(chain.root),
+        root: strings::root(chain.root),
         goes_on_at: told_from.map(|event| (event.at.0, event.seq)),
     }
 }

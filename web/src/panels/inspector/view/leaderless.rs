@@ -5,7 +5,7 @@ use mini_raft_core::sim::{Machine, Status, World};
 
 use super::{InspectorView, Why, campaign};
 use crate::model::election::{best_ballot, candidates, has_lost_disk};
-use crate::model::whatif::ballot::Ballot;
+use crate::model::what_if::ballot::Ballot;
 use crate::text;
 
 const MAJORITY: Clause = Clause {

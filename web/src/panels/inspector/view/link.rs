@@ -5,8 +5,8 @@ use mini_raft_core::sim::{Endpoint, World};
 
 use super::{FieldView, InspectorView, LinkSettings, Section};
 use crate::model::RunSource;
+use crate::msg::{Act, NetworkWish};
 use crate::text;
-use crate::wish::{Act, NetworkWish};
 
 /// Returns the view of a link, or `None` if there is no link between these nodes.
 pub(super) fn view(world: &World, from: NodeId, to: NodeId) -> Option<InspectorView> {

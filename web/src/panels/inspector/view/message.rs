@@ -7,7 +7,7 @@ use mini_raft_core::time::Micros;
 use super::message_fields::message_fields;
 use super::{FieldView, InspectorView, Past, Section, Why};
 use crate::model::causes::because;
-use crate::model::related::sending;
+use crate::model::related_events::sending;
 use crate::text;
 
 /// Returns the view of a message that is in flight or has ended recently, or `None` for any other.

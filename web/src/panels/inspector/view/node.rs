@@ -8,10 +8,10 @@ use mini_raft_core::sim::{Event, EventKind, Machine, Status, World};
 use super::{
     FieldView, InspectorView, LEADER_STATE, Past, PeerRow, Section, Why, campaign, entry, event, what_if,
 };
-use crate::model::related::{first_open, reason};
-use crate::panels::inspector::words;
+use crate::model::related_events::{first_open, reason};
+use crate::msg::FieldName;
+use crate::panels::inspector::strings;
 use crate::text;
-use crate::wish::FieldName;
 
 /// Maximum number of listed keys of the state machine. Any others are only counted.
 const KEYS_MAX: usize = 8;
@@ -268,7 +268,7 @@ fn why_not_leader(world: &World, node: &Node<Switchable>) -> Why {
     let (down, silent): (Vec<NodeId>, Vec<NodeId>) = silent.partition(is_down);
     let needed = node.configuration().quorum();
     let pre_vote = node.role() == RoleName::PreCandidate;
-    let mut answer = format!("It has {}, and a majority is {needed}.", words::votes(&granted, pre_vote));
+    let mut answer = format!("It has {}, and a majority is {needed}.", strings::votes(&granted, pre_vote));
     if !granted.contains(&node.id()) {
         answer += " Its own vote is not on its disk yet.";
     }

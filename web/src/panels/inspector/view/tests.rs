@@ -7,10 +7,10 @@ use mini_raft_core::time::Micros;
 
 use super::*;
 use crate::model::RunSource;
-use crate::model::related::LED_TO;
-use crate::model::sample::{Sample, other_than};
+use crate::model::related_events::LED_TO;
+use crate::model::test_run::{Sample, other_than};
+use crate::msg::Wish;
 use crate::text;
-use crate::wish::Wish;
 
 fn inspect(sample: &Sample, selection: Selection) -> InspectorView {
     inspector_view_of(sample.world(), sample.past(), selection)

@@ -7,11 +7,11 @@ use mini_raft_core::sim::{Machine, World};
 use super::Why;
 use super::event::STABLE;
 use crate::model::log::log_of;
-use crate::model::whatif::ballot::ballot;
-use crate::model::whatif::crash::crash_loss;
-use crate::model::whatif::rival::rival;
-use crate::model::whatif::safety::safe_up_to;
-use crate::model::whatif::words;
+use crate::model::what_if::ballot::ballot;
+use crate::model::what_if::crash::crash_loss;
+use crate::model::what_if::rival::rival;
+use crate::model::what_if::safety::safe_up_to;
+use crate::model::what_if::strings;
 
 const UP_TO_DATE: Clause = Clause {
     section: "§5.4.1",
@@ -24,13 +24,13 @@ const COMPLETE: Clause = Clause {
 
 /// Answers whether this node could win an election now.
 pub(super) fn could_win(world: &World, machine: &Machine) -> Why {
-    Why::new(words::could_win(machine.id()), words::ballot(&ballot(world, machine)), UP_TO_DATE)
+    Why::new(strings::could_win(machine.id()), strings::ballot(&ballot(world, machine)), UP_TO_DATE)
 }
 
 /// Answers what this node would lose if it crashed now.
 pub(super) fn would_lose(machine: &Machine) -> Why {
     let question = format!("What would {} lose if it crashed now?", machine.id());
-    Why::new(question, words::crash_loss(&crash_loss(machine)), STABLE)
+    Why::new(question, strings::crash_loss(&crash_loss(machine)), STABLE)
 }
 
 /// Answers whether this entry of a node's log can still be lost.
@@ -38,6 +38,6 @@ pub(super) fn can_be_lost(world: &World, node: NodeId, index: Index) -> Why {
     let safe = safe_up_to(world).get(node.0 as usize).copied().unwrap_or(Index::ZERO);
     let term = world.machine(node).and_then(|machine| log_of(machine).term_at(index));
     let rival = term.and_then(|term| rival(world, EntryId { term, index }));
-    let answer = words::safe(index <= safe, !world.setup().without.is_empty(), rival.as_ref());
+    let answer = strings::safe(index <= safe, !world.setup().without.is_empty(), rival.as_ref());
     Why::new(format!("Could entry {index} still be lost?"), answer, COMPLETE)
 }

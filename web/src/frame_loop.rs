@@ -1,0 +1,262 @@
+//! The animation loop. In each frame, it passes the user's wishes to the session, advances the simulated time, updates
+//! the views, and moves the animated elements. While the run is paused and there are no wishes, it requests no frames.
+
+use std::cell::{Cell, RefCell};
+use std::rc::Rc;
+
+use gloo_timers::callback::Timeout;
+use leptos::prelude::*;
+use wasm_bindgen::JsCast;
+use wasm_bindgen::closure::Closure;
+
+use crate::browser::{self, Connection, WebWorker};
+use crate::msg::Wish;
+use crate::navigation::Navigation;
+use crate::panels::stage::Movers;
+use crate::session::{Download, PageSession, WorkerTask};
+use crate::state::{Choices, Refresh, RunHandle, WishQueue};
+
+/// Maximum time for the simulation in one frame, in milliseconds.
+const ADVANCE_MS_MAX: f64 = 8.0;
+/// Maximum time between two frames that the run catches up with, in milliseconds.
+const FRAME_MS_MAX: f64 = 100.0;
+/// Minimum time between two updates of text while the run plays, in milliseconds.
+const TEXT_MS: f64 = 120.0;
+/// Delay before the next frame while nothing moves but something is due soon, in milliseconds.
+const SOON_MS: u32 = 100;
+/// Minimum time between two announcements for screen readers, in milliseconds.
+const ANNOUNCEMENTS_MS: f64 = 1_500.0;
+/// Minimum time after the last announcement before new commits are announced, in milliseconds.
+const COMMITS_MS: f64 = 6_000.0;
+/// Maximum number of sentences in one announcement. Older ones are dropped.
+const ANNOUNCEMENTS_MAX: usize = 6;
+
+/// Starts the loop. It writes the announcements for screen readers to `news`.
+pub fn start(
+    run: RunHandle,
+    wishes: WishQueue,
+    choices: Choices,
+    connection: Connection,
+    news: RwSignal<String>,
+) {
+    let driver = RefCell::new(Driver {
+        wishes,
+        choices,
+        connection,
+        navigation: Navigation::start(run, connection, move || wishes.wake()),
+        worker: None,
+        news,
+        movers: Movers::default(),
+        last_frame_ms: None,
+        run_number: 0,
+        event_revision: None,
+        text_revision: None,
+        text_ms: 0.0,
+        watches: false,
+        announcements: Vec::new(),
+        announced_ms: 0.0,
+    });
+    let frames = Rc::new(Frames { run, driver, is_requested: Cell::default(), timer: Cell::default() });
+    let wake = frames.clone();
+    wishes.on_wish(move || wake.request());
+    let wake = frames.clone();
+    window_event_listener_untyped("visibilitychange", move |_| wake.request());
+    let wake = frames.clone();
+    on_colours(choices, move || wake.request());
+    frames.request();
+}
+
+/// Calls `changed` when the colours of the page change, because the animated elements must be drawn again.
+fn on_colours(choices: Choices, changed: impl Fn() + Clone + 'static) {
+    for query in ["(prefers-color-scheme: dark)", "(prefers-contrast: more)", "(forced-colors: active)"] {
+        if let Ok(Some(media)) = window().match_media(query) {
+            let listener = Closure::<dyn Fn()>::new(changed.clone()).into_js_value();
+            media.set_onchange(Some(listener.unchecked_ref()));
+        }
+    }
+    Effect::new(move |_| {
+        choices.theme.track();
+        changed();
+    });
+}
+
+/// The time of the next frame.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum NextFrame {
+    /// The next frame of the browser.
+    Frame,
+    /// After [`SOON_MS`]. Nothing moves, but an announcement is due, or a notice disappears.
+    Soon,
+    /// When a wish is sent.
+    Rest,
+}
+
+/// Requests frames from the browser, one at a time.
+struct Frames {
+    run: RunHandle,
+    driver: RefCell<Driver>,
+    is_requested: Cell<bool>,
+    /// Requests a frame after a delay.
+    timer: Cell<Option<Timeout>>,
+}
+
+impl Frames {
+    fn request(self: &Rc<Self>) {
+        if !self.is_requested.replace(true) {
+            let frames = self.clone();
+            let draw = Closure::once_into_js(move |now_ms: f64| frames.draw(now_ms));
+            // This fails only if the window is being closed.
+            let _ = window().request_animation_frame(draw.unchecked_ref());
+        }
+    }
+
+    fn draw(self: &Rc<Self>, now_ms: f64) {
+        self.is_requested.set(false);
+        let (next, due) = self.run.update(|session| self.driver.borrow_mut().frame(session, now_ms));
+        due.into_iter().for_each(|pace| self.run.refresh(pace));
+        if next == NextFrame::Frame {
+            self.request();
+        }
+        let frames = self.clone();
+        // This drops an older timer, which stops it, so that there is never more than one.
+        self.timer.set((next == NextFrame::Soon).then(|| Timeout::new(SOON_MS, move || frames.request())));
+    }
+}
+
+struct Driver {
+    wishes: WishQueue,
+    choices: Choices,
+    connection: Connection,
+    navigation: Navigation,
+    worker: Option<WebWorker>,
+    news: RwSignal<String>,
+    movers: Movers,
+    last_frame_ms: Option<f64>,
+    run_number: u64,
+    /// The session's revision at the last update of [`Refresh::Event`] views.
+    event_revision: Option<u64>,
+    /// The session's revision at the last update of [`Refresh::Text`] views, and the time of that update.
+    text_revision: Option<u64>,
+    text_ms: f64,
+    /// Whether the page receives events of a real cluster.
+    watches: bool,
+    announcements: Vec<String>,
+    announced_ms: f64,
+}
+
+impl Driver {
+    /// Processes one frame. Returns when the next one is needed, and which views need an update.
+    fn frame(&mut self, session: &mut PageSession, now_ms: f64) -> (NextFrame, Vec<Refresh>) {
+        self.navigation.follow_browser(session);
+        let wishes = self.wishes.take();
+        // Dragging the timeline replaces no run, and has no time to spare.
+        let may_change_run =
+            session.is_reading() || wishes.iter().any(|wish| !matches!(wish, Wish::Seek { .. }));
+        if may_change_run {
+            self.navigation.save(session);
+        }
+        if wishes.is_empty() && session.is_shallow() {
+            session.deepen();
+        }
+        for wish in wishes {
+            session.grant(wish);
+        }
+        if let Some(Download { name, kind, text }) = session.take_download() {
+            browser::download(&name, kind, &text);
+        }
+        match session.take_worker_task() {
+            Some(WorkerTask::Answer(question)) => self.worker = WebWorker::start(&question, self.wishes),
+            Some(WorkerTask::Stop) => self.worker = None,
+            None => {}
+        }
+        for request in session.take_cluster_requests() {
+            self.connection.ask(request);
+        }
+        if self.watches != session.watches() {
+            self.watches = !self.watches;
+            self.connection.watch(self.watches);
+        }
+        let is_free = session.scenarios().1 == 0;
+        if self.choices.free_play.get_untracked() != is_free {
+            self.choices.free_play.set(is_free);
+        }
+        if let Some(speed) = session.take_speed() {
+            self.choices.speed.set(speed);
+        }
+        let span_ms = (now_ms - self.last_frame_ms.unwrap_or(now_ms)).clamp(0.0, FRAME_MS_MAX);
+        let clock = window().performance();
+        let started_ms = clock.as_ref().map_or(0.0, web_sys::Performance::now);
+        let out_of_time = || clock.as_ref().is_some_and(|clock| clock.now() - started_ms > ADVANCE_MS_MAX);
+        session.read_on(out_of_time);
+        self.navigation.follow_session(session);
+        if may_change_run {
+            // A tab that crashes has no time to save.
+            self.navigation.save(session);
+        }
+        session.advance(span_ms, out_of_time);
+        session.forget_shown(now_ms);
+        let (due, text_waits) = self.due(session, now_ms);
+        let announcements_wait = self.announce(session, now_ms);
+        session.place_flights();
+        self.movers.show(session);
+
+        let plays = session.playing;
+        // A pause has no length here, so that the run does not catch up with it.
+        self.last_frame_ms = plays.then_some(now_ms);
+        let next = match plays || session.is_reading() {
+            _ if document().hidden() => NextFrame::Rest,
+            true => NextFrame::Frame,
+            false if session.shows_for_a_while() || text_waits || announcements_wait => NextFrame::Soon,
+            false if session.is_shallow() => NextFrame::Soon,
+            false => NextFrame::Rest,
+        };
+        (next, due)
+    }
+
+    /// Returns which views need an update now, and whether [`Refresh::Text`] views need one later.
+    fn due(&mut self, session: &PageSession, now_ms: f64) -> (Vec<Refresh>, bool) {
+        let mut due = vec![Refresh::Frame];
+        let revision = Some(session.revision);
+        if self.event_revision != revision {
+            self.event_revision = revision;
+            due.push(Refresh::Event);
+        }
+        if self.text_revision == revision {
+            return (due, false);
+        }
+        if session.playing && now_ms - self.text_ms < TEXT_MS {
+            return (due, true);
+        }
+        (self.text_revision, self.text_ms) = (revision, now_ms);
+        due.push(Refresh::Text);
+        (due, false)
+    }
+
+    /// Announces the latest sentences to screen readers. Returns whether an announcement has to wait.
+    fn announce(&mut self, session: &mut PageSession, now_ms: f64) -> bool {
+        if self.run_number != session.run_number() {
+            self.run_number = session.run_number();
+            // Announcements about the previous run are no longer true.
+            self.announcements.clear();
+            self.news.set(String::new());
+        }
+        self.announcements.extend(session.speech.take());
+        let has_news = !self.announcements.is_empty();
+        if !has_news && !session.speech.has_committed() {
+            return false;
+        }
+        // Commits happen all the time in a healthy cluster, so their summary waits until there is no other news.
+        if now_ms - self.announced_ms < if has_news { ANNOUNCEMENTS_MS } else { COMMITS_MS } {
+            return true;
+        }
+        if !has_news {
+            self.announcements.extend(session.speech.take_committed());
+        }
+        self.announced_ms = now_ms;
+        let late = self.announcements.len().saturating_sub(ANNOUNCEMENTS_MAX);
+        let sentences = self.announcements.split_off(late);
+        self.announcements.clear();
+        self.news.set(sentences.join(" "));
+        false
+    }
+}

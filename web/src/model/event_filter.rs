@@ -1,0 +1,58 @@
+//! The filter of the list of events.
+
+use mini_raft_core::raft::Fact;
+use mini_raft_core::sim::{Event, EventKind};
+
+use super::important_events::is_milestone;
+use crate::msg::{EventFilter, EventsAbout};
+
+/// Whether the filter lets this event through.
+pub fn is_listed(event: &Event, filter: EventFilter) -> bool {
+    let here = filter.node.is_none_or(|node| event.node.is_some_and(|at| at.0 == node));
+    here && is_about(&event.kind, filter.about)
+}
+
+fn is_about(kind: &EventKind, about: EventsAbout) -> bool {
+    match about {
+        EventsAbout::All => true,
+        EventsAbout::Milestones => is_milestone(kind),
+        EventsAbout::Elections => match kind {
+            EventKind::Vote { .. } => true,
+            EventKind::Fact(fact) => matches!(
+                fact,
+                Fact::ElectionTimedOut { .. }
+                    | Fact::RoleChanged { .. }
+                    | Fact::VoteGranted { .. }
+                    | Fact::VoteRefused { .. }
+                    | Fact::VoteCounted { .. }
+                    | Fact::VoteDenied { .. }
+                    | Fact::TransferStarted { .. }
+                    | Fact::TransferAborted { .. }
+            ),
+            _ => false,
+        },
+        EventsAbout::Logs => match kind {
+            EventKind::Append { .. }
+            | EventKind::Truncate { .. }
+            | EventKind::Sync { .. }
+            | EventKind::Commit { .. }
+            | EventKind::Apply { .. }
+            | EventKind::Snapshot { .. } => true,
+            EventKind::Fact(fact) => matches!(
+                fact,
+                Fact::Proposed { .. }
+                    | Fact::AppendRefused { .. }
+                    | Fact::ConflictRemoved { .. }
+                    | Fact::MatchAdvanced { .. }
+                    | Fact::NextIndexBacked { .. }
+                    | Fact::Committed { .. }
+                    | Fact::OldTermNotCounted { .. }
+                    | Fact::CommitLearnt { .. }
+            ),
+            _ => false,
+        },
+        EventsAbout::Messages => {
+            matches!(kind, EventKind::Send { .. } | EventKind::Deliver { .. } | EventKind::Drop { .. })
+        }
+    }
+}

@@ -1,0 +1,288 @@
+//! The positions and the appearance of messages in flight.
+
+use mini_raft_core::kv::{Op, Outcome};
+use mini_raft_core::raft::{AppendOutcome, Body, Message};
+use mini_raft_core::sim::event::ClientAnswer;
+use mini_raft_core::sim::{Endpoint, NetworkPayload, World};
+
+use super::geometry::{Geometry, LineSegment, Point, RouteEnd};
+use super::hue;
+use crate::text::message_name;
+
+/// Maximum number of boxes in the picture of an AppendEntries. If it has more entries, it shows their number.
+const BOXES_MAX: usize = 4;
+
+/// The position of a message.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub struct PlacedFlight {
+    /// The message's id.
+    pub id: u64,
+    /// Its position on the stage.
+    pub at: Point,
+    /// Its motion.
+    pub motion: Motion,
+}
+
+/// The motion of a message.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Motion {
+    /// It is on its way.
+    Flying,
+    /// It is held back by the user.
+    Held,
+    /// It is lost, and falls off.
+    Lost,
+}
+
+/// The appearance of a message, which stays the same for the whole flight.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Face {
+    /// The kind, as in the trace.
+    pub kind: &'static str,
+    /// The sender's name.
+    pub from: String,
+    /// The receiver's name.
+    pub to: String,
+    /// Its shape.
+    pub shape: MessageShape,
+    /// The hue of its term; none for a client's message.
+    pub hue: Option<u8>,
+    /// The accessible name.
+    pub label: String,
+}
+
+/// The shape of a message, which depends on its kind.
+#[derive(Clone, Debug, PartialEq)]
+pub enum MessageShape {
+    /// RequestVote: a diamond; hollow for a PreVote.
+    VoteRequest {
+        /// Whether it is a PreVote.
+        pre_vote: bool,
+    },
+    /// The reply to either of them: a diamond with a tick or a cross.
+    VoteReply {
+        /// Whether it replies to a PreVote.
+        pre_vote: bool,
+        /// Whether the vote is granted.
+        granted: bool,
+    },
+    /// AppendEntries without entries: a ring.
+    Heartbeat,
+    /// AppendEntries: a box for each entry in the hue of its term, or a number if they are many.
+    Entries {
+        /// The hues of the first entries.
+        hues: Vec<u8>,
+        /// The number of entries.
+        count: usize,
+    },
+    /// The reply to AppendEntries: a circle with a tick or a cross.
+    AppendReply {
+        /// Whether the log matched.
+        accepted: bool,
+    },
+    /// InstallSnapshot: a stack.
+    Snapshot,
+    /// The reply to InstallSnapshot: a square with a tick.
+    SnapshotReply,
+    /// TimeoutNow: a flash.
+    TimeoutNow,
+    /// A client's request or its answer: a pill with words; dark for a request.
+    Pill {
+        /// The words.
+        words: String,
+        /// Whether it is a request.
+        request: bool,
+    },
+}
+
+/// Maximum number of messages that are drawn, the oldest ones first. More would be unreadable, and slow down the page.
+const PLACED_MAX: usize = 1_000;
+
+/// Adds the present positions of the messages in flight to `placed`.
+pub fn place_flights(world: &World, geometry: &Geometry, placed: &mut Vec<PlacedFlight>) {
+    let now = world.now();
+    // Hundreds of messages share a few lanes, so each lane is computed only once.
+    let mut lanes: Vec<((RouteEnd, RouteEnd), LineSegment)> = Vec::new();
+    for flight in world.flights().take(PLACED_MAX) {
+        let Some(ends) = ends(world, &flight.from, &flight.to) else {
+            continue;
+        };
+        let lane = match lanes.iter().find(|(between, _)| *between == ends) {
+            Some((_, lane)) => *lane,
+            None => {
+                let lane = geometry.lane(ends.0, ends.1);
+                lanes.push((ends, lane));
+                lane
+            }
+        };
+        let motion = if flight.held() { Motion::Held } else { Motion::Flying };
+        placed.push(PlacedFlight { id: flight.id, at: lane.at(flight.progress(now)), motion });
+    }
+}
+
+/// The ends of a message's way on the stage.
+pub(crate) fn ends(world: &World, from: &Endpoint, to: &Endpoint) -> Option<(RouteEnd, RouteEnd)> {
+    let end = |endpoint: &Endpoint| match endpoint {
+        Endpoint::Node(id) => Some(RouteEnd::Node(id.0)),
+        Endpoint::Client(id) => {
+            let place = world.clients().position(|client| client.id() == id)?;
+            Some(RouteEnd::Client(place as u32))
+        }
+    };
+    Some((end(from)?, end(to)?))
+}
+
+/// Returns the appearance of a message.
+pub fn face(from: &Endpoint, to: &Endpoint, payload: &NetworkPayload) -> Face {
+    let (from, to) = (from.to_string(), to.to_string());
+    let shape = shape(payload);
+    let mut label = format!("{} from {from} to {to}", message_name(payload));
+    // With voice control, users say the words that they see. The accessible name must contain them.
+    if let MessageShape::Pill { words, .. } = &shape
+        && !label.contains(words.as_str())
+    {
+        label += ": ";
+        label += words;
+    }
+    Face { kind: payload.kind().as_str(), label, from, to, shape, hue: hue_of(payload) }
+}
+
+/// The hue of a message's term; none for a client's message.
+pub fn hue_of(payload: &NetworkPayload) -> Option<u8> {
+    match payload {
+        NetworkPayload::Peer(message) => hue(shown_term(message)),
+        NetworkPayload::Request { .. } | NetworkPayload::Reply { .. } => None,
+    }
+}
+
+fn shape(payload: &NetworkPayload) -> MessageShape {
+    let message = match payload {
+        NetworkPayload::Peer(message) => message,
+        NetworkPayload::Request { op, .. } => {
+            return MessageShape::Pill { words: op_words(op), request: true };
+        }
+        NetworkPayload::Reply { answer, .. } => {
+            return MessageShape::Pill { words: answer_words(answer), request: false };
+        }
+    };
+    match &message.body {
+        Body::RequestVote(_) => MessageShape::VoteRequest { pre_vote: false },
+        Body::PreVote(_) => MessageShape::VoteRequest { pre_vote: true },
+        Body::RequestVoteReply(reply) => {
+            MessageShape::VoteReply { pre_vote: false, granted: reply.vote_granted }
+        }
+        Body::PreVoteReply(reply) => MessageShape::VoteReply { pre_vote: true, granted: reply.vote_granted },
+        Body::AppendEntries(append) if append.entries.is_empty() => MessageShape::Heartbeat,
+        Body::AppendEntries(append) => MessageShape::Entries {
+            hues: append.entries.iter().take(BOXES_MAX).filter_map(|entry| hue(entry.term.0)).collect(),
+            count: append.entries.len(),
+        },
+        Body::AppendEntriesReply(reply) => {
+            MessageShape::AppendReply { accepted: matches!(reply.outcome, AppendOutcome::Success { .. }) }
+        }
+        Body::InstallSnapshot(_) => MessageShape::Snapshot,
+        Body::InstallSnapshotReply(_) => MessageShape::SnapshotReply,
+        Body::TimeoutNow => MessageShape::TimeoutNow,
+        Body::ReadIndex(_) => MessageShape::Pill { words: "read at?".to_owned(), request: true },
+        Body::ReadIndexReply(reply) => {
+            let words = reply.read_index.map_or("not leader".to_owned(), |index| format!("read at {index}"));
+            MessageShape::Pill { words, request: false }
+        }
+    }
+}
+
+/// Returns the term whose colour a message has. For an election, this is the term that the candidate wants to lead.
+fn shown_term(message: &Message) -> u64 {
+    match &message.body {
+        Body::RequestVote(request) | Body::PreVote(request) => request.campaign_term.0,
+        Body::RequestVoteReply(reply) | Body::PreVoteReply(reply) => reply.campaign_term.0,
+        _ => message.term.0,
+    }
+}
+
+fn op_words(op: &Op) -> String {
+    match op {
+        Op::Get { key } => format!("get {key}"),
+        Op::Set { key, .. } => format!("set {key}"),
+        Op::Delete { key } => format!("delete {key}"),
+        Op::Cas { key, .. } => format!("cas {key}"),
+        Op::Append { key, .. } => format!("append {key}"),
+    }
+}
+
+fn answer_words(answer: &ClientAnswer) -> String {
+    match answer {
+        ClientAnswer::Done { outcome, .. } => match outcome {
+            Outcome::Value(Some(value)) => format!("= {value}"),
+            Outcome::Value(None) => "= nothing".to_owned(),
+            Outcome::Swapped(false) => "not swapped".to_owned(),
+            Outcome::Malformed => "malformed".to_owned(),
+            Outcome::Expired(_) => "session expired".to_owned(),
+            Outcome::TooLong => "too long".to_owned(),
+            Outcome::Done | Outcome::Swapped(true) | Outcome::Stale => "done".to_owned(),
+        },
+        ClientAnswer::NotLeader { leader: Some(leader) } => format!("ask {leader}"),
+        ClientAnswer::NotLeader { leader: None } => "no leader".to_owned(),
+        ClientAnswer::Unknown => "unknown".to_owned(),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use mini_raft_core::sim::command::MessageFilter;
+    use mini_raft_core::sim::{Command, Setup};
+
+    use super::*;
+    use crate::model::test_run::Sample;
+
+    fn placed(sample: &Sample) -> Vec<PlacedFlight> {
+        let mut placed = Vec::new();
+        place_flights(sample.world(), &Geometry::default(), &mut placed);
+        placed
+    }
+
+    /// Every message is on the lane from its sender to its receiver, as far along as it has come.
+    #[test]
+    fn each_message_is_on_its_own_lane() {
+        let (mut sample, _) = Sample::with_leader();
+        sample.set("city", "Oslo");
+        sample.run_until(|world| world.flights().count() >= 4);
+        sample.run_for(2);
+        let (world, geometry) = (sample.world(), Geometry::default());
+        let placed = placed(&sample);
+        assert_eq!(placed.len(), world.flights().count());
+        let mut lanes = Vec::new();
+        for (flight, placed) in world.flights().zip(&placed) {
+            let (from, to) = ends(world, &flight.from, &flight.to).expect("both ends are on the stage");
+            let at = geometry.lane(from, to).at(flight.progress(world.now()));
+            assert_eq!((placed.id, placed.at), (flight.id, at));
+            lanes.push((from, to));
+        }
+        lanes.dedup();
+        assert!(lanes.len() >= 2, "messages to one node only prove little: {lanes:?}");
+    }
+
+    /// A message that is kept back stands still while time goes on.
+    #[test]
+    fn a_message_that_is_kept_back_stays_where_it_is() {
+        let (mut sample, _) = Sample::with_leader();
+        sample.run_until(|world| world.flights().next().is_some());
+        let id = sample.world().flights().next().expect("one is under way").id;
+        let only = MessageFilter { kind: None, from: None, to: None, count: 1, id: Some(id) };
+        sample.command(Command::Hold(only));
+        let of_it = |sample: &Sample| placed(sample).into_iter().find(|flight| flight.id == id);
+        let before = of_it(&sample).expect("it is shown");
+        sample.run_for(100);
+        assert_eq!(before.motion, Motion::Held);
+        assert_eq!(of_it(&sample), Some(before));
+    }
+
+    #[test]
+    fn a_request_for_votes_has_the_colour_of_the_term_it_is_about() {
+        let mut sample = Sample::new(Setup::default());
+        sample.run_until(|world| world.flights().next().is_some());
+        let flight = sample.world().flights().next().expect("one is under way");
+        let face = face(&flight.from, &flight.to, &flight.payload);
+        assert_eq!((face.shape, face.hue), (MessageShape::VoteRequest { pre_vote: true }, hue(1)));
+    }
+}

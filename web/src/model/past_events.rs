@@ -1,0 +1,65 @@
+//! The remembered events of a run.
+
+use std::collections::VecDeque;
+
+use mini_raft_core::raft::{Fact, NodeId};
+use mini_raft_core::sim::{Event, EventKind};
+
+use super::important_events::ImportantEvents;
+
+/// The remembered events of a run.
+#[derive(Clone, Copy)]
+pub struct Past<'a> {
+    /// The latest events, in their order.
+    pub events: &'a VecDeque<Event>,
+    /// The important events, which are remembered for longer.
+    pub important: &'a ImportantEvents,
+}
+
+impl<'a> Past<'a> {
+    /// The event of this number, if it is remembered.
+    pub fn event(self, seq: u64) -> Option<&'a Event> {
+        match self.events.binary_search_by_key(&seq, |event| event.seq) {
+            Ok(place) => self.events.get(place),
+            Err(_) => self.important.event(seq),
+        }
+    }
+
+    /// The event that delivered or dropped a message, if it is remembered.
+    pub fn end_of(self, id: u64) -> Option<&'a Event> {
+        self.events.iter().rev().find(|event| match event.kind {
+            EventKind::Deliver { message, .. } | EventKind::Drop { message, .. } => message == id,
+            _ => false,
+        })
+    }
+
+    /// The latest events on this node, in their order.
+    pub fn on_node(self, node: NodeId) -> impl DoubleEndedIterator<Item = &'a Event> {
+        self.events.iter().filter(move |event| event.node == Some(node))
+    }
+
+    /// Returns the latest events, and before them the older changes of logs. Together, they tell what became of log
+    /// entries.
+    pub fn story(self) -> impl Iterator<Item = &'a Event> {
+        let first = self.events.front().map_or(u64::MAX, |event| event.seq);
+        let older = self.important.all_changes();
+        older.filter(move |event| event.seq < first).chain(self.events)
+    }
+
+    /// Returns the last event on this node for which `is_it` returns true. This may be an older, important event.
+    pub fn last_on(self, node: NodeId, is_it: impl Fn(&EventKind) -> bool) -> Option<&'a Event> {
+        self.last_before(node, u64::MAX, is_it)
+    }
+
+    /// Returns the last fact of this node for which `is_it` returns true, among the events with numbers below `before`.
+    pub fn last_fact(self, node: NodeId, before: u64, is_it: impl Fn(&Fact) -> bool) -> Option<&'a Event> {
+        self.last_before(node, before, |kind| matches!(kind, EventKind::Fact(fact) if is_it(fact)))
+    }
+
+    fn last_before(self, node: NodeId, before: u64, is_it: impl Fn(&EventKind) -> bool) -> Option<&'a Event> {
+        let first = self.events.front().map_or(before, |event| event.seq.min(before));
+        let latest = self.on_node(node).rev().skip_while(|event| event.seq >= before);
+        let older = self.important.changes(node).filter(|event| event.seq < first);
+        latest.chain(older).find(|event| is_it(&event.kind))
+    }
+}

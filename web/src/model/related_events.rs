@@ -1,0 +1,101 @@
+//! The causes and the effects of the selection. The inspector lists them, and keys lead to them.
+
+use mini_raft_core::raft::{Entry, EntryId, Fact, Index, Node, NodeId, RoleName, Switchable};
+use mini_raft_core::sim::{Event, EventKind, Machine, World};
+
+use super::causes::{because, cut_of, effects, grounds};
+use super::log::{committed_up_to, is_committed, log_of};
+use super::past_events::Past;
+use crate::msg::Selection;
+
+/// The label of a cause.
+pub const BECAUSE: &str = "Because";
+/// The label of an effect.
+pub const LED_TO: &str = "Led to";
+
+/// Maximum number of effects.
+const LED_TO_MAX: usize = 12;
+/// Maximum number of events about a log entry.
+const STORY_MAX: usize = 12;
+
+/// An event, and the label that says how it is related to the selection.
+pub type Related<'a> = (&'static str, &'a Event);
+
+/// Returns the events that explain the selection, the cause first. For an event, they include its effects. For a node,
+/// there are none: see [`reason`].
+pub fn related<'a>(world: &World, past: Past<'a>, selection: Selection) -> Vec<Related<'a>> {
+    match selection {
+        Selection::Nothing | Selection::Node(_) => Vec::new(),
+        Selection::Message(id) => {
+            let Some(sent) = sending(world, past, id) else { return Vec::new() };
+            because(past, sent).map(|event| (BECAUSE, event)).into_iter().chain([("Sent", sent)]).collect()
+        }
+        Selection::Link { from, to } => {
+            let (from, to) = (NodeId(from), NodeId(to));
+            let is_cut = world.network().is_cut(from, to);
+            cut_of(past, from, to).filter(|_| is_cut).map(|event| ("Cut by", event)).into_iter().collect()
+        }
+        Selection::Event(seq) => {
+            let Some(event) = past.event(seq) else { return Vec::new() };
+            let causes = grounds(past, event).into_iter().map(|ground| (BECAUSE, ground));
+            let led_to = effects(past, event, LED_TO_MAX).into_iter().map(|effect| (LED_TO, effect));
+            causes.chain(led_to).collect()
+        }
+        Selection::Entry { node, index } => {
+            let log = world.machine(NodeId(node)).map(log_of);
+            let entry = log.and_then(|log| log.get(Index(index)));
+            entry.map_or_else(Vec::new, |entry| story(past, entry.id(), is_committed(world, entry.id())))
+        }
+    }
+}
+
+/// Returns the event that sent a message. The message is in flight, or was until recently.
+pub fn sending<'a>(world: &World, past: Past<'a>, id: u64) -> Option<&'a Event> {
+    let sent_by = world.flight(id).map_or_else(|| past.end_of(id)?.cause, |flight| Some(flight.sent_by));
+    past.event(sent_by?).filter(|event| matches!(event.kind, EventKind::Send { .. }))
+}
+
+/// Returns the events about a log entry: how it was created, committed and removed.
+fn story(past: Past<'_>, id: EntryId, is_committed: bool) -> Vec<Related<'_>> {
+    let is_in = |first: Index, last: Index| (first..=last).contains(&id.index);
+    let how = |event: &Event| match &event.kind {
+        EventKind::Append { entries } => {
+            entries.iter().any(|entry| entry.id() == id).then_some("Put into a log")
+        }
+        EventKind::Fact(Fact::Proposed { first, count }) if event.term == id.term => {
+            is_in(*first, Index(first.0 + count.saturating_sub(1))).then_some("Proposed")
+        }
+        // A commit in an earlier term than the entry's own concerns another entry at this index. If this entry is not
+        // committed, every commit does.
+        EventKind::Fact(Fact::Committed { from, to, .. }) if is_committed && event.term >= id.term => {
+            is_in(from.next(), *to).then_some("Committed")
+        }
+        EventKind::Fact(Fact::ConflictRemoved { ours, last, .. }) if ours.term <= id.term => {
+            is_in(ours.index, *last).then_some("Removed")
+        }
+        _ => None,
+    };
+    past.story().filter_map(|event| Some((how(event)?, event))).take(STORY_MAX).collect()
+}
+
+/// Returns the event that explains the state of a node, if it is remembered. If the node is a leader that waits for an
+/// entry to be committed, this is the event that appended the entry.
+pub fn reason<'a>(world: &World, past: Past<'a>, machine: &Machine) -> Option<&'a Event> {
+    let (id, node) = (machine.id(), machine.node());
+    if let Some(open) = node.and_then(|node| first_open(world, node)) {
+        let brings = |kind: &EventKind| matches!(kind, EventKind::Append { entries } if entries.iter().any(|entry| entry.id() == open));
+        return past.last_on(id, brings);
+    }
+    past.important.last_of(id).filter(|_| node.is_none_or(|node| node.forgets().is_none()))
+}
+
+/// Returns the first entry that a leader has yet to commit. If another node already knows that an entry is committed,
+/// its commit needs no explanation. Such an entry is returned only if there is no other.
+pub fn first_open(world: &World, node: &Node<Switchable>) -> Option<EntryId> {
+    let (log, committed) = (node.log(), node.commit_index());
+    if node.role() != RoleName::Leader || committed >= log.last().index {
+        return None;
+    }
+    let known = committed_up_to(world, log).max(committed);
+    log.get(known.next()).or_else(|| log.get(committed.next())).map(Entry::id)
+}

@@ -1,0 +1,185 @@
+//! Handles the pointer, the wheel and the keys on the diagram.
+
+use leptos::prelude::*;
+use web_sys::{KeyboardEvent, MouseEvent, PointerEvent, WheelEvent};
+
+use super::DiagramState;
+use super::hit_test::{Hit, hit, neighbour, selected};
+use super::pinch::{Pinch, on_screen};
+use crate::model::Point;
+use crate::model::diagram_data::EventTime;
+use crate::msg::{DiagramWindow, Wish};
+use crate::ui::{handler_of, position_in_handler, wheel_turn};
+
+/// The shortest and the longest span in view, in microseconds.
+const SPAN_US: (u64, u64) = (10_000, 120_000_000);
+/// Factor by which a button, a key or the wheel zooms.
+const ZOOM: f64 = 1.5;
+/// Fraction of the span in view by which a key moves the diagram.
+const PAN: f64 = 0.25;
+/// Distance after which a press counts as a drag.
+const DRAG_PX: f64 = 4.0;
+
+/// The state of a press, drag or pinch.
+#[derive(Clone, Debug, Default)]
+pub(super) struct Hand {
+    /// Where the pointer went down, and the end of the span in view at that moment.
+    pressed: Option<(Point, u64)>,
+    /// Whether the pointer has moved since then. If so, releasing it is no click.
+    has_dragged: bool,
+    pinch: Pinch,
+}
+
+impl DiagramState {
+    pub(super) fn turn_wheel(self, event: &WheelEvent) {
+        let turn = wheel_turn(event);
+        if turn.is_pinch {
+            let part = self.part_at(place_of(event).y);
+            // After zooming, the pointer is over something else.
+            self.hover.set(None);
+            self.zoom(turn.zoom, Some(part));
+        } else {
+            self.pan(turn.pan.1 * self.sheet.read().us_of_px());
+        }
+    }
+
+    pub(super) fn press(self, event: &PointerEvent) {
+        // Without the capture, a drag would end at the edge of the diagram.
+        let _ = handler_of(event).set_pointer_capture(event.pointer_id());
+        let (from_us, to_us) = self.span();
+        self.hand.update_value(|hand| {
+            hand.pressed = Some((on_screen(event), to_us));
+            hand.has_dragged = false;
+            hand.pinch.begin(event, (from_us as f64, to_us as f64));
+        });
+    }
+
+    pub(super) fn drag(self, event: &PointerEvent) {
+        let mut hand = self.hand.get_value();
+        if let Some((factor, middle, span)) = hand.pinch.go_on(event) {
+            hand.has_dragged = true;
+            let top = handler_of(event).get_bounding_client_rect().top();
+            self.zoom_from(factor, self.part_at(middle - top), span, false);
+        } else if let Some((from, end_us)) = hand.pressed {
+            let to = on_screen(event);
+            let (right, down) = (to.x - from.x, to.y - from.y);
+            hand.has_dragged |= right.abs() + down.abs() > DRAG_PX;
+            if hand.has_dragged {
+                self.show_until(end_us as f64 - down * self.sheet.read().us_of_px());
+            }
+        } else {
+            self.hover.set(self.under(event));
+        }
+        self.hand.set_value(hand);
+    }
+
+    pub(super) fn let_go(self, event: &PointerEvent) {
+        self.hand.update_value(|hand| {
+            hand.pressed = None;
+            hand.pinch.end(event);
+        });
+    }
+
+    pub(super) fn click(self, event: &MouseEvent) {
+        if !self.hand.get_value().has_dragged
+            && let Some(found) = self.under(event)
+        {
+            self.jump(found.moment);
+        }
+    }
+
+    pub(super) fn press_key(self, event: &KeyboardEvent) {
+        let (from_us, to_us) = self.span();
+        let part = PAN * (to_us - from_us) as f64;
+        match event.key().as_str() {
+            "ArrowUp" | "PageUp" => self.pan(-part),
+            "ArrowDown" | "PageDown" => self.pan(part),
+            "+" | "=" => self.zoom_in(),
+            "-" => self.zoom_out(),
+            "Home" => self.show_until(0.0),
+            "End" => self.follow(),
+            key @ ("ArrowLeft" | "ArrowRight") => {
+                if let Some(moment) = neighbour(&self.view.read(), key == "ArrowRight") {
+                    self.jump(moment);
+                }
+            }
+            _ => return,
+        }
+        event.prevent_default();
+        event.stop_propagation();
+    }
+
+    pub(super) fn zoom_in(self) {
+        self.zoom(1.0 / ZOOM, None);
+    }
+
+    pub(super) fn zoom_out(self) {
+        self.zoom(ZOOM, None);
+    }
+
+    /// Keeps the present in view from now on.
+    pub(super) fn follow(self) {
+        let (from_us, to_us) = self.span();
+        self.show(DiagramWindow { end_us: None, span_us: to_us - from_us });
+    }
+
+    /// Zooms around `part`, a fraction of the span in view. Without it, zooms around the selected item if that is in
+    /// view, else around the present while the diagram follows it, else around the middle.
+    fn zoom(self, factor: f64, part: Option<f64>) {
+        let (view, sheet) = (self.view.read(), self.sheet.read());
+        let chosen = || selected(&view, &sheet).map(|hit| hit.at.y);
+        let in_view = |y: &f64| (sheet.top()..=sheet.height).contains(y);
+        let part = part.or_else(|| chosen().filter(in_view).map(|y| self.part_at(y)));
+        let follows = view.follows && part.is_none();
+        let (from, to) = (view.from_us as f64, view.to_us as f64);
+        self.zoom_from(factor, part.unwrap_or(0.5), (from, to), follows);
+    }
+
+    /// Shows a span that is `factor` times as long as the given one. The moment at `part`, a fraction of the given
+    /// span, stays where it is.
+    fn zoom_from(self, factor: f64, part: f64, (from, to): (f64, f64), follows: bool) {
+        let span = to - from;
+        let new = (span * factor).clamp(SPAN_US.0 as f64, SPAN_US.1 as f64);
+        let end = from + span * part + new * (1.0 - part);
+        let end_us = (!follows).then_some(end.max(0.0) as u64);
+        self.show(DiagramWindow { end_us, span_us: new as u64 });
+    }
+
+    /// Returns the moment at this height as a fraction of the span in view, from 0 to 1.
+    fn part_at(self, y: f64) -> f64 {
+        let (from_us, to_us) = self.span();
+        ((self.sheet.read().at_us(y) - from_us as f64) / (to_us - from_us) as f64).clamp(0.0, 1.0)
+    }
+
+    fn pan(self, us: f64) {
+        self.show_until(self.span().1 as f64 + us);
+    }
+
+    fn show_until(self, end_us: f64) {
+        let (from_us, to_us) = self.span();
+        self.show(DiagramWindow { end_us: Some(end_us.max(0.0) as u64), span_us: to_us - from_us });
+    }
+
+    fn show(self, window: DiagramWindow) {
+        self.wishes.send(Wish::DiagramWindow(window));
+    }
+
+    fn jump(self, moment: EventTime) {
+        self.wishes.send(Wish::JumpTo { at_us: moment.at_us, event: moment.event });
+    }
+
+    /// Returns the first and the last moment in view.
+    fn span(self) -> (u64, u64) {
+        let view = self.view.read();
+        (view.from_us, view.to_us)
+    }
+
+    fn under(self, event: &MouseEvent) -> Option<Hit> {
+        hit(&self.view.read(), &self.sheet.read(), place_of(event))
+    }
+}
+
+fn place_of(event: &MouseEvent) -> Point {
+    let (x, y) = position_in_handler(event);
+    Point { x, y }
+}

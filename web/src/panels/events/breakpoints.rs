@@ -1,0 +1,95 @@
+//! The list of break-points. Users can add break-points, switch each one off, or remove it.
+
+use leptos::prelude::*;
+
+use super::NodeOptions;
+use crate::msg::{BreakPoint, When, Wish};
+use crate::state::use_wishes;
+use crate::text::breakpoints::{WHEN, label};
+use crate::ui::For;
+
+/// The list of break-points, which is closed at first.
+#[component]
+pub(super) fn Breaks(#[prop(into)] points: Signal<Vec<BreakPoint>>) -> impl IntoView {
+    let summary = move || match points.read().iter().filter(|point| point.on).count() {
+        0 => "Break-points: none".to_owned(),
+        on => format!("Break-points: {on} on"),
+    };
+    view! {
+        <details class="breaks">
+            <summary>{summary}</summary>
+            <p class="note">"The run pauses at the moment when"</p>
+            <ul>
+                <For each=move || points.get() key=label let:point><Row points point/></For>
+            </ul>
+            <Add points/>
+        </details>
+    }
+}
+
+#[component]
+fn Row(points: Signal<Vec<BreakPoint>>, point: BreakPoint) -> impl IntoView {
+    let wishes = use_wishes();
+    let is_it = move |other: &BreakPoint| is_same(other, &point);
+    let toggle = move |_| {
+        let mut all = points.get_untracked();
+        all.iter_mut().filter(|other| is_it(other)).for_each(|point| point.on = !point.on);
+        wishes.send(Wish::Break(all));
+    };
+    let remove = move |_| {
+        let mut all = points.get_untracked();
+        all.retain(|other| !is_it(other));
+        wishes.send(Wish::Break(all));
+    };
+    let is_on = move || points.read().iter().any(|other| is_it(other) && other.on);
+    let name = label(&point);
+    view! {
+        <li>
+            <label>
+                <input type="checkbox" prop:checked=is_on on:change=toggle/>
+                {name.clone()}
+            </label>
+            <button class="square" type="button" aria-label=format!("Remove: {name}") on:click=remove>"✕"</button>
+        </li>
+    }
+}
+
+#[component]
+fn Add(points: Signal<Vec<BreakPoint>>) -> impl IntoView {
+    let wishes = use_wishes();
+    let (when, node) = (RwSignal::new(When::Leads), RwSignal::new(None::<u32>));
+    let choose_when = move |event| {
+        let place: usize = event_target_value(&event).parse().unwrap_or(0);
+        when.set(WHEN[place].0);
+    };
+    let add = move |_| {
+        let when = when.get_untracked();
+        let node = node.get_untracked().filter(|_| when != When::Broken);
+        let point = BreakPoint { when, node, on: true };
+        let mut all = points.get_untracked();
+        all.retain(|other| !is_same(other, &point));
+        all.push(point);
+        wishes.send(Wish::Break(all));
+    };
+    let whens = WHEN.into_iter().enumerate().map(|(place, (own, words))| {
+        view! { <option value=place prop:selected=move || when.get() == own>{words}</option> }
+    });
+    view! {
+        <div class="events-filter">
+            <select
+                aria-label="Which node"
+                disabled=move || when.get() == When::Broken
+                on:change=move |event| node.set(event_target_value(&event).parse().ok())
+            >
+                <NodeOptions all="any node" chosen=node.into()/>
+            </select>
+            <select aria-label="What" on:change=choose_when>{whens.collect_view()}</select>
+            <button type="button" on:click=add>"Add"</button>
+        </div>
+    }
+}
+
+/// Returns whether two break-points wait for the same event, whether they are switched on or not.
+fn is_same(one: &BreakPoint, other: &BreakPoint) -> bool {
+    (one.when, one.node) == (other.when, other.node)
+}

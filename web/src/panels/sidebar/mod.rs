@@ -1,0 +1,168 @@
+//! The panels at the side (wide) or in the sheet (narrow), one open at a time, and the state machines below them.
+
+#[cfg(all(test, target_arch = "wasm32"))]
+mod tests;
+
+use leptos::html;
+use leptos::prelude::*;
+use web_sys::{KeyboardEvent, MouseEvent};
+
+use super::inspector::title;
+use super::state_machines::State;
+use crate::browser;
+use crate::state::{Choices, Refresh, is_small_window, tab, use_choices, use_run};
+use crate::ui::{For, sentence, target_of};
+
+/// A panel that a tab opens.
+struct Panel {
+    /// Its name in ids of elements and in the browser's storage.
+    name: &'static str,
+    /// What its tab says.
+    label: &'static str,
+    /// What is in it. A panel without a body stands elsewhere on a wide page, and has a tab only on a narrow one.
+    body: Option<fn() -> AnyView>,
+}
+
+/// All panels, in the order of their tabs. A new panel is a folder beside this one, and a line here.
+const PANELS: &[Panel] = &[
+    Panel { name: tab::LOGS, label: "Logs", body: None },
+    Panel { name: tab::STATE, label: "State", body: None },
+    Panel {
+        name: tab::INSPECTOR,
+        label: "Inspector",
+        body: Some(|| super::inspector::Inspector().into_any()),
+    },
+    Panel { name: "dashboard", label: "Dashboard", body: Some(|| super::dashboard::Dashboard().into_any()) },
+    Panel { name: "network", label: "Network", body: Some(|| super::network::Network().into_any()) },
+    Panel { name: tab::EVENTS, label: "Events", body: Some(|| super::events::Events().into_any()) },
+    Panel { name: tab::DIAGRAM, label: "Diagram", body: Some(|| super::diagram::Diagram().into_any()) },
+];
+
+/// The tabs and the open panel.
+#[component]
+pub fn Side() -> impl IntoView {
+    let Choices { tab: open, projector, .. } = use_choices();
+    let small = RwSignal::new(is_small_window());
+    window_event_listener_untyped("resize", move |_| small.set(is_small_window()));
+    // Most changes of the size do not change this.
+    let narrow = Memo::new(move |_| small.get());
+    // The open panel has no tab if the page was narrow before, or if an older version of the page had other panels.
+    Effect::new(move |_| {
+        if !tabs(narrow.get()).any(|panel| panel.name == open.get()) {
+            open.set(tab::INSPECTOR.to_owned());
+        }
+    });
+    // The diagram hides the state machines. On a projector, no panel is shown, so the state machines stay visible.
+    let shown = move || match open.get() {
+        name if name == tab::DIAGRAM && projector.get() => tab::INSPECTOR.to_owned(),
+        name => name,
+    };
+    view! {
+        <aside class="side" aria-label="Panels" data-tab=shown>
+            <Tabs open narrow/>
+            {PANELS
+                .iter()
+                .filter_map(|panel| Some((panel.name, panel.body?)))
+                .map(|(name, body)| {
+                    let is_open = move || *open.read() == name;
+                    view! {
+                        <div
+                            class="panel"
+                            id=panel_id(name)
+                            role="tabpanel"
+                            tabindex="0"
+                            data-scrolls=""
+                            aria-labelledby=tab_id(name)
+                            hidden=move || !is_open()
+                        >
+                            <Show when=move || is_open() && !projector.get()>{body()}</Show>
+                        </div>
+                    }
+                })
+                .collect_view()}
+            <State/>
+        </aside>
+    }
+}
+
+#[component]
+fn Tabs(open: RwSignal<String>, narrow: Memo<bool>) -> impl IntoView {
+    let turn = move |event: KeyboardEvent| {
+        let names: Vec<&str> = tabs(narrow.get_untracked()).map(|panel| panel.name).collect();
+        let here = names.iter().position(|name| *name == *open.read_untracked()).unwrap_or(0);
+        let next = match event.key().as_str() {
+            "ArrowRight" => (here + 1) % names.len(),
+            "ArrowLeft" => (here + names.len() - 1) % names.len(),
+            "Home" => 0,
+            "End" => names.len() - 1,
+            _ => return,
+        };
+        event.prevent_default();
+        event.stop_propagation();
+        open.set(names[next].to_owned());
+        browser::focus(&format!("#{}", tab_id(names[next])));
+    };
+    // On a narrow page, not all tabs fit. The open one stays visible, also after the page was loaded again.
+    let row = NodeRef::<html::Div>::new();
+    Effect::new(move |_| {
+        let tab = document().get_element_by_id(&tab_id(&open.read()));
+        if let (Some(row), Some(tab)) = (row.get(), tab) {
+            let (room, place) = (row.get_bounding_client_rect(), tab.get_bounding_client_rect());
+            let left = place.left() - room.left() - (room.width() - place.width()) / 2.0;
+            row.set_scroll_left(row.scroll_left() + left as i32);
+        }
+    });
+    view! {
+        <div class="tabs" role="tablist" aria-label="Panels" on:keydown=turn node_ref=row>
+            <For each=move || tabs(narrow.get()) key=|panel| panel.name let:panel>
+                <Tab panel open/>
+            </For>
+        </div>
+    }
+}
+
+#[component]
+fn Tab(panel: &'static Panel, open: RwSignal<String>) -> impl IntoView {
+    let is_inspector = panel.name == tab::INSPECTOR;
+    // The inspector's tab is named after what is selected.
+    let selected = use_run().view(Refresh::Text, move |session| match is_inspector {
+        true => title(session),
+        false => String::new(),
+    });
+    let label = move || match selected.get() {
+        selected if selected.is_empty() => panel.label.to_owned(),
+        selected => selected,
+    };
+    let is_open = move || *open.read() == panel.name;
+    let choose = move |event: MouseEvent| {
+        open.set(panel.name.to_owned());
+        target_of(&event).iter().for_each(browser::reveal);
+    };
+    view! {
+        <button
+            type="button"
+            role="tab"
+            id=tab_id(panel.name)
+            aria-controls=panel_id(panel.name)
+            aria-selected=move || is_open().to_string()
+            tabindex=move || if is_open() { "0" } else { "-1" }
+            title=move || is_inspector.then(label)
+            on:click=choose
+        >
+            {move || sentence(label())}
+        </button>
+    }
+}
+
+/// The panels that have a tab on a page of this width.
+fn tabs(narrow: bool) -> impl Iterator<Item = &'static Panel> {
+    PANELS.iter().filter(move |panel| narrow || panel.body.is_some())
+}
+
+fn tab_id(name: &str) -> String {
+    format!("tab-{name}")
+}
+
+fn panel_id(name: &str) -> String {
+    format!("panel-{name}")
+}

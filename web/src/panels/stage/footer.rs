@@ -1,0 +1,100 @@
+//! The foot of the stage: the legend of the shapes, and the actions on the whole cluster.
+
+use leptos::prelude::*;
+
+use super::shapes::draw;
+use super::what_if::WhatIf;
+use crate::browser;
+use crate::model::{MessageShape, StageView};
+use crate::msg::Act;
+use crate::state::{use_choices, use_wishes};
+use crate::ui::CloseButton;
+
+/// The legend and the cluster's buttons. While `draws` is true, a finger draws the line of a partition.
+#[component]
+pub(super) fn Foot(stage: Signal<StageView>, draws: RwSignal<bool>) -> impl IntoView {
+    let (wishes, rules_open) = (use_wishes(), use_choices().rules_open);
+    let forbids = move |act: &Act| !stage.read().source.forbids(act).is_empty();
+    let heal = move |_| {
+        wishes.act(Act::HealAll);
+        // The button is disabled when nothing is left to heal, and would lose the focus.
+        browser::focus(".stage-svg");
+    };
+    let draw = move || if draws.get() { "Draw a line through the ring" } else { "Partition the network" };
+    let timers = move |act: Act, name: &'static str, title: &'static str| {
+        let sent = act.clone();
+        view! {
+            <button type="button" title=title hidden=move || forbids(&act) on:click=move |_| wishes.act(sent.clone())>
+                {name}
+            </button>
+        }
+    };
+    view! {
+        <div class="stage-foot">
+            // On a small screen, the legend is hidden, and this button opens it.
+            <button class="legend-open" type="button" popovertarget="legend">"Legend"</button>
+            <Legend/>
+            <div class="stage-acts" role="group" aria-label="The whole cluster">
+                <WhatIf/>
+                <button
+                    class="draw"
+                    type="button"
+                    data-on=move || draws.get().to_string()
+                    hidden=move || forbids(&Act::Partition(Vec::new()))
+                    on:click=move |_| draws.update(|on| *on = !*on)
+                >
+                    {draw}
+                </button>
+                <button
+                    class="heal-all"
+                    type="button"
+                    hidden=move || forbids(&Act::HealAll)
+                    disabled=move || !stage.read().lanes.iter().any(|lane| lane.cut)
+                    on:click=heal
+                >
+                    "Heal all"
+                </button>
+                {timers(Act::SpreadTimers, "Avoid a split vote", "Move the election timers far apart")}
+                {timers(Act::AlignTimers, "Force a split vote", "Make the election timers run out together")}
+                <button
+                    type="button"
+                    title="See what happens without a rule of Raft (!)"
+                    aria-haspopup="dialog"
+                    on:click=move |_| rules_open.set(true)
+                >
+                    "Break it …"
+                </button>
+            </div>
+        </div>
+    }
+}
+
+/// The legend: each shape with its meaning.
+#[component]
+fn Legend() -> impl IntoView {
+    let shapes = [
+        (MessageShape::Entries { hues: vec![1, 1], count: 2 }, "AppendEntries"),
+        (MessageShape::Heartbeat, "heartbeat"),
+        (MessageShape::AppendReply { accepted: true }, "accepted"),
+        (MessageShape::VoteRequest { pre_vote: false }, "RequestVote"),
+        (MessageShape::VoteReply { pre_vote: false, granted: true }, "vote"),
+        (MessageShape::VoteRequest { pre_vote: true }, "PreVote"),
+    ];
+    let item = |(shape, meaning): (MessageShape, &'static str)| {
+        view! {
+            <li>
+                <svg class="legend-shape" viewBox="-14 -11 28 22" width="28" height="22" aria-hidden="true">
+                    <g class="message" data-hue="1" inner_html=draw(&shape)></g>
+                </svg>
+                {meaning}
+            </li>
+        }
+    };
+    view! {
+        <ul class="legend" id="legend" popover="auto" aria-label="Legend">
+            {shapes.map(item)}
+            <li>"colour = term"</li>
+            <li class="legend-close"><CloseButton popover="legend"/></li>
+        </ul>
+    }
+}

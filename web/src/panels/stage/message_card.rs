@@ -1,0 +1,163 @@
+//! The card of the selected message, with its kind and the actions on it. The inspector shows the message's fields.
+
+use leptos::prelude::*;
+use leptos::task::spawn_local;
+use web_sys::MouseEvent;
+
+use super::view::MessageView;
+use crate::model::{Geometry, MenuItem, Point, StageView};
+use crate::msg::{ListStep, Selection, Wish};
+use crate::state::{use_inspect, use_wishes};
+use crate::ui::{For, catch_focus};
+
+/// The size of the card in CSS pixels, as in `style/stage/menu.css`.
+const WIDTH: f64 = 292.0;
+const HEIGHT: f64 = 100.0;
+/// Distance from the centre of the message to the card, in CSS pixels. No message reaches further up or down.
+const AWAY: f64 = 30.0;
+/// Minimum distance between the card and the edge of the stage.
+const EDGE: f64 = 6.0;
+
+/// The card of the selected message, if there is one. All messages share one card element, so that its buttons keep the
+/// focus when the selection changes.
+#[component]
+pub(super) fn MessageCard(message: Signal<Option<MessageView>>, stage: Signal<StageView>) -> impl IntoView {
+    let shown = Signal::derive(move || message.get().unwrap_or_default());
+    view! {
+        <Show when=move || message.read().is_some()>
+            <Card message=shown stage/>
+        </Show>
+    }
+}
+
+#[component]
+fn Card(message: Signal<MessageView>, stage: Signal<StageView>) -> impl IntoView {
+    let (wishes, inspect) = (use_wishes(), use_inspect());
+    let place = Memo::new(move |_| beside(message.read().at, &stage.read().geometry));
+    let title = move || message.read().title.clone();
+    // The card disappears after this call, and the focused element with it. The stage then catches the focus.
+    on_cleanup(|| spawn_local(async { catch_focus(".stage-svg") }));
+    view! {
+        <section
+            class="popover message-card"
+            aria-label="Selected message"
+            tabindex="-1"
+            data-hue=move || message.read().hue
+            style:left=move || format!("{:.0}px", place.read().x)
+            style:top=move || format!("{:.0}px", place.read().y)
+        >
+            <header>
+                <h2 title=title>{title}</h2>
+                <p translate="no">{move || message.read().from.clone()} " → " {move || message.read().to.clone()}</p>
+                <button class="next" type="button" on:click=move |_| wishes.send(Wish::SelectMessage(ListStep::Next))>
+                    "Next " <kbd translate="no" aria-hidden="true">"M"</kbd>
+                </button>
+                <button
+                    class="close"
+                    type="button"
+                    aria-label="Close"
+                    on:click=move |_| wishes.select(Selection::Nothing)
+                >
+                    "×"
+                </button>
+                <Delay message/>
+            </header>
+            <div class="actions">
+                // Keyed by the letter, because the name of an action changes (Hold, Release) and its button must keep
+                // the focus.
+                <For each=move || message.get().items key=|item| item.key let:item>
+                    <Action message key=item.key/>
+                </For>
+                // The style sheet hides this button while the inspector is open.
+                <button
+                    class="read"
+                    type="button"
+                    on:click=move |_| inspect(Selection::Message(message.read_untracked().id))
+                >
+                    "Read"
+                </button>
+            </div>
+        </section>
+    }
+}
+
+/// The field for the delay that the action *Delay* adds to the message.
+#[component]
+fn Delay(message: Signal<MessageView>) -> impl IntoView {
+    let wishes = use_wishes();
+    let delay_ms = Memo::new(move |_| message.read().delay_ms);
+    // The delay is sent at every keystroke, so that it is up to date when a button is clicked next.
+    let change = move |event| {
+        if let Ok(ms) = event_target_value(&event).parse::<u32>() {
+            wishes.send(Wish::DelayBy(ms.clamp(1, 60_000)));
+        }
+    };
+    view! {
+        <label class="delay">
+            "delay "
+            <input
+                type="number"
+                min="1"
+                max="60000"
+                aria-label="Delay in milliseconds"
+                prop:value=move || delay_ms.get().to_string()
+                on:input=change
+            />
+            " ms"
+        </label>
+    }
+}
+
+#[component]
+fn Action(message: Signal<MessageView>, key: char) -> impl IntoView {
+    let wishes = use_wishes();
+    let item = Memo::new(move |_| -> Option<MenuItem> {
+        message.read().items.iter().find(|item| item.key == key).cloned()
+    });
+    let enabled = move || item.read().as_ref().is_some_and(|item| item.enabled);
+    let choose = move |event: MouseEvent| match item.get_untracked() {
+        // A click by keyboard has the detail 0. The keyboard then stays with this message, or moves to the next one.
+        Some(_) if event.detail() == 0 => wishes.send(Wish::Letter { key, focused: None }),
+        Some(item) => {
+            wishes.act(item.act);
+            wishes.select(Selection::Nothing);
+        }
+        None => {}
+    };
+    view! {
+        <button type="button" aria-keyshortcuts=key.to_string() disabled=move || !enabled() on:click=choose>
+            {move || item.read().as_ref().map(|item| item.name)}
+        </button>
+    }
+}
+
+/// Returns the position of the card: above or below the message, towards the middle of the stage, where there are only
+/// lanes and no nodes.
+fn beside(at: Point, geometry: &Geometry) -> Point {
+    let left = if at.x < geometry.width / 2.0 { at.x - AWAY } else { at.x + AWAY - WIDTH };
+    let top = if at.y < geometry.height / 2.0 { at.y + AWAY } else { at.y - AWAY - HEIGHT };
+    Point {
+        x: left.min(geometry.width - WIDTH - EDGE).max(EDGE),
+        y: top.min(geometry.height - HEIGHT - EDGE).max(EDGE),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// For any position of a message, its card is completely on the stage, and does not cover the message.
+    #[test]
+    fn a_card_is_on_the_stage_beside_its_message() {
+        for (width, height) in [(1060.0, 500.0), (380.0, 360.0), (310.0, 300.0), (460.0, 262.0)] {
+            let geometry = Geometry::new(width, height, 5);
+            for step in 0..=200_u32 {
+                let at =
+                    Point { x: width * f64::from(step % 21) / 20.0, y: height * f64::from(step) / 200.0 };
+                let Point { x, y } = beside(at, &geometry);
+                assert!(x >= 0.0 && x + WIDTH <= width && y >= 0.0 && y + HEIGHT <= height, "{at:?}");
+                assert!(y >= at.y + 20.0 || y + HEIGHT <= at.y - 20.0, "{at:?} on {width}");
+            }
+        }
+    }
+}

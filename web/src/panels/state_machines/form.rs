@@ -1,0 +1,105 @@
+//! The form for client requests.
+
+use std::sync::Arc;
+
+use leptos::prelude::*;
+use mini_raft_core::kv::Op;
+use web_sys::SubmitEvent;
+
+use super::view::MachinesView;
+use crate::model::RunSource;
+use crate::msg::Act;
+use crate::state::{use_shared, use_wishes};
+use crate::ui::For;
+
+/// The form: the operation, its arguments, and the node to ask.
+#[component]
+pub(super) fn RequestForm(#[prop(into)] view: Signal<MachinesView>) -> impl IntoView {
+    let wishes = use_wishes();
+    let text = |first: &str| RwSignal::new(first.to_owned());
+    let (operation, to) = (text("set"), text("leader"));
+    let once = RwSignal::new(false);
+    let stage = use_shared().stage;
+    let (key, value, expected) = (text("city"), text("Oslo"), text(""));
+    let nodes = Memo::new(move |_| view.read().nodes.iter().map(|column| column.node).collect::<Vec<_>>());
+    Effect::new(move |_| {
+        // Another run may not have the selected node.
+        let node = to.read().parse::<u32>();
+        if node.is_ok_and(|node| !nodes.read().contains(&node)) {
+            to.set("leader".to_owned());
+        }
+    });
+    let send = move |event: SubmitEvent| {
+        event.prevent_default();
+        let [key, value, expected] =
+            [key, value, expected].map(|field| Arc::<str>::from(field.get_untracked()));
+        let op = match operation.read_untracked().as_str() {
+            "get" => Op::Get { key },
+            "delete" => Op::Delete { key },
+            "append" => Op::Append { key, value },
+            // Without an expected value, the key must not exist.
+            "cas" => Op::Cas { key, value, expected: (!expected.is_empty()).then_some(expected) },
+            _ => Op::Set { key, value },
+        };
+        wishes.act(Act::Request { op, to: to.read_untracked().parse().ok(), once: once.get_untracked() });
+    };
+    let takes_value = move || matches!(operation.read().as_str(), "set" | "append" | "cas");
+    let takes_expected = move || operation.read().as_str() == "cas";
+    view! {
+        <form class="request" aria-label="Send a request" on:submit=send>
+            <label class="request-operation">
+                <span>"Operation"</span>
+                <select aria-label="Operation" bind:value=operation>
+                    <option value="set">"Set"</option>
+                    <option value="get">"Get"</option>
+                    <option value="delete">"Delete"</option>
+                    <option value="cas">"Compare-and-set"</option>
+                    <option value="append">"Append"</option>
+                </select>
+            </label>
+            <label class="request-key">
+                <span>"Key"</span>
+                <input type="text" autocomplete="off" spellcheck="false" maxlength="64" required bind:value=key/>
+            </label>
+            <label class="request-expected" hidden=move || !takes_expected()>
+                <span>"Expected"</span>
+                <input
+                    type="text"
+                    autocomplete="off"
+                    spellcheck="false"
+                    maxlength="256"
+                    placeholder="no such key"
+                    bind:value=expected
+                />
+            </label>
+            <label class="request-value" hidden=move || !takes_value()>
+                <span>"Value"</span>
+                <input type="text" autocomplete="off" spellcheck="false" maxlength="256" bind:value=value/>
+            </label>
+            <div class="request-whom">
+                <label class="request-to">
+                    <span>"Ask"</span>
+                    <select aria-label="Ask" bind:value=to>
+                        <option value="leader">"the leader"</option>
+                        <For each=move || nodes.get() key=|node| *node let:node>
+                            <option translate="no" value=node>{format!("node-{node}")}</option>
+                        </For>
+                    </select>
+                </label>
+                <label
+                    class="request-once"
+                    title="No other node is asked if this one refuses, or does not answer"
+                    hidden=move || stage.read().source != RunSource::Simulation
+                >
+                    <input
+                        type="checkbox"
+                        autocomplete="off"
+                        bind:checked=once
+                    />
+                    <span>"once"</span>
+                </label>
+            </div>
+            <button class="primary" type="submit">"Send"</button>
+        </form>
+    }
+}

@@ -1,0 +1,220 @@
+//! The user's preferences, stored in the browser.
+
+use leptos::prelude::*;
+
+use crate::browser::Storage;
+use crate::model::{Overlays, SPEED_AT_FIRST, speed_at, step_of};
+use crate::session::LessonForm;
+
+/// The user's preferences, and which dialogs are open.
+#[derive(Clone, Copy)]
+pub struct Choices {
+    /// The colour theme.
+    pub theme: RwSignal<ColourTheme>,
+    /// The name of the open panel, at the side of a wide window or in the sheet of a small one; see `panels::sidebar`.
+    pub tab: RwSignal<String>,
+    /// The playback speed, in simulated seconds for each real second. The speed of free play is stored, and the page
+    /// opens with it.
+    pub speed: RwSignal<f64>,
+    /// Whether the page shows free play, not a scenario with a speed of its own. Not stored.
+    pub free_play: RwSignal<bool>,
+    /// The enabled "what if" overlays.
+    pub overlays: RwSignal<Overlays>,
+    /// Whether the page offers the first lesson. Stored as `tour`, which visitors of earlier versions were offered.
+    pub newcomer: RwSignal<bool>,
+    /// Whether the page shows its tour. Not stored.
+    pub tour: RwSignal<bool>,
+    /// Whether the student has progress in the lessons that the browser has not promised to keep. Not stored.
+    pub progress_at_risk: RwSignal<bool>,
+    /// Whether single letters, digits and signs are keyboard shortcuts.
+    pub letters: RwSignal<bool>,
+    /// Whether the page has the layout for projectors, large and with few panels. Not stored.
+    pub projector: RwSignal<bool>,
+    /// Whether the page is embedded in another one. Not stored.
+    pub embedded: RwSignal<bool>,
+    /// Whether the screen is black, so that everybody looks at the speaker. Not stored.
+    pub blank: RwSignal<bool>,
+    /// Whether the help is open. Not stored.
+    pub help_open: RwSignal<bool>,
+    /// Whether the dialog that makes a lesson is open. Not stored.
+    pub author_open: RwSignal<bool>,
+    /// What a teacher has filled in there. Stored for this tab only.
+    pub author_form: RwSignal<LessonForm>,
+    /// Whether the dialog with the lessons is open. Not stored.
+    pub course_open: RwSignal<bool>,
+    /// Whether the dialog with the rules that can be left out is open. Not stored.
+    pub rules_open: RwSignal<bool>,
+    /// Whether the dialog with the odds is open. Not stored.
+    pub odds_open: RwSignal<bool>,
+    /// Whether the dialog with the library and the script is open. Not stored.
+    pub scenarios_open: RwSignal<bool>,
+    /// Whether the share dialog is open. Not stored.
+    pub share_open: RwSignal<bool>,
+    /// Whether the dialog for a node's token is open. Not stored.
+    pub sign_in_open: RwSignal<bool>,
+}
+
+/// The colour theme of the page.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum ColourTheme {
+    /// The theme of the operating system.
+    #[default]
+    Auto,
+    /// Light.
+    Light,
+    /// Dark.
+    Dark,
+}
+
+/// The names of the panels that other parts of the page open.
+pub mod tab {
+    /// The inspector, which shows the selected object.
+    pub const INSPECTOR: &str = "inspector";
+    /// The state machines and the request form.
+    pub const STATE: &str = "state";
+    /// The logs.
+    pub const LOGS: &str = "logs";
+    /// The list of events.
+    pub const EVENTS: &str = "events";
+    /// The space-time diagram.
+    pub const DIAGRAM: &str = "diagram";
+}
+
+impl ColourTheme {
+    /// All themes, in the order in which the theme button goes through them.
+    pub const ALL: [ColourTheme; 3] = [ColourTheme::Auto, ColourTheme::Light, ColourTheme::Dark];
+
+    /// Returns the name for the storage and for `data-theme`.
+    pub fn name(self) -> &'static str {
+        match self {
+            ColourTheme::Auto => "auto",
+            ColourTheme::Light => "light",
+            ColourTheme::Dark => "dark",
+        }
+    }
+}
+
+impl Default for Choices {
+    /// Returns the preferences of a first visitor.
+    fn default() -> Choices {
+        Choices {
+            theme: RwSignal::default(),
+            tab: RwSignal::new(tab::INSPECTOR.to_owned()),
+            speed: RwSignal::new(SPEED_AT_FIRST),
+            free_play: RwSignal::new(true),
+            overlays: RwSignal::default(),
+            newcomer: RwSignal::new(true),
+            tour: RwSignal::default(),
+            progress_at_risk: RwSignal::default(),
+            letters: RwSignal::new(true),
+            projector: RwSignal::default(),
+            embedded: RwSignal::default(),
+            blank: RwSignal::default(),
+            help_open: RwSignal::default(),
+            author_open: RwSignal::default(),
+            author_form: RwSignal::default(),
+            course_open: RwSignal::default(),
+            rules_open: RwSignal::default(),
+            odds_open: RwSignal::default(),
+            scenarios_open: RwSignal::default(),
+            share_open: RwSignal::default(),
+            sign_in_open: RwSignal::default(),
+        }
+    }
+}
+
+impl Choices {
+    /// Returns the preferences that the browser has stored.
+    pub fn remembered() -> Choices {
+        let choices = Choices::default();
+        if is_small_window() {
+            // A small window shows the stage above the panel, so the logs are the most useful panel for a first
+            // visitor.
+            choices.tab.set(tab::LOGS.to_owned());
+        }
+        if let Some(theme) =
+            recall("theme").and_then(|name| ColourTheme::ALL.into_iter().find(|theme| theme.name() == name))
+        {
+            choices.theme.set(theme);
+        }
+        if let Some(tab) = recall("tab") {
+            choices.tab.set(tab);
+        }
+        if let Some(letters) = recall("overlays") {
+            choices.overlays.set(Overlays::of_letters(&letters));
+        }
+        choices.newcomer.set(!is_off("tour"));
+        let author_form = Storage::Tab.get("author").and_then(|text| serde_json::from_str(&text).ok());
+        choices.author_form.set(author_form.unwrap_or_default());
+        choices.letters.set(!is_off("letters"));
+        if let Some(step) = recall("speed").and_then(|step| step.parse().ok()) {
+            choices.speed.set(speed_at(step));
+        }
+        choices
+    }
+
+    /// Stores every later change, and applies the theme and the projector layout to the document.
+    pub fn keep(self) {
+        Effect::new(move |_| {
+            let theme = self.theme.get();
+            remember("theme", theme.name());
+            mark_page("data-theme", Some(theme.name()));
+        });
+        Effect::new(move |_| {
+            mark_page("data-projector", self.projector.get().then_some(""));
+        });
+        Effect::new(move |_| remember("tab", &self.tab.read()));
+        Effect::new(move |_| remember("overlays", &self.overlays.get().letters()));
+        Effect::new(move |_| remember("tour", if self.newcomer.get() { "on" } else { OFF }));
+        Effect::new(move |_| {
+            Storage::Tab.set("author", &serde_json::to_string(&*self.author_form.read()).unwrap_or_default());
+        });
+        Effect::new(move |_| remember("letters", if self.letters.get() { "on" } else { OFF }));
+        Effect::new(move |_| {
+            let step = step_of(self.speed.get());
+            if self.free_play.get_untracked() {
+                remember("speed", &step.to_string());
+            }
+        });
+        Effect::new(move |_| mark_page("data-blank", self.blank.get().then_some("")));
+    }
+}
+
+/// Sets or removes an attribute of the root element, for the style sheets.
+pub fn mark_page(name: &str, value: Option<&str>) {
+    let Some(root) = document().document_element() else { return };
+    // This fails only for an invalid name. All names are valid constants.
+    let _ = match value {
+        Some(value) => root.set_attribute(name, value),
+        None => root.remove_attribute(name),
+    };
+}
+
+/// Returns the preferences of this page.
+pub fn use_choices() -> Choices {
+    expect_context::<Choices>()
+}
+
+/// The media query for small windows, which show the stage above a sheet with tabs. `style/layout.css` has the same limits.
+const SMALL: &str = "(max-width: 760px), (max-height: 560px)";
+
+/// Returns whether the window has a small width or height.
+pub fn is_small_window() -> bool {
+    window().match_media(SMALL).ok().flatten().is_some_and(|media| media.matches())
+}
+
+/// The stored value of a disabled preference.
+const OFF: &str = "off";
+
+fn is_off(name: &str) -> bool {
+    recall(name).is_some_and(|value| value == OFF)
+}
+
+fn recall(name: &str) -> Option<String> {
+    Storage::Local.get(name)
+}
+
+fn remember(name: &str, value: &str) {
+    // If the storage is full, the preference is lost, which does no harm.
+    Storage::Local.set(name, value);
+}

@@ -1,0 +1,108 @@
+//! The data for components, which derive their views from the session.
+
+use leptos::prelude::*;
+
+use crate::session::PageSession;
+
+/// When a view is computed again.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Refresh {
+    /// In every frame, even if only time has passed.
+    Frame,
+    /// In every frame with a new event. For graphics.
+    Event,
+    /// Eight times a second while the run plays. For text.
+    Text,
+}
+
+/// The run that the page shows. Copies are handles to the same run.
+#[derive(Clone, Copy)]
+pub struct RunHandle {
+    session: StoredValue<PageSession, LocalStorage>,
+    frame: Trigger,
+    event: Trigger,
+    text: Trigger,
+}
+
+impl RunHandle {
+    /// Creates a handle to this session.
+    pub fn new(session: PageSession) -> RunHandle {
+        RunHandle {
+            session: StoredValue::new_local(session),
+            frame: Trigger::new(),
+            event: Trigger::new(),
+            text: Trigger::new(),
+        }
+    }
+
+    /// Returns a memo of a function of the session. The page computes it only while a component uses it, and notifies
+    /// components only when the value changes.
+    pub fn view<T>(self, pace: Refresh, of: impl Fn(&PageSession) -> T + Send + Sync + 'static) -> Memo<T>
+    where
+        T: PartialEq + Send + Sync + 'static,
+    {
+        Memo::new(move |_| {
+            self.trigger(pace).track();
+            self.session.with_value(&of)
+        })
+    }
+
+    /// Like [`RunHandle::view`], for expensive functions: computes the value again only when `key` changes.
+    pub fn view_of<K, T>(
+        self,
+        key: impl Fn(&PageSession) -> K + Send + Sync + 'static,
+        of: impl Fn(&PageSession) -> T + Send + Sync + 'static,
+    ) -> Memo<T>
+    where
+        K: PartialEq + Send + Sync + 'static,
+        T: PartialEq + Send + Sync + 'static,
+    {
+        let key = self.view(Refresh::Event, key);
+        Memo::new(move |_| {
+            // The memo must be read: `track` alone does not compute it, so its changes would go unnoticed.
+            key.with(|_| ());
+            self.session.with_value(&of)
+        })
+    }
+
+    /// Changes the session. Views are updated only by [`RunHandle::refresh`].
+    pub(crate) fn update<T>(self, change: impl FnOnce(&mut PageSession) -> T) -> T {
+        self.session.try_update_value(change).expect("the session lives as long as the page")
+    }
+
+    /// Updates the views with this pace.
+    pub(crate) fn refresh(self, pace: Refresh) {
+        self.trigger(pace).notify();
+    }
+
+    fn trigger(self, pace: Refresh) -> Trigger {
+        match pace {
+            Refresh::Frame => self.frame,
+            Refresh::Event => self.event,
+            Refresh::Text => self.text,
+        }
+    }
+}
+
+/// Returns the run of this page.
+pub fn use_run() -> RunHandle {
+    expect_context::<RunHandle>()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::msg::Wish;
+
+    #[test]
+    fn what_takes_long_is_looked_at_again_once_its_key_differs() {
+        let owner = Owner::new();
+        owner.set();
+        let run = RunHandle::new(PageSession::new(1.0));
+        let seed = run.view_of(PageSession::run_number, |session| session.seed);
+        let other = seed.get_untracked() + 1;
+        run.update(|session| session.grant(Wish::Restart { seed: other }));
+        run.refresh(Refresh::Event);
+        assert_eq!(seed.get_untracked(), other);
+    }
+}

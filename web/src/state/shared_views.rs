@@ -1,0 +1,75 @@
+//! Views that several panels use, so that the page computes them only once.
+
+use leptos::prelude::*;
+
+use super::{Choices, Refresh, RunHandle, steady};
+use crate::model::{CausesView, Overlays, StageView, WhatIfView, causes_view, what_if_view};
+use crate::msg::Selection;
+use crate::session::PageSession;
+use crate::text::scenario_name;
+
+/// The shared views.
+#[derive(Clone, Copy)]
+pub struct SharedViews {
+    /// The current scenario, and the names of all scenarios.
+    pub scenario: Memo<ScenarioView>,
+    /// The nodes, the links and the clients on the stage.
+    pub stage: Memo<StageView>,
+    /// The causes of the selected event.
+    pub causes: Signal<CausesView>,
+    /// The content of the "what if" overlays.
+    pub what_if: Signal<WhatIfView>,
+    /// Whether a lesson has asked a question. Until the answer, the page explains nothing.
+    pub is_asked: Memo<bool>,
+}
+
+/// The current scenario, and the names of all scenarios.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct ScenarioView {
+    /// The position of the current scenario in the menu.
+    pub current: usize,
+    /// The names in the menu.
+    pub names: Vec<String>,
+    /// The description of the current scenario.
+    pub about: String,
+    /// The seed of the random numbers.
+    pub seed: u64,
+}
+
+impl SharedViews {
+    /// Creates the views from the run.
+    pub fn new(run: RunHandle, choices: Choices) -> SharedViews {
+        let causes = run.view(Refresh::Event, |session| match session.selection {
+            Selection::Event(event) => causes_view(session.past(), event),
+            _ => CausesView::default(),
+        });
+        let overlays = choices.overlays;
+        let what_if = run.view(Refresh::Event, move |session| {
+            let shown = if session.is_asked() { Overlays::default() } else { overlays.get() };
+            what_if_view(session.world(), shown)
+        });
+        // The description of a run depends on its steps.
+        let steps = |session: &PageSession| {
+            let branches = &session.branches;
+            (session.run_number(), branches.current().id, branches.timeline().journal().len())
+        };
+        SharedViews {
+            scenario: run.view_of(steps, scenario_view),
+            stage: run.view(Refresh::Event, PageSession::stage),
+            causes: steady(move || causes.get()),
+            what_if: steady(move || what_if.get()),
+            is_asked: run.view(Refresh::Event, PageSession::is_asked),
+        }
+    }
+}
+
+/// Returns the shared views of this page.
+pub fn use_shared() -> SharedViews {
+    expect_context::<SharedViews>()
+}
+
+fn scenario_view(session: &PageSession) -> ScenarioView {
+    let (scenarios, current) = session.scenarios();
+    let names = scenarios.iter().map(|scenario| scenario_name(&scenario.name)).collect();
+    ScenarioView { current, names, about: session.about(), seed: session.seed }
+}
