@@ -7,7 +7,7 @@ use crate::browser::{self, Connection, ServingNode, use_connection};
 use crate::frame_loop;
 use crate::keyboard;
 use crate::model::fragment;
-use crate::msg::Wish;
+use crate::msg::Msg;
 use crate::panels::author::Author;
 use crate::panels::compare::Compare;
 use crate::panels::connecting::Connecting;
@@ -19,15 +19,15 @@ use crate::panels::odds::Odds;
 use crate::panels::rules::Rules;
 use crate::panels::scenarios::Scenarios;
 use crate::panels::share::Share;
-use crate::panels::sidebar::Side;
+use crate::panels::sidebar::Sidebar;
 use crate::panels::sign_in::SignIn;
 use crate::panels::stage::Stage;
 use crate::panels::timeline::Timeline;
-use crate::panels::top_bar::Top;
+use crate::panels::top_bar::TopBar;
 use crate::session::PageSession;
 use crate::state::{
-    Choices, Refresh, RunHandle, SharedViews, WishQueue, keep_progress, mark_page, use_choices, use_run,
-    use_wishes,
+    Dispatcher, Preferences, Refresh, RunHandle, SharedViews, keep_progress, set_root_attribute,
+    use_dispatcher, use_preferences, use_run,
 };
 
 /// Mounts the page in the document's body, once it is known whether a cluster node has served it. That decides what the
@@ -39,26 +39,26 @@ pub fn start() {
 
 fn mount(node: RwSignal<Option<ServingNode>>) {
     mount_to_body(move || {
-        let choices = Choices::remembered();
-        choices.keep();
-        let wishes = WishQueue::default();
-        let connection = Connection::new(node, wishes);
-        let run = RunHandle::new(PageSession::new(choices.speed.get_untracked()));
-        if let Some(watch) = connection.wish_to_watch().filter(|_| !address_names_a_run()) {
-            run.update(|session| session.grant(watch));
+        let prefs = Preferences::load();
+        prefs.persist();
+        let dispatcher = Dispatcher::default();
+        let connection = Connection::new(node, dispatcher);
+        let run = RunHandle::new(PageSession::new(prefs.speed.get_untracked()));
+        if let Some(watch) = connection.connect_msg().filter(|_| !address_names_a_run()) {
+            run.update(|session| session.update(watch));
         }
-        keep_progress(run, choices);
-        provide_context(choices);
-        provide_context(wishes);
+        keep_progress(run, prefs);
+        provide_context(prefs);
+        provide_context(dispatcher);
         provide_context(connection);
         provide_context(run);
-        provide_context(SharedViews::new(run, choices));
+        provide_context(SharedViews::new(run, prefs));
         if let Some(start) = document().get_element_by_id("start") {
             start.remove();
         }
         let news = RwSignal::new(String::new());
-        frame_loop::start(run, wishes, choices, connection, news);
-        follow_layout(choices);
+        frame_loop::start(run, dispatcher, prefs, connection, news);
+        follow_layout(prefs);
         browser::follow_focus();
         keyboard::listen();
         view! { <Page news/> }
@@ -79,11 +79,11 @@ fn Page(news: RwSignal<String>) -> impl IntoView {
     view! {
         <Show when=move || is_known.get() fallback=Connecting>
             <div class="page">
-                <Top/>
+                <TopBar/>
                 <Stage/>
                 <div class="sheet">
                     <Logs/>
-                    <Side/>
+                    <Sidebar/>
                 </div>
                 <Timeline/>
                 <Author/>
@@ -103,16 +103,16 @@ fn Page(news: RwSignal<String>) -> impl IntoView {
 }
 
 /// Applies the layout that the fragment of the page's URL names, now and whenever the fragment changes.
-fn follow_layout(choices: Choices) {
+fn follow_layout(prefs: Preferences) {
     let apply = move || {
         let address = browser::fragment();
         let parsed = fragment::parse(&address).and_then(Result::ok).unwrap_or_default();
-        choices.embedded.set(parsed.panels.is_some());
+        prefs.embedded.set(parsed.panels.is_some());
         if parsed.projector {
-            choices.projector.set(true);
+            prefs.projector.set(true);
         }
         let panels = parsed.panels.map(|panels| panels.join(" ")).filter(|panels| !panels.is_empty());
-        mark_page("data-embed", panels.as_deref());
+        set_root_attribute("data-embed", panels.as_deref());
     };
     apply();
     window_event_listener_untyped("hashchange", move |_| apply());
@@ -125,15 +125,15 @@ fn address_names_a_run() -> bool {
 
 /// Opens the files that the user chooses or drops while the panels are visible.
 fn open_files(is_visible: Memo<bool>) {
-    let (wishes, choices) = (use_wishes(), use_choices());
+    let (dispatcher, prefs) = (use_dispatcher(), use_preferences());
     browser::on_file(move |name, text| {
         if is_visible.get_untracked() {
             // These dialogs have the buttons for files, and would cover the result.
-            choices.scenarios_open.set(false);
-            choices.course_open.set(false);
-            wishes.send(match text {
-                Ok(text) => Wish::OpenFile { name, text },
-                Err(cause) => Wish::RefuseFile { name, cause },
+            prefs.scenarios_open.set(false);
+            prefs.course_open.set(false);
+            dispatcher.send(match text {
+                Ok(text) => Msg::OpenFile { name, text },
+                Err(cause) => Msg::RefuseFile { name, cause },
             });
         }
     });

@@ -10,11 +10,11 @@ use wasm_bindgen::JsCast;
 use wasm_bindgen::closure::Closure;
 
 use crate::browser::{self, Connection, WebWorker};
-use crate::msg::Wish;
+use crate::msg::Msg;
 use crate::navigation::Navigation;
-use crate::panels::stage::Movers;
+use crate::panels::stage::Animation;
 use crate::session::{Download, PageSession, WorkerTask};
-use crate::state::{Choices, Refresh, RunHandle, WishQueue};
+use crate::state::{Dispatcher, Preferences, Refresh, RunHandle};
 
 /// Maximum time for the simulation in one frame, in milliseconds.
 const ADVANCE_MS_MAX: f64 = 8.0;
@@ -34,19 +34,19 @@ const ANNOUNCEMENTS_MAX: usize = 6;
 /// Starts the loop. It writes the announcements for screen readers to `news`.
 pub fn start(
     run: RunHandle,
-    wishes: WishQueue,
-    choices: Choices,
+    dispatcher: Dispatcher,
+    prefs: Preferences,
     connection: Connection,
     news: RwSignal<String>,
 ) {
-    let driver = RefCell::new(Driver {
-        wishes,
-        choices,
+    let frame_loop = RefCell::new(FrameLoop {
+        dispatcher,
+        prefs,
         connection,
-        navigation: Navigation::start(run, connection, move || wishes.wake()),
+        navigation: Navigation::start(run, connection, move || dispatcher.wake()),
         worker: None,
         news,
-        movers: Movers::default(),
+        animation: Animation::default(),
         last_frame_ms: None,
         run_number: 0,
         event_revision: None,
@@ -56,18 +56,19 @@ pub fn start(
         announcements: Vec::new(),
         announced_ms: 0.0,
     });
-    let frames = Rc::new(Frames { run, driver, is_requested: Cell::default(), timer: Cell::default() });
+    let frames =
+        Rc::new(FrameScheduler { run, frame_loop, is_requested: Cell::default(), timer: Cell::default() });
     let wake = frames.clone();
-    wishes.on_wish(move || wake.request());
+    dispatcher.on_send(move || wake.request());
     let wake = frames.clone();
     window_event_listener_untyped("visibilitychange", move |_| wake.request());
     let wake = frames.clone();
-    on_colours(choices, move || wake.request());
+    on_colours(prefs, move || wake.request());
     frames.request();
 }
 
 /// Calls `changed` when the colours of the page change, because the animated elements must be drawn again.
-fn on_colours(choices: Choices, changed: impl Fn() + Clone + 'static) {
+fn on_colours(prefs: Preferences, changed: impl Fn() + Clone + 'static) {
     for query in ["(prefers-color-scheme: dark)", "(prefers-contrast: more)", "(forced-colors: active)"] {
         if let Ok(Some(media)) = window().match_media(query) {
             let listener = Closure::<dyn Fn()>::new(changed.clone()).into_js_value();
@@ -75,7 +76,7 @@ fn on_colours(choices: Choices, changed: impl Fn() + Clone + 'static) {
         }
     }
     Effect::new(move |_| {
-        choices.theme.track();
+        prefs.theme.track();
         changed();
     });
 }
@@ -88,19 +89,19 @@ enum NextFrame {
     /// After [`SOON_MS`]. Nothing moves, but an announcement is due, or a notice disappears.
     Soon,
     /// When a wish is sent.
-    Rest,
+    Idle,
 }
 
 /// Requests frames from the browser, one at a time.
-struct Frames {
+struct FrameScheduler {
     run: RunHandle,
-    driver: RefCell<Driver>,
+    frame_loop: RefCell<FrameLoop>,
     is_requested: Cell<bool>,
     /// Requests a frame after a delay.
     timer: Cell<Option<Timeout>>,
 }
 
-impl Frames {
+impl FrameScheduler {
     fn request(self: &Rc<Self>) {
         if !self.is_requested.replace(true) {
             let frames = self.clone();
@@ -112,7 +113,7 @@ impl Frames {
 
     fn draw(self: &Rc<Self>, now_ms: f64) {
         self.is_requested.set(false);
-        let (next, due) = self.run.update(|session| self.driver.borrow_mut().frame(session, now_ms));
+        let (next, due) = self.run.update(|session| self.frame_loop.borrow_mut().frame(session, now_ms));
         due.into_iter().for_each(|pace| self.run.refresh(pace));
         if next == NextFrame::Frame {
             self.request();
@@ -123,14 +124,14 @@ impl Frames {
     }
 }
 
-struct Driver {
-    wishes: WishQueue,
-    choices: Choices,
+struct FrameLoop {
+    dispatcher: Dispatcher,
+    prefs: Preferences,
     connection: Connection,
     navigation: Navigation,
     worker: Option<WebWorker>,
     news: RwSignal<String>,
-    movers: Movers,
+    animation: Animation,
     last_frame_ms: Option<f64>,
     run_number: u64,
     /// The session's revision at the last update of [`Refresh::Event`] views.
@@ -144,28 +145,27 @@ struct Driver {
     announced_ms: f64,
 }
 
-impl Driver {
+impl FrameLoop {
     /// Processes one frame. Returns when the next one is needed, and which views need an update.
     fn frame(&mut self, session: &mut PageSession, now_ms: f64) -> (NextFrame, Vec<Refresh>) {
         self.navigation.follow_browser(session);
-        let wishes = self.wishes.take();
+        let msgs = self.dispatcher.take();
         // Dragging the timeline replaces no run, and has no time to spare.
-        let may_change_run =
-            session.is_reading() || wishes.iter().any(|wish| !matches!(wish, Wish::Seek { .. }));
+        let may_change_run = session.is_reading() || msgs.iter().any(|msg| !matches!(msg, Msg::Seek { .. }));
         if may_change_run {
             self.navigation.save(session);
         }
-        if wishes.is_empty() && session.is_shallow() {
+        if msgs.is_empty() && session.is_shallow() {
             session.deepen();
         }
-        for wish in wishes {
-            session.grant(wish);
+        for msg in msgs {
+            session.update(msg);
         }
         if let Some(Download { name, kind, text }) = session.take_download() {
             browser::download(&name, kind, &text);
         }
         match session.take_worker_task() {
-            Some(WorkerTask::Answer(question)) => self.worker = WebWorker::start(&question, self.wishes),
+            Some(WorkerTask::Answer(question)) => self.worker = WebWorker::start(&question, self.dispatcher),
             Some(WorkerTask::Stop) => self.worker = None,
             None => {}
         }
@@ -177,11 +177,11 @@ impl Driver {
             self.connection.watch(self.watches);
         }
         let is_free = session.scenarios().1 == 0;
-        if self.choices.free_play.get_untracked() != is_free {
-            self.choices.free_play.set(is_free);
+        if self.prefs.free_play.get_untracked() != is_free {
+            self.prefs.free_play.set(is_free);
         }
         if let Some(speed) = session.take_speed() {
-            self.choices.speed.set(speed);
+            self.prefs.speed.set(speed);
         }
         let span_ms = (now_ms - self.last_frame_ms.unwrap_or(now_ms)).clamp(0.0, FRAME_MS_MAX);
         let clock = window().performance();
@@ -198,17 +198,17 @@ impl Driver {
         let (due, text_waits) = self.due(session, now_ms);
         let announcements_wait = self.announce(session, now_ms);
         session.place_flights();
-        self.movers.show(session);
+        self.animation.show(session);
 
         let plays = session.playing;
         // A pause has no length here, so that the run does not catch up with it.
         self.last_frame_ms = plays.then_some(now_ms);
         let next = match plays || session.is_reading() {
-            _ if document().hidden() => NextFrame::Rest,
+            _ if document().hidden() => NextFrame::Idle,
             true => NextFrame::Frame,
             false if session.shows_for_a_while() || text_waits || announcements_wait => NextFrame::Soon,
             false if session.is_shallow() => NextFrame::Soon,
-            false => NextFrame::Rest,
+            false => NextFrame::Idle,
         };
         (next, due)
     }

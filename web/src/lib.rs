@@ -1,6 +1,6 @@
 //! The Mini-Raft visualizer: five Raft nodes in the browser, running the real core on a simulated network.
 //!
-//! A panel derives its view from the [`session::PageSession`] through [`state::RunHandle`], and sends [`msg::Wish`]es.
+//! A panel derives its view from the [`session::PageSession`] through [`state::RunHandle`], and sends [`msg::Msg`]es.
 //! In each frame, the [`driver`] passes these to the session, advances the simulated time, updates the panels' views,
 //! and moves the animated elements directly.
 //!

@@ -10,7 +10,7 @@ use leptos::prelude::window_event_listener_untyped;
 
 use crate::browser::{self, Connection, Storage};
 use crate::model::fragment;
-use crate::msg::Wish;
+use crate::msg::Msg;
 use crate::session::{Bookmark, PageSession, Subject, Tone};
 use crate::state::RunHandle;
 
@@ -65,10 +65,10 @@ impl Navigation {
             let link = browser::fragment();
             let is_link = fragment::parse(&link).is_some();
             if is_return && !is_link {
-                session.grant(Wish::LoadScenario(0));
+                session.update(Msg::LoadScenario(0));
             }
-            session.grant(Wish::OpenLink(link));
-            let is_searching = session.hunt().is_some_and(|hunt| hunt.is_looking);
+            session.update(Msg::OpenLink(link));
+            let is_searching = session.hunt().is_some_and(|hunt| hunt.is_running);
             is_pending = is_link && (is_searching || session.notice().tone == Tone::Bad);
         }
         self.enter(id, session, is_pending);
@@ -120,8 +120,8 @@ impl Navigation {
             return bookmark.restore(session);
         }
         // If the node wants a token first, the page watches after the user has signed in.
-        if let Some(watch) = self.connection.wish_to_watch().filter(|_| !session.watches()) {
-            session.grant(watch);
+        if let Some(watch) = self.connection.connect_msg().filter(|_| !session.watches()) {
+            session.update(watch);
         }
         true
     }

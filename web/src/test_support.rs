@@ -12,7 +12,7 @@ use web_sys::{Element, HtmlElement};
 
 use crate::browser::Connection;
 use crate::session::PageSession;
-use crate::state::{Choices, RunHandle, SharedViews, WishQueue};
+use crate::state::{Dispatcher, Preferences, RunHandle, SharedViews};
 
 // This holds for all tests of the library.
 wasm_bindgen_test::wasm_bindgen_test_configure!(run_in_browser);
@@ -20,7 +20,7 @@ wasm_bindgen_test::wasm_bindgen_test_configure!(run_in_browser);
 /// A mounted view, and the wishes that it sends.
 pub(crate) struct Mounted {
     pub(crate) place: Element,
-    pub(crate) wishes: WishQueue,
+    pub(crate) dispatcher: Dispatcher,
 }
 
 impl Mounted {
@@ -28,21 +28,21 @@ impl Mounted {
     pub(crate) fn new<V: IntoView + 'static>(view: impl FnOnce() -> V + 'static) -> Mounted {
         let place = document().create_element("div").expect("a div");
         document().body().expect("a body").append_child(&place).expect("it is put there");
-        let wishes = Rc::new(Cell::new(None));
-        let sent = wishes.clone();
+        let dispatcher = Rc::new(Cell::new(None));
+        let sent = dispatcher.clone();
         let mounted = mount_to(place.clone().unchecked_into(), move || {
-            let wishes = WishQueue::default();
-            sent.set(Some(wishes));
-            provide_context(wishes);
-            provide_context(Connection::new(RwSignal::new(None), wishes));
-            let (run, choices) = (RunHandle::new(PageSession::new(1.0)), Choices::default());
+            let dispatcher = Dispatcher::default();
+            sent.set(Some(dispatcher));
+            provide_context(dispatcher);
+            provide_context(Connection::new(RwSignal::new(None), dispatcher));
+            let (run, prefs) = (RunHandle::new(PageSession::new(1.0)), Preferences::default());
             provide_context(run);
-            provide_context(choices);
-            provide_context(SharedViews::new(run, choices));
+            provide_context(prefs);
+            provide_context(SharedViews::new(run, prefs));
             view()
         });
         mounted.forget();
-        Mounted { place, wishes: wishes.get().expect("it was just made") }
+        Mounted { place, dispatcher: dispatcher.get().expect("it was just made") }
     }
 
     /// Returns the first element that matches the selector.

@@ -88,14 +88,14 @@ fn once_drawn(then: Box<dyn FnOnce()>) {
 
 /// What the user moves the focus with.
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum Means {
+enum InputDevice {
     Pointer,
     Keyboard,
 }
 
 thread_local! {
     /// `None` while only the page or the browser can move the focus.
-    static MEANS: Cell<Option<Means>> = const { Cell::new(None) };
+    static MEANS: Cell<Option<InputDevice>> = const { Cell::new(None) };
 }
 
 /// From now on, marks controls that get the focus by a click with `data-pointed`. On these, the space bar plays and
@@ -104,9 +104,9 @@ pub fn follow_focus() {
     let window = window();
     let on = |name, handle: fn(Event)| listen(&window, name, Box::new(handle));
     on("pointerdown", |event| {
-        MEANS.set(Some(Means::Pointer));
+        MEANS.set(Some(InputDevice::Pointer));
         if let Some(control) = element_of(&event).and_then(|target| target.closest(CONTROLS).ok()?) {
-            mark(&control, Means::Pointer);
+            mark(&control, InputDevice::Pointer);
         }
     });
     on("click", |_| {
@@ -117,7 +117,7 @@ pub fn follow_focus() {
             MEANS.set(None);
         });
     });
-    on("keydown", |_| MEANS.set(Some(Means::Keyboard)));
+    on("keydown", |_| MEANS.set(Some(InputDevice::Keyboard)));
     on("blur", |event| {
         // The window itself has lost the focus.
         if event.target() == event.current_target() {
@@ -133,8 +133,8 @@ pub fn follow_focus() {
     });
 }
 
-fn mark(control: &Element, means: Means) {
-    let _ = control.toggle_attribute_with_force("data-pointed", means == Means::Pointer);
+fn mark(control: &Element, means: InputDevice) {
+    let _ = control.toggle_attribute_with_force("data-pointed", means == InputDevice::Pointer);
 }
 
 /// Closes an open popover unless it or its button has the focus, because it could cover the focused element.

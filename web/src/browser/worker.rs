@@ -7,10 +7,10 @@ use wasm_bindgen::{JsCast, JsValue};
 use web_sys::{DedicatedWorkerGlobalScope, Event, HtmlLinkElement, MessageEvent};
 
 use super::{find, listen};
-use crate::msg::{OddsWish, Wish};
+use crate::msg::{Msg, OddsMsg};
 use crate::session::odds::answer;
 use crate::session::rules::{SEARCH, search};
-use crate::state::WishQueue;
+use crate::state::Dispatcher;
 
 /// The answer in place of a worker's. As in its own answers, `!` marks an error.
 const NO_WORKER: &str = "!the browser does not start a worker";
@@ -32,9 +32,9 @@ pub struct WebWorker(web_sys::Worker);
 
 impl WebWorker {
     /// Starts a worker, and sends each part of its answer as a wish. If the browser refuses, the answer says so.
-    pub fn start(question: &str, wishes: WishQueue) -> Option<WebWorker> {
+    pub fn start(question: &str, dispatcher: Dispatcher) -> Option<WebWorker> {
         let hear = move |part: Option<String>| {
-            wishes.send(Wish::Odds(OddsWish::Hear(part.unwrap_or_else(|| NO_WORKER.to_owned()))));
+            dispatcher.send(Msg::Odds(OddsMsg::Hear(part.unwrap_or_else(|| NO_WORKER.to_owned()))));
         };
         let Some(worker) = WebWorker::ask(question) else {
             hear(None);

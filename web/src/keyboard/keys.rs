@@ -1,16 +1,16 @@
 //! The actions of the keyboard shortcuts.
 
 use crate::model::what_if::Overlay;
-use crate::msg::{Follow, ListStep, Selection, Wish};
+use crate::msg::{Direction, Follow, Msg, Selection};
 
 /// Number of steps by which a key moves the speed slider.
 const STEPS_OF_A_KEY: i32 = 5;
 
 /// The action of a key.
 #[derive(Clone, Debug, PartialEq)]
-pub(super) enum KeyWish {
+pub(super) enum KeyAction {
     /// Sends a wish to the session.
-    Send(Wish),
+    Send(Msg),
     /// Switches the layout for projectors on or off.
     Projector,
     /// Turns the screen black.
@@ -18,7 +18,7 @@ pub(super) enum KeyWish {
     /// Shows or hides the help.
     ToggleHelp,
     /// Opens the break-points.
-    Breaks,
+    Breakpoints,
     /// Opens the dialog with the odds.
     Odds,
     /// Opens the dialog with the rules that can be left out.
@@ -36,37 +36,37 @@ const LETTERS: &str = "CRPUTLSWIHDKOAJ";
 ///
 /// The session decides what a letter does when it processes the wish, because that depends on the selection. A digit
 /// that was pressed just before may not have changed the selection yet.
-pub(super) fn wish_of_key(key: &str, nodes: u32, focused: Option<u32>) -> Option<KeyWish> {
-    let send = |wish| Some(KeyWish::Send(wish));
+pub(super) fn action_of_key(key: &str, nodes: u32, focused: Option<u32>) -> Option<KeyAction> {
+    let send = |msg| Some(KeyAction::Send(msg));
     match key {
         // A presenter's remote sends `.` to blank the screen, and Page Down and Page Up to change the slide.
-        " " | "." => send(Wish::TogglePlay),
-        "ArrowRight" | "PageDown" => send(Wish::StepForward),
-        "ArrowLeft" | "PageUp" => send(Wish::StepBack),
-        "m" => send(Wish::SelectMessage(ListStep::Next)),
-        "M" => send(Wish::SelectMessage(ListStep::Previous)),
-        "g" | "G" => send(Wish::GoOn),
-        "n" => send(Wish::StepEvent(ListStep::Next)),
-        "N" => send(Wish::StepEvent(ListStep::Previous)),
-        "q" | "Q" => send(Wish::Follow(Follow::Cause)),
-        "e" | "E" => send(Wish::Follow(Follow::Effect)),
-        "Backspace" => send(Wish::Follow(Follow::Back)),
-        "Escape" => send(Wish::Select(Selection::Nothing)),
-        "z" | "Z" => Some(KeyWish::Projector),
-        "b" | "B" => Some(KeyWish::Breaks),
-        "y" | "Y" => Some(KeyWish::Odds),
-        "!" => Some(KeyWish::Rules),
-        "?" => Some(KeyWish::ToggleHelp),
-        "+" | "=" => Some(KeyWish::Faster(STEPS_OF_A_KEY)),
-        "-" => Some(KeyWish::Faster(-STEPS_OF_A_KEY)),
+        " " | "." => send(Msg::TogglePlay),
+        "ArrowRight" | "PageDown" => send(Msg::StepForward),
+        "ArrowLeft" | "PageUp" => send(Msg::StepBack),
+        "m" => send(Msg::SelectMessage(Direction::Next)),
+        "M" => send(Msg::SelectMessage(Direction::Previous)),
+        "g" | "G" => send(Msg::GoOn),
+        "n" => send(Msg::StepEvent(Direction::Next)),
+        "N" => send(Msg::StepEvent(Direction::Previous)),
+        "q" | "Q" => send(Msg::Follow(Follow::Cause)),
+        "e" | "E" => send(Msg::Follow(Follow::Effect)),
+        "Backspace" => send(Msg::Follow(Follow::Back)),
+        "Escape" => send(Msg::Select(Selection::Nothing)),
+        "z" | "Z" => Some(KeyAction::Projector),
+        "b" | "B" => Some(KeyAction::Breakpoints),
+        "y" | "Y" => Some(KeyAction::Odds),
+        "!" => Some(KeyAction::Rules),
+        "?" => Some(KeyAction::ToggleHelp),
+        "+" | "=" => Some(KeyAction::Faster(STEPS_OF_A_KEY)),
+        "-" => Some(KeyAction::Faster(-STEPS_OF_A_KEY)),
         _ => match key.parse::<u32>() {
-            Ok(node) if node < nodes => send(Wish::Select(Selection::Node(node))),
+            Ok(node) if node < nodes => send(Msg::Select(Selection::Node(node))),
             Ok(_) => None,
             Err(_) => {
                 let key = key.parse::<char>().ok()?.to_ascii_uppercase();
                 match Overlay::ALL.into_iter().find(|overlay| overlay.letter() == key) {
-                    Some(overlay) => Some(KeyWish::Toggle(overlay)),
-                    None if LETTERS.contains(key) => send(Wish::Letter { key, focused }),
+                    Some(overlay) => Some(KeyAction::Toggle(overlay)),
+                    None if LETTERS.contains(key) => send(Msg::Letter { key, focused }),
                     None => None,
                 }
             }
@@ -76,11 +76,11 @@ pub(super) fn wish_of_key(key: &str, nodes: u32, focused: Option<u32>) -> Option
 
 /// Returns the action of a key of a presenter's remote in the layout for projectors. `None` for all other keys, which
 /// keep their usual actions.
-pub(super) fn wish_of_remote(key: &str) -> Option<KeyWish> {
+pub(super) fn action_of_remote(key: &str) -> Option<KeyAction> {
     match key {
-        "PageDown" => Some(KeyWish::Send(Wish::StepMoment(ListStep::Next))),
-        "PageUp" => Some(KeyWish::Send(Wish::StepMoment(ListStep::Previous))),
-        "b" | "B" => Some(KeyWish::Blank),
+        "PageDown" => Some(KeyAction::Send(Msg::StepMoment(Direction::Next))),
+        "PageUp" => Some(KeyAction::Send(Msg::StepMoment(Direction::Previous))),
+        "b" | "B" => Some(KeyAction::Blank),
         _ => None,
     }
 }
@@ -91,25 +91,25 @@ mod tests {
 
     #[test]
     fn a_presenters_remote_plays_and_steps() {
-        let wish = |key| wish_of_key(key, 5, None);
-        assert_eq!(wish("."), Some(KeyWish::Send(Wish::TogglePlay)));
-        assert_eq!(wish("PageDown"), Some(KeyWish::Send(Wish::StepForward)));
-        assert_eq!(wish("PageUp"), Some(KeyWish::Send(Wish::StepBack)));
+        let msg = |key| action_of_key(key, 5, None);
+        assert_eq!(msg("."), Some(KeyAction::Send(Msg::TogglePlay)));
+        assert_eq!(msg("PageDown"), Some(KeyAction::Send(Msg::StepForward)));
+        assert_eq!(msg("PageUp"), Some(KeyAction::Send(Msg::StepBack)));
     }
 
     #[test]
     fn digits_select_the_nodes_there_are() {
-        assert_eq!(wish_of_key("4", 5, None), Some(KeyWish::Send(Wish::Select(Selection::Node(4)))));
-        assert_eq!(wish_of_key("5", 5, None), None);
+        assert_eq!(action_of_key("4", 5, None), Some(KeyAction::Send(Msg::Select(Selection::Node(4)))));
+        assert_eq!(action_of_key("5", 5, None), None);
     }
 
     #[test]
     fn letters_are_those_of_the_menus() {
-        let letter = |key| Some(KeyWish::Send(Wish::Letter { key, focused: Some(2) }));
-        assert_eq!(wish_of_key("c", 5, Some(2)), letter('C'));
-        assert_eq!(wish_of_key("C", 5, Some(2)), letter('C'));
+        let letter = |key| Some(KeyAction::Send(Msg::Letter { key, focused: Some(2) }));
+        assert_eq!(action_of_key("c", 5, Some(2)), letter('C'));
+        assert_eq!(action_of_key("C", 5, Some(2)), letter('C'));
         for other in ["Control", "é", "F5"] {
-            assert_eq!(wish_of_key(other, 5, Some(2)), None, "{other}");
+            assert_eq!(action_of_key(other, 5, Some(2)), None, "{other}");
         }
     }
 
@@ -120,7 +120,7 @@ mod tests {
             let letter = overlay.letter();
             assert!(!LETTERS.contains(letter), "{letter}");
             for key in [letter.to_string(), letter.to_ascii_lowercase().to_string()] {
-                assert_eq!(wish_of_key(&key, 5, Some(2)), Some(KeyWish::Toggle(overlay)));
+                assert_eq!(action_of_key(&key, 5, Some(2)), Some(KeyAction::Toggle(overlay)));
             }
         }
     }

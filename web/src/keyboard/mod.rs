@@ -9,48 +9,48 @@ use leptos::prelude::*;
 use wasm_bindgen::JsCast;
 use web_sys::KeyboardEvent;
 
-use self::keys::{KeyWish, wish_of_key, wish_of_remote};
+use self::keys::{KeyAction, action_of_key, action_of_remote};
 use self::layout::latin;
 use crate::browser;
 use crate::model::{speed_at, step_of};
-use crate::msg::{OddsWish, Selection, Wish};
-use crate::state::{SharedViews, tab, use_choices, use_shared, use_wishes};
+use crate::msg::{Msg, OddsMsg, Selection};
+use crate::state::{SharedViews, tab, use_dispatcher, use_preferences, use_shared};
 use crate::ui::{focus_by_digit, target_of};
 
 /// Selects controls that the space bar would activate, and that got the focus from a click.
-const POINTED: &str =
+const CLICK_FOCUSED: &str =
     ":is(button, a, summary, select, input[type=checkbox], input[type=radio], [role=tab])[data-pointed]";
 
 /// Handles key presses for as long as the page is open.
 pub fn listen() {
     let SharedViews { stage, is_asked, .. } = use_shared();
-    let wishes = use_wishes();
-    let choices = use_choices();
-    end_black_screen_by_pointer(choices.blank);
+    let dispatcher = use_dispatcher();
+    let prefs = use_preferences();
+    end_black_screen_by_pointer(prefs.blank);
     window_event_listener_untyped("keydown", move |event| {
         // When a password manager fills in a form, it sends events with this name that are no keyboard events.
         let Ok(event) = event.dyn_into::<KeyboardEvent>() else { return };
-        if choices.blank.get_untracked() {
+        if prefs.blank.get_untracked() {
             // Any key ends the black screen, and has no other effect.
             event.prevent_default();
-            return choices.blank.set(false);
+            return prefs.blank.set(false);
         }
         let in_dialog = document().query_selector("dialog[open]").is_ok_and(|open| open.is_some());
-        if let Some(wish) = undo_or_redo(&event).filter(|_| !in_dialog) {
+        if let Some(msg) = undo_or_redo(&event).filter(|_| !in_dialog) {
             event.prevent_default();
-            wishes.send(wish);
+            dispatcher.send(msg);
             return;
         }
         let key = typed(&event);
-        let closes_help = key == "?" && choices.help_open.get_untracked();
-        let is_off = is_sign(&key) && !choices.letters.get_untracked();
-        let has_its_own_use = has_its_own_use(&event);
-        if !has_its_own_use && is_in_menu(&event) && (turns(&key) || is_sign(&key)) {
+        let closes_help = key == "?" && prefs.help_open.get_untracked();
+        let is_off = is_sign(&key) && !prefs.letters.get_untracked();
+        let is_needed_by_target = is_needed_by_target(&event);
+        if !is_needed_by_target && is_in_menu(&event) && (is_navigation_key(&key) || is_sign(&key)) {
             // In the closed menu of scenarios, each of these keys would load another scenario, and the run would be
             // lost.
             event.prevent_default();
         }
-        if is_off || has_its_own_use || (in_dialog && !closes_help) {
+        if is_off || is_needed_by_target || (in_dialog && !closes_help) {
             return;
         }
         let nodes = stage.read_untracked().nodes.len() as u32;
@@ -60,48 +60,48 @@ pub fn listen() {
             event.prevent_default();
             return browser::focus(".node-menu button:not(:disabled)");
         }
-        let of_remote = choices.projector.get_untracked().then(|| wish_of_remote(&key)).flatten();
-        let Some(wish) = of_remote.or_else(|| wish_of_key(&key, nodes, focused)) else { return };
+        let of_remote = prefs.projector.get_untracked().then(|| action_of_remote(&key)).flatten();
+        let Some(msg) = of_remote.or_else(|| action_of_key(&key, nodes, focused)) else { return };
         if key == "Escape" {
-            wishes.send(Wish::DismissNotice);
+            dispatcher.send(Msg::DismissNotice);
         } else {
             // The browser closes a popover on Escape only if the event is not prevented.
             event.prevent_default();
         }
-        match wish {
-            KeyWish::Send(wish) => {
+        match msg {
+            KeyAction::Send(msg) => {
                 // The focus follows the selection, so that the next letter and the next Tab start from there.
-                match wish {
-                    Wish::Select(Selection::Node(node)) => focus_by_digit(node),
+                match msg {
+                    Msg::Select(Selection::Node(node)) => focus_by_digit(node),
                     // The menu closes, and its items with it.
-                    Wish::Letter { .. } => browser::catch_focus(".stage-svg"),
-                    Wish::SelectMessage(_) => browser::focus_once_drawn(".message-card:not(:focus-within)"),
+                    Msg::Letter { .. } => browser::catch_focus(".stage-svg"),
+                    Msg::SelectMessage(_) => browser::focus_once_drawn(".message-card:not(:focus-within)"),
                     _ => {}
                 }
-                wishes.send(wish);
+                dispatcher.send(msg);
             }
             // The session says why it is too early.
-            KeyWish::Toggle(_) | KeyWish::Odds if is_asked.get_untracked() => {
-                wishes.send(Wish::Odds(OddsWish::Ask));
+            KeyAction::Toggle(_) | KeyAction::Odds if is_asked.get_untracked() => {
+                dispatcher.send(Msg::Odds(OddsMsg::Ask));
             }
-            KeyWish::Toggle(overlay) => choices.overlays.update(|shown| *shown = shown.toggled(overlay)),
-            KeyWish::Breaks => {
-                choices.projector.set(false);
-                choices.tab.set(tab::EVENTS.to_owned());
+            KeyAction::Toggle(overlay) => prefs.overlays.update(|shown| *shown = shown.toggled(overlay)),
+            KeyAction::Breakpoints => {
+                prefs.projector.set(false);
+                prefs.tab.set(tab::EVENTS.to_owned());
                 browser::focus_once_drawn(".breaks summary");
             }
-            KeyWish::Projector => choices.projector.update(|on| *on = !*on),
-            KeyWish::Blank => {
-                choices.blank.set(true);
-                wishes.send(Wish::Pause);
+            KeyAction::Projector => prefs.projector.update(|on| *on = !*on),
+            KeyAction::Blank => {
+                prefs.blank.set(true);
+                dispatcher.send(Msg::Pause);
             }
-            KeyWish::Rules => choices.rules_open.set(true),
-            KeyWish::Odds => choices.odds_open.set(true),
-            KeyWish::ToggleHelp => choices.help_open.set(!choices.help_open.get_untracked()),
-            KeyWish::Faster(steps) => {
-                let speed = speed_at(step_of(choices.speed.get_untracked()).saturating_add_signed(steps));
-                choices.speed.set(speed);
-                wishes.send(Wish::Speed(speed));
+            KeyAction::Rules => prefs.rules_open.set(true),
+            KeyAction::Odds => prefs.odds_open.set(true),
+            KeyAction::ToggleHelp => prefs.help_open.set(!prefs.help_open.get_untracked()),
+            KeyAction::Faster(steps) => {
+                let speed = speed_at(step_of(prefs.speed.get_untracked()).saturating_add_signed(steps));
+                prefs.speed.set(speed);
+                dispatcher.send(Msg::Speed(speed));
             }
         }
     });
@@ -121,14 +121,14 @@ fn end_black_screen_by_pointer(blank: RwSignal<bool>) {
 }
 
 /// Returns the wish for Ctrl+Z, Ctrl+Shift+Z and Ctrl+Y. `None` in text fields, which have an undo of their own.
-fn undo_or_redo(event: &KeyboardEvent) -> Option<Wish> {
+fn undo_or_redo(event: &KeyboardEvent) -> Option<Msg> {
     let types = target_of(event)?.closest("input:not([type=range]), textarea").ok().flatten().is_some();
     if types || event.alt_key() || !(event.ctrl_key() || event.meta_key()) {
         return None;
     }
     match typed(event).as_str() {
-        "z" => Some(Wish::Undo),
-        "Z" | "y" | "Y" => Some(Wish::Redo),
+        "z" => Some(Msg::Undo),
+        "Z" | "y" | "Y" => Some(Msg::Redo),
         _ => None,
     }
 }
@@ -155,7 +155,7 @@ fn focused_node(event: &KeyboardEvent) -> Option<u32> {
 }
 
 /// Whether this key moves through lists and sliders.
-fn turns(key: &str) -> bool {
+fn is_navigation_key(key: &str) -> bool {
     key.starts_with("Arrow") || key.starts_with("Page") || key == "Home" || key == "End"
 }
 
@@ -165,17 +165,17 @@ fn is_in_menu(event: &KeyboardEvent) -> bool {
 }
 
 /// Whether the browser or the control with the focus needs this key.
-fn has_its_own_use(event: &KeyboardEvent) -> bool {
+fn is_needed_by_target(event: &KeyboardEvent) -> bool {
     if event.ctrl_key() || event.meta_key() || event.alt_key() || event.default_prevented() {
         return true;
     }
     let Some(target) = target_of(event) else { return false };
     let is = |selector: &str| target.closest(selector).ok().flatten().is_some();
     let key = event.key();
-    let turns = turns(&key);
+    let turns = is_navigation_key(&key);
     // Outside dialogs, the space bar does not activate a control that got the focus from a click; see
     // `browser::follow_focus`.
-    if key == " " && target.matches(POINTED).unwrap_or(false) && !is("dialog") {
+    if key == " " && target.matches(CLICK_FOCUSED).unwrap_or(false) && !is("dialog") {
         return false;
     }
     if is("input[type=range]") {

@@ -6,7 +6,7 @@ use std::rc::Rc;
 use leptos::prelude::*;
 use wasm_bindgen_test::wasm_bindgen_test;
 
-use crate::msg::{Selection, Wish};
+use crate::msg::{Msg, Selection};
 use crate::test_support::Mounted;
 
 /// This is one test, because the listener outlives it, and would take the keys of another one.
@@ -21,17 +21,17 @@ fn keys_are_heard_wherever_they_are_pressed_except_behind_an_open_dialog() {
     });
     mounted.press("p", ".");
     mounted.press("p", "3");
-    assert_eq!(mounted.wishes.take(), []);
+    assert_eq!(mounted.dispatcher.take(), []);
 
     mounted.find("dialog").remove();
     mounted.press("p", ".");
     mounted.press("p", "3");
-    assert_eq!(mounted.wishes.take(), [Wish::TogglePlay, Wish::Select(Selection::Node(3))]);
+    assert_eq!(mounted.dispatcher.take(), [Msg::TogglePlay, Msg::Select(Selection::Node(3))]);
 
     // Some events of this name have no key.
     let errors = Rc::new(Cell::new(0));
     let counted = errors.clone();
     window_event_listener_untyped("error", move |_| counted.set(counted.get() + 1));
     mounted.send("p", "keydown");
-    assert_eq!((errors.get(), mounted.wishes.take()), (0, Vec::new()));
+    assert_eq!((errors.get(), mounted.dispatcher.take()), (0, Vec::new()));
 }

@@ -30,7 +30,7 @@ pub struct CausesView {
     /// The ids of the messages that were sent, delivered or dropped in these events.
     pub messages: BTreeSet<u64>,
     /// The links that the messages took between nodes: sender and receiver.
-    pub ways: BTreeSet<(u32, u32)>,
+    pub links_used: BTreeSet<(u32, u32)>,
     /// The log entries that these events concern: the node that has the log, the first and the last index.
     pub entries: BTreeSet<(u32, u64, u64)>,
     /// The nodes on which the causes and the event itself happened, each with the first and the last such moment, in
@@ -40,7 +40,7 @@ pub struct CausesView {
 
 /// The origin of a chain of causes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Root {
+pub enum RootCause {
     /// A timer ran out: nothing but time caused it.
     Timer,
     /// A client made a request.
@@ -57,7 +57,7 @@ pub struct Chain<'a> {
     /// The events, beginning with the one asked for.
     pub events: Vec<&'a Event>,
     /// The origin of the last one.
-    pub root: Root,
+    pub root: RootCause,
 }
 
 impl CausesView {
@@ -77,19 +77,19 @@ impl CausesView {
 pub fn chain<'a>(past: Past<'a>, event: &'a Event) -> Chain<'a> {
     let mut events = vec![event];
     let mut last = event;
-    while let Some(before) = because(past, last) {
+    while let Some(before) = cause_of(past, last) {
         if events.len() == CHAIN_MAX {
-            return Chain { events, root: Root::Forgotten };
+            return Chain { events, root: RootCause::Forgotten };
         }
         events.push(before);
         last = before;
     }
     let root = match (&last.kind, last.cause) {
-        (_, Some(_)) => Root::Forgotten,
-        (EventKind::Invoke { .. } | EventKind::Return { .. }, None) => Root::Client,
-        (EventKind::Send { from: Endpoint::Client(_), .. }, None) => Root::Client,
-        (kind, None) if is_by_hand(kind) => Root::Person,
-        (_, None) => Root::Timer,
+        (_, Some(_)) => RootCause::Forgotten,
+        (EventKind::Invoke { .. } | EventKind::Return { .. }, None) => RootCause::Client,
+        (EventKind::Send { from: Endpoint::Client(_), .. }, None) => RootCause::Client,
+        (kind, None) if is_user_action(kind) => RootCause::Person,
+        (_, None) => RootCause::Timer,
     };
     Chain { events, root }
 }
@@ -102,7 +102,7 @@ pub fn causes_view(past: Past, seq: u64) -> CausesView {
     let mut looked_at = 0;
     while let Some(event) = found.get(looked_at).copied() {
         looked_at += 1;
-        for ground in grounds(past, event) {
+        for ground in contributing_events(past, event) {
             if found.len() < EVENTS_MAX && !found.iter().any(|other| other.seq == ground.seq) {
                 found.push(ground);
             }
@@ -125,7 +125,7 @@ pub fn causes_view(past: Past, seq: u64) -> CausesView {
         {
             view.messages.insert(*message);
             if let (Endpoint::Node(from), Endpoint::Node(to)) = (from, to) {
-                view.ways.insert((from.0, to.0));
+                view.links_used.insert((from.0, to.0));
             }
         }
     }
@@ -150,7 +150,7 @@ fn entries_of(event: &Event) -> Option<(u32, u64, u64)> {
 
 /// Returns the main cause of an event: the fact of the same step that explains it, or else the event that triggered it.
 /// Returns `None` if there is no cause, or it is no longer remembered.
-pub fn because<'a>(past: Past<'a>, event: &Event) -> Option<&'a Event> {
+pub fn cause_of<'a>(past: Past<'a>, event: &Event) -> Option<&'a Event> {
     let fact = match (&event.kind, event.node) {
         // This event means that the vote is on disk. The node decided on the vote earlier.
         (EventKind::Vote { candidate, term }, Some(node)) => {
@@ -180,8 +180,8 @@ pub fn because<'a>(past: Past<'a>, event: &Event) -> Option<&'a Event> {
 
 /// Returns all direct causes of an event: first the main one, then any other answers that were counted, or the fault
 /// that stopped a message.
-pub fn grounds<'a>(past: Past<'a>, event: &Event) -> Vec<&'a Event> {
-    let mut grounds: Vec<&Event> = because(past, event).into_iter().collect();
+pub fn contributing_events<'a>(past: Past<'a>, event: &Event) -> Vec<&'a Event> {
+    let mut grounds: Vec<&Event> = cause_of(past, event).into_iter().collect();
     let before = |ground: &&Event| ground.seq < event.seq;
     let further: Vec<&Event> = match (&event.kind, event.node) {
         (EventKind::Fact(Fact::RoleChanged { why, .. }), Some(node)) => match why {
@@ -206,7 +206,7 @@ pub fn grounds<'a>(past: Past<'a>, event: &Event) -> Vec<&'a Event> {
         (EventKind::Fact(Fact::CommitLearnt { .. }), _) => {
             event.cause.and_then(|brought_by| past.event(brought_by)).into_iter().collect()
         }
-        (EventKind::Drop { .. }, _) => blame(past, event).into_iter().collect(),
+        (EventKind::Drop { .. }, _) => cause_of_loss(past, event).into_iter().collect(),
         _ => Vec::new(),
     };
     for ground in further {
@@ -219,15 +219,15 @@ pub fn grounds<'a>(past: Past<'a>, event: &Event) -> Vec<&'a Event> {
 
 /// Returns the first events that this one led to, at most `most`.
 pub fn effects<'a>(past: Past<'a>, event: &Event, most: usize) -> Vec<&'a Event> {
-    let is_fault = is_by_hand(&event.kind);
+    let is_fault = is_user_action(&event.kind);
     let later = past.events.iter().skip(past.events.partition_point(|other| other.seq <= event.seq));
     let came_of_it = |later: &&Event| {
-        let led = because(past, later);
+        let led = cause_of(past, later);
         let led = match led {
             // The main cause of a lost message is that it was sent. For a fault, what matters is whether it is to blame
             // for the loss.
             Some(led) if is_fault && matches!(later.kind, EventKind::Drop { .. }) && led.seq != event.seq => {
-                blame(past, later)
+                cause_of_loss(past, later)
             }
             led => led,
         };
@@ -237,7 +237,7 @@ pub fn effects<'a>(past: Past<'a>, event: &Event, most: usize) -> Vec<&'a Event>
         let is_counted = || {
             let counts =
                 matches!(later.kind, EventKind::Fact(Fact::RoleChanged { .. } | Fact::Committed { .. }));
-            counts && grounds(past, later).iter().any(|ground| ground.seq == event.seq)
+            counts && contributing_events(past, later).iter().any(|ground| ground.seq == event.seq)
         };
         is_brought || led.is_some_and(|led| led.seq == event.seq) || is_counted()
     };
@@ -254,7 +254,7 @@ fn sender(past: Past, event: &Event) -> Option<NodeId> {
 
 /// Returns the event that is to blame for a lost message: the cut of its link, the crash of its receiver, or the
 /// command that dropped it or made the network lose messages.
-fn blame<'a>(past: Past<'a>, lost: &Event) -> Option<&'a Event> {
+fn cause_of_loss<'a>(past: Past<'a>, lost: &Event) -> Option<&'a Event> {
     let EventKind::Drop { from, to, why, .. } = &lost.kind else { return None };
     let mut faults = past.important.milestones().rev().filter(|event| event.seq < lost.seq);
     match (why, from, to) {
@@ -398,7 +398,7 @@ fn explains(why: &EventKind, what: &EventKind) -> bool {
 }
 
 /// Returns whether a user or the scenario does this.
-pub(super) fn is_by_hand(kind: &EventKind) -> bool {
+pub(super) fn is_user_action(kind: &EventKind) -> bool {
     matches!(
         kind,
         EventKind::Fault(_)

@@ -9,7 +9,7 @@ use mini_raft_core::sim::event::ClientError;
 use mini_raft_core::sim::{Event, EventKind};
 
 use super::diagram_data::EventTime;
-use super::keep;
+use super::push_bounded;
 
 /// Maximum number of operations: ten minutes of the default client.
 const CALLS_MAX: usize = 5_000;
@@ -79,7 +79,7 @@ impl Calls {
             EventKind::Invoke { client, request, op } => {
                 let client = self.client(client);
                 let call = Call { client, request: *request, op: op.clone(), began: at, end: None };
-                keep(&mut self.calls, call, CALLS_MAX);
+                push_bounded(&mut self.calls, call, CALLS_MAX);
             }
             EventKind::Return { client, request, result, served_by, .. } => {
                 let client = self.client(client);
@@ -150,7 +150,7 @@ mod tests {
     use mini_raft_core::scenario::builtin;
 
     use super::*;
-    use crate::model::test_run::Sample;
+    use crate::model::test_run::TestRun;
 
     fn calls_of(events: &[Event]) -> Calls {
         let mut calls = Calls::default();
@@ -178,7 +178,7 @@ mod tests {
 
     #[test]
     fn an_operation_is_open_until_it_ends_and_again_after_going_back() {
-        let (mut sample, leader) = Sample::with_leader();
+        let (mut sample, leader) = TestRun::with_leader();
         sample.set("city", "Oslo");
         let began = sample.events.len();
         sample.run_for(200);

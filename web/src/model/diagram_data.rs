@@ -7,8 +7,8 @@ use mini_raft_core::sim::{Endpoint, Event, EventKind, NetworkPayload};
 use mini_raft_core::time::Micros;
 
 use super::client_calls::Calls;
-use super::keep;
 use super::messages_in_flight::hue_of;
+use super::push_bounded;
 use super::stage::NodeState;
 
 /// Maximum number of messages: ten minutes of the default cluster.
@@ -68,7 +68,7 @@ pub struct SentMessage {
     pub hue: Option<u8>,
     /// Whether it is a heartbeat, or a reply that reports success. If there are too many messages, these are left out
     /// first.
-    pub is_light: bool,
+    pub is_minor: bool,
 }
 
 /// The state of a node from some moment on.
@@ -197,11 +197,11 @@ impl DiagramData {
             end: None,
             lost: false,
             hue: hue_of(payload),
-            is_light: is_light(payload),
+            is_minor: is_minor(payload),
         };
         // Ids increase with time, so that a binary search can find a message.
         if self.messages.back().is_none_or(|last| last.id < id) {
-            keep(&mut self.messages, message, MESSAGES_MAX);
+            push_bounded(&mut self.messages, message, MESSAGES_MAX);
         }
     }
 
@@ -231,7 +231,7 @@ impl DiagramData {
             _ => return,
         };
         let change = StateChange { since: EventTime::of(event), node: node.0, term: event.term.0, state };
-        keep(&mut self.state_changes, change, STATE_CHANGES_MAX);
+        push_bounded(&mut self.state_changes, change, STATE_CHANGES_MAX);
     }
 
     fn state_before_pause(&self, node: NodeId) -> NodeState {
@@ -253,7 +253,11 @@ impl DiagramData {
     }
 
     fn add_mark(&mut self, event: &Event, node: NodeId, what: MarkKind) {
-        keep(&mut self.marks, DiagramMark { at: EventTime::of(event), node: node.0, what }, MARKS_MAX);
+        push_bounded(
+            &mut self.marks,
+            DiagramMark { at: EventTime::of(event), node: node.0, what },
+            MARKS_MAX,
+        );
     }
 
     fn line(&mut self, endpoint: &Endpoint) -> Lifeline {
@@ -264,7 +268,7 @@ impl DiagramData {
     }
 }
 
-fn is_light(payload: &NetworkPayload) -> bool {
+fn is_minor(payload: &NetworkPayload) -> bool {
     let NetworkPayload::Peer(message) = payload else { return false };
     match &message.body {
         Body::AppendEntries(append) => append.entries.is_empty(),
@@ -278,7 +282,7 @@ mod tests {
     use mini_raft_core::sim::{Command, Target};
 
     use super::*;
-    use crate::model::test_run::Sample;
+    use crate::model::test_run::TestRun;
 
     fn find(diagram_data: &DiagramData, id: u64) -> Option<SentMessage> {
         diagram_data.messages.iter().find(|message| message.id == id).copied()
@@ -299,8 +303,8 @@ mod tests {
         )
     }
 
-    fn run_with_a_crash() -> Sample {
-        let (mut sample, leader) = Sample::with_leader();
+    fn run_with_a_crash() -> TestRun {
+        let (mut sample, leader) = TestRun::with_leader();
         sample.set("city", "Oslo");
         sample.run_for(100);
         sample.command(Command::Pause { node: Target::Node(NodeId((leader.0 + 1) % 5)) });
@@ -371,7 +375,7 @@ mod tests {
 
     #[test]
     fn a_node_that_goes_on_is_what_it_was_before_it_stood_still() {
-        let (mut sample, leader) = Sample::with_leader();
+        let (mut sample, leader) = TestRun::with_leader();
         sample.command(Command::Pause { node: Target::Node(leader) });
         sample.command(Command::Resume { node: Target::Node(leader) });
         let diagram_data = diagram_data(sample.events.iter().cloned());
@@ -381,10 +385,10 @@ mod tests {
 
     #[test]
     fn heartbeats_weigh_less_than_elections() {
-        let (sample, _) = Sample::with_leader();
+        let (sample, _) = TestRun::with_leader();
         let diagram_data = diagram_data(sample.events.iter().cloned());
         let first = diagram_data.messages.front().expect("an election");
         let last = diagram_data.messages.back().expect("heartbeats");
-        assert!(!first.is_light && last.is_light);
+        assert!(!first.is_minor && last.is_minor);
     }
 }

@@ -6,9 +6,9 @@ use std::collections::VecDeque;
 use mini_raft_core::raft::{Fact, NodeId};
 use mini_raft_core::sim::{Event, EventKind};
 
-use super::causes::is_by_hand;
+use super::causes::is_user_action;
 use super::diagram_data::DiagramData;
-use super::keep;
+use super::push_bounded;
 use crate::text::is_you;
 
 /// Maximum number of role changes, crashes and restarts.
@@ -39,19 +39,19 @@ impl ImportantEvents {
     pub fn observe(&mut self, event: &Event) {
         self.diagram_data.observe(event);
         if is_state_change(&event.kind) {
-            keep(&mut self.state_changes, event.clone(), STATE_CHANGES_MAX);
+            push_bounded(&mut self.state_changes, event.clone(), STATE_CHANGES_MAX);
         }
-        if is_of_the_form(&event.kind) {
-            keep(&mut self.requests, event.clone(), REQUESTS_MAX);
+        if is_user_request(&event.kind) {
+            push_bounded(&mut self.requests, event.clone(), REQUESTS_MAX);
         }
         if is_milestone(&event.kind) {
-            keep(&mut self.milestones, event.clone(), MILESTONES_MAX);
+            push_bounded(&mut self.milestones, event.clone(), MILESTONES_MAX);
         }
         if is_vote(&event.kind) {
-            keep(&mut self.votes, event.clone(), VOTES_MAX);
+            push_bounded(&mut self.votes, event.clone(), VOTES_MAX);
         }
-        if is_change(&event.kind) {
-            keep(&mut self.changes, event.clone(), CHANGES_MAX);
+        if changes_field(&event.kind) {
+            push_bounded(&mut self.changes, event.clone(), CHANGES_MAX);
         }
     }
 
@@ -127,14 +127,14 @@ pub fn is_milestone(kind: &EventKind) -> bool {
                 | Fact::TransferAborted { .. }
         ),
         EventKind::Snapshot { .. } | EventKind::Return { .. } | EventKind::Violation(_) => true,
-        kind => is_by_hand(kind),
+        kind => is_user_action(kind),
     }
 }
 
 /// Returns whether the event is remembered for the whole run, however long that is: a role change, a crash, a vote, or
 /// a request of the user.
-pub fn is_lasting(kind: &EventKind) -> bool {
-    is_state_change(kind) || is_vote(kind) || is_of_the_form(kind)
+pub fn is_branch_milestone(kind: &EventKind) -> bool {
+    is_state_change(kind) || is_vote(kind) || is_user_request(kind)
 }
 
 fn is_state_change(kind: &EventKind) -> bool {
@@ -155,7 +155,7 @@ fn is_vote(kind: &EventKind) -> bool {
 }
 
 /// Returns whether the event changes a field that the inspector shows, other than the vote and the role.
-fn is_change(kind: &EventKind) -> bool {
+fn changes_field(kind: &EventKind) -> bool {
     match kind {
         EventKind::Fact(fact) => matches!(
             fact,
@@ -175,7 +175,7 @@ fn is_change(kind: &EventKind) -> bool {
     }
 }
 
-fn is_of_the_form(kind: &EventKind) -> bool {
+fn is_user_request(kind: &EventKind) -> bool {
     match kind {
         EventKind::Invoke { client, .. } | EventKind::Return { client, .. } => is_you(client),
         _ => false,

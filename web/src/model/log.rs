@@ -23,7 +23,7 @@ pub struct LogRow {
     /// Its last index.
     pub last: u64,
     /// The state of its entries.
-    pub reach: Reach,
+    pub reach: LogIndexes,
     /// What the leader knows of this log, if the node is its follower.
     pub progress: Option<LogProgress>,
     /// The entries in view.
@@ -32,7 +32,7 @@ pub struct LogRow {
 
 /// The indexes that determine the states of a log's entries.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct Reach {
+pub struct LogIndexes {
     /// The last index on stable storage.
     pub durable: u64,
     /// The last committed index. Some node knows of the commit, or knew of it before it crashed, but this node may not.
@@ -50,7 +50,7 @@ pub struct LogProgress {
     pub match_index: u64,
 }
 
-/// One entry of one log. Its state is not here, since it follows from the row: [`Reach::state_of`].
+/// One entry of one log. Its state is not here, since it follows from the row: [`LogIndexes::state_of`].
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct LogCell {
     /// Its index.
@@ -87,7 +87,7 @@ impl CellState {
     }
 }
 
-impl Reach {
+impl LogIndexes {
     /// Returns the state of the entry at `index`.
     pub fn state_of(self, index: u64) -> CellState {
         if index <= self.applied {
@@ -114,7 +114,7 @@ pub fn log_rows(world: &World, range: Range<u64>) -> Vec<LogRow> {
             member: member(world, machine.id()),
             snapshot: log.snapshot_id().index.0,
             last,
-            reach: Reach {
+            reach: LogIndexes {
                 durable: node.map_or(last, |node| node.durable_index().0),
                 committed: committed_up_to(world, log).0,
                 applied: node.map_or(0, |node| node.last_applied().0),

@@ -3,7 +3,7 @@
 use mini_raft_core::sim::{Flight, World};
 
 use super::stage::{MemberKind, NodeState, NodeView, StageView};
-use crate::msg::{Act, MemberChange};
+use crate::msg::{ClusterMsg, MemberChange};
 use crate::text;
 
 /// The rate of a fast clock, which gains a second in each second.
@@ -30,7 +30,7 @@ pub struct MenuItem {
     /// The letter key that performs the same action, while the menu's node or message is selected or has the focus.
     pub key: char,
     /// The action.
-    pub act: Act,
+    pub msg: ClusterMsg,
     /// Whether it makes sense now.
     pub enabled: bool,
     /// Why the action is impossible in this kind of run. Empty if it is possible.
@@ -44,8 +44,8 @@ pub fn menu_view(stage: &StageView, node: u32) -> Option<MenuView> {
 }
 
 /// Returns the action of a letter key, if it makes sense now.
-pub fn act_of_key(items: &[MenuItem], key: char) -> Option<Act> {
-    items.iter().find(|item| item.enabled && item.key == key).map(|item| item.act.clone())
+pub fn msg_of_key(items: &[MenuItem], key: char) -> Option<ClusterMsg> {
+    items.iter().find(|item| item.enabled && item.key == key).map(|item| item.msg.clone())
 }
 
 fn items(stage: &StageView, view: &NodeView) -> Vec<MenuItem> {
@@ -60,12 +60,12 @@ fn items(stage: &StageView, view: &NodeView) -> Vec<MenuItem> {
     let mut own = stage.lanes.iter().filter(|lane| lane.from == node || lane.to == node);
     let any_cut = own.clone().any(|lane| lane.cut);
     let any_whole = own.any(|lane| !lane.cut);
-    let item = |name, key, act, enabled| {
-        let why_not = stage.source.forbids(&act).to_owned();
-        MenuItem { name, key, act, enabled: enabled && why_not.is_empty(), why_not }
+    let item = |name, key, msg, enabled| {
+        let why_not = stage.source.forbids(&msg).to_owned();
+        MenuItem { name, key, msg, enabled: enabled && why_not.is_empty(), why_not }
     };
     let has_leader = leads || another_leads;
-    let member = |name, key, change| item(name, key, Act::Member { node, change }, has_leader);
+    let member = |name, key, change| item(name, key, ClusterMsg::Member { node, change }, has_leader);
     let (joins, learns) = match view.member {
         MemberKind::Voter | MemberKind::Forgetful => {
             (member("Remove", 'A', MemberChange::Remove), member("Make a learner", 'J', MemberChange::Learn))
@@ -81,23 +81,28 @@ fn items(stage: &StageView, view: &NodeView) -> Vec<MenuItem> {
     let rate = if view.clock.is_some() { 1.0 } else { FAST_CLOCK };
     let sync_ms = (!view.is_slow).then_some(SLOW_SYNC_MS);
     vec![
-        item("Crash", 'C', Act::Crash(node), !down),
-        item("Restart", 'R', Act::Restart(node), down),
-        item("Pause", 'P', Act::Pause(node), runs),
-        item("Resume", 'U', Act::Resume(node), paused),
-        item("Time out", 'T', Act::TimeOut(node), runs && !leads),
-        item("Transfer leadership", 'L', Act::TransferTo(node), runs && another_leads && votes),
-        item("Take snapshot", 'S', Act::TakeSnapshot(node), runs && view.commit_index > 0),
-        item("Wipe disk", 'W', Act::WipeDisk(node), down),
-        item("Isolate", 'I', Act::Isolate(node), any_whole),
-        item("Heal", 'H', Act::Rejoin(node), any_cut),
+        item("Crash", 'C', ClusterMsg::Crash(node), !down),
+        item("Restart", 'R', ClusterMsg::Restart(node), down),
+        item("Pause", 'P', ClusterMsg::Pause(node), runs),
+        item("Resume", 'U', ClusterMsg::Resume(node), paused),
+        item("Time out", 'T', ClusterMsg::TimeOut(node), runs && !leads),
+        item("Transfer leadership", 'L', ClusterMsg::TransferTo(node), runs && another_leads && votes),
+        item("Take snapshot", 'S', ClusterMsg::TakeSnapshot(node), runs && view.commit_index > 0),
+        item("Wipe disk", 'W', ClusterMsg::WipeDisk(node), down),
+        item("Isolate", 'I', ClusterMsg::Isolate(node), any_whole),
+        item("Heal", 'H', ClusterMsg::Rejoin(node), any_cut),
         item(
             if view.clock.is_some() { "True clock" } else { "Fast clock" },
             'K',
-            Act::Clock { node, rate },
+            ClusterMsg::Clock { node, rate },
             true,
         ),
-        item(if view.is_slow { "Usual disk" } else { "Slow disk" }, 'O', Act::Disk { node, sync_ms }, true),
+        item(
+            if view.is_slow { "Usual disk" } else { "Slow disk" },
+            'O',
+            ClusterMsg::Disk { node, sync_ms },
+            true,
+        ),
         joins,
         learns,
     ]
@@ -107,17 +112,17 @@ fn items(stage: &StageView, view: &NodeView) -> Vec<MenuItem> {
 /// a message that was held back is still possible.
 pub fn message_items(world: &World, flight: &Flight, delay_ms: u32) -> Vec<MenuItem> {
     let (id, held, under_way) = (flight.id, flight.held(), !flight.waiting);
-    let hold = if held { Act::Release(id) } else { Act::Hold(id) };
+    let hold = if held { ClusterMsg::Release(id) } else { ClusterMsg::Hold(id) };
     let why_not = if world.record().is_some() { text::live::NO_MESSAGES } else { "" };
-    let item = |name, key, act, enabled| {
+    let item = |name, key, msg, enabled| {
         let enabled = enabled && why_not.is_empty();
-        MenuItem { name, key, act, enabled, why_not: why_not.to_owned() }
+        MenuItem { name, key, msg, enabled, why_not: why_not.to_owned() }
     };
     vec![
-        item("Drop", 'D', Act::Drop(id), under_way),
+        item("Drop", 'D', ClusterMsg::Drop(id), under_way),
         item(if held { "Release" } else { "Hold" }, 'H', hold, held || under_way),
-        item("Duplicate", 'U', Act::Duplicate(id), under_way),
-        item("Delay", 'L', Act::Delay { message: id, ms: delay_ms }, under_way),
+        item("Duplicate", 'U', ClusterMsg::Duplicate(id), under_way),
+        item("Delay", 'L', ClusterMsg::Delay { message: id, ms: delay_ms }, under_way),
     ]
 }
 
@@ -193,7 +198,7 @@ mod tests {
         }
         stage.nodes.remove(0);
         let menu = menu_view(&stage, 1).expect("the node exists");
-        let changes = |item: &&MenuItem| matches!(item.act, Act::Member { .. });
+        let changes = |item: &&MenuItem| matches!(item.msg, ClusterMsg::Member { .. });
         assert!(menu.items.iter().filter(changes).all(|item| !item.enabled), "nobody leads who could do it");
     }
 
@@ -209,10 +214,10 @@ mod tests {
     fn keys_do_what_the_items_do_and_nothing_that_makes_no_sense() {
         let stage = stage(&[NodeState::Leader, NodeState::Down]);
         let leader = menu_view(&stage, 0).expect("node 0");
-        assert_eq!(act_of_key(&leader.items, 'C'), Some(Act::Crash(0)));
-        assert_eq!(act_of_key(&leader.items, 'R'), None);
+        assert_eq!(msg_of_key(&leader.items, 'C'), Some(ClusterMsg::Crash(0)));
+        assert_eq!(msg_of_key(&leader.items, 'R'), None);
         let down = menu_view(&stage, 1).expect("node 1");
-        assert_eq!(act_of_key(&down.items, 'R'), Some(Act::Restart(1)));
+        assert_eq!(msg_of_key(&down.items, 'R'), Some(ClusterMsg::Restart(1)));
     }
 
     #[test]

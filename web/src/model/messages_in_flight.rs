@@ -36,7 +36,7 @@ pub enum Motion {
 
 /// The appearance of a message, which stays the same for the whole flight.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Face {
+pub struct MessageStyle {
     /// The kind, as in the trace.
     pub kind: &'static str,
     /// The sender's name.
@@ -133,7 +133,7 @@ pub(crate) fn ends(world: &World, from: &Endpoint, to: &Endpoint) -> Option<(Rou
 }
 
 /// Returns the appearance of a message.
-pub fn face(from: &Endpoint, to: &Endpoint, payload: &NetworkPayload) -> Face {
+pub fn message_style(from: &Endpoint, to: &Endpoint, payload: &NetworkPayload) -> MessageStyle {
     let (from, to) = (from.to_string(), to.to_string());
     let shape = shape(payload);
     let mut label = format!("{} from {from} to {to}", message_name(payload));
@@ -144,7 +144,7 @@ pub fn face(from: &Endpoint, to: &Endpoint, payload: &NetworkPayload) -> Face {
         label += ": ";
         label += words;
     }
-    Face { kind: payload.kind().as_str(), label, from, to, shape, hue: hue_of(payload) }
+    MessageStyle { kind: payload.kind().as_str(), label, from, to, shape, hue: hue_of(payload) }
 }
 
 /// The hue of a message's term; none for a client's message.
@@ -233,9 +233,9 @@ mod tests {
     use mini_raft_core::sim::{Command, Setup};
 
     use super::*;
-    use crate::model::test_run::Sample;
+    use crate::model::test_run::TestRun;
 
-    fn placed(sample: &Sample) -> Vec<PlacedFlight> {
+    fn placed(sample: &TestRun) -> Vec<PlacedFlight> {
         let mut placed = Vec::new();
         place_flights(sample.world(), &Geometry::default(), &mut placed);
         placed
@@ -244,7 +244,7 @@ mod tests {
     /// Every message is on the lane from its sender to its receiver, as far along as it has come.
     #[test]
     fn each_message_is_on_its_own_lane() {
-        let (mut sample, _) = Sample::with_leader();
+        let (mut sample, _) = TestRun::with_leader();
         sample.set("city", "Oslo");
         sample.run_until(|world| world.flights().count() >= 4);
         sample.run_for(2);
@@ -265,12 +265,12 @@ mod tests {
     /// A message that is kept back stands still while time goes on.
     #[test]
     fn a_message_that_is_kept_back_stays_where_it_is() {
-        let (mut sample, _) = Sample::with_leader();
+        let (mut sample, _) = TestRun::with_leader();
         sample.run_until(|world| world.flights().next().is_some());
         let id = sample.world().flights().next().expect("one is under way").id;
         let only = MessageFilter { kind: None, from: None, to: None, count: 1, id: Some(id) };
         sample.command(Command::Hold(only));
-        let of_it = |sample: &Sample| placed(sample).into_iter().find(|flight| flight.id == id);
+        let of_it = |sample: &TestRun| placed(sample).into_iter().find(|flight| flight.id == id);
         let before = of_it(&sample).expect("it is shown");
         sample.run_for(100);
         assert_eq!(before.motion, Motion::Held);
@@ -279,10 +279,10 @@ mod tests {
 
     #[test]
     fn a_request_for_votes_has_the_colour_of_the_term_it_is_about() {
-        let mut sample = Sample::new(Setup::default());
+        let mut sample = TestRun::new(Setup::default());
         sample.run_until(|world| world.flights().next().is_some());
         let flight = sample.world().flights().next().expect("one is under way");
-        let face = face(&flight.from, &flight.to, &flight.payload);
+        let face = message_style(&flight.from, &flight.to, &flight.payload);
         assert_eq!((face.shape, face.hue), (MessageShape::VoteRequest { pre_vote: true }, hue(1)));
     }
 }

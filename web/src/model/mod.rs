@@ -32,19 +32,21 @@ pub mod what_if;
 pub use causes::{CausesView, causes_view};
 pub use event_filter::is_listed;
 pub use geometry::{Geometry, LineSegment, Point, RouteEnd};
-pub use important_events::{ImportantEvents, is_lasting};
-pub use menu::{MenuItem, MenuView, act_of_key, menu_view, message_items};
+pub use important_events::{ImportantEvents, is_branch_milestone};
+pub use menu::{MenuItem, MenuView, menu_view, message_items, msg_of_key};
 pub(crate) use messages_in_flight::ends;
-pub use messages_in_flight::{Face, MessageShape, Motion, PlacedFlight, face, place_flights};
+pub use messages_in_flight::{
+    MessageShape, MessageStyle, Motion, PlacedFlight, message_style, place_flights,
+};
 pub use run_source::RunSource;
-pub use speed::{SLIDER_STEPS, SPEED_AT_FIRST, clamp_speed, speed_at, speed_before, speed_between, step_of};
+pub use speed::{SLIDER_STEPS, SPEED_DEFAULT, clamp_speed, speed_at, speed_before, speed_between, step_of};
 pub use stage::{ClientView, CountedVote, LaneView, NodeState, NodeView, StageView, stage_view};
 pub use term_colour::{HUES, hue};
-pub use timeline_summary::Strip;
+pub use timeline_summary::TimelineSummary;
 pub use what_if::{Overlay, Overlays, WhatIfView, what_if_view};
 
 /// Adds an item to a list of at most `most` items. If the list is full, the oldest item is removed.
-pub(crate) fn keep<T>(list: &mut VecDeque<T>, item: T, most: usize) {
+pub(crate) fn push_bounded<T>(list: &mut VecDeque<T>, item: T, most: usize) {
     if list.len() == most {
         list.pop_front();
     }

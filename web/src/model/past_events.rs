@@ -40,7 +40,7 @@ impl<'a> Past<'a> {
 
     /// Returns the latest events, and before them the older changes of logs. Together, they tell what became of log
     /// entries.
-    pub fn story(self) -> impl Iterator<Item = &'a Event> {
+    pub fn entry_events(self) -> impl Iterator<Item = &'a Event> {
         let first = self.events.front().map_or(u64::MAX, |event| event.seq);
         let older = self.important.all_changes();
         older.filter(move |event| event.seq < first).chain(self.events)

@@ -143,7 +143,7 @@ fn at_moment(kind: PracticeKind, scenario: &Scenario, run: &Run) -> Option<Lesso
                 "Mark the entries of {node} that can still be lost, if other servers crash and come back."
             );
             let is_unsafe = |mark: &Mark| matches!(mark, Mark::Entry(entry) if entry.index > safe);
-            good(scenario, world, at, Question::CouldBeLost(node), ask, is_unsafe)
+            if_nontrivial(scenario, world, at, Question::CouldBeLost(node), ask, is_unsafe)
         }
         PracticeKind::Crash => {
             let node = machines_by_interest(world).find(|machine| {
@@ -159,13 +159,13 @@ fn at_moment(kind: PracticeKind, scenario: &Scenario, run: &Run) -> Option<Lesso
             let node = node.id();
             let ask =
                 format!("If {node} crashed now and started again at once, what would it not know any more?");
-            good(scenario, world, at, Question::Forgotten(node), ask, is_forgotten)
+            if_nontrivial(scenario, world, at, Question::Forgotten(node), ask, is_forgotten)
         }
     }
 }
 
 /// Returns the question if exactly these marks are right, and some others are wrong.
-fn good(
+fn if_nontrivial(
     scenario: &Scenario,
     world: &World,
     at: Micros,

@@ -3,20 +3,20 @@
 use mini_raft_core::raft::{Entry, EntryId, Fact, Index, Node, NodeId, RoleName, Switchable};
 use mini_raft_core::sim::{Event, EventKind, Machine, World};
 
-use super::causes::{because, cut_of, effects, grounds};
+use super::causes::{cause_of, contributing_events, cut_of, effects};
 use super::log::{committed_up_to, is_committed, log_of};
 use super::past_events::Past;
 use crate::msg::Selection;
 
 /// The label of a cause.
-pub const BECAUSE: &str = "Because";
+pub const CAUSE: &str = "Because";
 /// The label of an effect.
-pub const LED_TO: &str = "Led to";
+pub const EFFECT: &str = "Led to";
 
 /// Maximum number of effects.
-const LED_TO_MAX: usize = 12;
+const EFFECTS_MAX: usize = 12;
 /// Maximum number of events about a log entry.
-const STORY_MAX: usize = 12;
+const ENTRY_EVENTS_MAX: usize = 12;
 
 /// An event, and the label that says how it is related to the selection.
 pub type Related<'a> = (&'static str, &'a Event);
@@ -28,7 +28,7 @@ pub fn related<'a>(world: &World, past: Past<'a>, selection: Selection) -> Vec<R
         Selection::Nothing | Selection::Node(_) => Vec::new(),
         Selection::Message(id) => {
             let Some(sent) = sending(world, past, id) else { return Vec::new() };
-            because(past, sent).map(|event| (BECAUSE, event)).into_iter().chain([("Sent", sent)]).collect()
+            cause_of(past, sent).map(|event| (CAUSE, event)).into_iter().chain([("Sent", sent)]).collect()
         }
         Selection::Link { from, to } => {
             let (from, to) = (NodeId(from), NodeId(to));
@@ -37,14 +37,16 @@ pub fn related<'a>(world: &World, past: Past<'a>, selection: Selection) -> Vec<R
         }
         Selection::Event(seq) => {
             let Some(event) = past.event(seq) else { return Vec::new() };
-            let causes = grounds(past, event).into_iter().map(|ground| (BECAUSE, ground));
-            let led_to = effects(past, event, LED_TO_MAX).into_iter().map(|effect| (LED_TO, effect));
+            let causes = contributing_events(past, event).into_iter().map(|ground| (CAUSE, ground));
+            let led_to = effects(past, event, EFFECTS_MAX).into_iter().map(|effect| (EFFECT, effect));
             causes.chain(led_to).collect()
         }
         Selection::Entry { node, index } => {
             let log = world.machine(NodeId(node)).map(log_of);
             let entry = log.and_then(|log| log.get(Index(index)));
-            entry.map_or_else(Vec::new, |entry| story(past, entry.id(), is_committed(world, entry.id())))
+            entry.map_or_else(Vec::new, |entry| {
+                entry_events(past, entry.id(), is_committed(world, entry.id()))
+            })
         }
     }
 }
@@ -56,7 +58,7 @@ pub fn sending<'a>(world: &World, past: Past<'a>, id: u64) -> Option<&'a Event> 
 }
 
 /// Returns the events about a log entry: how it was created, committed and removed.
-fn story(past: Past<'_>, id: EntryId, is_committed: bool) -> Vec<Related<'_>> {
+fn entry_events(past: Past<'_>, id: EntryId, is_committed: bool) -> Vec<Related<'_>> {
     let is_in = |first: Index, last: Index| (first..=last).contains(&id.index);
     let how = |event: &Event| match &event.kind {
         EventKind::Append { entries } => {
@@ -75,7 +77,7 @@ fn story(past: Past<'_>, id: EntryId, is_committed: bool) -> Vec<Related<'_>> {
         }
         _ => None,
     };
-    past.story().filter_map(|event| Some((how(event)?, event))).take(STORY_MAX).collect()
+    past.entry_events().filter_map(|event| Some((how(event)?, event))).take(ENTRY_EVENTS_MAX).collect()
 }
 
 /// Returns the event that explains the state of a node, if it is remembered. If the node is a leader that waits for an

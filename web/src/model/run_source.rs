@@ -1,6 +1,6 @@
 //! The kind of run that is shown: a simulation, a recording, or a live cluster.
 
-use crate::msg::Act;
+use crate::msg::ClusterMsg;
 use crate::text;
 
 /// The kind of run that is shown.
@@ -31,30 +31,35 @@ impl RunSource {
     }
 
     /// Returns why this action is impossible, or an empty text if it is possible.
-    pub fn forbids(self, act: &Act) -> &'static str {
+    pub fn forbids(self, msg: &ClusterMsg) -> &'static str {
         let without_chaos = match self {
             RunSource::Simulation => return "",
-            RunSource::Recording => return text::record::OVER,
+            RunSource::Recording => return text::record::READ_ONLY,
             RunSource::Live { now: false, .. } => return text::live::PAST,
             RunSource::Live { chaos: true, .. } => "",
             RunSource::Live { chaos: false, .. } => text::live::NO_CHAOS,
         };
-        match act {
-            Act::Request { .. } | Act::TransferTo(_) | Act::TakeSnapshot(_) | Act::Member { .. } => "",
-            Act::Crash(_)
-            | Act::Pause(_)
-            | Act::Isolate(_)
-            | Act::Rejoin(_)
-            | Act::Cut { .. }
-            | Act::Heal { .. }
-            | Act::HealAll
-            | Act::Partition(_) => without_chaos,
-            Act::Restart(_) => text::live::NO_RESTART,
-            Act::Resume(_) => text::live::NO_RESUME,
-            Act::Drop(_) | Act::Hold(_) | Act::Release(_) | Act::Duplicate(_) | Act::Delay { .. } => {
-                text::live::NO_MESSAGES
-            }
-            _ => text::live::THEIR_OWN,
+        match msg {
+            ClusterMsg::Request { .. }
+            | ClusterMsg::TransferTo(_)
+            | ClusterMsg::TakeSnapshot(_)
+            | ClusterMsg::Member { .. } => "",
+            ClusterMsg::Crash(_)
+            | ClusterMsg::Pause(_)
+            | ClusterMsg::Isolate(_)
+            | ClusterMsg::Rejoin(_)
+            | ClusterMsg::Cut { .. }
+            | ClusterMsg::Heal { .. }
+            | ClusterMsg::HealAll
+            | ClusterMsg::Partition(_) => without_chaos,
+            ClusterMsg::Restart(_) => text::live::NO_RESTART,
+            ClusterMsg::Resume(_) => text::live::NO_RESUME,
+            ClusterMsg::Drop(_)
+            | ClusterMsg::Hold(_)
+            | ClusterMsg::Release(_)
+            | ClusterMsg::Duplicate(_)
+            | ClusterMsg::Delay { .. } => text::live::NO_MESSAGES,
+            _ => text::live::SIMULATION_ONLY,
         }
     }
 }

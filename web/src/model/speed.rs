@@ -7,7 +7,7 @@ pub const SPEED_MIN: f64 = 1.0 / 500.0;
 /// The maximum speed.
 pub const SPEED_MAX: f64 = 10.0;
 /// The initial speed, at which a message takes about half a second, and an election about two seconds.
-pub const SPEED_AT_FIRST: f64 = 1.0 / 50.0;
+pub const SPEED_DEFAULT: f64 = 1.0 / 50.0;
 /// Number of steps of the slider.
 pub const SLIDER_STEPS: u32 = 100;
 /// The factor between the speeds at both ends of the slider.
@@ -16,7 +16,7 @@ const SLIDER_RANGE: f64 = SPEED_MAX / SPEED_MIN;
 /// Maximum playback time between two key moments, in real seconds.
 const BETWEEN_MOMENTS_S: f64 = 15.0;
 /// Maximum speed at which a scenario begins, so that messages can be seen.
-const OWN_SPEED_MAX: f64 = 1.0 / 5.0;
+const SCENARIO_SPEED_MAX: f64 = 1.0 / 5.0;
 /// Minimum speed before a key moment, unless the user has chosen a lower one.
 const BEFORE_MOMENT: f64 = 1.0 / 200.0;
 
@@ -26,8 +26,8 @@ pub fn speed_between(moments: impl Iterator<Item = Micros>) -> f64 {
     moments.sort_unstable();
     let starts = [Micros::ZERO].into_iter().chain(moments.iter().copied());
     let longest = moments.iter().zip(starts).map(|(end, start)| *end - start).max();
-    longest.map_or(SPEED_AT_FIRST, |way| {
-        (way.as_millis_f64() / 1_000.0 / BETWEEN_MOMENTS_S).clamp(SPEED_MIN, OWN_SPEED_MAX)
+    longest.map_or(SPEED_DEFAULT, |way| {
+        (way.as_millis_f64() / 1_000.0 / BETWEEN_MOMENTS_S).clamp(SPEED_MIN, SCENARIO_SPEED_MAX)
     })
 }
 
@@ -38,7 +38,7 @@ pub fn speed_before(distance: Micros, speed: f64) -> f64 {
 
 /// Returns this speed, or the nearest one that the slider can show.
 pub fn clamp_speed(speed: f64) -> f64 {
-    if speed.is_finite() { speed.clamp(SPEED_MIN, SPEED_MAX) } else { SPEED_AT_FIRST }
+    if speed.is_finite() { speed.clamp(SPEED_MIN, SPEED_MAX) } else { SPEED_DEFAULT }
 }
 
 /// Returns the speed at a step of the slider. Each step multiplies the speed by the same factor.
@@ -69,10 +69,10 @@ mod tests {
     #[test]
     fn a_scenario_is_played_as_fast_as_its_moments_allow() {
         let of = |moments: &[u64]| speed_between(moments.iter().map(|ms| Micros::from_millis(*ms)));
-        assert_eq!(of(&[]), SPEED_AT_FIRST);
+        assert_eq!(of(&[]), SPEED_DEFAULT);
         assert_eq!(of(&[300]), 0.02);
         assert_eq!(of(&[900, 300]), 0.04, "in whatever order");
-        assert_eq!((of(&[1]), of(&[60_000])), (SPEED_MIN, OWN_SPEED_MAX));
+        assert_eq!((of(&[1]), of(&[60_000])), (SPEED_MIN, SCENARIO_SPEED_MAX));
     }
 
     #[test]
@@ -86,7 +86,7 @@ mod tests {
 
     #[test]
     fn a_remembered_speed_from_outside_does_no_harm() {
-        assert_eq!(clamp_speed(f64::NAN), SPEED_AT_FIRST);
+        assert_eq!(clamp_speed(f64::NAN), SPEED_DEFAULT);
         assert_eq!(clamp_speed(-3.0), SPEED_MIN);
         assert_eq!(clamp_speed(1e9), SPEED_MAX);
     }

@@ -13,36 +13,36 @@ use super::past_events::Past;
 use crate::text::YOU;
 
 /// A run and all its events.
-pub(crate) struct Sample {
+pub(crate) struct TestRun {
     run: Run,
     fresh: Vec<Event>,
     pub(crate) events: VecDeque<Event>,
     pub(crate) important: ImportantEvents,
 }
 
-impl Sample {
+impl TestRun {
     /// Creates a world at its start.
-    pub(crate) fn new(setup: Setup) -> Sample {
+    pub(crate) fn new(setup: Setup) -> TestRun {
         let mut fresh = Vec::new();
         let run = Run::new(setup, Vec::new(), &mut fresh);
         let mut sample =
-            Sample { run, fresh, events: VecDeque::new(), important: ImportantEvents::default() };
+            TestRun { run, fresh, events: VecDeque::new(), important: ImportantEvents::default() };
         sample.process_events();
         sample
     }
 
     /// Creates a cluster of five nodes, and returns its leader too.
-    pub(crate) fn with_leader() -> (Sample, NodeId) {
-        let mut sample = Sample::new(Setup::default());
+    pub(crate) fn with_leader() -> (TestRun, NodeId) {
+        let mut sample = TestRun::new(Setup::default());
         sample.run_until(|world| world.leader().is_some());
         sample.run_for(200);
         let leader = sample.world().leader().expect("an election takes less than a second");
         (sample, leader)
     }
 
-    /// Like [`Sample::with_leader`], after every node has applied entry 2, which sets `city` to `Oslo`.
-    pub(crate) fn with_entry() -> (Sample, NodeId) {
-        let (mut sample, leader) = Sample::with_leader();
+    /// Like [`TestRun::with_leader`], after every node has applied entry 2, which sets `city` to `Oslo`.
+    pub(crate) fn with_entry() -> (TestRun, NodeId) {
+        let (mut sample, leader) = TestRun::with_leader();
         sample.set("city", "Oslo");
         sample.run_for(300);
         (sample, leader)

@@ -5,20 +5,20 @@ use mini_raft_core::sim::{Command, Event, EventKind};
 use mini_raft_core::time::Micros;
 
 /// Initial length of a bin.
-const BIN_AT_FIRST: Micros = Micros::from_millis(10);
+const BIN_INITIAL: Micros = Micros::from_millis(10);
 /// Maximum number of bins. If there are more, each pair of bins is merged.
 const BINS_MAX: usize = 8_192;
 /// Maximum number of reigns. The oldest ones are removed.
-const REIGNS_MAX: usize = 4_096;
+const LEADERSHIPS_MAX: usize = 4_096;
 
 /// The summary of a run, from its start to the latest moment that it has reached, even if the present moment is
 /// earlier.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Strip {
+pub struct TimelineSummary {
     bin: Micros,
     bins: Vec<Bin>,
-    reigns: Vec<Reign>,
-    marks: Vec<StripMark>,
+    leaderships: Vec<Leadership>,
+    marks: Vec<TimelineMark>,
     /// The number of the next event.
     next: u64,
 }
@@ -34,7 +34,7 @@ struct Bin {
 
 /// The time in which a node leads, or a part of it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Reign {
+pub struct Leadership {
     /// The leader.
     pub node: u32,
     /// Its term.
@@ -49,9 +49,9 @@ pub struct Reign {
 
 /// Events of one kind that are so close together that the timeline shows a single mark.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct StripMark {
+pub struct TimelineMark {
     /// The kind.
-    pub kind: StripKind,
+    pub kind: TimelineMarkKind,
     /// When the first of them happened.
     pub at: Micros,
     /// The node, if they happened on one.
@@ -60,7 +60,7 @@ pub struct StripMark {
 
 /// A kind of mark.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum StripKind {
+pub enum TimelineMarkKind {
     /// A candidate asked for votes.
     Election,
     /// A node crashed.
@@ -79,13 +79,19 @@ pub enum StripKind {
     Violation,
 }
 
-impl Default for Strip {
-    fn default() -> Strip {
-        Strip { bin: BIN_AT_FIRST, bins: Vec::new(), reigns: Vec::new(), marks: Vec::new(), next: 0 }
+impl Default for TimelineSummary {
+    fn default() -> TimelineSummary {
+        TimelineSummary {
+            bin: BIN_INITIAL,
+            bins: Vec::new(),
+            leaderships: Vec::new(),
+            marks: Vec::new(),
+            next: 0,
+        }
     }
 }
 
-impl Strip {
+impl TimelineSummary {
     /// Processes an event, unless it was processed before. Events come in order.
     pub fn observe(&mut self, event: &Event) {
         if event.seq < self.next {
@@ -93,7 +99,7 @@ impl Strip {
         }
         self.next = event.seq + 1;
         self.reach(event);
-        self.reign(event);
+        self.leadership(event);
         if let EventKind::Fact(Fact::Committed { .. }) = event.kind
             && let Some(bin) = self.bins.last_mut()
         {
@@ -112,10 +118,10 @@ impl Strip {
         let (first, begin) = (bin.first, Micros(place as u64 * self.bin.0));
         self.bins.truncate(place);
         self.marks.retain(|mark| mark.at < begin);
-        self.reigns.retain(|reign| reign.from < begin);
-        for reign in &mut self.reigns {
-            if reign.to.is_some_and(|to| to >= begin) {
-                (reign.to, reign.paused) = (None, false);
+        self.leaderships.retain(|leadership| leadership.from < begin);
+        for leadership in &mut self.leaderships {
+            if leadership.to.is_some_and(|to| to >= begin) {
+                (leadership.to, leadership.paused) = (None, false);
             }
         }
         self.next = first;
@@ -123,12 +129,12 @@ impl Strip {
     }
 
     /// The reigns, in order. They do not overlap.
-    pub fn reigns(&self) -> &[Reign] {
-        &self.reigns
+    pub fn leaderships(&self) -> &[Leadership] {
+        &self.leaderships
     }
 
     /// The marks, in order.
-    pub fn marks(&self) -> &[StripMark] {
+    pub fn marks(&self) -> &[TimelineMark] {
         &self.marks
     }
 
@@ -161,29 +167,29 @@ impl Strip {
         self.marks.dedup_by(|later, earlier| is_one_mark(earlier, later, bin));
     }
 
-    fn mark(&mut self, kind: StripKind, event: &Event) {
-        let mark = StripMark { kind, at: event.at, node: event.node.map(|node| node.0) };
+    fn mark(&mut self, kind: TimelineMarkKind, event: &Event) {
+        let mark = TimelineMark { kind, at: event.at, node: event.node.map(|node| node.0) };
         if !self.marks.last().is_some_and(|last| is_one_mark(last, &mark, self.bin.0)) {
             self.marks.push(mark);
         }
     }
 
-    fn reign(&mut self, event: &Event) {
+    fn leadership(&mut self, event: &Event) {
         let Some(NodeId(node)) = event.node else { return };
         match &event.kind {
             EventKind::Fact(Fact::RoleChanged { to: RoleName::Leader, .. }) => {
-                self.end_reign(None, event.at, false);
-                self.begin_reign(node, event.term.0, event.at);
+                self.end_leadership(None, event.at, false);
+                self.begin_leadership(node, event.term.0, event.at);
             }
-            EventKind::Sight { node: seen, .. } => self.sees(node, seen, event.at),
+            EventKind::Sight { node: seen, .. } => self.observe_state(node, seen, event.at),
             EventKind::Fact(Fact::RoleChanged { .. }) | EventKind::Crash { .. } => {
-                self.end_reign(Some(node), event.at, false);
+                self.end_leadership(Some(node), event.at, false);
             }
-            EventKind::Pause => self.end_reign(Some(node), event.at, true),
+            EventKind::Pause => self.end_leadership(Some(node), event.at, true),
             EventKind::Resume => {
-                let last = self.reigns.last().copied();
+                let last = self.leaderships.last().copied();
                 if let Some(last) = last.filter(|last| last.node == node && last.paused) {
-                    self.begin_reign(node, last.term, event.at);
+                    self.begin_leadership(node, last.term, event.at);
                 }
             }
             _ => {}
@@ -192,29 +198,29 @@ impl Strip {
 
     /// Updates the reigns when a recording has the complete state of a node. The node may have become the leader, or
     /// lost this role, unnoticed.
-    fn sees(&mut self, node: u32, seen: &Sight, at: Micros) {
+    fn observe_state(&mut self, node: u32, seen: &Sight, at: Micros) {
         let term = seen.hard_state.current_term.0;
-        let last = self.reigns.last().filter(|last| last.to.is_none());
+        let last = self.leaderships.last().filter(|last| last.to.is_none());
         let is_known = last.is_some_and(|last| (last.node, last.term) == (node, term));
         match seen.role == RoleName::Leader {
             true if is_known || last.is_some_and(|last| last.term > term) => {}
             true => {
-                self.end_reign(None, at, false);
-                self.begin_reign(node, term, at);
+                self.end_leadership(None, at, false);
+                self.begin_leadership(node, term, at);
             }
-            false => self.end_reign(Some(node), at, false),
+            false => self.end_leadership(Some(node), at, false),
         }
     }
 
-    fn begin_reign(&mut self, node: u32, term: u64, from: Micros) {
-        if self.reigns.len() == REIGNS_MAX {
-            self.reigns.remove(0);
+    fn begin_leadership(&mut self, node: u32, term: u64, from: Micros) {
+        if self.leaderships.len() == LEADERSHIPS_MAX {
+            self.leaderships.remove(0);
         }
-        self.reigns.push(Reign { node, term, from, to: None, paused: false });
+        self.leaderships.push(Leadership { node, term, from, to: None, paused: false });
     }
 
-    fn end_reign(&mut self, of: Option<u32>, at: Micros, paused: bool) {
-        let Some(last) = self.reigns.last_mut() else { return };
+    fn end_leadership(&mut self, of: Option<u32>, at: Micros, paused: bool) {
+        let Some(last) = self.leaderships.last_mut() else { return };
         if of.is_some_and(|node| node != last.node) {
             return;
         }
@@ -228,22 +234,22 @@ impl Strip {
 }
 
 /// Returns whether two neighbouring marks are shown as one.
-fn is_one_mark(earlier: &StripMark, later: &StripMark, bin: u64) -> bool {
+fn is_one_mark(earlier: &TimelineMark, later: &TimelineMark, bin: u64) -> bool {
     let is_same = (earlier.kind, earlier.at.0 / bin) == (later.kind, later.at.0 / bin);
-    is_same && (earlier.node == later.node || earlier.kind == StripKind::Election)
+    is_same && (earlier.node == later.node || earlier.kind == TimelineMarkKind::Election)
 }
 
-fn kind_of(kind: &EventKind) -> Option<StripKind> {
+fn kind_of(kind: &EventKind) -> Option<TimelineMarkKind> {
     Some(match kind {
         // A pre-candidate has not changed anything yet. An isolated one would fill the timeline with marks.
-        EventKind::Fact(Fact::RoleChanged { to: RoleName::Candidate, .. }) => StripKind::Election,
-        EventKind::Crash { .. } => StripKind::Crash,
-        EventKind::Wipe => StripKind::Wipe,
-        EventKind::Restart { .. } => StripKind::Restart,
-        EventKind::Pause => StripKind::Pause,
-        EventKind::Fault(Command::Cut { .. } | Command::Partition { .. }) => StripKind::Cut,
-        EventKind::Fault(Command::Heal { .. }) => StripKind::Heal,
-        EventKind::Violation(_) => StripKind::Violation,
+        EventKind::Fact(Fact::RoleChanged { to: RoleName::Candidate, .. }) => TimelineMarkKind::Election,
+        EventKind::Crash { .. } => TimelineMarkKind::Crash,
+        EventKind::Wipe => TimelineMarkKind::Wipe,
+        EventKind::Restart { .. } => TimelineMarkKind::Restart,
+        EventKind::Pause => TimelineMarkKind::Pause,
+        EventKind::Fault(Command::Cut { .. } | Command::Partition { .. }) => TimelineMarkKind::Cut,
+        EventKind::Fault(Command::Heal { .. }) => TimelineMarkKind::Heal,
+        EventKind::Violation(_) => TimelineMarkKind::Violation,
         _ => return None,
     })
 }
@@ -258,8 +264,8 @@ mod tests {
 
     use super::*;
 
-    fn summary(events: &[Event]) -> Strip {
-        let mut strip = Strip::default();
+    fn summary(events: &[Event]) -> TimelineSummary {
+        let mut strip = TimelineSummary::default();
         events.iter().for_each(|event| strip.observe(event));
         strip
     }
@@ -294,8 +300,8 @@ mod tests {
     fn a_reign_lasts_from_election_to_fall() {
         for seed in 0..6 {
             let strip = summary(&run(seed, 40));
-            assert!(strip.reigns.len() > 2 && strip.marks.len() > 5, "seed {seed}");
-            for pair in strip.reigns.windows(2) {
+            assert!(strip.leaderships.len() > 2 && strip.marks.len() > 5, "seed {seed}");
+            for pair in strip.leaderships.windows(2) {
                 assert!(pair[0].to.is_some_and(|to| to <= pair[1].from), "seed {seed}: {pair:?}");
                 assert!(pair[0].term <= pair[1].term, "seed {seed}: {pair:?}");
             }
@@ -306,7 +312,7 @@ mod tests {
     fn every_commit_is_counted_once_and_every_fault_is_marked() {
         let events = run(3, 200);
         let strip = summary(&events);
-        assert!(strip.bin > BIN_AT_FIRST, "it was widened");
+        assert!(strip.bin > BIN_INITIAL, "it was widened");
         assert!(strip.bins.len() <= BINS_MAX);
         let is_commit = |event: &&Event| matches!(event.kind, EventKind::Fact(Fact::Committed { .. }));
         let commits: u32 = strip.commits().map(|(_, count)| count).sum();
@@ -314,7 +320,7 @@ mod tests {
         let bin_of = |at: Micros| at.0 / strip.bin.0;
         for event in &events {
             let Some(kind) = kind_of(&event.kind) else { continue };
-            let is_its_mark = |mark: &StripMark| (mark.kind, bin_of(mark.at)) == (kind, bin_of(event.at));
+            let is_its_mark = |mark: &TimelineMark| (mark.kind, bin_of(mark.at)) == (kind, bin_of(event.at));
             assert!(strip.marks.iter().any(is_its_mark), "{event:?}");
         }
         assert!(strip.marks.is_sorted_by_key(|mark| mark.at));

@@ -2,7 +2,7 @@
 
 /// A request about runs without rules.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum RulesWish {
+pub enum CounterexampleMsg {
     /// Shows the stored counterexample of these rules, or searches for one.
     Open {
         /// The names of the rules.

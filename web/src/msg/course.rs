@@ -1,6 +1,6 @@
 //! Requests about the lessons.
 
-use super::ListStep;
+use super::Direction;
 
 /// A lesson, or a question that stands alone.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
@@ -22,7 +22,7 @@ pub enum Unit {
 
 /// A request about the lessons.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum LessonWish {
+pub enum CourseMsg {
     /// Opens a lesson where the student left it, or a question.
     Open(Unit),
     /// Closes the card of the lesson. The run stays.
@@ -32,7 +32,7 @@ pub enum LessonWish {
     /// Shows this step.
     GoTo(usize),
     /// Shows the next or the previous step.
-    Turn(ListStep),
+    Turn(Direction),
     /// Answers the question with these choices, or with a number.
     Answer(Vec<String>),
     /// Gives the next hint.

@@ -6,13 +6,13 @@ mod live;
 
 use mini_raft_core::kv::Op;
 
-pub use self::counterexample::RulesWish;
-pub use self::course::{LessonWish, Unit};
+pub use self::counterexample::CounterexampleMsg;
+pub use self::course::{CourseMsg, Unit};
 pub use self::live::ClusterReply;
 
 /// A request of the user, or a message from outside, for the session.
 #[derive(Clone, Debug, PartialEq)]
-pub enum Wish {
+pub enum Msg {
     /// Starts the playback.
     Play,
     /// Pauses the playback.
@@ -37,7 +37,7 @@ pub enum Wish {
     /// Moves the selection to the cause of the selected event, to its effect, or back.
     Follow(Follow),
     /// Selects the next or the previous message in flight. After the last one comes the first.
-    SelectMessage(ListStep),
+    SelectMessage(Direction),
     /// Performs the menu item with this letter. The menu is that of the node with the focus, or else that of the
     /// selected message or node.
     Letter {
@@ -49,7 +49,7 @@ pub enum Wish {
     /// Closes the menu of the selected node.
     CloseMenu,
     /// Changes the simulated world.
-    Act(Act),
+    Act(ClusterMsg),
     /// Reports the size of the stage, in CSS pixels.
     StageSize {
         /// The width.
@@ -84,16 +84,16 @@ pub enum Wish {
         at_us: u64,
     },
     /// Jumps to the next key moment of the scenario, or to the previous one.
-    StepMoment(ListStep),
+    StepMoment(Direction),
     /// Jumps to ten seconds after the end of the known part of the run, and pauses there. On a watched cluster, returns
     /// to the present.
     GoOn,
     /// Sets the time span that the timeline shows, in microseconds. A span longer than the run shows all of it.
     TimelineWindow((u64, u64)),
     /// Compares the current branch with another one. `None` ends the comparison.
-    Compare(Option<CompareWish>),
+    Compare(Option<Comparison>),
     /// Moves to the next or the previous event of the filtered list, and selects it.
-    StepEvent(ListStep),
+    StepEvent(Direction),
     /// Undoes the last action.
     Undo,
     /// Redoes the last undone action.
@@ -120,9 +120,9 @@ pub enum Wish {
     /// Sets the delay for delaying messages, in milliseconds.
     DelayBy(u32),
     /// Replaces the list of break-points.
-    Break(Vec<BreakPoint>),
+    Break(Vec<Breakpoint>),
     /// Controls the simulation of possible futures.
-    Odds(OddsWish),
+    Odds(OddsMsg),
     /// Prepares the link and the files of the current run for the share dialog.
     Share,
     /// Saves the run as a file.
@@ -146,9 +146,9 @@ pub enum Wish {
     /// Starts the tour of the page from the beginning.
     Tour,
     /// Takes part in a lesson.
-    Lesson(LessonWish),
+    Lesson(CourseMsg),
     /// Leaves out rules of Raft.
-    Rules(RulesWish),
+    Rules(CounterexampleMsg),
     /// Restarts the run with these settings: the texts of the form's fields in their order, and then the names of the rules
     /// to leave out.
     Configure(Vec<String>),
@@ -200,21 +200,21 @@ impl Default for DiagramWindow {
 
 /// The other side of a comparison with the current branch.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct CompareWish {
+pub struct Comparison {
     /// The other branch.
     pub branch: u32,
     /// Whether the page compares the ends of both branches, instead of their states at the current moment.
     pub at_ends: bool,
 }
 
-impl CompareWish {
+impl Comparison {
     /// In place of a branch: the same steps with all rules of Raft.
     pub const ALL_RULES: u32 = u32::MAX;
 }
 
 /// A request about the possible futures of a moment.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum OddsWish {
+pub enum OddsMsg {
     /// Starts to simulate futures.
     Ask,
     /// Stops the simulation of futures.
@@ -252,9 +252,9 @@ pub enum EventsAbout {
 
 /// A condition that pauses the run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct BreakPoint {
+pub struct Breakpoint {
     /// The condition.
-    pub when: When,
+    pub when: BreakCondition,
     /// The node that must meet the condition. `None` means any node.
     pub node: Option<u32>,
     /// Whether the break-point is enabled.
@@ -263,7 +263,7 @@ pub struct BreakPoint {
 
 /// The condition of a break-point.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum When {
+pub enum BreakCondition {
     /// A safety check fails, on any node.
     Broken,
     /// A node becomes the leader.
@@ -325,7 +325,7 @@ pub enum FieldName {
 
 /// The direction of a step through a list.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum ListStep {
+pub enum Direction {
     /// The next one.
     Next,
     /// The previous one.
@@ -362,7 +362,7 @@ pub enum Selection {
 
 /// An action that changes the simulated world, or the watched cluster. Nodes have numbers, and messages have ids.
 #[derive(Clone, Debug, PartialEq)]
-pub enum Act {
+pub enum ClusterMsg {
     /// Crashes a node.
     Crash(u32),
     /// Restarts a crashed node.
@@ -456,7 +456,7 @@ pub enum Act {
         once: bool,
     },
     /// Changes the settings of the network.
-    Network(NetworkWish),
+    Network(NetworkUpdate),
 }
 
 /// A change of a node's membership.
@@ -472,7 +472,7 @@ pub enum MemberChange {
 
 /// New settings of the network. Settings with `None` stay as they are.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
-pub struct NetworkWish {
+pub struct NetworkUpdate {
     /// The sender and the receiver of one direction of a link. `None` means the whole network.
     pub link: Option<(u32, u32)>,
     /// The minimum and the maximum latency, in milliseconds.

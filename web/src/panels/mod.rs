@@ -3,9 +3,9 @@
 //! A panel names another one only if it holds it. A new panel has these parts; `network` is a small example, and
 //! `dashboard` has a table of nodes:
 //!
-//! - `view.rs` derives the view model from the session. Its tests run natively, on a `model::test_run::Sample`.
+//! - `view.rs` derives the view model from the session. Its tests run natively, on a `model::test_run::TestRun`.
 //! - `mod.rs` has the component. It gets the view model from [`RunHandle::view`](crate::state::RunHandle::view), makes
-//!   lists with `ui::For`, and sends wishes. `use_wishes().select` keeps the tab, and `use_inspect` opens the inspector.
+//!   lists with `ui::For`, and sends wishes. `use_dispatcher().select` keeps the tab, and `use_inspect` opens the inspector.
 //!   A file with a component may not name the core's `raft` or `sim`. `tests.rs` tests it in a browser.
 //! - An element with a name, a key, a value or code has `translate="no"`; `ui::sentence` marks those within a text.
 //! - `style/NAME.css` has its styles, and every build finds it. `parts.css` has those that panels share.

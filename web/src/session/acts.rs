@@ -8,23 +8,23 @@ use mini_raft_core::sim::{Command, Target, World};
 use mini_raft_core::time::Micros;
 
 use super::{NoticeView, PageSession, advice};
-use crate::msg::{Act, MemberChange, NetworkWish};
+use crate::msg::{ClusterMsg, MemberChange, NetworkUpdate};
 use crate::text::{self, YOU};
 
 impl PageSession {
     /// Carries out an action on the simulation or the watched cluster, or says why it is refused.
-    pub(super) fn act(&mut self, act: &Act) {
-        let forbidden = Some(self.source().forbids(act)).filter(|why| !why.is_empty());
+    pub(super) fn act(&mut self, msg: &ClusterMsg) {
+        let forbidden = Some(self.source().forbids(msg)).filter(|why| !why.is_empty());
         let unreachable =
             || (self.is_record() && self.is_lost()).then(|| text::live::NOBODY_TO_ASK.to_owned());
-        self.refusal = forbidden.map(str::to_owned).or_else(|| beyond_limits(act)).or_else(unreachable);
+        self.refusal = forbidden.map(str::to_owned).or_else(|| beyond_limits(msg)).or_else(unreachable);
         if self.refusal.is_some() {
             return;
         }
         if self.is_record() {
-            return self.act_on_cluster(act);
+            return self.act_on_cluster(msg);
         }
-        let commands = commands(act, self.world());
+        let commands = commands(msg, self.world());
         self.refusal = refused_change(&commands, self.world())
             .map(str::to_owned)
             .or_else(|| self.forbidden_in_task(&commands));
@@ -32,8 +32,8 @@ impl PageSession {
             return;
         }
         self.course.forget_to_show();
-        self.tour = self.tour.after(act, self.world());
-        let advice = advice::on(act, &commands, self.branches.timeline().present());
+        self.tour = self.tour.after(msg, self.world());
+        let advice = advice::on(msg, &commands, self.branches.timeline().present());
         let news = self.carry_out(&commands);
         if self.refusal.is_none()
             && let Some(notice) = advice.into_iter().chain(news).reduce(NoticeView::and)
@@ -44,45 +44,49 @@ impl PageSession {
 }
 
 /// Returns the commands that carry out an action, in order.
-pub(super) fn commands(act: &Act, world: &World) -> Vec<Command> {
+pub(super) fn commands(msg: &ClusterMsg, world: &World) -> Vec<Command> {
     let one = |command| vec![command];
-    match *act {
-        Act::Crash(node) => one(Command::Crash { node: target(node) }),
-        Act::Restart(node) => one(Command::Restart { node: target(node) }),
-        Act::Pause(node) => one(Command::Pause { node: target(node) }),
-        Act::Resume(node) => one(Command::Resume { node: target(node) }),
-        Act::TimeOut(node) => one(Command::Timeout { node: target(node) }),
-        Act::TransferTo(node) => one(Command::Transfer { to: target(node) }),
-        Act::TakeSnapshot(node) => one(Command::Snapshot { node: target(node) }),
-        Act::WipeDisk(node) => one(Command::Wipe { node: target(node) }),
-        Act::Isolate(node) => others(world, node)
+    match *msg {
+        ClusterMsg::Crash(node) => one(Command::Crash { node: target(node) }),
+        ClusterMsg::Restart(node) => one(Command::Restart { node: target(node) }),
+        ClusterMsg::Pause(node) => one(Command::Pause { node: target(node) }),
+        ClusterMsg::Resume(node) => one(Command::Resume { node: target(node) }),
+        ClusterMsg::TimeOut(node) => one(Command::Timeout { node: target(node) }),
+        ClusterMsg::TransferTo(node) => one(Command::Transfer { to: target(node) }),
+        ClusterMsg::TakeSnapshot(node) => one(Command::Snapshot { node: target(node) }),
+        ClusterMsg::WipeDisk(node) => one(Command::Wipe { node: target(node) }),
+        ClusterMsg::Isolate(node) => others(world, node)
             .map(|other| Command::Cut { from: target(node), to: other, both: true })
             .collect(),
-        Act::Rejoin(node) => others(world, node).map(|other| heal(target(node), other, true)).collect(),
-        Act::Cut { from, to } => one(Command::Cut { from: target(from), to: target(to), both: false }),
-        Act::Heal { from, to } => one(heal(target(from), target(to), false)),
-        Act::HealAll => one(Command::Heal { link: None }),
-        Act::SpreadTimers => one(Command::Timers { how: TimerMove::Spread }),
-        Act::AlignTimers => one(Command::Timers { how: TimerMove::Align }),
-        Act::SplitVote { without } => {
-            let mut commands = commands(&Act::Isolate(without), world);
+        ClusterMsg::Rejoin(node) => {
+            others(world, node).map(|other| heal(target(node), other, true)).collect()
+        }
+        ClusterMsg::Cut { from, to } => one(Command::Cut { from: target(from), to: target(to), both: false }),
+        ClusterMsg::Heal { from, to } => one(heal(target(from), target(to), false)),
+        ClusterMsg::HealAll => one(Command::Heal { link: None }),
+        ClusterMsg::SpreadTimers => one(Command::Timers { how: TimerMove::Spread }),
+        ClusterMsg::AlignTimers => one(Command::Timers { how: TimerMove::Align }),
+        ClusterMsg::SplitVote { without } => {
+            let mut commands = commands(&ClusterMsg::Isolate(without), world);
             commands.push(Command::Timers { how: TimerMove::Align });
             commands
         }
-        Act::Drop(id) => one(Command::Drop(exactly(id))),
-        Act::Hold(id) => one(Command::Hold(exactly(id))),
-        Act::Release(id) => one(Command::Release(exactly(id))),
-        Act::Duplicate(id) => one(Command::Duplicate(exactly(id))),
-        Act::Delay { message, ms } => {
+        ClusterMsg::Drop(id) => one(Command::Drop(exactly(id))),
+        ClusterMsg::Hold(id) => one(Command::Hold(exactly(id))),
+        ClusterMsg::Release(id) => one(Command::Release(exactly(id))),
+        ClusterMsg::Duplicate(id) => one(Command::Duplicate(exactly(id))),
+        ClusterMsg::Delay { message, ms } => {
             one(Command::Delay { filter: exactly(message), by: Micros::from_millis(u64::from(ms)) })
         }
-        Act::Partition(ref group) => one(partition(group, world)),
-        Act::Clock { node, rate } => one(Command::Clock { node: target(node), rate: millionths(rate) }),
-        Act::Disk { node, sync_ms } => {
+        ClusterMsg::Partition(ref group) => one(partition(group, world)),
+        ClusterMsg::Clock { node, rate } => {
+            one(Command::Clock { node: target(node), rate: millionths(rate) })
+        }
+        ClusterMsg::Disk { node, sync_ms } => {
             let sync = sync_ms.map_or(world.setup().disk.sync, micros);
             one(Command::Disk { node: target(node), sync: Some(sync), fails: false })
         }
-        Act::Member { node, change } => {
+        ClusterMsg::Member { node, change } => {
             let of = |wanted| if change == wanted { vec![target(node)] } else { Vec::new() };
             one(Command::Members {
                 add: of(MemberChange::Add),
@@ -90,12 +94,12 @@ pub(super) fn commands(act: &Act, world: &World) -> Vec<Command> {
                 learners: of(MemberChange::Learn),
             })
         }
-        Act::Request { ref op, to, once } => {
+        ClusterMsg::Request { ref op, to, once } => {
             // Without a leader, a client asks any node, and retries.
             let to = to.or_else(|| world.leader().is_none().then_some(0)).map_or(Target::Leader, target);
             one(Command::Request { client: ClientId::new(YOU), op: op.clone(), to, once })
         }
-        Act::Network(NetworkWish { link, latency_ms, loss, duplicate }) => {
+        ClusterMsg::Network(NetworkUpdate { link, latency_ms, loss, duplicate }) => {
             let (from, to) = link.map(|(from, to)| (target(from), target(to))).unzip();
             let (loss, duplicate) = (loss.map(millionths), duplicate.map(millionths));
             let change = NetworkChange { latency: latency_ms.map(micros), loss, duplicate };
@@ -124,8 +128,8 @@ fn refused_change(commands: &[Command], world: &World) -> Option<&'static str> {
 
 /// Returns the reason if a text of this action is too long for a scenario. Each action must fit, because the run can be
 /// saved as a scenario.
-fn beyond_limits(act: &Act) -> Option<String> {
-    let Act::Request { op, .. } = act else { return None };
+fn beyond_limits(msg: &ClusterMsg) -> Option<String> {
+    let ClusterMsg::Request { op, .. } = msg else { return None };
     let expected = if let Op::Cas { expected, .. } = op { expected.as_ref() } else { None };
     let parts = [
         ("key", Some(op.key()), limits::KEY_BYTES),

@@ -10,7 +10,7 @@ use super::notice::{NoticeView, Tone};
 use crate::model::election::{best_ballot, can_elect};
 use crate::model::what_if::ballot::ballot;
 use crate::model::what_if::strings;
-use crate::msg::{Act, Wish};
+use crate::msg::{ClusterMsg, Msg};
 
 /// Time within which the election begins, in addition to the delays of messages.
 const SOON: Micros = Micros::from_millis(60);
@@ -20,10 +20,10 @@ const MESSAGES: u64 = 4;
 const NOBODY_CAN_WIN: &str = "Nobody can win an election now: no node can get a majority of the votes.";
 
 /// Returns a notice if this action should start an election, but does not. `commands` carry out the action.
-pub(super) fn on(act: &Act, commands: &[Command], run: &Run) -> Option<NoticeView> {
-    let asked = match *act {
-        Act::TimeOut(node) => Some(NodeId(node)),
-        Act::AlignTimers | Act::SplitVote { .. } => None,
+pub(super) fn on(msg: &ClusterMsg, commands: &[Command], run: &Run) -> Option<NoticeView> {
+    let asked = match *msg {
+        ClusterMsg::TimeOut(node) => Some(NodeId(node)),
+        ClusterMsg::AlignTimers | ClusterMsg::SplitVote { .. } => None,
         _ => return None,
     };
     let (mut future, mut events) = (run.clone(), Vec::new());
@@ -53,8 +53,8 @@ pub(super) fn on(act: &Act, commands: &[Command], run: &Run) -> Option<NoticeVie
     match (asked.and_then(|node| world.machine(node)), heard.or(world.leader())) {
         (Some(machine), _) => Some(of_time_out(world, machine, heard)),
         (None, _) if !can_elect(future.world()) => Some(of_lost_majority(future.world())),
-        (None, Some(leader)) if matches!(act, Act::AlignTimers) => {
-            let split = vec![Wish::Act(Act::SplitVote { without: leader.0 })];
+        (None, Some(leader)) if matches!(msg, ClusterMsg::AlignTimers) => {
+            let split = vec![Msg::Act(ClusterMsg::SplitVote { without: leader.0 })];
             let why = format!(
                 "This starts no election: {leader} leads, and its heartbeats reset all election timers."
             );
@@ -70,24 +70,24 @@ fn of_lost_majority(world: &World) -> NoticeView {
     let why = best_ballot(world)
         .map(|best| format!("{} {}", strings::could_win(best.node), strings::ballot(&best)));
     let notice = NoticeView::new(Tone::Plain, NOBODY_CAN_WIN, why.into_iter().collect());
-    let mut acts: Vec<Act> = world.machines().iter().filter_map(brings_back).collect();
+    let mut acts: Vec<ClusterMsg> = world.machines().iter().filter_map(brings_back).collect();
     if world.network().links().any(|(_, _, link)| link.cut) {
-        acts.push(Act::HealAll);
+        acts.push(ClusterMsg::HealAll);
     }
     if acts.is_empty() {
         return notice;
     }
-    acts.push(Act::AlignTimers);
+    acts.push(ClusterMsg::AlignTimers);
     let offer = "Bring all nodes back, then split the vote".to_owned();
-    notice.offering(offer, acts.into_iter().map(Wish::Act).collect())
+    notice.offering(offer, acts.into_iter().map(Msg::Act).collect())
 }
 
 /// Returns the action after which this machine runs again. `None` if it runs.
-fn brings_back(machine: &Machine) -> Option<Act> {
+fn brings_back(machine: &Machine) -> Option<ClusterMsg> {
     match machine.status() {
         Status::Running => None,
-        Status::Paused => Some(Act::Resume(machine.id().0)),
-        Status::Crashed => Some(Act::Restart(machine.id().0)),
+        Status::Paused => Some(ClusterMsg::Resume(machine.id().0)),
+        Status::Crashed => Some(ClusterMsg::Restart(machine.id().0)),
     }
 }
 
@@ -101,8 +101,11 @@ fn of_time_out(world: &World, machine: &Machine, heard: Option<NodeId>) -> Notic
         Some(leader) if world.leader() == Some(leader) && runs(leader) => {
             let why = "and a server that hears a leader votes for nobody else";
             plain(format!("{node} gets no votes: {leader} leads, {why}."))
-                .offering(format!("Transfer leadership to {node}"), vec![Wish::Act(Act::TransferTo(node.0))])
-                .offering(format!("Cut {leader} off"), vec![Wish::Act(Act::Isolate(leader.0))])
+                .offering(
+                    format!("Transfer leadership to {node}"),
+                    vec![Msg::Act(ClusterMsg::TransferTo(node.0))],
+                )
+                .offering(format!("Cut {leader} off"), vec![Msg::Act(ClusterMsg::Isolate(leader.0))])
         }
         Some(leader) => plain(format!(
             "{node} gets no votes yet: the others have just heard from {leader}. In a moment, they can vote again."
@@ -130,7 +133,7 @@ mod tests {
     /// milliseconds.
     fn led(frames: usize) -> (PageSession, NodeId) {
         let mut session = session();
-        session.grant(Wish::Speed(1.0));
+        session.update(Msg::Speed(1.0));
         play_until(&mut session, "a leader", |session| session.world().leader().is_some());
         session.advance(200.0 + frames as f64, || false);
         let leader = session.world().leader().expect("nobody disturbed it");
@@ -154,7 +157,7 @@ mod tests {
         for offer in [0, 1] {
             let (mut session, leader) = led(0);
             let node = NodeId((leader.0 + 1) % 5);
-            session.grant(Wish::Act(Act::TimeOut(node.0)));
+            session.update(Msg::Act(ClusterMsg::TimeOut(node.0)));
             assert!(session.notice().title.starts_with(&format!("{node} gets no votes: {leader} leads")));
             take(&mut session, offer);
             play_until(&mut session, "another leader", |session| {
@@ -171,7 +174,7 @@ mod tests {
         let mut vain = 0;
         for frames in (0..60).step_by(5) {
             let (mut session, leader) = led(frames);
-            session.grant(Wish::Act(Act::AlignTimers));
+            session.update(Msg::Act(ClusterMsg::AlignTimers));
             if !session.notice().title.is_empty() {
                 assert!(session.notice().title.starts_with(&format!("This starts no election: {leader} ")));
                 vain += 1;
@@ -189,9 +192,9 @@ mod tests {
         for first_down in [0, 1] {
             let (mut session, leader) = led(0);
             for place in 0..3 {
-                session.grant(Wish::Act(Act::Crash((leader.0 + first_down + place) % 5)));
+                session.update(Msg::Act(ClusterMsg::Crash((leader.0 + first_down + place) % 5)));
             }
-            session.grant(Wish::Act(Act::AlignTimers));
+            session.update(Msg::Act(ClusterMsg::AlignTimers));
             let notice = session.notice().clone();
             assert_eq!(notice.title, NOBODY_CAN_WIN);
             assert!(notice.lines[0].contains("it would get 2 of the 3 votes"), "{notice:?}");
@@ -206,9 +209,9 @@ mod tests {
     fn who_splits_the_vote_without_the_leader_and_loses_the_majority_is_told_so() {
         let (mut session, leader) = led(0);
         for place in [1, 2] {
-            session.grant(Wish::Act(Act::Crash((leader.0 + place) % 5)));
+            session.update(Msg::Act(ClusterMsg::Crash((leader.0 + place) % 5)));
         }
-        session.grant(Wish::Act(Act::SplitVote { without: leader.0 }));
+        session.update(Msg::Act(ClusterMsg::SplitVote { without: leader.0 }));
         assert_eq!(session.notice().title, NOBODY_CAN_WIN);
         take(&mut session, 0);
         assert!(session.world().network().links().all(|(_, _, link)| !link.cut));

@@ -5,7 +5,7 @@ use std::collections::VecDeque;
 use mini_raft_core::sim::Event;
 use mini_raft_core::time::Micros;
 
-use crate::model::{Strip, is_lasting, keep};
+use crate::model::{TimelineSummary, is_branch_milestone, push_bounded};
 
 /// Maximum number of events that are kept one by one: role changes, votes, crashes, and requests of the user.
 const LASTING_MAX: usize = 4_000;
@@ -16,15 +16,15 @@ pub(super) struct BranchSummary {
     /// The events that are kept one by one, including those after the present moment.
     pub(super) lasting: VecDeque<Event>,
     /// The summary for the timeline.
-    pub(super) strip: Strip,
+    pub(super) strip: TimelineSummary,
 }
 
 impl BranchSummary {
     /// Processes an event, unless it was processed before. Events come in order.
     pub(super) fn observe(&mut self, event: &Event) {
         self.strip.observe(event);
-        if is_lasting(&event.kind) && self.lasting.back().is_none_or(|last| last.seq < event.seq) {
-            keep(&mut self.lasting, event.clone(), LASTING_MAX);
+        if is_branch_milestone(&event.kind) && self.lasting.back().is_none_or(|last| last.seq < event.seq) {
+            push_bounded(&mut self.lasting, event.clone(), LASTING_MAX);
         }
     }
 

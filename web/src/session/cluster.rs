@@ -13,7 +13,7 @@ use serde_json::{Value, json};
 
 use super::PageSession;
 use super::live::LiveCluster;
-use crate::msg::{Act, ClusterReply, MemberChange};
+use crate::msg::{ClusterMsg, ClusterReply, MemberChange};
 use crate::text::{self, YOU};
 
 /// How long a node stays paused, in milliseconds.
@@ -69,29 +69,29 @@ impl PageSession {
     }
 
     /// Carries out an action on the watched cluster.
-    pub(super) fn act_on_cluster(&mut self, act: &Act) {
+    pub(super) fn act_on_cluster(&mut self, msg: &ClusterMsg) {
         use RequestEffect::{Crash, Reported};
-        match act {
-            Act::Request { op, to, .. } => self.send_operation(op, *to),
-            Act::Crash(node) => self.post(to_node(*node, "chaos/crash"), String::new(), Crash),
-            Act::Pause(node) => {
+        match msg {
+            ClusterMsg::Request { op, to, .. } => self.send_operation(op, *to),
+            ClusterMsg::Crash(node) => self.post(to_node(*node, "chaos/crash"), String::new(), Crash),
+            ClusterMsg::Pause(node) => {
                 self.post(to_node(*node, "chaos/pause"), json!({ "ms": PAUSE_MS }).to_string(), Reported)
             }
-            Act::Isolate(node) => self.set_links(true, |from, to| from == *node || to == *node),
-            Act::Rejoin(node) => self.set_links(false, |from, to| from == *node || to == *node),
-            Act::Cut { from, to } => self.set_links(true, |a, b| (a, b) == (*from, *to)),
-            Act::Heal { from, to } => self.set_links(false, |a, b| (a, b) == (*from, *to)),
-            Act::HealAll => self.set_links(false, |_, _| true),
-            Act::Partition(group) => {
+            ClusterMsg::Isolate(node) => self.set_links(true, |from, to| from == *node || to == *node),
+            ClusterMsg::Rejoin(node) => self.set_links(false, |from, to| from == *node || to == *node),
+            ClusterMsg::Cut { from, to } => self.set_links(true, |a, b| (a, b) == (*from, *to)),
+            ClusterMsg::Heal { from, to } => self.set_links(false, |a, b| (a, b) == (*from, *to)),
+            ClusterMsg::HealAll => self.set_links(false, |_, _| true),
+            ClusterMsg::Partition(group) => {
                 // As in a simulation, this also heals the links within each side.
                 self.set_links(false, |a, b| group.contains(&a) == group.contains(&b));
                 self.set_links(true, |a, b| group.contains(&a) != group.contains(&b));
             }
-            Act::TransferTo(node) => {
+            ClusterMsg::TransferTo(node) => {
                 self.post(to_leader("transfer"), json!({ "to": NodeId(*node) }).to_string(), Reported)
             }
-            Act::TakeSnapshot(node) => self.post(to_node(*node, "snapshot"), String::new(), Reported),
-            Act::Member { node, change } => {
+            ClusterMsg::TakeSnapshot(node) => self.post(to_node(*node, "snapshot"), String::new(), Reported),
+            ClusterMsg::Member { node, change } => {
                 let list = match change {
                     MemberChange::Add => "add",
                     MemberChange::Learn => "learners",

@@ -9,7 +9,7 @@ use mini_raft_core::raft::NodeId;
 use self::field::last_change;
 use super::PageSession;
 use crate::model::past_events::Past;
-use crate::model::related_events::{LED_TO, reason, related};
+use crate::model::related_events::{EFFECT, reason, related};
 use crate::msg::{Follow, Selection};
 
 /// Maximum number of selections to which the user can go back.
@@ -80,14 +80,14 @@ impl PageSession {
         let node = match self.selection {
             Selection::Nothing => self.world().leader()?,
             Selection::Node(node) => NodeId(node),
-            _ => return self.first_related(|how| how != LED_TO),
+            _ => return self.first_related(|how| how != EFFECT),
         };
         reason(self.world(), self.past(), self.world().machine(node)?).map(|event| event.seq)
     }
 
     /// Returns the first effect of the selection.
     fn effect(&self) -> Option<u64> {
-        self.first_related(|how| how == LED_TO)
+        self.first_related(|how| how == EFFECT)
     }
 
     fn first_related(&self, is_wanted: impl Fn(&str) -> bool) -> Option<u64> {

@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use mini_raft_core::sim::{DropReason, Endpoint, Event, EventKind, NetworkPayload, World};
 
-use crate::model::{Face, Geometry, Motion, PlacedFlight, Point, ends, face};
+use crate::model::{Geometry, MessageStyle, Motion, PlacedFlight, Point, ends, message_style};
 
 /// How long a lost message is shown, in milliseconds of real time.
 const SHOWN_MS: f64 = 900.0;
@@ -111,8 +111,8 @@ impl GoneMessages {
         }
     }
 
-    pub(super) fn face(&self, id: u64) -> Option<Face> {
+    pub(super) fn message_style(&self, id: u64) -> Option<MessageStyle> {
         let message = self.shown.iter().find(|message| message.id == id)?;
-        Some(face(&message.from, &message.to, &message.payload))
+        Some(message_style(&message.from, &message.to, &message.payload))
     }
 }

@@ -10,11 +10,11 @@ use mini_raft_core::time::Micros;
 
 use self::stops::stops;
 use super::{NoticeView, PageSession, Tone};
-use crate::msg::{BreakPoint, Selection, When};
+use crate::msg::{BreakCondition, Breakpoint, Selection};
 use crate::text;
 
 /// The default break-point: a safety check fails.
-pub(super) const AT_FIRST: BreakPoint = BreakPoint { when: When::Broken, node: None, on: true };
+pub(super) const AT_FIRST: Breakpoint = Breakpoint { when: BreakCondition::Broken, node: None, on: true };
 
 impl PageSession {
     /// Processes the new events, and updates everything that depends on the present moment. If playback is running, it
@@ -46,7 +46,7 @@ impl PageSession {
     }
 
     /// Returns the first new event that meets a break-point, among those for which `is_new` returns true.
-    pub(super) fn first_stop(&self, is_new: impl Fn(&Event) -> bool) -> Option<(BreakPoint, Event)> {
+    pub(super) fn first_stop(&self, is_new: impl Fn(&Event) -> bool) -> Option<(Breakpoint, Event)> {
         let (checks, points) = (self.checks(), self.points_in_force());
         let point_of = |event| points.iter().find(|point| stops(point, event));
         let counts = |event| is_new(event) && !is_repeated(event, checks);
@@ -56,9 +56,13 @@ impl PageSession {
 
     /// Returns the break-points that can pause this run. A lesson judges its run itself, and in some, a student has to
     /// break a law.
-    fn points_in_force(&self) -> Vec<BreakPoint> {
+    fn points_in_force(&self) -> Vec<Breakpoint> {
         let is_judged = self.shows_lesson();
-        self.breaks.iter().copied().filter(|point| !(is_judged && point.when == When::Broken)).collect()
+        self.breaks
+            .iter()
+            .copied()
+            .filter(|point| !(is_judged && point.when == BreakCondition::Broken))
+            .collect()
     }
 
     /// Pauses just after this event, which is in the past.
@@ -83,10 +87,10 @@ impl PageSession {
 
     /// Pauses at the event that has met a break-point, and says so. If the run has just passed the end of its scenario,
     /// the result is shown when it gets there again.
-    pub(super) fn stop(&mut self, point: &BreakPoint, event: &Event, result_was_shown: bool) {
+    pub(super) fn stop(&mut self, point: &Breakpoint, event: &Event, result_was_shown: bool) {
         self.stop_at(event);
         self.hide_result(result_was_shown);
-        let tone = if point.when == When::Broken { Tone::Bad } else { Tone::Plain };
+        let tone = if point.when == BreakCondition::Broken { Tone::Bad } else { Tone::Plain };
         let title = format!("Paused by a break-point: when {}.", text::breakpoints::label(point));
         self.show_pause_reason(NoticeView::new(tone, title, vec![text::event(event)]));
     }

@@ -10,7 +10,7 @@ use mini_raft_core::time::Micros;
 use mini_raft_core::timeline::BranchId;
 
 use super::branch_summary::BranchSummary;
-use crate::model::{ImportantEvents, keep};
+use crate::model::{ImportantEvents, push_bounded};
 
 /// Maximum number of past events that are kept for the inspector and the list of events.
 const PAST_MAX: usize = 2_000;
@@ -145,7 +145,7 @@ impl EventHistory {
         for event in events {
             self.summary.observe(&event);
             self.important.observe(&event);
-            keep(&mut self.past, event, PAST_MAX);
+            push_bounded(&mut self.past, event, PAST_MAX);
         }
     }
 
@@ -187,7 +187,7 @@ impl EventHistory {
         while let Some(event) = self.future.pop_front_if(|event| event.seq < count) {
             passed(&event);
             self.important.observe(&event);
-            keep(&mut self.past, event, PAST_MAX);
+            push_bounded(&mut self.past, event, PAST_MAX);
         }
     }
 

@@ -6,7 +6,7 @@ use mini_raft_core::timeline::Branches;
 use super::history::EventHistory;
 use super::notice::{NoticeView, Tone};
 use super::{PageSession, Speech};
-use crate::msg::{BreakPoint, Wish};
+use crate::msg::{Breakpoint, Msg};
 use crate::text::branches::{KEPT, RETURN};
 
 /// A run that another one has replaced, as the user left it.
@@ -17,7 +17,7 @@ pub(super) struct Kept {
     seed: u64,
     branches: Branches,
     history: EventHistory,
-    breaks: Vec<BreakPoint>,
+    breaks: Vec<Breakpoint>,
     speed: f64,
     is_shown: bool,
 }
@@ -84,7 +84,7 @@ impl PageSession {
         };
         kept.is_shown = true;
         let notice = NoticeView::short(Tone::Plain, KEPT);
-        self.add_notice(notice.offering(RETURN.to_owned(), vec![Wish::ReturnToKept]));
+        self.add_notice(notice.offering(RETURN.to_owned(), vec![Msg::ReturnToKept]));
     }
 }
 
@@ -93,7 +93,7 @@ mod tests {
     use mini_raft_core::sim::Status;
 
     use super::*;
-    use crate::msg::Act;
+    use crate::msg::ClusterMsg;
     use crate::session::tests::{led, play_until, session, take};
 
     fn is_down(session: &PageSession) -> bool {
@@ -105,7 +105,7 @@ mod tests {
     fn a_script_after_another_one_changes_no_run() {
         let mut session = session();
         for at in [1, 2] {
-            session.grant(Wish::OpenScript(format!(
+            session.update(Msg::OpenScript(format!(
                 r#"{{"version":1,"nodes":3,"until_ms":9,"steps":[{{"at_ms":{at},"do":"heal"}}]}}"#
             )));
             assert!(!session.has_kept());
@@ -115,22 +115,22 @@ mod tests {
     #[test]
     fn a_run_that_was_changed_is_returned_to_after_another_one() {
         let (mut session, _) = led();
-        session.grant(Wish::LoadScenario(1));
+        session.update(Msg::LoadScenario(1));
         assert!(!session.has_kept(), "nothing was done in it");
-        session.grant(Wish::LoadScenario(0));
-        session.grant(Wish::Act(Act::Crash(2)));
+        session.update(Msg::LoadScenario(0));
+        session.update(Msg::Act(ClusterMsg::Crash(2)));
         let left_at = (session.now(), session.event_count);
-        session.grant(Wish::Restart { seed: 7 });
+        session.update(Msg::Restart { seed: 7 });
         assert_eq!((session.notice().title.as_str(), session.seed, is_down(&session)), (KEPT, 7, false));
 
-        session.grant(Wish::Undo);
+        session.update(Msg::Undo);
         assert_eq!(((session.now(), session.event_count), is_down(&session)), (left_at, true));
         assert!(!session.playing && !session.has_kept() && session.seed != 7);
-        let reigns = session.strip().clone();
-        session.grant(Wish::LoadScenario(3));
+        let leaderships = session.strip().clone();
+        session.update(Msg::LoadScenario(3));
         take(&mut session, 0);
-        assert!(*session.strip() == reigns && is_down(&session));
-        session.grant(Wish::Play);
+        assert!(*session.strip() == leaderships && is_down(&session));
+        session.update(Msg::Play);
         play_until(&mut session, "it goes on", |session| session.now().0 > left_at.0.0 + 1_000_000);
     }
 }

@@ -40,7 +40,7 @@ pub(super) struct LiveCluster {
     /// Real time since the last lines arrived or the connection was lost, in microseconds.
     since_us: u64,
     /// The gaps in the record, in order: their first and last moments.
-    unheard: Vec<(Micros, Micros)>,
+    gaps: Vec<(Micros, Micros)>,
     /// Whether the session still waits for all nodes to report their state.
     is_beginning: bool,
 }
@@ -55,16 +55,16 @@ impl LiveCluster {
     fn note_break(&mut self, line: &str) {
         let until = self.reader.record().until();
         if line.contains("\"ev\":\"start\"") && until > Micros::ZERO {
-            self.unheard.push((until, Micros::MAX));
+            self.gaps.push((until, Micros::MAX));
         }
-        if let Some((from, to)) = self.unheard.last_mut()
+        if let Some((from, to)) = self.gaps.last_mut()
             && *to == Micros::MAX
             && until > *from
         {
             *to = until;
             if until < *from + BREAK_MIN {
                 // The stream has continued almost where it was interrupted.
-                self.unheard.pop();
+                self.gaps.pop();
             }
         }
     }
@@ -91,19 +91,19 @@ impl PageSession {
             is_heard,
             chaos,
             since_us: 0,
-            unheard: Vec::new(),
+            gaps: Vec::new(),
             is_beginning: true,
         });
     }
 
     /// The gaps in the record of the watched cluster.
-    pub fn unheard(&self) -> &[(Micros, Micros)] {
-        self.live.as_ref().map_or(&[], |live| &live.unheard)
+    pub fn gaps(&self) -> &[(Micros, Micros)] {
+        self.live.as_ref().map_or(&[], |live| &live.gaps)
     }
 
     /// Whether the displayed moment is in a gap of the record.
-    pub fn is_unheard(&self) -> bool {
-        self.unheard().iter().any(|(from, to)| (*from..*to).contains(&self.now()))
+    pub fn is_in_gap(&self) -> bool {
+        self.gaps().iter().any(|(from, to)| (*from..*to).contains(&self.now()))
     }
 
     /// Whether the session shows a simulation, a recording or a live cluster.
@@ -121,7 +121,7 @@ impl PageSession {
     }
 
     /// The address of another running node while the connection is lost. Otherwise empty.
-    pub fn elsewhere(&self) -> &str {
+    pub fn fallback_url(&self) -> &str {
         let Some(live) = self.live.as_ref().filter(|live| !live.is_heard) else { return "" };
         let runs = |id| self.world().machine(id).is_some_and(|machine| machine.node().is_some());
         let mut others = live.reader.sources().iter().filter(|source| source.id.to_string() != live.by);
@@ -134,10 +134,10 @@ impl PageSession {
         live.is_heard = !lines.is_empty();
         live.since_us = 0;
         let before = live.reader.record().next();
-        let mut trouble = None;
+        let mut error = None;
         for line in lines.lines() {
             // A line with an impossible event is skipped. The node's next report of its state corrects the picture.
-            trouble = live.reader.line(line).err().or(trouble);
+            error = live.reader.line(line).err().or(error);
             live.note_break(line);
         }
         if live.reader.record().next() > EVENTS_MAX + live.reader.record().first() {
@@ -161,8 +161,8 @@ impl PageSession {
             self.extend_timeline();
             self.begin_where_all_are_seen();
         }
-        if let Some(trouble) = trouble {
-            self.refusal = Some(format!("The page left out an event that a node reported: {trouble}."));
+        if let Some(error) = error {
+            self.refusal = Some(format!("The page left out an event that a node reported: {error}."));
         }
     }
 
@@ -238,16 +238,16 @@ impl PageSession {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::msg::{Act, BreakPoint, ClusterReply, When, Wish};
+    use crate::msg::{BreakCondition, Breakpoint, ClusterMsg, ClusterReply, Msg};
     use crate::session::record::tests::recording;
     use crate::session::tests::{play_until, session};
 
     fn watched(chaos: bool) -> PageSession {
         let mut session = session();
-        session.grant(Wish::Watch { by: "node-0".to_owned(), chaos });
-        session.grant(Wish::Hear(recording()));
-        session.grant(Wish::Hear(r#"{"t_us":1500000,"ev":"now"}"#.to_owned()));
-        session.grant(Wish::GoOn);
+        session.update(Msg::Watch { by: "node-0".to_owned(), chaos });
+        session.update(Msg::Hear(recording()));
+        session.update(Msg::Hear(r#"{"t_us":1500000,"ev":"now"}"#.to_owned()));
+        session.update(Msg::GoOn);
         session
     }
 
@@ -260,16 +260,16 @@ mod tests {
     fn a_cluster_is_waited_for_until_it_is_heard() {
         let watch = || {
             let mut session = session();
-            session.grant(Wish::Watch { by: "node-0".to_owned(), chaos: false });
+            session.update(Msg::Watch { by: "node-0".to_owned(), chaos: false });
             session
         };
         let mut session = watch();
-        session.grant(Wish::Hear(String::new()));
+        session.update(Msg::Hear(String::new()));
         assert_eq!(session.awaited_node(), Some("node-0"), "it is asked again");
-        session.grant(Wish::Hear(recording()));
+        session.update(Msg::Hear(recording()));
         assert_eq!(session.awaited_node(), None);
         let mut session = watch();
-        session.grant(Wish::LoadScenario(0));
+        session.update(Msg::LoadScenario(0));
         assert!(session.awaited_node().is_none() && !session.watches());
     }
 
@@ -280,26 +280,26 @@ mod tests {
             (session.source(), leader(&session)),
             (RunSource::Live { chaos: false, now: true }, Some(2))
         );
-        session.grant(Wish::Seek { at_us: 300_000 });
+        session.update(Msg::Seek { at_us: 300_000 });
         assert_eq!(
             (session.source(), leader(&session)),
             (RunSource::Live { chaos: false, now: false }, Some(1))
         );
-        session.grant(Wish::Act(Act::TakeSnapshot(0)));
+        session.update(Msg::Act(ClusterMsg::TakeSnapshot(0)));
         assert_eq!(session.refusal(), Some(text::live::PAST));
-        session.grant(Wish::GoOn);
+        session.update(Msg::GoOn);
         assert_eq!(leader(&session), Some(2));
-        session.grant(Wish::Hear(String::new()));
+        session.update(Msg::Hear(String::new()));
         assert!(session.is_lost());
-        assert_eq!(session.elsewhere(), "http://127.0.0.1:8002");
+        assert_eq!(session.fallback_url(), "http://127.0.0.1:8002");
     }
 
     #[test]
     fn at_a_break_point_the_page_is_in_the_past_of_the_cluster() {
         let mut session = watched(false);
-        session.grant(Wish::Seek { at_us: 301_000 });
-        session.grant(Wish::Break(vec![BreakPoint { when: When::Leads, node: None, on: true }]));
-        session.grant(Wish::Play);
+        session.update(Msg::Seek { at_us: 301_000 });
+        session.update(Msg::Break(vec![Breakpoint { when: BreakCondition::Leads, node: None, on: true }]));
+        session.update(Msg::Play);
         play_until(&mut session, "the break-point", |session| !session.playing);
         assert_eq!(session.world().now(), Micros(800_000));
         assert_eq!(session.source(), RunSource::Live { chaos: false, now: false });
@@ -308,12 +308,12 @@ mod tests {
     #[test]
     fn what_is_done_to_it_is_asked_of_its_nodes() {
         let mut session = watched(false);
-        session.grant(Wish::Act(Act::Crash(2)));
+        session.update(Msg::Act(ClusterMsg::Crash(2)));
         assert_eq!(session.refusal(), Some(text::live::NO_CHAOS));
         assert_eq!(session.take_cluster_requests(), []);
 
         let mut session = watched(true);
-        session.grant(Wish::Act(Act::Isolate(2)));
+        session.update(Msg::Act(ClusterMsg::Isolate(2)));
         let requests = session.take_cluster_requests();
         let bodies = [r#"["node-2"]"#, r#"["node-2"]"#, r#"["node-0","node-1"]"#];
         for (node, (request, peers)) in requests.iter().zip(bodies).enumerate() {
@@ -323,9 +323,9 @@ mod tests {
         assert_eq!(requests.len(), 3);
         // A cut link is shown once its node has confirmed the cut.
         let number = requests[2].number;
-        session.grant(Wish::ClusterReply(ClusterReply { number, status: 204, ..ClusterReply::default() }));
-        session.grant(Wish::Hear(r#"{"t_us":2500000,"ev":"now"}"#.to_owned()));
-        session.grant(Wish::GoOn);
+        session.update(Msg::ClusterReply(ClusterReply { number, status: 204, ..ClusterReply::default() }));
+        session.update(Msg::Hear(r#"{"t_us":2500000,"ev":"now"}"#.to_owned()));
+        session.update(Msg::GoOn);
         let cuts = session.world().network().links().filter(|(_, _, link)| link.cut);
         assert_eq!(cuts.map(|(from, to, _)| (from.0, to.0)).collect::<Vec<_>>(), [(2, 0), (2, 1)]);
     }
@@ -333,7 +333,7 @@ mod tests {
     #[test]
     fn a_partition_also_heals_the_links_within_each_side() {
         let mut session = watched(true);
-        session.grant(Wish::Act(Act::Partition(vec![0])));
+        session.update(Msg::Act(ClusterMsg::Partition(vec![0])));
         let requests: Vec<_> =
             session.take_cluster_requests().into_iter().map(|request| (request.path, request.body)).collect();
         let request = |node: u32, what: &str, peers: &str| {
@@ -354,18 +354,18 @@ mod tests {
     #[test]
     fn a_break_in_which_nothing_was_heard_is_remembered() {
         let mut session = watched(false);
-        assert_eq!(session.unheard(), []);
-        session.grant(Wish::Hear(String::new()));
+        assert_eq!(session.gaps(), []);
+        session.update(Msg::Hear(String::new()));
         let began_again = |t_ms: u64| {
             let first = recording().lines().next().expect("it begins").to_owned();
             first.replace("\"cut_short\"", &format!("\"began_ms\":{t_ms},\"cut_short\""))
         };
-        session.grant(Wish::Hear(began_again(9_000) + "\n{\"t_us\":100,\"ev\":\"now\"}"));
-        let [(from, to)] = session.unheard() else { panic!("{:?}", session.unheard()) };
+        session.update(Msg::Hear(began_again(9_000) + "\n{\"t_us\":100,\"ev\":\"now\"}"));
+        let [(from, to)] = session.gaps() else { panic!("{:?}", session.gaps()) };
         assert!(*from == Micros(1_500_000) && *to > *from + BREAK_MIN, "{from:?} {to:?}");
         let at_us = from.0 + 1;
-        session.grant(Wish::GoOn);
-        session.grant(Wish::Seek { at_us });
-        assert!(session.is_unheard());
+        session.update(Msg::GoOn);
+        session.update(Msg::Seek { at_us });
+        assert!(session.is_in_gap());
     }
 }

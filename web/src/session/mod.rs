@@ -45,7 +45,7 @@ use self::gone_messages::GoneMessages;
 use self::history::EventHistory;
 use self::kept::Kept;
 pub use self::lesson::{
-    Course, Fitting, LessonForm, LessonPart, LessonProgress, Material, OpenLesson, WrongMark, choices,
+    Course, LessonForm, LessonPart, LessonProgress, OpenLesson, Suggestion, Suggestions, WrongMark, choices,
 };
 use self::live::LiveCluster;
 use self::notice::CurrentNotice;
@@ -53,15 +53,14 @@ pub use self::notice::{NoticeView, Offer, Tone};
 pub use self::odds::WorkerTask;
 use self::opening::{library, open};
 use self::record::PendingRecording;
-pub use self::rules::{Case, Hunt};
+pub use self::rules::{Case, Search};
 use self::scenario::RunInfo;
 pub use self::scenario::{Download, SettingsView, ShareView};
 pub use self::speech::Speech;
 pub use self::tour::Tour;
-use crate::model::{Face, Geometry, PlacedFlight, clamp_speed, face, place_flights};
+use crate::model::{Geometry, MessageStyle, PlacedFlight, clamp_speed, message_style, place_flights};
 use crate::msg::{
-    BreakPoint, CompareWish, DiagramWindow, EventFilter, Follow, LessonWish, ListStep, OddsWish, Selection,
-    Wish,
+    Breakpoint, Comparison, CourseMsg, DiagramWindow, Direction, EventFilter, Follow, Msg, OddsMsg, Selection,
 };
 use crate::text;
 
@@ -135,12 +134,12 @@ pub struct PageSession {
     /// A speed that the session has set by itself, until the slider shows it.
     new_speed: Option<f64>,
     /// The break-points.
-    pub breaks: Vec<BreakPoint>,
+    pub breaks: Vec<Breakpoint>,
     /// The delay for messages that the user delays, in milliseconds.
     pub delay_ms: u32,
     /// The time span that the timeline shows, in microseconds. `None` shows the whole run.
     pub timeline_window: Option<(u64, u64)>,
-    compare: Option<CompareWish>,
+    compare: Option<Comparison>,
     /// The earliest moment to which the user can go back.
     earliest: Micros,
     /// Number of past events when the session last updated its view of the present.
@@ -148,7 +147,7 @@ pub struct PageSession {
     /// A number that changes whenever anything other than the present moment may have changed.
     pub revision: u64,
     /// How often the run has moved at once to a distant moment of its branch.
-    pub leaps: u64,
+    pub jump_count: u64,
 }
 
 impl PageSession {
@@ -204,7 +203,7 @@ impl PageSession {
             earliest: Micros::ZERO,
             event_count: 0,
             revision: 0,
-            leaps: 0,
+            jump_count: 0,
         };
         session.reset_run_info();
         session.process_events();
@@ -212,101 +211,101 @@ impl PageSession {
     }
 
     /// Carries out a wish.
-    pub fn grant(&mut self, wish: Wish) {
+    pub fn update(&mut self, msg: Msg) {
         self.revision += 1;
         // A watched cluster sends messages all the time. They must not prolong the time for which a refusal is shown.
-        let is_by_hand = !matches!(wish, Wish::Hear(_) | Wish::ClusterReply(_) | Wish::StageSize { .. });
-        if matches!(wish, Wish::Play | Wish::TogglePlay | Wish::StepForward | Wish::StepBack | Wish::GoOn) {
+        let is_by_hand = !matches!(msg, Msg::Hear(_) | Msg::ClusterReply(_) | Msg::StageSize { .. });
+        if matches!(msg, Msg::Play | Msg::TogglePlay | Msg::StepForward | Msg::StepBack | Msg::GoOn) {
             self.refusal = None;
         }
-        match wish {
-            Wish::Play
-            | Wish::TogglePlay
-            | Wish::StepForward
-            | Wish::StepEvent(ListStep::Next)
-            | Wish::Visit { .. }
-            | Wish::GoOn
+        match msg {
+            Msg::Play
+            | Msg::TogglePlay
+            | Msg::StepForward
+            | Msg::StepEvent(Direction::Next)
+            | Msg::Visit { .. }
+            | Msg::GoOn
                 if self.waits_for_answer() =>
             {
                 self.refusal = Some(text::lesson::ANSWER_FIRST.to_owned());
             }
-            Wish::Follow(Follow::Cause | Follow::Field(_)) | Wish::Odds(OddsWish::Ask) if self.is_asked() => {
+            Msg::Follow(Follow::Cause | Follow::Field(_)) | Msg::Odds(OddsMsg::Ask) if self.is_asked() => {
                 self.refusal = Some(text::lesson::ANSWER_FIRST.to_owned());
             }
-            Wish::Play => self.set_playing(true),
-            Wish::Pause => self.set_playing(false),
-            Wish::TogglePlay => self.set_playing(!self.playing),
-            Wish::StepForward => self.step_forward(),
-            Wish::StepBack => self.step_back(),
-            Wish::Speed(speed) => self.play_at(speed),
-            Wish::Restart { .. } if self.is_record() => self.seek(Micros::ZERO),
-            Wish::Restart { seed } if seed == self.seed && self.shows_lesson() => {
-                self.learn(LessonWish::StartOver);
+            Msg::Play => self.set_playing(true),
+            Msg::Pause => self.set_playing(false),
+            Msg::TogglePlay => self.set_playing(!self.playing),
+            Msg::StepForward => self.step_forward(),
+            Msg::StepBack => self.step_back(),
+            Msg::Speed(speed) => self.play_at(speed),
+            Msg::Restart { .. } if self.is_record() => self.seek(Micros::ZERO),
+            Msg::Restart { seed } if seed == self.seed && self.shows_lesson() => {
+                self.learn(CourseMsg::StartOver);
             }
-            Wish::Restart { seed } => self.load(self.current, seed),
-            Wish::LoadScenario(place) => {
+            Msg::Restart { seed } => self.load(self.current, seed),
+            Msg::LoadScenario(place) => {
                 if let Some(scenario) = self.scenarios.get(place) {
                     self.load(place, scenario.setup.seed);
                 }
             }
-            Wish::Select(selection) => {
+            Msg::Select(selection) => {
                 self.leave_a_trail(selection);
                 if let Selection::Event(event) = selection {
                     self.reach_event(event);
                 }
                 self.select(selection);
             }
-            Wish::SelectMessage(turn) => self.select_message(turn),
-            Wish::Follow(follow) => self.follow(follow),
-            Wish::Letter { key, focused } => self.press(key, focused),
-            Wish::CloseMenu => self.menu_open = false,
-            Wish::Act(act) => self.act(&act),
-            Wish::StageSize { width, height } => {
+            Msg::SelectMessage(turn) => self.select_message(turn),
+            Msg::Follow(follow) => self.follow(follow),
+            Msg::Letter { key, focused } => self.press(key, focused),
+            Msg::CloseMenu => self.menu_open = false,
+            Msg::Act(msg) => self.act(&msg),
+            Msg::StageSize { width, height } => {
                 self.stage_size = (width, height);
                 self.measure();
             }
-            Wish::LogWindow { first, columns } => self.log_window = (first, columns),
-            Wish::DiagramWindow(window) => self.diagram_window = window,
-            Wish::JumpTo { at_us, event } => {
+            Msg::LogWindow { first, columns } => self.log_window = (first, columns),
+            Msg::DiagramWindow(window) => self.diagram_window = window,
+            Msg::JumpTo { at_us, event } => {
                 self.seek(Micros(at_us));
                 self.leave_a_trail(Selection::Event(event));
                 self.select(Selection::Event(event));
             }
-            Wish::Seek { at_us } => self.seek(Micros(at_us)),
-            Wish::Visit { at_us } => self.visit(Micros(at_us)),
-            Wish::StepMoment(turn) if self.shows_lesson() => self.learn(LessonWish::Turn(turn)),
-            Wish::StepMoment(turn) => self.step_moment(turn),
-            Wish::GoOn if self.watches() => self.follow_now(),
-            Wish::GoOn => self.run_on(),
-            Wish::TimelineWindow(window) => self.timeline_window = Some(window),
-            Wish::Compare(compare) => self.compare = compare,
-            Wish::StepEvent(turn) => self.step_event(turn),
-            Wish::Undo => self.undo(),
-            Wish::Redo => self.redo(),
-            Wish::SwitchBranch(id) => self.switch_branch(BranchId(id)),
-            Wish::NameBranch { branch, name } => self.name_branch(BranchId(branch), &name),
-            Wish::DeleteBranch(id) => self.delete_branch(BranchId(id)),
-            Wish::LeaveOut(place) => self.leave_out(place),
-            Wish::LeaveOutRest => self.leave_out_rest(),
-            Wish::ReturnToKept => self.return_to_kept(),
-            Wish::FilterEvents(filter) => self.event_filter = filter,
-            Wish::DelayBy(ms) => self.delay_ms = ms,
-            Wish::Break(points) => self.breaks = points,
-            Wish::Odds(wish) => self.look_ahead(wish),
-            Wish::Share => self.look_at_share(),
-            Wish::Save(format) => self.save(format),
-            Wish::OpenFile { name, text } => self.open_file(&name, &text),
-            Wish::RefuseFile { name, cause } => self.refuse_file(&name, vec![cause]),
-            Wish::OpenScript(text) => self.open_script(&text),
-            Wish::Tour => self.begin_tour(),
-            Wish::Lesson(wish) => self.learn(wish),
-            Wish::Rules(wish) => self.break_it(wish),
-            Wish::Configure(typed) => self.configure(typed),
-            Wish::OpenLink(fragment) => self.open_link(&fragment),
-            Wish::DismissNotice => self.dismiss_notice(),
-            Wish::Watch { by, chaos } => self.watch(by, chaos),
-            Wish::Hear(lines) => self.hear(&lines),
-            Wish::ClusterReply(reply) => self.handle_cluster_reply(&reply),
+            Msg::Seek { at_us } => self.seek(Micros(at_us)),
+            Msg::Visit { at_us } => self.visit(Micros(at_us)),
+            Msg::StepMoment(turn) if self.shows_lesson() => self.learn(CourseMsg::Turn(turn)),
+            Msg::StepMoment(turn) => self.step_moment(turn),
+            Msg::GoOn if self.watches() => self.follow_now(),
+            Msg::GoOn => self.run_on(),
+            Msg::TimelineWindow(window) => self.timeline_window = Some(window),
+            Msg::Compare(compare) => self.compare = compare,
+            Msg::StepEvent(turn) => self.step_event(turn),
+            Msg::Undo => self.undo(),
+            Msg::Redo => self.redo(),
+            Msg::SwitchBranch(id) => self.switch_branch(BranchId(id)),
+            Msg::NameBranch { branch, name } => self.name_branch(BranchId(branch), &name),
+            Msg::DeleteBranch(id) => self.delete_branch(BranchId(id)),
+            Msg::LeaveOut(place) => self.leave_out(place),
+            Msg::LeaveOutRest => self.leave_out_rest(),
+            Msg::ReturnToKept => self.return_to_kept(),
+            Msg::FilterEvents(filter) => self.event_filter = filter,
+            Msg::DelayBy(ms) => self.delay_ms = ms,
+            Msg::Break(points) => self.breaks = points,
+            Msg::Odds(msg) => self.look_ahead(msg),
+            Msg::Share => self.look_at_share(),
+            Msg::Save(format) => self.save(format),
+            Msg::OpenFile { name, text } => self.open_file(&name, &text),
+            Msg::RefuseFile { name, cause } => self.refuse_file(&name, vec![cause]),
+            Msg::OpenScript(text) => self.open_script(&text),
+            Msg::Tour => self.begin_tour(),
+            Msg::Lesson(msg) => self.learn(msg),
+            Msg::Rules(msg) => self.break_it(msg),
+            Msg::Configure(typed) => self.configure(typed),
+            Msg::OpenLink(fragment) => self.open_link(&fragment),
+            Msg::DismissNotice => self.dismiss_notice(),
+            Msg::Watch { by, chaos } => self.watch(by, chaos),
+            Msg::Hear(lines) => self.hear(&lines),
+            Msg::ClusterReply(reply) => self.handle_cluster_reply(&reply),
         }
         if is_by_hand {
             self.refused_ms = None;
@@ -339,10 +338,10 @@ impl PageSession {
     }
 
     /// Returns the appearance of a message that is in flight or was just lost.
-    pub fn face(&self, id: u64) -> Option<Face> {
+    pub fn message_style(&self, id: u64) -> Option<MessageStyle> {
         match self.world().flight(id) {
-            Some(flight) => Some(face(&flight.from, &flight.to, &flight.payload)),
-            None => self.gone_messages.face(id),
+            Some(flight) => Some(message_style(&flight.from, &flight.to, &flight.payload)),
+            None => self.gone_messages.message_style(id),
         }
     }
 

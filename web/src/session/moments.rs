@@ -11,7 +11,7 @@ use mini_raft_core::time::Micros;
 
 use super::scenario::is_as_written;
 use super::{NoticeView, PageSession, Tone};
-use crate::msg::ListStep;
+use crate::msg::Direction;
 use crate::text;
 
 impl PageSession {
@@ -58,16 +58,16 @@ impl PageSession {
 
     /// Jumps to the next or the previous key moment, and stays at the last one. If the run has no key moments, jumps to
     /// the next or the previous event that changes its course.
-    pub(super) fn step_moment(&mut self, turn: ListStep) {
+    pub(super) fn step_moment(&mut self, turn: Direction) {
         let now = self.now();
         let moments = self.key_moments().map(|moment| moment.at);
         let found = match turn {
-            ListStep::Next => moments.filter(|at| *at > now).min(),
-            ListStep::Previous => moments.filter(|at| *at < now).max(),
+            Direction::Next => moments.filter(|at| *at > now).min(),
+            Direction::Previous => moments.filter(|at| *at < now).max(),
         };
         match found {
             Some(at) => self.visit(at),
-            None if turn == ListStep::Next && self.has_passed_last_moment() => {
+            None if turn == Direction::Next && self.has_passed_last_moment() => {
                 let here = self.key_moments().find(|moment| moment.at == now).map(|it| it.title.clone());
                 let lines = here.into_iter().collect();
                 self.show_notice_until_play(NoticeView::new(Tone::Moment, text::moments::LAST, lines));
@@ -84,7 +84,7 @@ impl PageSession {
     }
 
     /// Jumps to the next or the previous event that changes the course of the run, and describes it.
-    fn step_to_turn(&mut self, turn: ListStep) {
+    fn step_to_turn(&mut self, turn: Direction) {
         let Some(event) = self.step_to(turn, is_turn) else {
             // This is no fault of the user, so it is not shown as a refusal.
             self.refusal = None;

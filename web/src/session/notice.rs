@@ -3,7 +3,7 @@
 use mini_raft_core::play::Verdict;
 
 use super::PageSession;
-use crate::msg::Wish;
+use crate::msg::Msg;
 use crate::text;
 
 /// How long a notice is shown, in milliseconds. Bad news and the reason for a pause stay longer.
@@ -28,7 +28,7 @@ pub struct Offer {
     /// The label.
     pub name: String,
     /// The wishes that carry out the action, in order.
-    pub wishes: Vec<Wish>,
+    pub msgs: Vec<Msg>,
 }
 
 /// The tone of a notice or an event.
@@ -150,8 +150,8 @@ impl NoticeView {
     }
 
     /// Adds an action to the notice.
-    pub(super) fn offering(mut self, name: String, wishes: Vec<Wish>) -> NoticeView {
-        self.offers.push(Offer { name, wishes });
+    pub(super) fn offering(mut self, name: String, msgs: Vec<Msg>) -> NoticeView {
+        self.offers.push(Offer { name, msgs });
         self
     }
 

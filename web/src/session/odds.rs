@@ -15,7 +15,7 @@ use self::question::{hear, question};
 use super::PageSession;
 use super::scenario::scenario_of;
 use crate::model::log::running;
-use crate::msg::{OddsWish, Selection};
+use crate::msg::{OddsMsg, Selection};
 use crate::text;
 
 /// Length of a future, in maximum election timeouts. It leaves time for some failed elections.
@@ -58,28 +58,28 @@ impl PageSession {
         self.odds.task = Some(task);
     }
 
-    pub(super) fn look_ahead(&mut self, wish: OddsWish) {
-        match wish {
-            OddsWish::Ask => {
+    pub(super) fn look_ahead(&mut self, msg: OddsMsg) {
+        match msg {
+            OddsMsg::Ask => {
                 // There is only one worker.
                 self.end_hunt();
                 self.ask_for_futures();
             }
-            OddsWish::Stop => {
+            OddsMsg::Stop => {
                 self.odds.task = Some(WorkerTask::Stop);
                 if let Some(futures) = &mut self.odds.futures {
-                    futures.is_looking = false;
+                    futures.is_running = false;
                 }
             }
-            OddsWish::Hear(part) => {
+            OddsMsg::Hear(part) => {
                 if self.hear_of_hunt(&part) {
                     return;
                 }
-                if let Some(futures) = self.odds.futures.as_mut().filter(|futures| futures.is_looking) {
+                if let Some(futures) = self.odds.futures.as_mut().filter(|futures| futures.is_running) {
                     hear(&part, futures);
                 }
             }
-            OddsWish::Open(seed) => self.open_future(seed),
+            OddsMsg::Open(seed) => self.open_future(seed),
         }
     }
 
@@ -103,8 +103,8 @@ impl PageSession {
             span: Micros(longest.0 * TIMEOUTS).min(SPAN_MAX),
             entry: self.awaited(),
             known: Vec::new(),
-            is_looking: true,
-            trouble: String::new(),
+            is_running: true,
+            error: String::new(),
         };
         self.odds = OddsState {
             task: Some(WorkerTask::Answer(question(&scenario, &futures))),

@@ -101,7 +101,7 @@ mod tests {
     /// At the initial speed, the page shows the election of a leader within two seconds of real time.
     #[test]
     fn first_sight_shows_an_election_within_two_seconds() {
-        let speed = crate::model::SPEED_AT_FIRST;
+        let speed = crate::model::SPEED_DEFAULT;
         let mut events = Vec::new();
         let scenario = &library()[0];
         let mut timeline = open(scenario, scenario.setup.seed, speed, &mut events);

@@ -180,7 +180,7 @@ impl PendingRecording {
 
 #[cfg(test)]
 pub(super) mod tests {
-    use crate::msg::{Act, FileFormat, Wish};
+    use crate::msg::{ClusterMsg, FileFormat, Msg};
     use crate::session::PageSession;
     use crate::session::tests::{play_until, session};
     use crate::text;
@@ -214,7 +214,7 @@ pub(super) mod tests {
 
     fn open(text: String) -> PageSession {
         let mut session = session();
-        session.grant(Wish::OpenFile { name: "run.jsonl".to_owned(), text });
+        session.update(Msg::OpenFile { name: "run.jsonl".to_owned(), text });
         while session.is_reading() {
             session.read_on(|| false);
         }
@@ -231,14 +231,14 @@ pub(super) mod tests {
         assert!(session.is_record(), "{:?}", session.notice());
         assert_eq!(leader(&session).as_deref(), Some("node-1"));
         play_until(&mut session, "another leader", |session| leader(session).as_deref() == Some("node-2"));
-        session.grant(Wish::Seek { at_us: 300_000 });
+        session.update(Msg::Seek { at_us: 300_000 });
         assert_eq!(leader(&session).as_deref(), Some("node-1"));
-        session.grant(Wish::Act(Act::Crash(1)));
-        assert_eq!(session.refusal(), Some(text::record::OVER));
+        session.update(Msg::Act(ClusterMsg::Crash(1)));
+        assert_eq!(session.refusal(), Some(text::record::READ_ONLY));
         // The record has no states from before the first reports of the nodes.
-        session.grant(Wish::Seek { at_us: 0 });
+        session.update(Msg::Seek { at_us: 0 });
         assert_eq!(leader(&session).as_deref(), Some("node-1"));
-        session.grant(Wish::LoadScenario(0));
+        session.update(Msg::LoadScenario(0));
         assert!(!session.is_record());
     }
 
@@ -253,8 +253,8 @@ pub(super) mod tests {
     #[test]
     fn the_trace_of_a_simulation_is_played_again_and_compared() {
         let mut session = session();
-        session.grant(Wish::Seek { at_us: 500_000 });
-        session.grant(Wish::Save(FileFormat::Trace));
+        session.update(Msg::Seek { at_us: 500_000 });
+        session.update(Msg::Save(FileFormat::Trace));
         let trace = session.take_download().expect("there is a file").text;
         let same = open(trace.clone());
         assert!(!same.is_record());

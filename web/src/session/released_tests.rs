@@ -10,7 +10,7 @@ use serde_json::Value;
 
 use super::tests::{play_until, session};
 use super::{LessonPart, LessonProgress, PageSession, Tone};
-use crate::msg::{LessonWish, Unit, Wish};
+use crate::msg::{CourseMsg, Msg, Unit};
 
 macro_rules! released {
     ($path:literal) => {
@@ -20,20 +20,20 @@ macro_rules! released {
 
 const LINKS: &str = released!("09daaf4/links.txt");
 
-fn after(wish: Wish) -> PageSession {
+fn after(msg: Msg) -> PageSession {
     let mut session = session();
-    session.grant(wish);
+    session.update(msg);
     assert_ne!(session.notice().tone, Tone::Bad, "{:?}", session.notice());
     session
 }
 
 /// Opens the released link that begins like this.
 fn link(start: &str) -> PageSession {
-    after(Wish::OpenLink(LINKS.lines().find(|link| link.starts_with(start)).expect(start).to_owned()))
+    after(Msg::OpenLink(LINKS.lines().find(|link| link.starts_with(start)).expect(start).to_owned()))
 }
 
 fn file(text: &str) -> PageSession {
-    after(Wish::OpenFile { name: "file.json".to_owned(), text: text.to_owned() })
+    after(Msg::OpenFile { name: "file.json".to_owned(), text: text.to_owned() })
 }
 
 fn lesson(session: &PageSession) -> &Lesson {
@@ -44,8 +44,8 @@ fn lesson(session: &PageSession) -> &Lesson {
 fn solve(session: &mut PageSession) {
     let parts = &session.course.open().expect("a lesson is open").parts;
     let task = parts.iter().position(|part| *part == LessonPart::Task(0)).expect("a task");
-    session.grant(Wish::Lesson(LessonWish::GoTo(task)));
-    session.grant(Wish::Lesson(LessonWish::Show));
+    session.update(Msg::Lesson(CourseMsg::GoTo(task)));
+    session.update(Msg::Lesson(CourseMsg::Show));
     play_until(session, "the solution", |session| matches!(session.standing(), Some(Standing::Met(_))));
 }
 

@@ -13,10 +13,10 @@ use mini_raft_core::time::Micros;
 use mini_raft_core::timeline::Timeline;
 
 use self::hunt::hear;
-pub use self::hunt::{Hunt, SEARCH, search};
+pub use self::hunt::{SEARCH, Search, search};
 use super::odds::WorkerTask;
 use super::{NoticeView, PageSession, Tone};
-use crate::msg::{CompareWish, OddsWish, RulesWish, Selection};
+use crate::msg::{Comparison, CounterexampleMsg, OddsMsg, Selection};
 use crate::text;
 
 /// How long the run with all rules goes on after the law broke in the other one, so that both can be played side by
@@ -31,7 +31,7 @@ const FIRST_SEED: u64 = 10_000;
 #[derive(Default)]
 pub(super) struct CounterexampleState {
     case: Option<Case>,
-    hunt: Option<Hunt>,
+    hunt: Option<Search>,
 }
 
 impl CounterexampleState {
@@ -67,7 +67,7 @@ impl PageSession {
     }
 
     /// The search for a counterexample, until it has found one or the user closes it.
-    pub fn hunt(&self) -> Option<&Hunt> {
+    pub fn hunt(&self) -> Option<&Search> {
         self.rules.hunt.as_ref()
     }
 
@@ -84,21 +84,21 @@ impl PageSession {
         self.case().map(|case| &case.kept)
     }
 
-    pub(super) fn break_it(&mut self, wish: RulesWish) {
-        match wish {
-            RulesWish::Open { rules, harm } => {
+    pub(super) fn break_it(&mut self, msg: CounterexampleMsg) {
+        match msg {
+            CounterexampleMsg::Open { rules, harm } => {
                 let rules: Vec<Rule> = rules.iter().filter_map(|name| name.parse().ok()).collect();
                 self.open_case(&rules, if harm { Aim::Harm } else { Aim::Law });
             }
-            RulesWish::Search => {
+            CounterexampleMsg::Search => {
                 if let Some((rules, aim)) = self.subject() {
                     self.begin_hunt(rules, aim);
                 }
             }
-            RulesWish::StopSearch => self.end_hunt(),
-            RulesWish::GoBefore => self.stand_before_it_breaks(),
-            RulesWish::Compare => self.compare_with_all_rules(),
-            RulesWish::Leave => {
+            CounterexampleMsg::StopSearch => self.end_hunt(),
+            CounterexampleMsg::GoBefore => self.stand_before_it_breaks(),
+            CounterexampleMsg::Compare => self.compare_with_all_rules(),
+            CounterexampleMsg::Leave => {
                 self.end_hunt();
                 self.rules.case = None;
             }
@@ -189,7 +189,7 @@ impl PageSession {
         let Some(case) = self.case() else { return };
         let at = case.why.parted_at();
         self.seek(at);
-        self.compare = Some(CompareWish { branch: CompareWish::ALL_RULES, at_ends: false });
+        self.compare = Some(Comparison { branch: Comparison::ALL_RULES, at_ends: false });
     }
 
     /// The rules and the aim of the present counterexample, or of the present search.
@@ -201,10 +201,10 @@ impl PageSession {
     fn begin_hunt(&mut self, rules: Vec<Rule>, aim: Aim) {
         // The card of a lesson would hide that of the search, and there is only one worker.
         self.course.leave();
-        self.look_ahead(OddsWish::Stop);
+        self.look_ahead(OddsMsg::Stop);
         self.rules.case.take_if(|case| case.rules != rules);
         let first = self.rules.hunt.as_ref().map_or(FIRST_SEED, |hunt| hunt.next);
-        let hunt = Hunt::from(first, rules, aim);
+        let hunt = Search::from(first, rules, aim);
         self.give_task(WorkerTask::Answer(hunt.question()));
         self.rules.hunt = Some(hunt);
     }
@@ -212,19 +212,19 @@ impl PageSession {
     /// Stops the search. The next one goes on after it.
     pub(super) fn end_hunt(&mut self) {
         let Some(hunt) = &mut self.rules.hunt else { return };
-        hunt.trouble.clear();
-        if std::mem::take(&mut hunt.is_looking) {
+        hunt.error.clear();
+        if std::mem::take(&mut hunt.is_running) {
             self.give_task(WorkerTask::Stop);
         }
     }
 
     /// Takes a part of the worker's answer. Returns false if the worker does not search for a counterexample.
     pub(super) fn hear_of_hunt(&mut self, told: &str) -> bool {
-        let Some(hunt) = self.rules.hunt.as_mut().filter(|hunt| hunt.is_looking) else { return false };
+        let Some(hunt) = self.rules.hunt.as_mut().filter(|hunt| hunt.is_running) else { return false };
         let (aim, failures) = (hunt.aim, hunt.failures);
         let found = hear(told, hunt);
         // A failed assertion ends the worker, so the search needs a new one.
-        if hunt.is_looking && hunt.failures > failures {
+        if hunt.is_running && hunt.failures > failures {
             let question = hunt.question();
             self.give_task(WorkerTask::Answer(question));
         }

@@ -2,8 +2,8 @@
 
 use super::PageSession;
 use super::acts::commands;
-use crate::model::{MenuView, StageView, act_of_key, menu_view, message_items, stage_view};
-use crate::msg::{Act, ListStep, Selection};
+use crate::model::{MenuView, StageView, menu_view, message_items, msg_of_key, stage_view};
+use crate::msg::{ClusterMsg, Direction, Selection};
 
 impl PageSession {
     /// Returns the view of the stage, without the moving messages.
@@ -19,7 +19,7 @@ impl PageSession {
         }
         let mut menu = menu_view(&self.stage(), node)?;
         for item in &mut menu.items {
-            if let Some(why_not) = self.forbidden_in_task(&commands(&item.act, self.world())) {
+            if let Some(why_not) = self.forbidden_in_task(&commands(&item.msg, self.world())) {
                 (item.enabled, item.why_not) = (false, why_not);
             }
         }
@@ -49,26 +49,26 @@ impl PageSession {
 
     /// Returns the next or the previous message in flight. After the last one comes the first. If this message is not
     /// in flight, returns the first.
-    fn message_beside(&self, id: Option<u64>, turn: ListStep) -> Option<u64> {
+    fn message_beside(&self, id: Option<u64>, turn: Direction) -> Option<u64> {
         let ids: Vec<u64> = self.world().flights().map(|flight| flight.id).collect();
         let here = ids.iter().position(|other| Some(*other) == id);
         let count = ids.len();
         let beside = match (here, turn) {
             (None, _) => 0,
-            (Some(here), ListStep::Next) => (here + 1) % count,
-            (Some(here), ListStep::Previous) => (here + count - 1) % count,
+            (Some(here), Direction::Next) => (here + 1) % count,
+            (Some(here), Direction::Previous) => (here + count - 1) % count,
         };
         ids.get(beside).copied()
     }
 
-    pub(super) fn select_message(&mut self, turn: ListStep) {
+    pub(super) fn select_message(&mut self, turn: Direction) {
         let here = match self.selection {
             Selection::Message(id) => Some(id),
             _ => None,
         };
         if let Some(id) = self.message_beside(here, turn) {
             self.select(Selection::Message(id));
-            let label = self.face(id).map(|face| face.label);
+            let label = self.message_style(id).map(|face| face.label);
             label.into_iter().for_each(|label| self.speech.say(label));
         }
     }
@@ -83,12 +83,12 @@ impl PageSession {
             }
             _ => None,
         };
-        let Some(act) = act_of_key(&items.unwrap_or_default(), key) else { return };
-        let next = match act {
-            Act::Drop(id) => self.message_beside(Some(id), ListStep::Next).filter(|next| *next != id),
+        let Some(msg) = msg_of_key(&items.unwrap_or_default(), key) else { return };
+        let next = match msg {
+            ClusterMsg::Drop(id) => self.message_beside(Some(id), Direction::Next).filter(|next| *next != id),
             _ => None,
         };
-        self.act(&act);
+        self.act(&msg);
         // As after a click in the menu. Open, it would lie over other nodes.
         self.menu_open = false;
         // Selects the next message, so that several can be dropped one after the other.

@@ -3,7 +3,7 @@
 use mini_raft_core::raft::NodeId;
 use mini_raft_core::sim::World;
 
-use crate::msg::Act;
+use crate::msg::ClusterMsg;
 
 /// The next task of the tour.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -35,16 +35,20 @@ pub enum Tour {
 
 impl Tour {
     /// Returns the next task after the user has done this.
-    pub fn after(self, act: &Act, world: &World) -> Tour {
-        match (self, act) {
-            (Tour::Crash | Tour::Restart { .. }, Act::Crash(node)) => {
+    pub fn after(self, msg: &ClusterMsg, world: &World) -> Tour {
+        match (self, msg) {
+            (Tour::Crash | Tour::Restart { .. }, ClusterMsg::Crash(node)) => {
                 Tour::Restart { node: *node, led: world.leader() == Some(NodeId(*node)) }
             }
-            (Tour::Restart { .. }, Act::Restart(node)) => Tour::Disturb { node: *node },
-            (Tour::Disturb { .. }, Act::Cut { .. } | Act::Isolate(_) | Act::Partition(_) | Act::Drop(_)) => {
-                Tour::Ask
-            }
-            (Tour::Ask, Act::Request { .. }) => Tour::GoBack,
+            (Tour::Restart { .. }, ClusterMsg::Restart(node)) => Tour::Disturb { node: *node },
+            (
+                Tour::Disturb { .. },
+                ClusterMsg::Cut { .. }
+                | ClusterMsg::Isolate(_)
+                | ClusterMsg::Partition(_)
+                | ClusterMsg::Drop(_),
+            ) => Tour::Ask,
+            (Tour::Ask, ClusterMsg::Request { .. }) => Tour::GoBack,
             (Tour::Done, _) => Tour::Over,
             (tour, _) => tour,
         }

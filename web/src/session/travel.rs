@@ -11,8 +11,8 @@ use mini_raft_core::timeline::{BranchId, Place, Timeline};
 
 use super::history::first_wanted;
 use super::{GoneMessages, NoticeView, PageSession, Tone};
-use crate::model::{Strip, is_listed};
-use crate::msg::{CompareWish, ListStep, Selection, Wish};
+use crate::model::{TimelineSummary, is_listed};
+use crate::msg::{Comparison, Direction, Msg, Selection};
 use crate::text;
 
 /// Time span in which all events are searched. Further away, only the events that are kept for longer are searched.
@@ -28,13 +28,13 @@ const NAME_LETTERS_MAX: usize = 40;
 
 impl PageSession {
     /// The comparison of the present branch with another one, if that one still exists.
-    pub fn compare(&self) -> Option<CompareWish> {
+    pub fn compare(&self) -> Option<Comparison> {
         self.compare.filter(|compare| self.compared(compare.branch).is_some())
     }
 
     /// The run of another branch, or the same steps with all rules of Raft.
     pub fn compared(&self, branch: u32) -> Option<&Timeline> {
-        if branch == CompareWish::ALL_RULES {
+        if branch == Comparison::ALL_RULES {
             self.kept_rules()
         } else {
             self.branches.other(BranchId(branch))
@@ -42,7 +42,7 @@ impl PageSession {
     }
 
     /// The summary of the present branch, for the timeline.
-    pub fn strip(&self) -> &Strip {
+    pub fn strip(&self) -> &TimelineSummary {
         &self.history.summary().strip
     }
 
@@ -65,7 +65,7 @@ impl PageSession {
         let timeline = self.branches.timeline();
         let known_until = timeline.end();
         let first_new = if timeline.is_at_end() { self.event_count } else { u64::MAX };
-        self.leaps += u64::from(self.now() < known_until);
+        self.jump_count += u64::from(self.now() < known_until);
         let result_was_shown = self.result_was_shown();
         let stop = (1..=LEAP_STRIDES).find_map(|stride| {
             self.move_to(known_until + Micros(LEAP_ON.0 * stride / LEAP_STRIDES));
@@ -86,7 +86,7 @@ impl PageSession {
     }
 
     fn move_to(&mut self, at: Micros) {
-        self.leaps += u64::from(at.0.abs_diff(self.now().0) > LEAP_ON.0);
+        self.jump_count += u64::from(at.0.abs_diff(self.now().0) > LEAP_ON.0);
         self.gone_messages = GoneMessages::default();
         self.remainder_us = 0.0;
         self.speech.forget_committed();
@@ -111,7 +111,7 @@ impl PageSession {
     }
 
     /// Moves to the next or the previous event of the filtered list, and selects it.
-    pub(super) fn step_event(&mut self, turn: ListStep) {
+    pub(super) fn step_event(&mut self, turn: Direction) {
         let filter = self.event_filter;
         if let Some(event) = self.step_to(turn, |event| is_listed(event, filter)) {
             let sentence = self.past().event(event).map(text::event);
@@ -120,15 +120,15 @@ impl PageSession {
     }
 
     /// Moves to the next or the previous event for which `is_wanted` returns true, and selects it. Returns its number.
-    pub(super) fn step_to(&mut self, turn: ListStep, is_wanted: impl Fn(&Event) -> bool) -> Option<u64> {
+    pub(super) fn step_to(&mut self, turn: Direction, is_wanted: impl Fn(&Event) -> bool) -> Option<u64> {
         self.refusal = None;
         self.set_playing(false);
         let (started_at, known_until) = (self.now(), self.branches.timeline().end());
         // The search may pass the end of the scenario, whose result must not be shown yet.
         let (result_was_shown, notice) = (self.result_was_shown(), std::mem::take(&mut self.notice));
         let found = match turn {
-            ListStep::Next => self.next_wanted(&is_wanted),
-            ListStep::Previous => self.previous_wanted(&is_wanted),
+            Direction::Next => self.next_wanted(&is_wanted),
+            Direction::Previous => self.previous_wanted(&is_wanted),
         };
         if found.is_none() {
             self.forget_after(known_until);
@@ -241,7 +241,7 @@ impl PageSession {
         let goes_on = !lines.is_empty();
         let notice = (begins || goes_on).then(|| NoticeView::new(Tone::Plain, title, lines))?;
         let go_on = text::branches::GO_ON_ALONE.to_owned();
-        Some(if goes_on { notice.offering(go_on, vec![Wish::LeaveOutRest, Wish::Play]) } else { notice })
+        Some(if goes_on { notice.offering(go_on, vec![Msg::LeaveOutRest, Msg::Play]) } else { notice })
     }
 
     /// The positions of the future steps in the journal.

@@ -6,7 +6,7 @@ use leptos::prelude::*;
 ///
 /// A memo is not enough where it has hundreds of readers: whenever a source changes, Leptos wakes each reader to ask the
 /// memo whether its value has changed, too.
-pub fn steady<T>(of: impl Fn() -> T + 'static) -> Signal<T>
+pub fn deduplicated<T>(of: impl Fn() -> T + 'static) -> Signal<T>
 where
     T: PartialEq + Send + Sync + 'static,
 {

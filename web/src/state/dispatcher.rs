@@ -3,37 +3,40 @@
 use leptos::reactive::owner::{LocalStorage, StoredValue, expect_context};
 use leptos::reactive::traits::{Set, SetValue, UpdateValue, WithValue};
 
-use super::{tab, use_choices};
-use crate::msg::{Act, Selection, Wish};
+use super::{tab, use_preferences};
+use crate::msg::{ClusterMsg, Msg, Selection};
 
 /// The queue of wishes. Copies are handles to the same queue.
 #[derive(Clone, Copy)]
-pub struct WishQueue {
-    queue: StoredValue<Vec<Wish>, LocalStorage>,
+pub struct Dispatcher {
+    queue: StoredValue<Vec<Msg>, LocalStorage>,
     wake: StoredValue<Box<dyn Fn()>, LocalStorage>,
 }
 
-impl Default for WishQueue {
+impl Default for Dispatcher {
     /// Creates an empty queue without a callback.
-    fn default() -> WishQueue {
-        WishQueue { queue: StoredValue::new_local(Vec::new()), wake: StoredValue::new_local(Box::new(|| ())) }
+    fn default() -> Dispatcher {
+        Dispatcher {
+            queue: StoredValue::new_local(Vec::new()),
+            wake: StoredValue::new_local(Box::new(|| ())),
+        }
     }
 }
 
-impl WishQueue {
+impl Dispatcher {
     /// Calls `wake` after each wish.
-    pub fn on_wish(self, wake: impl Fn() + 'static) {
+    pub fn on_send(self, wake: impl Fn() + 'static) {
         self.wake.set_value(Box::new(wake));
     }
 
     /// Sends a wish.
-    pub fn send(self, wish: Wish) {
+    pub fn send(self, msg: Msg) {
         self.queue.update_value(|queue| {
             // A pointer can move several times in a frame. Only the last position counts.
-            if let (Wish::Seek { .. }, Some(Wish::Seek { .. })) = (&wish, queue.last()) {
+            if let (Msg::Seek { .. }, Some(Msg::Seek { .. })) = (&msg, queue.last()) {
                 queue.pop();
             }
-            queue.push(wish);
+            queue.push(msg);
         });
         self.wake();
     }
@@ -44,32 +47,32 @@ impl WishQueue {
     }
 
     /// Sends an action that changes the world.
-    pub fn act(self, act: Act) {
-        self.send(Wish::Act(act));
+    pub fn act(self, act: ClusterMsg) {
+        self.send(Msg::Act(act));
     }
 
     /// Selects an object. For a node, this also opens its menu on the stage.
     pub fn select(self, selection: Selection) {
-        self.send(Wish::Select(selection));
+        self.send(Msg::Select(selection));
     }
 
     /// Returns all wishes since the last call, in their order.
-    pub fn take(self) -> Vec<Wish> {
+    pub fn take(self) -> Vec<Msg> {
         self.queue.try_update_value(std::mem::take).unwrap_or_default()
     }
 }
 
 /// Returns the queue of this page.
-pub fn use_wishes() -> WishQueue {
-    expect_context::<WishQueue>()
+pub fn use_dispatcher() -> Dispatcher {
+    expect_context::<Dispatcher>()
 }
 
 /// Returns a function that selects an object and opens the inspector.
 pub(crate) fn use_inspect() -> impl Fn(Selection) + Copy + 'static {
-    let wishes = use_wishes();
-    let open = use_choices().tab;
+    let dispatcher = use_dispatcher();
+    let open = use_preferences().tab;
     move |selection| {
-        wishes.select(selection);
+        dispatcher.select(selection);
         open.set(tab::INSPECTOR.to_owned());
     }
 }

@@ -1,5 +1,5 @@
 //! Signals, which connect the session with the components. The page provides four contexts: [`RunHandle`] and
-//! [`SharedViews`] give components data, [`WishQueue`] takes the user's requests, and [`Choices`] holds the user's
+//! [`SharedViews`] give components data, [`Dispatcher`] takes the user's requests, and [`Preferences`] holds the user's
 //! preferences.
 
 mod deduplicated;
@@ -9,10 +9,10 @@ mod progress;
 mod run_handle;
 mod shared_views;
 
-pub use deduplicated::steady;
+pub use deduplicated::deduplicated;
 pub(crate) use dispatcher::use_inspect;
-pub use dispatcher::{WishQueue, use_wishes};
-pub use preferences::{Choices, ColourTheme, is_small_window, mark_page, tab, use_choices};
+pub use dispatcher::{Dispatcher, use_dispatcher};
+pub use preferences::{ColourTheme, Preferences, is_small_window, set_root_attribute, tab, use_preferences};
 pub use progress::keep_progress;
 pub use run_handle::{Refresh, RunHandle, use_run};
 pub use shared_views::{SharedViews, use_shared};

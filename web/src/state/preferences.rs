@@ -3,12 +3,12 @@
 use leptos::prelude::*;
 
 use crate::browser::Storage;
-use crate::model::{Overlays, SPEED_AT_FIRST, speed_at, step_of};
+use crate::model::{Overlays, SPEED_DEFAULT, speed_at, step_of};
 use crate::session::LessonForm;
 
 /// The user's preferences, and which dialogs are open.
 #[derive(Clone, Copy)]
-pub struct Choices {
+pub struct Preferences {
     /// The colour theme.
     pub theme: RwSignal<ColourTheme>,
     /// The name of the open panel, at the side of a wide window or in the sheet of a small one; see `panels::sidebar`.
@@ -94,13 +94,13 @@ impl ColourTheme {
     }
 }
 
-impl Default for Choices {
+impl Default for Preferences {
     /// Returns the preferences of a first visitor.
-    fn default() -> Choices {
-        Choices {
+    fn default() -> Preferences {
+        Preferences {
             theme: RwSignal::default(),
             tab: RwSignal::new(tab::INSPECTOR.to_owned()),
-            speed: RwSignal::new(SPEED_AT_FIRST),
+            speed: RwSignal::new(SPEED_DEFAULT),
             free_play: RwSignal::new(true),
             overlays: RwSignal::default(),
             newcomer: RwSignal::new(true),
@@ -123,65 +123,65 @@ impl Default for Choices {
     }
 }
 
-impl Choices {
+impl Preferences {
     /// Returns the preferences that the browser has stored.
-    pub fn remembered() -> Choices {
-        let choices = Choices::default();
+    pub fn load() -> Preferences {
+        let prefs = Preferences::default();
         if is_small_window() {
             // A small window shows the stage above the panel, so the logs are the most useful panel for a first
             // visitor.
-            choices.tab.set(tab::LOGS.to_owned());
+            prefs.tab.set(tab::LOGS.to_owned());
         }
-        if let Some(theme) =
-            recall("theme").and_then(|name| ColourTheme::ALL.into_iter().find(|theme| theme.name() == name))
+        if let Some(theme) = read_stored("theme")
+            .and_then(|name| ColourTheme::ALL.into_iter().find(|theme| theme.name() == name))
         {
-            choices.theme.set(theme);
+            prefs.theme.set(theme);
         }
-        if let Some(tab) = recall("tab") {
-            choices.tab.set(tab);
+        if let Some(tab) = read_stored("tab") {
+            prefs.tab.set(tab);
         }
-        if let Some(letters) = recall("overlays") {
-            choices.overlays.set(Overlays::of_letters(&letters));
+        if let Some(letters) = read_stored("overlays") {
+            prefs.overlays.set(Overlays::of_letters(&letters));
         }
-        choices.newcomer.set(!is_off("tour"));
+        prefs.newcomer.set(!is_off("tour"));
         let author_form = Storage::Tab.get("author").and_then(|text| serde_json::from_str(&text).ok());
-        choices.author_form.set(author_form.unwrap_or_default());
-        choices.letters.set(!is_off("letters"));
-        if let Some(step) = recall("speed").and_then(|step| step.parse().ok()) {
-            choices.speed.set(speed_at(step));
+        prefs.author_form.set(author_form.unwrap_or_default());
+        prefs.letters.set(!is_off("letters"));
+        if let Some(step) = read_stored("speed").and_then(|step| step.parse().ok()) {
+            prefs.speed.set(speed_at(step));
         }
-        choices
+        prefs
     }
 
     /// Stores every later change, and applies the theme and the projector layout to the document.
-    pub fn keep(self) {
+    pub fn persist(self) {
         Effect::new(move |_| {
             let theme = self.theme.get();
-            remember("theme", theme.name());
-            mark_page("data-theme", Some(theme.name()));
+            store("theme", theme.name());
+            set_root_attribute("data-theme", Some(theme.name()));
         });
         Effect::new(move |_| {
-            mark_page("data-projector", self.projector.get().then_some(""));
+            set_root_attribute("data-projector", self.projector.get().then_some(""));
         });
-        Effect::new(move |_| remember("tab", &self.tab.read()));
-        Effect::new(move |_| remember("overlays", &self.overlays.get().letters()));
-        Effect::new(move |_| remember("tour", if self.newcomer.get() { "on" } else { OFF }));
+        Effect::new(move |_| store("tab", &self.tab.read()));
+        Effect::new(move |_| store("overlays", &self.overlays.get().letters()));
+        Effect::new(move |_| store("tour", if self.newcomer.get() { "on" } else { OFF }));
         Effect::new(move |_| {
             Storage::Tab.set("author", &serde_json::to_string(&*self.author_form.read()).unwrap_or_default());
         });
-        Effect::new(move |_| remember("letters", if self.letters.get() { "on" } else { OFF }));
+        Effect::new(move |_| store("letters", if self.letters.get() { "on" } else { OFF }));
         Effect::new(move |_| {
             let step = step_of(self.speed.get());
             if self.free_play.get_untracked() {
-                remember("speed", &step.to_string());
+                store("speed", &step.to_string());
             }
         });
-        Effect::new(move |_| mark_page("data-blank", self.blank.get().then_some("")));
+        Effect::new(move |_| set_root_attribute("data-blank", self.blank.get().then_some("")));
     }
 }
 
 /// Sets or removes an attribute of the root element, for the style sheets.
-pub fn mark_page(name: &str, value: Option<&str>) {
+pub fn set_root_attribute(name: &str, value: Option<&str>) {
     let Some(root) = document().document_element() else { return };
     // This fails only for an invalid name. All names are valid constants.
     let _ = match value {
@@ -191,30 +191,30 @@ pub fn mark_page(name: &str, value: Option<&str>) {
 }
 
 /// Returns the preferences of this page.
-pub fn use_choices() -> Choices {
-    expect_context::<Choices>()
+pub fn use_preferences() -> Preferences {
+    expect_context::<Preferences>()
 }
 
 /// The media query for small windows, which show the stage above a sheet with tabs. `style/layout.css` has the same limits.
-const SMALL: &str = "(max-width: 760px), (max-height: 560px)";
+const SMALL_WINDOW: &str = "(max-width: 760px), (max-height: 560px)";
 
 /// Returns whether the window has a small width or height.
 pub fn is_small_window() -> bool {
-    window().match_media(SMALL).ok().flatten().is_some_and(|media| media.matches())
+    window().match_media(SMALL_WINDOW).ok().flatten().is_some_and(|media| media.matches())
 }
 
 /// The stored value of a disabled preference.
 const OFF: &str = "off";
 
 fn is_off(name: &str) -> bool {
-    recall(name).is_some_and(|value| value == OFF)
+    read_stored(name).is_some_and(|value| value == OFF)
 }
 
-fn recall(name: &str) -> Option<String> {
+fn read_stored(name: &str) -> Option<String> {
     Storage::Local.get(name)
 }
 
-fn remember(name: &str, value: &str) {
+fn store(name: &str, value: &str) {
     // If the storage is full, the preference is lost, which does no harm.
     Storage::Local.set(name, value);
 }

@@ -3,14 +3,14 @@
 use leptos::prelude::*;
 use leptos::task::spawn_local;
 
-use super::{Choices, Refresh, RunHandle};
+use super::{Preferences, Refresh, RunHandle};
 use crate::browser::{self, Storage};
 
 /// The name of the progress in the storage.
 const NAME: &str = "lessons";
 
 /// Reads the stored progress, and from now on merges each change of this tab or another one.
-pub fn keep_progress(run: RunHandle, choices: Choices) {
+pub fn keep_progress(run: RunHandle, prefs: Preferences) {
     let (is_stored, is_persistent) = (RwSignal::new(true), RwSignal::new(false));
     let sync = move || {
         let stored = Storage::Local.get(NAME).unwrap_or_default();
@@ -39,6 +39,6 @@ pub fn keep_progress(run: RunHandle, choices: Choices) {
     });
     Effect::new(move |_| {
         let is_safe = is_stored.get() && is_persistent.get();
-        choices.progress_at_risk.set(has_results.get() && !is_safe);
+        prefs.progress_at_risk.set(has_results.get() && !is_safe);
     });
 }

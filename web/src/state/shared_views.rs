@@ -2,7 +2,7 @@
 
 use leptos::prelude::*;
 
-use super::{Choices, Refresh, RunHandle, steady};
+use super::{Preferences, Refresh, RunHandle, deduplicated};
 use crate::model::{CausesView, Overlays, StageView, WhatIfView, causes_view, what_if_view};
 use crate::msg::Selection;
 use crate::session::PageSession;
@@ -38,12 +38,12 @@ pub struct ScenarioView {
 
 impl SharedViews {
     /// Creates the views from the run.
-    pub fn new(run: RunHandle, choices: Choices) -> SharedViews {
+    pub fn new(run: RunHandle, prefs: Preferences) -> SharedViews {
         let causes = run.view(Refresh::Event, |session| match session.selection {
             Selection::Event(event) => causes_view(session.past(), event),
             _ => CausesView::default(),
         });
-        let overlays = choices.overlays;
+        let overlays = prefs.overlays;
         let what_if = run.view(Refresh::Event, move |session| {
             let shown = if session.is_asked() { Overlays::default() } else { overlays.get() };
             what_if_view(session.world(), shown)
@@ -56,8 +56,8 @@ impl SharedViews {
         SharedViews {
             scenario: run.view_of(steps, scenario_view),
             stage: run.view(Refresh::Event, PageSession::stage),
-            causes: steady(move || causes.get()),
-            what_if: steady(move || what_if.get()),
+            causes: deduplicated(move || causes.get()),
+            what_if: deduplicated(move || what_if.get()),
             is_asked: run.view(Refresh::Event, PageSession::is_asked),
         }
     }

@@ -5,7 +5,7 @@ use mini_raft_core::time::Micros;
 use mini_raft_core::timeline::{Branch, BranchId, Branches, Origin};
 
 use super::{command, moment, plural};
-use crate::msg::ListStep;
+use crate::msg::Direction;
 
 /// Notice after an action at a past moment, which starts a new branch.
 pub const BEGUN: &str = "A new branch begins here. The old future is kept, and you can return to it.";
@@ -41,10 +41,10 @@ pub const NOTHING_TO_UNDO: &str = "nothing was done before this moment";
 pub const NOTHING_TO_REDO: &str = "there is nothing to redo: the last action was not an undo";
 
 /// Returns the reason why the page cannot go to the next or previous event.
-pub fn no_such_event(turn: ListStep) -> &'static str {
+pub fn no_such_event(turn: Direction) -> &'static str {
     match turn {
-        ListStep::Next => "no such event happens in the next 20 seconds",
-        ListStep::Previous => "the page remembers no such event before this one",
+        Direction::Next => "no such event happens in the next 20 seconds",
+        Direction::Previous => "the page remembers no such event before this one",
     }
 }
 

@@ -46,7 +46,7 @@ pub fn event(event: &Event) -> String {
         },
         EventKind::Send { from, to, payload, .. } => {
             let sends = match from {
-                Endpoint::Client(client) => does(client, "send", "sends"),
+                Endpoint::Client(client) => client_with_verb(client, "send", "sends"),
                 Endpoint::Node(node) => format!("{node} sends"),
             };
             format!("{sends} {to} a message: {}.", message_name(payload))
@@ -86,7 +86,7 @@ pub fn event(event: &Event) -> String {
         EventKind::Resume => format!("{node} goes on."),
         EventKind::Fault(done) => capital(format!("{}.", command(done))),
         EventKind::Invoke { client, op: asked, .. } => {
-            format!("{} to {}.", does(client, "want", "wants"), op(asked))
+            format!("{} to {}.", client_with_verb(client, "want", "wants"), op(asked))
         }
         EventKind::Return { client, op: asked, result, served_by, .. } => {
             let by =
@@ -94,17 +94,21 @@ pub fn event(event: &Event) -> String {
             match result {
                 Ok(came_to) => format!(
                     "{} answered{by}: {}, {}.",
-                    does(client, "are", "is"),
+                    client_with_verb(client, "are", "is"),
                     op(asked),
                     outcome(came_to)
                 ),
                 Err(ClientError::Rejected) => {
-                    format!("{} refused{by}: {}. It was not done.", does(client, "are", "is"), op(asked))
+                    format!(
+                        "{} refused{by}: {}. It was not done.",
+                        client_with_verb(client, "are", "is"),
+                        op(asked)
+                    )
                 }
                 Err(ClientError::Unknown) => {
                     format!(
                         "{} up: {}. It may or may not have been done.",
-                        does(client, "give", "gives"),
+                        client_with_verb(client, "give", "gives"),
                         op(asked)
                     )
                 }
@@ -200,7 +204,7 @@ pub fn command(done: &Command) -> String {
         Command::Chance { seed } => format!("random choices continue with seed {seed}"),
         Command::Request { client, op: asked, to, once } => {
             let alone = if *once { " alone" } else { "" };
-            format!("{} {}{alone} to {}", does(client, "ask", "asks"), target(*to), op(asked))
+            format!("{} {}{alone} to {}", client_with_verb(client, "ask", "asks"), target(*to), op(asked))
         }
         Command::Members { add, remove, learners } => {
             let part = |verb: &str, nodes: &[Target]| {
@@ -226,7 +230,7 @@ fn targets(nodes: &[Target]) -> String {
 }
 
 /// Returns a client as the subject of a sentence, with its verb: `c1 asks`, or `You ask` for the user's own client id.
-pub(super) fn does(client: &ClientId, second_person: &str, third_person: &str) -> String {
+pub(super) fn client_with_verb(client: &ClientId, second_person: &str, third_person: &str) -> String {
     if is_you(client) { format!("You {second_person}") } else { format!("{client} {third_person}") }
 }
 

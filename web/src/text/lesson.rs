@@ -8,16 +8,16 @@ pub const ANSWER_FIRST: &str =
 pub const PROGRESS_OPENED: &str = "Your progress in the lessons now includes that in the file.";
 
 /// What separates the parts of an answer.
-const BETWEEN: &str = ", ";
+const SEPARATOR: &str = ", ";
 
 /// Joins the parts of an answer.
 pub fn answer(parts: &[String]) -> String {
-    if parts.is_empty() { "none of them".to_owned() } else { parts.join(BETWEEN) }
+    if parts.is_empty() { "none of them".to_owned() } else { parts.join(SEPARATOR) }
 }
 
 /// Splits an answer into its parts.
 pub fn parts(answer: &str) -> impl Iterator<Item = &str> {
-    answer.split(BETWEEN)
+    answer.split(SEPARATOR)
 }
 
 /// Describes a log by the terms of its entries. A dot is a missing entry.

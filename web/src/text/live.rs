@@ -16,7 +16,7 @@ pub const NO_RESTART: &str = "Start its process where it ran, for example with m
 /// The reason why the page cannot resume a paused node: the pause ends by itself.
 pub const NO_RESUME: &str = "The pause ends by itself.";
 /// The reason why settings are fixed that only a simulation can change.
-pub const THEIR_OWN: &str =
+pub const SIMULATION_ONLY: &str =
     "Real nodes have timers, clocks, disks and a network of their own: these cannot be set here.";
 /// The reason why messages between real nodes cannot be dropped, delayed or duplicated.
 pub const NO_MESSAGES: &str = "Real nodes send this page their messages only after they have arrived.";

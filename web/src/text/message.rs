@@ -4,7 +4,7 @@ use mini_raft_core::raft::{AppendOutcome, Body, Message};
 use mini_raft_core::sim::NetworkPayload;
 use mini_raft_core::sim::event::ClientAnswer;
 
-use super::event::does;
+use super::event::client_with_verb;
 use super::{entries, is_you, log_end, op, outcome, plural};
 
 /// Returns the short name of a message: `AppendEntries with 2 entries`, `heartbeat`, `vote granted`.
@@ -28,7 +28,7 @@ pub fn message(payload: &NetworkPayload) -> String {
     match payload {
         NetworkPayload::Peer(message) => peer(message),
         NetworkPayload::Request { client, op: asked, .. } => {
-            format!("{} to {}.", does(client, "ask", "asks"), op(asked))
+            format!("{} to {}.", client_with_verb(client, "ask", "asks"), op(asked))
         }
         NetworkPayload::Reply { client, answer, .. } => match answer {
             ClientAnswer::Done { outcome: came_to, index } => {

@@ -3,7 +3,7 @@
 use mini_raft_core::scenario::limits;
 use mini_raft_core::time::Micros;
 
-use crate::msg::ListStep;
+use crate::msg::Direction;
 
 /// The reason why the page did not reach a requested moment.
 pub const TOO_FAR: &str = "so much happens before that moment that the page stopped here";
@@ -12,10 +12,10 @@ pub const TOO_FAR: &str = "so much happens before that moment that the page stop
 pub const LAST: &str = "That was the last key moment.";
 
 /// Notice when no event changes the course of the run near the present moment.
-pub fn nothing_happens(turn: ListStep) -> &'static str {
+pub fn nothing_happens(turn: Direction) -> &'static str {
     match turn {
-        ListStep::Next => "In the next 20 seconds, no leader is elected and no server crashes.",
-        ListStep::Previous => "The page remembers no election and no crash before this moment.",
+        Direction::Next => "In the next 20 seconds, no leader is elected and no server crashes.",
+        Direction::Previous => "The page remembers no election and no crash before this moment.",
     }
 }
 

@@ -15,7 +15,7 @@ pub const SAME: &str = "You see a new run of its scenario, with the same events,
 /// Notice about a trace that is too long for this comparison.
 pub const NOT_COMPARED: &str = "You see a new run of its scenario. The file is too long to compare the two.";
 /// The reason why actions are impossible in a recording.
-pub const OVER: &str = "This is a recording of real nodes: what happened cannot be changed.";
+pub const READ_ONLY: &str = "This is a recording of real nodes: what happened cannot be changed.";
 /// The reason why a recording has no odds: its future cannot be simulated.
 pub const NO_FUTURES: &str =
     "The odds come from simulated futures. Too little is known of real nodes to simulate theirs.";

@@ -8,7 +8,7 @@ use crate::browser;
 
 /// A text to be copied, and the button that does it.
 #[component]
-pub fn Copied(
+pub fn CopyField(
     /// The name of the field.
     name: &'static str,
     /// The name of the button.

@@ -3,8 +3,8 @@
 use leptos::prelude::*;
 
 use super::{Slider, SliderScale};
-use crate::msg::{Act, NetworkWish};
-use crate::state::use_wishes;
+use crate::msg::{ClusterMsg, NetworkUpdate};
+use crate::state::use_dispatcher;
 
 /// The names and scales of the sliders, in their order on the page.
 const SLIDERS: [(&str, SliderScale); 4] = [
@@ -23,17 +23,17 @@ pub fn LinkSliders(
     #[prop(into)]
     values: Signal<[f64; 4]>,
 ) -> impl IntoView {
-    let wishes = use_wishes();
+    let dispatcher = use_dispatcher();
     let slider = |(place, (name, scale)): (usize, (&'static str, SliderScale))| {
         let change = move |value: f64| {
             let [least, most, ..] = values.get_untracked();
-            let wish = NetworkWish { link, ..NetworkWish::default() };
-            wishes.act(Act::Network(match place {
+            let update = NetworkUpdate { link, ..NetworkUpdate::default() };
+            dispatcher.send(ClusterMsg::Network(match place {
                 // If the minimum passes the maximum, or the other way round, both get the new value.
-                0 => NetworkWish { latency_ms: Some((value, most.max(value))), ..wish },
-                1 => NetworkWish { latency_ms: Some((least.min(value), value)), ..wish },
-                2 => NetworkWish { loss: Some(value), ..wish },
-                _ => NetworkWish { duplicate: Some(value), ..wish },
+                0 => NetworkUpdate { latency_ms: Some((value, most.max(value))), ..update },
+                1 => NetworkUpdate { latency_ms: Some((least.min(value), value)), ..update },
+                2 => NetworkUpdate { loss: Some(value), ..update },
+                _ => NetworkUpdate { duplicate: Some(value), ..update },
             }));
         };
         view! { <Slider name scale value=Signal::derive(move || values.read()[place]) on_change=change/> }

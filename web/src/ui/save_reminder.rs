@@ -2,15 +2,15 @@
 
 use leptos::prelude::*;
 
-use crate::msg::{LessonWish, Wish};
-use crate::state::{use_choices, use_wishes};
+use crate::msg::{CourseMsg, Msg};
+use crate::state::{use_dispatcher, use_preferences};
 
 /// A line with a button, while the browser has not promised to keep the progress. Safari, for one, deletes a site's
 /// storage after seven days without a visit.
 #[component]
 pub fn SaveReminder() -> impl IntoView {
-    let (wishes, is_at_risk) = (use_wishes(), use_choices().progress_at_risk);
-    let save = move |_| wishes.send(Wish::Lesson(LessonWish::Save));
+    let (dispatcher, is_at_risk) = (use_dispatcher(), use_preferences().progress_at_risk);
+    let save = move |_| dispatcher.send(Msg::Lesson(CourseMsg::Save));
     view! {
         <Show when=move || is_at_risk.get()>
             <p class="note save-reminder">

@@ -11,9 +11,9 @@ use super::http::{header, options};
 use crate::browser::{delay, now_ms};
 
 /// Maximum time for which the page waits for the response before it starts, in milliseconds.
-const PATIENCE_MS: f64 = 3_000.0;
+const DETECT_TIMEOUT_MS: f64 = 3_000.0;
 /// The HTTP status with which `web/offline/sw.js` answers from its cache on a weak network.
-const MAY_BE_OLD: u16 = 203;
+const FROM_CACHE: u16 = 203;
 
 #[wasm_bindgen]
 extern "C" {
@@ -49,14 +49,14 @@ pub fn once_node_is_known(then: fn(RwSignal<Option<ServingNode>>)) {
     let Some(request) = FIRST_REQUEST.with(Option::clone) else { return };
     // Leptos can run tasks only after it has mounted something.
     spawn_local(async move {
-        let patience = delay((request.sent_ms() + PATIENCE_MS - now_ms()) as i32);
+        let patience = delay((request.sent_ms() + DETECT_TIMEOUT_MS - now_ms()) as i32);
         let in_time = Promise::race(&Array::of2(&request.response(), &patience)).await;
         let node = RwSignal::new(response_of(in_time).as_ref().and_then(node_of));
         then(node);
 
         let Some(response) = response_of(request.response().await) else { return };
         node.set(node_of(&response));
-        if response.status() == MAY_BE_OLD {
+        if response.status() == FROM_CACHE {
             let options = options("HEAD", None);
             options.set_cache(RequestCache::NoStore);
             if let Some(response) = response_of(window().fetch_with_str_and_init("./", &options).await) {

@@ -16,9 +16,9 @@ pub use self::detect::{ServingNode, once_node_is_known};
 use self::http::{HttpAnswer, fetch, options};
 use self::stream::Stream;
 use super::now_ms;
-use crate::msg::{ClusterReply, Wish};
+use crate::msg::{ClusterReply, Msg};
 use crate::session::ClusterRequest;
-use crate::state::WishQueue;
+use crate::state::Dispatcher;
 
 /// The HTTP status with which a node asks for a token.
 const UNAUTHORIZED: u16 = 401;
@@ -31,7 +31,7 @@ pub struct Connection {
     /// Whether the node requires a token from this browser. After a sign-in, the browser has a cookie instead.
     pub is_locked: RwSignal<bool>,
     stream: StoredValue<Stream, LocalStorage>,
-    wishes: WishQueue,
+    dispatcher: Dispatcher,
 }
 
 /// Why a sign-in has failed.
@@ -47,23 +47,23 @@ pub enum SignInError {
 
 impl Connection {
     /// Creates a connection that sends all it receives as wishes. It requests nothing yet.
-    pub fn new(node: RwSignal<Option<ServingNode>>, wishes: WishQueue) -> Connection {
+    pub fn new(node: RwSignal<Option<ServingNode>>, dispatcher: Dispatcher) -> Connection {
         let (is_locked, stream) = (RwSignal::new(false), StoredValue::new_local(Stream::default()));
-        let connection = Connection { node, is_locked, stream, wishes };
+        let connection = Connection { node, is_locked, stream, dispatcher };
         connection.resume_when_visible();
         connection
     }
 
     /// Returns the wish to watch the node's cluster. `None` without a node.
-    pub fn wish_to_watch(self) -> Option<Wish> {
-        self.node.get_untracked().map(|ServingNode { name, chaos }| Wish::Watch { by: name, chaos })
+    pub fn connect_msg(self) -> Option<Msg> {
+        self.node.get_untracked().map(|ServingNode { name, chaos }| Msg::Watch { by: name, chaos })
     }
 
     /// Sends a request to the node. Its result arrives as a wish.
     pub fn ask(self, request: ClusterRequest) {
         spawn_local(async move {
             let (number, began_ms) = (request.number, now_ms());
-            let reply = match carry_out(&request).await {
+            let reply = match execute(&request).await {
                 Some(HttpAnswer { status, by, index, text, .. }) => {
                     let took_us = ((now_ms() - began_ms) * 1_000.0).round() as u64;
                     ClusterReply { number, status, by, index, took_us, text }
@@ -74,7 +74,7 @@ impl Connection {
             if reply.status == UNAUTHORIZED {
                 self.set_locked(true);
             }
-            self.wishes.send(Wish::ClusterReply(reply));
+            self.dispatcher.send(Msg::ClusterReply(reply));
         });
     }
 
@@ -115,7 +115,7 @@ pub fn use_connection() -> Connection {
 }
 
 /// Returns the answer that decides a request. `None` if there is none.
-async fn carry_out(request: &ClusterRequest) -> Option<HttpAnswer> {
+async fn execute(request: &ClusterRequest) -> Option<HttpAnswer> {
     let Some(expected) = &request.expected else {
         return send(request, (request.method == "POST").then_some(("content-type", "application/json")))
             .await;

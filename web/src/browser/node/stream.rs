@@ -7,17 +7,17 @@ use wasm_bindgen::JsCast;
 use web_sys::{EventSource, MessageEvent};
 
 use super::http::{fetch, options};
-use super::lag::Lateness;
+use super::lag::Lag;
 use super::{Connection, UNAUTHORIZED};
 use crate::browser::{delay, listen};
-use crate::msg::Wish;
+use crate::msg::Msg;
 
 /// Delay before the page opens the stream again after an error, in milliseconds. The browser's own retries would end
 /// after a response that is not an event stream.
 const RETRY_MS: i32 = 500;
 /// Maximum number of messages that a hidden page receives before it closes the stream. It would have to store them,
 /// because it processes them only when it draws.
-const UNSEEN_MAX: u32 = 1_000;
+const BACKLOG_MAX: u32 = 1_000;
 
 /// The state of the stream.
 #[derive(Default)]
@@ -26,9 +26,9 @@ pub(super) struct Stream {
     source: Option<EventSource>,
     /// The id of the last message, after which a new source continues. Empty for the present.
     place: String,
-    lateness: Lateness,
+    lag: Lag,
     /// Number of messages since the page was last visible.
-    unseen: u32,
+    backlog: u32,
 }
 
 impl Connection {
@@ -73,18 +73,18 @@ impl Connection {
     fn receive(self, message: &MessageEvent) {
         let lines = message.data().as_string().unwrap_or_default();
         let mut stream = self.stream.write_value();
-        if stream.lateness.is_too_late(&lines, Date::now() as i64) {
+        if stream.lag.is_too_late(&lines, Date::now() as i64) {
             drop(stream);
             // The page skips what it has missed, and continues with the present.
             return self.watch(true);
         }
         stream.place = message.last_event_id();
-        stream.unseen = if document().hidden() { stream.unseen + 1 } else { 0 };
-        if let Some(source) = stream.source.as_ref().filter(|_| stream.unseen > UNSEEN_MAX) {
+        stream.backlog = if document().hidden() { stream.backlog + 1 } else { 0 };
+        if let Some(source) = stream.source.as_ref().filter(|_| stream.backlog > BACKLOG_MAX) {
             source.close();
         }
         self.set_locked(false);
-        self.wishes.send(Wish::Hear(lines));
+        self.dispatcher.send(Msg::Hear(lines));
     }
 
     /// After an error, reports that the connection is lost. Then asks for a token, or tries again.
@@ -92,7 +92,7 @@ impl Connection {
         let Some(source) = self.source() else { return };
         let was_answered = source.ready_state() == EventSource::CLOSED;
         source.close();
-        self.wishes.send(Wish::Hear(String::new()));
+        self.dispatcher.send(Msg::Hear(String::new()));
         spawn_local(async move {
             // The browser does not reveal the status of a refused stream, so this sends another request.
             let needs_token = was_answered

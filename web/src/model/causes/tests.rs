@@ -5,10 +5,10 @@ use mini_raft_core::sim::{ClientSetup, Mix, Setup};
 use mini_raft_core::time::Micros;
 
 use super::*;
-use crate::model::test_run::{Sample, other_than};
+use crate::model::test_run::{TestRun, other_than};
 use crate::text;
 
-fn find(sample: &Sample, is_it: impl Fn(&EventKind) -> bool) -> &Event {
+fn find(sample: &TestRun, is_it: impl Fn(&EventKind) -> bool) -> &Event {
     sample.events.iter().rev().find(|event| is_it(&event.kind)).expect("it has happened")
 }
 
@@ -16,11 +16,11 @@ fn find(sample: &Sample, is_it: impl Fn(&EventKind) -> bool) -> &Event {
 /// timeout.
 #[test]
 fn an_election_goes_back_to_a_timer() {
-    let (sample, leader) = Sample::with_leader();
+    let (sample, leader) = TestRun::with_leader();
     let won =
         find(&sample, |kind| matches!(kind, EventKind::Fact(Fact::RoleChanged { to: RoleName::Leader, .. })));
     let chain = chain(sample.past(), won);
-    assert_eq!(chain.root, Root::Timer);
+    assert_eq!(chain.root, RootCause::Timer);
     let facts: Vec<String> = chain
         .events
         .iter()
@@ -48,16 +48,16 @@ fn an_election_goes_back_to_a_timer() {
 /// The causes of an election are all votes of the majority, and through them the nodes that gave them.
 #[test]
 fn a_majority_rests_on_each_of_its_answers() {
-    let (sample, leader) = Sample::with_leader();
+    let (sample, leader) = TestRun::with_leader();
     let won =
         find(&sample, |kind| matches!(kind, EventKind::Fact(Fact::RoleChanged { to: RoleName::Leader, .. })));
     let counted = |event: &&&Event| matches!(event.kind, EventKind::Fact(Fact::VoteCounted { .. }));
-    let grounds = grounds(sample.past(), won);
+    let grounds = contributing_events(sample.past(), won);
     assert_eq!(grounds.iter().filter(counted).count(), 3, "three votes: {grounds:?}");
     let view = causes_view(sample.past(), won.seq);
     assert!(view.spans.len() >= 3 && view.spans.contains_key(&leader.0), "{view:?}");
     let voters: Vec<u32> =
-        view.ways.iter().filter(|(_, to)| *to == leader.0).map(|(from, _)| *from).collect();
+        view.links_used.iter().filter(|(_, to)| *to == leader.0).map(|(from, _)| *from).collect();
     assert!(voters.len() >= 2, "{view:?}");
     assert_eq!(view.mark(won.seq), Some("self"));
     assert!(view.events.iter().all(|event| *event < won.seq && view.mark(*event) == Some("cause")));
@@ -67,7 +67,7 @@ fn a_majority_rests_on_each_of_its_answers() {
 /// An applied entry leads back to the request of a client, by way of the disks of a majority.
 #[test]
 fn an_applied_entry_goes_back_to_a_client() {
-    let (sample, leader) = Sample::with_entry();
+    let (sample, leader) = TestRun::with_entry();
     let follower = other_than(leader, 1);
     let applied = sample
         .events
@@ -76,7 +76,12 @@ fn an_applied_entry_goes_back_to_a_client() {
         .find(|event| event.node == Some(follower) && matches!(event.kind, EventKind::Apply { .. }))
         .expect("it is applied");
     let chain = chain(sample.past(), applied);
-    assert!(matches!(chain.root, Root::Client | Root::Person), "{:?} {:?}", chain.root, chain.events.last());
+    assert!(
+        matches!(chain.root, RootCause::Client | RootCause::Person),
+        "{:?} {:?}",
+        chain.root,
+        chain.events.last()
+    );
     let has = |is_it: fn(&EventKind) -> bool| chain.events.iter().any(|event| is_it(&event.kind));
     assert!(has(|kind| matches!(kind, EventKind::Fact(Fact::CommitLearnt { .. }))));
     let committed = find(&sample, |kind| matches!(kind, EventKind::Fact(Fact::Committed { .. })));
@@ -105,14 +110,14 @@ fn an_applied_entry_goes_back_to_a_client() {
 /// Each effect of an event has that event among its causes.
 #[test]
 fn what_an_event_led_to_names_it_as_its_cause() {
-    let (mut sample, _) = Sample::with_leader();
+    let (mut sample, _) = TestRun::with_leader();
     sample.set("city", "Oslo");
     sample.run_for(100);
     let mut seen = 0;
     for event in &sample.events {
         for effect in effects(sample.past(), event, 100) {
             seen += 1;
-            let causes = grounds(sample.past(), effect);
+            let causes = contributing_events(sample.past(), effect);
             assert!(causes.iter().any(|cause| cause.seq == event.seq), "{event:?} {effect:?}");
             assert!(effect.seq > event.seq);
         }
@@ -123,12 +128,13 @@ fn what_an_event_led_to_names_it_as_its_cause() {
 /// The causes of a message lost on a cut link are its sending and the cut. The message is an effect of the cut.
 #[test]
 fn a_lost_message_blames_what_cut_its_link() {
-    let (mut sample, leader) = Sample::with_leader();
+    let (mut sample, leader) = TestRun::with_leader();
     let other = other_than(leader, 1);
     sample.command(Command::Cut { from: Target::Node(leader), to: Target::Node(other), both: false });
     sample.run_for(200);
     let lost = find(&sample, |kind| matches!(kind, EventKind::Drop { why: DropReason::Cut, .. }));
-    let kinds: Vec<&EventKind> = grounds(sample.past(), lost).iter().map(|event| &event.kind).collect();
+    let kinds: Vec<&EventKind> =
+        contributing_events(sample.past(), lost).iter().map(|event| &event.kind).collect();
     assert!(matches!(kinds[..], [EventKind::Send { .. }, EventKind::Fault(_)]), "{kinds:?}");
     let cut = find(&sample, |kind| matches!(kind, EventKind::Fault(Command::Cut { .. })));
     assert!(effects(sample.past(), cut, 100).iter().any(|effect| effect.seq == lost.seq));
@@ -139,25 +145,25 @@ fn a_lost_message_blames_what_cut_its_link() {
 /// The crash of the receiver is a cause of the loss of a message.
 #[test]
 fn a_message_to_a_crashed_node_blames_the_crash() {
-    let (mut sample, leader) = Sample::with_leader();
+    let (mut sample, leader) = TestRun::with_leader();
     let other = other_than(leader, 2);
     sample.crash(other);
     sample.run_for(200);
     let lost = find(&sample, |kind| matches!(kind, EventKind::Drop { why: DropReason::Down, .. }));
     let crash = find(&sample, |kind| matches!(kind, EventKind::Crash { .. }));
-    assert!(grounds(sample.past(), lost).iter().any(|ground| ground.seq == crash.seq));
+    assert!(contributing_events(sample.past(), lost).iter().any(|ground| ground.seq == crash.seq));
 }
 
 #[test]
 fn a_chain_ends_where_the_past_is_forgotten() {
-    let (mut sample, _) = Sample::with_leader();
+    let (mut sample, _) = TestRun::with_leader();
     sample.run_for(500);
     let kept = sample.events.split_off(sample.events.len() - 40);
     sample.events = kept;
     sample.important = Default::default();
     let cut_off = sample.events.iter().find(|event| event.cause.is_some()).expect("most have a cause");
     let chain = chain(sample.past(), cut_off);
-    assert_eq!(chain.root, Root::Forgotten);
+    assert_eq!(chain.root, RootCause::Forgotten);
     assert_eq!(causes_view(sample.past(), 0), CausesView::default());
 }
 
@@ -174,12 +180,12 @@ fn every_chain_goes_back_in_time_and_ends() {
             mix: Mix::default(),
             keys: 3,
         });
-        let mut sample = Sample::new(setup);
+        let mut sample = TestRun::new(setup);
         sample.run_for(1_500);
         for event in sample.events.iter().step_by(17) {
             let chain = chain(sample.past(), event);
             assert!(chain.events.windows(2).all(|pair| pair[1].seq < pair[0].seq), "seed {seed}: {chain:?}");
-            assert!(!matches!(chain.root, Root::Forgotten), "seed {seed}: all is remembered: {event:?}");
+            assert!(!matches!(chain.root, RootCause::Forgotten), "seed {seed}: all is remembered: {event:?}");
             assert!(causes_view(sample.past(), event.seq).events.len() < EVENTS_MAX);
         }
     }
@@ -188,7 +194,7 @@ fn every_chain_goes_back_in_time_and_ends() {
 /// Each vote of the majority led to the victory, not only the last one.
 #[test]
 fn a_vote_led_to_the_victory_for_which_it_was_counted() {
-    let (sample, _) = Sample::with_leader();
+    let (sample, _) = TestRun::with_leader();
     let is_second = |kind: &EventKind| {
         matches!(kind, EventKind::Fact(Fact::VoteCounted { pre_vote: false, votes: 2, .. }))
     };

@@ -100,7 +100,7 @@ pub fn ballot(world: &World, machine: &Machine) -> Ballot {
 fn count(world: &World, machine: &Machine, term: Term) -> Ballot {
     let mut ballot = Ballot {
         node: machine.id(),
-        standing: standing(machine),
+        standing: eligibility(machine),
         votes: Vec::new(),
         needed: 0,
         could_win: false,
@@ -121,7 +121,7 @@ fn count(world: &World, machine: &Machine, term: Term) -> Ballot {
     ballot
 }
 
-fn standing(machine: &Machine) -> Eligibility {
+fn eligibility(machine: &Machine) -> Eligibility {
     match (machine.status(), machine.node()) {
         (Status::Crashed, _) | (_, None) => Eligibility::Down,
         (Status::Paused, _) => Eligibility::Paused,

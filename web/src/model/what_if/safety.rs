@@ -31,7 +31,7 @@ use crate::model::log::{committed_up_to, log_of, running};
 
 /// Returns the last safe index in the log of each node, by id. For a crashed node, this is the log on its disk.
 pub fn safe_up_to(world: &World) -> Vec<Index> {
-    let is_promised = keeps_promises(world);
+    let is_promised = is_durability_guaranteed(world);
     let proven = proven_safe(world);
     let logs = world.machines().iter().map(log_of);
     // Entries that are known to be committed are safe too, if Raft can keep its promises in this world.
@@ -44,19 +44,19 @@ pub fn safe_up_to(world: &World) -> Vec<Index> {
 }
 
 /// Returns whether committed entries are sure to stay: no rule is left out, and no disk was lost.
-pub fn keeps_promises(world: &World) -> bool {
+pub fn is_durability_guaranteed(world: &World) -> bool {
     world.setup().without.is_empty() && world.machines().iter().all(|machine| machine.wipes() == 0)
 }
 
 /// Returns, for each node, the last entry of its log that can be an anchor, or zero if there is none. This does not
 /// depend on which entries are known to be committed.
 pub fn proven_safe(world: &World) -> Vec<EntryId> {
-    let stock = Stock::take(world);
+    let stock = SafetyInputs::take(world);
     world.machines().iter().map(|machine| stock.anchor_of(log_of(machine))).collect()
 }
 
 /// Everything in a world that determines which entries are safe.
-struct Stock<'a> {
+struct SafetyInputs<'a> {
     /// For each server, every log that it has or might have after a crash.
     logs: Vec<(NodeId, Vec<Log>)>,
     /// The logs that may still grow in a term, each with that term: those of leaders, and of candidates that may become
@@ -68,8 +68,8 @@ struct Stock<'a> {
     configurations: Vec<&'a Configuration>,
 }
 
-impl<'a> Stock<'a> {
-    fn take(world: &'a World) -> Stock<'a> {
+impl<'a> SafetyInputs<'a> {
+    fn take(world: &'a World) -> SafetyInputs<'a> {
         let leads = |id: NodeId, term: Term| {
             let node = world.machine(id).and_then(Machine::node);
             node.is_some_and(|node| node.role() == RoleName::Leader && node.current_term() == term)
@@ -81,7 +81,7 @@ impl<'a> Stock<'a> {
             }
         }
         let logs: Vec<(NodeId, Vec<Log>)> = world.machines().iter().map(logs_of).collect();
-        Stock {
+        SafetyInputs {
             growing: running(world)
                 .filter(|node| match node.role() {
                     RoleName::Leader => true,
@@ -125,7 +125,7 @@ impl<'a> Stock<'a> {
             rivals.push((common_prefix(log, other), without_end(*term)));
         }
         for (term, body) in &self.messages {
-            if !is_like(log, body) {
+            if !agrees_with(log, body) {
                 rivals.push((Index::ZERO, without_end(*term)));
             }
         }
@@ -179,7 +179,7 @@ fn common_prefix(one: &Log, other: &Log) -> Index {
 }
 
 /// Returns whether a message surely agrees with this log, as far as the log goes.
-fn is_like(log: &Log, body: &Body) -> bool {
+fn agrees_with(log: &Log, body: &Body) -> bool {
     let holds = |id: EntryId| id.index <= log.snapshot_id().index || log.holds(id);
     match body {
         Body::AppendEntries(append) => {

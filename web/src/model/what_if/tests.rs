@@ -11,7 +11,7 @@ use mini_raft_core::timeline::Timeline;
 use super::ballot::{Ballot, LikelyVote};
 use super::crash::CrashLoss;
 use super::*;
-use crate::model::test_run::{Sample, other_than};
+use crate::model::test_run::{TestRun, other_than};
 
 fn ballot_of(world: &World, node: NodeId) -> Ballot {
     ballot(world, world.machine(node).expect("there is one"))
@@ -19,7 +19,7 @@ fn ballot_of(world: &World, node: NodeId) -> Ballot {
 
 #[test]
 fn in_a_healthy_cluster_each_could_win_and_one_leads() {
-    let (sample, leader) = Sample::with_leader();
+    let (sample, leader) = TestRun::with_leader();
     for node in (0..5).map(NodeId) {
         let ballot = ballot_of(sample.world(), node);
         assert!(ballot.could_win, "{ballot:?}");
@@ -34,7 +34,7 @@ fn in_a_healthy_cluster_each_could_win_and_one_leads() {
 /// both logs.
 #[test]
 fn a_node_that_is_behind_could_not_win() {
-    let (mut sample, leader) = Sample::with_leader();
+    let (mut sample, leader) = TestRun::with_leader();
     let behind = other_than(leader, 1);
     sample.isolate(behind);
     sample.set("city", "Oslo");
@@ -51,7 +51,7 @@ fn a_node_that_is_behind_could_not_win() {
 
 #[test]
 fn who_is_down_paused_or_without_a_vote_could_not_win() {
-    let (mut sample, leader) = Sample::with_leader();
+    let (mut sample, leader) = TestRun::with_leader();
     let [down, paused] = [1, 2].map(|step| other_than(leader, step));
     let learner = NodeId(5);
     let learners = vec![Target::Node(learner)];
@@ -59,7 +59,7 @@ fn who_is_down_paused_or_without_a_vote_could_not_win() {
     sample.run_for(500);
     sample.crash(down);
     sample.command(Command::Pause { node: Target::Node(paused) });
-    let standing = |sample: &Sample, node| ballot_of(sample.world(), node).standing;
+    let standing = |sample: &TestRun, node| ballot_of(sample.world(), node).standing;
     assert_eq!(standing(&sample, down), Eligibility::Down);
     assert_eq!(standing(&sample, paused), Eligibility::Paused);
     assert_eq!(standing(&sample, learner), Eligibility::NoVoter);
@@ -72,7 +72,7 @@ fn who_is_down_paused_or_without_a_vote_could_not_win() {
 
 #[test]
 fn a_node_that_lost_its_disk_neither_stands_nor_votes() {
-    let (mut sample, leader) = Sample::with_leader();
+    let (mut sample, leader) = TestRun::with_leader();
     sample.set("city", "Oslo");
     sample.run_for(200);
     let lost = other_than(leader, 1);
@@ -107,7 +107,7 @@ fn who_could_win_is_who_wins() {
     let (mut elected, mut hopeless) = (0, 0);
     for seed in 0..150 {
         let mut rng = Rng::new(seed);
-        let mut sample = Sample::new(Setup { seed, ..Setup::default() });
+        let mut sample = TestRun::new(Setup { seed, ..Setup::default() });
         sample.run_until(|world| world.leader().is_some());
         for _ in 0..rng.below(4) {
             let (one, other) = (NodeId(rng.below(5) as u32), NodeId(rng.below(5) as u32));
@@ -210,7 +210,7 @@ fn a_crash_loses_what_was_foretold() {
 
 #[test]
 fn a_crashed_node_has_nothing_more_to_lose() {
-    let (mut sample, leader) = Sample::with_leader();
+    let (mut sample, leader) = TestRun::with_leader();
     sample.set("city", "Oslo");
     sample.run_until(|world| {
         world.machine(leader).and_then(|machine| machine.node()).is_some_and(|node| node.waits_for_disk())

@@ -7,10 +7,10 @@ use leptos::prelude::*;
 use mini_raft_core::scenario::link::text_to_link;
 
 use crate::browser;
-use crate::msg::Wish;
-use crate::session::{Fitting, LessonForm, Material, PageSession};
-use crate::state::{Refresh, use_choices, use_run, use_wishes};
-use crate::ui::{Copied, Modal, sentence};
+use crate::msg::Msg;
+use crate::session::{LessonForm, PageSession, Suggestion, Suggestions};
+use crate::state::{Refresh, use_dispatcher, use_preferences, use_run};
+use crate::ui::{CopyField, Modal, sentence};
 
 /// What the dialog is for.
 const ABOUT: &str = "What you have done by hand becomes the solution of a task. Fill in what your students read. They can open \
@@ -28,17 +28,17 @@ const TOO_LONG: &str = "This run is too long for a lesson. Begin it anew, and do
 /// The name of the lesson's file.
 const FILE: &str = "lesson.json";
 
-/// The dialog, open while `choices.author_open` is true.
+/// The dialog, open while `prefs.author_open` is true.
 #[component]
 pub fn Author() -> impl IntoView {
-    let open = use_choices().author_open;
+    let open = use_preferences().author_open;
     view! { <Modal name="author" title="Make a lesson of this run" open><Contents/></Modal> }
 }
 
 #[component]
 fn Contents() -> impl IntoView {
     // The run stands still while the dialog is open, and finding the goals takes a while.
-    use_wishes().send(Wish::Pause);
+    use_dispatcher().send(Msg::Pause);
     let material = use_run().view(Refresh::Event, PageSession::material).get_untracked();
     view! {
         <div class="help-scroll" tabindex="0" data-scrolls="">
@@ -53,11 +53,11 @@ fn Contents() -> impl IntoView {
 }
 
 #[component]
-fn Form(material: Material) -> impl IntoView {
-    let Material { steps, goals, answers, .. } = material;
+fn Form(material: Suggestions) -> impl IntoView {
+    let Suggestions { steps, goals, answers, .. } = material;
     // The texts stay from the last time. What was chosen then may not fit the run any more.
-    let form = use_choices().author_form;
-    let choose = |chosen: &mut String, from: &[Fitting]| {
+    let form = use_preferences().author_form;
+    let choose = |chosen: &mut String, from: &[Suggestion]| {
         if !from.iter().any(|fitting| fitting.json == *chosen) {
             *chosen = from.first().map(|fitting| fitting.json.clone()).unwrap_or_default();
         }
@@ -105,14 +105,14 @@ fn TextField(name: &'static str, rows: u32, form: RwSignal<LessonForm>, of: Form
 #[component]
 fn ChoiceField(
     name: &'static str,
-    choices: Vec<Fitting>,
+    choices: Vec<Suggestion>,
     form: RwSignal<LessonForm>,
     of: FormField,
 ) -> impl IntoView {
     let chosen = of(&mut form.get_untracked()).clone();
-    let choices = choices
-        .into_iter()
-        .map(|Fitting { name, json }| view! { <option selected=json == chosen value=json>{name}</option> });
+    let choices = choices.into_iter().map(
+        |Suggestion { name, json }| view! { <option selected=json == chosen value=json>{name}</option> },
+    );
     view! {
         <label>
             <span>{name}</span>
@@ -126,7 +126,7 @@ fn ChoiceField(
 /// What is missing, or the finished lesson.
 #[component]
 fn Finished(form: RwSignal<LessonForm>) -> impl IntoView {
-    let (run, wishes, open) = (use_run(), use_wishes(), use_choices().author_open);
+    let (run, dispatcher, open) = (use_run(), use_dispatcher(), use_preferences().author_open);
     let draft = run.view(Refresh::Event, move |session| session.draft(&form.read()));
     let is_wrong = move || !draft.read().1.is_empty();
     let mistakes =
@@ -136,7 +136,7 @@ fn Finished(form: RwSignal<LessonForm>) -> impl IntoView {
         _ => String::new(),
     });
     let try_it = move |_| {
-        wishes.send(Wish::OpenFile { name: FILE.to_owned(), text: draft.get_untracked().0 });
+        dispatcher.send(Msg::OpenFile { name: FILE.to_owned(), text: draft.get_untracked().0 });
         open.set(false);
     };
     let save = move |_| browser::download(FILE, "application/json", &draft.read_untracked().0);
@@ -152,7 +152,7 @@ fn Finished(form: RwSignal<LessonForm>) -> impl IntoView {
                 <button type="button" disabled=is_wrong on:click=save>"Save as a file"</button>
             </p>
             <div hidden=move || link.read().is_empty()>
-                <Copied name="Link to the lesson" button="Copy link" rows=2 text=link/>
+                <CopyField name="Link to the lesson" button="Copy link" rows=2 text=link/>
             </div>
             <p class="note" hidden=move || is_wrong() || !link.read().is_empty()>
                 "The lesson is too long for a link. Send the file."

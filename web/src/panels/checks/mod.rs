@@ -9,8 +9,8 @@ use leptos::prelude::*;
 use mini_raft_core::check::Property;
 
 use self::view::{ChecksView, ViolationView, checks_view};
-use crate::msg::{Selection, Wish};
-use crate::state::{Refresh, tab, use_choices, use_inspect, use_run, use_wishes};
+use crate::msg::{Msg, Selection};
+use crate::state::{Refresh, tab, use_dispatcher, use_inspect, use_preferences, use_run};
 use crate::text::{self, plural};
 use crate::ui::{CloseButton, For, sentence};
 
@@ -31,7 +31,7 @@ fn BadgeAndList(#[prop(into)] view: Signal<ChecksView>) -> impl IntoView {
         if holds() { format!("{summary} of safety hold") } else { format!("Safety is broken: {summary}") }
     };
     let list = NodeRef::<html::Div>::new();
-    let open = use_choices().tab;
+    let open = use_preferences().tab;
     // The first violation opens the list, so that the user does not have to look for it. The list stays closed if the
     // diagram, or the card of a counterexample or of a lesson, shows the violation: it would cover them.
     Effect::new(move |held: Option<bool>| {
@@ -81,13 +81,13 @@ fn BadgeAndList(#[prop(into)] view: Signal<ChecksView>) -> impl IntoView {
 
 #[component]
 fn Violation(violation: ViolationView) -> impl IntoView {
-    let (inspect, wishes) = (use_inspect(), use_wishes());
+    let (inspect, dispatcher) = (use_inspect(), use_dispatcher());
     let ViolationView { event, at_us, property, detail } = violation;
     let see = move |_| {
         inspect(Selection::Event(event));
         // Moves to the moment of the violation, where the events before it are visible.
         if let Some(at_us) = at_us {
-            wishes.send(Wish::JumpTo { at_us, event });
+            dispatcher.send(Msg::JumpTo { at_us, event });
         }
     };
     view! {

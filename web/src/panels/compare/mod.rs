@@ -10,9 +10,9 @@ use web_sys::MouseEvent;
 use self::view::{CompareView, Difference, KeyPair, NodePair, SideView, compare_view};
 use crate::browser;
 use crate::model::hue;
-use crate::msg::{CompareWish, Wish};
+use crate::msg::{Comparison, Msg};
 use crate::panels::playback::{Steps, clock_view};
-use crate::state::{Refresh, use_run, use_wishes};
+use crate::state::{Refresh, use_dispatcher, use_run};
 use crate::ui::{dialog_while, is_on_backdrop, sentence};
 
 /// The labels of the current branch and of the other one.
@@ -21,9 +21,9 @@ const SIDES: [&str; 2] = ["A", "B"];
 /// The dialog. It is open while the session compares two branches.
 #[component]
 pub fn Compare() -> impl IntoView {
-    let wishes = use_wishes();
+    let dispatcher = use_dispatcher();
     let view = use_run().view(Refresh::Text, compare_view);
-    let stop = move || wishes.send(Wish::Compare(None));
+    let stop = move || dispatcher.send(Msg::Compare(None));
     let dialog = dialog_while(move || view.read().is_some());
     let closed = move |_| {
         stop();
@@ -66,11 +66,11 @@ pub fn Compare() -> impl IntoView {
 /// A button that compares the branches at the current moment, or each at its end.
 #[component]
 fn WhenButton(name: &'static str, at_ends: bool, view: Memo<Option<CompareView>>) -> impl IntoView {
-    let wishes = use_wishes();
+    let dispatcher = use_dispatcher();
     let is_chosen = move || view.read().as_ref().is_some_and(|view| view.at_ends == at_ends);
     let choose = move |_| {
         if let Some(CompareView { branch, .. }) = *view.read_untracked() {
-            wishes.send(Wish::Compare(Some(CompareWish { branch, at_ends })));
+            dispatcher.send(Msg::Compare(Some(Comparison { branch, at_ends })));
         }
     };
     view! {

@@ -8,7 +8,7 @@ use mini_raft_core::sim::{Machine, Status, World};
 
 use crate::model::all_keys;
 use crate::model::log::{LogRow, log_of, log_rows};
-use crate::msg::CompareWish;
+use crate::msg::Comparison;
 use crate::session::PageSession;
 use crate::text;
 
@@ -96,12 +96,12 @@ impl KeyPair {
 
 /// Returns the view, or `None` if the session compares no branches.
 pub(super) fn compare_view(session: &PageSession) -> Option<CompareView> {
-    let wish = session.compare()?;
+    let comparison = session.compare()?;
     let branches = &session.branches;
     let present = branches.timeline();
-    let other = session.compared(wish.branch)?;
+    let other = session.compared(comparison.branch)?;
     let now = session.world().now();
-    let (at, other_at) = if wish.at_ends { (present.end(), other.end()) } else { (now, now) };
+    let (at, other_at) = if comparison.at_ends { (present.end(), other.end()) } else { (now, now) };
     let theirs = other.at(other_at);
     let ours = (at != now).then(|| present.at(at));
     let (world, checks) = match &ours {
@@ -110,13 +110,13 @@ pub(super) fn compare_view(session: &PageSession) -> Option<CompareView> {
     };
     let names = text::branches::names(branches);
     let name = |id| names.iter().find(|(other, _)| other.0 == id).map_or("", |(_, name)| name);
-    let [our_name, their_name] = match wish.branch {
-        CompareWish::ALL_RULES => RULES,
+    let [our_name, their_name] = match comparison.branch {
+        Comparison::ALL_RULES => RULES,
         other => [name(branches.current().id.0), name(other)],
     };
     Some(CompareView {
-        branch: wish.branch,
-        at_ends: wish.at_ends,
+        branch: comparison.branch,
+        at_ends: comparison.at_ends,
         sides: [side(our_name, world, checks), side(their_name, theirs.world(), theirs.checks())],
         ..compare_view_of(world, theirs.world())
     })
@@ -215,11 +215,11 @@ mod tests {
     use mini_raft_core::sim::{Command, Setup, Target};
 
     use super::*;
-    use crate::model::test_run::Sample;
+    use crate::model::test_run::TestRun;
 
-    fn two() -> (Sample, Sample) {
+    fn two() -> (TestRun, TestRun) {
         let mut pair = [0, 1].map(|_| {
-            let mut sample = Sample::with_leader().0;
+            let mut sample = TestRun::with_leader().0;
             sample.set("city", "Oslo");
             sample.run_for(300);
             sample
@@ -261,8 +261,8 @@ mod tests {
     /// branches.
     #[test]
     fn entries_of_one_term_may_differ() {
-        let (mut one, leader) = Sample::with_leader();
-        let (mut other, _) = Sample::with_leader();
+        let (mut one, leader) = TestRun::with_leader();
+        let (mut other, _) = TestRun::with_leader();
         one.set("x", "1");
         other.set("x", "2");
         one.run_for(200);
@@ -277,8 +277,8 @@ mod tests {
 
     #[test]
     fn a_node_that_only_one_branch_has_differs_from_the_start() {
-        let small = Sample::new(Setup { nodes: 3, ..Setup::default() });
-        let (large, _) = Sample::with_leader();
+        let small = TestRun::new(Setup { nodes: 3, ..Setup::default() });
+        let (large, _) = TestRun::with_leader();
         let view = compare_view_of(large.world(), small.world());
         assert_eq!(view.nodes.len(), 5);
         assert!(view.nodes[4].rows[1].is_none() && view.nodes[4].differs_at == Some(1));

@@ -3,15 +3,15 @@
 
 use leptos::prelude::*;
 
-use crate::msg::Wish;
+use crate::msg::Msg;
 use crate::session::PageSession;
-use crate::state::{Refresh, use_run, use_wishes};
+use crate::state::{Refresh, use_dispatcher, use_run};
 use crate::ui::sentence;
 
 /// Shows which node the page connects to. If the node does not answer, a button opens a simulation instead.
 #[component]
 pub fn Connecting() -> impl IntoView {
-    let (run, wishes) = (use_run(), use_wishes());
+    let (run, dispatcher) = (use_run(), use_dispatcher());
     let node = run.view(Refresh::Event, |session| session.awaited_node().unwrap_or_default().to_owned());
     let is_lost = run.view(Refresh::Event, PageSession::is_lost);
     view! {
@@ -20,7 +20,7 @@ pub fn Connecting() -> impl IntoView {
             <Show when=move || is_lost.get()>
                 <p>"The node does not answer. The page keeps trying to reach it."</p>
                 <p>
-                    <button type="button" on:click=move |_| wishes.send(Wish::LoadScenario(0))>
+                    <button type="button" on:click=move |_| dispatcher.send(Msg::LoadScenario(0))>
                         "Show a simulation instead"
                     </button>
                 </p>

@@ -3,7 +3,7 @@
 use mini_raft_core::raft::{Breaks, Rule};
 
 /// Says what a server does without this rule, and what it does with it. A text is empty if the event of the run says it.
-pub(super) fn conduct(rule: Rule) -> [&'static str; 2] {
+pub(super) fn behaviour(rule: Rule) -> [&'static str; 2] {
     const WAITS: &str = "waits for its disk first";
     const REFUSES: &str = "refuses that leader, and tells it the current term";
     const ASKS: &str = "first asks the others whether it still leads";
@@ -58,7 +58,7 @@ pub(super) fn conduct(rule: Rule) -> [&'static str; 2] {
 }
 
 /// Says why nobody can be harmed without this rule alone. `None` if somebody can.
-pub(super) fn harmless(rule: Rule) -> Option<&'static str> {
+pub(super) fn why_harmless(rule: Rule) -> Option<&'static str> {
     match rule.breaks() {
         Breaks::Liveness | Breaks::Pace => Some(
             "Nobody can be told anything false: this rule only keeps the cluster moving. Other rules keep it safe.",

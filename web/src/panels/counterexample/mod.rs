@@ -7,18 +7,18 @@ mod view;
 use leptos::html;
 use leptos::prelude::*;
 
-use self::view::{CaseView, ExplanationCardView, HuntView, case_view};
+use self::view::{CounterexampleView, ExplanationCardView, SearchView, counterexample_view};
 use crate::browser;
-use crate::msg::{RulesWish, Wish};
+use crate::msg::{CounterexampleMsg, Msg};
 use crate::session::PageSession;
-use crate::state::{Refresh, use_choices, use_run, use_wishes};
+use crate::state::{Refresh, use_dispatcher, use_preferences, use_run};
 use crate::text::count;
 use crate::ui::sentence;
 
 /// Shows the counterexample, if there is one. The page's address is then the link to it.
 #[component]
 pub fn Counterexample() -> impl IntoView {
-    let view = use_run().view(Refresh::Event, case_view);
+    let view = use_run().view(Refresh::Event, counterexample_view);
     let shown = Signal::derive(move || view.get().unwrap_or_default());
     let link = Memo::new(move |_| shown.read().link.clone());
     Effect::new(move |_| {
@@ -31,14 +31,14 @@ pub fn Counterexample() -> impl IntoView {
 }
 
 #[component]
-fn Case(view: Signal<CaseView>) -> impl IntoView {
+fn Case(view: Signal<CounterexampleView>) -> impl IntoView {
     let send = use_send();
-    let rules_open = use_choices().rules_open;
+    let rules_open = use_preferences().rules_open;
     let cards = Memo::new(move |_| view.read().cards.clone());
     let is_hunting = Memo::new(move |_| view.read().hunt.is_some());
     let hunt = Signal::derive(move || view.read().hunt.clone().unwrap_or_default());
     let leave = move |_| {
-        send(RulesWish::Leave);
+        send(CounterexampleMsg::Leave);
         // The focused button disappears with the card.
         browser::focus_once_drawn(".stage-svg");
     };
@@ -67,7 +67,7 @@ fn Case(view: Signal<CaseView>) -> impl IntoView {
                 <ol class="case-cards">
                     {move || cards.get().into_iter().map(|card| view! { <Card card/> }).collect_view()}
                 </ol>
-                <Show when=move || is_hunting.get()><Hunt hunt/></Show>
+                <Show when=move || is_hunting.get()><Search hunt/></Show>
             </div>
             <Buttons view/>
         </section>
@@ -77,9 +77,9 @@ fn Case(view: Signal<CaseView>) -> impl IntoView {
 /// One of the three sentences that explain the run. A click leads to its moment.
 #[component]
 fn Card(card: ExplanationCardView) -> impl IntoView {
-    let wishes = use_wishes();
-    let ExplanationCardView { title, at, lines, see } = card;
-    let go = move |_| wishes.send(see.clone());
+    let dispatcher = use_dispatcher();
+    let ExplanationCardView { title, at, lines, show_msg } = card;
+    let go = move |_| dispatcher.send(show_msg.clone());
     view! {
         <li>
             <button type="button" on:click=go>
@@ -92,13 +92,13 @@ fn Card(card: ExplanationCardView) -> impl IntoView {
 }
 
 #[component]
-fn Buttons(view: Signal<CaseView>) -> impl IntoView {
+fn Buttons(view: Signal<CounterexampleView>) -> impl IntoView {
     let send = use_send();
-    let wishes = use_wishes();
+    let dispatcher = use_dispatcher();
     let has_run = move || !view.read().cards.is_empty();
     let go_on = move |_| match view.read_untracked().next.clone() {
-        Some((_, wish)) => wishes.send(wish),
-        None => send(RulesWish::GoBefore),
+        Some((_, msg)) => dispatcher.send(msg),
+        None => send(CounterexampleMsg::GoBefore),
     };
     let next = move || view.read().next.as_ref().map_or(strings::AGAIN, |(name, _)| *name);
     view! {
@@ -110,15 +110,15 @@ fn Buttons(view: Signal<CaseView>) -> impl IntoView {
                 type="button"
                 title="The same steps with the rule, side by side"
                 disabled=move || !has_run()
-                on:click=move |_| send(RulesWish::Compare)
+                on:click=move |_| send(CounterexampleMsg::Compare)
             >
                 "Keep the rule"
             </button>
             <button
                 type="button"
                 title=move || if view.read().is_only_slow { strings::NO_SEARCH } else { strings::SEARCH }
-                disabled=move || view.read().is_only_slow || view.read().hunt.as_ref().is_some_and(|hunt| hunt.is_looking)
-                on:click=move |_| send(RulesWish::Search)
+                disabled=move || view.read().is_only_slow || view.read().hunt.as_ref().is_some_and(|hunt| hunt.is_running)
+                on:click=move |_| send(CounterexampleMsg::Search)
             >
                 "Find another"
             </button>
@@ -128,25 +128,25 @@ fn Buttons(view: Signal<CaseView>) -> impl IntoView {
 
 /// The progress of the search.
 #[component]
-fn Hunt(hunt: Signal<HuntView>) -> impl IntoView {
+fn Search(hunt: Signal<SearchView>) -> impl IntoView {
     let send = use_send();
     let now = || window().performance().map_or(0.0, |clock| clock.now());
     let (began_ms, first) = (now(), hunt.read_untracked().runs);
-    let told = Memo::new(move |_| hunt.read().told.clone());
+    let status = Memo::new(move |_| hunt.read().status.clone());
     // The numbers change many times a second, so they stand outside the live region.
     let progress = move || {
-        let HuntView { runs, is_looking, .. } = *hunt.read();
+        let SearchView { runs, is_running, .. } = *hunt.read();
         let seconds = (now() - began_ms) / 1_000.0;
         let rate = (runs - first.min(runs)) as f64 / seconds.max(0.1);
-        is_looking.then(|| format!(" {} runs, {} a second", count(runs), count(rate as u64)))
+        is_running.then(|| format!(" {} runs, {} a second", count(runs), count(rate as u64)))
     };
     view! {
         <div class="case-hunt">
-            <span><span role="status">{move || told.get()}</span>{progress}</span>
+            <span><span role="status">{move || status.get()}</span>{progress}</span>
             <button
                 type="button"
-                hidden=move || !hunt.read().is_looking
-                on:click=move |_| send(RulesWish::StopSearch)
+                hidden=move || !hunt.read().is_running
+                on:click=move |_| send(CounterexampleMsg::StopSearch)
             >
                 "Stop"
             </button>
@@ -155,7 +155,7 @@ fn Hunt(hunt: Signal<HuntView>) -> impl IntoView {
 }
 
 /// Returns a function that sends a request about the counterexample.
-fn use_send() -> impl Fn(RulesWish) + Copy + Send + Sync + 'static {
-    let wishes = use_wishes();
-    move |wish| wishes.send(Wish::Rules(wish))
+fn use_send() -> impl Fn(CounterexampleMsg) + Copy + Send + Sync + 'static {
+    let dispatcher = use_dispatcher();
+    move |msg| dispatcher.send(Msg::Rules(msg))
 }

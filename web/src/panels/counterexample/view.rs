@@ -4,15 +4,15 @@ use mini_raft_core::counterexample::{Aim, Explanation};
 use mini_raft_core::raft::{Breaks, Rule};
 use mini_raft_core::sim::{Event, EventKind};
 
-use super::consequence::{conduct, consequence, harmless};
+use super::consequence::{behaviour, consequence, why_harmless};
 use super::strings;
-use crate::msg::{RulesWish, Wish};
+use crate::msg::{CounterexampleMsg, Msg};
 use crate::session::{Case, PageSession};
 use crate::text;
 
 /// The card.
 #[derive(Clone, Debug, Default, PartialEq)]
-pub(super) struct CaseView {
+pub(super) struct CounterexampleView {
     /// The question that the run answers.
     pub(super) title: String,
     /// The rules that are left out.
@@ -20,13 +20,13 @@ pub(super) struct CaseView {
     /// The explanation. Empty during the first search.
     pub(super) cards: Vec<ExplanationCardView>,
     /// The next thing to see, with the label of its button.
-    pub(super) next: Option<(&'static str, Wish)>,
+    pub(super) next: Option<(&'static str, Msg)>,
     /// The URL fragment of the link to the run.
     pub(super) link: String,
     /// Whether the rules only prevent delays, which a search does not find.
     pub(super) is_only_slow: bool,
     /// The search for another run.
-    pub(super) hunt: Option<HuntView>,
+    pub(super) hunt: Option<SearchView>,
 }
 
 /// A part of the explanation.
@@ -39,38 +39,38 @@ pub(super) struct ExplanationCardView {
     /// The sentences.
     pub(super) lines: Vec<String>,
     /// The wish that leads there.
-    pub(super) see: Wish,
+    pub(super) show_msg: Msg,
 }
 
 /// The search for another run.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub(super) struct HuntView {
+pub(super) struct SearchView {
     /// How many runs were tried.
     pub(super) runs: u64,
     /// What the page does, or why there is no result.
-    pub(super) told: String,
+    pub(super) status: String,
     /// Whether the search goes on.
-    pub(super) is_looking: bool,
+    pub(super) is_running: bool,
 }
 
 /// Returns the card, or `None` if there is no counterexample. A lesson has the same place.
-pub(super) fn case_view(session: &PageSession) -> Option<CaseView> {
+pub(super) fn counterexample_view(session: &PageSession) -> Option<CounterexampleView> {
     if session.course.open().is_some() {
         return None;
     }
     let (case, hunt) = (session.case(), session.hunt());
-    let hunt = hunt.filter(|hunt| hunt.is_looking || !hunt.trouble.is_empty());
+    let hunt = hunt.filter(|hunt| hunt.is_running || !hunt.error.is_empty());
     let rules = case.map(|case| &case.rules).or(hunt.map(|hunt| &hunt.rules))?;
-    let hunt = hunt.map(|hunt| HuntView {
+    let hunt = hunt.map(|hunt| SearchView {
         runs: hunt.runs,
-        told: if hunt.is_looking {
+        status: if hunt.is_running {
             strings::search(hunt.is_shrinking).to_owned()
         } else {
-            hunt.trouble.clone()
+            hunt.error.clone()
         },
-        is_looking: hunt.is_looking,
+        is_running: hunt.is_running,
     });
-    Some(CaseView {
+    Some(CounterexampleView {
         title: strings::title(rules),
         rule: strings::rules(rules),
         cards: case.map(|case| cards(&case.rules, &case.why)).unwrap_or_default(),
@@ -84,17 +84,17 @@ pub(super) fn case_view(session: &PageSession) -> Option<CaseView> {
     })
 }
 
-fn next(case: &Case, is_broken: bool) -> Option<(&'static str, Wish)> {
+fn next(case: &Case, is_broken: bool) -> Option<(&'static str, Msg)> {
     if !is_broken {
-        return Some((strings::BREAK, Wish::StepForward));
+        return Some((strings::BREAK, Msg::StepForward));
     }
     let rules: Vec<String> = case.rules.iter().map(|rule: &Rule| rule.name().to_owned()).collect();
     let may_harm = case.aim == Aim::Law
         && case.why.broken.is_some()
         && !case.why.is_visible()
-        && of_the_rule(&case.rules, harmless).is_none();
+        && of_the_rule(&case.rules, why_harmless).is_none();
     let label = if case.is_harm_stored { strings::HARM } else { strings::SEARCH_FOR_HARM };
-    may_harm.then_some((label, Wish::Rules(RulesWish::Open { rules, harm: true })))
+    may_harm.then_some((label, Msg::Rules(CounterexampleMsg::Open { rules, harm: true })))
 }
 
 /// Returns the explanation: where the rule would have said no, the promise that was made because it did not, and the
@@ -102,23 +102,23 @@ fn next(case: &Case, is_broken: bool) -> Option<(&'static str, Wish)> {
 fn cards(rules: &[Rule], why: &Explanation) -> Vec<ExplanationCardView> {
     let parted_at = why.parted_at();
     let node = text::or_none(why.without.as_ref().or(why.with.as_ref()).and_then(|event| event.node));
-    let [without, with] = of_the_rule(rules, |rule| Some(conduct(rule))).unwrap_or_default();
-    let told = |event: &Option<Event>, conduct: &str| match event {
+    let [without, with] = of_the_rule(rules, |rule| Some(behaviour(rule))).unwrap_or_default();
+    let status = |event: &Option<Event>, conduct: &str| match event {
         _ if !conduct.is_empty() => format!("{node} {conduct}."),
         None => strings::NOTHING.to_owned(),
         Some(event) if event.at == parted_at => strings::in_detail(event),
         Some(event) => strings::later(event),
     };
-    let see = |event: &Event| Wish::JumpTo { at_us: event.at.0, event: event.seq };
+    let show_msg = |event: &Event| Msg::JumpTo { at_us: event.at.0, event: event.seq };
     let [no, promise] = strings::TITLES;
     let mut cards = vec![ExplanationCardView {
         title: no,
         at: text::moment(parted_at),
         lines: vec![
-            format!("{} {}", strings::WITHOUT, told(&why.without, without)),
-            format!("{} {}", strings::WITH, told(&why.with, with)),
+            format!("{} {}", strings::WITHOUT, status(&why.without, without)),
+            format!("{} {}", strings::WITH, status(&why.with, with)),
         ],
-        see: why.without.as_ref().map_or(Wish::Seek { at_us: parted_at.0 }, see),
+        show_msg: why.without.as_ref().map_or(Msg::Seek { at_us: parted_at.0 }, show_msg),
     }];
     // What a rule for clients protects is an answer, not a vote or an acknowledgement.
     let is_for_clients = rules.iter().all(|rule| rule.breaks() == Breaks::Client);
@@ -129,7 +129,7 @@ fn cards(rules: &[Rule], why: &Explanation) -> Vec<ExplanationCardView> {
         title: if made.is_some() { promise } else { strings::WHAT_FOLLOWS },
         at: text::moment(made.map_or(parted_at, |made| made.at)),
         lines: made.map(strings::promise).into_iter().chain(consequences).collect(),
-        see: made.map_or(Wish::Seek { at_us: parted_at.0 }, see),
+        show_msg: made.map_or(Msg::Seek { at_us: parted_at.0 }, show_msg),
     });
     let mut harmed = match why.broken.as_ref().map(|event| &event.kind) {
         Some(EventKind::Violation(violation)) => {
@@ -140,12 +140,12 @@ fn cards(rules: &[Rule], why: &Explanation) -> Vec<ExplanationCardView> {
         }
         _ => vec![strings::stuck(why.missing.as_ref())],
     };
-    harmed.extend(of_the_rule(rules, harmless).map(str::to_owned));
+    harmed.extend(of_the_rule(rules, why_harmless).map(str::to_owned));
     cards.push(ExplanationCardView {
         title: strings::harm(why.broken.is_some(), why.is_visible()),
         at: text::moment(why.at),
         lines: harmed,
-        see: Wish::Rules(RulesWish::GoBefore),
+        show_msg: Msg::Rules(CounterexampleMsg::GoBefore),
     });
     cards
 }
@@ -168,7 +168,7 @@ mod tests {
     fn a_run_shows_harm_or_the_card_says_why_there_is_none() {
         for &rule in Rule::ALL {
             let shows_harm = |aim| stored(rule, aim).and_then(|run| explain(&run, Aim::Harm)).is_some();
-            assert_eq!(shows_harm(Aim::Law) || shows_harm(Aim::Harm), harmless(rule).is_none(), "{rule}");
+            assert_eq!(shows_harm(Aim::Law) || shows_harm(Aim::Harm), why_harmless(rule).is_none(), "{rule}");
         }
     }
 

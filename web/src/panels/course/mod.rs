@@ -6,8 +6,8 @@ use leptos::prelude::*;
 
 use self::view::{UnitView, course_view};
 use crate::browser;
-use crate::msg::{LessonWish, Unit, Wish};
-use crate::state::{Refresh, use_choices, use_run, use_wishes};
+use crate::msg::{CourseMsg, Msg, Unit};
+use crate::state::{Refresh, use_dispatcher, use_preferences, use_run};
 use crate::ui::{Modal, SaveReminder};
 
 /// How long a lesson takes, and what happens in it.
@@ -17,16 +17,16 @@ const ABOUT: &str = "Each lesson takes a few minutes. You try something, predict
 /// What practice is.
 const PRACTICE: &str = "Random runs that stop where it gets interesting. There is always another one.";
 
-/// The dialog. It is open while `choices.course_open` is true.
+/// The dialog. It is open while `prefs.course_open` is true.
 #[component]
 pub fn Course() -> impl IntoView {
-    let open = use_choices().course_open;
+    let open = use_preferences().course_open;
     view! { <Modal name="course" title="Learn Raft" open><Contents/></Modal> }
 }
 
 #[component]
 fn Contents() -> impl IntoView {
-    let (wishes, view) = (use_wishes(), use_run().view(Refresh::Event, course_view));
+    let (dispatcher, view) = (use_dispatcher(), use_run().view(Refresh::Event, course_view));
     let items = Memo::new(move |_| view.read().items.clone());
     let open = use_open_lesson();
     let next = move |_| view.read_untracked().next.into_iter().for_each(open);
@@ -35,8 +35,8 @@ fn Contents() -> impl IntoView {
         <div class="help-scroll" tabindex="0" data-scrolls="">
             <p>{ABOUT}</p>
             <p class="files">
-                <button class="primary" type="button" on:click=next>{move || view.read().go_on.clone()}</button>
-                <span class="note">{move || view.read().told.clone()}</span>
+                <button class="primary" type="button" on:click=next>{move || view.read().continue_label.clone()}</button>
+                <span class="note">{move || view.read().summary.clone()}</span>
             </p>
             <p class="files">
                 <button type="button" on:click=practice>{move || format!("Practice {}", view.read().practice)}</button>
@@ -48,7 +48,7 @@ fn Contents() -> impl IntoView {
             </ol>
             <h3>"Your progress"</h3>
             <p class="files">
-                <button type="button" on:click=move |_| wishes.send(Wish::Lesson(LessonWish::Save))>"Save as a file"</button>
+                <button type="button" on:click=move |_| dispatcher.send(Msg::Lesson(CourseMsg::Save))>"Save as a file"</button>
                 <label class="button">
                     "Open a saved one …"
                     <input class="for-screen-readers" type="file" accept=".json,application/json" data-opens=""/>
@@ -77,10 +77,10 @@ fn Item(item: UnitView) -> impl IntoView {
 
 /// Returns a function that opens a lesson or a question and closes the dialog.
 fn use_open_lesson() -> impl Fn(Unit) + Copy + 'static {
-    let (wishes, choices) = (use_wishes(), use_choices());
+    let (dispatcher, prefs) = (use_dispatcher(), use_preferences());
     move |unit| {
-        wishes.send(Wish::Lesson(LessonWish::Open(unit)));
-        choices.course_open.set(false);
+        dispatcher.send(Msg::Lesson(CourseMsg::Open(unit)));
+        prefs.course_open.set(false);
         browser::focus_once_drawn(".lesson-next");
     }
 }

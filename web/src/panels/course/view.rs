@@ -13,11 +13,11 @@ pub(super) struct CourseView {
     /// The lesson or the question to begin or to go on with.
     pub(super) next: Option<Unit>,
     /// The name of the button that does so.
-    pub(super) go_on: String,
+    pub(super) continue_label: String,
     /// The number of the next random question.
     pub(super) practice: u64,
     /// The progress, in words.
-    pub(super) told: String,
+    pub(super) summary: String,
 }
 
 /// A lesson, or a sheet of questions.
@@ -82,10 +82,10 @@ pub(super) fn course_view(session: &PageSession) -> CourseView {
     let lessons = || items.iter().filter(|item| matches!(item.unit, Unit::Lesson(_)));
     let done = lessons().filter(|item| item.state == UnitState::Done).count();
     CourseView {
-        go_on: next.map(go_on).unwrap_or_default(),
+        continue_label: next.map(continue_label).unwrap_or_default(),
         next: next.map(|item| item.unit),
         practice: course.next_practice(),
-        told: format!("{done} of {} done", lessons().count()),
+        summary: format!("{done} of {} done", lessons().count()),
         items,
     }
 }
@@ -136,7 +136,7 @@ fn sheet_item(course: &Course, sheet: usize, of: &Sheet, open: Option<Unit>) -> 
     }
 }
 
-fn go_on(item: &UnitView) -> String {
+fn continue_label(item: &UnitView) -> String {
     let verb = if item.state == UnitState::New { "Begin" } else { "Go on with" };
     match item.unit {
         Unit::Lesson(position) => format!("{verb} lesson {}", position + 1),

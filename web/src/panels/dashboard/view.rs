@@ -239,12 +239,12 @@ mod tests {
     use mini_raft_core::sim::{Command, Target};
 
     use super::*;
-    use crate::model::test_run::Sample;
+    use crate::model::test_run::TestRun;
 
     #[test]
     fn health_is_what_the_leader_reaches() {
-        let (mut sample, leader) = Sample::with_leader();
-        let health = |sample: &Sample| overview(sample.world()).health;
+        let (mut sample, leader) = TestRun::with_leader();
+        let health = |sample: &TestRun| overview(sample.world()).health;
         assert_eq!(health(&sample), HealthView::Healthy);
         let others: Vec<NodeId> = (0..5).map(NodeId).filter(|id| *id != leader).collect();
         sample.crash(others[0]);
@@ -257,7 +257,7 @@ mod tests {
 
     #[test]
     fn a_leader_that_is_cut_off_does_not_make_a_cluster_healthy() {
-        let (mut sample, leader) = Sample::with_leader();
+        let (mut sample, leader) = TestRun::with_leader();
         for other in (0..5).map(NodeId).filter(|id| *id != leader) {
             sample.command(Command::Cut { from: Target::Node(other), to: Target::Node(leader), both: false });
         }
@@ -267,7 +267,7 @@ mod tests {
     /// A node without its disk looks like a follower, but does not count for a majority.
     #[test]
     fn a_node_that_lost_its_disk_does_not_count() {
-        let (mut sample, leader) = Sample::with_leader();
+        let (mut sample, leader) = TestRun::with_leader();
         let others: Vec<NodeId> = (0..5).map(NodeId).filter(|id| *id != leader).collect();
         let lost = Target::Node(others[0]);
         sample.command(Command::Crash { node: lost });
@@ -287,7 +287,7 @@ mod tests {
     /// Two of three new voters are down, although three of the five old ones run.
     #[test]
     fn a_joint_configuration_needs_both_majorities() {
-        let (mut sample, leader) = Sample::with_leader();
+        let (mut sample, leader) = TestRun::with_leader();
         let others: Vec<Target> = (0..5).map(NodeId).filter(|id| *id != leader).map(Target::Node).collect();
         let remove = others[2..].to_vec();
         sample.command(Command::Members { add: vec![], remove, learners: vec![] });
@@ -300,7 +300,7 @@ mod tests {
 
     #[test]
     fn nodes_are_counted_by_what_they_are() {
-        let (mut sample, leader) = Sample::with_leader();
+        let (mut sample, leader) = TestRun::with_leader();
         sample.crash(NodeId((leader.0 + 1) % 5));
         let view = overview(sample.world());
         assert_eq!(

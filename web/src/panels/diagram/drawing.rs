@@ -24,13 +24,13 @@ const WORDS_PX: f64 = 15.0;
 
 #[component]
 pub(super) fn Drawing(state: DiagramState) -> impl IntoView {
-    let DiagramState { view, sheet, size, hover, .. } = state;
-    let lit = Memo::new(move |_| view.read().lit());
+    let DiagramState { view, layout, size, hover, .. } = state;
+    let highlighted = Memo::new(move |_| view.read().highlighted());
     let now = move || {
-        let (sheet, now_us) = (sheet.read(), view.read().now_us);
-        line(Point { x: 0.0, y: sheet.y(now_us) }, Point { x: sheet.width, y: sheet.y(now_us) })
+        let (layout, now_us) = (layout.read(), view.read().now_us);
+        line(Point { x: 0.0, y: layout.y(now_us) }, Point { x: layout.width, y: layout.y(now_us) })
     };
-    let chosen = move || selected(&view.read(), &sheet.read()).and_then(way);
+    let chosen = move || selected(&view.read(), &layout.read()).and_then(way);
     view! {
         <svg
             class="diagram-sheet"
@@ -41,19 +41,19 @@ pub(super) fn Drawing(state: DiagramState) -> impl IntoView {
             data-diagram=""
             data-from-us=move || view.read().from_us
             data-to-us=move || view.read().to_us
-            data-lit=move || view.read().is_lit().to_string()
+            data-highlighted=move || view.read().has_highlight().to_string()
             use:watch_size=move |width, height| size.set((width, height))
             on:wheel=move |event| state.turn_wheel(&event)
             on:pointerdown=move |event| state.press(&event)
             on:pointermove=move |event| state.drag(&event)
-            on:pointerup=move |event| state.let_go(&event)
-            on:pointercancel=move |event| state.let_go(&event)
+            on:pointerup=move |event| state.release(&event)
+            on:pointercancel=move |event| state.release(&event)
             on:pointerleave=move |_| hover.set(None)
             on:click=move |event| state.click(&event)
             on:keydown=move |event| state.press_key(&event)
         >
             <g class="diagram-times">
-                <For each=move || times(&sheet.read()) key=Clone::clone let((d, y, text))>
+                <For each=move || times(&layout.read()) key=Clone::clone let((d, y, text))>
                     <g>
                         <path d=d></path>
                         <text x="4" y=y>{text}</text>
@@ -61,39 +61,39 @@ pub(super) fn Drawing(state: DiagramState) -> impl IntoView {
                 </For>
             </g>
             <g class="diagram-lines">
-                <For each=move || lines(&view.read(), &sheet.read()) key=Clone::clone let:d><path d=d></path></For>
+                <For each=move || lines(&view.read(), &layout.read()) key=Clone::clone let:d><path d=d></path></For>
             </g>
             <g class="diagram-bands">
-                <For each=move || bands(&view.read(), &sheet.read()) key=Clone::clone let((state, hue, [x, y, width, height]))>
+                <For each=move || bands(&view.read(), &layout.read()) key=Clone::clone let((state, hue, [x, y, width, height]))>
                     <g data-state=state data-hue=hue>
                         <rect x=x y=y width=width height=height></rect>
                     </g>
                 </For>
             </g>
-            <Layer class="diagram-arrows" view sheet of=paths/>
+            <Layer class="diagram-arrows" view layout of=paths/>
             <g class="diagram-words">
-                <For each=move || band_words(&view.read(), &sheet.read()) key=Clone::clone let((hue, x, y, text))>
+                <For each=move || band_words(&view.read(), &layout.read()) key=Clone::clone let((hue, x, y, text))>
                     <text x=x y=y data-hue=hue>{text}</text>
                 </For>
             </g>
-            <Layer class="diagram-calls" view sheet of=bars/>
+            <Layer class="diagram-calls" view layout of=bars/>
             <g translate="no" class="diagram-asked">
-                <For each=move || labels(&view.read(), &sheet.read()) key=Clone::clone let((look, transform, text))>
+                <For each=move || labels(&view.read(), &layout.read()) key=Clone::clone let((look, transform, text))>
                     <text transform=transform dy="3.5" data-look=look>{text}</text>
                 </For>
             </g>
-            <Layer class="diagram-marks" view sheet of=symbols/>
+            <Layer class="diagram-marks" view layout of=symbols/>
             // The causes of the selected event, drawn a second time on top of everything that fades.
             <g class="diagram-lit">
-                <Layer view=lit sheet of=stretches/>
-                <Layer class="diagram-arrows" view=lit sheet of=paths/>
-                <Layer class="diagram-calls" view=lit sheet of=bars/>
-                <Layer class="diagram-marks" view=lit sheet of=symbols/>
+                <Layer view=highlighted layout of=stretches/>
+                <Layer class="diagram-arrows" view=highlighted layout of=paths/>
+                <Layer class="diagram-calls" view=highlighted layout of=bars/>
+                <Layer class="diagram-marks" view=highlighted layout of=symbols/>
             </g>
             // The background of the names hides everything from before the span in view.
-            <rect class="diagram-head" width="100%" height=move || sheet.read().top()></rect>
+            <rect class="diagram-head" width="100%" height=move || layout.read().top()></rect>
             <g translate="no" class="diagram-names">
-                <For each=move || names(&view.read(), &sheet.read()) key=Clone::clone let((x, name))>
+                <For each=move || names(&view.read(), &layout.read()) key=Clone::clone let((x, name))>
                     <text x=x y="16">{name}</text>
                 </For>
             </g>
@@ -109,10 +109,10 @@ pub(super) fn Drawing(state: DiagramState) -> impl IntoView {
 fn Layer(
     #[prop(optional)] class: Option<&'static str>,
     #[prop(into)] view: Signal<DiagramView>,
-    sheet: Memo<DiagramLayout>,
+    layout: Memo<DiagramLayout>,
     of: fn(&DiagramView, &DiagramLayout) -> Vec<PathView>,
 ) -> impl IntoView {
-    let paths = Memo::new(move |_| of(&view.read(), &sheet.read()));
+    let paths = Memo::new(move |_| of(&view.read(), &layout.read()));
     view! { <g class=class><Paths paths/></g> }
 }
 
@@ -122,30 +122,30 @@ fn way(hit: Hit) -> Option<String> {
 
 /// Returns the times at the left: for each the line across the diagram, the vertical position of its label, and the
 /// label.
-fn times(sheet: &DiagramLayout) -> Vec<(String, String, String)> {
+fn times(layout: &DiagramLayout) -> Vec<(String, String, String)> {
     // A label at the very top would be half hidden by the names.
-    let ticks = sheet.ticks().into_iter().filter(|(_, y)| *y > sheet.top() + 7.0);
-    let across = |y| line(Point { x: 0.0, y }, Point { x: sheet.width, y });
+    let ticks = layout.ticks().into_iter().filter(|(_, y)| *y > layout.top() + 7.0);
+    let across = |y| line(Point { x: 0.0, y }, Point { x: layout.width, y });
     ticks.map(|(at_us, y)| (across(y), format!("{:.1}", y + 3.5), moment(Micros(at_us)))).collect()
 }
 
 /// Returns the lines of the nodes and clients.
-fn lines(view: &DiagramView, sheet: &DiagramLayout) -> Vec<String> {
-    let down = |x| line(Point { x, y: sheet.top() }, Point { x, y: sheet.height });
-    view.lines.iter().map(|(of, _)| down(sheet.x(*of))).collect()
+fn lines(view: &DiagramView, layout: &DiagramLayout) -> Vec<String> {
+    let down = |x| line(Point { x, y: layout.top() }, Point { x, y: layout.height });
+    view.lines.iter().map(|(of, _)| down(layout.x(*of))).collect()
 }
 
 /// Returns the horizontal position and the name of each line.
-fn names(view: &DiagramView, sheet: &DiagramLayout) -> Vec<(String, String)> {
-    let short = |name| if sheet.is_narrow() { strings::short_line(name) } else { name };
-    view.lines.iter().map(|(of, name)| (format!("{:.1}", sheet.x(*of)), short(name).to_owned())).collect()
+fn names(view: &DiagramView, layout: &DiagramLayout) -> Vec<(String, String)> {
+    let short = |name| if layout.is_narrow() { strings::short_line(name) } else { name };
+    view.lines.iter().map(|(of, name)| (format!("{:.1}", layout.x(*of)), short(name).to_owned())).collect()
 }
 
 /// Returns the bands, which show each node's state over time: the state, the hue of the term, and the rectangle.
-fn bands(view: &DiagramView, sheet: &DiagramLayout) -> Vec<(&'static str, Option<u8>, [String; 4])> {
+fn bands(view: &DiagramView, layout: &DiagramLayout) -> Vec<(&'static str, Option<u8>, [String; 4])> {
     let drawn = |band: &Band| {
-        let x = sheet.x(Lifeline::Node(band.node)) - BAND_PX;
-        let (top, bottom) = (sheet.y(band.from_us).max(sheet.top()), sheet.y(band.to_us));
+        let x = layout.x(Lifeline::Node(band.node)) - BAND_PX;
+        let (top, bottom) = (layout.y(band.from_us).max(layout.top()), layout.y(band.to_us));
         let place = [x, top, 2.0 * BAND_PX, (bottom - top).max(0.0)].map(|number| format!("{number:.1}"));
         (band.state.name(), hue(band.term), place)
     };
@@ -153,14 +153,14 @@ fn bands(view: &DiagramView, sheet: &DiagramLayout) -> Vec<(&'static str, Option
 }
 
 /// Returns a label beside the start of each band that is high enough: the hue, the position, and as much text as fits.
-fn band_words(view: &DiagramView, sheet: &DiagramLayout) -> Vec<(Option<u8>, String, String, String)> {
+fn band_words(view: &DiagramView, layout: &DiagramLayout) -> Vec<(Option<u8>, String, String, String)> {
     let words = |band: &Band| {
         let line = Lifeline::Node(band.node);
-        let top = sheet.y(band.from_us).max(sheet.top());
+        let top = layout.y(band.from_us).max(layout.top());
         let whole = format!("T{} {}", band.term, band.state.name());
-        let text = if sheet.has_room(line, whole.len()) { whole } else { format!("T{}", band.term) };
-        let [x, y] = [sheet.x(line) + BAND_PX + 3.0, top + 11.0].map(|number| format!("{number:.1}"));
-        (sheet.y(band.to_us) - top >= WORDS_PX).then_some((hue(band.term), x, y, text))
+        let text = if layout.has_room(line, whole.len()) { whole } else { format!("T{}", band.term) };
+        let [x, y] = [layout.x(line) + BAND_PX + 3.0, top + 11.0].map(|number| format!("{number:.1}"));
+        (layout.y(band.to_us) - top >= WORDS_PX).then_some((hue(band.term), x, y, text))
     };
     view.bands.iter().filter_map(words).collect()
 }

@@ -25,9 +25,9 @@ pub(super) struct Hit {
 }
 
 /// Returns the item at this position: a mark, else the bar of an operation, else the nearest arrow.
-pub(super) fn hit(view: &DiagramView, sheet: &DiagramLayout, at: Point) -> Option<Hit> {
+pub(super) fn hit(view: &DiagramView, layout: &DiagramLayout, at: Point) -> Option<Hit> {
     let marks = view.marks.iter().map(|mark| {
-        let place = sheet.point(Lifeline::Node(mark.node), mark.at.at_us);
+        let place = layout.point(Lifeline::Node(mark.node), mark.at.at_us);
         let text = strings::mark(mark);
         (distance(at, place, place), Hit { moment: mark.at, text, line: None, at: place })
     });
@@ -35,17 +35,17 @@ pub(super) fn hit(view: &DiagramView, sheet: &DiagramLayout, at: Point) -> Optio
         return Some(mark);
     }
     let on_bar = |call: &&Call| {
-        let (from, to) = bars::ends(call, view, sheet);
+        let (from, to) = bars::ends(call, view, layout);
         distance(at, from, to) <= bars::HALF_PX
     };
     if let Some(call) = view.calls.iter().rev().find(on_bar) {
-        return Some(of_call(call, view, sheet));
+        return Some(of_call(call, view, layout));
     }
     let arrows = view.arrows.iter().map(|arrow| {
-        let (from, to) = ends(arrow, sheet);
+        let (from, to) = ends(arrow, layout);
         (distance(at, from, to), arrow)
     });
-    nearest(arrows).map(|arrow| of_arrow(arrow, view, sheet))
+    nearest(arrows).map(|arrow| of_arrow(arrow, view, layout))
 }
 
 /// Returns the nearest item within reach. Each item comes with its distance.
@@ -55,13 +55,13 @@ fn nearest<T>(all: impl Iterator<Item = (f64, T)>) -> Option<T> {
 }
 
 /// Returns the arrow or the bar of the selected event, if it is drawn.
-pub(super) fn selected(view: &DiagramView, sheet: &DiagramLayout) -> Option<Hit> {
+pub(super) fn selected(view: &DiagramView, layout: &DiagramLayout) -> Option<Hit> {
     let event = view.causes.event?;
     let is_it = |arrow: &&Arrow| {
         arrow.message.sent.event == event || arrow.message.end.is_some_and(|end| end.event == event)
     };
-    let call = || view.calls.iter().find(|call| call.is_of(event)).map(|call| of_call(call, view, sheet));
-    view.arrows.iter().find(is_it).map(|arrow| of_arrow(arrow, view, sheet)).or_else(call)
+    let call = || view.calls.iter().find(|call| call.is_of(event)).map(|call| of_call(call, view, layout));
+    view.arrows.iter().find(is_it).map(|arrow| of_arrow(arrow, view, layout)).or_else(call)
 }
 
 /// Returns the moment of the next arrow or bar after the selected event, or of the previous one. Without a selected
@@ -76,15 +76,15 @@ pub(super) fn neighbour(view: &DiagramView, forward: bool) -> Option<EventTime> 
     }
 }
 
-fn of_arrow(arrow: &Arrow, view: &DiagramView, sheet: &DiagramLayout) -> Hit {
-    let (from, to) = ends(arrow, sheet);
+fn of_arrow(arrow: &Arrow, view: &DiagramView, layout: &DiagramLayout) -> Hit {
+    let (from, to) = ends(arrow, layout);
     let message = &arrow.message;
     let text = strings::message(message, view.name(message.from), view.name(message.to));
     Hit { moment: arrow.moment(), text, line: Some((from, to)), at: to }
 }
 
-fn of_call(call: &Call, view: &DiagramView, sheet: &DiagramLayout) -> Hit {
-    let (from, to) = bars::ends(call, view, sheet);
+fn of_call(call: &Call, view: &DiagramView, layout: &DiagramLayout) -> Hit {
+    let (from, to) = bars::ends(call, view, layout);
     let by_lease = view.by_lease.contains(&call.moment());
     let text = strings::call(call, view.name(Lifeline::Client(call.client)), by_lease);
     Hit { moment: call.moment(), text, line: Some((from, to)), at: to }
@@ -102,33 +102,33 @@ fn distance(at: Point, from: Point, to: Point) -> f64 {
 mod tests {
     use super::super::view::diagram_of;
     use super::*;
-    use crate::model::test_run::Sample;
+    use crate::model::test_run::TestRun;
     use crate::msg::DiagramWindow;
 
     fn view() -> (DiagramView, DiagramLayout) {
-        let (sample, _) = Sample::with_leader();
+        let (sample, _) = TestRun::with_leader();
         let window = DiagramWindow { end_us: None, span_us: 150_000 };
         let view = diagram_of(sample.world(), sample.past(), window);
-        let sheet = DiagramLayout::new(&view, 360.0, 500.0);
-        (view, sheet)
+        let layout = DiagramLayout::new(&view, 360.0, 500.0);
+        (view, layout)
     }
 
     #[test]
     fn the_middle_of_an_arrow_hits_it_and_the_edge_of_the_sheet_hits_nothing() {
-        let (view, sheet) = view();
+        let (view, layout) = view();
         let arrow = view.arrows.last().expect("heartbeats");
-        let (from, to) = ends(arrow, &sheet);
-        let found = hit(&view, &sheet, from.middle(to)).expect("an arrow");
+        let (from, to) = ends(arrow, &layout);
+        let found = hit(&view, &layout, from.middle(to)).expect("an arrow");
         assert!(found.line.is_some() && found.text.contains("node-"), "{}", found.text);
-        assert_eq!(hit(&view, &sheet, Point { x: 0.0, y: 0.0 }), None);
+        assert_eq!(hit(&view, &layout, Point { x: 0.0, y: 0.0 }), None);
     }
 
     #[test]
     fn one_goes_from_arrow_to_arrow_in_the_order_of_events() {
-        let (mut view, sheet) = view();
+        let (mut view, layout) = view();
         let last = neighbour(&view, false).expect("the last one");
         view.causes.event = Some(last.event);
-        assert!(selected(&view, &sheet).is_some());
+        assert!(selected(&view, &layout).is_some());
         let before = neighbour(&view, false).expect("one before");
         assert!(before.event < last.event);
         view.causes.event = Some(before.event);

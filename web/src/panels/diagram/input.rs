@@ -8,7 +8,7 @@ use super::hit_test::{Hit, hit, neighbour, selected};
 use super::pinch::{Pinch, on_screen};
 use crate::model::Point;
 use crate::model::diagram_data::EventTime;
-use crate::msg::{DiagramWindow, Wish};
+use crate::msg::{DiagramWindow, Msg};
 use crate::ui::{handler_of, position_in_handler, wheel_turn};
 
 /// The shortest and the longest span in view, in microseconds.
@@ -22,7 +22,7 @@ const DRAG_PX: f64 = 4.0;
 
 /// The state of a press, drag or pinch.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Hand {
+pub(super) struct PointerState {
     /// Where the pointer went down, and the end of the span in view at that moment.
     pressed: Option<(Point, u64)>,
     /// Whether the pointer has moved since then. If so, releasing it is no click.
@@ -39,7 +39,7 @@ impl DiagramState {
             self.hover.set(None);
             self.zoom(turn.zoom, Some(part));
         } else {
-            self.pan(turn.pan.1 * self.sheet.read().us_of_px());
+            self.pan(turn.pan.1 * self.layout.read().us_of_px());
         }
     }
 
@@ -47,41 +47,41 @@ impl DiagramState {
         // Without the capture, a drag would end at the edge of the diagram.
         let _ = handler_of(event).set_pointer_capture(event.pointer_id());
         let (from_us, to_us) = self.span();
-        self.hand.update_value(|hand| {
-            hand.pressed = Some((on_screen(event), to_us));
-            hand.has_dragged = false;
-            hand.pinch.begin(event, (from_us as f64, to_us as f64));
+        self.pointer.update_value(|pointer| {
+            pointer.pressed = Some((on_screen(event), to_us));
+            pointer.has_dragged = false;
+            pointer.pinch.begin(event, (from_us as f64, to_us as f64));
         });
     }
 
     pub(super) fn drag(self, event: &PointerEvent) {
-        let mut hand = self.hand.get_value();
-        if let Some((factor, middle, span)) = hand.pinch.go_on(event) {
-            hand.has_dragged = true;
+        let mut pointer = self.pointer.get_value();
+        if let Some((factor, middle, span)) = pointer.pinch.move_to(event) {
+            pointer.has_dragged = true;
             let top = handler_of(event).get_bounding_client_rect().top();
             self.zoom_from(factor, self.part_at(middle - top), span, false);
-        } else if let Some((from, end_us)) = hand.pressed {
+        } else if let Some((from, end_us)) = pointer.pressed {
             let to = on_screen(event);
             let (right, down) = (to.x - from.x, to.y - from.y);
-            hand.has_dragged |= right.abs() + down.abs() > DRAG_PX;
-            if hand.has_dragged {
-                self.show_until(end_us as f64 - down * self.sheet.read().us_of_px());
+            pointer.has_dragged |= right.abs() + down.abs() > DRAG_PX;
+            if pointer.has_dragged {
+                self.show_until(end_us as f64 - down * self.layout.read().us_of_px());
             }
         } else {
             self.hover.set(self.under(event));
         }
-        self.hand.set_value(hand);
+        self.pointer.set_value(pointer);
     }
 
-    pub(super) fn let_go(self, event: &PointerEvent) {
-        self.hand.update_value(|hand| {
-            hand.pressed = None;
-            hand.pinch.end(event);
+    pub(super) fn release(self, event: &PointerEvent) {
+        self.pointer.update_value(|pointer| {
+            pointer.pressed = None;
+            pointer.pinch.end(event);
         });
     }
 
     pub(super) fn click(self, event: &MouseEvent) {
-        if !self.hand.get_value().has_dragged
+        if !self.pointer.get_value().has_dragged
             && let Some(found) = self.under(event)
         {
             self.jump(found.moment);
@@ -126,9 +126,9 @@ impl DiagramState {
     /// Zooms around `part`, a fraction of the span in view. Without it, zooms around the selected item if that is in
     /// view, else around the present while the diagram follows it, else around the middle.
     fn zoom(self, factor: f64, part: Option<f64>) {
-        let (view, sheet) = (self.view.read(), self.sheet.read());
-        let chosen = || selected(&view, &sheet).map(|hit| hit.at.y);
-        let in_view = |y: &f64| (sheet.top()..=sheet.height).contains(y);
+        let (view, layout) = (self.view.read(), self.layout.read());
+        let chosen = || selected(&view, &layout).map(|hit| hit.at.y);
+        let in_view = |y: &f64| (layout.top()..=layout.height).contains(y);
         let part = part.or_else(|| chosen().filter(in_view).map(|y| self.part_at(y)));
         let follows = view.follows && part.is_none();
         let (from, to) = (view.from_us as f64, view.to_us as f64);
@@ -148,7 +148,7 @@ impl DiagramState {
     /// Returns the moment at this height as a fraction of the span in view, from 0 to 1.
     fn part_at(self, y: f64) -> f64 {
         let (from_us, to_us) = self.span();
-        ((self.sheet.read().at_us(y) - from_us as f64) / (to_us - from_us) as f64).clamp(0.0, 1.0)
+        ((self.layout.read().at_us(y) - from_us as f64) / (to_us - from_us) as f64).clamp(0.0, 1.0)
     }
 
     fn pan(self, us: f64) {
@@ -161,11 +161,11 @@ impl DiagramState {
     }
 
     fn show(self, window: DiagramWindow) {
-        self.wishes.send(Wish::DiagramWindow(window));
+        self.dispatcher.send(Msg::DiagramWindow(window));
     }
 
     fn jump(self, moment: EventTime) {
-        self.wishes.send(Wish::JumpTo { at_us: moment.at_us, event: moment.event });
+        self.dispatcher.send(Msg::JumpTo { at_us: moment.at_us, event: moment.event });
     }
 
     /// Returns the first and the last moment in view.
@@ -175,7 +175,7 @@ impl DiagramState {
     }
 
     fn under(self, event: &MouseEvent) -> Option<Hit> {
-        hit(&self.view.read(), &self.sheet.read(), place_of(event))
+        hit(&self.view.read(), &self.layout.read(), place_of(event))
     }
 }
 

@@ -113,7 +113,7 @@ mod tests {
 
     const LINES: [Lifeline; 3] = [Lifeline::Node(0), Lifeline::Node(1), Lifeline::Client(0)];
 
-    fn sheet() -> DiagramLayout {
+    fn layout() -> DiagramLayout {
         let lines = LINES.map(|line| (line, String::new())).to_vec();
         let view = DiagramView { lines, from_us: 1_000_000, to_us: 1_250_000, ..DiagramView::default() };
         DiagramLayout::new(&view, 360.0, 500.0)
@@ -121,31 +121,31 @@ mod tests {
 
     #[test]
     fn time_runs_downwards_and_back_again() {
-        let sheet = sheet();
-        assert!(sheet.y(1_100_000) < sheet.y(1_200_000));
-        assert!((sheet.at_us(sheet.y(1_234_567)) - 1_234_567.0).abs() < 0.01);
+        let layout = layout();
+        assert!(layout.y(1_100_000) < layout.y(1_200_000));
+        assert!((layout.at_us(layout.y(1_234_567)) - 1_234_567.0).abs() < 0.01);
     }
 
     #[test]
     fn lines_stand_side_by_side_within_the_sheet() {
-        let sheet = sheet();
-        let places = LINES.map(|line| sheet.x(line));
+        let layout = layout();
+        let places = LINES.map(|line| layout.x(line));
         assert!(places.is_sorted() && places[0] > TIMES_PX && places[2] < 360.0);
     }
 
     #[test]
     fn words_reach_no_further_than_the_next_line() {
-        let sheet = sheet();
-        for (line, end) in [(LINES[0], sheet.x(LINES[1])), (LINES[2], 360.0)] {
-            let most = (0..100).rev().find(|letters| sheet.has_room(line, *letters)).unwrap();
-            let room = end - sheet.x(line) - most as f64 * LETTER_PX;
+        let layout = layout();
+        for (line, end) in [(LINES[0], layout.x(LINES[1])), (LINES[2], 360.0)] {
+            let most = (0..100).rev().find(|letters| layout.has_room(line, *letters)).unwrap();
+            let room = end - layout.x(line) - most as f64 * LETTER_PX;
             assert!((BAND_ROOM_PX..BAND_ROOM_PX + LETTER_PX).contains(&room), "{room} px are left");
         }
     }
 
     #[test]
     fn the_axis_has_round_moments() {
-        let ticks = sheet().ticks();
+        let ticks = layout().ticks();
         assert!(ticks.len() >= 4 && ticks.iter().all(|(at_us, _)| at_us.is_multiple_of(10_000)), "{ticks:?}");
         assert!(ticks.windows(2).all(|two| two[1].1 - two[0].1 >= TICK_PX));
     }

@@ -16,10 +16,10 @@ use leptos::prelude::*;
 
 use self::drawing::Drawing;
 use self::hit_test::{Hit, selected};
-use self::input::Hand;
+use self::input::PointerState;
 use self::layout::DiagramLayout;
 use self::view::{DiagramView, diagram, on_paper, paper_windows};
-use crate::state::{Refresh, WishQueue, use_run, use_shared, use_wishes};
+use crate::state::{Dispatcher, Refresh, use_dispatcher, use_run, use_shared};
 
 /// The width and the height of the diagram on paper. `style/handout.css` has the same size, which fits A4 and Letter.
 const PAPER_PX: (f64, f64) = (680.0, 900.0);
@@ -35,15 +35,16 @@ pub fn Diagram() -> impl IntoView {
 #[component]
 fn Panel(#[prop(into)] view: Signal<DiagramView>) -> impl IntoView {
     let size = RwSignal::new((360.0, 420.0));
-    let sheet = Memo::new(move |_| {
+    let layout = Memo::new(move |_| {
         let (width, height) = size.get();
         DiagramLayout::new(&view.read(), width, height)
     });
-    let (hover, hand, wishes) = (RwSignal::new(None), StoredValue::new(Hand::default()), use_wishes());
-    let state = DiagramState { view, sheet, size, hover, hand, wishes };
+    let (hover, pointer, dispatcher) =
+        (RwSignal::new(None), StoredValue::new(PointerState::default()), use_dispatcher());
+    let state = DiagramState { view, layout, size, hover, pointer, dispatcher };
     let text = move || {
         let view = view.read();
-        let found = hover.get().or_else(|| selected(&view, &sheet.read()));
+        let found = hover.get().or_else(|| selected(&view, &layout.read()));
         found.map_or_else(|| strings::how_to_read(view.left_out), |hit| hit.text)
     };
     view! {
@@ -57,24 +58,24 @@ fn Panel(#[prop(into)] view: Signal<DiagramView>) -> impl IntoView {
 
 /// The diagram on sheets of paper. It has no controls.
 #[component]
-pub fn DiagramOnPaper() -> impl IntoView {
+pub fn PrintedDiagram() -> impl IntoView {
     let count = use_run().view(Refresh::Event, |session| paper_windows(session).len()).get_untracked();
-    (0..count).map(|place| view! { <Paper place/> }).collect_view()
+    (0..count).map(|place| view! { <PrintedPage place/> }).collect_view()
 }
 
 #[component]
-fn Paper(place: usize) -> impl IntoView {
+fn PrintedPage(place: usize) -> impl IntoView {
     let view: Signal<DiagramView> =
         use_run().view(Refresh::Event, move |session| on_paper(session, place)).into();
-    let sheet = Memo::new(move |_| DiagramLayout::new(&view.read(), PAPER_PX.0, PAPER_PX.1));
+    let layout = Memo::new(move |_| DiagramLayout::new(&view.read(), PAPER_PX.0, PAPER_PX.1));
     let (size, hover) = (RwSignal::new(PAPER_PX), RwSignal::new(None));
     let state = DiagramState {
         view,
-        sheet,
+        layout,
         size,
         hover,
-        hand: StoredValue::new(Hand::default()),
-        wishes: use_wishes(),
+        pointer: StoredValue::new(PointerState::default()),
+        dispatcher: use_dispatcher(),
     };
     view! { <Drawing state/> }
 }
@@ -105,11 +106,11 @@ fn Tools(state: DiagramState) -> impl IntoView {
 struct DiagramState {
     view: Signal<DiagramView>,
     /// The positions of everything in the drawing.
-    sheet: Memo<DiagramLayout>,
+    layout: Memo<DiagramLayout>,
     /// The width and the height of the drawing.
     size: RwSignal<(f64, f64)>,
     /// The item under the pointer.
     hover: RwSignal<Option<Hit>>,
-    hand: StoredValue<Hand>,
-    wishes: WishQueue,
+    pointer: StoredValue<PointerState>,
+    dispatcher: Dispatcher,
 }

@@ -16,10 +16,10 @@ const LOST_ASIDE: f64 = 0.4;
 const HEAD_TURN: (f64, f64) = (0.91, 0.41);
 
 /// Returns all arrows.
-pub(super) fn paths(view: &DiagramView, sheet: &DiagramLayout) -> Vec<PathView> {
+pub(super) fn paths(view: &DiagramView, layout: &DiagramLayout) -> Vec<PathView> {
     let mut paths: Vec<PathView> = Vec::new();
     for arrow in &view.arrows {
-        draw(arrow, sheet, add_to(&mut paths, look(arrow), arrow.message.hue));
+        draw(arrow, layout, add_to(&mut paths, look(arrow), arrow.message.hue));
     }
     paths
 }
@@ -39,12 +39,12 @@ pub(super) fn add_to<'a>(
 }
 
 /// Returns both ends of the visible part of an arrow.
-pub(super) fn ends(arrow: &Arrow, sheet: &DiagramLayout) -> (Point, Point) {
+pub(super) fn ends(arrow: &Arrow, layout: &DiagramLayout) -> (Point, Point) {
     let SentMessage { from, to, sent, lost, .. } = arrow.message;
-    let (from, to) = (sheet.point(from, sent.at_us), sheet.point(to, arrow.tip_us));
+    let (from, to) = (layout.point(from, sent.at_us), layout.point(to, arrow.tip_us));
     let way = to.x - from.x;
     // The cross of a lost message is between two lines. On a line, it would look as if the message had arrived there.
-    let aside = LOST_ASIDE * sheet.line_width() * way.signum();
+    let aside = LOST_ASIDE * layout.line_width() * way.signum();
     let x = match lost {
         true if arrow.tip_us == sent.at_us => from.x + aside,
         true => to.x - aside,
@@ -56,13 +56,13 @@ pub(super) fn ends(arrow: &Arrow, sheet: &DiagramLayout) -> (Point, Point) {
 fn look(arrow: &Arrow) -> &'static str {
     match arrow.message {
         SentMessage { lost: true, .. } => "lost",
-        SentMessage { is_light: true, .. } => "light",
+        SentMessage { is_minor: true, .. } => "light",
         _ => "full",
     }
 }
 
-fn draw(arrow: &Arrow, sheet: &DiagramLayout, d: &mut String) {
-    let (from, to) = ends(arrow, sheet);
+fn draw(arrow: &Arrow, layout: &DiagramLayout, d: &mut String) {
+    let (from, to) = ends(arrow, layout);
     *d += &line(from, to);
     if arrow.message.lost {
         *d += "m-4 -4l8 8m0 -8l-8 8";
@@ -80,21 +80,21 @@ fn draw(arrow: &Arrow, sheet: &DiagramLayout, d: &mut String) {
 }
 
 /// Returns the parts of the nodes' lines in which the causes of the selected event happened.
-pub(super) fn stretches(view: &DiagramView, sheet: &DiagramLayout) -> Vec<PathView> {
+pub(super) fn stretches(view: &DiagramView, layout: &DiagramLayout) -> Vec<PathView> {
     let stretch = |(node, (first, last)): (&u32, &(u64, u64))| {
         let node = Lifeline::Node(*node);
-        line(sheet.point(node, *first), sheet.point(node, *last))
+        line(layout.point(node, *first), layout.point(node, *last))
     };
     let d: String = view.causes.spans.iter().map(stretch).collect();
     vec![PathView { look: "stretch", d, ..PathView::default() }]
 }
 
 /// Returns the marks of the nodes, as one path for each kind.
-pub(super) fn symbols(view: &DiagramView, sheet: &DiagramLayout) -> Vec<PathView> {
+pub(super) fn symbols(view: &DiagramView, layout: &DiagramLayout) -> Vec<PathView> {
     let mut paths = Vec::new();
     for (kind, look, drawing) in KINDS {
         for mark in view.marks.iter().filter(|mark| mark.what == kind) {
-            let at = sheet.point(Lifeline::Node(mark.node), mark.at.at_us);
+            let at = layout.point(Lifeline::Node(mark.node), mark.at.at_us);
             *add_to(&mut paths, look, None) += &format!("M{at}{drawing}");
         }
     }
@@ -116,19 +116,19 @@ mod tests {
 
     use super::super::view::diagram_of;
     use super::*;
-    use crate::model::test_run::Sample;
+    use crate::model::test_run::TestRun;
     use crate::msg::DiagramWindow;
 
     #[test]
     fn what_looks_alike_is_one_path_and_every_arrow_is_in_one() {
-        let (mut sample, leader) = Sample::with_leader();
+        let (mut sample, leader) = TestRun::with_leader();
         sample.set("city", "Oslo");
         sample.crash(leader);
         sample.run_for(1_000);
         let window = DiagramWindow { end_us: None, span_us: 1_500_000 };
         let view = diagram_of(sample.world(), sample.past(), window);
-        let sheet = DiagramLayout::new(&view, 360.0, 500.0);
-        let paths = paths(&view, &sheet);
+        let layout = DiagramLayout::new(&view, 360.0, 500.0);
+        let paths = paths(&view, &layout);
         let mut kinds: Vec<_> = paths.iter().map(|path| (path.look, path.hue)).collect();
         let count = kinds.len();
         kinds.sort_unstable();
@@ -137,7 +137,7 @@ mod tests {
         let begun: usize = paths.iter().map(|path| path.d.matches("L").count()).sum();
         assert_eq!(begun, view.arrows.len());
         assert!(kinds.iter().any(|(look, _)| *look == "lost"));
-        let crossed = symbols(&view, &sheet).into_iter().find(|path| path.look == "crashed");
+        let crossed = symbols(&view, &layout).into_iter().find(|path| path.look == "crashed");
         assert_eq!(crossed.map(|path| path.d.matches('M').count()), Some(1));
     }
 }

@@ -24,7 +24,7 @@ impl Pinch {
     /// Updates the position of a finger. Returns the factor by which to zoom since the second finger touched the
     /// diagram, the height on the screen around which to zoom, and the span that was in view then. Returns `None` for
     /// one finger.
-    pub(super) fn go_on(&mut self, event: &PointerEvent) -> Option<(f64, f64, (f64, f64))> {
+    pub(super) fn move_to(&mut self, event: &PointerEvent) -> Option<(f64, f64, (f64, f64))> {
         let finger = self.fingers.iter_mut().find(|(id, _)| *id == event.pointer_id())?;
         finger.1 = on_screen(event);
         let (width, span) = self.began?;

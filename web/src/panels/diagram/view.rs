@@ -91,24 +91,27 @@ impl DiagramView {
     }
 
     /// Returns whether causes of the selected event are in view. These then stand out, and the rest fades.
-    pub(super) fn is_lit(&self) -> bool {
+    pub(super) fn has_highlight(&self) -> bool {
         let in_view = |(first, last): &(u64, u64)| *first <= self.to_us && *last >= self.from_us;
         !self.causes.events.is_empty() && self.causes.spans.values().any(in_view)
     }
 
     /// Returns the part of the view that stands out: the selected event and its causes.
-    pub(super) fn lit(&self) -> DiagramView {
-        if !self.is_lit() {
+    pub(super) fn highlighted(&self) -> DiagramView {
+        if !self.has_highlight() {
             return DiagramView::default();
         }
         let causes = &self.causes;
-        let is_lit = |event: u64| causes.mark(event).is_some();
+        let has_highlight = |event: u64| causes.mark(event).is_some();
         let arrows = self.arrows.iter().filter(|arrow| causes.messages.contains(&arrow.message.id));
-        let calls = self.calls.iter().filter(|call| is_lit(call.began.event) || is_lit(call.moment().event));
+        let calls = self
+            .calls
+            .iter()
+            .filter(|call| has_highlight(call.began.event) || has_highlight(call.moment().event));
         DiagramView {
             now_us: self.now_us,
             arrows: arrows.copied().collect(),
-            marks: self.marks.iter().filter(|mark| is_lit(mark.at.event)).copied().collect(),
+            marks: self.marks.iter().filter(|mark| has_highlight(mark.at.event)).copied().collect(),
             calls: calls.cloned().collect(),
             causes: causes.clone(),
             ..DiagramView::default()
@@ -130,7 +133,7 @@ pub(super) fn paper_windows(session: &PageSession) -> Vec<DiagramWindow> {
     let count = (all_us * arrows.len() as u64).div_ceil(FLIGHTS_ON_A_SHEET * flights_us.max(1));
     let count = count.clamp(1, SHEETS_MAX);
     let span_us = all_us.div_ceil(count);
-    (1..=count).map(|sheet| DiagramWindow { end_us: Some(from_us + sheet * span_us), span_us }).collect()
+    (1..=count).map(|layout| DiagramWindow { end_us: Some(from_us + layout * span_us), span_us }).collect()
 }
 
 /// Builds the part of the diagram that is on this sheet of paper.
@@ -192,7 +195,7 @@ fn arrows(world: &World, diagram_data: &DiagramData, from_us: u64, to_us: u64) -
     let mut messages: Vec<&SentMessage> = diagram_data.messages(from_us, to_us).collect();
     let all = messages.len();
     if all > DRAWN_MAX {
-        messages.retain(|message| !message.is_light);
+        messages.retain(|message| !message.is_minor);
     }
     let first = messages.len().saturating_sub(DRAWN_MAX);
     let drawn: Vec<Arrow> = messages[first..].iter().map(|message| arrow(world, message)).collect();
@@ -240,15 +243,15 @@ mod tests {
 
     use super::*;
     use crate::model::causes::causes_view;
-    use crate::model::test_run::Sample;
+    use crate::model::test_run::TestRun;
 
-    fn view(sample: &Sample, window: DiagramWindow) -> DiagramView {
+    fn view(sample: &TestRun, window: DiagramWindow) -> DiagramView {
         diagram_of(sample.world(), sample.past(), window)
     }
 
     #[test]
     fn it_ends_a_little_after_the_present_while_it_follows() {
-        let (sample, leader) = Sample::with_leader();
+        let (sample, leader) = TestRun::with_leader();
         let now_us = sample.world().now().0;
         let view = view(&sample, DiagramWindow { end_us: None, span_us: 100_000 });
         assert!(view.follows && view.to_us > now_us && view.from_us == view.to_us - 100_000);
@@ -260,7 +263,7 @@ mod tests {
 
     #[test]
     fn a_message_under_way_is_drawn_as_far_as_it_has_come() {
-        let (mut sample, _) = Sample::with_leader();
+        let (mut sample, _) = TestRun::with_leader();
         sample.run_until(|world| world.flights().next().is_some());
         sample.run_for(2);
         let under_way = sample.world().flights().next().expect("one is under way").id;
@@ -272,7 +275,7 @@ mod tests {
 
     #[test]
     fn a_life_is_cut_into_bands_where_it_changed() {
-        let (mut sample, leader) = Sample::with_leader();
+        let (mut sample, leader) = TestRun::with_leader();
         sample.crash(leader);
         sample.run_for(50);
         sample.restart(leader);
@@ -291,32 +294,36 @@ mod tests {
 
     #[test]
     fn where_there_are_too_many_messages_heartbeats_are_left_out_first() {
-        let (mut sample, _) = Sample::with_leader();
+        let (mut sample, _) = TestRun::with_leader();
         sample.set("city", "Oslo");
         sample.run_for(30_000);
         let end = sample.world().now().0;
         let view = view(&sample, DiagramWindow { end_us: None, span_us: end });
         assert!(view.left_out > 1_000 && view.arrows.len() <= DRAWN_MAX);
-        assert!(view.arrows.iter().all(|arrow| !arrow.message.is_light));
+        assert!(view.arrows.iter().all(|arrow| !arrow.message.is_minor));
     }
     /// A commit is caused by the replies of a majority and the request of a client. Nothing else stands out.
     #[test]
     fn what_led_to_the_selected_event_stands_out() {
-        let (mut sample, leader) = Sample::with_leader();
+        let (mut sample, leader) = TestRun::with_leader();
         sample.set("city", "Oslo");
         sample.run_for(100);
         let is_commit = |event: &&Event| matches!(event.kind, EventKind::Fact(Fact::Committed { .. }));
         let commit = sample.events.iter().rev().find(is_commit).expect("it is committed");
         let causes = causes_view(sample.past(), commit.seq);
         let plain = view(&sample, DiagramWindow { end_us: None, span_us: 200_000 });
-        assert!(!plain.is_lit() && plain.lit().arrows.is_empty());
-        let lit = DiagramView { causes: causes.clone(), ..plain.clone() }.lit();
-        assert!(lit.arrows.len() >= 5 && lit.arrows.len() < plain.arrows.len() / 2, "{:?}", lit.arrows);
-        assert!(lit.arrows.iter().all(|arrow| arrow.message.sent.event < commit.seq));
-        assert_eq!(lit.calls.len(), 1);
-        assert_eq!(lit.marks.iter().map(|mark| mark.node).collect::<Vec<_>>(), [leader.0]);
+        assert!(!plain.has_highlight() && plain.highlighted().arrows.is_empty());
+        let highlighted = DiagramView { causes: causes.clone(), ..plain.clone() }.highlighted();
+        assert!(
+            highlighted.arrows.len() >= 5 && highlighted.arrows.len() < plain.arrows.len() / 2,
+            "{:?}",
+            highlighted.arrows
+        );
+        assert!(highlighted.arrows.iter().all(|arrow| arrow.message.sent.event < commit.seq));
+        assert_eq!(highlighted.calls.len(), 1);
+        assert_eq!(highlighted.marks.iter().map(|mark| mark.node).collect::<Vec<_>>(), [leader.0]);
         sample.run_for(1_000);
         let later = view(&sample, DiagramWindow { end_us: None, span_us: 200_000 });
-        assert!(!DiagramView { causes, ..later }.is_lit(), "what is out of view dims nothing");
+        assert!(!DiagramView { causes, ..later }.has_highlight(), "what is out of view dims nothing");
     }
 }

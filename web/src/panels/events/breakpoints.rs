@@ -3,14 +3,14 @@
 use leptos::prelude::*;
 
 use super::NodeOptions;
-use crate::msg::{BreakPoint, When, Wish};
-use crate::state::use_wishes;
+use crate::msg::{BreakCondition, Breakpoint, Msg};
+use crate::state::use_dispatcher;
 use crate::text::breakpoints::{WHEN, label};
 use crate::ui::For;
 
 /// The list of break-points, which is closed at first.
 #[component]
-pub(super) fn Breaks(#[prop(into)] points: Signal<Vec<BreakPoint>>) -> impl IntoView {
+pub(super) fn Breakpoints(#[prop(into)] points: Signal<Vec<Breakpoint>>) -> impl IntoView {
     let summary = move || match points.read().iter().filter(|point| point.on).count() {
         0 => "Break-points: none".to_owned(),
         on => format!("Break-points: {on} on"),
@@ -28,18 +28,18 @@ pub(super) fn Breaks(#[prop(into)] points: Signal<Vec<BreakPoint>>) -> impl Into
 }
 
 #[component]
-fn Row(points: Signal<Vec<BreakPoint>>, point: BreakPoint) -> impl IntoView {
-    let wishes = use_wishes();
-    let is_it = move |other: &BreakPoint| is_same(other, &point);
+fn Row(points: Signal<Vec<Breakpoint>>, point: Breakpoint) -> impl IntoView {
+    let dispatcher = use_dispatcher();
+    let is_it = move |other: &Breakpoint| is_same(other, &point);
     let toggle = move |_| {
         let mut all = points.get_untracked();
         all.iter_mut().filter(|other| is_it(other)).for_each(|point| point.on = !point.on);
-        wishes.send(Wish::Break(all));
+        dispatcher.send(Msg::Break(all));
     };
     let remove = move |_| {
         let mut all = points.get_untracked();
         all.retain(|other| !is_it(other));
-        wishes.send(Wish::Break(all));
+        dispatcher.send(Msg::Break(all));
     };
     let is_on = move || points.read().iter().any(|other| is_it(other) && other.on);
     let name = label(&point);
@@ -55,21 +55,21 @@ fn Row(points: Signal<Vec<BreakPoint>>, point: BreakPoint) -> impl IntoView {
 }
 
 #[component]
-fn Add(points: Signal<Vec<BreakPoint>>) -> impl IntoView {
-    let wishes = use_wishes();
-    let (when, node) = (RwSignal::new(When::Leads), RwSignal::new(None::<u32>));
+fn Add(points: Signal<Vec<Breakpoint>>) -> impl IntoView {
+    let dispatcher = use_dispatcher();
+    let (when, node) = (RwSignal::new(BreakCondition::Leads), RwSignal::new(None::<u32>));
     let choose_when = move |event| {
         let place: usize = event_target_value(&event).parse().unwrap_or(0);
         when.set(WHEN[place].0);
     };
     let add = move |_| {
         let when = when.get_untracked();
-        let node = node.get_untracked().filter(|_| when != When::Broken);
-        let point = BreakPoint { when, node, on: true };
+        let node = node.get_untracked().filter(|_| when != BreakCondition::Broken);
+        let point = Breakpoint { when, node, on: true };
         let mut all = points.get_untracked();
         all.retain(|other| !is_same(other, &point));
         all.push(point);
-        wishes.send(Wish::Break(all));
+        dispatcher.send(Msg::Break(all));
     };
     let whens = WHEN.into_iter().enumerate().map(|(place, (own, words))| {
         view! { <option value=place prop:selected=move || when.get() == own>{words}</option> }
@@ -78,7 +78,7 @@ fn Add(points: Signal<Vec<BreakPoint>>) -> impl IntoView {
         <div class="events-filter">
             <select
                 aria-label="Which node"
-                disabled=move || when.get() == When::Broken
+                disabled=move || when.get() == BreakCondition::Broken
                 on:change=move |event| node.set(event_target_value(&event).parse().ok())
             >
                 <NodeOptions all="any node" chosen=node.into()/>
@@ -90,6 +90,6 @@ fn Add(points: Signal<Vec<BreakPoint>>) -> impl IntoView {
 }
 
 /// Returns whether two break-points wait for the same event, whether they are switched on or not.
-fn is_same(one: &BreakPoint, other: &BreakPoint) -> bool {
+fn is_same(one: &Breakpoint, other: &Breakpoint) -> bool {
     (one.when, one.node) == (other.when, other.node)
 }

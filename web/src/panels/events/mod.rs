@@ -9,12 +9,12 @@ mod view;
 use leptos::prelude::*;
 use mini_raft_core::time::Micros;
 
-use self::breakpoints::Breaks;
+use self::breakpoints::Breakpoints;
 use self::steps::Steps;
 use self::view::{EventLine, latest};
 use crate::model::hue;
-use crate::msg::{EventFilter, EventsAbout, Selection, Wish};
-use crate::state::{Refresh, use_inspect, use_run, use_shared, use_wishes};
+use crate::msg::{EventFilter, EventsAbout, Msg, Selection};
+use crate::state::{Refresh, use_dispatcher, use_inspect, use_run, use_shared};
 use crate::text::moment;
 use crate::ui::{For, sentence};
 
@@ -26,7 +26,7 @@ pub fn Events() -> impl IntoView {
     let lines = run.view(Refresh::Text, latest);
     view! {
         <div class="events">
-            <Breaks points/>
+            <Breakpoints points/>
             <Steps/>
             <Filter/>
             <Latest lines/>
@@ -37,16 +37,16 @@ pub fn Events() -> impl IntoView {
 /// The choice of the events in the list, by subject and by node.
 #[component]
 fn Filter() -> impl IntoView {
-    let wishes = use_wishes();
+    let dispatcher = use_dispatcher();
     let filter = use_run().view(Refresh::Event, |session| session.event_filter);
     let choose_about = move |event| {
         let slug = event_target_value(&event);
         let about = ABOUT.iter().find(|(_, other, _)| *other == slug).map_or(EventsAbout::All, |it| it.0);
-        wishes.send(Wish::FilterEvents(EventFilter { about, ..filter.get_untracked() }));
+        dispatcher.send(Msg::FilterEvents(EventFilter { about, ..filter.get_untracked() }));
     };
     let choose_node = move |event| {
         let node = event_target_value(&event).parse().ok();
-        wishes.send(Wish::FilterEvents(EventFilter { node, ..filter.get_untracked() }));
+        dispatcher.send(Msg::FilterEvents(EventFilter { node, ..filter.get_untracked() }));
     };
     let about = ABOUT.map(|(about, slug, name)| {
         view! { <option value=slug prop:selected=move || filter.read().about == about>{name}</option> }
@@ -96,10 +96,10 @@ fn Latest(#[prop(into)] lines: Signal<Vec<EventLine>>) -> impl IntoView {
 
 #[component]
 fn Line(line: EventLine) -> impl IntoView {
-    let (wishes, inspect, causes) = (use_wishes(), use_inspect(), use_shared().causes);
+    let (dispatcher, inspect, causes) = (use_dispatcher(), use_inspect(), use_shared().causes);
     let EventLine { event, at_us, term, tone, text } = line;
     let open = move |_| {
-        wishes.send(Wish::JumpTo { at_us, event });
+        dispatcher.send(Msg::JumpTo { at_us, event });
         inspect(Selection::Event(event));
     };
     view! {

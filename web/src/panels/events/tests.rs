@@ -5,12 +5,12 @@ use wasm_bindgen::JsCast;
 use wasm_bindgen_test::wasm_bindgen_test;
 use web_sys::{HtmlInputElement, HtmlSelectElement};
 
-use super::breakpoints::Breaks;
+use super::breakpoints::Breakpoints;
 use super::view::EventLine;
 use super::{Events, Latest};
-use crate::msg::{BreakPoint, EventFilter, EventsAbout, Selection, When, Wish};
+use crate::msg::{BreakCondition, Breakpoint, EventFilter, EventsAbout, Msg, Selection};
 use crate::session::Tone;
-use crate::state::{tab, use_choices};
+use crate::state::{tab, use_preferences};
 use crate::test_support::{Mounted, attribute, send, settled};
 
 #[wasm_bindgen_test]
@@ -25,17 +25,17 @@ async fn an_event_of_the_list_is_gone_to_and_opens_in_the_inspector() {
     let lines = RwSignal::new(vec![line]);
     let open = StoredValue::new_local(None);
     let mounted = Mounted::new(move || {
-        let choices = use_choices();
-        choices.tab.set(tab::EVENTS.to_owned());
-        open.set_value(Some(choices.tab));
+        let prefs = use_preferences();
+        prefs.tab.set(tab::EVENTS.to_owned());
+        open.set_value(Some(prefs.tab));
         view! { <div><Latest lines/></div> }
     });
     settled().await;
     let item = mounted.find(".events-list li");
     assert_eq!((attribute(&item, "data-event"), attribute(&item, "data-tone")), ("7".into(), "good".into()));
     mounted.button("0.243 sT1node-3 becomes the leader of term 1.").click();
-    let jump = Wish::JumpTo { at_us: 243_000, event: 7 };
-    assert_eq!(mounted.wishes.take(), [jump, Wish::Select(Selection::Event(7))]);
+    let jump = Msg::JumpTo { at_us: 243_000, event: 7 };
+    assert_eq!(mounted.dispatcher.take(), [jump, Msg::Select(Selection::Event(7))]);
     assert_eq!(open.get_value().map(|open| open.get_untracked()), Some(tab::INSPECTOR.to_owned()));
     lines.set(Vec::new());
     settled().await;
@@ -53,35 +53,35 @@ async fn the_filter_asks_for_the_events_of_a_kind_and_of_a_node() {
     let choose = |select: &web_sys::Element, value: &str| {
         select.unchecked_ref::<HtmlSelectElement>().set_value(value);
         send(select, "change");
-        mounted.wishes.take()
+        mounted.dispatcher.take()
     };
     let filter = EventFilter::default();
     let logs = EventFilter { about: EventsAbout::Logs, ..filter };
-    assert_eq!(choose(about, "logs"), [Wish::FilterEvents(logs)]);
-    assert_eq!(choose(node, "3"), [Wish::FilterEvents(EventFilter { node: Some(3), ..filter })]);
+    assert_eq!(choose(about, "logs"), [Msg::FilterEvents(logs)]);
+    assert_eq!(choose(node, "3"), [Msg::FilterEvents(EventFilter { node: Some(3), ..filter })]);
 }
 
 #[wasm_bindgen_test]
 async fn break_points_are_added_switched_off_and_removed() {
-    let point = |when, node, on| BreakPoint { when, node, on };
-    let points = RwSignal::new(vec![point(When::Leads, None, true)]);
-    let mounted = Mounted::new(move || view! { <div><Breaks points/></div> });
+    let point = |when, node, on| Breakpoint { when, node, on };
+    let points = RwSignal::new(vec![point(BreakCondition::Leads, None, true)]);
+    let mounted = Mounted::new(move || view! { <div><Breakpoints points/></div> });
     settled().await;
     assert_eq!(mounted.find("summary").text_content().as_deref(), Some("Break-points: 1 on"));
     let what = mounted.find("select[aria-label=What]");
     what.unchecked_ref::<HtmlSelectElement>().set_value("3");
     send(&what, "change");
     mounted.button("Add").click();
-    let both = vec![point(When::Leads, None, true), point(When::Commits, None, true)];
-    assert_eq!(mounted.wishes.take(), [Wish::Break(both.clone())]);
+    let both = vec![point(BreakCondition::Leads, None, true), point(BreakCondition::Commits, None, true)];
+    assert_eq!(mounted.dispatcher.take(), [Msg::Break(both.clone())]);
     points.set(both);
     settled().await;
     mounted.find("li input").unchecked_ref::<HtmlInputElement>().click();
-    let off = vec![point(When::Leads, None, false), point(When::Commits, None, true)];
-    assert_eq!(mounted.wishes.take(), [Wish::Break(off.clone())]);
+    let off = vec![point(BreakCondition::Leads, None, false), point(BreakCondition::Commits, None, true)];
+    assert_eq!(mounted.dispatcher.take(), [Msg::Break(off.clone())]);
     points.set(off);
     settled().await;
     assert_eq!(mounted.find("summary").text_content().as_deref(), Some("Break-points: 1 on"));
     mounted.button("Remove: any node becomes the leader").click();
-    assert_eq!(mounted.wishes.take(), [Wish::Break(vec![point(When::Commits, None, true)])]);
+    assert_eq!(mounted.dispatcher.take(), [Msg::Break(vec![point(BreakCondition::Commits, None, true)])]);
 }

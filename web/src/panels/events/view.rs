@@ -83,9 +83,9 @@ fn tone(kind: &EventKind) -> Tone {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::model::test_run::Sample;
+    use crate::model::test_run::TestRun;
 
-    fn texts(sample: &Sample, filter: EventFilter) -> Vec<String> {
+    fn texts(sample: &TestRun, filter: EventFilter) -> Vec<String> {
         lines(&sample.events, sample.important.milestones(), filter)
             .into_iter()
             .map(|line| line.text)
@@ -94,7 +94,7 @@ mod tests {
 
     #[test]
     fn milestones_tell_the_story_and_leave_out_the_rest() {
-        let (sample, leader) = Sample::with_entry();
+        let (sample, leader) = TestRun::with_entry();
         let listed = texts(&sample, EventFilter::default());
         let place = |part: &str| listed.iter().position(|text| text.contains(part));
         let elected = place("becomes the leader of term 1").expect("the election");
@@ -105,7 +105,7 @@ mod tests {
 
     #[test]
     fn a_filter_by_node_and_kind_lists_only_those() {
-        let (mut sample, leader) = Sample::with_leader();
+        let (mut sample, leader) = TestRun::with_leader();
         sample.run_for(500);
         let votes = texts(&sample, EventFilter { node: Some(leader.0), about: EventsAbout::Elections });
         assert!(!votes.is_empty());

@@ -5,7 +5,7 @@ mod view;
 use leptos::prelude::*;
 
 use self::view::{BlockView, CellView, RowView, handout};
-use super::diagram::DiagramOnPaper;
+use super::diagram::PrintedDiagram;
 use crate::state::{Refresh, use_run};
 
 /// The handout, which the browser prints in place of the page.
@@ -39,7 +39,7 @@ fn Sheets() -> impl IntoView {
             </section>
             <section class="handout-diagram">
                 <h2>"Diagram: time runs downwards"</h2>
-                <DiagramOnPaper/>
+                <PrintedDiagram/>
             </section>
         </article>
     }

@@ -7,24 +7,24 @@ mod tests;
 use leptos::prelude::*;
 
 use self::strings::{KEYS, LEGEND, TRY};
-use crate::msg::Wish;
-use crate::state::{use_choices, use_wishes};
+use crate::msg::Msg;
+use crate::state::{use_dispatcher, use_preferences};
 use crate::ui::{Modal, sentence};
 
-/// The dialog. It is open while `choices.help_open` is true.
+/// The dialog. It is open while `prefs.help_open` is true.
 #[component]
 pub fn Help() -> impl IntoView {
-    let open = use_choices().help_open;
+    let open = use_preferences().help_open;
     view! { <Modal name="help" title="How to use this laboratory" open><Contents/></Modal> }
 }
 
 #[component]
 fn Contents() -> impl IntoView {
-    let (choices, wishes) = (use_choices(), use_wishes());
+    let (prefs, dispatcher) = (use_preferences(), use_dispatcher());
     let begin_tour = move |_| {
-        choices.help_open.set(false);
-        choices.tour.set(true);
-        wishes.send(Wish::Tour);
+        prefs.help_open.set(false);
+        prefs.tour.set(true);
+        dispatcher.send(Msg::Tour);
     };
     let legend = |(what, means): &(&'static str, &'static str)| {
         view! { <dt>{sentence(what)}</dt><dd>{sentence(means)}</dd> }
@@ -45,7 +45,7 @@ fn Contents() -> impl IntoView {
             <h3>"Keys"</h3>
             <p>
                 <label>
-                    <input type="checkbox" bind:checked=choices.letters/>
+                    <input type="checkbox" bind:checked=prefs.letters/>
                     " Single letters, digits and signs are shortcuts. Switch them off if you control your computer by \
                      voice. Space, the arrows, Page Up and Down, Esc and the shortcuts with Ctrl stay."
                 </label>

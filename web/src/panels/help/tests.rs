@@ -4,14 +4,14 @@ use leptos::prelude::*;
 use wasm_bindgen_test::wasm_bindgen_test;
 
 use super::Help;
-use crate::msg::Wish;
-use crate::state::use_choices;
+use crate::msg::Msg;
+use crate::state::use_preferences;
 use crate::test_support::{Mounted, settled};
 
 #[wasm_bindgen_test]
 async fn the_help_is_a_dialog_that_the_choice_opens_and_a_button_closes() {
     let mounted = Mounted::new(|| {
-        use_choices().help_open.set(true);
+        use_preferences().help_open.set(true);
         view! { <Help/> }
     });
     settled().await;
@@ -24,11 +24,11 @@ async fn the_help_is_a_dialog_that_the_choice_opens_and_a_button_closes() {
 #[wasm_bindgen_test]
 async fn the_tour_begins_again_where_the_dialog_was() {
     let mounted = Mounted::new(|| {
-        use_choices().help_open.set(true);
+        use_preferences().help_open.set(true);
         view! { <Help/> }
     });
     settled().await;
     mounted.button("Take the tour: five steps, a minute").click();
     settled().await;
-    assert_eq!((mounted.wishes.take(), mounted.count("dialog[open]")), (vec![Wish::Tour], 0));
+    assert_eq!((mounted.dispatcher.take(), mounted.count("dialog[open]")), (vec![Msg::Tour], 0));
 }

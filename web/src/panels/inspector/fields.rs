@@ -4,8 +4,8 @@ use leptos::prelude::*;
 
 use super::view::{FieldView, InspectorView, PeerRow};
 use crate::model::{fraction, hue};
-use crate::msg::{FieldName, Follow, NodeField, Wish};
-use crate::state::use_wishes;
+use crate::msg::{FieldName, Follow, Msg, NodeField};
+use crate::state::use_dispatcher;
 use crate::ui::{For, sentence};
 
 /// The fields of a section.
@@ -50,8 +50,8 @@ fn FieldRow(view: Signal<InspectorView>, name: String, field: Signal<FieldView>)
 /// A button with the name or the value of a field. A click leads to the event that last changed the field.
 #[component]
 fn FieldButton(field: NodeField, children: Children) -> impl IntoView {
-    let wishes = use_wishes();
-    let follow = move |_| wishes.send(Wish::Follow(Follow::Field(field)));
+    let dispatcher = use_dispatcher();
+    let follow = move |_| dispatcher.send(Msg::Follow(Follow::Field(field)));
     view! {
         <button class="ask" type="button" title="Why? See the event that last changed it" on:click=follow>
             {children()}
@@ -65,7 +65,7 @@ struct MarkedValue<T> {
     value: T,
     /// The attribute `data-changed`. It alternates with each change, so that the animation starts again.
     mark: Option<&'static str>,
-    leaps: u64,
+    jump_count: u64,
 }
 
 /// Follows a value. A leap in time is no change: it would mark almost every field.
@@ -77,13 +77,14 @@ where
     T: PartialEq + Send + Sync + 'static,
 {
     Memo::new(move |before: Option<&MarkedValue<T>>| {
-        let (value, leaps) = (value(), view.read().leaps);
-        let mark = before.filter(|before| before.leaps == leaps).and_then(|before| match before.mark {
-            mark if before.value == value => mark,
-            Some("odd") => Some("even"),
-            _ => Some("odd"),
-        });
-        MarkedValue { value, mark, leaps }
+        let (value, jump_count) = (value(), view.read().jump_count);
+        let mark =
+            before.filter(|before| before.jump_count == jump_count).and_then(|before| match before.mark {
+                mark if before.value == value => mark,
+                Some("odd") => Some("even"),
+                _ => Some("odd"),
+            });
+        MarkedValue { value, mark, jump_count }
     })
 }
 

@@ -11,9 +11,9 @@ use leptos::prelude::*;
 use self::fields::{Fields, Peers};
 use self::view::{InspectorView, LEADER_STATE, Why, inspector_view};
 use crate::model::hue;
-use crate::msg::{Act, Selection, Wish};
+use crate::msg::{ClusterMsg, Msg, Selection};
 use crate::session::PageSession;
-use crate::state::{Refresh, use_inspect, use_run, use_wishes};
+use crate::state::{Refresh, use_dispatcher, use_inspect, use_run};
 use crate::ui::{For, LinkSliders, sentence};
 
 /// The panel.
@@ -73,7 +73,7 @@ fn MainQuestion(why: Signal<Why>) -> impl IntoView {
         <div class="why">
             <b>{move || sentence(&why.read().question)}</b>
             <Show when=has_answer><p>{move || sentence(&why.read().answer)}</p></Show>
-            <Grounds why/>
+            <Explanation why/>
         </div>
     }
 }
@@ -89,14 +89,14 @@ fn Question(view: Signal<InspectorView>, question: String) -> impl IntoView {
         <details>
             <summary>{sentence(question)}</summary>
             <p>{move || sentence(&why.read().answer)}</p>
-            <Grounds why/>
+            <Explanation why/>
         </details>
     }
 }
 
 /// The rule behind an answer, and a button that leads to the event behind it.
 #[component]
-fn Grounds(why: Signal<Why>) -> impl IntoView {
+fn Explanation(why: Signal<Why>) -> impl IntoView {
     let (rule, event) = (Memo::new(move |_| why.read().rule), Memo::new(move |_| why.read().event));
     let rule = move || {
         rule.get().map(|rule| {
@@ -133,7 +133,7 @@ fn Chain(view: Signal<InspectorView>) -> impl IntoView {
                 {steps}
                 <li class="chain-root">
                     {move || chain.read().root}
-                    {move || chain.read().goes_on_at.map(|(at_us, event)| view! { <Earlier at_us event/> })}
+                    {move || chain.read().continues_at.map(|(at_us, event)| view! { <Earlier at_us event/> })}
                 </li>
             </ol>
         </section>
@@ -143,8 +143,8 @@ fn Chain(view: Signal<InspectorView>) -> impl IntoView {
 /// A button that goes back to the moment of an event. From there, earlier causes are visible.
 #[component]
 fn Earlier(at_us: u64, event: u64) -> impl IntoView {
-    let wishes = use_wishes();
-    let go = move |_| wishes.send(Wish::JumpTo { at_us, event });
+    let dispatcher = use_dispatcher();
+    let go = move |_| dispatcher.send(Msg::JumpTo { at_us, event });
     view! { <button class="link" type="button" on:click=go>" Go back to that moment"</button> }
 }
 
@@ -159,10 +159,15 @@ fn EventButton(event: u64, text: String) -> impl IntoView {
 /// One direction of a link: its sliders, and a button that cuts or heals it.
 #[component]
 fn Link(view: Signal<InspectorView>, from: u32, to: u32) -> impl IntoView {
-    let wishes = use_wishes();
+    let dispatcher = use_dispatcher();
     let is_cut = move || view.read().link.is_some_and(|link| link.cut);
-    let toggle =
-        move |_| wishes.act(if untrack(is_cut) { Act::Heal { from, to } } else { Act::Cut { from, to } });
+    let toggle = move |_| {
+        dispatcher.send(if untrack(is_cut) {
+            ClusterMsg::Heal { from, to }
+        } else {
+            ClusterMsg::Cut { from, to }
+        })
+    };
     let sliders = move || view.read().link.and_then(|link| link.sliders);
     let values = Signal::derive(move || sliders().unwrap_or_default());
     view! {

@@ -4,7 +4,7 @@ use mini_raft_core::raft::{NodeId, Term, VoteRefusal};
 use mini_raft_core::sim::{DropReason, Event, EventKind};
 use mini_raft_core::time::Micros;
 
-use crate::model::causes::Root;
+use crate::model::causes::RootCause;
 use crate::text::{self, drop_reason, moment, names, plural, refusal};
 
 /// The answer of a voter to a candidate, as far as it is known.
@@ -82,12 +82,12 @@ pub fn votes(granted: &[NodeId], pre_vote: bool) -> String {
 }
 
 /// Describes the origin of a chain of causes.
-pub fn root(root: Root) -> &'static str {
+pub fn root(root: RootCause) -> &'static str {
     match root {
-        Root::Timer => "It began by itself: a timer ran out.",
-        Root::Client => "It began with a client.",
-        Root::Person => "It began by hand, or with a step of the scenario.",
-        Root::Forgotten => "What came before is too long ago to be shown from here.",
+        RootCause::Timer => "It began by itself: a timer ran out.",
+        RootCause::Client => "It began with a client.",
+        RootCause::Person => "It began by hand, or with a step of the scenario.",
+        RootCause::Forgotten => "What came before is too long ago to be shown from here.",
     }
 }
 

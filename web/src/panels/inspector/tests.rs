@@ -11,8 +11,8 @@ use super::view::{
     ChainView, FieldView, InspectorView, LEADER_STATE, LinkSettings, PeerRow, RelatedView, Section, Subject,
     Why,
 };
-use crate::model::related_events::BECAUSE;
-use crate::msg::{Act, FieldName, Follow, NetworkWish, NodeField, Selection, Wish};
+use crate::model::related_events::CAUSE;
+use crate::msg::{ClusterMsg, FieldName, Follow, Msg, NetworkUpdate, NodeField, Selection};
 use crate::test_support::{Mounted, attribute, send, settled};
 
 fn node(id: u32, commit_index: u64) -> InspectorView {
@@ -70,14 +70,14 @@ async fn a_field_that_changed_is_marked_and_another_subject_is_not() {
     settled().await;
     assert_eq!(mounted.find("[data-changed='even']").text_content().as_deref(), Some("15"));
 
-    view.set(InspectorView { leaps: 1, ..node(1, 900) });
+    view.set(InspectorView { jump_count: 1, ..node(1, 900) });
     settled().await;
     assert_eq!(mounted.count("[data-changed]"), 0, "the values of a distant moment are not changes");
     view.update(|view| view.peers[0].match_index = 14);
     settled().await;
     assert_eq!(mounted.find("button[data-changed='odd']").text_content().as_deref(), Some("14"));
 
-    view.set(InspectorView { leaps: 1, ..node(3, 2) });
+    view.set(InspectorView { jump_count: 1, ..node(3, 2) });
     settled().await;
     assert_eq!(mounted.count("[data-changed]"), 0, "another node's values are not changes");
 }
@@ -112,19 +112,19 @@ async fn the_sliders_of_a_link_change_it_alone_and_stay_where_they_are_held() {
     settled().await;
     assert_eq!(slider.value(), "40", "what else the inspector shows moves no slider");
     send(&slider, "change");
-    let wish = NetworkWish { link: Some((1, 2)), loss: Some(0.4), ..NetworkWish::default() };
-    assert_eq!(mounted.wishes.take(), [Wish::Act(Act::Network(wish))]);
+    let update = NetworkUpdate { link: Some((1, 2)), loss: Some(0.4), ..NetworkUpdate::default() };
+    assert_eq!(mounted.dispatcher.take(), [Msg::Act(ClusterMsg::Network(update))]);
     view.update(|view| {
         view.link = Some(LinkSettings { sliders: Some([5.0, 20.0, 0.2, 0.0]), cut: true, ..link });
     });
     settled().await;
     assert_eq!(slider.value(), "20");
     mounted.button("Heal this direction").click();
-    assert_eq!(mounted.wishes.take(), [Wish::Act(Act::Heal { from: 1, to: 2 })]);
+    assert_eq!(mounted.dispatcher.take(), [Msg::Act(ClusterMsg::Heal { from: 1, to: 2 })]);
 }
 
 fn step(event: u64, text: &str) -> RelatedView {
-    RelatedView { event, how: BECAUSE, text: text.to_owned() }
+    RelatedView { event, how: CAUSE, text: text.to_owned() }
 }
 
 #[wasm_bindgen_test]
@@ -135,7 +135,7 @@ async fn a_chain_lists_its_steps_and_each_leads_to_its_event() {
             steps: vec![step(7, "node-1 counts the vote of node-2"), step(3, "node-1 becomes a candidate")],
             left_out: Some((1, 4)),
             root: "It began with time alone: a timer ran out.",
-            goes_on_at: None,
+            continues_at: None,
         }),
         ..InspectorView::default()
     });
@@ -148,7 +148,7 @@ async fn a_chain_lists_its_steps_and_each_leads_to_its_event() {
          alone: a timer ran out."
     );
     mounted.button("node-1 becomes a candidate").click();
-    assert_eq!(mounted.wishes.take(), [Wish::Select(Selection::Event(3))]);
+    assert_eq!(mounted.dispatcher.take(), [Msg::Select(Selection::Event(3))]);
 }
 
 #[wasm_bindgen_test]
@@ -178,7 +178,7 @@ async fn a_field_is_asked_and_a_further_question_stays_open_while_its_answer_cha
     let mounted = Mounted::new(move || view! { <Selected view/> });
     settled().await;
     mounted.button("commit_index").click();
-    assert_eq!(mounted.wishes.take(), [Wish::Follow(Follow::Field(field))]);
+    assert_eq!(mounted.dispatcher.take(), [Msg::Follow(Follow::Field(field))]);
 
     let details = mounted.find("details");
     details.set_attribute("open", "").expect("it opens");
@@ -187,5 +187,5 @@ async fn a_field_is_asked_and_a_further_question_stays_open_while_its_answer_cha
     assert!(details.is_connected() && details.has_attribute("open"));
     assert!(details.text_content().is_some_and(|text| text.contains("No: it is down.")));
     mounted.button("See how it came about").click();
-    assert_eq!(mounted.wishes.take(), [Wish::Select(Selection::Event(5))]);
+    assert_eq!(mounted.dispatcher.take(), [Msg::Select(Selection::Event(5))]);
 }

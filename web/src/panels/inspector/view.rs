@@ -15,7 +15,7 @@ use mini_raft_core::raft::{Clause, Index, NodeId, Term};
 use mini_raft_core::sim::{Event, World};
 
 use crate::model::past_events::Past;
-use crate::model::related_events::{BECAUSE, related};
+use crate::model::related_events::{CAUSE, related};
 use crate::msg::{FieldName, NodeField, Selection};
 use crate::session::PageSession;
 use crate::text;
@@ -46,8 +46,8 @@ pub struct InspectorView {
     pub related: Vec<RelatedView>,
     /// The chain of causes of an event.
     pub chain: Option<ChainView>,
-    /// See [`PageSession::leaps`].
-    pub leaps: u64,
+    /// See [`PageSession::jump_count`].
+    pub jump_count: u64,
 }
 
 /// The subject of the inspector.
@@ -155,7 +155,7 @@ pub struct ChainView {
     /// The origin of the chain, as text.
     pub root: &'static str,
     /// Set if earlier causes are no longer remembered: the moment to go back to, in microseconds, and its event.
-    pub goes_on_at: Option<(u64, u64)>,
+    pub continues_at: Option<(u64, u64)>,
 }
 
 impl InspectorView {
@@ -213,8 +213,8 @@ pub(super) fn title(world: &World, selection: Selection) -> String {
 /// Builds the inspector of the session.
 pub fn inspector_view(session: &PageSession) -> InspectorView {
     let view = session.with_all_known(|past| inspector_view_of(session.world(), past, session.selection));
-    let link = view.link.and_then(|link| link::changeable(link, session.source()));
-    let view = InspectorView { link, leaps: session.leaps, ..view };
+    let link = view.link.and_then(|link| link::editable_settings(link, session.source()));
+    let view = InspectorView { link, jump_count: session.jump_count, ..view };
     if session.is_asked() { view.without_reasons() } else { view }
 }
 
@@ -233,13 +233,13 @@ pub fn inspector_view_of(world: &World, past: Past, selection: Selection) -> Ins
         Selection::Event(seq) => event::view(past, seq),
         Selection::Entry { node, index } => entry::view(world, NodeId(node), Index(index)),
     };
-    let Some(view) = view else { return gone(selection) };
+    let Some(view) = view else { return missing_view(selection) };
     let to = |(how, event): (_, &Event)| RelatedView { event: event.seq, how, text: text::event(event) };
     let related = related(world, past, selection).into_iter().map(to).collect();
     InspectorView { subject: Subject::Selected(selection), related, ..view }
 }
 
-fn gone(selection: Selection) -> InspectorView {
+fn missing_view(selection: Selection) -> InspectorView {
     let heading = match selection {
         Selection::Message(_) => "It has arrived, or is lost",
         Selection::Event(_) => "It is too long ago: no longer remembered",

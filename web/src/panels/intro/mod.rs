@@ -10,20 +10,22 @@ mod view;
 use leptos::prelude::*;
 
 use self::links::{TextPart, parts};
-use self::view::hint_view;
+use self::view::tour_view;
 use crate::browser;
-use crate::msg::{LessonWish, Unit, Wish};
+use crate::msg::{CourseMsg, Msg, Unit};
 use crate::session::PageSession;
-use crate::state::{Choices, Refresh, mark_page, use_choices, use_run, use_shared, use_wishes};
+use crate::state::{
+    Preferences, Refresh, set_root_attribute, use_dispatcher, use_preferences, use_run, use_shared,
+};
 use crate::ui::sentence;
 
 /// Shows the offer to learn or the current step of the tour in the first scenario, and the description of any other
 /// scenario.
 #[component]
-pub fn Hint() -> impl IntoView {
-    let hint = use_run().view(Refresh::Event, |session| hint_view(session.tour, session.world()));
+pub fn Intro() -> impl IntoView {
+    let hint = use_run().view(Refresh::Event, |session| tour_view(session.tour, session.world()));
     let scenario = use_shared().scenario;
-    let Choices { tour, newcomer, embedded, .. } = use_choices();
+    let Preferences { tour, newcomer, embedded, .. } = use_preferences();
     let has_begun = use_run().view(Refresh::Event, |session| session.course.is_begun());
     let in_lesson = use_run().view(Refresh::Event, |session| session.course.open().is_some());
     let shows_lesson = use_run().view(Refresh::Event, PageSession::shows_lesson);
@@ -39,7 +41,7 @@ pub fn Hint() -> impl IntoView {
         }
     });
     // The style sheet uses this attribute to mark the elements that the step is about.
-    Effect::new(move |_| mark_page("data-tour", step.get().map(|step| step.to_string()).as_deref()));
+    Effect::new(move |_| set_root_attribute("data-tour", step.get().map(|step| step.to_string()).as_deref()));
     let line = Memo::new(move |_| match hint.get() {
         // One sentence at a time.
         _ if shows_lesson.get() => String::new(),
@@ -65,10 +67,10 @@ pub fn Hint() -> impl IntoView {
 /// What a first visitor is offered.
 #[component]
 fn Offer() -> impl IntoView {
-    let (wishes, newcomer) = (use_wishes(), use_choices().newcomer);
+    let (dispatcher, newcomer) = (use_dispatcher(), use_preferences().newcomer);
     let begin = move |_| {
         newcomer.set(false);
-        wishes.send(Wish::Lesson(LessonWish::Open(Unit::Lesson(0))));
+        dispatcher.send(Msg::Lesson(CourseMsg::Open(Unit::Lesson(0))));
         browser::focus_once_drawn(".lesson-next");
     };
     let decline = move |_| {
@@ -87,7 +89,7 @@ fn Offer() -> impl IntoView {
 /// A text, of which each moment leads there.
 #[component]
 fn WithMoments(text: String) -> impl IntoView {
-    let wishes = use_wishes();
+    let dispatcher = use_dispatcher();
     let part = move |part| match part {
         TextPart::Words(words) => sentence(words),
         TextPart::Moment(written, at) => view! {
@@ -95,7 +97,7 @@ fn WithMoments(text: String) -> impl IntoView {
                 class="link moment"
                 type="button"
                 title="Go to this moment"
-                on:click=move |_| wishes.send(Wish::Visit { at_us: at.0 })
+                on:click=move |_| dispatcher.send(Msg::Visit { at_us: at.0 })
             >
                 {written}
             </button>

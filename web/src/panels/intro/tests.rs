@@ -3,15 +3,15 @@
 use leptos::prelude::*;
 use wasm_bindgen_test::wasm_bindgen_test;
 
-use super::Hint;
-use crate::state::use_choices;
+use super::Intro;
+use crate::state::use_preferences;
 use crate::test_support::{Mounted, settled};
 
 #[wasm_bindgen_test]
 async fn the_tour_begins_with_its_first_step_until_it_is_skipped() {
     let mounted = Mounted::new(|| {
-        use_choices().tour.set(true);
-        view! { <Hint/> }
+        use_preferences().tour.set(true);
+        view! { <Intro/> }
     });
     settled().await;
     let root = document().document_element().expect("a document");

@@ -11,8 +11,8 @@ use wasm_bindgen::JsCast;
 use self::question::{AnswerCard, Question};
 use self::view::{AnswerView, JudgementView, LessonView, StepView, lesson_view};
 use crate::browser;
-use crate::msg::{LessonWish, ListStep, Wish};
-use crate::state::{Choices, Refresh, tab, use_choices, use_run, use_wishes};
+use crate::msg::{CourseMsg, Direction, Msg};
+use crate::state::{Preferences, Refresh, tab, use_dispatcher, use_preferences, use_run};
 use crate::ui::{SaveReminder, sentence};
 
 /// Shows the open lesson, if there is one. The page's address is then the link to the current step.
@@ -34,15 +34,15 @@ pub fn Lesson() -> impl IntoView {
 #[component]
 fn Card(view: Signal<LessonView>) -> impl IntoView {
     let send = use_send();
-    let course_open = use_choices().course_open;
-    let is_away = Memo::new(move |_| view.read().is_away);
+    let course_open = use_preferences().course_open;
+    let shows_other_run = Memo::new(move |_| view.read().shows_other_run);
     let leave = move |_| {
-        send(LessonWish::Leave);
+        send(CourseMsg::Leave);
         // The focused button disappears with the card.
         browser::focus_once_drawn(".stage-svg");
     };
     let go_back = move |_| {
-        send(LessonWish::Return);
+        send(CourseMsg::Return);
         browser::focus_once_drawn(".lesson-next");
     };
     let back = move || {
@@ -70,7 +70,7 @@ fn Card(view: Signal<LessonView>) -> impl IntoView {
                 </button>
                 <h2 id="lesson-title">{move || view.read().title.clone()}</h2>
             </header>
-            <Show when=move || !is_away.get() fallback=back>
+            <Show when=move || !shows_other_run.get() fallback=back>
                 <Steps view/>
                 <Current view/>
                 <Buttons view/>
@@ -94,7 +94,7 @@ fn Steps(view: Signal<LessonView>) -> impl IntoView {
                     title=name
                     aria-current=move || is_here().then_some("step")
                     data-done=done
-                    on:click=move |_| send(LessonWish::GoTo(place))
+                    on:click=move |_| send(CourseMsg::GoTo(place))
                 >
                     {sign}
                 </button>
@@ -160,7 +160,7 @@ fn State(state: JudgementView) -> impl IntoView {
 #[component]
 fn Buttons(view: Signal<LessonView>) -> impl IntoView {
     let send = use_send();
-    let Choices { course_open, tab: open_tab, .. } = use_choices();
+    let Preferences { course_open, tab: open_tab, .. } = use_preferences();
     let to_form = move |_| {
         open_tab.set(tab::STATE.to_owned());
         browser::focus_once_drawn(".request select");
@@ -176,14 +176,14 @@ fn Buttons(view: Signal<LessonView>) -> impl IntoView {
         if let Ok(Some(give)) = document().query_selector(".lesson-question:has(:checked) button") {
             return give.unchecked_into::<web_sys::HtmlElement>().click();
         }
-        if untrack(is_last) { course_open.set(true) } else { send(LessonWish::Turn(ListStep::Next)) }
+        if untrack(is_last) { course_open.set(true) } else { send(CourseMsg::Turn(Direction::Next)) }
     };
     view! {
         <div class="lesson-turn">
             <button
                 type="button"
                 disabled=move || !view.read().can_go_back
-                on:click=move |_| send(LessonWish::Turn(ListStep::Previous))
+                on:click=move |_| send(CourseMsg::Turn(Direction::Previous))
             >
                 "Back"
             </button>
@@ -196,18 +196,18 @@ fn Buttons(view: Signal<LessonView>) -> impl IntoView {
                 type="button"
                 title="Tasks have up to three hints"
                 disabled=move || !view.read().has_hint
-                on:click=move |_| send(LessonWish::Hint)
+                on:click=move |_| send(CourseMsg::Hint)
             >
                 "Hint"
             </button>
-            <button type="button" title="Begin this step again" on:click=move |_| send(LessonWish::StartOver)>
+            <button type="button" title="Begin this step again" on:click=move |_| send(CourseMsg::StartOver)>
                 "Start over"
             </button>
             <button
                 type="button"
                 title="Begin this step again, and see how it is done"
                 disabled=move || !view.read().can_show
-                on:click=move |_| send(LessonWish::Show)
+                on:click=move |_| send(CourseMsg::Show)
             >
                 "Show me"
             </button>
@@ -218,7 +218,7 @@ fn Buttons(view: Signal<LessonView>) -> impl IntoView {
 }
 
 /// Returns a function that sends a request about the lesson.
-fn use_send() -> impl Fn(LessonWish) + Copy + Send + Sync + 'static {
-    let wishes = use_wishes();
-    move |wish| wishes.send(Wish::Lesson(wish))
+fn use_send() -> impl Fn(CourseMsg) + Copy + Send + Sync + 'static {
+    let dispatcher = use_dispatcher();
+    move |msg| dispatcher.send(Msg::Lesson(msg))
 }

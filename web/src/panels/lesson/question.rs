@@ -7,7 +7,7 @@ use super::view::{AnswerView, QuestionView};
 use super::{strings, use_send};
 use crate::browser;
 use crate::model::hue;
-use crate::msg::LessonWish;
+use crate::msg::CourseMsg;
 use crate::ui::sentence;
 
 /// The possible answers, or a field for a number.
@@ -25,7 +25,7 @@ pub(super) fn Question(question: QuestionView) -> impl IntoView {
             // In the order of the choices, however they were marked.
             said = names.iter().filter(|name| said.contains(name)).cloned().collect();
         }
-        send(LessonWish::Answer(said));
+        send(CourseMsg::Answer(said));
         // The focused button disappears with the question.
         browser::focus_once_drawn(".lesson-next");
     };
@@ -80,10 +80,10 @@ fn Log(terms: String) -> impl IntoView {
 #[component]
 pub(super) fn AnswerCard(answer: AnswerView) -> impl IntoView {
     let send = use_send();
-    let AnswerView { said, is_right, told, wrong } = answer;
+    let AnswerView { said, is_right, explanation, wrong } = answer;
     let show = |place| {
         view! {
-            <button type="button" on:click=move |_| send(LessonWish::ShowMark(place))>
+            <button type="button" on:click=move |_| send(CourseMsg::ShowMark(place))>
                 "Show it"
             </button>
         }
@@ -93,7 +93,7 @@ pub(super) fn AnswerCard(answer: AnswerView) -> impl IntoView {
     });
     view! {
         <div class="lesson-answer" data-right=is_right.map(|is_right| is_right.to_string())>
-            <p>"You said: " <b>{sentence(strings::within_a_sentence(&said))}</b> ". " {sentence(told)}</p>
+            <p>"You said: " <b>{sentence(strings::within_a_sentence(&said))}</b> ". " {sentence(explanation)}</p>
             <ul class="lesson-wrong">{wrong.collect_view()}</ul>
         </div>
     }

@@ -42,9 +42,9 @@ pub(super) fn within_a_sentence(choices: &str) -> String {
 }
 
 /// Returns the result of a prediction, or of a question that stands alone.
-pub(super) fn told(is_right: bool, is_lone: bool, right: &str, because: &str) -> String {
+pub(super) fn explanation(is_right: bool, is_standalone: bool, right: &str, because: &str) -> String {
     let right = within_a_sentence(right);
-    match (is_right, is_lone) {
+    match (is_right, is_standalone) {
         (true, _) => format!("That is right. {because}"),
         (false, true) => format!("The right answer is: {right}. {because}"),
         (false, false) => format!("In the lesson's run, the answer is: {right}. {because}"),

@@ -18,7 +18,7 @@ pub(super) struct LessonView {
     /// The title of the lesson.
     pub(super) title: String,
     /// Whether the page shows another run than that of the lesson.
-    pub(super) is_away: bool,
+    pub(super) shows_other_run: bool,
     /// All steps.
     pub(super) steps: Vec<StepView>,
     /// The position of the current step.
@@ -89,7 +89,7 @@ pub(super) struct AnswerView {
     /// Whether it was right, once the run has shown it.
     pub(super) is_right: Option<bool>,
     /// What the run did, and why.
-    pub(super) told: String,
+    pub(super) explanation: String,
     /// Each wrong or missing mark with the reason, and whether the page can show it.
     pub(super) wrong: Vec<(String, bool)>,
 }
@@ -112,12 +112,12 @@ pub(super) fn lesson_view(session: &PageSession) -> Option<LessonView> {
         Unit::Practice(_) => (Vec::new(), 0),
         _ => (parts.iter().map(|part| step(*part, &progress)).collect(), progress.at),
     };
-    let is_lone = lesson.cards.is_empty();
+    let is_standalone = lesson.cards.is_empty();
     Some(LessonView {
         link: course.link(),
         place: place(course, open.unit),
         title: lesson.title.clone(),
-        is_away: !session.shows_lesson(),
+        shows_other_run: !session.shows_lesson(),
         steps,
         at,
         can_go_back: progress.at > 0 || course.previous().is_some(),
@@ -141,7 +141,7 @@ pub(super) fn lesson_view(session: &PageSession) -> Option<LessonView> {
                 Question::Logs(logs) => logs.beside.as_deref().map(log).unwrap_or_default(),
                 _ => String::new(),
             },
-            submit: if is_lone { strings::ANSWER } else { strings::PREDICTION },
+            submit: if is_standalone { strings::ANSWER } else { strings::PREDICTION },
         }),
         answer: answer(open, part, &progress),
         rules: task.map_or_else(Vec::new, |task| task.forbid.iter().map(strings::rule).collect()),
@@ -150,7 +150,7 @@ pub(super) fn lesson_view(session: &PageSession) -> Option<LessonView> {
         can_show: match part {
             LessonPart::Task(task) => !lesson.tasks[task].solution.is_empty(),
             LessonPart::Card(_) => true,
-            LessonPart::Question => is_lone && progress.said.is_some() && !lesson.steps.is_empty(),
+            LessonPart::Question => is_standalone && progress.said.is_some() && !lesson.steps.is_empty(),
             LessonPart::Idea => false,
         },
         next: match (open.unit, course.next()) {
@@ -225,11 +225,11 @@ fn answer(open: &OpenLesson, part: LessonPart, progress: &LessonProgress) -> Opt
         part == LessonPart::Question || part == LessonPart::Card(prediction.before - 1) || open.tells_late;
     let said = progress.said.clone().filter(|_| is_here)?;
     if !progress.seen {
-        return Some(AnswerView { said, told: strings::WATCH.to_owned(), ..AnswerView::default() });
+        return Some(AnswerView { said, explanation: strings::WATCH.to_owned(), ..AnswerView::default() });
     }
     let is_right = said == open.right;
-    let is_lone = open.lesson.cards.is_empty();
-    let told = strings::told(is_right, is_lone, &open.right, &prediction.because);
+    let is_standalone = open.lesson.cards.is_empty();
+    let explanation = strings::explanation(is_right, is_standalone, &open.right, &prediction.because);
     let wrong = open.wrong.iter().map(|wrong| (strings::wrong(wrong), !wrong.steps.is_empty())).collect();
-    Some(AnswerView { said, is_right: Some(is_right), told, wrong })
+    Some(AnswerView { said, is_right: Some(is_right), explanation, wrong })
 }

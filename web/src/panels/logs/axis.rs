@@ -54,9 +54,9 @@ impl AxisStart {
 
 impl Axis {
     /// Returns the axis with columns narrow enough to show all of them at once, if they stay readable.
-    pub(super) fn fitted(self, seen_px: f64) -> Axis {
+    pub(super) fn fitted(self, visible_px: f64) -> Axis {
         let columns = (self.last + 1).saturating_sub(self.start.origin).max(1);
-        let room = (seen_px - self.start.px() - TAIL_PX) / columns as f64;
+        let room = (visible_px - self.start.px() - TAIL_PX) / columns as f64;
         let column_px = room.clamp(COLUMN_PX_MIN, f64::from(COLUMN_PX)) as u32;
         Axis { start: AxisStart { column_px, ..self.start }, ..self }
     }
@@ -71,26 +71,26 @@ impl Axis {
     }
 
     /// Returns the first visible column beside the names, at this scroll position.
-    pub(super) fn first_seen(self, scrolled_px: f64) -> u64 {
+    pub(super) fn first_visible(self, scrolled_px: f64) -> u64 {
         let columns = (scrolled_px + NAME_PX - self.start.px()) / self.column_px();
         self.start.origin + columns.max(0.0) as u64
     }
 
     /// Returns the number of visible columns, including partly visible ones.
-    pub(super) fn columns_seen(self, seen_px: f64) -> u64 {
-        ((seen_px - NAME_PX).max(0.0) / self.column_px()).ceil() as u64 + 1
+    pub(super) fn columns_visible(self, visible_px: f64) -> u64 {
+        ((visible_px - NAME_PX).max(0.0) / self.column_px()).ceil() as u64 + 1
     }
 
     /// Returns whether the last column is visible.
-    pub(super) fn end_is_seen(self, scrolled_px: f64, seen_px: f64) -> bool {
-        scrolled_px + seen_px >= self.width_px() - self.column_px() / 4.0
+    pub(super) fn is_end_visible(self, scrolled_px: f64, visible_px: f64) -> bool {
+        scrolled_px + visible_px >= self.width_px() - self.column_px() / 4.0
     }
 
     /// Returns the scroll position nearest to `scrolled_px` at which this column is visible.
-    pub(super) fn scroll_to(self, index: u64, scrolled_px: f64, seen_px: f64) -> f64 {
+    pub(super) fn scroll_to(self, index: u64, scrolled_px: f64, visible_px: f64) -> f64 {
         let left = self.start.left_px(index);
         let leftmost = left - NAME_PX - START_PX;
-        let rightmost = left + self.column_px() - seen_px;
+        let rightmost = left + self.column_px() - visible_px;
         scrolled_px.min(leftmost).max(rightmost).max(0.0)
     }
 
@@ -122,8 +122,8 @@ mod tests {
     fn columns_are_as_narrow_as_it_takes_to_see_them_all() {
         for (last, seen) in [(12, 480.0), (4, 320.0), (6, 320.0)] {
             let fitted = axis(1, false, last).fitted(seen);
-            assert!(fitted.width_px() <= seen && fitted.end_is_seen(0.0, seen), "{fitted:?}");
-            assert!(fitted.first_seen(0.0) == 1 && fitted.columns_seen(seen) >= last);
+            assert!(fitted.width_px() <= seen && fitted.is_end_visible(0.0, seen), "{fitted:?}");
+            assert!(fitted.first_visible(0.0) == 1 && fitted.columns_visible(seen) >= last);
         }
         let wide = axis(1, false, 3);
         assert_eq!(wide.fitted(2_000.0), wide, "no wider than usual");
@@ -147,19 +147,19 @@ mod tests {
         let axis = axis(1, false, 10_000);
         for index in [1, 2, 500, 9_999] {
             let scrolled = axis.start.left_px(index) - NAME_PX;
-            assert_eq!(axis.first_seen(scrolled), index);
-            assert_eq!(axis.first_seen(scrolled + COLUMN_PX - 1.0), index);
+            assert_eq!(axis.first_visible(scrolled), index);
+            assert_eq!(axis.first_visible(scrolled + COLUMN_PX - 1.0), index);
         }
-        assert_eq!(axis.columns_seen(NAME_PX + 10.0 * COLUMN_PX), 11);
-        assert_eq!(axis.columns_seen(0.0), 1, "nothing is seen of a strip that is hidden");
+        assert_eq!(axis.columns_visible(NAME_PX + 10.0 * COLUMN_PX), 11);
+        assert_eq!(axis.columns_visible(0.0), 1, "nothing is seen of a strip that is hidden");
     }
 
     #[test]
     fn the_end_is_seen_only_when_scrolled_there() {
         let axis = axis(1, false, 100);
-        assert!(axis.end_is_seen(axis.width_px() - 800.0, 800.0));
-        assert!(!axis.end_is_seen(axis.width_px() - 800.0 - COLUMN_PX, 800.0));
-        assert!(super::Axis { last: 3, ..axis }.end_is_seen(0.0, 800.0), "a short log is seen whole");
+        assert!(axis.is_end_visible(axis.width_px() - 800.0, 800.0));
+        assert!(!axis.is_end_visible(axis.width_px() - 800.0 - COLUMN_PX, 800.0));
+        assert!(super::Axis { last: 3, ..axis }.is_end_visible(0.0, 800.0), "a short log is seen whole");
     }
 
     #[test]

@@ -18,8 +18,8 @@ use self::cell::{BuiltColumns, cell_id};
 use self::row::{Columns, Row};
 use self::view::{LogView, entry_of, log_view, next_entry};
 use crate::model::Overlay;
-use crate::msg::{Selection, Wish};
-use crate::state::{Refresh, WishQueue, use_choices, use_inspect, use_run, use_wishes};
+use crate::msg::{Msg, Selection};
+use crate::state::{Dispatcher, Refresh, use_dispatcher, use_inspect, use_preferences, use_run};
 use crate::ui::{For, target_of, watch_size};
 
 /// Minimum width of a column in which an entry shows its content. In a narrower one, it shows only its term.
@@ -33,20 +33,20 @@ pub fn Logs() -> impl IntoView {
 
 #[component]
 fn LogStrip(#[prop(into)] view: Signal<LogView>) -> impl IntoView {
-    let (choices, seen_px) = (use_choices(), RwSignal::new(0.0));
+    let (prefs, visible_px) = (use_preferences(), RwSignal::new(0.0));
     // Nobody can scroll there, so all columns must be visible.
-    let must_fit = move || choices.projector.get() || choices.embedded.get();
+    let must_fit = move || prefs.projector.get() || prefs.embedded.get();
     let axis = move |_: Option<&Axis>| {
         let axis = view.read().axis;
-        if must_fit() { axis.fitted(seen_px.get()) } else { axis }
+        if must_fit() { axis.fitted(visible_px.get()) } else { axis }
     };
     let scroll = LogScroll {
         axis: Memo::new(axis),
-        seen_px,
+        visible_px,
         scroller: NodeRef::new(),
         follows: RwSignal::new(true),
         reported: StoredValue::new(None),
-        wishes: use_wishes(),
+        dispatcher: use_dispatcher(),
     };
     let show_end = move |_| {
         scroll.show_end();
@@ -69,7 +69,7 @@ fn LogStrip(#[prop(into)] view: Signal<LogView>) -> impl IntoView {
 /// The legend of the log strip: the states of an entry, and the marks.
 #[component]
 fn Legend() -> impl IntoView {
-    let overlays = use_choices().overlays;
+    let overlays = use_preferences().overlays;
     view! {
         <ul
             class="logs-legend"
@@ -100,9 +100,9 @@ fn Grid(view: Signal<LogView>, scroll: LogScroll) -> impl IntoView {
         selected: Memo::new(move |_| view.read().selected),
     };
     let content = NodeRef::new();
-    scroll.keep(content);
+    scroll.follow_view(content);
     let resized = move |_, _| {
-        scroll.seen_px.set(scroll.scrolled().1);
+        scroll.visible_px.set(scroll.scrolled().1);
         if scroll.follows.get_untracked() {
             scroll.show_end();
         }
@@ -110,7 +110,7 @@ fn Grid(view: Signal<LogView>, scroll: LogScroll) -> impl IntoView {
     };
     let scrolled = move |_| {
         // If the width has changed meanwhile, the browser has scrolled, not the user. `resized` is called next.
-        if scroll.scrolled().1 == scroll.seen_px.get_untracked() {
+        if scroll.scrolled().1 == scroll.visible_px.get_untracked() {
             scroll.report();
         }
     };
@@ -180,14 +180,14 @@ fn Head(key: u64, columns: Columns) -> impl IntoView {
 struct LogScroll {
     axis: Memo<Axis>,
     /// The visible width after the last change of size.
-    seen_px: RwSignal<f64>,
+    visible_px: RwSignal<f64>,
     scroller: NodeRef<html::Div>,
     /// Whether the strip follows the end of the logs.
     follows: RwSignal<bool>,
     /// The columns in view that the session was last told of: the first one, or `None` if the strip follows the end,
     /// and their number.
     reported: StoredValue<Option<(Option<u64>, u64)>>,
-    wishes: WishQueue,
+    dispatcher: Dispatcher,
 }
 
 impl LogScroll {
@@ -212,14 +212,14 @@ impl LogScroll {
             // again.
             return;
         }
-        let at_end = axis.end_is_seen(scrolled, seen);
+        let at_end = axis.is_end_visible(scrolled, seen);
         if self.follows.get_untracked() != at_end {
             self.follows.set(at_end);
         }
-        let window = ((!at_end).then(|| axis.first_seen(scrolled)), axis.columns_seen(seen));
+        let window = ((!at_end).then(|| axis.first_visible(scrolled)), axis.columns_visible(seen));
         if self.reported.get_value() != Some(window) {
             self.reported.set_value(Some(window));
-            self.wishes.send(Wish::LogWindow { first: window.0, columns: window.1 });
+            self.dispatcher.send(Msg::LogWindow { first: window.0, columns: window.1 });
         }
     }
 
@@ -234,7 +234,7 @@ impl LogScroll {
 
     /// Keeps the content as wide as the longest log, and the user at the same position in it. The width is not bound in
     /// the view, because the scroll position must be read before the width changes, and set afterwards.
-    fn keep(self, content: NodeRef<html::Div>) {
+    fn follow_view(self, content: NodeRef<html::Div>) {
         Effect::new(move |before: Option<Axis>| {
             let axis = self.axis.get();
             let Some(content) = content.get() else { return axis };

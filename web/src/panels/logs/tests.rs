@@ -6,8 +6,8 @@ use wasm_bindgen_test::wasm_bindgen_test;
 use super::LogStrip;
 use super::axis::{Axis, AxisStart, COLUMN_PX};
 use super::view::LogView;
-use crate::model::log::{LogCell, LogProgress, LogRow, Reach};
-use crate::msg::{Selection, Wish};
+use crate::model::log::{LogCell, LogIndexes, LogProgress, LogRow};
+use crate::msg::{Msg, Selection};
 use crate::test_support::{Mounted, attribute, settled};
 
 fn cells(indexes: std::ops::RangeInclusive<u64>) -> Vec<LogCell> {
@@ -20,7 +20,7 @@ fn logs() -> LogView {
         node: 0,
         up: true,
         last: 17,
-        reach: Reach { durable: 16, committed: 15, applied: 14 },
+        reach: LogIndexes { durable: 16, committed: 15, applied: 14 },
         cells: cells(14..=17),
         ..LogRow::default()
     };
@@ -56,7 +56,7 @@ async fn a_cell_tells_its_term_and_how_far_it_has_come() {
 
     // The same element shows the next state: it is not rendered again.
     let cell = mounted.find("[data-log='node-0:17']");
-    view.update(|view| view.rows[0].reach = Reach { durable: 17, committed: 17, applied: 17 });
+    view.update(|view| view.rows[0].reach = LogIndexes { durable: 17, committed: 17, applied: 17 });
     settled().await;
     assert_eq!(attribute(&cell, "data-state"), "applied");
     assert!(cell.is_connected());
@@ -81,7 +81,7 @@ async fn whatever_comes_into_view_stands_in_order_and_shows_nothing_of_what_left
     for range in [14..=17, 16..=19, 12..=15, 40..=43, 39..=44, 41..=42] {
         view.update(|view| {
             view.rows[0].cells = cells(range.clone());
-            view.rows[0].reach = Reach { durable: 42, committed: 41, applied: 16 };
+            view.rows[0].reach = LogIndexes { durable: 42, committed: 41, applied: 16 };
         });
         settled().await;
         let shown = mounted.all("[data-log^='node-0:']");
@@ -128,16 +128,16 @@ async fn what_the_leader_knows_is_marked_on_the_followers_row() {
 #[wasm_bindgen_test]
 async fn a_click_and_arrow_keys_choose_an_entry() {
     let (view, mounted) = strip_of(logs()).await;
-    mounted.wishes.take();
+    mounted.dispatcher.take();
     mounted.click("[data-log='node-1:15'] span");
-    let chosen = |node, index| Wish::Select(Selection::Entry { node, index });
-    assert!(mounted.wishes.take().contains(&chosen(1, 15)));
+    let chosen = |node, index| Msg::Select(Selection::Entry { node, index });
+    assert!(mounted.dispatcher.take().contains(&chosen(1, 15)));
     view.update(|view| view.selected = Some((1, 15)));
     settled().await;
     assert_eq!(attribute(&mounted.find("[data-log='node-1:15']"), "data-selected"), "true");
     assert_eq!(attribute(&mounted.find("[role='grid']"), "aria-activedescendant"), "log-1-15");
     mounted.press("[role='grid']", "ArrowUp");
-    assert!(mounted.wishes.take().contains(&chosen(0, 15)));
+    assert!(mounted.dispatcher.take().contains(&chosen(0, 15)));
 }
 
 #[wasm_bindgen_test]

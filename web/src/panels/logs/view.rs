@@ -114,7 +114,7 @@ mod tests {
 
     use super::*;
     use crate::model::log::{CellState, running};
-    use crate::model::test_run::Sample;
+    use crate::model::test_run::TestRun;
 
     fn states(row: &LogRow) -> Vec<CellState> {
         row.cells.iter().map(|cell| row.reach.state_of(cell.index)).collect()
@@ -125,7 +125,7 @@ mod tests {
     }
 
     /// Returns the states that an entry goes through on this node.
-    fn states_of(label: &str, sample: &mut Sample, node: NodeId) -> Vec<CellState> {
+    fn states_of(label: &str, sample: &mut TestRun, node: NodeId) -> Vec<CellState> {
         let mut seen = Vec::new();
         for _ in 0..2_000 {
             let view = log_view_of(sample.world(), None, None, 10);
@@ -146,7 +146,7 @@ mod tests {
     #[test]
     fn an_entry_goes_through_its_states_in_order() {
         use CellState::{Appended, Applied, Committed, Unsynced};
-        let (mut sample, leader) = Sample::with_leader();
+        let (mut sample, leader) = TestRun::with_leader();
         sample.set("city", "Oslo");
         assert_eq!(states_of("city=Oslo", &mut sample, leader), [Unsynced, Appended, Applied]);
         let followers = (0..5).map(NodeId).filter(|node| *node != leader);
@@ -159,7 +159,7 @@ mod tests {
 
     #[test]
     fn only_columns_in_view_and_some_beside_them_are_built() {
-        let (mut sample, leader) = Sample::with_leader();
+        let (mut sample, leader) = TestRun::with_leader();
         for number in 0..120 {
             sample.set("n", &number.to_string());
             sample.run_for(60);
@@ -179,7 +179,7 @@ mod tests {
     /// key-value machine is lost.
     #[test]
     fn a_crashed_node_shows_its_disk_and_what_of_it_is_committed() {
-        let (mut sample, leader) = Sample::with_entry();
+        let (mut sample, leader) = TestRun::with_entry();
         let follower =
             sample.world().machines().iter().map(Machine::id).find(|id| *id != leader).expect("others");
         sample.command(Command::Crash { node: Target::Node(follower) });
@@ -193,7 +193,7 @@ mod tests {
     /// The client may already have its answer, so the entry must stay committed.
     #[test]
     fn an_entry_stays_committed_when_the_only_one_who_knew_it_goes_down() {
-        let (mut sample, leader) = Sample::with_leader();
+        let (mut sample, leader) = TestRun::with_leader();
         sample.set("city", "Oslo");
         sample.run_until(|world| running(world).any(|node| node.commit_index() == Index(2)));
         assert_eq!(running(sample.world()).filter(|node| node.commit_index() == Index(2)).count(), 1);
@@ -209,7 +209,7 @@ mod tests {
     /// An entry of a leader that was cut off stays uncommitted, though another one is committed at its index.
     #[test]
     fn another_entry_at_a_committed_index_is_not_committed() {
-        let (mut sample, old) = Sample::with_leader();
+        let (mut sample, old) = TestRun::with_leader();
         sample.isolate(old);
         sample.set("city", "Oslo");
         sample.run_until(|world| world.leader().is_some_and(|leader| leader != old));
@@ -225,7 +225,7 @@ mod tests {
 
     #[test]
     fn the_leader_knows_the_others_and_not_itself() {
-        let (sample, leader) = Sample::with_leader();
+        let (sample, leader) = TestRun::with_leader();
         let view = log_view_of(sample.world(), None, None, 10);
         assert_eq!(view.leader, Some(leader.0));
         for row in &view.rows {
@@ -240,7 +240,7 @@ mod tests {
 
     #[test]
     fn a_snapshot_moves_the_first_column_when_every_node_has_one() {
-        let (mut sample, _) = Sample::with_entry();
+        let (mut sample, _) = TestRun::with_entry();
         assert_eq!(log_view_of(sample.world(), None, None, 10).axis.start.origin, 1);
         for node in 0..5 {
             sample.command(Command::Snapshot { node: Target::Node(NodeId(node)) });

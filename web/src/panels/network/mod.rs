@@ -10,9 +10,9 @@ use self::view::{NODES_MAX, NetworkView, network_view};
 use super::settings::Settings;
 use crate::browser;
 use crate::model::RunSource;
-use crate::msg::{Act, MemberChange};
+use crate::msg::{ClusterMsg, MemberChange};
 use crate::session::PageSession;
-use crate::state::{Refresh, use_run, use_wishes};
+use crate::state::{Refresh, use_dispatcher, use_run};
 use crate::text::plural;
 use crate::ui::{LinkSliders, sentence};
 
@@ -53,10 +53,10 @@ pub fn Network() -> impl IntoView {
 /// A button that creates a node and adds it to the cluster.
 #[component]
 fn AddNode(next: Signal<u32>) -> impl IntoView {
-    let wishes = use_wishes();
+    let dispatcher = use_dispatcher();
     let is_full = move || next.get() >= NODES_MAX;
     let add = move |_| {
-        wishes.act(Act::Member { node: next.get_untracked(), change: MemberChange::Add });
+        dispatcher.send(ClusterMsg::Member { node: next.get_untracked(), change: MemberChange::Add });
         // At the maximum number of nodes, the button is disabled, so the focus has to move.
         browser::catch_focus("#panel-network");
     };

@@ -6,7 +6,7 @@ use wasm_bindgen_test::wasm_bindgen_test;
 use web_sys::HtmlInputElement;
 
 use super::Network;
-use crate::msg::{Act, MemberChange, NetworkWish, Wish};
+use crate::msg::{ClusterMsg, MemberChange, Msg, NetworkUpdate};
 use crate::test_support::{Mounted, send, settled};
 
 #[wasm_bindgen_test]
@@ -17,13 +17,16 @@ async fn a_slider_changes_the_network_and_keeps_the_range_in_order() {
         let slider: HtmlInputElement = mounted.all("input[type=range]")[place].clone().unchecked_into();
         slider.set_value(to);
         send(&slider, "change");
-        mounted.wishes.take()
+        mounted.dispatcher.take()
     };
-    let network = |wish: NetworkWish| [Wish::Act(Act::Network(wish))];
-    assert_eq!(slide(2, "20"), network(NetworkWish { loss: Some(0.2), ..NetworkWish::default() }));
+    let network = |update: NetworkUpdate| [Msg::Act(ClusterMsg::Network(update))];
+    assert_eq!(slide(2, "20"), network(NetworkUpdate { loss: Some(0.2), ..NetworkUpdate::default() }));
     // The minimum latency moves above the maximum, so the maximum follows.
-    let both = NetworkWish { latency_ms: Some((125.0, 125.0)), ..NetworkWish::default() };
+    let both = NetworkUpdate { latency_ms: Some((125.0, 125.0)), ..NetworkUpdate::default() };
     assert_eq!(slide(0, "50"), network(both));
     mounted.button("Add node-5").click();
-    assert_eq!(mounted.wishes.take(), [Wish::Act(Act::Member { node: 5, change: MemberChange::Add })]);
+    assert_eq!(
+        mounted.dispatcher.take(),
+        [Msg::Act(ClusterMsg::Member { node: 5, change: MemberChange::Add })]
+    );
 }

@@ -42,11 +42,11 @@ mod tests {
     use mini_raft_core::sim::{Command, Target};
 
     use super::*;
-    use crate::model::test_run::Sample;
+    use crate::model::test_run::TestRun;
 
     #[test]
     fn cut_directions_and_nodes_are_counted() {
-        let (mut sample, leader) = Sample::with_leader();
+        let (mut sample, leader) = TestRun::with_leader();
         sample.isolate(leader);
         let view = network_view(sample.world());
         assert_eq!((view.cut_links, view.nodes), (8, 5));
@@ -54,7 +54,7 @@ mod tests {
 
     #[test]
     fn a_link_with_settings_of_its_own_is_counted() {
-        let (mut sample, _) = Sample::with_leader();
+        let (mut sample, _) = TestRun::with_leader();
         let change = NetworkChange { loss: Some(0.5), ..NetworkChange::default() };
         let (from, to) = (Some(Target::Node(NodeId(0))), Some(Target::Node(NodeId(1))));
         sample.command(Command::Network { from, to, change });

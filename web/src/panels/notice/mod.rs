@@ -3,9 +3,9 @@
 use leptos::prelude::*;
 
 use crate::browser;
-use crate::msg::Wish;
+use crate::msg::Msg;
 use crate::session::{NoticeView, Offer, Tone};
-use crate::state::{Refresh, use_run, use_wishes};
+use crate::state::{Refresh, use_dispatcher, use_run};
 use crate::ui::sentence;
 
 /// Shows the current notice with a button that closes it. Shows nothing if there is no notice.
@@ -25,12 +25,12 @@ pub fn Notice() -> impl IntoView {
 
 #[component]
 fn Card(view: NoticeView) -> impl IntoView {
-    let wishes = use_wishes();
+    let dispatcher = use_dispatcher();
     let lines = view.lines.into_iter().map(|line| view! { <li>{sentence(line)}</li> }).collect::<Vec<_>>();
-    let offer = move |Offer { name, wishes: offered }: Offer| {
+    let offer = move |Offer { name, msgs: offered }: Offer| {
         let take = move |_| {
-            wishes.send(Wish::DismissNotice);
-            offered.iter().cloned().for_each(|wish| wishes.send(wish));
+            dispatcher.send(Msg::DismissNotice);
+            offered.iter().cloned().for_each(|msg| dispatcher.send(msg));
             // The focused button disappears with the notice, so the focus has to move.
             browser::focus_once_drawn(".stage-svg");
         };
@@ -48,7 +48,7 @@ fn Card(view: NoticeView) -> impl IntoView {
                 class="square"
                 type="button"
                 aria-label="Dismiss"
-                on:click=move |_| wishes.send(Wish::DismissNotice)
+                on:click=move |_| dispatcher.send(Msg::DismissNotice)
             >
                 "✕"
             </button>

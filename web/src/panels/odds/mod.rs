@@ -11,9 +11,9 @@ use leptos::prelude::*;
 
 use self::chart::{BarView, ChartView, Pick};
 use self::view::{OddsView, odds};
-use crate::msg::{OddsWish, Wish};
+use crate::msg::{Msg, OddsMsg};
 use crate::session::odds::FUTURES;
-use crate::state::{Refresh, use_choices, use_run, use_wishes};
+use crate::state::{Refresh, use_dispatcher, use_preferences, use_run};
 use crate::ui::Modal;
 
 /// The size of a chart, in units of the SVG.
@@ -22,28 +22,28 @@ const HEIGHT: f64 = 64.0;
 /// The minimum height of a bar, so that a single future of a thousand is visible.
 const BAR_MIN: f64 = 2.0;
 
-/// The dialog. It is open while `choices.odds_open` is true. The simulation of futures starts when the dialog opens,
+/// The dialog. It is open while `prefs.odds_open` is true. The simulation of futures starts when the dialog opens,
 /// and stops when it closes.
 #[component]
 pub fn Odds() -> impl IntoView {
-    view! { <Modal name="odds" title="Odds" open=use_choices().odds_open><Simulation/></Modal> }
+    view! { <Modal name="odds" title="Odds" open=use_preferences().odds_open><Simulation/></Modal> }
 }
 
 #[component]
 fn Simulation() -> impl IntoView {
-    let wishes = use_wishes();
-    wishes.send(Wish::Odds(OddsWish::Ask));
-    on_cleanup(move || wishes.send(Wish::Odds(OddsWish::Stop)));
+    let dispatcher = use_dispatcher();
+    dispatcher.send(Msg::Odds(OddsMsg::Ask));
+    on_cleanup(move || dispatcher.send(Msg::Odds(OddsMsg::Stop)));
     view! { <Futures view=use_run().view(Refresh::Event, odds)/> }
 }
 
 #[component]
 fn Futures(#[prop(into)] view: Signal<OddsView>) -> impl IntoView {
-    let wishes = use_wishes();
+    let dispatcher = use_dispatcher();
     let count = move || view.read().count;
     let turn = move |_| {
-        let wish = if view.read().is_looking { OddsWish::Stop } else { OddsWish::Ask };
-        wishes.send(Wish::Odds(wish));
+        let msg = if view.read().is_running { OddsMsg::Stop } else { OddsMsg::Ask };
+        dispatcher.send(Msg::Odds(msg));
     };
     let charts = move || {
         let charts = view.read().charts.clone();
@@ -56,10 +56,10 @@ fn Futures(#[prop(into)] view: Signal<OddsView>) -> impl IntoView {
                 <progress aria-label="Futures looked at" max=FUTURES value=count></progress>
                 <span>{move || strings::progress(count())}</span>
                 <button type="button" on:click=turn>
-                    {move || if view.read().is_looking { "Stop" } else { "Look again" }}
+                    {move || if view.read().is_running { "Stop" } else { "Look again" }}
                 </button>
             </p>
-            <p class="trouble" role="alert">{move || view.read().trouble.clone()}</p>
+            <p class="trouble" role="alert">{move || view.read().error.clone()}</p>
             <div class="odds-charts">{charts}</div>
             <p class="note">{strings::NOTE}</p>
         </div>
@@ -120,9 +120,9 @@ fn Bar(bar: BarView) -> impl IntoView {
 
 /// Returns a function that opens the future with this seed and closes the dialog.
 fn use_open() -> impl Fn(u64) + Copy + 'static {
-    let (wishes, choices) = (use_wishes(), use_choices());
+    let (dispatcher, prefs) = (use_dispatcher(), use_preferences());
     move |seed| {
-        wishes.send(Wish::Odds(OddsWish::Open(seed)));
-        choices.odds_open.set(false);
+        dispatcher.send(Msg::Odds(OddsMsg::Open(seed)));
+        prefs.odds_open.set(false);
     }
 }

@@ -6,7 +6,7 @@ use wasm_bindgen_test::wasm_bindgen_test;
 use super::Futures;
 use super::chart::{BarView, ChartView, Pick};
 use super::view::OddsView;
-use crate::msg::{OddsWish, Wish};
+use crate::msg::{Msg, OddsMsg};
 use crate::test_support::{Mounted, attribute, settled};
 
 #[wasm_bindgen_test]
@@ -19,7 +19,7 @@ async fn a_future_is_opened_by_its_bar_and_by_its_button() {
         picks: vec![Pick { label: "most: 190 ms".to_owned(), seed: 7 }],
         ..ChartView::default()
     };
-    let view = OddsView { count: 10, is_looking: true, charts: vec![chart], ..OddsView::default() };
+    let view = OddsView { count: 10, is_running: true, charts: vec![chart], ..OddsView::default() };
     let view = RwSignal::new(view);
     let mounted = Mounted::new(move || view! { <Futures view/> });
     settled().await;
@@ -28,11 +28,11 @@ async fn a_future_is_opened_by_its_bar_and_by_its_button() {
     mounted.click("rect[data-seed='4']");
     mounted.button("most: 190 ms").click();
     mounted.button("Stop").click();
-    let odds = [OddsWish::Open(4), OddsWish::Open(7), OddsWish::Stop];
-    assert_eq!(mounted.wishes.take(), odds.map(Wish::Odds));
+    let odds = [OddsMsg::Open(4), OddsMsg::Open(7), OddsMsg::Stop];
+    assert_eq!(mounted.dispatcher.take(), odds.map(Msg::Odds));
     view.set(OddsView::default());
     settled().await;
     assert_eq!(mounted.count("section"), 0);
     mounted.button("Look again").click();
-    assert_eq!(mounted.wishes.take(), [Wish::Odds(OddsWish::Ask)]);
+    assert_eq!(mounted.dispatcher.take(), [Msg::Odds(OddsMsg::Ask)]);
 }

@@ -15,9 +15,9 @@ pub(super) struct OddsView {
     /// The number of simulated futures.
     pub(super) count: u64,
     /// Whether the worker simulates more futures.
-    pub(super) is_looking: bool,
+    pub(super) is_running: bool,
     /// The reason why futures cannot be simulated. Empty if they can.
-    pub(super) trouble: String,
+    pub(super) error: String,
     /// The histograms.
     pub(super) charts: Vec<ChartView>,
 }
@@ -37,8 +37,8 @@ pub(super) fn odds_of(futures: &Futures) -> OddsView {
     OddsView {
         about: strings::about(futures.now, futures.span),
         count: futures.known.len() as u64,
-        is_looking: futures.is_looking,
-        trouble: futures.trouble.clone(),
+        is_running: futures.is_running,
+        error: futures.error.clone(),
         charts,
     }
 }
@@ -103,8 +103,8 @@ mod tests {
             span: Micros::from_millis(3_000),
             entry: Awaited { index: Index(7), term: None },
             known,
-            is_looking: false,
-            trouble: String::new(),
+            is_running: false,
+            error: String::new(),
         }
     }
 

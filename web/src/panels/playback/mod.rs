@@ -14,8 +14,8 @@ use self::strings::{TIME_RULE, speed_words};
 pub use self::view::{ClockView, clock_view};
 use crate::browser;
 use crate::model::{SLIDER_STEPS, speed_at, step_of};
-use crate::msg::Wish;
-use crate::state::{Refresh, use_choices, use_run, use_wishes};
+use crate::msg::Msg;
+use crate::state::{Refresh, use_dispatcher, use_preferences, use_run};
 use crate::text::{moment, moments};
 use crate::ui::{Glyph, Icon};
 
@@ -39,7 +39,7 @@ pub fn Steps(
     #[prop(into)]
     clock: Signal<ClockView>,
 ) -> impl IntoView {
-    let wishes = use_wishes();
+    let dispatcher = use_dispatcher();
     let plays = Memo::new(move |_| clock.read().playing);
     view! {
         <div class="segments">
@@ -48,7 +48,7 @@ pub fn Steps(
                 aria-label="Step back"
                 title="Step back (left arrow)"
                 disabled=move || !clock.read().can_step_back
-                on:click=move |_| wishes.send(Wish::StepBack)
+                on:click=move |_| dispatcher.send(Msg::StepBack)
             >
                 <Icon glyph=Glyph::StepBack/>
             </button>
@@ -57,7 +57,7 @@ pub fn Steps(
                 type="button"
                 aria-label=move || if plays.get() { "Pause" } else { "Play" }
                 title="Play or pause (space)"
-                on:click=move |_| wishes.send(if plays.get_untracked() { Wish::Pause } else { Wish::Play })
+                on:click=move |_| dispatcher.send(if plays.get_untracked() { Msg::Pause } else { Msg::Play })
             >
                 {move || view! { <Icon glyph=if plays.get() { Glyph::Pause } else { Glyph::Play }/> }}
             </button>
@@ -65,7 +65,7 @@ pub fn Steps(
                 type="button"
                 aria-label="Step forward"
                 title="Step forward (right arrow)"
-                on:click=move |_| wishes.send(Wish::StepForward)
+                on:click=move |_| dispatcher.send(Msg::StepForward)
             >
                 <Icon glyph=Glyph::StepForward/>
             </button>
@@ -75,14 +75,14 @@ pub fn Steps(
 
 #[component]
 fn Speed() -> impl IntoView {
-    let wishes = use_wishes();
-    let speed = use_choices().speed;
+    let dispatcher = use_dispatcher();
+    let speed = use_preferences().speed;
     let words = move || speed_words(speed.get());
     let step = Memo::new(move |_| step_of(speed.get()));
     let change = move |event| {
         if let Ok(step) = event_target_value(&event).parse() {
             speed.set(speed_at(step));
-            wishes.send(Wish::Speed(speed_at(step)));
+            dispatcher.send(Msg::Speed(speed_at(step)));
         }
     };
     view! {
@@ -128,7 +128,7 @@ fn Clock(#[prop(into)] clock: Signal<ClockView>) -> impl IntoView {
 /// The field for a time to jump to. It covers the clock, and is visible only while it has the focus.
 #[component]
 fn GoTo(clock: Signal<ClockView>) -> impl IntoView {
-    let wishes = use_wishes();
+    let dispatcher = use_dispatcher();
     let field = NodeRef::<html::Input>::new();
     let begin = move |_| {
         if let Some(field) = field.get_untracked() {
@@ -147,7 +147,7 @@ fn GoTo(clock: Signal<ClockView>) -> impl IntoView {
         event.prevent_default();
         match moments::typed(&field.value()) {
             Some(at) => {
-                wishes.send(Wish::Visit { at_us: at.0 });
+                dispatcher.send(Msg::Visit { at_us: at.0 });
                 browser::focus(".stage-svg");
             }
             None => {

@@ -24,12 +24,12 @@ pub(super) fn speed_words(speed: f64) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::model::{SLIDER_STEPS, SPEED_AT_FIRST, speed_at};
+    use crate::model::{SLIDER_STEPS, SPEED_DEFAULT, speed_at};
 
     #[test]
     fn speeds_read_well() {
         assert_eq!(speed_words(speed_at(0)), "1/500");
-        assert_eq!(speed_words(SPEED_AT_FIRST), "1/50");
+        assert_eq!(speed_words(SPEED_DEFAULT), "1/50");
         assert_eq!(speed_words(0.5), "1/2");
         assert_eq!(speed_words(0.67), "0.7×");
         assert_eq!(speed_words(0.94), "0.9×");

@@ -8,17 +8,17 @@ use leptos::prelude::*;
 
 use self::view::{RuleGroupView, RuleView, groups};
 use crate::browser;
-use crate::msg::{RulesWish, Wish};
-use crate::state::{use_choices, use_wishes};
+use crate::msg::{CounterexampleMsg, Msg};
+use crate::state::{use_dispatcher, use_preferences};
 use crate::ui::Modal;
 
 /// What the student does here.
 const ABOUT: &str = "Take a rule of Raft away, and see a small run that goes wrong without it.";
 
-/// The dialog. It is open while `choices.rules_open` is true.
+/// The dialog. It is open while `prefs.rules_open` is true.
 #[component]
 pub fn Rules() -> impl IntoView {
-    view! { <Modal name="rules" title="Break it" open=use_choices().rules_open><Contents/></Modal> }
+    view! { <Modal name="rules" title="Break it" open=use_preferences().rules_open><Contents/></Modal> }
 }
 
 #[component]
@@ -80,11 +80,11 @@ fn Item(item: RuleView, ticked: RwSignal<Vec<&'static str>>) -> impl IntoView {
 
 /// Returns a function that shows a run without these rules and closes the dialog.
 fn use_open() -> impl Fn(&[&'static str]) + Copy + 'static {
-    let (wishes, choices) = (use_wishes(), use_choices());
+    let (dispatcher, prefs) = (use_dispatcher(), use_preferences());
     move |rules| {
         let rules = rules.iter().map(|rule| (*rule).to_owned()).collect();
-        wishes.send(Wish::Rules(RulesWish::Open { rules, harm: false }));
-        choices.rules_open.set(false);
+        dispatcher.send(Msg::Rules(CounterexampleMsg::Open { rules, harm: false }));
+        prefs.rules_open.set(false);
         browser::focus_once_drawn(".case-next");
     }
 }

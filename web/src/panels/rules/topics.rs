@@ -3,7 +3,7 @@
 use mini_raft_core::raft::Rule;
 
 /// Each subject with its rules, those that are easiest to understand first.
-pub(super) const SHELF: &[(&str, &[Rule])] = &[
+pub(super) const TOPICS: &[(&str, &[Rule])] = &[
     (
         "Elections",
         &[

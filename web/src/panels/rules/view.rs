@@ -2,7 +2,7 @@
 
 use mini_raft_core::raft::Rule;
 
-use super::topics::SHELF;
+use super::topics::TOPICS;
 use crate::text::rules::question;
 
 /// The rules about one subject.
@@ -35,7 +35,7 @@ pub(super) fn groups() -> Vec<RuleGroupView> {
         about: rule.about(),
         section: rule.section(),
     };
-    SHELF
+    TOPICS
         .iter()
         .map(|(title, rules)| RuleGroupView { title, items: rules.iter().map(item).collect() })
         .collect()
@@ -47,7 +47,7 @@ mod tests {
 
     #[test]
     fn every_rule_is_in_the_list_once() {
-        let mut shown: Vec<Rule> = SHELF.iter().flat_map(|(_, rules)| rules.iter().copied()).collect();
+        let mut shown: Vec<Rule> = TOPICS.iter().flat_map(|(_, rules)| rules.iter().copied()).collect();
         shown.sort_unstable();
         let mut all = Rule::ALL.to_vec();
         all.sort_unstable();

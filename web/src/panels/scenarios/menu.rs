@@ -6,8 +6,8 @@ use mini_raft_core::scenario::library;
 use super::topics::QUESTIONS;
 use super::view::OPENED;
 use crate::browser;
-use crate::msg::Wish;
-use crate::state::{use_shared, use_wishes};
+use crate::msg::Msg;
+use crate::state::{use_dispatcher, use_shared};
 
 /// Scenarios that answer the same question: the question, and the place and name of each scenario.
 type MenuGroup = (&'static str, Vec<(usize, String)>);
@@ -15,18 +15,18 @@ type MenuGroup = (&'static str, Vec<(usize, String)>);
 /// The menu. Choosing a scenario starts it.
 #[component]
 pub fn ScenarioMenu() -> impl IntoView {
-    let (wishes, scenario) = (use_wishes(), use_shared().scenario);
+    let (dispatcher, scenario) = (use_dispatcher(), use_shared().scenario);
     let groups = Memo::new(move |_| groups(&scenario.read().names));
     let current = Memo::new(move |_| scenario.read().current);
     let option = move |(place, name): (usize, String)| {
         view! { <option value=place prop:selected=move || current.get() == place>{name}</option> }
     };
-    let group = move |(asks, scenarios): MenuGroup| {
-        view! { <optgroup label=asks>{scenarios.into_iter().map(option).collect_view()}</optgroup> }
+    let group = move |(question, scenarios): MenuGroup| {
+        view! { <optgroup label=question>{scenarios.into_iter().map(option).collect_view()}</optgroup> }
     };
     let load = move |event| {
         if let Ok(place) = event_target_value(&event).parse() {
-            wishes.send(Wish::LoadScenario(place));
+            dispatcher.send(Msg::LoadScenario(place));
             browser::focus(".stage-svg");
         }
     };
@@ -51,7 +51,7 @@ fn groups(names: &[String]) -> Vec<MenuGroup> {
             .answers
             .iter()
             .filter_map(|(stem, _)| library.iter().position(|builtin| builtin.stem == *stem));
-        (question.asks, places.filter_map(named).collect::<Vec<_>>())
+        (question.question, places.filter_map(named).collect::<Vec<_>>())
     });
     let opened =
         (library.len()..names.len()).map(|place| (OPENED, named(place).into_iter().collect::<Vec<_>>()));
@@ -71,7 +71,7 @@ mod tests {
             assert_eq!(*name, place.to_string());
             places.push(*place);
         }
-        assert_eq!((places[0], groups.last().map(|(asks, _)| *asks)), (0, Some(OPENED)));
+        assert_eq!((places[0], groups.last().map(|(question, _)| *question)), (0, Some(OPENED)));
         places.sort_unstable();
         assert!(places.into_iter().eq(0..names.len()));
     }

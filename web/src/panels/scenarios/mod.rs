@@ -13,18 +13,18 @@ use leptos::prelude::*;
 use web_sys::KeyboardEvent;
 
 pub use self::menu::ScenarioMenu;
-use self::thumbnail::Picture;
+use self::thumbnail::Thumbnail;
 use self::view::{ScenarioCardView, ScenarioGroupView, groups};
 use crate::browser;
-use crate::msg::Wish;
+use crate::msg::Msg;
 use crate::session::PageSession;
-use crate::state::{Refresh, use_choices, use_run, use_wishes};
+use crate::state::{Refresh, use_dispatcher, use_preferences, use_run};
 use crate::ui::{Modal, sentence};
 
-/// The dialog, open while `choices.scenarios_open` is true. It closes when a run begins.
+/// The dialog, open while `prefs.scenarios_open` is true. It closes when a run begins.
 #[component]
 pub fn Scenarios() -> impl IntoView {
-    let open = use_choices().scenarios_open;
+    let open = use_preferences().scenarios_open;
     let run_number = use_run().view(Refresh::Event, PageSession::run_number);
     Effect::new(move |before: Option<u64>| {
         let now = run_number.get();
@@ -54,7 +54,7 @@ fn Contents() -> impl IntoView {
                 </label>
                 <span class="note">"or drop one anywhere on the page"</span>
             </p>
-            <Watch/>
+            <WatchLive/>
             <Library/>
             <Script/>
         </div>
@@ -63,7 +63,7 @@ fn Contents() -> impl IntoView {
 
 /// The way to the page of a real node.
 #[component]
-fn Watch() -> impl IntoView {
+fn WatchLive() -> impl IntoView {
     let address = RwSignal::new("127.0.0.1:8000".to_owned());
     let link = NodeRef::<html::A>::new();
     let go = move |event: KeyboardEvent| {
@@ -113,27 +113,27 @@ fn Library() -> impl IntoView {
 
 #[component]
 fn Group(group: ScenarioGroupView) -> impl IntoView {
-    let ScenarioGroupView { asks, level, cards } = group;
+    let ScenarioGroupView { question, level, cards } = group;
     let card = |card| view! { <Card card/> };
     view! {
         <li>
-            <h3>{asks} " " {(!level.is_empty()).then(|| view! { <small>{level}</small> })}</h3>
-            <ul class="cards" aria-label=asks>{cards.into_iter().map(card).collect_view()}</ul>
+            <h3>{question} " " {(!level.is_empty()).then(|| view! { <small>{level}</small> })}</h3>
+            <ul class="cards" aria-label=question>{cards.into_iter().map(card).collect_view()}</ul>
         </li>
     }
 }
 
 #[component]
 fn Card(card: ScenarioCardView) -> impl IntoView {
-    let wishes = use_wishes();
+    let dispatcher = use_dispatcher();
     let place = card.place;
-    let Picture { links, nodes, marked, down } = card.picture;
+    let Thumbnail { links, nodes, marked, down } = card.thumbnail;
     view! {
         <li>
             <button
                 type="button"
                 aria-current=card.is_chosen.then_some("true")
-                on:click=move |_| wishes.send(Wish::LoadScenario(place))
+                on:click=move |_| dispatcher.send(Msg::LoadScenario(place))
             >
                 // Its nodes on their ring.
                 <svg class="glyph" viewBox="0 0 200 200" width="48" height="48" aria-hidden="true">
@@ -154,15 +154,15 @@ fn Card(card: ScenarioCardView) -> impl IntoView {
 /// The run as a scenario file, which the user can edit. If the page refuses the text, it stays in the field.
 #[component]
 fn Script() -> impl IntoView {
-    let (run, wishes) = (use_run(), use_wishes());
+    let (run, dispatcher) = (use_run(), use_dispatcher());
     // The session writes the script only after this request.
-    wishes.send(Wish::Share);
+    dispatcher.send(Msg::Share);
     let script = run.view(Refresh::Event, |session| session.share().script.clone());
     let faults = run.view(Refresh::Event, |session| session.share().faults.clone());
     let field = NodeRef::<html::Textarea>::new();
     let play = move |_| {
         if let Some(field) = field.get_untracked() {
-            wishes.send(Wish::OpenScript(field.value()));
+            dispatcher.send(Msg::OpenScript(field.value()));
             // The user may have to correct a mistake, so the focus returns to the text.
             browser::focus("#script");
         }

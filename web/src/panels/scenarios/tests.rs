@@ -6,8 +6,8 @@ use wasm_bindgen_test::wasm_bindgen_test;
 use web_sys::{HtmlInputElement, HtmlTextAreaElement};
 
 use super::Scenarios;
-use crate::msg::Wish;
-use crate::state::{Refresh, RunHandle, use_choices, use_run};
+use crate::msg::Msg;
+use crate::state::{Refresh, RunHandle, use_preferences, use_run};
 use crate::test_support::{Mounted, attribute, send, settled};
 
 /// Opens the dialog, and grants its wish to have the script.
@@ -15,18 +15,18 @@ async fn open() -> (Mounted, RunHandle) {
     let run = RwSignal::new(None);
     let mounted = Mounted::new(move || {
         run.set(Some(use_run()));
-        use_choices().scenarios_open.set(true);
+        use_preferences().scenarios_open.set(true);
         view! { <Scenarios/> }
     });
     settled().await;
     let run = run.get_untracked().expect("it is mounted");
-    grant(&mounted, run).await;
+    update(&mounted, run).await;
     (mounted, run)
 }
 
-async fn grant(mounted: &Mounted, run: RunHandle) {
-    for wish in mounted.wishes.take() {
-        run.update(|session| session.grant(wish));
+async fn update(mounted: &Mounted, run: RunHandle) {
+    for msg in mounted.dispatcher.take() {
+        run.update(|session| session.update(msg));
     }
     run.refresh(Refresh::Event);
     settled().await;
@@ -39,14 +39,14 @@ async fn a_script_is_run_and_a_wrong_one_stays_with_what_is_wrong() {
     assert!(field.value().contains("\"version\""), "{}", field.value());
     field.set_value("{\"version\":1,\"nodes\":77}");
     mounted.button("Run this script").click();
-    grant(&mounted, run).await;
+    update(&mounted, run).await;
     assert_eq!((field.value().as_str(), mounted.count("dialog[open]")), ("{\"version\":1,\"nodes\":77}", 1));
     assert_eq!(attribute(&field, "aria-invalid"), "true");
     assert!(mounted.find(".faults li").text_content().is_some_and(|fault| fault.contains("nodes")));
 
     field.set_value("{\"version\":1,\"nodes\":7,\"until_ms\":9}");
     mounted.button("Run this script").click();
-    grant(&mounted, run).await;
+    update(&mounted, run).await;
     assert_eq!(mounted.count("dialog[open]"), 0, "it closes when a run begins");
 }
 
@@ -60,7 +60,7 @@ async fn a_scenario_is_chosen_by_its_card() {
         "the first election"
     );
     mounted.click(".library li:nth-child(2) .cards li:first-child button");
-    assert_eq!(mounted.wishes.take(), [Wish::LoadScenario(1)]);
+    assert_eq!(mounted.dispatcher.take(), [Msg::LoadScenario(1)]);
 }
 
 #[wasm_bindgen_test]

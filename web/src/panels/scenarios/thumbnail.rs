@@ -13,7 +13,7 @@ pub const SIZE: f64 = 200.0;
 
 /// The drawing: the `d` of a path for each kind of line.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Picture {
+pub struct Thumbnail {
     /// Links that work in both directions.
     pub links: String,
     /// Nodes that run.
@@ -26,12 +26,12 @@ pub struct Picture {
 
 /// The effect of the steps so far. The picture does not run the scenario, so it assumes that the leader is at the top.
 #[derive(Clone, Default)]
-struct PictureState {
+struct ThumbnailState {
     down: Vec<u32>,
     cut: Vec<(u32, u32)>,
 }
 
-impl PictureState {
+impl ThumbnailState {
     fn take(&mut self, command: &Command) {
         match command {
             Command::Crash { node } | Command::Pause { node } if !self.down.contains(&number(node)) => {
@@ -55,21 +55,22 @@ impl PictureState {
         }
     }
 
-    fn wrongs(&self) -> usize {
+    fn fault_count(&self) -> usize {
         self.down.len() + self.cut.len()
     }
 
-    fn works(&self, one: u32, other: u32) -> bool {
+    fn is_connected(&self, one: u32, other: u32) -> bool {
         !self.cut.iter().any(|link| *link == (one, other) || *link == (other, one))
     }
 }
 
 /// Draws a scenario.
-pub fn picture(scenario: &Scenario) -> Picture {
-    let (mut ring, mut worst, mut marked) = (PictureState::default(), PictureState::default(), Vec::new());
+pub fn thumbnail(scenario: &Scenario) -> Thumbnail {
+    let (mut ring, mut worst, mut marked) =
+        (ThumbnailState::default(), ThumbnailState::default(), Vec::new());
     for step in &scenario.steps {
         ring.take(&step.command);
-        if ring.wrongs() > worst.wrongs() {
+        if ring.fault_count() > worst.fault_count() {
             worst = ring.clone();
         }
         if is_telling(&step.command) {
@@ -78,20 +79,20 @@ pub fn picture(scenario: &Scenario) -> Picture {
     }
     let nodes = scenario.setup.nodes;
     let geometry = Geometry::new(SIZE, SIZE, nodes);
-    let mut picture = Picture::default();
+    let mut thumbnail = Thumbnail::default();
     for node in 0..nodes {
         let at = geometry.node(node);
-        for other in (0..node).filter(|other| worst.works(node, *other)) {
-            picture.links += &line(at, geometry.node(other));
+        for other in (0..node).filter(|other| worst.is_connected(node, *other)) {
+            thumbnail.links += &line(at, geometry.node(other));
         }
         if worst.down.contains(&node) {
-            picture.down += &format!("M{:.0} {:.0}l24 24m0 -24l-24 24", at.x - 12.0, at.y - 12.0);
+            thumbnail.down += &format!("M{:.0} {:.0}l24 24m0 -24l-24 24", at.x - 12.0, at.y - 12.0);
         } else {
-            let nodes = if marked.contains(&node) { &mut picture.marked } else { &mut picture.nodes };
+            let nodes = if marked.contains(&node) { &mut thumbnail.marked } else { &mut thumbnail.nodes };
             *nodes += &format!("M{:.0} {:.0}a16 16 0 1 0 32 0a16 16 0 1 0 -32 0", at.x - 16.0, at.y);
         }
     }
-    picture
+    thumbnail
 }
 
 /// What happens to a node that does not fall and is not cut off.

@@ -6,7 +6,7 @@ pub(super) const LEVELS: [&str; 3] = ["First steps", "When something fails", "Th
 
 /// Scenarios that answer the same question.
 pub(super) struct Topic {
-    pub(super) asks: &'static str,
+    pub(super) question: &'static str,
     /// Its position in [`LEVELS`].
     pub(super) level: usize,
     /// The name of each in the library, and what one sees.
@@ -16,7 +16,7 @@ pub(super) struct Topic {
 /// All scenarios of the library.
 pub(super) const QUESTIONS: &[Topic] = &[
     Topic {
-        asks: "What happens if …?",
+        question: "What happens if …?",
         level: 0,
         answers: &[
             ("default", "Nothing is planned here: crash nodes, cut links and drop messages as you like."),
@@ -27,7 +27,7 @@ pub(super) const QUESTIONS: &[Topic] = &[
         ],
     },
     Topic {
-        asks: "How does a cluster get a leader?",
+        question: "How does a cluster get a leader?",
         level: 0,
         answers: &[
             (
@@ -49,7 +49,7 @@ pub(super) const QUESTIONS: &[Topic] = &[
         ],
     },
     Topic {
-        asks: "How does a command reach every node?",
+        question: "How does a command reach every node?",
         level: 0,
         answers: &[
             (
@@ -67,7 +67,7 @@ pub(super) const QUESTIONS: &[Topic] = &[
         ],
     },
     Topic {
-        asks: "What if the network splits?",
+        question: "What if the network splits?",
         level: 1,
         answers: &[
             (
@@ -89,7 +89,7 @@ pub(super) const QUESTIONS: &[Topic] = &[
         ],
     },
     Topic {
-        asks: "What survives a crash?",
+        question: "What survives a crash?",
         level: 1,
         answers: &[
             (
@@ -112,7 +112,7 @@ pub(super) const QUESTIONS: &[Topic] = &[
         ],
     },
     Topic {
-        asks: "Can one node disturb the others?",
+        question: "Can one node disturb the others?",
         level: 1,
         answers: &[
             (
@@ -130,7 +130,7 @@ pub(super) const QUESTIONS: &[Topic] = &[
         ],
     },
     Topic {
-        asks: "How does a log stay short?",
+        question: "How does a log stay short?",
         level: 1,
         answers: &[
             (
@@ -144,7 +144,7 @@ pub(super) const QUESTIONS: &[Topic] = &[
         ],
     },
     Topic {
-        asks: "How do leaders and members change?",
+        question: "How do leaders and members change?",
         level: 1,
         answers: &[
             (
@@ -162,7 +162,7 @@ pub(super) const QUESTIONS: &[Topic] = &[
         ],
     },
     Topic {
-        asks: "Can an old leader still commit?",
+        question: "Can an old leader still commit?",
         level: 2,
         answers: &[
             (
@@ -180,7 +180,7 @@ pub(super) const QUESTIONS: &[Topic] = &[
         ],
     },
     Topic {
-        asks: "How do logs that differ become one?",
+        question: "How do logs that differ become one?",
         level: 2,
         answers: &[
             (
@@ -199,7 +199,7 @@ pub(super) const QUESTIONS: &[Topic] = &[
         ],
     },
     Topic {
-        asks: "Can a client read an old value?",
+        question: "Can a client read an old value?",
         level: 2,
         answers: &[
             (
@@ -225,7 +225,7 @@ pub(super) const QUESTIONS: &[Topic] = &[
         ],
     },
     Topic {
-        asks: "Does it hold when everything goes wrong?",
+        question: "Does it hold when everything goes wrong?",
         level: 2,
         answers: &[
             (

@@ -2,7 +2,7 @@
 
 use mini_raft_core::scenario::library;
 
-use super::thumbnail::{Picture, picture};
+use super::thumbnail::{Thumbnail, thumbnail};
 use super::topics::{LEVELS, QUESTIONS};
 use crate::session::PageSession;
 use crate::text::scenario_name;
@@ -14,7 +14,7 @@ pub(super) const OPENED: &str = "What you have opened";
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct ScenarioGroupView {
     /// The question.
-    pub(super) asks: &'static str,
+    pub(super) question: &'static str,
     /// The previous knowledge that it requires, in words. Empty if that is unknown.
     pub(super) level: &'static str,
     /// The scenarios.
@@ -31,7 +31,7 @@ pub(super) struct ScenarioCardView {
     /// What one sees in it, in a sentence or two.
     pub(super) line: String,
     /// What is done in it, as a picture.
-    pub(super) picture: Picture,
+    pub(super) thumbnail: Thumbnail,
     /// Whether it is the one that runs.
     pub(super) is_chosen: bool,
 }
@@ -44,11 +44,11 @@ pub(super) fn groups(session: &PageSession) -> Vec<ScenarioGroupView> {
         place,
         name: scenario_name(&scenarios[place].name),
         line: line.to_owned(),
-        picture: picture(&scenarios[place]),
+        thumbnail: thumbnail(&scenarios[place]),
         is_chosen: place == current,
     };
     let opened = (library.len()..scenarios.len()).map(|place| ScenarioGroupView {
-        asks: OPENED,
+        question: OPENED,
         level: "",
         cards: vec![card(place, first_sentence(&scenarios[place].about))],
     });
@@ -57,7 +57,11 @@ pub(super) fn groups(session: &PageSession) -> Vec<ScenarioGroupView> {
             let place = library.iter().position(|builtin| builtin.stem == *stem)?;
             Some(card(place, line))
         });
-        ScenarioGroupView { asks: question.asks, level: LEVELS[question.level], cards: answers.collect() }
+        ScenarioGroupView {
+            question: question.question,
+            level: LEVELS[question.level],
+            cards: answers.collect(),
+        }
     });
     opened.chain(shelved).collect()
 }
@@ -72,7 +76,7 @@ mod tests {
     use std::collections::BTreeSet;
 
     use super::*;
-    use crate::msg::Wish;
+    use crate::msg::Msg;
 
     /// Few pictures are the same, because a picture helps the user to find a scenario again.
     #[test]
@@ -86,7 +90,8 @@ mod tests {
         }
         let lines: BTreeSet<&str> = cards.iter().map(|card| card.line.as_str()).collect();
         assert_eq!(lines.len(), cards.len());
-        let pictures = cards.iter().map(|card| format!("{:?}", card.picture)).collect::<BTreeSet<_>>().len();
+        let pictures =
+            cards.iter().map(|card| format!("{:?}", card.thumbnail)).collect::<BTreeSet<_>>().len();
         assert!(pictures > cards.len() / 2, "{pictures} pictures");
     }
 
@@ -99,7 +104,7 @@ mod tests {
     #[test]
     fn what_was_opened_from_outside_is_there_while_it_runs() {
         let mut session = PageSession::new(1.0);
-        session.grant(Wish::OpenScript(
+        session.update(Msg::OpenScript(
             r#"{"version":1,"name":"mine","about":"First. Second.","nodes":3,"until_ms":9}"#.to_owned(),
         ));
         let first = &groups(&session)[0].cards[0];

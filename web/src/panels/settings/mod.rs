@@ -7,9 +7,9 @@ use leptos::prelude::*;
 use web_sys::SubmitEvent;
 
 use crate::browser;
-use crate::msg::Wish;
+use crate::msg::Msg;
 use crate::session::SettingsView;
-use crate::state::{Refresh, use_run, use_wishes};
+use crate::state::{Refresh, use_dispatcher, use_run};
 use crate::text::settings::{SETTINGS, Setting};
 use crate::text::{plural, rules};
 
@@ -23,7 +23,7 @@ pub fn Settings() -> impl IntoView {
 /// The form. Submitting it starts a new run. Until then, the current run does not change.
 #[component]
 fn SettingsForm(#[prop(into)] view: Signal<SettingsView>) -> impl IntoView {
-    let wishes = use_wishes();
+    let dispatcher = use_dispatcher();
     let typed = RwSignal::new(view.read_untracked().values.clone());
     Effect::new(move |_| {
         let view = view.read();
@@ -35,7 +35,7 @@ fn SettingsForm(#[prop(into)] view: Signal<SettingsView>) -> impl IntoView {
     });
     let begin = move |event: SubmitEvent| {
         event.prevent_default();
-        wishes.send(Wish::Configure(typed.get_untracked()));
+        dispatcher.send(Msg::Configure(typed.get_untracked()));
     };
     let fields = SETTINGS.iter().enumerate().map(|(place, setting)| {
         let fault = move || view.read().faults.get(place).cloned().unwrap_or_default();
@@ -46,7 +46,7 @@ fn SettingsForm(#[prop(into)] view: Signal<SettingsView>) -> impl IntoView {
             <h2>"How the run begins"</h2>
             {fields.collect_view()}
             <Rules typed/>
-            <p class="trouble" role="alert">{move || view.read().trouble.clone()}</p>
+            <p class="trouble" role="alert">{move || view.read().error.clone()}</p>
             <button type="submit">"Begin anew with these"</button>
         </form>
     }

@@ -6,7 +6,7 @@ use wasm_bindgen_test::wasm_bindgen_test;
 use web_sys::HtmlInputElement;
 
 use super::SettingsForm;
-use crate::msg::Wish;
+use crate::msg::Msg;
 use crate::session::{PageSession, SettingsView};
 use crate::test_support::{Mounted, attribute, send, settled};
 use crate::text::settings::SETTINGS;
@@ -31,11 +31,11 @@ async fn what_is_typed_is_sent_and_stays_when_it_is_refused() {
     let mut typed = values;
     typed[0] = "70".to_owned();
     typed[switch] = (!was_on).to_string();
-    assert_eq!(mounted.wishes.take(), [Wish::Configure(typed.clone())]);
+    assert_eq!(mounted.dispatcher.take(), [Msg::Configure(typed.clone())]);
 
     let mut faults = vec![String::new(); SETTINGS.len()];
     faults[0] = "at most 9".to_owned();
-    view.set(SettingsView { values: typed, faults, trouble: String::new() });
+    view.set(SettingsView { values: typed, faults, error: String::new() });
     settled().await;
     assert_eq!(
         (fields[0].value(), attribute(&fields[0], "aria-invalid")),

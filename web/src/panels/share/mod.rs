@@ -8,11 +8,11 @@ use leptos::prelude::*;
 use crate::browser::{self, PictureFormat, use_connection};
 use crate::model::RunSource;
 use crate::model::fragment::PANELS;
-use crate::msg::{FileFormat, Wish};
+use crate::msg::{FileFormat, Msg};
 use crate::session::{PageSession, ShareView};
-use crate::state::{Refresh, use_choices, use_run, use_wishes};
+use crate::state::{Refresh, use_dispatcher, use_preferences, use_run};
 use crate::text;
-use crate::ui::{Copied, Modal};
+use crate::ui::{CopyField, Modal};
 
 /// Chat programs refuse longer links.
 const CHAT_LETTERS_MAX: usize = 2_000;
@@ -20,22 +20,22 @@ const CHAT_LETTERS_MAX: usize = 2_000;
 /// What the panels of an embedded page are called, in the order of [`PANELS`] behind the stage.
 const PANEL_NAMES: [&str; 3] = ["the logs", "the side panel", "the whole top strip"];
 
-/// The dialog, open while `choices.share_open` is true.
+/// The dialog, open while `prefs.share_open` is true.
 #[component]
 pub fn Share() -> impl IntoView {
-    let open = use_choices().share_open;
+    let open = use_preferences().share_open;
     view! { <Modal name="share" title="Share and save this run" open><Contents/></Modal> }
 }
 
 #[component]
 fn Contents() -> impl IntoView {
-    use_wishes().send(Wish::Share);
+    use_dispatcher().send(Msg::Share);
     let run = use_run();
     let share = run.view(Refresh::Event, |session| session.share().clone());
     let source = run.view(Refresh::Event, PageSession::source);
     view! {
         <div class="help-scroll" tabindex="0" data-scrolls="">
-            <p class="trouble" role="alert">{move || share.read().trouble.clone()}</p>
+            <p class="trouble" role="alert">{move || share.read().error.clone()}</p>
             <Show when=move || source.get() == RunSource::Simulation>
                 <div>
                     <Link share/>
@@ -45,7 +45,7 @@ fn Contents() -> impl IntoView {
                 </div>
             </Show>
             <Pictures/>
-            <Paper/>
+            <Print/>
         </div>
     }
 }
@@ -53,7 +53,7 @@ fn Contents() -> impl IntoView {
 #[component]
 fn Link(#[prop(into)] share: Signal<ShareView>) -> impl IntoView {
     let has_none = move || share.read().fragment.is_empty();
-    let projector = use_choices().projector;
+    let projector = use_preferences().projector;
     let for_projector = RwSignal::new(projector.get_untracked());
     let link = Memo::new(move |_| {
         let view = if for_projector.get() { "&projector" } else { "" };
@@ -65,9 +65,9 @@ fn Link(#[prop(into)] share: Signal<ShareView>) -> impl IntoView {
         <section>
             <h3>"Link to this moment"</h3>
             <div hidden=has_none>
-                <Copied name="Link" button="Copy link" rows=2 text=link.into()/>
+                <CopyField name="Link" button="Copy link" rows=2 text=link.into()/>
                 <p class="files choices">
-                    <Choice name="in the projector view" on=for_projector/>
+                    <Checkbox name="in the projector view" on=for_projector/>
                 </p>
                 <p class="note">
                     "It contains the scenario and all steps, and opens paused at " {opens_at} ". Length: "
@@ -92,22 +92,22 @@ fn Embed(#[prop(into)] share: Signal<ShareView>) -> impl IntoView {
         let size = embed_size(shown.map(|shown| shown.get()), share.nodes);
         embed_code(&browser::address(), &share.fragment, panels, plays.get(), size)
     };
-    let choices = PANEL_NAMES.into_iter().zip(shown).map(|(name, on)| view! { <Choice name on/> });
+    let prefs = PANEL_NAMES.into_iter().zip(shown).map(|(name, on)| view! { <Checkbox name on/> });
     let is_of_node = use_connection().node.read_untracked().is_some();
     view! {
         <section hidden=move || share.read().fragment.is_empty()>
             <h3>"Within another page"</h3>
             <p class="files choices">
                 <span>"Show, beside the stage:"</span>
-                {choices.collect_view()}
-                <Choice name="play at once" on=plays/>
+                {prefs.collect_view()}
+                <Checkbox name="play at once" on=plays/>
             </p>
             {is_of_node.then(|| view! {
                 <p class="note">
                     "Other pages cannot embed the page of a node. Embed the page of a static site instead."
                 </p>
             })}
-            <Copied name="Embed code" button="Copy embed code" rows=4 text=Signal::derive(code)/>
+            <CopyField name="Embed code" button="Copy embed code" rows=4 text=Signal::derive(code)/>
         </section>
     }
 }
@@ -136,7 +136,7 @@ fn embed_code<'p>(
 }
 
 #[component]
-fn Choice(name: &'static str, on: RwSignal<bool>) -> impl IntoView {
+fn Checkbox(name: &'static str, on: RwSignal<bool>) -> impl IntoView {
     view! {
         <label>
             <input type="checkbox" bind:checked=on/>
@@ -167,10 +167,10 @@ fn Files() -> impl IntoView {
 
 #[component]
 fn File(name: &'static str, about: &'static str, format: FileFormat) -> impl IntoView {
-    let wishes = use_wishes();
+    let dispatcher = use_dispatcher();
     view! {
         <li>
-            <button type="button" on:click=move |_| wishes.send(Wish::Save(format))>{name}</button>
+            <button type="button" on:click=move |_| dispatcher.send(Msg::Save(format))>{name}</button>
             <span class="note">{about}</span>
         </li>
     }
@@ -202,10 +202,10 @@ fn Pictures() -> impl IntoView {
 
 #[component]
 fn Lesson() -> impl IntoView {
-    let choices = use_choices();
+    let prefs = use_preferences();
     let open = move |_| {
-        choices.share_open.set(false);
-        choices.author_open.set(true);
+        prefs.share_open.set(false);
+        prefs.author_open.set(true);
     };
     view! {
         <section>
@@ -219,7 +219,7 @@ fn Lesson() -> impl IntoView {
 }
 
 #[component]
-fn Paper() -> impl IntoView {
+fn Print() -> impl IntoView {
     let print = move |_| {
         // The handout appears with this event, but is drawn only after this handler. The browser's own event comes too
         // late.

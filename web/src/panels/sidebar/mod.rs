@@ -8,9 +8,9 @@ use leptos::prelude::*;
 use web_sys::{KeyboardEvent, MouseEvent};
 
 use super::inspector::title;
-use super::state_machines::State;
+use super::state_machines::StateMachines;
 use crate::browser;
-use crate::state::{Choices, Refresh, is_small_window, tab, use_choices, use_run};
+use crate::state::{Preferences, Refresh, is_small_window, tab, use_preferences, use_run};
 use crate::ui::{For, sentence, target_of};
 
 /// A panel that a tab opens.
@@ -40,8 +40,8 @@ const PANELS: &[Panel] = &[
 
 /// The tabs and the open panel.
 #[component]
-pub fn Side() -> impl IntoView {
-    let Choices { tab: open, projector, .. } = use_choices();
+pub fn Sidebar() -> impl IntoView {
+    let Preferences { tab: open, projector, .. } = use_preferences();
     let small = RwSignal::new(is_small_window());
     window_event_listener_untyped("resize", move |_| small.set(is_small_window()));
     // Most changes of the size do not change this.
@@ -80,7 +80,7 @@ pub fn Side() -> impl IntoView {
                     }
                 })
                 .collect_view()}
-            <State/>
+            <StateMachines/>
         </aside>
     }
 }

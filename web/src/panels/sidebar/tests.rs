@@ -3,13 +3,13 @@
 use leptos::prelude::*;
 use wasm_bindgen_test::wasm_bindgen_test;
 
-use super::{PANELS, Panel, Side};
+use super::{PANELS, Panel, Sidebar};
 use crate::state::tab;
 use crate::test_support::{Mounted, attribute, settled};
 
 #[wasm_bindgen_test]
 async fn arrow_keys_turn_the_tabs_and_one_panel_is_open() {
-    let mounted = Mounted::new(|| view! { <Side/> });
+    let mounted = Mounted::new(|| view! { <Sidebar/> });
     settled().await;
     let open = || mounted.count("[role='tabpanel']:not([hidden])");
     let selected = || attribute(&mounted.find("[role='tab'][aria-selected='true']"), "id");

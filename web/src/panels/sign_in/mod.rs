@@ -6,14 +6,14 @@ use leptos::task::spawn_local;
 use web_sys::SubmitEvent;
 
 use crate::browser::{self, SignInError, use_connection};
-use crate::state::use_choices;
+use crate::state::use_preferences;
 use crate::ui::Modal;
 
-/// The dialog. It is open while `choices.sign_in_open` is true: from when the node asks for a token until it accepts
+/// The dialog. It is open while `prefs.sign_in_open` is true: from when the node asks for a token until it accepts
 /// one.
 #[component]
 pub fn SignIn() -> impl IntoView {
-    let open = use_choices().sign_in_open;
+    let open = use_preferences().sign_in_open;
     let is_locked = use_connection().is_locked;
     Effect::new(move |_| open.set(is_locked.get()));
     view! { <Modal name="sign-in" title="Sign in to this cluster" open><TokenForm/></Modal> }

@@ -10,21 +10,21 @@ use leptos::prelude::*;
 use self::view::source_view;
 use crate::browser::{Connection, use_connection};
 use crate::model::RunSource;
-use crate::msg::Wish;
-use crate::state::{Refresh, use_choices, use_run, use_wishes};
+use crate::msg::Msg;
+use crate::state::{Refresh, use_dispatcher, use_preferences, use_run};
 
 /// Shows the source in a word. Buttons start to watch a real cluster, or return to its present from an earlier moment.
 #[component]
 pub fn Source() -> impl IntoView {
-    let (view, wishes) = (use_run().view(Refresh::Frame, source_view), use_wishes());
+    let (view, dispatcher) = (use_run().view(Refresh::Frame, source_view), use_dispatcher());
     let source = Memo::new(move |_| view.read().source);
     let connection @ Connection { node, is_locked, .. } = use_connection();
-    let sign_in_open = use_choices().sign_in_open;
+    let sign_in_open = use_preferences().sign_in_open;
     let can_return = move || matches!(source.get(), RunSource::Live { now: false, .. });
     let can_watch =
         move || !matches!(source.get(), RunSource::Live { .. }) && !is_locked.get() && node.read().is_some();
-    let watch = move |_| connection.wish_to_watch().into_iter().for_each(|wish| wishes.send(wish));
-    let elsewhere = Memo::new(move |_| view.read().elsewhere.clone());
+    let watch = move |_| connection.connect_msg().into_iter().for_each(|msg| dispatcher.send(msg));
+    let fallback_url = Memo::new(move |_| view.read().fallback_url.clone());
     view! {
         <span
             class="source"
@@ -34,7 +34,7 @@ pub fn Source() -> impl IntoView {
         >
             <b role="status">{move || view.read().words}</b>
             <Show when=can_return>
-                <button type="button" on:click=move |_| wishes.send(Wish::GoOn)>"Now"</button>
+                <button type="button" on:click=move |_| dispatcher.send(Msg::GoOn)>"Now"</button>
             </Show>
             <Show when=can_watch>
                 <button type="button" on:click=watch>"Watch the cluster"</button>
@@ -44,8 +44,8 @@ pub fn Source() -> impl IntoView {
                     "Sign in"
                 </button>
             </Show>
-            <Show when=move || !elsewhere.read().is_empty()>
-                <a href=move || elsewhere.get()>"Ask another node"</a>
+            <Show when=move || !fallback_url.read().is_empty()>
+                <a href=move || fallback_url.get()>"Ask another node"</a>
             </Show>
         </span>
     }

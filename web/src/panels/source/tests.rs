@@ -5,8 +5,8 @@ use wasm_bindgen_test::wasm_bindgen_test;
 
 use super::Source;
 use crate::browser::{Connection, ServingNode};
-use crate::msg::Wish;
-use crate::state::use_wishes;
+use crate::msg::Msg;
+use crate::state::use_dispatcher;
 use crate::test_support::{Mounted, attribute, settled};
 
 /// The page may be mounted before its node has answered.
@@ -14,7 +14,7 @@ use crate::test_support::{Mounted, attribute, settled};
 async fn the_cluster_can_be_watched_once_its_node_is_known() {
     let node = RwSignal::new(None);
     let mounted = Mounted::new(move || {
-        provide_context(Connection::new(node, use_wishes()));
+        provide_context(Connection::new(node, use_dispatcher()));
         view! { <Source/> }
     });
     settled().await;
@@ -26,5 +26,5 @@ async fn the_cluster_can_be_watched_once_its_node_is_known() {
     node.set(Some(ServingNode { name: "node-1".to_owned(), chaos: false }));
     settled().await;
     mounted.button("Watch the cluster").click();
-    assert_eq!(mounted.wishes.take(), [Wish::Watch { by: "node-1".to_owned(), chaos: false }]);
+    assert_eq!(mounted.dispatcher.take(), [Msg::Watch { by: "node-1".to_owned(), chaos: false }]);
 }

@@ -16,7 +16,7 @@ pub(super) struct SourceView {
     /// Whether the page has lost the connection to the watched cluster.
     pub(super) is_lost: bool,
     /// The address of another node to watch the cluster from, if the connection is lost. Empty otherwise.
-    pub(super) elsewhere: String,
+    pub(super) fallback_url: String,
 }
 
 /// Returns the view of the session's source.
@@ -27,7 +27,7 @@ pub(super) fn source_view(session: &PageSession) -> SourceView {
         RunSource::Simulation => {
             ("Simulation", "This cluster is simulated: everything happens in this page.".to_owned())
         }
-        RunSource::Recording => ("Recording", record::OVER.to_owned()),
+        RunSource::Recording => ("Recording", record::READ_ONLY.to_owned()),
         RunSource::Live { .. } if is_lost => (
             "No connection",
             "The node that serves this page does not answer. The page keeps trying, and keeps what it has recorded."
@@ -35,8 +35,8 @@ pub(super) fn source_view(session: &PageSession) -> SourceView {
         ),
         RunSource::Live { now: true, .. } => ("Live", session.about()),
         RunSource::Live { .. } => {
-            (if session.is_unheard() { "Past: no record" } else { "Past" }, live::PAST.to_owned())
+            (if session.is_in_gap() { "Past: no record" } else { "Past" }, live::PAST.to_owned())
         }
     };
-    SourceView { source, words, about, is_lost, elsewhere: session.elsewhere().to_owned() }
+    SourceView { source, words, about, is_lost, fallback_url: session.fallback_url().to_owned() }
 }

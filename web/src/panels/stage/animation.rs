@@ -5,9 +5,9 @@ use leptos::prelude::*;
 use web_sys::Element;
 
 use super::canvas::Canvas;
-use super::messages::{LAYER, Shown};
+use super::messages::{LAYER, MessageElement};
 use super::timers::timers;
-use crate::model::{Face, Geometry, MessageShape, Motion, PlacedFlight};
+use crate::model::{Geometry, MessageShape, MessageStyle, Motion, PlacedFlight};
 use crate::msg::Selection;
 use crate::session::PageSession;
 
@@ -17,17 +17,17 @@ const FRAMES_BETWEEN_MOVES: u64 = 8;
 
 /// Places everything that moves on the stage.
 #[derive(Default)]
-pub struct Movers {
+pub struct Animation {
     layer: Option<Element>,
     canvas: Option<Canvas>,
     /// The elements of the messages in flight, sorted by the messages' ids.
-    shown: Vec<Shown>,
+    shown: Vec<MessageElement>,
     /// Hidden elements, for reuse.
-    free: Vec<Shown>,
+    free: Vec<MessageElement>,
     frame: u64,
 }
 
-impl Movers {
+impl Animation {
     /// Shows everything at its present position.
     pub fn show(&mut self, session: &PageSession) {
         let selected = match session.selection {
@@ -35,7 +35,7 @@ impl Movers {
             _ => None,
         };
         let (geometry, moves) = (&session.geometry, session.playing);
-        self.place(session.placed(), geometry, moves, selected, |id| session.face(id));
+        self.place(session.placed(), geometry, moves, selected, |id| session.message_style(id));
         if let Some(canvas) = &self.canvas {
             canvas.end(geometry, timers(session.world()));
         }
@@ -49,7 +49,7 @@ impl Movers {
         geometry: &Geometry,
         moves: bool,
         selected: Option<u64>,
-        face_of: impl Fn(u64) -> Option<Face>,
+        face_of: impl Fn(u64) -> Option<MessageStyle>,
     ) {
         let Some(layer) = self.layer() else { return };
         self.frame += 1;
@@ -68,7 +68,7 @@ impl Movers {
                 Ok(place) => (place, false),
                 Err(place) => {
                     let Some(face) = face_of(flight.id) else { continue };
-                    let mut shown = self.free_for(&face.shape).unwrap_or_else(|| Shown::new(&layer));
+                    let mut shown = self.free_for(&face.shape).unwrap_or_else(|| MessageElement::new(&layer));
                     shown.frame = self.frame;
                     shown.show(flight.id, face);
                     self.shown.insert(place, shown);
@@ -83,12 +83,12 @@ impl Movers {
             let Some(canvas) = self.canvas.as_mut().filter(|_| flight.motion != Motion::Lost) else {
                 continue;
             };
-            if shown.figure.is_none() {
-                shown.figure =
-                    shown.shape.as_ref().and_then(|shape| canvas.figure(&shown.element, shape, shown.hue));
+            if shown.sprite.is_none() {
+                shown.sprite =
+                    shown.shape.as_ref().and_then(|shape| canvas.sprite(&shown.element, shape, shown.hue));
             }
-            if let Some(figure) = &shown.figure {
-                canvas.draw(figure, flight);
+            if let Some(sprite) = &shown.sprite {
+                canvas.draw(sprite, flight);
             }
         }
     }
@@ -99,7 +99,7 @@ impl Movers {
         }
         if self.canvas.as_mut().is_some_and(|canvas| canvas.begin(geometry, scale)) {
             for shown in &mut self.shown {
-                shown.figure = None;
+                shown.sprite = None;
             }
         }
     }
@@ -117,7 +117,7 @@ impl Movers {
     }
 
     /// Returns a hidden element, preferably one that already has this shape.
-    fn free_for(&mut self, shape: &MessageShape) -> Option<Shown> {
+    fn free_for(&mut self, shape: &MessageShape) -> Option<MessageElement> {
         let fitting = self.free.iter().position(|shown| shown.shape.as_ref() == Some(shape));
         match fitting {
             Some(place) => Some(self.free.swap_remove(place)),

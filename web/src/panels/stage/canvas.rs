@@ -20,10 +20,10 @@ const COVERED_RADIUS: f64 = 54.0;
 /// The outline of the badge with a node's term, as an SVG path.
 const BADGE: &str = "M30.5 -46.5h11a10.5 10.5 0 0 1 0 21h-11a10.5 10.5 0 0 1 0 -21z";
 /// Maximum number of cached pictures of messages. The messages of clients contain text, so their pictures differ.
-const FIGURES_MAX: usize = 300;
+const SPRITES_MAX: usize = 300;
 
 /// The picture of a message.
-pub(super) type Figure = Rc<HtmlCanvasElement>;
+pub(super) type Sprite = Rc<HtmlCanvasElement>;
 
 /// The canvas, and the pictures that are copied to it.
 #[derive(Debug)]
@@ -36,7 +36,7 @@ pub(super) struct Canvas {
     scale: f64,
     /// The colours of terms, indexed by hue. The last one is grey.
     colours: Vec<String>,
-    figures: Vec<(MessageShape, Option<u8>, Figure)>,
+    sprites: Vec<(MessageShape, Option<u8>, Sprite)>,
 }
 
 impl Canvas {
@@ -48,7 +48,7 @@ impl Canvas {
             density: 0.0,
             scale: 0.0,
             colours: Vec::new(),
-            figures: Vec::new(),
+            sprites: Vec::new(),
         })
     }
 
@@ -75,35 +75,35 @@ impl Canvas {
         (self.density, self.scale) = (density, scale);
         self.colours = (0..=HUES).map(|hue| colour_of_hue(element, hue)).collect();
         let _ = element.set_attribute("data-hue", "0");
-        self.figures.clear();
+        self.sprites.clear();
         true
     }
 
     /// Returns the picture of a message of this shape and hue. If it is not cached, it is painted from this element.
-    pub(super) fn figure(
+    pub(super) fn sprite(
         &mut self,
         message: &Element,
         shape: &MessageShape,
         hue: Option<u8>,
-    ) -> Option<Figure> {
-        if let Some((.., figure)) =
-            self.figures.iter().find(|(other, tint, _)| *tint == hue && other == shape)
+    ) -> Option<Sprite> {
+        if let Some((.., sprite)) =
+            self.sprites.iter().find(|(other, tint, _)| *tint == hue && other == shape)
         {
-            return Some(figure.clone());
+            return Some(sprite.clone());
         }
-        let figure = Rc::new(paint(message, reach(shape), self.scale * self.density)?);
-        if self.figures.len() >= FIGURES_MAX {
-            self.figures.clear();
+        let sprite = Rc::new(paint(message, reach(shape), self.scale * self.density)?);
+        if self.sprites.len() >= SPRITES_MAX {
+            self.sprites.clear();
         }
-        self.figures.push((shape.clone(), hue, figure.clone()));
-        Some(figure)
+        self.sprites.push((shape.clone(), hue, sprite.clone()));
+        Some(sprite)
     }
 
     /// Draws a message. At whole pixels the browser merely copies the picture, which takes half the time.
-    pub(super) fn draw(&self, figure: &Figure, flight: &PlacedFlight) {
+    pub(super) fn draw(&self, sprite: &Sprite, flight: &PlacedFlight) {
         let place = |middle: f64, size: u32| (middle * self.density - f64::from(size) / 2.0).round();
-        let (x, y) = (place(flight.at.x, figure.width()), place(flight.at.y, figure.height()));
-        let _ = self.surface.context.draw_image_with_html_canvas_element(figure, x, y);
+        let (x, y) = (place(flight.at.x, sprite.width()), place(flight.at.y, sprite.height()));
+        let _ = self.surface.context.draw_image_with_html_canvas_element(sprite, x, y);
     }
 
     /// Ends a frame: erases what lies over the nodes, and draws the rings of their timers.

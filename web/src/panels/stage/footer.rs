@@ -6,25 +6,25 @@ use super::shapes::draw;
 use super::what_if::WhatIf;
 use crate::browser;
 use crate::model::{MessageShape, StageView};
-use crate::msg::Act;
-use crate::state::{use_choices, use_wishes};
+use crate::msg::ClusterMsg;
+use crate::state::{use_dispatcher, use_preferences};
 use crate::ui::CloseButton;
 
 /// The legend and the cluster's buttons. While `draws` is true, a finger draws the line of a partition.
 #[component]
-pub(super) fn Foot(stage: Signal<StageView>, draws: RwSignal<bool>) -> impl IntoView {
-    let (wishes, rules_open) = (use_wishes(), use_choices().rules_open);
-    let forbids = move |act: &Act| !stage.read().source.forbids(act).is_empty();
+pub(super) fn Footer(stage: Signal<StageView>, draws: RwSignal<bool>) -> impl IntoView {
+    let (dispatcher, rules_open) = (use_dispatcher(), use_preferences().rules_open);
+    let forbids = move |msg: &ClusterMsg| !stage.read().source.forbids(msg).is_empty();
     let heal = move |_| {
-        wishes.act(Act::HealAll);
+        dispatcher.send(ClusterMsg::HealAll);
         // The button is disabled when nothing is left to heal, and would lose the focus.
         browser::focus(".stage-svg");
     };
     let draw = move || if draws.get() { "Draw a line through the ring" } else { "Partition the network" };
-    let timers = move |act: Act, name: &'static str, title: &'static str| {
-        let sent = act.clone();
+    let timers = move |msg: ClusterMsg, name: &'static str, title: &'static str| {
+        let sent = msg.clone();
         view! {
-            <button type="button" title=title hidden=move || forbids(&act) on:click=move |_| wishes.act(sent.clone())>
+            <button type="button" title=title hidden=move || forbids(&msg) on:click=move |_| dispatcher.send(sent.clone())>
                 {name}
             </button>
         }
@@ -40,7 +40,7 @@ pub(super) fn Foot(stage: Signal<StageView>, draws: RwSignal<bool>) -> impl Into
                     class="draw"
                     type="button"
                     data-on=move || draws.get().to_string()
-                    hidden=move || forbids(&Act::Partition(Vec::new()))
+                    hidden=move || forbids(&ClusterMsg::Partition(Vec::new()))
                     on:click=move |_| draws.update(|on| *on = !*on)
                 >
                     {draw}
@@ -48,14 +48,14 @@ pub(super) fn Foot(stage: Signal<StageView>, draws: RwSignal<bool>) -> impl Into
                 <button
                     class="heal-all"
                     type="button"
-                    hidden=move || forbids(&Act::HealAll)
+                    hidden=move || forbids(&ClusterMsg::HealAll)
                     disabled=move || !stage.read().lanes.iter().any(|lane| lane.cut)
                     on:click=heal
                 >
                     "Heal all"
                 </button>
-                {timers(Act::SpreadTimers, "Avoid a split vote", "Move the election timers far apart")}
-                {timers(Act::AlignTimers, "Force a split vote", "Make the election timers run out together")}
+                {timers(ClusterMsg::SpreadTimers, "Avoid a split vote", "Move the election timers far apart")}
+                {timers(ClusterMsg::AlignTimers, "Force a split vote", "Make the election timers run out together")}
                 <button
                     type="button"
                     title="See what happens without a rule of Raft (!)"

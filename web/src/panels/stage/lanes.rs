@@ -8,8 +8,8 @@ use super::view::LinksView;
 use crate::browser;
 use crate::model::RouteEnd;
 use crate::model::geometry::{line, translate};
-use crate::msg::{Act, Selection};
-use crate::state::{use_inspect, use_shared, use_wishes};
+use crate::msg::{ClusterMsg, Selection};
+use crate::state::{use_dispatcher, use_inspect, use_shared};
 use crate::ui::{For, pressable, shows_focus};
 
 /// All lanes. Together they are one stop for the Tab key, and the arrow keys move between them.
@@ -49,7 +49,7 @@ pub(super) fn Lanes(view: Signal<LinksView>) -> impl IntoView {
 
 #[component]
 fn Lane(view: Signal<LinksView>, focused: RwSignal<(u32, u32)>, from: u32, to: u32) -> impl IntoView {
-    let (wishes, inspect) = (use_wishes(), use_inspect());
+    let (dispatcher, inspect) = (use_dispatcher(), use_inspect());
     let causes = use_shared().causes;
     let lane =
         Memo::new(move |_| view.read().lanes.iter().find(|lane| (lane.from, lane.to) == (from, to)).copied());
@@ -63,10 +63,14 @@ fn Lane(view: Signal<LinksView>, focused: RwSignal<(u32, u32)>, from: u32, to: u
     };
     let label =
         move || format!("link from node-{from} to node-{to}, {}", if is_cut() { "cut" } else { "working" });
-    let is_cause = move || causes.read().ways.contains(&(from, to)).then_some("true");
+    let is_cause = move || causes.read().links_used.contains(&(from, to)).then_some("true");
     let toggle = move |_| {
-        wishes.act(if untrack(is_cut) { Act::Heal { from, to } } else { Act::Cut { from, to } });
-        wishes.select(Selection::Link { from, to });
+        dispatcher.send(if untrack(is_cut) {
+            ClusterMsg::Heal { from, to }
+        } else {
+            ClusterMsg::Cut { from, to }
+        });
+        dispatcher.select(Selection::Link { from, to });
     };
     let look = move |event: MouseEvent| {
         event.prevent_default();

@@ -4,8 +4,8 @@ use leptos::prelude::*;
 use web_sys::PointerEvent;
 
 use crate::model::{Geometry, Point, StageView};
-use crate::msg::Act;
-use crate::state::{WishQueue, use_wishes};
+use crate::msg::ClusterMsg;
+use crate::state::{Dispatcher, use_dispatcher};
 use crate::ui::{position_in_handler, target_of};
 
 /// Minimum length of a line, as a fraction of the stage's shorter side, so that a slip of the hand does not partition
@@ -19,12 +19,12 @@ pub(super) struct Lasso {
     stage: Signal<StageView>,
     draws: RwSignal<bool>,
     drawn: RwSignal<Vec<Point>>,
-    wishes: WishQueue,
+    dispatcher: Dispatcher,
 }
 
 impl Lasso {
     pub(super) fn new(stage: Signal<StageView>, draws: RwSignal<bool>) -> Lasso {
-        Lasso { stage, draws, drawn: RwSignal::default(), wishes: use_wishes() }
+        Lasso { stage, draws, drawn: RwSignal::default(), dispatcher: use_dispatcher() }
     }
 
     pub(super) fn begin(self, event: &PointerEvent) {
@@ -37,22 +37,22 @@ impl Lasso {
         }
     }
 
-    pub(super) fn go_on(self, event: &PointerEvent) {
+    pub(super) fn extend(self, event: &PointerEvent) {
         if !self.drawn.read_untracked().is_empty() {
             self.drawn.update(|path| path.push(at(event)));
         }
     }
 
     pub(super) fn end(self) {
-        let group = parted(&self.stage.read_untracked().geometry, &self.drawn.read_untracked());
-        self.give_up();
+        let group = enclosed_nodes(&self.stage.read_untracked().geometry, &self.drawn.read_untracked());
+        self.cancel();
         if !group.is_empty() {
-            self.wishes.act(Act::Partition(group));
+            self.dispatcher.send(ClusterMsg::Partition(group));
             self.draws.set(false);
         }
     }
 
-    pub(super) fn give_up(self) {
+    pub(super) fn cancel(self) {
         self.drawn.set(Vec::new());
     }
 
@@ -71,7 +71,7 @@ fn at(event: &PointerEvent) -> Point {
 
 /// Returns the nodes inside the drawn loop, or else those on one side of the drawn line. Returns none if the drawing
 /// does not divide the nodes.
-fn parted(geometry: &Geometry, path: &[Point]) -> Vec<u32> {
+fn enclosed_nodes(geometry: &Geometry, path: &[Point]) -> Vec<u32> {
     let (Some(from), Some(to)) = (path.first(), path.last()) else { return Vec::new() };
     let divides = |side: &Vec<u32>| !side.is_empty() && side.len() < geometry.nodes as usize;
     let those = |is_in: &dyn Fn(Point) -> bool| -> Vec<u32> {
@@ -117,21 +117,21 @@ mod tests {
     #[test]
     fn a_loop_parts_what_is_in_it() {
         for node in 0..5 {
-            assert_eq!(parted(&geometry(), &around(geometry().node(node), 60.0)), [node]);
+            assert_eq!(enclosed_nodes(&geometry(), &around(geometry().node(node), 60.0)), [node]);
         }
     }
 
     #[test]
     fn a_line_parts_one_side_from_the_other() {
         let line = [Point { x: 560.0, y: 0.0 }, Point { x: 560.0, y: 500.0 }];
-        assert_eq!(parted(&geometry(), &line), [0, 3, 4]);
+        assert_eq!(enclosed_nodes(&geometry(), &line), [0, 3, 4]);
     }
 
     #[test]
     fn what_divides_nobody_parts_nobody() {
-        assert!(parted(&geometry(), &[]).is_empty());
-        assert!(parted(&geometry(), &around(geometry().node(0), 5_000.0)).is_empty());
+        assert!(enclosed_nodes(&geometry(), &[]).is_empty());
+        assert!(enclosed_nodes(&geometry(), &around(geometry().node(0), 5_000.0)).is_empty());
         let slip = [Point { x: 500.0, y: 250.0 }, Point { x: 503.0, y: 252.0 }];
-        assert!(parted(&geometry(), &slip).is_empty());
+        assert!(enclosed_nodes(&geometry(), &slip).is_empty());
     }
 }

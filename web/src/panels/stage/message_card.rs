@@ -6,8 +6,8 @@ use web_sys::MouseEvent;
 
 use super::view::MessageView;
 use crate::model::{Geometry, MenuItem, Point, StageView};
-use crate::msg::{ListStep, Selection, Wish};
-use crate::state::{use_inspect, use_wishes};
+use crate::msg::{Direction, Msg, Selection};
+use crate::state::{use_dispatcher, use_inspect};
 use crate::ui::{For, catch_focus};
 
 /// The size of the card in CSS pixels, as in `style/stage/menu.css`.
@@ -32,7 +32,7 @@ pub(super) fn MessageCard(message: Signal<Option<MessageView>>, stage: Signal<St
 
 #[component]
 fn Card(message: Signal<MessageView>, stage: Signal<StageView>) -> impl IntoView {
-    let (wishes, inspect) = (use_wishes(), use_inspect());
+    let (dispatcher, inspect) = (use_dispatcher(), use_inspect());
     let place = Memo::new(move |_| beside(message.read().at, &stage.read().geometry));
     let title = move || message.read().title.clone();
     // The card disappears after this call, and the focused element with it. The stage then catches the focus.
@@ -49,14 +49,14 @@ fn Card(message: Signal<MessageView>, stage: Signal<StageView>) -> impl IntoView
             <header>
                 <h2 title=title>{title}</h2>
                 <p translate="no">{move || message.read().from.clone()} " → " {move || message.read().to.clone()}</p>
-                <button class="next" type="button" on:click=move |_| wishes.send(Wish::SelectMessage(ListStep::Next))>
+                <button class="next" type="button" on:click=move |_| dispatcher.send(Msg::SelectMessage(Direction::Next))>
                     "Next " <kbd translate="no" aria-hidden="true">"M"</kbd>
                 </button>
                 <button
                     class="close"
                     type="button"
                     aria-label="Close"
-                    on:click=move |_| wishes.select(Selection::Nothing)
+                    on:click=move |_| dispatcher.select(Selection::Nothing)
                 >
                     "×"
                 </button>
@@ -84,12 +84,12 @@ fn Card(message: Signal<MessageView>, stage: Signal<StageView>) -> impl IntoView
 /// The field for the delay that the action *Delay* adds to the message.
 #[component]
 fn Delay(message: Signal<MessageView>) -> impl IntoView {
-    let wishes = use_wishes();
+    let dispatcher = use_dispatcher();
     let delay_ms = Memo::new(move |_| message.read().delay_ms);
     // The delay is sent at every keystroke, so that it is up to date when a button is clicked next.
     let change = move |event| {
         if let Ok(ms) = event_target_value(&event).parse::<u32>() {
-            wishes.send(Wish::DelayBy(ms.clamp(1, 60_000)));
+            dispatcher.send(Msg::DelayBy(ms.clamp(1, 60_000)));
         }
     };
     view! {
@@ -110,17 +110,17 @@ fn Delay(message: Signal<MessageView>) -> impl IntoView {
 
 #[component]
 fn Action(message: Signal<MessageView>, key: char) -> impl IntoView {
-    let wishes = use_wishes();
+    let dispatcher = use_dispatcher();
     let item = Memo::new(move |_| -> Option<MenuItem> {
         message.read().items.iter().find(|item| item.key == key).cloned()
     });
     let enabled = move || item.read().as_ref().is_some_and(|item| item.enabled);
     let choose = move |event: MouseEvent| match item.get_untracked() {
         // A click by keyboard has the detail 0. The keyboard then stays with this message, or moves to the next one.
-        Some(_) if event.detail() == 0 => wishes.send(Wish::Letter { key, focused: None }),
+        Some(_) if event.detail() == 0 => dispatcher.send(Msg::Letter { key, focused: None }),
         Some(item) => {
-            wishes.act(item.act);
-            wishes.select(Selection::Nothing);
+            dispatcher.send(item.msg);
+            dispatcher.select(Selection::Nothing);
         }
         None => {}
     };

@@ -4,11 +4,11 @@
 use leptos::prelude::*;
 use web_sys::{Element, Event};
 
-use super::canvas::Figure;
+use super::canvas::Sprite;
 use super::shapes::{draw, pill_text};
-use crate::model::{Face, MessageShape, Motion, PlacedFlight};
+use crate::model::{MessageShape, MessageStyle, Motion, PlacedFlight};
 use crate::msg::Selection;
-use crate::state::use_wishes;
+use crate::state::use_dispatcher;
 use crate::ui::{is_press, target_of};
 
 /// The id of the group that holds the messages.
@@ -19,7 +19,7 @@ const SVG: &str = "http://www.w3.org/2000/svg";
 /// The group that contains the messages. A press on a message selects it.
 #[component]
 pub(super) fn Messages() -> impl IntoView {
-    let wishes = use_wishes();
+    let dispatcher = use_dispatcher();
     // The message under a finger. It may have arrived by the time the finger is lifted.
     let touched = StoredValue::new(None);
     let press = move |event: &Event| {
@@ -37,7 +37,7 @@ pub(super) fn Messages() -> impl IntoView {
             _ => None,
         };
         if let Some(id) = id {
-            wishes.select(Selection::Message(id));
+            dispatcher.select(Selection::Message(id));
         }
     };
     view! {
@@ -53,13 +53,13 @@ pub(super) fn Messages() -> impl IntoView {
 }
 
 /// The element of a message, and what it shows at present.
-pub(super) struct Shown {
+pub(super) struct MessageElement {
     pub(super) id: u64,
     pub(super) element: Element,
     pub(super) shape: Option<MessageShape>,
     pub(super) hue: Option<u8>,
     /// The picture of the message for the canvas, or `None` until it is painted.
-    pub(super) figure: Option<Figure>,
+    pub(super) sprite: Option<Sprite>,
     /// The last frame in which the message was in flight.
     pub(super) frame: u64,
     motion: Motion,
@@ -68,20 +68,20 @@ pub(super) struct Shown {
     place: String,
 }
 
-impl Shown {
-    pub(super) fn new(layer: &Element) -> Shown {
+impl MessageElement {
+    pub(super) fn new(layer: &Element) -> MessageElement {
         let element = document().create_element_ns(Some(SVG), "g").expect("the name of an element");
         for (name, value) in [("class", "message"), ("role", "button"), ("tabindex", "-1")] {
-            put(&element, name, Some(value));
+            set_attribute(&element, name, Some(value));
         }
         // Appending a new element cannot fail.
         let _ = layer.append_child(&element);
-        Shown {
+        MessageElement {
             id: 0,
             element,
             shape: None,
             hue: None,
-            figure: None,
+            sprite: None,
             frame: 0,
             motion: Motion::Flying,
             selected: false,
@@ -89,7 +89,7 @@ impl Shown {
         }
     }
 
-    pub(super) fn show(&mut self, id: u64, face: Face) {
+    pub(super) fn show(&mut self, id: u64, face: MessageStyle) {
         self.id = id;
         if self.shape.as_ref() != Some(&face.shape) {
             self.element.set_inner_html(&draw(&face.shape));
@@ -101,8 +101,8 @@ impl Shown {
             }
             self.shape = Some(face.shape);
         }
-        (self.hue, self.figure) = (face.hue, None);
-        put(&self.element, "data-hue", face.hue.map(|hue| hue.to_string()).as_deref());
+        (self.hue, self.sprite) = (face.hue, None);
+        set_attribute(&self.element, "data-hue", face.hue.map(|hue| hue.to_string()).as_deref());
         for (name, value) in [
             ("data-message", id.to_string().as_str()),
             ("data-kind", face.kind),
@@ -111,17 +111,17 @@ impl Shown {
             ("aria-label", &face.label),
             ("data-motion", motion_name(Motion::Flying)),
         ] {
-            put(&self.element, name, Some(value));
+            set_attribute(&self.element, name, Some(value));
         }
         self.motion = Motion::Flying;
-        put(&self.element, "display", None);
+        set_attribute(&self.element, "display", None);
     }
 
     /// Moves the element to the position of the message.
     pub(super) fn place(&mut self, flight: &PlacedFlight, scale: f64) {
         let place = format!("translate({}) scale({scale:.2})", flight.at);
         if self.place != place {
-            put(&self.element, "transform", Some(&place));
+            set_attribute(&self.element, "transform", Some(&place));
             self.place = place;
         }
     }
@@ -131,19 +131,19 @@ impl Shown {
         let (moves, chosen) = (self.motion != motion, self.selected != selected);
         if moves {
             self.motion = motion;
-            put(&self.element, "data-motion", Some(motion_name(motion)));
+            set_attribute(&self.element, "data-motion", Some(motion_name(motion)));
         }
         if chosen {
             self.selected = selected;
-            put(&self.element, "data-selected", Some(if selected { "true" } else { "false" }));
+            set_attribute(&self.element, "data-selected", Some(if selected { "true" } else { "false" }));
         }
         moves || chosen
     }
 
     pub(super) fn hide(&self) {
-        put(&self.element, "display", Some("none"));
+        set_attribute(&self.element, "display", Some("none"));
         for name in ["data-message", "data-kind", "data-from", "data-to"] {
-            put(&self.element, name, None);
+            set_attribute(&self.element, name, None);
         }
     }
 }
@@ -157,7 +157,7 @@ fn motion_name(motion: Motion) -> &'static str {
 }
 
 /// Sets or removes an attribute. The names are constants and the values plain text, so the browser refuses neither.
-fn put(element: &Element, name: &str, value: Option<&str>) {
+fn set_attribute(element: &Element, name: &str, value: Option<&str>) {
     let _ = match value {
         Some(value) => element.set_attribute(name, value),
         None => element.remove_attribute(name),

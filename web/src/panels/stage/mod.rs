@@ -22,11 +22,11 @@ mod what_if;
 use leptos::prelude::*;
 use web_sys::Event;
 
-pub use self::animation::Movers;
+pub use self::animation::Animation;
 use self::boundaries::Boundaries;
 use self::canvas::CANVAS;
 use self::clients::Clients;
-use self::footer::Foot;
+use self::footer::Footer;
 use self::lanes::Lanes;
 use self::lasso::Lasso;
 use self::message_card::MessageCard;
@@ -35,19 +35,19 @@ use self::node_menu::NodeMenu;
 use self::nodes::Nodes;
 use self::view::{links_view, message_view};
 use crate::model::StageView;
-use crate::msg::{Act, Selection, Wish};
+use crate::msg::{ClusterMsg, Msg, Selection};
 use crate::panels::counterexample::Counterexample;
-use crate::panels::intro::Hint;
+use crate::panels::intro::Intro;
 use crate::panels::lesson::Lesson;
 use crate::panels::notice::Notice;
 use crate::session::PageSession;
-use crate::state::{Refresh, steady, use_run, use_shared, use_wishes};
+use crate::state::{Refresh, deduplicated, use_dispatcher, use_run, use_shared};
 use crate::ui::{is_press, target_of, watch_size};
 
 /// The stage with its hints, menus and buttons.
 #[component]
 pub fn Stage() -> impl IntoView {
-    let (run, wishes) = (use_run(), use_wishes());
+    let (run, dispatcher) = (use_run(), use_dispatcher());
     let stage: Signal<StageView> = use_shared().stage.into();
     let refusal = run.view(Refresh::Event, |session| session.refusal().unwrap_or_default().to_owned());
     let menu = run.view(Refresh::Event, PageSession::menu);
@@ -59,15 +59,15 @@ pub fn Stage() -> impl IntoView {
     let focus_menu = RwSignal::new(false);
     let draws = RwSignal::new(false);
     Effect::new(move |_| {
-        if draws.get() && !stage.read().source.forbids(&Act::Partition(Vec::new())).is_empty() {
+        if draws.get() && !stage.read().source.forbids(&ClusterMsg::Partition(Vec::new())).is_empty() {
             draws.set(false);
         }
     });
-    let resized = move |width, height| wishes.send(Wish::StageSize { width, height });
+    let resized = move |width, height| dispatcher.send(Msg::StageSize { width, height });
     view! {
         <main class="stage">
             // Hints and notices have their own space, so that they never cover the drawing.
-            <div class="stage-head"><Hint/><Notice/></div>
+            <div class="stage-head"><Intro/><Notice/></div>
             <Lesson/>
             <Counterexample/>
             <div class="ring" use:watch_size=resized>
@@ -77,19 +77,19 @@ pub fn Stage() -> impl IntoView {
                 <NodeMenu menu=menu.into() stage focus_menu/>
                 <MessageCard message=message.into() stage/>
             </div>
-            <Foot stage draws/>
+            <Footer stage draws/>
         </main>
     }
 }
 
 #[component]
 fn Drawing(stage: Signal<StageView>, focus_menu: RwSignal<bool>, draws: RwSignal<bool>) -> impl IntoView {
-    let wishes = use_wishes();
+    let dispatcher = use_dispatcher();
     let lasso = Lasso::new(stage, draws);
-    let links = steady(move || links_view(&stage.read()));
+    let links = deduplicated(move || links_view(&stage.read()));
     let clear = move |event: &Event| {
         if is_press(event) && target_of(event).is_some_and(|target| target.tag_name() == "svg") {
-            wishes.select(Selection::Nothing);
+            dispatcher.select(Selection::Nothing);
         }
     };
     let size = move || {
@@ -108,12 +108,12 @@ fn Drawing(stage: Signal<StageView>, focus_menu: RwSignal<bool>, draws: RwSignal
                 clear(&event);
                 lasso.begin(&event);
             }
-            on:pointermove=move |event| lasso.go_on(&event)
+            on:pointermove=move |event| lasso.extend(&event)
             on:pointerup=move |event| {
                 clear(&event);
                 lasso.end();
             }
-            on:pointercancel=move |_| lasso.give_up()
+            on:pointercancel=move |_| lasso.cancel()
         >
             <defs>
                 // The fill of a paused node.

@@ -7,8 +7,8 @@ use web_sys::KeyboardEvent;
 
 use crate::browser;
 use crate::model::{MenuItem, MenuView, Point, StageView};
-use crate::msg::{Selection, Wish};
-use crate::state::use_wishes;
+use crate::msg::{Msg, Selection};
+use crate::state::use_dispatcher;
 use crate::ui::{For, focus_node, sentence};
 
 /// The width and height reserved for the menu, in CSS pixels: with one column, and with two on a small stage.
@@ -38,7 +38,7 @@ fn Menu(
     stage: Signal<StageView>,
     focus_menu: RwSignal<bool>,
 ) -> impl IntoView {
-    let wishes = use_wishes();
+    let dispatcher = use_dispatcher();
     let place = Memo::new(move |_| beside(&stage.read(), node));
     let on_key = move |event: KeyboardEvent| {
         let step = match event.key().as_str() {
@@ -46,7 +46,7 @@ fn Menu(
             "ArrowUp" => -1,
             "Escape" => {
                 event.stop_propagation();
-                wishes.select(Selection::Nothing);
+                dispatcher.select(Selection::Nothing);
                 return focus_node(node);
             }
             _ => return,
@@ -86,12 +86,12 @@ fn Menu(
 /// A menu item, with the name of its action and the key for the same action.
 #[component]
 fn Item(node: u32, menu: Signal<MenuView>, item: MenuItem) -> impl IntoView {
-    let wishes = use_wishes();
-    let MenuItem { name, key, act, why_not, .. } = item;
+    let dispatcher = use_dispatcher();
+    let MenuItem { name, key, msg, why_not, .. } = item;
     let enabled = move || menu.read().items.iter().any(|item| item.name == name && item.enabled);
     let choose = move |_| {
-        wishes.act(act.clone());
-        wishes.send(Wish::CloseMenu);
+        dispatcher.send(msg.clone());
+        dispatcher.send(Msg::CloseMenu);
         focus_node(node);
     };
     view! {

@@ -7,7 +7,7 @@ use crate::model::stage::MemberKind;
 use crate::model::what_if::{Chance, NodeNote};
 use crate::model::{CountedVote, NodeState, NodeView, StageView, hue};
 use crate::msg::Selection;
-use crate::state::{use_shared, use_wishes};
+use crate::state::{use_dispatcher, use_shared};
 use crate::ui::{For, pressable};
 
 /// Minimum scale at which a node shows more than its name.
@@ -39,7 +39,7 @@ fn Node(stage: Signal<StageView>, node: u32, focus_menu: RwSignal<bool>) -> impl
     view! {
         <g transform=transform>
             <Button view note node focus_menu/>
-            <Words view node/>
+            <Labels view node/>
             <Notes stage note/>
         </g>
     }
@@ -52,11 +52,11 @@ fn Button(
     node: u32,
     focus_menu: RwSignal<bool>,
 ) -> impl IntoView {
-    let wishes = use_wishes();
+    let dispatcher = use_dispatcher();
     let causes = use_shared().causes;
     let select = move |by_keyboard| {
         focus_menu.set(by_keyboard);
-        wishes.select(Selection::Node(node));
+        dispatcher.select(Selection::Node(node));
     };
     let would_lose = move || note.read().loss.as_ref().map(|loss| loss.any.to_string());
     let is_cause = move || causes.read().spans.contains_key(&node).then_some("true");
@@ -124,7 +124,7 @@ fn Votes(view: Memo<NodeView>) -> impl IntoView {
 /// The text on a node. It stands beside the button, not in it: a button's text must be part of its accessible name,
 /// which says the same in other words.
 #[component]
-fn Words(view: Memo<NodeView>, node: u32) -> impl IntoView {
+fn Labels(view: Memo<NodeView>, node: u32) -> impl IntoView {
     let term = move || match view.read().state {
         NodeState::Unheard => "?".to_owned(),
         _ => view.read().term.to_string(),

@@ -12,7 +12,7 @@ const PILL_LETTERS_MAX: usize = 18;
 
 /// Returns the markup of a message. It contains no text from users: see [`pill_text`].
 pub fn draw(shape: &MessageShape) -> String {
-    let (reach, body) = figure(shape);
+    let (reach, body) = sprite(shape);
     let hit = (reach + 4.0).max(13.0);
     format!(
         r#"<circle class="hit" r="{hit:.0}"/><circle class="hold" r="{hit:.0}"/><g class="figure">{body}</g>{LOSS}"#
@@ -21,12 +21,12 @@ pub fn draw(shape: &MessageShape) -> String {
 
 /// Returns how far a shape extends from its centre to both sides.
 pub fn reach(shape: &MessageShape) -> f64 {
-    figure(shape).0
+    sprite(shape).0
 }
 
 /// Returns how far the shape extends to both sides, and its markup. The markup has only paths and texts, so that a
 /// canvas can draw it too.
-fn figure(shape: &MessageShape) -> (f64, String) {
+fn sprite(shape: &MessageShape) -> (f64, String) {
     match shape {
         MessageShape::VoteRequest { pre_vote } => {
             (9.0, diamond(13.0, if *pre_vote { "hollow" } else { "wash" }))

@@ -7,7 +7,7 @@ use std::rc::Rc;
 use leptos::prelude::*;
 use wasm_bindgen_test::wasm_bindgen_test;
 
-use super::Movers;
+use super::Animation;
 use super::lanes::Lanes;
 use super::message_card::MessageCard;
 use super::messages::Messages;
@@ -16,11 +16,11 @@ use super::nodes::Nodes;
 use super::view::{MessageView, links_view};
 use super::what_if::WhatIf;
 use crate::model::{
-    CountedVote, Face, Geometry, LaneView, MenuItem, MessageShape, Motion, NodeState, NodeView, Overlays,
-    PlacedFlight, Point, StageView, menu_view,
+    CountedVote, Geometry, LaneView, MenuItem, MessageShape, MessageStyle, Motion, NodeState, NodeView,
+    Overlays, PlacedFlight, Point, StageView, menu_view,
 };
-use crate::msg::{Act, Selection, Wish};
-use crate::state::use_choices;
+use crate::msg::{ClusterMsg, Msg, Selection};
+use crate::state::use_preferences;
 use crate::test_support::{Mounted, attribute, settled};
 
 fn leader() -> NodeView {
@@ -89,7 +89,7 @@ async fn a_candidate_shows_each_voters_answer() {
 async fn a_click_on_a_node_selects_it() {
     let mounted = Mounted::new(|| ring(RwSignal::new(stage())));
     mounted.click("[data-node='node-1'] .node-body");
-    assert_eq!(mounted.wishes.take(), [Wish::Select(Selection::Node(1))]);
+    assert_eq!(mounted.dispatcher.take(), [Msg::Select(Selection::Node(1))]);
 }
 
 #[wasm_bindgen_test]
@@ -100,14 +100,14 @@ async fn a_click_on_a_lane_cuts_that_direction_and_another_heals_it() {
     let lane = mounted.find("[data-link='node-0:node-1']");
     assert_eq!(attribute(&lane, "data-cut"), "false");
     mounted.click("[data-link='node-0:node-1'] .lane-hit");
-    assert!(mounted.wishes.take().contains(&Wish::Act(Act::Cut { from: 0, to: 1 })));
+    assert!(mounted.dispatcher.take().contains(&Msg::Act(ClusterMsg::Cut { from: 0, to: 1 })));
 
     view.update(|view| view.lanes[0].cut = true);
     settled().await;
     assert_eq!(attribute(&lane, "data-cut"), "true");
     assert_eq!(attribute(&mounted.find("[data-link='node-1:node-0']"), "data-cut"), "false");
     mounted.click("[data-link='node-0:node-1'] .lane-hit");
-    assert!(mounted.wishes.take().contains(&Wish::Act(Act::Heal { from: 0, to: 1 })));
+    assert!(mounted.dispatcher.take().contains(&Msg::Act(ClusterMsg::Heal { from: 0, to: 1 })));
 }
 
 #[wasm_bindgen_test]
@@ -130,7 +130,7 @@ async fn the_menu_has_a_button_for_each_act_and_enables_what_makes_sense() {
         assert_eq!(mounted.button(name).has_attribute("disabled"), !enabled, "{name}");
     }
     mounted.button("Crash").click();
-    assert_eq!(mounted.wishes.take(), [Wish::Act(Act::Crash(0)), Wish::CloseMenu]);
+    assert_eq!(mounted.dispatcher.take(), [Msg::Act(ClusterMsg::Crash(0)), Msg::CloseMenu]);
 }
 
 #[wasm_bindgen_test]
@@ -147,7 +147,7 @@ async fn a_menu_that_the_keyboard_opens_has_the_focus_and_gives_it_back() {
         document().active_element().and_then(|active| active.get_attribute(name)).unwrap_or_default()
     };
     mounted.press("[data-node='node-0']", "Enter");
-    assert_eq!(mounted.wishes.take(), [Wish::Select(Selection::Node(0))]);
+    assert_eq!(mounted.dispatcher.take(), [Msg::Select(Selection::Node(0))]);
     menu.set(menu_view(&stage(), 0));
     settled().await;
     assert_eq!(has_focus("aria-label"), "Crash");
@@ -157,14 +157,14 @@ async fn a_menu_that_the_keyboard_opens_has_the_focus_and_gives_it_back() {
         assert_eq!(has_focus("aria-label"), name);
     }
     mounted.press(".node-menu button:focus", "Escape");
-    assert_eq!(mounted.wishes.take(), [Wish::Select(Selection::Nothing)]);
+    assert_eq!(mounted.dispatcher.take(), [Msg::Select(Selection::Nothing)]);
     assert_eq!(has_focus("data-node"), "node-0");
 }
 
-fn items(id: u64, hold: Act, under_way: bool) -> Vec<MenuItem> {
-    let name = if hold == Act::Hold(id) { "Hold" } else { "Release" };
-    let item = |name, key, act, enabled| MenuItem { name, key, act, enabled, why_not: String::new() };
-    vec![item("Drop", 'D', Act::Drop(id), under_way), item(name, 'H', hold, true)]
+fn items(id: u64, hold: ClusterMsg, under_way: bool) -> Vec<MenuItem> {
+    let name = if hold == ClusterMsg::Hold(id) { "Hold" } else { "Release" };
+    let item = |name, key, msg, enabled| MenuItem { name, key, msg, enabled, why_not: String::new() };
+    vec![item("Drop", 'D', ClusterMsg::Drop(id), under_way), item(name, 'H', hold, true)]
 }
 
 #[wasm_bindgen_test]
@@ -174,7 +174,7 @@ async fn a_selected_message_is_read_and_dropped() {
         title: "heartbeat".to_owned(),
         from: "node-1".to_owned(),
         to: "node-3".to_owned(),
-        items: items(17, Act::Hold(17), true),
+        items: items(17, ClusterMsg::Hold(17), true),
         ..MessageView::default()
     }));
     let mounted =
@@ -185,21 +185,21 @@ async fn a_selected_message_is_read_and_dropped() {
     }
     let (drop, hold) = ("[aria-keyshortcuts=D]", "[aria-keyshortcuts=H]");
     mounted.click_by_pointer(drop);
-    assert_eq!(mounted.wishes.take(), [Wish::Act(Act::Drop(17)), Wish::Select(Selection::Nothing)]);
+    assert_eq!(mounted.dispatcher.take(), [Msg::Act(ClusterMsg::Drop(17)), Msg::Select(Selection::Nothing)]);
     // After a click by keyboard, the selection moves to another message.
     mounted.click(drop);
-    assert_eq!(mounted.wishes.take(), [Wish::Letter { key: 'D', focused: None }]);
+    assert_eq!(mounted.dispatcher.take(), [Msg::Letter { key: 'D', focused: None }]);
 
     // The next message appears on the same card, so that its buttons keep the focus.
     let (drop, hold) = (mounted.find(drop), mounted.find(hold));
-    let (title, items) = ("PreVote".to_owned(), items(18, Act::Release(18), false));
+    let (title, items) = ("PreVote".to_owned(), items(18, ClusterMsg::Release(18), false));
     message.set(Some(MessageView { id: 18, title, items, ..MessageView::default() }));
     settled().await;
     assert_eq!(mounted.find("h2").text_content().as_deref(), Some("PreVote"));
     assert!(drop.is_connected() && drop.has_attribute("disabled"));
     assert_eq!(hold.text_content().as_deref(), Some("Release"));
     mounted.click_by_pointer("[aria-keyshortcuts=H]");
-    assert!(mounted.wishes.take().contains(&Wish::Act(Act::Release(18))));
+    assert!(mounted.dispatcher.take().contains(&Msg::Act(ClusterMsg::Release(18))));
 
     message.set(None);
     settled().await;
@@ -211,10 +211,10 @@ async fn a_selected_message_is_read_and_dropped() {
 #[wasm_bindgen_test]
 async fn messages_are_placed_on_elements_that_are_used_again() {
     let mounted = Mounted::new(|| view! { <svg><Messages/></svg> });
-    let mut movers = Movers::default();
+    let mut animation = Animation::default();
     let at = |id: u64, x: f64| PlacedFlight { id, at: Point { x, y: 20.0 }, motion: Motion::Flying };
     let face = |_| {
-        Some(Face {
+        Some(MessageStyle {
             kind: "client-request",
             from: "c1".to_owned(),
             to: "node-2".to_owned(),
@@ -223,7 +223,7 @@ async fn messages_are_placed_on_elements_that_are_used_again() {
             label: "a request".to_owned(),
         })
     };
-    movers.place(&[at(1, 10.0), at(2, 30.0)], &Geometry::default(), true, None, face);
+    animation.place(&[at(1, 10.0), at(2, 30.0)], &Geometry::default(), true, None, face);
     let message = mounted.find("[data-message='1']");
     for (name, value) in [("data-kind", "client-request"), ("data-from", "c1"), ("data-to", "node-2")] {
         assert_eq!(attribute(&message, name), value);
@@ -231,14 +231,14 @@ async fn messages_are_placed_on_elements_that_are_used_again() {
     assert_eq!(message.text_content().as_deref(), Some("set <b>"));
     assert_eq!(mounted.count("b"), 0);
     let before = attribute(&message, "transform");
-    movers.place(&[at(1, 12.0), at(2, 30.0)], &Geometry::default(), true, Some(1), face);
+    animation.place(&[at(1, 12.0), at(2, 30.0)], &Geometry::default(), true, Some(1), face);
     assert_ne!(attribute(&message, "transform"), before);
     assert_eq!(attribute(&message, "data-selected"), "true");
 
     let elements = mounted.count(".message");
-    movers.place(&[at(3, 5.0)], &Geometry::default(), true, None, face);
+    animation.place(&[at(3, 5.0)], &Geometry::default(), true, None, face);
     assert_eq!(mounted.count("[data-message]"), 1);
-    movers.place(&[at(3, 6.0), at(4, 5.0)], &Geometry::default(), true, None, face);
+    animation.place(&[at(3, 6.0), at(4, 5.0)], &Geometry::default(), true, None, face);
     assert_eq!((mounted.count("[data-message]"), mounted.count(".message")), (2, elements));
 }
 
@@ -247,7 +247,7 @@ async fn the_switches_show_and_change_the_choice() {
     let choice = Rc::new(Cell::new(None));
     let used = choice.clone();
     let mounted = Mounted::new(move || {
-        let overlays = use_choices().overlays;
+        let overlays = use_preferences().overlays;
         overlays.set(Overlays::of_letters("F"));
         used.set(Some(overlays));
         view! { <div><WhatIf/></div> }

@@ -36,11 +36,11 @@ fn running(machine: &Machine, world: &World) -> Option<(f64, Option<u8>)> {
 mod tests {
 
     use super::*;
-    use crate::model::test_run::Sample;
+    use crate::model::test_run::TestRun;
 
     #[test]
     fn followers_have_a_timer_that_runs_down_and_the_leader_has_none() {
-        let (mut sample, leader) = Sample::with_leader();
+        let (mut sample, leader) = TestRun::with_leader();
         sample.run_for(1);
         let before: Vec<TimerRing> = timers(sample.world()).collect();
         assert_eq!(before.len(), 5);

@@ -5,7 +5,7 @@ use leptos::prelude::*;
 use crate::model::StageView;
 use crate::model::what_if::strings::{about, chance, overlay as name};
 use crate::model::what_if::{NodeNote, Overlay};
-use crate::state::{use_choices, use_shared};
+use crate::state::{use_preferences, use_shared};
 use crate::text::lesson::ANSWER_FIRST;
 use crate::ui::CloseButton;
 
@@ -20,8 +20,8 @@ const MARGIN: f64 = 4.0;
 /// A button, and the list of switches that it opens.
 #[component]
 pub(super) fn WhatIf() -> impl IntoView {
-    let (choices, is_asked) = (use_choices(), use_shared().is_asked);
-    let is_on = move || !choices.overlays.get().letters().is_empty();
+    let (prefs, is_asked) = (use_preferences(), use_shared().is_asked);
+    let is_on = move || !prefs.overlays.get().letters().is_empty();
     view! {
         <button
             class="what-if-open"
@@ -41,7 +41,7 @@ pub(super) fn WhatIf() -> impl IntoView {
                 type="button"
                 popovertarget="what-if"
                 popovertargetaction="hide"
-                on:click=move |_| choices.odds_open.set(true)
+                on:click=move |_| prefs.odds_open.set(true)
             >
                 "Odds: a thousand futures from here"
             </button>
@@ -51,7 +51,7 @@ pub(super) fn WhatIf() -> impl IntoView {
 
 #[component]
 fn Switch(overlay: Overlay) -> impl IntoView {
-    let shown = use_choices().overlays;
+    let shown = use_preferences().overlays;
     view! {
         <label>
             <input

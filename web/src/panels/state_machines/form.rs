@@ -8,14 +8,14 @@ use web_sys::SubmitEvent;
 
 use super::view::MachinesView;
 use crate::model::RunSource;
-use crate::msg::Act;
-use crate::state::{use_shared, use_wishes};
+use crate::msg::ClusterMsg;
+use crate::state::{use_dispatcher, use_shared};
 use crate::ui::For;
 
 /// The form: the operation, its arguments, and the node to ask.
 #[component]
 pub(super) fn RequestForm(#[prop(into)] view: Signal<MachinesView>) -> impl IntoView {
-    let wishes = use_wishes();
+    let dispatcher = use_dispatcher();
     let text = |first: &str| RwSignal::new(first.to_owned());
     let (operation, to) = (text("set"), text("leader"));
     let once = RwSignal::new(false);
@@ -41,7 +41,11 @@ pub(super) fn RequestForm(#[prop(into)] view: Signal<MachinesView>) -> impl Into
             "cas" => Op::Cas { key, value, expected: (!expected.is_empty()).then_some(expected) },
             _ => Op::Set { key, value },
         };
-        wishes.act(Act::Request { op, to: to.read_untracked().parse().ok(), once: once.get_untracked() });
+        dispatcher.send(ClusterMsg::Request {
+            op,
+            to: to.read_untracked().parse().ok(),
+            once: once.get_untracked(),
+        });
     };
     let takes_value = move || matches!(operation.read().as_str(), "set" | "append" | "cas");
     let takes_expected = move || operation.read().as_str() == "cas";

@@ -17,7 +17,7 @@ use crate::ui::{For, sentence};
 
 /// The panel.
 #[component]
-pub fn State() -> impl IntoView {
+pub fn StateMachines() -> impl IntoView {
     view! { <Machines view=use_run().view(Refresh::Text, state_view)/> }
 }
 
@@ -141,7 +141,7 @@ fn Requests(view: Signal<MachinesView>) -> impl IntoView {
         view! {
             <li class="state-request" data-state=move || request.read().state.name()>
                 <b translate="no" title=asked.clone()>{asked.clone()}</b>
-                <span>{move || sentence(&request.read().came_to)}</span>
+                <span>{move || sentence(&request.read().outcome)}</span>
             </li>
         }
     };

@@ -8,7 +8,7 @@ use web_sys::HtmlInputElement;
 
 use super::Machines;
 use super::view::{KeyRow, MachinesView, RequestState, RequestView, StateColumn, ValueView};
-use crate::msg::{Act, Wish};
+use crate::msg::{ClusterMsg, Msg};
 use crate::test_support::{Mounted, attribute, send, settled};
 
 /// Mounts three nodes. The first has a key that the second lacks, and the third is down.
@@ -50,10 +50,10 @@ async fn keys_stand_side_by_side_and_differences_are_marked() {
 #[wasm_bindgen_test]
 async fn a_request_is_told_while_it_waits_and_when_it_is_answered() {
     let (view, mounted) = machines().await;
-    let request = |state, came_to: &str| RequestView {
+    let request = |state, outcome: &str| RequestView {
         request: 1,
         asked: "set city to “Oslo”".to_owned(),
-        came_to: came_to.to_owned(),
+        outcome: outcome.to_owned(),
         state,
     };
     view.update(|view| view.requests = vec![request(RequestState::Waiting, "sent to node-0")]);
@@ -80,7 +80,7 @@ async fn the_form_asks_for_what_its_operation_takes_and_sends_it() {
     };
     let assert_sends = |op: Op, to: Option<u32>| {
         mounted.button("Send").click();
-        assert_eq!(mounted.wishes.take(), [Wish::Act(Act::Request { op, to, once: false })]);
+        assert_eq!(mounted.dispatcher.take(), [Msg::Act(ClusterMsg::Request { op, to, once: false })]);
     };
     assert_eq!((shown(), is_hidden(".request-expected")), (4, true), "a set takes no expected value");
     assert_sends(Op::Set { key: "city".into(), value: "Oslo".into() }, None);

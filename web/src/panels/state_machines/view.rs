@@ -33,7 +33,7 @@ impl MachinesView {
     /// Returns the latest answer in a sentence.
     pub(super) fn last_answer(&self) -> Option<String> {
         let last = self.requests.iter().find(|request| request.state != RequestState::Waiting)?;
-        Some(format!("{}: {}", last.asked, last.came_to))
+        Some(format!("{}: {}", last.asked, last.outcome))
     }
 }
 
@@ -88,7 +88,7 @@ pub(super) struct RequestView {
     /// The operation in words.
     pub(super) asked: String,
     /// The result, or what the request waits for.
-    pub(super) came_to: String,
+    pub(super) outcome: String,
     /// The state of the request.
     pub(super) state: RequestState,
 }
@@ -172,7 +172,7 @@ fn requests<'a>(events: impl Iterator<Item = &'a Event>) -> Vec<RequestView> {
                 requests.push(RequestView {
                     request: *request,
                     asked: text::op(op),
-                    came_to: "waits for an answer".to_owned(),
+                    outcome: "waits for an answer".to_owned(),
                     state: RequestState::Waiting,
                 });
             }
@@ -181,7 +181,7 @@ fn requests<'a>(events: impl Iterator<Item = &'a Event>) -> Vec<RequestView> {
                 let (view, took) = (&mut requests[place], text::span(event.at - asked_at[place]));
                 let by = served_by
                     .map_or_else(String::new, |(node, index)| format!(" by {node} at index {index}"));
-                view.came_to = match result {
+                view.outcome = match result {
                     Ok(outcome) => format!("{}{by} in {took}", answered(op, outcome)),
                     Err(ClientError::Rejected) => format!("refused{by} after {took}: it was not done"),
                     Err(ClientError::Unknown) => {
@@ -205,10 +205,10 @@ fn describe_waiting(requests: &mut [RequestView], client: &Client, now: Micros) 
         attempts => format!(", try {attempts}"),
     };
     let waits = if operation.awaiting { "sent to" } else { "waits before the next try, last sent to" };
-    view.came_to =
+    view.outcome =
         format!("{waits} {}{tries}, {} so far", operation.to, text::span(now - operation.started_at));
     if client.queued() > 0 {
-        view.came_to +=
+        view.outcome +=
             &format!("; {} behind it", text::plural(client.queued() as u64, "request", "requests"));
     }
 }
@@ -228,7 +228,7 @@ mod tests {
     use mini_raft_core::sim::{Command, Target};
 
     use super::*;
-    use crate::model::test_run::Sample;
+    use crate::model::test_run::TestRun;
 
     fn values(view: &MachinesView, key: &str) -> Vec<(Option<String>, bool)> {
         let row = view.keys.iter().find(|row| &*row.key == key).expect("the key is shown");
@@ -238,7 +238,7 @@ mod tests {
     /// A key is marked on the nodes that have not applied it yet.
     #[test]
     fn differences_are_marked_until_they_are_gone() {
-        let (mut sample, leader) = Sample::with_leader();
+        let (mut sample, leader) = TestRun::with_leader();
         sample.set("city", "Oslo");
         sample.run_until(|world| state_view_of(world).keys.len() == 1);
         let first = values(&state_view_of(sample.world()), "city");
@@ -253,7 +253,7 @@ mod tests {
 
     #[test]
     fn a_crashed_node_has_no_state_machine_and_no_mark() {
-        let (mut sample, leader) = Sample::with_entry();
+        let (mut sample, leader) = TestRun::with_entry();
         sample.command(Command::Crash { node: Target::Node(leader) });
         let view = state_view_of(sample.world());
         assert_eq!(values(&view, "city")[leader.0 as usize], (None, false));
@@ -263,7 +263,7 @@ mod tests {
 
     #[test]
     fn a_request_says_who_answered_at_which_index_and_how_long_it_took() {
-        let (mut sample, leader) = Sample::with_leader();
+        let (mut sample, leader) = TestRun::with_leader();
         sample.set("city", "Oslo");
         let waiting = requests(sample.important.requests());
         assert_eq!(waiting[0].asked, "set city to “Oslo”");
@@ -273,29 +273,29 @@ mod tests {
         sample.run_for(400);
         let [set, get] = &requests(sample.important.requests())[..] else { panic!("two requests") };
         assert_eq!(set.state, RequestState::Done);
-        assert!(set.came_to.starts_with(&format!("done by {leader} at index 2 in ")), "{}", set.came_to);
-        assert!(set.came_to.ends_with(" ms"), "{}", set.came_to);
+        assert!(set.outcome.starts_with(&format!("done by {leader} at index 2 in ")), "{}", set.outcome);
+        assert!(set.outcome.ends_with(" ms"), "{}", set.outcome);
         assert!(
-            get.came_to.starts_with(&format!("city is “Oslo”, read by {leader} at index 2 in ")),
+            get.outcome.starts_with(&format!("city is “Oslo”, read by {leader} at index 2 in ")),
             "{}",
-            get.came_to
+            get.outcome
         );
     }
 
     #[test]
     fn a_request_under_way_says_where_it_went() {
-        let (mut sample, leader) = Sample::with_leader();
+        let (mut sample, leader) = TestRun::with_leader();
         sample.set("city", "Oslo");
         sample.run_for(5);
         let mut shown = requests(sample.important.requests());
         let client = sample.world().clients().find(|client| is_you(client.id())).expect("the form's client");
         describe_waiting(&mut shown, client, sample.world().now());
-        assert_eq!(shown[0].came_to, format!("sent to {leader}, 5.0 ms so far"));
+        assert_eq!(shown[0].outcome, format!("sent to {leader}, 5.0 ms so far"));
     }
 
     #[test]
     fn a_node_that_has_applied_less_is_behind() {
-        let (mut sample, leader) = Sample::with_leader();
+        let (mut sample, leader) = TestRun::with_leader();
         let cut_off = NodeId((leader.0 + 1) % 5);
         sample.command(Command::Cut { from: Target::Leader, to: Target::Node(cut_off), both: true });
         sample.set("city", "Oslo");

@@ -5,8 +5,8 @@ use mini_raft_core::time::Micros;
 
 use super::view::{BranchView, TimelineView};
 use crate::browser;
-use crate::msg::{CompareWish, Wish};
-use crate::state::use_wishes;
+use crate::msg::{Comparison, Msg};
+use crate::state::use_dispatcher;
 use crate::text::moment;
 use crate::ui::{CloseButton, For, Glyph, Icon};
 
@@ -45,14 +45,14 @@ pub(super) fn Branches(view: Memo<TimelineView>) -> impl IntoView {
 
 #[component]
 fn Row(view: Memo<TimelineView>, branch: BranchView) -> impl IntoView {
-    let wishes = use_wishes();
+    let dispatcher = use_dispatcher();
     let BranchView { branch, name, is_present, .. } = branch;
     let own = Memo::new(move |_| {
         view.read().branches.iter().find(|other| other.branch == branch).cloned().unwrap_or_default()
     });
-    let given = Memo::new(move |_| own.read().given.clone());
+    let custom_name = Memo::new(move |_| own.read().custom_name.clone());
     let rename = move |event| {
-        wishes.send(Wish::NameBranch { branch, name: event_target_value(&event) });
+        dispatcher.send(Msg::NameBranch { branch, name: event_target_value(&event) });
         browser::catch_focus(LIST);
     };
     view! {
@@ -62,13 +62,13 @@ fn Row(view: Memo<TimelineView>, branch: BranchView) -> impl IntoView {
                 maxlength="40"
                 aria-label=format!("Name of {name}")
                 placeholder=name.clone()
-                prop:value=given
+                prop:value=custom_name
                 on:change=rename
             />
             <span class="note">{move || extent(&own.read())}</span>
             {match is_present {
                 true => view! { <span class="branches-here">"you are here"</span> }.into_any(),
-                false => view! { <Acts branch name=name.clone()/> }.into_any(),
+                false => view! { <BranchButtons branch name=name.clone()/> }.into_any(),
             }}
         </li>
     }
@@ -76,17 +76,17 @@ fn Row(view: Memo<TimelineView>, branch: BranchView) -> impl IntoView {
 
 /// The actions on a branch that is not the present one.
 #[component]
-fn Acts(branch: u32, name: String) -> impl IntoView {
-    let wishes = use_wishes();
-    let send = move |wish: Wish| {
-        wishes.send(wish);
+fn BranchButtons(branch: u32, name: String) -> impl IntoView {
+    let dispatcher = use_dispatcher();
+    let send = move |msg: Msg| {
+        dispatcher.send(msg);
         browser::catch_focus(LIST);
     };
-    let compare = CompareWish { branch, at_ends: false };
+    let compare = Comparison { branch, at_ends: false };
     // Deletion cannot be undone, so it takes two clicks.
     let is_asked = RwSignal::new(false);
     let delete = move |_| match is_asked.get() {
-        true => send(Wish::DeleteBranch(branch)),
+        true => send(Msg::DeleteBranch(branch)),
         false => is_asked.set(true),
     };
     let delete_name = format!("Delete {name}");
@@ -97,14 +97,14 @@ fn Acts(branch: u32, name: String) -> impl IntoView {
             <button
                 type="button"
                 aria-label=format!("Go there: {name}")
-                on:click=move |_| send(Wish::SwitchBranch(branch))
+                on:click=move |_| send(Msg::SwitchBranch(branch))
             >
                 "Go there"
             </button>
             <button
                 type="button"
                 aria-label=format!("Compare with {name}")
-                on:click=move |_| send(Wish::Compare(Some(compare)))
+                on:click=move |_| send(Msg::Compare(Some(compare)))
             >
                 "Compare"
             </button>

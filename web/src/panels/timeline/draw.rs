@@ -1,15 +1,15 @@
 //! Draws the timeline as paths and labels, for a strip of a given width.
 
-use super::view::{ReignView, TimelineView};
-use crate::model::timeline_summary::{StripKind, StripMark};
+use super::view::{LeadershipView, TimelineView};
+use crate::model::timeline_summary::{TimelineMark, TimelineMarkKind};
 use crate::model::{HUES, hue};
 use crate::ui::PathView;
 
 /// Vertical positions on the strip, in CSS pixels from its top. `style/timeline.css` sets the strip's height.
 const LABELS_Y: f64 = 11.0;
-const REIGN_TOP: f64 = 17.0;
-const REIGN_BOTTOM: f64 = 35.0;
-const REIGN_LABEL_Y: f64 = 30.0;
+const LEADERSHIP_TOP: f64 = 17.0;
+const LEADERSHIP_BOTTOM: f64 = 35.0;
+const LEADERSHIP_LABEL_Y: f64 = 30.0;
 const AXIS_Y: f64 = 46.0;
 const TIMES_Y: f64 = 58.0;
 /// Height of the column with the most commits.
@@ -32,7 +32,7 @@ pub(super) struct TimeAxis {
 /// A label on the strip.
 #[derive(Clone, Debug, PartialEq)]
 pub(super) struct Label {
-    /// Its kind: `reign`, `mark` or `time`.
+    /// Its kind: `leadership`, `mark` or `time`.
     pub(super) about: &'static str,
     /// Its left edge in CSS pixels. For a time, this is its middle.
     pub(super) x: f64,
@@ -73,8 +73,8 @@ pub(super) fn paths(view: &TimelineView, width: f64) -> Vec<PathView> {
         paths.push(PathView { mark: Some(look), ..path(look, d) });
     }
     for own in std::iter::once(None).chain((0..HUES).map(Some)) {
-        let of_hue = view.reigns.iter().filter(|reign| hue(reign.term) == own);
-        let d = of_hue.map(|reign| bar(reign, axis)).collect();
+        let of_hue = view.leaderships.iter().filter(|leadership| hue(leadership.term) == own);
+        let d = of_hue.map(|leadership| bar(leadership, axis)).collect();
         paths.push(PathView { hue: own, ..path("reign", d) });
     }
     paths.push(path("commits", commits(view, width)));
@@ -86,13 +86,14 @@ pub(super) fn paths(view: &TimelineView, width: f64) -> Vec<PathView> {
 /// Returns as many labels as the strip has room for.
 pub(super) fn labels(view: &TimelineView, width: f64) -> Vec<Label> {
     let axis = TimeAxis::new(view, width);
-    let mut labels: Vec<Label> = view.reigns.iter().filter_map(|reign| reign_label(reign, axis)).collect();
+    let mut labels: Vec<Label> =
+        view.leaderships.iter().filter_map(|leadership| leadership_label(leadership, axis)).collect();
     let mut taken: Vec<(f64, f64)> = Vec::new();
     // The most serious kinds of marks get their labels first.
     for (kind, _, word) in KINDS.into_iter().rev() {
         for mark in view.marks.iter().filter(|mark| mark.kind == kind) {
             let text = match mark.node {
-                Some(node) if kind != StripKind::Election => format!("{word} {node}"),
+                Some(node) if kind != TimelineMarkKind::Election => format!("{word} {node}"),
                 _ => word.to_owned(),
             };
             let x = axis.x(mark.at.0);
@@ -108,27 +109,27 @@ pub(super) fn labels(view: &TimelineView, width: f64) -> Vec<Label> {
 }
 
 /// The kinds of marks, from the least to the most serious, each with its value of `data-mark` and its label.
-const KINDS: [(StripKind, &str, &str); 8] = [
-    (StripKind::Heal, "heal", "heal"),
-    (StripKind::Restart, "restart", "restart"),
-    (StripKind::Election, "election", "election"),
-    (StripKind::Pause, "pause", "pause"),
-    (StripKind::Cut, "cut", "cut"),
-    (StripKind::Crash, "crash", "crash"),
-    (StripKind::Wipe, "wipe", "disk lost"),
-    (StripKind::Violation, "violation", "law broken"),
+const KINDS: [(TimelineMarkKind, &str, &str); 8] = [
+    (TimelineMarkKind::Heal, "heal", "heal"),
+    (TimelineMarkKind::Restart, "restart", "restart"),
+    (TimelineMarkKind::Election, "election", "election"),
+    (TimelineMarkKind::Pause, "pause", "pause"),
+    (TimelineMarkKind::Cut, "cut", "cut"),
+    (TimelineMarkKind::Crash, "crash", "crash"),
+    (TimelineMarkKind::Wipe, "wipe", "disk lost"),
+    (TimelineMarkKind::Violation, "violation", "law broken"),
 ];
 
 /// Returns dashed lines for the periods without a leader. Periods that the page missed are left out.
 fn gaps(view: &TimelineView, axis: TimeAxis) -> String {
     let mut d = String::new();
     let mut free_from = view.from_us;
-    let y = (REIGN_TOP + REIGN_BOTTOM) / 2.0;
+    let y = (LEADERSHIP_TOP + LEADERSHIP_BOTTOM) / 2.0;
     let end = view.end_us.min(view.to_us);
-    let reigns = view.reigns.iter().map(|reign| (reign.from_us, reign.to_us));
-    let mut known: Vec<(u64, u64)> = reigns.chain([(end, end)]).collect();
-    for unheard in &view.unheard {
-        known.insert(known.partition_point(|other| other < unheard), *unheard);
+    let leaderships = view.leaderships.iter().map(|leadership| (leadership.from_us, leadership.to_us));
+    let mut known: Vec<(u64, u64)> = leaderships.chain([(end, end)]).collect();
+    for gaps in &view.gaps {
+        known.insert(known.partition_point(|other| other < gaps), *gaps);
     }
     for (from_us, to_us) in known {
         if from_us > free_from {
@@ -139,10 +140,10 @@ fn gaps(view: &TimelineView, axis: TimeAxis) -> String {
     d
 }
 
-fn bar(reign: &ReignView, axis: TimeAxis) -> String {
-    let (left, right) = (axis.x(reign.from_us) + 1.0, axis.x(reign.to_us) - 0.5);
+fn bar(leadership: &LeadershipView, axis: TimeAxis) -> String {
+    let (left, right) = (axis.x(leadership.from_us) + 1.0, axis.x(leadership.to_us) - 0.5);
     let right = right.max(left + 0.5);
-    format!("M{left:.1} {REIGN_TOP:.1}H{right:.1}V{REIGN_BOTTOM:.1}H{left:.1}Z")
+    format!("M{left:.1} {LEADERSHIP_TOP:.1}H{right:.1}V{LEADERSHIP_BOTTOM:.1}H{left:.1}Z")
 }
 
 fn commits(view: &TimelineView, width: f64) -> String {
@@ -156,16 +157,16 @@ fn commits(view: &TimelineView, width: f64) -> String {
     counts.map(line).collect()
 }
 
-fn tick(mark: &StripMark, axis: TimeAxis) -> String {
+fn tick(mark: &TimelineMark, axis: TimeAxis) -> String {
     format!("M{:.1} {:.1}V{AXIS_Y:.1}", axis.x(mark.at.0), LABELS_Y + 3.0)
 }
 
-fn reign_label(reign: &ReignView, axis: TimeAxis) -> Option<Label> {
-    let x = axis.x(reign.from_us) + 7.0;
-    let room = axis.x(reign.to_us) - x - 4.0;
-    let words = [format!("T{} node-{}", reign.term, reign.node), format!("T{}", reign.term)];
+fn leadership_label(leadership: &LeadershipView, axis: TimeAxis) -> Option<Label> {
+    let x = axis.x(leadership.from_us) + 7.0;
+    let room = axis.x(leadership.to_us) - x - 4.0;
+    let words = [format!("T{} node-{}", leadership.term, leadership.node), format!("T{}", leadership.term)];
     let text = words.into_iter().find(|words| words.len() as f64 * LETTER_PX <= room)?;
-    Some(Label { about: "reign", x, y: REIGN_LABEL_Y, hue: hue(reign.term), text })
+    Some(Label { about: "reign", x, y: LEADERSHIP_LABEL_Y, hue: hue(leadership.term), text })
 }
 
 fn times(view: &TimelineView, axis: TimeAxis) -> impl Iterator<Item = Label> {
@@ -206,16 +207,16 @@ mod tests {
     use super::*;
 
     fn view() -> TimelineView {
-        let reign = |node, term, from_us, to_us| ReignView { node, term, from_us, to_us };
-        let mark = |kind, at| StripMark { kind, at: Micros(at), node: Some(1) };
+        let leadership = |node, term, from_us, to_us| LeadershipView { node, term, from_us, to_us };
+        let mark = |kind, at| TimelineMark { kind, at: Micros(at), node: Some(1) };
         TimelineView {
             to_us: 10_000_000,
             end_us: 8_000_000,
-            reigns: vec![reign(1, 1, 1_000_000, 4_000_000), reign(2, 7, 5_000_000, 8_000_000)],
+            leaderships: vec![leadership(1, 1, 1_000_000, 4_000_000), leadership(2, 7, 5_000_000, 8_000_000)],
             marks: vec![
-                mark(StripKind::Election, 3_990_000),
-                mark(StripKind::Crash, 4_000_000),
-                mark(StripKind::Restart, 7_000_000),
+                mark(TimelineMarkKind::Election, 3_990_000),
+                mark(TimelineMarkKind::Crash, 4_000_000),
+                mark(TimelineMarkKind::Restart, 7_000_000),
             ],
             commits: vec![0, 3, 0, 1],
             ..TimelineView::default()

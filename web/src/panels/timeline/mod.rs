@@ -15,8 +15,8 @@ use self::draw::TimeAxis;
 use self::tools::Tools;
 use self::track::Track;
 use self::view::{BranchView, TimelineView, timeline};
-use crate::msg::Wish;
-use crate::state::{Refresh, WishQueue, use_run, use_wishes};
+use crate::msg::Msg;
+use crate::state::{Dispatcher, Refresh, use_dispatcher, use_run};
 use crate::ui::{For, sentence};
 
 /// Factor by which a button or a key zooms.
@@ -31,7 +31,7 @@ pub fn Timeline() -> impl IntoView {
     let run = use_run();
     let view = run.view(Refresh::Frame, timeline);
     let now_us = run.view(Refresh::Frame, |session| session.world().now().0);
-    let state = TimelineState { view, now_us, width: RwSignal::new(1_000.0), wishes: use_wishes() };
+    let state = TimelineState { view, now_us, width: RwSignal::new(1_000.0), dispatcher: use_dispatcher() };
     let others = move || view.read().others().cloned().collect::<Vec<_>>();
     view! {
         <section
@@ -61,7 +61,7 @@ struct TimelineState {
     now_us: Memo<u64>,
     /// The width of the strip, in CSS pixels.
     width: RwSignal<f64>,
-    wishes: WishQueue,
+    dispatcher: Dispatcher,
 }
 
 impl TimelineState {
@@ -76,7 +76,7 @@ impl TimelineState {
         let later = px * span as f64 / self.width.get_untracked();
         let now_us = self.now_us.get_untracked();
         let from_us = ((view.from_us as f64 + later) as u64).clamp(now_us.saturating_sub(span), now_us);
-        self.wishes.send(Wish::TimelineWindow((from_us, from_us + span)));
+        self.dispatcher.send(Msg::TimelineWindow((from_us, from_us + span)));
     }
 
     /// Zooms around this moment. A factor above 1 shows more time.
@@ -86,7 +86,7 @@ impl TimelineState {
         let (from, to) = (view.from_us as f64, view.to_us as f64);
         let left = (around - (around - from) * factor).max(0.0);
         let window = (left as u64, (left + (to - from) * factor) as u64);
-        self.wishes.send(Wish::TimelineWindow(window));
+        self.dispatcher.send(Msg::TimelineWindow(window));
     }
 }
 
@@ -110,7 +110,7 @@ fn Bar(state: TimelineState, branch: BranchView) -> impl IntoView {
             data-at-edge=is_at_edge
             style:left=move || format!("{:.1}px", ends.get()[0])
             style=("--length", length)
-            on:click=move |_| state.wishes.send(Wish::SwitchBranch(branch))
+            on:click=move |_| state.dispatcher.send(Msg::SwitchBranch(branch))
         >
             <i></i>
             <span>{sentence(&name)}</span>

@@ -5,8 +5,8 @@ use leptos::prelude::*;
 use super::branches::Branches;
 use super::{TimelineState, ZOOM};
 use crate::browser;
-use crate::msg::{ListStep, Wish};
-use crate::state::use_wishes;
+use crate::msg::{Direction, Msg};
+use crate::state::use_dispatcher;
 use crate::ui::{Glyph, Icon};
 
 #[component]
@@ -18,14 +18,14 @@ pub(super) fn Tools(state: TimelineState) -> impl IntoView {
             <Tool
                 name="Undo"
                 title="Undo the last action (Ctrl Z)"
-                wish=Wish::Undo
+                msg=Msg::Undo
                 glyph=Glyph::Undo
                 disabled=Signal::derive(move || !view.read().can_undo)
             />
             <Tool
                 name="Redo"
                 title="Redo the last undone action (Ctrl Shift Z)"
-                wish=Wish::Redo
+                msg=Msg::Redo
                 glyph=Glyph::Redo
                 disabled=Signal::derive(move || !view.read().can_redo)
             />
@@ -33,19 +33,19 @@ pub(super) fn Tools(state: TimelineState) -> impl IntoView {
             <Tool
                 name="Ten seconds on"
                 title="Jump ten simulated seconds beyond the end of the timeline (G)"
-                wish=Wish::GoOn
+                msg=Msg::GoOn
                 glyph=Glyph::GoOn
             />
             <Tool
                 name="Previous event"
                 title="Go to the previous event in the list of events (Shift N)"
-                wish=Wish::StepEvent(ListStep::Previous)
+                msg=Msg::StepEvent(Direction::Previous)
                 glyph=Glyph::EventBefore
             />
             <Tool
                 name="Next event"
                 title="Go to the next event in the list of events (N)"
-                wish=Wish::StepEvent(ListStep::Next)
+                msg=Msg::StepEvent(Direction::Next)
                 glyph=Glyph::EventAfter
             />
             <button
@@ -73,13 +73,13 @@ pub(super) fn Tools(state: TimelineState) -> impl IntoView {
 fn Tool(
     name: &'static str,
     title: &'static str,
-    wish: Wish,
+    msg: Msg,
     glyph: Glyph,
     #[prop(optional)] disabled: Signal<bool>,
 ) -> impl IntoView {
-    let wishes = use_wishes();
+    let dispatcher = use_dispatcher();
     let press = move |_| {
-        wishes.send(wish.clone());
+        dispatcher.send(msg.clone());
         // Undo and redo are disabled when nothing is left for them, and lose the focus.
         browser::catch_focus(".time-track");
     };

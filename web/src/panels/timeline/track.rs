@@ -5,14 +5,14 @@ use web_sys::{KeyboardEvent, MouseEvent, PointerEvent, WheelEvent};
 
 use super::draw::{Label, labels, paths};
 use super::{TimelineState, ZOOM};
-use crate::msg::Wish;
+use crate::msg::Msg;
 use crate::state::use_shared;
 use crate::text;
 use crate::ui::{For, Paths, handler_of, position_in_handler, watch_size, wheel_turn};
 
 /// Step of an arrow key, and of Page Up and Page Down, as a fraction of the span in view.
 const STEP: f64 = 0.005;
-const LEAP: f64 = 0.1;
+const PAGE_STEP: f64 = 0.1;
 
 #[component]
 pub(super) fn Track(state: TimelineState) -> impl IntoView {
@@ -105,7 +105,7 @@ fn Drawing(state: TimelineState) -> impl IntoView {
 
 impl TimelineState {
     fn seek(self, at_us: u64) {
-        self.wishes.send(Wish::Seek { at_us });
+        self.dispatcher.send(Msg::Seek { at_us });
     }
 
     /// Returns the moment under the pointer.
@@ -119,8 +119,8 @@ impl TimelineState {
         match event.key().as_str() {
             "ArrowLeft" | "ArrowUp" => self.seek((now - STEP * span) as u64),
             "ArrowRight" | "ArrowDown" => self.seek((now + STEP * span) as u64),
-            "PageUp" => self.seek((now - LEAP * span) as u64),
-            "PageDown" => self.seek((now + LEAP * span) as u64),
+            "PageUp" => self.seek((now - PAGE_STEP * span) as u64),
+            "PageDown" => self.seek((now + PAGE_STEP * span) as u64),
             "Home" => self.seek(0),
             "End" => self.seek(view.end_us),
             "+" | "=" => self.zoom(1.0 / ZOOM, now_us),

@@ -4,7 +4,7 @@ use mini_raft_core::time::Micros;
 use mini_raft_core::timeline::{BranchId, Branches, parting};
 
 use crate::model::first_round;
-use crate::model::timeline_summary::{Strip, StripMark};
+use crate::model::timeline_summary::{TimelineMark, TimelineSummary};
 use crate::session::PageSession;
 use crate::text;
 
@@ -29,11 +29,11 @@ pub(super) struct TimelineView {
     /// The end of the known part of the present branch.
     pub(super) end_us: u64,
     /// The reigns of leaders in view.
-    pub(super) reigns: Vec<ReignView>,
+    pub(super) leaderships: Vec<LeadershipView>,
     /// The periods of a real cluster that the page missed, from start to end in microseconds.
-    pub(super) unheard: Vec<(u64, u64)>,
+    pub(super) gaps: Vec<(u64, u64)>,
     /// The marks in view.
-    pub(super) marks: Vec<StripMark>,
+    pub(super) marks: Vec<TimelineMark>,
     /// Number of commits in each of [`COLUMNS`] equal intervals of the span in view.
     pub(super) commits: Vec<u32>,
     /// All branches, including the present one.
@@ -46,7 +46,7 @@ pub(super) struct TimelineView {
 
 /// The reign of a leader: the time in which it leads one term.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) struct ReignView {
+pub(super) struct LeadershipView {
     /// The leader.
     pub(super) node: u32,
     /// The term.
@@ -65,7 +65,7 @@ pub(super) struct BranchView {
     /// Its name, which is unique among the branches.
     pub(super) name: String,
     /// The name that the user gave it, or an empty text.
-    pub(super) given: String,
+    pub(super) custom_name: String,
     /// Whether it is the present one.
     pub(super) is_present: bool,
     /// The moment at which it diverges from the present branch, in microseconds.
@@ -77,9 +77,10 @@ pub(super) struct BranchView {
 impl TimelineView {
     /// Returns the leader at this moment, with its term.
     pub(super) fn leader_at(&self, at_us: u64) -> Option<(u32, u64)> {
-        let reign = self.reigns.iter().rev().find(|reign| reign.from_us <= at_us)?;
+        let leadership = self.leaderships.iter().rev().find(|leadership| leadership.from_us <= at_us)?;
         // A reign that reaches the end of the branch has not ended, so it includes its last moment.
-        (at_us < reign.to_us || reign.to_us == self.end_us).then_some((reign.node, reign.term))
+        (at_us < leadership.to_us || leadership.to_us == self.end_us)
+            .then_some((leadership.node, leadership.term))
     }
 
     /// Returns all branches except the present one.
@@ -101,7 +102,7 @@ pub(super) fn timeline(session: &PageSession) -> TimelineView {
         branches: branch_views(branches),
         can_undo: branches.can_undo() || session.has_kept(),
         can_redo: branches.can_redo(),
-        unheard: session.unheard().iter().map(|(from, to)| (from.0, to.0)).collect(),
+        gaps: session.gaps().iter().map(|(from, to)| (from.0, to.0)).collect(),
         ..timeline_of(session.strip(), (from_us, to_us), present.end())
     }
 }
@@ -115,12 +116,16 @@ fn least_us(session: &PageSession) -> u64 {
 }
 
 /// Builds the part of the view that depends on the strip, for a span in microseconds. `end` is the end of the branch.
-pub(super) fn timeline_of(strip: &Strip, (from_us, to_us): (u64, u64), end: Micros) -> TimelineView {
-    let reigns = strip.reigns().iter().map(|reign| ReignView {
-        node: reign.node,
-        term: reign.term,
-        from_us: reign.from.0,
-        to_us: reign.to.unwrap_or(end).0,
+pub(super) fn timeline_of(
+    strip: &TimelineSummary,
+    (from_us, to_us): (u64, u64),
+    end: Micros,
+) -> TimelineView {
+    let leaderships = strip.leaderships().iter().map(|leadership| LeadershipView {
+        node: leadership.node,
+        term: leadership.term,
+        from_us: leadership.from.0,
+        to_us: leadership.to.unwrap_or(end).0,
     });
     let mut commits = vec![0; COLUMNS];
     let span = to_us - from_us;
@@ -134,7 +139,9 @@ pub(super) fn timeline_of(strip: &Strip, (from_us, to_us): (u64, u64), end: Micr
         from_us,
         to_us,
         end_us: end.0,
-        reigns: reigns.filter(|reign| reign.from_us <= to_us && reign.to_us >= from_us).collect(),
+        leaderships: leaderships
+            .filter(|leadership| leadership.from_us <= to_us && leadership.to_us >= from_us)
+            .collect(),
         marks: strip.marks().iter().filter(|mark| in_view(mark.at.0)).copied().collect(),
         commits,
         ..TimelineView::default()
@@ -172,7 +179,7 @@ fn branch_views(branches: &Branches) -> Vec<BranchView> {
         BranchView {
             branch: id.0,
             name,
-            given: branch.name.clone().unwrap_or_default(),
+            custom_name: branch.name.clone().unwrap_or_default(),
             is_present: other.is_none(),
             from_us: parted_at.unwrap_or_default().min(end).0,
             to_us: end.0,
@@ -185,11 +192,11 @@ fn branch_views(branches: &Branches) -> Vec<BranchView> {
 mod tests {
 
     use super::*;
-    use crate::model::test_run::Sample;
-    use crate::model::timeline_summary::StripKind;
+    use crate::model::test_run::TestRun;
+    use crate::model::timeline_summary::TimelineMarkKind;
 
-    fn strip(sample: &Sample) -> Strip {
-        let mut strip = Strip::default();
+    fn strip(sample: &TestRun) -> TimelineSummary {
+        let mut strip = TimelineSummary::default();
         sample.events.iter().for_each(|event| strip.observe(event));
         strip
     }
@@ -222,7 +229,7 @@ mod tests {
 
     #[test]
     fn it_tells_who_led_when_and_where_nobody_did() {
-        let (mut sample, leader) = Sample::with_leader();
+        let (mut sample, leader) = TestRun::with_leader();
         let crashed_at = sample.world().now();
         sample.crash(leader);
         sample.run_until(|world| world.leader().is_some_and(|other| other != leader));
@@ -238,7 +245,7 @@ mod tests {
         assert!(view.commits[COLUMNS / 2 + 2..].iter().all(|count| *count == 0), "nothing after the end");
         assert!(view.commits.iter().sum::<u32>() > 0);
         let part = timeline_of(&strip(&sample), (elected_at.0, end.0), end);
-        assert_eq!(part.reigns.len(), 1);
-        assert!(part.marks.iter().all(|mark| mark.kind != StripKind::Crash));
+        assert_eq!(part.leaderships.len(), 1);
+        assert!(part.marks.iter().all(|mark| mark.kind != TimelineMarkKind::Crash));
     }
 }

@@ -11,8 +11,8 @@ use super::checks::Checks;
 use super::playback::Playback;
 use super::scenarios::ScenarioMenu;
 use super::source::Source;
-use crate::msg::Wish;
-use crate::state::{ColourTheme, use_choices, use_shared, use_wishes};
+use crate::msg::Msg;
+use crate::state::{ColourTheme, use_dispatcher, use_preferences, use_shared};
 use crate::ui::{Glyph, Icon};
 
 /// The error message for an invalid seed.
@@ -20,9 +20,9 @@ const SEED_RULE: &str = "A seed is a whole number from 0 to 18446744073709551615
 
 /// The bar.
 #[component]
-pub fn Top() -> impl IntoView {
-    let choices = use_choices();
-    let projector = choices.projector;
+pub fn TopBar() -> impl IntoView {
+    let prefs = use_preferences();
+    let projector = prefs.projector;
     view! {
         <header class="top">
             <h1 translate="no" class="brand">"Mini-Raft"</h1>
@@ -32,19 +32,19 @@ pub fn Top() -> impl IntoView {
                 aria-haspopup="dialog"
                 aria-label="Lessons"
                 title="Lessons, and how far you are"
-                on:click=move |_| choices.course_open.set(true)
+                on:click=move |_| prefs.course_open.set(true)
             >
                 <Icon glyph=Glyph::Lessons/>
                 <span>"Lessons"</span>
             </button>
             <ScenarioMenu/>
-            <Opener name="Library, script and files" glyph=Glyph::Library open=choices.scenarios_open/>
+            <DialogButton name="Library, script and files" glyph=Glyph::Library open=prefs.scenarios_open/>
             <Source/>
             <Seed/>
             <Playback/>
             <div class="top-end">
                 <Checks/>
-                <Opener name="Share and save" glyph=Glyph::Share open=choices.share_open/>
+                <DialogButton name="Share and save" glyph=Glyph::Share open=prefs.share_open/>
                 <button
                     class="square projector"
                     type="button"
@@ -62,7 +62,7 @@ pub fn Top() -> impl IntoView {
                     aria-label="Help"
                     title="Help (?)"
                     aria-haspopup="dialog"
-                    on:click=move |_| choices.help_open.set(true)
+                    on:click=move |_| prefs.help_open.set(true)
                 >
                     "?"
                 </button>
@@ -73,7 +73,7 @@ pub fn Top() -> impl IntoView {
 
 /// A button that opens a dialog.
 #[component]
-fn Opener(name: &'static str, glyph: Glyph, open: RwSignal<bool>) -> impl IntoView {
+fn DialogButton(name: &'static str, glyph: Glyph, open: RwSignal<bool>) -> impl IntoView {
     view! {
         <button
             class="square opener"
@@ -91,7 +91,7 @@ fn Opener(name: &'static str, glyph: Glyph, open: RwSignal<bool>) -> impl IntoVi
 /// The field for the seed. An invalid seed is refused, and the run continues.
 #[component]
 fn Seed() -> impl IntoView {
-    let (wishes, scenario) = (use_wishes(), use_shared().scenario);
+    let (dispatcher, scenario) = (use_dispatcher(), use_shared().scenario);
     let typed = RwSignal::new(String::new());
     let is_wrong = RwSignal::new(false);
     let field = NodeRef::<html::Input>::new();
@@ -117,7 +117,7 @@ fn Seed() -> impl IntoView {
         match seed {
             Ok(seed) => {
                 typed.set(seed.to_string());
-                wishes.send(Wish::Restart { seed });
+                dispatcher.send(Msg::Restart { seed });
             }
             Err(_) => is_wrong.set(true),
         }
@@ -146,7 +146,7 @@ fn Seed() -> impl IntoView {
 
 #[component]
 fn ThemeButton() -> impl IntoView {
-    let theme = use_choices().theme;
+    let theme = use_preferences().theme;
     let glyph = move || match theme.get() {
         ColourTheme::Auto => Glyph::ThemeAuto,
         ColourTheme::Light => Glyph::ThemeLight,

@@ -6,7 +6,7 @@ use wasm_bindgen_test::wasm_bindgen_test;
 use web_sys::HtmlInputElement;
 
 use super::Seed;
-use crate::msg::Wish;
+use crate::msg::Msg;
 use crate::test_support::{Mounted, attribute, settled};
 
 /// An invalid seed is refused with a message at the field, and the run continues.
@@ -21,7 +21,7 @@ async fn a_wrong_seed_is_refused_with_a_message() {
         mounted.send("input", "input");
         mounted.send("form", "submit");
         settled().await;
-        assert_eq!(mounted.wishes.take(), [], "{wrong}");
+        assert_eq!(mounted.dispatcher.take(), [], "{wrong}");
         assert_eq!(attribute(&field, "aria-invalid"), "true", "{wrong}");
         assert!(field.validation_message().is_ok_and(|message| message.contains("whole number")), "{wrong}");
         assert_eq!(field.value(), wrong, "it can be mended");
@@ -31,5 +31,5 @@ async fn a_wrong_seed_is_refused_with_a_message() {
     settled().await;
     assert!(field.check_validity() && !field.has_attribute("aria-invalid"));
     mounted.send("form", "submit");
-    assert_eq!(mounted.wishes.take(), [Wish::Restart { seed: u64::MAX }]);
+    assert_eq!(mounted.dispatcher.take(), [Msg::Restart { seed: u64::MAX }]);
 }

@@ -73,12 +73,12 @@ fn moves_next(kind: &EventKind, of: NodeId) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::model::test_run::{Sample, other_than};
+    use crate::model::test_run::{TestRun, other_than};
     use crate::text;
 
     #[test]
     fn a_field_names_the_event_that_last_changed_it() {
-        let (sample, leader) = Sample::with_entry();
+        let (sample, leader) = TestRun::with_entry();
         let follower = other_than(leader, 1);
         let answer = |node: NodeId, name| {
             let event = last_change(sample.world(), sample.past(), NodeField { node: node.0, name });
@@ -108,7 +108,7 @@ mod tests {
     /// A vote is remembered however many heartbeats and writes come after it.
     #[test]
     fn a_vote_is_remembered_when_the_latest_events_are_others() {
-        let (mut sample, leader) = Sample::with_leader();
+        let (mut sample, leader) = TestRun::with_leader();
         sample.run_for(10_000);
         let follower = other_than(leader, 1);
         sample.events.drain(..sample.events.len() - 100);

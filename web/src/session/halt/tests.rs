@@ -1,24 +1,24 @@
 //! Tests of break-points.
 
 use super::*;
-use crate::msg::{Act, Wish};
+use crate::msg::{ClusterMsg, Msg};
 use crate::session::tests::{before_a_violation, loaded, play_until, session};
 
-fn stopped(points: &[BreakPoint]) -> PageSession {
+fn stopped(points: &[Breakpoint]) -> PageSession {
     let mut session = session();
-    session.grant(Wish::Break(points.to_vec()));
-    session.grant(Wish::Speed(10.0));
+    session.update(Msg::Break(points.to_vec()));
+    session.update(Msg::Speed(10.0));
     play_until(&mut session, "a break-point", |session| !session.playing);
     session
 }
 
-fn on(when: When, node: Option<u32>) -> BreakPoint {
-    BreakPoint { when, node, on: true }
+fn on(when: BreakCondition, node: Option<u32>) -> Breakpoint {
+    Breakpoint { when, node, on: true }
 }
 
 #[test]
 fn it_stands_at_the_very_event_and_says_what_stopped_it() {
-    let session = stopped(&[on(When::Leads, None)]);
+    let session = stopped(&[on(BreakCondition::Leads, None)]);
     let leader = session.world().leader().expect("just elected");
     let last = session.past().events.back().expect("it happened");
     // The new leader sends its first messages in the same step, so its election need not be the last event.
@@ -30,9 +30,9 @@ fn it_stands_at_the_very_event_and_says_what_stopped_it() {
 
 #[test]
 fn time_runs_on_from_there_to_the_next_one() {
-    let mut session = stopped(&[on(When::Receives("append-entries"), Some(2))]);
+    let mut session = stopped(&[on(BreakCondition::Receives("append-entries"), Some(2))]);
     let first = session.past().events.len();
-    session.grant(Wish::Play);
+    session.update(Msg::Play);
     assert!(session.notice().title.is_empty(), "it is no news any more");
     play_until(&mut session, "the next", |session| !session.playing);
     assert!(session.past().events.len() > first);
@@ -43,11 +43,11 @@ fn time_runs_on_from_there_to_the_next_one() {
 /// Events that were simulated beyond the break-point are discarded, and do not become another branch.
 #[test]
 fn who_acts_where_it_stopped_begins_no_branch() {
-    let mut session = stopped(&[on(When::Leads, None)]);
-    session.grant(Wish::Act(Act::Crash(0)));
+    let mut session = stopped(&[on(BreakCondition::Leads, None)]);
+    session.update(Msg::Act(ClusterMsg::Crash(0)));
     assert_eq!(session.branches.others().count(), 0);
-    session.grant(Wish::Break(Vec::new()));
-    session.grant(Wish::Play);
+    session.update(Msg::Break(Vec::new()));
+    session.update(Msg::Play);
     play_until(&mut session, "some time", |session| session.past().events.len() > 500);
     assert!(session.past().events.iter().map(|event| event.seq).eq(0..session.event_count));
 }
@@ -55,17 +55,17 @@ fn who_acts_where_it_stopped_begins_no_branch() {
 #[test]
 fn a_broken_law_stops_no_run_where_that_is_switched_off() {
     let mut session = before_a_violation();
-    session.grant(Wish::Break(vec![BreakPoint { on: false, ..AT_FIRST }]));
+    session.update(Msg::Break(vec![Breakpoint { on: false, ..AT_FIRST }]));
     play_until(&mut session, "a violation", |session| !session.checks().violations().is_empty());
     assert!(session.playing);
 }
 
 #[test]
 fn they_stay_with_the_run_and_another_one_begins_without() {
-    let mut session = stopped(&[on(When::Leads, None)]);
-    session.grant(Wish::Restart { seed: 7 });
-    assert_eq!(session.breaks, [on(When::Leads, None)]);
-    session.grant(Wish::LoadScenario(1));
+    let mut session = stopped(&[on(BreakCondition::Leads, None)]);
+    session.update(Msg::Restart { seed: 7 });
+    assert_eq!(session.breaks, [on(BreakCondition::Leads, None)]);
+    session.update(Msg::LoadScenario(1));
     assert_eq!(session.breaks, [AT_FIRST]);
 }
 
@@ -73,12 +73,12 @@ fn they_stay_with_the_run_and_another_one_begins_without() {
 #[test]
 fn who_goes_on_at_once_stops_there_too() {
     let mut session = loaded(|scenario| scenario.name == "A clock drifts, and a read is stale");
-    session.grant(Wish::GoOn);
+    session.update(Msg::GoOn);
     assert!(session.world().now() < Micros::from_millis(3_000), "{:?}", session.world().now());
     assert!(session.notice().title.starts_with("Paused by a break-point"), "{:?}", session.notice());
     assert_eq!(session.checks().violations().len(), 1);
     let stopped_at = session.world().now();
-    session.grant(Wish::GoOn);
+    session.update(Msg::GoOn);
     assert_eq!(session.world().now(), stopped_at + Micros::from_millis(10_000));
     let title = &session.notice().title;
     assert!(title.starts_with("The scenario ends at 4.500 s"), "the end was not reached before: {title}");
@@ -87,19 +87,19 @@ fn who_goes_on_at_once_stops_there_too() {
 #[test]
 fn a_jump_that_stops_just_before_the_end_keeps_the_result_for_later() {
     let mut session = session();
-    session.grant(Wish::OpenScript(r#"{"version":1,"nodes":3,"until_ms":450}"#.to_owned()));
-    session.grant(Wish::Break(vec![on(When::Leads, None)]));
-    session.grant(Wish::GoOn);
+    session.update(Msg::OpenScript(r#"{"version":1,"nodes":3,"until_ms":450}"#.to_owned()));
+    session.update(Msg::Break(vec![on(BreakCondition::Leads, None)]));
+    session.update(Msg::GoOn);
     assert!(session.world().leader().is_some() && session.world().now() < Micros::from_millis(450));
-    session.grant(Wish::GoOn);
+    session.update(Msg::GoOn);
     assert!(session.notice().title.starts_with("The scenario ends"), "{:?}", session.notice());
 }
 
 #[test]
 fn it_stands_at_the_event_even_if_nothing_has_happened_since() {
-    let mut session = stopped(&[on(When::Leads, None)]);
-    session.grant(Wish::Break(Vec::new()));
-    session.grant(Wish::GoOn);
+    let mut session = stopped(&[on(BreakCondition::Leads, None)]);
+    session.update(Msg::Break(Vec::new()));
+    session.update(Msg::GoOn);
     let last = session.past().events.back().expect("much has happened").clone();
     assert!(last.at < session.world().now());
     session.stop_at(&last);

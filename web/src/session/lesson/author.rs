@@ -41,7 +41,7 @@ pub struct LessonForm {
 
 /// Something that fits the run, for a list of choices.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Fitting {
+pub struct Suggestion {
     /// Its description.
     pub name: String,
     /// Its form in a lesson.
@@ -50,13 +50,13 @@ pub struct Fitting {
 
 /// What the run offers for a lesson. Without steps, it offers nothing.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Material {
+pub struct Suggestions {
     /// The steps of the solution, in words.
     pub steps: Vec<String>,
     /// The conditions that the solution achieves, and doing nothing does not.
-    pub goals: Vec<Fitting>,
+    pub goals: Vec<Suggestion>,
     /// The kinds of answers that are not trivial.
-    pub answers: Vec<Fitting>,
+    pub answers: Vec<Suggestion>,
     /// Whether the run has too many events for a lesson.
     pub is_too_long: bool,
 }
@@ -70,18 +70,20 @@ struct Stem {
 
 impl PageSession {
     /// What this run offers for a lesson.
-    pub fn material(&self) -> Material {
-        let Some(stem) = self.stem() else { return Material::default() };
-        let Some(goals) = stem.goals() else { return Material { is_too_long: true, ..Material::default() } };
+    pub fn material(&self) -> Suggestions {
+        let Some(stem) = self.stem() else { return Suggestions::default() };
+        let Some(goals) = stem.goals() else {
+            return Suggestions { is_too_long: true, ..Suggestions::default() };
+        };
         let form = LessonForm {
             goal: goals.first().map(|goal| goal.json.clone()).unwrap_or_default(),
             ..LessonForm::sample()
         };
-        let fits = |answer: &Fitting| {
+        let fits = |answer: &Suggestion| {
             let form = LessonForm { answer: answer.json.clone(), ..form.clone() };
             Lesson::from_json(&stem.lesson(&form)).is_ok_and(|lesson| is_worth_asking(&lesson))
         };
-        Material {
+        Suggestions {
             steps: stem.solution.iter().map(|step| text::steps::step(step.at, &step.command)).collect(),
             answers: stem.answers().into_iter().filter(fits).collect(),
             goals,
@@ -154,7 +156,7 @@ impl LessonForm {
 
 impl Stem {
     /// The conditions that the solution achieves, and doing nothing does not. `None` if the run is too long.
-    fn goals(&self) -> Option<Vec<Fitting>> {
+    fn goals(&self) -> Option<Vec<Suggestion>> {
         let solved = self.start.play(&self.solution, Vec::new(), self.until)?;
         let mut goals: Vec<(String, Check)> = Vec::new();
         // This goal comes first, because it depends on chance who wins an election.
@@ -195,12 +197,12 @@ impl Stem {
         let is_met = |run: &Run, place: usize| run.judges()[place].met_at().is_some();
         let fits = |(place, _): &(usize, (String, Check))| is_met(&solved, *place) && !is_met(&idle, *place);
         let goals = goals.into_iter().enumerate().filter(fits);
-        Some(goals.map(|(_, (name, check))| Fitting { name, json: json(&check) }).collect())
+        Some(goals.map(|(_, (name, check))| Suggestion { name, json: json(&check) }).collect())
     }
 
     /// The kinds of answers that a question about this run may have.
-    fn answers(&self) -> Vec<Fitting> {
-        let fitting = |name: &str, json: &str| Fitting { name: name.to_owned(), json: json.to_owned() };
+    fn answers(&self) -> Vec<Suggestion> {
+        let fitting = |name: &str, json: &str| Suggestion { name: name.to_owned(), json: json.to_owned() };
         let could_win = format!(r#"{{ "could_win_at_ms": {} }}"#, self.start.at.0 / 1_000);
         let mut answers = vec![
             fitting("yes or no: whether the goal of the task is reached", ""),
@@ -210,7 +212,7 @@ impl Stem {
             ),
             fitting("the servers that could win an election at the beginning", &could_win),
         ];
-        answers.extend((0..self.start.scenario.setup.nodes).map(NodeId).map(|node| Fitting {
+        answers.extend((0..self.start.scenario.setup.nodes).map(NodeId).map(|node| Suggestion {
             name: format!("the entries that {node} removes from its log"),
             json: format!(r#"{{ "removed": "{node}" }}"#),
         }));

@@ -7,7 +7,7 @@ use mini_raft_core::sim::World;
 
 use crate::model::what_if::ballot::ballot;
 use crate::model::what_if::rival::rival;
-use crate::model::what_if::safety::{keeps_promises, safe_up_to};
+use crate::model::what_if::safety::{is_durability_guaranteed, safe_up_to};
 use crate::model::what_if::strings;
 use crate::text::lesson as texts;
 
@@ -75,7 +75,7 @@ fn why(question: &Question, world: &World, mark: Mark) -> String {
         }
         (Question::CouldBeLost(node), Mark::Entry(entry)) => {
             let is_safe = safe_up_to(world).get(node.0 as usize).is_some_and(|safe| entry.index <= *safe);
-            strings::safe(is_safe, !keeps_promises(world), rival(world, entry).as_ref())
+            strings::safe(is_safe, !is_durability_guaranteed(world), rival(world, entry).as_ref())
         }
         (_, Mark::Entry(entry)) => {
             let Question::Forgotten(node) = question else { return String::new() };

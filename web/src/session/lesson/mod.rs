@@ -15,14 +15,14 @@ use mini_raft_core::scenario::Mistakes;
 use mini_raft_core::sim::Command;
 use mini_raft_core::time::Micros;
 
-pub use self::author::{Fitting, LessonForm, Material};
+pub use self::author::{LessonForm, Suggestion, Suggestions};
 pub(super) use self::bookmark::LessonBookmark;
 pub use self::course::{Course, LessonPart, OpenLesson};
 pub use self::marks::{WrongMark, choices};
 pub use self::progress::LessonProgress;
 use super::PageSession;
 use crate::model::fragment::LessonLink;
-use crate::msg::{LessonWish, ListStep, Unit};
+use crate::msg::{CourseMsg, Direction, Unit};
 
 impl PageSession {
     /// Whether the page shows the run of the open lesson.
@@ -77,36 +77,36 @@ impl PageSession {
         self.is_asked() && self.course.part() == Some(LessonPart::Question)
     }
 
-    pub(super) fn learn(&mut self, wish: LessonWish) {
+    pub(super) fn learn(&mut self, msg: CourseMsg) {
         self.refusal = None;
-        match wish {
-            LessonWish::Open(unit) => self.open_lesson(unit, None),
-            LessonWish::Leave => self.course.leave(),
-            LessonWish::Return => self.return_to_lesson(),
-            LessonWish::GoTo(step) => match self.course.open().map(|open| open.unit) {
+        match msg {
+            CourseMsg::Open(unit) => self.open_lesson(unit, None),
+            CourseMsg::Leave => self.course.leave(),
+            CourseMsg::Return => self.return_to_lesson(),
+            CourseMsg::GoTo(step) => match self.course.open().map(|open| open.unit) {
                 // The steps of a sheet are its questions.
                 Some(Unit::Question { sheet, .. }) => {
                     self.open_lesson(Unit::Question { sheet, question: step }, None);
                 }
                 _ => self.go_to_step(step),
             },
-            LessonWish::Turn(ListStep::Next) => self.go_to_step(self.course.progress().at + 1),
-            LessonWish::Turn(ListStep::Previous) => match self.course.previous() {
+            CourseMsg::Turn(Direction::Next) => self.go_to_step(self.course.progress().at + 1),
+            CourseMsg::Turn(Direction::Previous) => match self.course.previous() {
                 Some(unit) => self.open_lesson(unit, None),
                 None => self.go_to_step(self.course.progress().at.saturating_sub(1)),
             },
-            LessonWish::Answer(said) => {
+            CourseMsg::Answer(said) => {
                 self.course.answer(&said);
                 // If no card shows the answer, the page tells it beside the question.
                 if !self.course.progress().seen {
                     self.go_to_step(self.course.progress().at + 1);
                 }
             }
-            LessonWish::Hint => self.course.give_hint(),
-            LessonWish::StartOver => self.begin_lesson_run(),
-            LessonWish::Show => self.show_how(),
-            LessonWish::ShowMark(position) => self.show_mark(position),
-            LessonWish::Save => self.hand_out(self.course.download()),
+            CourseMsg::Hint => self.course.give_hint(),
+            CourseMsg::StartOver => self.begin_lesson_run(),
+            CourseMsg::Show => self.show_how(),
+            CourseMsg::ShowMark(position) => self.show_mark(position),
+            CourseMsg::Save => self.hand_out(self.course.download()),
         }
         if self.waits_for_answer() {
             self.set_playing(false);

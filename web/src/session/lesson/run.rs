@@ -8,7 +8,7 @@ use mini_raft_core::time::Micros;
 use mini_raft_core::timeline::Timeline;
 
 use super::LessonPart;
-use crate::model::{SPEED_AT_FIRST, speed_between};
+use crate::model::{SPEED_DEFAULT, speed_between};
 use crate::session::{PageSession, SLICE, halt};
 
 /// Lessons are faster than scenarios by this factor, because the student waits for one thing at a time.
@@ -145,7 +145,7 @@ impl PageSession {
         let Some(last) = steps.last().map(|step| step.at) else { return };
         self.begin_lesson_run();
         let (until, now) = (last + AFTERMATH, self.now());
-        self.play_as_fast((HURRY * speed_between([until - now].into_iter())).max(SPEED_AT_FIRST));
+        self.play_as_fast((HURRY * speed_between([until - now].into_iter())).max(SPEED_DEFAULT));
         if let Some(open) = self.course.open_mut() {
             (open.to_do, open.shown_until) = (steps, Some(until));
         }
@@ -222,7 +222,7 @@ impl PageSession {
             None => (lesson.start.at, moments(lesson).into_iter().flatten().collect()),
         };
         let waits = moments.into_iter().filter(|at| *at > start).map(|at| at - start);
-        (HURRY * speed_between(waits)).max(SPEED_AT_FIRST)
+        (HURRY * speed_between(waits)).max(SPEED_DEFAULT)
     }
 }
 

@@ -4,19 +4,19 @@ use mini_raft_core::judge::Standing;
 use mini_raft_core::lesson::RightAnswer;
 
 use super::*;
-use crate::msg::{Act, Wish};
+use crate::msg::{ClusterMsg, Msg};
 use crate::session::tests::{play_until, session};
 use crate::text::lesson::ANSWER_FIRST;
 
-fn learn(session: &mut PageSession, wish: LessonWish) {
-    session.grant(Wish::Lesson(wish));
+fn learn(session: &mut PageSession, msg: CourseMsg) {
+    session.update(Msg::Lesson(msg));
 }
 
 /// Opens a lesson at a step.
 fn opened(lesson: usize, step: usize) -> PageSession {
     let mut session = session();
-    learn(&mut session, LessonWish::Open(Unit::Lesson(lesson)));
-    learn(&mut session, LessonWish::GoTo(step));
+    learn(&mut session, CourseMsg::Open(Unit::Lesson(lesson)));
+    learn(&mut session, CourseMsg::GoTo(step));
     session
 }
 
@@ -39,12 +39,12 @@ fn every_step_is_shown_when_a_student_asks_for_it() {
             |(_, part): &(usize, LessonPart)| matches!(part, LessonPart::Card(_) | LessonPart::Task(_));
         for (step, part) in parts.into_iter().enumerate().filter(can_be_shown) {
             let mut session = opened(lesson, step);
-            learn(&mut session, LessonWish::Answer(vec!["something".to_owned()]));
-            learn(&mut session, LessonWish::GoTo(step));
+            learn(&mut session, CourseMsg::Answer(vec!["something".to_owned()]));
+            learn(&mut session, CourseMsg::GoTo(step));
             if session.standing().is_none() || is_met(&session) {
                 continue;
             }
-            learn(&mut session, LessonWish::Show);
+            learn(&mut session, CourseMsg::Show);
             play_until(&mut session, &format!("lesson {lesson}: {part:?}"), is_met);
             assert!(!session.playing, "lesson {lesson}: {part:?}: the run stops where it is done");
             assert!(session.course.progress().solved.is_empty(), "only the student solves a task");
@@ -56,14 +56,14 @@ fn every_step_is_shown_when_a_student_asks_for_it() {
 fn the_run_waits_for_the_prediction_and_then_shows_the_answer() {
     let mut session = opened(0, 0);
     let question = step_of(&session, LessonPart::Question);
-    learn(&mut session, LessonWish::GoTo(question));
-    session.grant(Wish::Play);
+    learn(&mut session, CourseMsg::GoTo(question));
+    session.update(Msg::Play);
     assert_eq!((session.playing, session.refusal()), (false, Some(ANSWER_FIRST)));
     assert!(session.is_asked());
 
-    learn(&mut session, LessonWish::Answer(vec!["node-4".to_owned()]));
+    learn(&mut session, CourseMsg::Answer(vec!["node-4".to_owned()]));
     assert!(!session.is_asked() && !session.course.progress().seen);
-    session.grant(Wish::Play);
+    session.update(Msg::Play);
     play_until(&mut session, "a leader", |session| !session.playing);
     let progress = session.course.progress();
     assert!(progress.seen && progress.at == question + 1);
@@ -74,14 +74,14 @@ fn the_run_waits_for_the_prediction_and_then_shows_the_answer() {
 #[test]
 fn the_step_after_a_skipped_card_tells_the_answer() {
     let mut session = opened(0, 1);
-    learn(&mut session, LessonWish::Answer(vec!["node-4".to_owned()]));
+    learn(&mut session, CourseMsg::Answer(vec!["node-4".to_owned()]));
     let told = |session: &PageSession| {
         (session.course.progress().seen, session.course.open().is_some_and(|open| open.tells_late))
     };
     assert_eq!(told(&session), (false, false));
-    learn(&mut session, LessonWish::Turn(ListStep::Next));
+    learn(&mut session, CourseMsg::Turn(Direction::Next));
     assert_eq!(told(&session), (true, true));
-    learn(&mut session, LessonWish::Turn(ListStep::Next));
+    learn(&mut session, CourseMsg::Turn(Direction::Next));
     assert_eq!(told(&session), (true, false));
 }
 
@@ -89,9 +89,9 @@ fn the_step_after_a_skipped_card_tells_the_answer() {
 fn any_way_to_the_goal_solves_a_task_and_the_progress_is_kept() {
     let mut session = opened(0, 0);
     let task = step_of(&session, LessonPart::Task(0));
-    learn(&mut session, LessonWish::GoTo(task));
-    session.grant(Wish::Act(Act::TimeOut(3)));
-    session.grant(Wish::Play);
+    learn(&mut session, CourseMsg::GoTo(task));
+    session.update(Msg::Act(ClusterMsg::TimeOut(3)));
+    session.update(Msg::Play);
     play_until(&mut session, "it is solved", |session| !session.playing);
     assert_eq!(session.course.progress().solved, [0]);
 
@@ -99,39 +99,39 @@ fn any_way_to_the_goal_solves_a_task_and_the_progress_is_kept() {
     let mut other = opened(0, 0);
     assert_eq!((other.course.merge_file(&saved), other.course.merge_file("{}")), (Some(Ok(())), None));
     assert_eq!(other.course.download().text, saved);
-    learn(&mut other, LessonWish::Open(Unit::Lesson(0)));
+    learn(&mut other, CourseMsg::Open(Unit::Lesson(0)));
     assert_eq!(other.course.progress(), session.course.progress());
 }
 
 #[test]
 fn a_student_returns_to_the_lesson_from_another_run() {
     let mut session = opened(0, 0);
-    session.grant(Wish::Act(Act::Crash(1)));
+    session.update(Msg::Act(ClusterMsg::Crash(1)));
     let events = session.world().event_count();
-    session.grant(Wish::LoadScenario(2));
+    session.update(Msg::LoadScenario(2));
     assert!(!session.shows_lesson() && session.course.open().is_some());
-    learn(&mut session, LessonWish::Return);
+    learn(&mut session, CourseMsg::Return);
     assert!(session.shows_lesson());
     assert_eq!(session.world().event_count(), events, "it is as it was left");
-    learn(&mut session, LessonWish::Leave);
+    learn(&mut session, CourseMsg::Leave);
     assert!(session.course.open().is_none());
-    learn(&mut session, LessonWish::Open(Unit::Lesson(0)));
+    learn(&mut session, CourseMsg::Open(Unit::Lesson(0)));
     assert_eq!(session.world().event_count(), events);
 }
 
 #[test]
 fn a_link_opens_a_step_as_if_the_steps_before_had_been_done() {
     let mut session = session();
-    session.grant(Wish::OpenLink("#lesson=1.4".to_owned()));
+    session.update(Msg::OpenLink("#lesson=1.4".to_owned()));
     assert_eq!(session.course.progress().at, 3);
     assert!(session.world().leader().is_some() && !session.playing);
-    session.grant(Wish::OpenLink("#lesson=99".to_owned()));
+    session.update(Msg::OpenLink("#lesson=99".to_owned()));
     assert!(session.notice().title.contains("there are only"), "{}", session.notice().title);
 }
 
 fn ask(unit: Unit) -> PageSession {
     let mut session = session();
-    learn(&mut session, LessonWish::Open(unit));
+    learn(&mut session, CourseMsg::Open(unit));
     session
 }
 
@@ -139,7 +139,7 @@ fn ask(unit: Unit) -> PageSession {
 fn choose(session: &mut PageSession, places: &[usize]) {
     let open = session.course.open().expect("a question is open");
     let all = choices(&open.lesson.prediction.answer, session.world());
-    learn(session, LessonWish::Answer(places.iter().map(|position| all[*position].clone()).collect()));
+    learn(session, CourseMsg::Answer(places.iter().map(|position| all[*position].clone()).collect()));
 }
 
 #[test]
@@ -165,16 +165,16 @@ fn a_missed_question_is_on_the_next_sheet_again_and_the_progress_has_all_answers
 fn a_sheet_comes_after_its_lesson_and_leads_to_the_next() {
     let mut session = ask(Unit::Lesson(4));
     let last = session.course.open().expect("it is open").parts.len() - 1;
-    learn(&mut session, LessonWish::GoTo(last));
+    learn(&mut session, CourseMsg::GoTo(last));
     let places = |session: &PageSession| session.course.open().map(|open| open.unit);
-    learn(&mut session, LessonWish::Turn(ListStep::Next));
+    learn(&mut session, CourseMsg::Turn(Direction::Next));
     assert_eq!(places(&session), Some(Unit::Question { sheet: 0, question: 0 }));
-    learn(&mut session, LessonWish::GoTo(4));
+    learn(&mut session, CourseMsg::GoTo(4));
     assert_eq!(places(&session), Some(Unit::Question { sheet: 0, question: 4 }));
-    learn(&mut session, LessonWish::Turn(ListStep::Previous));
+    learn(&mut session, CourseMsg::Turn(Direction::Previous));
     assert_eq!(places(&session), Some(Unit::Question { sheet: 0, question: 3 }));
-    learn(&mut session, LessonWish::Turn(ListStep::Next));
-    learn(&mut session, LessonWish::Turn(ListStep::Next));
+    learn(&mut session, CourseMsg::Turn(Direction::Next));
+    learn(&mut session, CourseMsg::Turn(Direction::Next));
     assert_eq!(places(&session), Some(Unit::Lesson(5)));
 }
 
@@ -184,12 +184,12 @@ fn a_missed_random_question_comes_back_until_it_is_right() {
     choose(&mut session, &[]);
     let mut numbers = Vec::new();
     for _ in 0..6 {
-        learn(&mut session, LessonWish::Turn(ListStep::Next));
+        learn(&mut session, CourseMsg::Turn(Direction::Next));
         let open = session.course.open().expect("it is open");
         let right =
             marks::in_words(&open.lesson.prediction.answer, &open.lesson.answer().expect("an answer"));
         numbers.push(open.unit);
-        learn(&mut session, LessonWish::Answer(right));
+        learn(&mut session, CourseMsg::Answer(right));
         assert!(!session.course.progress().missed);
     }
     assert_eq!(numbers, [3, 2, 4, 5, 6, 7].map(Unit::Practice));
@@ -207,7 +207,7 @@ fn a_wrong_mark_is_answered_with_a_branch() {
             "{number}: {wrong:?}"
         );
         let began = session.world().now();
-        learn(&mut session, LessonWish::ShowMark(0));
+        learn(&mut session, CourseMsg::ShowMark(0));
         assert!(session.playing);
         play_until(&mut session, "it is shown", |session| !session.playing);
         assert!(session.refusal().is_none() && session.world().now() > began, "{number}");
@@ -218,9 +218,9 @@ fn a_wrong_mark_is_answered_with_a_branch() {
 #[test]
 fn what_was_done_by_hand_becomes_a_lesson() {
     let mut session = session();
-    assert_eq!(session.material(), Material::default());
+    assert_eq!(session.material(), Suggestions::default());
     // Without help, node-3 would be the first.
-    session.grant(Wish::Act(Act::TimeOut(1)));
+    session.update(Msg::Act(ClusterMsg::TimeOut(1)));
     play_until(&mut session, "a leader", |session| session.world().leader().is_some());
     let material = session.material();
     assert_eq!(material.steps.len(), 1);
@@ -241,22 +241,22 @@ fn what_was_done_by_hand_becomes_a_lesson() {
     let mut other = self::session();
     let scenario = r#"{ "version": 1, "nodes": 3, "until_ms": 5000, "steps": [
         { "at_ms": 500, "do": "crash", "node": "leader" }, { "at_ms": 4000, "do": "wipe", "node": "node-0" } ] }"#;
-    other.grant(Wish::OpenFile { name: text("crash.json"), text: scenario.to_owned() });
-    other.grant(Wish::Act(Act::TimeOut(1)));
+    other.update(Msg::OpenFile { name: text("crash.json"), text: scenario.to_owned() });
+    other.update(Msg::Act(ClusterMsg::TimeOut(1)));
     play_until(&mut other, "the crash", |session| session.world().now() > Micros::from_millis(600));
     assert_eq!(other.material().steps.len(), 2);
 
-    session.grant(Wish::OpenFile { name: text("lesson.json"), text: file.replace("\"say\"", "\"tell\"") });
+    session.update(Msg::OpenFile { name: text("lesson.json"), text: file.replace("\"say\"", "\"tell\"") });
     assert!(session.notice().lines.iter().any(|line| line.starts_with("cards[0]: missing field \"say\"")));
-    session.grant(Wish::OpenFile { name: text("lesson.json"), text: file });
+    session.update(Msg::OpenFile { name: text("lesson.json"), text: file });
     let task = step_of(&session, LessonPart::Task(0));
-    learn(&mut session, LessonWish::GoTo(task));
+    learn(&mut session, CourseMsg::GoTo(task));
     assert!(!is_met(&session));
-    learn(&mut session, LessonWish::Show);
+    learn(&mut session, CourseMsg::Show);
     play_until(&mut session, "the solution", is_met);
 
     let link = session.course.link();
-    other.grant(Wish::OpenLink(link.clone()));
+    other.update(Msg::OpenLink(link.clone()));
     assert_eq!((other.course.part(), other.course.link()), (Some(LessonPart::Task(0)), link));
 }
 
@@ -266,11 +266,11 @@ fn the_answers_of_a_teachers_lesson_are_about_what_happens_in_it() {
     let mut session = session();
     play_until(&mut session, "a leader", |session| session.now() > Micros::from_millis(500));
     let first = session.world().leader().expect("a leader");
-    session.grant(Wish::Act(Act::Crash(first.0)));
+    session.update(Msg::Act(ClusterMsg::Crash(first.0)));
     play_until(&mut session, "another leader", |session| session.world().leader().is_some());
     let material = session.material();
     assert_eq!(material.goals[0].name, format!("another server than {first} leads"));
-    let named = |all: &[Fitting], name| all.iter().find(|it| it.name == name).expect(name).json.clone();
+    let named = |all: &[Suggestion], name| all.iter().find(|it| it.name == name).expect(name).json.clone();
     let right = |question| {
         let goal = named(&material.goals, "nobody leads");
         let form = LessonForm { goal, answer: named(&material.answers, question), ..LessonForm::sample() };
@@ -288,13 +288,13 @@ fn a_skip_in_a_lesson_passes_a_broken_law() {
     let lesson =
         lessons.iter().position(|(_, lesson)| lesson.title == "Break it").expect("it is in the course");
     let mut session = opened(lesson, 0);
-    learn(&mut session, LessonWish::Answer(vec!["something".to_owned()]));
+    learn(&mut session, CourseMsg::Answer(vec!["something".to_owned()]));
     let task = step_of(&session, LessonPart::Task(0));
-    learn(&mut session, LessonWish::GoTo(task));
-    learn(&mut session, LessonWish::Show);
+    learn(&mut session, CourseMsg::GoTo(task));
+    learn(&mut session, CourseMsg::Show);
     play_until(&mut session, "the last step of the solution", |session| session.world().leader().is_none());
     assert!(session.checks().violations().is_empty());
-    session.grant(Wish::GoOn);
+    session.update(Msg::GoOn);
     assert!(!session.checks().violations().is_empty());
     assert!(session.world().now().0 > 10_000_000, "{:?}", session.notice());
 }

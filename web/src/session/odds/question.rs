@@ -30,9 +30,9 @@ pub struct Futures {
     /// The results so far.
     pub known: Vec<Future>,
     /// Whether there are more results to come.
-    pub is_looking: bool,
+    pub is_running: bool,
     /// The error message if the futures cannot be simulated. Otherwise empty.
-    pub trouble: String,
+    pub error: String,
 }
 
 /// Writes a question: the run as a scenario, the moment, the length of the futures, and the log entry.
@@ -61,13 +61,13 @@ pub fn answer(question: &str, send: &mut dyn FnMut(&str)) {
 
 /// Adds a part of an answer to the results.
 pub(super) fn hear(answer: &str, futures: &mut Futures) {
-    if let Some(trouble) = answer.strip_prefix(TROUBLE) {
-        futures.trouble = trouble.to_owned();
-        futures.is_looking = false;
+    if let Some(error) = answer.strip_prefix(TROUBLE) {
+        futures.error = error.to_owned();
+        futures.is_running = false;
         return;
     }
     futures.known.extend(answer.lines().filter_map(read));
-    futures.is_looking = (futures.known.len() as u64) < FUTURES;
+    futures.is_running = (futures.known.len() as u64) < FUTURES;
 }
 
 fn odds(question: &str) -> Result<Odds, String> {

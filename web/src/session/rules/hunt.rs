@@ -18,7 +18,7 @@ const FAILURES_MAX: u32 = 20;
 
 /// A search for a counterexample.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Hunt {
+pub struct Search {
     /// The rules that are left out.
     pub rules: Vec<Rule>,
     /// What the counterexample must show.
@@ -26,21 +26,21 @@ pub struct Hunt {
     /// How many runs were tried.
     pub runs: u64,
     /// Whether the worker searches.
-    pub is_looking: bool,
+    pub is_running: bool,
     /// Whether it has found something, and makes it small.
     pub is_shrinking: bool,
     /// Why there is no result. Otherwise empty.
-    pub trouble: String,
+    pub error: String,
     /// The seed of the next run.
     pub(super) next: u64,
     /// How often the worker has ended in a failed assertion.
     pub(super) failures: u32,
 }
 
-impl Hunt {
+impl Search {
     /// Begins a search with this seed.
-    pub(super) fn from(next: u64, rules: Vec<Rule>, aim: Aim) -> Hunt {
-        Hunt { rules, aim, next, is_looking: true, ..Hunt::default() }
+    pub(super) fn from(next: u64, rules: Vec<Rule>, aim: Aim) -> Search {
+        Search { rules, aim, next, is_running: true, ..Search::default() }
     }
 
     /// Writes the question for the worker.
@@ -74,21 +74,21 @@ pub fn search(question: &str, tell: &mut dyn FnMut(&str)) {
 }
 
 /// In the page: takes a part of the answer. Returns the counterexample if it is there.
-pub(super) fn hear(told: &str, hunt: &mut Hunt) -> Option<Scenario> {
+pub(super) fn hear(told: &str, hunt: &mut Search) -> Option<Scenario> {
     for line in told.lines() {
         if line.starts_with('{') {
-            (hunt.is_looking, hunt.is_shrinking) = (false, false);
+            (hunt.is_running, hunt.is_shrinking) = (false, false);
             return Scenario::from_json(line).ok();
         }
         if line == "none" {
-            hunt.is_looking = false;
-            hunt.trouble = format!("Nothing went wrong in {} runs.", hunt.runs);
-        } else if let Some(trouble) = line.strip_prefix('!') {
+            hunt.is_running = false;
+            hunt.error = format!("Nothing went wrong in {} runs.", hunt.runs);
+        } else if let Some(error) = line.strip_prefix('!') {
             hunt.failures += 1;
             hunt.is_shrinking = false;
             if hunt.failures > FAILURES_MAX {
-                hunt.is_looking = false;
-                hunt.trouble = trouble.to_owned();
+                hunt.is_running = false;
+                hunt.error = error.to_owned();
             } else {
                 // The run in which the assertion failed is one of those before the next report.
                 hunt.next += TOLD_AT_ONCE;

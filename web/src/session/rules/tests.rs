@@ -1,12 +1,12 @@
 //! What the page shows of counterexamples, tested without a browser.
 
 use super::*;
-use crate::msg::{Act, OddsWish, Wish};
+use crate::msg::{ClusterMsg, Msg, OddsMsg};
 use crate::session::tests::session;
 
 fn open(session: &mut PageSession, rules: &[&str], harm: bool) {
     let rules = rules.iter().map(|rule| (*rule).to_owned()).collect();
-    session.grant(Wish::Rules(RulesWish::Open { rules, harm }));
+    session.update(Msg::Rules(CounterexampleMsg::Open { rules, harm }));
 }
 
 /// Every stored counterexample opens at the moment before its law breaks, and the next event breaks it. With the rule,
@@ -22,7 +22,7 @@ fn every_rule_breaks_at_the_next_event() {
         assert!(!session.playing && !session.is_broken(), "{rule}");
         assert!(session.checks().broken().is_empty(), "{rule}");
         let breaks_a_law = case.why.broken.is_some();
-        session.grant(Wish::StepForward);
+        session.update(Msg::StepForward);
         assert!(session.is_broken(), "{rule}");
         assert_eq!(session.checks().broken().is_empty(), !breaks_a_law, "{rule}");
     }
@@ -38,12 +38,12 @@ fn a_counterexample_has_a_link() {
         assert_eq!(link == "log-up-to-date", !harm);
         session.look_at_share();
         let shared = session.share().fragment.clone();
-        session.grant(Wish::LoadScenario(1));
+        session.update(Msg::LoadScenario(1));
         assert!(session.case().is_none());
-        session.grant(Wish::OpenLink(shared));
+        session.update(Msg::OpenLink(shared));
         assert_eq!((session.case().map(|case| &*case.link), session.now()), (Some(&*link), now));
     }
-    session.grant(Wish::OpenLink("#break=log-up-to-date,no-rule".to_owned()));
+    session.update(Msg::OpenLink("#break=log-up-to-date,no-rule".to_owned()));
     assert!(session.notice().title.contains("no-rule"), "{}", session.notice().title);
 }
 
@@ -52,20 +52,20 @@ fn a_counterexample_has_a_link() {
 fn a_search_finds_another_run() {
     let mut session = session();
     open(&mut session, &["one-vote-per-term", "commit-majority"], false);
-    assert!(session.case().is_none() && session.hunt().is_some_and(|hunt| hunt.is_looking));
+    assert!(session.case().is_none() && session.hunt().is_some_and(|hunt| hunt.is_running));
     let Some(WorkerTask::Answer(question)) = session.take_worker_task() else {
         panic!("the worker searches")
     };
     let mut told = String::new();
     search(&question, &mut |part| told += part);
-    session.grant(Wish::Odds(OddsWish::Hear(told)));
+    session.update(Msg::Odds(OddsMsg::Hear(told)));
     let hunt = session.hunt().expect("it says how many runs it took");
-    assert!(!hunt.is_looking && hunt.runs > 0);
+    assert!(!hunt.is_running && hunt.runs > 0);
     let case = session.case().expect("it was found");
     assert_eq!(case.rules, [Rule::OneVotePerTerm, Rule::CommitMajority]);
     assert!(case.why.broken.is_some() && !session.is_broken());
     let first = hunt.next;
-    session.grant(Wish::Rules(RulesWish::Search));
+    session.update(Msg::Rules(CounterexampleMsg::Search));
     assert!(session.hunt().is_some_and(|hunt| hunt.next == first), "the next search goes on");
 }
 
@@ -75,10 +75,10 @@ fn a_search_goes_on_after_a_failed_assertion() {
     let mut session = session();
     open(&mut session, &["one-vote-per-term", "commit-majority"], false);
     let asked = session.take_worker_task();
-    session.grant(Wish::Odds(OddsWish::Hear("10005\n!unreachable".to_owned())));
+    session.update(Msg::Odds(OddsMsg::Hear("10005\n!unreachable".to_owned())));
     let again = session.take_worker_task();
     assert!(again.is_some() && again != asked);
-    session.grant(Wish::Rules(RulesWish::StopSearch));
+    session.update(Msg::Rules(CounterexampleMsg::StopSearch));
     assert_eq!(session.take_worker_task(), Some(WorkerTask::Stop));
 }
 
@@ -86,10 +86,10 @@ fn a_search_goes_on_after_a_failed_assertion() {
 fn the_same_steps_with_the_rule_stand_beside_the_run() {
     let mut session = session();
     open(&mut session, &["one-vote-per-term"], false);
-    session.grant(Wish::Rules(RulesWish::Compare));
+    session.update(Msg::Rules(CounterexampleMsg::Compare));
     let compare = session.compare().expect("they are compared");
     assert!(session.compared(compare.branch).is_some_and(|kept| kept.end() > session.now()));
-    session.grant(Wish::LoadScenario(1));
+    session.update(Msg::LoadScenario(1));
     assert_eq!(session.compare(), None);
 }
 
@@ -98,8 +98,8 @@ fn the_same_steps_with_the_rule_stand_beside_the_run() {
 fn another_run_ends_the_search() {
     let mut session = session();
     open(&mut session, &["one-vote-per-term", "commit-majority"], false);
-    session.grant(Wish::LoadScenario(1));
-    assert!(session.hunt().is_some_and(|hunt| !hunt.is_looking));
+    session.update(Msg::LoadScenario(1));
+    assert!(session.hunt().is_some_and(|hunt| !hunt.is_running));
     assert_eq!(session.take_worker_task(), Some(WorkerTask::Stop));
 }
 
@@ -107,7 +107,7 @@ fn another_run_ends_the_search() {
 fn a_search_without_other_rules_closes_the_explanation() {
     let mut session = session();
     open(&mut session, &["log-up-to-date"], false);
-    session.grant(Wish::Rules(RulesWish::Search));
+    session.update(Msg::Rules(CounterexampleMsg::Search));
     assert!(session.case().is_some());
     open(&mut session, &["one-vote-per-term", "commit-majority"], false);
     assert!(session.case().is_none());
@@ -117,8 +117,8 @@ fn a_search_without_other_rules_closes_the_explanation() {
 fn the_explanation_returns_with_its_run() {
     let mut session = session();
     open(&mut session, &["log-up-to-date"], false);
-    session.grant(Wish::Act(Act::Crash(1)));
-    session.grant(Wish::LoadScenario(1));
-    session.grant(Wish::ReturnToKept);
+    session.update(Msg::Act(ClusterMsg::Crash(1)));
+    session.update(Msg::LoadScenario(1));
+    session.update(Msg::ReturnToKept);
     assert!(session.case().is_some());
 }

@@ -14,7 +14,7 @@ pub struct SettingsView {
     /// The error message of each setting, or an empty text.
     pub faults: Vec<String>,
     /// The error message that belongs to no setting of the form, or an empty text.
-    pub trouble: String,
+    pub error: String,
 }
 
 impl PageSession {
@@ -26,7 +26,7 @@ impl PageSession {
     /// Restarts the scenario with other settings, if they are valid.
     pub(in crate::session) fn configure(&mut self, typed: Vec<String>) {
         if self.is_record() {
-            self.refusal = Some(record::OVER.to_owned());
+            self.refusal = Some(record::READ_ONLY.to_owned());
             return;
         }
         let mut scenario = self.scenarios[self.current].clone();
@@ -48,7 +48,7 @@ impl PageSession {
 pub(super) fn settings_view(scenario: &Scenario) -> SettingsView {
     let mut values = scenario.values_at(SETTINGS.iter().map(|setting| setting.place));
     values.extend(scenario.setup.without.iter().map(|rule| rule.name().to_owned()));
-    SettingsView { values, faults: vec![String::new(); SETTINGS.len()], trouble: String::new() }
+    SettingsView { values, faults: vec![String::new(); SETTINGS.len()], error: String::new() }
 }
 
 /// Returns the scenario with the typed settings, or the form with an error message for each wrong one.
@@ -76,15 +76,14 @@ fn with_settings(scenario: &Scenario, typed: Vec<String>) -> Result<Scenario, Se
 }
 
 fn refused(values: Vec<String>, mistakes: Mistakes) -> SettingsView {
-    let mut view =
-        SettingsView { values, faults: vec![String::new(); SETTINGS.len()], trouble: String::new() };
+    let mut view = SettingsView { values, faults: vec![String::new(); SETTINGS.len()], error: String::new() };
     for mistake in mistakes.0 {
         // A mistake that concerns both ends of a range is shown at the first one.
         let of = |place: &str| !mistake.place.is_empty() && place.starts_with(&mistake.place);
         match SETTINGS.iter().position(|setting| of(setting.place)) {
             Some(field) => view.faults[field] = mistake.problem,
-            None if view.trouble.is_empty() => {
-                view.trouble = format!("The scenario's steps are impossible with these settings: {mistake}");
+            None if view.error.is_empty() => {
+                view.error = format!("The scenario's steps are impossible with these settings: {mistake}");
             }
             None => {}
         }
@@ -97,7 +96,7 @@ mod tests {
     use mini_raft_core::raft::Rule;
 
     use super::*;
-    use crate::msg::Wish;
+    use crate::msg::Msg;
     use crate::session::tests::{play_until, session};
 
     fn scenario() -> Scenario {
@@ -117,15 +116,15 @@ mod tests {
     #[test]
     fn longer_timers_solve_the_task_with_slow_messages() {
         let mut session = session();
-        session.grant(Wish::OpenLink("#lesson=4.6".to_owned()));
+        session.update(Msg::OpenLink("#lesson=4.6".to_owned()));
         let mut values = session.run_info.settings.values.clone();
         for (value, setting) in values.iter_mut().zip(SETTINGS.iter()) {
             if setting.place.contains("election_timeout") {
                 value.push('0');
             }
         }
-        session.grant(Wish::Configure(values));
-        session.grant(Wish::Play);
+        session.update(Msg::Configure(values));
+        session.update(Msg::Play);
         play_until(&mut session, "it is solved", |session| session.course.progress().solved == [1]);
     }
 
@@ -172,7 +171,7 @@ mod tests {
             }
             for value in bad {
                 let view = typed(place, value).expect_err(value);
-                assert_eq!(view.trouble, "", "{place} {value}: it is said beside a field");
+                assert_eq!(view.error, "", "{place} {value}: it is said beside a field");
                 assert_eq!(view.faults.iter().filter(|fault| !fault.is_empty()).count(), 1, "{view:?}");
             }
         }
@@ -181,6 +180,6 @@ mod tests {
     #[test]
     fn what_the_steps_need_is_said_too() {
         let view = typed("nodes", "3").expect_err("a step crashes the fifth");
-        assert!(view.trouble.contains("these settings: steps[0].node: "), "{}", view.trouble);
+        assert!(view.error.contains("these settings: steps[0].node: "), "{}", view.error);
     }
 }

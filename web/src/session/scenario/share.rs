@@ -18,7 +18,7 @@ pub struct ShareView {
     /// The URL fragment of the link, `#s=1.…`. It is empty if the run is too long for a link.
     pub fragment: String,
     /// Why there is no link, or why a file cannot be saved. Otherwise empty.
-    pub trouble: String,
+    pub error: String,
     /// The moment to which the link leads, in words.
     pub moment: String,
     /// The number of nodes. It determines the height of an embedded page, which shows a log for each node.
@@ -60,7 +60,7 @@ impl PageSession {
     pub(in crate::session) fn look_at_share(&mut self) {
         if self.is_record() {
             self.run_info.share =
-                ShareView { trouble: text::record::NO_SCENARIO.to_owned(), ..ShareView::default() };
+                ShareView { error: text::record::NO_SCENARIO.to_owned(), ..ShareView::default() };
             return;
         }
         let (scenario, is_cut) = self.scenario_to_share();
@@ -69,13 +69,13 @@ impl PageSession {
             script: scenario.to_file(),
             moment: text::moment(moment),
             nodes: self.world().machines().len(),
-            trouble: if is_cut { text::share::ONLY_AN_HOUR.to_owned() } else { String::new() },
+            error: if is_cut { text::share::ONLY_AN_HOUR.to_owned() } else { String::new() },
             ..ShareView::default()
         };
         // A scenario beyond the limits could not be opened again.
         match (Scenario::from_json(&share.script), self.link_of(&scenario)) {
-            (Err(mistakes), _) => share.trouble = text::share::beyond_limits(&lines(&mistakes)),
-            (_, Err(too_long)) => share.trouble = text::share::too_long(too_long),
+            (Err(mistakes), _) => share.error = text::share::beyond_limits(&lines(&mistakes)),
+            (_, Err(too_long)) => share.error = text::share::too_long(too_long),
             (Ok(_), Ok(link)) => share.fragment = fragment::link(&link, moment),
         }
         // The link to an unchanged counterexample opens its explanation, too.
@@ -113,7 +113,7 @@ impl PageSession {
         let mut scenario = self.scenario();
         let is_long = self.branches.timeline().event_count() > EXPORT_EVENTS_MAX;
         if is_long && matches!(format, FileFormat::ShiViz | FileFormat::Trace) {
-            self.run_info.share.trouble = text::share::TOO_MANY_EVENTS.to_owned();
+            self.run_info.share.error = text::share::TOO_MANY_EVENTS.to_owned();
             return;
         }
         let (ending, kind, text) = match format {

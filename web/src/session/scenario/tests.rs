@@ -8,7 +8,7 @@ use mini_raft_core::sim::{Event, EventKind};
 use mini_raft_core::trace::TraceWriter;
 
 use super::*;
-use crate::msg::{Act, FileFormat, NetworkWish, Wish};
+use crate::msg::{ClusterMsg, FileFormat, Msg, NetworkUpdate};
 use crate::session::tests::{loaded, session};
 
 fn saved(session: &PageSession) -> Scenario {
@@ -16,27 +16,27 @@ fn saved(session: &PageSession) -> Scenario {
 }
 
 /// Returns a random action of a user.
-fn some_act(session: &PageSession, rng: &mut Rng) -> Act {
+fn some_act(session: &PageSession, rng: &mut Rng) -> ClusterMsg {
     let nodes = session.world().machines().len() as u64;
     let node = rng.below(nodes) as u32;
     let other = (node + 1 + rng.below(nodes - 1) as u32) % nodes as u32;
     let message = session.world().flights().map(|flight| flight.id).nth(rng.below(6) as usize).unwrap_or(0);
     match rng.below(17) {
-        0 => Act::Crash(node),
-        1 | 2 => Act::Restart(node),
-        3 => Act::Pause(node),
-        4 => Act::Resume(node),
-        5 => Act::TimeOut(node),
-        6 => Act::TransferTo(node),
-        7 => Act::TakeSnapshot(node),
-        8 => Act::Isolate(node),
-        9 => Act::HealAll,
-        10 => Act::Cut { from: node, to: other },
-        11 => Act::Drop(message),
-        12 => Act::Hold(message),
-        13 => Act::Release(message),
-        14 => Act::Duplicate(message),
-        15 => Act::Network(NetworkWish {
+        0 => ClusterMsg::Crash(node),
+        1 | 2 => ClusterMsg::Restart(node),
+        3 => ClusterMsg::Pause(node),
+        4 => ClusterMsg::Resume(node),
+        5 => ClusterMsg::TimeOut(node),
+        6 => ClusterMsg::TransferTo(node),
+        7 => ClusterMsg::TakeSnapshot(node),
+        8 => ClusterMsg::Isolate(node),
+        9 => ClusterMsg::HealAll,
+        10 => ClusterMsg::Cut { from: node, to: other },
+        11 => ClusterMsg::Drop(message),
+        12 => ClusterMsg::Hold(message),
+        13 => ClusterMsg::Release(message),
+        14 => ClusterMsg::Duplicate(message),
+        15 => ClusterMsg::Network(NetworkUpdate {
             link: rng.chance(0.5).then_some((node, other)),
             latency_ms: rng.chance(0.5).then_some((1.1, 33.3)),
             loss: Some(rng.below(1_000) as f64 / 3_333.0),
@@ -49,7 +49,7 @@ fn some_act(session: &PageSession, rng: &mut Rng) -> Act {
             } else {
                 Op::Append { key, value }
             };
-            Act::Request { op, to: rng.chance(0.5).then_some(node), once: false }
+            ClusterMsg::Request { op, to: rng.chance(0.5).then_some(node), once: false }
         }
     }
 }
@@ -76,20 +76,20 @@ fn what_is_saved_replays_the_run_byte_for_byte() {
         let mut rng = Rng::new(seed);
         let mut session = session();
         let place = rng.below(session.scenarios.len() as u64) as usize;
-        session.grant(Wish::LoadScenario(place));
-        session.grant(Wish::Restart { seed: seed * 7 + 1 });
-        session.grant(Wish::Speed(1.0));
+        session.update(Msg::LoadScenario(place));
+        session.update(Msg::Restart { seed: seed * 7 + 1 });
+        session.update(Msg::Speed(1.0));
         for _ in 0..40 {
             match rng.below(6) {
-                0 => session.grant(Wish::StepForward),
-                1 => session.grant(Wish::StepBack),
+                0 => session.update(Msg::StepForward),
+                1 => session.update(Msg::StepBack),
                 2 => {
-                    session.grant(Wish::Play);
+                    session.update(Msg::Play);
                     session.advance(rng.below(200) as f64, || false);
                 }
                 _ => {
-                    let act = some_act(&session, &mut rng);
-                    session.grant(Wish::Act(act));
+                    let msg = some_act(&session, &mut rng);
+                    session.update(Msg::Act(msg));
                 }
             }
         }
@@ -116,20 +116,20 @@ fn what_is_saved_replays_the_run_byte_for_byte() {
 #[test]
 fn a_link_leads_to_the_same_moment() {
     let mut session = session();
-    session.grant(Wish::Speed(0.5));
+    session.update(Msg::Speed(0.5));
     session.advance(2_000.0, || false);
-    session.grant(Wish::Act(Act::Crash(1)));
+    session.update(Msg::Act(ClusterMsg::Crash(1)));
     session.advance(500.0, || false);
-    session.grant(Wish::Act(Act::Isolate(0)));
-    session.grant(Wish::StepForward);
-    session.grant(Wish::Share);
+    session.update(Msg::Act(ClusterMsg::Isolate(0)));
+    session.update(Msg::StepForward);
+    session.update(Msg::Share);
     let fragment = session.share().fragment.clone();
     assert!(fragment.len() < 400, "{} letters", fragment.len());
 
     let mut other = self::session();
-    other.grant(Wish::Speed(0.5));
-    other.grant(Wish::OpenLink(fragment.clone()));
-    other.grant(Wish::Speed(0.5));
+    other.update(Msg::Speed(0.5));
+    other.update(Msg::OpenLink(fragment.clone()));
+    other.update(Msg::Speed(0.5));
     assert!(!other.playing && other.current == other.library_count);
     assert_eq!(other.world().now(), session.world().now());
     let view = |session: &PageSession| {
@@ -144,12 +144,12 @@ fn a_link_leads_to_the_same_moment() {
     assert!(other.notice().title.starts_with("Opened from a link: Five nodes"), "{:?}", other.notice());
     // The original run may already have processed a part of this moment. The rest of both runs is the same.
     for session in [&mut session, &mut other] {
-        session.grant(Wish::Play);
+        session.update(Msg::Play);
         session.advance(3_000.0, || false);
     }
     assert_eq!(other.branches.timeline().event_count(), session.branches.timeline().event_count());
 
-    other.grant(Wish::OpenLink(fragment + "&embed=stage&play"));
+    other.update(Msg::OpenLink(fragment + "&embed=stage&play"));
     assert!(other.playing);
 }
 
@@ -165,8 +165,8 @@ fn a_bad_link_names_its_fault_and_the_first_scenario_opens() {
         ("#s=", "it does not begin with the version"),
     ] {
         let mut session = session();
-        session.grant(Wish::LoadScenario(3));
-        session.grant(Wish::OpenLink(link.to_owned()));
+        session.update(Msg::LoadScenario(3));
+        session.update(Msg::OpenLink(link.to_owned()));
         let notice = session.notice();
         assert_eq!((notice.tone, session.current), (Tone::Bad, 0));
         assert!(
@@ -174,12 +174,12 @@ fn a_bad_link_names_its_fault_and_the_first_scenario_opens() {
             "{}",
             notice.title
         );
-        session.grant(Wish::DismissNotice);
+        session.update(Msg::DismissNotice);
         assert_eq!(session.notice().title, "");
     }
     let mut session = session();
-    session.grant(Wish::LoadScenario(3));
-    session.grant(Wish::OpenLink("#help".to_owned()));
+    session.update(Msg::LoadScenario(3));
+    session.update(Msg::OpenLink("#help".to_owned()));
     assert_eq!((session.current, session.notice().title.as_str()), (3, ""), "not a link to a run");
 }
 
@@ -192,7 +192,7 @@ fn a_link_that_asks_for_too_much_opens_as_far_as_it_can() {
     );
     let link = to_link(&Scenario::from_json(busy).expect("it is right")).expect("it is short");
     let mut session = session();
-    session.grant(Wish::OpenLink(format!("#s={link}&t=3600000000")));
+    session.update(Msg::OpenLink(format!("#s={link}&t=3600000000")));
     assert!(session.branches.timeline().event_count() < 2 * OPENING_EVENTS_MAX);
     assert!(session.now() < Micros(3_600_000_000) && !session.playing);
     assert_eq!(session.notice().lines.last().map(String::as_str), Some(text::share::LINK_TOO_FAR));
@@ -202,18 +202,18 @@ fn a_link_that_asks_for_too_much_opens_as_far_as_it_can() {
 #[test]
 fn of_a_run_of_more_than_an_hour_the_first_hour_is_shared() {
     let mut session = session();
-    session.grant(Wish::LoadScenario(0));
+    session.update(Msg::LoadScenario(0));
     // An hour of a single node is simulated quickly.
-    session.grant(Wish::OpenScript(r#"{"version":1,"nodes":1,"until_ms":1000}"#.to_owned()));
-    session.grant(Wish::Act(Act::Crash(0)));
+    session.update(Msg::OpenScript(r#"{"version":1,"nodes":1,"until_ms":1000}"#.to_owned()));
+    session.update(Msg::Act(ClusterMsg::Crash(0)));
     while session.now() <= limits::SPAN {
-        session.grant(Wish::GoOn);
+        session.update(Msg::GoOn);
     }
-    session.grant(Wish::Act(Act::Restart(0)));
-    session.grant(Wish::Share);
-    assert_eq!(session.share().trouble, text::share::ONLY_AN_HOUR);
+    session.update(Msg::Act(ClusterMsg::Restart(0)));
+    session.update(Msg::Share);
+    assert_eq!(session.share().error, text::share::ONLY_AN_HOUR);
     let link = session.share().fragment.clone();
-    session.grant(Wish::OpenLink(link));
+    session.update(Msg::OpenLink(link));
     assert_eq!((session.now(), session.notice().tone), (limits::SPAN, Tone::Plain), "{:?}", session.notice());
     assert_eq!(session.branches.timeline().journal().len(), 1);
 }
@@ -223,20 +223,25 @@ fn a_run_that_is_too_long_for_a_link_says_so_and_is_a_file_all_the_same() {
     let mut session = session();
     let mut rng = Rng::new(5);
     for _ in 0..700 {
-        session.grant(Wish::StepForward);
+        session.update(Msg::StepForward);
         let latency_ms = Some((rng.below(40) as f64 / 7.0, 40.0 + rng.below(4_000) as f64 / 7.0));
         let link = Some((rng.below(2) as u32, 2 + rng.below(3) as u32));
         let loss = Some(rng.below(1_000_000) as f64 / 1e6);
-        session.grant(Wish::Act(Act::Network(NetworkWish { link, latency_ms, loss, duplicate: None })));
+        session.update(Msg::Act(ClusterMsg::Network(NetworkUpdate {
+            link,
+            latency_ms,
+            loss,
+            duplicate: None,
+        })));
     }
-    session.grant(Wish::Share);
+    session.update(Msg::Share);
     assert_eq!(session.share().fragment, "");
     assert!(
-        session.share().trouble.starts_with("This run is too long for a link"),
+        session.share().error.starts_with("This run is too long for a link"),
         "{}",
-        session.share().trouble
+        session.share().error
     );
-    session.grant(Wish::Save(FileFormat::Scenario));
+    session.update(Msg::Save(FileFormat::Scenario));
     let file = session.take_download().expect("a file");
     assert_eq!(file.name, "five-nodes-and-a-client.json");
     assert_eq!(Scenario::from_json(&file.text).expect("a scenario").steps.len(), 700);
@@ -247,24 +252,24 @@ fn a_file_is_opened_or_refused_with_the_place_of_each_mistake() {
     let mut session = session();
     let number = session.run_number();
     let bad = r#"{"version":1,"nodes":3,"until_ms":1,"steps":[{"at_ms":0,"do":"explode"}],"x":1}"#;
-    session.grant(Wish::OpenFile { name: "bad.json".to_owned(), text: bad.to_owned() });
+    session.update(Msg::OpenFile { name: "bad.json".to_owned(), text: bad.to_owned() });
     assert_eq!((session.notice().tone, session.run_number()), (Tone::Bad, number), "the run goes on");
     assert!(
         session.notice().lines.iter().any(|line| line.starts_with("steps[0].do: unknown action \"explode\""))
     );
 
-    session.grant(Wish::OpenScript("{".to_owned()));
+    session.update(Msg::OpenScript("{".to_owned()));
     assert_eq!(session.share().faults.len(), 1);
     assert_eq!(session.run_number(), number);
 
     let good = r#"{"version":1,"name":"mine","nodes":7,"until_ms":100}"#;
-    session.grant(Wish::OpenFile { name: "good.json".to_owned(), text: good.to_owned() });
+    session.update(Msg::OpenFile { name: "good.json".to_owned(), text: good.to_owned() });
     assert_eq!(
         (session.world().machines().len(), session.scenarios().0.last().map(|it| it.name.as_str())),
         (7, Some("mine"))
     );
     assert!(session.playing);
-    session.grant(Wish::LoadScenario(0));
+    session.update(Msg::LoadScenario(0));
     assert_eq!(session.scenarios().0.len(), session.library_count, "the menu holds it while it runs");
 }
 
@@ -276,12 +281,12 @@ fn the_end_of_a_scenario_is_told() {
             r#"{{"version":1,"nodes":3,"until_ms":1000,"expect":[{{"at_ms":900,{expect}}},{{"violations":[]}}]}}"#
         )
     };
-    let at_end = |expect: &str, act: Option<Act>| {
+    let at_end = |expect: &str, msg: Option<ClusterMsg>| {
         let mut session = session();
-        session.grant(Wish::OpenScript(script(expect)));
-        session.grant(Wish::Speed(1.0));
-        if let Some(act) = act {
-            session.grant(Wish::Act(act));
+        session.update(Msg::OpenScript(script(expect)));
+        session.update(Msg::Speed(1.0));
+        if let Some(msg) = msg {
+            session.update(Msg::Act(msg));
         }
         session.advance(700.0, || false);
         assert_eq!(session.notice().title, "");
@@ -297,7 +302,7 @@ fn the_end_of_a_scenario_is_told() {
     let bad = at_end(r#""term":7"#, None);
     assert_eq!(bad.tone, Tone::Bad);
     assert!(bad.lines[0].starts_with("✕ at 0.900 s: expected term 7, found"), "{:?}", bad.lines);
-    let changed = at_end(r#""term":7"#, Some(Act::SpreadTimers));
+    let changed = at_end(r#""term":7"#, Some(ClusterMsg::SpreadTimers));
     assert_eq!((changed.tone, changed.title, changed.lines), (Tone::Plain, good.title, good.lines));
 }
 
@@ -305,10 +310,10 @@ fn the_end_of_a_scenario_is_told() {
 #[test]
 fn what_happened_so_far_is_exported() {
     let mut session = session();
-    session.grant(Wish::Speed(1.0));
+    session.update(Msg::Speed(1.0));
     session.advance(1_500.0, || false);
-    session.grant(Wish::Act(Act::Crash(2)));
-    session.grant(Wish::Save(FileFormat::Trace));
+    session.update(Msg::Act(ClusterMsg::Crash(2)));
+    session.update(Msg::Save(FileFormat::Trace));
     let file = session.take_download().expect("a file");
     assert!(file.name.ends_with(".jsonl"));
     let lines: Vec<&str> = file.text.lines().collect();
@@ -317,7 +322,7 @@ fn what_happened_so_far_is_exported() {
     let end = format!(r#"{{"t_us":{},"ev":"end""#, session.now().0);
     assert!(lines.last().is_some_and(|line| line.starts_with(&end)));
     for (format, ending) in [(FileFormat::ShiViz, ".shiviz.log"), (FileFormat::RustTest, ".rs")] {
-        session.grant(Wish::Save(format));
+        session.update(Msg::Save(format));
         assert!(session.take_download().is_some_and(|file| file.name.ends_with(ending)));
     }
 }
@@ -328,13 +333,13 @@ fn what_happened_so_far_is_exported() {
 fn a_changed_run_says_what_was_changed() {
     let mut session = loaded(|scenario| scenario.name.starts_with("Figure 8: a majority"));
     let (about, steps) = (session.about(), session.scenarios[session.current].steps.clone());
-    session.grant(Wish::Act(Act::Crash(3)));
+    session.update(Msg::Act(ClusterMsg::Crash(3)));
     assert_eq!(session.about(), about, "what the scenario shows is still to come");
-    session.grant(Wish::GoOn);
-    session.grant(Wish::LeaveOut(steps.len() - 1));
+    session.update(Msg::GoOn);
+    session.update(Msg::LeaveOut(steps.len() - 1));
     assert!(session.about().contains("changed. Left out: "), "{}", session.about());
     let branch = session.branches.current().id.0;
-    session.grant(Wish::NameBranch { branch, name: "Goes well".to_owned() });
+    session.update(Msg::NameBranch { branch, name: "Goes well".to_owned() });
     let sent = Scenario::from_json(&session.scenario().to_file()).expect("it can be opened");
     assert_eq!((sent.name.as_str(), sent.about), ("Goes well", session.about()));
 }

@@ -3,15 +3,15 @@
 use mini_raft_core::sim::EventKind;
 
 use super::*;
-use crate::msg::{Act, EventFilter, EventsAbout, Follow, Wish};
+use crate::msg::{ClusterMsg, EventFilter, EventsAbout, Follow, Msg};
 use crate::session::tests::{loaded, take};
 
 fn ms(millis: u64) -> Micros {
     Micros::from_millis(millis)
 }
 
-fn at(millis: u64) -> Wish {
-    Wish::Seek { at_us: ms(millis).0 }
+fn at(millis: u64) -> Msg {
+    Msg::Seek { at_us: ms(millis).0 }
 }
 
 /// Returns a session that is paused at this moment.
@@ -34,13 +34,13 @@ fn shown(session: &PageSession) -> (Micros, u64, Vec<Event>, Vec<Event>) {
 }
 
 /// Returns the summary that the present branch would have if the run had been played from its start to its end.
-fn summary(session: &PageSession) -> Strip {
+fn summary(session: &PageSession) -> TimelineSummary {
     let mut timeline = session.branches.timeline().clone();
     let mut events = Vec::new();
     timeline.seek(timeline.end(), &mut events);
     events.clear();
     timeline.recall(0, &mut events);
-    let mut strip = Strip::default();
+    let mut strip = TimelineSummary::default();
     events.iter().for_each(|event| strip.observe(event));
     strip
 }
@@ -48,25 +48,25 @@ fn summary(session: &PageSession) -> Strip {
 #[test]
 fn only_a_move_to_a_distant_moment_is_a_leap() {
     let mut session = played(30_000);
-    let before = session.leaps;
-    session.grant(at(25_000));
-    session.grant(Wish::StepBack);
-    assert_eq!(session.leaps, before);
-    session.grant(at(1_000));
-    assert_eq!(session.leaps, before + 1);
-    session.grant(at(29_000));
-    let before = session.leaps;
-    session.grant(Wish::GoOn);
-    assert!(session.leaps > before, "it moves by eleven seconds");
-    let before = session.leaps;
-    session.grant(Wish::GoOn);
-    assert_eq!(session.leaps, before);
+    let before = session.jump_count;
+    session.update(at(25_000));
+    session.update(Msg::StepBack);
+    assert_eq!(session.jump_count, before);
+    session.update(at(1_000));
+    assert_eq!(session.jump_count, before + 1);
+    session.update(at(29_000));
+    let before = session.jump_count;
+    session.update(Msg::GoOn);
+    assert!(session.jump_count > before, "it moves by eleven seconds");
+    let before = session.jump_count;
+    session.update(Msg::GoOn);
+    assert_eq!(session.jump_count, before);
 }
 
 fn assert_painted(session: &PageSession, when: &str) {
-    let painted = |strip: &Strip| {
+    let painted = |strip: &TimelineSummary| {
         let commits: Vec<_> = strip.commits().collect();
-        (strip.reigns().to_vec(), strip.marks().to_vec(), commits)
+        (strip.leaderships().to_vec(), strip.marks().to_vec(), commits)
     };
     assert_eq!(painted(session.strip()), painted(&summary(session)), "{when}");
 }
@@ -75,11 +75,11 @@ fn assert_painted(session: &PageSession, when: &str) {
 #[test]
 fn one_goes_on_beyond_the_end_at_once() {
     let mut session = played(20_000);
-    session.grant(at(3_000));
-    session.grant(Wish::Play);
-    session.grant(Wish::GoOn);
+    session.update(at(3_000));
+    session.update(Msg::Play);
+    session.update(Msg::GoOn);
     assert_eq!((session.now(), session.playing), (ms(30_000), false));
-    session.grant(Wish::GoOn);
+    session.update(Msg::GoOn);
     assert_eq!(session.now(), ms(40_000));
     assert_painted(&session, "all of it is in the summary");
 }
@@ -90,7 +90,7 @@ fn the_past_is_remembered_wherever_one_goes() {
     let mut session = played(60_000);
     assert!(session.event_count > 10_000);
     for millis in [30_000, 5_000, 29_000, 59_000, 400, 30_100] {
-        session.grant(at(millis));
+        session.update(at(millis));
         let fresh = played(millis);
         assert_eq!(shown(&session), shown(&fresh), "at {millis} ms");
         let state_changes = |session: &PageSession| {
@@ -105,8 +105,8 @@ fn the_past_is_remembered_wherever_one_goes() {
 #[test]
 fn a_drag_stops_at_the_end_of_what_is_known() {
     let mut session = played(2_000);
-    session.grant(at(1_000));
-    session.grant(at(9_000));
+    session.update(at(1_000));
+    session.update(at(9_000));
     assert_eq!(session.now(), ms(2_000));
     assert!(!session.playing);
 }
@@ -116,24 +116,24 @@ fn a_drag_stops_at_the_end_of_what_is_known() {
 fn an_act_in_the_past_begins_a_branch() {
     let mut session = played(3_000);
     let old = shown(&session);
-    session.grant(at(1_000));
+    session.update(at(1_000));
     let fell = leader(&session);
-    session.grant(Wish::Act(Act::Crash(fell)));
+    session.update(Msg::Act(ClusterMsg::Crash(fell)));
     assert_eq!(session.branches.others().count(), 1);
     session.go_to(ms(3_000));
     assert_painted(&session, "in the new branch");
     let new = shown(&session);
-    assert!(session.strip().reigns().len() > 1, "another leader is elected");
-    session.grant(Wish::SwitchBranch(0));
+    assert!(session.strip().leaderships().len() > 1, "another leader is elected");
+    session.update(Msg::SwitchBranch(0));
     assert_eq!(shown(&session), old);
     assert_painted(&session, "in the old branch");
-    session.grant(Wish::SwitchBranch(1));
+    session.update(Msg::SwitchBranch(1));
     assert_eq!(shown(&session), new);
-    session.grant(Wish::NameBranch { branch: 0, name: "  calm  ".to_owned() });
+    session.update(Msg::NameBranch { branch: 0, name: "  calm  ".to_owned() });
     let (first, _) = session.branches.others().next().expect("the old one");
     assert_eq!(text::branches::name(first), "calm");
     assert!(text::branches::name(session.branches.current()).ends_with("crashes"));
-    session.grant(Wish::DeleteBranch(0));
+    session.update(Msg::DeleteBranch(0));
     assert_eq!(session.branches.others().count(), 0);
 }
 
@@ -142,17 +142,17 @@ fn what_was_done_is_undone_and_done_again() {
     let mut session = played(1_000);
     let before = shown(&session);
     let fell = leader(&session);
-    session.grant(Wish::Act(Act::Isolate(fell)));
-    session.grant(Wish::Act(Act::Crash(fell)));
+    session.update(Msg::Act(ClusterMsg::Isolate(fell)));
+    session.update(Msg::Act(ClusterMsg::Crash(fell)));
     let after = shown(&session);
-    session.grant(Wish::Undo);
-    session.grant(Wish::Undo);
+    session.update(Msg::Undo);
+    session.update(Msg::Undo);
     assert_eq!(shown(&session), before);
     assert_painted(&session, "undone");
-    session.grant(Wish::Undo);
+    session.update(Msg::Undo);
     assert_eq!(session.refusal(), Some(text::branches::NOTHING_TO_UNDO));
-    session.grant(Wish::Redo);
-    session.grant(Wish::Redo);
+    session.update(Msg::Redo);
+    session.update(Msg::Redo);
     assert_eq!(shown(&session), after);
     assert_eq!(session.branches.others().count(), 0, "nothing is left of it");
     assert_painted(&session, "done again");
@@ -168,13 +168,13 @@ fn the_summary_is_true_wherever_one_goes_and_whatever_one_does() {
             let node = rng.below(5) as u32;
             let branch = rng.below(6) as u32;
             match rng.below(9) {
-                0..3 => session.grant(at(rng.below(6_000))),
+                0..3 => session.update(at(rng.below(6_000))),
                 3 => session.go_to(session.now() + ms(rng.below(2_000))),
-                4 => session.grant(Wish::Act(Act::Crash(node))),
-                5 => session.grant(Wish::Act(Act::Restart(node))),
-                6 => session.grant(Wish::Undo),
-                7 => session.grant(Wish::Redo),
-                _ => session.grant(Wish::SwitchBranch(branch)),
+                4 => session.update(Msg::Act(ClusterMsg::Crash(node))),
+                5 => session.update(Msg::Act(ClusterMsg::Restart(node))),
+                6 => session.update(Msg::Undo),
+                7 => session.update(Msg::Redo),
+                _ => session.update(Msg::SwitchBranch(branch)),
             }
             assert_painted(&session, &format!("seed {seed}, turn {turn}"));
         }
@@ -186,10 +186,11 @@ fn the_summary_is_true_wherever_one_goes_and_whatever_one_does() {
 fn from_event_to_event_of_a_kind() {
     let mut session = played(1_000);
     let node = Some((leader(&session) + 1) % 5);
-    session.grant(Wish::FilterEvents(EventFilter { node, about: EventsAbout::Messages }));
+    session.update(Msg::FilterEvents(EventFilter { node, about: EventsAbout::Messages }));
     let mut seen = Vec::new();
-    for turn in [ListStep::Next, ListStep::Next, ListStep::Next, ListStep::Previous, ListStep::Previous] {
-        session.grant(Wish::StepEvent(turn));
+    for turn in [Direction::Next, Direction::Next, Direction::Next, Direction::Previous, Direction::Previous]
+    {
+        session.update(Msg::StepEvent(turn));
         let event = session.selected_event().expect("one is selected");
         let event = session.past().event(event).expect("it is remembered").clone();
         assert!(is_listed(&event, session.event_filter));
@@ -198,8 +199,8 @@ fn from_event_to_event_of_a_kind() {
     }
     assert!(seen[0] < seen[1] && seen[1] < seen[2]);
     assert_eq!((seen[3], seen[4]), (seen[1], seen[0]));
-    session.grant(Wish::FilterEvents(EventFilter { node: None, about: EventsAbout::Elections }));
-    session.grant(Wish::StepEvent(ListStep::Previous));
+    session.update(Msg::FilterEvents(EventFilter { node: None, about: EventsAbout::Elections }));
+    session.update(Msg::StepEvent(Direction::Previous));
     let event = session.selected_event().and_then(|event| session.past().event(event).cloned());
     assert!(matches!(
         event.expect("there was an election").kind,
@@ -207,10 +208,10 @@ fn from_event_to_event_of_a_kind() {
     ));
     // A healthy cluster holds no elections, so that the search ends without a result.
     let stood_at = session.now();
-    session.grant(Wish::StepEvent(ListStep::Next));
-    session.grant(Wish::StepEvent(ListStep::Next));
+    session.update(Msg::StepEvent(Direction::Next));
+    session.update(Msg::StepEvent(Direction::Next));
     while session.refusal().is_none() {
-        session.grant(Wish::StepEvent(ListStep::Next));
+        session.update(Msg::StepEvent(Direction::Next));
     }
     assert!(session.now() >= stood_at && session.now() < ms(1_000));
 }
@@ -220,9 +221,9 @@ fn from_event_to_event_of_a_kind() {
 fn who_searches_in_vain_sees_no_more_of_the_run_than_before() {
     for stands_at in [1_000, 2_000] {
         let mut session = played(2_000);
-        session.grant(at(stands_at));
+        session.update(at(stands_at));
         let before = shown(&session);
-        assert_eq!(session.step_to(ListStep::Next, |_| false), None);
+        assert_eq!(session.step_to(Direction::Next, |_| false), None);
         assert!(session.refusal().is_some());
         assert_eq!((shown(&session), session.branches.timeline().end()), (before, ms(2_000)));
         assert_painted(&session, "as before");
@@ -235,15 +236,15 @@ fn who_searches_in_vain_sees_no_more_of_the_run_than_before() {
 #[test]
 fn an_election_of_long_ago_is_found_and_what_led_to_it() {
     let mut session = played(60_000);
-    session.grant(Wish::FilterEvents(EventFilter { node: None, about: EventsAbout::Elections }));
-    session.grant(Wish::StepEvent(ListStep::Previous));
+    session.update(Msg::FilterEvents(EventFilter { node: None, about: EventsAbout::Elections }));
+    session.update(Msg::StepEvent(Direction::Previous));
     assert_eq!(session.refusal(), None);
     assert!(session.now() < ms(2_000), "{:?}", session.now());
     // The cause of an event is found even if the event is selected from far away.
     let Selection::Event(event) = session.selection else { panic!("it is selected") };
-    session.grant(Wish::GoOn);
-    session.grant(Wish::Select(Selection::Event(event)));
-    session.grant(Wish::Follow(Follow::Cause));
+    session.update(Msg::GoOn);
+    session.update(Msg::Select(Selection::Event(event)));
+    session.update(Msg::Follow(Follow::Cause));
     assert!(session.refusal().is_none() && session.now() < ms(2_000), "{:?}", session.refusal());
 }
 
@@ -253,10 +254,10 @@ fn an_effect_that_is_still_to_come_is_gone_to() {
     let mut session = played(1_000);
     let elected = |event: &&Event| text::event(event).contains("becomes the leader");
     let Event { seq, at, .. } = *session.past().events.iter().find(elected).expect("an election");
-    session.grant(Wish::JumpTo { at_us: at.0, event: seq });
+    session.update(Msg::JumpTo { at_us: at.0, event: seq });
     let stood = session.event_count;
     while session.event_count <= stood {
-        session.grant(Wish::Follow(Follow::Effect));
+        session.update(Msg::Follow(Follow::Effect));
         assert_eq!(session.refusal(), None);
     }
 }
@@ -265,10 +266,10 @@ fn an_effect_that_is_still_to_come_is_gone_to() {
 #[test]
 fn what_was_told_goes_when_it_was_shown_long_enough() {
     let mut session = played(3_000);
-    session.grant(at(1_000));
-    session.grant(Wish::Act(Act::Crash(0)));
+    session.update(at(1_000));
+    session.update(Msg::Act(ClusterMsg::Crash(0)));
     assert_eq!(session.notice().title, text::branches::BEGUN);
-    session.grant(Wish::Act(Act::Crash(0)));
+    session.update(Msg::Act(ClusterMsg::Crash(0)));
     assert!(session.refusal().is_some());
     for wall_ms in [0.0, 7_000.0, 9_000.0, 11_000.0] {
         session.forget_shown(wall_ms);
@@ -283,14 +284,14 @@ fn what_was_told_goes_when_it_was_shown_long_enough() {
 fn a_scenario_is_left_where_one_acts() {
     let mut session = loaded(|scenario| scenario.name.starts_with("Figure 8: a majority"));
     session.go_to(ms(50));
-    session.grant(Wish::Pause);
-    session.grant(Wish::Act(Act::Crash(3)));
+    session.update(Msg::Pause);
+    session.update(Msg::Act(ClusterMsg::Crash(3)));
     assert_eq!(session.notice().title, text::branches::GOES_ON);
     let (stood, steps) = (session.now(), session.branches.timeline().journal().len());
     take(&mut session, 0);
     assert!(session.playing && session.rest().is_empty());
     assert_eq!((session.now(), session.branches.others().count()), (stood, 1));
-    session.grant(Wish::Undo);
+    session.update(Msg::Undo);
     assert_eq!((session.now(), session.branches.timeline().journal().len()), (stood, steps));
 
     // Future steps can also be left out one by one, without moving there.
@@ -298,16 +299,16 @@ fn a_scenario_is_left_where_one_acts() {
     let names = |count: usize| format!("and {} more. Press play.", count - 1);
     for left in 1..4 {
         let last = session.branches.timeline().journal().len() - 1;
-        session.grant(Wish::LeaveOut(last));
+        session.update(Msg::LeaveOut(last));
         assert_eq!((session.now(), session.branches.timeline().journal().len()), (stood, steps - left));
     }
     assert_eq!(session.branches.others().count(), 2, "all of them in one branch");
     assert!(session.notice().title.ends_with(&names(3)), "{:?}", session.notice());
-    session.grant(Wish::LeaveOutRest);
+    session.update(Msg::LeaveOutRest);
     assert!(session.notice().title.ends_with(&names(rest)), "{:?}", session.notice());
-    session.grant(Wish::Act(Act::Restart(3)));
+    session.update(Msg::Act(ClusterMsg::Restart(3)));
     session.go_to(ms(400));
     assert_painted(&session, "without the rest");
-    session.grant(Wish::Undo);
+    session.update(Msg::Undo);
     assert!(session.now() == stood && session.rest().is_empty(), "undoing an act brings back no steps");
 }

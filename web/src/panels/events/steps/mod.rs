@@ -9,8 +9,8 @@ use mini_raft_core::time::Micros;
 use self::view::{StepLine, StepsView, steps};
 use crate::browser;
 use crate::model::RunSource;
-use crate::msg::Wish;
-use crate::state::{Refresh, use_run, use_shared, use_wishes};
+use crate::msg::Msg;
+use crate::state::{Refresh, use_dispatcher, use_run, use_shared};
 use crate::text::{moment, plural};
 use crate::ui::{For, sentence};
 
@@ -18,7 +18,7 @@ use crate::ui::{For, sentence};
 #[component]
 pub(super) fn Steps() -> impl IntoView {
     let view = use_run().view(Refresh::Text, steps);
-    let (stage, wishes) = (use_shared().stage, use_wishes());
+    let (stage, dispatcher) = (use_shared().stage, use_dispatcher());
     let summary = move || match view.read().count {
         0 => "Nothing is done in this run".to_owned(),
         count => format!("What is done in this run: {}", plural(count as u64, "step", "steps")),
@@ -31,7 +31,7 @@ pub(super) fn Steps() -> impl IntoView {
                  have happened."
             </p>
             <Show when=move || { view.read().rest() > 0 }>
-                <button type="button" on:click=move |_| wishes.send(Wish::LeaveOutRest)>
+                <button type="button" on:click=move |_| dispatcher.send(Msg::LeaveOutRest)>
                     {move || format!("Leave out all that is still to come ({})", view.read().rest())}
                 </button>
             </Show>
@@ -46,10 +46,10 @@ pub(super) fn Steps() -> impl IntoView {
 
 #[component]
 fn Step(view: Memo<StepsView>, step: StepLine) -> impl IntoView {
-    let wishes = use_wishes();
+    let dispatcher = use_dispatcher();
     let StepLine { place, at_us, text } = step;
     let leave_out = move |_| {
-        wishes.send(Wish::LeaveOut(place));
+        dispatcher.send(Msg::LeaveOut(place));
         // The button disappears, so the focus moves to the button that starts or pauses the run.
         browser::focus(".segments .primary");
     };
@@ -62,7 +62,7 @@ fn Step(view: Memo<StepsView>, step: StepLine) -> impl IntoView {
                 class="link"
                 type="button"
                 disabled=is_unknown
-                on:click=move |_| wishes.send(Wish::Seek { at_us })
+                on:click=move |_| dispatcher.send(Msg::Seek { at_us })
             >
                 {moment(Micros(at_us))}
             </button>

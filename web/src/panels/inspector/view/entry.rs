@@ -8,7 +8,7 @@ use mini_raft_core::sim::{self, Machine, Status, World};
 
 use super::{FieldView, InspectorView, Section, Why, what_if};
 use crate::model::log::{is_committed, log_of, running};
-use crate::model::what_if::safety::keeps_promises;
+use crate::model::what_if::safety::is_durability_guaranteed;
 use crate::text;
 
 const MAJORITY: Clause = Clause {
@@ -49,7 +49,7 @@ pub(super) fn view(world: &World, node: NodeId, index: Index) -> Option<Inspecto
         } else {
             why_not_committed(world, id)
         }),
-        sections: vec![about(entry), places(world, index, Some(id))],
+        sections: vec![about(entry), entry_on_nodes(world, index, Some(id))],
         more: vec![what_if::can_be_lost(world, node, index)],
         ..InspectorView::default()
     })
@@ -156,7 +156,8 @@ pub(super) fn why_not_committed(world: &World, id: EntryId) -> Why {
         );
     }
     let others = configuration.all_voters().into_iter().filter(|voter| !counted(voter));
-    let mut missing: Vec<_> = others.map(|voter| (lack(world, leader, voter, awaited), voter)).collect();
+    let mut missing: Vec<_> =
+        others.map(|voter| (why_not_counted(world, leader, voter, awaited), voter)).collect();
     // If enough reachable nodes will soon hold the entry, the unreachable ones are not the reason for the delay.
     if holders.len() + missing.iter().filter(|(lack, _)| !lack.is_out_of_reach()).count() >= needed {
         missing.retain(|(lack, _)| !lack.is_out_of_reach());
@@ -194,7 +195,7 @@ fn why_committed(world: &World, id: EntryId) -> Why {
             known_by(world, id),
             holders,
             world.machines().len(),
-            match keeps_promises(world) {
+            match is_durability_guaranteed(world) {
                 true => "Whoever leads next has it.",
                 false => {
                     "By the rules of Raft, the next leader has it. But here, a rule is left out, or a disk was lost."
@@ -213,7 +214,7 @@ fn compacted(world: &World, node: NodeId, index: Index) -> InspectorView {
             "It is committed and applied; a snapshot of the state machine stands for it now.",
             COMPACTED,
         )),
-        sections: vec![places(world, index, None)],
+        sections: vec![entry_on_nodes(world, index, None)],
         ..InspectorView::default()
     }
 }
@@ -234,7 +235,7 @@ fn about(entry: &Entry) -> Section {
 }
 
 /// Returns what each node has at this index. `id` is the entry there, unless it is in a snapshot.
-fn places(world: &World, index: Index, id: Option<EntryId>) -> Section {
+fn entry_on_nodes(world: &World, index: Index, id: Option<EntryId>) -> Section {
     let is_safe = id.is_none_or(|id| is_committed(world, id));
     let fields = world
         .machines()
@@ -274,7 +275,7 @@ fn counts(leader: &Node<Switchable>, voter: NodeId, index: Index) -> bool {
 
 /// The reason why a leader does not count a voter as a holder.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-enum Lack {
+enum NotCounted {
     Down,
     Paused,
     LinkCut,
@@ -285,10 +286,10 @@ enum Lack {
     Unheard,
 }
 
-impl Lack {
+impl NotCounted {
     /// Returns whether a node must be restarted or resumed, or a link healed, before the leader can count this voter.
     fn is_out_of_reach(self) -> bool {
-        matches!(self, Lack::Down | Lack::Paused | Lack::LinkCut | Lack::LinkBackCut)
+        matches!(self, NotCounted::Down | NotCounted::Paused | NotCounted::LinkCut | NotCounted::LinkBackCut)
     }
 
     /// Returns the reason as a sentence without its full stop.
@@ -297,15 +298,15 @@ impl Lack {
         let one = nodes.len() == 1;
         let (has, is) = if one { ("has", "is") } else { ("have", "are") };
         match self {
-            Lack::Down => format!("{names} {is} down"),
-            Lack::Paused => format!("{names} {is} paused"),
-            Lack::LinkCut if one => format!("The link to {names} is cut"),
-            Lack::LinkCut => format!("The links to {names} are cut"),
-            Lack::NotReached => format!("It has not reached {names} yet"),
-            Lack::InMemory => format!("{names} {has} it in memory, not yet on disk"),
-            Lack::LinkBackCut => format!("{names} {has} it, but the link back is cut"),
-            Lack::AnswerUnderWay => format!("{names} {has} it on disk, and the answer is on its way"),
-            Lack::Unheard => format!(
+            NotCounted::Down => format!("{names} {is} down"),
+            NotCounted::Paused => format!("{names} {is} paused"),
+            NotCounted::LinkCut if one => format!("The link to {names} is cut"),
+            NotCounted::LinkCut => format!("The links to {names} are cut"),
+            NotCounted::NotReached => format!("It has not reached {names} yet"),
+            NotCounted::InMemory => format!("{names} {has} it in memory, not yet on disk"),
+            NotCounted::LinkBackCut => format!("{names} {has} it, but the link back is cut"),
+            NotCounted::AnswerUnderWay => format!("{names} {has} it on disk, and the answer is on its way"),
+            NotCounted::Unheard => format!(
                 "{names} {has} it on disk; the leader learns this when {} its AppendEntries",
                 if one { "it answers" } else { "they answer" },
             ),
@@ -313,25 +314,25 @@ impl Lack {
     }
 }
 
-fn lack(world: &World, leader: &Node<Switchable>, voter: NodeId, id: EntryId) -> Lack {
+fn why_not_counted(world: &World, leader: &Node<Switchable>, voter: NodeId, id: EntryId) -> NotCounted {
     if voter == leader.id() {
-        return Lack::InMemory;
+        return NotCounted::InMemory;
     }
     let network = world.network();
     let machine = world.machine(voter);
     match machine.map_or(Status::Crashed, Machine::status) {
-        Status::Crashed => return Lack::Down,
-        Status::Paused => return Lack::Paused,
+        Status::Crashed => return NotCounted::Down,
+        Status::Paused => return NotCounted::Paused,
         Status::Running => {}
     }
     let holds = machine.and_then(Machine::node).filter(|node| node.log().holds(id));
     match holds {
-        _ if network.is_cut(leader.id(), voter) => Lack::LinkCut,
-        None => Lack::NotReached,
-        Some(node) if node.durable_index() < id.index => Lack::InMemory,
-        Some(_) if network.is_cut(voter, leader.id()) => Lack::LinkBackCut,
-        Some(_) if answers(world, voter, leader, id.index) => Lack::AnswerUnderWay,
-        Some(_) => Lack::Unheard,
+        _ if network.is_cut(leader.id(), voter) => NotCounted::LinkCut,
+        None => NotCounted::NotReached,
+        Some(node) if node.durable_index() < id.index => NotCounted::InMemory,
+        Some(_) if network.is_cut(voter, leader.id()) => NotCounted::LinkBackCut,
+        Some(_) if answers(world, voter, leader, id.index) => NotCounted::AnswerUnderWay,
+        Some(_) => NotCounted::Unheard,
     }
 }
 
@@ -351,12 +352,12 @@ mod tests {
     use mini_raft_core::sim::{Command, Target};
 
     use super::*;
-    use crate::model::test_run::Sample;
+    use crate::model::test_run::TestRun;
     use crate::msg::Selection;
     use crate::panels::inspector::view::inspector_view_of;
 
     /// Returns the answer to the question why the entry at `index` of this node is committed or not.
-    fn answer(sample: &Sample, node: NodeId, index: u64) -> String {
+    fn answer(sample: &TestRun, node: NodeId, index: u64) -> String {
         let entry = Selection::Entry { node: node.0, index };
         inspector_view_of(sample.world(), sample.past(), entry).why.map(|why| why.answer).unwrap_or_default()
     }
@@ -364,7 +365,7 @@ mod tests {
     /// A leader that is cut off has an entry at an index where another entry is committed meanwhile.
     #[test]
     fn an_entry_whose_place_is_taken_is_not_waited_for() {
-        let (mut sample, old) = Sample::with_leader();
+        let (mut sample, old) = TestRun::with_leader();
         sample.isolate(old);
         sample.set("city", "Oslo");
         sample.run_until(|world| world.leader().is_some_and(|leader| leader != old));
@@ -376,7 +377,7 @@ mod tests {
     /// Once a disk is lost, Raft cannot promise that committed entries stay, and the inspector says so.
     #[test]
     fn nothing_is_promised_once_a_disk_was_lost() {
-        let (mut sample, leader) = Sample::with_leader();
+        let (mut sample, leader) = TestRun::with_leader();
         sample.run_for(200);
         assert!(answer(&sample, leader, 1).ends_with("Whoever leads next has it."));
         let other = Target::Node(NodeId((leader.0 + 1) % 5));

@@ -4,8 +4,8 @@ use mini_raft_core::raft::{Body, Clause, Fact, Message};
 use mini_raft_core::sim::{Event, EventKind, NetworkPayload};
 
 use super::message_fields::message_fields;
-use super::{BECAUSE, ChainView, FieldView, InspectorView, Past, RelatedView, Section, Why};
-use crate::model::causes::{Root, because, chain};
+use super::{CAUSE, ChainView, FieldView, InspectorView, Past, RelatedView, Section, Why};
+use crate::model::causes::{RootCause, cause_of, chain};
 use crate::panels::inspector::strings;
 use crate::text;
 
@@ -74,7 +74,7 @@ pub(super) fn rule(past: Past, event: &Event) -> Option<Clause> {
         | EventKind::Append { .. }
         | EventKind::Truncate { .. }
         | EventKind::Commit { .. }
-        | EventKind::Snapshot { .. } => because(past, event).and_then(|fact| match &fact.kind {
+        | EventKind::Snapshot { .. } => cause_of(past, event).and_then(|fact| match &fact.kind {
             EventKind::Fact(fact) => Some(fact.clause()),
             _ => None,
         }),
@@ -104,27 +104,27 @@ fn message(kind: &EventKind) -> Option<Section> {
 fn chain_view(past: Past, event: &Event) -> ChainView {
     // The chain starts with the event itself, which the inspector already shows at the top.
     let chain = chain(past, event);
-    let told_from = chain.events.last().copied().filter(|_| chain.root == Root::Forgotten);
+    let known_from = chain.events.last().copied().filter(|_| chain.root == RootCause::Forgotten);
     let causes: Vec<&Event> =
-        chain.events.into_iter().skip(1).filter(|event| tells_something(&event.kind)).collect();
+        chain.events.into_iter().skip(1).filter(|event| is_informative(&event.kind)).collect();
     let left_out = causes.len().saturating_sub(NEAR_MAX + FAR_MAX);
     let is_shown = |place: &usize| *place < NEAR_MAX || *place >= NEAR_MAX + left_out;
     let steps = (0..causes.len()).filter(is_shown).map(|place| RelatedView {
         event: causes[place].seq,
-        how: BECAUSE,
+        how: CAUSE,
         text: strings::brief(causes[place]),
     });
     ChainView {
         steps: steps.collect(),
         left_out: (left_out > 0).then_some((NEAR_MAX, left_out)),
         root: strings::root(chain.root),
-        goes_on_at: told_from.map(|event| (event.at.0, event.seq)),
+        continues_at: known_from.map(|event| (event.at.0, event.seq)),
     }
 }
 
 /// Returns whether an event belongs in the list. The events of sending a message or writing to a disk only connect the
 /// rules before and after them, so they are left out.
-fn tells_something(kind: &EventKind) -> bool {
+fn is_informative(kind: &EventKind) -> bool {
     match kind {
         EventKind::Fact(fact) => !matches!(fact, Fact::MatchAdvanced { .. }),
         EventKind::Send { .. }

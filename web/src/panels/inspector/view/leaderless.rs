@@ -22,7 +22,7 @@ pub(super) fn view(world: &World) -> InspectorView {
             ("Nobody leads at the moment", "What happens now?", who_will_ask(world), starts)
         }
         Some(ballot) if ballot.could_win => {
-            let states: Vec<String> = asking.iter().map(|node| standing(node)).collect();
+            let states: Vec<String> = asking.iter().map(|node| vote_count(node)).collect();
             let answer = format!(
                 "{}. If nobody gets enough, they ask again once their timers run out.",
                 states.join("; "),
@@ -31,7 +31,7 @@ pub(super) fn view(world: &World) -> InspectorView {
         }
         ballot => {
             let answer = match ballot {
-                Some(ballot) => hopeless(world, &ballot),
+                Some(ballot) => why_nobody_can_win(world, &ballot),
                 None => format!("No node may stand for election: {}.{}", obstacles(world), lost_disks(world)),
             };
             ("Nobody can be elected", "Why can nobody be elected?", answer, MAJORITY)
@@ -54,7 +54,7 @@ fn who_will_ask(world: &World) -> String {
 }
 
 /// Explains why even the node with the best chance cannot win.
-fn hopeless(world: &World, ballot: &Ballot) -> String {
+fn why_nobody_can_win(world: &World, ballot: &Ballot) -> String {
     let (needed, granted) = (ballot.needed, ballot.granted());
     let mut answer = format!(
         "A candidate needs {needed} of {} votes, and no node can get more than {}, its own counted ({}).",
@@ -81,7 +81,7 @@ fn hopeless(world: &World, ballot: &Ballot) -> String {
 }
 
 /// Describes how many votes a candidate has.
-fn standing(node: &Node<Switchable>) -> String {
+fn vote_count(node: &Node<Switchable>) -> String {
     let (votes, term) = match node.role() {
         RoleName::Candidate => ("votes", format!("in term {}", node.current_term())),
         _ => ("pre-votes", format!("to stand in term {}", node.current_term().next())),

@@ -5,7 +5,7 @@ use mini_raft_core::sim::{Endpoint, World};
 
 use super::{FieldView, InspectorView, LinkSettings, Section};
 use crate::model::RunSource;
-use crate::msg::{Act, NetworkWish};
+use crate::msg::{ClusterMsg, NetworkUpdate};
 use crate::text;
 
 /// Returns the view of a link, or `None` if there is no link between these nodes.
@@ -34,8 +34,8 @@ pub(super) fn view(world: &World, from: NodeId, to: NodeId) -> Option<InspectorV
 }
 
 /// Returns the settings that the user can change in this kind of run, or `None` if there are none.
-pub(super) fn changeable(link: LinkSettings, source: RunSource) -> Option<LinkSettings> {
-    let allows = |act: Act| source.forbids(&act).is_empty();
-    let sliders = link.sliders.filter(|_| allows(Act::Network(NetworkWish::default())));
-    allows(Act::Cut { from: link.from, to: link.to }).then_some(LinkSettings { sliders, ..link })
+pub(super) fn editable_settings(link: LinkSettings, source: RunSource) -> Option<LinkSettings> {
+    let allows = |msg: ClusterMsg| source.forbids(&msg).is_empty();
+    let sliders = link.sliders.filter(|_| allows(ClusterMsg::Network(NetworkUpdate::default())));
+    allows(ClusterMsg::Cut { from: link.from, to: link.to }).then_some(LinkSettings { sliders, ..link })
 }

@@ -6,7 +6,7 @@ use mini_raft_core::time::Micros;
 
 use super::message_fields::message_fields;
 use super::{FieldView, InspectorView, Past, Section, Why};
-use crate::model::causes::because;
+use crate::model::causes::cause_of;
 use crate::model::related_events::sending;
 use crate::text;
 
@@ -70,7 +70,7 @@ fn state_of(flight: &Flight) -> String {
 
 /// Explains why the message was sent.
 fn reason(past: Past, sent: &Event) -> Option<String> {
-    let cause = because(past, sent)?;
+    let cause = cause_of(past, sent)?;
     let ago: Micros = sent.at - cause.at;
     let when = if ago == Micros::ZERO { String::new() } else { format!(" ({} before)", text::span(ago)) };
     Some(format!("It was sent because of this{when}: {}", text::event(cause)))

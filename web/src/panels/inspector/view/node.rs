@@ -26,7 +26,7 @@ pub(super) fn view(world: &World, past: Past, id: NodeId) -> Option<InspectorVie
             let HardState { current_term, voted_for, .. } = machine.disk().hard_state();
             view.heading = "Crashed: only its disk is left".to_owned();
             view.term = Some(current_term.0);
-            let fields = kept_fields(id, current_term, voted_for, machine.disk().log());
+            let fields = persistent_fields(id, current_term, voted_for, machine.disk().log());
             view.sections.push(Section { title: "Persistent state", note: "on disk", fields });
         }
         Some(node) => {
@@ -73,7 +73,7 @@ fn heading(status: Status, node: &Node<Switchable>) -> String {
 }
 
 /// Returns the fields that Figure 2 calls persistent.
-fn kept_fields(id: NodeId, term: Term, voted_for: Option<NodeId>, log: &Log) -> Vec<FieldView> {
+fn persistent_fields(id: NodeId, term: Term, voted_for: Option<NodeId>, log: &Log) -> Vec<FieldView> {
     vec![
         FieldView::of_term("current_term", term).of_node(id, FieldName::CurrentTerm),
         FieldView::new("voted_for", text::or_none(voted_for)).of_node(id, FieldName::VotedFor),
@@ -82,7 +82,7 @@ fn kept_fields(id: NodeId, term: Term, voted_for: Option<NodeId>, log: &Log) -> 
 }
 
 fn persistent(world: &World, node: &Node<Switchable>) -> Section {
-    let mut fields = kept_fields(node.id(), node.current_term(), node.voted_for(), node.log());
+    let mut fields = persistent_fields(node.id(), node.current_term(), node.voted_for(), node.log());
     let synced = node.durable_index().min(node.log().last().index);
     fields.push(FieldView::new("synced to", synced).of_node(node.id(), FieldName::Synced));
     // The voters are listed only if not every node is one, or while the configuration changes.
@@ -226,17 +226,17 @@ fn why(world: &World, past: Past, machine: &Machine) -> Option<Why> {
             event::STARTS,
         ));
     };
-    Some(why_so(past, machine, last))
+    Some(why_in_state(past, machine, last))
 }
 
 /// Explains why a leader leads, while the first question about it is why an entry is not committed.
 fn why_leader(world: &World, past: Past, machine: &Machine) -> Option<Why> {
     first_open(world, machine.node()?)?;
-    past.important.last_of(machine.id()).map(|last| why_so(past, machine, last))
+    past.important.last_of(machine.id()).map(|last| why_in_state(past, machine, last))
 }
 
 /// Explains the state of a node by the event that led to it.
-fn why_so(past: Past, machine: &Machine, last: &Event) -> Why {
+fn why_in_state(past: Past, machine: &Machine, last: &Event) -> Why {
     let question = match (&last.kind, machine.node()) {
         (_, None) => format!("Why is {} down?", machine.id()),
         (EventKind::Pause, _) => format!("Why is {} paused?", machine.id()),

@@ -7,12 +7,12 @@ use mini_raft_core::time::Micros;
 
 use super::*;
 use crate::model::RunSource;
-use crate::model::related_events::LED_TO;
-use crate::model::test_run::{Sample, other_than};
-use crate::msg::Wish;
+use crate::model::related_events::EFFECT;
+use crate::model::test_run::{TestRun, other_than};
+use crate::msg::Msg;
 use crate::text;
 
-fn inspect(sample: &Sample, selection: Selection) -> InspectorView {
+fn inspect(sample: &TestRun, selection: Selection) -> InspectorView {
     inspector_view_of(sample.world(), sample.past(), selection)
 }
 
@@ -27,7 +27,7 @@ fn answer(view: &InspectorView) -> &str {
 
 #[test]
 fn a_leader_is_shown_as_the_guide_draws_it() {
-    let (sample, leader) = Sample::with_entry();
+    let (sample, leader) = TestRun::with_entry();
     let view = inspect(&sample, Selection::Node(leader.0));
     assert_eq!(title(sample.world(), Selection::Node(leader.0)), leader.to_string());
     assert_eq!(view.heading, "Leader of term 1");
@@ -46,7 +46,7 @@ fn a_leader_is_shown_as_the_guide_draws_it() {
 /// Lesson 1 sends students there.
 #[test]
 fn a_leader_says_why_it_leads_also_while_an_entry_waits() {
-    let (mut sample, leader) = Sample::with_leader();
+    let (mut sample, leader) = TestRun::with_leader();
     for step in 1..=3 {
         sample.crash(other_than(leader, step));
     }
@@ -60,18 +60,18 @@ fn a_leader_says_why_it_leads_also_while_an_entry_waits() {
 
 #[test]
 fn where_nothing_is_selected_the_leader_is_shown() {
-    let (sample, leader) = Sample::with_leader();
+    let (sample, leader) = TestRun::with_leader();
     let view = inspect(&sample, Selection::Nothing);
     assert_eq!(view.subject, Subject::Leader(leader.0));
     assert_eq!(title(sample.world(), Selection::Nothing), leader.to_string());
-    let start = Sample::new(mini_raft_core::sim::Setup::default());
+    let start = TestRun::new(mini_raft_core::sim::Setup::default());
     assert_eq!(title(start.world(), Selection::Nothing), "No leader");
 }
 
 /// The answer names the nodes that hold the entry by the leader's count, and what delays each of the others.
 #[test]
 fn an_entry_says_why_it_is_not_committed_yet() {
-    let (mut sample, leader) = Sample::with_leader();
+    let (mut sample, leader) = TestRun::with_leader();
     let (down, cut, paused) = (other_than(leader, 1), other_than(leader, 2), other_than(leader, 3));
     sample.crash(down);
     sample.command(Command::Cut { from: Target::Node(leader), to: Target::Node(cut), both: false });
@@ -102,7 +102,7 @@ fn an_entry_says_why_it_is_not_committed_yet() {
 
 #[test]
 fn a_committed_entry_says_who_knows_it_and_where_it_is() {
-    let (sample, leader) = Sample::with_entry();
+    let (sample, leader) = TestRun::with_entry();
     let view = inspect(&sample, Selection::Entry { node: leader.0, index: 2 });
     assert!(answer(&view).starts_with("It is committed: node-0, node-1, node-2, node-3 and node-4 know it"));
     assert_eq!(value(&view, "Entry", "command").as_deref(), Some("set city to “Oslo”"));
@@ -115,7 +115,7 @@ fn a_committed_entry_says_who_knows_it_and_where_it_is() {
 
 #[test]
 fn an_entry_that_is_compacted_away_says_so() {
-    let (mut sample, leader) = Sample::with_entry();
+    let (mut sample, leader) = TestRun::with_entry();
     sample.command(Command::Snapshot { node: Target::Node(leader) });
     sample.run_for(20);
     let view = inspect(&sample, Selection::Entry { node: leader.0, index: 1 });
@@ -125,7 +125,7 @@ fn an_entry_that_is_compacted_away_says_so() {
 
 #[test]
 fn a_crashed_node_says_what_it_lost_and_what_it_keeps() {
-    let (mut sample, leader) = Sample::with_leader();
+    let (mut sample, leader) = TestRun::with_leader();
     sample.crash(leader);
     sample.run_for(2_000);
     let view = inspect(&sample, Selection::Node(leader.0));
@@ -139,7 +139,7 @@ fn a_crashed_node_says_what_it_lost_and_what_it_keeps() {
 
 #[test]
 fn a_candidate_says_whose_votes_it_has() {
-    let mut sample = Sample::new(mini_raft_core::sim::Setup::default());
+    let mut sample = TestRun::new(mini_raft_core::sim::Setup::default());
     let stands = |world: &World| {
         let mut nodes = world.machines().iter().filter_map(|machine| machine.node());
         nodes.find(|node| node.votes_granted().count() > 0 && node.leader().is_none()).map(|node| node.id())
@@ -160,7 +160,7 @@ fn a_candidate_says_whose_votes_it_has() {
 /// A message has the same fields while it is in flight and after it has arrived.
 #[test]
 fn a_message_is_told_on_its_way_and_after_it() {
-    let (mut sample, leader) = Sample::with_leader();
+    let (mut sample, leader) = TestRun::with_leader();
     sample.set("city", "Oslo");
     let is_append = |flight: &&mini_raft_core::sim::Flight| {
         text::message_name(&flight.payload) == "AppendEntries with 1 entry"
@@ -182,7 +182,7 @@ fn a_message_is_told_on_its_way_and_after_it() {
 
 #[test]
 fn a_link_shows_its_settings() {
-    let (mut sample, _) = Sample::with_leader();
+    let (mut sample, _) = TestRun::with_leader();
     sample.command(Command::Cut { from: Target::Node(NodeId(1)), to: Target::Node(NodeId(3)), both: false });
     let cut = inspect(&sample, Selection::Link { from: 1, to: 3 });
     assert_eq!(cut.heading, "node-1 → node-3: cut, it drops everything");
@@ -197,20 +197,20 @@ fn a_link_shows_its_settings() {
 /// and only if the nodes allow it.
 #[test]
 fn of_a_link_only_what_can_be_changed_is_offered() {
-    let (sample, _) = Sample::with_leader();
+    let (sample, _) = TestRun::with_leader();
     let link = inspect(&sample, Selection::Link { from: 1, to: 3 }).link.expect("settings");
-    assert_eq!(link::changeable(link, RunSource::Simulation), Some(link));
-    let live = |chaos, now| link::changeable(link, RunSource::Live { chaos, now });
+    assert_eq!(link::editable_settings(link, RunSource::Simulation), Some(link));
+    let live = |chaos, now| link::editable_settings(link, RunSource::Live { chaos, now });
     assert_eq!(live(true, true), Some(LinkSettings { sliders: None, ..link }));
     assert_eq!(
-        [live(false, true), live(true, false), link::changeable(link, RunSource::Recording)],
+        [live(false, true), live(true, false), link::editable_settings(link, RunSource::Recording)],
         [None; 3]
     );
 }
 
 #[test]
 fn an_event_says_its_rule_its_cause_and_what_it_led_to() {
-    let (sample, leader) = Sample::with_leader();
+    let (sample, leader) = TestRun::with_leader();
     let elected = sample
         .events
         .iter()
@@ -224,13 +224,13 @@ fn an_event_says_its_rule_its_cause_and_what_it_led_to() {
     assert!(why.question.starts_with(&format!("{leader} becomes the leader of term 1")));
     assert_eq!(why.rule.map(|rule| rule.section), Some("§5.2"));
     let cause = &view.related[0];
-    assert_eq!(cause.how, BECAUSE);
+    assert_eq!(cause.how, CAUSE);
     assert!(cause.text.ends_with("it has 3, and a majority is 3."), "{}", cause.text);
-    assert_eq!(view.related.iter().filter(|related| related.how == BECAUSE).count(), 3, "each vote");
+    assert_eq!(view.related.iter().filter(|related| related.how == CAUSE).count(), 3, "each vote");
     let back = inspect(&sample, Selection::Event(cause.event));
-    assert!(back.related.iter().any(|related| related.how == LED_TO && related.event == elected.seq));
+    assert!(back.related.iter().any(|related| related.how == EFFECT && related.event == elected.seq));
     assert!(back.related[0].text.ends_with(": vote granted."), "{}", back.related[0].text);
-    assert!(view.related.iter().any(|related| related.how == LED_TO && related.event > elected.seq));
+    assert!(view.related.iter().any(|related| related.how == EFFECT && related.event > elected.seq));
     let chain = view.chain.expect("it did not come of itself");
     assert!(chain.steps[0].text.contains(" counts the vote of "), "{chain:?}");
     assert_eq!(chain.root, "It began by itself: a timer ran out.");
@@ -238,7 +238,7 @@ fn an_event_says_its_rule_its_cause_and_what_it_led_to() {
 
 #[test]
 fn what_changes_on_a_node_can_be_asked() {
-    let (sample, leader) = Sample::with_leader();
+    let (sample, leader) = TestRun::with_leader();
     let sections = inspect(&sample, Selection::Node(other_than(leader, 1).0)).sections;
     let fields = sections.iter().flat_map(|section| &section.fields);
     assert_eq!(fields.filter(|field| field.last_change_of.is_some()).count(), 7);
@@ -247,11 +247,11 @@ fn what_changes_on_a_node_can_be_asked() {
 /// A node that is cut off asks for pre-votes, and its requests reach no other node.
 #[test]
 fn a_lost_election_says_who_was_not_reached() {
-    let (mut sample, leader) = Sample::with_leader();
+    let (mut sample, leader) = TestRun::with_leader();
     let cut = other_than(leader, 1);
     sample.isolate(cut);
     sample.run_for(2_000);
-    let text = |sample: &Sample, node: NodeId| {
+    let text = |sample: &TestRun, node: NodeId| {
         let view = inspect(sample, Selection::Node(node.0));
         let why = view.more.into_iter().find(|why| why.question.contains("term 2"));
         why.unwrap_or_else(|| panic!("{node} stood"))
@@ -269,7 +269,7 @@ fn a_candidate_that_is_behind_is_told_so_by_each_voter() {
     let mut setup = mini_raft_core::sim::Setup::default();
     setup.config.pre_vote = false;
     setup.config.check_quorum = false;
-    let mut sample = Sample::new(setup);
+    let mut sample = TestRun::new(setup);
     sample.run_until(|world| world.leader().is_some());
     sample.run_for(60);
     let leader = sample.world().leader().expect("one leads");
@@ -294,7 +294,7 @@ fn a_candidate_that_is_behind_is_told_so_by_each_voter() {
 /// The winner of an election has no question about why it did not win. The answer for a follower names its leader.
 #[test]
 fn a_follower_says_why_it_does_not_lead() {
-    let (sample, leader) = Sample::with_leader();
+    let (sample, leader) = TestRun::with_leader();
     let view = inspect(&sample, Selection::Node(leader.0));
     assert!(view.more.iter().all(|why| !why.question.contains("not win")), "{:?}", view.more);
     let follower = other_than(leader, 1);
@@ -307,8 +307,8 @@ fn a_follower_says_why_it_does_not_lead() {
 /// Nodes and entries have questions about possible elections, crashes and losses.
 #[test]
 fn what_if_is_asked_of_nodes_and_entries() {
-    let (mut sample, leader) = Sample::with_leader();
-    let answer_to = |sample: &Sample, selection, question: &str| {
+    let (mut sample, leader) = TestRun::with_leader();
+    let answer_to = |sample: &TestRun, selection, question: &str| {
         let more = inspect(sample, selection).more;
         let why = more.into_iter().find(|why| why.question == question);
         why.unwrap_or_else(|| panic!("nobody asks: {question}")).answer
@@ -334,7 +334,7 @@ fn what_if_is_asked_of_nodes_and_entries() {
 /// both its sending and that command.
 #[test]
 fn what_is_selected_leads_to_the_events_that_made_it_so() {
-    let (mut sample, leader) = Sample::with_entry();
+    let (mut sample, leader) = TestRun::with_entry();
     let entry = inspect(&sample, Selection::Entry { node: leader.0, index: 2 });
     let hows: Vec<&str> = entry.related.iter().map(|related| related.how).collect();
     assert_eq!(hows[0], "Proposed");
@@ -360,7 +360,7 @@ fn what_is_selected_leads_to_the_events_that_made_it_so() {
 #[test]
 fn an_entry_that_can_be_lost_names_who_would_take_it_away() {
     let mut session = figure_8_at(109);
-    session.grant(Wish::Select(Selection::Entry { node: 0, index: 3 }));
+    session.update(Msg::Select(Selection::Entry { node: 0, index: 3 }));
     let more = inspector_view(&session).more;
     let why = more.iter().find(|why| why.question == "Could entry 3 still be lost?").expect("it is asked");
     assert!(why.answer.starts_with("Yes: node-4, which is down, does not have it"), "{}", why.answer);
@@ -372,8 +372,8 @@ fn figure_8_at(millis: u64) -> PageSession {
     let mut session = PageSession::new(1.0);
     let is_it = |play: &mini_raft_core::scenario::Scenario| play.name == "Figure 8: a majority is not enough";
     let place = session.scenarios().0.iter().position(is_it).expect("it is in the library");
-    session.grant(Wish::LoadScenario(place));
-    session.grant(Wish::Visit { at_us: millis * 1_000 });
+    session.update(Msg::LoadScenario(place));
+    session.update(Msg::Visit { at_us: millis * 1_000 });
     assert_eq!(session.world().now(), Micros::from_millis(millis));
     session
 }
@@ -401,9 +401,9 @@ fn a_new_leader_with_older_entries_says_what_it_waits_for() {
 
 #[test]
 fn an_answer_is_on_its_way_only_while_one_is() {
-    let (mut sample, leader) = Sample::with_leader();
+    let (mut sample, leader) = TestRun::with_leader();
     sample.set("city", "Oslo");
-    let text = |sample: &Sample| {
+    let text = |sample: &TestRun| {
         let why = inspect(sample, Selection::Entry { node: leader.0, index: 2 }).why;
         why.map(|why| why.answer).unwrap_or_default()
     };

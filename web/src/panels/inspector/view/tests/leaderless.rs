@@ -7,7 +7,7 @@ use crate::model::election::candidates;
 
 #[test]
 fn without_a_leader_the_real_situation_is_told() {
-    let mut sample = Sample::new(mini_raft_core::sim::Setup::default());
+    let mut sample = TestRun::new(mini_raft_core::sim::Setup::default());
     let start = inspect(&sample, Selection::Nothing);
     assert_eq!(start.heading, "Nobody leads at the moment");
     assert!(answer(&start).starts_with("No node asks for votes yet."), "{}", answer(&start));
@@ -31,8 +31,8 @@ fn without_a_leader_the_real_situation_is_told() {
 /// With one disk lost, two crashes are enough to prevent all elections. With three disks lost, no restart helps.
 #[test]
 fn without_the_votes_of_lost_disks_nobody_can_be_elected() {
-    let (mut sample, leader) = Sample::with_leader();
-    let wipe = |sample: &mut Sample, node: NodeId| {
+    let (mut sample, leader) = TestRun::with_leader();
+    let wipe = |sample: &mut TestRun, node: NodeId| {
         let node = Target::Node(node);
         for command in [Command::Crash { node }, Command::Wipe { node }, Command::Restart { node }] {
             sample.command(command);
@@ -67,12 +67,12 @@ fn without_the_votes_of_lost_disks_nobody_can_be_elected() {
 /// With three of five nodes down, the inspector says that nobody can be elected, and which nodes must come back.
 #[test]
 fn without_a_majority_it_says_who_could_restore_it() {
-    let (mut sample, leader) = Sample::with_leader();
+    let (mut sample, leader) = TestRun::with_leader();
     let down = [leader, other_than(leader, 1), other_than(leader, 2)];
     for node in down {
         sample.crash(node);
     }
-    let view_of = |sample: &Sample| inspect(sample, Selection::Nothing);
+    let view_of = |sample: &TestRun| inspect(sample, Selection::Nothing);
     let view = view_of(&sample);
     assert_eq!(view.heading, "Nobody can be elected");
     assert!(answer(&view).starts_with("A candidate needs 3 of 5 votes, and no node can get more than 2"));
