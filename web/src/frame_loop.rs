@@ -10,7 +10,7 @@ use wasm_bindgen::JsCast;
 use wasm_bindgen::closure::Closure;
 
 use crate::browser::{self, Connection, WebWorker};
-use crate::msg::Msg;
+use crate::msg::{Msg, PlaybackMsg};
 use crate::navigation::Navigation;
 use crate::panels::stage::Animation;
 use crate::session::{Download, PageSession, WorkerTask};
@@ -151,7 +151,8 @@ impl FrameLoop {
         self.navigation.follow_browser(session);
         let msgs = self.dispatcher.take();
         // Dragging the timeline replaces no run, and has no time to spare.
-        let may_change_run = session.is_reading() || msgs.iter().any(|msg| !matches!(msg, Msg::Seek { .. }));
+        let may_change_run = session.is_reading()
+            || msgs.iter().any(|msg| !matches!(msg, Msg::Playback(PlaybackMsg::Seek { .. })));
         if may_change_run {
             self.navigation.save(session);
         }

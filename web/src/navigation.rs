@@ -10,7 +10,7 @@ use leptos::prelude::window_event_listener_untyped;
 
 use crate::browser::{self, Connection, Storage};
 use crate::model::fragment;
-use crate::msg::Msg;
+use crate::msg::{LibraryMsg, Msg};
 use crate::session::{Bookmark, PageSession, Subject, Tone};
 use crate::state::RunHandle;
 
@@ -65,7 +65,7 @@ impl Navigation {
             let link = browser::fragment();
             let is_link = fragment::parse(&link).is_some();
             if is_return && !is_link {
-                session.update(Msg::LoadScenario(0));
+                session.update(LibraryMsg::Load(0));
             }
             session.update(Msg::OpenLink(link));
             let is_searching = session.hunt().is_some_and(|hunt| hunt.is_running);

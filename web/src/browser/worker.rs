@@ -7,7 +7,7 @@ use wasm_bindgen::{JsCast, JsValue};
 use web_sys::{DedicatedWorkerGlobalScope, Event, HtmlLinkElement, MessageEvent};
 
 use super::{find, listen};
-use crate::msg::{Msg, OddsMsg};
+use crate::msg::Msg;
 use crate::session::odds::answer;
 use crate::session::rules::{SEARCH, search};
 use crate::state::Dispatcher;
@@ -34,7 +34,7 @@ impl WebWorker {
     /// Starts a worker, and sends each part of its answer as a wish. If the browser refuses, the answer says so.
     pub fn start(question: &str, dispatcher: Dispatcher) -> Option<WebWorker> {
         let hear = move |part: Option<String>| {
-            dispatcher.send(Msg::Odds(OddsMsg::Hear(part.unwrap_or_else(|| NO_WORKER.to_owned()))));
+            dispatcher.send(Msg::WorkerOutput(part.unwrap_or_else(|| NO_WORKER.to_owned())));
         };
         let Some(worker) = WebWorker::ask(question) else {
             hear(None);

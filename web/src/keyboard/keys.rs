@@ -1,7 +1,7 @@
 //! The actions of the keyboard shortcuts.
 
 use crate::model::what_if::Overlay;
-use crate::msg::{Direction, Follow, Msg, Selection};
+use crate::msg::{Direction, Follow, Msg, PlaybackMsg, Selection, SelectionMsg};
 
 /// Number of steps by which a key moves the speed slider.
 const STEPS_OF_A_KEY: i32 = 5;
@@ -40,18 +40,18 @@ pub(super) fn action_of_key(key: &str, nodes: u32, focused: Option<u32>) -> Opti
     let send = |msg| Some(KeyAction::Send(msg));
     match key {
         // A presenter's remote sends `.` to blank the screen, and Page Down and Page Up to change the slide.
-        " " | "." => send(Msg::TogglePlay),
-        "ArrowRight" | "PageDown" => send(Msg::StepForward),
-        "ArrowLeft" | "PageUp" => send(Msg::StepBack),
-        "m" => send(Msg::SelectMessage(Direction::Next)),
-        "M" => send(Msg::SelectMessage(Direction::Previous)),
-        "g" | "G" => send(Msg::GoOn),
-        "n" => send(Msg::StepEvent(Direction::Next)),
-        "N" => send(Msg::StepEvent(Direction::Previous)),
-        "q" | "Q" => send(Msg::Follow(Follow::Cause)),
-        "e" | "E" => send(Msg::Follow(Follow::Effect)),
-        "Backspace" => send(Msg::Follow(Follow::Back)),
-        "Escape" => send(Msg::Select(Selection::Nothing)),
+        " " | "." => send(Msg::Playback(PlaybackMsg::TogglePlay)),
+        "ArrowRight" | "PageDown" => send(Msg::Playback(PlaybackMsg::StepForward)),
+        "ArrowLeft" | "PageUp" => send(Msg::Playback(PlaybackMsg::StepBack)),
+        "m" => send(Msg::Selection(SelectionMsg::StepMessage(Direction::Next))),
+        "M" => send(Msg::Selection(SelectionMsg::StepMessage(Direction::Previous))),
+        "g" | "G" => send(Msg::Playback(PlaybackMsg::SkipAhead)),
+        "n" => send(Msg::Selection(SelectionMsg::StepEvent(Direction::Next))),
+        "N" => send(Msg::Selection(SelectionMsg::StepEvent(Direction::Previous))),
+        "q" | "Q" => send(Msg::Selection(SelectionMsg::Follow(Follow::Cause))),
+        "e" | "E" => send(Msg::Selection(SelectionMsg::Follow(Follow::Effect))),
+        "Backspace" => send(Msg::Selection(SelectionMsg::Follow(Follow::Back))),
+        "Escape" => send(Msg::Selection(SelectionMsg::Select(Selection::Nothing))),
         "z" | "Z" => Some(KeyAction::Projector),
         "b" | "B" => Some(KeyAction::Breakpoints),
         "y" | "Y" => Some(KeyAction::Odds),
@@ -60,13 +60,13 @@ pub(super) fn action_of_key(key: &str, nodes: u32, focused: Option<u32>) -> Opti
         "+" | "=" => Some(KeyAction::Faster(STEPS_OF_A_KEY)),
         "-" => Some(KeyAction::Faster(-STEPS_OF_A_KEY)),
         _ => match key.parse::<u32>() {
-            Ok(node) if node < nodes => send(Msg::Select(Selection::Node(node))),
+            Ok(node) if node < nodes => send(Msg::Selection(SelectionMsg::Select(Selection::Node(node)))),
             Ok(_) => None,
             Err(_) => {
                 let key = key.parse::<char>().ok()?.to_ascii_uppercase();
                 match Overlay::ALL.into_iter().find(|overlay| overlay.letter() == key) {
                     Some(overlay) => Some(KeyAction::Toggle(overlay)),
-                    None if LETTERS.contains(key) => send(Msg::Letter { key, focused }),
+                    None if LETTERS.contains(key) => send(Msg::MenuKey { key, focused }),
                     None => None,
                 }
             }
@@ -78,8 +78,8 @@ pub(super) fn action_of_key(key: &str, nodes: u32, focused: Option<u32>) -> Opti
 /// keep their usual actions.
 pub(super) fn action_of_remote(key: &str) -> Option<KeyAction> {
     match key {
-        "PageDown" => Some(KeyAction::Send(Msg::StepMoment(Direction::Next))),
-        "PageUp" => Some(KeyAction::Send(Msg::StepMoment(Direction::Previous))),
+        "PageDown" => Some(KeyAction::Send(Msg::Playback(PlaybackMsg::StepKeyMoment(Direction::Next)))),
+        "PageUp" => Some(KeyAction::Send(Msg::Playback(PlaybackMsg::StepKeyMoment(Direction::Previous)))),
         "b" | "B" => Some(KeyAction::Blank),
         _ => None,
     }
@@ -92,20 +92,23 @@ mod tests {
     #[test]
     fn a_presenters_remote_plays_and_steps() {
         let msg = |key| action_of_key(key, 5, None);
-        assert_eq!(msg("."), Some(KeyAction::Send(Msg::TogglePlay)));
-        assert_eq!(msg("PageDown"), Some(KeyAction::Send(Msg::StepForward)));
-        assert_eq!(msg("PageUp"), Some(KeyAction::Send(Msg::StepBack)));
+        assert_eq!(msg("."), Some(KeyAction::Send(Msg::Playback(PlaybackMsg::TogglePlay))));
+        assert_eq!(msg("PageDown"), Some(KeyAction::Send(Msg::Playback(PlaybackMsg::StepForward))));
+        assert_eq!(msg("PageUp"), Some(KeyAction::Send(Msg::Playback(PlaybackMsg::StepBack))));
     }
 
     #[test]
     fn digits_select_the_nodes_there_are() {
-        assert_eq!(action_of_key("4", 5, None), Some(KeyAction::Send(Msg::Select(Selection::Node(4)))));
+        assert_eq!(
+            action_of_key("4", 5, None),
+            Some(KeyAction::Send(Msg::Selection(SelectionMsg::Select(Selection::Node(4)))))
+        );
         assert_eq!(action_of_key("5", 5, None), None);
     }
 
     #[test]
     fn letters_are_those_of_the_menus() {
-        let letter = |key| Some(KeyAction::Send(Msg::Letter { key, focused: Some(2) }));
+        let letter = |key| Some(KeyAction::Send(Msg::MenuKey { key, focused: Some(2) }));
         assert_eq!(action_of_key("c", 5, Some(2)), letter('C'));
         assert_eq!(action_of_key("C", 5, Some(2)), letter('C'));
         for other in ["Control", "é", "F5"] {

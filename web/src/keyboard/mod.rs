@@ -13,7 +13,7 @@ use self::keys::{KeyAction, action_of_key, action_of_remote};
 use self::layout::latin;
 use crate::browser;
 use crate::model::{speed_at, step_of};
-use crate::msg::{Msg, OddsMsg, Selection};
+use crate::msg::{BranchMsg, Msg, OddsMsg, PlaybackMsg, Selection, SelectionMsg};
 use crate::state::{SharedViews, tab, use_dispatcher, use_preferences, use_shared};
 use crate::ui::{focus_by_digit, target_of};
 
@@ -72,17 +72,19 @@ pub fn listen() {
             KeyAction::Send(msg) => {
                 // The focus follows the selection, so that the next letter and the next Tab start from there.
                 match msg {
-                    Msg::Select(Selection::Node(node)) => focus_by_digit(node),
+                    Msg::Selection(SelectionMsg::Select(Selection::Node(node))) => focus_by_digit(node),
                     // The menu closes, and its items with it.
-                    Msg::Letter { .. } => browser::catch_focus(".stage-svg"),
-                    Msg::SelectMessage(_) => browser::focus_once_drawn(".message-card:not(:focus-within)"),
+                    Msg::MenuKey { .. } => browser::catch_focus(".stage-svg"),
+                    Msg::Selection(SelectionMsg::StepMessage(_)) => {
+                        browser::focus_once_drawn(".message-card:not(:focus-within)")
+                    }
                     _ => {}
                 }
                 dispatcher.send(msg);
             }
             // The session says why it is too early.
             KeyAction::Toggle(_) | KeyAction::Odds if is_asked.get_untracked() => {
-                dispatcher.send(Msg::Odds(OddsMsg::Ask));
+                dispatcher.send(OddsMsg::Start);
             }
             KeyAction::Toggle(overlay) => prefs.overlays.update(|shown| *shown = shown.toggled(overlay)),
             KeyAction::Breakpoints => {
@@ -93,7 +95,7 @@ pub fn listen() {
             KeyAction::Projector => prefs.projector.update(|on| *on = !*on),
             KeyAction::Blank => {
                 prefs.blank.set(true);
-                dispatcher.send(Msg::Pause);
+                dispatcher.send(PlaybackMsg::Pause);
             }
             KeyAction::Rules => prefs.rules_open.set(true),
             KeyAction::Odds => prefs.odds_open.set(true),
@@ -101,7 +103,7 @@ pub fn listen() {
             KeyAction::Faster(steps) => {
                 let speed = speed_at(step_of(prefs.speed.get_untracked()).saturating_add_signed(steps));
                 prefs.speed.set(speed);
-                dispatcher.send(Msg::Speed(speed));
+                dispatcher.send(PlaybackMsg::SetSpeed(speed));
             }
         }
     });
@@ -127,8 +129,8 @@ fn undo_or_redo(event: &KeyboardEvent) -> Option<Msg> {
         return None;
     }
     match typed(event).as_str() {
-        "z" => Some(Msg::Undo),
-        "Z" | "y" | "Y" => Some(Msg::Redo),
+        "z" => Some(Msg::Branch(BranchMsg::Undo)),
+        "Z" | "y" | "Y" => Some(Msg::Branch(BranchMsg::Redo)),
         _ => None,
     }
 }

@@ -6,7 +6,7 @@ use std::rc::Rc;
 use leptos::prelude::*;
 use wasm_bindgen_test::wasm_bindgen_test;
 
-use crate::msg::{Msg, Selection};
+use crate::msg::{Msg, PlaybackMsg, Selection, SelectionMsg};
 use crate::test_support::Mounted;
 
 /// This is one test, because the listener outlives it, and would take the keys of another one.
@@ -26,7 +26,10 @@ fn keys_are_heard_wherever_they_are_pressed_except_behind_an_open_dialog() {
     mounted.find("dialog").remove();
     mounted.press("p", ".");
     mounted.press("p", "3");
-    assert_eq!(mounted.dispatcher.take(), [Msg::TogglePlay, Msg::Select(Selection::Node(3))]);
+    assert_eq!(
+        mounted.dispatcher.take(),
+        [Msg::Playback(PlaybackMsg::TogglePlay), Msg::Selection(SelectionMsg::Select(Selection::Node(3)))]
+    );
 
     // Some events of this name have no key.
     let errors = Rc::new(Cell::new(0));

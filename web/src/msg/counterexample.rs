@@ -1,6 +1,6 @@
-//! Requests about runs without rules of Raft.
+//! Messages about runs without rules of Raft.
 
-/// A request about runs without rules.
+/// A message about runs without rules.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum CounterexampleMsg {
     /// Shows the stored counterexample of these rules, or searches for one.

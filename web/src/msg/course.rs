@@ -1,4 +1,4 @@
-//! Requests about the lessons.
+//! Messages about the lessons.
 
 use super::Direction;
 
@@ -20,7 +20,7 @@ pub enum Unit {
     Own,
 }
 
-/// A request about the lessons.
+/// A message about the lessons.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum CourseMsg {
     /// Opens a lesson where the student left it, or a question.

@@ -1,4 +1,20 @@
-//! What a real node answers.
+//! Messages from the connection to a real cluster.
+
+/// A message about the real cluster that the page watches.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum LiveMsg {
+    /// Watches the cluster of the node that serves the page.
+    Connect {
+        /// The node.
+        by: String,
+        /// Whether the page can crash, pause and isolate the nodes.
+        chaos: bool,
+    },
+    /// Passes on lines of the watched cluster's event stream. An empty text means that the connection is lost.
+    Lines(String),
+    /// Passes on the result of a request to the watched cluster.
+    Reply(ClusterReply),
+}
 
 /// The result of a request to a node.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]

@@ -54,7 +54,7 @@ pub(super) fn on(msg: &ClusterMsg, commands: &[Command], run: &Run) -> Option<No
         (Some(machine), _) => Some(of_time_out(world, machine, heard)),
         (None, _) if !can_elect(future.world()) => Some(of_lost_majority(future.world())),
         (None, Some(leader)) if matches!(msg, ClusterMsg::AlignTimers) => {
-            let split = vec![Msg::Act(ClusterMsg::SplitVote { without: leader.0 })];
+            let split = vec![Msg::Cluster(ClusterMsg::SplitVote { without: leader.0 })];
             let why = format!(
                 "This starts no election: {leader} leads, and its heartbeats reset all election timers."
             );
@@ -79,7 +79,7 @@ fn of_lost_majority(world: &World) -> NoticeView {
     }
     acts.push(ClusterMsg::AlignTimers);
     let offer = "Bring all nodes back, then split the vote".to_owned();
-    notice.offering(offer, acts.into_iter().map(Msg::Act).collect())
+    notice.offering(offer, acts.into_iter().map(Msg::Cluster).collect())
 }
 
 /// Returns the action after which this machine runs again. `None` if it runs.
@@ -103,9 +103,9 @@ fn of_time_out(world: &World, machine: &Machine, heard: Option<NodeId>) -> Notic
             plain(format!("{node} gets no votes: {leader} leads, {why}."))
                 .offering(
                     format!("Transfer leadership to {node}"),
-                    vec![Msg::Act(ClusterMsg::TransferTo(node.0))],
+                    vec![Msg::Cluster(ClusterMsg::TransferTo(node.0))],
                 )
-                .offering(format!("Cut {leader} off"), vec![Msg::Act(ClusterMsg::Isolate(leader.0))])
+                .offering(format!("Cut {leader} off"), vec![Msg::Cluster(ClusterMsg::Isolate(leader.0))])
         }
         Some(leader) => plain(format!(
             "{node} gets no votes yet: the others have just heard from {leader}. In a moment, they can vote again."
@@ -126,6 +126,7 @@ fn of_time_out(world: &World, machine: &Machine, heard: Option<NodeId>) -> Notic
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::msg::PlaybackMsg;
     use crate::session::PageSession;
     use crate::session::tests::{play_until, session, take};
 
@@ -133,7 +134,7 @@ mod tests {
     /// milliseconds.
     fn led(frames: usize) -> (PageSession, NodeId) {
         let mut session = session();
-        session.update(Msg::Speed(1.0));
+        session.update(PlaybackMsg::SetSpeed(1.0));
         play_until(&mut session, "a leader", |session| session.world().leader().is_some());
         session.advance(200.0 + frames as f64, || false);
         let leader = session.world().leader().expect("nobody disturbed it");
@@ -157,7 +158,7 @@ mod tests {
         for offer in [0, 1] {
             let (mut session, leader) = led(0);
             let node = NodeId((leader.0 + 1) % 5);
-            session.update(Msg::Act(ClusterMsg::TimeOut(node.0)));
+            session.update(ClusterMsg::TimeOut(node.0));
             assert!(session.notice().title.starts_with(&format!("{node} gets no votes: {leader} leads")));
             take(&mut session, offer);
             play_until(&mut session, "another leader", |session| {
@@ -174,7 +175,7 @@ mod tests {
         let mut vain = 0;
         for frames in (0..60).step_by(5) {
             let (mut session, leader) = led(frames);
-            session.update(Msg::Act(ClusterMsg::AlignTimers));
+            session.update(ClusterMsg::AlignTimers);
             if !session.notice().title.is_empty() {
                 assert!(session.notice().title.starts_with(&format!("This starts no election: {leader} ")));
                 vain += 1;
@@ -192,9 +193,9 @@ mod tests {
         for first_down in [0, 1] {
             let (mut session, leader) = led(0);
             for place in 0..3 {
-                session.update(Msg::Act(ClusterMsg::Crash((leader.0 + first_down + place) % 5)));
+                session.update(ClusterMsg::Crash((leader.0 + first_down + place) % 5));
             }
-            session.update(Msg::Act(ClusterMsg::AlignTimers));
+            session.update(ClusterMsg::AlignTimers);
             let notice = session.notice().clone();
             assert_eq!(notice.title, NOBODY_CAN_WIN);
             assert!(notice.lines[0].contains("it would get 2 of the 3 votes"), "{notice:?}");
@@ -209,9 +210,9 @@ mod tests {
     fn who_splits_the_vote_without_the_leader_and_loses_the_majority_is_told_so() {
         let (mut session, leader) = led(0);
         for place in [1, 2] {
-            session.update(Msg::Act(ClusterMsg::Crash((leader.0 + place) % 5)));
+            session.update(ClusterMsg::Crash((leader.0 + place) % 5));
         }
-        session.update(Msg::Act(ClusterMsg::SplitVote { without: leader.0 }));
+        session.update(ClusterMsg::SplitVote { without: leader.0 });
         assert_eq!(session.notice().title, NOBODY_CAN_WIN);
         take(&mut session, 0);
         assert!(session.world().network().links().all(|(_, _, link)| !link.cut));

@@ -6,7 +6,7 @@ use mini_raft_core::timeline::Branches;
 use super::history::EventHistory;
 use super::notice::{NoticeView, Tone};
 use super::{PageSession, Speech};
-use crate::msg::{Breakpoint, Msg};
+use crate::msg::{Breakpoint, LibraryMsg, Msg};
 use crate::text::branches::{KEPT, RETURN};
 
 /// A run that another one has replaced, as the user left it.
@@ -84,7 +84,7 @@ impl PageSession {
         };
         kept.is_shown = true;
         let notice = NoticeView::short(Tone::Plain, KEPT);
-        self.add_notice(notice.offering(RETURN.to_owned(), vec![Msg::ReturnToKept]));
+        self.add_notice(notice.offering(RETURN.to_owned(), vec![Msg::Library(LibraryMsg::ReturnToPrevious)]));
     }
 }
 
@@ -93,7 +93,7 @@ mod tests {
     use mini_raft_core::sim::Status;
 
     use super::*;
-    use crate::msg::ClusterMsg;
+    use crate::msg::{BranchMsg, ClusterMsg, PlaybackMsg, ShareMsg};
     use crate::session::tests::{led, play_until, session, take};
 
     fn is_down(session: &PageSession) -> bool {
@@ -105,7 +105,7 @@ mod tests {
     fn a_script_after_another_one_changes_no_run() {
         let mut session = session();
         for at in [1, 2] {
-            session.update(Msg::OpenScript(format!(
+            session.update(ShareMsg::RunScript(format!(
                 r#"{{"version":1,"nodes":3,"until_ms":9,"steps":[{{"at_ms":{at},"do":"heal"}}]}}"#
             )));
             assert!(!session.has_kept());
@@ -115,22 +115,22 @@ mod tests {
     #[test]
     fn a_run_that_was_changed_is_returned_to_after_another_one() {
         let (mut session, _) = led();
-        session.update(Msg::LoadScenario(1));
+        session.update(LibraryMsg::Load(1));
         assert!(!session.has_kept(), "nothing was done in it");
-        session.update(Msg::LoadScenario(0));
-        session.update(Msg::Act(ClusterMsg::Crash(2)));
+        session.update(LibraryMsg::Load(0));
+        session.update(ClusterMsg::Crash(2));
         let left_at = (session.now(), session.event_count);
-        session.update(Msg::Restart { seed: 7 });
+        session.update(LibraryMsg::Restart { seed: 7 });
         assert_eq!((session.notice().title.as_str(), session.seed, is_down(&session)), (KEPT, 7, false));
 
-        session.update(Msg::Undo);
+        session.update(BranchMsg::Undo);
         assert_eq!(((session.now(), session.event_count), is_down(&session)), (left_at, true));
         assert!(!session.playing && !session.has_kept() && session.seed != 7);
         let leaderships = session.strip().clone();
-        session.update(Msg::LoadScenario(3));
+        session.update(LibraryMsg::Load(3));
         take(&mut session, 0);
         assert!(*session.strip() == leaderships && is_down(&session));
-        session.update(Msg::Play);
+        session.update(PlaybackMsg::Play);
         play_until(&mut session, "it goes on", |session| session.now().0 > left_at.0.0 + 1_000_000);
     }
 }

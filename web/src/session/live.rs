@@ -238,16 +238,18 @@ impl PageSession {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::msg::{BreakCondition, Breakpoint, ClusterMsg, ClusterReply, Msg};
+    use crate::msg::{
+        BreakCondition, Breakpoint, ClusterMsg, ClusterReply, LibraryMsg, LiveMsg, PlaybackMsg,
+    };
     use crate::session::record::tests::recording;
     use crate::session::tests::{play_until, session};
 
     fn watched(chaos: bool) -> PageSession {
         let mut session = session();
-        session.update(Msg::Watch { by: "node-0".to_owned(), chaos });
-        session.update(Msg::Hear(recording()));
-        session.update(Msg::Hear(r#"{"t_us":1500000,"ev":"now"}"#.to_owned()));
-        session.update(Msg::GoOn);
+        session.update(LiveMsg::Connect { by: "node-0".to_owned(), chaos });
+        session.update(LiveMsg::Lines(recording()));
+        session.update(LiveMsg::Lines(r#"{"t_us":1500000,"ev":"now"}"#.to_owned()));
+        session.update(PlaybackMsg::SkipAhead);
         session
     }
 
@@ -260,16 +262,16 @@ mod tests {
     fn a_cluster_is_waited_for_until_it_is_heard() {
         let watch = || {
             let mut session = session();
-            session.update(Msg::Watch { by: "node-0".to_owned(), chaos: false });
+            session.update(LiveMsg::Connect { by: "node-0".to_owned(), chaos: false });
             session
         };
         let mut session = watch();
-        session.update(Msg::Hear(String::new()));
+        session.update(LiveMsg::Lines(String::new()));
         assert_eq!(session.awaited_node(), Some("node-0"), "it is asked again");
-        session.update(Msg::Hear(recording()));
+        session.update(LiveMsg::Lines(recording()));
         assert_eq!(session.awaited_node(), None);
         let mut session = watch();
-        session.update(Msg::LoadScenario(0));
+        session.update(LibraryMsg::Load(0));
         assert!(session.awaited_node().is_none() && !session.watches());
     }
 
@@ -280,16 +282,16 @@ mod tests {
             (session.source(), leader(&session)),
             (RunSource::Live { chaos: false, now: true }, Some(2))
         );
-        session.update(Msg::Seek { at_us: 300_000 });
+        session.update(PlaybackMsg::Seek { at_us: 300_000 });
         assert_eq!(
             (session.source(), leader(&session)),
             (RunSource::Live { chaos: false, now: false }, Some(1))
         );
-        session.update(Msg::Act(ClusterMsg::TakeSnapshot(0)));
+        session.update(ClusterMsg::TakeSnapshot(0));
         assert_eq!(session.refusal(), Some(text::live::PAST));
-        session.update(Msg::GoOn);
+        session.update(PlaybackMsg::SkipAhead);
         assert_eq!(leader(&session), Some(2));
-        session.update(Msg::Hear(String::new()));
+        session.update(LiveMsg::Lines(String::new()));
         assert!(session.is_lost());
         assert_eq!(session.fallback_url(), "http://127.0.0.1:8002");
     }
@@ -297,9 +299,13 @@ mod tests {
     #[test]
     fn at_a_break_point_the_page_is_in_the_past_of_the_cluster() {
         let mut session = watched(false);
-        session.update(Msg::Seek { at_us: 301_000 });
-        session.update(Msg::Break(vec![Breakpoint { when: BreakCondition::Leads, node: None, on: true }]));
-        session.update(Msg::Play);
+        session.update(PlaybackMsg::Seek { at_us: 301_000 });
+        session.update(PlaybackMsg::SetBreakpoints(vec![Breakpoint {
+            when: BreakCondition::Leads,
+            node: None,
+            on: true,
+        }]));
+        session.update(PlaybackMsg::Play);
         play_until(&mut session, "the break-point", |session| !session.playing);
         assert_eq!(session.world().now(), Micros(800_000));
         assert_eq!(session.source(), RunSource::Live { chaos: false, now: false });
@@ -308,12 +314,12 @@ mod tests {
     #[test]
     fn what_is_done_to_it_is_asked_of_its_nodes() {
         let mut session = watched(false);
-        session.update(Msg::Act(ClusterMsg::Crash(2)));
+        session.update(ClusterMsg::Crash(2));
         assert_eq!(session.refusal(), Some(text::live::NO_CHAOS));
         assert_eq!(session.take_cluster_requests(), []);
 
         let mut session = watched(true);
-        session.update(Msg::Act(ClusterMsg::Isolate(2)));
+        session.update(ClusterMsg::Isolate(2));
         let requests = session.take_cluster_requests();
         let bodies = [r#"["node-2"]"#, r#"["node-2"]"#, r#"["node-0","node-1"]"#];
         for (node, (request, peers)) in requests.iter().zip(bodies).enumerate() {
@@ -323,9 +329,9 @@ mod tests {
         assert_eq!(requests.len(), 3);
         // A cut link is shown once its node has confirmed the cut.
         let number = requests[2].number;
-        session.update(Msg::ClusterReply(ClusterReply { number, status: 204, ..ClusterReply::default() }));
-        session.update(Msg::Hear(r#"{"t_us":2500000,"ev":"now"}"#.to_owned()));
-        session.update(Msg::GoOn);
+        session.update(LiveMsg::Reply(ClusterReply { number, status: 204, ..ClusterReply::default() }));
+        session.update(LiveMsg::Lines(r#"{"t_us":2500000,"ev":"now"}"#.to_owned()));
+        session.update(PlaybackMsg::SkipAhead);
         let cuts = session.world().network().links().filter(|(_, _, link)| link.cut);
         assert_eq!(cuts.map(|(from, to, _)| (from.0, to.0)).collect::<Vec<_>>(), [(2, 0), (2, 1)]);
     }
@@ -333,7 +339,7 @@ mod tests {
     #[test]
     fn a_partition_also_heals_the_links_within_each_side() {
         let mut session = watched(true);
-        session.update(Msg::Act(ClusterMsg::Partition(vec![0])));
+        session.update(ClusterMsg::Partition(vec![0]));
         let requests: Vec<_> =
             session.take_cluster_requests().into_iter().map(|request| (request.path, request.body)).collect();
         let request = |node: u32, what: &str, peers: &str| {
@@ -355,17 +361,17 @@ mod tests {
     fn a_break_in_which_nothing_was_heard_is_remembered() {
         let mut session = watched(false);
         assert_eq!(session.gaps(), []);
-        session.update(Msg::Hear(String::new()));
+        session.update(LiveMsg::Lines(String::new()));
         let began_again = |t_ms: u64| {
             let first = recording().lines().next().expect("it begins").to_owned();
             first.replace("\"cut_short\"", &format!("\"began_ms\":{t_ms},\"cut_short\""))
         };
-        session.update(Msg::Hear(began_again(9_000) + "\n{\"t_us\":100,\"ev\":\"now\"}"));
+        session.update(LiveMsg::Lines(began_again(9_000) + "\n{\"t_us\":100,\"ev\":\"now\"}"));
         let [(from, to)] = session.gaps() else { panic!("{:?}", session.gaps()) };
         assert!(*from == Micros(1_500_000) && *to > *from + BREAK_MIN, "{from:?} {to:?}");
         let at_us = from.0 + 1;
-        session.update(Msg::GoOn);
-        session.update(Msg::Seek { at_us });
+        session.update(PlaybackMsg::SkipAhead);
+        session.update(PlaybackMsg::Seek { at_us });
         assert!(session.is_in_gap());
     }
 }

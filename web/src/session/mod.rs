@@ -60,7 +60,8 @@ pub use self::speech::Speech;
 pub use self::tour::Tour;
 use crate::model::{Geometry, MessageStyle, PlacedFlight, clamp_speed, message_style, place_flights};
 use crate::msg::{
-    Breakpoint, Comparison, CourseMsg, DiagramWindow, Direction, EventFilter, Follow, Msg, OddsMsg, Selection,
+    BranchMsg, Breakpoint, Comparison, CourseMsg, DiagramWindow, Direction, EventFilter, Follow, LibraryMsg,
+    LiveMsg, Msg, OddsMsg, PlaybackMsg, Selection, SelectionMsg, ShareMsg, ViewMsg,
 };
 use crate::text;
 
@@ -211,101 +212,118 @@ impl PageSession {
     }
 
     /// Carries out a wish.
-    pub fn update(&mut self, msg: Msg) {
+    pub fn update(&mut self, msg: impl Into<Msg>) {
+        let msg = msg.into();
         self.revision += 1;
         // A watched cluster sends messages all the time. They must not prolong the time for which a refusal is shown.
-        let is_by_hand = !matches!(msg, Msg::Hear(_) | Msg::ClusterReply(_) | Msg::StageSize { .. });
-        if matches!(msg, Msg::Play | Msg::TogglePlay | Msg::StepForward | Msg::StepBack | Msg::GoOn) {
+        let is_by_hand = !matches!(
+            msg,
+            Msg::Live(LiveMsg::Lines(_)) | Msg::Live(LiveMsg::Reply(_)) | Msg::StageSize { .. }
+        );
+        if matches!(
+            msg,
+            Msg::Playback(PlaybackMsg::Play)
+                | Msg::Playback(PlaybackMsg::TogglePlay)
+                | Msg::Playback(PlaybackMsg::StepForward)
+                | Msg::Playback(PlaybackMsg::StepBack)
+                | Msg::Playback(PlaybackMsg::SkipAhead)
+        ) {
             self.refusal = None;
         }
         match msg {
-            Msg::Play
-            | Msg::TogglePlay
-            | Msg::StepForward
-            | Msg::StepEvent(Direction::Next)
-            | Msg::Visit { .. }
-            | Msg::GoOn
+            Msg::Playback(PlaybackMsg::Play)
+            | Msg::Playback(PlaybackMsg::TogglePlay)
+            | Msg::Playback(PlaybackMsg::StepForward)
+            | Msg::Selection(SelectionMsg::StepEvent(Direction::Next))
+            | Msg::Playback(PlaybackMsg::RunTo { .. })
+            | Msg::Playback(PlaybackMsg::SkipAhead)
                 if self.waits_for_answer() =>
             {
                 self.refusal = Some(text::lesson::ANSWER_FIRST.to_owned());
             }
-            Msg::Follow(Follow::Cause | Follow::Field(_)) | Msg::Odds(OddsMsg::Ask) if self.is_asked() => {
+            Msg::Selection(SelectionMsg::Follow(Follow::Cause | Follow::Field(_)))
+            | Msg::Odds(OddsMsg::Start)
+                if self.is_asked() =>
+            {
                 self.refusal = Some(text::lesson::ANSWER_FIRST.to_owned());
             }
-            Msg::Play => self.set_playing(true),
-            Msg::Pause => self.set_playing(false),
-            Msg::TogglePlay => self.set_playing(!self.playing),
-            Msg::StepForward => self.step_forward(),
-            Msg::StepBack => self.step_back(),
-            Msg::Speed(speed) => self.play_at(speed),
-            Msg::Restart { .. } if self.is_record() => self.seek(Micros::ZERO),
-            Msg::Restart { seed } if seed == self.seed && self.shows_lesson() => {
+            Msg::Playback(PlaybackMsg::Play) => self.set_playing(true),
+            Msg::Playback(PlaybackMsg::Pause) => self.set_playing(false),
+            Msg::Playback(PlaybackMsg::TogglePlay) => self.set_playing(!self.playing),
+            Msg::Playback(PlaybackMsg::StepForward) => self.step_forward(),
+            Msg::Playback(PlaybackMsg::StepBack) => self.step_back(),
+            Msg::Playback(PlaybackMsg::SetSpeed(speed)) => self.play_at(speed),
+            Msg::Library(LibraryMsg::Restart { .. }) if self.is_record() => self.seek(Micros::ZERO),
+            Msg::Library(LibraryMsg::Restart { seed }) if seed == self.seed && self.shows_lesson() => {
                 self.learn(CourseMsg::StartOver);
             }
-            Msg::Restart { seed } => self.load(self.current, seed),
-            Msg::LoadScenario(place) => {
+            Msg::Library(LibraryMsg::Restart { seed }) => self.load(self.current, seed),
+            Msg::Library(LibraryMsg::Load(place)) => {
                 if let Some(scenario) = self.scenarios.get(place) {
                     self.load(place, scenario.setup.seed);
                 }
             }
-            Msg::Select(selection) => {
+            Msg::Selection(SelectionMsg::Select(selection)) => {
                 self.leave_a_trail(selection);
                 if let Selection::Event(event) = selection {
                     self.reach_event(event);
                 }
                 self.select(selection);
             }
-            Msg::SelectMessage(turn) => self.select_message(turn),
-            Msg::Follow(follow) => self.follow(follow),
-            Msg::Letter { key, focused } => self.press(key, focused),
-            Msg::CloseMenu => self.menu_open = false,
-            Msg::Act(msg) => self.act(&msg),
+            Msg::Selection(SelectionMsg::StepMessage(turn)) => self.select_message(turn),
+            Msg::Selection(SelectionMsg::Follow(follow)) => self.follow(follow),
+            Msg::MenuKey { key, focused } => self.press(key, focused),
+            Msg::Selection(SelectionMsg::CloseMenu) => self.menu_open = false,
+            Msg::Cluster(msg) => self.act(&msg),
             Msg::StageSize { width, height } => {
                 self.stage_size = (width, height);
                 self.measure();
             }
-            Msg::LogWindow { first, columns } => self.log_window = (first, columns),
-            Msg::DiagramWindow(window) => self.diagram_window = window,
-            Msg::JumpTo { at_us, event } => {
+            Msg::View(ViewMsg::LogWindow { first, columns }) => self.log_window = (first, columns),
+            Msg::View(ViewMsg::DiagramWindow(window)) => self.diagram_window = window,
+            Msg::Selection(SelectionMsg::JumpToEvent { at_us, event }) => {
                 self.seek(Micros(at_us));
                 self.leave_a_trail(Selection::Event(event));
                 self.select(Selection::Event(event));
             }
-            Msg::Seek { at_us } => self.seek(Micros(at_us)),
-            Msg::Visit { at_us } => self.visit(Micros(at_us)),
-            Msg::StepMoment(turn) if self.shows_lesson() => self.learn(CourseMsg::Turn(turn)),
-            Msg::StepMoment(turn) => self.step_moment(turn),
-            Msg::GoOn if self.watches() => self.follow_now(),
-            Msg::GoOn => self.run_on(),
-            Msg::TimelineWindow(window) => self.timeline_window = Some(window),
-            Msg::Compare(compare) => self.compare = compare,
-            Msg::StepEvent(turn) => self.step_event(turn),
-            Msg::Undo => self.undo(),
-            Msg::Redo => self.redo(),
-            Msg::SwitchBranch(id) => self.switch_branch(BranchId(id)),
-            Msg::NameBranch { branch, name } => self.name_branch(BranchId(branch), &name),
-            Msg::DeleteBranch(id) => self.delete_branch(BranchId(id)),
-            Msg::LeaveOut(place) => self.leave_out(place),
-            Msg::LeaveOutRest => self.leave_out_rest(),
-            Msg::ReturnToKept => self.return_to_kept(),
-            Msg::FilterEvents(filter) => self.event_filter = filter,
-            Msg::DelayBy(ms) => self.delay_ms = ms,
-            Msg::Break(points) => self.breaks = points,
+            Msg::Playback(PlaybackMsg::Seek { at_us }) => self.seek(Micros(at_us)),
+            Msg::Playback(PlaybackMsg::RunTo { at_us }) => self.visit(Micros(at_us)),
+            Msg::Playback(PlaybackMsg::StepKeyMoment(turn)) if self.shows_lesson() => {
+                self.learn(CourseMsg::Turn(turn))
+            }
+            Msg::Playback(PlaybackMsg::StepKeyMoment(turn)) => self.step_moment(turn),
+            Msg::Playback(PlaybackMsg::SkipAhead) if self.watches() => self.follow_now(),
+            Msg::Playback(PlaybackMsg::SkipAhead) => self.run_on(),
+            Msg::View(ViewMsg::TimelineWindow(window)) => self.timeline_window = Some(window),
+            Msg::Branch(BranchMsg::Compare(compare)) => self.compare = compare,
+            Msg::Selection(SelectionMsg::StepEvent(turn)) => self.step_event(turn),
+            Msg::Branch(BranchMsg::Undo) => self.undo(),
+            Msg::Branch(BranchMsg::Redo) => self.redo(),
+            Msg::Branch(BranchMsg::Switch(id)) => self.switch_branch(BranchId(id)),
+            Msg::Branch(BranchMsg::Rename { branch, name }) => self.name_branch(BranchId(branch), &name),
+            Msg::Branch(BranchMsg::Delete(id)) => self.delete_branch(BranchId(id)),
+            Msg::Branch(BranchMsg::LeaveOut(place)) => self.leave_out(place),
+            Msg::Branch(BranchMsg::LeaveOutRest) => self.leave_out_rest(),
+            Msg::Library(LibraryMsg::ReturnToPrevious) => self.return_to_kept(),
+            Msg::View(ViewMsg::FilterEvents(filter)) => self.event_filter = filter,
+            Msg::View(ViewMsg::DelayBy(ms)) => self.delay_ms = ms,
+            Msg::Playback(PlaybackMsg::SetBreakpoints(points)) => self.breaks = points,
             Msg::Odds(msg) => self.look_ahead(msg),
-            Msg::Share => self.look_at_share(),
-            Msg::Save(format) => self.save(format),
+            Msg::WorkerOutput(part) => self.on_worker_output(&part),
+            Msg::Share(ShareMsg::Refresh) => self.look_at_share(),
+            Msg::Share(ShareMsg::Save(format)) => self.save(format),
             Msg::OpenFile { name, text } => self.open_file(&name, &text),
             Msg::RefuseFile { name, cause } => self.refuse_file(&name, vec![cause]),
-            Msg::OpenScript(text) => self.open_script(&text),
-            Msg::Tour => self.begin_tour(),
-            Msg::Lesson(msg) => self.learn(msg),
-            Msg::Rules(msg) => self.break_it(msg),
-            Msg::Configure(typed) => self.configure(typed),
+            Msg::Share(ShareMsg::RunScript(text)) => self.open_script(&text),
+            Msg::StartTour => self.begin_tour(),
+            Msg::Course(msg) => self.learn(msg),
+            Msg::Counterexample(msg) => self.break_it(msg),
+            Msg::ApplySettings(typed) => self.configure(typed),
             Msg::OpenLink(fragment) => self.open_link(&fragment),
             Msg::DismissNotice => self.dismiss_notice(),
-            Msg::Watch { by, chaos } => self.watch(by, chaos),
-            Msg::Hear(lines) => self.hear(&lines),
-            Msg::ClusterReply(reply) => self.handle_cluster_reply(&reply),
+            Msg::Live(LiveMsg::Connect { by, chaos }) => self.watch(by, chaos),
+            Msg::Live(LiveMsg::Lines(lines)) => self.hear(&lines),
+            Msg::Live(LiveMsg::Reply(reply)) => self.handle_cluster_reply(&reply),
         }
         if is_by_hand {
             self.refused_ms = None;

@@ -60,7 +60,7 @@ impl PageSession {
 
     pub(super) fn look_ahead(&mut self, msg: OddsMsg) {
         match msg {
-            OddsMsg::Ask => {
+            OddsMsg::Start => {
                 // There is only one worker.
                 self.end_hunt();
                 self.ask_for_futures();
@@ -71,15 +71,16 @@ impl PageSession {
                     futures.is_running = false;
                 }
             }
-            OddsMsg::Hear(part) => {
-                if self.hear_of_hunt(&part) {
-                    return;
-                }
-                if let Some(futures) = self.odds.futures.as_mut().filter(|futures| futures.is_running) {
-                    hear(&part, futures);
-                }
-            }
             OddsMsg::Open(seed) => self.open_future(seed),
+        }
+    }
+
+    pub(super) fn on_worker_output(&mut self, part: &str) {
+        if self.hear_of_hunt(part) {
+            return;
+        }
+        if let Some(futures) = self.odds.futures.as_mut().filter(|futures| futures.is_running) {
+            hear(part, futures);
         }
     }
 

@@ -180,7 +180,7 @@ impl PendingRecording {
 
 #[cfg(test)]
 pub(super) mod tests {
-    use crate::msg::{ClusterMsg, FileFormat, Msg};
+    use crate::msg::{ClusterMsg, FileFormat, LibraryMsg, Msg, PlaybackMsg, ShareMsg};
     use crate::session::PageSession;
     use crate::session::tests::{play_until, session};
     use crate::text;
@@ -231,14 +231,14 @@ pub(super) mod tests {
         assert!(session.is_record(), "{:?}", session.notice());
         assert_eq!(leader(&session).as_deref(), Some("node-1"));
         play_until(&mut session, "another leader", |session| leader(session).as_deref() == Some("node-2"));
-        session.update(Msg::Seek { at_us: 300_000 });
+        session.update(PlaybackMsg::Seek { at_us: 300_000 });
         assert_eq!(leader(&session).as_deref(), Some("node-1"));
-        session.update(Msg::Act(ClusterMsg::Crash(1)));
+        session.update(ClusterMsg::Crash(1));
         assert_eq!(session.refusal(), Some(text::record::READ_ONLY));
         // The record has no states from before the first reports of the nodes.
-        session.update(Msg::Seek { at_us: 0 });
+        session.update(PlaybackMsg::Seek { at_us: 0 });
         assert_eq!(leader(&session).as_deref(), Some("node-1"));
-        session.update(Msg::LoadScenario(0));
+        session.update(LibraryMsg::Load(0));
         assert!(!session.is_record());
     }
 
@@ -253,8 +253,8 @@ pub(super) mod tests {
     #[test]
     fn the_trace_of_a_simulation_is_played_again_and_compared() {
         let mut session = session();
-        session.update(Msg::Seek { at_us: 500_000 });
-        session.update(Msg::Save(FileFormat::Trace));
+        session.update(PlaybackMsg::Seek { at_us: 500_000 });
+        session.update(ShareMsg::Save(FileFormat::Trace));
         let trace = session.take_download().expect("there is a file").text;
         let same = open(trace.clone());
         assert!(!same.is_record());

@@ -44,8 +44,8 @@ fn lesson(session: &PageSession) -> &Lesson {
 fn solve(session: &mut PageSession) {
     let parts = &session.course.open().expect("a lesson is open").parts;
     let task = parts.iter().position(|part| *part == LessonPart::Task(0)).expect("a task");
-    session.update(Msg::Lesson(CourseMsg::GoTo(task)));
-    session.update(Msg::Lesson(CourseMsg::Show));
+    session.update(CourseMsg::GoTo(task));
+    session.update(CourseMsg::Show);
     play_until(session, "the solution", |session| matches!(session.standing(), Some(Standing::Met(_))));
 }
 

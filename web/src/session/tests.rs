@@ -6,7 +6,7 @@ use mini_raft_core::sim::{Command, Status};
 
 use super::*;
 use crate::model::Motion;
-use crate::msg::{ClusterMsg, Direction, MemberChange};
+use crate::msg::{ClusterMsg, Direction, LibraryMsg, MemberChange, Msg, PlaybackMsg, SelectionMsg};
 
 /// The duration of a frame at 60 frames a second, in milliseconds.
 const FRAME_MS: f64 = 1_000.0 / 60.0;
@@ -31,16 +31,16 @@ pub(super) fn play_until(session: &mut PageSession, what: &str, done: impl Fn(&P
 pub(super) fn loaded(fits: impl Fn(&Scenario) -> bool) -> PageSession {
     let mut session = session();
     let place = session.scenarios.iter().position(fits).expect("it is in the library");
-    session.update(Msg::LoadScenario(place));
+    session.update(LibraryMsg::Load(place));
     session
 }
 
 /// Returns a session that plays fast towards a violation, after the key moment before it.
 pub(super) fn before_a_violation() -> PageSession {
     let mut session = loaded(|scenario| !scenario.setup.without.is_empty());
-    session.update(Msg::Visit { at_us: 101_000 });
-    session.update(Msg::Play);
-    session.update(Msg::Speed(10.0));
+    session.update(PlaybackMsg::RunTo { at_us: 101_000 });
+    session.update(PlaybackMsg::Play);
+    session.update(PlaybackMsg::SetSpeed(10.0));
     session
 }
 
@@ -61,7 +61,7 @@ pub(super) fn led() -> (PageSession, u32) {
 fn time_passes_at_the_speed_that_was_chosen() {
     let mut session = session();
     let before = session.world().now();
-    session.update(Msg::Speed(0.5));
+    session.update(PlaybackMsg::SetSpeed(0.5));
     for _ in 0..60 {
         session.advance(FRAME_MS, || false);
     }
@@ -73,7 +73,7 @@ fn time_passes_at_the_speed_that_was_chosen() {
 #[test]
 fn a_frame_ends_when_its_time_is_up() {
     let mut session = session();
-    session.update(Msg::Speed(10.0));
+    session.update(PlaybackMsg::SetSpeed(10.0));
     let before = session.world().now();
     session.advance(100.0, || true);
     assert_eq!(session.world().now() - before, SLICE);
@@ -83,7 +83,7 @@ fn a_frame_ends_when_its_time_is_up() {
 fn a_crashed_leader_is_replaced_and_the_hint_follows() {
     let (mut session, leader) = led();
     assert_eq!(session.tour, Tour::Crash);
-    session.update(Msg::Act(ClusterMsg::Crash(leader)));
+    session.update(ClusterMsg::Crash(leader));
     assert_eq!(session.tour, Tour::Restart { node: leader, led: true });
     let machine = session.world().machine(NodeId(leader)).expect("it exists");
     assert_eq!(machine.status(), Status::Crashed);
@@ -95,9 +95,9 @@ fn a_crashed_leader_is_replaced_and_the_hint_follows() {
 #[test]
 fn a_refused_act_says_why_and_the_next_one_forgets_it() {
     let (mut session, leader) = led();
-    session.update(Msg::Act(ClusterMsg::Restart(leader)));
+    session.update(ClusterMsg::Restart(leader));
     assert!(session.refusal().is_some());
-    session.update(Msg::Act(ClusterMsg::HealAll));
+    session.update(ClusterMsg::HealAll);
     assert_eq!(session.refusal(), None);
 }
 
@@ -107,7 +107,7 @@ fn a_request_that_no_scenario_could_hold_is_refused() {
     let (mut session, _) = led();
     let request = |key: &str| {
         let op = Op::Set { key: key.into(), value: "v".into() };
-        Msg::Act(ClusterMsg::Request { op, to: None, once: false })
+        Msg::Cluster(ClusterMsg::Request { op, to: None, once: false })
     };
     session.update(request(&"ж".repeat(32)));
     assert_eq!(session.refusal(), None);
@@ -119,15 +119,15 @@ fn a_request_that_no_scenario_could_hold_is_refused() {
 fn time_stands_while_a_message_is_looked_at() {
     let (mut session, _) = led();
     let id = session.world().flights().next().expect("a leader sends at once").id;
-    session.update(Msg::Select(Selection::Message(id)));
+    session.update(SelectionMsg::Select(Selection::Message(id)));
     assert!(!session.playing);
-    session.update(Msg::Select(Selection::Nothing));
+    session.update(SelectionMsg::Select(Selection::Nothing));
     assert!(session.playing);
 
-    session.update(Msg::Pause);
-    session.update(Msg::SelectMessage(Direction::Next));
+    session.update(PlaybackMsg::Pause);
+    session.update(SelectionMsg::StepMessage(Direction::Next));
     assert!(matches!(session.selection, Selection::Message(_)));
-    session.update(Msg::Select(Selection::Nothing));
+    session.update(SelectionMsg::Select(Selection::Nothing));
     assert!(!session.playing, "it stood before");
 }
 
@@ -137,18 +137,18 @@ fn a_letter_acts_on_what_was_selected_just_before() {
     let (mut session, leader) = led();
     let status =
         |session: &PageSession, node| session.world().machine(NodeId(node)).map(|machine| machine.status());
-    let letter = |key, focused| Msg::Letter { key, focused };
+    let letter = |key, focused| Msg::MenuKey { key, focused };
     let (one, two) = ((leader + 1) % 5, (leader + 2) % 5);
-    session.update(Msg::Select(Selection::Node(one)));
+    session.update(SelectionMsg::Select(Selection::Node(one)));
     session.update(letter('C', None));
     assert_eq!(status(&session, one), Some(Status::Crashed));
     assert!(session.menu().is_none(), "the menu closes");
-    session.update(Msg::Select(Selection::Nothing));
+    session.update(SelectionMsg::Select(Selection::Nothing));
     session.update(letter('R', None));
     assert_eq!(status(&session, one), Some(Status::Crashed), "nothing is selected");
     session.update(letter('R', Some(one)));
     assert_eq!(status(&session, one), Some(Status::Running), "it has the focus");
-    session.update(Msg::Select(Selection::Node(one)));
+    session.update(SelectionMsg::Select(Selection::Node(one)));
     session.update(letter('P', Some(two)));
     assert_eq!(status(&session, two), Some(Status::Paused), "the focus comes first");
     session.update(letter('R', Some(two)));
@@ -158,17 +158,17 @@ fn a_letter_acts_on_what_was_selected_just_before() {
 #[test]
 fn messages_are_dropped_one_after_the_other_by_their_letter() {
     let (mut session, _) = led();
-    session.update(Msg::Pause);
+    session.update(PlaybackMsg::Pause);
     let count = |session: &PageSession| session.world().flights().filter(|flight| !flight.waiting).count();
     let before = count(&session);
     assert!(before > 1);
-    session.update(Msg::SelectMessage(Direction::Next));
-    session.update(Msg::Letter { key: 'H', focused: None });
+    session.update(SelectionMsg::StepMessage(Direction::Next));
+    session.update(Msg::MenuKey { key: 'H', focused: None });
     assert_eq!(session.world().flights().filter(|flight| flight.held()).count(), 1);
-    session.update(Msg::Letter { key: 'U', focused: None });
+    session.update(Msg::MenuKey { key: 'U', focused: None });
     let mut dropped = 0;
     while let Selection::Message(id) = session.selection {
-        session.update(Msg::Letter { key: 'D', focused: None });
+        session.update(Msg::MenuKey { key: 'D', focused: None });
         assert!(session.world().flight(id).is_none());
         dropped += 1;
     }
@@ -183,7 +183,7 @@ fn a_message_dropped_by_hand_falls_where_it_was_and_is_forgotten() {
     session.place_flights();
     let place = |session: &PageSession| session.placed().iter().copied().find(|flight| flight.id == id);
     let before = place(&session).expect("it is placed");
-    session.update(Msg::Act(ClusterMsg::Drop(id)));
+    session.update(ClusterMsg::Drop(id));
     session.place_flights();
     let after = place(&session).expect("it falls");
     assert_eq!((after.at, after.motion), (before.at, Motion::Lost));
@@ -197,15 +197,15 @@ fn a_message_dropped_by_hand_falls_where_it_was_and_is_forgotten() {
 #[test]
 fn steps_back_are_undone_by_steps_forward() {
     let (mut session, _) = led();
-    session.update(Msg::Pause);
-    session.update(Msg::StepForward);
+    session.update(PlaybackMsg::Pause);
+    session.update(PlaybackMsg::StepForward);
     let (moment, count) = (session.world().now(), session.past().events.len());
     for _ in 0..20 {
-        session.update(Msg::StepBack);
+        session.update(PlaybackMsg::StepBack);
     }
     assert!(session.world().now() < moment && session.past().events.len() < count);
     for _ in 0..20 {
-        session.update(Msg::StepForward);
+        session.update(PlaybackMsg::StepForward);
     }
     assert_eq!((session.world().now(), session.past().events.len()), (moment, count));
 }
@@ -215,22 +215,22 @@ fn isolating_a_node_cuts_all_its_links_and_rejoining_heals_them() {
     let (mut session, leader) = led();
     let cut =
         |session: &PageSession| session.world().network().links().filter(|(_, _, link)| link.cut).count();
-    session.update(Msg::Act(ClusterMsg::Isolate(leader)));
+    session.update(ClusterMsg::Isolate(leader));
     assert_eq!(cut(&session), 8);
-    session.update(Msg::Act(ClusterMsg::Rejoin(leader)));
+    session.update(ClusterMsg::Rejoin(leader));
     assert_eq!(cut(&session), 0);
 }
 
 #[test]
 fn a_scenario_starts_from_its_beginning_and_its_own_seed() {
     let (mut session, _) = led();
-    session.update(Msg::LoadScenario(1));
+    session.update(LibraryMsg::Load(1));
     assert_eq!(session.scenarios().1, 1);
     assert!(!session.scenarios().0[1].name.is_empty());
     assert!(session.world().leader().is_none() && session.playing);
-    session.update(Msg::Restart { seed: 7 });
+    session.update(LibraryMsg::Restart { seed: 7 });
     assert_eq!((session.seed, session.world().setup().seed), (7, 7));
-    session.update(Msg::LoadScenario(usize::MAX));
+    session.update(LibraryMsg::Load(usize::MAX));
     assert_eq!(session.scenarios().1, 1, "there is no such scenario");
 }
 
@@ -242,7 +242,7 @@ fn a_violation_stops_the_run() {
     let last = session.past().events.back().expect("something happened");
     assert!(!session.checks().violations().is_empty());
     assert_eq!(last.at, session.world().now());
-    session.update(Msg::Play);
+    session.update(PlaybackMsg::Play);
     let stood_at = session.world().now();
     session.advance(FRAME_MS, || false);
     assert!(session.world().now() > stood_at, "it goes on when asked to");
@@ -255,7 +255,7 @@ fn a_server_that_joins_gets_a_place_of_its_own() {
         let changes = scenario.steps.iter().any(|step| matches!(step.command, Command::Members { .. }));
         scenario.setup.nodes == 3 && changes
     });
-    session.update(Msg::Speed(10.0));
+    session.update(PlaybackMsg::SetSpeed(10.0));
     assert_eq!(session.geometry.nodes, 3);
     play_until(&mut session, "a fourth server", |session| session.world().machines().len() == 4);
     assert_eq!(session.geometry.nodes, 4);
@@ -266,10 +266,10 @@ fn a_server_that_joins_gets_a_place_of_its_own() {
 #[test]
 fn a_change_of_the_cluster_that_comes_too_early_is_refused() {
     let (mut session, leader) = led();
-    session.update(Msg::Speed(1.0));
+    session.update(PlaybackMsg::SetSpeed(1.0));
     session.advance(500.0, || false);
     let others: Vec<u32> = (0..5).filter(|node| *node != leader).collect();
-    let remove = |node| Msg::Act(ClusterMsg::Member { node, change: MemberChange::Remove });
+    let remove = |node| Msg::Cluster(ClusterMsg::Member { node, change: MemberChange::Remove });
     session.update(remove(others[0]));
     assert_eq!(session.refusal(), None);
     let steps = session.branches.timeline().journal().len();
@@ -286,11 +286,11 @@ fn a_change_of_the_cluster_that_comes_too_early_is_refused() {
 #[test]
 fn a_screen_reader_hears_of_links_and_commits_in_one_sentence_each() {
     let (mut session, leader) = led();
-    session.update(Msg::Speed(1.0));
+    session.update(PlaybackMsg::SetSpeed(1.0));
     session.speech.take();
-    session.update(Msg::Act(ClusterMsg::Isolate(leader)));
+    session.update(ClusterMsg::Isolate(leader));
     assert_eq!(session.speech.take(), ["4 links are cut."]);
-    session.update(Msg::Act(ClusterMsg::Rejoin(leader)));
+    session.update(ClusterMsg::Rejoin(leader));
     assert_eq!(session.speech.take(), ["4 links work again."]);
     session.advance(2_000.0, || false);
     let sentence = session.speech.take_committed().unwrap_or_default();

@@ -12,7 +12,7 @@ use mini_raft_core::timeline::{BranchId, Place, Timeline};
 use super::history::first_wanted;
 use super::{GoneMessages, NoticeView, PageSession, Tone};
 use crate::model::{TimelineSummary, is_listed};
-use crate::msg::{Comparison, Direction, Msg, Selection};
+use crate::msg::{BranchMsg, Comparison, Direction, Msg, PlaybackMsg, Selection};
 use crate::text;
 
 /// Time span in which all events are searched. Further away, only the events that are kept for longer are searched.
@@ -241,7 +241,12 @@ impl PageSession {
         let goes_on = !lines.is_empty();
         let notice = (begins || goes_on).then(|| NoticeView::new(Tone::Plain, title, lines))?;
         let go_on = text::branches::GO_ON_ALONE.to_owned();
-        Some(if goes_on { notice.offering(go_on, vec![Msg::LeaveOutRest, Msg::Play]) } else { notice })
+        Some(if goes_on {
+            notice
+                .offering(go_on, vec![Msg::Branch(BranchMsg::LeaveOutRest), Msg::Playback(PlaybackMsg::Play)])
+        } else {
+            notice
+        })
     }
 
     /// The positions of the future steps in the journal.

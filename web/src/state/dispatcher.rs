@@ -4,7 +4,7 @@ use leptos::reactive::owner::{LocalStorage, StoredValue, expect_context};
 use leptos::reactive::traits::{Set, SetValue, UpdateValue, WithValue};
 
 use super::{tab, use_preferences};
-use crate::msg::{ClusterMsg, Msg, Selection};
+use crate::msg::{Msg, PlaybackMsg, Selection, SelectionMsg};
 
 /// The queue of wishes. Copies are handles to the same queue.
 #[derive(Clone, Copy)]
@@ -30,10 +30,13 @@ impl Dispatcher {
     }
 
     /// Sends a wish.
-    pub fn send(self, msg: Msg) {
+    pub fn send(self, msg: impl Into<Msg>) {
+        let msg = msg.into();
         self.queue.update_value(|queue| {
             // A pointer can move several times in a frame. Only the last position counts.
-            if let (Msg::Seek { .. }, Some(Msg::Seek { .. })) = (&msg, queue.last()) {
+            if let (Msg::Playback(PlaybackMsg::Seek { .. }), Some(Msg::Playback(PlaybackMsg::Seek { .. }))) =
+                (&msg, queue.last())
+            {
                 queue.pop();
             }
             queue.push(msg);
@@ -46,14 +49,9 @@ impl Dispatcher {
         self.wake.with_value(|wake| wake());
     }
 
-    /// Sends an action that changes the world.
-    pub fn act(self, act: ClusterMsg) {
-        self.send(Msg::Act(act));
-    }
-
     /// Selects an object. For a node, this also opens its menu on the stage.
     pub fn select(self, selection: Selection) {
-        self.send(Msg::Select(selection));
+        self.send(SelectionMsg::Select(selection));
     }
 
     /// Returns all wishes since the last call, in their order.

@@ -92,7 +92,7 @@ pub fn use_run() -> RunHandle {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::msg::Msg;
+    use crate::msg::LibraryMsg;
 
     #[test]
     fn what_takes_long_is_looked_at_again_once_its_key_differs() {
@@ -101,7 +101,7 @@ mod tests {
         let run = RunHandle::new(PageSession::new(1.0));
         let seed = run.view_of(PageSession::run_number, |session| session.seed);
         let other = seed.get_untracked() + 1;
-        run.update(|session| session.update(Msg::Restart { seed: other }));
+        run.update(|session| session.update(LibraryMsg::Restart { seed: other }));
         run.refresh(Refresh::Event);
         assert_eq!(seed.get_untracked(), other);
     }

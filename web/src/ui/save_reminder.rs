@@ -2,7 +2,7 @@
 
 use leptos::prelude::*;
 
-use crate::msg::{CourseMsg, Msg};
+use crate::msg::CourseMsg;
 use crate::state::{use_dispatcher, use_preferences};
 
 /// A line with a button, while the browser has not promised to keep the progress. Safari, for one, deletes a site's
@@ -10,7 +10,7 @@ use crate::state::{use_dispatcher, use_preferences};
 #[component]
 pub fn SaveReminder() -> impl IntoView {
     let (dispatcher, is_at_risk) = (use_dispatcher(), use_preferences().progress_at_risk);
-    let save = move |_| dispatcher.send(Msg::Lesson(CourseMsg::Save));
+    let save = move |_| dispatcher.send(CourseMsg::Save);
     view! {
         <Show when=move || is_at_risk.get()>
             <p class="note save-reminder">

@@ -16,7 +16,7 @@ pub use self::detect::{ServingNode, once_node_is_known};
 use self::http::{HttpAnswer, fetch, options};
 use self::stream::Stream;
 use super::now_ms;
-use crate::msg::{ClusterReply, Msg};
+use crate::msg::{ClusterReply, LiveMsg, Msg};
 use crate::session::ClusterRequest;
 use crate::state::Dispatcher;
 
@@ -56,7 +56,9 @@ impl Connection {
 
     /// Returns the wish to watch the node's cluster. `None` without a node.
     pub fn connect_msg(self) -> Option<Msg> {
-        self.node.get_untracked().map(|ServingNode { name, chaos }| Msg::Watch { by: name, chaos })
+        self.node
+            .get_untracked()
+            .map(|ServingNode { name, chaos }| Msg::Live(LiveMsg::Connect { by: name, chaos }))
     }
 
     /// Sends a request to the node. Its result arrives as a wish.
@@ -74,7 +76,7 @@ impl Connection {
             if reply.status == UNAUTHORIZED {
                 self.set_locked(true);
             }
-            self.dispatcher.send(Msg::ClusterReply(reply));
+            self.dispatcher.send(LiveMsg::Reply(reply));
         });
     }
 

@@ -10,7 +10,7 @@ use super::http::{fetch, options};
 use super::lag::Lag;
 use super::{Connection, UNAUTHORIZED};
 use crate::browser::{delay, listen};
-use crate::msg::Msg;
+use crate::msg::LiveMsg;
 
 /// Delay before the page opens the stream again after an error, in milliseconds. The browser's own retries would end
 /// after a response that is not an event stream.
@@ -84,7 +84,7 @@ impl Connection {
             source.close();
         }
         self.set_locked(false);
-        self.dispatcher.send(Msg::Hear(lines));
+        self.dispatcher.send(LiveMsg::Lines(lines));
     }
 
     /// After an error, reports that the connection is lost. Then asks for a token, or tries again.
@@ -92,7 +92,7 @@ impl Connection {
         let Some(source) = self.source() else { return };
         let was_answered = source.ready_state() == EventSource::CLOSED;
         source.close();
-        self.dispatcher.send(Msg::Hear(String::new()));
+        self.dispatcher.send(LiveMsg::Lines(String::new()));
         spawn_local(async move {
             // The browser does not reveal the status of a refused stream, so this sends another request.
             let needs_token = was_answered

@@ -7,7 +7,7 @@ use leptos::prelude::*;
 use mini_raft_core::scenario::link::text_to_link;
 
 use crate::browser;
-use crate::msg::Msg;
+use crate::msg::{Msg, PlaybackMsg};
 use crate::session::{LessonForm, PageSession, Suggestion, Suggestions};
 use crate::state::{Refresh, use_dispatcher, use_preferences, use_run};
 use crate::ui::{CopyField, Modal, sentence};
@@ -38,7 +38,7 @@ pub fn Author() -> impl IntoView {
 #[component]
 fn Contents() -> impl IntoView {
     // The run stands still while the dialog is open, and finding the goals takes a while.
-    use_dispatcher().send(Msg::Pause);
+    use_dispatcher().send(Msg::Playback(PlaybackMsg::Pause));
     let material = use_run().view(Refresh::Event, PageSession::material).get_untracked();
     view! {
         <div class="help-scroll" tabindex="0" data-scrolls="">

@@ -9,7 +9,7 @@ use leptos::prelude::*;
 use mini_raft_core::check::Property;
 
 use self::view::{ChecksView, ViolationView, checks_view};
-use crate::msg::{Msg, Selection};
+use crate::msg::{Selection, SelectionMsg};
 use crate::state::{Refresh, tab, use_dispatcher, use_inspect, use_preferences, use_run};
 use crate::text::{self, plural};
 use crate::ui::{CloseButton, For, sentence};
@@ -87,7 +87,7 @@ fn Violation(violation: ViolationView) -> impl IntoView {
         inspect(Selection::Event(event));
         // Moves to the moment of the violation, where the events before it are visible.
         if let Some(at_us) = at_us {
-            dispatcher.send(Msg::JumpTo { at_us, event });
+            dispatcher.send(SelectionMsg::JumpToEvent { at_us, event });
         }
     };
     view! {

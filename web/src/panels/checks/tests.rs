@@ -6,7 +6,7 @@ use wasm_bindgen_test::wasm_bindgen_test;
 
 use super::BadgeAndList;
 use super::view::{ChecksView, ViolationView};
-use crate::msg::{Msg, Selection};
+use crate::msg::{Msg, Selection, SelectionMsg};
 use crate::test_support::{Mounted, attribute, settled};
 
 fn checks(violations: u64) -> ChecksView {
@@ -46,8 +46,11 @@ async fn the_badge_counts_violations_and_opens_the_list_at_the_first() {
     assert_eq!(attribute(&mounted.find("[data-property='election-safety']"), "data-holds"), "false");
     assert_eq!(attribute(&mounted.find("[data-property='log-matching']"), "data-holds"), "true");
     mounted.button("See the event").click();
-    let there = Msg::JumpTo { at_us: 7_000, event: 41 };
-    assert_eq!(mounted.dispatcher.take(), [Msg::Select(Selection::Event(41)), there]);
+    let there = Msg::Selection(SelectionMsg::JumpToEvent { at_us: 7_000, event: 41 });
+    assert_eq!(
+        mounted.dispatcher.take(),
+        [Msg::Selection(SelectionMsg::Select(Selection::Event(41))), there]
+    );
 }
 
 /// A property that was not judged, or not always, is not shown as if it held.

@@ -10,7 +10,7 @@ use web_sys::MouseEvent;
 use self::view::{CompareView, Difference, KeyPair, NodePair, SideView, compare_view};
 use crate::browser;
 use crate::model::hue;
-use crate::msg::{Comparison, Msg};
+use crate::msg::{BranchMsg, Comparison};
 use crate::panels::playback::{Steps, clock_view};
 use crate::state::{Refresh, use_dispatcher, use_run};
 use crate::ui::{dialog_while, is_on_backdrop, sentence};
@@ -23,7 +23,7 @@ const SIDES: [&str; 2] = ["A", "B"];
 pub fn Compare() -> impl IntoView {
     let dispatcher = use_dispatcher();
     let view = use_run().view(Refresh::Text, compare_view);
-    let stop = move || dispatcher.send(Msg::Compare(None));
+    let stop = move || dispatcher.send(BranchMsg::Compare(None));
     let dialog = dialog_while(move || view.read().is_some());
     let closed = move |_| {
         stop();
@@ -70,7 +70,7 @@ fn WhenButton(name: &'static str, at_ends: bool, view: Memo<Option<CompareView>>
     let is_chosen = move || view.read().as_ref().is_some_and(|view| view.at_ends == at_ends);
     let choose = move |_| {
         if let Some(CompareView { branch, .. }) = *view.read_untracked() {
-            dispatcher.send(Msg::Compare(Some(Comparison { branch, at_ends })));
+            dispatcher.send(BranchMsg::Compare(Some(Comparison { branch, at_ends })));
         }
     };
     view! {

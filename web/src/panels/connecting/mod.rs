@@ -3,7 +3,7 @@
 
 use leptos::prelude::*;
 
-use crate::msg::Msg;
+use crate::msg::LibraryMsg;
 use crate::session::PageSession;
 use crate::state::{Refresh, use_dispatcher, use_run};
 use crate::ui::sentence;
@@ -20,7 +20,7 @@ pub fn Connecting() -> impl IntoView {
             <Show when=move || is_lost.get()>
                 <p>"The node does not answer. The page keeps trying to reach it."</p>
                 <p>
-                    <button type="button" on:click=move |_| dispatcher.send(Msg::LoadScenario(0))>
+                    <button type="button" on:click=move |_| dispatcher.send(LibraryMsg::Load(0))>
                         "Show a simulation instead"
                     </button>
                 </p>

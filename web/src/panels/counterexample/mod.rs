@@ -157,5 +157,5 @@ fn Search(hunt: Signal<SearchView>) -> impl IntoView {
 /// Returns a function that sends a request about the counterexample.
 fn use_send() -> impl Fn(CounterexampleMsg) + Copy + Send + Sync + 'static {
     let dispatcher = use_dispatcher();
-    move |msg| dispatcher.send(Msg::Rules(msg))
+    move |msg| dispatcher.send(Msg::Counterexample(msg))
 }

@@ -6,7 +6,7 @@ use mini_raft_core::sim::{Event, EventKind};
 
 use super::consequence::{behaviour, consequence, why_harmless};
 use super::strings;
-use crate::msg::{CounterexampleMsg, Msg};
+use crate::msg::{CounterexampleMsg, Msg, PlaybackMsg, SelectionMsg};
 use crate::session::{Case, PageSession};
 use crate::text;
 
@@ -86,7 +86,7 @@ pub(super) fn counterexample_view(session: &PageSession) -> Option<Counterexampl
 
 fn next(case: &Case, is_broken: bool) -> Option<(&'static str, Msg)> {
     if !is_broken {
-        return Some((strings::BREAK, Msg::StepForward));
+        return Some((strings::BREAK, Msg::Playback(PlaybackMsg::StepForward)));
     }
     let rules: Vec<String> = case.rules.iter().map(|rule: &Rule| rule.name().to_owned()).collect();
     let may_harm = case.aim == Aim::Law
@@ -94,7 +94,7 @@ fn next(case: &Case, is_broken: bool) -> Option<(&'static str, Msg)> {
         && !case.why.is_visible()
         && of_the_rule(&case.rules, why_harmless).is_none();
     let label = if case.is_harm_stored { strings::HARM } else { strings::SEARCH_FOR_HARM };
-    may_harm.then_some((label, Msg::Rules(CounterexampleMsg::Open { rules, harm: true })))
+    may_harm.then_some((label, Msg::Counterexample(CounterexampleMsg::Open { rules, harm: true })))
 }
 
 /// Returns the explanation: where the rule would have said no, the promise that was made because it did not, and the
@@ -109,7 +109,8 @@ fn cards(rules: &[Rule], why: &Explanation) -> Vec<ExplanationCardView> {
         Some(event) if event.at == parted_at => strings::in_detail(event),
         Some(event) => strings::later(event),
     };
-    let show_msg = |event: &Event| Msg::JumpTo { at_us: event.at.0, event: event.seq };
+    let show_msg =
+        |event: &Event| Msg::Selection(SelectionMsg::JumpToEvent { at_us: event.at.0, event: event.seq });
     let [no, promise] = strings::TITLES;
     let mut cards = vec![ExplanationCardView {
         title: no,
@@ -118,7 +119,10 @@ fn cards(rules: &[Rule], why: &Explanation) -> Vec<ExplanationCardView> {
             format!("{} {}", strings::WITHOUT, status(&why.without, without)),
             format!("{} {}", strings::WITH, status(&why.with, with)),
         ],
-        show_msg: why.without.as_ref().map_or(Msg::Seek { at_us: parted_at.0 }, show_msg),
+        show_msg: why
+            .without
+            .as_ref()
+            .map_or(Msg::Playback(PlaybackMsg::Seek { at_us: parted_at.0 }), show_msg),
     }];
     // What a rule for clients protects is an answer, not a vote or an acknowledgement.
     let is_for_clients = rules.iter().all(|rule| rule.breaks() == Breaks::Client);
@@ -129,7 +133,7 @@ fn cards(rules: &[Rule], why: &Explanation) -> Vec<ExplanationCardView> {
         title: if made.is_some() { promise } else { strings::WHAT_FOLLOWS },
         at: text::moment(made.map_or(parted_at, |made| made.at)),
         lines: made.map(strings::promise).into_iter().chain(consequences).collect(),
-        show_msg: made.map_or(Msg::Seek { at_us: parted_at.0 }, show_msg),
+        show_msg: made.map_or(Msg::Playback(PlaybackMsg::Seek { at_us: parted_at.0 }), show_msg),
     });
     let mut harmed = match why.broken.as_ref().map(|event| &event.kind) {
         Some(EventKind::Violation(violation)) => {
@@ -145,7 +149,7 @@ fn cards(rules: &[Rule], why: &Explanation) -> Vec<ExplanationCardView> {
         title: strings::harm(why.broken.is_some(), why.is_visible()),
         at: text::moment(why.at),
         lines: harmed,
-        show_msg: Msg::Rules(CounterexampleMsg::GoBefore),
+        show_msg: Msg::Counterexample(CounterexampleMsg::GoBefore),
     });
     cards
 }

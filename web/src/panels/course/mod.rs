@@ -6,7 +6,7 @@ use leptos::prelude::*;
 
 use self::view::{UnitView, course_view};
 use crate::browser;
-use crate::msg::{CourseMsg, Msg, Unit};
+use crate::msg::{CourseMsg, Unit};
 use crate::state::{Refresh, use_dispatcher, use_preferences, use_run};
 use crate::ui::{Modal, SaveReminder};
 
@@ -48,7 +48,7 @@ fn Contents() -> impl IntoView {
             </ol>
             <h3>"Your progress"</h3>
             <p class="files">
-                <button type="button" on:click=move |_| dispatcher.send(Msg::Lesson(CourseMsg::Save))>"Save as a file"</button>
+                <button type="button" on:click=move |_| dispatcher.send(CourseMsg::Save)>"Save as a file"</button>
                 <label class="button">
                     "Open a saved one …"
                     <input class="for-screen-readers" type="file" accept=".json,application/json" data-opens=""/>
@@ -79,7 +79,7 @@ fn Item(item: UnitView) -> impl IntoView {
 fn use_open_lesson() -> impl Fn(Unit) + Copy + 'static {
     let (dispatcher, prefs) = (use_dispatcher(), use_preferences());
     move |unit| {
-        dispatcher.send(Msg::Lesson(CourseMsg::Open(unit)));
+        dispatcher.send(CourseMsg::Open(unit));
         prefs.course_open.set(false);
         browser::focus_once_drawn(".lesson-next");
     }

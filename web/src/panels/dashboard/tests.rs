@@ -5,7 +5,7 @@ use wasm_bindgen_test::wasm_bindgen_test;
 
 use super::view::{HealthView, MetricRow, MetricsTable, NodeRow, Overview};
 use super::{Cluster, LastMinute};
-use crate::msg::{Msg, Selection};
+use crate::msg::{Msg, Selection, SelectionMsg};
 use crate::test_support::{Mounted, attribute, settled};
 
 #[wasm_bindgen_test]
@@ -29,7 +29,7 @@ async fn the_cluster_and_its_nodes_are_shown_and_a_node_is_opened_by_its_name() 
     assert!(mounted.find(".tiles").text_content().is_some_and(|text| text.contains("Without a vote1")));
     assert_eq!(attribute(&mounted.find(".health"), "data-health"), "no-majority");
     mounted.button("node-3").click();
-    assert_eq!(mounted.dispatcher.take(), [Msg::Select(Selection::Node(3))]);
+    assert_eq!(mounted.dispatcher.take(), [Msg::Selection(SelectionMsg::Select(Selection::Node(3)))]);
 }
 
 #[wasm_bindgen_test]

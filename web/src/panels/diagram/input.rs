@@ -8,7 +8,7 @@ use super::hit_test::{Hit, hit, neighbour, selected};
 use super::pinch::{Pinch, on_screen};
 use crate::model::Point;
 use crate::model::diagram_data::EventTime;
-use crate::msg::{DiagramWindow, Msg};
+use crate::msg::{DiagramWindow, SelectionMsg, ViewMsg};
 use crate::ui::{handler_of, position_in_handler, wheel_turn};
 
 /// The shortest and the longest span in view, in microseconds.
@@ -161,11 +161,11 @@ impl DiagramState {
     }
 
     fn show(self, window: DiagramWindow) {
-        self.dispatcher.send(Msg::DiagramWindow(window));
+        self.dispatcher.send(ViewMsg::DiagramWindow(window));
     }
 
     fn jump(self, moment: EventTime) {
-        self.dispatcher.send(Msg::JumpTo { at_us: moment.at_us, event: moment.event });
+        self.dispatcher.send(SelectionMsg::JumpToEvent { at_us: moment.at_us, event: moment.event });
     }
 
     /// Returns the first and the last moment in view.

@@ -7,7 +7,7 @@ use super::Panel;
 use super::view::{Band, DiagramView};
 use crate::model::NodeState;
 use crate::model::diagram_data::Lifeline;
-use crate::msg::{DiagramWindow, Msg};
+use crate::msg::{DiagramWindow, Msg, ViewMsg};
 use crate::test_support::{Mounted, attribute, settled};
 
 #[wasm_bindgen_test]
@@ -24,7 +24,7 @@ async fn each_node_has_a_line_with_its_life_and_keys_go_through_time() {
     assert!(mounted.find(".diagram-words").text_content().is_some_and(|text| text.starts_with("T3")));
     assert_eq!(mounted.count(".diagram-arrows path"), 0);
 
-    let window = |end_us, span_us| [Msg::DiagramWindow(DiagramWindow { end_us, span_us })];
+    let window = |end_us, span_us| [Msg::View(ViewMsg::DiagramWindow(DiagramWindow { end_us, span_us }))];
     mounted.press("[data-diagram]", "ArrowDown");
     assert_eq!(mounted.dispatcher.take(), window(Some(225_000), 100_000));
     mounted.press("[data-diagram]", "End");

@@ -3,7 +3,7 @@
 use leptos::prelude::*;
 
 use super::NodeOptions;
-use crate::msg::{BreakCondition, Breakpoint, Msg};
+use crate::msg::{BreakCondition, Breakpoint, PlaybackMsg};
 use crate::state::use_dispatcher;
 use crate::text::breakpoints::{WHEN, label};
 use crate::ui::For;
@@ -34,12 +34,12 @@ fn Row(points: Signal<Vec<Breakpoint>>, point: Breakpoint) -> impl IntoView {
     let toggle = move |_| {
         let mut all = points.get_untracked();
         all.iter_mut().filter(|other| is_it(other)).for_each(|point| point.on = !point.on);
-        dispatcher.send(Msg::Break(all));
+        dispatcher.send(PlaybackMsg::SetBreakpoints(all));
     };
     let remove = move |_| {
         let mut all = points.get_untracked();
         all.retain(|other| !is_it(other));
-        dispatcher.send(Msg::Break(all));
+        dispatcher.send(PlaybackMsg::SetBreakpoints(all));
     };
     let is_on = move || points.read().iter().any(|other| is_it(other) && other.on);
     let name = label(&point);
@@ -69,7 +69,7 @@ fn Add(points: Signal<Vec<Breakpoint>>) -> impl IntoView {
         let mut all = points.get_untracked();
         all.retain(|other| !is_same(other, &point));
         all.push(point);
-        dispatcher.send(Msg::Break(all));
+        dispatcher.send(PlaybackMsg::SetBreakpoints(all));
     };
     let whens = WHEN.into_iter().enumerate().map(|(place, (own, words))| {
         view! { <option value=place prop:selected=move || when.get() == own>{words}</option> }

@@ -13,7 +13,7 @@ use self::breakpoints::Breakpoints;
 use self::steps::Steps;
 use self::view::{EventLine, latest};
 use crate::model::hue;
-use crate::msg::{EventFilter, EventsAbout, Msg, Selection};
+use crate::msg::{EventFilter, EventsAbout, Selection, SelectionMsg, ViewMsg};
 use crate::state::{Refresh, use_dispatcher, use_inspect, use_run, use_shared};
 use crate::text::moment;
 use crate::ui::{For, sentence};
@@ -42,11 +42,11 @@ fn Filter() -> impl IntoView {
     let choose_about = move |event| {
         let slug = event_target_value(&event);
         let about = ABOUT.iter().find(|(_, other, _)| *other == slug).map_or(EventsAbout::All, |it| it.0);
-        dispatcher.send(Msg::FilterEvents(EventFilter { about, ..filter.get_untracked() }));
+        dispatcher.send(ViewMsg::FilterEvents(EventFilter { about, ..filter.get_untracked() }));
     };
     let choose_node = move |event| {
         let node = event_target_value(&event).parse().ok();
-        dispatcher.send(Msg::FilterEvents(EventFilter { node, ..filter.get_untracked() }));
+        dispatcher.send(ViewMsg::FilterEvents(EventFilter { node, ..filter.get_untracked() }));
     };
     let about = ABOUT.map(|(about, slug, name)| {
         view! { <option value=slug prop:selected=move || filter.read().about == about>{name}</option> }
@@ -99,7 +99,7 @@ fn Line(line: EventLine) -> impl IntoView {
     let (dispatcher, inspect, causes) = (use_dispatcher(), use_inspect(), use_shared().causes);
     let EventLine { event, at_us, term, tone, text } = line;
     let open = move |_| {
-        dispatcher.send(Msg::JumpTo { at_us, event });
+        dispatcher.send(SelectionMsg::JumpToEvent { at_us, event });
         inspect(Selection::Event(event));
     };
     view! {

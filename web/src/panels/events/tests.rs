@@ -8,7 +8,9 @@ use web_sys::{HtmlInputElement, HtmlSelectElement};
 use super::breakpoints::Breakpoints;
 use super::view::EventLine;
 use super::{Events, Latest};
-use crate::msg::{BreakCondition, Breakpoint, EventFilter, EventsAbout, Msg, Selection};
+use crate::msg::{
+    BreakCondition, Breakpoint, EventFilter, EventsAbout, Msg, PlaybackMsg, Selection, SelectionMsg, ViewMsg,
+};
 use crate::session::Tone;
 use crate::state::{tab, use_preferences};
 use crate::test_support::{Mounted, attribute, send, settled};
@@ -34,8 +36,8 @@ async fn an_event_of_the_list_is_gone_to_and_opens_in_the_inspector() {
     let item = mounted.find(".events-list li");
     assert_eq!((attribute(&item, "data-event"), attribute(&item, "data-tone")), ("7".into(), "good".into()));
     mounted.button("0.243 sT1node-3 becomes the leader of term 1.").click();
-    let jump = Msg::JumpTo { at_us: 243_000, event: 7 };
-    assert_eq!(mounted.dispatcher.take(), [jump, Msg::Select(Selection::Event(7))]);
+    let jump = Msg::Selection(SelectionMsg::JumpToEvent { at_us: 243_000, event: 7 });
+    assert_eq!(mounted.dispatcher.take(), [jump, Msg::Selection(SelectionMsg::Select(Selection::Event(7)))]);
     assert_eq!(open.get_value().map(|open| open.get_untracked()), Some(tab::INSPECTOR.to_owned()));
     lines.set(Vec::new());
     settled().await;
@@ -57,8 +59,11 @@ async fn the_filter_asks_for_the_events_of_a_kind_and_of_a_node() {
     };
     let filter = EventFilter::default();
     let logs = EventFilter { about: EventsAbout::Logs, ..filter };
-    assert_eq!(choose(about, "logs"), [Msg::FilterEvents(logs)]);
-    assert_eq!(choose(node, "3"), [Msg::FilterEvents(EventFilter { node: Some(3), ..filter })]);
+    assert_eq!(choose(about, "logs"), [Msg::View(ViewMsg::FilterEvents(logs))]);
+    assert_eq!(
+        choose(node, "3"),
+        [Msg::View(ViewMsg::FilterEvents(EventFilter { node: Some(3), ..filter }))]
+    );
 }
 
 #[wasm_bindgen_test]
@@ -73,15 +78,18 @@ async fn break_points_are_added_switched_off_and_removed() {
     send(&what, "change");
     mounted.button("Add").click();
     let both = vec![point(BreakCondition::Leads, None, true), point(BreakCondition::Commits, None, true)];
-    assert_eq!(mounted.dispatcher.take(), [Msg::Break(both.clone())]);
+    assert_eq!(mounted.dispatcher.take(), [Msg::Playback(PlaybackMsg::SetBreakpoints(both.clone()))]);
     points.set(both);
     settled().await;
     mounted.find("li input").unchecked_ref::<HtmlInputElement>().click();
     let off = vec![point(BreakCondition::Leads, None, false), point(BreakCondition::Commits, None, true)];
-    assert_eq!(mounted.dispatcher.take(), [Msg::Break(off.clone())]);
+    assert_eq!(mounted.dispatcher.take(), [Msg::Playback(PlaybackMsg::SetBreakpoints(off.clone()))]);
     points.set(off);
     settled().await;
     assert_eq!(mounted.find("summary").text_content().as_deref(), Some("Break-points: 1 on"));
     mounted.button("Remove: any node becomes the leader").click();
-    assert_eq!(mounted.dispatcher.take(), [Msg::Break(vec![point(BreakCondition::Commits, None, true)])]);
+    assert_eq!(
+        mounted.dispatcher.take(),
+        [Msg::Playback(PlaybackMsg::SetBreakpoints(vec![point(BreakCondition::Commits, None, true)]))]
+    );
 }

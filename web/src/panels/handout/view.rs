@@ -98,12 +98,12 @@ fn cell(row: &LogRow, index: u64) -> Option<CellView> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::msg::Msg;
+    use crate::msg::PlaybackMsg;
 
     #[test]
     fn a_handout_has_every_entry_of_every_log() {
         let mut session = PageSession::new(1.0);
-        session.update(Msg::GoOn);
+        session.update(PlaybackMsg::SkipAhead);
         let view = handout(&session);
         assert!(view.left_out.is_empty() && view.moment.contains(" s of the run"), "{view:?}");
         for (place, row) in log_rows(session.world(), 1..u64::MAX).iter().enumerate() {

@@ -24,7 +24,7 @@ fn Contents() -> impl IntoView {
     let begin_tour = move |_| {
         prefs.help_open.set(false);
         prefs.tour.set(true);
-        dispatcher.send(Msg::Tour);
+        dispatcher.send(Msg::StartTour);
     };
     let legend = |(what, means): &(&'static str, &'static str)| {
         view! { <dt>{sentence(what)}</dt><dd>{sentence(means)}</dd> }

@@ -30,5 +30,5 @@ async fn the_tour_begins_again_where_the_dialog_was() {
     settled().await;
     mounted.button("Take the tour: five steps, a minute").click();
     settled().await;
-    assert_eq!((mounted.dispatcher.take(), mounted.count("dialog[open]")), (vec![Msg::Tour], 0));
+    assert_eq!((mounted.dispatcher.take(), mounted.count("dialog[open]")), (vec![Msg::StartTour], 0));
 }

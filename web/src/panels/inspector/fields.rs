@@ -4,7 +4,7 @@ use leptos::prelude::*;
 
 use super::view::{FieldView, InspectorView, PeerRow};
 use crate::model::{fraction, hue};
-use crate::msg::{FieldName, Follow, Msg, NodeField};
+use crate::msg::{FieldName, Follow, NodeField, SelectionMsg};
 use crate::state::use_dispatcher;
 use crate::ui::{For, sentence};
 
@@ -51,7 +51,7 @@ fn FieldRow(view: Signal<InspectorView>, name: String, field: Signal<FieldView>)
 #[component]
 fn FieldButton(field: NodeField, children: Children) -> impl IntoView {
     let dispatcher = use_dispatcher();
-    let follow = move |_| dispatcher.send(Msg::Follow(Follow::Field(field)));
+    let follow = move |_| dispatcher.send(SelectionMsg::Follow(Follow::Field(field)));
     view! {
         <button class="ask" type="button" title="Why? See the event that last changed it" on:click=follow>
             {children()}

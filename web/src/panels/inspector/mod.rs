@@ -11,7 +11,7 @@ use leptos::prelude::*;
 use self::fields::{Fields, Peers};
 use self::view::{InspectorView, LEADER_STATE, Why, inspector_view};
 use crate::model::hue;
-use crate::msg::{ClusterMsg, Msg, Selection};
+use crate::msg::{ClusterMsg, Selection, SelectionMsg};
 use crate::session::PageSession;
 use crate::state::{Refresh, use_dispatcher, use_inspect, use_run};
 use crate::ui::{For, LinkSliders, sentence};
@@ -144,7 +144,7 @@ fn Chain(view: Signal<InspectorView>) -> impl IntoView {
 #[component]
 fn Earlier(at_us: u64, event: u64) -> impl IntoView {
     let dispatcher = use_dispatcher();
-    let go = move |_| dispatcher.send(Msg::JumpTo { at_us, event });
+    let go = move |_| dispatcher.send(SelectionMsg::JumpToEvent { at_us, event });
     view! { <button class="link" type="button" on:click=go>" Go back to that moment"</button> }
 }
 

@@ -12,7 +12,7 @@ use super::view::{
     Why,
 };
 use crate::model::related_events::CAUSE;
-use crate::msg::{ClusterMsg, FieldName, Follow, Msg, NetworkUpdate, NodeField, Selection};
+use crate::msg::{ClusterMsg, FieldName, Follow, Msg, NetworkUpdate, NodeField, Selection, SelectionMsg};
 use crate::test_support::{Mounted, attribute, send, settled};
 
 fn node(id: u32, commit_index: u64) -> InspectorView {
@@ -113,14 +113,14 @@ async fn the_sliders_of_a_link_change_it_alone_and_stay_where_they_are_held() {
     assert_eq!(slider.value(), "40", "what else the inspector shows moves no slider");
     send(&slider, "change");
     let update = NetworkUpdate { link: Some((1, 2)), loss: Some(0.4), ..NetworkUpdate::default() };
-    assert_eq!(mounted.dispatcher.take(), [Msg::Act(ClusterMsg::Network(update))]);
+    assert_eq!(mounted.dispatcher.take(), [Msg::Cluster(ClusterMsg::Network(update))]);
     view.update(|view| {
         view.link = Some(LinkSettings { sliders: Some([5.0, 20.0, 0.2, 0.0]), cut: true, ..link });
     });
     settled().await;
     assert_eq!(slider.value(), "20");
     mounted.button("Heal this direction").click();
-    assert_eq!(mounted.dispatcher.take(), [Msg::Act(ClusterMsg::Heal { from: 1, to: 2 })]);
+    assert_eq!(mounted.dispatcher.take(), [Msg::Cluster(ClusterMsg::Heal { from: 1, to: 2 })]);
 }
 
 fn step(event: u64, text: &str) -> RelatedView {
@@ -148,7 +148,7 @@ async fn a_chain_lists_its_steps_and_each_leads_to_its_event() {
          alone: a timer ran out."
     );
     mounted.button("node-1 becomes a candidate").click();
-    assert_eq!(mounted.dispatcher.take(), [Msg::Select(Selection::Event(3))]);
+    assert_eq!(mounted.dispatcher.take(), [Msg::Selection(SelectionMsg::Select(Selection::Event(3)))]);
 }
 
 #[wasm_bindgen_test]
@@ -178,7 +178,7 @@ async fn a_field_is_asked_and_a_further_question_stays_open_while_its_answer_cha
     let mounted = Mounted::new(move || view! { <Selected view/> });
     settled().await;
     mounted.button("commit_index").click();
-    assert_eq!(mounted.dispatcher.take(), [Msg::Follow(Follow::Field(field))]);
+    assert_eq!(mounted.dispatcher.take(), [Msg::Selection(SelectionMsg::Follow(Follow::Field(field)))]);
 
     let details = mounted.find("details");
     details.set_attribute("open", "").expect("it opens");
@@ -187,5 +187,5 @@ async fn a_field_is_asked_and_a_further_question_stays_open_while_its_answer_cha
     assert!(details.is_connected() && details.has_attribute("open"));
     assert!(details.text_content().is_some_and(|text| text.contains("No: it is down.")));
     mounted.button("See how it came about").click();
-    assert_eq!(mounted.dispatcher.take(), [Msg::Select(Selection::Event(5))]);
+    assert_eq!(mounted.dispatcher.take(), [Msg::Selection(SelectionMsg::Select(Selection::Event(5)))]);
 }

@@ -12,7 +12,7 @@ use leptos::prelude::*;
 use self::links::{TextPart, parts};
 use self::view::tour_view;
 use crate::browser;
-use crate::msg::{CourseMsg, Msg, Unit};
+use crate::msg::{CourseMsg, PlaybackMsg, Unit};
 use crate::session::PageSession;
 use crate::state::{
     Preferences, Refresh, set_root_attribute, use_dispatcher, use_preferences, use_run, use_shared,
@@ -70,7 +70,7 @@ fn Offer() -> impl IntoView {
     let (dispatcher, newcomer) = (use_dispatcher(), use_preferences().newcomer);
     let begin = move |_| {
         newcomer.set(false);
-        dispatcher.send(Msg::Lesson(CourseMsg::Open(Unit::Lesson(0))));
+        dispatcher.send(CourseMsg::Open(Unit::Lesson(0)));
         browser::focus_once_drawn(".lesson-next");
     };
     let decline = move |_| {
@@ -97,7 +97,7 @@ fn WithMoments(text: String) -> impl IntoView {
                 class="link moment"
                 type="button"
                 title="Go to this moment"
-                on:click=move |_| dispatcher.send(Msg::Visit { at_us: at.0 })
+                on:click=move |_| dispatcher.send(PlaybackMsg::RunTo { at_us: at.0 })
             >
                 {written}
             </button>

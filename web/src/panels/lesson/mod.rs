@@ -220,5 +220,5 @@ fn Buttons(view: Signal<LessonView>) -> impl IntoView {
 /// Returns a function that sends a request about the lesson.
 fn use_send() -> impl Fn(CourseMsg) + Copy + Send + Sync + 'static {
     let dispatcher = use_dispatcher();
-    move |msg| dispatcher.send(Msg::Lesson(msg))
+    move |msg| dispatcher.send(Msg::Course(msg))
 }

@@ -18,7 +18,7 @@ use self::cell::{BuiltColumns, cell_id};
 use self::row::{Columns, Row};
 use self::view::{LogView, entry_of, log_view, next_entry};
 use crate::model::Overlay;
-use crate::msg::{Msg, Selection};
+use crate::msg::{Selection, ViewMsg};
 use crate::state::{Dispatcher, Refresh, use_dispatcher, use_inspect, use_preferences, use_run};
 use crate::ui::{For, target_of, watch_size};
 
@@ -219,7 +219,7 @@ impl LogScroll {
         let window = ((!at_end).then(|| axis.first_visible(scrolled)), axis.columns_visible(seen));
         if self.reported.get_value() != Some(window) {
             self.reported.set_value(Some(window));
-            self.dispatcher.send(Msg::LogWindow { first: window.0, columns: window.1 });
+            self.dispatcher.send(ViewMsg::LogWindow { first: window.0, columns: window.1 });
         }
     }
 

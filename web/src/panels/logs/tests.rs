@@ -7,7 +7,7 @@ use super::LogStrip;
 use super::axis::{Axis, AxisStart, COLUMN_PX};
 use super::view::LogView;
 use crate::model::log::{LogCell, LogIndexes, LogProgress, LogRow};
-use crate::msg::{Msg, Selection};
+use crate::msg::{Msg, Selection, SelectionMsg};
 use crate::test_support::{Mounted, attribute, settled};
 
 fn cells(indexes: std::ops::RangeInclusive<u64>) -> Vec<LogCell> {
@@ -130,7 +130,7 @@ async fn a_click_and_arrow_keys_choose_an_entry() {
     let (view, mounted) = strip_of(logs()).await;
     mounted.dispatcher.take();
     mounted.click("[data-log='node-1:15'] span");
-    let chosen = |node, index| Msg::Select(Selection::Entry { node, index });
+    let chosen = |node, index| Msg::Selection(SelectionMsg::Select(Selection::Entry { node, index }));
     assert!(mounted.dispatcher.take().contains(&chosen(1, 15)));
     view.update(|view| view.selected = Some((1, 15)));
     settled().await;

@@ -19,7 +19,7 @@ async fn a_slider_changes_the_network_and_keeps_the_range_in_order() {
         send(&slider, "change");
         mounted.dispatcher.take()
     };
-    let network = |update: NetworkUpdate| [Msg::Act(ClusterMsg::Network(update))];
+    let network = |update: NetworkUpdate| [Msg::Cluster(ClusterMsg::Network(update))];
     assert_eq!(slide(2, "20"), network(NetworkUpdate { loss: Some(0.2), ..NetworkUpdate::default() }));
     // The minimum latency moves above the maximum, so the maximum follows.
     let both = NetworkUpdate { latency_ms: Some((125.0, 125.0)), ..NetworkUpdate::default() };
@@ -27,6 +27,6 @@ async fn a_slider_changes_the_network_and_keeps_the_range_in_order() {
     mounted.button("Add node-5").click();
     assert_eq!(
         mounted.dispatcher.take(),
-        [Msg::Act(ClusterMsg::Member { node: 5, change: MemberChange::Add })]
+        [Msg::Cluster(ClusterMsg::Member { node: 5, change: MemberChange::Add })]
     );
 }

@@ -32,8 +32,8 @@ pub fn Odds() -> impl IntoView {
 #[component]
 fn Simulation() -> impl IntoView {
     let dispatcher = use_dispatcher();
-    dispatcher.send(Msg::Odds(OddsMsg::Ask));
-    on_cleanup(move || dispatcher.send(Msg::Odds(OddsMsg::Stop)));
+    dispatcher.send(OddsMsg::Start);
+    on_cleanup(move || dispatcher.send(OddsMsg::Stop));
     view! { <Futures view=use_run().view(Refresh::Event, odds)/> }
 }
 
@@ -42,7 +42,7 @@ fn Futures(#[prop(into)] view: Signal<OddsView>) -> impl IntoView {
     let dispatcher = use_dispatcher();
     let count = move || view.read().count;
     let turn = move |_| {
-        let msg = if view.read().is_running { OddsMsg::Stop } else { OddsMsg::Ask };
+        let msg = if view.read().is_running { OddsMsg::Stop } else { OddsMsg::Start };
         dispatcher.send(Msg::Odds(msg));
     };
     let charts = move || {
@@ -122,7 +122,7 @@ fn Bar(bar: BarView) -> impl IntoView {
 fn use_open() -> impl Fn(u64) + Copy + 'static {
     let (dispatcher, prefs) = (use_dispatcher(), use_preferences());
     move |seed| {
-        dispatcher.send(Msg::Odds(OddsMsg::Open(seed)));
+        dispatcher.send(OddsMsg::Open(seed));
         prefs.odds_open.set(false);
     }
 }

@@ -34,5 +34,5 @@ async fn a_future_is_opened_by_its_bar_and_by_its_button() {
     settled().await;
     assert_eq!(mounted.count("section"), 0);
     mounted.button("Look again").click();
-    assert_eq!(mounted.dispatcher.take(), [Msg::Odds(OddsMsg::Ask)]);
+    assert_eq!(mounted.dispatcher.take(), [Msg::Odds(OddsMsg::Start)]);
 }

@@ -14,7 +14,7 @@ use self::strings::{TIME_RULE, speed_words};
 pub use self::view::{ClockView, clock_view};
 use crate::browser;
 use crate::model::{SLIDER_STEPS, speed_at, step_of};
-use crate::msg::Msg;
+use crate::msg::{Msg, PlaybackMsg};
 use crate::state::{Refresh, use_dispatcher, use_preferences, use_run};
 use crate::text::{moment, moments};
 use crate::ui::{Glyph, Icon};
@@ -48,7 +48,7 @@ pub fn Steps(
                 aria-label="Step back"
                 title="Step back (left arrow)"
                 disabled=move || !clock.read().can_step_back
-                on:click=move |_| dispatcher.send(Msg::StepBack)
+                on:click=move |_| dispatcher.send(PlaybackMsg::StepBack)
             >
                 <Icon glyph=Glyph::StepBack/>
             </button>
@@ -57,7 +57,7 @@ pub fn Steps(
                 type="button"
                 aria-label=move || if plays.get() { "Pause" } else { "Play" }
                 title="Play or pause (space)"
-                on:click=move |_| dispatcher.send(if plays.get_untracked() { Msg::Pause } else { Msg::Play })
+                on:click=move |_| dispatcher.send(if plays.get_untracked() { Msg::Playback(PlaybackMsg::Pause) } else { Msg::Playback(PlaybackMsg::Play) })
             >
                 {move || view! { <Icon glyph=if plays.get() { Glyph::Pause } else { Glyph::Play }/> }}
             </button>
@@ -65,7 +65,7 @@ pub fn Steps(
                 type="button"
                 aria-label="Step forward"
                 title="Step forward (right arrow)"
-                on:click=move |_| dispatcher.send(Msg::StepForward)
+                on:click=move |_| dispatcher.send(PlaybackMsg::StepForward)
             >
                 <Icon glyph=Glyph::StepForward/>
             </button>
@@ -82,7 +82,7 @@ fn Speed() -> impl IntoView {
     let change = move |event| {
         if let Ok(step) = event_target_value(&event).parse() {
             speed.set(speed_at(step));
-            dispatcher.send(Msg::Speed(speed_at(step)));
+            dispatcher.send(PlaybackMsg::SetSpeed(speed_at(step)));
         }
     };
     view! {
@@ -147,7 +147,7 @@ fn GoTo(clock: Signal<ClockView>) -> impl IntoView {
         event.prevent_default();
         match moments::typed(&field.value()) {
             Some(at) => {
-                dispatcher.send(Msg::Visit { at_us: at.0 });
+                dispatcher.send(PlaybackMsg::RunTo { at_us: at.0 });
                 browser::focus(".stage-svg");
             }
             None => {

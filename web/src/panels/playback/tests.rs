@@ -6,7 +6,7 @@ use wasm_bindgen_test::wasm_bindgen_test;
 use web_sys::HtmlInputElement;
 
 use super::{Clock, ClockView, Speed, Steps};
-use crate::msg::Msg;
+use crate::msg::{Msg, PlaybackMsg};
 use crate::test_support::{Mounted, attribute, send, settled};
 
 #[wasm_bindgen_test]
@@ -25,14 +25,21 @@ async fn playback_says_what_its_button_would_do() {
     assert_eq!(attribute(&time, "data-playing"), "true");
     assert_eq!(time.text_content().as_deref(), Some("t = 3.482 s"));
     mounted.button("Pause").click();
-    assert_eq!(mounted.dispatcher.take(), [Msg::Pause]);
+    assert_eq!(mounted.dispatcher.take(), [Msg::Playback(PlaybackMsg::Pause)]);
 
     clock.update(|clock| clock.playing = false);
     settled().await;
     mounted.button("Play").click();
     mounted.button("Step forward").click();
     mounted.button("Step back").click();
-    assert_eq!(mounted.dispatcher.take(), [Msg::Play, Msg::StepForward, Msg::StepBack]);
+    assert_eq!(
+        mounted.dispatcher.take(),
+        [
+            Msg::Playback(PlaybackMsg::Play),
+            Msg::Playback(PlaybackMsg::StepForward),
+            Msg::Playback(PlaybackMsg::StepBack)
+        ]
+    );
     assert_eq!(mounted.count("input[type=range][aria-label=Speed]"), 1);
 }
 
@@ -51,5 +58,5 @@ async fn who_types_a_time_at_the_clock_goes_there_and_a_wrong_one_is_refused() {
     send(&field, "input");
     mounted.press("input", "Enter");
     assert!(field.check_validity());
-    assert_eq!(mounted.dispatcher.take(), [Msg::Visit { at_us: 99_000 }]);
+    assert_eq!(mounted.dispatcher.take(), [Msg::Playback(PlaybackMsg::RunTo { at_us: 99_000 })]);
 }

@@ -8,7 +8,7 @@ use leptos::prelude::*;
 
 use self::view::{RuleGroupView, RuleView, groups};
 use crate::browser;
-use crate::msg::{CounterexampleMsg, Msg};
+use crate::msg::CounterexampleMsg;
 use crate::state::{use_dispatcher, use_preferences};
 use crate::ui::Modal;
 
@@ -83,7 +83,7 @@ fn use_open() -> impl Fn(&[&'static str]) + Copy + 'static {
     let (dispatcher, prefs) = (use_dispatcher(), use_preferences());
     move |rules| {
         let rules = rules.iter().map(|rule| (*rule).to_owned()).collect();
-        dispatcher.send(Msg::Rules(CounterexampleMsg::Open { rules, harm: false }));
+        dispatcher.send(CounterexampleMsg::Open { rules, harm: false });
         prefs.rules_open.set(false);
         browser::focus_once_drawn(".case-next");
     }

@@ -6,7 +6,7 @@ use mini_raft_core::scenario::library;
 use super::topics::QUESTIONS;
 use super::view::OPENED;
 use crate::browser;
-use crate::msg::Msg;
+use crate::msg::LibraryMsg;
 use crate::state::{use_dispatcher, use_shared};
 
 /// Scenarios that answer the same question: the question, and the place and name of each scenario.
@@ -26,7 +26,7 @@ pub fn ScenarioMenu() -> impl IntoView {
     };
     let load = move |event| {
         if let Ok(place) = event_target_value(&event).parse() {
-            dispatcher.send(Msg::LoadScenario(place));
+            dispatcher.send(LibraryMsg::Load(place));
             browser::focus(".stage-svg");
         }
     };
@@ -46,16 +46,16 @@ pub fn ScenarioMenu() -> impl IntoView {
 fn groups(names: &[String]) -> Vec<MenuGroup> {
     let library = library();
     let named = |place: usize| Some((place, names.get(place)?.clone()));
-    let shelved = QUESTIONS.iter().map(|question| {
-        let places = question
+    let by_topic = QUESTIONS.iter().map(|topic| {
+        let places = topic
             .answers
             .iter()
             .filter_map(|(stem, _)| library.iter().position(|builtin| builtin.stem == *stem));
-        (question.question, places.filter_map(named).collect::<Vec<_>>())
+        (topic.question, places.filter_map(named).collect::<Vec<_>>())
     });
     let opened =
         (library.len()..names.len()).map(|place| (OPENED, named(place).into_iter().collect::<Vec<_>>()));
-    shelved.chain(opened).collect()
+    by_topic.chain(opened).collect()
 }
 
 #[cfg(test)]

@@ -16,7 +16,7 @@ pub use self::menu::ScenarioMenu;
 use self::thumbnail::Thumbnail;
 use self::view::{ScenarioCardView, ScenarioGroupView, groups};
 use crate::browser;
-use crate::msg::Msg;
+use crate::msg::{LibraryMsg, ShareMsg};
 use crate::session::PageSession;
 use crate::state::{Refresh, use_dispatcher, use_preferences, use_run};
 use crate::ui::{Modal, sentence};
@@ -133,7 +133,7 @@ fn Card(card: ScenarioCardView) -> impl IntoView {
             <button
                 type="button"
                 aria-current=card.is_chosen.then_some("true")
-                on:click=move |_| dispatcher.send(Msg::LoadScenario(place))
+                on:click=move |_| dispatcher.send(LibraryMsg::Load(place))
             >
                 // Its nodes on their ring.
                 <svg class="glyph" viewBox="0 0 200 200" width="48" height="48" aria-hidden="true">
@@ -156,13 +156,13 @@ fn Card(card: ScenarioCardView) -> impl IntoView {
 fn Script() -> impl IntoView {
     let (run, dispatcher) = (use_run(), use_dispatcher());
     // The session writes the script only after this request.
-    dispatcher.send(Msg::Share);
+    dispatcher.send(ShareMsg::Refresh);
     let script = run.view(Refresh::Event, |session| session.share().script.clone());
     let faults = run.view(Refresh::Event, |session| session.share().faults.clone());
     let field = NodeRef::<html::Textarea>::new();
     let play = move |_| {
         if let Some(field) = field.get_untracked() {
-            dispatcher.send(Msg::OpenScript(field.value()));
+            dispatcher.send(ShareMsg::RunScript(field.value()));
             // The user may have to correct a mistake, so the focus returns to the text.
             browser::focus("#script");
         }

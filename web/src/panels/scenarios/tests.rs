@@ -6,7 +6,7 @@ use wasm_bindgen_test::wasm_bindgen_test;
 use web_sys::{HtmlInputElement, HtmlTextAreaElement};
 
 use super::Scenarios;
-use crate::msg::Msg;
+use crate::msg::{LibraryMsg, Msg};
 use crate::state::{Refresh, RunHandle, use_preferences, use_run};
 use crate::test_support::{Mounted, attribute, send, settled};
 
@@ -60,7 +60,7 @@ async fn a_scenario_is_chosen_by_its_card() {
         "the first election"
     );
     mounted.click(".library li:nth-child(2) .cards li:first-child button");
-    assert_eq!(mounted.dispatcher.take(), [Msg::LoadScenario(1)]);
+    assert_eq!(mounted.dispatcher.take(), [Msg::Library(LibraryMsg::Load(1))]);
 }
 
 #[wasm_bindgen_test]

@@ -52,18 +52,14 @@ pub(super) fn groups(session: &PageSession) -> Vec<ScenarioGroupView> {
         level: "",
         cards: vec![card(place, first_sentence(&scenarios[place].about))],
     });
-    let shelved = QUESTIONS.iter().map(|question| {
-        let answers = question.answers.iter().filter_map(|(stem, line)| {
+    let by_topic = QUESTIONS.iter().map(|topic| {
+        let answers = topic.answers.iter().filter_map(|(stem, line)| {
             let place = library.iter().position(|builtin| builtin.stem == *stem)?;
             Some(card(place, line))
         });
-        ScenarioGroupView {
-            question: question.question,
-            level: LEVELS[question.level],
-            cards: answers.collect(),
-        }
+        ScenarioGroupView { question: topic.question, level: LEVELS[topic.level], cards: answers.collect() }
     });
-    opened.chain(shelved).collect()
+    opened.chain(by_topic).collect()
 }
 
 /// A text up to the first full stop that ends a sentence.
@@ -76,7 +72,7 @@ mod tests {
     use std::collections::BTreeSet;
 
     use super::*;
-    use crate::msg::Msg;
+    use crate::msg::ShareMsg;
 
     /// Few pictures are the same, because a picture helps the user to find a scenario again.
     #[test]
@@ -97,14 +93,14 @@ mod tests {
 
     #[test]
     fn the_easy_questions_come_first() {
-        assert!(QUESTIONS.iter().map(|question| question.level).is_sorted());
-        assert!(QUESTIONS.iter().all(|question| question.answers.len() <= 5), "a question is an overview");
+        assert!(QUESTIONS.iter().map(|topic| topic.level).is_sorted());
+        assert!(QUESTIONS.iter().all(|topic| topic.answers.len() <= 5), "a question is an overview");
     }
 
     #[test]
     fn what_was_opened_from_outside_is_there_while_it_runs() {
         let mut session = PageSession::new(1.0);
-        session.update(Msg::OpenScript(
+        session.update(ShareMsg::RunScript(
             r#"{"version":1,"name":"mine","about":"First. Second.","nodes":3,"until_ms":9}"#.to_owned(),
         ));
         let first = &groups(&session)[0].cards[0];

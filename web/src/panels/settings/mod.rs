@@ -35,7 +35,7 @@ fn SettingsForm(#[prop(into)] view: Signal<SettingsView>) -> impl IntoView {
     });
     let begin = move |event: SubmitEvent| {
         event.prevent_default();
-        dispatcher.send(Msg::Configure(typed.get_untracked()));
+        dispatcher.send(Msg::ApplySettings(typed.get_untracked()));
     };
     let fields = SETTINGS.iter().enumerate().map(|(place, setting)| {
         let fault = move || view.read().faults.get(place).cloned().unwrap_or_default();

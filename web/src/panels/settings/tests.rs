@@ -31,7 +31,7 @@ async fn what_is_typed_is_sent_and_stays_when_it_is_refused() {
     let mut typed = values;
     typed[0] = "70".to_owned();
     typed[switch] = (!was_on).to_string();
-    assert_eq!(mounted.dispatcher.take(), [Msg::Configure(typed.clone())]);
+    assert_eq!(mounted.dispatcher.take(), [Msg::ApplySettings(typed.clone())]);
 
     let mut faults = vec![String::new(); SETTINGS.len()];
     faults[0] = "at most 9".to_owned();

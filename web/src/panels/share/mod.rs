@@ -8,7 +8,7 @@ use leptos::prelude::*;
 use crate::browser::{self, PictureFormat, use_connection};
 use crate::model::RunSource;
 use crate::model::fragment::PANELS;
-use crate::msg::{FileFormat, Msg};
+use crate::msg::{FileFormat, Msg, ShareMsg};
 use crate::session::{PageSession, ShareView};
 use crate::state::{Refresh, use_dispatcher, use_preferences, use_run};
 use crate::text;
@@ -29,7 +29,7 @@ pub fn Share() -> impl IntoView {
 
 #[component]
 fn Contents() -> impl IntoView {
-    use_dispatcher().send(Msg::Share);
+    use_dispatcher().send(Msg::Share(ShareMsg::Refresh));
     let run = use_run();
     let share = run.view(Refresh::Event, |session| session.share().clone());
     let source = run.view(Refresh::Event, PageSession::source);
@@ -170,7 +170,7 @@ fn File(name: &'static str, about: &'static str, format: FileFormat) -> impl Int
     let dispatcher = use_dispatcher();
     view! {
         <li>
-            <button type="button" on:click=move |_| dispatcher.send(Msg::Save(format))>{name}</button>
+            <button type="button" on:click=move |_| dispatcher.send(ShareMsg::Save(format))>{name}</button>
             <span class="note">{about}</span>
         </li>
     }

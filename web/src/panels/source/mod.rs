@@ -10,7 +10,7 @@ use leptos::prelude::*;
 use self::view::source_view;
 use crate::browser::{Connection, use_connection};
 use crate::model::RunSource;
-use crate::msg::Msg;
+use crate::msg::PlaybackMsg;
 use crate::state::{Refresh, use_dispatcher, use_preferences, use_run};
 
 /// Shows the source in a word. Buttons start to watch a real cluster, or return to its present from an earlier moment.
@@ -34,7 +34,7 @@ pub fn Source() -> impl IntoView {
         >
             <b role="status">{move || view.read().words}</b>
             <Show when=can_return>
-                <button type="button" on:click=move |_| dispatcher.send(Msg::GoOn)>"Now"</button>
+                <button type="button" on:click=move |_| dispatcher.send(PlaybackMsg::SkipAhead)>"Now"</button>
             </Show>
             <Show when=can_watch>
                 <button type="button" on:click=watch>"Watch the cluster"</button>

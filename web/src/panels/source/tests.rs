@@ -5,7 +5,7 @@ use wasm_bindgen_test::wasm_bindgen_test;
 
 use super::Source;
 use crate::browser::{Connection, ServingNode};
-use crate::msg::Msg;
+use crate::msg::{LiveMsg, Msg};
 use crate::state::use_dispatcher;
 use crate::test_support::{Mounted, attribute, settled};
 
@@ -26,5 +26,8 @@ async fn the_cluster_can_be_watched_once_its_node_is_known() {
     node.set(Some(ServingNode { name: "node-1".to_owned(), chaos: false }));
     settled().await;
     mounted.button("Watch the cluster").click();
-    assert_eq!(mounted.dispatcher.take(), [Msg::Watch { by: "node-1".to_owned(), chaos: false }]);
+    assert_eq!(
+        mounted.dispatcher.take(),
+        [Msg::Live(LiveMsg::Connect { by: "node-1".to_owned(), chaos: false })]
+    );
 }

@@ -6,7 +6,7 @@ use web_sys::MouseEvent;
 
 use super::view::MessageView;
 use crate::model::{Geometry, MenuItem, Point, StageView};
-use crate::msg::{Direction, Msg, Selection};
+use crate::msg::{Direction, Msg, Selection, SelectionMsg, ViewMsg};
 use crate::state::{use_dispatcher, use_inspect};
 use crate::ui::{For, catch_focus};
 
@@ -49,7 +49,7 @@ fn Card(message: Signal<MessageView>, stage: Signal<StageView>) -> impl IntoView
             <header>
                 <h2 title=title>{title}</h2>
                 <p translate="no">{move || message.read().from.clone()} " → " {move || message.read().to.clone()}</p>
-                <button class="next" type="button" on:click=move |_| dispatcher.send(Msg::SelectMessage(Direction::Next))>
+                <button class="next" type="button" on:click=move |_| dispatcher.send(SelectionMsg::StepMessage(Direction::Next))>
                     "Next " <kbd translate="no" aria-hidden="true">"M"</kbd>
                 </button>
                 <button
@@ -89,7 +89,7 @@ fn Delay(message: Signal<MessageView>) -> impl IntoView {
     // The delay is sent at every keystroke, so that it is up to date when a button is clicked next.
     let change = move |event| {
         if let Ok(ms) = event_target_value(&event).parse::<u32>() {
-            dispatcher.send(Msg::DelayBy(ms.clamp(1, 60_000)));
+            dispatcher.send(ViewMsg::DelayBy(ms.clamp(1, 60_000)));
         }
     };
     view! {
@@ -117,7 +117,7 @@ fn Action(message: Signal<MessageView>, key: char) -> impl IntoView {
     let enabled = move || item.read().as_ref().is_some_and(|item| item.enabled);
     let choose = move |event: MouseEvent| match item.get_untracked() {
         // A click by keyboard has the detail 0. The keyboard then stays with this message, or moves to the next one.
-        Some(_) if event.detail() == 0 => dispatcher.send(Msg::Letter { key, focused: None }),
+        Some(_) if event.detail() == 0 => dispatcher.send(Msg::MenuKey { key, focused: None }),
         Some(item) => {
             dispatcher.send(item.msg);
             dispatcher.select(Selection::Nothing);

@@ -7,7 +7,7 @@ use web_sys::KeyboardEvent;
 
 use crate::browser;
 use crate::model::{MenuItem, MenuView, Point, StageView};
-use crate::msg::{Msg, Selection};
+use crate::msg::{Selection, SelectionMsg};
 use crate::state::use_dispatcher;
 use crate::ui::{For, focus_node, sentence};
 
@@ -91,7 +91,7 @@ fn Item(node: u32, menu: Signal<MenuView>, item: MenuItem) -> impl IntoView {
     let enabled = move || menu.read().items.iter().any(|item| item.name == name && item.enabled);
     let choose = move |_| {
         dispatcher.send(msg.clone());
-        dispatcher.send(Msg::CloseMenu);
+        dispatcher.send(SelectionMsg::CloseMenu);
         focus_node(node);
     };
     view! {

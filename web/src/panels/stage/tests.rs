@@ -19,7 +19,7 @@ use crate::model::{
     CountedVote, Geometry, LaneView, MenuItem, MessageShape, MessageStyle, Motion, NodeState, NodeView,
     Overlays, PlacedFlight, Point, StageView, menu_view,
 };
-use crate::msg::{ClusterMsg, Msg, Selection};
+use crate::msg::{ClusterMsg, Msg, Selection, SelectionMsg};
 use crate::state::use_preferences;
 use crate::test_support::{Mounted, attribute, settled};
 
@@ -89,7 +89,7 @@ async fn a_candidate_shows_each_voters_answer() {
 async fn a_click_on_a_node_selects_it() {
     let mounted = Mounted::new(|| ring(RwSignal::new(stage())));
     mounted.click("[data-node='node-1'] .node-body");
-    assert_eq!(mounted.dispatcher.take(), [Msg::Select(Selection::Node(1))]);
+    assert_eq!(mounted.dispatcher.take(), [Msg::Selection(SelectionMsg::Select(Selection::Node(1)))]);
 }
 
 #[wasm_bindgen_test]
@@ -100,14 +100,14 @@ async fn a_click_on_a_lane_cuts_that_direction_and_another_heals_it() {
     let lane = mounted.find("[data-link='node-0:node-1']");
     assert_eq!(attribute(&lane, "data-cut"), "false");
     mounted.click("[data-link='node-0:node-1'] .lane-hit");
-    assert!(mounted.dispatcher.take().contains(&Msg::Act(ClusterMsg::Cut { from: 0, to: 1 })));
+    assert!(mounted.dispatcher.take().contains(&Msg::Cluster(ClusterMsg::Cut { from: 0, to: 1 })));
 
     view.update(|view| view.lanes[0].cut = true);
     settled().await;
     assert_eq!(attribute(&lane, "data-cut"), "true");
     assert_eq!(attribute(&mounted.find("[data-link='node-1:node-0']"), "data-cut"), "false");
     mounted.click("[data-link='node-0:node-1'] .lane-hit");
-    assert!(mounted.dispatcher.take().contains(&Msg::Act(ClusterMsg::Heal { from: 0, to: 1 })));
+    assert!(mounted.dispatcher.take().contains(&Msg::Cluster(ClusterMsg::Heal { from: 0, to: 1 })));
 }
 
 #[wasm_bindgen_test]
@@ -130,7 +130,10 @@ async fn the_menu_has_a_button_for_each_act_and_enables_what_makes_sense() {
         assert_eq!(mounted.button(name).has_attribute("disabled"), !enabled, "{name}");
     }
     mounted.button("Crash").click();
-    assert_eq!(mounted.dispatcher.take(), [Msg::Act(ClusterMsg::Crash(0)), Msg::CloseMenu]);
+    assert_eq!(
+        mounted.dispatcher.take(),
+        [Msg::Cluster(ClusterMsg::Crash(0)), Msg::Selection(SelectionMsg::CloseMenu)]
+    );
 }
 
 #[wasm_bindgen_test]
@@ -147,7 +150,7 @@ async fn a_menu_that_the_keyboard_opens_has_the_focus_and_gives_it_back() {
         document().active_element().and_then(|active| active.get_attribute(name)).unwrap_or_default()
     };
     mounted.press("[data-node='node-0']", "Enter");
-    assert_eq!(mounted.dispatcher.take(), [Msg::Select(Selection::Node(0))]);
+    assert_eq!(mounted.dispatcher.take(), [Msg::Selection(SelectionMsg::Select(Selection::Node(0)))]);
     menu.set(menu_view(&stage(), 0));
     settled().await;
     assert_eq!(has_focus("aria-label"), "Crash");
@@ -157,7 +160,7 @@ async fn a_menu_that_the_keyboard_opens_has_the_focus_and_gives_it_back() {
         assert_eq!(has_focus("aria-label"), name);
     }
     mounted.press(".node-menu button:focus", "Escape");
-    assert_eq!(mounted.dispatcher.take(), [Msg::Select(Selection::Nothing)]);
+    assert_eq!(mounted.dispatcher.take(), [Msg::Selection(SelectionMsg::Select(Selection::Nothing))]);
     assert_eq!(has_focus("data-node"), "node-0");
 }
 
@@ -185,10 +188,13 @@ async fn a_selected_message_is_read_and_dropped() {
     }
     let (drop, hold) = ("[aria-keyshortcuts=D]", "[aria-keyshortcuts=H]");
     mounted.click_by_pointer(drop);
-    assert_eq!(mounted.dispatcher.take(), [Msg::Act(ClusterMsg::Drop(17)), Msg::Select(Selection::Nothing)]);
+    assert_eq!(
+        mounted.dispatcher.take(),
+        [Msg::Cluster(ClusterMsg::Drop(17)), Msg::Selection(SelectionMsg::Select(Selection::Nothing))]
+    );
     // After a click by keyboard, the selection moves to another message.
     mounted.click(drop);
-    assert_eq!(mounted.dispatcher.take(), [Msg::Letter { key: 'D', focused: None }]);
+    assert_eq!(mounted.dispatcher.take(), [Msg::MenuKey { key: 'D', focused: None }]);
 
     // The next message appears on the same card, so that its buttons keep the focus.
     let (drop, hold) = (mounted.find(drop), mounted.find(hold));
@@ -199,7 +205,7 @@ async fn a_selected_message_is_read_and_dropped() {
     assert!(drop.is_connected() && drop.has_attribute("disabled"));
     assert_eq!(hold.text_content().as_deref(), Some("Release"));
     mounted.click_by_pointer("[aria-keyshortcuts=H]");
-    assert!(mounted.dispatcher.take().contains(&Msg::Act(ClusterMsg::Release(18))));
+    assert!(mounted.dispatcher.take().contains(&Msg::Cluster(ClusterMsg::Release(18))));
 
     message.set(None);
     settled().await;

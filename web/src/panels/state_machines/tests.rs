@@ -80,7 +80,7 @@ async fn the_form_asks_for_what_its_operation_takes_and_sends_it() {
     };
     let assert_sends = |op: Op, to: Option<u32>| {
         mounted.button("Send").click();
-        assert_eq!(mounted.dispatcher.take(), [Msg::Act(ClusterMsg::Request { op, to, once: false })]);
+        assert_eq!(mounted.dispatcher.take(), [Msg::Cluster(ClusterMsg::Request { op, to, once: false })]);
     };
     assert_eq!((shown(), is_hidden(".request-expected")), (4, true), "a set takes no expected value");
     assert_sends(Op::Set { key: "city".into(), value: "Oslo".into() }, None);

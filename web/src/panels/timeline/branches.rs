@@ -5,7 +5,7 @@ use mini_raft_core::time::Micros;
 
 use super::view::{BranchView, TimelineView};
 use crate::browser;
-use crate::msg::{Comparison, Msg};
+use crate::msg::{BranchMsg, Comparison, Msg};
 use crate::state::use_dispatcher;
 use crate::text::moment;
 use crate::ui::{CloseButton, For, Glyph, Icon};
@@ -52,7 +52,7 @@ fn Row(view: Memo<TimelineView>, branch: BranchView) -> impl IntoView {
     });
     let custom_name = Memo::new(move |_| own.read().custom_name.clone());
     let rename = move |event| {
-        dispatcher.send(Msg::NameBranch { branch, name: event_target_value(&event) });
+        dispatcher.send(BranchMsg::Rename { branch, name: event_target_value(&event) });
         browser::catch_focus(LIST);
     };
     view! {
@@ -86,7 +86,7 @@ fn BranchButtons(branch: u32, name: String) -> impl IntoView {
     // Deletion cannot be undone, so it takes two clicks.
     let is_asked = RwSignal::new(false);
     let delete = move |_| match is_asked.get() {
-        true => send(Msg::DeleteBranch(branch)),
+        true => send(Msg::Branch(BranchMsg::Delete(branch))),
         false => is_asked.set(true),
     };
     let delete_name = format!("Delete {name}");
@@ -97,14 +97,14 @@ fn BranchButtons(branch: u32, name: String) -> impl IntoView {
             <button
                 type="button"
                 aria-label=format!("Go there: {name}")
-                on:click=move |_| send(Msg::SwitchBranch(branch))
+                on:click=move |_| send(Msg::Branch(BranchMsg::Switch(branch)))
             >
                 "Go there"
             </button>
             <button
                 type="button"
                 aria-label=format!("Compare with {name}")
-                on:click=move |_| send(Msg::Compare(Some(compare)))
+                on:click=move |_| send(Msg::Branch(BranchMsg::Compare(Some(compare))))
             >
                 "Compare"
             </button>

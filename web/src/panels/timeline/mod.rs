@@ -15,7 +15,7 @@ use self::draw::TimeAxis;
 use self::tools::Tools;
 use self::track::Track;
 use self::view::{BranchView, TimelineView, timeline};
-use crate::msg::Msg;
+use crate::msg::{BranchMsg, ViewMsg};
 use crate::state::{Dispatcher, Refresh, use_dispatcher, use_run};
 use crate::ui::{For, sentence};
 
@@ -76,7 +76,7 @@ impl TimelineState {
         let later = px * span as f64 / self.width.get_untracked();
         let now_us = self.now_us.get_untracked();
         let from_us = ((view.from_us as f64 + later) as u64).clamp(now_us.saturating_sub(span), now_us);
-        self.dispatcher.send(Msg::TimelineWindow((from_us, from_us + span)));
+        self.dispatcher.send(ViewMsg::TimelineWindow((from_us, from_us + span)));
     }
 
     /// Zooms around this moment. A factor above 1 shows more time.
@@ -86,7 +86,7 @@ impl TimelineState {
         let (from, to) = (view.from_us as f64, view.to_us as f64);
         let left = (around - (around - from) * factor).max(0.0);
         let window = (left as u64, (left + (to - from) * factor) as u64);
-        self.dispatcher.send(Msg::TimelineWindow(window));
+        self.dispatcher.send(ViewMsg::TimelineWindow(window));
     }
 }
 
@@ -110,7 +110,7 @@ fn Bar(state: TimelineState, branch: BranchView) -> impl IntoView {
             data-at-edge=is_at_edge
             style:left=move || format!("{:.1}px", ends.get()[0])
             style=("--length", length)
-            on:click=move |_| state.dispatcher.send(Msg::SwitchBranch(branch))
+            on:click=move |_| state.dispatcher.send(BranchMsg::Switch(branch))
         >
             <i></i>
             <span>{sentence(&name)}</span>

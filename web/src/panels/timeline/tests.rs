@@ -6,7 +6,7 @@ use wasm_bindgen_test::wasm_bindgen_test;
 use super::Timeline;
 use super::branches::Branches;
 use super::view::{BranchView, TimelineView};
-use crate::msg::Msg;
+use crate::msg::{BranchMsg, Msg, PlaybackMsg, ViewMsg};
 use crate::test_support::{Mounted, attribute, settled};
 
 #[wasm_bindgen_test]
@@ -19,9 +19,11 @@ async fn keys_go_through_the_run_and_change_how_much_is_in_view() {
     let (whole_us, end_us) =
         (number("[data-timeline]", "data-to-us"), number("[data-timeline]", "data-end-us"));
     mounted.press("[role=slider]", "End");
-    assert_eq!(mounted.dispatcher.take(), [Msg::Seek { at_us: end_us }]);
+    assert_eq!(mounted.dispatcher.take(), [Msg::Playback(PlaybackMsg::Seek { at_us: end_us })]);
     mounted.press("[role=slider]", "+");
-    let [Msg::TimelineWindow((from_us, to_us))] = mounted.dispatcher.take()[..] else { panic!("no window") };
+    let [Msg::View(ViewMsg::TimelineWindow((from_us, to_us)))] = mounted.dispatcher.take()[..] else {
+        panic!("no window")
+    };
     let now_us = 1_000 * number("[role=slider]", "aria-valuenow");
     assert!(from_us <= now_us && now_us < to_us, "the present stays in view: {from_us} to {to_us}");
     assert!((to_us - from_us).abs_diff(whole_us * 2 / 3) <= 1, "{whole_us} and then {from_us} to {to_us}");
@@ -45,10 +47,10 @@ async fn the_list_of_branches_returns_to_one_and_deletes_it_after_two_clicks() {
     let present = mounted.find("[data-branch-row='crash node-2']").text_content();
     assert_eq!(present.as_deref(), Some("up to 2.000 syou are here"));
     mounted.button("Go there: first run").click();
-    assert_eq!(mounted.dispatcher.take(), [Msg::SwitchBranch(0)]);
+    assert_eq!(mounted.dispatcher.take(), [Msg::Branch(BranchMsg::Switch(0))]);
     mounted.button("Delete first run").click();
     assert_eq!(mounted.dispatcher.take(), []);
     settled().await;
     mounted.button("Delete first run: for good").click();
-    assert_eq!(mounted.dispatcher.take(), [Msg::DeleteBranch(0)]);
+    assert_eq!(mounted.dispatcher.take(), [Msg::Branch(BranchMsg::Delete(0))]);
 }

@@ -5,7 +5,7 @@ use leptos::prelude::*;
 use super::branches::Branches;
 use super::{TimelineState, ZOOM};
 use crate::browser;
-use crate::msg::{Direction, Msg};
+use crate::msg::{BranchMsg, Direction, Msg, PlaybackMsg, SelectionMsg};
 use crate::state::use_dispatcher;
 use crate::ui::{Glyph, Icon};
 
@@ -18,14 +18,14 @@ pub(super) fn Tools(state: TimelineState) -> impl IntoView {
             <Tool
                 name="Undo"
                 title="Undo the last action (Ctrl Z)"
-                msg=Msg::Undo
+                msg=Msg::Branch(BranchMsg::Undo)
                 glyph=Glyph::Undo
                 disabled=Signal::derive(move || !view.read().can_undo)
             />
             <Tool
                 name="Redo"
                 title="Redo the last undone action (Ctrl Shift Z)"
-                msg=Msg::Redo
+                msg=Msg::Branch(BranchMsg::Redo)
                 glyph=Glyph::Redo
                 disabled=Signal::derive(move || !view.read().can_redo)
             />
@@ -33,19 +33,19 @@ pub(super) fn Tools(state: TimelineState) -> impl IntoView {
             <Tool
                 name="Ten seconds on"
                 title="Jump ten simulated seconds beyond the end of the timeline (G)"
-                msg=Msg::GoOn
+                msg=Msg::Playback(PlaybackMsg::SkipAhead)
                 glyph=Glyph::GoOn
             />
             <Tool
                 name="Previous event"
                 title="Go to the previous event in the list of events (Shift N)"
-                msg=Msg::StepEvent(Direction::Previous)
+                msg=Msg::Selection(SelectionMsg::StepEvent(Direction::Previous))
                 glyph=Glyph::EventBefore
             />
             <Tool
                 name="Next event"
                 title="Go to the next event in the list of events (N)"
-                msg=Msg::StepEvent(Direction::Next)
+                msg=Msg::Selection(SelectionMsg::StepEvent(Direction::Next))
                 glyph=Glyph::EventAfter
             />
             <button

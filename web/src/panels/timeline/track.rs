@@ -5,7 +5,7 @@ use web_sys::{KeyboardEvent, MouseEvent, PointerEvent, WheelEvent};
 
 use super::draw::{Label, labels, paths};
 use super::{TimelineState, ZOOM};
-use crate::msg::Msg;
+use crate::msg::PlaybackMsg;
 use crate::state::use_shared;
 use crate::text;
 use crate::ui::{For, Paths, handler_of, position_in_handler, watch_size, wheel_turn};
@@ -105,7 +105,7 @@ fn Drawing(state: TimelineState) -> impl IntoView {
 
 impl TimelineState {
     fn seek(self, at_us: u64) {
-        self.dispatcher.send(Msg::Seek { at_us });
+        self.dispatcher.send(PlaybackMsg::Seek { at_us });
     }
 
     /// Returns the moment under the pointer.

@@ -11,7 +11,7 @@ use super::checks::Checks;
 use super::playback::Playback;
 use super::scenarios::ScenarioMenu;
 use super::source::Source;
-use crate::msg::Msg;
+use crate::msg::LibraryMsg;
 use crate::state::{ColourTheme, use_dispatcher, use_preferences, use_shared};
 use crate::ui::{Glyph, Icon};
 
@@ -117,7 +117,7 @@ fn Seed() -> impl IntoView {
         match seed {
             Ok(seed) => {
                 typed.set(seed.to_string());
-                dispatcher.send(Msg::Restart { seed });
+                dispatcher.send(LibraryMsg::Restart { seed });
             }
             Err(_) => is_wrong.set(true),
         }

@@ -6,7 +6,7 @@ use wasm_bindgen_test::wasm_bindgen_test;
 use web_sys::HtmlInputElement;
 
 use super::Seed;
-use crate::msg::Msg;
+use crate::msg::{LibraryMsg, Msg};
 use crate::test_support::{Mounted, attribute, settled};
 
 /// An invalid seed is refused with a message at the field, and the run continues.
@@ -31,5 +31,5 @@ async fn a_wrong_seed_is_refused_with_a_message() {
     settled().await;
     assert!(field.check_validity() && !field.has_attribute("aria-invalid"));
     mounted.send("form", "submit");
-    assert_eq!(mounted.dispatcher.take(), [Msg::Restart { seed: u64::MAX }]);
+    assert_eq!(mounted.dispatcher.take(), [Msg::Library(LibraryMsg::Restart { seed: u64::MAX })]);
 }

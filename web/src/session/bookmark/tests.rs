@@ -4,7 +4,7 @@ use mini_raft_core::judge::Standing;
 use mini_raft_core::kv::Op;
 
 use super::*;
-use crate::msg::{ClusterMsg, CourseMsg, Msg};
+use crate::msg::{BranchMsg, ClusterMsg, CourseMsg, Msg, PlaybackMsg};
 use crate::session::record::tests::recording;
 use crate::session::tests::{led, play_until, session};
 use crate::session::{LessonForm, LessonPart};
@@ -41,7 +41,7 @@ fn assert_same(before: &PageSession, after: &PageSession) {
 
 fn play_for(session: &mut PageSession, us: u64) {
     let until = session.now().0 + us;
-    session.update(Msg::Play);
+    session.update(PlaybackMsg::Play);
     play_until(session, "time passes", |session| session.now().0 >= until);
 }
 
@@ -49,22 +49,28 @@ fn play_for(session: &mut PageSession, us: u64) {
 fn a_run_keeps_its_branches_and_what_can_be_undone() {
     let (mut before, leader) = led();
     let op = Op::Set { key: "città".into(), value: "\"Oslo\"".into() };
-    before.update(Msg::Act(ClusterMsg::Request { op, to: None, once: false }));
-    before.update(Msg::Act(ClusterMsg::Isolate(leader)));
+    before.update(ClusterMsg::Request { op, to: None, once: false });
+    before.update(ClusterMsg::Isolate(leader));
     let isolated_at = before.now().0;
     play_for(&mut before, 900_000);
-    before.update(Msg::Seek { at_us: isolated_at + 100_000 });
-    before.update(Msg::Act(ClusterMsg::Crash(leader)));
-    before.update(Msg::NameBranch { branch: 1, name: "crash".to_owned() });
+    before.update(PlaybackMsg::Seek { at_us: isolated_at + 100_000 });
+    before.update(ClusterMsg::Crash(leader));
+    before.update(BranchMsg::Rename { branch: 1, name: "crash".to_owned() });
     play_for(&mut before, 200_000);
-    before.update(Msg::Act(ClusterMsg::Clock { node: 0, rate: 1.25 }));
-    before.update(Msg::Undo);
-    before.update(Msg::StepBack);
+    before.update(ClusterMsg::Clock { node: 0, rate: 1.25 });
+    before.update(BranchMsg::Undo);
+    before.update(PlaybackMsg::StepBack);
 
     let mut after = reloaded(&mut before);
     assert_same(&before, &after);
     assert_eq!(after.branches.others().count(), 2);
-    for msg in [Msg::Redo, Msg::StepForward, Msg::SwitchBranch(0), Msg::Undo, Msg::Undo] {
+    for msg in [
+        Msg::Branch(BranchMsg::Redo),
+        Msg::Playback(PlaybackMsg::StepForward),
+        Msg::Branch(BranchMsg::Switch(0)),
+        Msg::Branch(BranchMsg::Undo),
+        Msg::Branch(BranchMsg::Undo),
+    ] {
         before.update(msg.clone());
         after.update(msg);
         assert_same(&before, &after);
@@ -77,7 +83,7 @@ fn every_scenario_and_counterexample_continues() {
     for link in links.chain(["#break=log-up-to-date".to_owned()]) {
         let mut before = session();
         before.update(Msg::OpenLink(link.clone()));
-        before.update(Msg::LeaveOut(0));
+        before.update(BranchMsg::LeaveOut(0));
         let after = reloaded(&mut before);
         assert_same(&before, &after);
         assert_eq!(
@@ -92,11 +98,11 @@ fn every_scenario_and_counterexample_continues() {
 fn every_task_continues_and_a_shown_solution_solves_nothing() {
     for lesson in 0..session().course.lessons().len() {
         let mut before = session();
-        before.update(Msg::Lesson(CourseMsg::Open(Unit::Lesson(lesson))));
+        before.update(CourseMsg::Open(Unit::Lesson(lesson)));
         let parts = before.course.open().expect("it is open").parts.clone();
         for step in (0..parts.len()).filter(|step| matches!(parts[*step], LessonPart::Task(_))) {
-            before.update(Msg::Lesson(CourseMsg::GoTo(step)));
-            before.update(Msg::Lesson(CourseMsg::Show));
+            before.update(CourseMsg::GoTo(step));
+            before.update(CourseMsg::Show);
             play_until(&mut before, "the solution", |session| !session.playing);
             let after = reloaded(&mut before);
             assert_same(&before, &after);
@@ -112,7 +118,7 @@ fn every_task_continues_and_a_shown_solution_solves_nothing() {
 fn the_answers_in_a_teachers_lesson_and_in_practice_stay() {
     let mut teacher = session();
     teacher.update(Msg::OpenLink("#s=initial_election&t=0".to_owned()));
-    teacher.update(Msg::Act(ClusterMsg::TimeOut(2)));
+    teacher.update(ClusterMsg::TimeOut(2));
     play_for(&mut teacher, 100_000);
     let goal = teacher.material().goals[0].json.clone();
     let (text, _) = teacher.draft(&LessonForm { goal, ..LessonForm::sample() });
@@ -121,7 +127,7 @@ fn the_answers_in_a_teachers_lesson_and_in_practice_stay() {
     {
         let mut before = session();
         before.update(open);
-        before.update(Msg::Lesson(CourseMsg::Answer(vec!["No.".to_owned()])));
+        before.update(CourseMsg::Answer(vec!["No.".to_owned()]));
         let after = reloaded(&mut before);
         assert_same(&before, &after);
         assert_eq!(after.course.progress().said.as_deref(), Some("No."));
@@ -133,7 +139,7 @@ fn the_answers_in_a_teachers_lesson_and_in_practice_stay() {
 #[test]
 fn a_run_that_is_too_long_to_play_again_keeps_its_later_steps() {
     let (mut session, leader) = led();
-    session.update(Msg::Act(ClusterMsg::Crash(leader)));
+    session.update(ClusterMsg::Crash(leader));
     let (setup, saved) = (session.world().setup(), session.branches.save());
     let restored = session.branches.restore(setup, &saved, 10, |_, _| ()).expect("it was saved");
     assert!(restored.timeline().end() < session.now());

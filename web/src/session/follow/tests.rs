@@ -4,12 +4,12 @@ use mini_raft_core::sim::EventKind;
 
 use super::*;
 use crate::model::causes::{RootCause, chain};
-use crate::msg::{ClusterMsg, FieldName, Msg, NodeField};
+use crate::msg::{ClusterMsg, FieldName, LibraryMsg, NodeField, PlaybackMsg, SelectionMsg};
 
 fn playing_with_leader() -> (PageSession, u32) {
     let mut session = PageSession::new(1.0);
     session.advance(800.0, || false);
-    session.update(Msg::Pause);
+    session.update(PlaybackMsg::Pause);
     let leader = session.world().leader().expect("an election takes less").0;
     (session, leader)
 }
@@ -25,10 +25,10 @@ fn selected_event(session: &PageSession) -> u64 {
 #[test]
 fn a_key_follows_the_causes_back_and_another_returns() {
     let (mut session, leader) = playing_with_leader();
-    session.update(Msg::Select(Selection::Node(leader)));
+    session.update(SelectionMsg::Select(Selection::Node(leader)));
     let mut way = Vec::new();
     for _ in 0..60 {
-        session.update(Msg::Follow(Follow::Cause));
+        session.update(SelectionMsg::Follow(Follow::Cause));
         if session.refusal().is_some() {
             break;
         }
@@ -39,12 +39,12 @@ fn a_key_follows_the_causes_back_and_another_returns() {
     let first = session.past().event(selected_event(&session)).expect("it is remembered");
     assert_eq!(chain(session.past(), first).root, RootCause::Timer);
     for event in way.iter().rev().skip(1) {
-        session.update(Msg::Follow(Follow::Back));
+        session.update(SelectionMsg::Follow(Follow::Back));
         assert_eq!(selected_event(&session), *event);
     }
-    session.update(Msg::Follow(Follow::Back));
+    session.update(SelectionMsg::Follow(Follow::Back));
     assert_eq!(session.selection, Selection::Node(leader));
-    session.update(Msg::Follow(Follow::Back));
+    session.update(SelectionMsg::Follow(Follow::Back));
     assert_eq!(session.selection, Selection::Node(leader), "there is nothing before it");
 }
 
@@ -53,14 +53,14 @@ fn a_key_follows_the_causes_back_and_another_returns() {
 fn an_effect_leads_back_to_its_cause() {
     let (mut session, leader) = playing_with_leader();
     let field = NodeField { node: leader, name: FieldName::CurrentTerm };
-    session.update(Msg::Follow(Follow::Field(field)));
+    session.update(SelectionMsg::Follow(Follow::Field(field)));
     let stood = selected_event(&session);
-    session.update(Msg::Follow(Follow::Effect));
+    session.update(SelectionMsg::Follow(Follow::Effect));
     assert!(selected_event(&session) > stood);
-    session.update(Msg::Follow(Follow::Cause));
+    session.update(SelectionMsg::Follow(Follow::Cause));
     assert_eq!(selected_event(&session), stood);
-    session.update(Msg::Select(Selection::Nothing));
-    session.update(Msg::Follow(Follow::Back));
+    session.update(SelectionMsg::Select(Selection::Nothing));
+    session.update(SelectionMsg::Follow(Follow::Back));
     assert_eq!(session.selection, Selection::Nothing, "another choice ends the way");
 }
 
@@ -68,8 +68,8 @@ fn an_effect_leads_back_to_its_cause() {
 #[test]
 fn a_field_that_never_changed_says_so() {
     let (mut session, _) = playing_with_leader();
-    session.update(Msg::Restart { seed: 7 });
-    session.update(Msg::Follow(Follow::Field(NodeField { node: 0, name: FieldName::Log })));
+    session.update(LibraryMsg::Restart { seed: 7 });
+    session.update(SelectionMsg::Follow(Follow::Field(NodeField { node: 0, name: FieldName::Log })));
     assert_eq!(session.refusal(), Some(FORGOTTEN_FIELD));
     assert_eq!(session.selection, Selection::Nothing);
 }
@@ -79,11 +79,11 @@ fn a_field_that_never_changed_says_so() {
 fn a_lost_message_leads_to_its_end() {
     let (mut session, _) = playing_with_leader();
     while session.world().flights().next().is_none() {
-        session.update(Msg::StepForward);
+        session.update(PlaybackMsg::StepForward);
     }
     let id = session.world().flights().next().expect("it has just been found").id;
-    session.update(Msg::Act(ClusterMsg::Drop(id)));
-    session.update(Msg::Select(Selection::Message(id)));
+    session.update(ClusterMsg::Drop(id));
+    session.update(SelectionMsg::Select(Selection::Message(id)));
     let ended = session.past().event(selected_event(&session)).expect("it is remembered");
     assert!(matches!(ended.kind, EventKind::Drop { message, .. } if message == id));
 }

@@ -1,13 +1,13 @@
 //! Tests of break-points.
 
 use super::*;
-use crate::msg::{ClusterMsg, Msg};
+use crate::msg::{ClusterMsg, LibraryMsg, PlaybackMsg, ShareMsg};
 use crate::session::tests::{before_a_violation, loaded, play_until, session};
 
 fn stopped(points: &[Breakpoint]) -> PageSession {
     let mut session = session();
-    session.update(Msg::Break(points.to_vec()));
-    session.update(Msg::Speed(10.0));
+    session.update(PlaybackMsg::SetBreakpoints(points.to_vec()));
+    session.update(PlaybackMsg::SetSpeed(10.0));
     play_until(&mut session, "a break-point", |session| !session.playing);
     session
 }
@@ -32,7 +32,7 @@ fn it_stands_at_the_very_event_and_says_what_stopped_it() {
 fn time_runs_on_from_there_to_the_next_one() {
     let mut session = stopped(&[on(BreakCondition::Receives("append-entries"), Some(2))]);
     let first = session.past().events.len();
-    session.update(Msg::Play);
+    session.update(PlaybackMsg::Play);
     assert!(session.notice().title.is_empty(), "it is no news any more");
     play_until(&mut session, "the next", |session| !session.playing);
     assert!(session.past().events.len() > first);
@@ -44,10 +44,10 @@ fn time_runs_on_from_there_to_the_next_one() {
 #[test]
 fn who_acts_where_it_stopped_begins_no_branch() {
     let mut session = stopped(&[on(BreakCondition::Leads, None)]);
-    session.update(Msg::Act(ClusterMsg::Crash(0)));
+    session.update(ClusterMsg::Crash(0));
     assert_eq!(session.branches.others().count(), 0);
-    session.update(Msg::Break(Vec::new()));
-    session.update(Msg::Play);
+    session.update(PlaybackMsg::SetBreakpoints(Vec::new()));
+    session.update(PlaybackMsg::Play);
     play_until(&mut session, "some time", |session| session.past().events.len() > 500);
     assert!(session.past().events.iter().map(|event| event.seq).eq(0..session.event_count));
 }
@@ -55,7 +55,7 @@ fn who_acts_where_it_stopped_begins_no_branch() {
 #[test]
 fn a_broken_law_stops_no_run_where_that_is_switched_off() {
     let mut session = before_a_violation();
-    session.update(Msg::Break(vec![Breakpoint { on: false, ..AT_FIRST }]));
+    session.update(PlaybackMsg::SetBreakpoints(vec![Breakpoint { on: false, ..AT_FIRST }]));
     play_until(&mut session, "a violation", |session| !session.checks().violations().is_empty());
     assert!(session.playing);
 }
@@ -63,9 +63,9 @@ fn a_broken_law_stops_no_run_where_that_is_switched_off() {
 #[test]
 fn they_stay_with_the_run_and_another_one_begins_without() {
     let mut session = stopped(&[on(BreakCondition::Leads, None)]);
-    session.update(Msg::Restart { seed: 7 });
+    session.update(LibraryMsg::Restart { seed: 7 });
     assert_eq!(session.breaks, [on(BreakCondition::Leads, None)]);
-    session.update(Msg::LoadScenario(1));
+    session.update(LibraryMsg::Load(1));
     assert_eq!(session.breaks, [AT_FIRST]);
 }
 
@@ -73,12 +73,12 @@ fn they_stay_with_the_run_and_another_one_begins_without() {
 #[test]
 fn who_goes_on_at_once_stops_there_too() {
     let mut session = loaded(|scenario| scenario.name == "A clock drifts, and a read is stale");
-    session.update(Msg::GoOn);
+    session.update(PlaybackMsg::SkipAhead);
     assert!(session.world().now() < Micros::from_millis(3_000), "{:?}", session.world().now());
     assert!(session.notice().title.starts_with("Paused by a break-point"), "{:?}", session.notice());
     assert_eq!(session.checks().violations().len(), 1);
     let stopped_at = session.world().now();
-    session.update(Msg::GoOn);
+    session.update(PlaybackMsg::SkipAhead);
     assert_eq!(session.world().now(), stopped_at + Micros::from_millis(10_000));
     let title = &session.notice().title;
     assert!(title.starts_with("The scenario ends at 4.500 s"), "the end was not reached before: {title}");
@@ -87,19 +87,19 @@ fn who_goes_on_at_once_stops_there_too() {
 #[test]
 fn a_jump_that_stops_just_before_the_end_keeps_the_result_for_later() {
     let mut session = session();
-    session.update(Msg::OpenScript(r#"{"version":1,"nodes":3,"until_ms":450}"#.to_owned()));
-    session.update(Msg::Break(vec![on(BreakCondition::Leads, None)]));
-    session.update(Msg::GoOn);
+    session.update(ShareMsg::RunScript(r#"{"version":1,"nodes":3,"until_ms":450}"#.to_owned()));
+    session.update(PlaybackMsg::SetBreakpoints(vec![on(BreakCondition::Leads, None)]));
+    session.update(PlaybackMsg::SkipAhead);
     assert!(session.world().leader().is_some() && session.world().now() < Micros::from_millis(450));
-    session.update(Msg::GoOn);
+    session.update(PlaybackMsg::SkipAhead);
     assert!(session.notice().title.starts_with("The scenario ends"), "{:?}", session.notice());
 }
 
 #[test]
 fn it_stands_at_the_event_even_if_nothing_has_happened_since() {
     let mut session = stopped(&[on(BreakCondition::Leads, None)]);
-    session.update(Msg::Break(Vec::new()));
-    session.update(Msg::GoOn);
+    session.update(PlaybackMsg::SetBreakpoints(Vec::new()));
+    session.update(PlaybackMsg::SkipAhead);
     let last = session.past().events.back().expect("much has happened").clone();
     assert!(last.at < session.world().now());
     session.stop_at(&last);

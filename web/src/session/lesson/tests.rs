@@ -4,12 +4,12 @@ use mini_raft_core::judge::Standing;
 use mini_raft_core::lesson::RightAnswer;
 
 use super::*;
-use crate::msg::{ClusterMsg, Msg};
+use crate::msg::{ClusterMsg, CourseMsg, LibraryMsg, Msg, PlaybackMsg};
 use crate::session::tests::{play_until, session};
 use crate::text::lesson::ANSWER_FIRST;
 
 fn learn(session: &mut PageSession, msg: CourseMsg) {
-    session.update(Msg::Lesson(msg));
+    session.update(Msg::Course(msg));
 }
 
 /// Opens a lesson at a step.
@@ -57,13 +57,13 @@ fn the_run_waits_for_the_prediction_and_then_shows_the_answer() {
     let mut session = opened(0, 0);
     let question = step_of(&session, LessonPart::Question);
     learn(&mut session, CourseMsg::GoTo(question));
-    session.update(Msg::Play);
+    session.update(PlaybackMsg::Play);
     assert_eq!((session.playing, session.refusal()), (false, Some(ANSWER_FIRST)));
     assert!(session.is_asked());
 
     learn(&mut session, CourseMsg::Answer(vec!["node-4".to_owned()]));
     assert!(!session.is_asked() && !session.course.progress().seen);
-    session.update(Msg::Play);
+    session.update(PlaybackMsg::Play);
     play_until(&mut session, "a leader", |session| !session.playing);
     let progress = session.course.progress();
     assert!(progress.seen && progress.at == question + 1);
@@ -90,8 +90,8 @@ fn any_way_to_the_goal_solves_a_task_and_the_progress_is_kept() {
     let mut session = opened(0, 0);
     let task = step_of(&session, LessonPart::Task(0));
     learn(&mut session, CourseMsg::GoTo(task));
-    session.update(Msg::Act(ClusterMsg::TimeOut(3)));
-    session.update(Msg::Play);
+    session.update(ClusterMsg::TimeOut(3));
+    session.update(PlaybackMsg::Play);
     play_until(&mut session, "it is solved", |session| !session.playing);
     assert_eq!(session.course.progress().solved, [0]);
 
@@ -106,9 +106,9 @@ fn any_way_to_the_goal_solves_a_task_and_the_progress_is_kept() {
 #[test]
 fn a_student_returns_to_the_lesson_from_another_run() {
     let mut session = opened(0, 0);
-    session.update(Msg::Act(ClusterMsg::Crash(1)));
+    session.update(ClusterMsg::Crash(1));
     let events = session.world().event_count();
-    session.update(Msg::LoadScenario(2));
+    session.update(LibraryMsg::Load(2));
     assert!(!session.shows_lesson() && session.course.open().is_some());
     learn(&mut session, CourseMsg::Return);
     assert!(session.shows_lesson());
@@ -220,7 +220,7 @@ fn what_was_done_by_hand_becomes_a_lesson() {
     let mut session = session();
     assert_eq!(session.material(), Suggestions::default());
     // Without help, node-3 would be the first.
-    session.update(Msg::Act(ClusterMsg::TimeOut(1)));
+    session.update(ClusterMsg::TimeOut(1));
     play_until(&mut session, "a leader", |session| session.world().leader().is_some());
     let material = session.material();
     assert_eq!(material.steps.len(), 1);
@@ -242,7 +242,7 @@ fn what_was_done_by_hand_becomes_a_lesson() {
     let scenario = r#"{ "version": 1, "nodes": 3, "until_ms": 5000, "steps": [
         { "at_ms": 500, "do": "crash", "node": "leader" }, { "at_ms": 4000, "do": "wipe", "node": "node-0" } ] }"#;
     other.update(Msg::OpenFile { name: text("crash.json"), text: scenario.to_owned() });
-    other.update(Msg::Act(ClusterMsg::TimeOut(1)));
+    other.update(ClusterMsg::TimeOut(1));
     play_until(&mut other, "the crash", |session| session.world().now() > Micros::from_millis(600));
     assert_eq!(other.material().steps.len(), 2);
 
@@ -266,7 +266,7 @@ fn the_answers_of_a_teachers_lesson_are_about_what_happens_in_it() {
     let mut session = session();
     play_until(&mut session, "a leader", |session| session.now() > Micros::from_millis(500));
     let first = session.world().leader().expect("a leader");
-    session.update(Msg::Act(ClusterMsg::Crash(first.0)));
+    session.update(ClusterMsg::Crash(first.0));
     play_until(&mut session, "another leader", |session| session.world().leader().is_some());
     let material = session.material();
     assert_eq!(material.goals[0].name, format!("another server than {first} leads"));
@@ -294,7 +294,7 @@ fn a_skip_in_a_lesson_passes_a_broken_law() {
     learn(&mut session, CourseMsg::Show);
     play_until(&mut session, "the last step of the solution", |session| session.world().leader().is_none());
     assert!(session.checks().violations().is_empty());
-    session.update(Msg::GoOn);
+    session.update(PlaybackMsg::SkipAhead);
     assert!(!session.checks().violations().is_empty());
     assert!(session.world().now().0 > 10_000_000, "{:?}", session.notice());
 }

@@ -3,7 +3,7 @@
 use mini_raft_core::scenario::Scenario;
 
 use super::*;
-use crate::msg::{ClusterMsg, FileFormat, Msg};
+use crate::msg::{BranchMsg, ClusterMsg, FileFormat, LibraryMsg, PlaybackMsg, ShareMsg};
 use crate::session::tests::{loaded, play_until, session};
 
 const SCRIPT: &str = r#"{"version":1,"name":"Two looks","nodes":3,"until_ms":3000,
@@ -12,7 +12,7 @@ const SCRIPT: &str = r#"{"version":1,"name":"Two looks","nodes":3,"until_ms":300
 
 fn opened() -> PageSession {
     let mut session = session();
-    session.update(Msg::OpenScript(SCRIPT.to_owned()));
+    session.update(ShareMsg::RunScript(SCRIPT.to_owned()));
     session
 }
 
@@ -25,13 +25,13 @@ fn stands(session: &mut PageSession) -> (Micros, String) {
 fn time_stands_at_each_moment_once_and_goes_on_from_there() {
     let mut session = opened();
     assert_eq!(stands(&mut session), (Micros::from_millis(400), "One leads".to_owned()));
-    session.update(Msg::Play);
+    session.update(PlaybackMsg::Play);
     assert_eq!(session.notice().title, "", "it is no news any more");
     assert_eq!(stands(&mut session), (Micros::from_millis(900), "Another leads".to_owned()));
-    session.update(Msg::Seek { at_us: 0 });
+    session.update(PlaybackMsg::Seek { at_us: 0 });
     assert_eq!(session.notice().title, "", "it was said of another moment");
-    session.update(Msg::Play);
-    session.update(Msg::Speed(10.0));
+    session.update(PlaybackMsg::Play);
+    session.update(PlaybackMsg::SetSpeed(10.0));
     play_until(&mut session, "both are passed", |session| session.now() > Micros::from_millis(1_000));
     assert!(session.playing);
 }
@@ -40,7 +40,7 @@ fn time_stands_at_each_moment_once_and_goes_on_from_there() {
 #[test]
 fn nobody_is_too_fast_for_a_moment() {
     let mut session = opened();
-    session.update(Msg::Speed(10.0));
+    session.update(PlaybackMsg::SetSpeed(10.0));
     for _ in 0..1_000 {
         session.advance(100.0, || true);
     }
@@ -50,36 +50,36 @@ fn nobody_is_too_fast_for_a_moment() {
 #[test]
 fn what_was_said_of_the_scenario_is_not_said_of_another_run() {
     let mut session = opened();
-    session.update(Msg::Visit { at_us: 500_000 });
-    session.update(Msg::Act(ClusterMsg::Crash(0)));
-    session.update(Msg::Play);
-    session.update(Msg::Speed(10.0));
+    session.update(PlaybackMsg::RunTo { at_us: 500_000 });
+    session.update(ClusterMsg::Crash(0));
+    session.update(PlaybackMsg::Play);
+    session.update(PlaybackMsg::SetSpeed(10.0));
     play_until(&mut session, "it is passed", |session| session.now() > Micros::from_millis(1_000));
     assert!(session.playing, "{:?}", session.notice());
 
-    session.update(Msg::Save(FileFormat::Scenario));
+    session.update(ShareMsg::Save(FileFormat::Scenario));
     let file = session.take_download().expect("a file");
     let saved = Scenario::from_json(&file.text).expect("a scenario").key_moments;
     assert_eq!(saved.iter().map(|moment| moment.at.0).collect::<Vec<_>>(), [400_000], "what is still true");
 
     // The scenario of a run that ends before a key moment does not contain that moment.
     let mut short = self::session();
-    short.update(Msg::OpenScript(SCRIPT.replace("600,", "2000,")));
-    short.update(Msg::LeaveOutRest);
-    short.update(Msg::Share);
+    short.update(ShareMsg::RunScript(SCRIPT.replace("600,", "2000,")));
+    short.update(BranchMsg::LeaveOutRest);
+    short.update(ShareMsg::Refresh);
     assert!(!short.share().fragment.is_empty(), "{}", short.share().error);
 
     let mut other = opened();
-    other.update(Msg::Restart { seed: 7 });
+    other.update(LibraryMsg::Restart { seed: 7 });
     assert_eq!(other.next_pause(), None, "with another seed, something else happens");
 }
 
 #[test]
 fn one_goes_to_any_moment_and_is_told_what_is_to_be_seen_there() {
     let mut session = opened();
-    session.update(Msg::Visit { at_us: 2_000_000 });
+    session.update(PlaybackMsg::RunTo { at_us: 2_000_000 });
     assert_eq!((session.now().0, session.playing), (2_000_000, false));
-    session.update(Msg::Visit { at_us: 900_000 });
+    session.update(PlaybackMsg::RunTo { at_us: 900_000 });
     assert_eq!((session.now().0, session.notice().title.as_str()), (900_000, "Another leads"));
 }
 
@@ -89,7 +89,7 @@ fn one_goes_to_any_moment_and_is_told_what_is_to_be_seen_there() {
 fn one_steps_from_moment_to_moment() {
     let mut session = opened();
     let mut step = |turn| {
-        session.update(Msg::StepMoment(turn));
+        session.update(PlaybackMsg::StepKeyMoment(turn));
         (session.now().0 / 1_000, session.notice().title.clone())
     };
     assert_eq!(step(Direction::Next), (400, "One leads".to_owned()));
@@ -99,12 +99,12 @@ fn one_steps_from_moment_to_moment() {
     assert_eq!(step(Direction::Previous), (400, "One leads".to_owned()));
 
     let mut free = self::session();
-    free.update(Msg::StepMoment(Direction::Next));
+    free.update(PlaybackMsg::StepKeyMoment(Direction::Next));
     let leader = free.world().leader().expect("just elected");
     assert!(free.notice().title.to_lowercase().starts_with(&leader.to_string()), "{:?}", free.notice());
     // Nothing more happens in a healthy cluster, which the user is told without seeing more of the run.
     let known_until = free.branches.timeline().end();
-    free.update(Msg::StepMoment(Direction::Next));
+    free.update(PlaybackMsg::StepKeyMoment(Direction::Next));
     assert_eq!(free.notice().title, text::moments::nothing_happens(Direction::Next));
     assert_eq!((free.refusal(), free.branches.timeline().end()), (None, known_until));
 }
@@ -113,11 +113,11 @@ fn one_steps_from_moment_to_moment() {
 #[test]
 fn the_end_is_not_told_by_a_search() {
     let mut session = session();
-    session.update(Msg::OpenScript(r#"{"version":1,"nodes":3,"until_ms":1000}"#.to_owned()));
-    session.update(Msg::Visit { at_us: 500_000 });
-    session.update(Msg::StepMoment(Direction::Next));
+    session.update(ShareMsg::RunScript(r#"{"version":1,"nodes":3,"until_ms":1000}"#.to_owned()));
+    session.update(PlaybackMsg::RunTo { at_us: 500_000 });
+    session.update(PlaybackMsg::StepKeyMoment(Direction::Next));
     assert_eq!(session.notice().title, text::moments::nothing_happens(Direction::Next));
-    session.update(Msg::Visit { at_us: 1_000_000 });
+    session.update(PlaybackMsg::RunTo { at_us: 1_000_000 });
     assert!(session.notice().title.starts_with("The scenario ends"), "{:?}", session.notice());
 }
 
@@ -126,15 +126,15 @@ fn the_end_is_not_told_by_a_search() {
 #[test]
 fn each_scenario_has_its_own_speed() {
     let mut session = session();
-    session.update(Msg::Speed(3.0));
-    session.update(Msg::LoadScenario(1));
+    session.update(PlaybackMsg::SetSpeed(3.0));
+    session.update(LibraryMsg::Load(1));
     let own = session.speed;
     assert_ne!(own, 3.0);
     assert_eq!(session.take_speed(), Some(own), "the slider is told");
-    session.update(Msg::Speed(0.5));
-    session.update(Msg::Restart { seed: 7 });
+    session.update(PlaybackMsg::SetSpeed(0.5));
+    session.update(LibraryMsg::Restart { seed: 7 });
     assert_eq!(session.speed, 0.5, "it is the same scenario");
-    session.update(Msg::LoadScenario(0));
+    session.update(LibraryMsg::Load(0));
     assert_eq!(session.speed, 3.0, "free play is as it was left");
 }
 
@@ -143,7 +143,7 @@ fn each_scenario_has_its_own_speed() {
 #[test]
 fn a_leader_is_no_member_at_the_moment_that_says_so() {
     let mut session = loaded(|scenario| scenario.name == "Remove the leader");
-    session.update(Msg::StepMoment(Direction::Next));
+    session.update(PlaybackMsg::StepKeyMoment(Direction::Next));
     let leader = session.world().leader().expect("it still leads");
     assert_eq!(session.notice().title, format!("{leader} leads a cluster of which it is no member"));
     let node = session.world().machine(leader).and_then(|machine| machine.node()).expect("it runs");
@@ -156,11 +156,11 @@ fn every_moment_of_the_library_is_come_to() {
     let mut session = session();
     let mut count = 0;
     for place in 0..session.library_count {
-        session.update(Msg::LoadScenario(place));
+        session.update(LibraryMsg::Load(place));
         let mut moments = session.scenarios[place].key_moments.clone();
         moments.sort_by_key(|moment| moment.at);
         for moment in moments {
-            session.update(Msg::StepMoment(Direction::Next));
+            session.update(PlaybackMsg::StepKeyMoment(Direction::Next));
             assert_eq!((session.now(), &session.notice().title), (moment.at, &moment.title));
             count += 1;
         }

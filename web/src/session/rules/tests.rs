@@ -1,12 +1,12 @@
 //! What the page shows of counterexamples, tested without a browser.
 
 use super::*;
-use crate::msg::{ClusterMsg, Msg, OddsMsg};
+use crate::msg::{ClusterMsg, CounterexampleMsg, LibraryMsg, Msg, PlaybackMsg};
 use crate::session::tests::session;
 
 fn open(session: &mut PageSession, rules: &[&str], harm: bool) {
     let rules = rules.iter().map(|rule| (*rule).to_owned()).collect();
-    session.update(Msg::Rules(CounterexampleMsg::Open { rules, harm }));
+    session.update(CounterexampleMsg::Open { rules, harm });
 }
 
 /// Every stored counterexample opens at the moment before its law breaks, and the next event breaks it. With the rule,
@@ -22,7 +22,7 @@ fn every_rule_breaks_at_the_next_event() {
         assert!(!session.playing && !session.is_broken(), "{rule}");
         assert!(session.checks().broken().is_empty(), "{rule}");
         let breaks_a_law = case.why.broken.is_some();
-        session.update(Msg::StepForward);
+        session.update(PlaybackMsg::StepForward);
         assert!(session.is_broken(), "{rule}");
         assert_eq!(session.checks().broken().is_empty(), !breaks_a_law, "{rule}");
     }
@@ -38,7 +38,7 @@ fn a_counterexample_has_a_link() {
         assert_eq!(link == "log-up-to-date", !harm);
         session.look_at_share();
         let shared = session.share().fragment.clone();
-        session.update(Msg::LoadScenario(1));
+        session.update(LibraryMsg::Load(1));
         assert!(session.case().is_none());
         session.update(Msg::OpenLink(shared));
         assert_eq!((session.case().map(|case| &*case.link), session.now()), (Some(&*link), now));
@@ -58,14 +58,14 @@ fn a_search_finds_another_run() {
     };
     let mut told = String::new();
     search(&question, &mut |part| told += part);
-    session.update(Msg::Odds(OddsMsg::Hear(told)));
+    session.update(Msg::WorkerOutput(told));
     let hunt = session.hunt().expect("it says how many runs it took");
     assert!(!hunt.is_running && hunt.runs > 0);
     let case = session.case().expect("it was found");
     assert_eq!(case.rules, [Rule::OneVotePerTerm, Rule::CommitMajority]);
     assert!(case.why.broken.is_some() && !session.is_broken());
     let first = hunt.next;
-    session.update(Msg::Rules(CounterexampleMsg::Search));
+    session.update(CounterexampleMsg::Search);
     assert!(session.hunt().is_some_and(|hunt| hunt.next == first), "the next search goes on");
 }
 
@@ -75,10 +75,10 @@ fn a_search_goes_on_after_a_failed_assertion() {
     let mut session = session();
     open(&mut session, &["one-vote-per-term", "commit-majority"], false);
     let asked = session.take_worker_task();
-    session.update(Msg::Odds(OddsMsg::Hear("10005\n!unreachable".to_owned())));
+    session.update(Msg::WorkerOutput("10005\n!unreachable".to_owned()));
     let again = session.take_worker_task();
     assert!(again.is_some() && again != asked);
-    session.update(Msg::Rules(CounterexampleMsg::StopSearch));
+    session.update(CounterexampleMsg::StopSearch);
     assert_eq!(session.take_worker_task(), Some(WorkerTask::Stop));
 }
 
@@ -86,10 +86,10 @@ fn a_search_goes_on_after_a_failed_assertion() {
 fn the_same_steps_with_the_rule_stand_beside_the_run() {
     let mut session = session();
     open(&mut session, &["one-vote-per-term"], false);
-    session.update(Msg::Rules(CounterexampleMsg::Compare));
+    session.update(CounterexampleMsg::Compare);
     let compare = session.compare().expect("they are compared");
     assert!(session.compared(compare.branch).is_some_and(|kept| kept.end() > session.now()));
-    session.update(Msg::LoadScenario(1));
+    session.update(LibraryMsg::Load(1));
     assert_eq!(session.compare(), None);
 }
 
@@ -98,7 +98,7 @@ fn the_same_steps_with_the_rule_stand_beside_the_run() {
 fn another_run_ends_the_search() {
     let mut session = session();
     open(&mut session, &["one-vote-per-term", "commit-majority"], false);
-    session.update(Msg::LoadScenario(1));
+    session.update(LibraryMsg::Load(1));
     assert!(session.hunt().is_some_and(|hunt| !hunt.is_running));
     assert_eq!(session.take_worker_task(), Some(WorkerTask::Stop));
 }
@@ -107,7 +107,7 @@ fn another_run_ends_the_search() {
 fn a_search_without_other_rules_closes_the_explanation() {
     let mut session = session();
     open(&mut session, &["log-up-to-date"], false);
-    session.update(Msg::Rules(CounterexampleMsg::Search));
+    session.update(CounterexampleMsg::Search);
     assert!(session.case().is_some());
     open(&mut session, &["one-vote-per-term", "commit-majority"], false);
     assert!(session.case().is_none());
@@ -117,8 +117,8 @@ fn a_search_without_other_rules_closes_the_explanation() {
 fn the_explanation_returns_with_its_run() {
     let mut session = session();
     open(&mut session, &["log-up-to-date"], false);
-    session.update(Msg::Act(ClusterMsg::Crash(1)));
-    session.update(Msg::LoadScenario(1));
-    session.update(Msg::ReturnToKept);
+    session.update(ClusterMsg::Crash(1));
+    session.update(LibraryMsg::Load(1));
+    session.update(LibraryMsg::ReturnToPrevious);
     assert!(session.case().is_some());
 }

@@ -96,7 +96,7 @@ mod tests {
     use mini_raft_core::raft::Rule;
 
     use super::*;
-    use crate::msg::Msg;
+    use crate::msg::{Msg, PlaybackMsg};
     use crate::session::tests::{play_until, session};
 
     fn scenario() -> Scenario {
@@ -123,8 +123,8 @@ mod tests {
                 value.push('0');
             }
         }
-        session.update(Msg::Configure(values));
-        session.update(Msg::Play);
+        session.update(Msg::ApplySettings(values));
+        session.update(PlaybackMsg::Play);
         play_until(&mut session, "it is solved", |session| session.course.progress().solved == [1]);
     }
 

@@ -8,7 +8,7 @@ use mini_raft_core::sim::{Event, EventKind};
 use mini_raft_core::trace::TraceWriter;
 
 use super::*;
-use crate::msg::{ClusterMsg, FileFormat, Msg, NetworkUpdate};
+use crate::msg::{BranchMsg, ClusterMsg, FileFormat, LibraryMsg, Msg, NetworkUpdate, PlaybackMsg, ShareMsg};
 use crate::session::tests::{loaded, session};
 
 fn saved(session: &PageSession) -> Scenario {
@@ -76,20 +76,20 @@ fn what_is_saved_replays_the_run_byte_for_byte() {
         let mut rng = Rng::new(seed);
         let mut session = session();
         let place = rng.below(session.scenarios.len() as u64) as usize;
-        session.update(Msg::LoadScenario(place));
-        session.update(Msg::Restart { seed: seed * 7 + 1 });
-        session.update(Msg::Speed(1.0));
+        session.update(LibraryMsg::Load(place));
+        session.update(LibraryMsg::Restart { seed: seed * 7 + 1 });
+        session.update(PlaybackMsg::SetSpeed(1.0));
         for _ in 0..40 {
             match rng.below(6) {
-                0 => session.update(Msg::StepForward),
-                1 => session.update(Msg::StepBack),
+                0 => session.update(PlaybackMsg::StepForward),
+                1 => session.update(PlaybackMsg::StepBack),
                 2 => {
-                    session.update(Msg::Play);
+                    session.update(PlaybackMsg::Play);
                     session.advance(rng.below(200) as f64, || false);
                 }
                 _ => {
                     let msg = some_act(&session, &mut rng);
-                    session.update(Msg::Act(msg));
+                    session.update(Msg::Cluster(msg));
                 }
             }
         }
@@ -116,20 +116,20 @@ fn what_is_saved_replays_the_run_byte_for_byte() {
 #[test]
 fn a_link_leads_to_the_same_moment() {
     let mut session = session();
-    session.update(Msg::Speed(0.5));
+    session.update(PlaybackMsg::SetSpeed(0.5));
     session.advance(2_000.0, || false);
-    session.update(Msg::Act(ClusterMsg::Crash(1)));
+    session.update(ClusterMsg::Crash(1));
     session.advance(500.0, || false);
-    session.update(Msg::Act(ClusterMsg::Isolate(0)));
-    session.update(Msg::StepForward);
-    session.update(Msg::Share);
+    session.update(ClusterMsg::Isolate(0));
+    session.update(PlaybackMsg::StepForward);
+    session.update(ShareMsg::Refresh);
     let fragment = session.share().fragment.clone();
     assert!(fragment.len() < 400, "{} letters", fragment.len());
 
     let mut other = self::session();
-    other.update(Msg::Speed(0.5));
+    other.update(PlaybackMsg::SetSpeed(0.5));
     other.update(Msg::OpenLink(fragment.clone()));
-    other.update(Msg::Speed(0.5));
+    other.update(PlaybackMsg::SetSpeed(0.5));
     assert!(!other.playing && other.current == other.library_count);
     assert_eq!(other.world().now(), session.world().now());
     let view = |session: &PageSession| {
@@ -144,7 +144,7 @@ fn a_link_leads_to_the_same_moment() {
     assert!(other.notice().title.starts_with("Opened from a link: Five nodes"), "{:?}", other.notice());
     // The original run may already have processed a part of this moment. The rest of both runs is the same.
     for session in [&mut session, &mut other] {
-        session.update(Msg::Play);
+        session.update(PlaybackMsg::Play);
         session.advance(3_000.0, || false);
     }
     assert_eq!(other.branches.timeline().event_count(), session.branches.timeline().event_count());
@@ -165,7 +165,7 @@ fn a_bad_link_names_its_fault_and_the_first_scenario_opens() {
         ("#s=", "it does not begin with the version"),
     ] {
         let mut session = session();
-        session.update(Msg::LoadScenario(3));
+        session.update(LibraryMsg::Load(3));
         session.update(Msg::OpenLink(link.to_owned()));
         let notice = session.notice();
         assert_eq!((notice.tone, session.current), (Tone::Bad, 0));
@@ -178,7 +178,7 @@ fn a_bad_link_names_its_fault_and_the_first_scenario_opens() {
         assert_eq!(session.notice().title, "");
     }
     let mut session = session();
-    session.update(Msg::LoadScenario(3));
+    session.update(LibraryMsg::Load(3));
     session.update(Msg::OpenLink("#help".to_owned()));
     assert_eq!((session.current, session.notice().title.as_str()), (3, ""), "not a link to a run");
 }
@@ -202,15 +202,15 @@ fn a_link_that_asks_for_too_much_opens_as_far_as_it_can() {
 #[test]
 fn of_a_run_of_more_than_an_hour_the_first_hour_is_shared() {
     let mut session = session();
-    session.update(Msg::LoadScenario(0));
+    session.update(LibraryMsg::Load(0));
     // An hour of a single node is simulated quickly.
-    session.update(Msg::OpenScript(r#"{"version":1,"nodes":1,"until_ms":1000}"#.to_owned()));
-    session.update(Msg::Act(ClusterMsg::Crash(0)));
+    session.update(ShareMsg::RunScript(r#"{"version":1,"nodes":1,"until_ms":1000}"#.to_owned()));
+    session.update(ClusterMsg::Crash(0));
     while session.now() <= limits::SPAN {
-        session.update(Msg::GoOn);
+        session.update(PlaybackMsg::SkipAhead);
     }
-    session.update(Msg::Act(ClusterMsg::Restart(0)));
-    session.update(Msg::Share);
+    session.update(ClusterMsg::Restart(0));
+    session.update(ShareMsg::Refresh);
     assert_eq!(session.share().error, text::share::ONLY_AN_HOUR);
     let link = session.share().fragment.clone();
     session.update(Msg::OpenLink(link));
@@ -223,25 +223,20 @@ fn a_run_that_is_too_long_for_a_link_says_so_and_is_a_file_all_the_same() {
     let mut session = session();
     let mut rng = Rng::new(5);
     for _ in 0..700 {
-        session.update(Msg::StepForward);
+        session.update(PlaybackMsg::StepForward);
         let latency_ms = Some((rng.below(40) as f64 / 7.0, 40.0 + rng.below(4_000) as f64 / 7.0));
         let link = Some((rng.below(2) as u32, 2 + rng.below(3) as u32));
         let loss = Some(rng.below(1_000_000) as f64 / 1e6);
-        session.update(Msg::Act(ClusterMsg::Network(NetworkUpdate {
-            link,
-            latency_ms,
-            loss,
-            duplicate: None,
-        })));
+        session.update(ClusterMsg::Network(NetworkUpdate { link, latency_ms, loss, duplicate: None }));
     }
-    session.update(Msg::Share);
+    session.update(ShareMsg::Refresh);
     assert_eq!(session.share().fragment, "");
     assert!(
         session.share().error.starts_with("This run is too long for a link"),
         "{}",
         session.share().error
     );
-    session.update(Msg::Save(FileFormat::Scenario));
+    session.update(ShareMsg::Save(FileFormat::Scenario));
     let file = session.take_download().expect("a file");
     assert_eq!(file.name, "five-nodes-and-a-client.json");
     assert_eq!(Scenario::from_json(&file.text).expect("a scenario").steps.len(), 700);
@@ -258,7 +253,7 @@ fn a_file_is_opened_or_refused_with_the_place_of_each_mistake() {
         session.notice().lines.iter().any(|line| line.starts_with("steps[0].do: unknown action \"explode\""))
     );
 
-    session.update(Msg::OpenScript("{".to_owned()));
+    session.update(ShareMsg::RunScript("{".to_owned()));
     assert_eq!(session.share().faults.len(), 1);
     assert_eq!(session.run_number(), number);
 
@@ -269,7 +264,7 @@ fn a_file_is_opened_or_refused_with_the_place_of_each_mistake() {
         (7, Some("mine"))
     );
     assert!(session.playing);
-    session.update(Msg::LoadScenario(0));
+    session.update(LibraryMsg::Load(0));
     assert_eq!(session.scenarios().0.len(), session.library_count, "the menu holds it while it runs");
 }
 
@@ -283,10 +278,10 @@ fn the_end_of_a_scenario_is_told() {
     };
     let at_end = |expect: &str, msg: Option<ClusterMsg>| {
         let mut session = session();
-        session.update(Msg::OpenScript(script(expect)));
-        session.update(Msg::Speed(1.0));
+        session.update(ShareMsg::RunScript(script(expect)));
+        session.update(PlaybackMsg::SetSpeed(1.0));
         if let Some(msg) = msg {
-            session.update(Msg::Act(msg));
+            session.update(Msg::Cluster(msg));
         }
         session.advance(700.0, || false);
         assert_eq!(session.notice().title, "");
@@ -310,10 +305,10 @@ fn the_end_of_a_scenario_is_told() {
 #[test]
 fn what_happened_so_far_is_exported() {
     let mut session = session();
-    session.update(Msg::Speed(1.0));
+    session.update(PlaybackMsg::SetSpeed(1.0));
     session.advance(1_500.0, || false);
-    session.update(Msg::Act(ClusterMsg::Crash(2)));
-    session.update(Msg::Save(FileFormat::Trace));
+    session.update(ClusterMsg::Crash(2));
+    session.update(ShareMsg::Save(FileFormat::Trace));
     let file = session.take_download().expect("a file");
     assert!(file.name.ends_with(".jsonl"));
     let lines: Vec<&str> = file.text.lines().collect();
@@ -322,7 +317,7 @@ fn what_happened_so_far_is_exported() {
     let end = format!(r#"{{"t_us":{},"ev":"end""#, session.now().0);
     assert!(lines.last().is_some_and(|line| line.starts_with(&end)));
     for (format, ending) in [(FileFormat::ShiViz, ".shiviz.log"), (FileFormat::RustTest, ".rs")] {
-        session.update(Msg::Save(format));
+        session.update(ShareMsg::Save(format));
         assert!(session.take_download().is_some_and(|file| file.name.ends_with(ending)));
     }
 }
@@ -333,13 +328,13 @@ fn what_happened_so_far_is_exported() {
 fn a_changed_run_says_what_was_changed() {
     let mut session = loaded(|scenario| scenario.name.starts_with("Figure 8: a majority"));
     let (about, steps) = (session.about(), session.scenarios[session.current].steps.clone());
-    session.update(Msg::Act(ClusterMsg::Crash(3)));
+    session.update(ClusterMsg::Crash(3));
     assert_eq!(session.about(), about, "what the scenario shows is still to come");
-    session.update(Msg::GoOn);
-    session.update(Msg::LeaveOut(steps.len() - 1));
+    session.update(PlaybackMsg::SkipAhead);
+    session.update(BranchMsg::LeaveOut(steps.len() - 1));
     assert!(session.about().contains("changed. Left out: "), "{}", session.about());
     let branch = session.branches.current().id.0;
-    session.update(Msg::NameBranch { branch, name: "Goes well".to_owned() });
+    session.update(BranchMsg::Rename { branch, name: "Goes well".to_owned() });
     let sent = Scenario::from_json(&session.scenario().to_file()).expect("it can be opened");
     assert_eq!((sent.name.as_str(), sent.about), ("Goes well", session.about()));
 }

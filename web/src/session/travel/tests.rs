@@ -3,7 +3,9 @@
 use mini_raft_core::sim::EventKind;
 
 use super::*;
-use crate::msg::{ClusterMsg, EventFilter, EventsAbout, Follow, Msg};
+use crate::msg::{
+    BranchMsg, ClusterMsg, EventFilter, EventsAbout, Follow, Msg, PlaybackMsg, SelectionMsg, ViewMsg,
+};
 use crate::session::tests::{loaded, take};
 
 fn ms(millis: u64) -> Micros {
@@ -11,7 +13,7 @@ fn ms(millis: u64) -> Micros {
 }
 
 fn at(millis: u64) -> Msg {
-    Msg::Seek { at_us: ms(millis).0 }
+    Msg::Playback(PlaybackMsg::Seek { at_us: ms(millis).0 })
 }
 
 /// Returns a session that is paused at this moment.
@@ -50,16 +52,16 @@ fn only_a_move_to_a_distant_moment_is_a_leap() {
     let mut session = played(30_000);
     let before = session.jump_count;
     session.update(at(25_000));
-    session.update(Msg::StepBack);
+    session.update(PlaybackMsg::StepBack);
     assert_eq!(session.jump_count, before);
     session.update(at(1_000));
     assert_eq!(session.jump_count, before + 1);
     session.update(at(29_000));
     let before = session.jump_count;
-    session.update(Msg::GoOn);
+    session.update(PlaybackMsg::SkipAhead);
     assert!(session.jump_count > before, "it moves by eleven seconds");
     let before = session.jump_count;
-    session.update(Msg::GoOn);
+    session.update(PlaybackMsg::SkipAhead);
     assert_eq!(session.jump_count, before);
 }
 
@@ -76,10 +78,10 @@ fn assert_painted(session: &PageSession, when: &str) {
 fn one_goes_on_beyond_the_end_at_once() {
     let mut session = played(20_000);
     session.update(at(3_000));
-    session.update(Msg::Play);
-    session.update(Msg::GoOn);
+    session.update(PlaybackMsg::Play);
+    session.update(PlaybackMsg::SkipAhead);
     assert_eq!((session.now(), session.playing), (ms(30_000), false));
-    session.update(Msg::GoOn);
+    session.update(PlaybackMsg::SkipAhead);
     assert_eq!(session.now(), ms(40_000));
     assert_painted(&session, "all of it is in the summary");
 }
@@ -118,22 +120,22 @@ fn an_act_in_the_past_begins_a_branch() {
     let old = shown(&session);
     session.update(at(1_000));
     let fell = leader(&session);
-    session.update(Msg::Act(ClusterMsg::Crash(fell)));
+    session.update(ClusterMsg::Crash(fell));
     assert_eq!(session.branches.others().count(), 1);
     session.go_to(ms(3_000));
     assert_painted(&session, "in the new branch");
     let new = shown(&session);
     assert!(session.strip().leaderships().len() > 1, "another leader is elected");
-    session.update(Msg::SwitchBranch(0));
+    session.update(BranchMsg::Switch(0));
     assert_eq!(shown(&session), old);
     assert_painted(&session, "in the old branch");
-    session.update(Msg::SwitchBranch(1));
+    session.update(BranchMsg::Switch(1));
     assert_eq!(shown(&session), new);
-    session.update(Msg::NameBranch { branch: 0, name: "  calm  ".to_owned() });
+    session.update(BranchMsg::Rename { branch: 0, name: "  calm  ".to_owned() });
     let (first, _) = session.branches.others().next().expect("the old one");
     assert_eq!(text::branches::name(first), "calm");
     assert!(text::branches::name(session.branches.current()).ends_with("crashes"));
-    session.update(Msg::DeleteBranch(0));
+    session.update(BranchMsg::Delete(0));
     assert_eq!(session.branches.others().count(), 0);
 }
 
@@ -142,17 +144,17 @@ fn what_was_done_is_undone_and_done_again() {
     let mut session = played(1_000);
     let before = shown(&session);
     let fell = leader(&session);
-    session.update(Msg::Act(ClusterMsg::Isolate(fell)));
-    session.update(Msg::Act(ClusterMsg::Crash(fell)));
+    session.update(ClusterMsg::Isolate(fell));
+    session.update(ClusterMsg::Crash(fell));
     let after = shown(&session);
-    session.update(Msg::Undo);
-    session.update(Msg::Undo);
+    session.update(BranchMsg::Undo);
+    session.update(BranchMsg::Undo);
     assert_eq!(shown(&session), before);
     assert_painted(&session, "undone");
-    session.update(Msg::Undo);
+    session.update(BranchMsg::Undo);
     assert_eq!(session.refusal(), Some(text::branches::NOTHING_TO_UNDO));
-    session.update(Msg::Redo);
-    session.update(Msg::Redo);
+    session.update(BranchMsg::Redo);
+    session.update(BranchMsg::Redo);
     assert_eq!(shown(&session), after);
     assert_eq!(session.branches.others().count(), 0, "nothing is left of it");
     assert_painted(&session, "done again");
@@ -170,11 +172,11 @@ fn the_summary_is_true_wherever_one_goes_and_whatever_one_does() {
             match rng.below(9) {
                 0..3 => session.update(at(rng.below(6_000))),
                 3 => session.go_to(session.now() + ms(rng.below(2_000))),
-                4 => session.update(Msg::Act(ClusterMsg::Crash(node))),
-                5 => session.update(Msg::Act(ClusterMsg::Restart(node))),
-                6 => session.update(Msg::Undo),
-                7 => session.update(Msg::Redo),
-                _ => session.update(Msg::SwitchBranch(branch)),
+                4 => session.update(ClusterMsg::Crash(node)),
+                5 => session.update(ClusterMsg::Restart(node)),
+                6 => session.update(BranchMsg::Undo),
+                7 => session.update(BranchMsg::Redo),
+                _ => session.update(BranchMsg::Switch(branch)),
             }
             assert_painted(&session, &format!("seed {seed}, turn {turn}"));
         }
@@ -186,11 +188,11 @@ fn the_summary_is_true_wherever_one_goes_and_whatever_one_does() {
 fn from_event_to_event_of_a_kind() {
     let mut session = played(1_000);
     let node = Some((leader(&session) + 1) % 5);
-    session.update(Msg::FilterEvents(EventFilter { node, about: EventsAbout::Messages }));
+    session.update(ViewMsg::FilterEvents(EventFilter { node, about: EventsAbout::Messages }));
     let mut seen = Vec::new();
     for turn in [Direction::Next, Direction::Next, Direction::Next, Direction::Previous, Direction::Previous]
     {
-        session.update(Msg::StepEvent(turn));
+        session.update(SelectionMsg::StepEvent(turn));
         let event = session.selected_event().expect("one is selected");
         let event = session.past().event(event).expect("it is remembered").clone();
         assert!(is_listed(&event, session.event_filter));
@@ -199,8 +201,8 @@ fn from_event_to_event_of_a_kind() {
     }
     assert!(seen[0] < seen[1] && seen[1] < seen[2]);
     assert_eq!((seen[3], seen[4]), (seen[1], seen[0]));
-    session.update(Msg::FilterEvents(EventFilter { node: None, about: EventsAbout::Elections }));
-    session.update(Msg::StepEvent(Direction::Previous));
+    session.update(ViewMsg::FilterEvents(EventFilter { node: None, about: EventsAbout::Elections }));
+    session.update(SelectionMsg::StepEvent(Direction::Previous));
     let event = session.selected_event().and_then(|event| session.past().event(event).cloned());
     assert!(matches!(
         event.expect("there was an election").kind,
@@ -208,10 +210,10 @@ fn from_event_to_event_of_a_kind() {
     ));
     // A healthy cluster holds no elections, so that the search ends without a result.
     let stood_at = session.now();
-    session.update(Msg::StepEvent(Direction::Next));
-    session.update(Msg::StepEvent(Direction::Next));
+    session.update(SelectionMsg::StepEvent(Direction::Next));
+    session.update(SelectionMsg::StepEvent(Direction::Next));
     while session.refusal().is_none() {
-        session.update(Msg::StepEvent(Direction::Next));
+        session.update(SelectionMsg::StepEvent(Direction::Next));
     }
     assert!(session.now() >= stood_at && session.now() < ms(1_000));
 }
@@ -236,15 +238,15 @@ fn who_searches_in_vain_sees_no_more_of_the_run_than_before() {
 #[test]
 fn an_election_of_long_ago_is_found_and_what_led_to_it() {
     let mut session = played(60_000);
-    session.update(Msg::FilterEvents(EventFilter { node: None, about: EventsAbout::Elections }));
-    session.update(Msg::StepEvent(Direction::Previous));
+    session.update(ViewMsg::FilterEvents(EventFilter { node: None, about: EventsAbout::Elections }));
+    session.update(SelectionMsg::StepEvent(Direction::Previous));
     assert_eq!(session.refusal(), None);
     assert!(session.now() < ms(2_000), "{:?}", session.now());
     // The cause of an event is found even if the event is selected from far away.
     let Selection::Event(event) = session.selection else { panic!("it is selected") };
-    session.update(Msg::GoOn);
-    session.update(Msg::Select(Selection::Event(event)));
-    session.update(Msg::Follow(Follow::Cause));
+    session.update(PlaybackMsg::SkipAhead);
+    session.update(SelectionMsg::Select(Selection::Event(event)));
+    session.update(SelectionMsg::Follow(Follow::Cause));
     assert!(session.refusal().is_none() && session.now() < ms(2_000), "{:?}", session.refusal());
 }
 
@@ -254,10 +256,10 @@ fn an_effect_that_is_still_to_come_is_gone_to() {
     let mut session = played(1_000);
     let elected = |event: &&Event| text::event(event).contains("becomes the leader");
     let Event { seq, at, .. } = *session.past().events.iter().find(elected).expect("an election");
-    session.update(Msg::JumpTo { at_us: at.0, event: seq });
+    session.update(SelectionMsg::JumpToEvent { at_us: at.0, event: seq });
     let stood = session.event_count;
     while session.event_count <= stood {
-        session.update(Msg::Follow(Follow::Effect));
+        session.update(SelectionMsg::Follow(Follow::Effect));
         assert_eq!(session.refusal(), None);
     }
 }
@@ -267,9 +269,9 @@ fn an_effect_that_is_still_to_come_is_gone_to() {
 fn what_was_told_goes_when_it_was_shown_long_enough() {
     let mut session = played(3_000);
     session.update(at(1_000));
-    session.update(Msg::Act(ClusterMsg::Crash(0)));
+    session.update(ClusterMsg::Crash(0));
     assert_eq!(session.notice().title, text::branches::BEGUN);
-    session.update(Msg::Act(ClusterMsg::Crash(0)));
+    session.update(ClusterMsg::Crash(0));
     assert!(session.refusal().is_some());
     for wall_ms in [0.0, 7_000.0, 9_000.0, 11_000.0] {
         session.forget_shown(wall_ms);
@@ -284,14 +286,14 @@ fn what_was_told_goes_when_it_was_shown_long_enough() {
 fn a_scenario_is_left_where_one_acts() {
     let mut session = loaded(|scenario| scenario.name.starts_with("Figure 8: a majority"));
     session.go_to(ms(50));
-    session.update(Msg::Pause);
-    session.update(Msg::Act(ClusterMsg::Crash(3)));
+    session.update(PlaybackMsg::Pause);
+    session.update(ClusterMsg::Crash(3));
     assert_eq!(session.notice().title, text::branches::GOES_ON);
     let (stood, steps) = (session.now(), session.branches.timeline().journal().len());
     take(&mut session, 0);
     assert!(session.playing && session.rest().is_empty());
     assert_eq!((session.now(), session.branches.others().count()), (stood, 1));
-    session.update(Msg::Undo);
+    session.update(BranchMsg::Undo);
     assert_eq!((session.now(), session.branches.timeline().journal().len()), (stood, steps));
 
     // Future steps can also be left out one by one, without moving there.
@@ -299,16 +301,16 @@ fn a_scenario_is_left_where_one_acts() {
     let names = |count: usize| format!("and {} more. Press play.", count - 1);
     for left in 1..4 {
         let last = session.branches.timeline().journal().len() - 1;
-        session.update(Msg::LeaveOut(last));
+        session.update(BranchMsg::LeaveOut(last));
         assert_eq!((session.now(), session.branches.timeline().journal().len()), (stood, steps - left));
     }
     assert_eq!(session.branches.others().count(), 2, "all of them in one branch");
     assert!(session.notice().title.ends_with(&names(3)), "{:?}", session.notice());
-    session.update(Msg::LeaveOutRest);
+    session.update(BranchMsg::LeaveOutRest);
     assert!(session.notice().title.ends_with(&names(rest)), "{:?}", session.notice());
-    session.update(Msg::Act(ClusterMsg::Restart(3)));
+    session.update(ClusterMsg::Restart(3));
     session.go_to(ms(400));
     assert_painted(&session, "without the rest");
-    session.update(Msg::Undo);
+    session.update(BranchMsg::Undo);
     assert!(session.now() == stood && session.rest().is_empty(), "undoing an act brings back no steps");
 }

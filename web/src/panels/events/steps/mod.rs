@@ -9,7 +9,7 @@ use mini_raft_core::time::Micros;
 use self::view::{StepLine, StepsView, steps};
 use crate::browser;
 use crate::model::RunSource;
-use crate::msg::Msg;
+use crate::msg::{BranchMsg, PlaybackMsg};
 use crate::state::{Refresh, use_dispatcher, use_run, use_shared};
 use crate::text::{moment, plural};
 use crate::ui::{For, sentence};
@@ -31,7 +31,7 @@ pub(super) fn Steps() -> impl IntoView {
                  have happened."
             </p>
             <Show when=move || { view.read().rest() > 0 }>
-                <button type="button" on:click=move |_| dispatcher.send(Msg::LeaveOutRest)>
+                <button type="button" on:click=move |_| dispatcher.send(BranchMsg::LeaveOutRest)>
                     {move || format!("Leave out all that is still to come ({})", view.read().rest())}
                 </button>
             </Show>
@@ -49,7 +49,7 @@ fn Step(view: Memo<StepsView>, step: StepLine) -> impl IntoView {
     let dispatcher = use_dispatcher();
     let StepLine { place, at_us, text } = step;
     let leave_out = move |_| {
-        dispatcher.send(Msg::LeaveOut(place));
+        dispatcher.send(BranchMsg::LeaveOut(place));
         // The button disappears, so the focus moves to the button that starts or pauses the run.
         browser::focus(".segments .primary");
     };
@@ -62,7 +62,7 @@ fn Step(view: Memo<StepsView>, step: StepLine) -> impl IntoView {
                 class="link"
                 type="button"
                 disabled=is_unknown
-                on:click=move |_| dispatcher.send(Msg::Seek { at_us })
+                on:click=move |_| dispatcher.send(PlaybackMsg::Seek { at_us })
             >
                 {moment(Micros(at_us))}
             </button>

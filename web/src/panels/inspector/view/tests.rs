@@ -9,7 +9,7 @@ use super::*;
 use crate::model::RunSource;
 use crate::model::related_events::EFFECT;
 use crate::model::test_run::{TestRun, other_than};
-use crate::msg::Msg;
+use crate::msg::{LibraryMsg, PlaybackMsg, SelectionMsg};
 use crate::text;
 
 fn inspect(sample: &TestRun, selection: Selection) -> InspectorView {
@@ -360,7 +360,7 @@ fn what_is_selected_leads_to_the_events_that_made_it_so() {
 #[test]
 fn an_entry_that_can_be_lost_names_who_would_take_it_away() {
     let mut session = figure_8_at(109);
-    session.update(Msg::Select(Selection::Entry { node: 0, index: 3 }));
+    session.update(SelectionMsg::Select(Selection::Entry { node: 0, index: 3 }));
     let more = inspector_view(&session).more;
     let why = more.iter().find(|why| why.question == "Could entry 3 still be lost?").expect("it is asked");
     assert!(why.answer.starts_with("Yes: node-4, which is down, does not have it"), "{}", why.answer);
@@ -372,8 +372,8 @@ fn figure_8_at(millis: u64) -> PageSession {
     let mut session = PageSession::new(1.0);
     let is_it = |play: &mini_raft_core::scenario::Scenario| play.name == "Figure 8: a majority is not enough";
     let place = session.scenarios().0.iter().position(is_it).expect("it is in the library");
-    session.update(Msg::LoadScenario(place));
-    session.update(Msg::Visit { at_us: millis * 1_000 });
+    session.update(LibraryMsg::Load(place));
+    session.update(PlaybackMsg::RunTo { at_us: millis * 1_000 });
     assert_eq!(session.world().now(), Micros::from_millis(millis));
     session
 }

@@ -1,0 +1,127 @@
+//! Messages that do something to the cluster.
+
+use mini_raft_core::kv::Op;
+
+/// What the user does to the cluster. The session turns it into `Command`s for a simulation, or into HTTP requests
+/// for a live cluster. Nodes have numbers, and their messages have ids.
+#[derive(Clone, Debug, PartialEq)]
+pub enum ClusterMsg {
+    /// Crashes a node.
+    Crash(u32),
+    /// Restarts a crashed node.
+    Restart(u32),
+    /// Pauses a node, which keeps its memory.
+    Pause(u32),
+    /// Resumes a paused node.
+    Resume(u32),
+    /// Lets the election timer of a node run out now.
+    TimeOut(u32),
+    /// Makes the leader transfer leadership to this node.
+    TransferTo(u32),
+    /// Makes a node take a snapshot.
+    TakeSnapshot(u32),
+    /// Wipes the disk of a crashed node.
+    WipeDisk(u32),
+    /// Cuts all links from and to a node.
+    Isolate(u32),
+    /// Heals all links from and to a node.
+    Rejoin(u32),
+    /// Cuts one direction of a link.
+    Cut {
+        /// The sender.
+        from: u32,
+        /// The receiver.
+        to: u32,
+    },
+    /// Heals one direction of a link.
+    Heal {
+        /// The sender.
+        from: u32,
+        /// The receiver.
+        to: u32,
+    },
+    /// Heals all links.
+    HealAll,
+    /// Moves the election timers apart.
+    SpreadTimers,
+    /// Lets all election timers run out at the same moment.
+    AlignTimers,
+    /// Cuts all links of the leader, and lets the other nodes' election timers run out at the same moment.
+    SplitVote {
+        /// The leader.
+        without: u32,
+    },
+    /// Drops a message.
+    Drop(u64),
+    /// Holds a message back.
+    Hold(u64),
+    /// Delivers a message that was held back.
+    Release(u64),
+    /// Duplicates a message.
+    Duplicate(u64),
+    /// Delays a message.
+    Delay {
+        /// The id of the message.
+        message: u64,
+        /// The additional delay, in milliseconds.
+        ms: u32,
+    },
+    /// Cuts the links between these nodes and all others, and heals all other links.
+    Partition(Vec<u32>),
+    /// Sets the clock rate of a node. A rate of 1 is true time.
+    Clock {
+        /// The node.
+        node: u32,
+        /// The rate.
+        rate: f64,
+    },
+    /// Sets how long the disk of a node takes for a sync, in milliseconds. `None` restores the setting of the run.
+    Disk {
+        /// The node.
+        node: u32,
+        /// The minimum and the maximum.
+        sync_ms: Option<(f64, f64)>,
+    },
+    /// Changes the membership of a node. If the node has the next free number, it is created first.
+    Member {
+        /// The node.
+        node: u32,
+        /// The change.
+        change: MemberChange,
+    },
+    /// Sends a client request.
+    Request {
+        /// The operation.
+        op: Op,
+        /// The first node that the client asks. `None` means the leader.
+        to: Option<u32>,
+        /// Whether the client asks no other node after a refusal or a timeout.
+        once: bool,
+    },
+    /// Changes the settings of the network.
+    Network(NetworkUpdate),
+}
+
+/// A change of a node's membership.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum MemberChange {
+    /// The node becomes a voter.
+    Add,
+    /// The node becomes a learner.
+    Learn,
+    /// The node leaves the cluster.
+    Remove,
+}
+
+/// New settings of the network. Settings with `None` stay as they are.
+#[derive(Clone, Copy, Debug, Default, PartialEq)]
+pub struct NetworkUpdate {
+    /// The sender and the receiver of one direction of a link. `None` means the whole network.
+    pub link: Option<(u32, u32)>,
+    /// The minimum and the maximum latency, in milliseconds.
+    pub latency_ms: Option<(f64, f64)>,
+    /// The probability that a message is lost, from 0 to 1.
+    pub loss: Option<f64>,
+    /// The probability that a message arrives twice, from 0 to 1.
+    pub duplicate: Option<f64>,
+}
