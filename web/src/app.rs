@@ -68,7 +68,8 @@ fn mount(node: RwSignal<Option<ServingNode>>) {
 /// The whole page. Screen readers announce each new text in `news`.
 #[component]
 fn Page(news: RwSignal<String>) -> impl IntoView {
-    let is_awaited = use_run().view(Refresh::Event, |session| session.awaited_node().is_some());
+    let is_awaited =
+        use_run().view(Refresh::Event, |session| session.live.awaited_node(session.run()).is_some());
     let is_locked = use_connection().is_locked;
     // Once the page is visible, it stays. Otherwise a click could hit something that has just replaced its target.
     let is_known = Memo::new(move |before: Option<&bool>| {

@@ -48,7 +48,7 @@ pub fn start(
         news,
         animation: Animation::default(),
         last_frame_ms: None,
-        run_number: 0,
+        run_id: 0,
         event_revision: None,
         text_revision: None,
         text_ms: 0.0,
@@ -133,7 +133,7 @@ struct FrameLoop {
     news: RwSignal<String>,
     animation: Animation,
     last_frame_ms: Option<f64>,
-    run_number: u64,
+    run_id: u64,
     /// The session's revision at the last update of [`Refresh::Event`] views.
     event_revision: Option<u64>,
     /// The session's revision at the last update of [`Refresh::Text`] views, and the time of that update.
@@ -151,64 +151,64 @@ impl FrameLoop {
         self.navigation.follow_browser(session);
         let msgs = self.dispatcher.take();
         // Dragging the timeline replaces no run, and has no time to spare.
-        let may_change_run = session.is_reading()
+        let may_change_run = session.loader.is_reading()
             || msgs.iter().any(|msg| !matches!(msg, Msg::Playback(PlaybackMsg::Seek { .. })));
         if may_change_run {
             self.navigation.save(session);
         }
-        if msgs.is_empty() && session.is_shallow() {
-            session.deepen();
+        if msgs.is_empty() && session.player.needs_backfill() {
+            session.player.backfill();
         }
         for msg in msgs {
             session.update(msg);
         }
-        if let Some(Download { name, kind, text }) = session.take_download() {
+        if let Some(Download { name, kind, text }) = session.outbox.download.take() {
             browser::download(&name, kind, &text);
         }
-        match session.take_worker_task() {
-            Some(WorkerTask::Answer(question)) => self.worker = WebWorker::start(&question, self.dispatcher),
+        match session.outbox.worker_task.take() {
+            Some(WorkerTask::Start(request)) => self.worker = WebWorker::start(&request, self.dispatcher),
             Some(WorkerTask::Stop) => self.worker = None,
             None => {}
         }
-        for request in session.take_cluster_requests() {
+        for request in session.outbox.requests.drain(..) {
             self.connection.ask(request);
         }
-        if self.watches != session.watches() {
+        if self.watches != session.live.is_watched() {
             self.watches = !self.watches;
             self.connection.watch(self.watches);
         }
-        let is_free = session.scenarios().1 == 0;
+        let is_free = session.run().is_free_play();
         if self.prefs.free_play.get_untracked() != is_free {
             self.prefs.free_play.set(is_free);
         }
-        if let Some(speed) = session.take_speed() {
+        if let Some(speed) = session.player.playback.take_speed_for_slider() {
             self.prefs.speed.set(speed);
         }
         let span_ms = (now_ms - self.last_frame_ms.unwrap_or(now_ms)).clamp(0.0, FRAME_MS_MAX);
         let clock = window().performance();
         let started_ms = clock.as_ref().map_or(0.0, web_sys::Performance::now);
         let out_of_time = || clock.as_ref().is_some_and(|clock| clock.now() - started_ms > ADVANCE_MS_MAX);
-        session.read_on(out_of_time);
+        session.read_recording(out_of_time);
         self.navigation.follow_session(session);
         if may_change_run {
             // A tab that crashes has no time to save.
             self.navigation.save(session);
         }
         session.advance(span_ms, out_of_time);
-        session.forget_shown(now_ms);
+        session.player.expire(now_ms);
         let (due, text_waits) = self.due(session, now_ms);
         let announcements_wait = self.announce(session, now_ms);
-        session.place_flights();
+        session.player.place_messages();
         self.animation.show(session);
 
-        let plays = session.playing;
+        let plays = session.player.is_playing();
         // A pause has no length here, so that the run does not catch up with it.
         self.last_frame_ms = plays.then_some(now_ms);
-        let next = match plays || session.is_reading() {
+        let next = match plays || session.loader.is_reading() {
             _ if document().hidden() => NextFrame::Idle,
             true => NextFrame::Frame,
-            false if session.shows_for_a_while() || text_waits || announcements_wait => NextFrame::Soon,
-            false if session.is_shallow() => NextFrame::Soon,
+            false if session.player.has_expiring() || text_waits || announcements_wait => NextFrame::Soon,
+            false if session.player.needs_backfill() => NextFrame::Soon,
             false => NextFrame::Idle,
         };
         (next, due)
@@ -217,7 +217,7 @@ impl FrameLoop {
     /// Returns which views need an update now, and whether [`Refresh::Text`] views need one later.
     fn due(&mut self, session: &PageSession, now_ms: f64) -> (Vec<Refresh>, bool) {
         let mut due = vec![Refresh::Frame];
-        let revision = Some(session.revision);
+        let revision = Some(session.player.revision);
         if self.event_revision != revision {
             self.event_revision = revision;
             due.push(Refresh::Event);
@@ -225,7 +225,7 @@ impl FrameLoop {
         if self.text_revision == revision {
             return (due, false);
         }
-        if session.playing && now_ms - self.text_ms < TEXT_MS {
+        if session.player.is_playing() && now_ms - self.text_ms < TEXT_MS {
             return (due, true);
         }
         (self.text_revision, self.text_ms) = (revision, now_ms);
@@ -235,15 +235,15 @@ impl FrameLoop {
 
     /// Announces the latest sentences to screen readers. Returns whether an announcement has to wait.
     fn announce(&mut self, session: &mut PageSession, now_ms: f64) -> bool {
-        if self.run_number != session.run_number() {
-            self.run_number = session.run_number();
+        if self.run_id != session.run().id() {
+            self.run_id = session.run().id();
             // Announcements about the previous run are no longer true.
             self.announcements.clear();
             self.news.set(String::new());
         }
-        self.announcements.extend(session.speech.take());
+        self.announcements.extend(session.player.announcer.take());
         let has_news = !self.announcements.is_empty();
-        if !has_news && !session.speech.has_committed() {
+        if !has_news && !session.player.announcer.has_committed() {
             return false;
         }
         // Commits happen all the time in a healthy cluster, so their summary waits until there is no other news.
@@ -251,7 +251,7 @@ impl FrameLoop {
             return true;
         }
         if !has_news {
-            self.announcements.extend(session.speech.take_committed());
+            self.announcements.extend(session.player.announcer.take_committed());
         }
         self.announced_ms = now_ms;
         let late = self.announcements.len().saturating_sub(ANNOUNCEMENTS_MAX);

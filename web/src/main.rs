@@ -4,6 +4,6 @@ fn main() {
     if web_sys::window().is_some() {
         mini_raft_web::app::start();
     } else {
-        mini_raft_web::browser::work();
+        mini_raft_web::browser::run_worker();
     }
 }

@@ -29,7 +29,7 @@ struct Entry {
     id: String,
     subject: Subject,
     /// The session's run when `subject` was last compared.
-    run_number: u64,
+    run_id: u64,
     /// Whether the entry's link has not opened its run: it is wrong, or a search is running. A reload then tries the link
     /// again, and the next run takes the entry over.
     is_pending: bool,
@@ -68,8 +68,8 @@ impl Navigation {
                 session.update(LibraryMsg::Load(0));
             }
             session.update(Msg::OpenLink(link));
-            let is_searching = session.hunt().is_some_and(|hunt| hunt.is_running);
-            is_pending = is_link && (is_searching || session.notice().tone == Tone::Bad);
+            let is_searching = session.counterexamples.search().is_some_and(|hunt| hunt.is_running);
+            is_pending = is_link && (is_searching || session.player.notices.current().tone == Tone::Bad);
         }
         self.enter(id, session, is_pending);
     }
@@ -79,10 +79,9 @@ impl Navigation {
     pub(crate) fn follow_session(&self, session: &PageSession) {
         let mut borrowed = self.entry.borrow_mut();
         let Some(entry) = borrowed.as_mut() else { return };
-        let is_same_run =
-            std::mem::replace(&mut entry.run_number, session.run_number()) == session.run_number();
+        let is_same_run = std::mem::replace(&mut entry.run_id, session.run().id()) == session.run().id();
         // The page watches a cluster before it has a run of it.
-        if is_same_run && (!session.watches() || entry.subject == Subject::Cluster) {
+        if is_same_run && (!session.live.is_watched() || entry.subject == Subject::Cluster) {
             return;
         }
         if Subject::of(session) != entry.subject {
@@ -98,7 +97,7 @@ impl Navigation {
     pub(crate) fn save(&self, session: &PageSession) {
         let mut entry = self.entry.borrow_mut();
         let Some(entry) = entry.as_mut() else { return };
-        entry.is_pending &= !session.branches.can_undo();
+        entry.is_pending &= !session.run().branches().can_undo();
         if entry.is_pending {
             return;
         }
@@ -110,8 +109,8 @@ impl Navigation {
     }
 
     fn enter(&self, id: String, session: &PageSession, is_pending: bool) {
-        let (subject, run_number) = (Subject::of(session), session.run_number());
-        self.entry.replace(Some(Entry { id, subject, run_number, is_pending, stored: String::new() }));
+        let (subject, run_id) = (Subject::of(session), session.run().id());
+        self.entry.replace(Some(Entry { id, subject, run_id, is_pending, stored: String::new() }));
         self.save(session);
     }
 
@@ -120,7 +119,7 @@ impl Navigation {
             return bookmark.restore(session);
         }
         // If the node wants a token first, the page watches after the user has signed in.
-        if let Some(watch) = self.connection.connect_msg().filter(|_| !session.watches()) {
+        if let Some(watch) = self.connection.connect_msg().filter(|_| !session.live.is_watched()) {
             session.update(watch);
         }
         true

@@ -8,8 +8,8 @@ use web_sys::{DedicatedWorkerGlobalScope, Event, HtmlLinkElement, MessageEvent};
 
 use super::{find, listen};
 use crate::msg::Msg;
-use crate::session::odds::answer;
-use crate::session::rules::{SEARCH, search};
+use crate::session::counterexample::{SEARCH, search};
+use crate::session::odds::simulate_futures;
 use crate::state::Dispatcher;
 
 /// The answer in place of a worker's. As in its own answers, `!` marks an error.
@@ -32,27 +32,28 @@ pub struct WebWorker(web_sys::Worker);
 
 impl WebWorker {
     /// Starts a worker, and sends each part of its answer as a wish. If the browser refuses, the answer says so.
-    pub fn start(question: &str, dispatcher: Dispatcher) -> Option<WebWorker> {
-        let hear = move |part: Option<String>| {
+    pub fn start(request: &str, dispatcher: Dispatcher) -> Option<WebWorker> {
+        let forward = move |part: Option<String>| {
             dispatcher.send(Msg::WorkerOutput(part.unwrap_or_else(|| NO_WORKER.to_owned())));
         };
-        let Some(worker) = WebWorker::ask(question) else {
-            hear(None);
+        let Some(worker) = WebWorker::spawn(request) else {
+            forward(None);
             return None;
         };
-        let on_message = move |event: Event| hear(event.unchecked_ref::<MessageEvent>().data().as_string());
+        let on_message =
+            move |event: Event| forward(event.unchecked_ref::<MessageEvent>().data().as_string());
         listen(&worker.0, "message", Box::new(on_message));
-        listen(&worker.0, "error", Box::new(move |_| hear(None)));
+        listen(&worker.0, "error", Box::new(move |_| forward(None)));
         Some(worker)
     }
 
-    fn ask(question: &str) -> Option<WebWorker> {
+    fn spawn(request: &str) -> Option<WebWorker> {
         // The page's head names the script that wasm-bindgen has made for the program.
         let bindings = find("link[rel=modulepreload]")?.unchecked_into::<HtmlLinkElement>().href();
         let worker = WebWorker(web_sys::Worker::new(&SCRIPT.with(JsValue::as_string)?).ok()?);
         worker
             .0
-            .post_message(&Array::of3(&bindings.into(), &wasm_bindgen::module(), &question.into()))
+            .post_message(&Array::of3(&bindings.into(), &wasm_bindgen::module(), &request.into()))
             .ok()?;
         Some(worker)
     }
@@ -65,13 +66,13 @@ impl Drop for WebWorker {
 }
 
 /// In the worker: answers the question.
-pub fn work() {
+pub fn run_worker() {
     let page: DedicatedWorkerGlobalScope = global().unchecked_into();
-    let mut tell = |part: &str| drop(page.post_message(&part.into()));
-    let question = QUESTION.with(JsValue::as_string).unwrap_or_default();
-    if question.starts_with(SEARCH) {
-        search(&question, &mut tell);
+    let mut send = |part: &str| drop(page.post_message(&part.into()));
+    let request = QUESTION.with(JsValue::as_string).unwrap_or_default();
+    if request.starts_with(SEARCH) {
+        search(&request, &mut send);
     } else {
-        answer(&question, &mut tell);
+        simulate_futures(&request, &mut send);
     }
 }

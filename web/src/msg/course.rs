@@ -1,24 +1,8 @@
 //! Messages about the lessons.
 
-use super::Direction;
+use mini_raft_course::syllabus::Unit;
 
-/// A lesson, or a question that stands alone.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
-pub enum Unit {
-    /// The lesson at this position of the course.
-    Lesson(usize),
-    /// A question between two lessons.
-    Question {
-        /// The position of its sheet.
-        sheet: usize,
-        /// Its position in the sheet.
-        question: usize,
-    },
-    /// The random question with this number.
-    Practice(u64),
-    /// A lesson from a file or a link.
-    Own,
-}
+use super::Direction;
 
 /// A message about the lessons.
 #[derive(Clone, Debug, PartialEq, Eq)]

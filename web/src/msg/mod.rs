@@ -13,10 +13,12 @@ mod selection;
 mod share;
 mod view;
 
+pub use mini_raft_course::syllabus::Unit;
+
 pub use self::branch::{BranchMsg, Comparison};
 pub use self::cluster::{ClusterMsg, MemberChange, NetworkUpdate};
 pub use self::counterexample::CounterexampleMsg;
-pub use self::course::{CourseMsg, Unit};
+pub use self::course::CourseMsg;
 pub use self::library::LibraryMsg;
 pub use self::live::{ClusterReply, LiveMsg};
 pub use self::odds::OddsMsg;

@@ -1,10 +1,10 @@
 //! The user's preferences, stored in the browser.
 
 use leptos::prelude::*;
+use mini_raft_course::authoring::LessonForm;
 
 use crate::browser::Storage;
 use crate::model::{Overlays, SPEED_DEFAULT, speed_at, step_of};
-use crate::session::LessonForm;
 
 /// The user's preferences, and which dialogs are open.
 #[derive(Clone, Copy)]

@@ -31,7 +31,7 @@ pub fn keep_progress(run: RunHandle, prefs: Preferences) {
     });
 
     // Firefox asks the user, so the page waits until there is something to lose.
-    let has_results = run.view(Refresh::Event, |session| session.course.has_results());
+    let has_results = run.view(Refresh::Event, |session| session.course.syllabus.progress.has_results());
     Effect::new(move |_| {
         if has_results.get() {
             spawn_local(async move { is_persistent.set(browser::persist_storage().await) });

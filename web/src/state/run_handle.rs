@@ -99,7 +99,7 @@ mod tests {
         let owner = Owner::new();
         owner.set();
         let run = RunHandle::new(PageSession::new(1.0));
-        let seed = run.view_of(PageSession::run_number, |session| session.seed);
+        let seed = run.view_of(|session| session.run().id(), |session| session.run().seed);
         let other = seed.get_untracked() + 1;
         run.update(|session| session.update(LibraryMsg::Restart { seed: other }));
         run.refresh(Refresh::Event);

@@ -39,26 +39,26 @@ pub struct ScenarioView {
 impl SharedViews {
     /// Creates the views from the run.
     pub fn new(run: RunHandle, prefs: Preferences) -> SharedViews {
-        let causes = run.view(Refresh::Event, |session| match session.selection {
+        let causes = run.view(Refresh::Event, |session| match session.selection.current() {
             Selection::Event(event) => causes_view(session.past(), event),
             _ => CausesView::default(),
         });
         let overlays = prefs.overlays;
         let what_if = run.view(Refresh::Event, move |session| {
-            let shown = if session.is_asked() { Overlays::default() } else { overlays.get() };
+            let shown = if session.has_open_question() { Overlays::default() } else { overlays.get() };
             what_if_view(session.world(), shown)
         });
         // The description of a run depends on its steps.
         let steps = |session: &PageSession| {
-            let branches = &session.branches;
-            (session.run_number(), branches.current().id, branches.timeline().journal().len())
+            let branches = session.run().branches();
+            (session.run().id(), branches.current().id, branches.timeline().journal().len())
         };
         SharedViews {
             scenario: run.view_of(steps, scenario_view),
             stage: run.view(Refresh::Event, PageSession::stage),
             causes: deduplicated(move || causes.get()),
             what_if: deduplicated(move || what_if.get()),
-            is_asked: run.view(Refresh::Event, PageSession::is_asked),
+            is_asked: run.view(Refresh::Event, PageSession::has_open_question),
         }
     }
 }
@@ -69,7 +69,7 @@ pub fn use_shared() -> SharedViews {
 }
 
 fn scenario_view(session: &PageSession) -> ScenarioView {
-    let (scenarios, current) = session.scenarios();
+    let (scenarios, current) = session.library.menu(session.run());
     let names = scenarios.iter().map(|scenario| scenario_name(&scenario.name)).collect();
-    ScenarioView { current, names, about: session.about(), seed: session.seed }
+    ScenarioView { current, names, about: session.run().description(), seed: session.run().seed }
 }

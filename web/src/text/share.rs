@@ -1,5 +1,6 @@
 //! Texts about opening, saving and sharing scenarios.
 
+use mini_raft_core::scenario::Mistakes;
 use mini_raft_core::scenario::link::TooLong;
 use mini_raft_core::time::Micros;
 
@@ -52,4 +53,9 @@ pub const BOOKMARK_TOO_FAR: &str = "You left this run at a later moment. So much
 /// Notice that a reload or Back leads to a recording, which is too large for the browser's storage.
 pub fn recording_not_kept(name: &str) -> String {
     format!("The page does not keep recordings. Open {name} again to see it.")
+}
+
+/// Returns a line for each mistake in a file.
+pub fn mistakes(mistakes: &Mistakes) -> Vec<String> {
+    mistakes.0.iter().map(ToString::to_string).collect()
 }

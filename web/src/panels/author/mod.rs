@@ -5,10 +5,11 @@ mod tests;
 
 use leptos::prelude::*;
 use mini_raft_core::scenario::link::text_to_link;
+use mini_raft_course::authoring::{LessonForm, Suggestion, Suggestions};
 
 use crate::browser;
 use crate::msg::{Msg, PlaybackMsg};
-use crate::session::{LessonForm, PageSession, Suggestion, Suggestions};
+use crate::session::{lesson_draft, lesson_suggestions};
 use crate::state::{Refresh, use_dispatcher, use_preferences, use_run};
 use crate::ui::{CopyField, Modal, sentence};
 
@@ -39,22 +40,23 @@ pub fn Author() -> impl IntoView {
 fn Contents() -> impl IntoView {
     // The run stands still while the dialog is open, and finding the goals takes a while.
     use_dispatcher().send(Msg::Playback(PlaybackMsg::Pause));
-    let material = use_run().view(Refresh::Event, PageSession::material).get_untracked();
+    let suggestions =
+        use_run().view(Refresh::Event, |session| lesson_suggestions(session.run())).get_untracked();
     view! {
         <div class="help-scroll" tabindex="0" data-scrolls="">
-            {match (material.steps.as_slice(), material.goals.as_slice()) {
-                _ if material.is_too_long => view! { <p>{TOO_LONG}</p> }.into_any(),
+            {match (suggestions.steps.as_slice(), suggestions.goals.as_slice()) {
+                _ if suggestions.is_too_long => view! { <p>{TOO_LONG}</p> }.into_any(),
                 ([], _) => view! { <p>{FIRST}</p> }.into_any(),
                 (_, []) => view! { <p>{PLAY_ON}</p> }.into_any(),
-                _ => view! { <Form material/> }.into_any(),
+                _ => view! { <Form suggestions/> }.into_any(),
             }}
         </div>
     }
 }
 
 #[component]
-fn Form(material: Suggestions) -> impl IntoView {
-    let Suggestions { steps, goals, answers, .. } = material;
+fn Form(suggestions: Suggestions) -> impl IntoView {
+    let Suggestions { steps, goals, answers, .. } = suggestions;
     // The texts stay from the last time. What was chosen then may not fit the run any more.
     let form = use_preferences().author_form;
     let choose = |chosen: &mut String, from: &[Suggestion]| {
@@ -127,7 +129,7 @@ fn ChoiceField(
 #[component]
 fn Finished(form: RwSignal<LessonForm>) -> impl IntoView {
     let (run, dispatcher, open) = (use_run(), use_dispatcher(), use_preferences().author_open);
-    let draft = run.view(Refresh::Event, move |session| session.draft(&form.read()));
+    let draft = run.view(Refresh::Event, move |session| lesson_draft(session.run(), &form.read()));
     let is_wrong = move || !draft.read().1.is_empty();
     let mistakes =
         move || draft.get().1.into_iter().map(|line| view! { <li>{sentence(line)}</li> }).collect_view();

@@ -48,8 +48,8 @@ impl ChecksView {
 
 /// Returns the view of the session's checks.
 pub(super) fn checks_view(session: &PageSession) -> ChecksView {
-    let mut view = checks_view_of(session.checks());
-    view.is_explained = session.case().is_some() || session.shows_lesson();
+    let mut view = checks_view_of(session.run().present().checks());
+    view.is_explained = session.counterexample().is_some() || session.shows_lesson();
     for detail in &mut view.details {
         detail.at_us = session.past().important.event(detail.event).map(|event| event.at.0);
     }

@@ -96,17 +96,16 @@ impl KeyPair {
 
 /// Returns the view, or `None` if the session compares no branches.
 pub(super) fn compare_view(session: &PageSession) -> Option<CompareView> {
-    let comparison = session.compare()?;
-    let branches = &session.branches;
+    let (comparison, other) = session.comparison()?;
+    let branches = session.run().branches();
     let present = branches.timeline();
-    let other = session.compared(comparison.branch)?;
     let now = session.world().now();
     let (at, other_at) = if comparison.at_ends { (present.end(), other.end()) } else { (now, now) };
     let theirs = other.at(other_at);
     let ours = (at != now).then(|| present.at(at));
     let (world, checks) = match &ours {
         Some(run) => (run.world(), run.checks()),
-        None => (session.world(), session.checks()),
+        None => (session.world(), session.run().present().checks()),
     };
     let names = text::branches::names(branches);
     let name = |id| names.iter().find(|(other, _)| other.0 == id).map_or("", |(_, name)| name);

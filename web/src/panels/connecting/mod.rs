@@ -4,7 +4,6 @@
 use leptos::prelude::*;
 
 use crate::msg::LibraryMsg;
-use crate::session::PageSession;
 use crate::state::{Refresh, use_dispatcher, use_run};
 use crate::ui::sentence;
 
@@ -12,8 +11,10 @@ use crate::ui::sentence;
 #[component]
 pub fn Connecting() -> impl IntoView {
     let (run, dispatcher) = (use_run(), use_dispatcher());
-    let node = run.view(Refresh::Event, |session| session.awaited_node().unwrap_or_default().to_owned());
-    let is_lost = run.view(Refresh::Event, PageSession::is_lost);
+    let node = run.view(Refresh::Event, |session| {
+        session.live.awaited_node(session.run()).unwrap_or_default().to_owned()
+    });
+    let is_lost = run.view(Refresh::Event, |session| session.live.is_lost());
     view! {
         <main class="start" data-source="connecting" role="status">
             <strong>{move || sentence(format!("Connecting to {} …", node.read()))}</strong>

@@ -10,7 +10,6 @@ use leptos::prelude::*;
 use self::view::{CounterexampleView, ExplanationCardView, SearchView, counterexample_view};
 use crate::browser;
 use crate::msg::{CounterexampleMsg, Msg};
-use crate::session::PageSession;
 use crate::state::{Refresh, use_dispatcher, use_preferences, use_run};
 use crate::text::count;
 use crate::ui::sentence;
@@ -35,15 +34,16 @@ fn Case(view: Signal<CounterexampleView>) -> impl IntoView {
     let send = use_send();
     let rules_open = use_preferences().rules_open;
     let cards = Memo::new(move |_| view.read().cards.clone());
-    let is_hunting = Memo::new(move |_| view.read().hunt.is_some());
-    let hunt = Signal::derive(move || view.read().hunt.clone().unwrap_or_default());
+    let is_searching = Memo::new(move |_| view.read().search.is_some());
+    let search = Signal::derive(move || view.read().search.clone().unwrap_or_default());
     let leave = move |_| {
         send(CounterexampleMsg::Leave);
         // The focused button disappears with the card.
         browser::focus_once_drawn(".stage-svg");
     };
     let text = NodeRef::<html::Div>::new();
-    let is_broken = use_run().view(Refresh::Event, PageSession::is_broken);
+    let is_broken =
+        use_run().view(Refresh::Event, |session| session.counterexamples.is_broken(session.run()));
     // The last card says what has just broken, and there is often no room for all three.
     Effect::new(move |_| {
         let is_broken = is_broken.get();
@@ -67,7 +67,7 @@ fn Case(view: Signal<CounterexampleView>) -> impl IntoView {
                 <ol class="case-cards">
                     {move || cards.get().into_iter().map(|card| view! { <Card card/> }).collect_view()}
                 </ol>
-                <Show when=move || is_hunting.get()><Search hunt/></Show>
+                <Show when=move || is_searching.get()><Search search/></Show>
             </div>
             <Buttons view/>
         </section>
@@ -117,7 +117,7 @@ fn Buttons(view: Signal<CounterexampleView>) -> impl IntoView {
             <button
                 type="button"
                 title=move || if view.read().is_only_slow { strings::NO_SEARCH } else { strings::SEARCH }
-                disabled=move || view.read().is_only_slow || view.read().hunt.as_ref().is_some_and(|hunt| hunt.is_running)
+                disabled=move || view.read().is_only_slow || view.read().search.as_ref().is_some_and(|search| search.is_running)
                 on:click=move |_| send(CounterexampleMsg::Search)
             >
                 "Find another"
@@ -128,14 +128,14 @@ fn Buttons(view: Signal<CounterexampleView>) -> impl IntoView {
 
 /// The progress of the search.
 #[component]
-fn Search(hunt: Signal<SearchView>) -> impl IntoView {
+fn Search(search: Signal<SearchView>) -> impl IntoView {
     let send = use_send();
     let now = || window().performance().map_or(0.0, |clock| clock.now());
-    let (began_ms, first) = (now(), hunt.read_untracked().runs);
-    let status = Memo::new(move |_| hunt.read().status.clone());
+    let (began_ms, first) = (now(), search.read_untracked().runs);
+    let status = Memo::new(move |_| search.read().status.clone());
     // The numbers change many times a second, so they stand outside the live region.
     let progress = move || {
-        let SearchView { runs, is_running, .. } = *hunt.read();
+        let SearchView { runs, is_running, .. } = *search.read();
         let seconds = (now() - began_ms) / 1_000.0;
         let rate = (runs - first.min(runs)) as f64 / seconds.max(0.1);
         is_running.then(|| format!(" {} runs, {} a second", count(runs), count(rate as u64)))
@@ -145,7 +145,7 @@ fn Search(hunt: Signal<SearchView>) -> impl IntoView {
             <span><span role="status">{move || status.get()}</span>{progress}</span>
             <button
                 type="button"
-                hidden=move || !hunt.read().is_running
+                hidden=move || !search.read().is_running
                 on:click=move |_| send(CounterexampleMsg::StopSearch)
             >
                 "Stop"

@@ -26,7 +26,7 @@ pub(super) struct CounterexampleView {
     /// Whether the rules only prevent delays, which a search does not find.
     pub(super) is_only_slow: bool,
     /// The search for another run.
-    pub(super) hunt: Option<SearchView>,
+    pub(super) search: Option<SearchView>,
 }
 
 /// A part of the explanation.
@@ -58,29 +58,29 @@ pub(super) fn counterexample_view(session: &PageSession) -> Option<Counterexampl
     if session.course.open().is_some() {
         return None;
     }
-    let (case, hunt) = (session.case(), session.hunt());
-    let hunt = hunt.filter(|hunt| hunt.is_running || !hunt.error.is_empty());
-    let rules = case.map(|case| &case.rules).or(hunt.map(|hunt| &hunt.rules))?;
-    let hunt = hunt.map(|hunt| SearchView {
-        runs: hunt.runs,
-        status: if hunt.is_running {
-            strings::search(hunt.is_shrinking).to_owned()
+    let (case, search) = (session.counterexample(), session.counterexamples.search());
+    let search = search.filter(|search| search.is_running || !search.error.is_empty());
+    let rules = case.map(|case| &case.rules).or(search.map(|search| &search.rules))?;
+    let search = search.map(|search| SearchView {
+        runs: search.runs,
+        status: if search.is_running {
+            strings::search(search.is_shrinking).to_owned()
         } else {
-            hunt.error.clone()
+            search.error.clone()
         },
-        is_running: hunt.is_running,
+        is_running: search.is_running,
     });
     Some(CounterexampleView {
         title: strings::title(rules),
         rule: strings::rules(rules),
         cards: case.map(|case| cards(&case.rules, &case.why)).unwrap_or_default(),
-        next: case.and_then(|case| next(case, session.is_broken())),
+        next: case.and_then(|case| next(case, session.counterexamples.is_broken(session.run()))),
         link: case
             .filter(|case| !case.link.is_empty())
             .map(|case| format!("#break={}", case.link))
             .unwrap_or_default(),
         is_only_slow: rules.iter().all(|rule| rule.breaks() == Breaks::Pace),
-        hunt,
+        search,
     })
 }
 

@@ -1,9 +1,11 @@
 //! What the list of lessons shows.
 
 use mini_raft_core::lesson::{Lesson, Sheet};
+use mini_raft_course::progress::LessonProgress;
+use mini_raft_course::syllabus::Syllabus;
 
 use crate::msg::Unit;
-use crate::session::{Course, LessonProgress, PageSession};
+use crate::session::PageSession;
 
 /// The list.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -68,13 +70,13 @@ impl UnitState {
 
 /// Returns the list of lessons.
 pub(super) fn course_view(session: &PageSession) -> CourseView {
-    let course = &session.course;
-    let open = course.open().map(|open| open.unit);
+    let syllabus = &session.course.syllabus;
+    let open = session.course.open().map(|open| open.unit);
     let mut items = Vec::new();
-    for (at, (name, lesson)) in course.lessons().iter().enumerate() {
-        items.push(lesson_item(lesson, &course.progress_in(name), Unit::Lesson(at), open));
-        let sheets = course.sheets().iter().enumerate().filter(|(_, (_, sheet))| sheet.after == at + 1);
-        items.extend(sheets.map(|(position, (_, sheet))| sheet_item(course, position, sheet, open)));
+    for (at, (name, lesson)) in syllabus.lessons().iter().enumerate() {
+        items.push(lesson_item(lesson, &syllabus.progress_in(name), Unit::Lesson(at), open));
+        let sheets = syllabus.sheets().iter().enumerate().filter(|(_, (_, sheet))| sheet.after == at + 1);
+        items.extend(sheets.map(|(position, (_, sheet))| sheet_item(syllabus, position, sheet, open)));
     }
     let is_next = |item: &&UnitView| item.state != UnitState::Done;
     let next =
@@ -84,7 +86,7 @@ pub(super) fn course_view(session: &PageSession) -> CourseView {
     CourseView {
         continue_label: next.map(continue_label).unwrap_or_default(),
         next: next.map(|item| item.unit),
-        practice: course.next_practice(),
+        practice: syllabus.next_practice(),
         summary: format!("{done} of {} done", lessons().count()),
         items,
     }
@@ -106,8 +108,8 @@ fn lesson_item(lesson: &Lesson, progress: &LessonProgress, unit: Unit, open: Opt
     }
 }
 
-fn sheet_item(course: &Course, sheet: usize, of: &Sheet, open: Option<Unit>) -> UnitView {
-    let answers = course.answers(sheet);
+fn sheet_item(syllabus: &Syllabus, sheet: usize, of: &Sheet, open: Option<Unit>) -> UnitView {
+    let answers = syllabus.answers(sheet);
     let is_answered = |progress: &&LessonProgress| progress.said.is_some();
     let answered = answers.iter().filter(is_answered).count();
     let right = answers.iter().filter(is_answered).filter(|progress| !progress.missed).count();

@@ -100,7 +100,7 @@ pub(super) struct MetricRow {
 
 /// Returns the metrics of the last minute.
 pub(super) fn metrics(session: &PageSession) -> MetricsTable {
-    let metrics = session.metrics().view(session.world().now());
+    let metrics = session.run().present().metrics().view(session.world().now());
     MetricsTable {
         window: format!("last {} s", metrics.window.0.div_ceil(1_000_000)),
         rows: metric_rows(&metrics),

@@ -121,7 +121,7 @@ impl DiagramView {
 
 /// Builds the diagram of the session, with the causes of the selected event.
 pub(super) fn diagram(session: &PageSession, causes: CausesView) -> DiagramView {
-    DiagramView { causes, ..diagram_of(session.world(), session.past(), session.diagram_window) }
+    DiagramView { causes, ..diagram_of(session.world(), session.past(), session.view_options.diagram_window) }
 }
 
 /// Divides the times that the panel shows, up to the present, among sheets of paper.

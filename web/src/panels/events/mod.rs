@@ -22,7 +22,7 @@ use crate::ui::{For, sentence};
 #[component]
 pub fn Events() -> impl IntoView {
     let run = use_run();
-    let points = run.view(Refresh::Event, |session| session.breaks.clone());
+    let points = run.view(Refresh::Event, |session| session.player.breakpoints.list.clone());
     let lines = run.view(Refresh::Text, latest);
     view! {
         <div class="events">
@@ -38,7 +38,7 @@ pub fn Events() -> impl IntoView {
 #[component]
 fn Filter() -> impl IntoView {
     let dispatcher = use_dispatcher();
-    let filter = use_run().view(Refresh::Event, |session| session.event_filter);
+    let filter = use_run().view(Refresh::Event, |session| session.view_options.event_filter);
     let choose_about = move |event| {
         let slug = event_target_value(&event);
         let about = ABOUT.iter().find(|(_, other, _)| *other == slug).map_or(EventsAbout::All, |it| it.0);

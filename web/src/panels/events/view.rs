@@ -30,9 +30,9 @@ pub(super) struct EventLine {
 
 /// Returns the latest events that match the user's filter, newest first.
 pub(super) fn latest(session: &PageSession) -> Vec<EventLine> {
-    let (filter, past) = (session.event_filter, session.past());
+    let (filter, past) = (session.view_options.event_filter, session.past());
     match filter.about {
-        EventsAbout::Elections => lines(past.events, session.lasting().iter(), filter),
+        EventsAbout::Elections => lines(past.events, session.run().branch_milestones().iter(), filter),
         _ => lines(past.events, past.important.milestones(), filter),
     }
 }

@@ -58,7 +58,6 @@ pub(super) struct CellView {
 
 /// Returns the handout of the present moment.
 pub(super) fn handout(session: &PageSession) -> HandoutView {
-    let (scenarios, chosen) = session.scenarios();
     let rows = log_rows(session.world(), 1..u64::MAX);
     let last = rows.iter().map(|row| row.last).max().unwrap_or_default();
     let first = (last.saturating_sub(COLUMNS * BLOCKS_MAX) / COLUMNS) * COLUMNS + 1;
@@ -74,8 +73,12 @@ pub(super) fn handout(session: &PageSession) -> HandoutView {
         BlockView { rows: rows.iter().zip(&states).map(row).collect(), indexes }
     };
     HandoutView {
-        title: text::scenario_name(&scenarios[chosen].name),
-        moment: format!("At {} of the run with seed {}", text::moment(session.world().now()), session.seed),
+        title: text::scenario_name(&session.run().scenario.name),
+        moment: format!(
+            "At {} of the run with seed {}",
+            text::moment(session.world().now()),
+            session.run().seed
+        ),
         left_out: if first > 1 { format!("Without the first {} entries", first - 1) } else { String::new() },
         blocks: (first..=last).step_by(COLUMNS as usize).map(block).collect(),
     }

@@ -24,7 +24,7 @@ pub fn Inspector() -> impl IntoView {
 
 /// Returns the name of the item that the panel shows.
 pub fn title(session: &PageSession) -> String {
-    view::title(session.world(), session.selection)
+    view::title(session.world(), session.selection.current())
 }
 
 #[component]

@@ -46,7 +46,7 @@ pub struct InspectorView {
     pub related: Vec<RelatedView>,
     /// The chain of causes of an event.
     pub chain: Option<ChainView>,
-    /// See [`PageSession::jump_count`].
+    /// See [`Player::jump_count`].
     pub jump_count: u64,
 }
 
@@ -212,10 +212,12 @@ pub(super) fn title(world: &World, selection: Selection) -> String {
 
 /// Builds the inspector of the session.
 pub fn inspector_view(session: &PageSession) -> InspectorView {
-    let view = session.with_all_known(|past| inspector_view_of(session.world(), past, session.selection));
+    let view = session.selection.with_known_events(&session.player, |past| {
+        inspector_view_of(session.world(), past, session.selection.current())
+    });
     let link = view.link.and_then(|link| link::editable_settings(link, session.source()));
-    let view = InspectorView { link, jump_count: session.jump_count, ..view };
-    if session.is_asked() { view.without_reasons() } else { view }
+    let view = InspectorView { link, jump_count: session.player.jump_count, ..view };
+    if session.has_open_question() { view.without_reasons() } else { view }
 }
 
 /// Builds the inspector of an item in a world. If nothing is selected, this is the leader.

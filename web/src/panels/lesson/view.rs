@@ -2,10 +2,13 @@
 
 use mini_raft_core::judge::Standing;
 use mini_raft_core::lesson::Question;
+use mini_raft_course::attempt::{Attempt, LessonPart};
+use mini_raft_course::progress::LessonProgress;
+use mini_raft_course::syllabus::Syllabus;
 
 use super::strings;
 use crate::msg::Unit;
-use crate::session::{Course, LessonPart, LessonProgress, OpenLesson, PageSession, choices};
+use crate::session::{OpenLesson, PageSession, choices};
 use crate::text::lesson::log;
 
 /// The card.
@@ -97,8 +100,9 @@ pub(super) struct AnswerView {
 /// Returns the card of the open lesson.
 pub(super) fn lesson_view(session: &PageSession) -> Option<LessonView> {
     let course = &session.course;
-    let (open, progress, part) = (course.open()?, course.progress(), course.part()?);
-    let OpenLesson { lesson, parts, .. } = open;
+    let (open, syllabus) = (course.open()?, &course.syllabus);
+    let (progress, part) = (open.progress(), open.attempt.part());
+    let Attempt { lesson, parts, .. } = &open.attempt;
     let task = match part {
         LessonPart::Task(task) => Some(&lesson.tasks[task]),
         _ => None,
@@ -108,27 +112,28 @@ pub(super) fn lesson_view(session: &PageSession) -> Option<LessonView> {
     let is_open_question = part == LessonPart::Question && progress.said.is_none();
     let question = &lesson.prediction.answer;
     let (steps, at) = match open.unit {
-        Unit::Question { sheet, question } => (questions(course, sheet), question),
+        Unit::Question { sheet, question } => (questions(syllabus, sheet), question),
         Unit::Practice(_) => (Vec::new(), 0),
-        _ => (parts.iter().map(|part| step(*part, &progress)).collect(), progress.at),
+        _ => (parts.iter().map(|part| step(*part, progress)).collect(), progress.at),
     };
     let is_standalone = lesson.cards.is_empty();
     Some(LessonView {
         link: course.link(),
-        place: place(course, open.unit),
+        place: place(syllabus, open.unit),
         title: lesson.title.clone(),
         shows_other_run: !session.shows_lesson(),
         steps,
         at,
-        can_go_back: progress.at > 0 || course.previous().is_some(),
+        can_go_back: progress.at > 0 || open.unit.previous().is_some(),
         say: match part {
             LessonPart::Card(card) => lesson.cards[card].say.clone(),
             LessonPart::Question => lesson.prediction.ask.clone(),
             LessonPart::Task(task) => lesson.tasks[task].say.clone(),
             LessonPart::Idea => lesson.idea.clone(),
         },
-        state: session
-            .standing()
+        state: course
+            .lesson_of(session.run())
+            .and_then(|open| open.attempt.standing(session.run().present()))
             // A solved task stays solved, whatever the present run shows.
             .filter(|standing| matches!(standing, Standing::Met(_)) || !is_solved)
             .map(|standing| state(&standing, task.is_some(), open, session))
@@ -143,17 +148,17 @@ pub(super) fn lesson_view(session: &PageSession) -> Option<LessonView> {
             },
             submit: if is_standalone { strings::ANSWER } else { strings::PREDICTION },
         }),
-        answer: answer(open, part, &progress),
+        answer: answer(open, part, progress),
         rules: task.map_or_else(Vec::new, |task| task.forbid.iter().map(strings::rule).collect()),
-        hints: hints.iter().take(open.hints).cloned().collect(),
-        has_hint: open.hints < hints.len(),
+        hints: hints.iter().take(open.attempt.state.hints).cloned().collect(),
+        has_hint: open.attempt.state.hints < hints.len(),
         can_show: match part {
             LessonPart::Task(task) => !lesson.tasks[task].solution.is_empty(),
             LessonPart::Card(_) => true,
             LessonPart::Question => is_standalone && progress.said.is_some() && !lesson.steps.is_empty(),
             LessonPart::Idea => false,
         },
-        next: match (open.unit, course.next()) {
+        next: match (open.unit, syllabus.next(open.unit)) {
             _ if progress.at + 1 < parts.len() => strings::NEXT,
             (_, None) => strings::ALL_LESSONS,
             (_, Some(Unit::Lesson(_))) => strings::NEXT_LESSON,
@@ -164,11 +169,11 @@ pub(super) fn lesson_view(session: &PageSession) -> Option<LessonView> {
 }
 
 /// Returns what the open lesson or question is.
-fn place(course: &Course, unit: Unit) -> String {
+fn place(syllabus: &Syllabus, unit: Unit) -> String {
     match unit {
-        Unit::Lesson(position) => format!("Lesson {} of {}", position + 1, course.lessons().len()),
+        Unit::Lesson(position) => format!("Lesson {} of {}", position + 1, syllabus.lessons().len()),
         Unit::Question { sheet, question } => {
-            format!("Question {} of {}", question + 1, course.questions(sheet).len())
+            format!("Question {} of {}", question + 1, syllabus.questions(sheet).len())
         }
         Unit::Practice(number) => format!("Practice {number}"),
         Unit::Own => "A lesson from elsewhere".to_owned(),
@@ -176,7 +181,7 @@ fn place(course: &Course, unit: Unit) -> String {
 }
 
 /// Returns the questions of a sheet as steps.
-fn questions(course: &Course, sheet: usize) -> Vec<StepView> {
+fn questions(syllabus: &Syllabus, sheet: usize) -> Vec<StepView> {
     let question = |(position, progress): (usize, LessonProgress)| {
         let (state, done) = match progress {
             LessonProgress { said: None, .. } => ("", "false"),
@@ -186,7 +191,7 @@ fn questions(course: &Course, sheet: usize) -> Vec<StepView> {
         let number = (position + 1).to_string();
         StepView { name: format!("{} {number}{state}", strings::QUESTION), sign: number, done }
     };
-    course.answers(sheet).into_iter().enumerate().map(question).collect()
+    syllabus.answers(sheet).into_iter().enumerate().map(question).collect()
 }
 
 fn step(part: LessonPart, progress: &LessonProgress) -> StepView {
@@ -202,13 +207,13 @@ fn step(part: LessonPart, progress: &LessonProgress) -> StepView {
 
 /// Returns the state of a card or a task, but not what is missing, because the student should find that out.
 fn state(standing: &Standing, is_task: bool, open: &OpenLesson, session: &PageSession) -> JudgementView {
-    let is_untouched = || session.branches.timeline().present().last_deed().is_none();
+    let is_untouched = || session.run().timeline().present().last_deed().is_none();
     let (name, words) = match standing {
         // A card that is true from the start asks only to look. But a student may also act at that very moment.
-        Standing::Met(at) if !is_task && *at <= open.lesson.start.at && is_untouched() => {
+        Standing::Met(at) if !is_task && *at <= open.attempt.lesson.start.at && is_untouched() => {
             return JudgementView::default();
         }
-        Standing::Met(_) if open.was_shown => ("done", strings::SHOWN),
+        Standing::Met(_) if open.attempt.state.was_shown => ("done", strings::SHOWN),
         Standing::Met(_) => ("done", if is_task { strings::SOLVED } else { strings::DONE }),
         // A card says what to do.
         _ if !is_task => return JudgementView::default(),
@@ -220,15 +225,16 @@ fn state(standing: &Standing, is_task: bool, open: &OpenLesson, session: &PageSe
 
 /// Returns the prediction, on the question and on the card that shows the answer, or after it if that was skipped.
 fn answer(open: &OpenLesson, part: LessonPart, progress: &LessonProgress) -> Option<AnswerView> {
-    let prediction = &open.lesson.prediction;
-    let is_here =
-        part == LessonPart::Question || part == LessonPart::Card(prediction.before - 1) || open.tells_late;
+    let prediction = &open.attempt.lesson.prediction;
+    let is_here = part == LessonPart::Question
+        || part == LessonPart::Card(prediction.before - 1)
+        || open.attempt.state.tells_late;
     let said = progress.said.clone().filter(|_| is_here)?;
     if !progress.seen {
         return Some(AnswerView { said, explanation: strings::WATCH.to_owned(), ..AnswerView::default() });
     }
     let is_right = said == open.right;
-    let is_standalone = open.lesson.cards.is_empty();
+    let is_standalone = open.attempt.lesson.cards.is_empty();
     let explanation = strings::explanation(is_right, is_standalone, &open.right, &prediction.because);
     let wrong = open.wrong.iter().map(|wrong| (strings::wrong(wrong), !wrong.steps.is_empty())).collect();
     Some(AnswerView { said, is_right: Some(is_right), explanation, wrong })

@@ -29,8 +29,8 @@ pub(super) struct LogView {
 
 /// Builds the log strip of the session.
 pub(super) fn log_view(session: &PageSession) -> LogView {
-    let (first, columns) = session.log_window;
-    let selection = session.selection;
+    let (first, columns) = session.view_options.log_window;
+    let selection = session.selection.current();
     let leader = match selection {
         Selection::Node(id) => Some(id),
         _ => None,

@@ -11,7 +11,7 @@ use crate::ui::sentence;
 /// Shows the current notice with a button that closes it. Shows nothing if there is no notice.
 #[component]
 pub fn Notice() -> impl IntoView {
-    let view = use_run().view(Refresh::Event, |session| session.notice().clone());
+    let view = use_run().view(Refresh::Event, |session| session.player.notices.current().clone());
     let card = move |is_urgent| {
         let view = Some(view.get()).filter(|view| !view.title.is_empty());
         view.filter(|view| (view.tone == Tone::Bad) == is_urgent).map(|view| view! { <Card view/> })

@@ -24,7 +24,7 @@ pub(super) struct OddsView {
 
 /// Returns the view of the session's futures.
 pub(super) fn odds(session: &PageSession) -> OddsView {
-    session.futures().map(odds_of).unwrap_or_default()
+    session.odds.futures().map(odds_of).unwrap_or_default()
 }
 
 /// Returns the view of these futures.

@@ -17,7 +17,7 @@ pub struct ClockView {
 pub fn clock_view(session: &PageSession) -> ClockView {
     ClockView {
         time_us: session.world().now().0,
-        playing: session.playing,
-        can_step_back: session.can_step_back(),
+        playing: session.player.is_playing(),
+        can_step_back: session.run().present().items() > 0,
     }
 }

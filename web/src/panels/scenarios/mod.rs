@@ -17,7 +17,6 @@ use self::thumbnail::Thumbnail;
 use self::view::{ScenarioCardView, ScenarioGroupView, groups};
 use crate::browser;
 use crate::msg::{LibraryMsg, ShareMsg};
-use crate::session::PageSession;
 use crate::state::{Refresh, use_dispatcher, use_preferences, use_run};
 use crate::ui::{Modal, sentence};
 
@@ -25,7 +24,7 @@ use crate::ui::{Modal, sentence};
 #[component]
 pub fn Scenarios() -> impl IntoView {
     let open = use_preferences().scenarios_open;
-    let run_number = use_run().view(Refresh::Event, PageSession::run_number);
+    let run_number = use_run().view(Refresh::Event, |session| session.run().id());
     Effect::new(move |before: Option<u64>| {
         let now = run_number.get();
         if before.is_some_and(|before| before != now) && open.get_untracked() {
@@ -102,7 +101,7 @@ fn link_to(typed: &str) -> Option<String> {
 
 #[component]
 fn Library() -> impl IntoView {
-    let groups = use_run().view_of(PageSession::run_number, groups);
+    let groups = use_run().view_of(|session| session.run().id(), groups);
     let group = |group| view! { <Group group/> };
     view! {
         <ul class="library" aria-label="Library">
@@ -157,8 +156,8 @@ fn Script() -> impl IntoView {
     let (run, dispatcher) = (use_run(), use_dispatcher());
     // The session writes the script only after this request.
     dispatcher.send(ShareMsg::Refresh);
-    let script = run.view(Refresh::Event, |session| session.share().script.clone());
-    let faults = run.view(Refresh::Event, |session| session.share().faults.clone());
+    let script = run.view(Refresh::Event, |session| session.share.script.clone());
+    let faults = run.view(Refresh::Event, |session| session.share.faults.clone());
     let field = NodeRef::<html::Textarea>::new();
     let play = move |_| {
         if let Some(field) = field.get_untracked() {

@@ -38,13 +38,13 @@ pub(super) struct ScenarioCardView {
 
 /// All scenarios that can be chosen. One that was opened from outside comes first.
 pub(super) fn groups(session: &PageSession) -> Vec<ScenarioGroupView> {
-    let (scenarios, current) = session.scenarios();
+    let (scenarios, current) = session.library.menu(session.run());
     let library = library();
     let card = |place: usize, line: &str| ScenarioCardView {
         place,
         name: scenario_name(&scenarios[place].name),
         line: line.to_owned(),
-        thumbnail: thumbnail(&scenarios[place]),
+        thumbnail: thumbnail(scenarios[place]),
         is_chosen: place == current,
     };
     let opened = (library.len()..scenarios.len()).map(|place| ScenarioGroupView {

@@ -16,7 +16,7 @@ use crate::text::{plural, rules};
 /// The form.
 #[component]
 pub fn Settings() -> impl IntoView {
-    let view = use_run().view(Refresh::Event, |session| session.settings().clone());
+    let view = use_run().view(Refresh::Event, |session| session.settings.clone());
     view! { <SettingsForm view/> }
 }
 

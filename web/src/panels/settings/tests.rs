@@ -13,7 +13,7 @@ use crate::text::settings::SETTINGS;
 
 #[wasm_bindgen_test]
 async fn what_is_typed_is_sent_and_stays_when_it_is_refused() {
-    let view = RwSignal::new(PageSession::new(1.0).settings().clone());
+    let view = RwSignal::new(PageSession::new(1.0).settings);
     let mounted = Mounted::new(move || view! { <SettingsForm view/> });
     settled().await;
     let fields: Vec<HtmlInputElement> =

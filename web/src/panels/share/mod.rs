@@ -31,7 +31,7 @@ pub fn Share() -> impl IntoView {
 fn Contents() -> impl IntoView {
     use_dispatcher().send(Msg::Share(ShareMsg::Refresh));
     let run = use_run();
-    let share = run.view(Refresh::Event, |session| session.share().clone());
+    let share = run.view(Refresh::Event, |session| session.share.clone());
     let source = run.view(Refresh::Event, PageSession::source);
     view! {
         <div class="help-scroll" tabindex="0" data-scrolls="">

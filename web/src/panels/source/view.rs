@@ -22,7 +22,7 @@ pub(super) struct SourceView {
 /// Returns the view of the session's source.
 pub(super) fn source_view(session: &PageSession) -> SourceView {
     let source = session.source();
-    let is_lost = session.is_lost();
+    let is_lost = session.live.is_lost();
     let (words, about) = match source {
         RunSource::Simulation => {
             ("Simulation", "This cluster is simulated: everything happens in this page.".to_owned())
@@ -33,10 +33,16 @@ pub(super) fn source_view(session: &PageSession) -> SourceView {
             "The node that serves this page does not answer. The page keeps trying, and keeps what it has recorded."
                 .to_owned(),
         ),
-        RunSource::Live { now: true, .. } => ("Live", session.about()),
+        RunSource::Live { now: true, .. } => ("Live", session.run().description()),
         RunSource::Live { .. } => {
-            (if session.is_in_gap() { "Past: no record" } else { "Past" }, live::PAST.to_owned())
+            (if session.live.is_in_gap(session.run().now()) { "Past: no record" } else { "Past" }, live::PAST.to_owned())
         }
     };
-    SourceView { source, words, about, is_lost, fallback_url: session.fallback_url().to_owned() }
+    SourceView {
+        source,
+        words,
+        about,
+        is_lost,
+        fallback_url: session.live.fallback_url(session.run()).to_owned(),
+    }
 }

@@ -30,12 +30,14 @@ pub struct Animation {
 impl Animation {
     /// Shows everything at its present position.
     pub fn show(&mut self, session: &PageSession) {
-        let selected = match session.selection {
+        let selected = match session.selection.current() {
             Selection::Message(id) => Some(id),
             _ => None,
         };
-        let (geometry, moves) = (&session.geometry, session.playing);
-        self.place(session.placed(), geometry, moves, selected, |id| session.message_style(id));
+        let (geometry, moves) = (&session.player.stage.geometry, session.player.is_playing());
+        self.place(session.player.stage.placed(), geometry, moves, selected, |id| {
+            session.player.stage.message_style(session.world(), id)
+        });
         if let Some(canvas) = &self.canvas {
             canvas.end(geometry, timers(session.world()));
         }

@@ -49,10 +49,13 @@ use crate::ui::{is_press, target_of, watch_size};
 pub fn Stage() -> impl IntoView {
     let (run, dispatcher) = (use_run(), use_dispatcher());
     let stage: Signal<StageView> = use_shared().stage.into();
-    let refusal = run.view(Refresh::Event, |session| session.refusal().unwrap_or_default().to_owned());
+    let refusal =
+        run.view(Refresh::Event, |session| session.player.notices.refusal().unwrap_or_default().to_owned());
     let menu = run.view(Refresh::Event, PageSession::menu);
-    let message = run.view(Refresh::Event, |session| match session.selection {
-        Selection::Message(id) => message_view(session.world(), &session.geometry, id, session.delay_ms),
+    let message = run.view(Refresh::Event, |session| match session.selection.current() {
+        Selection::Message(id) => {
+            message_view(session.world(), &session.player.stage.geometry, id, session.view_options.delay_ms)
+        }
         _ => None,
     });
     // Whether the menu takes the focus. It does so only if it was opened by keyboard.

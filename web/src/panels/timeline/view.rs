@@ -91,27 +91,26 @@ impl TimelineView {
 
 /// Builds the timeline of the session.
 pub(super) fn timeline(session: &PageSession) -> TimelineView {
-    let branches = &session.branches;
+    let branches = session.run().branches();
     let present = branches.timeline();
     let ends = branches.others().map(|(_, other)| other.end()).chain([present.end()]);
     let whole_us = whole(ends.max().unwrap_or_default().0, least_us(session));
     let now_us = session.world().now().0;
-    let (from_us, to_us) = span(session.timeline_window, whole_us, now_us);
+    let (from_us, to_us) = span(session.view_options.timeline_window, whole_us, now_us);
     TimelineView {
         is_whole: (from_us, to_us) == (0, whole_us),
         branches: branch_views(branches),
-        can_undo: branches.can_undo() || session.has_kept(),
+        can_undo: branches.can_undo() || session.player.previous_run_id().is_some(),
         can_redo: branches.can_redo(),
-        gaps: session.gaps().iter().map(|(from, to)| (from.0, to.0)).collect(),
-        ..timeline_of(session.strip(), (from_us, to_us), present.end())
+        gaps: session.live.gaps().iter().map(|(from, to)| (from.0, to.0)).collect(),
+        ..timeline_of(session.run().timeline_summary(), (from_us, to_us), present.end())
     }
 }
 
 /// Returns the minimum span for a run that has just begun: one and a half times the time of its scenario's last step,
 /// but at most [`WHOLE_US_MIN`].
 fn least_us(session: &PageSession) -> u64 {
-    let (scenarios, current) = session.scenarios();
-    let last = scenarios[current].steps.iter().map(|step| step.at.0).max();
+    let last = session.run().scenario.steps.iter().map(|step| step.at.0).max();
     last.map_or(WHOLE_US_MIN, |last| (last + last / 2).min(WHOLE_US_MIN))
 }
 

@@ -42,7 +42,7 @@ pub(super) struct StepLine {
 
 /// Builds the view.
 pub(super) fn steps(session: &PageSession) -> StepsView {
-    let timeline = session.branches.timeline();
+    let timeline = session.run().timeline();
     let journal = timeline.journal();
     let done_by = |moment: Micros| journal.partition_point(|(at, _)| *at <= moment);
     let (past, known) = (done_by(session.world().now()), done_by(timeline.end()));

@@ -371,7 +371,7 @@ fn an_entry_that_can_be_lost_names_who_would_take_it_away() {
 fn figure_8_at(millis: u64) -> PageSession {
     let mut session = PageSession::new(1.0);
     let is_it = |play: &mini_raft_core::scenario::Scenario| play.name == "Figure 8: a majority is not enough";
-    let place = session.scenarios().0.iter().position(is_it).expect("it is in the library");
+    let place = session.library.scenarios().iter().position(is_it).expect("it is in the library");
     session.update(LibraryMsg::Load(place));
     session.update(PlaybackMsg::RunTo { at_us: millis * 1_000 });
     assert_eq!(session.world().now(), Micros::from_millis(millis));

@@ -1,0 +1,294 @@
+//! Makes a lesson of a run: what happened to it from the first step by hand on becomes the solution.
+
+use mini_raft_protocol::NodeId;
+use mini_raft_protocol::time::Micros;
+use mini_raft_sim::kv::Op;
+use mini_raft_sim::run::Run;
+use mini_raft_sim::scenario::{Check, EntryIs, LeaderIs, Scenario, Step};
+use mini_raft_sim::sim::{Command, Target};
+use mini_raft_sim::timeline::Timeline;
+use serde::{Deserialize, Serialize};
+
+use crate::lesson::{Lesson, Mark, RightAnswer, StartingPoint};
+
+/// How long a lesson goes on after the last step of its solution.
+const TAIL: Micros = Micros::from_millis(500);
+
+/// What the author of a lesson fills in. Texts with several items have a line for each.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct LessonForm {
+    /// The title.
+    pub title: String,
+    /// What the student knows at the end.
+    pub idea: String,
+    /// What to look at and to do.
+    pub cards: String,
+    /// The question.
+    pub ask: String,
+    /// The kind of its answer, in the format of lessons. Empty: whether the task will succeed.
+    pub answer: String,
+    /// The reason of the answer.
+    pub because: String,
+    /// The task.
+    pub say: String,
+    /// Its condition, in the format of lessons.
+    pub goal: String,
+    /// The hints.
+    pub hints: String,
+}
+
+impl LessonForm {
+    /// A form in which every text is filled in.
+    pub fn sample() -> LessonForm {
+        let text = || "…".to_owned();
+        LessonForm {
+            title: text(),
+            idea: text(),
+            cards: text(),
+            ask: text(),
+            because: text(),
+            say: text(),
+            hints: text(),
+            ..LessonForm::default()
+        }
+    }
+}
+
+/// Something that fits the run, for a list of choices.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Suggestion {
+    /// Its description.
+    pub name: String,
+    /// Its form in a lesson.
+    pub json: String,
+}
+
+/// What the run offers for a lesson. Without steps, it offers nothing.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Suggestions {
+    /// The steps of the solution, in words.
+    pub steps: Vec<String>,
+    /// The conditions that the solution achieves, and doing nothing does not.
+    pub goals: Vec<Suggestion>,
+    /// The kinds of answers that are not trivial.
+    pub answers: Vec<Suggestion>,
+    /// Whether the run has too many events for a lesson.
+    pub is_too_long: bool,
+}
+
+/// The part of a lesson that comes from the run.
+pub struct Outline {
+    start: StartingPoint,
+    solution: Vec<Step>,
+    until: Micros,
+}
+
+impl Outline {
+    /// What the run offers for a lesson. The two functions put a step and the name of a safety property into words.
+    pub fn suggestions(&self, step: fn(&Step) -> String, property: fn(&str) -> String) -> Suggestions {
+        let Some(goals) = self.goals(property) else {
+            return Suggestions { is_too_long: true, ..Suggestions::default() };
+        };
+        let form = LessonForm {
+            goal: goals.first().map(|goal| goal.json.clone()).unwrap_or_default(),
+            ..LessonForm::sample()
+        };
+        let fits = |answer: &Suggestion| {
+            let form = LessonForm { answer: answer.json.clone(), ..form.clone() };
+            Lesson::from_json(&self.lesson(&form)).is_ok_and(|lesson| is_worth_asking(&lesson))
+        };
+        Suggestions {
+            steps: self.solution.iter().map(step).collect(),
+            answers: self.answers().into_iter().filter(fits).collect(),
+            goals,
+            is_too_long: false,
+        }
+    }
+
+    /// Returns the lesson as a file, and its mistakes.
+    pub fn draft(&self, form: &LessonForm) -> (String, Vec<String>) {
+        let file = self.lesson(form);
+        let mistakes = Lesson::from_json(&file).err().map(|mistakes| mistakes.0).unwrap_or_default();
+        (file, mistakes.iter().map(ToString::to_string).collect())
+    }
+
+    /// Divides the run at the first step that was done by hand. `None` if there is none. Later steps of the scenario belong
+    /// to the solution, because a lesson begins without them.
+    pub fn of_run(original: &Scenario, timeline: &Timeline) -> Option<Outline> {
+        let by_hand = |(at, command): &&(Micros, Command)| {
+            !original.steps.iter().any(|step| (step.at, &step.command) == (*at, command))
+        };
+        let (first, _) = timeline.journal().iter().find(by_hand)?;
+        // The last whole millisecond before the first step.
+        let at = Micros::from_millis(first.0.saturating_sub(1) / 1_000);
+        // The journal also has steps of the scenario that have not happened yet.
+        let end = timeline.end();
+        let belongs = |step: &&(Micros, Command)| by_hand(step) || (step.0 > at && step.0 <= end);
+        let later = timeline.journal().iter().filter(belongs);
+        let solution: Vec<Step> =
+            later.map(|(at, command)| Step { at: *at, command: command.clone() }).collect();
+        let last = solution.last()?.at;
+        let mut scenario = Scenario {
+            setup: timeline.present().world().setup().clone(),
+            about: String::new(),
+            expect: Vec::new(),
+            key_moments: Vec::new(),
+            ..original.clone()
+        };
+        scenario.steps.retain(|step| step.at <= at);
+        scenario.until = scenario.until.max(at);
+        let end = end.max(last + TAIL);
+        Some(Outline {
+            start: StartingPoint { scenario, at },
+            solution,
+            until: Micros::from_millis(end.0.div_ceil(1_000)),
+        })
+    }
+
+    /// The conditions that the solution achieves, and doing nothing does not. `None` if the run is too long.
+    fn goals(&self, property_name: fn(&str) -> String) -> Option<Vec<Suggestion>> {
+        let solved = self.start.play(&self.solution, Vec::new(), self.until)?;
+        let mut goals: Vec<(String, Check)> = Vec::new();
+        // This goal comes first, because it depends on chance who wins an election.
+        if let Some(first) = self.start.play(&[], Vec::new(), self.start.at)?.world().leader() {
+            let is_gone = Check::Not(Box::new(Check::Leader(LeaderIs::Node(first))));
+            let is_replaced = Check::All(vec![Check::Leader(LeaderIs::Someone), is_gone]);
+            goals.push((format!("another server than {first} leads"), is_replaced));
+        }
+        if let Some(leader) = solved.world().leader() {
+            goals.push((format!("{leader} leads"), Check::Leader(LeaderIs::Node(leader))));
+        }
+        goals.push(("two servers lead at the same time".to_owned(), Check::Leaders(2)));
+        goals.push(("nobody leads".to_owned(), Check::Leader(LeaderIs::NoOne)));
+        for step in &self.solution {
+            let Command::Request { op: Op::Set { key, value }, .. } = &step.command else { continue };
+            let applied =
+                Check::Applied { node: Target::Leader, key: key.to_string(), value: Some(value.to_string()) };
+            goals.push((format!("the leader has applied {key} = {value}"), applied));
+            let is_nowhere = Check::Entry(EntryIs {
+                index: None,
+                term: None,
+                key: Some(key.to_string()),
+                value: Some(value.to_string()),
+                times: 1,
+                on: 0,
+            });
+            let vanishes = vec![Check::Not(Box::new(is_nowhere.clone())), is_nowhere];
+            let name = format!("{key} = {value} is written to a log, and later vanishes from all logs");
+            goals.push((name, Check::Then(vanishes)));
+        }
+        for property in solved.checks().broken() {
+            let broken = Check::Violations(vec![(*property).to_owned()]);
+            goals.push((format!("{} is violated", property_name(property)), broken));
+        }
+        let checks: Vec<Check> = goals.iter().map(|(_, check)| check.clone()).collect();
+        let solved = self.start.play(&self.solution, checks.clone(), self.until)?;
+        let idle = self.start.play(&[], checks, self.until)?;
+        let is_met = |run: &Run, place: usize| run.judges()[place].met_at().is_some();
+        let fits = |(place, _): &(usize, (String, Check))| is_met(&solved, *place) && !is_met(&idle, *place);
+        let goals = goals.into_iter().enumerate().filter(fits);
+        Some(goals.map(|(_, (name, check))| Suggestion { name, json: json(&check) }).collect())
+    }
+
+    /// The kinds of answers that a question about this run may have.
+    fn answers(&self) -> Vec<Suggestion> {
+        let suggestion = |name: &str, json: &str| Suggestion { name: name.to_owned(), json: json.to_owned() };
+        let could_win = format!(r#"{{ "could_win_at_ms": {} }}"#, self.start.at.0 / 1_000);
+        let mut answers = vec![
+            suggestion("yes or no: whether the goal of the task is reached", ""),
+            suggestion(
+                "the servers that become the leader",
+                r#"{ "nodes": { "ev": "role", "role": "leader" } }"#,
+            ),
+            suggestion("the servers that could win an election at the beginning", &could_win),
+        ];
+        answers.extend((0..self.start.scenario.setup.nodes).map(NodeId).map(|node| Suggestion {
+            name: format!("the entries that {node} removes from its log"),
+            json: format!(r#"{{ "removed": "{node}" }}"#),
+        }));
+        answers
+    }
+
+    /// The file of the lesson.
+    fn lesson(&self, form: &LessonForm) -> String {
+        let lines = |text: &str| -> Vec<String> {
+            text.lines().map(str::trim).filter(|line| !line.is_empty()).map(str::to_owned).collect()
+        };
+        let cards = lines(&form.cards);
+        let said: Vec<String> = cards.iter().map(|card| format!(r#"{{ "say": {} }}"#, json(card))).collect();
+        let goal = if form.goal.is_empty() { "{}" } else { &form.goal };
+        let answer = if form.answer.is_empty() { yes_or_no(goal) } else { form.answer.clone() };
+        let (at, until) = (self.start.at.0 / 1_000, self.until.0 / 1_000);
+        let solution = json(&self.solution);
+        format!(
+            r#"{{
+  "version": {version},
+  "title": {title},
+  "idea": {idea},
+  "scenario": {scenario},
+  "at_ms": {at},
+  "cards": [{cards}],
+  "prediction": {{
+    "before": {before},
+    "ask": {ask},
+    "answer": {answer},
+    "because": {because}
+  }},
+  "steps": {solution},
+  "until_ms": {until},
+  "tasks": [
+    {{
+      "say": {say},
+      "when": {goal},
+      "hints": {hints},
+      "solution": {solution},
+      "wrong": [[]],
+      "until_ms": {until}
+    }}
+  ]
+}}
+"#,
+            version = Lesson::VERSION,
+            title = json(&form.title.trim()),
+            idea = json(&form.idea.trim()),
+            scenario = self.start.scenario.to_json(),
+            cards = said.join(", "),
+            before = cards.len() + 1,
+            ask = json(&form.ask.trim()),
+            because = json(&form.because.trim()),
+            say = json(&form.say.trim()),
+            hints = json(&lines(&form.hints)),
+        )
+    }
+}
+
+/// The answer to the question whether this will come true.
+fn yes_or_no(goal: &str) -> String {
+    // Choices are judged at the end of the run, when the goal may be false again. A sequence remembers that it was true.
+    let goal = format!(r#"{{ "then": [{goal}] }}"#);
+    format!(
+        r#"{{ "choices": [{{ "say": "Yes.", "when": {goal} }}, {{ "say": "No.", "when": {{ "not": {goal} }} }}] }}"#
+    )
+}
+
+/// Whether the question has an answer, and not everything or nothing is right.
+fn is_worth_asking(lesson: &Lesson) -> bool {
+    let nodes = lesson.start.scenario.setup.nodes as usize;
+    match lesson.answer() {
+        None => false,
+        Some(RightAnswer::Nodes(right)) => !right.is_empty() && right.len() < nodes,
+        Some(RightAnswer::Entries(_, entries)) if entries.is_empty() => false,
+        Some(RightAnswer::Entries(_, entries)) => {
+            // A student can mark only the entries that are there at the beginning.
+            let marks = lesson.prediction.answer.marks(lesson.begin(&mut Vec::new()).present().world());
+            entries.iter().all(|entry| marks.contains(&Mark::Entry(*entry)))
+        }
+        Some(_) => true,
+    }
+}
+
+fn json(value: &impl Serialize) -> String {
+    // Texts and the parts of a scenario can always be written.
+    serde_json::to_string(value).unwrap_or_default()
+}

@@ -1,0 +1,212 @@
+//! The student's progress, and how two copies of it are merged. A merge never loses an answer or a solved task.
+
+use std::collections::BTreeMap;
+
+use serde::{Deserialize, Serialize};
+use serde_json::Value;
+
+/// The progress, as a file has it. Files of earlier versions lack `practice`, `practice_missed` and `missed`.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Progress {
+    /// The progress in each lesson that was begun, by the name of the lesson. A question has the name of its sheet, a dot,
+    /// and its own.
+    pub lessons: BTreeMap<String, LessonProgress>,
+    /// The number of the last random question that was answered.
+    #[serde(default)]
+    pub practice: u64,
+    /// The numbers of the random questions whose last answer was wrong, the oldest first.
+    #[serde(default)]
+    pub practice_missed: Vec<u64>,
+}
+
+/// How far a student has come in a lesson.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct LessonProgress {
+    /// The current step, counted from 0.
+    pub at: usize,
+    /// The prediction, in words.
+    pub said: Option<String>,
+    /// Whether the run has shown the answer.
+    pub seen: bool,
+    /// The tasks that are solved, counted from 0.
+    pub solved: Vec<usize>,
+    /// Whether the answer was wrong.
+    pub missed: bool,
+}
+
+impl Progress {
+    /// Reads a file. Returns `None` if it is another kind of file.
+    ///
+    /// # Errors
+    /// Says what is wrong if the file is damaged.
+    pub fn from_json(text: &str) -> Option<Result<Progress, String>> {
+        serde_json::from_str::<Value>(text).ok()?.get("mini_raft_progress")?;
+        Some(serde_json::from_str(text).map_err(|error| format!("the progress in it is damaged: {error}")))
+    }
+
+    /// Writes a file.
+    pub fn to_json(&self) -> String {
+        #[derive(Serialize)]
+        struct File<'a> {
+            /// The version of the format.
+            mini_raft_progress: u32,
+            #[serde(flatten)]
+            saved: &'a Progress,
+        }
+        serde_json::to_string_pretty(&File { mini_raft_progress: 1, saved: self }).unwrap_or_default()
+    }
+
+    /// Whether the student has answered a question or solved a task.
+    pub fn has_results(&self) -> bool {
+        let has_result = |lesson: &LessonProgress| lesson.said.is_some() || !lesson.solved.is_empty();
+        self.practice > 0 || self.lessons.values().any(has_result)
+    }
+
+    /// Adds a file, which may be older or newer. Each lesson goes on at the later of the two steps.
+    pub fn add_file(&mut self, file: &Progress) {
+        self.add_results(file);
+        for (name, theirs) in &file.lessons {
+            self.lessons.entry(name.clone()).and_modify(|ours| ours.at = ours.at.max(theirs.at));
+        }
+    }
+
+    /// Adds the progress of a tab, which was `before` when the tab last read this one. What the tab has changed since
+    /// then is the latest, even if it is a step back.
+    pub fn add_changes(&mut self, before: &Progress, now: &Progress) {
+        self.add_results(now);
+        for (name, changed) in &now.lessons {
+            if before.lessons.get(name).map_or(0, |lesson| lesson.at) != changed.at {
+                self.lessons.entry(name.clone()).and_modify(|ours| ours.at = changed.at);
+            }
+        }
+        let (was_missed, is_missed) = (&before.practice_missed, &now.practice_missed);
+        if self.practice_missed == *was_missed {
+            // This keeps the order, which changes when a question is missed again.
+            self.practice_missed.clone_from(is_missed);
+        }
+        self.practice_missed.retain(|number| is_missed.contains(number) || !was_missed.contains(number));
+        add_new(&mut self.practice_missed, is_missed.iter().filter(|number| !was_missed.contains(number)));
+    }
+
+    /// Adds the answers and the solved tasks that this progress lacks.
+    fn add_results(&mut self, other: &Progress) {
+        for (name, theirs) in &other.lessons {
+            let ours = self.lessons.entry(name.clone()).or_insert_with(|| theirs.clone());
+            if ours.said.is_none() {
+                (ours.said, ours.missed) = (theirs.said.clone(), theirs.missed);
+            }
+            ours.seen |= theirs.seen;
+            add_new(&mut ours.solved, &theirs.solved);
+        }
+        // Of the earlier questions, this progress knows better whether they were answered right in the end.
+        let known = self.practice;
+        add_new(&mut self.practice_missed, other.practice_missed.iter().filter(|number| **number > known));
+        self.practice = known.max(other.practice);
+    }
+}
+
+/// Appends the items that the list lacks.
+fn add_new<'a, T: Copy + PartialEq + 'a>(list: &mut Vec<T>, items: impl IntoIterator<Item = &'a T>) {
+    for item in items {
+        if !list.contains(item) {
+            list.push(*item);
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::msg::Unit;
+    use crate::session::Course;
+
+    /// Opens a lesson in a tab that has just read the storage.
+    fn tab(storage: &str, unit: Unit) -> Course {
+        let mut course = Course::default();
+        assert_eq!(course.sync(storage), None, "reading changes nothing");
+        course.enter(unit);
+        course
+    }
+
+    /// Merges as the page does. Returns whether the tab has written.
+    fn sync(course: &mut Course, storage: &mut String) -> bool {
+        course.sync(storage).map(|merged| *storage = merged).is_some()
+    }
+
+    #[test]
+    fn a_second_tab_erases_nothing() {
+        let mut storage = String::new();
+        let (mut first, mut second) = (tab("", Unit::Lesson(0)), tab("", Unit::Lesson(1)));
+        first.note(|progress| progress.solved.push(0));
+        sync(&mut first, &mut storage);
+        second.go_to(1);
+        sync(&mut second, &mut storage);
+        assert_eq!(tab(&storage, Unit::Lesson(0)).progress().solved, [0]);
+        assert_eq!(tab(&storage, Unit::Lesson(1)).progress().at, 1);
+
+        // Two tabs that write at the same moment overwrite each other. Each then hears of the other's write.
+        let mut overwritten = storage.clone();
+        first.note(|progress| progress.solved.push(1));
+        sync(&mut first, &mut overwritten);
+        second.go_to(0);
+        sync(&mut second, &mut storage);
+        assert!(sync(&mut first, &mut storage) && !sync(&mut second, &mut storage));
+        assert_eq!(tab(&storage, Unit::Lesson(0)).progress().solved, [0, 1]);
+        assert_eq!(tab(&storage, Unit::Lesson(1)).progress().at, 0, "a step back is stored");
+    }
+
+    #[test]
+    fn two_tabs_with_one_lesson_share_the_answer_and_stay_at_their_steps() {
+        let mut storage = String::new();
+        let (mut first, mut second) = (tab("", Unit::Lesson(0)), tab("", Unit::Lesson(0)));
+        second.go_to(3);
+        sync(&mut second, &mut storage);
+        first.go_to(1);
+        first.answer(&["node-1".to_owned()]);
+        sync(&mut first, &mut storage);
+        assert!(!sync(&mut second, &mut storage) && !sync(&mut first, &mut storage), "the tabs come to rest");
+        assert_eq!((first.progress().at, second.progress().at), (1, 3));
+        assert_eq!(second.progress().said.as_deref(), Some("node-1"));
+        assert_eq!(second.open().map(|open| &open.right), first.open().map(|open| &open.right));
+    }
+
+    #[test]
+    fn a_missed_question_that_was_answered_right_does_not_come_back() {
+        let practised = |practice, missed: &[u64]| Progress {
+            practice,
+            practice_missed: missed.to_vec(),
+            ..Progress::default()
+        };
+        let mut stored = practised(5, &[2, 5]);
+        stored.add_changes(&practised(4, &[2]), &practised(4, &[3]));
+        assert_eq!(stored, practised(5, &[5, 3]));
+        stored.add_file(&practised(4, &[2]));
+        assert_eq!(stored, practised(5, &[5, 3]));
+        stored.add_file(&practised(7, &[2, 7]));
+        assert_eq!(stored, practised(7, &[5, 3, 7]));
+    }
+
+    #[test]
+    fn an_older_file_adds_to_newer_progress() {
+        let mut course = tab("", Unit::Lesson(0));
+        course.note(|progress| {
+            (progress.at, progress.solved, progress.said) = (4, vec![1], Some("new".to_owned()))
+        });
+        let file = r#"{"mini_raft_progress":1,"lessons":{
+            "01_first_leader":{"at":2,"said":"old","solved":[0]},"another":{"at":3}}}"#;
+        assert_eq!(course.merge_file(file), Some(Ok(())));
+        let LessonProgress { at, said, solved, .. } = course.progress();
+        assert_eq!((at, said.as_deref(), solved), (4, Some("new"), vec![1, 0]));
+        assert_eq!(course.progress_in("another").at, 3);
+        assert!(course.open().is_some());
+    }
+
+    #[test]
+    fn a_damaged_file_is_told_from_another_kind_of_file() {
+        assert_eq!(Progress::from_json(r#"{"version":1}"#), None);
+        let damaged = Progress::from_json(r#"{"mini_raft_progress":1,"lessons":[]}"#);
+        assert!(matches!(&damaged, Some(Err(cause)) if cause.contains("line 1")), "{damaged:?}");
+        assert_eq!(Progress::from_json(&Progress::default().to_json()), Some(Ok(Progress::default())));
+    }
+}

@@ -1,0 +1,164 @@
+//! The order of the course: lessons, the sheets of questions between them, and endless practice.
+
+use std::cell::OnceCell;
+
+use serde::{Deserialize, Serialize};
+
+use crate::lesson::{self, Lesson, Sheet};
+use crate::progress::{LessonProgress, Progress};
+
+/// Number of new random questions after which one that was answered wrong comes again.
+const MISSED_EVERY: u64 = 3;
+
+/// A lesson, or a question that stands alone.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Unit {
+    /// The lesson at this position of the course.
+    Lesson(usize),
+    /// A question between two lessons.
+    Question {
+        /// The position of its sheet.
+        sheet: usize,
+        /// Its position in the sheet.
+        question: usize,
+    },
+    /// The random question with this number.
+    Practice(u64),
+    /// A lesson from a file or a link.
+    Own,
+}
+
+impl Unit {
+    /// The question before this one.
+    pub fn previous(self) -> Option<Unit> {
+        match self {
+            Unit::Question { sheet, question } => {
+                Some(Unit::Question { sheet, question: question.checked_sub(1)? })
+            }
+            Unit::Practice(number) if number > 1 => Some(Unit::Practice(number - 1)),
+            _ => None,
+        }
+    }
+}
+
+/// The course of one student. Questions that the student has missed come again.
+#[derive(Default)]
+pub struct Syllabus {
+    /// The student's progress.
+    pub progress: Progress,
+    /// The lessons with their names. They are read when somebody looks at them.
+    lessons: OnceCell<Vec<(&'static str, Lesson)>>,
+    /// The sheets of questions with their names.
+    sheets: OnceCell<Vec<(&'static str, Sheet)>>,
+}
+
+impl Syllabus {
+    /// The lessons with their names, in the order of the course.
+    pub fn lessons(&self) -> &[(&'static str, Lesson)] {
+        self.lessons.get_or_init(|| {
+            lesson::library().iter().map(|builtin| (builtin.stem, builtin.lesson())).collect()
+        })
+    }
+
+    /// The sheets of questions with their names, in the order of the course.
+    pub fn sheets(&self) -> &[(&'static str, Sheet)] {
+        self.sheets.get_or_init(lesson::sheets)
+    }
+
+    /// The questions of a sheet with their names: its own, and those of earlier sheets that were missed.
+    pub fn questions(&self, sheet: usize) -> Vec<&(String, Lesson)> {
+        let (earlier, later) = self.sheets().split_at(sheet.min(self.sheets().len()));
+        let Some((_, own)) = later.first() else { return Vec::new() };
+        let was_missed = |(name, _): &&(String, Lesson)| {
+            let said = |(stem, _): &(&str, Sheet)| {
+                Some(self.progress_in(&question_name(stem, name))).filter(|progress| progress.said.is_some())
+            };
+            earlier.iter().rev().find_map(said).is_some_and(|progress| progress.missed)
+        };
+        let missed = earlier.iter().flat_map(|(_, sheet)| &sheet.questions).filter(was_missed);
+        own.questions.iter().chain(missed).collect()
+    }
+
+    /// The progress in each question of a sheet.
+    pub fn answers(&self, sheet: usize) -> Vec<LessonProgress> {
+        let stem = self.sheets()[sheet].0;
+        self.questions(sheet).iter().map(|(name, _)| self.progress_in(&question_name(stem, name))).collect()
+    }
+
+    /// The number of the next random question.
+    pub fn next_practice(&self) -> u64 {
+        self.practice_after(self.progress.practice)
+    }
+
+    /// The progress in the lesson with this name.
+    pub fn progress_in(&self, name: &str) -> LessonProgress {
+        self.progress.lessons.get(name).cloned().unwrap_or_default()
+    }
+
+    /// The progress in a unit. It is empty for practice and for a lesson from elsewhere, which the course does not keep.
+    pub fn progress_of(&self, unit: Unit) -> LessonProgress {
+        self.name(unit).map(|name| self.progress_in(&name)).unwrap_or_default()
+    }
+
+    /// The name of a unit in the progress. `None` if its progress is not kept.
+    pub fn name(&self, unit: Unit) -> Option<String> {
+        match unit {
+            Unit::Lesson(position) => Some(self.lessons().get(position)?.0.to_owned()),
+            Unit::Question { sheet, question } => {
+                Some(question_name(self.sheets().get(sheet)?.0, &self.questions(sheet).get(question)?.0))
+            }
+            Unit::Practice(_) | Unit::Own => None,
+        }
+    }
+
+    /// The lesson or the question of the course; `None` for all other units.
+    pub fn lesson(&self, unit: Unit) -> Option<&Lesson> {
+        match unit {
+            Unit::Lesson(position) => self.lessons().get(position).map(|(_, lesson)| lesson),
+            Unit::Question { sheet, question } => {
+                self.questions(sheet).get(question).map(|(_, lesson)| lesson)
+            }
+            Unit::Practice(_) | Unit::Own => None,
+        }
+    }
+
+    /// What comes after a unit.
+    pub fn next(&self, unit: Unit) -> Option<Unit> {
+        let lesson = |position| (position < self.lessons().len()).then_some(Unit::Lesson(position));
+        match unit {
+            Unit::Lesson(position) => {
+                let sheet = self.sheets().iter().position(|(_, sheet)| sheet.after == position + 1);
+                sheet.map(|sheet| Unit::Question { sheet, question: 0 }).or(lesson(position + 1))
+            }
+            Unit::Question { sheet, question } if question + 1 < self.questions(sheet).len() => {
+                Some(Unit::Question { sheet, question: question + 1 })
+            }
+            Unit::Question { sheet, .. } => lesson(self.sheets().get(sheet)?.1.after),
+            Unit::Practice(number) => Some(Unit::Practice(self.practice_after(number))),
+            Unit::Own => None,
+        }
+    }
+
+    /// Records that the random question with this number was answered.
+    pub fn record_practice(&mut self, number: u64, answer: &LessonProgress) {
+        let progress = &mut self.progress;
+        progress.practice = progress.practice.max(number);
+        progress.practice_missed.retain(|missed| *missed != number);
+        progress.practice_missed.extend(answer.missed.then_some(number));
+    }
+
+    /// The number of the random question after this one. After some new ones comes one that was missed.
+    fn practice_after(&self, number: u64) -> u64 {
+        let newest = self.progress.practice.max(number);
+        let missed = self.progress.practice_missed.iter().find(|missed| **missed != number);
+        match missed {
+            Some(missed) if number == newest && newest.is_multiple_of(MISSED_EVERY) => *missed,
+            _ => newest.saturating_add(1),
+        }
+    }
+}
+
+/// Returns the name of a question in the progress.
+fn question_name(sheet: &str, name: &str) -> String {
+    format!("{sheet}.{name}")
+}

@@ -1,0 +1,220 @@
+//! Explains why an election that the user has tried to start does not take place, and offers what would work. To find
+//! out in advance, it simulates the next moments in a copy of the run.
+
+use mini_raft_core::raft::{Fact, NodeId, RoleName, VoteRefusal};
+use mini_raft_core::run::Run;
+use mini_raft_core::sim::{Command, EventKind, Machine, Status, World};
+use mini_raft_core::time::Micros;
+
+use crate::model::election::{best_ballot, can_elect};
+use crate::model::what_if::ballot::ballot;
+use crate::model::what_if::strings;
+use crate::msg::{ClusterMsg, Msg};
+use crate::session::player::{NoticeView, Tone};
+
+/// Time within which the election begins, in addition to the delays of messages.
+const SOON: Micros = Micros::from_millis(60);
+/// Number of consecutive messages between the election timeout and the vote.
+const MESSAGES: u64 = 4;
+
+const NOBODY_CAN_WIN: &str = "Nobody can win an election now: no node can get a majority of the votes.";
+
+/// Returns a notice if this action should start an election, but does not. `commands` carry out the action.
+pub(super) fn on(msg: &ClusterMsg, commands: &[Command], run: &Run) -> Option<NoticeView> {
+    let asked = match *msg {
+        ClusterMsg::TimeOut(node) => Some(NodeId(node)),
+        ClusterMsg::AlignTimers | ClusterMsg::SplitVote { .. } => None,
+        _ => return None,
+    };
+    let (mut future, mut events) = (run.clone(), Vec::new());
+    // An impossible action is refused elsewhere, with the reason.
+    future.act(commands, &mut events).ok()?;
+    let slowest = run.world().network().default_setup().latency.1;
+    future.run_until(run.now() + SOON + Micros(MESSAGES * slowest.0), &mut events);
+    let is_meant = |node: Option<NodeId>| asked.is_none() || node == asked;
+    let facts = || {
+        events.iter().filter_map(|event| match &event.kind {
+            EventKind::Fact(fact) => Some((event.node, fact)),
+            _ => None,
+        })
+    };
+    let stands = |fact: &Fact| matches!(fact, Fact::RoleChanged { to: RoleName::Candidate, .. });
+    if facts().any(|(node, fact)| is_meant(node) && stands(fact)) {
+        return None;
+    }
+    // A voter that refuses because there is a leader names that leader.
+    let heard = facts().find_map(|(_, fact)| match fact {
+        Fact::VoteRefused { candidate, why: VoteRefusal::LeaderAlive { leader }, .. } => {
+            is_meant(Some(*candidate)).then_some(*leader)
+        }
+        _ => None,
+    });
+    let world = run.world();
+    match (asked.and_then(|node| world.machine(node)), heard.or(world.leader())) {
+        (Some(machine), _) => Some(of_time_out(world, machine, heard)),
+        (None, _) if !can_elect(future.world()) => Some(of_lost_majority(future.world())),
+        (None, Some(leader)) if matches!(msg, ClusterMsg::AlignTimers) => {
+            let split = vec![Msg::Cluster(ClusterMsg::SplitVote { without: leader.0 })];
+            let why = format!(
+                "This starts no election: {leader} leads, and its heartbeats reset all election timers."
+            );
+            let offer = format!("Cut {leader} off, then split the vote");
+            Some(NoticeView::short(Tone::Plain, why).offering(offer, split))
+        }
+        (None, _) => None,
+    }
+}
+
+/// Explains why a vote cannot be split if no node can win, and offers to bring back all nodes.
+fn of_lost_majority(world: &World) -> NoticeView {
+    let why = best_ballot(world)
+        .map(|best| format!("{} {}", strings::could_win(best.node), strings::ballot(&best)));
+    let notice = NoticeView::new(Tone::Plain, NOBODY_CAN_WIN, why.into_iter().collect());
+    let mut msgs: Vec<ClusterMsg> = world.machines().iter().filter_map(brings_back).collect();
+    if world.network().links().any(|(_, _, link)| link.cut) {
+        msgs.push(ClusterMsg::HealAll);
+    }
+    if msgs.is_empty() {
+        return notice;
+    }
+    msgs.push(ClusterMsg::AlignTimers);
+    let offer = "Bring all nodes back, then split the vote".to_owned();
+    notice.offering(offer, msgs.into_iter().map(Msg::Cluster).collect())
+}
+
+/// Returns the action after which this machine runs again. `None` if it runs.
+fn brings_back(machine: &Machine) -> Option<ClusterMsg> {
+    match machine.status() {
+        Status::Running => None,
+        Status::Paused => Some(ClusterMsg::Resume(machine.id().0)),
+        Status::Crashed => Some(ClusterMsg::Restart(machine.id().0)),
+    }
+}
+
+/// Explains why a node does not become a candidate although its timer has run out. `heard` is the leader from
+/// which other nodes have recently heard.
+fn of_time_out(world: &World, machine: &Machine, heard: Option<NodeId>) -> NoticeView {
+    let node = machine.id();
+    let runs = |id| world.machine(id).is_some_and(|machine| machine.status() == Status::Running);
+    let plain = |title: String| NoticeView::short(Tone::Plain, title);
+    match heard {
+        Some(leader) if world.leader() == Some(leader) && runs(leader) => {
+            let why = "and a server that hears a leader votes for nobody else";
+            plain(format!("{node} gets no votes: {leader} leads, {why}."))
+                .offering(
+                    format!("Transfer leadership to {node}"),
+                    vec![Msg::Cluster(ClusterMsg::TransferTo(node.0))],
+                )
+                .offering(format!("Cut {leader} off"), vec![Msg::Cluster(ClusterMsg::Isolate(leader.0))])
+        }
+        Some(leader) => plain(format!(
+            "{node} gets no votes yet: the others have just heard from {leader}. In a moment, they can vote again."
+        )),
+        None => {
+            let ballot = ballot(world, machine);
+            if ballot.could_win {
+                return plain(format!(
+                    "{node} could win an election, but does not become a candidate this time."
+                ));
+            }
+            let title = format!("{node} cannot win an election now.");
+            NoticeView::new(Tone::Plain, title, vec![strings::ballot(&ballot)])
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::msg::PlaybackMsg;
+    use crate::session::PageSession;
+    use crate::session::tests::{play_until, session, take};
+
+    /// Returns a session in which all nodes know the leader, and that leader. `frames` is an additional time in
+    /// milliseconds.
+    fn led(frames: usize) -> (PageSession, NodeId) {
+        let mut session = session();
+        session.update(PlaybackMsg::SetSpeed(1.0));
+        play_until(&mut session, "a leader", |session| session.world().leader().is_some());
+        session.advance(200.0 + frames as f64, || false);
+        let leader = session.world().leader().expect("nobody disturbed it");
+        (session, leader)
+    }
+
+    #[test]
+    fn a_node_that_could_win_is_not_told_that_it_cannot() {
+        let session = session();
+        let notice = of_time_out(session.world(), &session.world().machines()[2], None);
+        assert_eq!(notice.title, "node-2 could win an election, but does not become a candidate this time.");
+    }
+
+    fn candidates(session: &PageSession) -> usize {
+        let roles = session.world().machines().iter().filter_map(|machine| Some(machine.node()?.role()));
+        roles.filter(|role| *role == RoleName::Candidate).count()
+    }
+
+    #[test]
+    fn a_node_that_asks_in_vain_says_why_and_what_would_work() {
+        for offer in [0, 1] {
+            let (mut session, leader) = led(0);
+            let node = NodeId((leader.0 + 1) % 5);
+            session.update(ClusterMsg::TimeOut(node.0));
+            assert!(session.notice().title.starts_with(&format!("{node} gets no votes: {leader} leads")));
+            take(&mut session, offer);
+            play_until(&mut session, "another leader", |session| {
+                session.world().leader().is_some_and(|other| other != leader)
+            });
+            assert!(offer == 1 || session.world().leader() == Some(node));
+        }
+    }
+
+    /// Depending on the next heartbeat, the timers run out together or not at all. In the second case, a notice says
+    /// why.
+    #[test]
+    fn a_vote_is_split_or_it_is_told_why_not() {
+        let mut vain = 0;
+        for frames in (0..60).step_by(5) {
+            let (mut session, leader) = led(frames);
+            session.update(ClusterMsg::AlignTimers);
+            if !session.notice().title.is_empty() {
+                assert!(session.notice().title.starts_with(&format!("This starts no election: {leader} ")));
+                vain += 1;
+                take(&mut session, 0);
+            }
+            play_until(&mut session, "candidates", |session| candidates(session) > 0);
+        }
+        assert!(vain > 0, "a leader that is alive hinders nobody");
+    }
+
+    /// Without a majority, no vote can be split. The notice says so, whether the leader still runs or not, and offers
+    /// to bring back the others.
+    #[test]
+    fn without_a_majority_no_vote_is_split_and_it_is_told_what_would_help() {
+        for first_down in [0, 1] {
+            let (mut session, leader) = led(0);
+            for place in 0..3 {
+                session.update(ClusterMsg::Crash((leader.0 + first_down + place) % 5));
+            }
+            session.update(ClusterMsg::AlignTimers);
+            let notice = session.notice().clone();
+            assert_eq!(notice.title, NOBODY_CAN_WIN);
+            assert!(notice.lines[0].contains("it would get 2 of the 3 votes"), "{notice:?}");
+            take(&mut session, 0);
+            let statuses = session.world().machines().iter().map(Machine::status);
+            assert!(statuses.eq([Status::Running; 5]));
+        }
+    }
+
+    /// With two nodes down, the others cannot elect a leader without the present one, so cutting it off does not help.
+    #[test]
+    fn who_splits_the_vote_without_the_leader_and_loses_the_majority_is_told_so() {
+        let (mut session, leader) = led(0);
+        for place in [1, 2] {
+            session.update(ClusterMsg::Crash((leader.0 + place) % 5));
+        }
+        session.update(ClusterMsg::SplitVote { without: leader.0 });
+        assert_eq!(session.notice().title, NOBODY_CAN_WIN);
+        take(&mut session, 0);
+        assert!(session.world().network().links().all(|(_, _, link)| !link.cut));
+    }
+}

@@ -1,0 +1,145 @@
+//! Translates the user's messages into commands to the world.
+
+use mini_raft_core::kv::{ClientId, Op};
+use mini_raft_core::raft::{Answer, Input, MembershipChange, NodeId, ProposalId, Refusal};
+use mini_raft_core::scenario::limits;
+use mini_raft_core::sim::command::{LinkTargets, MessageFilter, NetworkChange, TimerMove};
+use mini_raft_core::sim::{Command, Target, World};
+use mini_raft_core::time::Micros;
+
+use crate::msg::{ClusterMsg, MemberChange, NetworkUpdate};
+use crate::text::{self, YOU};
+
+/// Returns the commands that carry out an action, in order.
+pub(in crate::session) fn commands(msg: &ClusterMsg, world: &World) -> Vec<Command> {
+    let one = |command| vec![command];
+    match *msg {
+        ClusterMsg::Crash(node) => one(Command::Crash { node: target(node) }),
+        ClusterMsg::Restart(node) => one(Command::Restart { node: target(node) }),
+        ClusterMsg::Pause(node) => one(Command::Pause { node: target(node) }),
+        ClusterMsg::Resume(node) => one(Command::Resume { node: target(node) }),
+        ClusterMsg::TimeOut(node) => one(Command::Timeout { node: target(node) }),
+        ClusterMsg::TransferTo(node) => one(Command::Transfer { to: target(node) }),
+        ClusterMsg::TakeSnapshot(node) => one(Command::Snapshot { node: target(node) }),
+        ClusterMsg::WipeDisk(node) => one(Command::Wipe { node: target(node) }),
+        ClusterMsg::Isolate(node) => others(world, node)
+            .map(|other| Command::Cut { from: target(node), to: other, both: true })
+            .collect(),
+        ClusterMsg::Rejoin(node) => {
+            others(world, node).map(|other| heal(target(node), other, true)).collect()
+        }
+        ClusterMsg::Cut { from, to } => one(Command::Cut { from: target(from), to: target(to), both: false }),
+        ClusterMsg::Heal { from, to } => one(heal(target(from), target(to), false)),
+        ClusterMsg::HealAll => one(Command::Heal { link: None }),
+        ClusterMsg::SpreadTimers => one(Command::Timers { how: TimerMove::Spread }),
+        ClusterMsg::AlignTimers => one(Command::Timers { how: TimerMove::Align }),
+        ClusterMsg::SplitVote { without } => {
+            let mut commands = commands(&ClusterMsg::Isolate(without), world);
+            commands.push(Command::Timers { how: TimerMove::Align });
+            commands
+        }
+        ClusterMsg::Drop(id) => one(Command::Drop(exactly(id))),
+        ClusterMsg::Hold(id) => one(Command::Hold(exactly(id))),
+        ClusterMsg::Release(id) => one(Command::Release(exactly(id))),
+        ClusterMsg::Duplicate(id) => one(Command::Duplicate(exactly(id))),
+        ClusterMsg::Delay { message, ms } => {
+            one(Command::Delay { filter: exactly(message), by: Micros::from_millis(u64::from(ms)) })
+        }
+        ClusterMsg::Partition(ref group) => one(partition(group, world)),
+        ClusterMsg::Clock { node, rate } => {
+            one(Command::Clock { node: target(node), rate: millionths(rate) })
+        }
+        ClusterMsg::Disk { node, sync_ms } => {
+            let sync = sync_ms.map_or(world.setup().disk.sync, micros);
+            one(Command::Disk { node: target(node), sync: Some(sync), fails: false })
+        }
+        ClusterMsg::Member { node, change } => {
+            let of = |wanted| if change == wanted { vec![target(node)] } else { Vec::new() };
+            one(Command::Members {
+                add: of(MemberChange::Add),
+                remove: of(MemberChange::Remove),
+                learners: of(MemberChange::Learn),
+            })
+        }
+        ClusterMsg::Request { ref op, to, once } => {
+            // Without a leader, a client asks any node, and retries.
+            let to = to.or_else(|| world.leader().is_none().then_some(0)).map_or(Target::Leader, target);
+            one(Command::Request { client: ClientId::new(YOU), op: op.clone(), to, once })
+        }
+        ClusterMsg::Network(NetworkUpdate { link, latency_ms, loss, duplicate }) => {
+            let (from, to) = link.map(|(from, to)| (target(from), target(to))).unzip();
+            let (loss, duplicate) = (loss.map(millionths), duplicate.map(millionths));
+            let change = NetworkChange { latency: latency_ms.map(micros), loss, duplicate };
+            one(Command::Network { from, to, change })
+        }
+    }
+}
+
+/// Returns the reason if the leader would refuse this membership change. A copy of the leader gives the answer.
+pub(super) fn refused_change(commands: &[Command], world: &World) -> Option<&'static str> {
+    let [Command::Members { add, remove, learners }] = commands else { return None };
+    let leader = world.machine(world.leader()?)?;
+    let ids = |targets: &[Target]| -> Vec<NodeId> {
+        let named = |target: &Target| if let Target::Node(id) = target { Some(*id) } else { None };
+        targets.iter().filter_map(named).collect()
+    };
+    let change = MembershipChange { add: ids(add), remove: ids(remove), learners: ids(learners) };
+    let input = Input::ChangeMembership { id: ProposalId(u64::MAX), change };
+    leader.would_do(world.now(), input)?.answers.iter().find_map(|answer| match answer {
+        Answer::ProposalRefused { refusal: Refusal::BadChange, .. } => Some(text::BAD_CHANGE),
+        Answer::ProposalRefused { refusal: Refusal::MajorityMissing { .. }, .. } => Some(text::NO_MAJORITY),
+        Answer::ProposalRefused { .. } => Some(text::CHANGE_UNDER_WAY),
+        _ => None,
+    })
+}
+
+/// Returns the reason if a text of this action is too long for a scenario. Each action must fit, because the run can be
+/// saved as a scenario.
+pub(super) fn beyond_limits(msg: &ClusterMsg) -> Option<String> {
+    let ClusterMsg::Request { op, .. } = msg else { return None };
+    let expected = if let Op::Cas { expected, .. } = op { expected.as_ref() } else { None };
+    let parts = [
+        ("key", Some(op.key()), limits::KEY_BYTES),
+        ("value", op.value(), limits::VALUE_BYTES),
+        ("expected value", expected, limits::VALUE_BYTES),
+    ];
+    parts.into_iter().find_map(|(name, text, most)| {
+        let bytes = text?.len();
+        (bytes > most).then(|| format!("the {name} is {bytes} bytes long, and at most {most} are allowed"))
+    })
+}
+
+fn target(node: u32) -> Target {
+    Target::Node(NodeId(node))
+}
+
+fn others(world: &World, node: u32) -> impl Iterator<Item = Target> {
+    let ids = world.machines().iter().map(|machine| machine.id());
+    ids.filter(move |id| id.0 != node).map(Target::Node)
+}
+
+/// Returns the command that separates these nodes from all others.
+fn partition(group: &[u32], world: &World) -> Command {
+    let side = |of_them| {
+        let nodes = 0..world.machines().len() as u32;
+        nodes.filter(|node| group.contains(node) == of_them).map(target).collect()
+    };
+    Command::Partition { groups: vec![side(true), side(false)] }
+}
+
+fn micros((least, most): (f64, f64)) -> (Micros, Micros) {
+    (Micros::from_millis_f64(least), Micros::from_millis_f64(most))
+}
+
+/// Rounds to millionths, the precision of numbers in scenarios.
+fn millionths(value: f64) -> f64 {
+    (value * 1e6).round() / 1e6
+}
+
+fn heal(from: Target, to: Target, both: bool) -> Command {
+    Command::Heal { link: Some(LinkTargets { from, to, both }) }
+}
+
+fn exactly(id: u64) -> MessageFilter {
+    MessageFilter { kind: None, from: None, to: None, count: 1, id: Some(id) }
+}

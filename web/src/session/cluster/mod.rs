@@ -1,0 +1,74 @@
+//! Does to the cluster what the user asks for. In a simulation, a [`ClusterMsg`] becomes commands of the core; on a live
+//! cluster, it becomes requests.
+
+mod advice;
+mod commands;
+
+pub(super) use self::commands::commands;
+use self::commands::{beyond_limits, refused_change};
+use super::selection::message_beside;
+use super::{NoticeView, PageSession};
+use crate::model::{menu_view, message_items, msg_of_key};
+use crate::msg::{ClusterMsg, Direction, Selection};
+
+impl PageSession {
+    /// Does something to the simulated or the live cluster, or says why that is refused.
+    pub(super) fn change_cluster(&mut self, msg: &ClusterMsg) {
+        self.player.notices.clear_refusal();
+        if let Err(why) = self.try_change_cluster(msg) {
+            self.player.notices.refuse(why);
+        }
+    }
+
+    fn try_change_cluster(&mut self, msg: &ClusterMsg) -> Result<(), String> {
+        let forbidden = Some(self.source().forbids(msg)).filter(|why| !why.is_empty());
+        if let Some(why) = forbidden.map(str::to_owned).or_else(|| beyond_limits(msg)) {
+            return Err(why);
+        }
+        if self.run().is_recording() {
+            return self.live.send(msg, &self.player.run, &mut self.outbox).map_err(str::to_owned);
+        }
+        let run = self.run();
+        let commands = commands(msg, run.world());
+        let forbidden_in_task = || self.course.lesson_of(run)?.attempt.forbids(&commands);
+        if let Some(why) = refused_change(&commands, run.world()).or_else(forbidden_in_task) {
+            return Err(why.to_owned());
+        }
+        let advice = advice::on(msg, &commands, run.present());
+        self.course.stop_demo();
+        self.tour = self.tour.after(msg, self.world());
+        let began_branch = self.player.execute(&commands)?;
+        self.after_playing();
+        let news = self.branching.notice_after_commands(began_branch, &self.player);
+        if let Some(notice) = advice.into_iter().chain(news).reduce(NoticeView::and) {
+            self.player.notices.show_until_play(notice);
+        }
+        Ok(())
+    }
+
+    /// Performs the menu item with this letter, for the node with the focus, or else for the selected node or message.
+    pub(super) fn press_menu_key(&mut self, key: char, focused: Option<u32>) {
+        let world = self.world();
+        let items = match focused.map_or(self.selection.current(), Selection::Node) {
+            Selection::Node(node) => menu_view(&self.stage(), node).map(|menu| menu.items),
+            Selection::Message(id) => {
+                world.flight(id).map(|flight| message_items(world, flight, self.view_options.delay_ms))
+            }
+            _ => None,
+        };
+        let Some(msg) = msg_of_key(&items.unwrap_or_default(), key) else { return };
+        let next = match msg {
+            ClusterMsg::Drop(id) => {
+                message_beside(world, Some(id), Direction::Next).filter(|next| *next != id)
+            }
+            _ => None,
+        };
+        self.change_cluster(&msg);
+        // As after a click in the menu. Open, it would lie over other nodes.
+        self.selection.close_menu();
+        // Selects the next message, so that several can be dropped one after the other.
+        if let Some(next) = next {
+            self.selection.select(Selection::Message(next), &mut self.player);
+        }
+    }
+}

@@ -1,0 +1,242 @@
+//! Runs without rules of Raft: the counterexample on the screen, the same steps with all rules, and the search for
+//! others.
+
+mod search;
+
+use mini_raft_core::counterexample::{Aim, Explanation, explain, kept, name, stored};
+use mini_raft_core::raft::{Breaks, Rule};
+use mini_raft_core::scenario::link::{from_link, to_link};
+use mini_raft_core::scenario::{Scenario, limits};
+use mini_raft_core::time::Micros;
+use mini_raft_core::timeline::Timeline;
+
+use self::search::read_output;
+pub use self::search::{SEARCH, Search, search};
+use super::outbox::{Outbox, WorkerTask};
+use super::player::{NoticeView, Player, Tone};
+use super::run::ActiveRun;
+use crate::msg::CounterexampleMsg;
+use crate::text;
+
+/// How long the run with all rules goes on after the law broke in the other one, so that both can be played side by
+/// side.
+const COMPARED_FOR: Micros = Micros::from_millis(3_000);
+/// How long the run goes on after that before the page says that it has ended.
+const GOES_ON_FOR: Micros = Micros::from_millis(10_000);
+/// The first seed of a search. The stored counterexamples come from smaller ones.
+const FIRST_SEED: u64 = 10_000;
+
+/// The counterexample on the screen, and the search for another one.
+#[derive(Default)]
+pub struct Counterexamples {
+    case: Option<Case>,
+    search: Option<Search>,
+}
+
+/// A run that goes wrong because rules are left out.
+pub struct Case {
+    /// The rules.
+    pub rules: Vec<Rule>,
+    /// What it shows.
+    pub aim: Aim,
+    /// Why it goes wrong.
+    pub why: Explanation,
+    /// The value of `break` in the link to it: the name of the rule if it is the stored one, else the whole scenario.
+    pub link: String,
+    /// Whether a run is stored in which somebody is harmed. If not, only a search can find one.
+    pub is_harm_stored: bool,
+    /// The same steps with all rules.
+    pub with_all_rules: Timeline,
+    run_id: u64,
+}
+
+/// What has happened, if other parts of the session must know it.
+#[derive(Clone, Copy)]
+#[must_use]
+pub(super) enum Outcome {
+    Nothing,
+    /// A counterexample is on the screen.
+    Opened,
+    /// The worker has begun to search.
+    Searching,
+    /// The run is back before it goes wrong.
+    Rewound,
+    /// The run is where it parts from the one with all rules, and the user wants to see both.
+    Comparing,
+}
+
+impl Counterexamples {
+    /// The counterexample, if this is its run.
+    pub fn case_of(&self, run: &ActiveRun) -> Option<&Case> {
+        self.case.as_ref().filter(|case| case.run_id == run.id())
+    }
+
+    /// Whether this is the run of the counterexample, and has gone wrong by now.
+    pub fn is_broken(&self, run: &ActiveRun) -> bool {
+        self.case_of(run).is_some_and(|case| match &case.why.broken {
+            Some(broken) => run.event_count() > broken.seq,
+            None => run.now() >= case.why.at,
+        })
+    }
+
+    /// The search for a counterexample, until it has found one or the user closes it.
+    pub fn search(&self) -> Option<&Search> {
+        self.search.as_ref()
+    }
+
+    /// Whether the worker searches.
+    pub fn is_searching(&self) -> bool {
+        self.search.as_ref().is_some_and(|search| search.is_running)
+    }
+
+    pub(super) fn update(
+        &mut self,
+        msg: CounterexampleMsg,
+        player: &mut Player,
+        outbox: &mut Outbox,
+    ) -> Outcome {
+        match (msg, self.case_of(&player.run)) {
+            (CounterexampleMsg::Open { rules, harm }, _) => {
+                let rules: Vec<Rule> = rules.iter().filter_map(|name| name.parse().ok()).collect();
+                self.open(&rules, if harm { Aim::Harm } else { Aim::Law }, player, outbox)
+            }
+            (CounterexampleMsg::Search, case) => {
+                let searched = || self.search().map(|search| (search.rules.clone(), search.aim));
+                let subject = case.map(|case| (case.rules.clone(), case.aim)).or_else(searched);
+                subject.map_or(Outcome::Nothing, |(rules, aim)| self.start_search(rules, aim, outbox))
+            }
+            (CounterexampleMsg::StopSearch, _) => {
+                self.stop_search(outbox);
+                Outcome::Nothing
+            }
+            (CounterexampleMsg::GoBefore, Some(case)) => {
+                go_before(&case.why, player);
+                Outcome::Rewound
+            }
+            (CounterexampleMsg::Compare, Some(case)) => {
+                player.seek(case.why.parted_at());
+                Outcome::Comparing
+            }
+            (CounterexampleMsg::GoBefore | CounterexampleMsg::Compare, None) => Outcome::Nothing,
+            (CounterexampleMsg::Leave, _) => {
+                self.stop_search(outbox);
+                self.case = None;
+                Outcome::Nothing
+            }
+        }
+    }
+
+    /// Opens what a link names: rules, separated by commas, or a counterexample as a link to its scenario.
+    pub(super) fn open_link(
+        &mut self,
+        link: &str,
+        player: &mut Player,
+        outbox: &mut Outbox,
+    ) -> Result<Outcome, String> {
+        if link.starts_with("1.") {
+            let scenario = from_link(link).map_err(|error| error.to_string())?;
+            // A link has no other place for the aim.
+            let is_harm = scenario.name == name(&rules_of(&scenario), Aim::Harm);
+            let aim = if is_harm { Aim::Harm } else { Aim::Law };
+            return self.show(scenario, aim, player).ok_or(text::rules::SHOWS_NOTHING.to_owned());
+        }
+        let rules: Result<Vec<Rule>, _> = link.split(',').map(str::parse).collect();
+        let rules = rules.map_err(|unknown| unknown.to_string())?;
+        Ok(self.open(&rules, Aim::Law, player, outbox))
+    }
+
+    /// Stops the search. The next one goes on after it.
+    pub(super) fn stop_search(&mut self, outbox: &mut Outbox) {
+        let Some(search) = &mut self.search else { return };
+        search.error.clear();
+        if std::mem::take(&mut search.is_running) {
+            outbox.worker_task = Some(WorkerTask::Stop);
+        }
+    }
+
+    pub(super) fn on_worker_output(
+        &mut self,
+        part: &str,
+        player: &mut Player,
+        outbox: &mut Outbox,
+    ) -> Outcome {
+        let Some(search) = &mut self.search else { return Outcome::Nothing };
+        let (aim, failures) = (search.aim, search.failures);
+        let found = read_output(part, search);
+        // A failed assertion ends the worker, so the search needs a new one.
+        if search.is_running && search.failures > failures {
+            outbox.worker_task = Some(WorkerTask::Start(search.request()));
+        }
+        let Some(scenario) = found else { return Outcome::Nothing };
+        self.show(scenario, aim, player).unwrap_or_else(|| {
+            player.notices.show(NoticeView::short(Tone::Bad, text::rules::SHOWS_NOTHING));
+            Outcome::Nothing
+        })
+    }
+
+    /// Shows the stored counterexample, or searches for one.
+    fn open(&mut self, rules: &[Rule], aim: Aim, player: &mut Player, outbox: &mut Outbox) -> Outcome {
+        let stored = match rules {
+            [] => return Outcome::Nothing,
+            [rule] => stored(*rule, aim),
+            // A search cannot tell these from a slow cluster.
+            [first, ..] if rules.iter().all(|rule| rule.breaks() == Breaks::Pace) => stored(*first, aim),
+            _ => None,
+        };
+        match stored {
+            Some(scenario) => self.show(scenario, aim, player).unwrap_or(Outcome::Nothing),
+            None => self.start_search(rules.to_vec(), aim, outbox),
+        }
+    }
+
+    /// Shows a counterexample, just before it goes wrong. Returns `None` if nothing goes wrong in it.
+    fn show(&mut self, scenario: Scenario, aim: Aim, player: &mut Player) -> Option<Outcome> {
+        let why = explain(&scenario, aim)?;
+        let rules = rules_of(&scenario);
+        let is_stored = matches!(rules[..], [rule] if stored(rule, aim).as_ref() == Some(&scenario));
+        let is_harm_stored = matches!(rules[..], [rule] if stored(rule, Aim::Harm).is_some());
+        let link = match rules[..] {
+            [rule] if is_stored && aim == Aim::Law => rule.name().to_owned(),
+            _ => to_link(&scenario).unwrap_or_default(),
+        };
+        let mut events = Vec::new();
+        let mut with_all_rules = Timeline::new(kept(&scenario.setup), scenario.moments(), &mut events);
+        with_all_rules.seek(why.at + COMPARED_FOR, &mut events);
+        // The scenario ends where the law breaks, but the user may want to see what comes of it.
+        let until = if why.broken.is_some() { scenario.until + GOES_ON_FOR } else { scenario.until };
+        player.load(Scenario { until: until.min(limits::SPAN), ..scenario }, None);
+        go_before(&why, player);
+        self.case =
+            Some(Case { rules, aim, why, link, is_harm_stored, with_all_rules, run_id: player.run.id() });
+        Some(Outcome::Opened)
+    }
+
+    fn start_search(&mut self, rules: Vec<Rule>, aim: Aim, outbox: &mut Outbox) -> Outcome {
+        self.case.take_if(|case| case.rules != rules);
+        let first_seed = self.search.as_ref().map_or(FIRST_SEED, |search| search.next);
+        let search = self.search.insert(Search::new(first_seed, rules, aim));
+        outbox.worker_task = Some(WorkerTask::Start(search.request()));
+        Outcome::Searching
+    }
+}
+
+/// Goes to the moment before the last event before the law breaks.
+fn go_before(why: &Explanation, player: &mut Player) {
+    player.set_playing(false);
+    match &why.broken {
+        Some(broken) => {
+            player.simulate_to(why.at);
+            player.rewind_to_event(broken.cause.unwrap_or(broken.seq));
+        }
+        None => _ = player.simulate_to(Micros(why.at.0.saturating_sub(1))),
+    }
+    player.postpone_result();
+}
+
+/// Returns the rules that a scenario leaves out, without the safeguard that a search leaves out with one of them.
+fn rules_of(scenario: &Scenario) -> Vec<Rule> {
+    let without = &scenario.setup.without;
+    let is_subject =
+        |rule: &&Rule| **rule != Rule::ChangeNeedsMajority || !without.contains(&Rule::OneChangeAtATime);
+    without.iter().filter(is_subject).copied().collect()
+}

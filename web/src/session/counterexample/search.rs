@@ -1,0 +1,103 @@
+//! The search for a counterexample in the page's worker, and the texts between the two.
+
+use mini_raft_core::counterexample::{self, Aim, name, shrink};
+use mini_raft_core::raft::Rule;
+use mini_raft_core::scenario::Scenario;
+
+/// The first word of a question to the worker.
+pub const SEARCH: &str = "search";
+
+/// Maximum number of runs in a search.
+const RUNS_MAX: u64 = 20_000;
+/// Number of runs after which the worker reports.
+const BATCH: u64 = 5;
+/// Maximum number of runs to make a counterexample small.
+const SHRINK_RUNS_MAX: u64 = 600;
+/// Number of times that the worker may end in a failed assertion, which a missing rule can cause.
+const FAILURES_MAX: u32 = 20;
+
+/// A search for a counterexample.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Search {
+    /// The rules that are left out.
+    pub rules: Vec<Rule>,
+    /// What the counterexample must show.
+    pub aim: Aim,
+    /// How many runs were tried.
+    pub runs: u64,
+    /// Whether the worker searches.
+    pub is_running: bool,
+    /// Whether it has found something, and makes it small.
+    pub is_shrinking: bool,
+    /// Why there is no result. Otherwise empty.
+    pub error: String,
+    /// The seed of the next run.
+    pub(in crate::session) next: u64,
+    /// How often the worker has ended in a failed assertion.
+    pub(super) failures: u32,
+}
+
+impl Search {
+    /// Begins a search with this seed.
+    pub(super) fn new(next: u64, rules: Vec<Rule>, aim: Aim) -> Search {
+        Search { rules, aim, next, is_running: true, ..Search::default() }
+    }
+
+    /// Writes the question for the worker.
+    pub(super) fn request(&self) -> String {
+        let names: Vec<&str> = self.rules.iter().map(|rule| rule.name()).collect();
+        let aim = if self.aim == Aim::Harm { "harm" } else { "law" };
+        format!("{SEARCH} {aim} {} {} {}", self.next, RUNS_MAX.saturating_sub(self.runs), names.join(","))
+    }
+}
+
+/// In the worker: answers the question. Calls `send` with each part of the answer.
+pub fn search(request: &str, send: &mut dyn FnMut(&str)) {
+    let words: Vec<&str> = request.split(' ').collect();
+    let [_, aim, first, count, names] = words[..] else { return send("!no question\n") };
+    let aim = if aim == "harm" { Aim::Harm } else { Aim::Law };
+    let rules: Vec<Rule> = names.split(',').filter_map(|name| name.parse().ok()).collect();
+    let (first, count) = (first.parse().unwrap_or(0), count.parse().unwrap_or(0));
+    for (done, seed) in (1..=count).zip(first..) {
+        if let Some(found) = counterexample::search(&rules, aim, seed) {
+            send(&format!("found {}\n", seed + 1));
+            let mut scenario = shrink(&found, SHRINK_RUNS_MAX);
+            scenario.name = name(&rules, aim);
+            scenario.about.clear();
+            return send(&format!("{}\n", scenario.to_json()));
+        }
+        if done % BATCH == 0 {
+            send(&format!("{}\n", seed + 1));
+        }
+    }
+    send("none\n");
+}
+
+/// In the page: takes a part of the answer. Returns the counterexample if it is there.
+pub(super) fn read_output(output: &str, search: &mut Search) -> Option<Scenario> {
+    for line in output.lines() {
+        if line.starts_with('{') {
+            (search.is_running, search.is_shrinking) = (false, false);
+            return Scenario::from_json(line).ok();
+        }
+        if line == "none" {
+            search.is_running = false;
+            search.error = format!("Nothing went wrong in {} runs.", search.runs);
+        } else if let Some(error) = line.strip_prefix('!') {
+            search.failures += 1;
+            search.is_shrinking = false;
+            if search.failures > FAILURES_MAX {
+                search.is_running = false;
+                search.error = error.to_owned();
+            } else {
+                // The run in which the assertion failed is one of those before the next report.
+                search.next += BATCH;
+            }
+        } else if let Ok(next) = line.trim_start_matches("found ").parse::<u64>() {
+            search.is_shrinking = line.starts_with('f');
+            search.runs += next.saturating_sub(search.next);
+            search.next = next;
+        }
+    }
+    None
+}

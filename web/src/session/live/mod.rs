@@ -1,0 +1,254 @@
+//! Watches a real cluster while it runs. The session records the events, so that the user can go back in time and
+//! return to the present.
+
+mod requests;
+
+use std::sync::Arc;
+
+use mini_raft_core::replay::Reader;
+use mini_raft_core::time::Micros;
+
+use self::requests::Requests;
+use super::outbox::Outbox;
+use super::player::Player;
+use super::recording::play_recording;
+use super::run::ActiveRun;
+use crate::model::RunSource;
+use crate::msg::{ClusterMsg, LiveMsg};
+use crate::text;
+
+/// Distance from the end of the record to which live playback jumps. It can then continue until the next events arrive.
+const BEHIND: Micros = Micros::from_millis(60);
+/// Maximum distance between live playback and the end of the record. Beyond it, playback jumps forward.
+const BEHIND_MAX: Micros = Micros::from_millis(400);
+/// Minimum delay until an event of the cluster is in the record.
+const FEED_DELAY: Micros = Micros::from_millis(80);
+/// Maximum time at the beginning in which the session waits for all nodes to report their state.
+const BEGINNING_MAX: Micros = Micros::from_millis(2_000);
+/// Minimum length of a gap in the record. Shorter ones are ignored.
+pub(super) const GAP_MIN: Micros = Micros::from_millis(700);
+/// Maximum number of events in the record. Beyond it, the oldest [`EVENTS_FORGOTTEN`] are removed.
+const EVENTS_MAX: u64 = 300_000;
+const EVENTS_FORGOTTEN: u64 = 50_000;
+/// Number of new events after which the timeline is updated while the user looks at the past.
+const EVENTS_BEHIND_MAX: u64 = 512;
+
+/// The real cluster that the page watches, if there is one.
+#[derive(Default)]
+pub struct LiveCluster {
+    feed: Option<Feed>,
+    requests: Requests,
+}
+
+/// The events of a watched cluster.
+struct Feed {
+    reader: Reader,
+    /// The node that sends the events of the whole cluster.
+    node: String,
+    /// Whether the connection to that node works.
+    is_connected: bool,
+    /// Whether the page can crash, pause and isolate the nodes.
+    chaos: bool,
+    /// Real time since the last lines arrived or the connection was lost, in microseconds.
+    silent_us: u64,
+    /// The gaps in the record, in order: their first and last moments.
+    gaps: Vec<(Micros, Micros)>,
+    /// Whether the session still waits for all nodes to report their state.
+    is_beginning: bool,
+    /// The id of the run that shows these events, once the first ones have arrived.
+    run_id: Option<u64>,
+}
+
+impl LiveCluster {
+    /// Whether a real cluster is watched.
+    pub fn is_watched(&self) -> bool {
+        self.feed.is_some()
+    }
+
+    /// The node to which the page is connecting, until its first events arrive.
+    pub fn awaited_node(&self, run: &ActiveRun) -> Option<&str> {
+        self.feed.as_ref().filter(|_| !run.is_recording()).map(|feed| feed.node.as_str())
+    }
+
+    /// The gaps in the record of the watched cluster.
+    pub fn gaps(&self) -> &[(Micros, Micros)] {
+        self.feed.as_ref().map_or(&[], |feed| &feed.gaps)
+    }
+
+    /// Whether this moment is in a gap of the record.
+    pub fn is_in_gap(&self, at: Micros) -> bool {
+        self.gaps().iter().any(|(from, to)| (*from..*to).contains(&at))
+    }
+
+    /// Whether the connection to the watched cluster is lost.
+    pub fn is_lost(&self) -> bool {
+        self.feed.as_ref().is_some_and(|feed| !feed.is_connected)
+    }
+
+    /// The address of another running node while the connection is lost. Otherwise empty.
+    pub fn fallback_url(&self, run: &ActiveRun) -> &str {
+        let Some(feed) = self.feed.as_ref().filter(|feed| !feed.is_connected) else { return "" };
+        let runs = |id| run.world().machine(id).is_some_and(|machine| machine.node().is_some());
+        let mut others = feed.reader.sources().iter().filter(|source| source.id.to_string() != feed.node);
+        others.find(|source| runs(source.id)).map_or("", |source| &source.url)
+    }
+
+    /// Whether the player shows a simulation, a recording or a live cluster.
+    pub(super) fn source(&self, player: &Player) -> RunSource {
+        match &self.feed {
+            _ if !player.run.is_recording() => RunSource::Simulation,
+            Some(feed) => RunSource::Live { chaos: feed.chaos, now: player.playback.follows_live },
+            None => RunSource::Recording,
+        }
+    }
+
+    pub(super) fn update(&mut self, msg: LiveMsg, player: &mut Player) {
+        match (msg, &mut self.feed) {
+            (LiveMsg::Connect { by, chaos }, feed) => {
+                *feed = Some(Feed::new(by, chaos));
+                player.playback.follows_live = true;
+            }
+            (LiveMsg::Lines(lines), Some(feed)) => feed.receive(&lines, player),
+            (LiveMsg::Lines(_), None) => {}
+            (LiveMsg::Reply(reply), feed) => {
+                self.requests.on_reply(&reply, feed.as_mut(), &mut player.notices)
+            }
+        }
+    }
+
+    /// Asks the nodes of the watched cluster to do this, or returns why it cannot.
+    pub(super) fn send(
+        &mut self,
+        msg: &ClusterMsg,
+        run: &ActiveRun,
+        outbox: &mut Outbox,
+    ) -> Result<(), &'static str> {
+        let feed = self.feed.as_mut().filter(|feed| feed.is_connected).ok_or(text::live::NOBODY_TO_ASK)?;
+        outbox.requests.extend(self.requests.start(msg, run.world().machines().len() as u32, feed)?);
+        Ok(())
+    }
+
+    /// Stops watching if the new run is not that of the cluster.
+    pub(super) fn on_new_run(&mut self, run: &ActiveRun) {
+        self.feed.take_if(|feed| feed.run_id != Some(run.id()));
+    }
+
+    /// Jumps to the present of the watched cluster, and follows it from there.
+    pub(super) fn go_to_present(&self, player: &mut Player) {
+        if let Some(until) = recorded_until(&player.run) {
+            player.go_to(until - BEHIND);
+            player.set_playing(true);
+            self.follow(player);
+        }
+    }
+
+    /// Lets playback continue with whatever is recorded next, in real time.
+    pub(super) fn follow(&self, player: &mut Player) {
+        player.playback.follows_live = self.is_watched();
+    }
+
+    /// Notes that this much real time has passed. Jumps forward if playback follows the cluster and is too far behind.
+    pub(super) fn keep_up(&mut self, wall_ms: f64, player: &mut Player) {
+        let Some(feed) = &mut self.feed else { return };
+        feed.silent_us += (wall_ms * 1_000.0) as u64;
+        if let Some(until) = recorded_until(&player.run).filter(|_| player.playback.follows_live)
+            && player.run.now() + BEHIND_MAX < until
+        {
+            player.play_to(until - BEHIND);
+        }
+    }
+}
+
+impl Feed {
+    fn new(node: String, chaos: bool) -> Feed {
+        Feed {
+            reader: Reader::new(),
+            node,
+            is_connected: true,
+            chaos,
+            silent_us: 0,
+            gaps: Vec::new(),
+            is_beginning: true,
+            run_id: None,
+        }
+    }
+
+    /// Estimates the present time of the cluster, whose latest events have not arrived yet.
+    fn now(&self) -> Micros {
+        self.reader.record().until() + FEED_DELAY + Micros(self.silent_us)
+    }
+
+    /// Processes lines of the cluster's event stream. An empty text means that the connection is lost.
+    fn receive(&mut self, lines: &str, player: &mut Player) {
+        self.is_connected = !lines.is_empty();
+        self.silent_us = 0;
+        let was_empty = self.reader.record().next() == 0;
+        let mut error = None;
+        for line in lines.lines() {
+            // A line with an impossible event is skipped. The node's next report of its state corrects the picture.
+            error = self.reader.line(line).err().or(error);
+            self.update_gaps(line);
+        }
+        if self.reader.record().next() > EVENTS_MAX + self.reader.record().first() {
+            let first = self.reader.record().first() + EVENTS_FORGOTTEN;
+            self.reader.record_mut().forget_before(first);
+        }
+        let record = Arc::new(self.reader.record().clone());
+        if was_empty && record.next() > 0 {
+            let follows = player.playback.follows_live;
+            let about = text::live::about(&self.node, self.reader.sources().len() as u64);
+            play_recording(text::live::NAME.to_owned(), about, Micros::MAX, record, player);
+            (player.playback.follows_live, self.run_id) = (follows, Some(player.run.id()));
+        } else if player.run.is_recording() {
+            player.run.edit(|branches, _| branches.timeline_mut().follow(&record));
+            extend_timeline(player);
+            self.begin_where_all_are_seen(&mut player.run);
+        }
+        if let Some(error) = error {
+            player.notices.refuse(format!("The page left out an event that a node reported: {error}."));
+        }
+    }
+
+    /// Updates the list of gaps. After an interruption, the stream begins again with the line `start`.
+    fn update_gaps(&mut self, line: &str) {
+        let until = self.reader.record().until();
+        if line.contains("\"ev\":\"start\"") && until > Micros::ZERO {
+            self.gaps.push((until, Micros::MAX));
+        }
+        if let Some((from, to)) = self.gaps.last_mut()
+            && *to == Micros::MAX
+            && until > *from
+        {
+            *to = until;
+            if until < *from + GAP_MIN {
+                // The stream has continued almost where it was interrupted.
+                self.gaps.pop();
+            }
+        }
+    }
+
+    /// Lets the record begin when all nodes have reported their state. They do so one after the other, and a busy node
+    /// does so late.
+    fn begin_where_all_are_seen(&mut self, run: &mut ActiveRun) {
+        if self.is_beginning && run.world().machines().iter().all(|machine| machine.boots() > 0) {
+            run.earliest = run.now();
+            self.is_beginning = false;
+        }
+        // A node that is down may report its state much later, so the wait is limited.
+        self.is_beginning &= run.now() < run.earliest + BEGINNING_MAX;
+    }
+}
+
+/// Adds new events to the timeline while the user looks at the past.
+fn extend_timeline(player: &mut Player) {
+    let (Some(end), here) = (recorded_until(&player.run), player.run.now()) else { return };
+    if !player.playback.follows_live && player.run.timeline().unseen() > EVENTS_BEHIND_MAX {
+        player.go_to(end);
+        player.go_to(here);
+    }
+}
+
+/// The end of the displayed record. `None` for a simulation.
+fn recorded_until(run: &ActiveRun) -> Option<Micros> {
+    Some(run.world().record()?.until())
+}

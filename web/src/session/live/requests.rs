@@ -1,0 +1,252 @@
+//! Turns what the user does to a real cluster into requests to its nodes, and handles the answers. All requests go
+//! through the node that served the page.
+
+use std::sync::Arc;
+
+use mini_raft_core::kv::{ClientId, Op, Outcome};
+use mini_raft_core::raft::{Index, NodeId, Term};
+use mini_raft_core::sim::Command;
+use mini_raft_core::sim::command::LinkTargets;
+use mini_raft_core::sim::event::{ClientError, Event, EventKind};
+use mini_raft_core::time::Micros;
+use serde_json::{Value, json};
+
+use super::Feed;
+use crate::msg::{ClusterMsg, ClusterReply, MemberChange};
+use crate::session::outbox::ClusterRequest;
+use crate::session::player::Notices;
+use crate::text::{self, YOU};
+
+/// How long a node stays paused, in milliseconds.
+const PAUSE_MS: u32 = 5_000;
+
+/// The user's requests that wait for an answer.
+#[derive(Default)]
+pub(super) struct Requests {
+    last_number: u32,
+    pending: Vec<(u32, RequestEffect)>,
+}
+
+/// What a request does, as far as the page needs to know when the answer arrives.
+enum RequestEffect {
+    /// An operation of a client, and when it started.
+    Operation(Op, Micros),
+    /// Cuts or heals links, as these commands would in a simulation.
+    Links(Vec<Command>),
+    Crash,
+    /// Something that the nodes report themselves.
+    Reported,
+}
+
+impl Requests {
+    /// Returns the requests that do this to a cluster of so many nodes, or why there are none.
+    pub(super) fn start(
+        &mut self,
+        msg: &ClusterMsg,
+        nodes: u32,
+        feed: &mut Feed,
+    ) -> Result<Vec<ClusterRequest>, &'static str> {
+        use RequestEffect::{Crash, Reported};
+        Ok(match msg {
+            ClusterMsg::Request { op, to, .. } => vec![self.operation(op, *to, feed)?],
+            ClusterMsg::Crash(node) => vec![self.post(to_node(*node, "chaos/crash"), String::new(), Crash)],
+            ClusterMsg::Pause(node) => {
+                vec![self.post(
+                    to_node(*node, "chaos/pause"),
+                    json!({ "ms": PAUSE_MS }).to_string(),
+                    Reported,
+                )]
+            }
+            ClusterMsg::Isolate(node) => self.set_links(nodes, true, |from, to| from == *node || to == *node),
+            ClusterMsg::Rejoin(node) => self.set_links(nodes, false, |from, to| from == *node || to == *node),
+            ClusterMsg::Cut { from, to } => self.set_links(nodes, true, |a, b| (a, b) == (*from, *to)),
+            ClusterMsg::Heal { from, to } => self.set_links(nodes, false, |a, b| (a, b) == (*from, *to)),
+            ClusterMsg::HealAll => self.set_links(nodes, false, |_, _| true),
+            ClusterMsg::Partition(group) => {
+                // As in a simulation, this also heals the links within each side.
+                let mut requests =
+                    self.set_links(nodes, false, |a, b| group.contains(&a) == group.contains(&b));
+                requests.extend(self.set_links(nodes, true, |a, b| group.contains(&a) != group.contains(&b)));
+                requests
+            }
+            ClusterMsg::TransferTo(node) => {
+                vec![self.post(to_leader("transfer"), json!({ "to": NodeId(*node) }).to_string(), Reported)]
+            }
+            ClusterMsg::TakeSnapshot(node) => {
+                vec![self.post(to_node(*node, "snapshot"), String::new(), Reported)]
+            }
+            ClusterMsg::Member { node, change } => {
+                let list = match change {
+                    MemberChange::Add => "add",
+                    MemberChange::Learn => "learners",
+                    MemberChange::Remove => "remove",
+                };
+                vec![self.post(to_leader("members"), json!({ list: [NodeId(*node)] }).to_string(), Reported)]
+            }
+            // All other actions have been refused before.
+            _ => Vec::new(),
+        })
+    }
+
+    /// Handles the answer to a request. The page may have stopped watching since it was sent.
+    pub(super) fn on_reply(&mut self, reply: &ClusterReply, feed: Option<&mut Feed>, notices: &mut Notices) {
+        let position = self.pending.iter().position(|(number, _)| *number == reply.number);
+        match position.map(|position| self.pending.remove(position).1) {
+            Some(RequestEffect::Operation(op, since)) => {
+                let result = result_of(&op, reply);
+                if result.is_err() && !reply.text.is_empty() {
+                    notices.refuse(detail_of(&reply.text));
+                }
+                let Some(feed) = feed else { return };
+                let served_by = reply.by.strip_prefix("node-").and_then(|node| node.parse().ok());
+                let served_by = served_by.map(|node| (NodeId(node), Index(reply.index)));
+                let (client, request) = (ClientId::new(YOU), reply.number.into());
+                // Without an answer, the operation ends now.
+                let at = if reply.status == 0 { feed.now() } else { since + Micros(reply.took_us) };
+                add_own_event(feed, at, EventKind::Return { client, request, op, result, served_by });
+            }
+            // A node that crashes cannot answer.
+            Some(RequestEffect::Crash) if reply.status == 504 => {}
+            _ if reply.status >= 400 => notices.refuse(detail_of(&reply.text)),
+            Some(RequestEffect::Links(commands)) if reply.status > 0 => {
+                let Some(feed) = feed else { return };
+                let now = feed.now();
+                commands.into_iter().for_each(|command| add_own_event(feed, now, EventKind::Fault(command)));
+            }
+            _ => {}
+        }
+    }
+
+    /// Cuts or heals these directions of links. The sending node of each direction does it.
+    fn set_links(
+        &mut self,
+        nodes: u32,
+        cut: bool,
+        is_meant: impl Fn(u32, u32) -> bool,
+    ) -> Vec<ClusterRequest> {
+        let mut requests = Vec::new();
+        for from in 0..nodes {
+            let peers: Vec<u32> = (0..nodes).filter(|to| *to != from && is_meant(from, *to)).collect();
+            if peers.is_empty() {
+                continue;
+            }
+            let names: Vec<NodeId> = peers.iter().copied().map(NodeId).collect();
+            let body = json!({ "peers": names, "direction": "out" }).to_string();
+            let path = to_node(from, if cut { "chaos/cut" } else { "chaos/heal" });
+            let command = |to| {
+                let (from, to, both) = (NodeId(from).into(), NodeId(to).into(), false);
+                match cut {
+                    true => Command::Cut { from, to, both },
+                    false => Command::Heal { link: Some(LinkTargets { from, to, both }) },
+                }
+            };
+            requests.push(self.post(
+                path,
+                body,
+                RequestEffect::Links(peers.into_iter().map(command).collect()),
+            ));
+        }
+        requests
+    }
+
+    fn post(&mut self, path: String, body: String, effect: RequestEffect) -> ClusterRequest {
+        ClusterRequest { number: self.register(effect), method: "POST", path, body, expected: None }
+    }
+
+    /// Returns a client's request. The page itself records when the request starts and ends.
+    fn operation(
+        &mut self,
+        op: &Op,
+        to: Option<u32>,
+        feed: &mut Feed,
+    ) -> Result<ClusterRequest, &'static str> {
+        if matches!(&**op.key(), "." | "..") {
+            return Err(text::UNREACHABLE_KEY);
+        }
+        let (method, expected) = match op {
+            Op::Append { .. } => return Err(text::live::NO_APPEND),
+            Op::Get { .. } => ("GET", None),
+            Op::Delete { .. } => ("DELETE", None),
+            Op::Set { .. } => ("PUT", None),
+            Op::Cas { expected, .. } => ("PUT", Some(expected.as_deref().unwrap_or_default().to_owned())),
+        };
+        let node = to.map(|node| format!("cluster/node-{node}/")).unwrap_or_default();
+        let path = format!("v1/{node}kv/{}?forward=true", encoded(op.key()));
+        let body = op.value().map(ToString::to_string).unwrap_or_default();
+        let at = feed.now();
+        let number = self.register(RequestEffect::Operation(op.clone(), at));
+        let (client, request) = (ClientId::new(YOU), number.into());
+        add_own_event(feed, at, EventKind::Invoke { client, request, op: op.clone() });
+        Ok(ClusterRequest { number, method, path, body, expected })
+    }
+
+    /// Notes that a request is under way, and returns its number.
+    fn register(&mut self, effect: RequestEffect) -> u32 {
+        self.last_number += 1;
+        self.pending.push((self.last_number, effect));
+        self.last_number
+    }
+}
+
+fn result_of(op: &Op, reply: &ClusterReply) -> Result<Outcome, ClientError> {
+    match (reply.status, op) {
+        (200..300, Op::Get { .. }) => Ok(Outcome::Value(Some(Arc::from(reply.text.as_str())))),
+        (404, Op::Get { .. }) => Ok(Outcome::Value(None)),
+        (404, Op::Delete { .. }) => Ok(Outcome::Done),
+        (412, _) => Ok(Outcome::Swapped(false)),
+        (200..300, Op::Cas { .. }) => Ok(Outcome::Swapped(true)),
+        (200..300, _) => Ok(Outcome::Done),
+        _ if field_of(&reply.text, "outcome").as_deref() == Some("not_applied") => Err(ClientError::Rejected),
+        _ => Err(ClientError::Unknown),
+    }
+}
+
+/// Adds an event that the page itself has observed.
+fn add_own_event(feed: &mut Feed, at: Micros, kind: EventKind) {
+    feed.reader.add_own(Event { seq: 0, at, cause: None, node: None, term: Term::ZERO, kind });
+}
+
+/// Returns the path of a request to this node.
+fn to_node(node: u32, what: &str) -> String {
+    format!("v1/cluster/node-{node}/{what}")
+}
+
+/// Returns the path of a request that only the leader can carry out. Other nodes forward it.
+fn to_leader(what: &str) -> String {
+    format!("v1/{what}?forward=true")
+}
+
+/// Returns the explanation in an error response, or the whole response if it is not that of a node.
+fn detail_of(problem: &str) -> String {
+    field_of(problem, "detail").unwrap_or_else(|| problem.to_owned())
+}
+
+fn field_of(problem: &str, name: &str) -> Option<String> {
+    let json: Value = serde_json::from_str(problem).ok()?;
+    json[name].as_str().map(str::to_owned)
+}
+
+/// Percent-encodes a key for a path.
+fn encoded(key: &str) -> String {
+    let is_plain = |byte: u8| byte.is_ascii_alphanumeric() || b"-_.~".contains(&byte);
+    let encode = |byte| if is_plain(byte) { char::from(byte).to_string() } else { format!("%{byte:02X}") };
+    key.bytes().map(encode).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_key_is_a_part_of_an_address_whatever_is_in_it() {
+        assert_eq!(encoded("a/b?c=ä.."), "a%2Fb%3Fc%3D%C3%A4..");
+    }
+
+    #[test]
+    fn what_a_node_says_is_told_in_its_words() {
+        let problem = r#"{"type":"about:blank","detail":"no leader is known","code":"no_leader"}"#;
+        assert_eq!(detail_of(problem), "no leader is known");
+        assert_eq!(detail_of("gone"), "gone");
+        assert_eq!(detail_of(r#"{"detail":"the key \"a\\b\"","code":"x"}"#), r#"the key "a\b""#);
+    }
+}

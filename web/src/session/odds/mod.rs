@@ -1,0 +1,122 @@
+//! The possible futures of a moment. A worker simulates them, and the user can open each as a branch.
+
+mod worker_protocol;
+
+use mini_raft_core::odds::Awaited;
+use mini_raft_core::raft::{Index, NodeId};
+use mini_raft_core::sim::{Command, Machine, World};
+use mini_raft_core::time::Micros;
+use mini_raft_core::timeline::{BranchId, Timeline};
+
+pub use self::worker_protocol::{FUTURES, Futures, simulate_futures};
+use self::worker_protocol::{read_output, request};
+use super::outbox::{Outbox, WorkerTask};
+use super::player::Player;
+use super::run::scenario_of;
+use crate::model::log::running;
+use crate::msg::{OddsMsg, Selection};
+use crate::text;
+
+/// Length of a future, in maximum election timeouts. It leaves time for some failed elections.
+const TIMEOUTS: u64 = 10;
+/// Maximum length of a future.
+const SPAN_MAX: Micros = Micros::from_millis(30_000);
+
+/// The futures that the user has asked for.
+#[derive(Default)]
+pub struct OddsState {
+    futures: Option<Futures>,
+    /// The run at the moment of the request, and its branch. Futures are opened from there, even if the user has moved
+    /// on.
+    origin: Option<(Timeline, BranchId)>,
+}
+
+impl OddsState {
+    /// The futures that the user requested last.
+    pub fn futures(&self) -> Option<&Futures> {
+        self.futures.as_ref()
+    }
+
+    pub(super) fn update(
+        &mut self,
+        msg: OddsMsg,
+        player: &mut Player,
+        selection: Selection,
+        outbox: &mut Outbox,
+    ) {
+        match msg {
+            OddsMsg::Start => self.start(player, selection, outbox),
+            OddsMsg::Stop => {
+                outbox.worker_task = Some(WorkerTask::Stop);
+                self.on_worker_lost();
+            }
+            OddsMsg::Open(seed) => self.open_future(seed, player),
+        }
+    }
+
+    pub(super) fn on_worker_output(&mut self, part: &str) {
+        if let Some(futures) = self.futures.as_mut().filter(|futures| futures.is_running) {
+            read_output(part, futures);
+        }
+    }
+
+    /// Stops waiting for more futures.
+    pub(super) fn on_worker_lost(&mut self) {
+        if let Some(futures) = &mut self.futures {
+            futures.is_running = false;
+        }
+    }
+
+    fn start(&mut self, player: &mut Player, selection: Selection, outbox: &mut Outbox) {
+        if player.run.is_recording() {
+            return player.notices.refuse(text::record::NO_FUTURES);
+        }
+        player.set_playing(false);
+        // Everything at the present moment must happen before its futures begin.
+        player.go_to(player.run.now());
+        let run = &player.run;
+        let mut past = run.timeline().clone();
+        past.give_up_future();
+        let mut scenario = scenario_of(&run.scenario, &past);
+        // The worker needs no expectations, and no time after the last step.
+        scenario.expect.clear();
+        scenario.until = scenario.steps.iter().fold(Micros(1), |latest, step| latest.max(step.at));
+        let longest = scenario.setup.config.election_timeout.1;
+        let futures = Futures {
+            now: run.now(),
+            span: Micros(longest.0 * TIMEOUTS).min(SPAN_MAX),
+            entry: awaited(run.world(), selection),
+            known: Vec::new(),
+            is_running: true,
+            error: String::new(),
+        };
+        outbox.worker_task = Some(WorkerTask::Start(request(&scenario, &futures)));
+        *self = OddsState { futures: Some(futures), origin: Some((past, run.branches().current().id)) };
+    }
+
+    fn open_future(&self, seed: u64, player: &mut Player) {
+        let Some((past, branch)) = self.origin.clone() else { return };
+        player.set_playing(false);
+        match player
+            .run
+            .edit(|branches, events| branches.act_in(past, branch, &[Command::Chance { seed }], events))
+        {
+            Ok(()) => {
+                player.enter_other_past(player.run.last_command_at());
+                player.set_playing(true);
+            }
+            Err(why) => player.notices.refuse(why),
+        }
+    }
+}
+
+/// Returns the log entry whose commit the futures are examined for: the selected one, or the next one to be committed
+/// if that is committed already.
+fn awaited(world: &World, selection: Selection) -> Awaited {
+    let next = Awaited::next(world);
+    let Selection::Entry { node, index } = selection else { return next };
+    let node = world.machine(NodeId(node)).and_then(Machine::node);
+    let term = node.and_then(|node| node.log().term_at(Index(index)));
+    let is_open = running(world).all(|node| node.commit_index() < Index(index));
+    if term.is_some() && is_open { Awaited { index: Index(index), term } } else { next }
+}

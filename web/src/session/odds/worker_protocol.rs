@@ -1,0 +1,147 @@
+//! The texts between the page and its worker, which runs the same program: a question, and the answer in several parts.
+
+use std::fmt::Write;
+
+use mini_raft_core::odds::{Awaited, Future, Odds};
+use mini_raft_core::raft::{Index, Term};
+use mini_raft_core::run::Run;
+use mini_raft_core::scenario::Scenario;
+use mini_raft_core::time::Micros;
+
+/// Number of futures in an answer.
+pub const FUTURES: u64 = 1_000;
+
+/// Number of futures in each part of an answer.
+const BATCH: u64 = 10;
+/// Length of a step while the run is replayed up to the moment. After each step, its events are discarded.
+const STRIDE: Micros = Micros::from_millis(1_000);
+/// First character of an answer that is an error message.
+const ERROR_MARK: char = '!';
+
+/// The possible futures of a moment, as far as the worker has simulated them.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Futures {
+    /// The moment.
+    pub now: Micros,
+    /// The length of each future.
+    pub span: Micros,
+    /// The log entry whose commit the futures are examined for.
+    pub entry: Awaited,
+    /// The results so far.
+    pub known: Vec<Future>,
+    /// Whether there are more results to come.
+    pub is_running: bool,
+    /// The error message if the futures cannot be simulated. Otherwise empty.
+    pub error: String,
+}
+
+/// Writes a question: the run as a scenario, the moment, the length of the futures, and the log entry.
+pub(super) fn request(scenario: &Scenario, futures: &Futures) -> String {
+    let Futures { now, span, entry, .. } = futures;
+    let term = entry.term.map_or(0, |term| term.0);
+    format!("{} {} {} {term}\n{}", now.0, span.0, entry.index.0, scenario.to_json())
+}
+
+/// Answers a question. Calls `send` with each part of the answer.
+pub fn simulate_futures(request: &str, send: &mut dyn FnMut(&str)) {
+    match odds(request) {
+        Ok(odds) => {
+            let mut text = String::new();
+            for seed in 1..=FUTURES {
+                write(&odds.future(seed), &mut text);
+                if seed % BATCH == 0 {
+                    send(&text);
+                    text.clear();
+                }
+            }
+        }
+        Err(why) => send(&format!("{ERROR_MARK}{why}")),
+    }
+}
+
+/// Adds a part of an answer to the results.
+pub(super) fn read_output(output: &str, futures: &mut Futures) {
+    if let Some(error) = output.strip_prefix(ERROR_MARK) {
+        futures.error = error.to_owned();
+        futures.is_running = false;
+        return;
+    }
+    futures.known.extend(output.lines().filter_map(read));
+    futures.is_running = (futures.known.len() as u64) < FUTURES;
+}
+
+fn odds(request: &str) -> Result<Odds, String> {
+    let (numbers, scenario) = request.split_once('\n').ok_or("no question")?;
+    let numbers: Vec<u64> = numbers.split(' ').filter_map(|number| number.parse().ok()).collect();
+    let [now, span, index, term] = numbers[..] else { return Err("no question".to_owned()) };
+    let scenario = Scenario::from_json(scenario).map_err(|mistakes| mistakes.to_string())?;
+    let mut events = Vec::new();
+    let mut run = Run::new(scenario.setup.clone(), scenario.moments(), &mut events);
+    while run.now() < Micros(now) {
+        run.run_until(Micros(now).min(run.now() + STRIDE), &mut events);
+        events.clear();
+    }
+    let entry = Awaited { index: Index(index), term: (term > 0).then_some(Term(term)) };
+    Ok(Odds::new(run, Micros(span), entry))
+}
+
+/// Writes a future as a line of numbers. A time span without a value is 0, and each other one is increased by 1.
+fn write(future: &Future, text: &mut String) {
+    let some = |span: Option<Micros>| span.map_or(0, |span| span.0 + 1);
+    let Future { seed, led_after, led_for, committed_after, is_lost, is_broken } = *future;
+    // Writing to a text cannot fail.
+    let _ = writeln!(
+        text,
+        "{seed} {} {} {} {} {}",
+        some(led_after),
+        led_for.0,
+        some(committed_after),
+        u8::from(is_lost),
+        u8::from(is_broken)
+    );
+}
+
+fn read(line: &str) -> Option<Future> {
+    let some = |number: u64| number.checked_sub(1).map(Micros);
+    let numbers: Vec<u64> = line.split(' ').filter_map(|number| number.parse().ok()).collect();
+    let [seed, led_after, led_for, committed_after, is_lost, is_broken] = numbers[..] else { return None };
+    Some(Future {
+        seed,
+        led_after: some(led_after),
+        led_for: Micros(led_for),
+        committed_after: some(committed_after),
+        is_lost: is_lost > 0,
+        is_broken: is_broken > 0,
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_future_is_read_as_it_was_written() {
+        let some = Future {
+            seed: 12,
+            led_after: Some(Micros::ZERO),
+            led_for: Micros(9),
+            committed_after: Some(Micros(41_000)),
+            is_lost: false,
+            is_broken: true,
+        };
+        for future in [some, Future::default(), Future { is_lost: true, ..some }] {
+            let mut text = String::new();
+            write(&future, &mut text);
+            assert_eq!(text.lines().map(read).collect::<Vec<_>>(), [Some(future)]);
+        }
+    }
+
+    #[test]
+    fn what_is_no_question_is_told_as_trouble() {
+        for wrong in ["", "1 2 3 4", "1 2 3 4\n{}", "1 2\n{\"version\":1,\"nodes\":5,\"until_ms\":1}"] {
+            let mut text = Vec::new();
+            simulate_futures(wrong, &mut |part| text.push(part.to_owned()));
+            assert!(text.len() == 1 && text[0].starts_with(ERROR_MARK), "{wrong}: {text:?}");
+        }
+    }
+}

@@ -1,0 +1,139 @@
+//! Opens files and links: finds out what they hold, and hands that to its part of the session.
+
+use mini_raft_core::scenario::link::{LinkFault, from_link, text_from_link};
+use mini_raft_core::scenario::{self, Scenario};
+
+use super::{NoticeView, PageSession, Player, Tone};
+use crate::model::fragment::{self, Fragment};
+use crate::text;
+use crate::text::share::mistakes;
+
+/// Why a link cannot be opened.
+struct LinkError {
+    cause: String,
+    details: Vec<String>,
+}
+
+impl From<String> for LinkError {
+    fn from(cause: String) -> LinkError {
+        LinkError { cause, details: Vec::new() }
+    }
+}
+
+impl PageSession {
+    /// Opens a trace, a file with progress, a lesson or a scenario. If the file has mistakes, shows them, and the
+    /// present run continues.
+    pub(super) fn open_file(&mut self, name: &str, text: &str) {
+        let player = &mut self.player;
+        if self.loader.open(name, text, player) {
+            return;
+        }
+        match self.course.merge_file(text) {
+            Some(Ok(())) => {
+                return player.notices.show(NoticeView::short(Tone::Good, text::lesson::PROGRESS_OPENED));
+            }
+            Some(Err(cause)) => return player.notices.show_file_error(name, vec![cause]),
+            None => {}
+        }
+        let opened = match is_lesson(text) {
+            true => self.course.open_own(text, 0, player),
+            false => Scenario::from_json(text).map(|scenario| player.load(scenario, None)),
+        };
+        match opened {
+            Ok(()) => player.notices.show(NoticeView::short(Tone::Plain, text::share::file_opened(name))),
+            Err(found) => player.notices.show_file_error(name, mistakes(&found)),
+        }
+    }
+
+    /// Opens the fragment of the page's URL, if it is a link to a run.
+    pub(super) fn open_link(&mut self, fragment: &str) {
+        let fragment = fragment::as_meant(fragment);
+        let Some(parsed) = fragment::parse(&fragment) else { return };
+        if let Err(LinkError { cause, details }) = self.try_link(parsed) {
+            self.library.load(0, &mut self.player);
+            self.player.set_playing(false);
+            let title = format!("The link cannot be opened: {cause}. Here is the first scenario instead.");
+            self.player.notices.show(NoticeView::new(Tone::Bad, title, details));
+        }
+    }
+
+    /// Opens the value of `break` in a link.
+    pub(super) fn open_counterexample_link(&mut self, link: &str) -> Result<(), String> {
+        let outcome = self.counterexamples.open_link(link, &mut self.player, &mut self.outbox)?;
+        self.on_counterexample(outcome);
+        Ok(())
+    }
+
+    fn try_link(&mut self, parsed: Result<Fragment<'_>, String>) -> Result<(), LinkError> {
+        let (parsed, player) = (parsed?, &mut self.player);
+        if let Some(link) = parsed.lesson {
+            return Ok(self.course.open_link(link, player)?);
+        }
+        if let Some(packed) = parsed.own {
+            let text = text_from_link(packed).map_err(|error| error.to_string())?;
+            let wrong =
+                |found| LinkError { cause: "its lesson is wrong".to_owned(), details: mistakes(&found) };
+            return self.course.open_own(&text, parsed.step, player).map_err(wrong);
+        }
+        if let Some(link) = parsed.broken {
+            self.open_counterexample_link(link)?;
+            if self.counterexample().is_some() {
+                let player = &mut self.player;
+                if parsed
+                    .moment
+                    .is_some_and(|moment| moment != player.run.now() && !player.simulate_to(moment))
+                {
+                    player.notices.show(NoticeView::short(Tone::Plain, text::share::LINK_TOO_FAR));
+                }
+                player.set_playing(parsed.plays);
+            }
+            return Ok(());
+        }
+        let Some(linked) = parsed.scenario else {
+            // An embedded page waits until the user starts playback.
+            player.set_playing(parsed.plays || parsed.panels.is_none());
+            return Ok(());
+        };
+        match scenario::library().iter().position(|builtin| builtin.stem == linked) {
+            Some(position) => self.library.load(position, player),
+            None => player.load(scenario_of_link(linked)?, None),
+        }
+        go_to_linked_moment(&parsed, player);
+        Ok(())
+    }
+}
+
+fn scenario_of_link(link: &str) -> Result<Scenario, LinkError> {
+    from_link(link).map_err(|error| match error {
+        LinkFault::Scenario(found) => {
+            LinkError { cause: "its scenario is wrong".to_owned(), details: mistakes(&found) }
+        }
+        other => other.to_string().into(),
+    })
+}
+
+/// Moves a scenario that a link has just opened to the link's moment, and says where it stands.
+fn go_to_linked_moment(link: &Fragment<'_>, player: &mut Player) {
+    player.set_playing(false);
+    let reached = link.moment.is_none_or(|moment| player.simulate_to(moment));
+    player.set_playing(link.plays);
+    let scenario = &player.run.scenario;
+    let mut lines = vec![text::share::link_stands(player.run.now(), scenario.steps.len(), link.plays)];
+    if !reached {
+        lines.push(text::share::LINK_TOO_FAR.to_owned());
+    }
+    let notice = NoticeView::new(Tone::Plain, text::share::link_opened(&scenario.name), lines);
+    if link.plays {
+        player.notices.show(notice);
+    } else {
+        player.notices.show_pause_reason(notice);
+        // The notice of a key moment is more important than the one about the link.
+        player.pause_at_key_moment();
+    }
+}
+
+/// Returns whether a file is meant to be a lesson. A file that is not even JSON is none.
+fn is_lesson(text: &str) -> bool {
+    let file = serde_json::from_str::<serde_json::Value>(text);
+    file.is_ok_and(|file| ["cards", "prediction", "tasks"].iter().any(|field| file.get(field).is_some()))
+}

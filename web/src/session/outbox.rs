@@ -1,0 +1,47 @@
+//! What the session wants the browser to do. The frame loop takes it, because the session has no I/O.
+
+/// The session's requests to the browser.
+#[derive(Default)]
+pub struct Outbox {
+    /// A file to save.
+    pub download: Option<Download>,
+    /// The next task for the worker. There is only one worker, so a task replaces the one before.
+    pub worker_task: Option<WorkerTask>,
+    /// The requests to the live cluster, in order.
+    pub requests: Vec<ClusterRequest>,
+}
+
+/// A file that is to be saved.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Download {
+    /// Its name.
+    pub name: String,
+    /// Its media type.
+    pub kind: &'static str,
+    /// The content.
+    pub text: String,
+}
+
+/// A task for the page's worker.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum WorkerTask {
+    /// Start to work on this request.
+    Start(String),
+    /// Stop.
+    Stop,
+}
+
+/// A request to a node.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct ClusterRequest {
+    /// The number, which the answer repeats.
+    pub number: u32,
+    /// The HTTP method.
+    pub method: &'static str,
+    /// The path, relative to the page.
+    pub path: String,
+    /// The body.
+    pub body: String,
+    /// The expected value of a compare-and-set. It is empty if the key must not exist. `None` for all other requests.
+    pub expected: Option<String>,
+}

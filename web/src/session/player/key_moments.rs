@@ -1,0 +1,76 @@
+//! The key moments of a scenario. Playback slows down before each, pauses there once, and shows its title. The titles
+//! describe the run of the unchanged scenario, so the moments after a change do not count.
+
+use mini_raft_core::scenario::KeyMoment;
+use mini_raft_core::time::Micros;
+
+use super::{NoticeView, Player, Tone};
+use crate::msg::Direction;
+use crate::session::run::ActiveRun;
+use crate::text;
+
+/// The key moments at which playback has paused. It does not pause there again.
+#[derive(Default)]
+pub(super) struct KeyMoments {
+    seen: Vec<Micros>,
+}
+
+impl Player {
+    /// Returns the next key moment at which playback will pause.
+    pub(in crate::session) fn next_pause(&self) -> Option<Micros> {
+        let (now, seen) = (self.run.now(), &self.key_moments.seen);
+        // The comparison with the scenario is the expensive part, so only the next moment is compared.
+        let moments = self.run.scenario.key_moments.iter().map(|moment| moment.at);
+        let next = moments.filter(|at| *at > now && !seen.contains(at)).min()?;
+        self.run.is_original_until(next).then_some(next)
+    }
+
+    /// If there is a key moment now, pauses and shows its title.
+    pub(in crate::session) fn pause_at_key_moment(&mut self) {
+        let Some(title) = present_title(&self.run) else { return };
+        let now = self.run.now();
+        self.key_moments.seen.push(now);
+        self.set_playing(false);
+        // The panels must show the notice even if no event happened at this moment.
+        self.revision += 1;
+        let line = format!("A key moment, at {}. Press play to go on.", text::moment(now));
+        self.notices.show_pause_reason(NoticeView::new(Tone::Moment, title, vec![line]));
+    }
+
+    /// Whether there is a key moment in this direction, or the run has come to its last one.
+    pub(in crate::session) fn has_key_moments(&self, direction: Direction) -> bool {
+        let run = &self.run;
+        let last = run.scenario.key_moments.iter().map(|moment| moment.at).max();
+        let has_passed_last =
+            || last.is_some_and(|last| last <= run.now()) && run.is_original_until(run.now());
+        neighbour(run, direction).is_some() || (direction == Direction::Next && has_passed_last())
+    }
+
+    /// Jumps to the next or the previous key moment, and stays at the last one.
+    pub(super) fn step_key_moment(&mut self, direction: Direction) {
+        match neighbour(&self.run, direction) {
+            Some(at) => self.run_to(at),
+            None => {
+                let lines = present_title(&self.run).into_iter().collect();
+                self.notices.show_until_play(NoticeView::new(Tone::Moment, text::moments::LAST, lines));
+            }
+        }
+    }
+}
+
+/// The key moments of the run, as far as it is the one that the scenario describes.
+fn key_moments(run: &ActiveRun) -> impl Iterator<Item = &KeyMoment> {
+    run.scenario.key_moments.iter().filter(|moment| run.is_original_until(moment.at))
+}
+
+fn present_title(run: &ActiveRun) -> Option<String> {
+    key_moments(run).find(|moment| moment.at == run.now()).map(|moment| moment.title.clone())
+}
+
+fn neighbour(run: &ActiveRun, direction: Direction) -> Option<Micros> {
+    let moments = key_moments(run).map(|moment| moment.at);
+    match direction {
+        Direction::Next => moments.filter(|at| *at > run.now()).min(),
+        Direction::Previous => moments.filter(|at| *at < run.now()).max(),
+    }
+}

@@ -1,0 +1,436 @@
+//! The player: plays the run on the screen, moves it in time, and tells the user what happens on the way.
+//!
+//! The other parts of the session move the run only through the player. The player does not know them: it lists what
+//! it has done in [`Changes`], and the session passes that on.
+
+mod announcer;
+pub(super) mod breakpoints;
+mod fading_messages;
+mod key_moments;
+mod notices;
+mod playback;
+mod stage;
+mod switch_run;
+
+use mini_raft_core::play::judge;
+use mini_raft_core::scenario::Scenario;
+use mini_raft_core::sim::{Command, Event};
+use mini_raft_core::time::Micros;
+
+pub use self::announcer::Announcer;
+pub use self::breakpoints::Breakpoints;
+use self::key_moments::KeyMoments;
+pub use self::notices::{NoticeView, Notices, Offer, Tone};
+pub use self::playback::Playback;
+pub use self::stage::StageLayout;
+pub(super) use self::switch_run::Handover;
+use self::switch_run::PreviousRun;
+use super::run::ActiveRun;
+use crate::msg::{BreakCondition, Breakpoint, PlaybackMsg};
+use crate::text;
+
+/// Simulated time that playback advances between two checks of the frame's time budget.
+pub(super) const SLICE: Micros = Micros::from_millis(4);
+/// How far [`PlaybackMsg::SkipAhead`] goes beyond the known part of the run. A longer move counts as a jump.
+const SKIP: Micros = Micros::from_millis(10_000);
+/// Number of parts of a skip. The events of a part are processed while the processor's cache still has them.
+const SKIP_PARTS: u64 = 20;
+/// Length of a step on the way to a distant moment. After each step, the number of events is checked.
+const SIMULATE_STEP: Micros = Micros::from_millis(20);
+/// Maximum number of events before such a moment, so that a stranger's link cannot block the page. An hour of usual
+/// traffic has fewer.
+pub(super) const SIMULATE_EVENTS_MAX: u64 = 2_500_000;
+
+/// The run on the screen, and its playback.
+pub struct Player {
+    /// The run on the screen.
+    pub run: ActiveRun,
+    /// Whether it plays, and how fast.
+    pub playback: Playback,
+    /// The conditions at which it pauses.
+    pub breakpoints: Breakpoints,
+    /// The positions of the nodes and the messages.
+    pub stage: StageLayout,
+    /// The notice, and the reason for a refusal.
+    pub notices: Notices,
+    /// The sentences for screen readers.
+    pub announcer: Announcer,
+    /// A number that changes whenever anything other than the present moment may have changed.
+    pub revision: u64,
+    /// How often the run has jumped to a distant moment of its branch.
+    pub jump_count: u64,
+    key_moments: KeyMoments,
+    /// Whether the user has seen the result of the scenario.
+    is_result_shown: bool,
+    previous: Option<PreviousRun>,
+    last_run_id: u64,
+    /// The number of past events at the last change of `revision`.
+    event_count: u64,
+    changes: Changes,
+}
+
+/// What the player has done since the session last asked.
+#[derive(Default)]
+pub(super) struct Changes {
+    /// Another run is on the screen.
+    pub(super) new_run: bool,
+    /// The past is another one, so numbers of events and messages mean something else.
+    pub(super) new_past: bool,
+    /// The present moment may be another one.
+    pub(super) moved: bool,
+    /// The user has gone back in time.
+    pub(super) went_back: bool,
+    /// A break-point has paused the run at the event with this number.
+    pub(super) stopped_at: Option<u64>,
+}
+
+impl Player {
+    /// Starts free play at this speed.
+    pub(super) fn new(free_play: Scenario, speed: f64) -> Player {
+        let playback = Playback::new(speed);
+        let seed = free_play.setup.seed;
+        let mut run = ActiveRun::start(free_play, Some(0), seed, playback.speed());
+        run.id = 1;
+        let mut player = Player {
+            last_run_id: run.id,
+            run,
+            playback,
+            breakpoints: Breakpoints::default(),
+            stage: StageLayout::default(),
+            notices: Notices::default(),
+            announcer: Announcer::default(),
+            revision: 0,
+            jump_count: 0,
+            key_moments: KeyMoments::default(),
+            is_result_shown: false,
+            previous: None,
+            event_count: 0,
+            changes: Changes::default(),
+        };
+        player.process_events();
+        player
+    }
+
+    pub(super) fn update(&mut self, msg: PlaybackMsg) {
+        match msg {
+            PlaybackMsg::Play => self.set_playing(true),
+            PlaybackMsg::Pause => self.set_playing(false),
+            PlaybackMsg::TogglePlay => self.set_playing(!self.is_playing()),
+            PlaybackMsg::StepForward => self.step_forward(),
+            PlaybackMsg::StepBack => self.step_back(),
+            PlaybackMsg::SetSpeed(speed) => self.playback.choose_speed(speed, &self.run),
+            PlaybackMsg::Seek { at_us } => self.seek(Micros(at_us)),
+            PlaybackMsg::RunTo { at_us } => self.run_to(Micros(at_us)),
+            PlaybackMsg::StepKeyMoment(direction) => self.step_key_moment(direction),
+            PlaybackMsg::SkipAhead => self.skip_ahead(),
+            PlaybackMsg::SetBreakpoints(list) => self.breakpoints.list = list,
+        }
+    }
+
+    /// Whether playback is running.
+    pub fn is_playing(&self) -> bool {
+        self.playback.is_playing()
+    }
+
+    /// Updates the positions of all messages, including those that were just lost.
+    pub fn place_messages(&mut self) {
+        self.stage.place_messages(self.run.world());
+    }
+
+    /// Whether the page shows something that disappears by itself: a lost message, a refusal or a notice.
+    pub fn has_expiring(&self) -> bool {
+        self.stage.has_fading() || self.notices.will_expire()
+    }
+
+    /// Removes what has been shown long enough. `wall_ms` is the current real time in milliseconds.
+    pub fn expire(&mut self, wall_ms: f64) {
+        self.stage.expire(wall_ms);
+        self.revision += u64::from(self.notices.expire(wall_ms));
+    }
+
+    /// Whether the diagram shows less of the past than after playing, because the user has jumped to this moment.
+    pub fn needs_backfill(&self) -> bool {
+        !self.is_playing() && self.run.needs_backfill()
+    }
+
+    /// Completes the past in the diagram. This takes longer than a frame, so it must wait until the page is idle.
+    pub fn backfill(&mut self) {
+        self.run.backfill();
+        self.revision += 1;
+    }
+
+    pub(super) fn set_playing(&mut self, playing: bool) {
+        self.playback.set_playing(playing);
+        if playing {
+            self.notices.dismiss_pause_notice();
+        }
+    }
+
+    pub(super) fn take_changes(&mut self) -> Changes {
+        std::mem::take(&mut self.changes)
+    }
+
+    /// Plays towards this moment, for at most one [`SLICE`]. Returns false if a recording ends before that.
+    pub(super) fn play_slice(&mut self, target: Micros) -> bool {
+        let end = (self.run.now() + SLICE).min(target);
+        self.play_to(end);
+        !self.is_playing() || self.run.now() >= end
+    }
+
+    /// Moves forward to this moment. Events on the way are announced, and may meet a break-point.
+    pub(super) fn play_to(&mut self, at: Micros) {
+        self.run.edit(|branches, events| branches.timeline_mut().seek(at, events));
+        self.process_events();
+    }
+
+    /// Moves to this moment. Events on the way are not announced, and do not stop the move.
+    pub(super) fn go_to(&mut self, at: Micros) {
+        self.jump(at);
+        self.process_silently();
+    }
+
+    /// Moves to this moment, at most to the end of the known part of the run, and pauses there.
+    pub(super) fn seek(&mut self, at: Micros) {
+        self.set_playing(false);
+        self.changes.went_back |= at < self.run.now();
+        if self.notices.current().tone == Tone::Moment {
+            // The notice was about the moment that the user leaves.
+            self.notices.dismiss();
+        }
+        self.go_to(at.min(self.run.timeline().end()).max(self.run.earliest));
+    }
+
+    /// Simulates up to this moment without stopping at break-points. Returns false if there are too many events on the
+    /// way.
+    pub(super) fn simulate_to(&mut self, moment: Micros) -> bool {
+        // A scenario opens a little after its start, and the moment may be earlier.
+        self.go_to(self.run.now().min(moment));
+        while self.run.now() < moment && self.run.event_count() < SIMULATE_EVENTS_MAX {
+            self.go_to(moment.min(self.run.now() + SIMULATE_STEP));
+        }
+        self.run.now() >= moment
+    }
+
+    /// Steps back until only `count` events are past.
+    pub(super) fn rewind_to_event(&mut self, count: u64) {
+        self.run.edit(|branches, _| {
+            let timeline = branches.timeline_mut();
+            while timeline.event_count() > count && timeline.step_back() {}
+        });
+        self.process_silently();
+    }
+
+    /// Discards the part of the run after the present moment, so that a command here begins no branch.
+    pub(super) fn discard_future(&mut self) {
+        self.run.edit(|branches, _| branches.timeline_mut().give_up_future());
+        self.enter_branch(self.run.now());
+    }
+
+    /// Executes commands as one step of undo. In the past, this begins a branch. Returns whether it did, or why a
+    /// command is impossible.
+    pub(super) fn execute(&mut self, commands: &[Command]) -> Result<bool, String> {
+        let branch = self.run.branches().current().id;
+        self.run.edit(|branches, events| branches.act(commands, events))?;
+        let begins_branch = self.run.branches().current().id != branch;
+        if begins_branch {
+            for event in self.run.pending() {
+                self.stage.observe_loss(event);
+                self.announcer.observe(event);
+            }
+            self.announcer.say(text::branches::BEGUN.to_owned());
+            self.enter_branch(self.run.last_command_at());
+        } else {
+            self.process_events();
+        }
+        Ok(begins_branch)
+    }
+
+    /// Catches up with a change of the branch from `parted_at` on that leaves the past as it is.
+    pub(super) fn enter_branch(&mut self, parted_at: Micros) {
+        self.run.enter_branch(parted_at);
+        self.after_move();
+    }
+
+    /// Catches up with a switch to a branch whose past differs from `parted_at` on.
+    pub(super) fn enter_other_past(&mut self, parted_at: Micros) {
+        self.stage.clear_fading();
+        self.playback.drop_remainder();
+        self.changes.new_past = true;
+        self.enter_branch(parted_at);
+    }
+
+    /// Announces the present moment and the leader, after a jump in time.
+    pub(super) fn announce_moment(&mut self) {
+        let leader = self.run.world().leading().map(|leader| (leader.id().0, leader.current_term().0));
+        self.announcer.say(text::branches::time_and_leader(self.run.now().0, leader));
+    }
+
+    /// Runs a search that moves through the run. If it passes the end of the scenario, the result is not shown yet.
+    pub(super) fn without_notices<T>(&mut self, search: impl FnOnce(&mut Player) -> T) -> T {
+        let (was_shown, notices) = (self.is_result_shown, self.notices.clone());
+        let found = search(self);
+        (self.is_result_shown, self.notices) = (was_shown, notices);
+        found
+    }
+
+    /// Hides the result of the scenario, because a jump has only passed its end. It is shown when the end is reached.
+    pub(super) fn postpone_result(&mut self) {
+        self.is_result_shown = false;
+        self.notices.dismiss();
+    }
+
+    fn step_forward(&mut self) {
+        self.set_playing(false);
+        self.run.edit(|branches, events| branches.timeline_mut().step_forward(events));
+        self.process_events();
+        self.announce_last_event();
+    }
+
+    fn step_back(&mut self) {
+        self.set_playing(false);
+        self.stage.clear_fading();
+        self.run.edit(|branches, _| branches.timeline_mut().step_back());
+        self.changes.went_back = true;
+        self.process_events();
+        self.announce_last_event();
+    }
+
+    fn announce_last_event(&mut self) {
+        // The announcer already has sentences for important events, such as a crash or a new leader.
+        if let Some(last) = self.run.past().events.back().filter(|_| !self.announcer.has_news()) {
+            self.announcer.say(text::event(last));
+        }
+    }
+
+    /// Jumps to a moment of the run, even after the end of its known part, and pauses there.
+    fn run_to(&mut self, at: Micros) {
+        self.notices.clear_refusal();
+        self.seek(at);
+        if self.run.now() < at && !self.run.is_recording() && !self.simulate_to(at) {
+            self.notices.refuse(text::moments::TOO_FAR);
+        }
+        self.pause_at_key_moment();
+        self.announce_moment();
+    }
+
+    /// Jumps beyond the known part of the run. Stops earlier if an event meets a break-point.
+    fn skip_ahead(&mut self) {
+        self.set_playing(false);
+        let known_until = self.run.timeline().end();
+        let first_new = if self.run.timeline().is_at_end() { self.run.event_count() } else { u64::MAX };
+        self.jump_count += u64::from(self.run.now() < known_until);
+        let result_was_shown = self.is_result_shown;
+        let hit = (1..=SKIP_PARTS).find_map(|part| {
+            self.jump(known_until + Micros(SKIP.0 * part / SKIP_PARTS));
+            let is_new = |event: &&Event| event.at > known_until || event.seq >= first_new;
+            let checks = self.run.present().checks();
+            let hit = self
+                .run
+                .pending()
+                .iter()
+                .filter(is_new)
+                .find_map(|event| self.breakpoints.hit(event, checks));
+            self.process_silently();
+            hit
+        });
+        if let Some((breakpoint, event)) = hit {
+            self.stop_at_breakpoint(&breakpoint, &event, result_was_shown);
+        }
+        self.announce_moment();
+    }
+
+    fn jump(&mut self, at: Micros) {
+        self.jump_count += u64::from(at.0.abs_diff(self.run.now().0) > SKIP.0);
+        self.stage.clear_fading();
+        self.playback.drop_remainder();
+        self.announcer.forget_committed();
+        self.run.jump(at);
+    }
+
+    /// Shows and announces the new events. If playback is running, it pauses at the first one that meets a break-point.
+    fn process_events(&mut self) {
+        let (is_playing, is_recording) = (self.is_playing(), self.run.is_recording());
+        let mut hit = None;
+        self.run.record_events(|event, checks| {
+            self.stage.observe_loss(event);
+            if is_recording {
+                self.stage.observe_arrival(event);
+            }
+            self.announcer.observe(event);
+            if is_playing && hit.is_none() {
+                hit = self.breakpoints.hit(event, checks);
+            }
+        });
+        self.after_move();
+        let result_was_shown = self.is_result_shown;
+        self.show_result();
+        if let Some((breakpoint, event)) = hit {
+            self.stop_at_breakpoint(&breakpoint, &event, result_was_shown);
+        }
+    }
+
+    fn process_silently(&mut self) {
+        self.run.record_silently();
+        self.after_move();
+        self.show_result();
+    }
+
+    fn after_move(&mut self) {
+        let count = self.run.event_count();
+        self.revision += u64::from(std::mem::replace(&mut self.event_count, count) != count);
+        // A membership change can add servers.
+        if self.stage.geometry.nodes as usize != self.run.world().machines().len() {
+            self.stage.measure(self.run.world());
+            self.revision += 1;
+        }
+        self.changes.moved = true;
+    }
+
+    /// Pauses at the event that has met a break-point, and says so. If the run has just passed the end of its scenario,
+    /// the result is shown when it gets there again.
+    fn stop_at_breakpoint(&mut self, breakpoint: &Breakpoint, event: &Event, result_was_shown: bool) {
+        self.stop_after(event);
+        self.is_result_shown = result_was_shown;
+        let tone = if breakpoint.when == BreakCondition::Broken { Tone::Bad } else { Tone::Plain };
+        let title = format!("Paused by a break-point: when {}.", text::breakpoints::label(breakpoint));
+        self.notices.show_pause_reason(NoticeView::new(tone, title, vec![text::event(event)]));
+    }
+
+    /// Pauses just after this event, which is in the past.
+    pub(super) fn stop_after(&mut self, event: &Event) {
+        self.set_playing(false);
+        let is_new = self.run.timeline().is_at_end() && !self.run.is_recording();
+        if event.seq + 1 < self.run.event_count() || event.at < self.run.now() {
+            self.go_to(Micros(event.at.0.saturating_sub(1)));
+            while self.run.event_count() <= event.seq
+                && self.run.edit(|branches, events| branches.timeline_mut().step_forward(events))
+            {
+                self.process_silently();
+            }
+            if is_new {
+                // Playback has already simulated some later events, but nobody has seen them.
+                self.discard_future();
+            }
+        }
+        self.changes.stopped_at = Some(event.seq);
+    }
+
+    /// Shows the result of a scenario once, when its end is reached.
+    fn show_result(&mut self) {
+        let until = self.run.scenario.until;
+        if self.is_result_shown || self.run.is_free_play() || self.run.now() < until {
+            return;
+        }
+        if self.run.is_recording() {
+            // Playback pauses each time it reaches the end of the recording.
+            self.set_playing(false);
+            let title = format!("The recording ends here, at {}.", text::moment(until));
+            return self.notices.show_pause_reason(NoticeView::short(Tone::Plain, title));
+        }
+        self.is_result_shown = true;
+        // What the scenario expects does not apply to a run that the user has changed.
+        let run = &self.run;
+        let verdicts = if run.is_original() { judge(&run.scenario, run.timeline()) } else { Vec::new() };
+        self.notices.show(NoticeView::of_end(text::moment(until), &verdicts));
+    }
+}

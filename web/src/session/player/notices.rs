@@ -1,0 +1,230 @@
+//! What the page tells the user: a notice, and the reason why it has refused something.
+
+use mini_raft_core::play::Verdict;
+
+use crate::msg::Msg;
+use crate::text;
+
+/// How long a notice is shown, in milliseconds. Bad news and the reason for a pause stay longer.
+const SHOWN_MS: f64 = 10_000.0;
+/// How long the reason for a refused action is shown, in milliseconds.
+const REFUSAL_MS: f64 = 8_000.0;
+/// Maximum number of lines in a notice.
+const LINES_MAX: usize = 6;
+/// Says what the user can do at the end of a scenario.
+const WHAT_NEXT: &str = "You can let the cluster run on, go back to any moment, or choose another scenario.";
+
+/// The current notice and the current refusal, and when they disappear.
+#[derive(Clone, Default)]
+pub struct Notices {
+    notice: CurrentNotice,
+    refusal: Option<String>,
+    /// When the refusal was first shown, in milliseconds of real time.
+    refused_ms: Option<f64>,
+}
+
+#[derive(Clone, Default)]
+struct CurrentNotice {
+    view: NoticeView,
+    /// Whether the notice disappears when playback continues.
+    until_play: bool,
+    /// Whether the notice has no time limit.
+    stays: bool,
+    /// When the notice was first shown, in milliseconds of real time.
+    since_ms: Option<f64>,
+}
+
+impl Notices {
+    /// The current notice.
+    pub fn current(&self) -> &NoticeView {
+        &self.notice.view
+    }
+
+    /// Why the last action was refused, if it was.
+    pub fn refusal(&self) -> Option<&str> {
+        self.refusal.as_deref()
+    }
+
+    /// Shows a notice in place of the current one.
+    pub(in crate::session) fn show(&mut self, notice: NoticeView) {
+        self.notice =
+            CurrentNotice { stays: notice.tone == Tone::Bad, view: notice, ..CurrentNotice::default() };
+    }
+
+    /// Shows a notice together with the current one, which may be just as new.
+    pub(super) fn append(&mut self, notice: NoticeView) {
+        if self.notice.view.title.is_empty() {
+            return self.show(notice);
+        }
+        self.notice.view = std::mem::take(&mut self.notice.view).and(notice);
+    }
+
+    /// Shows a notice that disappears when playback continues.
+    pub(in crate::session) fn show_until_play(&mut self, notice: NoticeView) {
+        self.show(notice);
+        self.notice.until_play = true;
+    }
+
+    /// Shows the reason for a pause. It stays until playback continues.
+    pub(in crate::session) fn show_pause_reason(&mut self, notice: NoticeView) {
+        self.show_until_play(notice);
+        self.notice.stays = true;
+    }
+
+    /// Shows why a file cannot be opened.
+    pub(in crate::session) fn show_file_error(&mut self, name: &str, why: Vec<String>) {
+        let title = format!("{name} cannot be opened. The run goes on as it was.");
+        self.show(NoticeView::new(Tone::Bad, title, why));
+    }
+
+    /// Removes the notice if it was meant only for the pause that ends now.
+    pub(in crate::session) fn dismiss_pause_notice(&mut self) {
+        if self.notice.until_play {
+            self.dismiss();
+        }
+    }
+
+    pub(in crate::session) fn dismiss(&mut self) {
+        self.notice = CurrentNotice::default();
+    }
+
+    pub(in crate::session) fn refuse(&mut self, why: impl Into<String>) {
+        self.refusal = Some(why.into());
+    }
+
+    pub(in crate::session) fn clear_refusal(&mut self) {
+        self.refusal = None;
+    }
+
+    /// Shows the refusal for its full time from now on.
+    pub(in crate::session) fn prolong_refusal(&mut self) {
+        self.refused_ms = None;
+    }
+
+    /// Whether something is shown that disappears by itself.
+    pub(super) fn will_expire(&self) -> bool {
+        self.refusal.is_some() || self.has_timed_notice()
+    }
+
+    /// Removes what has been shown long enough, and returns whether there was something. `wall_ms` is the current real
+    /// time.
+    pub(super) fn expire(&mut self, wall_ms: f64) -> bool {
+        let refusal_ends =
+            self.refusal.is_some() && wall_ms - *self.refused_ms.get_or_insert(wall_ms) > REFUSAL_MS;
+        if refusal_ends {
+            self.clear_refusal();
+        }
+        let notice_ends =
+            self.has_timed_notice() && wall_ms - *self.notice.since_ms.get_or_insert(wall_ms) > SHOWN_MS;
+        if notice_ends {
+            self.dismiss();
+        }
+        refusal_ends || notice_ends
+    }
+
+    fn has_timed_notice(&self) -> bool {
+        !self.notice.stays && !self.notice.view.title.is_empty()
+    }
+}
+
+/// A notice, which the user can close.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct NoticeView {
+    /// The tone.
+    pub tone: Tone,
+    /// The title. It is empty if there is no notice.
+    pub title: String,
+    /// The details.
+    pub lines: Vec<String>,
+    /// The actions that the user can take.
+    pub offers: Vec<Offer>,
+}
+
+/// An action that a notice offers, with one click.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Offer {
+    /// The label.
+    pub name: String,
+    /// The wishes that carry out the action, in order.
+    pub msgs: Vec<Msg>,
+}
+
+/// The tone of a notice or an event.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum Tone {
+    /// Information, or an ordinary event.
+    #[default]
+    Plain,
+    /// Success: for example, a leader is elected, or a request is done.
+    Good,
+    /// A problem: for example, a fault, a crash or a violation.
+    Bad,
+    /// A moment at which there is something to see.
+    Moment,
+}
+
+impl Tone {
+    /// Returns the value of `data-tone`.
+    pub fn name(self) -> &'static str {
+        match self {
+            Tone::Plain => "plain",
+            Tone::Good => "good",
+            Tone::Bad => "bad",
+            Tone::Moment => "moment",
+        }
+    }
+}
+
+impl NoticeView {
+    /// Creates a notice. If there are too many lines, the last one says how many are left out.
+    pub fn new(tone: Tone, title: impl Into<String>, mut lines: Vec<String>) -> NoticeView {
+        let count = lines.len();
+        if count > LINES_MAX {
+            lines.truncate(LINES_MAX - 1);
+            lines.push(format!("… and {} more", count - lines.len()));
+        }
+        NoticeView { tone, title: title.into(), lines, offers: Vec::new() }
+    }
+
+    /// Creates a notice without details.
+    pub(in crate::session) fn short(tone: Tone, title: impl Into<String>) -> NoticeView {
+        NoticeView::new(tone, title, Vec::new())
+    }
+
+    /// Adds an action to the notice.
+    pub(in crate::session) fn offering(mut self, name: String, msgs: Vec<Msg>) -> NoticeView {
+        self.offers.push(Offer { name, msgs });
+        self
+    }
+
+    /// Merges another notice into this one. Its title becomes a line.
+    pub(in crate::session) fn and(mut self, other: NoticeView) -> NoticeView {
+        self.lines.push(other.title);
+        self.lines.extend(other.lines);
+        self.offers.extend(other.offers);
+        self
+    }
+
+    /// Creates the notice at the end of a scenario.
+    pub fn of_end(end: String, verdicts: &[Verdict]) -> NoticeView {
+        let unmet = verdicts.iter().filter(|verdict| verdict.result.is_err()).count();
+        let (tone, title) = match (verdicts.len(), unmet) {
+            (0, _) => (Tone::Plain, format!("The scenario ends at {end}.")),
+            (_, 0) => (Tone::Good, format!("The scenario ends at {end}.")),
+            (all, unmet) => (
+                Tone::Bad,
+                format!("The scenario ends at {end}: {unmet} of {all} expectations did not come true."),
+            ),
+        };
+        // Fulfilled expectations are the scenario's own tests, and tell the user nothing new.
+        let failed = verdicts.iter().filter_map(|verdict| {
+            let unmet = verdict.result.as_ref().err()?;
+            Some(format!("✕ at {}: {unmet}", text::moment(verdict.at)))
+        });
+        let mut lines: Vec<String> = failed.collect();
+        if lines.is_empty() {
+            lines.push(WHAT_NEXT.to_owned());
+        }
+        NoticeView::new(tone, title, lines)
+    }
+}

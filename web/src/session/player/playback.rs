@@ -1,0 +1,106 @@
+//! Whether the run plays, and how fast: at the speed of the scenario or of the user, and slower before a key moment.
+
+use mini_raft_core::scenario::Scenario;
+use mini_raft_core::time::Micros;
+
+use crate::model::{clamp_speed, speed_before, speed_between};
+use crate::session::run::ActiveRun;
+
+/// The state of playback. Speeds are simulated seconds for each real second.
+pub struct Playback {
+    is_playing: bool,
+    /// Whether playback is paused only because a message is selected. It continues when the message is deselected.
+    is_paused_for_message: bool,
+    /// Whether playback follows the present of a live cluster.
+    pub(in crate::session) follows_live: bool,
+    speed: f64,
+    /// The user's speed in free play, kept while another scenario runs.
+    free_play_speed: f64,
+    /// A speed that the session has set by itself, until the slider shows it.
+    speed_for_slider: Option<f64>,
+    /// The fraction of a microsecond of simulated time that the last frame left over.
+    remainder_us: f64,
+}
+
+impl Playback {
+    pub(super) fn new(speed: f64) -> Playback {
+        let speed = clamp_speed(speed);
+        Playback {
+            is_playing: true,
+            is_paused_for_message: false,
+            follows_live: false,
+            speed,
+            free_play_speed: speed,
+            speed_for_slider: None,
+            remainder_us: 0.0,
+        }
+    }
+
+    pub(super) fn is_playing(&self) -> bool {
+        self.is_playing
+    }
+
+    pub(super) fn set_playing(&mut self, playing: bool) {
+        self.is_playing = playing;
+        self.follows_live &= playing;
+        self.is_paused_for_message = false;
+    }
+
+    /// Pauses for as long as a message is selected.
+    pub(in crate::session) fn pause_for_message(&mut self) {
+        self.is_paused_for_message |= std::mem::take(&mut self.is_playing);
+    }
+
+    pub(in crate::session) fn is_paused_for_message(&self) -> bool {
+        self.is_paused_for_message
+    }
+
+    pub(in crate::session) fn speed(&self) -> f64 {
+        self.speed
+    }
+
+    /// Sets the speed that the user has chosen.
+    pub(super) fn choose_speed(&mut self, speed: f64, run: &ActiveRun) {
+        self.speed = clamp_speed(speed);
+        self.speed_for_slider = None;
+        if run.is_free_play() {
+            self.free_play_speed = self.speed;
+        }
+        // Below real time, playback falls behind the cluster.
+        self.follows_live &= speed >= 1.0;
+    }
+
+    /// Sets the speed, and moves the slider to it.
+    pub(in crate::session) fn set_speed(&mut self, speed: f64) {
+        self.speed = speed;
+        self.speed_for_slider = Some(speed);
+    }
+
+    /// Takes the speed that the session has set by itself, for the slider to show.
+    pub fn take_speed_for_slider(&mut self) -> Option<f64> {
+        self.speed_for_slider.take()
+    }
+
+    /// Returns the speed at which a scenario begins: one that suits its key moments, or the user's own in free play.
+    pub(super) fn initial_speed(&self, scenario: &Scenario, library_index: Option<usize>) -> f64 {
+        let moments = scenario.key_moments.iter().map(|moment| moment.at);
+        if library_index == Some(0) { self.free_play_speed } else { speed_between(moments) }
+    }
+
+    /// Returns the simulated time for a frame of this much real time. The next key moment is `to_key_moment` away.
+    pub(in crate::session) fn frame_span(&mut self, wall_ms: f64, to_key_moment: Option<Micros>) -> Micros {
+        let speed = match to_key_moment {
+            _ if self.follows_live => 1.0,
+            Some(distance) => speed_before(distance, self.speed),
+            None => self.speed,
+        };
+        let span_us = wall_ms * 1_000.0 * speed + self.remainder_us;
+        let whole_us = span_us.floor().max(0.0);
+        self.remainder_us = span_us - whole_us;
+        Micros(whole_us as u64)
+    }
+
+    pub(super) fn drop_remainder(&mut self) {
+        self.remainder_us = 0.0;
+    }
+}

@@ -1,0 +1,130 @@
+//! Replaces the run on the screen. The previous run is kept if the user has changed it, so that a click on another
+//! scenario does not lose these changes.
+
+use mini_raft_core::scenario::Scenario;
+
+use super::{Announcer, Breakpoints, Changes, KeyMoments, NoticeView, Player, SIMULATE_EVENTS_MAX, Tone};
+use crate::msg::{Breakpoint, LibraryMsg};
+use crate::session::run::ActiveRun;
+use crate::text::branches::{KEPT, RETURN};
+
+/// A run that another one has replaced, as the user left it.
+pub(super) struct PreviousRun {
+    run: ActiveRun,
+    breakpoints: Vec<Breakpoint>,
+    speed: f64,
+    /// Whether the user has been told that it is kept.
+    is_announced: bool,
+}
+
+/// What changes with the run. By default, nothing else does.
+#[derive(Clone, Copy, Default)]
+pub(in crate::session) struct Handover {
+    /// Whether the old run is dropped even if the user has changed it.
+    pub(in crate::session) drops_old_run: bool,
+    /// Whether the break-points become the default ones.
+    pub(in crate::session) resets_breakpoints: bool,
+    /// The new speed.
+    pub(in crate::session) speed: Option<f64>,
+}
+
+impl Player {
+    /// The id of the run to which the user can return, if there is one.
+    pub fn previous_run_id(&self) -> Option<u64> {
+        self.previous.as_ref().map(|previous| previous.run.id)
+    }
+
+    /// Starts another scenario, with its own seed, speed and break-points.
+    pub(in crate::session) fn load(&mut self, scenario: Scenario, library_index: Option<usize>) {
+        let (seed, speed) = (scenario.setup.seed, self.playback.initial_speed(&scenario, library_index));
+        let handover = Handover { resets_breakpoints: true, speed: Some(speed), ..Handover::default() };
+        self.begin(ActiveRun::start(scenario, library_index, seed, speed), handover);
+    }
+
+    /// Starts the present scenario again.
+    pub(in crate::session) fn restart(&mut self, seed: u64) {
+        let (scenario, speed) = (self.run.scenario.clone(), self.playback.speed());
+        self.begin(ActiveRun::start(scenario, self.run.library_index, seed, speed), Handover::default());
+    }
+
+    /// Plays a new run.
+    pub(in crate::session) fn begin(&mut self, mut run: ActiveRun, handover: Handover) {
+        self.last_run_id += 1;
+        run.id = self.last_run_id;
+        let old = self.swap_run(run);
+        if !handover.drops_old_run {
+            self.keep_if_changed(old);
+        }
+        if handover.resets_breakpoints {
+            self.breakpoints = Breakpoints::default();
+        }
+        if let Some(speed) = handover.speed {
+            self.playback.set_speed(speed);
+        }
+        self.set_playing(true);
+        self.process_events();
+        self.announcer = Announcer::default();
+    }
+
+    /// Returns to the previous run, at the moment where the user left it, and pauses. The present run is kept in turn.
+    pub(in crate::session) fn return_to_previous(&mut self) {
+        let Some(PreviousRun { run, breakpoints, speed, .. }) = self.previous.take() else { return };
+        let old = self.swap_run(run);
+        self.keep_if_changed(old);
+        self.breakpoints.list = breakpoints;
+        self.playback.set_speed(speed);
+        self.set_playing(false);
+        self.event_count = self.run.event_count();
+        self.announcer = Announcer::default();
+        self.announce_moment();
+        self.is_result_shown = self.run.now() >= self.run.scenario.until;
+    }
+
+    /// Forgets the previous run.
+    pub(in crate::session) fn forget_previous_run(&mut self) {
+        self.previous = None;
+    }
+
+    /// Turns a run that has just begun into the saved one. Returns `None` if the text has no branches of such a run.
+    pub(in crate::session) fn restore_run(
+        &mut self,
+        scenario: Scenario,
+        seed: u64,
+        branches: &str,
+    ) -> Option<()> {
+        let run = self.run.restored(scenario, seed, branches, SIMULATE_EVENTS_MAX)?;
+        self.swap_run(run);
+        self.set_playing(false);
+        self.enter_branch(self.run.now());
+        self.is_result_shown = self.run.now() >= self.run.scenario.until;
+        Some(())
+    }
+
+    /// Tells the user once that the previous run is kept.
+    pub(in crate::session) fn announce_previous_run(&mut self) {
+        let Some(previous) = self.previous.as_mut().filter(|previous| !previous.is_announced) else { return };
+        previous.is_announced = true;
+        let notice = NoticeView::short(Tone::Plain, KEPT);
+        self.notices.append(notice.offering(RETURN.to_owned(), vec![LibraryMsg::ReturnToPrevious.into()]));
+    }
+
+    /// Puts a run on the screen, resets what belonged to the old one, and returns that.
+    fn swap_run(&mut self, run: ActiveRun) -> ActiveRun {
+        self.notices.dismiss();
+        self.notices.clear_refusal();
+        self.stage.clear_fading();
+        self.stage.measure(run.world());
+        self.playback.follows_live = false;
+        self.breakpoints.ignores_violations = false;
+        (self.key_moments, self.is_result_shown) = (KeyMoments::default(), false);
+        self.changes = Changes { new_run: true, ..Changes::default() };
+        std::mem::replace(&mut self.run, run)
+    }
+
+    fn keep_if_changed(&mut self, run: ActiveRun) {
+        if !run.is_recording() && run.was_changed() {
+            let (breakpoints, speed) = (self.breakpoints.list.clone(), self.playback.speed());
+            self.previous = Some(PreviousRun { run, breakpoints, speed, is_announced: false });
+        }
+    }
+}

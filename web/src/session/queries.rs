@@ -1,0 +1,77 @@
+//! What panels ask of the session: shortcuts to the run, and answers that need several parts.
+
+use mini_raft_core::sim::World;
+use mini_raft_core::timeline::{BranchId, Timeline};
+
+use super::cluster::commands;
+use super::{ActiveRun, Case, PageSession};
+use crate::model::past_events::Past;
+use crate::model::{MenuView, RunSource, StageView, menu_view, stage_view};
+use crate::msg::Comparison;
+
+impl PageSession {
+    /// The run on the screen.
+    pub fn run(&self) -> &ActiveRun {
+        &self.player.run
+    }
+
+    /// The world at the present moment.
+    pub fn world(&self) -> &World {
+        self.run().world()
+    }
+
+    /// The remembered events up to the present moment.
+    pub fn past(&self) -> Past<'_> {
+        self.run().past()
+    }
+
+    /// Whether the session shows a simulation, a recording or a live cluster.
+    pub fn source(&self) -> RunSource {
+        self.live.source(&self.player)
+    }
+
+    /// Whether the page shows the run of the open lesson.
+    pub fn shows_lesson(&self) -> bool {
+        self.course.lesson_of(self.run()).is_some()
+    }
+
+    /// Whether the student has not answered the question of the lesson yet, nor skipped it. Until then, the page explains
+    /// nothing.
+    pub fn has_open_question(&self) -> bool {
+        self.course.lesson_of(self.run()).is_some_and(|open| open.attempt.is_unanswered())
+    }
+
+    /// The counterexample, while its run is on the screen.
+    pub fn counterexample(&self) -> Option<&Case> {
+        self.counterexamples.case_of(self.run())
+    }
+
+    /// The comparison of the present branch with another run, and that run, if it still exists.
+    pub fn comparison(&self) -> Option<(Comparison, &Timeline)> {
+        let comparison = self.branching.comparison?;
+        let other = match comparison.branch {
+            Comparison::ALL_RULES => &self.counterexample()?.with_all_rules,
+            branch => self.run().branches().other(BranchId(branch))?,
+        };
+        Some((comparison, other))
+    }
+
+    /// Returns the view of the stage, without the moving messages.
+    pub fn stage(&self) -> StageView {
+        stage_view(self.world(), self.player.stage.geometry, self.selection.current(), self.source())
+    }
+
+    /// The menu of the selected node, while it is open.
+    pub fn menu(&self) -> Option<MenuView> {
+        let node = self.selection.node_with_menu()?;
+        let mut menu = menu_view(&self.stage(), node)?;
+        if let Some(open) = self.course.lesson_of(self.run()) {
+            for item in &mut menu.items {
+                if let Some(why_not) = open.attempt.forbids(&commands(&item.msg, self.world())) {
+                    (item.enabled, item.why_not) = (false, why_not.to_owned());
+                }
+            }
+        }
+        Some(menu)
+    }
+}

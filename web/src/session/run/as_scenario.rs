@@ -1,0 +1,116 @@
+//! Compares a run with the scenario that began it, and writes it as a scenario.
+
+use mini_raft_core::scenario::{Check, Expect, KeyMoment, Scenario, Step, limits};
+use mini_raft_core::time::Micros;
+use mini_raft_core::timeline::Timeline;
+
+use super::ActiveRun;
+use crate::text;
+
+impl ActiveRun {
+    /// Returns the description of the run. If steps of the scenario were left out, its own description no longer
+    /// applies.
+    pub fn description(&self) -> String {
+        let (left_out, added) = self.changed_steps();
+        if left_out.is_empty() {
+            self.scenario.about.clone()
+        } else {
+            text::steps::changed(&self.scenario.name, &left_out, &added)
+        }
+    }
+
+    /// Returns the run as a scenario. If the user has changed the run and named its branch, the scenario has that name.
+    pub(in crate::session) fn to_scenario(&self) -> Scenario {
+        let branch_name =
+            self.branches.current().name.clone().filter(|name| name.len() <= limits::LABEL_BYTES);
+        let scenario = scenario_of(&self.scenario, self.timeline());
+        let (left_out, added) = self.changed_steps();
+        if left_out.is_empty() && added.is_empty() {
+            return scenario;
+        }
+        let mut about = text::steps::changed(&scenario.name, &left_out, &added);
+        about.truncate(about.floor_char_boundary(limits::ABOUT_BYTES));
+        Scenario { name: branch_name.unwrap_or_else(|| scenario.name.clone()), about, ..scenario }
+    }
+
+    /// Whether the user has changed this run, in any of its branches.
+    pub(in crate::session) fn was_changed(&self) -> bool {
+        !is_untouched(&self.scenario, self.timeline()) || self.branches.others().next().is_some()
+    }
+
+    /// Whether the present branch has the settings and all steps of the scenario, and no others.
+    pub(in crate::session) fn is_original(&self) -> bool {
+        self.world().setup() == &self.scenario.setup && is_untouched(&self.scenario, self.timeline())
+    }
+
+    /// Whether the present branch matches the scenario exactly up to this moment.
+    pub(in crate::session) fn is_original_until(&self, until: Micros) -> bool {
+        is_as_written(&self.scenario, self.timeline(), until)
+    }
+
+    /// Describes the steps of the scenario that were left out, and the steps that the user has added.
+    fn changed_steps(&self) -> (Vec<String>, Vec<String>) {
+        let (scenario, timeline) = (&self.scenario, self.timeline());
+        if is_untouched(scenario, timeline) {
+            return Default::default();
+        }
+        let of_scenario: Vec<String> =
+            scenario.steps.iter().map(|step| text::steps::step(step.at, &step.command)).collect();
+        let done: Vec<String> =
+            timeline.journal().iter().map(|(at, command)| text::steps::step(*at, command)).collect();
+        let only = |these: &[String], those: &[String]| -> Vec<String> {
+            these.iter().filter(|step| !those.contains(step)).cloned().collect()
+        };
+        (only(&of_scenario, &done), only(&done, &of_scenario))
+    }
+}
+
+/// Returns a scenario that reproduces the run byte for byte. It has the setup of the run, and all steps of the scenario
+/// and of the user. If the user has changed the run, it lacks the expectations of the original scenario.
+pub(in crate::session) fn scenario_of(scenario: &Scenario, timeline: &Timeline) -> Scenario {
+    let run = timeline.present();
+    let setup = run.world().setup().clone();
+    if is_untouched(scenario, timeline) {
+        if setup == scenario.setup {
+            return scenario.clone();
+        }
+        // With another seed, the run takes another course, which the expectations and key moments do not describe.
+        return Scenario { setup, expect: Vec::new(), key_moments: Vec::new(), ..scenario.clone() };
+    }
+    let steps: Vec<Step> =
+        timeline.journal().iter().map(|(at, command)| Step { at: *at, command: command.clone() }).collect();
+    let until = steps.iter().map(|step| step.at).fold(timeline.end(), Micros::max);
+    let mut broken: Vec<String> = Vec::new();
+    for (_, violation) in run.checks().violations() {
+        if !broken.iter().any(|name| name == violation.property) {
+            broken.push(violation.property.to_owned());
+        }
+    }
+    // Violations after the present moment are not known yet.
+    let is_known = run.now() >= until;
+    let expect = is_known.then(|| Expect { at: None, checks: vec![Check::Violations(broken)] });
+    let (name, about) = (scenario.name.clone(), scenario.about.clone());
+    let is_true = |moment: &&KeyMoment| moment.at <= until && is_as_written(scenario, timeline, moment.at);
+    let key_moments = scenario.key_moments.iter().filter(is_true).cloned().collect();
+    Scenario { name, about, setup, steps, until, expect: expect.into_iter().collect(), key_moments }
+}
+
+/// Returns whether the run matches the scenario exactly up to this moment.
+fn is_as_written(scenario: &Scenario, timeline: &Timeline, until: Micros) -> bool {
+    let mut steps: Vec<&Step> = scenario.steps.iter().filter(|step| step.at <= until).collect();
+    steps.sort_by_key(|step| step.at);
+    let done = timeline.journal().iter().take_while(|(at, _)| *at <= until);
+    timeline.present().world().setup() == &scenario.setup
+        && steps.iter().map(|step| (step.at, &step.command)).eq(done.map(|(at, command)| (*at, command)))
+}
+
+/// Returns whether the user has added no step to the scenario, and left out none.
+fn is_untouched(scenario: &Scenario, timeline: &Timeline) -> bool {
+    let journal = timeline.journal();
+    // The journal is in the order of time, but a scenario need not be.
+    journal.len() == scenario.steps.len()
+        && scenario
+            .steps
+            .iter()
+            .all(|step| journal.iter().any(|(at, done)| (*at, done) == (step.at, &step.command)))
+}

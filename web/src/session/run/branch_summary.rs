@@ -1,0 +1,43 @@
+//! The summary of a whole branch, including the part after the present moment.
+
+use std::collections::VecDeque;
+
+use mini_raft_core::sim::Event;
+use mini_raft_core::time::Micros;
+
+use crate::model::{TimelineSummary, is_branch_milestone, push_bounded};
+
+/// Maximum number of events that are kept one by one: role changes, votes, crashes, and requests of the user.
+const MILESTONES_MAX: usize = 4_000;
+
+/// The summary of a branch, from its start to the latest moment that it has reached.
+#[derive(Clone, Default)]
+pub(super) struct BranchSummary {
+    /// The events that are kept one by one, including those after the present moment.
+    pub(super) milestones: VecDeque<Event>,
+    /// The summary for the timeline.
+    pub(super) timeline: TimelineSummary,
+}
+
+impl BranchSummary {
+    /// Processes an event, unless it was processed before. Events come in order.
+    pub(super) fn observe(&mut self, event: &Event) {
+        self.timeline.observe(event);
+        if is_branch_milestone(&event.kind) && self.milestones.back().is_none_or(|last| last.seq < event.seq)
+        {
+            push_bounded(&mut self.milestones, event.clone(), MILESTONES_MAX);
+        }
+    }
+
+    /// The kept events before this one.
+    pub(super) fn before(&self, seq: u64) -> impl Iterator<Item = &Event> {
+        self.milestones.iter().take_while(move |event| event.seq < seq)
+    }
+
+    /// Forgets everything from this moment on, because the run continues differently. Returns the number of the first
+    /// event that must be processed again.
+    pub(super) fn cut(&mut self, at: Micros) -> u64 {
+        while self.milestones.pop_back_if(|event| event.at >= at).is_some() {}
+        self.timeline.cut(at)
+    }
+}

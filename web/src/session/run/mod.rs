@@ -1,0 +1,277 @@
+//! The run on the screen: its scenario, its branches, and the events around the present moment.
+
+mod as_scenario;
+mod branch_summary;
+mod history;
+
+use std::collections::{BTreeMap, VecDeque};
+use std::ops::Range;
+
+use mini_raft_core::check::Checks;
+use mini_raft_core::run::Run;
+use mini_raft_core::scenario::Scenario;
+use mini_raft_core::sim::{Event, Setup, World};
+use mini_raft_core::time::Micros;
+use mini_raft_core::timeline::{BranchId, Branches, Timeline};
+
+pub(super) use self::as_scenario::scenario_of;
+use self::branch_summary::BranchSummary;
+use self::history::{EventHistory, first_wanted};
+use crate::model::TimelineSummary;
+use crate::model::past_events::Past;
+
+/// Real time between the opening of a scenario and the first election timeout, in seconds.
+const LEAD_S: f64 = 0.05;
+/// Maximum simulated time between the two, in milliseconds.
+const LEAD_MS_MAX: f64 = 20.0;
+
+/// The run on the screen. It moves when the [`Player`](super::Player) says so, and knows nothing of the user.
+pub struct ActiveRun {
+    /// A number that no other run of the session has. The player sets it.
+    pub(super) id: u64,
+    /// The scenario with which the run began.
+    pub scenario: Scenario,
+    /// The position of the scenario in the library. `None` if it comes from a file, a link or a lesson.
+    pub library_index: Option<usize>,
+    /// The seed of the random numbers.
+    pub seed: u64,
+    branches: Branches,
+    history: EventHistory,
+    /// Events that are not in the history yet. The buffer is reused, to avoid allocations.
+    pending: Vec<Event>,
+    /// The earliest moment to which the user can go back.
+    pub(super) earliest: Micros,
+}
+
+impl ActiveRun {
+    /// Takes over a run that has begun. `events` are its events so far.
+    pub(super) fn new(scenario: Scenario, timeline: Timeline, events: Vec<Event>) -> ActiveRun {
+        // A recording has no states from before the first reports of its nodes.
+        let run = timeline.present();
+        let earliest = if run.world().record().is_some() { run.now() } else { Micros::ZERO };
+        ActiveRun {
+            id: 0,
+            seed: scenario.setup.seed,
+            scenario,
+            library_index: None,
+            branches: Branches::new(timeline),
+            history: EventHistory::default(),
+            pending: events,
+            earliest,
+        }
+    }
+
+    /// Starts a scenario, and advances it to shortly before the first election timeout or the first step, so that
+    /// nobody has to wait for them at this speed.
+    pub(super) fn start(
+        scenario: Scenario,
+        library_index: Option<usize>,
+        seed: u64,
+        speed: f64,
+    ) -> ActiveRun {
+        let mut events = Vec::new();
+        let setup = Setup { seed, ..scenario.setup.clone() };
+        let mut timeline = Timeline::new(setup, scenario.moments(), &mut events);
+        let machines = timeline.present().world().machines();
+        let first_timeout = machines
+            .iter()
+            .filter_map(|machine| Some(machine.to_world(machine.node()?.election_timer()?.deadline)))
+            .min();
+        let first_step = scenario.steps.iter().map(|step| step.at).min();
+        let lead = Micros::from_millis_f64((LEAD_S * 1_000.0 * speed).min(LEAD_MS_MAX));
+        if let Some(at) = [first_timeout, first_step].into_iter().flatten().min() {
+            timeline.seek(at - lead, &mut events);
+        }
+        ActiveRun { library_index, seed, ..ActiveRun::new(scenario, timeline, events) }
+    }
+
+    /// Returns this run with the branches that [`Branches::save`] has written, each with at most so many events.
+    /// [`ActiveRun::enter_branch`] must follow.
+    pub(super) fn restored(
+        &self,
+        scenario: Scenario,
+        seed: u64,
+        saved: &str,
+        events_max: u64,
+    ) -> Option<ActiveRun> {
+        let setup = Setup { seed, ..scenario.setup.clone() };
+        let mut summaries: BTreeMap<BranchId, BranchSummary> = BTreeMap::new();
+        let observe = |branch, event: &Event| summaries.entry(branch).or_default().observe(event);
+        let branches = self.branches.restore(&setup, saved, events_max, observe)?;
+        let history = EventHistory::of_branches(summaries.into_iter().collect());
+        Some(ActiveRun { scenario, seed, branches, history, pending: Vec::new(), ..*self })
+    }
+
+    /// A number that no other run of the session has.
+    pub fn id(&self) -> u64 {
+        self.id
+    }
+
+    /// Whether this is free play: the first scenario of the library, which has no end and no speed of its own.
+    pub fn is_free_play(&self) -> bool {
+        self.library_index == Some(0)
+    }
+
+    /// Whether these are events of a real cluster, recorded or live, instead of a simulation.
+    pub fn is_recording(&self) -> bool {
+        self.world().record().is_some()
+    }
+
+    /// All branches.
+    pub fn branches(&self) -> &Branches {
+        &self.branches
+    }
+
+    /// The present branch.
+    pub fn timeline(&self) -> &Timeline {
+        self.branches.timeline()
+    }
+
+    /// The run at the present moment, with its checks and its metrics.
+    pub fn present(&self) -> &Run {
+        self.timeline().present()
+    }
+
+    /// The world at the present moment.
+    pub fn world(&self) -> &World {
+        self.present().world()
+    }
+
+    /// The present moment.
+    pub fn now(&self) -> Micros {
+        self.present().now()
+    }
+
+    /// The number of events up to the present moment.
+    pub fn event_count(&self) -> u64 {
+        self.timeline().event_count()
+    }
+
+    /// The remembered events up to the present moment.
+    pub fn past(&self) -> Past<'_> {
+        Past { events: self.history.past(), important: self.history.important() }
+    }
+
+    /// The next known events after the present moment, as far as they are remembered.
+    pub(super) fn future(&self) -> &VecDeque<Event> {
+        self.history.future()
+    }
+
+    /// The remembered role changes, votes, crashes and requests of the whole branch, including those after the present
+    /// moment.
+    pub fn branch_milestones(&self) -> &VecDeque<Event> {
+        &self.history.summary().milestones
+    }
+
+    /// The summary of the present branch, for the timeline.
+    pub fn timeline_summary(&self) -> &TimelineSummary {
+        &self.history.summary().timeline
+    }
+
+    /// The positions of the future steps in the journal.
+    pub(super) fn later_steps(&self) -> Range<usize> {
+        self.present().journal().len()..self.timeline().journal().len()
+    }
+
+    /// The time of the user's last commands, or the present moment if there are none.
+    pub(super) fn last_command_at(&self) -> Micros {
+        self.present().last_deed().map_or(self.now(), |last| last.at)
+    }
+
+    /// Moves or changes the branches. The events that `change` produces are pending, until one of
+    /// [`ActiveRun::record_events`], [`ActiveRun::record_silently`] and [`ActiveRun::enter_branch`] takes them.
+    pub(super) fn edit<T>(&mut self, change: impl FnOnce(&mut Branches, &mut Vec<Event>) -> T) -> T {
+        change(&mut self.branches, &mut self.pending)
+    }
+
+    /// Moves to a moment, however far away. The events that the history lacks there are then pending.
+    pub(super) fn jump(&mut self, at: Micros) {
+        let timeline = self.branches.timeline_mut();
+        match self.history.reaches(at) {
+            true => timeline.seek(at, &mut self.pending),
+            false => timeline.revisit(at, &mut self.pending),
+        }
+    }
+
+    /// The events that are not in the history yet.
+    pub(super) fn pending(&self) -> &[Event] {
+        &self.pending
+    }
+
+    /// Adds the pending events to the history. Calls `passed` with each event that becomes past.
+    pub(super) fn record_events(&mut self, mut passed: impl FnMut(&Event, &Checks)) {
+        self.history.extend(self.pending.drain(..));
+        let count = self.event_count();
+        self.history.close_gap(count);
+        if let Some(first) = self.history.gap(count) {
+            self.replay_from(first);
+        }
+        let checks = self.branches.timeline().present().checks();
+        self.history.move_to(count, |event| passed(event, checks));
+    }
+
+    /// Adds the pending events to the history, as fast as possible.
+    pub(super) fn record_silently(&mut self) {
+        let count = self.event_count();
+        self.history.fast_forward(&mut self.pending, count);
+        self.record_events(|_, _| ());
+    }
+
+    /// Updates the history after a switch to another branch, or after a change of this one from `parted_at` on.
+    pub(super) fn enter_branch(&mut self, parted_at: Micros) {
+        let first = self.history.enter(self.branches.current().id, parted_at);
+        self.forget_deleted_branches();
+        self.pending.clear();
+        self.replay_from(first);
+    }
+
+    /// Deletes a branch, unless it is the present one.
+    pub(super) fn delete_branch(&mut self, id: BranchId) {
+        self.branches.delete(id);
+        self.forget_deleted_branches();
+    }
+
+    /// Whether the diagram shows less of the past than after playing, because the user has jumped to this moment.
+    pub(super) fn needs_backfill(&self) -> bool {
+        self.history.backfill_from().is_some()
+    }
+
+    /// Completes the past in the diagram. This takes longer than a frame.
+    pub(super) fn backfill(&mut self) {
+        if let Some(first) = self.history.backfill_from() {
+            self.replay_from(first);
+        }
+    }
+
+    fn forget_deleted_branches(&mut self) {
+        let others: Vec<BranchId> = self.branches.others().map(|(branch, _)| branch.id).collect();
+        self.history.retain(|id| others.contains(&id));
+    }
+
+    /// Replays the past, from this event on or from an earlier one.
+    fn replay_from(&mut self, first: u64) {
+        let count = self.event_count();
+        let first = first.min(first_wanted(count));
+        self.branches.timeline_mut().recall(first, &mut self.pending);
+        self.history.fill(first, count, self.pending.drain(..));
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use mini_raft_core::scenario::library;
+
+    use super::*;
+    use crate::model::SPEED_DEFAULT;
+
+    /// At the initial speed, the page shows the election of a leader within two seconds of real time.
+    #[test]
+    fn a_new_visitor_sees_an_election_within_two_seconds() {
+        let scenario = library()[0].scenario();
+        let seed = scenario.setup.seed;
+        let mut run = ActiveRun::start(scenario, Some(0), seed, SPEED_DEFAULT);
+        assert!(run.world().leader().is_none(), "it opens after the election");
+        run.jump(run.now() + Micros((2_000_000.0 * SPEED_DEFAULT) as u64));
+        assert!(run.world().leader().is_some(), "no leader within two seconds");
+    }
+}

@@ -1,0 +1,296 @@
+//! The selection, and its moves: to a neighbour, from an event to its cause or its effect, and back.
+
+mod find_event;
+mod last_change;
+
+use mini_raft_core::raft::{Fact, NodeId, RoleName};
+use mini_raft_core::sim::{Event, EventKind, World};
+use mini_raft_core::time::Micros;
+
+use self::find_event::find_event;
+use self::last_change::last_change;
+use super::player::{Changes, NoticeView, Player, Tone};
+use super::run::ActiveRun;
+use crate::model::is_listed;
+use crate::model::past_events::Past;
+use crate::model::related_events::{EFFECT, reason, related};
+use crate::msg::{Direction, EventFilter, Follow, Selection, SelectionMsg};
+use crate::text;
+
+/// Maximum number of selections to which the user can go back.
+const TRAIL_MAX: usize = 100;
+/// Number of known future events among which effects are searched.
+const EFFECTS_WITHIN: usize = 500;
+
+pub(super) const NO_CAUSE: &str = "Nothing that is remembered led to it: it begins here.";
+const NO_EFFECT: &str = "Nothing has come of it yet.";
+pub(super) const FORGOTTEN_FIELD: &str =
+    "This changed last longer ago than is remembered, or has not changed since the beginning.";
+
+/// What is selected, and how the user got there.
+#[derive(Default)]
+pub struct SelectionState {
+    current: Selection,
+    /// The previous selections on the way from event to event, the latest last.
+    trail: Vec<Selection>,
+    is_menu_open: bool,
+}
+
+impl SelectionState {
+    /// What is selected.
+    pub fn current(&self) -> Selection {
+        self.current
+    }
+
+    /// Calls `look` with the remembered events. If an event is selected and playback is paused, these include the next
+    /// known events, because the selected event may have led to them.
+    pub fn with_known_events<T>(&self, player: &Player, look: impl FnOnce(Past<'_>) -> T) -> T {
+        let (past, future) = (player.run.past(), player.run.future());
+        if player.is_playing() || future.is_empty() || !matches!(self.current, Selection::Event(_)) {
+            return look(past);
+        }
+        let events = past.events.iter().chain(future.iter().take(EFFECTS_WITHIN)).cloned().collect();
+        look(Past { events: &events, ..past })
+    }
+
+    /// The node whose menu is open.
+    pub(super) fn node_with_menu(&self) -> Option<u32> {
+        let Selection::Node(node) = self.current else { return None };
+        self.is_menu_open.then_some(node)
+    }
+
+    /// `filter` is that of the list of events.
+    pub(super) fn update(&mut self, msg: SelectionMsg, player: &mut Player, filter: EventFilter) {
+        match msg {
+            SelectionMsg::Select(selection) => self.navigate_to(selection, player),
+            SelectionMsg::Follow(follow) => self.follow(follow, player),
+            SelectionMsg::StepMessage(direction) => self.step_message(direction, player),
+            SelectionMsg::CloseMenu => self.close_menu(),
+            SelectionMsg::JumpToEvent { at_us, event } => {
+                player.seek(Micros(at_us));
+                self.forget_vanished_message(player);
+                self.extend_trail(Selection::Event(event));
+                self.select(Selection::Event(event), player);
+            }
+            SelectionMsg::StepEvent(direction) => {
+                let event = self.step_to(direction, player, |event| is_listed(event, filter));
+                if let Some(event) = event.and_then(|event| player.run.past().event(event)) {
+                    player.announcer.say(text::event(event));
+                }
+            }
+        }
+    }
+
+    /// Drops a selection that has lost its meaning, and selects the event at which a break-point has paused the run.
+    pub(super) fn on_changes(&mut self, changes: &Changes, player: &mut Player) {
+        let survives_new_past = matches!(self.current, Selection::Node(_) | Selection::Link { .. });
+        if changes.new_run || (changes.new_past && !survives_new_past) {
+            self.select(Selection::Nothing, player);
+        }
+        if changes.new_run || changes.new_past {
+            self.trail.clear();
+        }
+        if changes.moved {
+            self.forget_vanished_message(player);
+        }
+        if let Some(event) = changes.stopped_at {
+            self.select(Selection::Event(event), player);
+        }
+    }
+
+    /// Selects an object. Playback pauses for as long as a message is selected.
+    pub(super) fn select(&mut self, selection: Selection, player: &mut Player) {
+        // A lost message stays on the stage for a moment. Selecting it there selects the event that ended it.
+        self.current = match selection {
+            Selection::Message(id) if player.run.world().flight(id).is_none() => {
+                player.run.past().end_of(id).map_or(selection, |event| Selection::Event(event.seq))
+            }
+            selection => selection,
+        };
+        self.is_menu_open = matches!(self.current, Selection::Node(_));
+        match self.current {
+            Selection::Message(_) => player.playback.pause_for_message(),
+            _ if player.playback.is_paused_for_message() => player.set_playing(true),
+            _ => {}
+        }
+    }
+
+    pub(super) fn close_menu(&mut self) {
+        self.is_menu_open = false;
+    }
+
+    /// Jumps to the next or the previous event that changes the course of the run, and describes it.
+    pub(super) fn step_to_turning_point(&mut self, direction: Direction, player: &mut Player) {
+        let Some(event) = self.step_to(direction, player, is_turning_point) else {
+            // This is no fault of the user, so it is not shown as a refusal.
+            player.notices.clear_refusal();
+            let title = text::moments::nothing_happens(direction);
+            return player.notices.show_until_play(NoticeView::short(Tone::Plain, title));
+        };
+        if let Some(sentence) = player.run.past().event(event).map(text::event) {
+            player.notices.show_pause_reason(NoticeView::short(Tone::Moment, text::capital(sentence)));
+        }
+    }
+
+    /// Moves to the next or the previous event for which `is_wanted` returns true, and selects it. Returns its number.
+    pub(super) fn step_to(
+        &mut self,
+        direction: Direction,
+        player: &mut Player,
+        is_wanted: impl Fn(&Event) -> bool,
+    ) -> Option<u64> {
+        player.notices.clear_refusal();
+        player.set_playing(false);
+        let Some((at, event)) = find_event(player, direction, self.event_here(&player.run), is_wanted) else {
+            player.notices.refuse(text::branches::no_such_event(direction));
+            return None;
+        };
+        player.go_to(at);
+        self.select(Selection::Event(event), player);
+        Some(event)
+    }
+
+    /// Returns the selected event if the run is at its moment.
+    pub(super) fn event_here(&self, run: &ActiveRun) -> Option<u64> {
+        let Selection::Event(event) = self.current else { return None };
+        let is_here = |known: &&Event| known.at == run.now() || known.seq + 1 == run.event_count();
+        run.past().event(event).filter(is_here).map(|known| known.seq)
+    }
+
+    /// Selects an object, so that the user can go back. For an event in the known future, moves to its moment.
+    fn navigate_to(&mut self, selection: Selection, player: &mut Player) {
+        self.extend_trail(selection);
+        if let Selection::Event(event) = selection
+            && let Some(later) = player.run.future().iter().find(|later| later.seq == event)
+        {
+            player.seek(later.at);
+        }
+        self.select(selection, player);
+    }
+
+    fn forget_vanished_message(&mut self, player: &mut Player) {
+        if let Selection::Message(id) = self.current
+            && player.run.world().flight(id).is_none()
+        {
+            self.select(Selection::Nothing, player);
+        }
+    }
+
+    fn step_message(&mut self, direction: Direction, player: &mut Player) {
+        let selected = if let Selection::Message(id) = self.current { Some(id) } else { None };
+        let Some(id) = message_beside(player.run.world(), selected, direction) else { return };
+        self.select(Selection::Message(id), player);
+        if let Some(style) = player.stage.message_style(player.run.world(), id) {
+            player.announcer.say(style.label);
+        }
+    }
+
+    fn follow(&mut self, follow: Follow, player: &mut Player) {
+        player.notices.clear_refusal();
+        let found = match follow {
+            Follow::Cause => self.find_from_its_moment(player, SelectionState::cause).ok_or(NO_CAUSE),
+            Follow::Effect => self.find_from_its_moment(player, SelectionState::effect).ok_or(NO_EFFECT),
+            Follow::Field(field) => {
+                let event = last_change(player.run.world(), player.run.past(), field);
+                event.map(|event| event.seq).ok_or(FORGOTTEN_FIELD)
+            }
+            Follow::Back => {
+                if let Some(before) = self.trail.pop() {
+                    self.select(before, player);
+                }
+                return;
+            }
+        };
+        match found {
+            Ok(event) => self.navigate_to(Selection::Event(event), player),
+            Err(why) => player.notices.refuse(why),
+        }
+    }
+
+    /// Returns the event that caused the selected one, or that explains the state of the selected node. If
+    /// nothing is selected, it explains the state of the leader.
+    fn cause(&self, player: &Player) -> Option<u64> {
+        let world = player.run.world();
+        let node = match self.current {
+            Selection::Nothing => world.leader()?,
+            Selection::Node(node) => NodeId(node),
+            _ => return self.first_related(player, |how| how != EFFECT),
+        };
+        reason(world, player.run.past(), world.machine(node)?).map(|event| event.seq)
+    }
+
+    /// Returns the first effect of the selection.
+    fn effect(&self, player: &Player) -> Option<u64> {
+        self.first_related(player, |how| how == EFFECT)
+    }
+
+    fn first_related(&self, player: &Player, is_wanted: impl Fn(&str) -> bool) -> Option<u64> {
+        self.with_known_events(player, |past| {
+            let related = related(player.run.world(), past, self.current);
+            related.into_iter().find(|(how, _)| is_wanted(how)).map(|(_, event)| event.seq)
+        })
+    }
+
+    /// Returns the event that `find` finds for the selection: its cause or its effect. If the selected event is so old
+    /// that the events around it are forgotten, moves back to its moment to search there.
+    fn find_from_its_moment(
+        &self,
+        player: &mut Player,
+        find: fn(&SelectionState, &Player) -> Option<u64>,
+    ) -> Option<u64> {
+        if let known @ Some(_) = find(self, player) {
+            return known;
+        }
+        let Selection::Event(event) = self.current else { return None };
+        let past = player.run.past();
+        let first = past.events.front().map_or(0, |event| event.seq);
+        let at = past.important.event(event).filter(|_| event < first)?.at;
+        let here = player.run.now();
+        player.seek(at);
+        let found = find(self, player);
+        if found.is_none() {
+            player.seek(here);
+        }
+        found
+    }
+
+    /// Remembers the current selection if an event is selected next.
+    fn extend_trail(&mut self, next: Selection) {
+        match next {
+            Selection::Event(_) if next != self.current => {
+                if self.trail.len() == TRAIL_MAX {
+                    self.trail.remove(0);
+                }
+                self.trail.push(self.current);
+            }
+            Selection::Event(_) => {}
+            // Selecting anything other than an event ends the trail.
+            _ => self.trail.clear(),
+        }
+    }
+}
+
+/// Returns the next or the previous message in flight. After the last one comes the first. If this message is not in
+/// flight, returns the first.
+pub(super) fn message_beside(world: &World, id: Option<u64>, direction: Direction) -> Option<u64> {
+    let ids: Vec<u64> = world.flights().map(|flight| flight.id).collect();
+    let here = ids.iter().position(|other| Some(*other) == id);
+    let count = ids.len();
+    let beside = match (here, direction) {
+        (None, _) => 0,
+        (Some(here), Direction::Next) => (here + 1) % count,
+        (Some(here), Direction::Previous) => (here + count - 1) % count,
+    };
+    ids.get(beside).copied()
+}
+
+/// Returns whether this event changes the course of the run: a new leader, a crash, a restart or a violation.
+fn is_turning_point(event: &Event) -> bool {
+    matches!(
+        event.kind,
+        EventKind::Fact(Fact::RoleChanged { to: RoleName::Leader, .. })
+            | EventKind::Crash { .. }
+            | EventKind::Restart { .. }
+            | EventKind::Violation(_)
+    )
+}

@@ -1,0 +1,180 @@
+//! The form with the settings of a run, and the scenario that it produces.
+
+use mini_raft_core::scenario::{Mistakes, Scenario, limits};
+
+use super::course::Course;
+use super::player::Player;
+use crate::text;
+use crate::text::settings::SETTINGS;
+
+/// The settings form.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct SettingsView {
+    /// The value of each setting, in the order of the form, and then the names of the rules that are left out.
+    pub values: Vec<String>,
+    /// The error message of each setting, or an empty text.
+    pub faults: Vec<String>,
+    /// The error message that belongs to no setting of the form, or an empty text.
+    pub error: String,
+}
+
+impl SettingsView {
+    /// Restarts the scenario with the typed settings. If they are invalid, the form keeps them, with their errors.
+    pub(super) fn apply(&mut self, typed: Vec<String>, player: &mut Player, course: &mut Course) {
+        if player.run.is_recording() {
+            return player.notices.refuse(text::record::READ_ONLY);
+        }
+        let mut scenario = player.run.scenario.clone();
+        scenario.setup.seed = player.run.seed;
+        let scenario = match with_settings(&scenario, typed) {
+            Ok(scenario) => scenario,
+            Err(refused) => return *self = refused,
+        };
+        if !course.begin_task_with(&scenario.setup, player) {
+            let speed = player.playback.speed();
+            player.load(scenario, None);
+            // For the user it is still the same scenario, so it keeps the speed.
+            player.playback.set_speed(speed);
+        }
+    }
+}
+
+/// Returns the form with the settings of a scenario.
+pub(super) fn settings_view(scenario: &Scenario) -> SettingsView {
+    let mut values = scenario.values_at(SETTINGS.iter().map(|setting| setting.place));
+    values.extend(scenario.setup.without.iter().map(|rule| rule.name().to_owned()));
+    SettingsView { values, faults: vec![String::new(); SETTINGS.len()], error: String::new() }
+}
+
+/// Returns the scenario with the typed settings, or the form with an error message for each wrong one.
+fn with_settings(scenario: &Scenario, typed: Vec<String>) -> Result<Scenario, SettingsView> {
+    let places = SETTINGS.iter().map(|setting| setting.place);
+    match scenario.with_values(places.zip(typed.iter().map(String::as_str))) {
+        Ok(mut other) => {
+            other.setup.without =
+                typed.iter().skip(SETTINGS.len()).filter_map(|name| name.parse().ok()).collect();
+            if other.setup != scenario.setup {
+                // The expectations and key moments describe the run with the old settings.
+                other.expect.clear();
+                other.key_moments.clear();
+                other.about = format!("{}, with other settings than its own.", text::scenario(&other.name));
+                let name =
+                    format!("{}, changed", other.name.strip_suffix(", changed").unwrap_or(&other.name));
+                if name.len() <= limits::LABEL_BYTES {
+                    other.name = name;
+                }
+            }
+            Ok(other)
+        }
+        Err(mistakes) => Err(refused(typed, mistakes)),
+    }
+}
+
+fn refused(values: Vec<String>, mistakes: Mistakes) -> SettingsView {
+    let mut view = SettingsView { values, faults: vec![String::new(); SETTINGS.len()], error: String::new() };
+    for mistake in mistakes.0 {
+        // A mistake that concerns both ends of a range is shown at the first one.
+        let of = |place: &str| !mistake.place.is_empty() && place.starts_with(&mistake.place);
+        match SETTINGS.iter().position(|setting| of(setting.place)) {
+            Some(field) => view.faults[field] = mistake.problem,
+            None if view.error.is_empty() => {
+                view.error = format!("The scenario's steps are impossible with these settings: {mistake}");
+            }
+            None => {}
+        }
+    }
+    view
+}
+
+#[cfg(test)]
+mod tests {
+    use mini_raft_core::raft::Rule;
+
+    use super::*;
+    use crate::msg::{Msg, PlaybackMsg};
+    use crate::session::tests::{play_until, session};
+
+    fn scenario() -> Scenario {
+        let text = r#"{"version":1,"name":"mine","nodes":5,"until_ms":9,
+            "steps":[{"at_ms":1,"do":"crash","node":"node-4"}],"expect":[{"leader":false}]}"#;
+        Scenario::from_json(text).expect("it is right")
+    }
+
+    fn typed(place: &str, value: &str) -> Result<Scenario, SettingsView> {
+        let mut values = settings_view(&scenario()).values;
+        let field = SETTINGS.iter().position(|setting| setting.place == place).expect("a setting");
+        value.clone_into(&mut values[field]);
+        with_settings(&scenario(), values)
+    }
+
+    /// Servers that are far apart need longer timers, and only a new run can have them.
+    #[test]
+    fn longer_timers_solve_the_task_with_slow_messages() {
+        let mut session = session();
+        session.update(Msg::OpenLink("#lesson=4.6".to_owned()));
+        let mut values = session.settings.values.clone();
+        for (value, setting) in values.iter_mut().zip(SETTINGS.iter()) {
+            if setting.place.contains("election_timeout") {
+                value.push('0');
+            }
+        }
+        session.update(Msg::ApplySettings(values));
+        session.update(PlaybackMsg::Play);
+        play_until(&mut session, "it is solved", |session| session.progress().solved == [1]);
+    }
+
+    #[test]
+    fn every_setting_has_a_value_and_what_was_not_changed_stays() {
+        let view = settings_view(&scenario());
+        assert!(view.values.iter().all(|value| !value.is_empty()), "{view:?}");
+        assert_eq!(with_settings(&scenario(), view.values), Ok(scenario()));
+    }
+
+    #[test]
+    fn what_was_typed_begins_another_run() {
+        let other = typed("nodes", "7").expect("seven are allowed");
+        assert_eq!((other.setup.nodes, other.name.as_str(), other.expect.len()), (7, "mine, changed", 0));
+    }
+
+    #[test]
+    fn rules_are_left_out_and_kept_again() {
+        let mut values = settings_view(&scenario()).values;
+        values.push(Rule::LogUpToDate.name().to_owned());
+        let without = with_settings(&scenario(), values).expect("it is a rule");
+        assert_eq!(without.setup.without, [Rule::LogUpToDate]);
+        let mut values = settings_view(&without).values;
+        assert_eq!(values.pop().as_deref(), Some("log-up-to-date"));
+        let again = with_settings(&without, values).expect("all are right");
+        assert!(again.setup.without.is_empty() && again.setup == scenario().setup);
+    }
+
+    #[test]
+    fn the_limits_are_as_the_form_says() {
+        for (place, good, bad) in [
+            ("nodes", ["5", "9"], ["0", "10"]),
+            ("config.election_timeout_ms[0]", ["51", "300"], ["50", "301"]),
+            ("config.election_timeout_ms[1]", ["150", "3600000"], ["149", "3600001"]),
+            ("config.heartbeat_ms", ["1", "149"], ["0.9", "150"]),
+            ("disk.sync_ms[0]", ["0", "2"], ["-1", "3"]),
+            ("disk.sync_ms[1]", ["0.5", "3600000"], ["0.4", "3600001"]),
+            ("config.max_entries_per_append", ["1", "10000"], ["0", "10001"]),
+            ("config.max_inflight", ["1", "10000"], ["0", "10001"]),
+            ("config.snapshot_every", ["0", "1000"], ["-1", "x"]),
+        ] {
+            for value in good {
+                assert!(typed(place, value).is_ok(), "{place} {value}");
+            }
+            for value in bad {
+                let view = typed(place, value).expect_err(value);
+                assert_eq!(view.error, "", "{place} {value}: it is said beside a field");
+                assert_eq!(view.faults.iter().filter(|fault| !fault.is_empty()).count(), 1, "{view:?}");
+            }
+        }
+    }
+
+    #[test]
+    fn what_the_steps_need_is_said_too() {
+        let view = typed("nodes", "3").expect_err("a step crashes the fifth");
+        assert!(view.error.contains("these settings: steps[0].node: "), "{}", view.error);
+    }
+}

@@ -1,0 +1,127 @@
+//! Shares a run as a link, saves it as a file, and runs its edited script.
+
+mod export;
+
+use mini_raft_core::scenario::link::{TooLong, to_link};
+use mini_raft_core::scenario::{self, Scenario, limits};
+
+use self::export::{rust_test, shiviz, slug, trace};
+use super::counterexample::Counterexamples;
+use super::library::Library;
+use super::outbox::{Download, Outbox};
+use super::player::Player;
+use super::run::ActiveRun;
+use crate::model::fragment;
+use crate::msg::{FileFormat, ShareMsg};
+use crate::text;
+
+/// Maximum number of events in an export that lists them. More would fill the memory.
+const EXPORT_EVENTS_MAX: u64 = 500_000;
+
+/// The content of the share dialog.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct ShareView {
+    /// The URL fragment of the link, `#s=1.…`. It is empty if the run is too long for a link.
+    pub fragment: String,
+    /// Why there is no link, or why a file cannot be saved. Otherwise empty.
+    pub error: String,
+    /// The moment to which the link leads, in words.
+    pub moment: String,
+    /// The number of nodes. It determines the height of an embedded page, which shows a log for each node.
+    pub nodes: usize,
+    /// The run as a scenario file.
+    pub script: String,
+    /// The mistakes in the edited scenario.
+    pub faults: Vec<String>,
+}
+
+impl ShareView {
+    pub(super) fn update(
+        &mut self,
+        msg: ShareMsg,
+        player: &mut Player,
+        library: &Library,
+        counterexamples: &Counterexamples,
+        outbox: &mut Outbox,
+    ) {
+        match msg {
+            ShareMsg::Refresh | ShareMsg::Save(_) if player.run.is_recording() => {
+                *self = ShareView { error: text::record::NO_SCENARIO.to_owned(), ..ShareView::default() };
+            }
+            ShareMsg::Refresh => *self = ShareView::of(&player.run, library, counterexamples),
+            ShareMsg::Save(format) => match file(&player.run, format) {
+                Some(file) => outbox.download = Some(file),
+                None => self.error = text::share::TOO_MANY_EVENTS.to_owned(),
+            },
+            // Mistakes are shown beside the text, and the present run continues.
+            ShareMsg::RunScript(script) => match Scenario::from_json(&script) {
+                Ok(scenario) => player.load(scenario, None),
+                Err(mistakes) => self.faults = text::share::mistakes(&mistakes),
+            },
+        }
+    }
+
+    fn of(run: &ActiveRun, library: &Library, counterexamples: &Counterexamples) -> ShareView {
+        let (scenario, is_cut) = scenario_to_share(run);
+        let moment = run.now().min(limits::SPAN);
+        let mut share = ShareView {
+            script: scenario.to_file(),
+            moment: text::moment(moment),
+            nodes: run.world().machines().len(),
+            error: if is_cut { text::share::ONLY_AN_HOUR.to_owned() } else { String::new() },
+            ..ShareView::default()
+        };
+        // A scenario beyond the limits could not be opened again.
+        match (Scenario::from_json(&share.script), link_of(&scenario, library)) {
+            (Err(mistakes), _) => share.error = text::share::beyond_limits(&text::share::mistakes(&mistakes)),
+            (_, Err(too_long)) => share.error = text::share::too_long(too_long),
+            (Ok(_), Ok(link)) => share.fragment = fragment::link(&link, moment),
+        }
+        // The link to an unchanged counterexample opens its explanation, too.
+        if let Some(case) =
+            counterexamples.case_of(run).filter(|case| !case.link.is_empty() && !run.was_changed())
+        {
+            share.fragment = format!("#break={}&t={}", case.link, moment.0);
+        }
+        share
+    }
+}
+
+/// Returns the part of a link that stands for the scenario: its name if it is in the library, and otherwise its content.
+fn link_of(scenario: &Scenario, library: &Library) -> Result<String, TooLong> {
+    let found = library.scenarios().iter().position(|other| other == scenario);
+    found.map_or_else(|| to_link(scenario), |position| Ok(scenario::library()[position].stem.to_owned()))
+}
+
+/// Returns the run as a scenario that can be opened again, and whether a part of the run is missing in it.
+fn scenario_to_share(run: &ActiveRun) -> (Scenario, bool) {
+    let mut scenario = run.to_scenario();
+    // The scenario of an unchanged run has its original end, even if the run has gone further.
+    let is_cut = scenario.until.max(run.now()) > limits::SPAN;
+    if scenario.until > limits::SPAN {
+        scenario.end_at(limits::SPAN);
+        // The violations may have happened after the new end.
+        scenario.expect.clear();
+    }
+    (scenario, is_cut)
+}
+
+/// Returns the run as a file in this format. `None` if it has too many events for that.
+fn file(run: &ActiveRun, format: FileFormat) -> Option<Download> {
+    let mut scenario = run.to_scenario();
+    let (ending, kind, text) = match format {
+        FileFormat::Scenario => (".json", "application/json", scenario_to_share(run).0.to_file()),
+        FileFormat::RustTest => (".rs", "text/plain", rust_test(&scenario_to_share(run).0)),
+        FileFormat::ShiViz | FileFormat::Trace if run.event_count() > EXPORT_EVENTS_MAX => return None,
+        FileFormat::ShiViz => {
+            scenario.end_at(run.now());
+            (".shiviz.log", "text/plain", shiviz(&scenario))
+        }
+        FileFormat::Trace => {
+            scenario.end_at(run.now());
+            (".jsonl", "application/jsonl", trace(&scenario))
+        }
+    };
+    let name = Some(slug(&scenario.name, '-')).filter(|name| !name.is_empty());
+    Some(Download { name: name.unwrap_or_else(|| "run".to_owned()) + ending, kind, text })
+}

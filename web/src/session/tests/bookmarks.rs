@@ -1,0 +1,150 @@
+//! A session that is restored from a bookmark goes on like the one that was saved.
+
+use mini_raft_core::judge::Standing;
+use mini_raft_core::kv::Op;
+use mini_raft_core::scenario::library;
+use mini_raft_course::authoring::LessonForm;
+
+use super::recordings::recording;
+use super::*;
+use crate::msg::{BranchMsg, ClusterMsg, CourseMsg, Msg, PlaybackMsg, Unit};
+
+/// Returns the session of a page that was loaded again.
+fn reloaded(before: &mut PageSession) -> PageSession {
+    let text = serde_json::to_string(&Bookmark::of(before)).expect("it can be written");
+    let mut after = session();
+    after.course.sync(&before.course.sync("").unwrap_or_default());
+    let bookmark: Bookmark = serde_json::from_str(&text).expect("it can be read");
+    assert!(bookmark.restore(&mut after), "{text}");
+    after
+}
+
+fn assert_same(before: &PageSession, after: &PageSession) {
+    let state = |session: &PageSession| {
+        let last_event = session.past().events.back().cloned();
+        (
+            session.now(),
+            last_event,
+            session.run().branches().save(),
+            session.player.is_playing(),
+            session.standing(),
+            Subject::of(session),
+        )
+    };
+    assert_eq!(state(before), state(after));
+    assert_eq!(before.run().branch_milestones(), after.run().branch_milestones());
+    assert_eq!((before.part(), before.progress()), (after.part(), after.progress()));
+}
+
+fn play_for(session: &mut PageSession, us: u64) {
+    let until = session.now().0 + us;
+    session.update(PlaybackMsg::Play);
+    play_until(session, "time passes", |session| session.now().0 >= until);
+}
+
+#[test]
+fn a_run_keeps_its_branches_and_what_can_be_undone() {
+    let (mut before, leader) = led();
+    let op = Op::Set { key: "città".into(), value: "\"Oslo\"".into() };
+    before.update(ClusterMsg::Request { op, to: None, once: false });
+    before.update(ClusterMsg::Isolate(leader));
+    let isolated_at = before.now().0;
+    play_for(&mut before, 900_000);
+    before.update(PlaybackMsg::Seek { at_us: isolated_at + 100_000 });
+    before.update(ClusterMsg::Crash(leader));
+    before.update(BranchMsg::Rename { branch: 1, name: "crash".to_owned() });
+    play_for(&mut before, 200_000);
+    before.update(ClusterMsg::Clock { node: 0, rate: 1.25 });
+    before.update(BranchMsg::Undo);
+    before.update(PlaybackMsg::StepBack);
+
+    let mut after = reloaded(&mut before);
+    assert_same(&before, &after);
+    assert_eq!(after.run().branches().others().count(), 2);
+    for msg in [
+        Msg::Branch(BranchMsg::Redo),
+        Msg::Playback(PlaybackMsg::StepForward),
+        Msg::Branch(BranchMsg::Switch(0)),
+        Msg::Branch(BranchMsg::Undo),
+        Msg::Branch(BranchMsg::Undo),
+    ] {
+        before.update(msg.clone());
+        after.update(msg);
+        assert_same(&before, &after);
+    }
+}
+
+#[test]
+fn every_scenario_and_counterexample_continues() {
+    let links = library().iter().map(|builtin| format!("#s={}&t=150000", builtin.stem));
+    for link in links.chain(["#break=log-up-to-date".to_owned()]) {
+        let mut before = session();
+        before.update(Msg::OpenLink(link.clone()));
+        before.update(BranchMsg::LeaveOut(0));
+        let after = reloaded(&mut before);
+        assert_same(&before, &after);
+        assert_eq!(
+            (before.library.menu(before.run()).1, before.counterexample().is_some()),
+            (after.library.menu(after.run()).1, after.counterexample().is_some()),
+            "{link}"
+        );
+    }
+}
+
+#[test]
+fn every_task_continues_and_a_shown_solution_solves_nothing() {
+    for lesson in 0..session().course.syllabus.lessons().len() {
+        let mut before = session();
+        before.update(CourseMsg::Open(Unit::Lesson(lesson)));
+        let parts = before.course.open().expect("it is open").attempt.parts.clone();
+        for step in (0..parts.len()).filter(|step| matches!(parts[*step], LessonPart::Task(_))) {
+            before.update(CourseMsg::GoTo(step));
+            before.update(CourseMsg::Show);
+            play_until(&mut before, "the solution", |session| !session.player.is_playing());
+            let after = reloaded(&mut before);
+            assert_same(&before, &after);
+            assert!(matches!(after.standing(), Some(Standing::Met(_))) && after.progress().solved.is_empty());
+        }
+    }
+}
+
+#[test]
+fn the_answers_in_a_teachers_lesson_and_in_practice_stay() {
+    let mut teacher = session();
+    teacher.update(Msg::OpenLink("#s=initial_election&t=0".to_owned()));
+    teacher.update(ClusterMsg::TimeOut(2));
+    play_for(&mut teacher, 100_000);
+    let goal = lesson_suggestions(teacher.run()).goals[0].json.clone();
+    let (text, _) = lesson_draft(teacher.run(), &LessonForm { goal, ..LessonForm::sample() });
+    for open in
+        [Msg::OpenFile { name: "lesson.json".to_owned(), text }, Msg::OpenLink("#practice=3".to_owned())]
+    {
+        let mut before = session();
+        before.update(open);
+        before.update(CourseMsg::Answer(vec!["No.".to_owned()]));
+        let after = reloaded(&mut before);
+        assert_same(&before, &after);
+        assert_eq!(after.progress().said.as_deref(), Some("No."));
+        let right = |session: &PageSession| session.course.open().expect("it is open").right.clone();
+        assert_eq!(right(&before), right(&after));
+    }
+}
+
+#[test]
+fn a_run_that_is_too_long_to_play_again_keeps_its_later_steps() {
+    let (mut session, leader) = led();
+    session.update(ClusterMsg::Crash(leader));
+    let (setup, saved) = (session.world().setup(), session.run().branches().save());
+    let restored = session.run().branches().restore(setup, &saved, 10, |_, _| ()).expect("it was saved");
+    assert!(restored.timeline().end() < session.now());
+    assert_eq!(restored.timeline().journal(), session.run().timeline().journal());
+    assert!(session.run().branches().restore(setup, "{}", 10, |_, _| ()).is_none());
+}
+
+#[test]
+fn a_recording_is_asked_for_again() {
+    let mut before = session();
+    before.update(Msg::OpenFile { name: "night.jsonl".to_owned(), text: recording() });
+    before.read_recording(|| false);
+    assert!(reloaded(&mut before).notice().title.contains("Open night.jsonl again"));
+}

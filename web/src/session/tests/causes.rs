@@ -1,0 +1,90 @@
+//! Tests of the keys that follow causes and effects.
+
+use mini_raft_core::sim::EventKind;
+
+use super::*;
+use crate::model::causes::{RootCause, chain};
+use crate::msg::{ClusterMsg, FieldName, LibraryMsg, NodeField, PlaybackMsg, SelectionMsg};
+use crate::session::selection::{FORGOTTEN_FIELD, NO_CAUSE};
+
+fn playing_with_leader() -> (PageSession, u32) {
+    let mut session = PageSession::new(1.0);
+    session.advance(800.0, || false);
+    session.update(PlaybackMsg::Pause);
+    let leader = session.world().leader().expect("an election takes less").0;
+    (session, leader)
+}
+
+fn selected_event(session: &PageSession) -> u64 {
+    match session.selection.current() {
+        Selection::Event(seq) => seq,
+        other => panic!("no event is selected, but {other:?}"),
+    }
+}
+
+/// One key leads from a node back to the first cause of its state. Another key returns to the node, step by step.
+#[test]
+fn a_key_follows_the_causes_back_and_another_returns() {
+    let (mut session, leader) = playing_with_leader();
+    session.update(SelectionMsg::Select(Selection::Node(leader)));
+    let mut way = Vec::new();
+    for _ in 0..60 {
+        session.update(SelectionMsg::Follow(Follow::Cause));
+        if session.refusal().is_some() {
+            break;
+        }
+        way.push(selected_event(&session));
+    }
+    assert_eq!(session.refusal(), Some(NO_CAUSE));
+    assert!(way.len() > 10 && way.windows(2).all(|pair| pair[1] < pair[0]), "{way:?}");
+    let first = session.past().event(selected_event(&session)).expect("it is remembered");
+    assert_eq!(chain(session.past(), first).root, RootCause::Timer);
+    for event in way.iter().rev().skip(1) {
+        session.update(SelectionMsg::Follow(Follow::Back));
+        assert_eq!(selected_event(&session), *event);
+    }
+    session.update(SelectionMsg::Follow(Follow::Back));
+    assert_eq!(session.selection.current(), Selection::Node(leader));
+    session.update(SelectionMsg::Follow(Follow::Back));
+    assert_eq!(session.selection.current(), Selection::Node(leader), "there is nothing before it");
+}
+
+/// Moving to an effect and then to its cause returns to the same event.
+#[test]
+fn an_effect_leads_back_to_its_cause() {
+    let (mut session, leader) = playing_with_leader();
+    let field = NodeField { node: leader, name: FieldName::CurrentTerm };
+    session.update(SelectionMsg::Follow(Follow::Field(field)));
+    let stood = selected_event(&session);
+    session.update(SelectionMsg::Follow(Follow::Effect));
+    assert!(selected_event(&session) > stood);
+    session.update(SelectionMsg::Follow(Follow::Cause));
+    assert_eq!(selected_event(&session), stood);
+    session.update(SelectionMsg::Select(Selection::Nothing));
+    session.update(SelectionMsg::Follow(Follow::Back));
+    assert_eq!(session.selection.current(), Selection::Nothing, "another choice ends the way");
+}
+
+/// If a field has never changed, or its last change is forgotten, the page says so.
+#[test]
+fn a_field_that_never_changed_says_so() {
+    let (mut session, _) = playing_with_leader();
+    session.update(LibraryMsg::Restart { seed: 7 });
+    session.update(SelectionMsg::Follow(Follow::Field(NodeField { node: 0, name: FieldName::Log })));
+    assert_eq!(session.refusal(), Some(FORGOTTEN_FIELD));
+    assert_eq!(session.selection.current(), Selection::Nothing);
+}
+
+/// A lost message stays on the stage for a moment. Selecting it there selects the event that ended it.
+#[test]
+fn a_lost_message_leads_to_its_end() {
+    let (mut session, _) = playing_with_leader();
+    while session.world().flights().next().is_none() {
+        session.update(PlaybackMsg::StepForward);
+    }
+    let id = session.world().flights().next().expect("it has just been found").id;
+    session.update(ClusterMsg::Drop(id));
+    session.update(SelectionMsg::Select(Selection::Message(id)));
+    let ended = session.past().event(selected_event(&session)).expect("it is remembered");
+    assert!(matches!(ended.kind, EventKind::Drop { message, .. } if message == id));
+}

@@ -1,0 +1,134 @@
+//! What the page shows of counterexamples, tested without a browser.
+
+use mini_raft_core::raft::Rule;
+
+use super::*;
+use crate::msg::{ClusterMsg, CounterexampleMsg, LibraryMsg, Msg, PlaybackMsg, ShareMsg};
+use crate::session::counterexample::search;
+
+fn open(session: &mut PageSession, rules: &[&str], harm: bool) {
+    let rules = rules.iter().map(|rule| (*rule).to_owned()).collect();
+    session.update(CounterexampleMsg::Open { rules, harm });
+}
+
+/// Every stored counterexample opens at the moment before its law breaks, and the next event breaks it. With the rule,
+/// nothing is broken at that time.
+#[test]
+fn every_rule_breaks_at_the_next_event() {
+    let mut session = session();
+    for rule in Rule::ALL {
+        open(&mut session, &[rule.name()], false);
+        let case = session.counterexample().unwrap_or_else(|| panic!("{rule} has a counterexample"));
+        assert_eq!(case.rules, [*rule]);
+        assert!(
+            case.with_all_rules.present().checks().broken().is_empty(),
+            "{rule}: with the rule, something breaks"
+        );
+        assert!(!session.player.is_playing() && !session.counterexamples.is_broken(session.run()), "{rule}");
+        assert!(session.run().present().checks().broken().is_empty(), "{rule}");
+        let breaks_a_law = case.why.broken.is_some();
+        session.update(PlaybackMsg::StepForward);
+        assert!(session.counterexamples.is_broken(session.run()), "{rule}");
+        assert_eq!(session.run().present().checks().broken().is_empty(), !breaks_a_law, "{rule}");
+    }
+}
+
+/// The link to a counterexample opens the same run: that of a stored one is short.
+#[test]
+fn a_counterexample_has_a_link() {
+    let mut session = session();
+    for harm in [false, true] {
+        open(&mut session, &["log-up-to-date"], harm);
+        let (link, now) = (session.counterexample().expect("it is stored").link.clone(), session.now());
+        assert_eq!(link == "log-up-to-date", !harm);
+        session.update(ShareMsg::Refresh);
+        let shared = session.share.fragment.clone();
+        session.update(LibraryMsg::Load(1));
+        assert!(session.counterexample().is_none());
+        session.update(Msg::OpenLink(shared));
+        assert_eq!((session.counterexample().map(|case| &*case.link), session.now()), (Some(&*link), now));
+    }
+    session.update(Msg::OpenLink("#break=log-up-to-date,no-rule".to_owned()));
+    assert!(session.notice().title.contains("no-rule"), "{}", session.notice().title);
+}
+
+/// The worker's answer is the counterexample of a search, whether one rule is left out or several.
+#[test]
+fn a_search_finds_another_run() {
+    let mut session = session();
+    open(&mut session, &["one-vote-per-term", "commit-majority"], false);
+    assert!(
+        session.counterexample().is_none()
+            && session.counterexamples.search().is_some_and(|search| search.is_running)
+    );
+    let Some(WorkerTask::Start(request)) = session.outbox.worker_task.take() else {
+        panic!("the worker searches")
+    };
+    let mut output = String::new();
+    search(&request, &mut |part| output += part);
+    session.update(Msg::WorkerOutput(output));
+    let search = session.counterexamples.search().expect("it says how many runs it took");
+    assert!(!search.is_running && search.runs > 0);
+    let case = session.counterexample().expect("it was found");
+    assert_eq!(case.rules, [Rule::OneVotePerTerm, Rule::CommitMajority]);
+    assert!(case.why.broken.is_some() && !session.counterexamples.is_broken(session.run()));
+    let first = search.next;
+    session.update(CounterexampleMsg::Search);
+    assert!(
+        session.counterexamples.search().is_some_and(|search| search.next == first),
+        "the next search goes on"
+    );
+}
+
+/// A failed assertion ends the worker, but not the search.
+#[test]
+fn a_search_goes_on_after_a_failed_assertion() {
+    let mut session = session();
+    open(&mut session, &["one-vote-per-term", "commit-majority"], false);
+    let asked = session.outbox.worker_task.take();
+    session.update(Msg::WorkerOutput("10005\n!unreachable".to_owned()));
+    let again = session.outbox.worker_task.take();
+    assert!(again.is_some() && again != asked);
+    session.update(CounterexampleMsg::StopSearch);
+    assert_eq!(session.outbox.worker_task.take(), Some(WorkerTask::Stop));
+}
+
+#[test]
+fn the_same_steps_with_the_rule_stand_beside_the_run() {
+    let mut session = session();
+    open(&mut session, &["one-vote-per-term"], false);
+    session.update(CounterexampleMsg::Compare);
+    assert!(session.comparison().is_some_and(|(_, other)| other.end() > session.now()));
+    session.update(LibraryMsg::Load(1));
+    assert_eq!(session.comparison().map(|(comparison, _)| comparison), None);
+}
+
+/// Otherwise, its result would later replace the run that the user has chosen meanwhile.
+#[test]
+fn another_run_ends_the_search() {
+    let mut session = session();
+    open(&mut session, &["one-vote-per-term", "commit-majority"], false);
+    session.update(LibraryMsg::Load(1));
+    assert!(session.counterexamples.search().is_some_and(|search| !search.is_running));
+    assert_eq!(session.outbox.worker_task.take(), Some(WorkerTask::Stop));
+}
+
+#[test]
+fn a_search_without_other_rules_closes_the_explanation() {
+    let mut session = session();
+    open(&mut session, &["log-up-to-date"], false);
+    session.update(CounterexampleMsg::Search);
+    assert!(session.counterexample().is_some());
+    open(&mut session, &["one-vote-per-term", "commit-majority"], false);
+    assert!(session.counterexample().is_none());
+}
+
+#[test]
+fn the_explanation_returns_with_its_run() {
+    let mut session = session();
+    open(&mut session, &["log-up-to-date"], false);
+    session.update(ClusterMsg::Crash(1));
+    session.update(LibraryMsg::Load(1));
+    session.update(LibraryMsg::ReturnToPrevious);
+    assert!(session.counterexample().is_some());
+}

@@ -1,0 +1,310 @@
+//! What a student does with lessons, tested without a browser.
+
+use mini_raft_core::judge::Standing;
+use mini_raft_core::lesson::{Lesson, RightAnswer};
+use mini_raft_course::authoring::{LessonForm, Suggestion, Suggestions};
+
+use super::*;
+use crate::msg::{ClusterMsg, CourseMsg, LibraryMsg, Msg, PlaybackMsg, Unit};
+use crate::session::course::answers::in_words;
+use crate::text::lesson::ANSWER_FIRST;
+
+fn learn(session: &mut PageSession, msg: CourseMsg) {
+    session.update(Msg::Course(msg));
+}
+
+/// Opens a lesson at a step.
+fn opened(lesson: usize, step: usize) -> PageSession {
+    let mut session = session();
+    learn(&mut session, CourseMsg::Open(Unit::Lesson(lesson)));
+    learn(&mut session, CourseMsg::GoTo(step));
+    session
+}
+
+fn step_of(session: &PageSession, wanted: LessonPart) -> usize {
+    let open = session.course.open().expect("a lesson is open");
+    open.attempt.parts.iter().position(|part| *part == wanted).expect("the lesson has this part")
+}
+
+fn is_met(session: &PageSession) -> bool {
+    matches!(session.standing(), Some(Standing::Met(_)))
+}
+
+/// The page can show each step of each lesson, and the run then stops.
+#[test]
+fn every_step_is_shown_when_a_student_asks_for_it() {
+    let count = session().course.syllabus.lessons().len();
+    for lesson in 0..count {
+        let parts = opened(lesson, 0).course.open().expect("it is open").attempt.parts.clone();
+        let can_be_shown =
+            |(_, part): &(usize, LessonPart)| matches!(part, LessonPart::Card(_) | LessonPart::Task(_));
+        for (step, part) in parts.into_iter().enumerate().filter(can_be_shown) {
+            let mut session = opened(lesson, step);
+            learn(&mut session, CourseMsg::Answer(vec!["something".to_owned()]));
+            learn(&mut session, CourseMsg::GoTo(step));
+            if session.standing().is_none() || is_met(&session) {
+                continue;
+            }
+            learn(&mut session, CourseMsg::Show);
+            play_until(&mut session, &format!("lesson {lesson}: {part:?}"), is_met);
+            assert!(
+                !session.player.is_playing(),
+                "lesson {lesson}: {part:?}: the run stops where it is done"
+            );
+            assert!(session.progress().solved.is_empty(), "only the student solves a task");
+        }
+    }
+}
+
+#[test]
+fn the_run_waits_for_the_prediction_and_then_shows_the_answer() {
+    let mut session = opened(0, 0);
+    let question = step_of(&session, LessonPart::Question);
+    learn(&mut session, CourseMsg::GoTo(question));
+    session.update(PlaybackMsg::Play);
+    assert_eq!((session.player.is_playing(), session.refusal()), (false, Some(ANSWER_FIRST)));
+    assert!(session.has_open_question());
+
+    learn(&mut session, CourseMsg::Answer(vec!["node-4".to_owned()]));
+    assert!(!session.has_open_question() && !session.progress().seen);
+    session.update(PlaybackMsg::Play);
+    play_until(&mut session, "a leader", |session| !session.player.is_playing());
+    let progress = session.progress();
+    assert!(progress.seen && progress.at == question + 1);
+    let leader = session.world().leader().expect("the run stops at the election");
+    assert_eq!(session.course.open().map(|open| open.right.clone()), Some(leader.to_string()));
+}
+
+#[test]
+fn the_step_after_a_skipped_card_tells_the_answer() {
+    let mut session = opened(0, 1);
+    learn(&mut session, CourseMsg::Answer(vec!["node-4".to_owned()]));
+    let told = |session: &PageSession| {
+        (session.progress().seen, session.course.open().is_some_and(|open| open.attempt.state.tells_late))
+    };
+    assert_eq!(told(&session), (false, false));
+    learn(&mut session, CourseMsg::Turn(Direction::Next));
+    assert_eq!(told(&session), (true, true));
+    learn(&mut session, CourseMsg::Turn(Direction::Next));
+    assert_eq!(told(&session), (true, false));
+}
+
+#[test]
+fn any_way_to_the_goal_solves_a_task_and_the_progress_is_kept() {
+    let mut session = opened(0, 0);
+    let task = step_of(&session, LessonPart::Task(0));
+    learn(&mut session, CourseMsg::GoTo(task));
+    session.update(ClusterMsg::TimeOut(3));
+    session.update(PlaybackMsg::Play);
+    play_until(&mut session, "it is solved", |session| !session.player.is_playing());
+    assert_eq!(session.progress().solved, [0]);
+
+    let saved = session.course.download().text;
+    let mut other = opened(0, 0);
+    assert_eq!((other.course.merge_file(&saved), other.course.merge_file("{}")), (Some(Ok(())), None));
+    assert_eq!(other.course.download().text, saved);
+    learn(&mut other, CourseMsg::Open(Unit::Lesson(0)));
+    assert_eq!(other.progress(), session.progress());
+}
+
+#[test]
+fn a_student_returns_to_the_lesson_from_another_run() {
+    let mut session = opened(0, 0);
+    session.update(ClusterMsg::Crash(1));
+    let events = session.world().event_count();
+    session.update(LibraryMsg::Load(2));
+    assert!(!session.shows_lesson() && session.course.open().is_some());
+    learn(&mut session, CourseMsg::Return);
+    assert!(session.shows_lesson());
+    assert_eq!(session.world().event_count(), events, "it is as it was left");
+    learn(&mut session, CourseMsg::Leave);
+    assert!(session.course.open().is_none());
+    learn(&mut session, CourseMsg::Open(Unit::Lesson(0)));
+    assert_eq!(session.world().event_count(), events);
+}
+
+#[test]
+fn a_link_opens_a_step_as_if_the_steps_before_had_been_done() {
+    let mut session = session();
+    session.update(Msg::OpenLink("#lesson=1.4".to_owned()));
+    assert_eq!(session.progress().at, 3);
+    assert!(session.world().leader().is_some() && !session.player.is_playing());
+    session.update(Msg::OpenLink("#lesson=99".to_owned()));
+    assert!(session.notice().title.contains("there are only"), "{}", session.notice().title);
+}
+
+fn ask(unit: Unit) -> PageSession {
+    let mut session = session();
+    learn(&mut session, CourseMsg::Open(unit));
+    session
+}
+
+/// Answers the open question with these choices, by place.
+fn choose(session: &mut PageSession, places: &[usize]) {
+    let open = session.course.open().expect("a question is open");
+    let all = choices(&open.attempt.lesson.prediction.answer, session.world());
+    learn(session, CourseMsg::Answer(places.iter().map(|position| all[*position].clone()).collect()));
+}
+
+#[test]
+fn a_missed_question_is_on_the_next_sheet_again_and_the_progress_has_all_answers() {
+    let first = Unit::Question { sheet: 0, question: 0 };
+    let mut session = ask(first);
+    assert!(
+        session.has_open_question()
+            && session.course.open().and_then(|open| session.course.syllabus.next(open.unit))
+                == Some(Unit::Question { sheet: 0, question: 1 })
+    );
+    let count = session.course.syllabus.questions(1).len();
+    choose(&mut session, &[1]);
+    assert!(session.progress().missed && session.progress().seen);
+    assert_eq!(session.course.syllabus.questions(1).len(), count + 1);
+
+    let saved = session.course.download().text;
+    let mut other = ask(Unit::Lesson(0));
+    assert_eq!(other.course.merge_file(&saved), Some(Ok(())));
+    assert_eq!(other.course.syllabus.questions(1).len(), count + 1);
+    let old = r#"{"mini_raft_progress":1,"lessons":{"01_first_leader":{"at":2,"said":"node-1","seen":true,"solved":[0]}}}"#;
+    assert_eq!(other.course.merge_file(old), Some(Ok(())), "the file of an earlier version");
+    assert_eq!(other.course.syllabus.progress_in("01_first_leader").solved, [0]);
+}
+
+#[test]
+fn a_sheet_comes_after_its_lesson_and_leads_to_the_next() {
+    let mut session = ask(Unit::Lesson(4));
+    let last = session.course.open().expect("it is open").attempt.parts.len() - 1;
+    learn(&mut session, CourseMsg::GoTo(last));
+    let places = |session: &PageSession| session.course.open().map(|open| open.unit);
+    learn(&mut session, CourseMsg::Turn(Direction::Next));
+    assert_eq!(places(&session), Some(Unit::Question { sheet: 0, question: 0 }));
+    learn(&mut session, CourseMsg::GoTo(4));
+    assert_eq!(places(&session), Some(Unit::Question { sheet: 0, question: 4 }));
+    learn(&mut session, CourseMsg::Turn(Direction::Previous));
+    assert_eq!(places(&session), Some(Unit::Question { sheet: 0, question: 3 }));
+    learn(&mut session, CourseMsg::Turn(Direction::Next));
+    learn(&mut session, CourseMsg::Turn(Direction::Next));
+    assert_eq!(places(&session), Some(Unit::Lesson(5)));
+}
+
+#[test]
+fn a_missed_random_question_comes_back_until_it_is_right() {
+    let mut session = ask(Unit::Practice(2));
+    choose(&mut session, &[]);
+    let mut numbers = Vec::new();
+    for _ in 0..6 {
+        learn(&mut session, CourseMsg::Turn(Direction::Next));
+        let open = session.course.open().expect("it is open");
+        let right = in_words(
+            &open.attempt.lesson.prediction.answer,
+            &open.attempt.lesson.answer().expect("an answer"),
+        );
+        numbers.push(open.unit);
+        learn(&mut session, CourseMsg::Answer(right));
+        assert!(!session.progress().missed);
+    }
+    assert_eq!(numbers, [3, 2, 4, 5, 6, 7].map(Unit::Practice));
+}
+
+/// Each kind of random question. What shows a mistake can be played, and the run then stops.
+#[test]
+fn a_wrong_mark_is_answered_with_a_branch() {
+    for number in 1..=3 {
+        let mut session = ask(Unit::Practice(number));
+        choose(&mut session, &[]);
+        let wrong = session.course.open().expect("it is open").wrong.clone();
+        assert!(
+            !wrong.is_empty() && wrong.iter().all(|wrong| !wrong.steps.is_empty()),
+            "{number}: {wrong:?}"
+        );
+        let began = session.world().now();
+        learn(&mut session, CourseMsg::ShowMark(0));
+        assert!(session.player.is_playing());
+        play_until(&mut session, "it is shown", |session| !session.player.is_playing());
+        assert!(session.refusal().is_none() && session.world().now() > began, "{number}");
+        assert_eq!(session.course.syllabus.next_practice(), number + 1);
+    }
+}
+
+#[test]
+fn what_was_done_by_hand_becomes_a_lesson() {
+    let mut session = session();
+    assert_eq!(lesson_suggestions(session.run()), Suggestions::default());
+    // Without help, node-3 would be the first.
+    session.update(ClusterMsg::TimeOut(1));
+    play_until(&mut session, "a leader", |session| session.world().leader().is_some());
+    let material = lesson_suggestions(session.run());
+    assert_eq!(material.steps.len(), 1);
+    let goal = material.goals.iter().find(|goal| goal.name == "node-1 leads").expect("it is offered");
+    let text = |text: &str| text.to_owned();
+    let mut form = LessonForm { title: text("Node 1"), goal: goal.json.clone(), ..LessonForm::default() };
+    let (_, mistakes) = lesson_draft(session.run(), &form);
+    assert!(mistakes.contains(&text("idea: must not be empty")), "{mistakes:?}");
+    for field in
+        [&mut form.idea, &mut form.cards, &mut form.ask, &mut form.because, &mut form.say, &mut form.hints]
+    {
+        *field = text("Some words.");
+    }
+    let (file, mistakes) = lesson_draft(session.run(), &form);
+    assert_eq!(mistakes, [""; 0], "{file}");
+
+    // A lesson begins without the later steps of its scenario, so those that have happened belong to the solution.
+    let mut other = self::session();
+    let scenario = r#"{ "version": 1, "nodes": 3, "until_ms": 5000, "steps": [
+        { "at_ms": 500, "do": "crash", "node": "leader" }, { "at_ms": 4000, "do": "wipe", "node": "node-0" } ] }"#;
+    other.update(Msg::OpenFile { name: text("crash.json"), text: scenario.to_owned() });
+    other.update(ClusterMsg::TimeOut(1));
+    play_until(&mut other, "the crash", |session| session.world().now() > Micros::from_millis(600));
+    assert_eq!(lesson_suggestions(other.run()).steps.len(), 2);
+
+    session.update(Msg::OpenFile { name: text("lesson.json"), text: file.replace("\"say\"", "\"tell\"") });
+    assert!(session.notice().lines.iter().any(|line| line.starts_with("cards[0]: missing field \"say\"")));
+    session.update(Msg::OpenFile { name: text("lesson.json"), text: file });
+    let task = step_of(&session, LessonPart::Task(0));
+    learn(&mut session, CourseMsg::GoTo(task));
+    assert!(!is_met(&session));
+    learn(&mut session, CourseMsg::Show);
+    play_until(&mut session, "the solution", is_met);
+
+    let link = session.course.link();
+    other.update(Msg::OpenLink(link.clone()));
+    assert_eq!((other.part(), other.course.link()), (Some(LessonPart::Task(0)), link));
+}
+
+/// A goal may be true only for a while, and the leader from before the lesson does not *become* the leader in it.
+#[test]
+fn the_answers_of_a_teachers_lesson_are_about_what_happens_in_it() {
+    let mut session = session();
+    play_until(&mut session, "a leader", |session| session.now() > Micros::from_millis(500));
+    let first = session.world().leader().expect("a leader");
+    session.update(ClusterMsg::Crash(first.0));
+    play_until(&mut session, "another leader", |session| session.world().leader().is_some());
+    let material = lesson_suggestions(session.run());
+    assert_eq!(material.goals[0].name, format!("another server than {first} leads"));
+    let named = |all: &[Suggestion], name| all.iter().find(|it| it.name == name).expect(name).json.clone();
+    let right = |question| {
+        let goal = named(&material.goals, "nobody leads");
+        let form = LessonForm { goal, answer: named(&material.answers, question), ..LessonForm::sample() };
+        Lesson::from_json(&lesson_draft(session.run(), &form).0).expect("a lesson").answer()
+    };
+    assert_eq!(right("yes or no: whether the goal of the task is reached"), Some(RightAnswer::Choice(0)));
+    let second = session.world().leader().expect("a leader");
+    assert_eq!(right("the servers that become the leader"), Some(RightAnswer::Nodes(vec![second])));
+}
+
+/// A lesson judges its run itself, so a broken law stops no skip in it.
+#[test]
+fn a_skip_in_a_lesson_passes_a_broken_law() {
+    let lessons = session().course.syllabus.lessons().to_vec();
+    let lesson =
+        lessons.iter().position(|(_, lesson)| lesson.title == "Break it").expect("it is in the course");
+    let mut session = opened(lesson, 0);
+    learn(&mut session, CourseMsg::Answer(vec!["something".to_owned()]));
+    let task = step_of(&session, LessonPart::Task(0));
+    learn(&mut session, CourseMsg::GoTo(task));
+    learn(&mut session, CourseMsg::Show);
+    play_until(&mut session, "the last step of the solution", |session| session.world().leader().is_none());
+    assert!(session.run().present().checks().violations().is_empty());
+    session.update(PlaybackMsg::SkipAhead);
+    assert!(!session.run().present().checks().violations().is_empty());
+    assert!(session.world().now().0 > 10_000_000, "{:?}", session.notice());
+}

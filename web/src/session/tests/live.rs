@@ -1,0 +1,134 @@
+//! Tests of a session that watches a real cluster.
+
+use super::recordings::recording;
+use super::*;
+use crate::model::RunSource;
+use crate::msg::{BreakCondition, Breakpoint, ClusterMsg, ClusterReply, LibraryMsg, LiveMsg, PlaybackMsg};
+use crate::session::live::GAP_MIN;
+
+fn watched(chaos: bool) -> PageSession {
+    let mut session = session();
+    session.update(LiveMsg::Connect { by: "node-0".to_owned(), chaos });
+    session.update(LiveMsg::Lines(recording()));
+    session.update(LiveMsg::Lines(r#"{"t_us":1500000,"ev":"now"}"#.to_owned()));
+    session.update(PlaybackMsg::SkipAhead);
+    session
+}
+
+fn leader(session: &PageSession) -> Option<u32> {
+    session.world().leader().map(|id| id.0)
+}
+
+/// The session waits until the first events arrive, or the user starts a simulation instead.
+#[test]
+fn a_cluster_is_waited_for_until_it_is_heard() {
+    let watch = || {
+        let mut session = session();
+        session.update(LiveMsg::Connect { by: "node-0".to_owned(), chaos: false });
+        session
+    };
+    let mut session = watch();
+    session.update(LiveMsg::Lines(String::new()));
+    assert_eq!(session.live.awaited_node(session.run()), Some("node-0"), "it is asked again");
+    session.update(LiveMsg::Lines(recording()));
+    assert_eq!(session.live.awaited_node(session.run()), None);
+    let mut session = watch();
+    session.update(LibraryMsg::Load(0));
+    assert!(session.live.awaited_node(session.run()).is_none() && !session.live.is_watched());
+}
+
+#[test]
+fn one_follows_a_cluster_goes_back_in_it_and_returns_to_now() {
+    let mut session = watched(false);
+    assert_eq!((session.source(), leader(&session)), (RunSource::Live { chaos: false, now: true }, Some(2)));
+    session.update(PlaybackMsg::Seek { at_us: 300_000 });
+    assert_eq!((session.source(), leader(&session)), (RunSource::Live { chaos: false, now: false }, Some(1)));
+    session.update(ClusterMsg::TakeSnapshot(0));
+    assert_eq!(session.refusal(), Some(text::live::PAST));
+    session.update(PlaybackMsg::SkipAhead);
+    assert_eq!(leader(&session), Some(2));
+    session.update(LiveMsg::Lines(String::new()));
+    assert!(session.live.is_lost());
+    assert_eq!(session.live.fallback_url(session.run()), "http://127.0.0.1:8002");
+}
+
+#[test]
+fn at_a_break_point_the_page_is_in_the_past_of_the_cluster() {
+    let mut session = watched(false);
+    session.update(PlaybackMsg::Seek { at_us: 301_000 });
+    session.update(PlaybackMsg::SetBreakpoints(vec![Breakpoint {
+        when: BreakCondition::Leads,
+        node: None,
+        on: true,
+    }]));
+    session.update(PlaybackMsg::Play);
+    play_until(&mut session, "the break-point", |session| !session.player.is_playing());
+    assert_eq!(session.world().now(), Micros(800_000));
+    assert_eq!(session.source(), RunSource::Live { chaos: false, now: false });
+}
+
+#[test]
+fn what_is_done_to_it_is_asked_of_its_nodes() {
+    let mut session = watched(false);
+    session.update(ClusterMsg::Crash(2));
+    assert_eq!(session.refusal(), Some(text::live::NO_CHAOS));
+    assert_eq!(std::mem::take(&mut session.outbox.requests), []);
+
+    let mut session = watched(true);
+    session.update(ClusterMsg::Isolate(2));
+    let requests = std::mem::take(&mut session.outbox.requests);
+    let bodies = [r#"["node-2"]"#, r#"["node-2"]"#, r#"["node-0","node-1"]"#];
+    for (node, (request, peers)) in requests.iter().zip(bodies).enumerate() {
+        assert_eq!(request.path, format!("v1/cluster/node-{node}/chaos/cut"));
+        assert_eq!(request.body, format!(r#"{{"direction":"out","peers":{peers}}}"#));
+    }
+    assert_eq!(requests.len(), 3);
+    // A cut link is shown once its node has confirmed the cut.
+    let number = requests[2].number;
+    session.update(LiveMsg::Reply(ClusterReply { number, status: 204, ..ClusterReply::default() }));
+    session.update(LiveMsg::Lines(r#"{"t_us":2500000,"ev":"now"}"#.to_owned()));
+    session.update(PlaybackMsg::SkipAhead);
+    let cuts = session.world().network().links().filter(|(_, _, link)| link.cut);
+    assert_eq!(cuts.map(|(from, to, _)| (from.0, to.0)).collect::<Vec<_>>(), [(2, 0), (2, 1)]);
+}
+
+#[test]
+fn a_partition_also_heals_the_links_within_each_side() {
+    let mut session = watched(true);
+    session.update(ClusterMsg::Partition(vec![0]));
+    let requests: Vec<_> = std::mem::take(&mut session.outbox.requests)
+        .into_iter()
+        .map(|request| (request.path, request.body))
+        .collect();
+    let request = |node: u32, what: &str, peers: &str| {
+        let body = format!(r#"{{"direction":"out","peers":[{peers}]}}"#);
+        (format!("v1/cluster/node-{node}/chaos/{what}"), body)
+    };
+    let expected = [
+        request(1, "heal", r#""node-2""#),
+        request(2, "heal", r#""node-1""#),
+        request(0, "cut", r#""node-1","node-2""#),
+        request(1, "cut", r#""node-0""#),
+        request(2, "cut", r#""node-0""#),
+    ];
+    assert_eq!(requests, expected);
+}
+
+/// The events of an interruption are unknown, and the record has a gap instead.
+#[test]
+fn a_break_in_which_nothing_was_heard_is_remembered() {
+    let mut session = watched(false);
+    assert_eq!(session.live.gaps(), []);
+    session.update(LiveMsg::Lines(String::new()));
+    let began_again = |t_ms: u64| {
+        let first = recording().lines().next().expect("it begins").to_owned();
+        first.replace("\"cut_short\"", &format!("\"began_ms\":{t_ms},\"cut_short\""))
+    };
+    session.update(LiveMsg::Lines(began_again(9_000) + "\n{\"t_us\":100,\"ev\":\"now\"}"));
+    let [(from, to)] = session.live.gaps() else { panic!("{:?}", session.live.gaps()) };
+    assert!(*from == Micros(1_500_000) && *to > *from + GAP_MIN, "{from:?} {to:?}");
+    let at_us = from.0 + 1;
+    session.update(PlaybackMsg::SkipAhead);
+    session.update(PlaybackMsg::Seek { at_us });
+    assert!(session.live.is_in_gap(session.run().now()));
+}

@@ -1,0 +1,47 @@
+//! Tests that a run that the user has changed is kept when another one replaces it.
+
+use mini_raft_core::sim::Status;
+
+use super::*;
+use crate::msg::{BranchMsg, ClusterMsg, LibraryMsg, PlaybackMsg, ShareMsg};
+use crate::text::branches::KEPT;
+
+fn is_down(session: &PageSession) -> bool {
+    session.world().machines().iter().any(|machine| machine.status() == Status::Crashed)
+}
+
+/// The second script has other steps than the first one, but no user has changed either run.
+#[test]
+fn a_script_after_another_one_changes_no_run() {
+    let mut session = session();
+    for at in [1, 2] {
+        session.update(ShareMsg::RunScript(format!(
+            r#"{{"version":1,"nodes":3,"until_ms":9,"steps":[{{"at_ms":{at},"do":"heal"}}]}}"#
+        )));
+        assert!(session.player.previous_run_id().is_none());
+    }
+}
+
+#[test]
+fn a_run_that_was_changed_is_returned_to_after_another_one() {
+    let (mut session, _) = led();
+    session.update(LibraryMsg::Load(1));
+    assert!(session.player.previous_run_id().is_none(), "nothing was done in it");
+    session.update(LibraryMsg::Load(0));
+    session.update(ClusterMsg::Crash(2));
+    let left_at = (session.now(), session.run().event_count());
+    session.update(LibraryMsg::Restart { seed: 7 });
+    assert_eq!((session.notice().title.as_str(), session.run().seed, is_down(&session)), (KEPT, 7, false));
+
+    session.update(BranchMsg::Undo);
+    assert_eq!(((session.now(), session.run().event_count()), is_down(&session)), (left_at, true));
+    assert!(
+        !session.player.is_playing() && session.player.previous_run_id().is_none() && session.run().seed != 7
+    );
+    let leaderships = session.run().timeline_summary().clone();
+    session.update(LibraryMsg::Load(3));
+    take(&mut session, 0);
+    assert!(*session.run().timeline_summary() == leaderships && is_down(&session));
+    session.update(PlaybackMsg::Play);
+    play_until(&mut session, "it goes on", |session| session.now().0 > left_at.0.0 + 1_000_000);
+}

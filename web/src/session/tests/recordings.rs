@@ -1,0 +1,83 @@
+//! Tests that recordings and traces are opened.
+
+use super::*;
+use crate::msg::{ClusterMsg, FileFormat, LibraryMsg, Msg, PlaybackMsg, ShareMsg};
+use crate::text;
+
+/// Returns a recording of three nodes. The second leads in term 1 until it crashes, and the third leads in term 2.
+pub(super) fn recording() -> String {
+    let nodes: Vec<String> = (0..3)
+        .map(|id| format!(r#"{{"id":"node-{id}","url":"http://127.0.0.1:800{id}","lines":1}}"#))
+        .collect();
+    let start = format!(
+        r#"{{"t_us":0,"ev":"start","version":1,"recorded":{{"nodes":[{}],"span_us":900000,"cut_short":false,"unknown":[]}}}}"#,
+        nodes.join(","),
+    );
+    let view = |id: u64| {
+        let role = if id == 1 { "leader" } else { "follower" };
+        format!(
+            r#"{{"t_us":{},"ev":"view","node":"node-{id}","term":1,"boot":"05cc3c4add5bbba{id}","role":"{role}","voted_for":"node-1","durable_vote":{{"term":1,"for":"node-1"}},"leader":"node-1","commit_index":1,"last_applied":1,"durable_index":1,"snapshot_index":0,"snapshot_term":0,"last_index":1,"last_term":1,"before_index":0,"before_term":0,"entries":[{{"index":1,"term":1,"kind":"noop"}}],"voters":["node-0","node-1","node-2"],"learners":[],"outgoing":[],"configuration_index":0,"forgetful":false,"election_timer":null,"votes_granted":[],"progress":[],"keys":[],"keys_in_all":0,"digest":"9ddb353d946b6dac"}}"#,
+            id + 1,
+        )
+    };
+    let later = [
+        r#"{"t_us":400000,"ev":"crash","node":"node-1","term":1}"#,
+        r#"{"t_us":700000,"ev":"fact","node":"node-2","term":2,"fact":"role-changed","values":{"from":"follower","to":"candidate","term":2,"why":{"reason":"pre-vote-won","votes":2,"needed":2}}}"#,
+        r#"{"t_us":800000,"ev":"fact","node":"node-2","term":2,"fact":"role-changed","values":{"from":"candidate","to":"leader","term":2,"why":{"reason":"election-won","votes":2,"needed":2}}}"#,
+    ];
+    let mut lines = vec![start];
+    lines.extend((0..3).map(view));
+    lines.extend(later.map(str::to_owned));
+    lines.join("\n") + "\n"
+}
+
+fn open(text: String) -> PageSession {
+    let mut session = session();
+    session.update(Msg::OpenFile { name: "run.jsonl".to_owned(), text });
+    while session.loader.is_reading() {
+        session.read_recording(|| false);
+    }
+    session
+}
+
+fn leader(session: &PageSession) -> Option<String> {
+    session.world().leader().map(|id| id.to_string())
+}
+
+#[test]
+fn a_recording_is_gone_through_forth_and_back_and_cannot_be_changed() {
+    let mut session = open(recording());
+    assert!(session.run().is_recording(), "{:?}", session.notice());
+    assert_eq!(leader(&session).as_deref(), Some("node-1"));
+    play_until(&mut session, "another leader", |session| leader(session).as_deref() == Some("node-2"));
+    session.update(PlaybackMsg::Seek { at_us: 300_000 });
+    assert_eq!(leader(&session).as_deref(), Some("node-1"));
+    session.update(ClusterMsg::Crash(1));
+    assert_eq!(session.refusal(), Some(text::record::READ_ONLY));
+    // The record has no states from before the first reports of the nodes.
+    session.update(PlaybackMsg::Seek { at_us: 0 });
+    assert_eq!(leader(&session).as_deref(), Some("node-1"));
+    session.update(LibraryMsg::Load(0));
+    assert!(!session.run().is_recording());
+}
+
+#[test]
+fn what_is_wrong_in_a_recording_is_told_with_its_line() {
+    let session = open(recording().replace(r#""to":"candidate""#, r#""to":"emperor""#));
+    assert!(!session.run().is_recording());
+    let details = &session.notice().lines;
+    assert!(details.len() == 1 && details[0].starts_with("line 6: "), "{details:?}");
+}
+
+#[test]
+fn the_trace_of_a_simulation_is_played_again_and_compared() {
+    let mut session = session();
+    session.update(PlaybackMsg::Seek { at_us: 500_000 });
+    session.update(ShareMsg::Save(FileFormat::Trace));
+    let trace = session.outbox.download.take().expect("there is a file").text;
+    let same = open(trace.clone());
+    assert!(!same.run().is_recording());
+    assert_eq!(same.notice().lines, [text::record::SAME]);
+    let changed = open(trace.replacen("\"term\":0", "\"term\":9", 1));
+    assert_eq!(changed.notice().lines, [text::record::CHANGED]);
+}

@@ -1,0 +1,53 @@
+//! What the panels show of the run: their windows, their filter, and the delay that the user has typed.
+
+use crate::msg::{DiagramWindow, EventFilter, ViewMsg};
+
+/// Default delay for messages that the user delays, in milliseconds.
+const DELAY_MS_DEFAULT: u32 = 100;
+/// Number of columns in the log strip until the page reports how many fit.
+const LOG_COLUMNS_DEFAULT: u64 = 16;
+
+/// The options of the panels. The run does not depend on them.
+pub struct ViewOptions {
+    /// The columns of the log strip: the first index in view (`None` follows the end), and how many fit.
+    pub log_window: (Option<u64>, u64),
+    /// The time span that the space-time diagram shows.
+    pub diagram_window: DiagramWindow,
+    /// The time span that the timeline shows, in microseconds. `None` shows the whole run.
+    pub timeline_window: Option<(u64, u64)>,
+    /// The filter of the list of events.
+    pub event_filter: EventFilter,
+    /// The delay for messages that the user delays, in milliseconds.
+    pub delay_ms: u32,
+}
+
+impl Default for ViewOptions {
+    fn default() -> ViewOptions {
+        ViewOptions {
+            log_window: (None, LOG_COLUMNS_DEFAULT),
+            diagram_window: DiagramWindow::default(),
+            timeline_window: None,
+            event_filter: EventFilter::default(),
+            delay_ms: DELAY_MS_DEFAULT,
+        }
+    }
+}
+
+impl ViewOptions {
+    pub(super) fn update(&mut self, msg: ViewMsg) {
+        match msg {
+            ViewMsg::LogWindow { first, columns } => self.log_window = (first, columns),
+            ViewMsg::DiagramWindow(window) => self.diagram_window = window,
+            ViewMsg::TimelineWindow(window) => self.timeline_window = Some(window),
+            ViewMsg::FilterEvents(filter) => self.event_filter = filter,
+            ViewMsg::DelayBy(ms) => self.delay_ms = ms,
+        }
+    }
+
+    /// Forgets the nodes and the moments of the old run.
+    pub(super) fn on_new_run(&mut self) {
+        self.event_filter.node = None;
+        self.diagram_window.end_us = None;
+        self.timeline_window = None;
+    }
+}
