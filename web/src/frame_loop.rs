@@ -1,5 +1,5 @@
-//! The animation loop. In each frame, it passes the user's wishes to the session, advances the simulated time, updates
-//! the views, and moves the animated elements. While the run is paused and there are no wishes, it requests no frames.
+//! The animation loop. In each frame, it passes the user's `Msg`s to the session, advances the simulated time, updates
+//! the views, and moves the animated elements. While the run is paused and there are no `Msg`s, it requests no frames.
 
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;
@@ -88,7 +88,7 @@ enum NextFrame {
     Frame,
     /// After [`SOON_MS`]. Nothing moves, but an announcement is due, or a notice disappears.
     Soon,
-    /// When a wish is sent.
+    /// When a `Msg` is sent.
     Idle,
 }
 

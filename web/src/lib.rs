@@ -1,16 +1,16 @@
 //! The Mini-Raft visualizer: five Raft nodes in the browser, running the real core on a simulated network.
 //!
-//! A panel derives its view from the [`session::PageSession`] through [`state::RunHandle`], and sends [`msg::Msg`]es.
-//! In each frame, the [`driver`] passes these to the session, advances the simulated time, updates the panels' views,
+//! A panel derives its view from the [`session::PageSession`] through [`state::RunHandle`], and sends [`msg::Msg`]s.
+//! In each frame, the [`frame_loop`] passes these to the session, advances the simulated time, updates the panels' views,
 //! and moves the animated elements directly.
 //!
 //! # What the page remembers of a run
-//! | Method of the session | Content | Also after the moment on the screen? |
+//! | Method of [`session::ActiveRun`] | Content | Also after the moment on the screen? |
 //! |---|---|---|
 //! | `world()` | the state at that moment | no |
 //! | `past()` | the latest 2,000 events, and a few hundred older ones that explain something | no |
-//! | `lasting()` | the latest 4,000 role changes, votes, crashes and requests of the branch | yes |
-//! | `strip()` | a summary of the branch for the timeline: leaders, marks, commits | yes |
+//! | `branch_milestones()` | the latest 4,000 role changes, votes, crashes and requests of the branch | yes |
+//! | `timeline_summary()` | a summary of the branch for the timeline: leaders, marks, commits | yes |
 //!
 //! - An hour has a million events, so after a long jump, the session replays the run to fill `past()`.
 //! - `RunHandle::view` makes a memo of a pure function of the session. The page computes it only while its panel is

@@ -17,20 +17,20 @@ use crate::state::{Dispatcher, Preferences, RunHandle, SharedViews};
 // This holds for all tests of the library.
 wasm_bindgen_test::wasm_bindgen_test_configure!(run_in_browser);
 
-/// A mounted view, and the wishes that it sends.
+/// A mounted view, and the `Msg`s that it sends.
 pub(crate) struct Mounted {
-    pub(crate) place: Element,
+    pub(crate) root: Element,
     pub(crate) dispatcher: Dispatcher,
 }
 
 impl Mounted {
     /// Mounts a view with new contexts. It stays mounted until the `Mounted` is dropped.
     pub(crate) fn new<V: IntoView + 'static>(view: impl FnOnce() -> V + 'static) -> Mounted {
-        let place = document().create_element("div").expect("a div");
-        document().body().expect("a body").append_child(&place).expect("it is put there");
+        let root = document().create_element("div").expect("a div");
+        document().body().expect("a body").append_child(&root).expect("it is put there");
         let dispatcher = Rc::new(Cell::new(None));
         let sent = dispatcher.clone();
-        let mounted = mount_to(place.clone().unchecked_into(), move || {
+        let mounted = mount_to(root.clone().unchecked_into(), move || {
             let dispatcher = Dispatcher::default();
             sent.set(Some(dispatcher));
             provide_context(dispatcher);
@@ -42,18 +42,18 @@ impl Mounted {
             view()
         });
         mounted.forget();
-        Mounted { place, dispatcher: dispatcher.get().expect("it was just made") }
+        Mounted { root, dispatcher: dispatcher.get().expect("it was just made") }
     }
 
     /// Returns the first element that matches the selector.
     pub(crate) fn find(&self, selector: &str) -> Element {
-        let found = self.place.query_selector(selector).expect("a selector");
-        found.unwrap_or_else(|| panic!("no {selector} in {}", self.place.inner_html()))
+        let found = self.root.query_selector(selector).expect("a selector");
+        found.unwrap_or_else(|| panic!("no {selector} in {}", self.root.inner_html()))
     }
 
     /// Returns all elements that match the selector, in document order.
     pub(crate) fn all(&self, selector: &str) -> Vec<Element> {
-        let found = self.place.query_selector_all(selector).expect("a selector");
+        let found = self.root.query_selector_all(selector).expect("a selector");
         (0..found.length()).filter_map(|at| found.get(at)?.dyn_into().ok()).collect()
     }
 
@@ -72,7 +72,7 @@ impl Mounted {
             .into_iter()
             .filter_map(|button| button.dyn_into().ok())
             .find(named)
-            .unwrap_or_else(|| panic!("no button {name} in {}", self.place.inner_html()))
+            .unwrap_or_else(|| panic!("no button {name} in {}", self.root.inner_html()))
     }
 
     /// Clicks an element once, as a pointer does.
@@ -99,7 +99,7 @@ impl Mounted {
 impl Drop for Mounted {
     /// Removes the view from the document, because an open dialog would keep the focus during the next test.
     fn drop(&mut self) {
-        self.place.remove();
+        self.root.remove();
     }
 }
 

@@ -21,12 +21,12 @@ pub fn focus(selector: &str) {
     move_focus(selector, selector == STAGE);
 }
 
-/// Like [`focus`], but first waits until the page shows the effects of all wishes sent so far.
+/// Like [`focus`], but first waits until the page shows the effects of all `Msg`s sent so far.
 pub fn focus_once_drawn(selector: &'static str) {
     once_drawn(Box::new(move || focus(selector)));
 }
 
-/// Moves the focus to the first element that matches the selector, if the wishes sent so far remove the element that
+/// Moves the focus to the first element that matches the selector, if the `Msg`s sent so far remove the element that
 /// has the focus now.
 pub fn catch_focus(selector: &'static str) {
     let is_lost = || document().active_element() == document().body().map(Into::into);
@@ -80,7 +80,7 @@ fn move_focus(selector: &str, is_rescue: bool) {
     let _ = element.focus_with_options(&options);
 }
 
-/// Calls `then` when the page shows the current changes. The driver applies them in the next frame, so this waits for
+/// Calls `then` when the page shows the current changes. The frame loop applies them in the next frame, so this waits for
 /// two.
 fn once_drawn(then: Box<dyn FnOnce()>) {
     request_animation_frame(move || request_animation_frame(then));

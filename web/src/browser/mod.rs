@@ -43,7 +43,7 @@ fn find(selector: &str) -> Option<HtmlElement> {
 /// Returns all elements inside this one that match the selector, in the manner of [`find`].
 fn find_all(within: &Element, selector: &str) -> Vec<HtmlElement> {
     let Ok(found) = within.query_selector_all(selector) else { return Vec::new() };
-    (0..found.length()).filter_map(|place| found.get(place)).map(JsCast::unchecked_into).collect()
+    (0..found.length()).filter_map(|position| found.get(position)).map(JsCast::unchecked_into).collect()
 }
 
 /// Returns a promise that is fulfilled after this many milliseconds.

@@ -22,16 +22,16 @@ extern "C" {
     #[wasm_bindgen(thread_local_v2, js_name = workerScript)]
     static SCRIPT: JsValue;
 
-    /// In the worker: the question.
+    /// In the worker: the request.
     #[wasm_bindgen(thread_local_v2, js_name = workerQuestion)]
     static QUESTION: JsValue;
 }
 
-/// A worker that answers one question. It stops when this is dropped.
+/// A worker that works on one request. It stops when this is dropped.
 pub struct WebWorker(web_sys::Worker);
 
 impl WebWorker {
-    /// Starts a worker, and sends each part of its answer as a wish. If the browser refuses, the answer says so.
+    /// Starts a worker, and sends each part of its output as a `Msg`. If the browser refuses, the answer says so.
     pub fn start(request: &str, dispatcher: Dispatcher) -> Option<WebWorker> {
         let forward = move |part: Option<String>| {
             dispatcher.send(Msg::WorkerOutput(part.unwrap_or_else(|| NO_WORKER.to_owned())));
@@ -65,7 +65,7 @@ impl Drop for WebWorker {
     }
 }
 
-/// In the worker: answers the question.
+/// In the worker: works on the request.
 pub fn run_worker() {
     let page: DedicatedWorkerGlobalScope = global().unchecked_into();
     let mut send = |part: &str| drop(page.post_message(&part.into()));

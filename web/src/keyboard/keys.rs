@@ -9,7 +9,7 @@ const STEPS_OF_A_KEY: i32 = 5;
 /// The action of a key.
 #[derive(Clone, Debug, PartialEq)]
 pub(super) enum KeyAction {
-    /// Sends a wish to the session.
+    /// Sends a `Msg` to the session.
     Send(Msg),
     /// Switches the layout for projectors on or off.
     Projector,
@@ -34,7 +34,7 @@ const LETTERS: &str = "CRPUTLSWIHDKOAJ";
 
 /// Returns the action of a key. `nodes` is the number of nodes, and `focused` the node with the focus.
 ///
-/// The session decides what a letter does when it processes the wish, because that depends on the selection. A digit
+/// The session decides what a letter does when it processes the `Msg`, because that depends on the selection. A digit
 /// that was pressed just before may not have changed the selection yet.
 pub(super) fn action_of_key(key: &str, nodes: u32, focused: Option<u32>) -> Option<KeyAction> {
     let send = |msg| Some(KeyAction::Send(msg));

@@ -13,7 +13,7 @@ pub(super) fn latin(key: String, code: &str) -> String {
         ("؟", _) => "?".to_owned(),
         _ if key.starts_with(|sign| sign < OTHER_SCRIPTS) => key,
         _ => match code.strip_prefix("Key").or_else(|| code.strip_prefix("Digit")) {
-            Some(place) => place.to_ascii_lowercase(),
+            Some(position) => position.to_ascii_lowercase(),
             None => key,
         },
     }

@@ -122,7 +122,7 @@ fn end_black_screen_by_pointer(blank: RwSignal<bool>) {
     }
 }
 
-/// Returns the wish for Ctrl+Z, Ctrl+Shift+Z and Ctrl+Y. `None` in text fields, which have an undo of their own.
+/// Returns the `Msg` for Ctrl+Z, Ctrl+Shift+Z and Ctrl+Y. `None` in text fields, which have an undo of their own.
 fn undo_or_redo(event: &KeyboardEvent) -> Option<Msg> {
     let types = target_of(event)?.closest("input:not([type=range]), textarea").ok().flatten().is_some();
     if types || event.alt_key() || !(event.ctrl_key() || event.meta_key()) {

@@ -11,7 +11,7 @@ use crate::test_support::Mounted;
 
 /// This is one test, because the listener outlives it, and would take the keys of another one.
 #[wasm_bindgen_test]
-fn keys_are_heard_wherever_they_are_pressed_except_behind_an_open_dialog() {
+fn shortcuts_work_everywhere_except_behind_an_open_dialog() {
     let mounted = Mounted::new(|| {
         super::listen();
         view! {

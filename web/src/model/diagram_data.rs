@@ -206,17 +206,18 @@ impl DiagramData {
     }
 
     fn end(&mut self, event: &Event, id: u64, lost: bool) {
-        let Some(place) = self.place_of(id) else { return };
-        let message = &mut self.messages[place];
+        let Some(position) = self.position_of(id) else { return };
+        let message = &mut self.messages[position];
         (message.end, message.lost) = (Some(EventTime::of(event)), lost);
         self.longest = self.longest.max(Micros(event.at.0 - message.sent.at_us));
     }
 
     /// Finds a message. Ids rarely have gaps, so the distance from the last one usually saves a search.
-    fn place_of(&self, id: u64) -> Option<usize> {
+    fn position_of(&self, id: u64) -> Option<usize> {
         let behind = usize::try_from(self.messages.back()?.id.checked_sub(id)?).ok()?;
-        let guess =
-            (self.messages.len() - 1).checked_sub(behind).filter(|place| self.messages[*place].id == id);
+        let guess = (self.messages.len() - 1)
+            .checked_sub(behind)
+            .filter(|position| self.messages[*position].id == id);
         guess.or_else(|| self.messages.binary_search_by_key(&id, |message| message.id).ok())
     }
 

@@ -145,7 +145,7 @@ impl Geometry {
 
     /// Returns the centre of a client. Clients are first placed in the corners, then along the edges and further
     /// inward, where no node is near.
-    pub fn client(&self, place: u32) -> Point {
+    pub fn client(&self, position: u32) -> Point {
         let half = self.client_half_width();
         let edge = half + CLIENT_EDGE;
         // On a wide stage, there is room beside the ring, and the clients come nearer to it.
@@ -166,7 +166,7 @@ impl Geometry {
             })
             .filter(|at| self.is_clear_of(&nodes, *at));
         // If there is no room left, all further clients share this place.
-        free.nth(place as usize).unwrap_or(Point { x: self.width - edge, y: self.height / 2.0 })
+        free.nth(position as usize).unwrap_or(Point { x: self.width - edge, y: self.height / 2.0 })
     }
 
     fn is_clear_of(&self, nodes: &[Point], client: Point) -> bool {
@@ -222,7 +222,7 @@ impl Geometry {
     fn place(&self, end: RouteEnd) -> Point {
         match end {
             RouteEnd::Node(node) => self.node(node),
-            RouteEnd::Client(place) => self.client(place),
+            RouteEnd::Client(position) => self.client(position),
         }
     }
 
@@ -334,14 +334,14 @@ mod tests {
                 let geometry = Geometry::new(width, height, nodes);
                 let clients = if geometry.is_narrow() { 5 } else { 13 };
                 let half = geometry.client_half_width();
-                for place in 0..clients {
-                    let at = geometry.client(place);
+                for position in 0..clients {
+                    let at = geometry.client(position);
                     let clear = (0..nodes).all(|node| geometry.is_clear_of(&[geometry.node(node)], at));
-                    assert!(clear, "{place} of {nodes} on {width}");
+                    assert!(clear, "{position} of {nodes} on {width}");
                     assert!(at.x > half && at.x < width - half && at.y > 15.0 && at.y < height - 15.0);
-                    for other in (0..place).map(|other| geometry.client(other)) {
+                    for other in (0..position).map(|other| geometry.client(other)) {
                         let apart = (at.x - other.x).abs() > 2.0 * half || (at.y - other.y).abs() > 30.0;
-                        assert!(apart, "{place} of {nodes} on {width}");
+                        assert!(apart, "{position} of {nodes} on {width}");
                     }
                 }
             }

@@ -105,8 +105,8 @@ impl ImportantEvents {
     pub fn event(&self, seq: u64) -> Option<&Event> {
         let ImportantEvents { state_changes, requests, milestones, changes, votes, .. } = self;
         [state_changes, requests, milestones, changes, votes].into_iter().find_map(|list| {
-            let place = list.binary_search_by_key(&seq, |event| event.seq).ok()?;
-            list.get(place)
+            let position = list.binary_search_by_key(&seq, |event| event.seq).ok()?;
+            list.get(position)
         })
     }
 }

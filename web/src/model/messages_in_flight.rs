@@ -125,8 +125,8 @@ pub(crate) fn ends(world: &World, from: &Endpoint, to: &Endpoint) -> Option<(Rou
     let end = |endpoint: &Endpoint| match endpoint {
         Endpoint::Node(id) => Some(RouteEnd::Node(id.0)),
         Endpoint::Client(id) => {
-            let place = world.clients().position(|client| client.id() == id)?;
-            Some(RouteEnd::Client(place as u32))
+            let position = world.clients().position(|client| client.id() == id)?;
+            Some(RouteEnd::Client(position as u32))
         }
     };
     Some((end(from)?, end(to)?))

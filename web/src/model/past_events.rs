@@ -20,7 +20,7 @@ impl<'a> Past<'a> {
     /// The event of this number, if it is remembered.
     pub fn event(self, seq: u64) -> Option<&'a Event> {
         match self.events.binary_search_by_key(&seq, |event| event.seq) {
-            Ok(place) => self.events.get(place),
+            Ok(position) => self.events.get(position),
             Err(_) => self.important.event(seq),
         }
     }

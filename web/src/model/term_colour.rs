@@ -57,8 +57,8 @@ mod tests {
     }
 
     fn light_of(hex: &str) -> Light {
-        [1, 3, 5].map(|place| {
-            let part = u8::from_str_radix(&hex[place..place + 2], 16).expect("a colour of six digits");
+        [1, 3, 5].map(|position| {
+            let part = u8::from_str_radix(&hex[position..position + 2], 16).expect("a colour of six digits");
             let part = f64::from(part) / 255.0;
             if part <= 0.04045 { part / 12.92 } else { ((part + 0.055) / 1.055).powf(2.4) }
         })

@@ -8,7 +8,7 @@ use mini_raft_core::time::Micros;
 const BIN_INITIAL: Micros = Micros::from_millis(10);
 /// Maximum number of bins. If there are more, each pair of bins is merged.
 const BINS_MAX: usize = 8_192;
-/// Maximum number of reigns. The oldest ones are removed.
+/// Maximum number of leaderships. The oldest ones are removed.
 const LEADERSHIPS_MAX: usize = 4_096;
 
 /// The summary of a run, from its start to the latest moment that it has reached, even if the present moment is
@@ -113,10 +113,10 @@ impl TimelineSummary {
     /// Forgets everything from shortly before this moment on, because the run continues differently. Returns the number
     /// of the first event that must be processed again.
     pub fn cut(&mut self, at: Micros) -> u64 {
-        let place = (at.0 / self.bin.0) as usize;
-        let Some(bin) = self.bins.get(place) else { return self.next };
-        let (first, begin) = (bin.first, Micros(place as u64 * self.bin.0));
-        self.bins.truncate(place);
+        let position = (at.0 / self.bin.0) as usize;
+        let Some(bin) = self.bins.get(position) else { return self.next };
+        let (first, begin) = (bin.first, Micros(position as u64 * self.bin.0));
+        self.bins.truncate(position);
         self.marks.retain(|mark| mark.at < begin);
         self.leaderships.retain(|leadership| leadership.from < begin);
         for leadership in &mut self.leaderships {
@@ -128,7 +128,7 @@ impl TimelineSummary {
         first
     }
 
-    /// The reigns, in order. They do not overlap.
+    /// The leaderships, in order. They do not overlap.
     pub fn leaderships(&self) -> &[Leadership] {
         &self.leaderships
     }
@@ -141,7 +141,7 @@ impl TimelineSummary {
     /// Returns how many times a leader's commit index advanced in each bin, with the time at which the bin begins. Bins
     /// without commits are left out.
     pub fn commits(&self) -> impl Iterator<Item = (Micros, u32)> {
-        let begins = (0..).map(|place| Micros(place * self.bin.0));
+        let begins = (0..).map(|position| Micros(position * self.bin.0));
         begins.zip(self.bins.iter().map(|bin| bin.commits)).filter(|(_, count)| *count > 0)
     }
 
@@ -196,7 +196,7 @@ impl TimelineSummary {
         }
     }
 
-    /// Updates the reigns when a recording has the complete state of a node. The node may have become the leader, or
+    /// Updates the leaderships when a recording has the complete state of a node. The node may have become the leader, or
     /// lost this role, unnoticed.
     fn observe_state(&mut self, node: u32, seen: &Sight, at: Micros) {
         let term = seen.hard_state.current_term.0;
@@ -264,10 +264,10 @@ mod tests {
 
     use super::*;
 
-    fn summary(events: &[Event]) -> TimelineSummary {
-        let mut strip = TimelineSummary::default();
-        events.iter().for_each(|event| strip.observe(event));
-        strip
+    fn summarize(events: &[Event]) -> TimelineSummary {
+        let mut summary = TimelineSummary::default();
+        events.iter().for_each(|event| summary.observe(event));
+        summary
     }
 
     /// Returns the events of a run of this many seconds, in which a user performs random actions.
@@ -297,11 +297,11 @@ mod tests {
     }
 
     #[test]
-    fn a_reign_lasts_from_election_to_fall() {
+    fn a_leadership_lasts_from_election_to_step_down() {
         for seed in 0..6 {
-            let strip = summary(&run(seed, 40));
-            assert!(strip.leaderships.len() > 2 && strip.marks.len() > 5, "seed {seed}");
-            for pair in strip.leaderships.windows(2) {
+            let summary = summarize(&run(seed, 40));
+            assert!(summary.leaderships.len() > 2 && summary.marks.len() > 5, "seed {seed}");
+            for pair in summary.leaderships.windows(2) {
                 assert!(pair[0].to.is_some_and(|to| to <= pair[1].from), "seed {seed}: {pair:?}");
                 assert!(pair[0].term <= pair[1].term, "seed {seed}: {pair:?}");
             }
@@ -311,34 +311,34 @@ mod tests {
     #[test]
     fn every_commit_is_counted_once_and_every_fault_is_marked() {
         let events = run(3, 200);
-        let strip = summary(&events);
-        assert!(strip.bin > BIN_INITIAL, "it was widened");
-        assert!(strip.bins.len() <= BINS_MAX);
+        let summary = summarize(&events);
+        assert!(summary.bin > BIN_INITIAL, "it was widened");
+        assert!(summary.bins.len() <= BINS_MAX);
         let is_commit = |event: &&Event| matches!(event.kind, EventKind::Fact(Fact::Committed { .. }));
-        let commits: u32 = strip.commits().map(|(_, count)| count).sum();
+        let commits: u32 = summary.commits().map(|(_, count)| count).sum();
         assert_eq!(commits as usize, events.iter().filter(is_commit).count());
-        let bin_of = |at: Micros| at.0 / strip.bin.0;
+        let bin_of = |at: Micros| at.0 / summary.bin.0;
         for event in &events {
             let Some(kind) = kind_of(&event.kind) else { continue };
             let is_its_mark = |mark: &TimelineMark| (mark.kind, bin_of(mark.at)) == (kind, bin_of(event.at));
-            assert!(strip.marks.iter().any(is_its_mark), "{event:?}");
+            assert!(summary.marks.iter().any(is_its_mark), "{event:?}");
         }
-        assert!(strip.marks.is_sorted_by_key(|mark| mark.at));
+        assert!(summary.marks.is_sorted_by_key(|mark| mark.at));
     }
 
     /// After a run is cut and continued, the summary is the same as if it had been made from the start.
     #[test]
-    fn cut_and_told_again_it_is_what_it_would_be_from_the_start() {
+    fn a_summary_that_is_cut_and_replayed_equals_a_new_one() {
         for seed in 0..4 {
             let (events, other) = (run(seed, 100), run(seed + 100, 100));
             let mut rng = Rng::new(seed);
-            let mut strip = summary(&events);
+            let mut summary = summarize(&events);
             for _ in 0..20 {
                 let at = Micros::from_millis(rng.below(100_000));
-                let first = strip.cut(at) as usize;
+                let first = summary.cut(at) as usize;
                 assert!(events[..first].last().is_none_or(|event| event.at < at));
-                events[first..].iter().for_each(|event| strip.observe(event));
-                assert_eq!(strip, summary(&events));
+                events[first..].iter().for_each(|event| summary.observe(event));
+                assert_eq!(summary, summarize(&events));
             }
             // The start of one run is continued with the rest of the other.
             let at = Micros::from_millis(30_000 + rng.below(20_000));
@@ -347,9 +347,9 @@ mod tests {
             let mut spliced = events[..past].to_vec();
             let rest = other[future..].iter().cloned().zip(past as u64..);
             spliced.extend(rest.map(|(event, seq)| Event { seq, ..event }));
-            let first = strip.cut(at) as usize;
-            spliced[first..].iter().for_each(|event| strip.observe(event));
-            assert_eq!(strip, summary(&spliced));
+            let first = summary.cut(at) as usize;
+            spliced[first..].iter().for_each(|event| summary.observe(event));
+            assert_eq!(summary, summarize(&spliced));
         }
     }
 }

@@ -13,7 +13,7 @@ pub struct SettingsView {
     /// The value of each setting, in the order of the form, and then the names of the rules that are left out.
     pub values: Vec<String>,
     /// The error message of each setting, or an empty text.
-    pub faults: Vec<String>,
+    pub field_errors: Vec<String>,
     /// The error message that belongs to no setting of the form, or an empty text.
     pub error: String,
 }
@@ -41,15 +41,15 @@ impl SettingsView {
 
 /// Returns the form with the settings of a scenario.
 pub(super) fn settings_view(scenario: &Scenario) -> SettingsView {
-    let mut values = scenario.values_at(SETTINGS.iter().map(|setting| setting.place));
+    let mut values = scenario.values_at(SETTINGS.iter().map(|setting| setting.path));
     values.extend(scenario.setup.without.iter().map(|rule| rule.name().to_owned()));
-    SettingsView { values, faults: vec![String::new(); SETTINGS.len()], error: String::new() }
+    SettingsView { values, field_errors: vec![String::new(); SETTINGS.len()], error: String::new() }
 }
 
 /// Returns the scenario with the typed settings, or the form with an error message for each wrong one.
 fn with_settings(scenario: &Scenario, typed: Vec<String>) -> Result<Scenario, SettingsView> {
-    let places = SETTINGS.iter().map(|setting| setting.place);
-    match scenario.with_values(places.zip(typed.iter().map(String::as_str))) {
+    let paths = SETTINGS.iter().map(|setting| setting.path);
+    match scenario.with_values(paths.zip(typed.iter().map(String::as_str))) {
         Ok(mut other) => {
             other.setup.without =
                 typed.iter().skip(SETTINGS.len()).filter_map(|name| name.parse().ok()).collect();
@@ -71,12 +71,13 @@ fn with_settings(scenario: &Scenario, typed: Vec<String>) -> Result<Scenario, Se
 }
 
 fn refused(values: Vec<String>, mistakes: Mistakes) -> SettingsView {
-    let mut view = SettingsView { values, faults: vec![String::new(); SETTINGS.len()], error: String::new() };
+    let mut view =
+        SettingsView { values, field_errors: vec![String::new(); SETTINGS.len()], error: String::new() };
     for mistake in mistakes.0 {
         // A mistake that concerns both ends of a range is shown at the first one.
-        let of = |place: &str| !mistake.place.is_empty() && place.starts_with(&mistake.place);
-        match SETTINGS.iter().position(|setting| of(setting.place)) {
-            Some(field) => view.faults[field] = mistake.problem,
+        let of = |path: &str| !mistake.place.is_empty() && path.starts_with(&mistake.place);
+        match SETTINGS.iter().position(|setting| of(setting.path)) {
+            Some(field) => view.field_errors[field] = mistake.problem,
             None if view.error.is_empty() => {
                 view.error = format!("The scenario's steps are impossible with these settings: {mistake}");
             }
@@ -100,9 +101,9 @@ mod tests {
         Scenario::from_json(text).expect("it is right")
     }
 
-    fn typed(place: &str, value: &str) -> Result<Scenario, SettingsView> {
+    fn typed(path: &str, value: &str) -> Result<Scenario, SettingsView> {
         let mut values = settings_view(&scenario()).values;
-        let field = SETTINGS.iter().position(|setting| setting.place == place).expect("a setting");
+        let field = SETTINGS.iter().position(|setting| setting.path == path).expect("a setting");
         value.clone_into(&mut values[field]);
         with_settings(&scenario(), values)
     }
@@ -114,7 +115,7 @@ mod tests {
         session.update(Msg::OpenLink("#lesson=4.6".to_owned()));
         let mut values = session.settings.values.clone();
         for (value, setting) in values.iter_mut().zip(SETTINGS.iter()) {
-            if setting.place.contains("election_timeout") {
+            if setting.path.contains("election_timeout") {
                 value.push('0');
             }
         }
@@ -150,7 +151,7 @@ mod tests {
 
     #[test]
     fn the_limits_are_as_the_form_says() {
-        for (place, good, bad) in [
+        for (path, good, bad) in [
             ("nodes", ["5", "9"], ["0", "10"]),
             ("config.election_timeout_ms[0]", ["51", "300"], ["50", "301"]),
             ("config.election_timeout_ms[1]", ["150", "3600000"], ["149", "3600001"]),
@@ -162,12 +163,16 @@ mod tests {
             ("config.snapshot_every", ["0", "1000"], ["-1", "x"]),
         ] {
             for value in good {
-                assert!(typed(place, value).is_ok(), "{place} {value}");
+                assert!(typed(path, value).is_ok(), "{path} {value}");
             }
             for value in bad {
-                let view = typed(place, value).expect_err(value);
-                assert_eq!(view.error, "", "{place} {value}: it is said beside a field");
-                assert_eq!(view.faults.iter().filter(|fault| !fault.is_empty()).count(), 1, "{view:?}");
+                let view = typed(path, value).expect_err(value);
+                assert_eq!(view.error, "", "{path} {value}: it is said beside a field");
+                assert_eq!(
+                    view.field_errors.iter().filter(|field_error| !field_error.is_empty()).count(),
+                    1,
+                    "{view:?}"
+                );
             }
         }
     }

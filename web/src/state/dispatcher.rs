@@ -1,4 +1,4 @@
-//! The queue of the user's requests. Components send wishes, and the driver takes them once a frame.
+//! The queue of the user's requests. Components send `Msg`s, and the frame loop takes them once a frame.
 
 use leptos::reactive::owner::{LocalStorage, StoredValue, expect_context};
 use leptos::reactive::traits::{Set, SetValue, UpdateValue, WithValue};
@@ -6,7 +6,7 @@ use leptos::reactive::traits::{Set, SetValue, UpdateValue, WithValue};
 use super::{tab, use_preferences};
 use crate::msg::{Msg, PlaybackMsg, Selection, SelectionMsg};
 
-/// The queue of wishes. Copies are handles to the same queue.
+/// The queue of `Msg`s. Copies are handles to the same queue.
 #[derive(Clone, Copy)]
 pub struct Dispatcher {
     queue: StoredValue<Vec<Msg>, LocalStorage>,
@@ -24,12 +24,12 @@ impl Default for Dispatcher {
 }
 
 impl Dispatcher {
-    /// Calls `wake` after each wish.
+    /// Calls `wake` after each `Msg`.
     pub fn on_send(self, wake: impl Fn() + 'static) {
         self.wake.set_value(Box::new(wake));
     }
 
-    /// Sends a wish.
+    /// Sends a `Msg`.
     pub fn send(self, msg: impl Into<Msg>) {
         let msg = msg.into();
         self.queue.update_value(|queue| {
@@ -54,7 +54,7 @@ impl Dispatcher {
         self.send(SelectionMsg::Select(selection));
     }
 
-    /// Returns all wishes since the last call, in their order.
+    /// Returns all `Msg`s since the last call, in their order.
     pub fn take(self) -> Vec<Msg> {
         self.queue.try_update_value(std::mem::take).unwrap_or_default()
     }

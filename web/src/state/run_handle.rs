@@ -95,7 +95,7 @@ mod tests {
     use crate::msg::LibraryMsg;
 
     #[test]
-    fn what_takes_long_is_looked_at_again_once_its_key_differs() {
+    fn an_expensive_view_is_computed_again_when_its_key_changes() {
         let owner = Owner::new();
         owner.set();
         let run = RunHandle::new(PageSession::new(1.0));

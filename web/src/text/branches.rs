@@ -41,8 +41,8 @@ pub const NOTHING_TO_UNDO: &str = "nothing was done before this moment";
 pub const NOTHING_TO_REDO: &str = "there is nothing to redo: the last action was not an undo";
 
 /// Returns the reason why the page cannot go to the next or previous event.
-pub fn no_such_event(turn: Direction) -> &'static str {
-    match turn {
+pub fn no_such_event(direction: Direction) -> &'static str {
+    match direction {
         Direction::Next => "no such event happens in the next 20 seconds",
         Direction::Previous => "the page remembers no such event before this one",
     }

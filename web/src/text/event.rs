@@ -172,7 +172,7 @@ pub fn command(done: &Command) -> String {
             format!("the network is split: {}", groups.join(" | "))
         }
         Command::Network { from, to, change } => {
-            let place = match (from, to) {
+            let position = match (from, to) {
                 (None, None) => "on all links".to_owned(),
                 (Some(from), Some(to)) => format!("from {} to {}", target(*from), target(*to)),
                 (Some(from), None) => format!("from {}", target(*from)),
@@ -188,7 +188,7 @@ pub fn command(done: &Command) -> String {
             if let Some(duplicate) = change.duplicate {
                 changes.push(format!("{} of messages arrive twice", percent(duplicate)));
             }
-            format!("{place}, {}", changes.join(", "))
+            format!("{position}, {}", changes.join(", "))
         }
         Command::Disk { node, fails: true, .. } => format!("the next write of {} fails", target(*node)),
         Command::Disk { node, sync, .. } => match sync {
@@ -329,7 +329,7 @@ mod tests {
     }
 
     #[test]
-    fn a_fault_is_told_as_a_sentence() {
+    fn a_fault_is_described_in_a_sentence() {
         let cut = EventKind::Fault(Command::Cut {
             from: Target::Node(NodeId(1)),
             to: Target::Node(NodeId(3)),

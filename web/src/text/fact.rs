@@ -265,7 +265,7 @@ mod tests {
     }
 
     #[test]
-    fn a_role_that_stays_is_told_as_a_change_of_term() {
+    fn a_role_that_stays_is_described_as_a_change_of_term() {
         let higher = |from, to| {
             super::fact(
                 NodeId(1),

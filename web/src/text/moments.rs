@@ -12,8 +12,8 @@ pub const TOO_FAR: &str = "so much happens before that moment that the page stop
 pub const LAST: &str = "That was the last key moment.";
 
 /// Notice when no event changes the course of the run near the present moment.
-pub fn nothing_happens(turn: Direction) -> &'static str {
-    match turn {
+pub fn nothing_happens(direction: Direction) -> &'static str {
+    match direction {
         Direction::Next => "In the next 20 seconds, no leader is elected and no server crashes.",
         Direction::Previous => "The page remembers no election and no crash before this moment.",
     }

@@ -3,7 +3,7 @@
 /// A setting in the form.
 pub struct Setting {
     /// The path of its value in the JSON of a scenario.
-    pub place: &'static str,
+    pub path: &'static str,
     /// The label.
     pub name: &'static str,
     /// The allowed values, or the effect of a switch.
@@ -12,12 +12,12 @@ pub struct Setting {
     pub is_switch: bool,
 }
 
-const fn setting(place: &'static str, name: &'static str, limits: &'static str) -> Setting {
-    Setting { place, name, limits, is_switch: false }
+const fn setting(path: &'static str, name: &'static str, limits: &'static str) -> Setting {
+    Setting { path, name, limits, is_switch: false }
 }
 
-const fn switch(place: &'static str, name: &'static str, does: &'static str) -> Setting {
-    Setting { place, name, limits: does, is_switch: true }
+const fn switch(path: &'static str, name: &'static str, description: &'static str) -> Setting {
+    Setting { path, name, limits: description, is_switch: true }
 }
 
 /// All settings, in the order of the form.

@@ -24,11 +24,11 @@ pub fn LinkSliders(
     values: Signal<[f64; 4]>,
 ) -> impl IntoView {
     let dispatcher = use_dispatcher();
-    let slider = |(place, (name, scale)): (usize, (&'static str, SliderScale))| {
+    let slider = |(position, (name, scale)): (usize, (&'static str, SliderScale))| {
         let change = move |value: f64| {
             let [least, most, ..] = values.get_untracked();
             let update = NetworkUpdate { link, ..NetworkUpdate::default() };
-            dispatcher.send(ClusterMsg::Network(match place {
+            dispatcher.send(ClusterMsg::Network(match position {
                 // If the minimum passes the maximum, or the other way round, both get the new value.
                 0 => NetworkUpdate { latency_ms: Some((value, most.max(value))), ..update },
                 1 => NetworkUpdate { latency_ms: Some((least.min(value), value)), ..update },
@@ -36,7 +36,7 @@ pub fn LinkSliders(
                 _ => NetworkUpdate { duplicate: Some(value), ..update },
             }));
         };
-        view! { <Slider name scale value=Signal::derive(move || values.read()[place]) on_change=change/> }
+        view! { <Slider name scale value=Signal::derive(move || values.read()[position]) on_change=change/> }
     };
     SLIDERS.into_iter().enumerate().map(slider).collect_view()
 }

@@ -13,13 +13,13 @@ pub enum SliderScale {
     Share,
 }
 
-const PLACES: u32 = 100;
+const POSITIONS: u32 = 100;
 const LATENCY_MS_MAX: f64 = 500.0;
 
 impl SliderScale {
     /// Returns the value at a position of the slider.
-    pub fn value_at(self, place: f64) -> f64 {
-        let share = (place / f64::from(PLACES)).clamp(0.0, 1.0);
+    pub fn value_at(self, position: f64) -> f64 {
+        let share = (position / f64::from(POSITIONS)).clamp(0.0, 1.0);
         match self {
             SliderScale::LatencyMs => {
                 let value = LATENCY_MS_MAX * share * share;
@@ -31,12 +31,12 @@ impl SliderScale {
     }
 
     /// Returns the slider's position for a value.
-    pub fn place_of(self, value: f64) -> f64 {
+    pub fn position_of(self, value: f64) -> f64 {
         let share = match self {
             SliderScale::LatencyMs => (value / LATENCY_MS_MAX).max(0.0).sqrt(),
             SliderScale::Share => value,
         };
-        (share.clamp(0.0, 1.0) * f64::from(PLACES)).round()
+        (share.clamp(0.0, 1.0) * f64::from(POSITIONS)).round()
     }
 
     /// Formats a value with its unit.
@@ -63,11 +63,11 @@ pub fn Slider(
     on_change: impl Fn(f64) + 'static,
 ) -> impl IntoView {
     // The user may be dragging the slider, so the page moves it only if the value belongs to another position.
-    let place = Memo::new(move |_| scale.place_of(value.get()));
+    let position = Memo::new(move |_| scale.position_of(value.get()));
     let words = move || scale.text(value.get());
     let change = move |event| {
-        if let Ok(place) = event_target_value(&event).parse::<u32>() {
-            on_change(scale.value_at(place.into()));
+        if let Ok(position) = event_target_value(&event).parse::<u32>() {
+            on_change(scale.value_at(position.into()));
         }
     };
     view! {
@@ -77,9 +77,9 @@ pub fn Slider(
                 type="range"
                 min="0"
                 step="1"
-                max=PLACES
+                max=POSITIONS
                 aria-valuetext=words
-                prop:value=move || place.get().to_string()
+                prop:value=move || position.get().to_string()
                 on:change=change
             />
             <output>{words}</output>
@@ -94,9 +94,9 @@ mod tests {
     #[test]
     fn a_place_is_found_again() {
         for scale in [SliderScale::LatencyMs, SliderScale::Share] {
-            for place in [0.0, 1.0, 10.0, 17.0, 50.0, 99.0, 100.0] {
-                let found = scale.place_of(scale.value_at(place));
-                assert!((found - place).abs() <= 1.0, "{scale:?} {place} {found}");
+            for position in [0.0, 1.0, 10.0, 17.0, 50.0, 99.0, 100.0] {
+                let found = scale.position_of(scale.value_at(position));
+                assert!((found - position).abs() <= 1.0, "{scale:?} {position} {found}");
             }
         }
     }

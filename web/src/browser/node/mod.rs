@@ -46,7 +46,7 @@ pub enum SignInError {
 }
 
 impl Connection {
-    /// Creates a connection that sends all it receives as wishes. It requests nothing yet.
+    /// Creates a connection that sends all it receives as `Msg`s. It requests nothing yet.
     pub fn new(node: RwSignal<Option<ServingNode>>, dispatcher: Dispatcher) -> Connection {
         let (is_locked, stream) = (RwSignal::new(false), StoredValue::new_local(Stream::default()));
         let connection = Connection { node, is_locked, stream, dispatcher };
@@ -54,14 +54,14 @@ impl Connection {
         connection
     }
 
-    /// Returns the wish to watch the node's cluster. `None` without a node.
+    /// Returns the `Msg` to watch the node's cluster. `None` without a node.
     pub fn connect_msg(self) -> Option<Msg> {
         self.node
             .get_untracked()
             .map(|ServingNode { name, chaos }| Msg::Live(LiveMsg::Connect { by: name, chaos }))
     }
 
-    /// Sends a request to the node. Its result arrives as a wish.
+    /// Sends a request to the node. Its result arrives as a `Msg`.
     pub fn ask(self, request: ClusterRequest) {
         spawn_local(async move {
             let (number, began_ms) = (request.number, now_ms());

@@ -25,16 +25,16 @@ pub(super) struct Stream {
     /// The latest source, which may be closed. `None` while the page does not watch the cluster.
     source: Option<EventSource>,
     /// The id of the last message, after which a new source continues. Empty for the present.
-    place: String,
+    last_event_id: String,
     lag: Lag,
     /// Number of messages since the page was last visible.
     backlog: u32,
 }
 
 impl Connection {
-    /// Starts or stops receiving the cluster's events. They arrive as wishes.
+    /// Starts or stops receiving the cluster's events. They arrive as `Msg`s.
     pub fn watch(self, on: bool) {
-        self.stream.write_value().place.clear();
+        self.stream.write_value().last_event_id.clear();
         if on { self.open_stream() } else { self.replace_source(None) }
     }
 
@@ -55,9 +55,9 @@ impl Connection {
 
     /// Opens a source in place of the present one.
     pub(super) fn open_stream(self) {
-        let place = String::from(encode_uri_component(&self.stream.read_value().place));
+        let last_event_id = String::from(encode_uri_component(&self.stream.read_value().last_event_id));
         // This fails only for an invalid URL.
-        let Ok(source) = EventSource::new(&format!("v1/cluster/events?from={place}")) else { return };
+        let Ok(source) = EventSource::new(&format!("v1/cluster/events?from={last_event_id}")) else { return };
         listen(&source, "message", Box::new(move |event| self.receive(event.unchecked_ref())));
         listen(&source, "error", Box::new(move |_| self.recover()));
         self.replace_source(Some(source));
@@ -78,7 +78,7 @@ impl Connection {
             // The page skips what it has missed, and continues with the present.
             return self.watch(true);
         }
-        stream.place = message.last_event_id();
+        stream.last_event_id = message.last_event_id();
         stream.backlog = if document().hidden() { stream.backlog + 1 } else { 0 };
         if let Some(source) = stream.source.as_ref().filter(|_| stream.backlog > BACKLOG_MAX) {
             source.close();

@@ -131,8 +131,8 @@ impl<'a> SafetyInputs<'a> {
         }
         // From one of these indexes to the next, the same servers hold the entries, and the same logs lack them. So
         // only the last entry of each such range needs a test.
-        let places = rivals.iter().map(|(common, _)| *common).filter(|index| *index > Index::ZERO);
-        let entries = places.filter_map(|index| Some(EntryId { term: log.term_at(index)?, index }));
+        let positions = rivals.iter().map(|(common, _)| *common).filter(|index| *index > Index::ZERO);
+        let entries = positions.filter_map(|index| Some(EntryId { term: log.term_at(index)?, index }));
         let is_anchor = |anchor: &EntryId| {
             let lack = rivals.iter().filter(|(common, _)| *common < anchor.index);
             let strongest = lack.map(|(_, last)| *last).max();

@@ -90,10 +90,10 @@ pub fn ballot(ballot: &Ballot) -> String {
     }
     if let Some((term, refused)) = &ballot.first_try {
         text += &format!(" But not at its first try, in term {term}:");
-        for (place, (voter, why)) in refused.iter().enumerate() {
+        for (position, (voter, why)) in refused.iter().enumerate() {
             text += &format!(
                 "{} {voter} would refuse, since {}",
-                if place == 0 { "" } else { ";" },
+                if position == 0 { "" } else { ";" },
                 refusal(why)
             );
         }

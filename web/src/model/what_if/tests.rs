@@ -87,7 +87,7 @@ fn a_node_that_lost_its_disk_neither_stands_nor_votes() {
 
 /// In Figure 8 node-2 has voted in term 3 before node-0 asks for votes of that term.
 #[test]
-fn one_who_comes_too_late_for_a_term_could_win_the_next() {
+fn a_node_that_is_too_late_for_a_term_could_win_the_next() {
     let figure_8 = mini_raft_core::scenario::library()
         .iter()
         .find(|builtin| builtin.stem == "commit_figure8_old_term_not_counted");

@@ -80,13 +80,13 @@ fn WhenButton(name: &'static str, at_ends: bool, view: Memo<Option<CompareView>>
 
 fn contents(view: &CompareView) -> impl IntoView + use<> {
     let first = view.first.as_ref();
-    let place = first.map(|first| format!("node-{}:{}", first.node, first.index));
+    let position = first.map(|first| format!("node-{}:{}", first.node, first.index));
     view! {
         <div class="compare-all">
             <dl class="compare-sides">
                 {view.sides.iter().zip(SIDES).map(|(of, sign)| side(of, sign)).collect_view()}
             </dl>
-            <p class="compare-first" data-first-difference=place>{sentence(about(first))}</p>
+            <p class="compare-first" data-first-difference=position>{sentence(about(first))}</p>
             <h3>"Logs"</h3>
             {logs(view)}
             <h3>"State machines"</h3>
@@ -186,7 +186,7 @@ fn keys(view: &CompareView) -> impl IntoView + use<> {
 
 fn key(pair: &KeyPair) -> impl IntoView + use<> {
     let first = pair.differs_on();
-    let cell = |(place, values): (usize, &[Option<Arc<str>>; 2])| {
+    let cell = |(position, values): (usize, &[Option<Arc<str>>; 2])| {
         let [ours, theirs] = values.clone().map(|value| value.unwrap_or_else(|| "–".into()));
         let differs = ours != theirs;
         let values = if differs {
@@ -199,7 +199,7 @@ fn key(pair: &KeyPair) -> impl IntoView + use<> {
             ours.into_any()
         };
         view! {
-            <td data-first=(first == Some(place)).then_some("true") data-differs=differs.then_some("true")>
+            <td data-first=(first == Some(position)).then_some("true") data-differs=differs.then_some("true")>
                 {values}
             </td>
         }

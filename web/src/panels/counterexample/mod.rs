@@ -141,7 +141,7 @@ fn Search(search: Signal<SearchView>) -> impl IntoView {
         is_running.then(|| format!(" {} runs, {} a second", count(runs), count(rate as u64)))
     };
     view! {
-        <div class="case-hunt">
+        <div class="case-search">
             <span><span role="status">{move || status.get()}</span>{progress}</span>
             <button
                 type="button"

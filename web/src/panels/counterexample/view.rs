@@ -38,7 +38,7 @@ pub(super) struct ExplanationCardView {
     pub(super) at: String,
     /// The sentences.
     pub(super) lines: Vec<String>,
-    /// The wish that leads there.
+    /// The `Msg` that leads there.
     pub(super) show_msg: Msg,
 }
 

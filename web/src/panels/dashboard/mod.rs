@@ -64,9 +64,9 @@ fn Cluster(#[prop(into)] view: Signal<Overview>) -> impl IntoView {
                     </tr>
                 </thead>
                 <tbody>
-                    <For each=move || 0..view.read().nodes.len() key=|place| *place let:place>
+                    <For each=move || 0..view.read().nodes.len() key=|position| *position let:position>
                         <Node row=Signal::derive(move || {
-                            view.read().nodes.get(place).copied().unwrap_or_default()
+                            view.read().nodes.get(position).copied().unwrap_or_default()
                         })/>
                     </For>
                 </tbody>
@@ -111,9 +111,9 @@ fn LastMinute(#[prop(into)] view: Signal<MetricsTable>) -> impl IntoView {
         <section>
             <h2>"Metrics " <small>{move || view.read().window.clone()}</small></h2>
             <ul class="metrics">
-                <For each=move || 0..view.read().rows.len() key=|place| *place let:place>
+                <For each=move || 0..view.read().rows.len() key=|position| *position let:position>
                     <Metric row=Signal::derive(move || {
-                        view.read().rows.get(place).cloned().unwrap_or_default()
+                        view.read().rows.get(position).cloned().unwrap_or_default()
                     })/>
                 </For>
             </ul>

@@ -16,7 +16,7 @@ async fn the_cluster_and_its_nodes_are_shown_and_a_node_is_opened_by_its_name() 
     let view = RwSignal::new(overview);
     let mounted = Mounted::new(move || view! { <div><Cluster view/></div> });
     settled().await;
-    let text = mounted.place.text_content().unwrap_or_default();
+    let text = mounted.root.text_content().unwrap_or_default();
     for part in ["Healthy", "Total nodes1", "Leaders1", "node-3leader5142143"] {
         assert!(text.contains(part), "{part} in {text}");
     }
@@ -44,7 +44,7 @@ async fn the_last_minute_is_shown_in_numbers_and_bars() {
     let view = RwSignal::new(MetricsTable { rows: vec![metric], ..MetricsTable::default() });
     let mounted = Mounted::new(move || view! { <div><LastMinute view/></div> });
     settled().await;
-    assert!(mounted.place.text_content().is_some_and(|text| text.contains("Operations/sec125.0")));
+    assert!(mounted.root.text_content().is_some_and(|text| text.contains("Operations/sec125.0")));
     assert_eq!(attribute(&mounted.find(".metric-part"), "width"), "50.0");
     assert_eq!(attribute(&mounted.find(".metric-spark polyline"), "points"), "0.0,19.0 100.0,1.0");
 }

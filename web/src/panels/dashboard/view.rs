@@ -174,10 +174,9 @@ fn spark(values: impl Iterator<Item = f64>) -> String {
         return String::new();
     }
     let step = 100.0 / (values.len() - 1) as f64;
-    let points = values
-        .iter()
-        .enumerate()
-        .map(|(place, value)| format!("{:.1},{:.1}", place as f64 * step, 19.0 - 18.0 * value / greatest));
+    let points = values.iter().enumerate().map(|(position, value)| {
+        format!("{:.1},{:.1}", position as f64 * step, 19.0 - 18.0 * value / greatest)
+    });
     points.collect::<Vec<_>>().join(" ")
 }
 
@@ -316,7 +315,7 @@ mod tests {
     }
 
     #[test]
-    fn the_last_minute_is_told_in_the_guides_five_numbers() {
+    fn the_last_minute_shows_five_metrics() {
         let seconds = [0, 10, 5, 1].map(|operations| SecondView { operations, ..SecondView::default() });
         let rows = metric_rows(&MetricsView {
             window: Micros(3_000_000),

@@ -146,8 +146,8 @@ fn bands(view: &DiagramView, layout: &DiagramLayout) -> Vec<(&'static str, Optio
     let drawn = |band: &Band| {
         let x = layout.x(Lifeline::Node(band.node)) - BAND_PX;
         let (top, bottom) = (layout.y(band.from_us).max(layout.top()), layout.y(band.to_us));
-        let place = [x, top, 2.0 * BAND_PX, (bottom - top).max(0.0)].map(|number| format!("{number:.1}"));
-        (band.state.name(), hue(band.term), place)
+        let position = [x, top, 2.0 * BAND_PX, (bottom - top).max(0.0)].map(|number| format!("{number:.1}"));
+        (band.state.name(), hue(band.term), position)
     };
     view.bands.iter().map(drawn).collect()
 }

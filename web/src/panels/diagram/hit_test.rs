@@ -27,9 +27,9 @@ pub(super) struct Hit {
 /// Returns the item at this position: a mark, else the bar of an operation, else the nearest arrow.
 pub(super) fn hit(view: &DiagramView, layout: &DiagramLayout, at: Point) -> Option<Hit> {
     let marks = view.marks.iter().map(|mark| {
-        let place = layout.point(Lifeline::Node(mark.node), mark.at.at_us);
+        let position = layout.point(Lifeline::Node(mark.node), mark.at.at_us);
         let text = strings::mark(mark);
-        (distance(at, place, place), Hit { moment: mark.at, text, line: None, at: place })
+        (distance(at, position, position), Hit { moment: mark.at, text, line: None, at: position })
     });
     if let Some(mark) = nearest(marks) {
         return Some(mark);

@@ -45,8 +45,8 @@ impl DiagramLayout {
 
     /// Returns the horizontal position of a line. An unknown line has the position of the last one.
     pub(super) fn x(&self, line: Lifeline) -> f64 {
-        let place = self.lines.iter().position(|other| *other == line).unwrap_or(self.lines.len() - 1);
-        TIMES_PX + self.line_width() * (place as f64 + 0.5)
+        let position = self.lines.iter().position(|other| *other == line).unwrap_or(self.lines.len() - 1);
+        TIMES_PX + self.line_width() * (position as f64 + 0.5)
     }
 
     /// Returns the distance between two lines.
@@ -99,7 +99,7 @@ impl DiagramLayout {
         let least = TICK_PX * self.us_of_px();
         let step = first_round(&[1, 2, 5], &|step| step as f64 >= least);
         let first = self.from_us.div_ceil(step);
-        (first..=self.to_us / step).map(|place| (place * step, self.y(place * step))).collect()
+        (first..=self.to_us / step).map(|position| (position * step, self.y(position * step))).collect()
     }
 
     fn px_of_us(&self) -> f64 {
@@ -129,8 +129,8 @@ mod tests {
     #[test]
     fn lines_stand_side_by_side_within_the_sheet() {
         let layout = layout();
-        let places = LINES.map(|line| layout.x(line));
-        assert!(places.is_sorted() && places[0] > TIMES_PX && places[2] < 360.0);
+        let positions = LINES.map(|line| layout.x(line));
+        assert!(positions.is_sorted() && positions[0] > TIMES_PX && positions[2] < 360.0);
     }
 
     #[test]

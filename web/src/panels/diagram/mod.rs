@@ -60,13 +60,13 @@ fn Panel(#[prop(into)] view: Signal<DiagramView>) -> impl IntoView {
 #[component]
 pub fn PrintedDiagram() -> impl IntoView {
     let count = use_run().view(Refresh::Event, |session| paper_windows(session).len()).get_untracked();
-    (0..count).map(|place| view! { <PrintedPage place/> }).collect_view()
+    (0..count).map(|position| view! { <PrintedPage position/> }).collect_view()
 }
 
 #[component]
-fn PrintedPage(place: usize) -> impl IntoView {
+fn PrintedPage(position: usize) -> impl IntoView {
     let view: Signal<DiagramView> =
-        use_run().view(Refresh::Event, move |session| on_paper(session, place)).into();
+        use_run().view(Refresh::Event, move |session| on_paper(session, position)).into();
     let layout = Memo::new(move |_| DiagramLayout::new(&view.read(), PAPER_PX.0, PAPER_PX.1));
     let (size, hover) = (RwSignal::new(PAPER_PX), RwSignal::new(None));
     let state = DiagramState {

@@ -31,11 +31,11 @@ pub(super) fn add_to<'a>(
     hue: Option<u8>,
 ) -> &'a mut String {
     let known = paths.iter().position(|path| (path.look, path.hue) == (look, hue));
-    let place = known.unwrap_or_else(|| {
+    let position = known.unwrap_or_else(|| {
         paths.push(PathView { look, hue, ..PathView::default() });
         paths.len() - 1
     });
-    &mut paths[place].d
+    &mut paths[position].d
 }
 
 /// Returns both ends of the visible part of an arrow.

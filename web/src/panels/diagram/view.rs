@@ -137,8 +137,8 @@ pub(super) fn paper_windows(session: &PageSession) -> Vec<DiagramWindow> {
 }
 
 /// Builds the part of the diagram that is on this sheet of paper.
-pub(super) fn on_paper(session: &PageSession, place: usize) -> DiagramView {
-    let window = paper_windows(session).get(place).copied().unwrap_or_default();
+pub(super) fn on_paper(session: &PageSession, position: usize) -> DiagramView {
+    let window = paper_windows(session).get(position).copied().unwrap_or_default();
     diagram_of(session.world(), session.past(), window)
 }
 
@@ -169,9 +169,9 @@ fn lines(world: &World, diagram_data: &DiagramData) -> Vec<(Lifeline, String)> {
     let nodes =
         world.machines().iter().map(|machine| (Lifeline::Node(machine.id().0), machine.id().to_string()));
     let known = diagram_data.calls().clients();
-    let clients = world.clients().enumerate().map(|(place, client)| {
+    let clients = world.clients().enumerate().map(|(position, client)| {
         // A client without operations gets a number that no other client has.
-        let number = known.iter().position(|other| other == client.id()).unwrap_or(known.len() + place);
+        let number = known.iter().position(|other| other == client.id()).unwrap_or(known.len() + position);
         (Lifeline::Client(number as u32), client.id().to_string())
     });
     nodes.chain(clients).collect()

@@ -59,8 +59,8 @@ fn Add(points: Signal<Vec<Breakpoint>>) -> impl IntoView {
     let dispatcher = use_dispatcher();
     let (when, node) = (RwSignal::new(BreakCondition::Leads), RwSignal::new(None::<u32>));
     let choose_when = move |event| {
-        let place: usize = event_target_value(&event).parse().unwrap_or(0);
-        when.set(WHEN[place].0);
+        let position: usize = event_target_value(&event).parse().unwrap_or(0);
+        when.set(WHEN[position].0);
     };
     let add = move |_| {
         let when = when.get_untracked();
@@ -71,8 +71,8 @@ fn Add(points: Signal<Vec<Breakpoint>>) -> impl IntoView {
         all.push(point);
         dispatcher.send(PlaybackMsg::SetBreakpoints(all));
     };
-    let whens = WHEN.into_iter().enumerate().map(|(place, (own, words))| {
-        view! { <option value=place prop:selected=move || when.get() == own>{words}</option> }
+    let whens = WHEN.into_iter().enumerate().map(|(position, (own, words))| {
+        view! { <option value=position prop:selected=move || when.get() == own>{words}</option> }
     });
     view! {
         <div class="events-filter">

@@ -96,9 +96,9 @@ mod tests {
     fn milestones_tell_the_story_and_leave_out_the_rest() {
         let (sample, leader) = TestRun::with_entry();
         let listed = texts(&sample, EventFilter::default());
-        let place = |part: &str| listed.iter().position(|text| text.contains(part));
-        let elected = place("becomes the leader of term 1").expect("the election");
-        let committed = place(&format!("{leader} commits entry 2")).expect("the commit");
+        let position = |part: &str| listed.iter().position(|text| text.contains(part));
+        let elected = position("becomes the leader of term 1").expect("the election");
+        let committed = position(&format!("{leader} commits entry 2")).expect("the commit");
         assert!(committed < elected, "the newest first");
         assert!(!listed.iter().any(|text| text.contains("heartbeat")));
     }

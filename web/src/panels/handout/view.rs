@@ -109,8 +109,8 @@ mod tests {
         session.update(PlaybackMsg::SkipAhead);
         let view = handout(&session);
         assert!(view.left_out.is_empty() && view.moment.contains(" s of the run"), "{view:?}");
-        for (place, row) in log_rows(session.world(), 1..u64::MAX).iter().enumerate() {
-            let cells = view.blocks.iter().flat_map(|block| &block.rows[place].cells);
+        for (position, row) in log_rows(session.world(), 1..u64::MAX).iter().enumerate() {
+            let cells = view.blocks.iter().flat_map(|block| &block.rows[position].cells);
             assert!(row.last > 2 * COLUMNS);
             assert_eq!(cells.flatten().count() as u64, row.last);
         }

@@ -19,8 +19,8 @@ pub(super) fn Fields(view: Signal<InspectorView>, section: &'static str) -> impl
     // A field keeps its elements when others appear before it. A key of the state machine may have another field's name.
     let keys = move || {
         let fields = fields.read();
-        let key = |(place, field): (usize, &FieldView)| {
-            (field.name.clone(), fields[..place].iter().filter(|other| other.name == field.name).count())
+        let key = |(position, field): (usize, &FieldView)| {
+            (field.name.clone(), fields[..position].iter().filter(|other| other.name == field.name).count())
         };
         fields.iter().enumerate().map(key).collect::<Vec<_>>()
     };
@@ -68,7 +68,7 @@ struct MarkedValue<T> {
     jump_count: u64,
 }
 
-/// Follows a value. A leap in time is no change: it would mark almost every field.
+/// Follows a value. A jump in time is no change: it would mark almost every field.
 fn watch<T>(
     view: Signal<InspectorView>,
     value: impl Fn() -> T + Send + Sync + 'static,

@@ -117,8 +117,8 @@ fn Chain(view: Signal<InspectorView>) -> impl IntoView {
     let chain = Memo::new(move |_| view.read().chain.clone().unwrap_or_default());
     let steps = move || {
         let chain = chain.read();
-        let step = |(place, step): (usize, &view::RelatedView)| {
-            let left_out = chain.left_out.filter(|(after, _)| *after == place);
+        let step = |(position, step): (usize, &view::RelatedView)| {
+            let left_out = chain.left_out.filter(|(after, _)| *after == position);
             let gap = left_out.map(|(_, count)| {
                 view! { <li class="chain-gap">{format!("… and {count} more before that …")}</li> }
             });

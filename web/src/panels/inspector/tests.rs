@@ -56,7 +56,7 @@ async fn a_field_that_changed_is_marked_and_another_subject_is_not() {
     let view = RwSignal::new(node(1, 13));
     let mounted = Mounted::new(move || view! { <Selected view/> });
     settled().await;
-    let text = mounted.place.text_content().unwrap_or_default();
+    let text = mounted.root.text_content().unwrap_or_default();
     for part in ["Why is entry 14 not committed yet?", "§5.3", "commit_index", "replicate · 1"] {
         assert!(text.contains(part), "{part} in {text}");
     }

@@ -17,7 +17,8 @@ pub(super) enum TextPart {
 /// shows it (`0.099 s`), or a time after "at" (`at 99 ms`). All other times are durations.
 pub(super) fn parts(text: &str) -> Vec<TextPart> {
     let (mut parts, mut words_from, mut at) = (Vec::new(), 0, 0);
-    while let Some(start) = text[at..].find(|sign: char| sign.is_ascii_digit()).map(|place| at + place) {
+    while let Some(start) = text[at..].find(|sign: char| sign.is_ascii_digit()).map(|position| at + position)
+    {
         let length = text[start..].find(|sign: char| !sign.is_ascii_digit() && sign != '.');
         let number = &text[start..length.map_or(text.len(), |length| start + length)];
         at = start + number.len();

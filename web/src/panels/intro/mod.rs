@@ -1,4 +1,4 @@
-//! The hint line. It describes the scenario. In the first scenario, it offers the lessons to a first visitor, or shows the
+//! The line above the stage. It describes the scenario. In the first scenario, it offers the lessons to a first visitor, or shows the
 //! tour, which marks the elements of the page that a step is about.
 
 mod links;
@@ -23,7 +23,7 @@ use crate::ui::sentence;
 /// scenario.
 #[component]
 pub fn Intro() -> impl IntoView {
-    let hint = use_run().view(Refresh::Event, |session| tour_view(session.tour, session.world()));
+    let tour_step = use_run().view(Refresh::Event, |session| tour_view(session.tour, session.world()));
     let scenario = use_shared().scenario;
     let Preferences { tour, newcomer, embedded, .. } = use_preferences();
     let has_begun = use_run().view(Refresh::Event, |session| session.course.is_begun());
@@ -34,19 +34,19 @@ pub fn Intro() -> impl IntoView {
         let is_new = newcomer.get() && !has_begun.get();
         is_new && !embedded.get() && !tour.get() && is_first() && !in_lesson.get()
     });
-    let step = Memo::new(move |_| hint.get().step.filter(|_| is_first() && tour.get()));
+    let step = Memo::new(move |_| tour_step.get().step.filter(|_| is_first() && tour.get()));
     Effect::new(move |_| {
-        if hint.get() == strings::DONE {
+        if tour_step.get() == strings::DONE {
             tour.set(false);
         }
     });
     // The style sheet uses this attribute to mark the elements that the step is about.
     Effect::new(move |_| set_root_attribute("data-tour", step.get().map(|step| step.to_string()).as_deref()));
-    let line = Memo::new(move |_| match hint.get() {
+    let line = Memo::new(move |_| match tour_step.get() {
         // One sentence at a time.
         _ if shows_lesson.get() => String::new(),
         _ if !is_first() => scenario.read().about.clone(),
-        hint if tour.get() || hint == strings::DONE => hint.text.to_owned(),
+        tour_step if tour.get() || tour_step == strings::DONE => tour_step.text.to_owned(),
         _ => String::new(),
     });
     let skip = move |_| {

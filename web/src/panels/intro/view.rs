@@ -55,23 +55,23 @@ mod tests {
     #[test]
     fn each_hint_goes_once_it_is_done() {
         let (mut sample, leader) = TestRun::with_leader();
-        let hint = |tour, sample: &TestRun| tour_view(tour, sample.world());
+        let tour_step = |tour, sample: &TestRun| tour_view(tour, sample.world());
         let tour = Tour::default().after(&ClusterMsg::HealAll, sample.world());
-        assert_eq!(hint(tour, &sample), strings::CRASH);
+        assert_eq!(tour_step(tour, &sample), strings::CRASH);
         let tour = crash(&mut sample, tour, leader.0);
-        assert_eq!(hint(tour, &sample), strings::LEADER_FELL);
+        assert_eq!(tour_step(tour, &sample), strings::LEADER_FELL);
         sample.run_until(|world| world.leader().is_some());
-        assert_eq!(hint(tour, &sample), strings::LEADER_REPLACED);
+        assert_eq!(tour_step(tour, &sample), strings::LEADER_REPLACED);
         let tour = restart(&mut sample, tour, leader.0);
-        assert_eq!(hint(tour, &sample), strings::CATCHES_UP);
+        assert_eq!(tour_step(tour, &sample), strings::CATCHES_UP);
         let tour = tour.after(&ClusterMsg::Cut { from: 0, to: 1 }, sample.world());
-        assert_eq!(hint(tour, &sample), strings::ASK);
+        assert_eq!(tour_step(tour, &sample), strings::ASK);
         let request = ClusterMsg::Request { op: Op::Get { key: "x".into() }, to: None, once: false };
         let tour = tour.after_going_back().after(&request, sample.world());
-        assert_eq!(hint(tour, &sample), strings::GO_BACK);
+        assert_eq!(tour_step(tour, &sample), strings::GO_BACK);
         let tour = tour.after_going_back();
-        assert_eq!(hint(tour, &sample), strings::DONE);
-        assert_eq!(hint(tour.after(&ClusterMsg::HealAll, sample.world()), &sample), strings::NOTHING);
+        assert_eq!(tour_step(tour, &sample), strings::DONE);
+        assert_eq!(tour_step(tour.after(&ClusterMsg::HealAll, sample.world()), &sample), strings::NOTHING);
     }
 
     /// A cluster works without one follower, but not without a majority.

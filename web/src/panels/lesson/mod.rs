@@ -57,7 +57,7 @@ fn Card(view: Signal<LessonView>) -> impl IntoView {
         <section class="lesson" aria-labelledby="lesson-title">
             <header>
                 <button class="link" type="button" aria-haspopup="dialog" on:click=move |_| course_open.set(true)>
-                    {move || view.read().place.clone()}
+                    {move || view.read().unit_label.clone()}
                 </button>
                 <button
                     class="square"
@@ -84,8 +84,8 @@ fn Card(view: Signal<LessonView>) -> impl IntoView {
 fn Steps(view: Signal<LessonView>) -> impl IntoView {
     let send = use_send();
     let steps = Memo::new(move |_| view.read().steps.clone());
-    let step = move |(place, StepView { name, sign, done }): (usize, StepView)| {
-        let is_here = move || view.read().at == place;
+    let step = move |(unit_label, StepView { name, sign, done }): (usize, StepView)| {
+        let is_here = move || view.read().at == unit_label;
         view! {
             <li>
                 <button
@@ -94,7 +94,7 @@ fn Steps(view: Signal<LessonView>) -> impl IntoView {
                     title=name
                     aria-current=move || is_here().then_some("step")
                     data-done=done
-                    on:click=move |_| send(CourseMsg::GoTo(place))
+                    on:click=move |_| send(CourseMsg::GoTo(unit_label))
                 >
                     {sign}
                 </button>

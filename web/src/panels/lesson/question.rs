@@ -81,15 +81,15 @@ fn Log(terms: String) -> impl IntoView {
 pub(super) fn AnswerCard(answer: AnswerView) -> impl IntoView {
     let send = use_send();
     let AnswerView { said, is_right, explanation, wrong } = answer;
-    let show = |place| {
+    let show = |position| {
         view! {
-            <button type="button" on:click=move |_| send(CourseMsg::ShowMark(place))>
+            <button type="button" on:click=move |_| send(CourseMsg::ShowMark(position))>
                 "Show it"
             </button>
         }
     };
-    let wrong = wrong.into_iter().enumerate().map(|(place, (why, can_show))| {
-        view! { <li>{can_show.then(|| show(place))} " " {sentence(why)}</li> }
+    let wrong = wrong.into_iter().enumerate().map(|(position, (why, can_show))| {
+        view! { <li>{can_show.then(|| show(position))} " " {sentence(why)}</li> }
     });
     view! {
         <div class="lesson-answer" data-right=is_right.map(|is_right| is_right.to_string())>

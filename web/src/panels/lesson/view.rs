@@ -17,7 +17,7 @@ pub(super) struct LessonView {
     /// The link to the current step.
     pub(super) link: String,
     /// The position of the lesson in the course, in words.
-    pub(super) place: String,
+    pub(super) unit_label: String,
     /// The title of the lesson.
     pub(super) title: String,
     /// Whether the page shows another run than that of the lesson.
@@ -119,7 +119,7 @@ pub(super) fn lesson_view(session: &PageSession) -> Option<LessonView> {
     let is_standalone = lesson.cards.is_empty();
     Some(LessonView {
         link: course.link(),
-        place: place(syllabus, open.unit),
+        unit_label: unit_label(syllabus, open.unit),
         title: lesson.title.clone(),
         shows_other_run: !session.shows_lesson(),
         steps,
@@ -169,7 +169,7 @@ pub(super) fn lesson_view(session: &PageSession) -> Option<LessonView> {
 }
 
 /// Returns what the open lesson or question is.
-fn place(syllabus: &Syllabus, unit: Unit) -> String {
+fn unit_label(syllabus: &Syllabus, unit: Unit) -> String {
     match unit {
         Unit::Lesson(position) => format!("Lesson {} of {}", position + 1, syllabus.lessons().len()),
         Unit::Question { sheet, question } => {

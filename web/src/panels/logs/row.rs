@@ -101,10 +101,10 @@ fn Cell(view: Memo<Option<LogCellView>>) -> impl IntoView {
     Effect::new(move |before: Option<Option<CellAttributes>>| {
         let (element, attributes) = (element.get()?, view.read().as_ref()?.attributes());
         let before = before.flatten();
-        for (place, (name, value)) in attributes.iter().enumerate() {
+        for (position, (name, value)) in attributes.iter().enumerate() {
             // These fail only for an invalid name.
             let _ = match value {
-                _ if before.as_ref().is_some_and(|before| before[place] == attributes[place]) => Ok(()),
+                _ if before.as_ref().is_some_and(|before| before[position] == attributes[position]) => Ok(()),
                 Some(value) => element.set_attribute(name, value),
                 None => element.remove_attribute(name),
             };

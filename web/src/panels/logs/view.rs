@@ -87,17 +87,17 @@ pub(super) fn next_entry(view: &LogView, key: &str) -> Option<(u32, u64)> {
         Some(selected) => selected,
         None => (view.leader.or_else(|| nodes.first().copied())?, view.axis.last + 1),
     };
-    let place = nodes.iter().position(|candidate| *candidate == node)?;
-    let (place, index) = match key {
-        "ArrowLeft" => (place, index.saturating_sub(1).max(first)),
-        "ArrowRight" => (place, index + 1),
-        "ArrowUp" => (place.saturating_sub(1), index),
-        "ArrowDown" => ((place + 1).min(nodes.len() - 1), index),
-        "Home" => (place, first),
-        "End" => (place, view.axis.last),
+    let position = nodes.iter().position(|candidate| *candidate == node)?;
+    let (position, index) = match key {
+        "ArrowLeft" => (position, index.saturating_sub(1).max(first)),
+        "ArrowRight" => (position, index + 1),
+        "ArrowUp" => (position.saturating_sub(1), index),
+        "ArrowDown" => ((position + 1).min(nodes.len() - 1), index),
+        "Home" => (position, first),
+        "End" => (position, view.axis.last),
         _ => return None,
     };
-    let row = view.rows.get(place)?;
+    let row = view.rows.get(position)?;
     (row.last >= first).then(|| (row.node, index.min(row.last)))
 }
 

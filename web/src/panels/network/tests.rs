@@ -13,8 +13,8 @@ use crate::test_support::{Mounted, send, settled};
 async fn a_slider_changes_the_network_and_keeps_the_range_in_order() {
     let mounted = Mounted::new(|| view! { <Network/> });
     settled().await;
-    let slide = |place: usize, to: &str| {
-        let slider: HtmlInputElement = mounted.all("input[type=range]")[place].clone().unchecked_into();
+    let slide = |position: usize, to: &str| {
+        let slider: HtmlInputElement = mounted.all("input[type=range]")[position].clone().unchecked_into();
         slider.set_value(to);
         send(&slider, "change");
         mounted.dispatcher.take()

@@ -73,15 +73,15 @@ pub(super) fn chart(
     let bars = most.amount / step - first + 1;
     let mut rest = &values[..];
     let mut highest = 1;
-    for place in 0..bars {
-        let (from, to) = ((first + place) * step, (first + place + 1) * step);
+    for position in 0..bars {
+        let (from, to) = ((first + position) * step, (first + position + 1) * step);
         let (of_bar, later) = rest.split_at(rest.partition_point(|value| value.amount < to));
         rest = later;
         let Some(middle) = of_bar.get(of_bar.len() / 2) else { continue };
         let count = of_bar.len() as u64;
         highest = highest.max(count);
         chart.bars.push(BarView {
-            left: place as f64 / bars as f64,
+            left: position as f64 / bars as f64,
             width: 1.0 / bars as f64,
             height: 0.0,
             count,

@@ -41,7 +41,7 @@ fn Simulation() -> impl IntoView {
 fn Futures(#[prop(into)] view: Signal<OddsView>) -> impl IntoView {
     let dispatcher = use_dispatcher();
     let count = move || view.read().count;
-    let turn = move |_| {
+    let toggle = move |_| {
         let msg = if view.read().is_running { OddsMsg::Stop } else { OddsMsg::Start };
         dispatcher.send(Msg::Odds(msg));
     };
@@ -55,11 +55,11 @@ fn Futures(#[prop(into)] view: Signal<OddsView>) -> impl IntoView {
             <p class="odds-progress">
                 <progress aria-label="Futures looked at" max=FUTURES value=count></progress>
                 <span>{move || strings::progress(count())}</span>
-                <button type="button" on:click=turn>
+                <button type="button" on:click=toggle>
                     {move || if view.read().is_running { "Stop" } else { "Look again" }}
                 </button>
             </p>
-            <p class="trouble" role="alert">{move || view.read().error.clone()}</p>
+            <p class="error" role="alert">{move || view.read().error.clone()}</p>
             <div class="odds-charts">{charts}</div>
             <p class="note">{strings::NOTE}</p>
         </div>
@@ -109,8 +109,8 @@ fn Bar(bar: BarView) -> impl IntoView {
     let open = use_open();
     let BarView { left, width, height, label, seed, .. } = bar;
     let height = (height * HEIGHT).max(BAR_MIN);
-    let place = [left * WIDTH + 0.5, HEIGHT - height, (width * WIDTH - 1.0).max(1.0), height];
-    let [x, y, width, height] = place.map(|number| format!("{number:.1}"));
+    let position = [left * WIDTH + 0.5, HEIGHT - height, (width * WIDTH - 1.0).max(1.0), height];
+    let [x, y, width, height] = position.map(|number| format!("{number:.1}"));
     view! {
         <rect data-seed=seed x=x y=y width=width height=height on:click=move |_| open(seed)>
             <title>{label}</title>

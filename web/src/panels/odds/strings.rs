@@ -55,7 +55,7 @@ pub(super) fn availability(values: &[Measurement], length: Micros) -> String {
     if values.iter().all(|value| value.amount == 100) {
         return "In every future a leader is at work all the time.".to_owned();
     }
-    let [half, most] = [values.len() / 2, values.len() / 10].map(|place| values[place].amount);
+    let [half, most] = [values.len() / 2, values.len() / 10].map(|position| values[position].amount);
     format!(
         "In half of the futures a leader is at work for at least {half} % of the next {}, in nine of ten for at least \
          {most} %.",
@@ -77,8 +77,8 @@ fn within(
     [many, one, one_not, many_not]: [&str; 4],
 ) -> String {
     let never = all - values.len();
-    let place = |part: usize| (all * part).div_ceil(10).saturating_sub(1);
-    let Some(half) = values.get(place(5)) else {
+    let position = |part: usize| (all * part).div_ceil(10).saturating_sub(1);
+    let Some(half) = values.get(position(5)) else {
         return match values.len() {
             0 => format!("No future {one} within {}.", long(length)),
             few => format!(
@@ -90,7 +90,7 @@ fn within(
         };
     };
     let mut summary = format!("Half of the futures {many} within {}", after(half.amount));
-    if let Some(most) = values.get(place(9)) {
+    if let Some(most) = values.get(position(9)) {
         summary += &format!(", nine of ten within {}", after(most.amount));
     }
     if never > 0 {

@@ -126,7 +126,7 @@ mod tests {
     }
 
     #[test]
-    fn each_distribution_is_told_as_a_sentence() {
+    fn each_distribution_is_described_in_a_sentence() {
         let view = odds_of(&different());
         let summary: Vec<&str> = view.charts.iter().map(|chart| chart.summary.as_str()).collect();
         assert_eq!(

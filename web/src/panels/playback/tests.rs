@@ -44,7 +44,7 @@ async fn playback_says_what_its_button_would_do() {
 }
 
 #[wasm_bindgen_test]
-async fn who_types_a_time_at_the_clock_goes_there_and_a_wrong_one_is_refused() {
+async fn a_typed_time_moves_the_run_and_a_wrong_one_is_refused() {
     let clock = RwSignal::new(ClockView { time_us: 3_482_900, ..ClockView::default() });
     let mounted = Mounted::new(move || view! { <Clock clock/> });
     settled().await;

@@ -18,15 +18,15 @@ pub fn ScenarioMenu() -> impl IntoView {
     let (dispatcher, scenario) = (use_dispatcher(), use_shared().scenario);
     let groups = Memo::new(move |_| groups(&scenario.read().names));
     let current = Memo::new(move |_| scenario.read().current);
-    let option = move |(place, name): (usize, String)| {
-        view! { <option value=place prop:selected=move || current.get() == place>{name}</option> }
+    let option = move |(position, name): (usize, String)| {
+        view! { <option value=position prop:selected=move || current.get() == position>{name}</option> }
     };
     let group = move |(question, scenarios): MenuGroup| {
         view! { <optgroup label=question>{scenarios.into_iter().map(option).collect_view()}</optgroup> }
     };
     let load = move |event| {
-        if let Ok(place) = event_target_value(&event).parse() {
-            dispatcher.send(LibraryMsg::Load(place));
+        if let Ok(position) = event_target_value(&event).parse() {
+            dispatcher.send(LibraryMsg::Load(position));
             browser::focus(".stage-svg");
         }
     };
@@ -45,16 +45,16 @@ pub fn ScenarioMenu() -> impl IntoView {
 /// Groups the scenarios with these names. One that was opened from outside comes last.
 fn groups(names: &[String]) -> Vec<MenuGroup> {
     let library = library();
-    let named = |place: usize| Some((place, names.get(place)?.clone()));
+    let named = |position: usize| Some((position, names.get(position)?.clone()));
     let by_topic = QUESTIONS.iter().map(|topic| {
-        let places = topic
+        let positions = topic
             .answers
             .iter()
             .filter_map(|(stem, _)| library.iter().position(|builtin| builtin.stem == *stem));
-        (topic.question, places.filter_map(named).collect::<Vec<_>>())
+        (topic.question, positions.filter_map(named).collect::<Vec<_>>())
     });
-    let opened =
-        (library.len()..names.len()).map(|place| (OPENED, named(place).into_iter().collect::<Vec<_>>()));
+    let opened = (library.len()..names.len())
+        .map(|position| (OPENED, named(position).into_iter().collect::<Vec<_>>()));
     by_topic.chain(opened).collect()
 }
 
@@ -64,15 +64,15 @@ mod tests {
 
     #[test]
     fn each_scenario_is_in_the_menu_once_and_free_play_is_the_first() {
-        let names: Vec<String> = (0..=library().len()).map(|place| place.to_string()).collect();
+        let names: Vec<String> = (0..=library().len()).map(|position| position.to_string()).collect();
         let groups = groups(&names);
-        let mut places = Vec::new();
-        for (place, name) in groups.iter().flat_map(|(_, scenarios)| scenarios) {
-            assert_eq!(*name, place.to_string());
-            places.push(*place);
+        let mut positions = Vec::new();
+        for (position, name) in groups.iter().flat_map(|(_, scenarios)| scenarios) {
+            assert_eq!(*name, position.to_string());
+            positions.push(*position);
         }
-        assert_eq!((places[0], groups.last().map(|(question, _)| *question)), (0, Some(OPENED)));
-        places.sort_unstable();
-        assert!(places.into_iter().eq(0..names.len()));
+        assert_eq!((positions[0], groups.last().map(|(question, _)| *question)), (0, Some(OPENED)));
+        positions.sort_unstable();
+        assert!(positions.into_iter().eq(0..names.len()));
     }
 }

@@ -125,14 +125,14 @@ fn Group(group: ScenarioGroupView) -> impl IntoView {
 #[component]
 fn Card(card: ScenarioCardView) -> impl IntoView {
     let dispatcher = use_dispatcher();
-    let place = card.place;
+    let position = card.position;
     let Thumbnail { links, nodes, marked, down } = card.thumbnail;
     view! {
         <li>
             <button
                 type="button"
                 aria-current=card.is_chosen.then_some("true")
-                on:click=move |_| dispatcher.send(LibraryMsg::Load(place))
+                on:click=move |_| dispatcher.send(LibraryMsg::Load(position))
             >
                 // Its nodes on their ring.
                 <svg class="glyph" viewBox="0 0 200 200" width="48" height="48" aria-hidden="true">
@@ -157,7 +157,7 @@ fn Script() -> impl IntoView {
     // The session writes the script only after this request.
     dispatcher.send(ShareMsg::Refresh);
     let script = run.view(Refresh::Event, |session| session.share.script.clone());
-    let faults = run.view(Refresh::Event, |session| session.share.faults.clone());
+    let field_errors = run.view(Refresh::Event, |session| session.share.field_errors.clone());
     let field = NodeRef::<html::Textarea>::new();
     let play = move |_| {
         if let Some(field) = field.get_untracked() {
@@ -179,13 +179,13 @@ fn Script() -> impl IntoView {
                 spellcheck="false"
                 autocapitalize="off"
                 aria-describedby="script-faults"
-                aria-invalid=move || (!faults.read().is_empty()).then_some("true")
+                aria-invalid=move || (!field_errors.read().is_empty()).then_some("true")
                 node_ref=field
                 prop:value=move || script.get()
             ></textarea>
             <div id="script-faults" role="alert">
                 <ul class="faults">
-                    {move || faults.get().into_iter().map(|fault| view! { <li>{sentence(fault)}</li> }).collect_view()}
+                    {move || field_errors.get().into_iter().map(|field_error| view! { <li>{sentence(field_error)}</li> }).collect_view()}
                 </ul>
             </div>
             <p class="files">

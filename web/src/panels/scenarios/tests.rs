@@ -10,7 +10,7 @@ use crate::msg::{LibraryMsg, Msg};
 use crate::state::{Refresh, RunHandle, use_preferences, use_run};
 use crate::test_support::{Mounted, attribute, send, settled};
 
-/// Opens the dialog, and grants its wish to have the script.
+/// Opens the dialog, and handles its request for the script.
 async fn open() -> (Mounted, RunHandle) {
     let run = RwSignal::new(None);
     let mounted = Mounted::new(move || {
@@ -42,7 +42,9 @@ async fn a_script_is_run_and_a_wrong_one_stays_with_what_is_wrong() {
     update(&mounted, run).await;
     assert_eq!((field.value().as_str(), mounted.count("dialog[open]")), ("{\"version\":1,\"nodes\":77}", 1));
     assert_eq!(attribute(&field, "aria-invalid"), "true");
-    assert!(mounted.find(".faults li").text_content().is_some_and(|fault| fault.contains("nodes")));
+    assert!(
+        mounted.find(".faults li").text_content().is_some_and(|field_error| field_error.contains("nodes"))
+    );
 
     field.set_value("{\"version\":1,\"nodes\":7,\"until_ms\":9}");
     mounted.button("Run this script").click();

@@ -44,8 +44,8 @@ impl ThumbnailState {
             Command::Heal { .. } => self.cut.clear(),
             Command::Partition { groups } => {
                 self.cut.clear();
-                for (place, group) in groups.iter().enumerate() {
-                    let others = groups[..place].iter().flatten();
+                for (position, group) in groups.iter().enumerate() {
+                    let others = groups[..position].iter().flatten();
                     self.cut.extend(
                         others.flat_map(|other| group.iter().map(|node| (number(node), number(other)))),
                     );

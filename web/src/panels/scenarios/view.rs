@@ -25,7 +25,7 @@ pub(super) struct ScenarioGroupView {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct ScenarioCardView {
     /// Its place in the library.
-    pub(super) place: usize,
+    pub(super) position: usize,
     /// What it is called.
     pub(super) name: String,
     /// What one sees in it, in a sentence or two.
@@ -40,22 +40,22 @@ pub(super) struct ScenarioCardView {
 pub(super) fn groups(session: &PageSession) -> Vec<ScenarioGroupView> {
     let (scenarios, current) = session.library.menu(session.run());
     let library = library();
-    let card = |place: usize, line: &str| ScenarioCardView {
-        place,
-        name: scenario_name(&scenarios[place].name),
+    let card = |position: usize, line: &str| ScenarioCardView {
+        position,
+        name: scenario_name(&scenarios[position].name),
         line: line.to_owned(),
-        thumbnail: thumbnail(scenarios[place]),
-        is_chosen: place == current,
+        thumbnail: thumbnail(scenarios[position]),
+        is_chosen: position == current,
     };
-    let opened = (library.len()..scenarios.len()).map(|place| ScenarioGroupView {
+    let opened = (library.len()..scenarios.len()).map(|position| ScenarioGroupView {
         question: OPENED,
         level: "",
-        cards: vec![card(place, first_sentence(&scenarios[place].about))],
+        cards: vec![card(position, first_sentence(&scenarios[position].about))],
     });
     let by_topic = QUESTIONS.iter().map(|topic| {
         let answers = topic.answers.iter().filter_map(|(stem, line)| {
-            let place = library.iter().position(|builtin| builtin.stem == *stem)?;
-            Some(card(place, line))
+            let position = library.iter().position(|builtin| builtin.stem == *stem)?;
+            Some(card(position, line))
         });
         ScenarioGroupView { question: topic.question, level: LEVELS[topic.level], cards: answers.collect() }
     });
@@ -79,8 +79,8 @@ mod tests {
     fn every_scenario_of_the_library_answers_one_question() {
         let groups = groups(&PageSession::new(1.0));
         let cards: Vec<&ScenarioCardView> = groups.iter().flat_map(|group| &group.cards).collect();
-        let places: BTreeSet<usize> = cards.iter().map(|card| card.place).collect();
-        assert!(places.into_iter().eq(0..library().len()) && cards.len() == library().len());
+        let positions: BTreeSet<usize> = cards.iter().map(|card| card.position).collect();
+        assert!(positions.into_iter().eq(0..library().len()) && cards.len() == library().len());
         for card in &cards {
             assert!(card.line.ends_with('.') && (40..120).contains(&card.line.len()), "{card:?}");
         }

@@ -28,7 +28,7 @@ fn SettingsForm(#[prop(into)] view: Signal<SettingsView>) -> impl IntoView {
     Effect::new(move |_| {
         let view = view.read();
         typed.set(view.values.clone());
-        if view.faults.iter().any(|fault| !fault.is_empty()) {
+        if view.field_errors.iter().any(|field_error| !field_error.is_empty()) {
             // The focus moves to the first field with an error.
             browser::focus_once_drawn(".settings [aria-invalid]");
         }
@@ -37,16 +37,16 @@ fn SettingsForm(#[prop(into)] view: Signal<SettingsView>) -> impl IntoView {
         event.prevent_default();
         dispatcher.send(Msg::ApplySettings(typed.get_untracked()));
     };
-    let fields = SETTINGS.iter().enumerate().map(|(place, setting)| {
-        let fault = move || view.read().faults.get(place).cloned().unwrap_or_default();
-        view! { <Field setting place typed fault=Signal::derive(fault)/> }
+    let fields = SETTINGS.iter().enumerate().map(|(position, setting)| {
+        let field_error = move || view.read().field_errors.get(position).cloned().unwrap_or_default();
+        view! { <Field setting position typed field_error=Signal::derive(field_error)/> }
     });
     view! {
         <form class="settings" aria-label="How the run begins" on:submit=begin>
             <h2>"How the run begins"</h2>
             {fields.collect_view()}
             <Rules typed/>
-            <p class="trouble" role="alert">{move || view.read().error.clone()}</p>
+            <p class="error" role="alert">{move || view.read().error.clone()}</p>
             <button type="submit">"Begin anew with these"</button>
         </form>
     }
@@ -91,13 +91,13 @@ fn Rules(typed: RwSignal<Vec<String>>) -> impl IntoView {
 #[component]
 fn Field(
     setting: &'static Setting,
-    place: usize,
+    position: usize,
     typed: RwSignal<Vec<String>>,
-    fault: Signal<String>,
+    field_error: Signal<String>,
 ) -> impl IntoView {
-    let value = Memo::new(move |_| typed.read().get(place).cloned().unwrap_or_default());
-    let set = move |value: String| typed.update(|typed| typed[place] = value);
-    let is_invalid = move || (!fault.read().is_empty()).then_some("true");
+    let value = Memo::new(move |_| typed.read().get(position).cloned().unwrap_or_default());
+    let set = move |value: String| typed.update(|typed| typed[position] = value);
+    let is_invalid = move || (!field_error.read().is_empty()).then_some("true");
     let input = if setting.is_switch {
         view! {
             <input
@@ -127,7 +127,7 @@ fn Field(
             <span>{setting.name}</span>
             {input}
             <small>{setting.limits}</small>
-            <em>{move || fault.get()}</em>
+            <em>{move || field_error.get()}</em>
         </label>
     }
 }

@@ -33,9 +33,9 @@ async fn what_is_typed_is_sent_and_stays_when_it_is_refused() {
     typed[switch] = (!was_on).to_string();
     assert_eq!(mounted.dispatcher.take(), [Msg::ApplySettings(typed.clone())]);
 
-    let mut faults = vec![String::new(); SETTINGS.len()];
-    faults[0] = "at most 9".to_owned();
-    view.set(SettingsView { values: typed, faults, error: String::new() });
+    let mut field_errors = vec![String::new(); SETTINGS.len()];
+    field_errors[0] = "at most 9".to_owned();
+    view.set(SettingsView { values: typed, field_errors, error: String::new() });
     settled().await;
     assert_eq!(
         (fields[0].value(), attribute(&fields[0], "aria-invalid")),

@@ -35,7 +35,7 @@ fn Contents() -> impl IntoView {
     let source = run.view(Refresh::Event, PageSession::source);
     view! {
         <div class="help-scroll" tabindex="0" data-scrolls="">
-            <p class="trouble" role="alert">{move || share.read().error.clone()}</p>
+            <p class="error" role="alert">{move || share.read().error.clone()}</p>
             <Show when=move || source.get() == RunSource::Simulation>
                 <div>
                     <Link share/>

@@ -87,7 +87,7 @@ pub fn Sidebar() -> impl IntoView {
 
 #[component]
 fn Tabs(open: RwSignal<String>, narrow: Memo<bool>) -> impl IntoView {
-    let turn = move |event: KeyboardEvent| {
+    let on_key = move |event: KeyboardEvent| {
         let names: Vec<&str> = tabs(narrow.get_untracked()).map(|panel| panel.name).collect();
         let here = names.iter().position(|name| *name == *open.read_untracked()).unwrap_or(0);
         let next = match event.key().as_str() {
@@ -107,13 +107,13 @@ fn Tabs(open: RwSignal<String>, narrow: Memo<bool>) -> impl IntoView {
     Effect::new(move |_| {
         let tab = document().get_element_by_id(&tab_id(&open.read()));
         if let (Some(row), Some(tab)) = (row.get(), tab) {
-            let (room, place) = (row.get_bounding_client_rect(), tab.get_bounding_client_rect());
-            let left = place.left() - room.left() - (room.width() - place.width()) / 2.0;
+            let (room, position) = (row.get_bounding_client_rect(), tab.get_bounding_client_rect());
+            let left = position.left() - room.left() - (room.width() - position.width()) / 2.0;
             row.set_scroll_left(row.scroll_left() + left as i32);
         }
     });
     view! {
-        <div class="tabs" role="tablist" aria-label="Panels" on:keydown=turn node_ref=row>
+        <div class="tabs" role="tablist" aria-label="Panels" on:keydown=on_key node_ref=row>
             <For each=move || tabs(narrow.get()) key=|panel| panel.name let:panel>
                 <Tab panel open/>
             </For>

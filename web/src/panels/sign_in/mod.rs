@@ -23,16 +23,16 @@ pub fn SignIn() -> impl IntoView {
 fn TokenForm() -> impl IntoView {
     let connection = use_connection();
     let field = NodeRef::<html::Input>::new();
-    let trouble = RwSignal::new(String::new());
+    let problem = RwSignal::new(String::new());
     let is_invalid = RwSignal::new(false);
     let send = move |event: SubmitEvent| {
         event.prevent_default();
         let Some(field) = field.get_untracked() else { return };
         // So that screen readers announce the same refusal again.
-        trouble.set(String::new());
+        problem.set(String::new());
         spawn_local(async move {
             if let Err(error) = connection.sign_in(field.value().trim()).await {
-                trouble.set(explain(error));
+                problem.set(explain(error));
                 is_invalid.set(true);
                 field.select();
             }
@@ -51,12 +51,12 @@ fn TokenForm() -> impl IntoView {
                     name="token"
                     autocomplete="current-password"
                     required
-                    aria-describedby="sign-in-trouble sign-in-where"
+                    aria-describedby="sign-in-error sign-in-where"
                     aria-invalid=move || is_invalid.get().then_some("true")
                     node_ref=field
                 />
             </label>
-            <p class="trouble" id="sign-in-trouble" role="alert">{trouble}</p>
+            <p class="error" id="sign-in-error" role="alert">{problem}</p>
             <p class="note" id="sign-in-where">
                 "It is the text in the file that the nodes were started with ("
                 <span translate="no">"--client-token-file"</span>

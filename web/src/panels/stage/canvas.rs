@@ -13,7 +13,7 @@ use super::timers::TimerRing;
 use crate::model::{Geometry, HUES, MessageShape, PlacedFlight};
 
 /// The id of the canvas element.
-pub(super) const CANVAS: &str = "movers";
+pub(super) const CANVAS: &str = "animation";
 /// The radius of a timer's ring, and the radius of the area that a node covers with its ring, both before scaling.
 const TIMER_RADIUS: f64 = 52.0;
 const COVERED_RADIUS: f64 = 54.0;

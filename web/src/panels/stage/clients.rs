@@ -12,18 +12,19 @@ use crate::ui::For;
 pub(super) fn Clients(stage: Signal<StageView>) -> impl IntoView {
     view! {
         <g class="clients">
-            <For each=move || 0..stage.read().clients.len() key=|place| *place let:place>
-                <Client stage place/>
+            <For each=move || 0..stage.read().clients.len() key=|position| *position let:position>
+                <Client stage position/>
             </For>
         </g>
     }
 }
 
 #[component]
-fn Client(stage: Signal<StageView>, place: usize) -> impl IntoView {
-    let number = place as u32;
-    let name = move || stage.read().clients.get(place).map(|client| client.name.clone());
-    let waits_for = Memo::new(move |_| stage.read().clients.get(place).and_then(|client| client.waits_for));
+fn Client(stage: Signal<StageView>, position: usize) -> impl IntoView {
+    let number = position as u32;
+    let name = move || stage.read().clients.get(position).map(|client| client.name.clone());
+    let waits_for =
+        Memo::new(move |_| stage.read().clients.get(position).and_then(|client| client.waits_for));
     let geometry = Memo::new(move |_| stage.read().geometry);
     let way = move || {
         let (node, geometry) = (waits_for.get()?, geometry.get());

@@ -1,4 +1,4 @@
-//! The foot of the stage: the legend of the shapes, and the actions on the whole cluster.
+//! The footer of the stage: the legend of the shapes, and the actions on the whole cluster.
 
 use leptos::prelude::*;
 
@@ -34,7 +34,7 @@ pub(super) fn Footer(stage: Signal<StageView>, draws: RwSignal<bool>) -> impl In
             // On a small screen, the legend is hidden, and this button opens it.
             <button class="legend-open" type="button" popovertarget="legend">"Legend"</button>
             <Legend/>
-            <div class="stage-acts" role="group" aria-label="The whole cluster">
+            <div class="stage-actions" role="group" aria-label="The whole cluster">
                 <WhatIf/>
                 <button
                     class="draw"

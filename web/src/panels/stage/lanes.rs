@@ -20,7 +20,7 @@ pub(super) fn Lanes(view: Signal<LinksView>) -> impl IntoView {
     });
     // The link that has the focus, or had it last.
     let focused = RwSignal::new((0, 1));
-    let turn = move |event: KeyboardEvent| {
+    let on_key = move |event: KeyboardEvent| {
         let step = match event.key().as_str() {
             "ArrowRight" | "ArrowDown" => 1,
             "ArrowLeft" | "ArrowUp" => -1,
@@ -39,7 +39,7 @@ pub(super) fn Lanes(view: Signal<LinksView>) -> impl IntoView {
         }
     };
     view! {
-        <g class="lanes" role="group" aria-label="Links" on:keydown=turn>
+        <g class="lanes" role="group" aria-label="Links" on:keydown=on_key>
             <For each=move || links.get() key=|link| *link let((from, to))>
                 <Lane view focused from to/>
             </For>

@@ -58,7 +58,7 @@ impl Lasso {
 
     /// Returns the line so far, as the `d` attribute of a path.
     pub(super) fn path(self) -> String {
-        let step = |(place, at)| if place == 0 { format!("M{at}") } else { format!("L{at}") };
+        let step = |(position, at)| if position == 0 { format!("M{at}") } else { format!("L{at}") };
         self.drawn.get().into_iter().enumerate().map(step).collect()
     }
 }
@@ -115,7 +115,7 @@ mod tests {
     }
 
     #[test]
-    fn a_loop_parts_what_is_in_it() {
+    fn a_loop_separates_the_nodes_in_it() {
         for node in 0..5 {
             assert_eq!(enclosed_nodes(&geometry(), &around(geometry().node(node), 60.0)), [node]);
         }
@@ -128,7 +128,7 @@ mod tests {
     }
 
     #[test]
-    fn what_divides_nobody_parts_nobody() {
+    fn a_line_that_divides_no_nodes_makes_no_partition() {
         assert!(enclosed_nodes(&geometry(), &[]).is_empty());
         assert!(enclosed_nodes(&geometry(), &around(geometry().node(0), 5_000.0)).is_empty());
         let slip = [Point { x: 500.0, y: 250.0 }, Point { x: 503.0, y: 252.0 }];

@@ -33,7 +33,7 @@ pub(super) fn MessageCard(message: Signal<Option<MessageView>>, stage: Signal<St
 #[component]
 fn Card(message: Signal<MessageView>, stage: Signal<StageView>) -> impl IntoView {
     let (dispatcher, inspect) = (use_dispatcher(), use_inspect());
-    let place = Memo::new(move |_| beside(message.read().at, &stage.read().geometry));
+    let position = Memo::new(move |_| beside(message.read().at, &stage.read().geometry));
     let title = move || message.read().title.clone();
     // The card disappears after this call, and the focused element with it. The stage then catches the focus.
     on_cleanup(|| spawn_local(async { catch_focus(".stage-svg") }));
@@ -43,8 +43,8 @@ fn Card(message: Signal<MessageView>, stage: Signal<StageView>) -> impl IntoView
             aria-label="Selected message"
             tabindex="-1"
             data-hue=move || message.read().hue
-            style:left=move || format!("{:.0}px", place.read().x)
-            style:top=move || format!("{:.0}px", place.read().y)
+            style:left=move || format!("{:.0}px", position.read().x)
+            style:top=move || format!("{:.0}px", position.read().y)
         >
             <header>
                 <h2 title=title>{title}</h2>

@@ -65,7 +65,7 @@ pub(super) struct MessageElement {
     motion: Motion,
     selected: bool,
     /// The current `transform` attribute. It is set only when it changes, since held and lost messages do not move.
-    place: String,
+    transform: String,
 }
 
 impl MessageElement {
@@ -85,7 +85,7 @@ impl MessageElement {
             frame: 0,
             motion: Motion::Flying,
             selected: false,
-            place: String::new(),
+            transform: String::new(),
         }
     }
 
@@ -119,10 +119,10 @@ impl MessageElement {
 
     /// Moves the element to the position of the message.
     pub(super) fn place(&mut self, flight: &PlacedFlight, scale: f64) {
-        let place = format!("translate({}) scale({scale:.2})", flight.at);
-        if self.place != place {
-            set_attribute(&self.element, "transform", Some(&place));
-            self.place = place;
+        let transform = format!("translate({}) scale({scale:.2})", flight.at);
+        if self.transform != transform {
+            set_attribute(&self.element, "transform", Some(&transform));
+            self.transform = transform;
         }
     }
 

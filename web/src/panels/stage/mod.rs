@@ -75,7 +75,7 @@ pub fn Stage() -> impl IntoView {
             <Counterexample/>
             <div class="ring" use:watch_size=resized>
                 <Drawing stage focus_menu draws/>
-                <canvas class="movers" id=CANVAS data-hue="0" aria-hidden="true"></canvas>
+                <canvas class="animation" id=CANVAS data-hue="0" aria-hidden="true"></canvas>
                 <p class="refusal" role="status">{move || refusal.get()}</p>
                 <NodeMenu menu=menu.into() stage focus_menu/>
                 <MessageCard message=message.into() stage/>

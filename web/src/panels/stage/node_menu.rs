@@ -39,7 +39,7 @@ fn Menu(
     focus_menu: RwSignal<bool>,
 ) -> impl IntoView {
     let dispatcher = use_dispatcher();
-    let place = Memo::new(move |_| beside(&stage.read(), node));
+    let position = Memo::new(move |_| beside(&stage.read(), node));
     let on_key = move |event: KeyboardEvent| {
         let step = match event.key().as_str() {
             "ArrowDown" => 1,
@@ -70,8 +70,8 @@ fn Menu(
             role="group"
             aria-label=move || format!("What to do to {}", menu.read().title)
             data-compact=move || is_compact(&stage.read()).to_string()
-            style:left=move || format!("{:.0}px", place.read().x)
-            style:top=move || format!("{:.0}px", place.read().y)
+            style:left=move || format!("{:.0}px", position.read().x)
+            style:top=move || format!("{:.0}px", position.read().y)
             on:keydown=on_key
             node_ref=element
         >

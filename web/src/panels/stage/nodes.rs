@@ -101,14 +101,14 @@ fn Button(
 #[component]
 fn Votes(view: Memo<NodeView>) -> impl IntoView {
     let votes = Memo::new(move |_| view.read().votes.clone());
-    let pip = |place: usize, vote: CountedVote, first: f64| {
+    let pip = |position: usize, vote: CountedVote, first: f64| {
         let name = match vote {
             CountedVote::Granted => "granted",
             CountedVote::Denied => "denied",
             CountedVote::Open => "open",
         };
         view! {
-            <g class="pip" data-vote=name transform=format!("translate({:.0} -25)", first + 8.0 * place as f64)>
+            <g class="pip" data-vote=name transform=format!("translate({:.0} -25)", first + 8.0 * position as f64)>
                 <circle r={3}></circle>
                 {(vote == CountedVote::Denied).then(|| view! { <path d={"M-2.6 -2.6l5.2 5.2m0 -5.2l-5.2 5.2"}></path> })}
             </g>
@@ -117,7 +117,7 @@ fn Votes(view: Memo<NodeView>) -> impl IntoView {
     move || {
         let votes = votes.read();
         let first = -4.0 * (votes.len() as f64 - 1.0);
-        votes.iter().enumerate().map(|(place, vote)| pip(place, *vote, first)).collect_view()
+        votes.iter().enumerate().map(|(position, vote)| pip(position, *vote, first)).collect_view()
     }
 }
 

@@ -113,8 +113,8 @@ fn boxes(hues: &[u8], count: usize) -> (f64, String) {
         return (16.0, body);
     }
     let half = 6.0 * hues.len() as f64;
-    let body = hues.iter().enumerate().map(|(place, hue)| {
-        let one = block("wash", [12.0 * place as f64 - half + 0.5, -7.0, 11.0, 14.0], 3.0);
+    let body = hues.iter().enumerate().map(|(position, hue)| {
+        let one = block("wash", [12.0 * position as f64 - half + 0.5, -7.0, 11.0, 14.0], 3.0);
         format!(r#"<g data-hue="{hue}">{one}</g>"#)
     });
     (half, body.collect())

@@ -1,4 +1,4 @@
-//! The picture of a message: its shape is painted once in the colours of the style sheet, then copied in each frame.
+//! The sprite of a message: its shape is painted once in the colours of the style sheet, then copied in each frame.
 
 use leptos::prelude::*;
 use wasm_bindgen::{JsCast, JsValue};
@@ -38,8 +38,8 @@ pub(super) fn paint(message: &Element, reach: f64, zoom: f64) -> Option<HtmlCanv
     context.translate(half_width, HALF_HEIGHT).ok()?;
     context.set_text_align("center");
     let parts = message.query_selector_all(".figure :is(path, text)").ok()?;
-    for place in 0..parts.length() {
-        paint_part(context, &parts.get(place)?.dyn_into().ok()?)?;
+    for position in 0..parts.length() {
+        paint_part(context, &parts.get(position)?.dyn_into().ok()?)?;
     }
     Some(surface.element)
 }

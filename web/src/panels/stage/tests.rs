@@ -1,4 +1,4 @@
-//! Tests of the stage in a real browser: the attributes that tests and scripts rely on, and the wishes that the stage
+//! Tests of the stage in a real browser: the attributes that tests and scripts rely on, and the `Msg`s that the stage
 //! sends.
 
 use std::cell::Cell;
@@ -111,7 +111,7 @@ async fn a_click_on_a_lane_cuts_that_direction_and_another_heals_it() {
 }
 
 #[wasm_bindgen_test]
-async fn the_menu_has_a_button_for_each_act_and_enables_what_makes_sense() {
+async fn the_menu_has_a_button_for_each_action_and_enables_what_makes_sense() {
     let mounted = Mounted::new(|| {
         let (menu, stage) = (Signal::stored(menu_view(&stage(), 0)), Signal::stored(stage()));
         view! { <NodeMenu menu stage focus_menu=RwSignal::new(false)/> }
@@ -182,7 +182,7 @@ async fn a_selected_message_is_read_and_dropped() {
     }));
     let mounted =
         Mounted::new(move || view! { <MessageCard message=message.into() stage=Signal::stored(stage())/> });
-    let text = mounted.place.text_content().unwrap_or_default();
+    let text = mounted.root.text_content().unwrap_or_default();
     for word in ["heartbeat", "node-1", "node-3"] {
         assert!(text.contains(word), "{word} in {text}");
     }

@@ -95,8 +95,8 @@ fn Row(view: Signal<MachinesView>, key: Arc<str>) -> impl IntoView {
     view! {
         <tr translate="no">
             <th scope="row" title=key.clone()>{key.clone()}</th>
-            <For each=move || 0..view.read().nodes.len() key=|place| *place let:place>
-                <Value view key=name.clone() place/>
+            <For each=move || 0..view.read().nodes.len() key=|position| *position let:position>
+                <Value view key=name.clone() position/>
             </For>
         </tr>
     }
@@ -104,15 +104,15 @@ fn Row(view: Signal<MachinesView>, key: Arc<str>) -> impl IntoView {
 
 /// The value of a key in the column at this place.
 #[component]
-fn Value(view: Signal<MachinesView>, key: Arc<str>, place: usize) -> impl IntoView {
+fn Value(view: Signal<MachinesView>, key: Arc<str>, position: usize) -> impl IntoView {
     let own = key.clone();
     let value = Memo::new(move |_| {
         let view = view.read();
         let row = view.keys.iter().find(|row| row.key == own);
-        row.and_then(|row| row.values.get(place)).cloned().unwrap_or_default()
+        row.and_then(|row| row.values.get(position)).cloned().unwrap_or_default()
     });
     let column =
-        Memo::new(move |_| view.read().nodes.get(place).map(|it| (it.node, it.up)).unwrap_or_default());
+        Memo::new(move |_| view.read().nodes.get(position).map(|it| (it.node, it.up)).unwrap_or_default());
     let text = move || value.read().value.clone();
     view! {
         <td

@@ -48,7 +48,7 @@ async fn keys_stand_side_by_side_and_differences_are_marked() {
 }
 
 #[wasm_bindgen_test]
-async fn a_request_is_told_while_it_waits_and_when_it_is_answered() {
+async fn a_request_is_shown_while_it_waits_and_when_it_is_answered() {
     let (view, mounted) = machines().await;
     let request = |state, outcome: &str| RequestView {
         request: 1,

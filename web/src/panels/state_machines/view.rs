@@ -177,8 +177,10 @@ fn requests<'a>(events: impl Iterator<Item = &'a Event>) -> Vec<RequestView> {
                 });
             }
             EventKind::Return { client, request, op, result, served_by } if is_you(client) => {
-                let Some(place) = requests.iter().position(|view| view.request == *request) else { continue };
-                let (view, took) = (&mut requests[place], text::span(event.at - asked_at[place]));
+                let Some(position) = requests.iter().position(|view| view.request == *request) else {
+                    continue;
+                };
+                let (view, took) = (&mut requests[position], text::span(event.at - asked_at[position]));
                 let by = served_by
                     .map_or_else(String::new, |(node, index)| format!(" by {node} at index {index}"));
                 view.outcome = match result {

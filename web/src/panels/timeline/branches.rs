@@ -93,7 +93,7 @@ fn BranchButtons(branch: u32, name: String) -> impl IntoView {
     let delete_name =
         move || if is_asked.get() { format!("{delete_name}: for good") } else { delete_name.clone() };
     view! {
-        <span class="branches-acts">
+        <span class="branches-actions">
             <button
                 type="button"
                 aria-label=format!("Go there: {name}")

@@ -38,7 +38,7 @@ pub(super) struct Label {
     pub(super) x: f64,
     /// Its baseline.
     pub(super) y: f64,
-    /// The hue of the term, for the label of a reign.
+    /// The hue of the term, for the label of a leadership.
     pub(super) hue: Option<u8>,
     /// The text.
     pub(super) text: String,
@@ -150,9 +150,9 @@ fn commits(view: &TimelineView, width: f64) -> String {
     let most = view.commits.iter().copied().max().unwrap_or(0).max(1);
     let column = width / view.commits.len().max(1) as f64;
     let counts = view.commits.iter().enumerate().filter(|(_, count)| **count > 0);
-    let line = |(place, count): (usize, &u32)| {
+    let line = |(position, count): (usize, &u32)| {
         let height = COMMITS_PX * (0.3 + 0.7 * f64::from(*count) / f64::from(most));
-        format!("M{:.1} {:.1}V{:.1}", (place as f64 + 0.5) * column, AXIS_Y - 1.0, AXIS_Y - 1.0 - height)
+        format!("M{:.1} {:.1}V{:.1}", (position as f64 + 0.5) * column, AXIS_Y - 1.0, AXIS_Y - 1.0 - height)
     };
     counts.map(line).collect()
 }
@@ -174,7 +174,7 @@ fn times(view: &TimelineView, axis: TimeAxis) -> impl Iterator<Item = Label> {
     let mut steps_us = STEPS_MS.into_iter().map(|ms| ms * 1_000);
     let step = steps_us.find(|step| *step as f64 >= least).unwrap_or(36_000_000_000);
     let first = view.from_us.div_ceil(step);
-    (first..=view.to_us / step).map(move |place| place * step).filter_map(move |at_us| {
+    (first..=view.to_us / step).map(move |position| position * step).filter_map(move |at_us| {
         let text = time_words(at_us, step);
         let half = text.len() as f64 * LETTER_PX / 2.0;
         let x = axis.x(at_us).max(half);
@@ -255,8 +255,8 @@ mod tests {
         assert!(narrow.contains(&"T1".to_owned()) && !narrow.contains(&"T1 node-1".to_owned()), "{narrow:?}");
         for width in [90.0, 300.0, 1_400.0] {
             let times = labels(&view(), width).into_iter().filter(|label| label.about == "time");
-            let places: Vec<f64> = times.map(|label| label.x).collect();
-            assert!(places.windows(2).all(|pair| pair[1] - pair[0] >= 50.0), "{width}: {places:?}");
+            let positions: Vec<f64> = times.map(|label| label.x).collect();
+            assert!(positions.windows(2).all(|pair| pair[1] - pair[0] >= 50.0), "{width}: {positions:?}");
         }
     }
 }

@@ -29,14 +29,14 @@ pub(super) fn Track(state: TimelineState) -> impl IntoView {
             state.seek(state.moment_at(&event));
         }
     };
-    let turn = move |event: WheelEvent| {
+    let on_wheel = move |event: WheelEvent| {
         let turn = wheel_turn(&event);
         match turn.pan {
             (0.0, _) => state.zoom(turn.zoom, state.moment_at(&event)),
             (right, _) => state.pan(right),
         }
     };
-    let place = move || {
+    let position = move || {
         let now_us = now_us.get();
         text::branches::time_and_leader(now_us, view.read().leader_at(now_us))
     };
@@ -49,14 +49,14 @@ pub(super) fn Track(state: TimelineState) -> impl IntoView {
             aria-valuemin="0"
             aria-valuemax=move || (view.read().end_us / 1_000).to_string()
             aria-valuenow=move || (now_us.get() / 1_000).to_string()
-            aria-valuetext=place
+            aria-valuetext=position
             data-scrolls=""
             use:watch_size=move |now, _| width.set(now)
             on:pointerdown=press
             on:pointermove=drag
             on:pointerup=move |_| is_dragged.set(false)
             on:pointercancel=move |_| is_dragged.set(false)
-            on:wheel=turn
+            on:wheel=on_wheel
             on:keydown=move |event| state.press_key(&event)
         >
             <Drawing state/>

@@ -28,7 +28,7 @@ pub(super) struct TimelineView {
     pub(super) is_whole: bool,
     /// The end of the known part of the present branch.
     pub(super) end_us: u64,
-    /// The reigns of leaders in view.
+    /// The leaderships in view.
     pub(super) leaderships: Vec<LeadershipView>,
     /// The periods of a real cluster that the page missed, from start to end in microseconds.
     pub(super) gaps: Vec<(u64, u64)>,
@@ -44,16 +44,16 @@ pub(super) struct TimelineView {
     pub(super) can_redo: bool,
 }
 
-/// The reign of a leader: the time in which it leads one term.
+/// The leadership of a node: the time in which it leads one term.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct LeadershipView {
     /// The leader.
     pub(super) node: u32,
     /// The term.
     pub(super) term: u64,
-    /// The start of the reign, in microseconds.
+    /// The start of the leadership, in microseconds.
     pub(super) from_us: u64,
-    /// The end of the reign.
+    /// The end of the leadership.
     pub(super) to_us: u64,
 }
 
@@ -78,7 +78,7 @@ impl TimelineView {
     /// Returns the leader at this moment, with its term.
     pub(super) fn leader_at(&self, at_us: u64) -> Option<(u32, u64)> {
         let leadership = self.leaderships.iter().rev().find(|leadership| leadership.from_us <= at_us)?;
-        // A reign that reaches the end of the branch has not ended, so it includes its last moment.
+        // A leadership that reaches the end of the branch has not ended, so it includes its last moment.
         (at_us < leadership.to_us || leadership.to_us == self.end_us)
             .then_some((leadership.node, leadership.term))
     }
@@ -116,11 +116,11 @@ fn least_us(session: &PageSession) -> u64 {
 
 /// Builds the part of the view that depends on the strip, for a span in microseconds. `end` is the end of the branch.
 pub(super) fn timeline_of(
-    strip: &TimelineSummary,
+    summary: &TimelineSummary,
     (from_us, to_us): (u64, u64),
     end: Micros,
 ) -> TimelineView {
-    let leaderships = strip.leaderships().iter().map(|leadership| LeadershipView {
+    let leaderships = summary.leaderships().iter().map(|leadership| LeadershipView {
         node: leadership.node,
         term: leadership.term,
         from_us: leadership.from.0,
@@ -128,7 +128,7 @@ pub(super) fn timeline_of(
     });
     let mut commits = vec![0; COLUMNS];
     let span = to_us - from_us;
-    for (at, count) in strip.commits() {
+    for (at, count) in summary.commits() {
         if (from_us..to_us).contains(&at.0) {
             commits[((at.0 - from_us) * COLUMNS as u64 / span) as usize] += count;
         }
@@ -141,7 +141,7 @@ pub(super) fn timeline_of(
         leaderships: leaderships
             .filter(|leadership| leadership.from_us <= to_us && leadership.to_us >= from_us)
             .collect(),
-        marks: strip.marks().iter().filter(|mark| in_view(mark.at.0)).copied().collect(),
+        marks: summary.marks().iter().filter(|mark| in_view(mark.at.0)).copied().collect(),
         commits,
         ..TimelineView::default()
     }
@@ -194,10 +194,10 @@ mod tests {
     use crate::model::test_run::TestRun;
     use crate::model::timeline_summary::TimelineMarkKind;
 
-    fn strip(sample: &TestRun) -> TimelineSummary {
-        let mut strip = TimelineSummary::default();
-        sample.events.iter().for_each(|event| strip.observe(event));
-        strip
+    fn summary(sample: &TestRun) -> TimelineSummary {
+        let mut summary = TimelineSummary::default();
+        sample.events.iter().for_each(|event| summary.observe(event));
+        summary
     }
 
     #[test]
@@ -235,7 +235,7 @@ mod tests {
         let elected_at = sample.world().now();
         sample.run_for(100);
         let end = sample.world().now();
-        let view = timeline_of(&strip(&sample), (0, 2 * end.0), end);
+        let view = timeline_of(&summary(&sample), (0, 2 * end.0), end);
         assert_eq!(view.leader_at(0), None);
         assert_eq!(view.leader_at(crashed_at.0 - 1), Some((leader.0, 1)));
         assert_eq!(view.leader_at(elected_at.0 - 1), None);
@@ -243,7 +243,7 @@ mod tests {
         assert_eq!(view.commits.len(), COLUMNS);
         assert!(view.commits[COLUMNS / 2 + 2..].iter().all(|count| *count == 0), "nothing after the end");
         assert!(view.commits.iter().sum::<u32>() > 0);
-        let part = timeline_of(&strip(&sample), (elected_at.0, end.0), end);
+        let part = timeline_of(&summary(&sample), (elected_at.0, end.0), end);
         assert_eq!(part.leaderships.len(), 1);
         assert!(part.marks.iter().all(|mark| mark.kind != TimelineMarkKind::Crash));
     }

@@ -152,7 +152,7 @@ fn ThemeButton() -> impl IntoView {
         ColourTheme::Light => Glyph::ThemeLight,
         ColourTheme::Dark => Glyph::ThemeDark,
     };
-    let turn = move |_| {
+    let next_theme = move |_| {
         let here = ColourTheme::ALL.iter().position(|other| *other == theme.get_untracked()).unwrap_or(0);
         theme.set(ColourTheme::ALL[(here + 1) % ColourTheme::ALL.len()]);
     };
@@ -162,7 +162,7 @@ fn ThemeButton() -> impl IntoView {
             type="button"
             title="Theme: as your system, light, dark"
             aria-label=move || format!("Theme: {}", theme.get().name())
-            on:click=turn
+            on:click=next_theme
         >
             {move || view! { <Icon glyph=glyph()/> }}
         </button>

@@ -171,7 +171,7 @@ mod tests {
     /// Depending on the next heartbeat, the timers run out together or not at all. In the second case, a notice says
     /// why.
     #[test]
-    fn a_vote_is_split_or_it_is_told_why_not() {
+    fn a_vote_is_split_or_a_notice_says_why_not() {
         let mut vain = 0;
         for frames in (0..60).step_by(5) {
             let (mut session, leader) = led(frames);
@@ -189,11 +189,11 @@ mod tests {
     /// Without a majority, no vote can be split. The notice says so, whether the leader still runs or not, and offers
     /// to bring back the others.
     #[test]
-    fn without_a_majority_no_vote_is_split_and_it_is_told_what_would_help() {
+    fn without_a_majority_no_vote_is_split_and_a_notice_offers_help() {
         for first_down in [0, 1] {
             let (mut session, leader) = led(0);
-            for place in 0..3 {
-                session.update(ClusterMsg::Crash((leader.0 + first_down + place) % 5));
+            for position in 0..3 {
+                session.update(ClusterMsg::Crash((leader.0 + first_down + position) % 5));
             }
             session.update(ClusterMsg::AlignTimers);
             let notice = session.notice().clone();
@@ -207,10 +207,10 @@ mod tests {
 
     /// With two nodes down, the others cannot elect a leader without the present one, so cutting it off does not help.
     #[test]
-    fn who_splits_the_vote_without_the_leader_and_loses_the_majority_is_told_so() {
+    fn a_split_vote_that_loses_the_majority_gets_a_notice() {
         let (mut session, leader) = led(0);
-        for place in [1, 2] {
-            session.update(ClusterMsg::Crash((leader.0 + place) % 5));
+        for position in [1, 2] {
+            session.update(ClusterMsg::Crash((leader.0 + position) % 5));
         }
         session.update(ClusterMsg::SplitVote { without: leader.0 });
         assert_eq!(session.notice().title, NOBODY_CAN_WIN);

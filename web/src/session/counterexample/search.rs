@@ -4,7 +4,7 @@ use mini_raft_core::counterexample::{self, Aim, name, shrink};
 use mini_raft_core::raft::Rule;
 use mini_raft_core::scenario::Scenario;
 
-/// The first word of a question to the worker.
+/// The first word of a request to the worker.
 pub const SEARCH: &str = "search";
 
 /// Maximum number of runs in a search.
@@ -43,7 +43,7 @@ impl Search {
         Search { rules, aim, next, is_running: true, ..Search::default() }
     }
 
-    /// Writes the question for the worker.
+    /// Writes the request for the worker.
     pub(super) fn request(&self) -> String {
         let names: Vec<&str> = self.rules.iter().map(|rule| rule.name()).collect();
         let aim = if self.aim == Aim::Harm { "harm" } else { "law" };
@@ -51,7 +51,7 @@ impl Search {
     }
 }
 
-/// In the worker: answers the question. Calls `send` with each part of the answer.
+/// In the worker: works on the request. Calls `send` with each part of the answer.
 pub fn search(request: &str, send: &mut dyn FnMut(&str)) {
     let words: Vec<&str> = request.split(' ').collect();
     let [_, aim, first, count, names] = words[..] else { return send("!no question\n") };

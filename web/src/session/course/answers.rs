@@ -35,14 +35,14 @@ pub fn choices(question: &Question, world: &World) -> Vec<String> {
 
 /// Returns the parts of an answer in words.
 pub(in crate::session) fn in_words(question: &Question, answer: &RightAnswer) -> Vec<String> {
-    let say = |place: &usize| match question {
-        Question::Choices(choices) | Question::Several(choices) => choices[*place].say.clone(),
-        Question::Logs(logs) => texts::log(&logs.logs[*place]),
+    let say = |position: &usize| match question {
+        Question::Choices(choices) | Question::Several(choices) => choices[*position].say.clone(),
+        Question::Logs(logs) => texts::log(&logs.logs[*position]),
         _ => String::new(),
     };
     match answer {
-        RightAnswer::Choice(place) => vec![say(place)],
-        RightAnswer::Choices(places) => places.iter().map(say).collect(),
+        RightAnswer::Choice(position) => vec![say(position)],
+        RightAnswer::Choices(positions) => positions.iter().map(say).collect(),
         RightAnswer::Number(number) => vec![number.to_string()],
         RightAnswer::Nodes(nodes) => nodes.iter().map(ToString::to_string).collect(),
         RightAnswer::Entries(_, entries) => entries.iter().map(entry_name).collect(),

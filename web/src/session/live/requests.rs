@@ -243,7 +243,7 @@ mod tests {
     }
 
     #[test]
-    fn what_a_node_says_is_told_in_its_words() {
+    fn the_error_of_a_node_is_shown_in_its_words() {
         let problem = r#"{"type":"about:blank","detail":"no leader is known","code":"no_leader"}"#;
         assert_eq!(detail_of(problem), "no leader is known");
         assert_eq!(detail_of("gone"), "gone");

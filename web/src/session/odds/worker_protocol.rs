@@ -1,4 +1,4 @@
-//! The texts between the page and its worker, which runs the same program: a question, and the answer in several parts.
+//! The texts between the page and its worker, which runs the same program: a request, and the output in several parts.
 
 use std::fmt::Write;
 
@@ -35,14 +35,14 @@ pub struct Futures {
     pub error: String,
 }
 
-/// Writes a question: the run as a scenario, the moment, the length of the futures, and the log entry.
+/// Writes a request: the run as a scenario, the moment, the length of the futures, and the log entry.
 pub(super) fn request(scenario: &Scenario, futures: &Futures) -> String {
     let Futures { now, span, entry, .. } = futures;
     let term = entry.term.map_or(0, |term| term.0);
     format!("{} {} {} {term}\n{}", now.0, span.0, entry.index.0, scenario.to_json())
 }
 
-/// Answers a question. Calls `send` with each part of the answer.
+/// Works on a request. Calls `send` with each part of the answer.
 pub fn simulate_futures(request: &str, send: &mut dyn FnMut(&str)) {
     match odds(request) {
         Ok(odds) => {
@@ -137,7 +137,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_no_question_is_told_as_trouble() {
+    fn a_malformed_request_is_answered_with_an_error() {
         for wrong in ["", "1 2 3 4", "1 2 3 4\n{}", "1 2\n{\"version\":1,\"nodes\":5,\"until_ms\":1}"] {
             let mut text = Vec::new();
             simulate_futures(wrong, &mut |part| text.push(part.to_owned()));

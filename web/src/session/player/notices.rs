@@ -145,7 +145,7 @@ pub struct NoticeView {
 pub struct Offer {
     /// The label.
     pub name: String,
-    /// The wishes that carry out the action, in order.
+    /// The `Msg`s that carry out the action, in order.
     pub msgs: Vec<Msg>,
 }
 

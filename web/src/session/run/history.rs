@@ -157,8 +157,8 @@ impl EventHistory {
         let own = BranchId(self.branch);
         self.branch = branch.0;
         match known {
-            Some(place) => {
-                let (_, summary) = self.other_branches.remove(place);
+            Some(position) => {
+                let (_, summary) = self.other_branches.remove(position);
                 self.other_branches.push((own, std::mem::replace(&mut self.summary, summary)));
                 u64::MAX
             }
@@ -256,7 +256,7 @@ mod tests {
     }
 
     #[test]
-    fn one_who_goes_far_is_told_the_past_again_and_what_lasts_is_remembered() {
+    fn a_long_jump_replays_the_past_and_keeps_the_milestones() {
         let mut history = EventHistory::default();
         history.extend(events(0..9_000));
         history.move_to(9_000, |_| ());
@@ -277,7 +277,7 @@ mod tests {
     }
 
     #[test]
-    fn one_who_goes_far_at_once_knows_what_one_knows_who_went_slowly() {
+    fn fast_forward_leaves_the_same_history_as_playing() {
         let (mut slow, mut quick) = (EventHistory::default(), EventHistory::default());
         for history in [&mut slow, &mut quick] {
             history.extend(events(0..700));
@@ -301,7 +301,7 @@ mod tests {
     }
 
     #[test]
-    fn what_was_told_on_the_way_is_enough_to_know_a_moment() {
+    fn enough_events_after_a_gap_need_no_replay() {
         let mut history = EventHistory::default();
         history.extend(events(0..9_000));
         history.move_to(9_000, |_| ());

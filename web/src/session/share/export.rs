@@ -97,24 +97,24 @@ impl ShiViz {
                 None => return,
             },
         };
-        let place = self.place_of(host);
+        let position = self.position_of(host);
         if let EventKind::Deliver { message, .. } = &event.kind
             && let Some(known) = self.sent.get(message)
         {
-            for (mine, theirs) in self.clocks[place].iter_mut().zip(known) {
+            for (mine, theirs) in self.clocks[position].iter_mut().zip(known) {
                 *mine = (*mine).max(*theirs);
             }
         }
-        self.clocks[place][place] += 1;
+        self.clocks[position][position] += 1;
         if let EventKind::Send { message, .. } = &event.kind {
-            self.sent.insert(*message, self.clocks[place].clone());
+            self.sent.insert(*message, self.clocks[position].clone());
         }
-        self.write(place, event);
+        self.write(position, event);
     }
 
-    fn place_of(&mut self, host: Endpoint) -> usize {
-        if let Some(place) = self.hosts.iter().position(|(other, _)| *other == host) {
-            return place;
+    fn position_of(&mut self, host: Endpoint) -> usize {
+        if let Some(position) = self.hosts.iter().position(|(other, _)| *other == host) {
+            return position;
         }
         let mut name = host_name(&host);
         while self.hosts.iter().any(|(_, other)| *other == name) {
@@ -127,12 +127,12 @@ impl ShiViz {
         count - 1
     }
 
-    fn write(&mut self, place: usize, event: &Event) {
-        let known = self.hosts.iter().zip(&self.clocks[place]).filter(|(_, count)| **count > 0);
+    fn write(&mut self, position: usize, event: &Event) {
+        let known = self.hosts.iter().zip(&self.clocks[position]).filter(|(_, count)| **count > 0);
         let clock: Vec<String> = known.map(|((_, name), count)| format!("\"{name}\":{count}")).collect();
         let sentence = one_line(&text::event(event));
         let at = text::moment(event.at);
-        self.out.push_str(&format!("{} {{{}}}\n{at}: {sentence}\n", self.hosts[place].1, clock.join(",")));
+        self.out.push_str(&format!("{} {{{}}}\n{at}: {sentence}\n", self.hosts[position].1, clock.join(",")));
     }
 }
 

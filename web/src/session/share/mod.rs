@@ -32,7 +32,7 @@ pub struct ShareView {
     /// The run as a scenario file.
     pub script: String,
     /// The mistakes in the edited scenario.
-    pub faults: Vec<String>,
+    pub field_errors: Vec<String>,
 }
 
 impl ShareView {
@@ -56,7 +56,7 @@ impl ShareView {
             // Mistakes are shown beside the text, and the present run continues.
             ShareMsg::RunScript(script) => match Scenario::from_json(&script) {
                 Ok(scenario) => player.load(scenario, None),
-                Err(mistakes) => self.faults = text::share::mistakes(&mistakes),
+                Err(mistakes) => self.field_errors = text::share::mistakes(&mistakes),
             },
         }
     }

@@ -43,7 +43,7 @@ fn time_runs_on_from_there_to_the_next_one() {
 
 /// Events that were simulated beyond the break-point are discarded, and do not become another branch.
 #[test]
-fn who_acts_where_it_stopped_begins_no_branch() {
+fn a_command_at_a_breakpoint_begins_no_branch() {
     let mut session = stopped(&[on(BreakCondition::Leads, None)]);
     session.update(ClusterMsg::Crash(0));
     assert_eq!(session.run().branches().others().count(), 0);
@@ -77,7 +77,7 @@ fn they_stay_with_the_run_and_another_one_begins_without() {
 
 /// A jump beyond the known part stops at a break-point too. A violation from before the jump does not stop it.
 #[test]
-fn who_goes_on_at_once_stops_there_too() {
+fn skipping_ahead_stops_at_breakpoints_too() {
     let mut session = loaded(|scenario| scenario.name == "A clock drifts, and a read is stale");
     session.update(PlaybackMsg::SkipAhead);
     assert!(session.world().now() < Micros::from_millis(3_000), "{:?}", session.world().now());

@@ -140,10 +140,10 @@ fn ask(unit: Unit) -> PageSession {
 }
 
 /// Answers the open question with these choices, by place.
-fn choose(session: &mut PageSession, places: &[usize]) {
+fn choose(session: &mut PageSession, positions: &[usize]) {
     let open = session.course.open().expect("a question is open");
     let all = choices(&open.attempt.lesson.prediction.answer, session.world());
-    learn(session, CourseMsg::Answer(places.iter().map(|position| all[*position].clone()).collect()));
+    learn(session, CourseMsg::Answer(positions.iter().map(|position| all[*position].clone()).collect()));
 }
 
 #[test]
@@ -174,16 +174,16 @@ fn a_sheet_comes_after_its_lesson_and_leads_to_the_next() {
     let mut session = ask(Unit::Lesson(4));
     let last = session.course.open().expect("it is open").attempt.parts.len() - 1;
     learn(&mut session, CourseMsg::GoTo(last));
-    let places = |session: &PageSession| session.course.open().map(|open| open.unit);
+    let positions = |session: &PageSession| session.course.open().map(|open| open.unit);
     learn(&mut session, CourseMsg::Turn(Direction::Next));
-    assert_eq!(places(&session), Some(Unit::Question { sheet: 0, question: 0 }));
+    assert_eq!(positions(&session), Some(Unit::Question { sheet: 0, question: 0 }));
     learn(&mut session, CourseMsg::GoTo(4));
-    assert_eq!(places(&session), Some(Unit::Question { sheet: 0, question: 4 }));
+    assert_eq!(positions(&session), Some(Unit::Question { sheet: 0, question: 4 }));
     learn(&mut session, CourseMsg::Turn(Direction::Previous));
-    assert_eq!(places(&session), Some(Unit::Question { sheet: 0, question: 3 }));
+    assert_eq!(positions(&session), Some(Unit::Question { sheet: 0, question: 3 }));
     learn(&mut session, CourseMsg::Turn(Direction::Next));
     learn(&mut session, CourseMsg::Turn(Direction::Next));
-    assert_eq!(places(&session), Some(Unit::Lesson(5)));
+    assert_eq!(positions(&session), Some(Unit::Lesson(5)));
 }
 
 #[test]

@@ -77,8 +77,8 @@ fn what_is_saved_replays_the_run_byte_for_byte() {
     for seed in 0..30 {
         let mut rng = Rng::new(seed);
         let mut session = session();
-        let place = rng.below(session.library.scenarios().len() as u64) as usize;
-        session.update(LibraryMsg::Load(place));
+        let position = rng.below(session.library.scenarios().len() as u64) as usize;
+        session.update(LibraryMsg::Load(position));
         session.update(LibraryMsg::Restart { seed: seed * 7 + 1 });
         session.update(PlaybackMsg::SetSpeed(1.0));
         for _ in 0..40 {
@@ -258,7 +258,7 @@ fn a_file_is_opened_or_refused_with_the_place_of_each_mistake() {
     );
 
     session.update(ShareMsg::RunScript("{".to_owned()));
-    assert_eq!(session.share.faults.len(), 1);
+    assert_eq!(session.share.field_errors.len(), 1);
     assert_eq!(session.run().id(), number);
 
     let good = r#"{"version":1,"name":"mine","nodes":7,"until_ms":100}"#;
@@ -281,7 +281,7 @@ fn a_file_is_opened_or_refused_with_the_place_of_each_mistake() {
 
 /// At its end, a scenario shows its result. If the user has changed the run, there is no result.
 #[test]
-fn the_end_of_a_scenario_is_told() {
+fn the_end_of_a_scenario_shows_a_notice() {
     let script = |expect: &str| {
         format!(
             r#"{{"version":1,"nodes":3,"until_ms":1000,"expect":[{{"at_ms":900,{expect}}},{{"violations":[]}}]}}"#

@@ -74,7 +74,7 @@ fn what_was_said_of_the_scenario_is_not_said_of_another_run() {
 }
 
 #[test]
-fn one_goes_to_any_moment_and_is_told_what_is_to_be_seen_there() {
+fn a_jump_to_any_moment_shows_what_is_to_be_seen_there() {
     let mut session = opened();
     session.update(PlaybackMsg::RunTo { at_us: 2_000_000 });
     assert_eq!((session.now().0, session.player.is_playing()), (2_000_000, false));
@@ -87,8 +87,8 @@ fn one_goes_to_any_moment_and_is_told_what_is_to_be_seen_there() {
 #[test]
 fn one_steps_from_moment_to_moment() {
     let mut session = opened();
-    let mut step = |turn| {
-        session.update(PlaybackMsg::StepKeyMoment(turn));
+    let mut step = |direction| {
+        session.update(PlaybackMsg::StepKeyMoment(direction));
         (session.now().0 / 1_000, session.notice().title.clone())
     };
     assert_eq!(step(Direction::Next), (400, "One leads".to_owned()));
@@ -110,7 +110,7 @@ fn one_steps_from_moment_to_moment() {
 
 /// A search beyond the end of a scenario does not show its result before playback is there.
 #[test]
-fn the_end_is_not_told_by_a_search() {
+fn a_search_does_not_show_the_result_of_the_scenario() {
     let mut session = session();
     session.update(ShareMsg::RunScript(r#"{"version":1,"nodes":3,"until_ms":1000}"#.to_owned()));
     session.update(PlaybackMsg::RunTo { at_us: 500_000 });
@@ -154,9 +154,9 @@ fn a_leader_is_no_member_at_the_moment_that_says_so() {
 fn every_moment_of_the_library_is_come_to() {
     let mut session = session();
     let mut count = 0;
-    for place in 0..session.library.scenarios().len() {
-        session.update(LibraryMsg::Load(place));
-        let mut moments = session.library.scenarios()[place].key_moments.clone();
+    for position in 0..session.library.scenarios().len() {
+        session.update(LibraryMsg::Load(position));
+        let mut moments = session.library.scenarios()[position].key_moments.clone();
         moments.sort_by_key(|moment| moment.at);
         for moment in moments {
             session.update(PlaybackMsg::StepKeyMoment(Direction::Next));

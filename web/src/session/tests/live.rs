@@ -21,7 +21,7 @@ fn leader(session: &PageSession) -> Option<u32> {
 
 /// The session waits until the first events arrive, or the user starts a simulation instead.
 #[test]
-fn a_cluster_is_waited_for_until_it_is_heard() {
+fn a_cluster_is_awaited_until_its_first_events() {
     let watch = || {
         let mut session = session();
         session.update(LiveMsg::Connect { by: "node-0".to_owned(), chaos: false });
@@ -68,7 +68,7 @@ fn at_a_break_point_the_page_is_in_the_past_of_the_cluster() {
 }
 
 #[test]
-fn what_is_done_to_it_is_asked_of_its_nodes() {
+fn actions_become_requests_to_the_nodes() {
     let mut session = watched(false);
     session.update(ClusterMsg::Crash(2));
     assert_eq!(session.refusal(), Some(text::live::NO_CHAOS));
@@ -116,7 +116,7 @@ fn a_partition_also_heals_the_links_within_each_side() {
 
 /// The events of an interruption are unknown, and the record has a gap instead.
 #[test]
-fn a_break_in_which_nothing_was_heard_is_remembered() {
+fn an_interruption_leaves_a_gap() {
     let mut session = watched(false);
     assert_eq!(session.live.gaps(), []);
     session.update(LiveMsg::Lines(String::new()));

@@ -1,4 +1,4 @@
-//! Tests of the session without the page: they send wishes and look at the result.
+//! Tests of the session without the page: they send `Msg`s and look at the result.
 
 mod bookmarks;
 mod breakpoints;
@@ -77,8 +77,8 @@ pub(super) fn play_until(session: &mut PageSession, what: &str, done: impl Fn(&P
 /// Returns a session with the first scenario of the library that fits.
 pub(super) fn loaded(fits: impl Fn(&Scenario) -> bool) -> PageSession {
     let mut session = session();
-    let place = session.library.scenarios().iter().position(fits).expect("it is in the library");
-    session.update(LibraryMsg::Load(place));
+    let position = session.library.scenarios().iter().position(fits).expect("it is in the library");
+    session.update(LibraryMsg::Load(position));
     session
 }
 
@@ -140,7 +140,7 @@ fn a_crashed_leader_is_replaced_and_the_hint_follows() {
 }
 
 #[test]
-fn a_refused_act_says_why_and_the_next_one_forgets_it() {
+fn a_refused_action_says_why_and_the_next_one_clears_that() {
     let (mut session, leader) = led();
     session.update(ClusterMsg::Restart(leader));
     assert!(session.refusal().is_some());
@@ -228,12 +228,12 @@ fn a_message_dropped_by_hand_falls_where_it_was_and_is_forgotten() {
     let (mut session, _) = led();
     let id = session.world().flights().next().expect("a leader sends at once").id;
     session.player.place_messages();
-    let place =
+    let position =
         |session: &PageSession| session.player.stage.placed().iter().copied().find(|flight| flight.id == id);
-    let before = place(&session).expect("it is placed");
+    let before = position(&session).expect("it is placed");
     session.update(ClusterMsg::Drop(id));
     session.player.place_messages();
-    let after = place(&session).expect("it falls");
+    let after = position(&session).expect("it falls");
     assert_eq!((after.at, after.motion), (before.at, Motion::Lost));
     assert!(session.player.stage.message_style(session.world(), id).is_some());
     session.player.expire(0.0);

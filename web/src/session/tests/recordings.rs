@@ -62,7 +62,7 @@ fn a_recording_is_gone_through_forth_and_back_and_cannot_be_changed() {
 }
 
 #[test]
-fn what_is_wrong_in_a_recording_is_told_with_its_line() {
+fn an_error_in_a_recording_names_its_line() {
     let session = open(recording().replace(r#""to":"candidate""#, r#""to":"emperor""#));
     assert!(!session.run().is_recording());
     let details = &session.notice().lines;

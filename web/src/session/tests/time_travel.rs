@@ -42,9 +42,9 @@ fn summarize(session: &PageSession) -> TimelineSummary {
     timeline.seek(timeline.end(), &mut events);
     events.clear();
     timeline.recall(0, &mut events);
-    let mut strip = TimelineSummary::default();
-    events.iter().for_each(|event| strip.observe(event));
-    strip
+    let mut summary = TimelineSummary::default();
+    events.iter().for_each(|event| summary.observe(event));
+    summary
 }
 
 #[test]
@@ -66,9 +66,9 @@ fn only_a_move_to_a_distant_moment_is_a_leap() {
 }
 
 fn assert_painted(session: &PageSession, when: &str) {
-    let painted = |strip: &TimelineSummary| {
-        let commits: Vec<_> = strip.commits().collect();
-        (strip.leaderships().to_vec(), strip.marks().to_vec(), commits)
+    let painted = |summary: &TimelineSummary| {
+        let commits: Vec<_> = summary.commits().collect();
+        (summary.leaderships().to_vec(), summary.marks().to_vec(), commits)
     };
     assert_eq!(painted(session.run().timeline_summary()), painted(&summarize(session)), "{when}");
 }
@@ -115,7 +115,7 @@ fn a_drag_stops_at_the_end_of_what_is_known() {
 
 /// The old future is kept as a branch, and the user can return to it.
 #[test]
-fn an_act_in_the_past_begins_a_branch() {
+fn a_command_in_the_past_begins_a_branch() {
     let mut session = played(3_000);
     let old = shown(&session);
     session.update(at(1_000));
@@ -221,7 +221,7 @@ fn from_event_to_event_of_a_kind() {
 
 /// A search that finds nothing changes neither the moment nor the known part of the run.
 #[test]
-fn who_searches_in_vain_sees_no_more_of_the_run_than_before() {
+fn a_failed_search_does_not_extend_the_run() {
     for stands_at in [1_000, 2_000] {
         let mut session = played(2_000);
         session.update(at(stands_at));
@@ -267,7 +267,7 @@ fn an_effect_that_is_still_to_come_is_gone_to() {
 
 /// Refusals disappear by themselves, and so do notices that are neither bad news nor the reason for a pause.
 #[test]
-fn what_was_told_goes_when_it_was_shown_long_enough() {
+fn notices_expire() {
     let mut session = played(3_000);
     session.update(at(1_000));
     session.update(ClusterMsg::Crash(0));
@@ -284,7 +284,7 @@ fn what_was_told_goes_when_it_was_shown_long_enough() {
 
 /// A user who acts during a scenario is told that its steps will continue, and can leave them out.
 #[test]
-fn a_scenario_is_left_where_one_acts() {
+fn the_later_steps_of_a_scenario_can_be_left_out() {
     let mut session = loaded(|scenario| scenario.name.starts_with("Figure 8: a majority"));
     session.player.go_to(ms(50));
     session.update(PlaybackMsg::Pause);

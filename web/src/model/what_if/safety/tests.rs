@@ -99,18 +99,18 @@ fn what_is_called_safe_is_never_lost() {
         let mut events = Vec::new();
         let mut run = Run::new(scenario.setup.clone(), scenario.moments(), &mut events);
         let mut safe = Safe::new();
-        let mut place = 0;
-        while run.next_at().is_some_and(|at| at <= scenario.until) && place < 6_000 {
+        let mut position = 0;
+        while run.next_at().is_some_and(|at| at <= scenario.until) && position < 6_000 {
             run.step(&mut events);
             for event in events.drain(..) {
-                place += 1;
+                position += 1;
                 if matches!(event.kind, EventKind::Wipe) {
                     // Entries are safe only as long as no disk is lost.
                     safe.clear();
                 }
                 hold_against(run.world(), &event, &safe, &mut counts, seed);
             }
-            if place % 3 == 0 {
+            if position % 3 == 0 {
                 note(run.world(), &mut safe, &mut counts, seed);
             }
         }
@@ -130,7 +130,7 @@ fn set(run: &mut Run, events: &mut Vec<Event>) {
 }
 
 /// Returns a run after random faults, with messages and writes under way.
-fn troubled(seed: u64) -> Run {
+fn with_faults(seed: u64) -> Run {
     let mut rng = Rng::new(seed);
     let mut events = Vec::new();
     let mut run = Run::new(Setup { seed, ..Setup::default() }, Vec::new(), &mut events);
@@ -208,7 +208,7 @@ fn majorities() -> impl Iterator<Item = Vec<NodeId>> {
 fn what_could_be_lost_can_be_lost() {
     let (mut shown, mut all) = (0, 0);
     for seed in 0..160 {
-        let run = troubled(seed);
+        let run = with_faults(seed);
         for entry in unsafe_entries(run.world()).into_iter().take(3) {
             all += 1;
             let mut futures = majorities().flat_map(|left| [(left.clone(), true), (left, false)]);

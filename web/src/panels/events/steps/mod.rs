@@ -47,14 +47,14 @@ pub(super) fn Steps() -> impl IntoView {
 #[component]
 fn Step(view: Memo<StepsView>, step: StepLine) -> impl IntoView {
     let dispatcher = use_dispatcher();
-    let StepLine { place, at_us, text } = step;
+    let StepLine { position, at_us, text } = step;
     let leave_out = move |_| {
-        dispatcher.send(BranchMsg::LeaveOut(place));
+        dispatcher.send(BranchMsg::LeaveOut(position));
         // The button disappears, so the focus moves to the button that starts or pauses the run.
         browser::focus(".segments .primary");
     };
-    let is_past = move || (place < view.read().past).to_string();
-    let is_unknown = move || place >= view.read().known;
+    let is_past = move || (position < view.read().past).to_string();
+    let is_unknown = move || position >= view.read().known;
     let name = format!("Leave out: {text}");
     view! {
         <li data-past=is_past>

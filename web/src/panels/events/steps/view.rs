@@ -33,7 +33,7 @@ impl StepsView {
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(super) struct StepLine {
     /// Its position in the journal.
-    pub(super) place: usize,
+    pub(super) position: usize,
     /// Its time in the run, in microseconds.
     pub(super) at_us: u64,
     /// Its command as text.
@@ -48,7 +48,10 @@ pub(super) fn steps(session: &PageSession) -> StepsView {
     let (past, known) = (done_by(session.world().now()), done_by(timeline.end()));
     let first = past.saturating_sub(LISTED_MAX / 2).min(journal.len().saturating_sub(LISTED_MAX));
     let listed = journal.iter().enumerate().skip(first).take(LISTED_MAX);
-    let steps =
-        listed.map(|(place, (at, command))| StepLine { place, at_us: at.0, text: text::command(command) });
+    let steps = listed.map(|(position, (at, command))| StepLine {
+        position,
+        at_us: at.0,
+        text: text::command(command),
+    });
     StepsView { count: journal.len(), past, known, steps: steps.collect() }
 }

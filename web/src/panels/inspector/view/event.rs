@@ -108,11 +108,11 @@ fn chain_view(past: Past, event: &Event) -> ChainView {
     let causes: Vec<&Event> =
         chain.events.into_iter().skip(1).filter(|event| is_informative(&event.kind)).collect();
     let left_out = causes.len().saturating_sub(NEAR_MAX + FAR_MAX);
-    let is_shown = |place: &usize| *place < NEAR_MAX || *place >= NEAR_MAX + left_out;
-    let steps = (0..causes.len()).filter(is_shown).map(|place| RelatedView {
-        event: causes[place].seq,
+    let is_shown = |position: &usize| *position < NEAR_MAX || *position >= NEAR_MAX + left_out;
+    let steps = (0..causes.len()).filter(is_shown).map(|position| RelatedView {
+        event: causes[position].seq,
         how: CAUSE,
-        text: strings::brief(causes[place]),
+        text: strings::brief(causes[position]),
     });
     ChainView {
         steps: steps.collect(),

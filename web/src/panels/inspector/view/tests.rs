@@ -159,7 +159,7 @@ fn a_candidate_says_whose_votes_it_has() {
 
 /// A message has the same fields while it is in flight and after it has arrived.
 #[test]
-fn a_message_is_told_on_its_way_and_after_it() {
+fn a_message_is_described_in_flight_and_afterwards() {
     let (mut sample, leader) = TestRun::with_leader();
     sample.set("city", "Oslo");
     let is_append = |flight: &&mini_raft_core::sim::Flight| {
@@ -371,8 +371,8 @@ fn an_entry_that_can_be_lost_names_who_would_take_it_away() {
 fn figure_8_at(millis: u64) -> PageSession {
     let mut session = PageSession::new(1.0);
     let is_it = |play: &mini_raft_core::scenario::Scenario| play.name == "Figure 8: a majority is not enough";
-    let place = session.library.scenarios().iter().position(is_it).expect("it is in the library");
-    session.update(LibraryMsg::Load(place));
+    let position = session.library.scenarios().iter().position(is_it).expect("it is in the library");
+    session.update(LibraryMsg::Load(position));
     session.update(PlaybackMsg::RunTo { at_us: millis * 1_000 });
     assert_eq!(session.world().now(), Micros::from_millis(millis));
     session

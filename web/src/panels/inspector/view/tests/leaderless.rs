@@ -6,7 +6,7 @@ use super::*;
 use crate::model::election::candidates;
 
 #[test]
-fn without_a_leader_the_real_situation_is_told() {
+fn without_a_leader_the_real_situation_is_described() {
     let mut sample = TestRun::new(mini_raft_core::sim::Setup::default());
     let start = inspect(&sample, Selection::Nothing);
     assert_eq!(start.heading, "Nobody leads at the moment");
