@@ -1,10 +1,11 @@
-# Every change: format, lints, and all tests, as .ci/run does on any machine.
+# Every change: format, lints, and all tests, as .ci/run does on any machine; and the tests on macOS and Windows.
 name: CI
 
 on:
   push:
     branches: [main]
   pull_request:
+  workflow_dispatch:
 
 permissions: {}
 
@@ -27,10 +28,10 @@ jobs:
       - uses: actions/checkout@08c6903cd8c0fde910a37f88322edcfb5dd907a8 # v5.0.0
         with:
           persist-credentials: false
-      - uses: actions/setup-node@49933ea5288caeca8642d1e84afbd3f7d6820020 # v4.4.0
+      - uses: actions/setup-node@2028fbc5c25fe9cf00d9f06a71cc4710d4507903 # v6.0.0
         with:
           node-version: 22
-      - uses: actions/cache@0057852bfaa89a56745cba8c7296529d2fc39830 # v4.3.0
+      - uses: actions/cache@9255dc7a253b0ccc959486e2bca901246202afeb # v5.0.1
         with:
           path: |
             ~/.cache/mini-raft
@@ -59,3 +60,45 @@ jobs:
         run: make check-server SEEDS=0..500
       - name: Check that they find every planted fault
         run: make planted
+
+  macos:
+    name: macOS
+    runs-on: macos-15
+    timeout-minutes: 90
+    permissions:
+      contents: read
+    env:
+      QUICK: "1"
+    steps:
+      - uses: actions/checkout@08c6903cd8c0fde910a37f88322edcfb5dd907a8 # v5.0.0
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@2028fbc5c25fe9cf00d9f06a71cc4710d4507903 # v6.0.0
+        with:
+          node-version: 22
+      - name: Test, and open the page of trunk
+        run: make test trunk-test
+
+  windows:
+    name: Windows
+    runs-on: windows-2025
+    timeout-minutes: 90
+    permissions:
+      contents: read
+    defaults:
+      run:
+        shell: bash
+    steps:
+      - uses: actions/checkout@08c6903cd8c0fde910a37f88322edcfb5dd907a8 # v5.0.0
+        with:
+          persist-credentials: false
+      - name: Install Rust and trunk
+        run: |
+          rustup toolchain install
+          source scripts/env.sh
+          cargo install --locked --debug --version "$TRUNK_VERSION" trunk
+      - name: Build the page with trunk
+        shell: pwsh
+        run: trunk build --release --locked
+      - name: Test what needs no real node
+        run: cargo test --locked --no-fail-fast

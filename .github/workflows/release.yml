@@ -15,7 +15,7 @@ jobs:
   binary:
     name: Binary for ${{ matrix.target }}
     strategy:
-      # Each binary is good without the other.
+      # Each binary is good without the others.
       fail-fast: false
       matrix:
         include:
@@ -23,25 +23,50 @@ jobs:
             runner: ubuntu-24.04
           - target: aarch64-unknown-linux-musl
             runner: ubuntu-24.04-arm
+          - target: aarch64-apple-darwin
+            runner: macos-15
+          - target: x86_64-apple-darwin
+            runner: macos-15
+          - target: x86_64-pc-windows-msvc
+            runner: windows-2025
     runs-on: ${{ matrix.runner }}
     timeout-minutes: 60
     permissions:
       contents: write
     env:
       TARGET: ${{ matrix.target }}
+    defaults:
+      run:
+        shell: bash
     steps:
       - uses: actions/checkout@08c6903cd8c0fde910a37f88322edcfb5dd907a8 # v5.0.0
         with:
           persist-credentials: false
-      - uses: actions/setup-node@49933ea5288caeca8642d1e84afbd3f7d6820020 # v4.4.0
+      - uses: actions/setup-node@2028fbc5c25fe9cf00d9f06a71cc4710d4507903 # v6.0.0
         with:
           node-version: 22
           package-manager-cache: false
-      - name: Build the page, then the binary that carries it, and pack it
+      - name: Install Rust, then its target
         run: |
-          sudo apt-get update && sudo apt-get install --yes musl-tools
+          rustup toolchain install
           rustup target add "$TARGET"
-          make package
+      - name: Install musl
+        if: runner.os == 'Linux'
+        run: sudo apt-get update && sudo apt-get install --yes musl-tools
+      - name: Build the page, then the binary that carries it, and pack it
+        if: runner.os != 'Windows'
+        run: make package
+      - name: Do the same without make
+        if: runner.os == 'Windows'
+        env:
+          # The program then needs no Visual C++ runtime.
+          CARGO_TARGET_X86_64_PC_WINDOWS_MSVC_RUSTFLAGS: -C target-feature=+crt-static
+        run: |
+          source scripts/env.sh
+          cargo install --locked --debug --version "$TRUNK_VERSION" trunk
+          trunk build --release --locked
+          cargo build --release --locked -p mini-raft-server --target "$TARGET"
+          scripts/package.sh "target/$TARGET/release/mini-raft.exe" "mini-raft-$TARGET"
       - name: Release
         env:
           GH_TOKEN: ${{ github.token }}

@@ -1,0 +1,30 @@
+# The checks that take too long for every change.
+name: Weekly
+
+on:
+  schedule:
+    - cron: "17 3 * * 1"
+  workflow_dispatch:
+
+permissions: {}
+
+jobs:
+  check:
+    name: make ${{ matrix.targets }}
+    strategy:
+      fail-fast: false
+      matrix:
+        # Coverage, TLC, 100,000 hostile inputs for each parser, and trunk's release build. The runner has Java.
+        targets: [cov, tla, fuzz, build trunk]
+    runs-on: ubuntu-24.04
+    timeout-minutes: 180
+    permissions:
+      contents: read
+    steps:
+      - uses: actions/checkout@08c6903cd8c0fde910a37f88322edcfb5dd907a8 # v5.0.0
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@2028fbc5c25fe9cf00d9f06a71cc4710d4507903 # v6.0.0
+        with:
+          node-version: 22
+      - run: make ${{ matrix.targets }}
