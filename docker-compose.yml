@@ -1,8 +1,7 @@
-# Five nodes that share a secret. Each has its own volume. The nodes listen at
-# http://127.0.0.1:8000 (node-0) to http://127.0.0.1:8004 (node-4).
+# Five nodes that share a secret, which the first start creates. Each has its own
+# volume. The nodes listen at http://127.0.0.1:8000 (node-0) to
+# http://127.0.0.1:8004 (node-4). The host needs nothing but Docker.
 #
-#   mini-raft secret peer-secret
-#   sudo chown 10001 peer-secret
 #   docker compose up --build --detach
 #   docker compose kill --signal KILL node-2
 #   docker compose ps                  # or look at the visualizer
@@ -16,9 +15,9 @@
 #
 # Nodes never encrypt their traffic. Without a client token, anybody who reaches
 # a port has full access: see docs/operations.md. So the ports are open on this
-# machine alone. To require a token, create a file client-token like peer-secret
-# above, and remove the "#" from the lines with client-token and CLIENT_TOKEN
-# below.
+# machine alone. To require a token, write 32 random characters into a
+# file client-token that the user 10001 may read, and remove the "#" from the
+# lines with secrets, client-token and CLIENT_TOKEN below.
 # The peer secret protects only the messages between nodes.
 ---
 name: mini-raft
@@ -29,14 +28,14 @@ x-node: &node
   read_only: true
   cap_drop: [ALL]
   security_opt: ["no-new-privileges:true"]
-  secrets:
-    - peer-secret
-    # - client-token
+  depends_on:
+    secret: {condition: service_completed_successfully}
+  # secrets: [client-token]
   stop_grace_period: 10s
 
 x-environment: &environment
   MINI_RAFT_CLUSTER: compose
-  MINI_RAFT_PEER_SECRET_FILE: /run/secrets/peer-secret
+  MINI_RAFT_PEER_SECRET_FILE: /secret/peer-secret
   # Clients on this machine cannot follow a redirect to http://node-2:8000. So
   # nodes forward requests that use these names to the leader.
   MINI_RAFT_PUBLIC_NAMES: localhost,127.0.0.1
@@ -49,40 +48,53 @@ x-environment: &environment
     node-4=http://node-4:8000
 
 services:
+  # Creates the peer secret once, for the user of the nodes alone, and ends.
+  secret:
+    image: busybox:1.37
+    network_mode: none
+    read_only: true
+    working_dir: /secret
+    volumes: ["secret:/secret"]
+    command:
+      - sh
+      - -ec
+      - |
+        if [ -e peer-secret ]; then exit; fi
+        umask 077
+        head -c 32 /dev/urandom | base64 >new
+        chown 10001 new
+        mv new peer-secret
   node-0:
     <<: *node
     build: .
     environment: {<<: *environment, MINI_RAFT_ID: node-0}
     ports: ["127.0.0.1:8000:8000"]
-    volumes: ["data-0:/data"]
+    volumes: ["data-0:/data", "secret:/secret:ro"]
   node-1:
     <<: *node
     environment: {<<: *environment, MINI_RAFT_ID: node-1}
     ports: ["127.0.0.1:8001:8000"]
-    volumes: ["data-1:/data"]
+    volumes: ["data-1:/data", "secret:/secret:ro"]
   node-2:
     <<: *node
     environment: {<<: *environment, MINI_RAFT_ID: node-2}
     ports: ["127.0.0.1:8002:8000"]
-    volumes: ["data-2:/data"]
+    volumes: ["data-2:/data", "secret:/secret:ro"]
   node-3:
     <<: *node
     environment: {<<: *environment, MINI_RAFT_ID: node-3}
     ports: ["127.0.0.1:8003:8000"]
-    volumes: ["data-3:/data"]
+    volumes: ["data-3:/data", "secret:/secret:ro"]
   node-4:
     <<: *node
     environment: {<<: *environment, MINI_RAFT_ID: node-4}
     ports: ["127.0.0.1:8004:8000"]
-    volumes: ["data-4:/data"]
+    volumes: ["data-4:/data", "secret:/secret:ro"]
 
-secrets:
-  # client-token:
-  #   file: ./client-token
-  peer-secret:
-    file: ./peer-secret
+# secrets: {client-token: {file: ./client-token}}
 
 volumes:
+  secret:
   data-0:
   data-1:
   data-2:
