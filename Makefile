@@ -21,6 +21,14 @@ RUN := scripts/with-tools.sh
 PAGE := cargo run --locked --manifest-path page/Cargo.toml --target-dir "$${CARGO_TARGET_DIR:-target}/tool" --
 WASM := --target wasm32-unknown-unknown
 CORE := -p mini-raft-protocol -p mini-raft-map -p mini-raft-sim -p mini-raft-course
+# RUSTFLAGS replaces the flag in .cargo/config.toml, so commands that compile the page get it back.
+WASM_ENV := env $${RUSTFLAGS+"RUSTFLAGS=$$RUSTFLAGS --cfg erase_components"}
+# The scripts look for Cargo's output in CARGO_TARGET_DIR, so the variable follows Cargo's setting build.target-dir.
+TARGET_DIR := $(shell RUSTUP_AUTO_INSTALL=0 cargo metadata --no-deps --format-version 1 2>/dev/null | \
+	sed -n 's/.*"target_directory":"\([^"]*\)".*/\1/p')
+ifneq ($(or $(TARGET_DIR),$(CURDIR)/target),$(CURDIR)/target)
+export CARGO_TARGET_DIR := $(TARGET_DIR)
+endif
 # The files of core that only its tests use. `make cov` ignores them.
 TEST_CODE := /tests/|/tests\.rs$$|/check/history\.rs$$|/scenario/strategies\.rs$$
 
@@ -54,9 +62,9 @@ serve: ## Build the page and serve it at http://127.0.0.1:8080 (PORT=8081 for an
 	$(PAGE) serve $(PORT)
 
 .PHONY: dev
-dev: ## Serve a debug build with trunk, which builds again and reloads when a file changes
+dev: ## Install trunk and run `trunk serve`, which builds again and reloads when a file changes
 	@scripts/setup.sh trunk
-	$(RUN) trunk serve --locked --dist target/dev --port $(PORT)
+	$(WASM_ENV) $(RUN) trunk serve --locked --port $(PORT)
 
 .PHONY: build
 build: ## Build the page as a static site in dist/, which works under any path
@@ -66,10 +74,10 @@ build: ## Build the page as a static site in dist/, which works under any path
 	touch server/src/page.rs
 
 .PHONY: trunk
-trunk: ## Build the page with trunk in target/trunk, and check that it has the same files as dist/
+trunk: ## Build the page with trunk in target/trunk-release, and check that it has the same files as dist/
 	@scripts/setup.sh build trunk
-	$(RUN) trunk build --release --locked --dist target/trunk
-	diff <(ls dist | sed 's/-[0-9a-f]\{16\}//') <(ls target/trunk | sed 's/-[0-9a-f]\{16\}//')
+	$(WASM_ENV) $(RUN) trunk build --release --locked --dist target/trunk-release
+	diff <(ls dist | sed 's/-[0-9a-f]\{16\}//') <(ls target/trunk-release | sed 's/-[0-9a-f]\{16\}//')
 
 # --- Tests -----------------------------------------------------------------------------------------------
 
@@ -89,6 +97,11 @@ unit: ## Run all Rust tests that need no browser
 api-test: ## Test the HTTP API with requests generated from its description, clients in Python, nginx and HAProxy
 	@scripts/setup.sh api
 	scripts/api-test.sh
+
+.PHONY: trunk-test
+trunk-test: ## Test `trunk serve`: open its page in headless Chromium, and see it reload after a change
+	@scripts/setup.sh trunk browser e2e
+	$(WASM_ENV) $(RUN) node --test --test-timeout=1800000 tests/e2e/trunk-serve.mjs
 
 .PHONY: setup-test
 setup-test: ## Test that set-up downloads tools, and compiles those that it cannot download
@@ -114,13 +127,13 @@ golden: ## Update the output in tests/golden/; review the difference before you 
 .PHONY: wasm-test
 wasm-test: ## Test the page's parts as wasm in headless Chromium
 	@scripts/setup.sh wasm-test browser
-	scripts/wasm-test.sh
+	$(WASM_ENV) scripts/wasm-test.sh
 
 .PHONY: e2e
 e2e: ## Test the built page (dist/) in headless Chromium, and its main parts in Firefox and WebKit; run `make build` first
 	@scripts/setup.sh rust browser e2e
 	@grep -qs Content-Security-Policy dist/index.html || { \
-		echo "dist/ holds no finished page (\`trunk serve\` leaves another there): run \`make build\` first" >&2; exit 1; }
+		echo "dist/ holds no finished page: run \`make build\` first" >&2; exit 1; }
 	@# Some tests start real nodes.
 	scripts/build-server.sh
 	$(RUN) node --test --test-concurrency=$(BROWSERS) --test-timeout=600000 tests/e2e/*.test.mjs
@@ -139,8 +152,8 @@ lint: ## Check format, clippy (natively and for wasm), documentation, scripts, Y
 	cargo clippy --workspace --exclude mini-raft-web --all-targets --locked -- -D warnings
 	RUSTDOCFLAGS="-D warnings" cargo doc --workspace --exclude mini-raft-web --no-deps --locked
 	@# As wasm, the page has all its code, the native tests too. So Leptos is checked only once.
-	cargo clippy -p mini-raft-web --all-targets $(WASM) --locked -- -D warnings
-	RUSTDOCFLAGS="-D warnings" cargo doc -p mini-raft-web $(WASM) --no-deps --locked
+	$(WASM_ENV) cargo clippy -p mini-raft-web --all-targets $(WASM) --locked -- -D warnings
+	RUSTDOCFLAGS="-D warnings" $(WASM_ENV) cargo doc -p mini-raft-web $(WASM) --no-deps --locked
 	@$(RUN) scripts/lint-scripts.sh
 
 .PHONY: fmt

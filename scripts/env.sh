@@ -22,6 +22,7 @@ OPENAPI_CLIENT_VERSION=0.29.1
 YAMLLINT_VERSION=1.38.0
 HADOLINT_VERSION=2.15.1
 RUFF_VERSION=0.17.8
+ACTIONLINT_VERSION=1.7.12
 # Only for systems whose own Node.js is older than 20.10.
 NODE_VERSION=22.23.3
 npm_version() { sed -n "s/^ *\"$1\": \"\([0-9.]*\)\".*/\1/p" "$MINI_RAFT_ROOT/scripts/tools/package.json"; }
@@ -40,9 +41,10 @@ has_version() {
 # Sets CHROMIUM, CHROMEDRIVER, FIREFOX and WEBKIT (the small browser that comes with WebKitGTK) to the paths of these
 # programs. The variable of a missing program is empty.
 find_browsers() {
-    CHROMIUM=${MINI_RAFT_CHROMIUM:-$(first_of chromium chromium-browser google-chrome google-chrome-stable)}
+    CHROMIUM=${MINI_RAFT_CHROMIUM:-$(first_of chromium chromium-browser google-chrome google-chrome-stable \
+        "/Applications/Google Chrome.app/Contents/MacOS/Google Chrome" /Applications/Chromium.app/Contents/MacOS/Chromium)}
     CHROMEDRIVER=${CHROMEDRIVER:-$(first_of chromedriver "${CHROMEWEBDRIVER:-/usr/lib/chromium}/chromedriver")}
-    FIREFOX=${MINI_RAFT_FIREFOX:-$(first_of firefox-esr firefox)}
+    FIREFOX=${MINI_RAFT_FIREFOX:-$(first_of firefox-esr firefox /Applications/Firefox.app/Contents/MacOS/firefox)}
     # On Ubuntu, Firefox is a snap, which cannot read a profile in /tmp.
     if grep -qs /snap/bin/firefox "$FIREFOX"; then FIREFOX=; fi
     WEBKIT=

@@ -45,7 +45,7 @@ try "$folder/$name/mini-raft"
 source=$target/install-test
 rm -rf "$source"
 git init --quiet "$source"
-(cd "$repository" && git ls-files -z | xargs -0 cp --parents -t "$source")
+(cd "$repository" && git ls-files -z | tar -c -f - --null -T -) | tar -x -f - -C "$source"
 git -C "$source" add --all --force
 GIT_AUTHOR_DATE=2000-01-01T00:00:00Z GIT_COMMITTER_DATE=2000-01-01T00:00:00Z \
     git -C "$source" -c user.name=test -c user.email=test@example.com commit --quiet --no-gpg-sign --message "All files"

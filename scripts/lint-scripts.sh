@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Checks the shell scripts with bash and shellcheck, the JavaScript with node, the Python with ruff, the YAML files with
-# yamllint, and the Dockerfile with hadolint. If a tool is not installed, its check is skipped with a message, or fails
-# with MINI_RAFT_NO_SKIPS=1.
+# yamllint, the workflows with actionlint, and the Dockerfile with hadolint. If a tool is not installed, its check is
+# skipped with a message, or fails with MINI_RAFT_NO_SKIPS=1.
 set -euo pipefail
 
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
@@ -25,4 +25,6 @@ if has ruff "the Python scripts are"; then
     ruff format --quiet --no-cache --check scripts
 fi
 if has yamllint "the YAML files are"; then yamllint --strict .yamllint docker-compose.yml .github docs/deploy; fi
+# Set-up can install this one only with micromamba, so it is optional even in CI.
+if MINI_RAFT_NO_SKIPS=0 has actionlint "the workflows are"; then actionlint; fi
 if has hadolint "the Dockerfile is"; then hadolint Dockerfile; fi

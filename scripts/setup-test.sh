@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # Tests that scripts/setup.sh downloads the tools in scripts/releases.txt, and compiles a tool if the download fails or
-# has a wrong checksum. The test uses a local server, and a fake cargo that only prints what it would compile.
+# has a wrong checksum, unless micromamba has it. The test uses a local server, a fake micromamba, and a fake cargo that
+# only prints what it would compile.
 set -euo pipefail
 
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
@@ -16,14 +17,20 @@ mkdir -p "$folder"/{clone,site,bin}
 cp -r scripts Cargo.lock rust-toolchain.toml "$folder/clone"
 # This version does not exist, so it cannot be installed already.
 version=0.0.7
-sed -i "s/^TRUNK_VERSION=.*/TRUNK_VERSION=$version/" "$folder/clone/scripts/env.sh"
+sed "s/^TRUNK_VERSION=.*/TRUNK_VERSION=$version/" scripts/env.sh >"$folder/clone/scripts/env.sh"
 printf '#!/bin/sh\necho "trunk %s"\n' "$version" >"$folder/site/trunk"
 # shellcheck disable=SC2016
 printf '#!/bin/sh\nif [ "$1" = install ]; then echo "compiles: $*"; else exec "%s" "$@"; fi\n' "$(command -v cargo)" \
     >"$folder/bin/cargo"
-chmod +x "$folder/site/trunk" "$folder/bin/cargo"
+cat >"$folder/bin/micromamba" <<'END'
+#!/bin/sh
+# Installs the file $PACKAGE, and fails without one.
+while [ "$1" != --prefix ]; do shift; done
+[ -n "${PACKAGE:-}" ] && mkdir -p "$2/bin" && cp "$PACKAGE" "$2/bin"
+END
+chmod +x "$folder/site/trunk" "$folder"/bin/*
 tar -czf "$folder/site/trunk.tar.gz" -C "$folder/site" trunk
-checksum=$(sha256sum "$folder/site/trunk.tar.gz" | cut -d ' ' -f 1)
+checksum=$(shasum -a 256 "$folder/site/trunk.tar.gz" | cut -d ' ' -f 1)
 
 python3 -u -m http.server 0 --bind 127.0.0.1 --directory "$folder/site" >"$folder/said" 2>&1 &
 server=$!
@@ -54,4 +61,6 @@ expect "$said" "is not the file that scripts/releases.txt lists"
 expect "$said" "compiles: install .* trunk"
 [ ! -e "$folder/tools/bin/trunk" ]
 expect "$(set_up "$checksum" "$address/missing.tar.gz")" "compiles: install .* trunk"
-echo "set-up downloads the listed tools, and compiles a tool if its download fails"
+expect "$(PACKAGE=$folder/site/trunk set_up "$checksum" "$address/missing.tar.gz")" "from conda-forge"
+[ "$("$folder/tools/bin/trunk" --version)" = "trunk $version" ]
+echo "set-up downloads the listed tools; if that fails, it asks micromamba, and then compiles them"

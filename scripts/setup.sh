@@ -7,7 +7,8 @@
 # Tools go into .tools in the checkout, or into $MINI_RAFT_TOOLS, which several checkouts may share. The script replaces
 # none of your tools, and uses those on PATH that have exactly the right version.
 #
-# Tools with binary releases are downloaded. They are compiled if the download fails, or with MINI_RAFT_DOWNLOADS=0.
+# Tools with binary releases are downloaded. If that fails, or with MINI_RAFT_DOWNLOADS=0, they are compiled; but where
+# micromamba is installed, trunk comes from conda-forge.
 #
 # System packages (a C compiler, Node.js, Chromium) are installed with apt-get, if that needs no password. Otherwise,
 # the script prints the command that installs them, and the parts that need them fail.
@@ -117,6 +118,7 @@ need_wasm_bindgen() {
 need_trunk() {
     has_version trunk "$TRUNK_VERSION" && return
     download trunk "$TRUNK_VERSION" trunk && return
+    conda_install trunk "$TRUNK_VERSION" && return
     cargo_install trunk "$TRUNK_VERSION" "3 to 5 minutes" 0 --no-default-features --features rustls
 }
 
@@ -147,6 +149,19 @@ download() {
     rm -r "$folder"
     for program in "$@"; do has_version "$program" "$version" || return 1; done
     say "installed $tool $version into $TOOLS_SHOWN"
+}
+
+# Installs a program from conda-forge, if micromamba is installed. Arguments: the program, its version.
+conda_install() {
+    local program=$1 version=$2
+    has micromamba || return 1
+    say "installing $program $version from conda-forge into $TOOLS_SHOWN (about 10 seconds)"
+    rm -rf "$TOOLS/conda/$program"
+    micromamba create --quiet --yes --prefix "$TOOLS/conda/$program" --channel conda-forge "$program=$version" || return 1
+    mkdir -p "$TOOLS/bin"
+    ln -sfn "../conda/$program/bin/$program" "$TOOLS/bin/$program"
+    hash -r
+    has_version "$program" "$version"
 }
 
 sha256_of() {
@@ -209,6 +224,8 @@ has_server() { PATH=$PATH:/usr/sbin has "$1"; }
 # without them, only their checks are skipped.
 want_linters() {
     has shellcheck || want_system_packages "shellcheck, which checks the shell scripts" 10 shellcheck
+    has actionlint || conda_install actionlint "$ACTIONLINT_VERSION" ||
+        say "not installed: actionlint, which checks the workflows"
     if has_version yamllint "$YAMLLINT_VERSION" && has_version hadolint "$HADOLINT_VERSION" &&
         has_version ruff "$RUFF_VERSION"; then return; fi
     if ! has python3 || ! python3 -c 'import ensurepip' 2>/dev/null; then

@@ -7,18 +7,21 @@
 use std::env;
 use std::fs;
 use std::path::{Path, PathBuf};
-use std::process::Command;
+use std::process::{Command, Stdio};
 
 use anyhow::{Context, Result, bail};
 use wasm_bindgen_cli_support::Bindgen;
 
-use crate::files::{fingerprint, read, write, write_named};
+use crate::files::{create_empty, fingerprint, read, write, write_named};
 use crate::finish::finish;
 use crate::html::{Tag, replace, tags};
+use crate::rustflags;
 
 /// The name of the page's program.
 const PROGRAM: &str = "mini-raft-web";
 const TARGET: &str = "wasm32-unknown-unknown";
+/// The version of wasm-opt in `scripts/tools/package.json`. Older ones may lack the options that `index.html` names.
+const WASM_OPT_VERSION_MIN: u32 = 132;
 
 /// How much time the build may take.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -42,10 +45,7 @@ impl Effort {
 /// Builds the page into `folder`, and deletes everything that was in it before.
 pub(crate) fn build(root: &Path, folder: &Path, effort: Effort) -> Result<()> {
     let program = compile(root, effort)?;
-    if folder.exists() {
-        fs::remove_dir_all(folder).with_context(|| format!("{} cannot be emptied", folder.display()))?;
-    }
-    fs::create_dir_all(folder).with_context(|| format!("{} cannot be made", folder.display()))?;
+    create_empty(folder)?;
     let html = read(&root.join("index.html"))?;
     let mut changes = Vec::new();
     for name in ["link", "script"] {
@@ -60,9 +60,20 @@ pub(crate) fn build(root: &Path, folder: &Path, effort: Effort) -> Result<()> {
     finish(root, folder)
 }
 
-/// Returns the folder for cargo's output.
-pub(crate) fn target_folder(root: &Path) -> PathBuf {
-    env::var_os("CARGO_TARGET_DIR").map_or_else(|| root.join("target"), |folder| root.join(folder))
+/// Asks Cargo for the folder of its output, which variables and configuration files can change.
+pub(crate) fn target_folder(root: &Path) -> Result<PathBuf> {
+    let mut cargo = cargo(root);
+    cargo.args(["metadata", "--no-deps", "--format-version", "1"]).stderr(Stdio::inherit());
+    let output = cargo.output().context("cargo does not start")?;
+    let metadata: serde_json::Value =
+        serde_json::from_slice(&output.stdout).context("cargo metadata failed")?;
+    Ok(metadata["target_directory"].as_str().context("cargo metadata names no target directory")?.into())
+}
+
+fn cargo(root: &Path) -> Command {
+    let mut cargo = Command::new(env::var_os("CARGO").unwrap_or_else(|| "cargo".into()));
+    cargo.current_dir(root);
+    cargo
 }
 
 /// Compiles the program, and returns the path of its file.
@@ -73,7 +84,6 @@ fn compile(root: &Path, effort: Effort) -> Result<PathBuf> {
              add what is missing, and try again: rustup target add {TARGET}"
         );
     }
-    let cargo = env::var_os("CARGO").unwrap_or_else(|| "cargo".into());
     let arguments = [
         "build",
         "--locked",
@@ -86,12 +96,12 @@ fn compile(root: &Path, effort: Effort) -> Result<PathBuf> {
         "--bin",
         PROGRAM,
     ];
-    let status =
-        Command::new(cargo).args(arguments).current_dir(root).status().context("cargo does not start")?;
+    let flags = rustflags::completed(|name| env::var(name).ok());
+    let status = cargo(root).args(arguments).envs(flags).status().context("cargo does not start")?;
     if !status.success() {
         bail!("the program of the page does not compile");
     }
-    Ok(target_folder(root).join(TARGET).join(effort.profile()).join(format!("{PROGRAM}.wasm")))
+    Ok(target_folder(root)?.join(TARGET).join(effort.profile()).join(format!("{PROGRAM}.wasm")))
 }
 
 /// Whether the compiler supports WebAssembly. This asks the compiler instead of rustup, because another tool may have
@@ -159,13 +169,22 @@ fn start_program(tag: &Tag, folder: &Path, program: &Path, effort: Effort) -> Re
     ))
 }
 
-/// Whether wasm-opt is installed. Without it, the page works, but is larger.
+/// Whether a usable wasm-opt is installed. Without it, the page works, but is larger.
 fn has_wasm_opt() -> bool {
-    let is_installed = Command::new("wasm-opt").arg("--version").output().is_ok();
-    if !is_installed {
-        println!("no wasm-opt on the PATH: the page is larger than it could be");
+    let output = Command::new("wasm-opt").arg("--version").output();
+    let is_usable = output.is_ok_and(|output| is_recent(&String::from_utf8_lossy(&output.stdout)));
+    if !is_usable {
+        println!(
+            "no wasm-opt {WASM_OPT_VERSION_MIN} or later on the PATH: the page is larger than it could be"
+        );
     }
-    is_installed
+    is_usable
+}
+
+/// Whether this output of `wasm-opt --version` names a version that can optimise the page.
+fn is_recent(output: &str) -> bool {
+    let version = output.split_whitespace().find_map(|word| word.parse::<u32>().ok());
+    version.is_some_and(|version| version >= WASM_OPT_VERSION_MIN)
 }
 
 /// Runs wasm-opt with the same options as trunk.
@@ -179,4 +198,33 @@ fn optimise(wasm: &Path, tag: &Tag) -> Result<()> {
         bail!("wasm-opt failed: {status}");
     }
     Ok(())
+}
+
+#[cfg(test)]
+mod tests {
+    use std::{env, fs, process};
+
+    use super::{is_recent, target_folder};
+
+    #[test]
+    fn an_old_or_broken_wasm_opt_is_not_used() {
+        assert!(is_recent("wasm-opt version 132 (version_132)\n"));
+        assert!(is_recent("wasm-opt version 140\n"));
+        // That of Debian 12.
+        assert!(!is_recent("wasm-opt version 108\n"));
+        assert!(!is_recent(""));
+    }
+
+    #[test]
+    fn the_target_folder_is_the_one_in_cargos_configuration() {
+        let root = env::temp_dir().join(format!("mini-raft-target-{}", process::id()));
+        fs::create_dir_all(root.join(".cargo")).unwrap();
+        fs::write(root.join("Cargo.toml"), "[workspace]\n").unwrap();
+        fs::write(root.join(".cargo/config.toml"), "build.target-dir = \"elsewhere\"\n").unwrap();
+        // The variables override the file.
+        let expected = env::var_os("CARGO_TARGET_DIR").or(env::var_os("CARGO_BUILD_TARGET_DIR"));
+        let folder = target_folder(&root).unwrap();
+        assert!(folder.ends_with(expected.unwrap_or("elsewhere".into())), "{folder:?}");
+        fs::remove_dir_all(root).unwrap();
+    }
 }

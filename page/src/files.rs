@@ -17,6 +17,14 @@ pub(crate) fn files_in(folder: &Path) -> Result<Vec<PathBuf>> {
     Ok(files)
 }
 
+/// Creates a folder, or deletes everything in it.
+pub(crate) fn create_empty(folder: &Path) -> Result<()> {
+    if folder.exists() {
+        fs::remove_dir_all(folder).with_context(|| format!("{} cannot be emptied", folder.display()))?;
+    }
+    fs::create_dir_all(folder).with_context(|| format!("{} cannot be made", folder.display()))
+}
+
 /// Writes a file with a hash of its content in its name, so that browsers can cache it for ever. Returns the name.
 pub(crate) fn write_named(folder: &Path, stem: &str, ending: &str, text: &str) -> Result<String> {
     let name = format!("{stem}-{}.{ending}", fingerprint(text.as_bytes()));

@@ -26,6 +26,11 @@ pub(crate) fn finish(root: &Path, folder: &Path) -> Result<()> {
     write_offline_worker(root, folder)
 }
 
+/// Whether this page has the script with which `trunk serve` reloads it.
+pub(crate) fn is_for_trunk_serve(html: &str) -> bool {
+    html.contains("__TRUNK_ADDRESS__")
+}
+
 /// Adds the script that starts the worker of [`write_offline_worker`].
 fn add_offline_script(html: &str, root: &Path, folder: &Path) -> Result<String> {
     let name = write_named(folder, "offline", "js", &read(&root.join("web/offline/register.js"))?)?;
@@ -35,7 +40,7 @@ fn add_offline_script(html: &str, root: &Path, folder: &Path) -> Result<String> 
 
 /// Adds the policy. It allows inline scripts, such as the one that starts the wasm, by their hashes.
 fn add_policy(html: &str) -> Result<String> {
-    if html.contains("__TRUNK_ADDRESS__") {
+    if is_for_trunk_serve(html) {
         println!(
             "no Content-Security-Policy: trunk changes its script for reloading while it serves the page"
         );

@@ -3,8 +3,7 @@
 //! ```text
 //! mini-raft-page build FOLDER [quick]   builds the page into FOLDER (`quick`: in less time, but larger and slower)
 //! mini-raft-page serve PORT             builds the page, and serves it on 127.0.0.1
-//! mini-raft-page finish FOLDER          prepares the page that trunk has built in FOLDER for publication
-//! mini-raft-page style FOLDER           adds only the style sheet to that page, for a debug build
+//! mini-raft-page trunk-hook             completes the page that trunk has built
 //! ```
 
 #[cfg(feature = "build")]
@@ -12,11 +11,13 @@ mod build;
 mod files;
 mod finish;
 mod html;
+mod rustflags;
 #[cfg(feature = "build")]
 mod serve;
 mod style;
+mod trunk;
 
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 
 use anyhow::{Result, bail};
 #[cfg(feature = "build")]
@@ -26,21 +27,20 @@ fn main() -> Result<()> {
     let arguments: Vec<String> = std::env::args().skip(1).collect();
     let arguments: Vec<&str> = arguments.iter().map(String::as_str).collect();
     match arguments[..] {
-        ["finish", folder] => finish::finish(&root(), Path::new(folder)),
-        ["style", folder] => style::add_style(&root(), Path::new(folder)),
+        ["trunk-hook"] => trunk::post_build(&root()),
         #[cfg(feature = "build")]
-        ["build", folder] => build::build(&root(), Path::new(folder), Effort::Full),
+        ["build", folder] => build::build(&root(), folder.as_ref(), Effort::Full),
         #[cfg(feature = "build")]
-        ["build", folder, "quick"] => build::build(&root(), Path::new(folder), Effort::Quick),
+        ["build", folder, "quick"] => build::build(&root(), folder.as_ref(), Effort::Quick),
         #[cfg(feature = "build")]
         ["serve", port] => {
             let Ok(port) = port.parse() else { bail!("{port} is no port") };
             let server = serve::listen(port)?;
-            let folder = build::target_folder(&root()).join("serve");
+            let folder = build::target_folder(&root())?.join("serve");
             build::build(&root(), &folder, Effort::Quick)?;
             serve::serve(&server, &folder)
         }
-        _ => bail!("usage: mini-raft-page build FOLDER [quick] | serve PORT | finish FOLDER | style FOLDER"),
+        _ => bail!("usage: mini-raft-page build FOLDER [quick] | serve PORT | trunk-hook"),
     }
 }
 

@@ -1,0 +1,71 @@
+//! The hook that trunk runs after each build: see `Trunk.toml`.
+
+use std::path::{Path, PathBuf};
+use std::{env, fs};
+
+use anyhow::{Context, Result};
+
+use crate::files::{create_empty, files_in, read};
+use crate::finish::{finish, is_for_trunk_serve};
+use crate::rustflags;
+use crate::style::add_style;
+
+/// Where trunk puts the page, unless `--dist` names another folder.
+const DEFAULT_OUTPUT: &str = "target/trunk";
+
+/// Completes the page that trunk has built. A debug build gets only its style sheet.
+pub(crate) fn post_build(root: &Path) -> Result<()> {
+    let variable =
+        |name| env::var_os(name).with_context(|| format!("{name} is not set: only trunk runs this hook"));
+    if let Some((name, flags)) = rustflags::completed(|name| env::var(name).ok()) {
+        println!(
+            "{name} replaces the flags in .cargo/config.toml, so the page is larger: set it to {flags:?}"
+        );
+    }
+    let page = PathBuf::from(variable("TRUNK_STAGING_DIR")?);
+    if variable("TRUNK_PROFILE")? != "release" {
+        return add_style(root, &page);
+    }
+    finish(root, &page)?;
+    publish(root, &page, variable("TRUNK_DIST_DIR")?.as_ref())
+}
+
+/// Copies the page of a plain `trunk build --release` to `dist/`, where the server and the tests look for it.
+fn publish(root: &Path, page: &Path, output: &Path) -> Result<()> {
+    let is_default = root.join(DEFAULT_OUTPUT).canonicalize().ok() == Some(output.canonicalize()?);
+    if !is_default || is_for_trunk_serve(&read(&page.join("index.html"))?) {
+        return Ok(());
+    }
+    let dist = root.join("dist");
+    create_empty(&dist)?;
+    for file in files_in(page)? {
+        let copy = dist.join(file.strip_prefix(page)?);
+        fs::create_dir_all(copy.parent().unwrap_or(&dist))?;
+        fs::copy(&file, &copy).with_context(|| format!("{} cannot be written", copy.display()))?;
+    }
+    println!("the page is in {}", dist.display());
+    Ok(())
+}
+
+#[cfg(test)]
+mod tests {
+    use std::{env, fs, process};
+
+    use super::{DEFAULT_OUTPUT, publish};
+
+    #[test]
+    fn only_a_plain_release_build_replaces_dist() {
+        let root = env::temp_dir().join(format!("mini-raft-trunk-{}", process::id()));
+        let index_in_dist_after = |output: &str, html: &str| {
+            let page = root.join(output).join(".stage");
+            fs::create_dir_all(&page).unwrap();
+            fs::write(page.join("index.html"), html).unwrap();
+            publish(&root, &page, &root.join(output)).unwrap();
+            fs::read_to_string(root.join("dist/index.html")).unwrap()
+        };
+        assert_eq!(index_in_dist_after(DEFAULT_OUTPUT, "built"), "built");
+        assert_eq!(index_in_dist_after(DEFAULT_OUTPUT, "served at __TRUNK_ADDRESS__"), "built");
+        assert_eq!(index_in_dist_after("site", "built with --dist"), "built");
+        fs::remove_dir_all(root).unwrap();
+    }
+}

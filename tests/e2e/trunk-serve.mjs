@@ -1,0 +1,71 @@
+// `trunk serve`, as a developer uses it. `make trunk-test` runs this file alone, because it compiles the page.
+
+import assert from "node:assert/strict";
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { readdir, rm, writeFile } from "node:fs/promises";
+import { createServer } from "node:net";
+import { join } from "node:path";
+import { test } from "node:test";
+import { fileURLToPath } from "node:url";
+
+import { launchBrowser } from "./browser.mjs";
+import { DIST } from "./site.mjs";
+
+const ROOT = fileURLToPath(new URL("../../", import.meta.url));
+/** How long to wait for the page, or for a build that has nothing to compile. */
+const TIMEOUT_MS = 300_000;
+
+test("trunk serve shows a working page, reloads it when the lessons change, and leaves dist/ alone", async (context) => {
+  const filesInDist = () => readdir(DIST).catch(() => []);
+  const before = await filesInDist();
+  const url = await startTrunk(context);
+  const browser = await launchBrowser();
+  context.after(() => browser.close());
+  const page = await browser.newPage();
+  page.setDefaultTimeout(TIMEOUT_MS);
+  const exceptions = [];
+  page.on("pageerror", (error) => exceptions.push(error));
+
+  await page.goto(url);
+  await page.locator("[data-node][data-role=leader]").first().waitFor();
+  assert.ok(await page.evaluate(() => document.styleSheets[0]?.cssRules.length), "the hook adds the style sheet");
+
+  // No crate includes this file, so the second build compiles nothing.
+  const file = join(ROOT, "lessons", "trunk-test.txt");
+  context.after(() => rm(file, { force: true }));
+  await Promise.all([page.waitForEvent("load"), writeFile(file, "changed\n")]);
+  await page.locator("[data-node]").first().waitFor();
+
+  assert.deepEqual(exceptions, []);
+  assert.deepEqual(await filesInDist(), before);
+});
+
+/** Runs `trunk serve` until the test ends. Returns its address once it has built the page. */
+async function startTrunk(context) {
+  const port = await freePort();
+  // With QUICK, `make build` has already compiled the page with this profile.
+  const profile = process.env.QUICK ? ["--cargo-profile", "quick"] : [];
+  const options = ["--locked", "--skip-version-check", "--port", port, ...profile];
+  const trunk = spawn("trunk", ["serve", ...options], { cwd: ROOT, stdio: ["ignore", "pipe", "inherit"] });
+  context.after(() => trunk.kill());
+  let output = "";
+  await new Promise((resolve, reject) => {
+    trunk.once("error", reject);
+    trunk.once("exit", () => reject(new Error(`trunk has ended:\n${output}`)));
+    trunk.stdout.on("data", (text) => {
+      output += text;
+      if (output.includes("ERROR")) reject(new Error(`the build has failed:\n${output}`));
+      if (output.includes("server listening")) resolve();
+    });
+  });
+  return `http://127.0.0.1:${port}/`;
+}
+
+async function freePort() {
+  const server = createServer().listen(0, "127.0.0.1");
+  await once(server, "listening");
+  const { port } = server.address();
+  await once(server.close(), "close");
+  return String(port);
+}
