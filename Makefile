@@ -70,8 +70,6 @@ dev: ## Install trunk and run `trunk serve`, which builds again and reloads when
 build: ## Build the page as a static site in dist/, which works under any path
 	@scripts/setup.sh build
 	$(RUN) $(PAGE) build dist $(if $(QUICK),quick)
-	@# The server contains the page, but Cargo does not notice if dist/ is new. This makes it compile the file again.
-	touch server/src/page.rs
 
 .PHONY: trunk
 trunk: ## Build the page with trunk in target/trunk-release, and check that it has the same files as dist/
@@ -89,9 +87,7 @@ test: ## Run all tests, and print how long each part took: build, unit, api-test
 .PHONY: unit
 unit: ## Run all Rust tests that need no browser
 	@scripts/setup.sh unit
-	cargo test --workspace --locked --no-fail-fast
-	cargo test --manifest-path page/Cargo.toml --locked --target-dir "$${CARGO_TARGET_DIR:-target}/tool"
-	cargo test --manifest-path tests/interface/Cargo.toml --locked --target-dir "$${CARGO_TARGET_DIR:-target}/interface"
+	cargo test --locked --no-fail-fast
 
 .PHONY: api-test
 api-test: ## Test the HTTP API with requests generated from its description, clients in Python, nginx and HAProxy
@@ -155,6 +151,11 @@ lint: ## Check format, clippy (natively and for wasm), documentation, scripts, Y
 	$(WASM_ENV) cargo clippy -p mini-raft-web --all-targets $(WASM) --locked -- -D warnings
 	RUSTDOCFLAGS="-D warnings" $(WASM_ENV) cargo doc -p mini-raft-web $(WASM) --no-deps --locked
 	@$(RUN) scripts/lint-scripts.sh
+
+.PHONY: cross-check
+cross-check: ## Check with clippy that the program and its tests compile for macOS and Windows
+	@scripts/setup.sh rust
+	scripts/cross-check.sh
 
 .PHONY: fmt
 fmt: ## Format all Rust code

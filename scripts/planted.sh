@@ -19,21 +19,30 @@ program=$target/${profile:-debug}/mini-raft-planted
 # Seeds that are played before the result is looked at.
 step=4
 
+# Changes files with a script of sed. The option -i differs between Linux and macOS.
+edit() {
+    local file
+    for file in "${@:2}"; do
+        sed "$1" "$file" >"$file.new"
+        mv "$file.new" "$file"
+    done
+}
+
 # Copies the tracked files, applies all patches and compiles the server. All other crates are those of `make unit`: Cargo
 # takes them from there, because the files keep their times, and for the reason in build-server.sh. The package of the
 # server gets another name and the node another version, or Cargo would take the faults for the real server.
 build() {
     rm -rf "$copy"
     mkdir -p "$copy"
-    (cd "$root" && git ls-files -z | xargs -0 cp --parents --preserve=timestamps -t "$copy")
+    (cd "$root" && git ls-files -z | tar -c -f - --format=pax --null -T -) | tar -x -f - -C "$copy"
     local patch
     for patch in "$root"/tests/planted/*.patch; do
         patch --silent --strip=1 --no-backup-if-mismatch --directory="$copy" <"$patch"
     done
-    sed -i 's/^name = "mini-raft"$/name = "mini-raft-planted"/' "$copy/server/Cargo.toml"
-    sed -i 's/\bmini-raft-server\b/mini-raft-server-planted/' "$copy"/{Cargo.toml,Cargo.lock,server/Cargo.toml}
-    sed -i 's/^version.workspace = true$/version = "0.0.0-planted"/' "$copy/server/node/Cargo.toml"
-    sed -i '/^name = "mini-raft-node"$/{n;s/.*/version = "0.0.0-planted"/;}' "$copy/Cargo.lock"
+    edit 's/^name = "mini-raft"$/name = "mini-raft-planted"/' "$copy/server/Cargo.toml"
+    edit 's/mini-raft-server\([]"]\)/mini-raft-server-planted\1/' "$copy"/{Cargo.toml,Cargo.lock,server/Cargo.toml}
+    edit 's/^version.workspace = true$/version = "0.0.0-planted"/' "$copy/server/node/Cargo.toml"
+    edit '/^name = "mini-raft-node"$/{n;s/.*/version = "0.0.0-planted"/;}' "$copy/Cargo.lock"
     local targets=(--workspace --test wire)
     [ -z "$profile" ] || targets=(--release --package mini-raft-server-planted)
     cargo build --locked --bin mini-raft-planted "${targets[@]}" --manifest-path "$copy/Cargo.toml" --target-dir "$target"
@@ -68,14 +77,14 @@ main() {
     build
     local names=("$@") name seed missed=0
     if [ $# -eq 0 ]; then
-        mapfile -t names < <(cd "$root/tests/planted" && printf '%s\n' [!_]*.patch | sed 's/\.patch$//')
+        for name in "$root"/tests/planted/[!_]*.patch; do names+=("$(basename "$name" .patch)"); done
     fi
     for name in "${names[@]}"; do
         if [ -n "${SEARCH:-}" ]; then
             seed=$(search "$name")
             # A rare fault keeps its seed while that finds it.
             [ -n "$seed" ] || seed=$(replay "$name")
-            sed -i "/^$name /d" "$list"
+            edit "/^$name /d" "$list"
             [ -z "$seed" ] || echo "$name $seed" >>"$list"
             sort -o "$list" "$list"
         else

@@ -3,8 +3,7 @@
 //! `cargo run --release -p mini-raft-node --example log_speed -- DIR`
 
 use std::fs::{self, File};
-use std::io;
-use std::os::unix::fs::FileExt;
+use std::io::{self, Seek, Write as _};
 use std::path::Path;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -73,7 +72,7 @@ fn through_storage(
 fn alone(path: &Path, bytes: usize) -> io::Result<Vec<Duration>> {
     const ROOM: usize = 4 << 20;
     fs::write(path, vec![0; ROOM])?;
-    let file = File::options().write(true).open(path)?;
+    let mut file = File::options().write(true).open(path)?;
     file.sync_all()?;
     let group = vec![7; bytes];
     let mut times = Vec::new();
@@ -82,9 +81,10 @@ fn alone(path: &Path, bytes: usize) -> io::Result<Vec<Duration>> {
     while Instant::now() < end {
         if offset + bytes > ROOM {
             offset = 0;
+            file.rewind()?;
         }
         let begin = Instant::now();
-        file.write_all_at(&group, offset as u64)?;
+        file.write_all(&group)?;
         file.sync_data()?;
         times.push(begin.elapsed());
         offset += bytes;

@@ -1,13 +1,12 @@
 //! Shell commands that messages suggest to users.
 
 use std::ffi::OsStr;
-use std::os::unix::ffi::OsStrExt;
 
 use mini_raft_sim::text::steers;
 
 /// Quotes a path or another argument as one word of a command that can be pasted into a shell.
 pub fn shell_word(argument: impl AsRef<OsStr>) -> String {
-    let bytes = argument.as_ref().as_bytes();
+    let bytes = argument.as_ref().as_encoded_bytes();
     // Without `./`, a command would read this as an option. `-` alone means standard input.
     let start = if bytes.len() > 1 && bytes.starts_with(b"-") { "./" } else { "" };
     let is_plain = |byte: &u8| byte.is_ascii_alphanumeric() || b"_-./:=@%+,".contains(byte);
@@ -27,8 +26,10 @@ pub fn shell_word(argument: impl AsRef<OsStr>) -> String {
     }
 }
 
-#[cfg(test)]
+#[cfg(all(test, unix))]
 mod tests {
+    use std::os::unix::ffi::OsStrExt;
+
     use super::*;
 
     /// A real shell reads each word.

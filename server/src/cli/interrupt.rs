@@ -4,7 +4,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, mpsc};
 
 use anyhow::Context;
-use tokio::signal::unix::{Signal, SignalKind, signal};
+use mini_raft_node::platform::os::{EndSignal, SignalListener};
 
 /// The exit code of an interrupted command, as shells set it for Ctrl-C.
 pub(super) const INTERRUPTED: u8 = 130;
@@ -20,7 +20,7 @@ pub(super) struct Interrupted(pub(super) &'static str);
 /// # Errors
 /// When the system does not let this process listen for signals.
 pub(super) fn interrupted() -> anyhow::Result<impl Future<Output = ()>> {
-    let (ended, mut hung_up) = (told_to_end()?, listen_to(SignalKind::hangup())?);
+    let (ended, mut hung_up) = (told_to_end()?, listen_to(EndSignal::Hangup)?);
     Ok(async move {
         tokio::select! {
             () = ended => {}
@@ -31,8 +31,8 @@ pub(super) fn interrupted() -> anyhow::Result<impl Future<Output = ()>> {
 
 /// Like [`interrupted`], but only for Ctrl-C and SIGTERM.
 fn told_to_end() -> anyhow::Result<impl Future<Output = ()>> {
-    let mut interrupted = listen_to(SignalKind::interrupt())?;
-    let mut terminated = listen_to(SignalKind::terminate())?;
+    let mut interrupted = listen_to(EndSignal::Interrupt)?;
+    let mut terminated = listen_to(EndSignal::Terminate)?;
     Ok(async move {
         tokio::select! {
             _ = interrupted.recv() => {}
@@ -41,8 +41,8 @@ fn told_to_end() -> anyhow::Result<impl Future<Output = ()>> {
     })
 }
 
-fn listen_to(kind: SignalKind) -> anyhow::Result<Signal> {
-    signal(kind).context("cannot listen to signals")
+fn listen_to(kind: EndSignal) -> anyhow::Result<SignalListener> {
+    SignalListener::new(kind).context("cannot listen to signals")
 }
 
 /// For work on threads: returns a flag that Ctrl-C or SIGTERM sets. A signal that finds it set ends the process.

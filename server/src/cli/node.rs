@@ -4,7 +4,7 @@ use std::process::ExitCode;
 
 use anyhow::{Context, Result};
 use mini_raft_node::node;
-use mini_raft_node::platform::stderr;
+use mini_raft_node::platform::{os, stderr};
 use mini_raft_node::settings::{NodeArgs, NodeSettings};
 
 use super::logging;
@@ -29,6 +29,7 @@ pub(super) struct Args {
 }
 
 pub(super) fn run(args: &Args) -> Result<ExitCode> {
+    os::ensure_nodes_can_run()?;
     let settings = NodeSettings::load(&args.node)?;
     logging::start(settings.log_format, &settings.log_filter).context("cannot start the log")?;
     let code = node::run(settings, crate::page::file).unwrap_or_else(|error| {

@@ -9,6 +9,7 @@ use mini_raft_harness::cluster::{
     ClusterShape, LocalCluster, Started, TOKEN_FLAG, flags_must_be_right, token_flag,
 };
 use mini_raft_node::client::ReportedPeer;
+use mini_raft_node::platform::os;
 use mini_raft_node::storage::{Inspection, ProblemKind, StorageProblem};
 use serde_json::json;
 
@@ -111,8 +112,9 @@ pub(super) fn stop(args: &StopArgs) -> anyhow::Result<ExitCode> {
     or_failed(try_to_stop(args))
 }
 
-/// The path of this program, which also runs the nodes.
+/// The path of this program, which also runs the nodes. Fails on a system that runs none.
 pub(super) fn this_program() -> anyhow::Result<PathBuf> {
+    os::ensure_nodes_can_run()?;
     std::env::current_exe().context("cannot find this program itself")
 }
 

@@ -13,6 +13,9 @@
 //! The hidden flag `--inject-disk-faults FILE` makes the disk of a node slow, full or broken:
 //! `server/node/src/storage/faults.rs` documents the file.
 
+// Windows runs no real nodes.
+#![cfg(unix)]
+
 mod bootstrap;
 mod busy;
 mod chaos_command;
@@ -26,6 +29,7 @@ mod harness;
 mod logging;
 mod long_logs;
 mod membership;
+mod mounted_secrets;
 mod namespaces;
 mod networks;
 mod old_copies;

@@ -1,14 +1,11 @@
 //! `mini-raft check` and `mini-raft mutants` as a script sees them.
 
-use std::path::Path;
-use std::process::Stdio;
 use std::sync::Arc;
 
 use mini_raft_core::replay::Reader;
 use mini_raft_core::run::Run;
 use mini_raft_core::time::Micros;
 use mini_raft_tests::outsider;
-use rustix::process::{Pid, Signal, kill_process};
 use serde_json::Value;
 
 use super::script::{Scratch, mini_raft, run, run_with_input, stderr, stdout};
@@ -76,7 +73,13 @@ fn everything_that_happens_in_a_simulated_run_is_told() {
 }
 
 #[test]
+#[cfg(unix)]
 fn an_interrupted_search_reports_its_runs_and_says_how_to_go_on() {
+    use std::path::Path;
+    use std::process::Stdio;
+
+    use rustix::process::{Pid, Signal, kill_process};
+
     let scratch = Scratch::new("interrupted.jsonl");
     let mut command =
         mini_raft(&["check", "--server", "--seeds", "1..1000", "--jobs", "1", "--format", "json"]);

@@ -1,13 +1,9 @@
 //! The command line as a script sees it: exit codes, which output goes where, and stable formats.
 
-use std::fs::Permissions;
 use std::io::{BufRead, BufReader, Read, Write};
 use std::net::TcpStream;
-use std::os::unix::fs::PermissionsExt;
 use std::process::{Child, Command, Stdio};
-use std::thread;
 
-use rustix::process::{Pid, Signal, kill_process};
 use serde_json::Value;
 
 use super::script::{Scratch, mini_raft, run, run_with_input, stderr, stdout};
@@ -297,8 +293,16 @@ fn the_laboratory_serves_the_page_without_a_cluster() {
     assert!(stderr(&second).contains("--port"), "{}", stderr(&second));
 }
 
+/// Other systems do not look for the browser on the `PATH`, so the test would open a real one.
 #[test]
+#[cfg(target_os = "linux")]
 fn the_laboratory_opens_the_browser_and_ends_although_that_stays_connected() {
+    use std::fs::Permissions;
+    use std::os::unix::fs::PermissionsExt;
+    use std::thread;
+
+    use rustix::process::{Pid, Signal, kill_process};
+
     let folder = tempfile::tempdir().expect("a folder");
     let (browser, opened) = (folder.path().join("xdg-open"), folder.path().join("opened"));
     // The script renames the file after writing it, so that the test never reads half an address.
@@ -322,4 +326,14 @@ fn the_laboratory_opens_the_browser_and_ends_although_that_stays_connected() {
     let pid = Pid::from_child(&lab.program);
     kill_process(pid, Signal::INT).expect("it can be told");
     assert!(lab.program.wait().expect("it ends").success());
+}
+
+#[test]
+#[cfg(windows)]
+fn commands_that_run_real_nodes_say_which_systems_can() {
+    for command in ["node", "start", "stop", "demo", "chaos"] {
+        let output = run(&[command]);
+        assert_eq!(output.status.code(), Some(2), "{command}");
+        assert!(stderr(&output).contains("need Linux, macOS or WSL"), "{command}: {}", stderr(&output));
+    }
 }

@@ -77,6 +77,7 @@ async fn the_exit_code_says_whether_anything_was_done() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[cfg_attr(not(target_os = "linux"), ignore = "only Linux has /dev/full")]
 async fn what_was_done_is_not_denied_when_it_cannot_be_printed() {
     let (node, _) = fake(vec![ok(r#"{"voters":["node-0"],"index":7,"leader":"node-0","term":2}"#)]).await;
     let url = node.to_string();
@@ -171,6 +172,7 @@ fn an_empty_key_is_refused_before_anybody_is_asked() {
 }
 
 #[test]
+#[cfg_attr(windows, ignore = "Windows has no bash")]
 fn bash_completes_what_follows_a_subcommand() {
     let script = stdout(&run(&["completions", "bash"]));
     let asked = "COMP_WORDS=(mini-raft transfer --); COMP_CWORD=2\n_mini__raft mini-raft -- transfer\necho \"${COMPREPLY[@]}\"";

@@ -1,21 +1,33 @@
 //! The program as people and scripts use it: its commands, its client, and clusters on this machine.
 //!
 //! One binary, so that the server is linked once and short tests run beside long ones.
+//! Windows runs the tests that need no real node.
 
+#[cfg(unix)]
 mod backup;
 mod check;
 mod cli;
 mod client;
+#[cfg(unix)]
 mod cluster;
 mod fake;
+#[cfg(unix)]
 mod feed;
 mod kv_commands;
+#[cfg(unix)]
 mod promises;
+#[cfg(unix)]
 mod proxy;
+#[cfg(unix)]
 mod quickstart;
+#[cfg(unix)]
 mod record;
+#[cfg(unix)]
 mod released;
 mod script;
+#[cfg(unix)]
 mod systemd;
+#[cfg(unix)]
 mod token;
+#[cfg(unix)]
 mod watch_cluster;

@@ -16,10 +16,9 @@ mod start;
 mod stop;
 
 use std::collections::BTreeMap;
-use std::fs::{self, File, TryLockError};
+use std::fs::{File, TryLockError};
 use std::io::{self, Read, Seek, SeekFrom};
 use std::net::{Ipv4Addr, TcpListener};
-use std::os::unix::fs::DirBuilderExt;
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
 use std::thread;
@@ -29,6 +28,7 @@ use anyhow::{Context, bail};
 use data_encoding::HEXLOWER;
 use manifest::{Manifest, ManifestNode};
 use mini_raft_node::client::{Authorities, ClusterClient, Http, NodeUrl, ReportedPeer};
+use mini_raft_node::platform::os;
 use mini_raft_node::settings::secret_file;
 use mini_raft_node::shell::shell_word;
 use process::{OsProcess, Signal};
@@ -85,7 +85,7 @@ impl LocalCluster {
         // Checks the ports before it creates anything, so that a cluster that cannot start leaves nothing behind.
         let new_ports = if Manifest::exists(dir) { None } else { Some(shape.free_ports()?) };
         // Only this user may use the directory, because the logs and the data contain what clients wrote.
-        fs::DirBuilder::new().recursive(true).mode(0o700).create(dir).with_context(in_dir)?;
+        os::private_dir().recursive(true).create(dir).with_context(in_dir)?;
         let dir = &dir.canonicalize().with_context(in_dir)?;
         let lock = lock(dir)?;
         let mut manifest = match new_ports {
@@ -253,7 +253,10 @@ impl LocalCluster {
             .open(self.log_file(&member.id))
             .with_context(|| format!("cannot write the log of {id}"))?;
         let log_begins = log.metadata().map_or(0, |log| log.len());
-        let child = Command::new(&self.program)
+        let mut command = Command::new(&self.program);
+        // Ctrl-C at the terminal ends this command, but not the cluster.
+        os::detach(&mut command);
+        let child = command
             .arg("node")
             .args(["--id", &member.id])
             .args(["--listen", member.url().authority()])
@@ -270,7 +273,6 @@ impl LocalCluster {
             .stdin(Stdio::null())
             .stdout(log.try_clone().context("cannot write the log")?)
             .stderr(log)
-            .process_group_of_its_own()
             .spawn()
             .with_context(|| format!("cannot start {}", self.program.display()))?;
         let process =
@@ -318,17 +320,6 @@ impl LocalCluster {
 /// The command that stops the cluster in this directory, as messages name it.
 fn stop_command(dir: &Path) -> String {
     format!("`mini-raft stop --dir {}`", shell_word(dir))
-}
-
-/// Gives a node a process group, so that Ctrl-C at the terminal ends the command but not the cluster.
-trait ProcessGroup {
-    fn process_group_of_its_own(&mut self) -> &mut Self;
-}
-
-impl ProcessGroup for Command {
-    fn process_group_of_its_own(&mut self) -> &mut Command {
-        std::os::unix::process::CommandExt::process_group(self, 0)
-    }
 }
 
 /// Locks the directory until the returned file is closed, at the latest when the process ends.

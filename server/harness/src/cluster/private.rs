@@ -2,14 +2,15 @@
 
 use std::fs::{File, OpenOptions};
 use std::io;
-use std::os::unix::fs::OpenOptionsExt;
 use std::path::Path;
+
+use mini_raft_node::platform::os;
 
 /// Options for opening such a file for writing. A new file has these permissions from the start; an existing one keeps
 /// its permissions.
 pub fn options() -> OpenOptions {
-    let mut options = OpenOptions::new();
-    options.create(true).write(true).mode(0o600);
+    let mut options = os::private_file();
+    options.create(true).write(true);
     options
 }
 
@@ -21,7 +22,7 @@ pub fn create(path: &Path) -> io::Result<File> {
     options().truncate(true).open(path)
 }
 
-#[cfg(test)]
+#[cfg(all(test, unix))]
 mod tests {
     use std::fs::{self, Permissions};
     use std::os::unix::fs::PermissionsExt;

@@ -1,9 +1,8 @@
 //! The limit of open files: each connection needs one, and a node that cannot open any hears no peer.
 
-use rustix::process::{Resource, Rlimit, getrlimit, setrlimit};
-
 use super::lingering_close::LINGERING_MAX;
 use super::slots::UNIDENTIFIED_MAX;
+use crate::platform::os;
 
 /// Open files for the log, snapshots and connections to peers.
 const OTHERS: usize = 128;
@@ -12,17 +11,11 @@ const OTHERS: usize = 128;
 pub(super) fn make_room(connections_max: usize) {
     // Forwarding a client's request takes a second connection.
     let needed = (2 * connections_max + UNIDENTIFIED_MAX + LINGERING_MAX + OTHERS) as u64;
-    let Rlimit { current, maximum } = getrlimit(Resource::Nofile);
-    let allowed = maximum.map_or(needed, |maximum| maximum.min(needed));
-    let is_enough = |limit: Option<u64>| limit.is_none_or(|limit| limit >= needed);
-    if !is_enough(current) {
-        let raised = setrlimit(Resource::Nofile, Rlimit { current: Some(allowed), maximum });
-        if raised.is_err() || allowed < needed {
-            tracing::warn!(
-                allowed,
-                needed,
-                "this process may open fewer files than its connections need: raise the limit (ulimit -n, LimitNOFILE)"
-            );
-        }
+    if let Some(allowed) = os::raise_open_files_limit(needed).filter(|allowed| *allowed < needed) {
+        tracing::warn!(
+            allowed,
+            needed,
+            "this process may open fewer files than its connections need: raise the limit (ulimit -n, LimitNOFILE)"
+        );
     }
 }

@@ -10,7 +10,6 @@ use hyper::server::conn::http1;
 use hyper::service::service_fn;
 use hyper_util::rt::TokioIo;
 use hyper_util::server::graceful::GracefulShutdown;
-use rustix::net::sockopt;
 use tokio::sync::watch;
 
 use super::App;
@@ -20,7 +19,7 @@ use super::lingering_close::LingeringClose;
 use super::open_files;
 use super::slots::Slots;
 use super::write_timeout::WriteTimeout;
-use crate::platform::Listener;
+use crate::platform::{Listener, os};
 
 /// Maximum size of a request's headers, in bytes.
 const HEADER_BYTES_MAX: usize = 16 << 10;
@@ -53,22 +52,13 @@ impl HttpServer {
 pub fn serve(listener: Listener, app: App, connections_max: usize) -> HttpServer {
     open_files::make_room(connections_max);
     if let Listener::Tcp(listener) = &listener
-        && let Err(error) = detect_dead_clients(listener)
+        && let Err(error) = os::detect_dead_clients(listener, TCP_USER_TIMEOUT, KEEPALIVE_INTERVAL)
     {
         tracing::warn!(%error, "connections of clients whose machine is gone may stay open for long");
     }
     let (stop, stopped) = watch::channel(false);
     let task = tokio::spawn(accept(listener, Front::new(app), Slots::new(connections_max), stopped));
     HttpServer { stop, task }
-}
-
-/// Sets the options on the listener; its connections inherit them.
-fn detect_dead_clients(listener: &tokio::net::TcpListener) -> rustix::io::Result<()> {
-    let timeout_ms = u32::try_from(TCP_USER_TIMEOUT.as_millis()).expect("it is below a minute");
-    sockopt::set_tcp_user_timeout(listener, timeout_ms)?;
-    sockopt::set_tcp_keepidle(listener, KEEPALIVE_INTERVAL)?;
-    sockopt::set_tcp_keepintvl(listener, KEEPALIVE_INTERVAL)?;
-    sockopt::set_socket_keepalive(listener, true)
 }
 
 async fn accept(mut listener: Listener, front: Front, slots: Slots, mut stopped: watch::Receiver<bool>) {
@@ -115,8 +105,9 @@ async fn accept(mut listener: Listener, front: Front, slots: Slots, mut stopped:
     let _ = tokio::time::timeout(SHUTDOWN_TIMEOUT, graceful.shutdown()).await;
 }
 
-#[cfg(test)]
+#[cfg(all(test, unix))]
 mod tests {
+    use rustix::net::sockopt;
     use tokio::net::{TcpListener, TcpStream};
 
     use super::*;
@@ -126,10 +117,11 @@ mod tests {
     #[tokio::test]
     async fn the_system_gives_up_a_client_whose_machine_is_gone() {
         let listener = TcpListener::bind("127.0.0.1:0").await.expect("a port");
-        detect_dead_clients(&listener).expect("a socket");
+        os::detect_dead_clients(&listener, TCP_USER_TIMEOUT, KEEPALIVE_INTERVAL).expect("a socket");
         let address = listener.local_addr().expect("an address");
         let (client, accepted) = tokio::join!(TcpStream::connect(address), listener.accept());
         let (_client, (accepted, _)) = (client.expect("a connection"), accepted.expect("a connection"));
+        #[cfg(target_os = "linux")]
         assert_eq!(sockopt::tcp_user_timeout(&accepted), Ok(30_000));
         assert_eq!(sockopt::socket_keepalive(&accepted), Ok(true));
         assert_eq!(sockopt::tcp_keepidle(&accepted), Ok(KEEPALIVE_INTERVAL));

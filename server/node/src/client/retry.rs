@@ -5,7 +5,6 @@ use std::time::Duration;
 
 use hyper::StatusCode;
 use hyper::header::LOCATION;
-use rustix::time::{ClockId, clock_gettime};
 use tokio::time::Instant;
 
 use super::ClusterClient;
@@ -16,6 +15,7 @@ use super::status::NodeStatus;
 use super::troubles::Troubles;
 use super::url::NodeUrl;
 use super::view::nodes_known_to;
+use crate::platform::os;
 use crate::platform::simulated_uptime;
 
 /// Delay before the first retry. It doubles with every failed attempt.
@@ -73,21 +73,13 @@ enum AfterAttempt {
     GoOn(Option<Duration>),
 }
 
-/// A moment on a clock that continues while this machine is suspended, as the time since the machine started.
+/// A moment on a clock that continues while this machine is suspended.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 struct BootInstant(Duration);
 
 impl BootInstant {
     fn now() -> BootInstant {
-        if let Some(uptime) = simulated_uptime() {
-            return BootInstant(uptime);
-        }
-        #[cfg(target_os = "linux")]
-        let clock = ClockId::Boottime;
-        // On other systems, this clock continues while the machine is suspended.
-        #[cfg(not(target_os = "linux"))]
-        let clock = ClockId::Monotonic;
-        BootInstant(clock_gettime(clock).try_into().expect("no machine starts before its clock"))
+        BootInstant(simulated_uptime().unwrap_or_else(os::uptime))
     }
 }
 

@@ -12,7 +12,6 @@ use anyhow::{Context, Result};
 use mini_raft_protocol::time::Micros;
 use mini_raft_protocol::{Config, Configuration, Incarnation, Node, Output, Paper};
 use tokio::net::TcpListener;
-use tokio::signal::unix::{SignalKind, signal};
 use tokio::sync::watch;
 use tokio::time::Instant;
 
@@ -33,6 +32,7 @@ use super::reasons::LeaderContact;
 use super::snapshot_due::SnapshotDue;
 use crate::api;
 use crate::feed::{Feed, FeedRecorder};
+use crate::platform::os::{self, EndSignal, SignalListener};
 use crate::platform::{Listener, stderr};
 use crate::settings::NodeSettings;
 use crate::storage::{Faults, Presence, Recovered};
@@ -255,10 +255,10 @@ fn cannot_listen(address: SocketAddr, error: io::Error) -> anyhow::Error {
 
 /// Handles signals from now on. Returns a future that waits until the process is asked to end.
 fn stop_wanted() -> Result<impl Future<Output = ()>> {
-    let mut terminate = signal(SignalKind::terminate()).context("SIGTERM cannot be waited for")?;
-    let mut interrupt = signal(SignalKind::interrupt()).context("SIGINT cannot be waited for")?;
+    let mut terminate = SignalListener::new(EndSignal::Terminate).context("SIGTERM cannot be waited for")?;
+    let mut interrupt = SignalListener::new(EndSignal::Interrupt).context("SIGINT cannot be waited for")?;
     // Tools that rotate logs send SIGHUP, and `nohup` promises that a closed terminal ends nothing.
-    let mut hangup = signal(SignalKind::hangup()).context("SIGHUP cannot be waited for")?;
+    let mut hangup = SignalListener::new(EndSignal::Hangup).context("SIGHUP cannot be waited for")?;
     tokio::spawn(async move {
         while hangup.recv().await.is_some() {
             tracing::warn!(
@@ -266,9 +266,7 @@ fn stop_wanted() -> Result<impl Future<Output = ()>> {
             );
         }
     });
-    // With a handler, which stays installed, a write beyond `ulimit -f` fails instead of ending the process.
-    let file_too_large = SignalKind::from_raw(rustix::process::Signal::XFSZ.as_raw());
-    drop(signal(file_too_large).context("SIGXFSZ cannot be handled")?);
+    os::survive_file_size_limit().context("SIGXFSZ cannot be handled")?;
     Ok(async move {
         tokio::select! {
             _ = terminate.recv() => {}
@@ -312,7 +310,7 @@ fn end_with_a_panic() {
     }));
 }
 
-#[cfg(test)]
+#[cfg(all(test, unix))]
 mod tests {
     use super::end_with_a_panic;
     use std::os::unix::process::ExitStatusExt;

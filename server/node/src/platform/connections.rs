@@ -51,8 +51,7 @@ pub async fn connect(authority: &str, silence_max: Duration) -> io::Result<Socke
     }
     let stream = TcpStream::connect(authority).await?;
     stream.set_nodelay(true)?;
-    #[cfg(target_os = "linux")]
-    rustix::net::sockopt::set_tcp_user_timeout(&stream, silence_max.as_millis() as u32)?;
+    super::os::limit_silence(&stream, silence_max)?;
     Ok(Socket::Tcp(stream))
 }
 

@@ -7,6 +7,7 @@
 
 mod connections;
 mod connector;
+pub mod os;
 pub mod stderr;
 mod threads;
 

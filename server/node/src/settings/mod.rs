@@ -168,5 +168,5 @@ impl NodeSettings {
     }
 }
 
-#[cfg(test)]
+#[cfg(all(test, unix))]
 mod tests;

@@ -7,9 +7,8 @@
 //! That file is below `$XDG_CONFIG_HOME` or `$HOME/.config`, not below `$XDG_RUNTIME_DIR`: a node that a service starts
 //! has no such directory, and would not share the secret of a node that is started by hand.
 
-use std::fs::{self, DirBuilder};
+use std::fs;
 use std::io::{self, Write};
-use std::os::unix::fs::{DirBuilderExt, MetadataExt};
 use std::path::{Path, PathBuf};
 
 use data_encoding::HEXLOWER;
@@ -17,6 +16,7 @@ use data_encoding::HEXLOWER;
 use super::mistakes::BadValue;
 use super::secret_text::SecretText;
 use super::sources::Environment;
+use crate::platform::os;
 use crate::shell::shell_word;
 use crate::wire::Secret;
 use crate::wire::secret::TooShort;
@@ -53,7 +53,8 @@ pub fn create(path: &Path) -> io::Result<()> {
 pub(super) fn read(path: &Path) -> Result<(SecretFile, Option<String>), BadValue> {
     let read = open(path, "name a file that this user may read")?;
     let restrict = format!("chmod 600 {}", shell_word(path));
-    if read.mode & 0o022 != 0 {
+    // Docker Desktop mounts secrets read-only, but with all permission bits set.
+    if read.mode & 0o022 != 0 && !os::is_mounted_read_only(path) {
         let what = format!("others may write {}", path.display());
         return Err(BadValue::new(what, restrict));
     }
@@ -76,7 +77,7 @@ pub(super) fn of_this_user(environment: Environment<'_>) -> Result<Secret, BadVa
     let failed = |error: &io::Error| {
         BadValue::new(format!("no secret of this user can be kept in {}: {error}", path.display()), mend)
     };
-    DirBuilder::new().recursive(true).mode(0o700).create(&directory).map_err(|error| failed(&error))?;
+    os::private_dir().recursive(true).create(&directory).map_err(|error| failed(&error))?;
     owned_by_this_user(&directory, 0o022, mend)?;
     match create(&path) {
         Ok(()) => {}
@@ -93,7 +94,7 @@ fn directory_of_this_user(environment: Environment<'_>) -> PathBuf {
     let config = absolute("XDG_CONFIG_HOME").or_else(|| absolute("HOME").map(|home| home.join(".config")));
     match config {
         Some(config) => config.join("mini-raft"),
-        None => std::env::temp_dir().join(format!("mini-raft-{}", rustix::process::geteuid().as_raw())),
+        None => std::env::temp_dir().join(format!("mini-raft-{}", os::user_id())),
     }
 }
 
@@ -104,10 +105,10 @@ fn owned_by_this_user(path: &Path, forbidden_mode: u32, mend: &str) -> Result<()
     if metadata.file_type().is_symlink() {
         return Err(BadValue::new(format!("{} is a symbolic link", path.display()), mend));
     }
-    if metadata.uid() != rustix::process::geteuid().as_raw() {
+    if os::owner_id(&metadata) != os::user_id() {
         return Err(BadValue::new(format!("{} belongs to another user", path.display()), mend));
     }
-    if metadata.mode() & forbidden_mode != 0 {
+    if os::mode(&metadata) & forbidden_mode != 0 {
         let what = format!("others may read or write {}", path.display());
         return Err(BadValue::new(what, format!("chmod go-rwx {}, or {mend}", shell_word(path))));
     }
@@ -133,5 +134,5 @@ fn open(path: &Path, mend: &str) -> Result<SecretFile, BadValue> {
         // one by one.
         secret = Secret::new(as_released).map_err(too_short)?.or(secret);
     }
-    Ok(SecretFile { secret, bytes: bytes.into_owned(), mode: metadata.mode() })
+    Ok(SecretFile { secret, bytes: bytes.into_owned(), mode: os::mode(&metadata) })
 }

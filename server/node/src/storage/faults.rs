@@ -19,6 +19,7 @@ use std::time::Duration;
 use serde::Deserialize;
 
 use super::files::{FileHandle, Files};
+use crate::platform::os;
 
 /// A rule that delays certain disk operations or makes them fail.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
@@ -143,15 +144,15 @@ impl Faults {
         if delay_ms > 0 {
             take_time(Duration::from_millis(delay_ms));
         }
-        let number = match failure {
+        let kind = match failure {
             None => return Ok(Extent::Whole),
             Some(InjectedError::Short) => return Ok(Extent::Half),
-            Some(InjectedError::Io) => rustix::io::Errno::IO,
-            Some(InjectedError::Full) => rustix::io::Errno::NOSPC,
-            Some(InjectedError::ReadOnly) => rustix::io::Errno::ROFS,
-            Some(InjectedError::Interrupted) => rustix::io::Errno::INTR,
+            Some(InjectedError::Io) => io::ErrorKind::Other,
+            Some(InjectedError::Full) => io::ErrorKind::StorageFull,
+            Some(InjectedError::ReadOnly) => io::ErrorKind::ReadOnlyFilesystem,
+            Some(InjectedError::Interrupted) => io::ErrorKind::Interrupted,
         };
-        Err(number.into())
+        Err(os::disk_error(kind))
     }
 }
 

@@ -2,19 +2,13 @@
 //!
 //! File names are relative to the data directory and use `/` as the separator.
 
-use std::fs::{self, DirBuilder, File, OpenOptions};
+use std::fs::{self, File, OpenOptions};
 use std::io::{self, ErrorKind};
-use std::os::unix::fs::{DirBuilderExt, FileExt, OpenOptionsExt};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 
-use super::room;
-
-/// Mode of all files. They contain what clients wrote, so only this user may read them.
-pub(super) const FILE_MODE: u32 = 0o600;
-/// Mode of all directories, for the same reason.
-pub(super) const DIR_MODE: u32 = 0o700;
+use crate::platform::os;
 
 /// A data directory.
 ///
@@ -45,7 +39,15 @@ pub trait Files: Send + Sync {
 /// A file that is open for writing.
 pub trait FileHandle: Send {
     /// Reserves this many bytes of disk space for a new file, if the file system supports that. Afterwards the file is
-    /// still empty or reads as zeros.
+    /// still empty or reads as zeros. The first write into that space makes the next sync slower, so callers who need
+    /// fast syncs fill the file with zeros first.
+    ///
+    /// A node reserves each segment of its log in advance, so a full disk shows when a segment is full and the next one
+    /// finds no room. Without room for a snapshot, the log continues. Reserved room does not help on a file system that
+    /// copies on write.
+    ///
+    /// A write that found no room waits, and later writes wait behind it, including votes. So no node can be elected
+    /// while the disks of a majority are full. A restart drops the waiting write, which nobody has acknowledged.
     fn reserve(&mut self, bytes: u64) -> io::Result<()>;
     /// Writes some or all of these bytes at this offset, and returns their number. The file grows if necessary.
     fn write_at(&mut self, bytes: &[u8], offset: u64) -> io::Result<usize>;
@@ -76,7 +78,7 @@ pub(super) fn write_until_error(
     Ok(())
 }
 
-/// A directory of the real file system.
+/// A directory of the real file system. Its files contain what clients wrote, so only this user may read them.
 #[derive(Debug)]
 pub struct RealFiles {
     root: PathBuf,
@@ -122,12 +124,7 @@ impl Files for RealFiles {
     }
 
     fn create(&self, name: &str) -> io::Result<Box<dyn FileHandle>> {
-        let file = OpenOptions::new()
-            .write(true)
-            .create(true)
-            .truncate(true)
-            .mode(FILE_MODE)
-            .open(self.path(name))?;
+        let file = os::private_file().write(true).create(true).truncate(true).open(self.path(name))?;
         Ok(Box::new(RealFile(file)))
     }
 
@@ -137,7 +134,7 @@ impl Files for RealFiles {
     }
 
     fn make_dir(&self, dir: &str) -> io::Result<()> {
-        match DirBuilder::new().mode(DIR_MODE).create(self.path(dir)) {
+        match os::private_dir().create(self.path(dir)) {
             Err(error) if error.kind() == ErrorKind::AlreadyExists => Ok(()),
             result => result,
         }
@@ -152,7 +149,7 @@ impl Files for RealFiles {
     }
 
     fn sync_dir(&self, dir: &str) -> io::Result<()> {
-        File::open(self.path(dir))?.sync_all()
+        os::sync_dir(&self.path(dir))
     }
 }
 
@@ -161,16 +158,15 @@ struct RealFile(File);
 
 impl FileHandle for RealFile {
     fn reserve(&mut self, bytes: u64) -> io::Result<()> {
-        room::allocate(&self.0, bytes)
+        os::allocate(&self.0, bytes)
     }
 
     fn write_at(&mut self, bytes: &[u8], offset: u64) -> io::Result<usize> {
-        self.0.write_at(bytes, offset)
+        os::write_at(&self.0, bytes, offset)
     }
 
     fn sync(&mut self) -> io::Result<()> {
-        // `fdatasync` syncs the size of the file, but not the time of its last change.
-        self.0.sync_data()
+        os::sync_file(&self.0)
     }
 }
 

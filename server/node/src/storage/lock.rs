@@ -1,13 +1,12 @@
 //! `LOCK`, the file that keeps two processes from using the same data directory.
 
-use std::fs::{File, Metadata, OpenOptions, TryLockError};
+use std::fs::{File, TryLockError};
 use std::io::{self, Read, Write};
-use std::os::unix::fs::{MetadataExt, OpenOptionsExt};
 use std::path::{Path, PathBuf};
 
 use super::error::{FileError, ProblemKind, StorageProblem, UnusableDirectory};
-use super::files::FILE_MODE;
 use super::reading::LOCK;
+use crate::platform::os;
 
 /// The exclusive right to use a data directory, held until this value is dropped.
 #[derive(Debug)]
@@ -23,8 +22,8 @@ impl Lock {
             let file = path.clone();
             move |source| FileError { file, operation, source }
         };
-        let mut options = OpenOptions::new();
-        options.read(true).write(true).create(true).truncate(false).mode(FILE_MODE);
+        let mut options = os::private_file();
+        options.read(true).write(true).create(true).truncate(false);
         let mut file = options.open(&path).map_err(trouble("opening"))?;
         match file.try_lock() {
             Ok(()) => {}
@@ -76,23 +75,19 @@ impl Presence {
     /// If the directory is already gone.
     pub fn of(dir: &Path) -> io::Result<Presence> {
         let lock = dir.join(LOCK);
-        Ok(Presence { id: id_of(&lock.metadata()?), lock })
+        Ok(Presence { id: os::file_id(&lock.metadata()?), lock })
     }
 
     /// Whether somebody has removed the directory, emptied it, or moved it away.
     pub fn has_ended(&self) -> bool {
         match self.lock.metadata() {
-            Ok(found) => id_of(&found) != self.id,
+            Ok(found) => os::file_id(&found) != self.id,
             Err(error) => error.kind() == io::ErrorKind::NotFound,
         }
     }
 }
 
-fn id_of(file: &Metadata) -> (u64, u64) {
-    (file.dev(), file.ino())
-}
-
-#[cfg(test)]
+#[cfg(all(test, unix))]
 mod tests {
     use std::fs;
 

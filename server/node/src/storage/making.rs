@@ -1,8 +1,6 @@
 //! Makes a new data directory, and cleans up what a crash left in an existing one.
 
 use std::collections::BTreeMap;
-use std::fs::{DirBuilder, File};
-use std::os::unix::fs::DirBuilderExt;
 use std::path::Path;
 use std::sync::atomic::AtomicBool;
 use std::sync::{Arc, Mutex};
@@ -11,14 +9,14 @@ use serde::de::IgnoredAny;
 
 use super::draft::Drafter;
 use super::error::{FileError, UnusableDirectory, WriteError};
-use super::files::{DIR_MODE, Files};
+use super::files::Files;
 use super::journal::Journal;
 use super::reading::{DAMAGED, LOG, LOG_DRAFT, Reading, SPARE, SnapshotChoice, not_ours};
 use super::segment::FORMAT;
 use super::snapshot::{PREVIOUS, SNAPSHOT};
 use super::state::{Hex, STATE, STATE_DRAFT, StateFile, sync_names};
 use super::{DirectoryOwner, Recovered, Storage, StorageOptions};
-use crate::platform;
+use crate::platform::{self, os};
 
 /// Creates the directory and its missing parents. Their names are durable when this returns.
 pub(super) fn make_root(dir: &Path) -> Result<(), UnusableDirectory> {
@@ -27,7 +25,7 @@ pub(super) fn make_root(dir: &Path) -> Result<(), UnusableDirectory> {
         move |source| FileError { file, operation, source }
     };
     let missing = dir.ancestors().take_while(|path| !is_there(path)).count();
-    let made = DirBuilder::new().recursive(true).mode(DIR_MODE).create(dir);
+    let made = os::private_dir().recursive(true).create(dir);
     made.map_err(trouble(dir, "making the directory"))?;
     if dir.join(STATE).exists() {
         return Ok(());
@@ -37,7 +35,7 @@ pub(super) fn make_root(dir: &Path) -> Result<(), UnusableDirectory> {
     // create. Then somebody else created it, and a failed sync of it does not matter.
     let dir = dir.canonicalize().map_err(trouble(dir, "finding"))?;
     for (place, above) in dir.ancestors().skip(1).enumerate() {
-        let synced = File::open(above).and_then(|above| above.sync_all());
+        let synced = os::sync_dir(above);
         if place < missing {
             synced.map_err(trouble(above, "syncing"))?;
         }

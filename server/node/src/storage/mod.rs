@@ -59,7 +59,6 @@ mod position;
 mod reading;
 mod record;
 mod replay;
-mod room;
 mod sealed;
 mod segment;
 mod snapshot;

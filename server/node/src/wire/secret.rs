@@ -74,7 +74,7 @@ impl fmt::Debug for Secret {
 }
 
 /// Whether a node with one secret accepts the first frame of a node with the other.
-#[cfg(test)]
+#[cfg(all(test, unix))]
 pub(crate) fn same(one: &Secret, other: &Secret) -> bool {
     one.key_of(&[b"test"], &other.code(0, &[b"test"])).is_some()
 }

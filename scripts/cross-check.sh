@@ -1,0 +1,20 @@
+#!/usr/bin/env bash
+# Runs clippy on the program and its tests as they are compiled for macOS and Windows. Nothing is linked or run.
+#
+#   scripts/cross-check.sh [TARGET...]
+set -euo pipefail
+
+cd "$(dirname "${BASH_SOURCE[0]}")/.."
+[ $# -gt 0 ] || set -- aarch64-apple-darwin x86_64-pc-windows-gnu
+rustup --quiet target add "$@"
+
+# Two build scripts compile C, and this machine has no compiler for the targets. Cargo skips that of ring, if its
+# configuration has an entry for ring's native library. That of alloca, which tests use, gets this machine's compiler.
+ring=ring_core_$(sed -n '/^name = "ring"$/{n;s/^version = "\(.*\)"/\1/p;}' Cargo.lock | tr . _)_
+export TARGET_CC=cc TARGET_AR=ar CRATE_CC_NO_DEFAULTS=1
+options=()
+for target in "$@"; do
+    options+=(--target "$target" --config "target.$target.$ring.rustc-link-lib=[]")
+done
+# The other crates have no code for a particular system.
+exec cargo clippy --package=mini-raft-{node,harness,server} --all-targets --locked --keep-going "${options[@]}" -- -D warnings

@@ -1,0 +1,195 @@
+//! Linux and macOS.
+
+use std::fs::{DirBuilder, File, Metadata, OpenOptions};
+use std::io::{self, ErrorKind};
+use std::os::unix::fs::{DirBuilderExt, FileExt, MetadataExt, OpenOptionsExt};
+use std::os::unix::process::CommandExt;
+use std::path::Path;
+use std::process::Command;
+use std::time::Duration;
+
+use rustix::fs::{FallocateFlags, StatVfsMountFlags, fallocate, statvfs};
+use rustix::io::{Errno, retry_on_intr};
+use rustix::net::sockopt;
+use rustix::process::{Resource, Rlimit, geteuid, getrlimit, setrlimit};
+use rustix::time::{ClockId, clock_gettime};
+use tokio::net::{TcpListener, TcpStream};
+use tokio::signal::unix::{Signal, SignalKind, signal};
+
+use super::EndSignal;
+
+/// Options that create a file which only this user may read.
+pub fn private_file() -> OpenOptions {
+    let mut options = OpenOptions::new();
+    options.mode(0o600);
+    options
+}
+
+/// Options that create a directory which only this user may enter.
+pub fn private_dir() -> DirBuilder {
+    let mut builder = DirBuilder::new();
+    builder.mode(0o700);
+    builder
+}
+
+/// The permission bits of a file.
+pub(crate) fn mode(file: &Metadata) -> u32 {
+    file.mode()
+}
+
+/// The number of the user as whom this process runs.
+pub(crate) fn user_id() -> u32 {
+    geteuid().as_raw()
+}
+
+/// The number of the user who owns a file.
+pub(crate) fn owner_id(file: &Metadata) -> u32 {
+    file.uid()
+}
+
+/// What tells a file from another one that later has its name: its device and inode.
+pub(crate) fn file_id(file: &Metadata) -> (u64, u64) {
+    (file.dev(), file.ino())
+}
+
+/// Whether the file is mounted so that nobody can write it, whatever its permission bits say.
+pub(crate) fn is_mounted_read_only(path: &Path) -> bool {
+    statvfs(path).is_ok_and(|mount| mount.f_flag.contains(StatVfsMountFlags::RDONLY))
+}
+
+/// Writes some or all of these bytes at this offset, and returns their number.
+pub(crate) fn write_at(file: &File, bytes: &[u8], offset: u64) -> io::Result<usize> {
+    file.write_at(bytes, offset)
+}
+
+/// Allocates disk space for an empty file, if the file system supports that.
+pub(crate) fn allocate(file: &File, bytes: u64) -> io::Result<()> {
+    // This mark makes btrfs overwrite the file in place. Otherwise, it writes to a new place each time, and needs free
+    // space for that. It keeps no checksums of a marked file, but the log has its own. Most other file systems have no
+    // such mark and need none.
+    #[cfg(target_os = "linux")]
+    {
+        use rustix::fs::{IFlags, ioctl_getflags, ioctl_setflags};
+        let _ = ioctl_getflags(file).and_then(|flags| ioctl_setflags(file, flags | IFlags::NOCOW));
+    }
+    match retry_on_intr(|| fallocate(file, FallocateFlags::empty(), 0, bytes)) {
+        // On macOS, NOTSUP is another number than OPNOTSUPP.
+        Err(error) if ![Errno::OPNOTSUPP, Errno::NOTSUP, Errno::NOSYS, Errno::INVAL].contains(&error) => {
+            Err(error.into())
+        }
+        _ => Ok(()),
+    }
+}
+
+/// Makes the bytes and the size of a file durable, but not the time of its last change.
+pub(crate) fn sync_file(file: &File) -> io::Result<()> {
+    sync(file, File::sync_data)
+}
+
+/// Makes the names in a directory durable.
+pub(crate) fn sync_dir(dir: &Path) -> io::Result<()> {
+    sync(&File::open(dir)?, File::sync_all)
+}
+
+#[cfg(not(target_os = "macos"))]
+fn sync(file: &File, usual: fn(&File) -> io::Result<()>) -> io::Result<()> {
+    usual(file)
+}
+
+/// On macOS, `fsync` leaves the data in the drive's cache, and only `F_FULLFSYNC` survives a power failure. The
+/// standard library does not promise which one it calls.
+#[cfg(target_os = "macos")]
+fn sync(file: &File, _usual: fn(&File) -> io::Result<()>) -> io::Result<()> {
+    Ok(retry_on_intr(|| rustix::fs::fcntl_fullfsync(file))?)
+}
+
+/// The error with which this system reports such a failure of a disk.
+pub(crate) fn disk_error(kind: ErrorKind) -> io::Error {
+    io::Error::from(match kind {
+        ErrorKind::StorageFull => Errno::NOSPC,
+        ErrorKind::ReadOnlyFilesystem => Errno::ROFS,
+        ErrorKind::Interrupted => Errno::INTR,
+        _ => Errno::IO,
+    })
+}
+
+/// Raises the limit of open files to `needed`, or as far as the system allows. Returns the limit, if there is one.
+pub(crate) fn raise_open_files_limit(needed: u64) -> Option<u64> {
+    let Rlimit { current, maximum } = getrlimit(Resource::Nofile);
+    let allowed = maximum.map_or(needed, |maximum| maximum.min(needed));
+    let is_raised = current.is_some_and(|current| current < allowed)
+        && setrlimit(Resource::Nofile, Rlimit { current: Some(allowed), maximum }).is_ok();
+    if is_raised { Some(allowed) } else { current }
+}
+
+/// Makes a connection break when the other end acknowledges nothing for this time.
+pub(crate) fn limit_silence(stream: &TcpStream, silence_max: Duration) -> io::Result<()> {
+    set_user_timeout(stream, silence_max)
+}
+
+/// Like [`limit_silence`] for all connections of this listener, which also probe an idle client at this interval.
+pub(crate) fn detect_dead_clients(
+    listener: &TcpListener,
+    silence_max: Duration,
+    probe_interval: Duration,
+) -> io::Result<()> {
+    set_user_timeout(listener, silence_max)?;
+    sockopt::set_tcp_keepidle(listener, probe_interval)?;
+    sockopt::set_tcp_keepintvl(listener, probe_interval)?;
+    Ok(sockopt::set_socket_keepalive(listener, true)?)
+}
+
+#[cfg(target_os = "linux")]
+fn set_user_timeout(socket: impl std::os::fd::AsFd, timeout: Duration) -> io::Result<()> {
+    Ok(sockopt::set_tcp_user_timeout(socket, timeout.as_millis().try_into().unwrap_or(u32::MAX))?)
+}
+
+/// Only Linux has this option. Other systems give up a connection after their own, longer time.
+#[cfg(not(target_os = "linux"))]
+fn set_user_timeout(_socket: impl std::os::fd::AsFd, _timeout: Duration) -> io::Result<()> {
+    Ok(())
+}
+
+/// The time since a fixed moment, on a clock that continues while this machine is suspended.
+pub(crate) fn uptime() -> Duration {
+    #[cfg(target_os = "linux")]
+    let clock = ClockId::Boottime;
+    #[cfg(not(target_os = "linux"))]
+    let clock = ClockId::Monotonic;
+    clock_gettime(clock).try_into().expect("no machine starts before its clock")
+}
+
+/// Gives the new process a group of its own, so that Ctrl-C at the terminal does not reach it.
+pub fn detach(command: &mut Command) {
+    command.process_group(0);
+}
+
+/// Makes a write beyond `ulimit -f` fail, instead of ending the process. Must be called on a runtime.
+pub(crate) fn survive_file_size_limit() -> io::Result<()> {
+    // The handler stays installed.
+    signal(SignalKind::from_raw(rustix::process::Signal::XFSZ.as_raw())).map(drop)
+}
+
+/// Receives one kind of signal, which then no longer ends the process.
+#[derive(Debug)]
+pub struct SignalListener(Signal);
+
+impl SignalListener {
+    /// Listens from now on. Must be called on a runtime.
+    ///
+    /// # Errors
+    /// If the system refuses.
+    pub fn new(kind: EndSignal) -> io::Result<SignalListener> {
+        let kind = match kind {
+            EndSignal::Interrupt => SignalKind::interrupt(),
+            EndSignal::Terminate => SignalKind::terminate(),
+            EndSignal::Hangup => SignalKind::hangup(),
+        };
+        signal(kind).map(SignalListener)
+    }
+
+    /// Waits for the next signal. Returns `None` if no more can come.
+    pub async fn recv(&mut self) -> Option<()> {
+        self.0.recv().await
+    }
+}

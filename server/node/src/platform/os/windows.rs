@@ -1,0 +1,128 @@
+//! Windows. `unix.rs` documents the functions. Some of those that only a real node needs do nothing, because
+//! [`ensure_nodes_can_run`](super::ensure_nodes_can_run) refuses to start one.
+
+use std::fs::{DirBuilder, File, Metadata, OpenOptions};
+use std::io::{self, ErrorKind};
+use std::os::windows::fs::{FileExt, MetadataExt};
+use std::path::Path;
+use std::process::Command;
+use std::sync::LazyLock;
+use std::time::{Duration, Instant};
+
+use tokio::net::{TcpListener, TcpStream};
+use tokio::signal::windows::{CtrlBreak, CtrlC, CtrlClose, ctrl_break, ctrl_c, ctrl_close};
+
+use super::EndSignal;
+
+/// Options that create a file. It inherits the access rights of its directory.
+pub fn private_file() -> OpenOptions {
+    OpenOptions::new()
+}
+
+/// Options that create a directory. It inherits the access rights of its parent.
+pub fn private_dir() -> DirBuilder {
+    DirBuilder::new()
+}
+
+/// Windows has access lists instead of permission bits and numbers of users. Every file counts as private.
+pub(crate) fn mode(_file: &Metadata) -> u32 {
+    0o600
+}
+
+pub(crate) fn user_id() -> u32 {
+    0
+}
+
+pub(crate) fn owner_id(_file: &Metadata) -> u32 {
+    user_id()
+}
+
+pub(crate) fn file_id(file: &Metadata) -> (u64, u64) {
+    (0, file.creation_time())
+}
+
+pub(crate) fn is_mounted_read_only(_path: &Path) -> bool {
+    false
+}
+
+pub(crate) fn write_at(file: &File, bytes: &[u8], offset: u64) -> io::Result<usize> {
+    file.seek_write(bytes, offset)
+}
+
+pub(crate) fn allocate(file: &File, bytes: u64) -> io::Result<()> {
+    file.set_len(bytes)
+}
+
+pub(crate) fn sync_file(file: &File) -> io::Result<()> {
+    file.sync_data()
+}
+
+pub(crate) fn sync_dir(_dir: &Path) -> io::Result<()> {
+    Ok(())
+}
+
+pub(crate) fn disk_error(kind: ErrorKind) -> io::Error {
+    kind.into()
+}
+
+pub(crate) fn raise_open_files_limit(_needed: u64) -> Option<u64> {
+    None
+}
+
+pub(crate) fn limit_silence(_stream: &TcpStream, _silence_max: Duration) -> io::Result<()> {
+    Ok(())
+}
+
+pub(crate) fn detect_dead_clients(
+    _: &TcpListener,
+    _silence_max: Duration,
+    _probe: Duration,
+) -> io::Result<()> {
+    Ok(())
+}
+
+pub(crate) fn uptime() -> Duration {
+    static START: LazyLock<Instant> = LazyLock::new(Instant::now);
+    START.elapsed()
+}
+
+/// Does nothing: only real nodes are detached.
+pub fn detach(_command: &mut Command) {}
+
+pub(crate) fn survive_file_size_limit() -> io::Result<()> {
+    Ok(())
+}
+
+/// Receives one kind of the console's events, which then no longer ends the process.
+#[derive(Debug)]
+pub enum SignalListener {
+    /// Ctrl-C.
+    Interrupt(CtrlC),
+    /// Ctrl-Break.
+    Terminate(CtrlBreak),
+    /// The console is closed.
+    Hangup(CtrlClose),
+}
+
+impl SignalListener {
+    /// Listens from now on. Must be called on a runtime.
+    ///
+    /// # Errors
+    /// If the system refuses.
+    pub fn new(kind: EndSignal) -> io::Result<SignalListener> {
+        match kind {
+            EndSignal::Interrupt => ctrl_c().map(SignalListener::Interrupt),
+            EndSignal::Terminate => ctrl_break().map(SignalListener::Terminate),
+            EndSignal::Hangup => ctrl_close().map(SignalListener::Hangup),
+        }
+    }
+
+    /// Waits for the next event. Returns `None` if no more can come.
+    pub async fn recv(&mut self) -> Option<()> {
+        match self {
+            SignalListener::Interrupt(events) => events.recv().await,
+            SignalListener::Terminate(events) => events.recv().await,
+            SignalListener::Hangup(events) => events.recv().await,
+        }
+    }
+}
