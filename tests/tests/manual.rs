@@ -6,8 +6,10 @@ use std::collections::BTreeSet;
 use mini_raft_tests::files::{SourceFile, files_below, read, root};
 
 fn pages() -> Vec<SourceFile> {
-    let pages: Vec<SourceFile> =
-        files_below("", &["README.md"]).into_iter().chain(files_below("docs", &[".md"])).collect();
+    let pages: Vec<SourceFile> = files_below("", &["README.md", "CONTRIBUTING.md"])
+        .into_iter()
+        .chain(files_below("docs", &[".md"]))
+        .collect();
     assert!(
         pages.len() > 5,
         "found only {} pages: does this test still look at the right place?",
