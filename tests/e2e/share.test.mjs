@@ -97,7 +97,7 @@ pageTest("The link is copied, and the page says so", { permissions: ["clipboard-
 for (const [fragment, fault] of [
   ["#s=1.AAAA", "a part of it is missing or was changed"],
   ["#s=9.AAAA", "it does not begin with the version that this page reads"],
-  ["#s=1.%3Cscript%3Ealert(1)%3C/script%3E", "a link has no letter"],
+  ["#s=1.AA,AA%3Cscript%3Ealert(1)%3C/script%3E", "a link has no letter"],
   [`#s=1.${"A".repeat(9_000)}`, "no link is longer than 8192"],
   ["#s=1.AAAA&t=-5", "t: expected whole microseconds"],
 ]) {
