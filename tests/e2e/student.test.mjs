@@ -64,8 +64,8 @@ pageTest("A second tab and an older file erase no progress", { fragment: "#lesso
 
 pageTest("Without persistent storage, the page reminds the student to save", { open: false, viewport: { width: 1366, height: 650 } }, async ({ page, openPage }) => {
   await answerPersist(page, false);
-  await openPage("#lesson=1.2");
-  await says(page, "Which server will lead?");
+  await openPage("#lesson=1");
+  await says(page, "Who becomes the leader?");
   assert.equal(await page.evaluate(() => window.asked), undefined, "there is nothing to lose yet");
   await solve(page);
   await press(page, "Next");
