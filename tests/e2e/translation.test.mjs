@@ -1,0 +1,142 @@
+// A page that the browser translates shows the same as one that it does not, whatever a visitor does.
+
+import assert from "node:assert/strict";
+import { readdir } from "node:fs/promises";
+import { isDeepStrictEqual } from "node:util";
+
+import { AFTER_ELECTION, frame, send } from "./cluster.mjs";
+import { pageTest } from "./harness.mjs";
+import { translatorOf } from "./translator.mjs";
+
+/** Requests can be intercepted only without the service worker. */
+const OPTIONS = { ...AFTER_ELECTION, serviceWorkers: "block" };
+
+for (const [name, translator] of [
+  ["replaces texts by font elements", { method: "fonts" }],
+  ["does so among the page's scripts", { method: "fonts", isIsolated: false }],
+  ["rewrites and merges texts", { method: "rewrite" }],
+  ["replaces texts and elements by copies", { method: "copies" }],
+]) {
+  pageTest(`All panels follow the run under a translator that ${name}`, OPTIONS, async (given) => {
+    const { act, click, press, translated } = await sideBySide(given, translator);
+    const tab = (name) => click(`#tab-${name}`);
+    await act("a request", (page) => page.locator(".request .primary").dispatchEvent("click"));
+    for (const name of ["inspector", "dashboard", "events", "diagram", "network"]) {
+      await tab(name);
+      await press("ArrowRight", "ArrowRight", "ArrowRight");
+      await press("g");
+    }
+    await tab("dashboard");
+    await click('[data-role="leader"]');
+    await click('.node-menu [aria-label="Crash"]');
+    await press("g");
+    await tab("inspector");
+    await click('[data-role="leader"]');
+    await click(".inspector .ask");
+    await press("q");
+    await press("m");
+    await press("Escape");
+    await press("f", "x");
+    await click('[aria-label="Undo"]');
+    await click(".branches-open");
+    await click('[aria-label^="Compare with"]');
+    await click(".compare-moments button:last-child");
+    await click('.compare [aria-label="Close"]');
+    for (const opener of ["Share and save", "Library, script and files", "Lessons", "Help"]) {
+      await click(`[aria-label="${opener}"]`);
+      await click('dialog[open] [aria-label="Close"]');
+    }
+    await act("a rule is left out", (page) => go(page, "#break=one-vote-per-term"));
+    await click(".case-next");
+    assert.equal(translated.filter((text) => text === "State machines").length, 2, "the panel's and the comparison's, once each");
+  });
+}
+
+pageTest("Every step of every lesson follows under a translator", OPTIONS, async (given) => {
+  const { act, click } = await sideBySide(given, { method: "fonts" });
+  const files = await readdir(new URL("../../lessons/", import.meta.url));
+  const lessons = files.filter((name) => !name.endsWith("_questions.json"));
+  const count = (selector) => given.page.locator(selector).count();
+  for (let lesson = 1; lesson <= lessons.length; lesson++) {
+    await act(`lesson ${lesson}`, (page) => go(page, `#lesson=${lesson}`));
+    const steps = await count(".lesson-steps li");
+    assert.ok(steps > 1, `lesson ${lesson} has no steps`);
+    for (let step = 2; step <= steps; step++) {
+      await click(`.lesson-steps li:nth-child(${step}) button`);
+      if (await count(".lesson-question label")) await click(".lesson-question label input", ".lesson-question .primary");
+      if (await count(".lesson-help button:first-child:enabled")) await click(".lesson-help button");
+    }
+  }
+});
+
+pageTest("Names, keys, values and code are not translated", AFTER_ELECTION, async ({ page }) => {
+  await send(page, "Set", { key: "colour", value: "green" });
+  await page.getByRole("button", { name: "Step forward" }).focus();
+  while ((await page.locator('[data-kv$=":colour"]').count()) === 0) {
+    await page.keyboard.press("ArrowRight");
+    await frame(page);
+  }
+  const translate = await translatorOf(page, { method: "fonts" });
+  const translated = [];
+  for (const name of ["inspector", "dashboard", "events", "network"]) {
+    await page.locator(`#tab-${name}`).click();
+    await frame(page);
+    translated.push(...(await translate()));
+  }
+  await go(page, "#lesson=2.1");
+  await frame(page);
+  translated.push(...(await translate()));
+  assert.ok(translated.includes("State machines"));
+  assert.deepEqual(translated.filter((text) => /node-\d|_index|colour(?! = term)|green|Oslo|Mini-Raft/.test(text)), []);
+});
+
+function go(page, fragment) {
+  return page.evaluate((fragment) => {
+    location.hash = fragment;
+    return new Promise((changed) => addEventListener("hashchange", () => changed(), { once: true }));
+  }, fragment);
+}
+
+/**
+ * Translates the page, and opens a plain one beside it. Returns functions that do the same on both, compare their
+ * texts, and translate what is new. `translated` lists all texts that the translator has got.
+ */
+async function sideBySide({ page, newProfile }, translator) {
+  const plain = await newProfile();
+  // The plain page lacks the script under test, so a fault of it cannot spoil both pages alike.
+  await plain.page.route("**/translation-*.js", (route) => route.fulfill({ contentType: "text/javascript", body: "" }));
+  await plain.openPage();
+  const translate = await translatorOf(page, translator);
+  const translated = await translate();
+  const act = async (what, action) => {
+    const [actual, expected] = await Promise.all(
+      [page, plain.page].map(async (page) => {
+        await action(page);
+        await frame(page);
+        return page.evaluate(lines);
+      }),
+    );
+    const differs = actual.findIndex((line, place) => line !== expected[place]);
+    assert.ok(isDeepStrictEqual(actual, expected), `after ${what}: "${actual[differs]}" instead of "${expected[differs]}"`);
+    translated.push(...(await translate()));
+  };
+  const click = (...selectors) =>
+    act(`a click on ${selectors}`, async (page) => {
+      for (const selector of selectors) await page.locator(selector).first().dispatchEvent("click");
+    });
+  const press = (...keys) =>
+    act(`the keys ${keys}`, async (page) => {
+      for (const key of keys) await page.keyboard.press(key);
+    });
+  return { act, click, press, translated };
+}
+
+/** Returns the text of the page in short lines, without the translator's marks and without what depends on real time. */
+function lines() {
+  const textOf = (node) => {
+    if (node instanceof Text) return node.data;
+    if (!(node instanceof Element) || node.matches("svg, .for-screen-readers, .refusal")) return "";
+    return [...node.childNodes].map(textOf).join("") + (node.matches("div, p, li, tr, dd") ? "\n" : "");
+  };
+  return textOf(document.querySelector(".page")).replace(/[⟦⟧]/g, "").split("\n").filter(Boolean);
+}
