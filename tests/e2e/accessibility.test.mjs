@@ -63,7 +63,7 @@ pageTest("Screen readers announce crashes and elections", async ({ page }) => {
     window.heard = [];
     const listen = new MutationObserver((changes) => {
       for (const { target } of changes) {
-        const region = (target.nodeType === Node.TEXT_NODE ? target.parentElement : target).closest("[aria-live], [role=status]");
+        const region = (target.nodeType === Node.TEXT_NODE ? target.parentElement : target)?.closest("[aria-live], [role=status]");
         if (region && region.getAttribute("aria-live") !== "off") window.heard.push(region.textContent);
       }
     });

@@ -7,6 +7,11 @@ import { eventually } from "./wait.mjs";
 
 export const NODES = ["node-0", "node-1", "node-2", "node-3", "node-4"];
 
+/** The options of a test that begins at a fixed moment of the default run: paused, just after the first election. */
+export const AFTER_ELECTION = { fragment: "#s=default&t=250000" };
+/** The same a little later, when all nodes know the leader, and it has committed its first entry. */
+export const AFTER_COMMIT = { fragment: "#s=default&t=320000" };
+
 /** Returns the state of a node, from its attributes on the stage. */
 export async function node(page, name) {
   const { role, term, commit, lastIndex } = await page
@@ -42,8 +47,21 @@ export function becomes(page, name, attributes) {
 
 /** Opens a node's menu with the mouse and chooses an item. */
 export async function choose(page, name, item) {
-  await page.locator(`[data-node="${name}"]`).click();
+  await select(page, name);
   await menu(page, name).getByRole("button", { name: item, exact: true }).click();
+  await frame(page);
+}
+
+/** Selects a node with the mouse, which opens its menu. */
+export async function select(page, name) {
+  await page.locator(`[data-node="${name}"]`).click();
+  await menu(page, name).waitFor();
+}
+
+/** Chooses a scenario by `{ label }` or `{ index }`, and waits until the page has opened it and set its speed. */
+export async function chooseScenario(page, option) {
+  await page.getByRole("combobox", { name: "Scenario" }).selectOption(option);
+  await frame(page);
 }
 
 export function menu(page, name) {
@@ -84,9 +102,10 @@ export async function pause(page) {
   await standing(page);
 }
 
+/** Presses Play. The run may have stopped again by itself when this returns, for example at a key moment. */
 export async function play(page) {
   await page.getByRole("button", { name: "Play", exact: true }).click();
-  await playing(page);
+  await frame(page);
 }
 
 /** Makes one step, and waits until the page shows it. */
@@ -105,6 +124,7 @@ export async function restart(page, seed) {
   const field = page.getByRole("textbox", { name: "Seed" });
   if (seed !== undefined) await field.fill(String(seed));
   await page.getByRole("button", { name: "Start again" }).click();
+  await frame(page);
 }
 
 /** Fills the request form and sends it. */
@@ -116,6 +136,7 @@ export async function send(page, operation, { key, value, expected, ask }) {
   if (value !== undefined) await form.getByLabel("Value").fill(value);
   if (ask !== undefined) await form.getByLabel("Ask").selectOption(ask);
   await form.getByRole("button", { name: "Send" }).click();
+  await frame(page);
 }
 
 /** Waits until these nodes have this value for the key. With `null`, waits until they do not have the key. */

@@ -5,7 +5,7 @@ import { readFile } from "node:fs/promises";
 import { test } from "node:test";
 import { pathToFileURL } from "node:url";
 
-import { becomes, frame, leader, pause } from "./cluster.mjs";
+import { AFTER_ELECTION, becomes, frame, leader, pause } from "./cluster.mjs";
 import { eventually, pageTest } from "./harness.mjs";
 import { DIST } from "./site.mjs";
 
@@ -36,9 +36,7 @@ pageTest("A page that is opened as a file says that it needs a web server", asFi
   await page.getByText("The page was opened as a file.").waitFor();
 });
 
-pageTest("A trackpad zooms the timeline in small steps, and scrolls it", async ({ page }) => {
-  await leader(page);
-  await pause(page);
+pageTest("A trackpad zooms the timeline in small steps, and scrolls it", AFTER_ELECTION, async ({ page }) => {
   const span = () => page.locator("[data-timeline]").evaluate(({ dataset }) => [Number(dataset.fromUs), Number(dataset.toUs)]);
   const { x, y, width } = await page.locator(".time-track").boundingBox();
   const { end } = await page.locator("[data-timeline]").evaluate(({ dataset }) => ({ end: Number(dataset.endUs) }));

@@ -1,19 +1,16 @@
 import assert from "node:assert/strict";
 
-import { frame, holds, leader, play, send, speed, standing } from "./cluster.mjs";
+import { AFTER_ELECTION, chooseScenario, frame, play, send, speed, standing, step, time } from "./cluster.mjs";
 import { accessibilityFindings, eventually, pageTest } from "./harness.mjs";
 
-/** Opens the diagram, waits for a leader, and pauses the run. Returns the diagram. */
+/** Opens the diagram of a run that has a leader, and returns it. */
 async function openDiagram(page) {
   await page.getByRole("tab", { name: "Diagram" }).click();
   await eventually(page, "the leader's band", () => document.querySelector('.diagram-bands [data-state="leader"]'));
-  await page.getByRole("button", { name: "Pause" }).click();
   const diagram = page.locator("[data-diagram]");
   await diagram.focus();
   return diagram;
 }
-
-const clock = async (page) => Number(await page.locator("[data-clock]").getAttribute("data-time-us"));
 
 /** Returns the length of the visible time span, in microseconds. */
 const span = async (diagram) =>
@@ -21,7 +18,7 @@ const span = async (diagram) =>
 
 const chosen = (page) => eventually(page, "a chosen arrow", () => document.querySelector('.diagram-chosen[d^="M"]'));
 
-pageTest("The diagram has a line for each node and arrows for an election", async ({ page }) => {
+pageTest("The diagram has a line for each node and arrows for an election", AFTER_ELECTION, async ({ page }) => {
   const diagram = await openDiagram(page);
   assert.equal(await diagram.locator(".diagram-names text").count(), 6, "five nodes and a client");
   assert.equal(await diagram.locator('.diagram-bands [data-state="leader"]').count(), 1);
@@ -29,7 +26,7 @@ pageTest("The diagram has a line for each node and arrows for an election", asyn
   assert.deepEqual(await accessibilityFindings(page), []);
 });
 
-pageTest("Keys zoom the diagram, move it through time, and go from message to message", async ({ page }) => {
+pageTest("Keys zoom the diagram, move it through time, and go from message to message", AFTER_ELECTION, async ({ page }) => {
   const diagram = await openDiagram(page);
   const wide = await span(diagram);
   await page.keyboard.press("+");
@@ -37,7 +34,7 @@ pageTest("Keys zoom the diagram, move it through time, and go from message to me
     const { fromUs, toUs } = document.querySelector("[data-diagram]").dataset;
     return toUs - fromUs < wide;
   }, wide);
-  const now = await clock(page);
+  const now = await time(page);
   await page.keyboard.press("ArrowLeft");
   await chosen(page);
   await page.keyboard.press("ArrowLeft");
@@ -51,7 +48,7 @@ pageTest("Keys zoom the diagram, move it through time, and go from message to me
   });
 });
 
-pageTest("A click on an arrow goes back to the moment when its message arrived", async ({ page }) => {
+pageTest("A click on an arrow goes back to the moment when its message arrived", AFTER_ELECTION, async ({ page }) => {
   const diagram = await openDiagram(page);
   await page.keyboard.press("ArrowLeft");
   await chosen(page);
@@ -61,33 +58,22 @@ pageTest("A click on an arrow goes back to the moment when its message arrived",
   await eventually(page, "a later span", (old) => document.querySelector("[data-diagram]").dataset.toUs !== old, until);
   await frame(page);
   const [x1, y1, x2, y2] = (await (await chosen(page)).getAttribute("d")).match(/-?[\d.]+/g).map(Number);
-  const then = await clock(page);
-  await page.getByRole("button", { name: "Play" }).click();
-  await eventually(page, "a later moment", (then) => document.querySelector("[data-clock]").dataset.timeUs > then + 20_000, then);
-  await page.getByRole("button", { name: "Pause" }).click();
-  await eventually(page, "time to stand", () => document.querySelector("[data-clock]").dataset.playing === "false");
-  const hovered = page.locator('.diagram-hover[d^="M"]');
-  const isAt = async (milliseconds) => Math.floor((await clock(page)) / 1000) === milliseconds;
-  // The page may redraw the diagram between reading the text and the click, with another arrow under the pointer. Then
-  // the loop reads the new text, and clicks again.
-  let [told, arrived] = ["nothing", Number.NaN];
-  for (let tries = 0; tries < 100 && !(await isAt(arrived)); tries++) {
-    const box = await diagram.boundingBox();
-    await page.mouse.move(box.x + (x1 + x2) / 2, box.y + (y1 + y2) / 2 + (tries % 2));
-    await frame(page);
-    if ((await hovered.count()) === 0) continue;
-    told = await page.locator(".diagram-told").textContent();
-    const [, seconds, thousandths] = told.match(/arrived at (\d+)\.(\d+) s/);
-    arrived = Number(seconds + thousandths);
-    await page.mouse.down();
-    await page.mouse.up();
-    for (let frames = 0; frames < 20 && !(await isAt(arrived)); frames++) await frame(page);
-  }
-  assert.ok(await isAt(arrived), `the moment of: ${told}`);
+  const then = await time(page);
+  while ((await time(page)) < then + 20_000) await step(page, "forward");
+  const box = await diagram.boundingBox();
+  await page.mouse.move(box.x + (x1 + x2) / 2, box.y + (y1 + y2) / 2);
+  await page.locator('.diagram-hover[d^="M"]').waitFor({ state: "attached" });
+  await frame(page);
+  const [, seconds, thousandths] = (await page.locator(".diagram-told").textContent()).match(/arrived at (\d+)\.(\d+) s/);
+  await page.mouse.down();
+  await page.mouse.up();
+  await frame(page);
+  assert.ok((await time(page)) < then + 20_000, "the click has not gone back");
+  assert.equal(Math.floor((await time(page)) / 1000), Number(seconds + thousandths));
 });
 
 pageTest("The diagram marks a stale lease read, and shows the value that it should have returned", async ({ page }) => {
-  await page.getByRole("combobox", { name: "Scenario" }).selectOption({ label: "A clock drifts, and a read is stale" });
+  await chooseScenario(page, { label: "A clock drifts, and a read is stale" });
   await page.getByRole("tab", { name: "Diagram" }).click();
   await speed(page, 70);
   await page.locator('.notice[data-tone="moment"]').waitFor();
@@ -101,10 +87,9 @@ pageTest("The diagram marks a stale lease read, and shows the value that it shou
   assert.equal(await page.locator(".diagram-names text").count(), 7, "five nodes and two clients");
 });
 
-pageTest("The causes of the selected event are highlighted in the diagram, the logs and the timeline", async ({ page }) => {
-  await leader(page);
+pageTest("The causes of the selected event are highlighted in the diagram, the logs and the timeline", AFTER_ELECTION, async ({ page }) => {
   await send(page, "Set", { key: "city", value: "Oslo" });
-  await holds(page, "city", "Oslo");
+  while ((await page.locator('[data-kv$=":city"]').count()) < 5) await step(page, "forward");
   const diagram = await openDiagram(page);
   assert.equal(await diagram.getAttribute("data-lit"), "false");
   // Goes back from the latest message until the causes of the selected event include the write.

@@ -49,8 +49,9 @@ export async function startFirefox() {
     await rm(profile, { recursive: true, force: true, maxRetries: 5 });
   };
   try {
-    const port = await succeeds(() => readFile(join(profile, "MarionetteActivePort"), "utf8"));
-    const socket = connect(Number(port), "127.0.0.1");
+    // The file is empty for a moment, which is no valid JSON.
+    const port = await succeeds(async () => JSON.parse(await readFile(join(profile, "MarionetteActivePort"), "utf8")));
+    const socket = connect(port, "127.0.0.1");
     const ask = marionette(socket);
     await ask("WebDriver:NewSession", { capabilities: {} });
     return {

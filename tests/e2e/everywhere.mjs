@@ -24,8 +24,12 @@ export function testIn(browser, missing, start) {
       const page = handsOn(engine);
       await page.open(site.url);
       const parts = { replacesLeader, goesBackInTime, closesLists, worksOffline };
-      for (const [name, part] of Object.entries(parts)) await context.test(name, () => part(page, site));
-      assert.deepEqual(await page.run(() => window.complaints), []);
+      for (const [name, part] of Object.entries(parts)) {
+        await context.test(name, async () => {
+          await part(page, site);
+          assert.deepEqual(await page.run(() => window.complaints.splice(0)), []);
+        });
+      }
     } finally {
       await engine.close();
       await site.close();

@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 
 import {
+  AFTER_ELECTION,
   NODES,
   assertSafe,
   becomes,
@@ -63,10 +64,7 @@ pageTest("A link that is cut in one direction loses messages in this direction o
   await assertSafe(page);
 });
 
-pageTest("A clicked message shows its details, and can be dropped", async ({ page }) => {
-  await speed(page, 10);
-  await leader(page);
-  await pause(page);
+pageTest("A clicked message shows its details, and can be dropped", AFTER_ELECTION, async ({ page }) => {
   const inFlight = page.locator("[data-message][data-motion='flying']");
   while ((await inFlight.count()) === 0) await step(page, "forward");
   const id = await inFlight.first().getAttribute("data-message");
@@ -86,10 +84,7 @@ pageTest("A clicked message shows its details, and can be dropped", async ({ pag
   await assertSafe(page);
 });
 
-pageTest("A held message does not arrive until it is released", async ({ page }) => {
-  await speed(page, 10);
-  await leader(page);
-  await pause(page);
+pageTest("A held message does not arrive until it is released", AFTER_ELECTION, async ({ page }) => {
   const inFlight = page.locator("[data-message][data-motion='flying'][data-kind^='append']");
   while ((await inFlight.count()) === 0) await step(page, "forward");
   const id = await inFlight.first().getAttribute("data-message");
@@ -106,11 +101,10 @@ pageTest("A held message does not arrive until it is released", async ({ page })
   await message.waitFor({ state: "detached" });
 });
 
-pageTest("A leader in a minority commits nothing, and its entries are replaced when the links heal", async ({ page }) => {
+pageTest("A leader in a minority commits nothing, and its entries are replaced when the links heal", AFTER_ELECTION, async ({ page }) => {
   await speed(page, 40);
   const old = await leader(page);
   const majority = NODES.filter((name) => name !== old.name);
-  await pause(page);
   await choose(page, old.name, "Isolate");
   for (const other of majority) {
     await cutIs(page, old.name, other, true);
@@ -128,7 +122,8 @@ pageTest("A leader in a minority commits nothing, and its entries are replaced w
   await holds(page, "kept", "by the majority", majority);
   const minority = await node(page, old.name);
   assert.ok(minority.commit < entry.index, `entry ${entry.index} is committed in a minority: ${minority.commit}`);
-  assert.notEqual(minority.role, "leader", "CheckQuorum lets a leader without a majority step down");
+  // CheckQuorum lets a leader without a majority step down.
+  await page.locator(`[data-node="${old.name}"]:not([data-role="leader"])`).waitFor();
 
   await page.getByRole("button", { name: "Heal all" }).first().click();
   await holds(page, "kept", "by the majority");
@@ -153,10 +148,9 @@ pageTest("A paused node applies nothing, and catches up when it resumes", async 
   await assertSafe(page);
 });
 
-pageTest("A node whose timer runs out asks for votes", async ({ page }) => {
+pageTest("A node whose timer runs out asks for votes", AFTER_ELECTION, async ({ page }) => {
   const { name: led } = await leader(page);
   const name = NODES.find((other) => other !== led);
-  await pause(page);
   await choose(page, name, "Time out");
   await eventually(page, "it stands for election", (name) => {
     return /candidate/.test(document.querySelector(`[data-node="${name}"]`).dataset.role);

@@ -4,7 +4,7 @@
 
 import assert from "node:assert/strict";
 
-import { assertSafe, frame, holds, leader, nodes, passes, speed, standing, time } from "./cluster.mjs";
+import { assertSafe, chooseScenario, frame, holds, leader, nodes, speed, standing, time } from "./cluster.mjs";
 import { eventually, pageTest } from "./harness.mjs";
 
 const SCENARIO = "Figure 8: a majority is not enough";
@@ -26,13 +26,14 @@ const WAYS = [
 for (const { way, options, press } of WAYS) {
   pageTest(`Figure 8 is played, branched, compared and shared ${way}`, options, async ({ page, context }) => {
     const button = (name) => page.getByRole("button", { name });
-    await page.getByRole("combobox", { name: "Scenario" }).selectOption({ label: SCENARIO });
+    await chooseScenario(page, { label: SCENARIO });
     await speed(page, 50);
 
     // Play from one key moment to the next. The entry of term 2 is on a majority of the nodes, but is lost.
     for (const title of ["(a)", "(b)", "(c)", "(d)"]) {
       await page.locator(".notice b").filter({ hasText: title }).waitFor();
       await press(page, button("Play"));
+      await frame(page);
     }
     await leader(page, { term: 5 });
     await holds(page, "y", "term 3");
@@ -56,7 +57,6 @@ for (const { way, options, press } of WAYS) {
     await page.getByText(/^The run without: .* Press play\.$/).waitFor();
     assert.equal(await time(page), 99_000);
     await press(page, button("Play"));
-    await speed(page, 80);
     await holds(page, "x", "term 2");
     await press(page, button("Pause"));
     await standing(page);

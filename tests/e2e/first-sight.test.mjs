@@ -31,30 +31,26 @@ pageTest("The page shows five nodes with their links, and controls with accessib
   await assertSafe(page);
 });
 
-// Adds up the time between frames, and counts at most 100 ms for each. So late frames on a busy machine do not make the
-// test fail.
-pageTest("A visitor sees votes and an elected leader within two seconds", { open: false }, async (given) => {
+// The test computes the wait from simulated time and the speed, so it does not depend on the machine.
+pageTest("The run opens so that a visitor sees votes and a leader within two seconds", { open: false }, async (given) => {
   const { page, openPage } = given;
   await page.addInitScript(() => {
-    const seen = { ms: 0, kinds: new Set(), leaderAt: null };
-    let last = null;
-    const look = (now) => {
-      // The page, too, counts at most 100 ms for a frame.
-      if (last !== null) seen.ms += Math.min(now - last, 100);
-      last = now;
-      for (const { dataset } of document.querySelectorAll("[data-message]")) seen.kinds.add(dataset.kind);
-      if (document.querySelector('[data-role="leader"]')) seen.leaderAt ??= seen.ms;
-      else if (!document.querySelector("[data-node]")) [seen.ms, last] = [0, null];
-      if (seen.leaderAt === null) requestAnimationFrame(look);
-      else window.firstElection = { after: seen.leaderAt, kinds: [...seen.kinds] };
-    };
-    requestAnimationFrame(look);
+    const seen = (window.beforeLeader = { times: [], kinds: [] });
+    const observer = new MutationObserver(() => {
+      if (document.querySelector('[data-role="leader"]')) return observer.disconnect();
+      const clock = document.querySelector('[data-clock][data-playing="true"]');
+      if (clock) seen.times.push(Number(clock.dataset.timeUs));
+      for (const { dataset } of document.querySelectorAll("[data-message]")) seen.kinds.push(dataset.kind);
+    });
+    observer.observe(document, { subtree: true, attributeFilter: ["data-time-us"] });
   });
   await openPage();
   await leader(page);
-  const { after, kinds } = await (await eventually(page, "the election is seen", () => window.firstElection)).jsonValue();
-  assert.ok(after <= 2_000, `the leader came after ${after} ms`);
-  assert.ok(kinds.some((kind) => /vote/.test(kind)), `no votes were seen, only ${kinds}`);
+  const { times, kinds } = await page.evaluate(() => window.beforeLeader);
+  const [, slowdown] = (await page.getByRole("slider", { name: "Speed" }).getAttribute("aria-valuetext")).match(/^1\/(\d+)$/);
+  const waitMs = ((times.at(-1) - times[0]) * slowdown) / 1_000;
+  assert.ok(waitMs <= 2_000, `the leader comes after ${waitMs} ms`);
+  assert.ok(kinds.some((kind) => /vote/.test(kind)), `no votes were seen, only ${[...new Set(kinds)]}`);
 });
 
 pageTest("A client writes regularly, and its entries reach every log", async ({ page }) => {

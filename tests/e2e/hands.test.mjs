@@ -2,19 +2,25 @@
 
 import assert from "node:assert/strict";
 
-import { choose, leader, menu, passes, pause, play, speed, step, time } from "./cluster.mjs";
+import {
+  AFTER_ELECTION,
+  choose,
+  frame,
+  leader,
+  menu,
+  passes,
+  pause,
+  play,
+  speed,
+  standing,
+  step,
+  time,
+} from "./cluster.mjs";
 import { eventually, pageTest } from "./harness.mjs";
 
 const PHONE = { viewport: { width: 390, height: 844 }, hasTouch: true, isMobile: true };
 
-/** Waits until the run is paused. */
-function stands(page) {
-  return eventually(page, "time stands", () => document.querySelector("[data-clock]").dataset.playing === "false");
-}
-
-pageTest("A break-point pauses the run at its event, names the event, and can be switched off", async ({ page }) => {
-  // On a slow machine, the first election could come before the break-point is set.
-  await pause(page);
+pageTest("A break-point pauses the run at its event, names the event, and can be switched off", { fragment: "#s=default&t=0" }, async ({ page }) => {
   await page.keyboard.press("b");
   const breaks = page.locator(".breaks");
   await eventually(page, "the break-points have the focus", () => document.activeElement.matches(".breaks summary"));
@@ -22,7 +28,7 @@ pageTest("A break-point pauses the run at its event, names the event, and can be
   await breaks.getByRole("button", { name: "Add" }).click();
   await speed(page, 40);
   await play(page);
-  await stands(page);
+  await standing(page);
   const told = page.getByRole("status").filter({ hasText: "break-point" });
   await told.getByText("any node becomes the leader").waitFor();
   assert.equal(await page.locator("[data-role='leader']").count(), 1);
@@ -32,16 +38,13 @@ pageTest("A break-point pauses the run at its event, names the event, and can be
   await breaks.getByRole("combobox", { name: "What" }).selectOption({ label: "receives AppendEntries" });
   await breaks.getByRole("button", { name: "Add" }).click();
   await play(page);
-  await stands(page);
+  await standing(page);
   await told.getByText("node-2 receives AppendEntries").waitFor();
   await breaks.getByRole("button", { name: "Remove: node-2 receives AppendEntries" }).click();
   await eventually(page, "it is off the list", () => document.querySelectorAll(".breaks li").length === 2);
 });
 
-pageTest("Holding, releasing, duplicating, delaying and dropping a message each add a step to the script", async ({ page }) => {
-  await speed(page, 10);
-  await leader(page);
-  await pause(page);
+pageTest("Holding, releasing, duplicating, delaying and dropping a message each add a step to the script", AFTER_ELECTION, async ({ page }) => {
   const inFlight = page.locator("[data-message][data-motion='flying']");
   while ((await inFlight.count()) === 0) await step(page, "forward");
   await page.keyboard.press("m");
@@ -138,12 +141,14 @@ pageTest("A node can join, become a learner and leave, and a node's clock and di
   const other = name === "node-1" ? "node-2" : "node-1";
   await choose(page, other, "Fast clock");
   await page.locator(`[data-node="${other}"]`).press("o");
+  await frame(page);
   await page.locator(`[data-node="${other}"]`).click();
   for (const item of ["True clock", "Usual disk"]) {
     await menu(page, other).getByRole("button", { name: item }).waitFor();
   }
   // A letter closes the menu, like a click on its item.
   await page.keyboard.press("k");
+  await frame(page);
   await page.locator(`[data-node="${other}"]`).click();
   await menu(page, other).getByRole("button", { name: "Fast clock" }).waitFor();
   await page.keyboard.press("Escape");
@@ -161,6 +166,7 @@ pageTest("A node can join, become a learner and leave, and a node's clock and di
   await joined.click();
   await menu(page, "node-5").getByRole("button", { name: "Make a voter" }).waitFor();
   await menu(page, "node-5").getByRole("button", { name: "Remove" }).click();
+  await frame(page);
   await joined.click();
   await menu(page, "node-5").getByRole("button", { name: "Add as a voter" }).waitFor();
 });

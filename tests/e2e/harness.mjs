@@ -8,6 +8,10 @@
 // A static server serves the page under a path. Each test also fails if the page writes an error to the console, throws
 // an exception, fails to load a file, or sends a request to another host.
 //
+// A test runs once, so it must pass on a machine of any speed:
+// - The page acts on input in its next frame. Wait for the result, or for `frame`, before you read or press more.
+// - A playing run goes on while the test is delayed. If the moment matters, open a link to it, such as `AFTER_ELECTION`.
+//
 // Tests and scripts may rely on these attributes of the page:
 //
 // | Element | Attributes |
@@ -34,10 +38,11 @@ import { createRequire } from "node:module";
 import { after, before, test } from "node:test";
 
 import { launchBrowser } from "./browser.mjs";
+import { frame } from "./cluster.mjs";
 import { serveSite } from "./site.mjs";
 import { PATIENCE_MS } from "./wait.mjs";
 
-export { eventually, eventuallyTold } from "./wait.mjs";
+export { eventually, eventuallyTold, focusReaches } from "./wait.mjs";
 
 /** Minimum time between frames. At the full frame rate, a playing page keeps a processor busy, mostly with drawing. */
 const FRAME_MS = 40;
@@ -63,50 +68,55 @@ after(async () => {
  * - `open`: if false, the test opens the page itself, with `openPage`;
  * - `allow`: patterns of errors that the test causes on purpose.
  *
- * `body` gets `{ page, context, site, url, openPage, complaints }`.
+ * `body` gets `{ page, context, site, url, openPage, complaints, newProfile }`. `newProfile()` returns
+ * `{ page, context, openPage }` of a second visitor, whose page is not open yet.
  */
 export function pageTest(name, options, body) {
   if (typeof options === "function") [options, body] = [{}, options];
   const { fragment = "", open = true, allow = [], ...contextOptions } = options;
-  const attempt = async () => {
-    const context = await browser.newContext({ viewport: { width: 1440, height: 900 }, ...contextOptions });
-    context.setDefaultTimeout(PATIENCE_MS);
-    const complaints = watch(context, new URL(site.url).origin);
-    try {
-      const page = await context.newPage();
-      await page.addInitScript((ms) => {
+  test(name, async (report) => {
+    const contexts = [];
+    const complaints = [];
+    const unexpected = () => complaints.filter((complaint) => !allow.some((pattern) => pattern.test(complaint)));
+    const newProfile = async () => {
+      const context = await browser.newContext({ viewport: { width: 1440, height: 900 }, ...contextOptions });
+      contexts.push(context);
+      context.setDefaultTimeout(PATIENCE_MS);
+      watch(context, new URL(site.url).origin, complaints);
+      await context.addInitScript((ms) => {
         addEventListener("TrunkApplicationStarted", () => (window.started = true));
         const ask = window.requestAnimationFrame.bind(window);
         window.requestAnimationFrame = (callback) => setTimeout(() => ask(callback), ms);
       }, FRAME_MS);
+      const page = await context.newPage();
       const openPage = async (at = fragment) => {
         await page.goto(site.url + at);
         // The page appears after the wasm starts: it first finds out whether a node of a cluster serves it.
         await page.waitForFunction(() => window.started && document.querySelector(".page"));
+        // It opens the run of the link in its next frame.
+        await frame(page);
       };
-      if (open) await openPage();
-      await body({ page, context, site, url: site.url, openPage, complaints });
-    } finally {
-      await context.close();
-    }
-    const unexpected = complaints.filter((complaint) => !allow.some((pattern) => pattern.test(complaint)));
-    assert.deepEqual(unexpected, [], "the page complained");
-  };
-  test(name, async (context) => {
+      return { page, context, openPage };
+    };
     try {
-      await attempt();
+      const profile = await newProfile();
+      if (open) await profile.openPage();
+      await body({ ...profile, site, url: site.url, complaints, newProfile });
     } catch (failure) {
-      // A busy machine delays frames and clicks by seconds, so a failed test gets a second attempt. A fault of the page
-      // makes it fail again. The first failure is always reported, to show which tests often need two attempts.
-      context.diagnostic(`failed at the first try: ${failure.stack}`);
-      await attempt();
+      // After a panic, the failure itself says only that something did not appear.
+      for (const complaint of unexpected()) report.diagnostic(complaint);
+      throw failure;
+    } finally {
+      for (const context of contexts) await context.close();
     }
+    assert.deepEqual(unexpected(), [], "the page complained");
   });
 }
 
 /** Returns the serious and critical findings of an axe-core scan, each as a line: rule, element, explanation. */
 export async function accessibilityFindings(page) {
   const axe = await readFile(createRequire(import.meta.url).resolve("axe-core/axe.min.js"), "utf8");
+  await frame(page);
   // The page's Content-Security-Policy would block a script element.
   await page.evaluate(axe);
   const { violations } = await page.evaluate(() => window.axe.run(document));
@@ -115,9 +125,8 @@ export async function accessibilityFindings(page) {
     .flatMap(({ id, help, nodes }) => nodes.map(({ target }) => `${id} at ${target.join(" ")}: ${help}`));
 }
 
-/** Returns a list to which all errors of the pages in this context are added, and their requests to other hosts. */
-function watch(context, origin) {
-  const complaints = [];
+/** Adds all errors of the pages in this context to `complaints`, and their requests to other hosts. */
+function watch(context, origin, complaints) {
   context.on("console", (message) => {
     if (message.type() === "error") complaints.push(`console: ${message.text()}`);
   });
@@ -134,5 +143,4 @@ function watch(context, origin) {
     // A request that the page or a closing tab has cancelled is not an error.
     if (errorText !== "net::ERR_ABORTED") complaints.push(`failed: ${request.url()} (${errorText})`);
   });
-  return complaints;
 }

@@ -3,8 +3,28 @@
 
 import assert from "node:assert/strict";
 
-import { NODES, becomes, choose, frame, leader, node, passes, pause, play, playing, send, speed, standing, time } from "./cluster.mjs";
+import {
+  AFTER_COMMIT,
+  AFTER_ELECTION,
+  NODES,
+  becomes,
+  choose,
+  chooseScenario,
+  frame,
+  leader,
+  node,
+  passes,
+  pause,
+  play,
+  playing,
+  send,
+  speed,
+  standing,
+  time,
+} from "./cluster.mjs";
 import { eventually, pageTest } from "./harness.mjs";
+
+const EARLY_IN_FIGURE_8 = { fragment: "#s=commit_figure8_old_term_not_counted&t=20000" };
 
 const notice = (page) => page.locator(".notice");
 
@@ -36,8 +56,7 @@ pageTest("After a click on a button, the space bar pauses the run, and does not 
   assert.equal(await time(page), before);
 });
 
-pageTest("A server that lost its disk has no vote, and with two others down nobody can be elected", async ({ page }) => {
-  await speed(page, 40);
+pageTest("A server that lost its disk has no vote, and with two others down nobody can be elected", AFTER_ELECTION, async ({ page }) => {
   const { name: led } = await leader(page);
   const [lost, other] = NODES.filter((name) => name !== led);
   for (const item of ["Crash", "Wipe disk", "Restart"]) await choose(page, lost, item);
@@ -46,6 +65,8 @@ pageTest("A server that lost its disk has no vote, and with two others down nobo
   await page.getByRole("rowheader", { name: `${lost} no vote` }).waitFor();
   for (const name of [led, other]) await choose(page, name, "Crash");
   await becomes(page, other, { role: "down" });
+  await speed(page, 40);
+  await play(page);
   await page.keyboard.press("Escape");
   await page.getByRole("tab", { name: "No leader" }).click();
   await page.getByText("Nobody can be elected", { exact: true }).waitFor();
@@ -53,12 +74,13 @@ pageTest("A server that lost its disk has no vote, and with two others down nobo
   await page.locator('[data-health="no-majority"]').waitFor();
 });
 
-pageTest("A notice says why a candidate cannot win, and offers to transfer the leadership", async ({ page }) => {
+pageTest("A notice says why a candidate cannot win, and offers to transfer the leadership", AFTER_COMMIT, async ({ page }) => {
   const { name: led, term } = await leader(page);
   const name = NODES.find((other) => other !== led);
   await choose(page, name, "Time out");
   await notice(page).getByText(`${name} gets no votes: ${led} leads`).waitFor();
   await notice(page).getByRole("button", { name: `Transfer leadership to ${name}` }).click();
+  await play(page);
   assert.equal((await leader(page, { term: term + 1 })).name, name);
 });
 
@@ -76,23 +98,20 @@ pageTest("A request that is sent only to an isolated leader is not retried at an
   assert.equal(await request.getAttribute("data-state"), "failed");
 });
 
-pageTest("After an action, the remaining steps of a scenario can be removed, and the changed run is kept", async ({ page }) => {
-  await page.getByRole("combobox", { name: "Scenario" }).selectOption({ label: "Figure 8: a majority is not enough" });
-  await passes(page, 20, 0);
-  await pause(page);
+pageTest("After an action, the remaining steps of a scenario can be removed, and the changed run is kept", EARLY_IN_FIGURE_8, async ({ page }) => {
   await choose(page, "node-3", "Crash");
   await notice(page).getByText("The scenario goes on here.").waitFor();
   await notice(page).getByRole("button", { name: "Go on without them" }).click();
   await playing(page);
-  await speed(page, 60);
-  await passes(page, 600);
+  await speed(page, 50);
+  await passes(page, 600, 0);
   // The removed steps would have crashed node-0, and started term 5.
   assert.notEqual((await node(page, "node-0")).role, "down");
   assert.ok((await node(page, "node-0")).term < 5);
   await pause(page);
   const stood = await time(page);
 
-  await page.getByRole("combobox", { name: "Scenario" }).selectOption({ index: 0 });
+  await chooseScenario(page, { index: 0 });
   await notice(page).getByText("The run that you changed is kept.").waitFor();
   await notice(page).getByRole("button", { name: "Return to it" }).click();
   await becomes(page, "node-3", { role: "down" });

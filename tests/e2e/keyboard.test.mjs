@@ -2,8 +2,20 @@
 
 import assert from "node:assert/strict";
 
-import { NODES, becomes, frame, holds, leader, menu, pause, playing, standing, time } from "./cluster.mjs";
-import { eventually, pageTest } from "./harness.mjs";
+import {
+  AFTER_ELECTION,
+  NODES,
+  becomes,
+  frame,
+  holds,
+  leader,
+  menu,
+  pause,
+  playing,
+  standing,
+  time,
+} from "./cluster.mjs";
+import { eventually, focusReaches, pageTest } from "./harness.mjs";
 
 /** Presses `key` until the focused element matches the selector. */
 async function tabTo(page, selector, key = "Tab") {
@@ -43,7 +55,7 @@ pageTest("A leader can be crashed and restarted, and a request sent, by keyboard
   await page.keyboard.press("Enter");
   await becomes(page, name, { role: "down" });
   await crash.waitFor({ state: "detached" });
-  assert.equal(await focused(page), name, "the focus goes back to the node");
+  await focusReaches(page, `[data-node="${name}"]`);
 
   await leader(page, { term: term + 1, not: [name] });
   await page.keyboard.press("Enter");
@@ -77,7 +89,7 @@ pageTest("Escape closes a menu and returns the focus to the node", async ({ page
   assert.equal(await page.evaluate(() => document.activeElement.getAttribute("aria-label")), "Pause");
   await page.keyboard.press("Escape");
   await menu(page, name).waitFor({ state: "detached" });
-  assert.equal(await focused(page), name);
+  await focusReaches(page, `[data-node="${name}"]`);
 });
 
 pageTest("A link can be cut and healed by keyboard", async ({ page }) => {
@@ -94,9 +106,7 @@ pageTest("A link can be cut and healed by keyboard", async ({ page }) => {
   await page.locator(`[data-link="${link}"][data-cut="false"]`).waitFor({ state: "attached" });
 });
 
-pageTest("Messages can be selected, held, duplicated and dropped by keyboard", async ({ page }) => {
-  await leader(page);
-  await pause(page);
+pageTest("Messages can be selected, held, duplicated and dropped by keyboard", AFTER_ELECTION, async ({ page }) => {
   const messages = page.locator('[data-message]:not([data-motion="lost"])');
   while ((await messages.count()) < 3) {
     await page.keyboard.press("ArrowRight");
@@ -123,14 +133,14 @@ pageTest("Messages can be selected, held, duplicated and dropped by keyboard", a
   await page.keyboard.press("Enter");
   const another = (before) => document.querySelector('[data-selected="true"]')?.dataset.message !== before;
   await eventually(page, "another message is selected", another, id);
-  assert.equal(await page.evaluate(() => document.activeElement.getAttribute("aria-keyshortcuts")), "D");
+  await focusReaches(page, '[aria-keyshortcuts="D"]');
   while (await card.isVisible()) {
     id = await selected.getAttribute("data-message");
     await page.keyboard.press("d");
     await eventually(page, "another message is selected, or none", another, id);
   }
   await standing(page);
-  assert.ok(await page.evaluate(() => document.activeElement.matches(".stage-svg")), "the focus is lost");
+  await focusReaches(page, ".stage-svg");
 });
 
 pageTest("Keys select a node and act on it", async ({ page }) => {
@@ -149,7 +159,9 @@ pageTest("Keys act on the node that has the focus, selected or not", async ({ pa
   const name = await focused(page);
   await page.keyboard.press("Enter");
   await menu(page, name).waitFor();
+  await focusReaches(page, ".node-menu button");
   await page.keyboard.press("Escape");
+  await focusReaches(page, `[data-node="${name}"]`);
   await menu(page, name).waitFor({ state: "detached" });
   await page.keyboard.press("c");
   await becomes(page, name, { role: "down" });
@@ -203,7 +215,7 @@ pageTest("The help opens with ?, shows the keys, and closes with Escape", async 
   await dialog.getByText("Page Down").waitFor();
   await page.keyboard.press("Escape");
   await dialog.waitFor({ state: "hidden" });
-  assert.ok(await button.evaluate((element) => element === document.activeElement), "the focus is lost");
+  await focusReaches(page, '[aria-label="Help"]');
   await page.keyboard.press("?");
   await dialog.waitFor();
 });

@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { readFile } from "node:fs/promises";
 
-import { choose, menu, play, send, standing, time } from "./cluster.mjs";
+import { choose, chooseScenario, frame, menu, play, send, standing, time } from "./cluster.mjs";
 import { accessibilityFindings, eventually, pageTest } from "./harness.mjs";
 
 const PHONE = { viewport: { width: 390, height: 844 }, hasTouch: true, isMobile: true };
@@ -11,7 +11,10 @@ const PHONE = { viewport: { width: 390, height: 844 }, hasTouch: true, isMobile:
 /** The card of a lesson. */
 const card = (page) => page.locator(".lesson");
 
-const press = (page, name) => card(page).getByRole("button", { name, exact: true }).click();
+async function press(page, name) {
+  await card(page).getByRole("button", { name, exact: true }).click();
+  await frame(page);
+}
 
 /** Waits until the card says this. */
 const says = (page, text) => card(page).getByText(text).first().waitFor();
@@ -186,7 +189,7 @@ pageTest("A snapshot is sent twice, and one copy arrives late", { fragment: "#le
 
 pageTest("One goes elsewhere and comes back; a lesson that was left goes on where it was", { fragment: "#lesson=1.2" }, async ({ page }) => {
   await says(page, "Which server will lead?");
-  await page.getByRole("combobox", { name: "Scenario" }).selectOption({ index: 2 });
+  await chooseScenario(page, { index: 2 });
   await press(page, "Back to the lesson");
   await says(page, "Which server will lead?");
   await press(page, "Leave the lesson");

@@ -9,7 +9,7 @@ import { after, before } from "node:test";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 
-import { assertSafe, becomes, choose, clickLane, cutIs, holds, leader, menu, node, send } from "./cluster.mjs";
+import { assertSafe, becomes, choose, clickLane, cutIs, holds, leader, menu, send } from "./cluster.mjs";
 import { pageTest } from "./harness.mjs";
 
 const NODES = ["node-0", "node-1", "node-2"];
@@ -24,8 +24,11 @@ async function miniRaft(command, ...flags) {
   return JSON.parse((await promisify(execFile)(join(target, "debug/mini-raft"), all)).stdout);
 }
 
-/** Starts all nodes that are not running. Each start needs `--enable-chaos`, because the cluster does not store it. */
-const start = (...flags) => miniRaft("start", ...flags, "--", "--enable-chaos");
+/** The long timeout keeps a busy machine from causing elections that no test has asked for. */
+const NODE_FLAGS = ["--enable-chaos", "--election-timeout-ms", "2000,4000"];
+
+/** Starts all nodes that are not running. Each start needs the flags, because the cluster does not store them. */
+const start = (...flags) => miniRaft("start", ...flags, "--", ...NODE_FLAGS);
 
 before(async () => {
   dir = await mkdtemp(join(tmpdir(), "mini-raft-live-"));
@@ -127,11 +130,11 @@ liveTest("When the node that serves the page crashes, the page can move to anoth
 });
 
 liveTest("A link that is cut in the page is cut between the real processes", async ({ page }) => {
-  const { name } = await leader(page);
+  const { name, term } = await leader(page);
   const others = NODES.filter((other) => other !== name);
   await choose(page, name, "Isolate");
   await cutIs(page, name, others[0], true);
-  const next = await leader(page, { term: (await node(page, name)).term + 1, not: [name] });
+  const next = await leader(page, { term: term + 1, not: [name] });
   await clickLane(page, name, next.name);
   await clickLane(page, next.name, name);
   await becomes(page, name, { role: "follower", term: next.term });

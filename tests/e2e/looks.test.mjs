@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 
-import { NODES, becomes, choose, frame, holds, leader, pause, play, send, step } from "./cluster.mjs";
+import { AFTER_ELECTION, NODES, becomes, choose, frame, holds, leader, pause, play, send, step } from "./cluster.mjs";
 import { pageTest } from "./harness.mjs";
 import { eventuallyTold } from "./wait.mjs";
 
@@ -130,9 +130,7 @@ function drawnMessage() {
   return { colours: [...colours], isPointedAt: !!document.elementFromPoint(x, y).closest("[data-message]") };
 }
 
-pageTest("A message is drawn where it can be clicked, in the colours of the theme", { colorScheme: "light" }, async ({ page }) => {
-  await leader(page);
-  await pause(page);
+pageTest("A message is drawn where it can be clicked, in the colours of the theme", { ...AFTER_ELECTION, colorScheme: "light" }, async ({ page }) => {
   while (!(await page.evaluate(drawnMessage))) await step(page, "forward");
   const { colours, isPointedAt } = await page.evaluate(drawnMessage);
   assert.ok(isPointedAt, "something lies over the message");

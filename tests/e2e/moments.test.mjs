@@ -2,12 +2,11 @@
 
 import assert from "node:assert/strict";
 
-import { leader, play, speed } from "./cluster.mjs";
+import { chooseScenario, leader, play, restart, speed } from "./cluster.mjs";
 import { accessibilityFindings, eventually, pageTest } from "./harness.mjs";
 
 const FIGURE_8 = "Figure 8: a majority is not enough";
 
-const menu = (page) => page.getByRole("combobox", { name: "Scenario" });
 const title = (page) => page.locator('.notice[data-tone="moment"] b');
 
 /** Waits until the run is paused at this time, in microseconds. */
@@ -19,7 +18,7 @@ async function standsAt(page, us) {
 }
 
 pageTest("The run pauses at each key moment with an explanation, and jumps to a moment that is clicked or typed", async ({ page }) => {
-  await menu(page).selectOption({ label: FIGURE_8 });
+  await chooseScenario(page, { label: FIGURE_8 });
   // The run must pause at key moments at a high speed, too.
   await speed(page, 70);
   await standsAt(page, 54_000);
@@ -48,14 +47,14 @@ pageTest("Each scenario starts with its own speed, and free play with the speed 
   }, [test]);
   await leader(page);
   await speed(page, 80);
-  await menu(page).selectOption({ label: FIGURE_8 });
+  await chooseScenario(page, { label: FIGURE_8 });
   await becomes("another");
   await speed(page, 10);
-  await page.getByRole("button", { name: "Start again" }).click();
+  await restart(page);
   await becomes("10");
-  await menu(page).selectOption({ index: 0 });
+  await chooseScenario(page, { index: 0 });
   await becomes("80");
-  await menu(page).selectOption({ label: FIGURE_8 });
+  await chooseScenario(page, { label: FIGURE_8 });
   await becomes("another");
   await openPage();
   assert.equal(await slider.inputValue(), "80");

@@ -2,13 +2,12 @@
 
 import assert from "node:assert/strict";
 
-import { choose, leader, pause, time } from "./cluster.mjs";
+import { AFTER_ELECTION, choose, leader, pause, time } from "./cluster.mjs";
 import { accessibilityFindings, eventually, pageTest } from "./harness.mjs";
 
-/** Pauses the run, crashes the leader, and opens the odds. Returns their dialog. */
+/** Crashes the leader, and opens the odds. Returns their dialog. */
 async function ask(page) {
   const { name } = await leader(page);
-  await pause(page);
   await choose(page, name, "Crash");
   await page.getByRole("button", { name: "What if …" }).click();
   await page.getByRole("button", { name: "Odds: a thousand futures from here" }).click();
@@ -17,7 +16,7 @@ async function ask(page) {
 
 const count = async (page) => Number(await page.locator("[data-odds]").getAttribute("data-count"));
 
-pageTest("After a crash, the odds say how soon a leader is elected, and a future can be opened as a branch", async ({ page }) => {
+pageTest("After a crash, the odds say how soon a leader is elected, and a future can be opened as a branch", AFTER_ELECTION, async ({ page }) => {
   const dialog = await ask(page);
   await eventually(page, "all futures are looked at", () => document.querySelector("[data-odds]").dataset.count === "1000");
   const leaders = dialog.locator('[data-chart="leader"]');
@@ -39,7 +38,7 @@ pageTest("After a crash, the odds say how soon a leader is elected, and a future
   assert.ok(took > after * 0.9, `${took} µs, and ${after} were foretold`);
 });
 
-pageTest("The odds can be stopped, and computed again", async ({ page }) => {
+pageTest("The odds can be stopped, and computed again", AFTER_ELECTION, async ({ page }) => {
   const dialog = await ask(page);
   await eventually(page, "some futures", () => Number(document.querySelector("[data-odds]").dataset.count) > 0);
   // The worker may finish before the click. Then the button is "Look again".

@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 
-import { assertSafe, becomes, choose, leader, passes, pause, speed } from "./cluster.mjs";
+import { AFTER_ELECTION, assertSafe, becomes, choose, leader, passes, play, select, speed } from "./cluster.mjs";
 import { eventually, pageTest } from "./harness.mjs";
 
 function tab(page, name) {
@@ -32,12 +32,13 @@ pageTest("The network sliders change the latency, duplication and loss of messag
   await assertSafe(page);
 });
 
-pageTest("A split vote can be forced, and a leader is elected after it", async ({ page }) => {
+pageTest("A split vote can be forced, and a leader is elected after it", AFTER_ELECTION, async ({ page }) => {
   const { name, term } = await leader(page);
   await speed(page, 40);
   await choose(page, name, "Crash");
   await becomes(page, name, { role: "down" });
   await page.getByRole("button", { name: "Force a split vote" }).first().click();
+  await play(page);
   await eventually(page, "two stand at once", () => document.querySelectorAll('[data-role$="candidate"]').length >= 2);
   await leader(page, { term: term + 1, not: [name] });
   await assertSafe(page);
@@ -59,18 +60,17 @@ pageTest("The dashboard counts the nodes by state, and shows a crash", async ({ 
   await choose(page, name, "Crash");
   await shows("Unreachable", 1);
   await panel.getByRole("row").filter({ hasText: name }).filter({ hasText: /down|crashed|unreachable/i }).waitFor();
-  await leader(page, { term: term + 1, not: [name] });
-  await shows("Current term", term + 1);
+  const next = await leader(page, { term: term + 1, not: [name] });
+  await shows("Current term", next.term);
   await passes(page, 1_000);
   for (const metric of ["Operations/sec", "Avg latency", "Leader elections", "Entries committed", "RPC success rate"]) {
     await panel.getByRole("listitem").filter({ hasText: metric }).filter({ hasText: /\d/ }).waitFor();
   }
 });
 
-pageTest("The inspector shows a node's state with the names of the paper", async ({ page }) => {
+pageTest("The inspector shows a node's state with the names of the paper", AFTER_ELECTION, async ({ page }) => {
   const { name, term } = await leader(page);
-  await pause(page);
-  await page.locator(`[data-node="${name}"]`).click();
+  await select(page, name);
   await page.keyboard.press("Escape");
   const panel = page.getByRole("tabpanel");
   for (const field of ["current_term", "voted_for", "commit_index", "last_applied"]) {
@@ -79,9 +79,8 @@ pageTest("The inspector shows a node's state with the names of the paper", async
   await panel.getByText(`Leader of term ${term}`).first().waitFor();
 });
 
-pageTest("The events panel lists an election, and a click on it shows its cause", async ({ page }) => {
+pageTest("The events panel lists an election, and a click on it shows its cause", AFTER_ELECTION, async ({ page }) => {
   const { name, term } = await leader(page);
-  await pause(page);
   await tab(page, "Events");
   const line = page.getByRole("tabpanel").getByRole("button").filter({ hasText: `${name}` }).filter({ hasText: /leader/ });
   await line.first().waitFor();

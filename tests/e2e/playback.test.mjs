@@ -2,7 +2,20 @@
 
 import assert from "node:assert/strict";
 
-import { frame, leader, nodes, passes, pause, play, restart, speed, standing, step, time } from "./cluster.mjs";
+import {
+  AFTER_ELECTION,
+  frame,
+  leader,
+  nodes,
+  passes,
+  pause,
+  play,
+  restart,
+  speed,
+  standing,
+  step,
+  time,
+} from "./cluster.mjs";
 import { eventually, pageTest } from "./harness.mjs";
 
 /** Returns the data of everything that the stage, the logs and the state machines show. */
@@ -24,9 +37,7 @@ pageTest("Simulated time passes only while the run plays", async ({ page }) => {
   await passes(page, 1, stood);
 });
 
-pageTest("A step goes to the next event, and a step back undoes it", async ({ page }) => {
-  await leader(page);
-  await pause(page);
+pageTest("A step goes to the next event, and a step back undoes it", AFTER_ELECTION, async ({ page }) => {
   await step(page, "forward");
   const start = { at: await time(page), picture: await picture(page) };
   const times = [start.at];
@@ -42,19 +53,24 @@ pageTest("A step goes to the next event, and a step back undoes it", async ({ pa
   await standing(page);
 });
 
+/** Runs in the page, so that it counts ten frames however long the test is delayed. Returns microseconds. */
+async function simulatedInTenFrames() {
+  const now = () => Number(document.querySelector("[data-clock]").dataset.timeUs);
+  const since = now();
+  for (let frames = 0; frames < 10; frames++) await new Promise(requestAnimationFrame);
+  return now() - since;
+}
+
 pageTest("The speed slider changes how fast simulated time passes", async ({ page }) => {
   await leader(page);
   const slider = page.getByRole("slider", { name: "Speed" });
   const words = [];
-  // The simulated time that passes in ten frames, at three speeds.
   const spans = [];
   for (const place of [0, 40, 80]) {
     await speed(page, place);
     words.push(await slider.getAttribute("aria-valuetext"));
     await frame(page);
-    const since = await time(page);
-    for (let frames = 0; frames < 10; frames++) await frame(page);
-    spans.push((await time(page)) - since);
+    spans.push(await page.evaluate(simulatedInTenFrames));
   }
   assert.equal(words[0], "1/500");
   assert.equal(new Set(words).size, 3);
@@ -92,10 +108,9 @@ pageTest("The same seed gives the same run, and another seed gives another run",
 });
 
 pageTest("Start again goes back to the beginning", async ({ page }) => {
-  await speed(page, 60);
-  await leader(page);
+  await page.getByRole("button", { name: "Ten seconds on" }).click();
+  await passes(page, 10_000, 0);
   const late = await time(page);
-  await speed(page, 20);
   await restart(page);
   await eventually(page, "the clock is early again", (late) => {
     return Number(document.querySelector("[data-clock]").dataset.timeUs) < late;

@@ -2,13 +2,16 @@
 
 import assert from "node:assert/strict";
 
-import { choose, standing } from "./cluster.mjs";
+import { choose, frame, passes, standing, time } from "./cluster.mjs";
 import { accessibilityFindings, eventually, pageTest } from "./harness.mjs";
 
 /** The card of a question. */
 const card = (page) => page.locator(".lesson");
 
-const press = (page, name) => card(page).getByRole("button", { name, exact: true }).click();
+async function press(page, name) {
+  await card(page).getByRole("button", { name, exact: true }).click();
+  await frame(page);
+}
 
 const says = (page, text) => card(page).getByText(text).first().waitFor();
 
@@ -34,8 +37,9 @@ pageTest("A wrong answer in practice is shown on the stage", { fragment: "#pract
   await press(page, "That is my answer");
   await says(page, "The right answer is:");
   assert.deepEqual(await accessibilityFindings(page), []);
+  const asked = await time(page);
   await card(page).getByRole("button", { name: "Show it" }).first().click();
-  await page.getByRole("button", { name: "Pause", exact: true }).waitFor();
+  await passes(page, 1, asked);
   await standing(page);
   await press(page, "Next question");
   await eventually(page, "another question", () => location.hash === "#practice=4");

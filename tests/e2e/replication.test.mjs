@@ -2,7 +2,21 @@
 
 import assert from "node:assert/strict";
 
-import { NODES, assertSafe, frame, holds, leader, log, nodes, pause, play, send, speed, step } from "./cluster.mjs";
+import {
+  AFTER_ELECTION,
+  NODES,
+  assertSafe,
+  frame,
+  holds,
+  leader,
+  log,
+  nodes,
+  pause,
+  play,
+  send,
+  speed,
+  step,
+} from "./cluster.mjs";
 import { eventually, pageTest } from "./harness.mjs";
 
 /** Steps through the run, one event at a time, until `shows` returns true in the page. */
@@ -14,9 +28,8 @@ async function stepUntil(page, what, shows, argument) {
   assert.fail(`400 steps did not show that ${what}`);
 }
 
-pageTest("SET city Oslo is appended, committed and applied everywhere", async ({ page }) => {
+pageTest("SET city Oslo is appended, committed and applied everywhere", AFTER_ELECTION, async ({ page }) => {
   const { name } = await leader(page);
-  await pause(page);
   await send(page, "Set", { key: "city", value: "Oslo" });
 
   const stands = ({ name, states }) =>

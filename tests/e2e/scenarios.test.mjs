@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { readFile, readdir } from "node:fs/promises";
 import { fileURLToPath } from "node:url";
 
-import { assertSafe, passes, speed, standing, time } from "./cluster.mjs";
+import { assertSafe, chooseScenario, passes, play, speed, standing, time } from "./cluster.mjs";
 import { eventually, pageTest } from "./harness.mjs";
 
 const FOLDER = fileURLToPath(new URL("../../scenarios/", import.meta.url));
@@ -18,7 +18,7 @@ async function scenarios() {
 const breaksLaw = ({ expect = [] }) => expect.some(({ violations = [] }) => violations.length > 0);
 
 async function open(page, { name, nodes }) {
-  await page.getByRole("combobox", { name: "Scenario" }).selectOption({ label: name });
+  await chooseScenario(page, { label: name });
   await eventually(page, `${name} shows its ${nodes} nodes`, (nodes) => {
     return document.querySelectorAll("[data-node]").length === nodes;
   }, nodes);
@@ -50,8 +50,7 @@ pageTest("If a scenario breaks a law, the checks turn red and pause the run", as
     await speed(page, 80);
     // The run first pauses at the key moment before the violation.
     await page.locator('.notice[data-tone="moment"]').waitFor();
-    // The run may reach the violation before the test sees it play.
-    await page.getByRole("button", { name: "Play", exact: true }).click();
+    await play(page);
     await eventually(page, `${scenario.name} breaks a law`, () => {
       return Number(document.querySelector("[data-checks]").dataset.violations) > 0;
     });

@@ -4,20 +4,14 @@
 import assert from "node:assert/strict";
 import { readFile } from "node:fs/promises";
 
-import { choose, frame, leader, passes, play, speed, standing, time } from "./cluster.mjs";
-import { accessibilityFindings, eventually, pageTest } from "./harness.mjs";
+import { choose, chooseScenario, frame, leader, passes, pause, play, speed, standing, time } from "./cluster.mjs";
+import { accessibilityFindings, eventually, focusReaches, pageTest } from "./harness.mjs";
 
 /** Returns the state of all nodes, from their attributes on the stage. */
 function nodes(page) {
   return page
     .locator("[data-node]")
     .evaluateAll((all) => all.map(({ dataset: { node, role, term, commit, lastIndex } }) => [node, role, term, commit, lastIndex]));
-}
-
-async function pause(page) {
-  const button = page.getByRole("button", { name: "Pause", exact: true });
-  if (await button.isVisible()) await button.click();
-  await standing(page);
 }
 
 async function openShare(page) {
@@ -114,7 +108,7 @@ pageTest("A link that is opened in the same page replaces the run", async ({ pag
   await someRun(page);
   const link = await linkOf(page);
   const at = await time(page);
-  await page.getByRole("combobox", { name: "Scenario" }).selectOption({ index: 2 });
+  await chooseScenario(page, { index: 2 });
   await page.evaluate((hash) => (location.hash = hash), new URL(link).hash);
   await page.getByText("Opened from a link").waitFor();
   assert.equal(await time(page), at);
@@ -128,15 +122,15 @@ pageTest("A saved run opens as the same run", async ({ page }) => {
   const file = await saved(page, "Scenario");
   assert.equal(file.name, "five-nodes-and-a-client.json");
   assert.equal(JSON.parse(file.text).steps[0].do, "crash");
-  await page.getByRole("combobox", { name: "Scenario" }).selectOption({ index: 2 });
+  await chooseScenario(page, { index: 2 });
   const dialog = await openScenarios(page);
   await dialog.locator("input[type=file]").setInputFiles({ name: "run.json", mimeType: "application/json", buffer: file.text });
   await page.getByText("Opened run.json.").waitFor();
-  await speed(page, 80);
-  await passes(page, 0, before[0]);
-  await pause(page);
-  // Step back to the saved moment.
-  for (let tries = 0; (await time(page)) > before[0] && tries < 3_000; tries++) await page.keyboard.press("ArrowLeft");
+  const clock = page.getByRole("textbox", { name: "Go to this time" });
+  await clock.fill(`${Math.floor(before[0] / 1_000)} ms`);
+  await clock.press("Enter");
+  await frame(page);
+  await standing(page);
   const roles = (list) => list.map(([node, role, term]) => [node, role, term]);
   assert.deepEqual(roles(await nodes(page)), roles(before[1]));
 });
@@ -174,7 +168,7 @@ pageTest("The script can be edited by keyboard alone; after an error, the text i
   await page.keyboard.press("Enter");
   await dialog.getByRole("alert").getByText("nodes: expected a whole number from 1 to 9, found the number 50").waitFor();
   assert.equal(await script.inputValue(), wrong);
-  assert.equal(await script.evaluate((field) => field === document.activeElement), true);
+  await focusReaches(page, "#script");
   await script.fill(text.replace('"nodes": 5', '"nodes": 4').replace('"loss": 0.0', '"loss": 0.25'));
   await dialog.getByRole("button", { name: "Run this script" }).click();
   await dialog.waitFor({ state: "hidden" });

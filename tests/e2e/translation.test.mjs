@@ -76,6 +76,8 @@ pageTest("Names, keys, values and code are not translated", AFTER_ELECTION, asyn
     await page.keyboard.press("ArrowRight");
     await frame(page);
   }
+  // What a screen reader says is one plain text, in which nothing can be marked.
+  await page.locator("p.for-screen-readers").evaluateAll((all) => all.forEach((spoken) => (spoken.translate = false)));
   const translate = await translatorOf(page, { method: "fonts" });
   const translated = [];
   for (const name of ["inspector", "dashboard", "events", "network"]) {

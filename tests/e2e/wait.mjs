@@ -12,6 +12,11 @@ export async function eventually(page, what, probe, argument) {
   }
 }
 
+/** Waits until the element that has the focus matches the selector. The page moves the focus after it has drawn. */
+export function focusReaches(page, selector) {
+  return eventually(page, `${selector} has the focus`, (selector) => document.activeElement.matches(selector), selector);
+}
+
 /** Like `eventually`, for an asynchronous `probe`. `eventually` would take its promise for a true value. */
 export async function eventuallyTold(page, what, probe) {
   const until = Date.now() + PATIENCE_MS;

@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 
-import { choose, frame, leader, pause, send, step } from "./cluster.mjs";
+import { AFTER_COMMIT, AFTER_ELECTION, choose, frame, leader, pause, select, send, step } from "./cluster.mjs";
 import { accessibilityFindings, eventually, pageTest } from "./harness.mjs";
 
 const PHONE = { viewport: { width: 390, height: 844 }, hasTouch: true, isMobile: true };
@@ -34,9 +34,8 @@ async function press(page, key) {
   return { before, after: await event(page) };
 }
 
-pageTest("Keys lead from a leader back to the timeout that started its election, and forward again", async ({ page }) => {
+pageTest("Keys lead from a leader back to the timeout that started its election, and forward again", AFTER_ELECTION, async ({ page }) => {
   const { name } = await leader(page);
-  await pause(page);
   await page.keyboard.press(name.at(-1));
   await eventually(page, "the leader is told of", () => /Why is node-\d the leader|not committed yet/.test(document.querySelector(".why b")?.textContent));
   await page.keyboard.press("Escape");
@@ -68,7 +67,7 @@ pageTest("A node's field leads to the event that changed it, and the causes of t
   await send(page, "Set", { key: "why", value: "not" });
   await eventually(page, "it is applied everywhere", () => document.querySelectorAll('[data-kv$=":why"]').length === 5);
   await pause(page);
-  await page.locator(`[data-node="${name}"]`).click();
+  await select(page, name);
   await page.keyboard.press("Escape");
   await inspector(page).getByRole("button", { name: "commit_index" }).click();
   await tells(page, `${name} commits`);
@@ -85,9 +84,8 @@ pageTest("A node's field leads to the event that changed it, and the causes of t
   await eventually(page, "what is lit up goes with the selection", () => !document.querySelector("[data-cause]"));
 });
 
-pageTest("The inspector says why a message was lost, and what cut its link", async ({ page }) => {
+pageTest("The inspector says why a message was lost, and what cut its link", AFTER_ELECTION, async ({ page }) => {
   const { name } = await leader(page);
-  await pause(page);
   await choose(page, name, "Isolate");
   const lost = page.locator('[data-message][data-motion="lost"]');
   while ((await lost.count()) === 0) await step(page, "forward");
@@ -106,7 +104,7 @@ pageTest("The inspector says which nodes the vote requests of an isolated node d
     return document.querySelector(`[data-node="${name}"]`).dataset.role === "pre-candidate";
   }, name);
   await pause(page);
-  await page.locator(`[data-node="${name}"]`).click();
+  await select(page, name);
   await page.keyboard.press("Escape");
   await page.locator(`[data-node="${name}"]`).click();
   const question = inspector(page).locator("summary").filter({ hasText: `Why does ${name} not stand for election` });
@@ -115,9 +113,7 @@ pageTest("The inspector says which nodes the vote requests of an isolated node d
   while (!(await lost.isVisible())) await step(page, "forward");
 });
 
-pageTest("On a phone, a tap on a cause selects its event", PHONE, async ({ page }) => {
-  await leader(page);
-  await pause(page);
+pageTest("On a phone, a tap on a cause selects its event", { ...PHONE, ...AFTER_ELECTION }, async ({ page }) => {
   await page.getByRole("tab", { name: "Events" }).tap();
   await page.getByRole("button", { name: /becomes the leader of term/ }).first().tap();
   const chain = page.getByRole("region", { name: "How it came about" });
@@ -155,13 +151,12 @@ pageTest("An overlay shows which nodes could win an election, and stays on after
   await page.locator("[data-could-win]").first().waitFor();
 });
 
-pageTest("Keys switch on the overlays for safe entries and for entries that a crash would lose", async ({ page }) => {
+pageTest("Keys switch on the overlays for safe entries and for entries that a crash would lose", AFTER_COMMIT, async ({ page }) => {
   const { name } = await leader(page);
   await page.keyboard.press("f");
   await page.keyboard.press("x");
   await page.locator('[data-log][data-safe="yes"]').first().waitFor();
   assert.equal(await page.locator("[data-node][data-would-lose]").count(), 5);
-  await pause(page);
   await send(page, "Set", { key: "k", value: "v" });
   const entry = page.locator(`[data-log^="${name}:"]`).filter({ hasText: "k=v" });
   while ((await entry.count()) === 0) await step(page, "forward");
