@@ -29,4 +29,3 @@ pub mod trace;
 
 mod hash;
 mod json;
-mod long_map;

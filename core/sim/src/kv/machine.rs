@@ -3,13 +3,13 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use mini_raft_map::SharedMap;
 use mini_raft_protocol::Bytes;
 use mini_raft_protocol::time::Micros;
 
 use super::codec::{CommandReader, DecodeError, Encoder};
 use super::command::{ClientId, KvCommand, Op, Outcome, Stamp, appended};
 use crate::hash::FieldHasher;
-use crate::long_map::LongMap;
 
 /// The keys, values and sessions after a prefix of the log.
 ///
@@ -17,7 +17,7 @@ use crate::long_map::LongMap;
 /// sessions.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct KvMachine {
-    values: LongMap<Arc<str>, Arc<str>>,
+    values: SharedMap<Arc<str>, Arc<str>>,
     sessions: Arc<BTreeMap<ClientId, Session>>,
     /// The time of the log: the greatest time of all stamps. It stays 0 if sessions are kept forever.
     time: Micros,
@@ -88,7 +88,7 @@ impl KvMachine {
 
     /// Returns all keys and their values, in the order of the keys.
     pub fn iter(&self) -> impl Iterator<Item = (&Arc<str>, &Arc<str>)> {
-        self.values.iter().map(|(key, value)| (key, value))
+        self.values.iter()
     }
 
     /// Returns the number of keys.
@@ -98,7 +98,7 @@ impl KvMachine {
 
     /// Returns `true` if there are no keys.
     pub fn is_empty(&self) -> bool {
-        self.values.first().is_none()
+        self.values.is_empty()
     }
 
     /// Returns a hash of all keys and values, without the sessions. The machine keeps it up to date, so this call is
@@ -151,7 +151,7 @@ impl KvMachine {
     /// Returns an error if the bytes are not a valid snapshot.
     pub fn restore(snapshot: &[u8]) -> Result<KvMachine, DecodeError> {
         let mut reader = CommandReader::new(snapshot)?;
-        let mut values: LongMap<Arc<str>, _> = LongMap::default();
+        let mut values: SharedMap<Arc<str>, _> = SharedMap::default();
         for _ in 0..reader.number()? {
             let key = reader.text()?;
             comes_after(values.last().map(|(last, _)| last), &key)?;

@@ -1,10 +1,10 @@
 //! The agenda: what a world will do, ordered by time. Items of the same moment keep the order in which they were added.
 
+use mini_raft_map::{Key, SharedMap};
 use mini_raft_protocol::NodeId;
 use mini_raft_protocol::time::Micros;
 
 use super::client::ClientPlace;
-use crate::long_map::LongMap;
 
 /// What a world does when an item of its agenda is due.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -28,6 +28,12 @@ pub(super) struct AgendaSlot {
     order: u64,
 }
 
+impl Key for AgendaSlot {
+    type Prefix = ();
+
+    fn prefix(&self) {}
+}
+
 impl AgendaSlot {
     /// When the item is due.
     pub(super) fn at(self) -> Micros {
@@ -38,7 +44,7 @@ impl AgendaSlot {
 /// The agenda of a world. The order of items is total, so a run is deterministic.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Agenda {
-    items: LongMap<AgendaSlot, AgendaItem>,
+    items: SharedMap<AgendaSlot, AgendaItem>,
     next_order: u64,
 }
 

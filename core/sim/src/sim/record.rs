@@ -1,9 +1,9 @@
 //! A record of what happened to real nodes, event by event. A [`World`](super::World) can replay it.
 
+use mini_raft_map::SharedMap;
 use mini_raft_protocol::time::Micros;
 
 use super::event::{Event, EventKind};
-use crate::long_map::LongMap;
 
 /// A list of events in order. It can grow while a world replays it.
 ///
@@ -12,9 +12,9 @@ use crate::long_map::LongMap;
 pub struct Record {
     nodes: u32,
     /// The events by their numbers, which have no gaps.
-    events: LongMap<u64, Event>,
+    events: SharedMap<u64, Event>,
     /// When messages arrived, by their ids.
-    arrivals: LongMap<u64, Micros>,
+    arrivals: SharedMap<u64, Micros>,
     next: u64,
     until: Micros,
 }
@@ -22,7 +22,7 @@ pub struct Record {
 impl Record {
     /// An empty record of this many nodes.
     pub fn new(nodes: u32) -> Record {
-        let (events, arrivals) = (LongMap::default(), LongMap::default());
+        let (events, arrivals) = (SharedMap::default(), SharedMap::default());
         Record { nodes, events, arrivals, next: 0, until: Micros::ZERO }
     }
 

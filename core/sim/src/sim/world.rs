@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use mini_raft_map::SharedMap;
 use mini_raft_protocol::rng::Rng;
 use mini_raft_protocol::time::Micros;
 use mini_raft_protocol::{EntryId, Node, NodeId, Output, RoleName, Switchable, Term};
@@ -16,7 +17,6 @@ use super::network::{Flight, Network};
 use super::setup::Setup;
 use super::streams::{self, StreamPurpose};
 use super::undergo::Playback;
-use crate::long_map::LongMap;
 
 /// A deterministic world: the same setup, with the same commands at the same moments, produces the same events.
 ///
@@ -28,7 +28,7 @@ pub struct World {
     pub(super) agenda: Agenda,
     pub(super) machines: Vec<Machine>,
     pub(super) network: Network,
-    pub(super) flights: LongMap<u64, Flight>,
+    pub(super) flights: SharedMap<u64, Flight>,
     pub(super) next_message: u64,
     /// What commands will do to messages that are not sent yet.
     pub(super) orders: Vec<Order>,
@@ -63,7 +63,7 @@ impl World {
             agenda: Agenda::default(),
             machines: ids.map(|id| Machine::new(setup, id)).collect(),
             network: Network::new(setup.seed, setup.nodes, &setup.network),
-            flights: LongMap::default(),
+            flights: SharedMap::default(),
             next_message: 0,
             orders: Vec::new(),
             clients: Vec::new(),

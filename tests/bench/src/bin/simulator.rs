@@ -5,11 +5,6 @@
 //! simulator rate N     N simulated seconds of the opening scenario: events a second, alone, for the script
 //! ```
 
-// The core keeps this map to itself.
-#[allow(dead_code)]
-#[path = "../../../../core/sim/src/long_map.rs"]
-mod long_map;
-
 use std::collections::BTreeMap;
 use std::hint::black_box;
 use std::sync::Arc;
@@ -24,8 +19,6 @@ use mini_raft_core::time::Micros;
 use mini_raft_core::timeline::Timeline;
 use mini_raft_map::SharedMap;
 use peak_alloc::PeakAlloc;
-
-use crate::long_map::LongMap;
 
 #[global_allocator]
 static ALLOCATOR: PeakAlloc = PeakAlloc;
@@ -137,16 +130,15 @@ fn checkpoint_us(run: &Run) -> f64 {
     start.elapsed().as_secs_f64() * 1e6 / f64::from(CHECKPOINTS)
 }
 
-/// What the maps of the core and of the server gain over that of the standard library, when a copy is made after every few changes.
+/// What `SharedMap` gains over the map of the standard library, when a copy is made after every few changes.
 fn maps() {
-    println!("{:>12}  {:>14}  {:>14}  {:>14}", "keys", "LongMap, µs", "SharedMap, µs", "BTreeMap, µs");
+    println!("{:>12}  {:>14}  {:>14}", "keys", "SharedMap, µs", "BTreeMap, µs");
     for keys in [10, 1_000, 100_000] {
-        let own = checkpointed_us(keys, |map: &mut LongMap<_, _>, key, value| map.insert(key, value));
         let shared =
             checkpointed_us(keys, |map: &mut SharedMap<_, _>, key, value| drop(map.insert(key, value)));
         let standard =
             checkpointed_us(keys, |map: &mut BTreeMap<_, _>, key, value| drop(map.insert(key, value)));
-        println!("{keys:>12}  {own:>14.1}  {shared:>14.1}  {standard:>14.1}");
+        println!("{keys:>12}  {shared:>14.1}  {standard:>14.1}");
     }
 }
 
