@@ -69,6 +69,7 @@ impl LiveMerger {
         let now = Instant::now();
         // If there is no such moment, the machine has not run for that long, and no reader can have missed so much.
         let zero = now.checked_sub(LOOKS_BACK).unwrap_or(now);
+        #[expect(clippy::disallowed_methods, reason = "a recording tells its reader when it began")]
         let wall = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default();
         let began_ms = wall.saturating_sub(now - zero).as_millis() as u64;
         let named: Vec<serde_json::Value> =
