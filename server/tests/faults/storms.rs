@@ -8,6 +8,7 @@ use mini_raft_core::kv::{Op, Outcome};
 use mini_raft_core::sim::event::ClientError;
 use mini_raft_harness::chaos::history::{HistoryRecorder, RecordedOperation};
 use mini_raft_harness::chaos::{ChaosFaultKind, ChaosPlan, ChaosReport, run};
+use mini_raft_tests::client_history::apply;
 use porcupine_rs::{CheckResult, Model};
 
 use super::harness::TestCluster;
@@ -74,16 +75,8 @@ impl Model for OneKey {
     }
 
     fn step(state: &Self::State, (op, seen): &Self::Op) -> (bool, Self::State) {
-        let (after, outcome) = match op {
-            Op::Get { .. } => (state.clone(), Outcome::Value(state.clone())),
-            Op::Set { value, .. } => (Some(value.clone()), Outcome::Done),
-            Op::Delete { .. } => (None, Outcome::Done),
-            Op::Cas { expected, value, .. } if state == expected => {
-                (Some(value.clone()), Outcome::Swapped(true))
-            }
-            Op::Cas { .. } => (state.clone(), Outcome::Swapped(false)),
-            Op::Append { .. } => panic!("no client appends"),
-        };
+        let mut after = state.clone();
+        let outcome = apply(&mut after, op);
         (seen.as_ref().is_none_or(|seen| *seen == outcome), after)
     }
 }
