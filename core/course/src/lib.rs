@@ -1,11 +1,12 @@
 //! A course on Raft, as far as it needs no page.
 //!
 //! - [`lesson`]: lessons, their tasks and their questions.
-//! - [`syllabus`]: the order of the lessons and the questions.
+//! - [`syllabus`]: the order of the lessons and the questions, and endless random ones.
 //! - [`attempt`]: a student's way through one lesson. This is where a task is judged.
 //! - [`progress`]: what a student has answered and solved, as it is stored.
 //! - [`authoring`]: makes a lesson of a run.
 //! - [`counterexample`]: for each rule of Raft, a run that goes wrong without it.
+//! - [`what_if`]: who could win an election, and which entries are safe.
 //! - [`odds`]: how a run may go on from a moment, and how likely each outcome is.
 
 pub mod attempt;
@@ -13,5 +14,7 @@ pub mod authoring;
 pub mod counterexample;
 pub mod lesson;
 pub mod odds;
+mod practice;
 pub mod progress;
 pub mod syllabus;
+pub mod what_if;

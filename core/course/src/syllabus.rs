@@ -5,6 +5,7 @@ use std::cell::OnceCell;
 use serde::{Deserialize, Serialize};
 
 use crate::lesson::{self, Lesson, Sheet};
+use crate::practice;
 use crate::progress::{LessonProgress, Progress};
 
 /// Number of new random questions after which one that was answered wrong comes again.
@@ -111,14 +112,15 @@ impl Syllabus {
         }
     }
 
-    /// The lesson or the question of the course; `None` for all other units.
-    pub fn lesson(&self, unit: Unit) -> Option<&Lesson> {
+    /// The lesson or the question; `None` if the course does not have it.
+    pub fn lesson(&self, unit: Unit) -> Option<Lesson> {
         match unit {
-            Unit::Lesson(position) => self.lessons().get(position).map(|(_, lesson)| lesson),
+            Unit::Lesson(position) => self.lessons().get(position).map(|(_, lesson)| lesson.clone()),
             Unit::Question { sheet, question } => {
-                self.questions(sheet).get(question).map(|(_, lesson)| lesson)
+                self.questions(sheet).get(question).map(|(_, lesson)| lesson.clone())
             }
-            Unit::Practice(_) | Unit::Own => None,
+            Unit::Practice(number) => Some(practice::question(number)),
+            Unit::Own => None,
         }
     }
 

@@ -2,8 +2,7 @@
 
 use mini_raft_core::raft::{Node, RoleName, Rule, Switchable, Term};
 use mini_raft_core::sim::{Machine, Status, World};
-
-use super::what_if::ballot::{Ballot, Eligibility, ballot};
+use mini_raft_course::what_if::ballot::{Ballot, Eligibility, ballot};
 
 /// Returns the ballot of the node that is most likely to be elected. `None` if no node can stand for election.
 pub fn best_ballot(world: &World) -> Option<Ballot> {

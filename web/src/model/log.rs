@@ -3,8 +3,9 @@
 use std::ops::Range;
 use std::sync::Arc;
 
-use mini_raft_core::raft::{EntryId, Index, Log, Node, Payload, Switchable};
-use mini_raft_core::sim::{Machine, World};
+use mini_raft_core::raft::{Index, Log, Payload};
+use mini_raft_core::sim::World;
+use mini_raft_course::what_if::logs::{committed_up_to, log_of};
 
 use super::stage::{MemberKind, member};
 use crate::text;
@@ -126,31 +127,6 @@ pub fn log_rows(world: &World, range: Range<u64>) -> Vec<LogRow> {
     world.machines().iter().map(row).collect()
 }
 
-/// Returns whether this entry is committed. Some node must know of the commit, or have known of it before it crashed.
-pub(crate) fn is_committed(world: &World, id: EntryId) -> bool {
-    let last = world.committed();
-    let is_before_the_last = |log: &Log| log.holds(last) && log.holds(id);
-    running(world).any(|node| node.commit_index() >= id.index && node.log().holds(id))
-        || (last.index >= id.index && world.machines().iter().map(log_of).any(is_before_the_last))
-}
-
-/// Returns the last committed entry of this log. Some node must know of the commit, or have known of it before it
-/// crashed.
-pub(crate) fn committed_up_to(world: &World, log: &Log) -> Index {
-    let known = world.committed().index;
-    let (first, last) = (log.snapshot_id().index.0, log.last().index.min(known).0);
-    let is_committed = |index: &Index| {
-        log.term_at(*index).is_some_and(|term| is_committed(world, EntryId { term, index: *index }))
-    };
-    // Only the last entries can be uncommitted, from a leader that had no quorum. So the search is short.
-    (first..=last).rev().map(Index).find(is_committed).unwrap_or(Index::ZERO)
-}
-
-/// The nodes that are not down.
-pub(crate) fn running(world: &World) -> impl Iterator<Item = &Node<Switchable>> {
-    world.machines().iter().filter_map(Machine::node)
-}
-
 /// Returns the entries of a log in this range. `labels` has the last label of each column: most logs have the same
 /// entry there, and can share it.
 fn cells<'a>(
@@ -171,9 +147,4 @@ fn cells<'a>(
             LogCell { index: entry.index.0, term: entry.term.0, label }
         })
         .collect()
-}
-
-/// Returns the log in memory, or the log on disk if the machine has crashed.
-pub(crate) fn log_of(machine: &Machine) -> &Log {
-    machine.node().map_or_else(|| machine.disk().log(), |node| node.log())
 }

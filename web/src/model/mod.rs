@@ -18,7 +18,6 @@ pub mod log;
 pub mod menu;
 pub mod messages_in_flight;
 pub mod past_events;
-pub mod practice;
 pub mod related_events;
 pub mod run_source;
 pub mod speed;

@@ -1,17 +1,15 @@
 //! The overlays of *What if …*: which nodes could win an election now, which entries are safe whatever fails, and what
 //! each node would lose in a crash. All are pure functions of the present state of a world.
 
-pub mod ballot;
 pub mod crash;
 pub mod rival;
-pub mod safety;
 pub mod strings;
 
 use mini_raft_core::sim::World;
+use mini_raft_course::what_if::ballot::{Eligibility, ballot};
+use mini_raft_course::what_if::safety::safe_up_to;
 
-use self::ballot::{Eligibility, ballot};
 use self::crash::crash_loss;
-use self::safety::safe_up_to;
 
 /// The choice of the overlays that are shown.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]

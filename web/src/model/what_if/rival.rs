@@ -2,9 +2,9 @@
 
 use mini_raft_core::raft::{EntryId, NodeId};
 use mini_raft_core::sim::{Machine, World};
+use mini_raft_course::what_if::logs::{log_of, running};
 
 use crate::model::election::has_lost_disk;
-use crate::model::log::{log_of, running};
 
 /// A node that lacks an entry and could still be elected, if all nodes ran and reached each other.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -1,8 +1,8 @@
 //! The texts of *What if …*: who could win an election, which entries are safe, what a crash would lose.
 
 use mini_raft_core::raft::{Node, NodeId, Switchable};
+use mini_raft_course::what_if::ballot::{Ballot, Eligibility, LikelyVote};
 
-use super::ballot::{Ballot, Eligibility, LikelyVote};
 use super::crash::CrashLoss;
 use super::rival::Rival;
 use super::{Chance, Overlay};

@@ -7,8 +7,8 @@ use mini_raft_core::sim::command::MessageFilter;
 use mini_raft_core::sim::{Command, Setup, Target};
 use mini_raft_core::time::Micros;
 use mini_raft_core::timeline::Timeline;
+use mini_raft_course::what_if::ballot::{Ballot, LikelyVote};
 
-use super::ballot::{Ballot, LikelyVote};
 use super::crash::CrashLoss;
 use super::*;
 use crate::model::test_run::{TestRun, other_than};

@@ -5,9 +5,10 @@ use std::sync::Arc;
 use mini_raft_core::check::Checks;
 use mini_raft_core::raft::{Index, Log, NodeId};
 use mini_raft_core::sim::{Machine, Status, World};
+use mini_raft_course::what_if::logs::log_of;
 
 use crate::model::all_keys;
-use crate::model::log::{LogRow, log_of, log_rows};
+use crate::model::log::{LogRow, log_rows};
 use crate::msg::Comparison;
 use crate::session::PageSession;
 use crate::text;

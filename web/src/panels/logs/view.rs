@@ -2,9 +2,10 @@
 
 use mini_raft_core::raft::{NodeId, RoleName};
 use mini_raft_core::sim::{Machine, World};
+use mini_raft_course::what_if::logs::log_of;
 
 use super::axis::{Axis, AxisStart, COLUMN_PX};
-use crate::model::log::{LogProgress, LogRow, log_of, log_rows};
+use crate::model::log::{LogProgress, LogRow, log_rows};
 use crate::msg::Selection;
 use crate::session::PageSession;
 
@@ -111,9 +112,10 @@ pub(super) fn entry_of(data_log: &str) -> Option<(u32, u64)> {
 mod tests {
     use mini_raft_core::raft::Index;
     use mini_raft_core::sim::{Command, Target};
+    use mini_raft_course::what_if::logs::running;
 
     use super::*;
-    use crate::model::log::{CellState, running};
+    use crate::model::log::CellState;
     use crate::model::test_run::TestRun;
 
     fn states(row: &LogRow) -> Vec<CellState> {

@@ -5,9 +5,9 @@ use mini_raft_core::raft::{Fact, NodeId, RoleName, VoteRefusal};
 use mini_raft_core::run::Run;
 use mini_raft_core::sim::{Command, EventKind, Machine, Status, World};
 use mini_raft_core::time::Micros;
+use mini_raft_course::what_if::ballot::ballot;
 
 use crate::model::election::{best_ballot, can_elect};
-use crate::model::what_if::ballot::ballot;
 use crate::model::what_if::strings;
 use crate::msg::{ClusterMsg, Msg};
 use crate::session::player::{NoticeView, Tone};

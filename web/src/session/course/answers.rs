@@ -4,10 +4,10 @@ use mini_raft_core::lesson::{Lesson, Mark, Question, RightAnswer};
 use mini_raft_core::raft::EntryId;
 use mini_raft_core::scenario::Step;
 use mini_raft_core::sim::World;
+use mini_raft_course::what_if::ballot::ballot;
+use mini_raft_course::what_if::safety::{is_durability_guaranteed, safe_up_to};
 
-use crate::model::what_if::ballot::ballot;
 use crate::model::what_if::rival::rival;
-use crate::model::what_if::safety::{is_durability_guaranteed, safe_up_to};
 use crate::model::what_if::strings;
 use crate::text::lesson as texts;
 

@@ -22,7 +22,6 @@ use super::outbox::{Download, Outbox};
 use super::player::Player;
 use super::run::ActiveRun;
 use crate::model::fragment::{LessonLink, lesson_link};
-use crate::model::practice;
 use crate::msg::{CourseMsg, Direction, Unit};
 
 /// The lessons, the student's progress in each, and the open one.
@@ -299,12 +298,10 @@ impl Course {
     /// Opens a lesson or a question. Returns false if it was open, so that its run exists, or if there is none.
     fn enter(&mut self, unit: Unit) -> bool {
         self.is_left = false;
-        let lesson = match unit {
-            _ if self.open.as_ref().is_some_and(|open| open.unit == unit) => None,
-            Unit::Practice(number) => Some(practice::question(number)),
-            _ => self.syllabus.lesson(unit).cloned(),
-        };
-        lesson.map(|lesson| self.replace_lesson(unit, lesson)).is_some()
+        if self.open.as_ref().is_some_and(|open| open.unit == unit) {
+            return false;
+        }
+        self.syllabus.lesson(unit).map(|lesson| self.replace_lesson(unit, lesson)).is_some()
     }
 
     /// Opens a lesson that somebody has made, from the beginning.

@@ -7,13 +7,13 @@ use mini_raft_core::raft::{Index, NodeId};
 use mini_raft_core::sim::{Command, Machine, World};
 use mini_raft_core::time::Micros;
 use mini_raft_core::timeline::{BranchId, Timeline};
+use mini_raft_course::what_if::logs::running;
 
 pub use self::worker_protocol::{FUTURES, Futures, simulate_futures};
 use self::worker_protocol::{read_output, request};
 use super::outbox::{Outbox, WorkerTask};
 use super::player::Player;
 use super::run::scenario_of;
-use crate::model::log::running;
 use crate::msg::{OddsMsg, Selection};
 use crate::text;
 

@@ -5,10 +5,10 @@ use mini_raft_core::raft::{
     AppendOutcome, Body, Clause, Entry, EntryId, Index, Message, Node, NodeId, Payload, Rule, Switchable,
 };
 use mini_raft_core::sim::{self, Machine, Status, World};
+use mini_raft_course::what_if::logs::{is_committed, log_of, running};
+use mini_raft_course::what_if::safety::is_durability_guaranteed;
 
 use super::{FieldView, InspectorView, Section, Why, what_if};
-use crate::model::log::{is_committed, log_of, running};
-use crate::model::what_if::safety::is_durability_guaranteed;
 use crate::text;
 
 const MAJORITY: Clause = Clause {

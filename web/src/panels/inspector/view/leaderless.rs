@@ -2,10 +2,10 @@
 
 use mini_raft_core::raft::{Clause, Fact, Node, NodeId, RoleName, Switchable, VoteRefusal};
 use mini_raft_core::sim::{Machine, Status, World};
+use mini_raft_course::what_if::ballot::Ballot;
 
 use super::{InspectorView, Why, campaign};
 use crate::model::election::{best_ballot, candidates, has_lost_disk};
-use crate::model::what_if::ballot::Ballot;
 use crate::text;
 
 const MAJORITY: Clause = Clause {

@@ -3,14 +3,14 @@
 
 use mini_raft_core::raft::{Clause, EntryId, Index, NodeId};
 use mini_raft_core::sim::{Machine, World};
+use mini_raft_course::what_if::ballot::ballot;
+use mini_raft_course::what_if::logs::log_of;
+use mini_raft_course::what_if::safety::safe_up_to;
 
 use super::Why;
 use super::event::STABLE;
-use crate::model::log::log_of;
-use crate::model::what_if::ballot::ballot;
 use crate::model::what_if::crash::crash_loss;
 use crate::model::what_if::rival::rival;
-use crate::model::what_if::safety::safe_up_to;
 use crate::model::what_if::strings;
 
 const UP_TO_DATE: Clause = Clause {

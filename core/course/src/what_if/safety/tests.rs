@@ -2,15 +2,15 @@
 
 use std::collections::BTreeMap;
 
-use mini_raft_core::kv::{ClientId, Op};
-use mini_raft_core::raft::Fact;
-use mini_raft_core::rng::Rng;
-use mini_raft_core::run::Run;
-use mini_raft_core::scenario::builtin;
-use mini_raft_core::sim::command::MessageFilter;
-use mini_raft_core::sim::{Command, Event, EventKind, Setup, Target};
-use mini_raft_core::swarm;
-use mini_raft_core::time::Micros;
+use mini_raft_protocol::Fact;
+use mini_raft_protocol::rng::Rng;
+use mini_raft_protocol::time::Micros;
+use mini_raft_sim::kv::{ClientId, Op};
+use mini_raft_sim::run::Run;
+use mini_raft_sim::scenario::builtin;
+use mini_raft_sim::sim::command::MessageFilter;
+use mini_raft_sim::sim::{Command, Event, EventKind, Setup, Target};
+use mini_raft_sim::swarm;
 
 use super::*;
 
@@ -186,7 +186,7 @@ fn is_lost(run: &Run, entry: EntryId, left: &[NodeId], crashes: bool) -> bool {
 fn unsafe_entries(world: &World) -> Vec<EntryId> {
     let mut found: Vec<EntryId> = Vec::new();
     for (machine, safe) in world.machines().iter().zip(safe_up_to(world)) {
-        let entries = log_of(machine).iter_from(safe.next()).map(mini_raft_core::raft::Entry::id);
+        let entries = log_of(machine).iter_from(safe.next()).map(mini_raft_protocol::Entry::id);
         for id in entries {
             if !found.contains(&id) {
                 found.push(id);

@@ -1,21 +1,21 @@
 //! Endless random questions: a random run stops at a moment about which the overlays of *What if …* have something to
 //! say, and the student must say it first.
 //!
-//! To find the answer, the page tries elections, other leaders and crashes in copies of the run. It asks a question
+//! To find the answer, this module tries elections, other leaders and crashes in copies of the run. It asks a question
 //! only if the overlays give the same answer, and if some of the possible marks are right and some are wrong.
 
-use mini_raft_core::kv::ClientId;
-use mini_raft_core::lesson::{Lesson, Mark, Prediction, Question, RightAnswer, StartingPoint};
-use mini_raft_core::raft::NodeId;
-use mini_raft_core::run::Run;
-use mini_raft_core::scenario::{Scenario, Step};
-use mini_raft_core::sim::{ClientSetup, Command, Machine, Mix, Setup, Target, World};
-use mini_raft_core::swarm;
-use mini_raft_core::time::Micros;
+use mini_raft_protocol::NodeId;
+use mini_raft_protocol::time::Micros;
+use mini_raft_sim::kv::ClientId;
+use mini_raft_sim::run::Run;
+use mini_raft_sim::scenario::{Scenario, Step};
+use mini_raft_sim::sim::{ClientSetup, Command, Machine, Mix, Setup, Target, World};
+use mini_raft_sim::swarm;
 
-use super::log::{log_of, running};
-use super::what_if::ballot::ballot;
-use super::what_if::safety::safe_up_to;
+use crate::lesson::{Lesson, Mark, Prediction, Question, RightAnswer, StartingPoint};
+use crate::what_if::ballot::ballot;
+use crate::what_if::logs::{log_of, running};
+use crate::what_if::safety::safe_up_to;
 
 /// The number of servers. All have room on the stage, and a majority is not obvious.
 const NODES: u32 = 5;
@@ -45,7 +45,7 @@ enum PracticeKind {
 }
 
 /// Returns the random question with this number: always the same.
-pub fn question(number: u64) -> Lesson {
+pub(crate) fn question(number: u64) -> Lesson {
     let kind = [PracticeKind::Elections, PracticeKind::Entries, PracticeKind::Crash][(number % 3) as usize];
     let first = number.wrapping_mul(RUNS);
     let mut seed = first;

@@ -5,11 +5,11 @@
 //! It is marked as a leadership transfer (thesis 3.10), because a voter would otherwise refuse it after hearing from a
 //! leader recently.
 
-use mini_raft_core::raft::{
+use mini_raft_protocol::{
     Body, Fact, Input, Message, Node, NodeId, RequestVote, RoleName, Rule, Rules, Switchable, Term,
     VoteRefusal,
 };
-use mini_raft_core::sim::{Machine, Status, World};
+use mini_raft_sim::sim::{Machine, Status, World};
 
 /// The result of a node's candidacy, if it requested votes now and nothing else changed.
 #[derive(Clone, Debug, PartialEq, Eq)]

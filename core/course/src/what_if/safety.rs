@@ -22,12 +22,12 @@
 //!
 //! The rule is cautious. In rare and intricate cases it misses a safe entry, but it never calls an unsafe entry safe.
 
-use mini_raft_core::raft::{
+use mini_raft_protocol::{
     Body, Configuration, EntryId, Index, Log, Message, Node, NodeId, RoleName, Switchable, Term,
 };
-use mini_raft_core::sim::{Machine, NetworkPayload, World};
+use mini_raft_sim::sim::{Machine, NetworkPayload, World};
 
-use crate::model::log::{committed_up_to, log_of, running};
+use super::logs::{committed_up_to, log_of, running};
 
 /// Returns the last safe index in the log of each node, by id. For a crashed node, this is the log on its disk.
 pub fn safe_up_to(world: &World) -> Vec<Index> {
@@ -50,7 +50,7 @@ pub fn is_durability_guaranteed(world: &World) -> bool {
 
 /// Returns, for each node, the last entry of its log that can be an anchor, or zero if there is none. This does not
 /// depend on which entries are known to be committed.
-pub fn proven_safe(world: &World) -> Vec<EntryId> {
+fn proven_safe(world: &World) -> Vec<EntryId> {
     let stock = SafetyInputs::take(world);
     world.machines().iter().map(|machine| stock.anchor_of(log_of(machine))).collect()
 }

@@ -1,0 +1,34 @@
+//! The logs of a world, and what is committed in them.
+
+use mini_raft_protocol::{EntryId, Index, Log, Node, Switchable};
+use mini_raft_sim::sim::{Machine, World};
+
+/// Returns the log in memory, or the log on disk if the machine has crashed.
+pub fn log_of(machine: &Machine) -> &Log {
+    machine.node().map_or_else(|| machine.disk().log(), |node| node.log())
+}
+
+/// The nodes that are not down.
+pub fn running(world: &World) -> impl Iterator<Item = &Node<Switchable>> {
+    world.machines().iter().filter_map(Machine::node)
+}
+
+/// Returns whether this entry is committed. Some node must know of the commit, or have known of it before it crashed.
+pub fn is_committed(world: &World, id: EntryId) -> bool {
+    let last = world.committed();
+    let is_before_the_last = |log: &Log| log.holds(last) && log.holds(id);
+    running(world).any(|node| node.commit_index() >= id.index && node.log().holds(id))
+        || (last.index >= id.index && world.machines().iter().map(log_of).any(is_before_the_last))
+}
+
+/// Returns the last committed entry of this log. Some node must know of the commit, or have known of it before it
+/// crashed.
+pub fn committed_up_to(world: &World, log: &Log) -> Index {
+    let known = world.committed().index;
+    let (first, last) = (log.snapshot_id().index.0, log.last().index.min(known).0);
+    let is_committed = |index: &Index| {
+        log.term_at(*index).is_some_and(|term| is_committed(world, EntryId { term, index: *index }))
+    };
+    // Only the last entries can be uncommitted, from a leader that had no quorum. So the search is short.
+    (first..=last).rev().map(Index).find(is_committed).unwrap_or(Index::ZERO)
+}
