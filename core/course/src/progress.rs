@@ -118,58 +118,6 @@ fn add_new<'a, T: Copy + PartialEq + 'a>(list: &mut Vec<T>, items: impl IntoIter
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::msg::Unit;
-    use crate::session::Course;
-
-    /// Opens a lesson in a tab that has just read the storage.
-    fn tab(storage: &str, unit: Unit) -> Course {
-        let mut course = Course::default();
-        assert_eq!(course.sync(storage), None, "reading changes nothing");
-        course.enter(unit);
-        course
-    }
-
-    /// Merges as the page does. Returns whether the tab has written.
-    fn sync(course: &mut Course, storage: &mut String) -> bool {
-        course.sync(storage).map(|merged| *storage = merged).is_some()
-    }
-
-    #[test]
-    fn a_second_tab_erases_nothing() {
-        let mut storage = String::new();
-        let (mut first, mut second) = (tab("", Unit::Lesson(0)), tab("", Unit::Lesson(1)));
-        first.note(|progress| progress.solved.push(0));
-        sync(&mut first, &mut storage);
-        second.go_to(1);
-        sync(&mut second, &mut storage);
-        assert_eq!(tab(&storage, Unit::Lesson(0)).progress().solved, [0]);
-        assert_eq!(tab(&storage, Unit::Lesson(1)).progress().at, 1);
-
-        // Two tabs that write at the same moment overwrite each other. Each then hears of the other's write.
-        let mut overwritten = storage.clone();
-        first.note(|progress| progress.solved.push(1));
-        sync(&mut first, &mut overwritten);
-        second.go_to(0);
-        sync(&mut second, &mut storage);
-        assert!(sync(&mut first, &mut storage) && !sync(&mut second, &mut storage));
-        assert_eq!(tab(&storage, Unit::Lesson(0)).progress().solved, [0, 1]);
-        assert_eq!(tab(&storage, Unit::Lesson(1)).progress().at, 0, "a step back is stored");
-    }
-
-    #[test]
-    fn two_tabs_with_one_lesson_share_the_answer_and_stay_at_their_steps() {
-        let mut storage = String::new();
-        let (mut first, mut second) = (tab("", Unit::Lesson(0)), tab("", Unit::Lesson(0)));
-        second.go_to(3);
-        sync(&mut second, &mut storage);
-        first.go_to(1);
-        first.answer(&["node-1".to_owned()]);
-        sync(&mut first, &mut storage);
-        assert!(!sync(&mut second, &mut storage) && !sync(&mut first, &mut storage), "the tabs come to rest");
-        assert_eq!((first.progress().at, second.progress().at), (1, 3));
-        assert_eq!(second.progress().said.as_deref(), Some("node-1"));
-        assert_eq!(second.open().map(|open| &open.right), first.open().map(|open| &open.right));
-    }
 
     #[test]
     fn a_missed_question_that_was_answered_right_does_not_come_back() {
@@ -185,21 +133,6 @@ mod tests {
         assert_eq!(stored, practised(5, &[5, 3]));
         stored.add_file(&practised(7, &[2, 7]));
         assert_eq!(stored, practised(7, &[5, 3, 7]));
-    }
-
-    #[test]
-    fn an_older_file_adds_to_newer_progress() {
-        let mut course = tab("", Unit::Lesson(0));
-        course.note(|progress| {
-            (progress.at, progress.solved, progress.said) = (4, vec![1], Some("new".to_owned()))
-        });
-        let file = r#"{"mini_raft_progress":1,"lessons":{
-            "01_first_leader":{"at":2,"said":"old","solved":[0]},"another":{"at":3}}}"#;
-        assert_eq!(course.merge_file(file), Some(Ok(())));
-        let LessonProgress { at, said, solved, .. } = course.progress();
-        assert_eq!((at, said.as_deref(), solved), (4, Some("new"), vec![1, 0]));
-        assert_eq!(course.progress_in("another").at, 3);
-        assert!(course.open().is_some());
     }
 
     #[test]

@@ -4,6 +4,8 @@
 pub(super) mod answers;
 mod author;
 mod open_lesson;
+#[cfg(test)]
+mod tests;
 
 use mini_raft_core::lesson::Lesson;
 use mini_raft_core::scenario::Mistakes;
