@@ -13,8 +13,8 @@ import { join, resolve } from "node:path";
 import { gzipSync } from "node:zlib";
 
 import { launchBrowser } from "../tests/e2e/browser.mjs";
-import { frame, leader, passes, pause, play, speed } from "../tests/e2e/cluster.mjs";
-import { DIST, serveSite } from "../tests/e2e/site.mjs";
+import { frame, leader, passes, pause, play, speed } from "../tests/e2e/page-actions.mjs";
+import { DIST, serveSite } from "../tests/e2e/static-server.mjs";
 import { watchFrames } from "./watch-frames.mjs";
 
 /** The simulated time that one press of the key G skips. */

@@ -9,8 +9,8 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 
 import { launchBrowser } from "../tests/e2e/browser.mjs";
-import { choose, frame, nodes, send, speed, step } from "../tests/e2e/cluster.mjs";
-import { serveSite } from "../tests/e2e/site.mjs";
+import { choose, frame, nodes, send, speed, step } from "../tests/e2e/page-actions.mjs";
+import { serveSite } from "../tests/e2e/static-server.mjs";
 
 const WIDE = { viewport: { width: 1440, height: 900 } };
 const PHONE = { viewport: { width: 390, height: 844 }, hasTouch: true, isMobile: true };

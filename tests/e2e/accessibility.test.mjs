@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 
-import { becomes, choose, leader, menu, pause, send, step } from "./cluster.mjs";
+import { becomes, choose, leader, menu, pause, send, step } from "./page-actions.mjs";
 import { accessibilityFindings, eventually, pageTest } from "./harness.mjs";
 
 const PHONE = { viewport: { width: 390, height: 844 }, hasTouch: true, isMobile: true };

@@ -5,9 +5,9 @@ import { readFile } from "node:fs/promises";
 import { test } from "node:test";
 import { pathToFileURL } from "node:url";
 
-import { AFTER_ELECTION, becomes, frame, leader, pause } from "./cluster.mjs";
+import { AFTER_ELECTION, becomes, frame, leader, pause } from "./page-actions.mjs";
 import { eventually, pageTest } from "./harness.mjs";
-import { DIST } from "./site.mjs";
+import { DIST } from "./static-server.mjs";
 
 /** A screen so low that the ring is out of view when its buttons are at the top. */
 const LOW_PHONE = { viewport: { width: 390, height: 480 }, hasTouch: true, isMobile: true };

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 
-import { AFTER_ELECTION, chooseScenario, frame, play, send, speed, standing, step, time } from "./cluster.mjs";
+import { AFTER_ELECTION, chooseScenario, frame, play, send, speed, paused, step, time } from "./page-actions.mjs";
 import { accessibilityFindings, eventually, pageTest } from "./harness.mjs";
 
 /** Opens the diagram of a run that has a leader, and returns it. */
@@ -80,7 +80,7 @@ pageTest("The diagram marks a stale lease read, and shows the value that it shou
   await play(page);
   await page.locator('.diagram-calls [data-look="broken"]').first().waitFor({ state: "attached" });
   // The violation has paused the run, and is selected.
-  await standing(page);
+  await paused(page);
   const told = page.locator(".diagram-told");
   await told.getByText('came to "old" and should have seen "new"').waitFor();
   await told.getByText("answered on a lease").waitFor();

@@ -22,7 +22,7 @@ import {
   send,
   speed,
   step,
-} from "./cluster.mjs";
+} from "./page-actions.mjs";
 import { eventually, pageTest } from "./harness.mjs";
 
 pageTest("A crashed leader is replaced in a later term, and catches up when it restarts", async ({ page }) => {

@@ -4,7 +4,7 @@
 
 import assert from "node:assert/strict";
 
-import { assertSafe, chooseScenario, frame, holds, leader, nodes, speed, standing, time } from "./cluster.mjs";
+import { assertSafe, chooseScenario, frame, holds, leader, nodes, speed, paused, time } from "./page-actions.mjs";
 import { eventually, pageTest } from "./harness.mjs";
 
 const SCENARIO = "Figure 8: a majority is not enough";
@@ -39,7 +39,7 @@ for (const { way, options, press } of WAYS) {
     await holds(page, "y", "term 3");
     await holds(page, "x", null);
     await press(page, button("Pause"));
-    await standing(page);
+    await paused(page);
 
     // Go back to the moment when node-0 leads term 4, with the list of the run's steps.
     await press(page, page.getByRole("tab", { name: "Events", exact: true }));
@@ -59,7 +59,7 @@ for (const { way, options, press } of WAYS) {
     await press(page, button("Play"));
     await holds(page, "x", "term 2");
     await press(page, button("Pause"));
-    await standing(page);
+    await paused(page);
     await assertSafe(page);
 
     // Compare the branch with the first run.
@@ -79,7 +79,7 @@ for (const { way, options, press } of WAYS) {
     const friend = await context.newPage();
     await friend.goto(link);
     await friend.getByText(`Opened from a link: ${SCENARIO}.`).waitFor();
-    await standing(friend);
+    await paused(friend);
     assert.equal(await time(friend), await time(page));
     assert.deepEqual(await nodes(friend), await nodes(page));
     await holds(friend, "x", "term 2");

@@ -38,11 +38,11 @@ import { createRequire } from "node:module";
 import { after, before, test } from "node:test";
 
 import { launchBrowser } from "./browser.mjs";
-import { frame } from "./cluster.mjs";
-import { serveSite } from "./site.mjs";
-import { PATIENCE_MS } from "./wait.mjs";
+import { frame } from "./page-actions.mjs";
+import { serveSite } from "./static-server.mjs";
+import { TIMEOUT_MS } from "./wait.mjs";
 
-export { eventually, eventuallyTold, focusReaches } from "./wait.mjs";
+export { eventually, eventuallyAsync, focusReaches } from "./wait.mjs";
 
 /** Minimum time between frames. At the full frame rate, a playing page keeps a processor busy, mostly with drawing. */
 const FRAME_MS = 40;
@@ -81,7 +81,7 @@ export function pageTest(name, options, body) {
     const newProfile = async () => {
       const context = await browser.newContext({ viewport: { width: 1440, height: 900 }, ...contextOptions });
       contexts.push(context);
-      context.setDefaultTimeout(PATIENCE_MS);
+      context.setDefaultTimeout(TIMEOUT_MS);
       watch(context, new URL(site.url).origin, complaints);
       await context.addInitScript((ms) => {
         addEventListener("TrunkApplicationStarted", () => (window.started = true));

@@ -12,9 +12,9 @@ import {
   menu,
   pause,
   playing,
-  standing,
+  paused,
   time,
-} from "./cluster.mjs";
+} from "./page-actions.mjs";
 import { eventually, focusReaches, pageTest } from "./harness.mjs";
 
 /** Presses `key` until the focused element matches the selector. */
@@ -139,7 +139,7 @@ pageTest("Messages can be selected, held, duplicated and dropped by keyboard", A
     await page.keyboard.press("d");
     await eventually(page, "another message is selected, or none", another, id);
   }
-  await standing(page);
+  await paused(page);
   await focusReaches(page, ".stage-svg");
 });
 
@@ -183,13 +183,13 @@ pageTest("A letter key works even if it follows a digit key in the same frame", 
   }
   await page.keyboard.press("Escape");
   await page.keyboard.press("Space");
-  await standing(page);
+  await paused(page);
 });
 
 pageTest("A presenter's remote plays, pauses and steps", async ({ page }) => {
   await leader(page);
   await page.keyboard.press(".");
-  await standing(page);
+  await paused(page);
   const stood = await time(page);
   await page.keyboard.press("PageDown");
   await page.keyboard.press("PageDown");
@@ -203,7 +203,7 @@ pageTest("A presenter's remote plays, pauses and steps", async ({ page }) => {
   await page.keyboard.press(".");
   await playing(page);
   await page.keyboard.press("Space");
-  await standing(page);
+  await paused(page);
 });
 
 pageTest("The help opens with ?, shows the keys, and closes with Escape", async ({ page }) => {
@@ -249,6 +249,6 @@ pageTest("The scenario menu replaces the run only after it is opened and a scena
   const next = await menu.locator("option").nth(1).getAttribute("value");
   await eventually(page, "the next one is chosen", (next) => document.querySelector(".scenario").value === next, next);
   await page.keyboard.press("PageDown");
-  await standing(page);
+  await paused(page);
   assert.equal(await menu.inputValue(), next);
 });

@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 
-import { frame, leader, pause, standing, time } from "./cluster.mjs";
+import { frame, leader, pause, paused, time } from "./page-actions.mjs";
 import { accessibilityFindings, eventually, pageTest } from "./harness.mjs";
 
 /** Waits until the logs have this many columns, all of them in view. */
@@ -24,7 +24,7 @@ for (const [name, at, columns, viewport] of [
   const fragment = `#s=${name}&t=${at}&projector`;
   pageTest(`A link for a projector opens with the complete logs in view: ${name}, ${viewport.width} pixels`, { viewport, fragment }, async ({ page }) => {
     await page.getByRole("tablist").waitFor({ state: "hidden" });
-    await standing(page);
+    await paused(page);
     assert.equal(await time(page), at);
     await logsAreSeen(page, columns);
     assert.deepEqual(await accessibilityFindings(page), []);
@@ -90,7 +90,7 @@ pageTest("The embed code opens the run paused at the same moment, with the compl
   await openPage(new URL(source.replaceAll("&amp;", "&")).hash);
   await page.reload();
   await page.locator(".logs").waitFor();
-  await standing(page);
+  await paused(page);
   assert.equal(await time(page), at);
   await logsAreSeen(page, columns);
 });

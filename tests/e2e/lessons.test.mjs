@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { readFile } from "node:fs/promises";
 
-import { choose, chooseScenario, frame, menu, play, send, standing, time } from "./cluster.mjs";
+import { choose, chooseScenario, frame, menu, play, send, paused, time } from "./page-actions.mjs";
 import { accessibilityFindings, eventually, pageTest } from "./harness.mjs";
 
 const PHONE = { viewport: { width: 390, height: 844 }, hasTouch: true, isMobile: true };
@@ -28,14 +28,14 @@ async function predict(page, ...choices) {
 /** Plays until the card says that the step is done; the run stops there by itself. */
 async function playUntilDone(page) {
   await play(page);
-  await standing(page);
+  await paused(page);
   await says(page, "Done.");
 }
 
 pageTest("A first visitor takes the first lesson: predicts, watches, solves the task", async ({ page, openPage }) => {
   await page.getByRole("button", { name: "Begin the first lesson" }).click();
   await says(page, "Who becomes the leader?");
-  await standing(page);
+  await paused(page);
   assert.equal(await time(page), 0);
   assert.deepEqual(await accessibilityFindings(page), []);
   await press(page, "Next");
@@ -122,7 +122,7 @@ pageTest("The page shows how it is done, and one does it oneself afterwards", { 
   await says(page, "That is one way to do it.");
   await press(page, "Start over");
   await says(page, "Not yet.");
-  await standing(page);
+  await paused(page);
 });
 
 pageTest("A task that is begun again shows its first line", { viewport: { width: 1366, height: 800 }, fragment: "#lesson=7.5" }, async ({ page }) => {

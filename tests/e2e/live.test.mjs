@@ -9,7 +9,7 @@ import { after, before } from "node:test";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 
-import { assertSafe, becomes, choose, clickLane, cutIs, holds, leader, menu, send } from "./cluster.mjs";
+import { assertSafe, becomes, choose, clickLane, cutIs, holds, leader, menu, send } from "./page-actions.mjs";
 import { pageTest } from "./harness.mjs";
 
 const NODES = ["node-0", "node-1", "node-2"];

@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 
-import { AFTER_ELECTION, choose, leader, pause, time } from "./cluster.mjs";
+import { AFTER_ELECTION, choose, leader, pause, time } from "./page-actions.mjs";
 import { accessibilityFindings, eventually, pageTest } from "./harness.mjs";
 
 /** Crashes the leader, and opens the odds. Returns their dialog. */

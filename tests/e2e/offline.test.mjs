@@ -3,14 +3,14 @@
 
 import assert from "node:assert/strict";
 
-import { eventuallyTold, pageTest } from "./harness.mjs";
+import { eventuallyAsync, pageTest } from "./harness.mjs";
 
 const options = { allow: [/ERR_CONNECTION_(REFUSED|RESET)|ERR_EMPTY_RESPONSE/] };
 
 pageTest("After one visit, the page opens even if its server does not respond or is down", options, async (given) => {
   const { page, site, url, openPage } = given;
   await page.evaluate(() => navigator.serviceWorker.ready);
-  await eventuallyTold(page, "the worker is active", async () => {
+  await eventuallyAsync(page, "the worker is active", async () => {
     const { active } = await navigator.serviceWorker.ready;
     return active.state === "activated";
   });

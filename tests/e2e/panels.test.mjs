@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 
-import { AFTER_ELECTION, assertSafe, becomes, choose, leader, passes, play, select, speed } from "./cluster.mjs";
+import { AFTER_ELECTION, assertSafe, becomes, choose, leader, passes, play, select, speed } from "./page-actions.mjs";
 import { eventually, pageTest } from "./harness.mjs";
 
 function tab(page, name) {

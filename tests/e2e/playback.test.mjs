@@ -12,10 +12,10 @@ import {
   play,
   restart,
   speed,
-  standing,
+  paused,
   step,
   time,
-} from "./cluster.mjs";
+} from "./page-actions.mjs";
 import { eventually, pageTest } from "./harness.mjs";
 
 /** Returns the data of everything that the stage, the logs and the state machines show. */
@@ -50,7 +50,7 @@ pageTest("A step goes to the next event, and a step back undoes it", AFTER_ELECT
   for (let steps = 0; steps < 10; steps++) await step(page, "back");
   assert.equal(await time(page), start.at);
   assert.deepEqual(await picture(page), start.picture);
-  await standing(page);
+  await paused(page);
 });
 
 /** Runs in the page, so that it counts ten frames however long the test is delayed. Returns microseconds. */

@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 
-import { choose, frame, passes, standing, time } from "./cluster.mjs";
+import { choose, frame, passes, paused, time } from "./page-actions.mjs";
 import { accessibilityFindings, eventually, pageTest } from "./harness.mjs";
 
 /** The card of a question. */
@@ -40,7 +40,7 @@ pageTest("A wrong answer in practice is shown on the stage", { fragment: "#pract
   const asked = await time(page);
   await card(page).getByRole("button", { name: "Show it" }).first().click();
   await passes(page, 1, asked);
-  await standing(page);
+  await paused(page);
   await press(page, "Next question");
   await eventually(page, "another question", () => location.hash === "#practice=4");
 });

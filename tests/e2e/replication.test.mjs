@@ -16,7 +16,7 @@ import {
   send,
   speed,
   step,
-} from "./cluster.mjs";
+} from "./page-actions.mjs";
 import { eventually, pageTest } from "./harness.mjs";
 
 /** Steps through the run, one event at a time, until `shows` returns true in the page. */

@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { readFile, readdir } from "node:fs/promises";
 import { fileURLToPath } from "node:url";
 
-import { assertSafe, chooseScenario, passes, play, speed, standing, time } from "./cluster.mjs";
+import { assertSafe, chooseScenario, passes, play, speed, paused, time } from "./page-actions.mjs";
 import { eventually, pageTest } from "./harness.mjs";
 
 const FOLDER = fileURLToPath(new URL("../../scenarios/", import.meta.url));
@@ -54,7 +54,7 @@ pageTest("If a scenario breaks a law, the checks turn red and pause the run", as
     await eventually(page, `${scenario.name} breaks a law`, () => {
       return Number(document.querySelector("[data-checks]").dataset.violations) > 0;
     });
-    await standing(page);
+    await paused(page);
     const stoppedAt = await time(page);
     assert.match(await page.locator("[data-checks]").getAttribute("aria-label"), /broken|violation/);
     // The list of checks opens by itself.

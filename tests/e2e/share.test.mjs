@@ -4,7 +4,7 @@
 import assert from "node:assert/strict";
 import { readFile } from "node:fs/promises";
 
-import { choose, chooseScenario, frame, leader, passes, pause, play, speed, standing, time } from "./cluster.mjs";
+import { choose, chooseScenario, frame, leader, passes, pause, play, speed, paused, time } from "./page-actions.mjs";
 import { accessibilityFindings, eventually, focusReaches, pageTest } from "./harness.mjs";
 
 /** Returns the state of all nodes, from their attributes on the stage. */
@@ -65,7 +65,7 @@ pageTest("A link opens the same moment of the same run, paused", async ({ page, 
   const other = await context.newPage();
   await other.goto(link);
   await other.getByText("Opened from a link: Five nodes and a client.").waitFor();
-  await standing(other);
+  await paused(other);
   assert.equal(await time(other), await time(page));
   assert.deepEqual(await nodes(other), await nodes(page));
   for (const each of [page, other]) {
@@ -130,7 +130,7 @@ pageTest("A saved run opens as the same run", async ({ page }) => {
   await clock.fill(`${Math.floor(before[0] / 1_000)} ms`);
   await clock.press("Enter");
   await frame(page);
-  await standing(page);
+  await paused(page);
   const roles = (list) => list.map(([node, role, term]) => [node, role, term]);
   assert.deepEqual(roles(await nodes(page)), roles(before[1]));
 });

@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { test } from "node:test";
 
 import { pageTest } from "./harness.mjs";
-import { DIST, serveSite } from "./site.mjs";
+import { DIST, serveSite } from "./static-server.mjs";
 
 pageTest("The page starts under a path that is not the root", async ({ page, url }) => {
   assert.ok(new URL(url).pathname.length > 1);

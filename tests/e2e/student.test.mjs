@@ -5,7 +5,7 @@ import { mkdtemp, readFile, rm, truncate, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 
-import { becomes, choose, play, standing, time } from "./cluster.mjs";
+import { becomes, choose, play, paused, time } from "./page-actions.mjs";
 import { accessibilityFindings, eventually, pageTest } from "./harness.mjs";
 
 const START = { fragment: "#s=initial_election&t=0" };
@@ -98,7 +98,7 @@ pageTest("A reload keeps the run, the teacher's texts, and the answer in the tea
   await play(page);
   await becomes(page, "node-2", { role: "leader" });
   await openAuthor();
-  await standing(page);
+  await paused(page);
   for (const field of await dialog.locator(".author-fields textarea").all()) await field.fill("Let node-2 lead.");
   const leftAt = await time(page);
   await page.reload();

@@ -9,7 +9,7 @@ import { after, before } from "node:test";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 
-import { holds, leader, menu, send } from "./cluster.mjs";
+import { holds, leader, menu, send } from "./page-actions.mjs";
 import { accessibilityFindings, pageTest } from "./harness.mjs";
 
 const NODES = ["node-0", "node-1", "node-2"];

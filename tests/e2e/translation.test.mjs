@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { readdir } from "node:fs/promises";
 import { isDeepStrictEqual } from "node:util";
 
-import { AFTER_ELECTION, frame, send } from "./cluster.mjs";
+import { AFTER_ELECTION, frame, send } from "./page-actions.mjs";
 import { pageTest } from "./harness.mjs";
 import { translatorOf } from "./translator.mjs";
 

@@ -10,7 +10,7 @@ import { test } from "node:test";
 import { fileURLToPath } from "node:url";
 
 import { launchBrowser } from "./browser.mjs";
-import { DIST } from "./site.mjs";
+import { DIST } from "./static-server.mjs";
 
 const ROOT = fileURLToPath(new URL("../../", import.meta.url));
 /** How long to wait for the page, or for a build that has nothing to compile. */

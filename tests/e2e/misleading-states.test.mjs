@@ -19,9 +19,9 @@ import {
   playing,
   send,
   speed,
-  standing,
+  paused,
   time,
-} from "./cluster.mjs";
+} from "./page-actions.mjs";
 import { eventually, pageTest } from "./harness.mjs";
 
 const EARLY_IN_FIGURE_8 = { fragment: "#s=commit_figure8_old_term_not_counted&t=20000" };
@@ -35,14 +35,14 @@ pageTest("After a click on a button, the space bar pauses the run, and does not 
   const requests = page.getByRole("list", { name: "Your requests" }).getByRole("listitem");
   const asked = await requests.count();
   await page.keyboard.press("Space");
-  await standing(page);
+  await paused(page);
   assert.equal(await requests.count(), asked, "it was sent again");
   await page.keyboard.press("Space");
   await playing(page);
   // The same is true after a click on a tab.
   await page.getByRole("tab", { name: "Events", exact: true }).click();
   await page.keyboard.press("Space");
-  await standing(page);
+  await paused(page);
   // If the Tab key has moved the focus to the button, the space bar presses it.
   await page.getByRole("button", { name: "Send", exact: true }).click();
   await page.keyboard.press("Shift+Tab");
@@ -52,7 +52,7 @@ pageTest("After a click on a button, the space bar pauses the run, and does not 
   const before = await time(page);
   await page.keyboard.press("Space");
   await frame(page);
-  await standing(page);
+  await paused(page);
   assert.equal(await time(page), before);
 });
 

@@ -12,10 +12,10 @@ import {
   pause,
   play,
   speed,
-  standing,
+  paused,
   step,
   time,
-} from "./cluster.mjs";
+} from "./page-actions.mjs";
 import { eventually, pageTest } from "./harness.mjs";
 
 const PHONE = { viewport: { width: 390, height: 844 }, hasTouch: true, isMobile: true };
@@ -28,7 +28,7 @@ pageTest("A break-point pauses the run at its event, names the event, and can be
   await breaks.getByRole("button", { name: "Add" }).click();
   await speed(page, 40);
   await play(page);
-  await standing(page);
+  await paused(page);
   const told = page.getByRole("status").filter({ hasText: "break-point" });
   await told.getByText("any node becomes the leader").waitFor();
   assert.equal(await page.locator("[data-role='leader']").count(), 1);
@@ -38,7 +38,7 @@ pageTest("A break-point pauses the run at its event, names the event, and can be
   await breaks.getByRole("combobox", { name: "What" }).selectOption({ label: "receives AppendEntries" });
   await breaks.getByRole("button", { name: "Add" }).click();
   await play(page);
-  await standing(page);
+  await paused(page);
   await told.getByText("node-2 receives AppendEntries").waitFor();
   await breaks.getByRole("button", { name: "Remove: node-2 receives AppendEntries" }).click();
   await eventually(page, "it is off the list", () => document.querySelectorAll(".breaks li").length === 2);

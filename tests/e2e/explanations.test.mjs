@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 
-import { AFTER_COMMIT, AFTER_ELECTION, choose, frame, leader, pause, select, send, step } from "./cluster.mjs";
+import { AFTER_COMMIT, AFTER_ELECTION, choose, frame, leader, pause, select, send, step } from "./page-actions.mjs";
 import { accessibilityFindings, eventually, pageTest } from "./harness.mjs";
 
 const PHONE = { viewport: { width: 390, height: 844 }, hasTouch: true, isMobile: true };
@@ -13,7 +13,7 @@ function inspector(page) {
 }
 
 /** Waits until the inspector's main sentence contains this text. */
-function tells(page, what) {
+function inspectorSays(page, what) {
   return inspector(page).locator(".why b").filter({ hasText: what }).waitFor();
 }
 
@@ -40,7 +40,7 @@ pageTest("Keys lead from a leader back to the timeout that started its election,
   await eventually(page, "the leader is told of", () => /Why is node-\d the leader|not committed yet/.test(document.querySelector(".why b")?.textContent));
   await page.keyboard.press("Escape");
   await inspector(page).getByRole("button", { name: "state", exact: true }).click();
-  await tells(page, `${name} becomes the leader`);
+  await inspectorSays(page, `${name} becomes the leader`);
   const chain = page.getByRole("region", { name: "How it came about" });
   await chain.getByText("It began by itself: a timer ran out.").waitFor();
   assert.ok((await chain.getByRole("button").count()) >= 5);
@@ -53,7 +53,7 @@ pageTest("Keys lead from a leader back to the timeout that started its election,
     way.push(after);
   }
   await page.getByText("Nothing that is remembered led to it: it begins here.").waitFor();
-  await tells(page, "has heard from no leader");
+  await inspectorSays(page, "has heard from no leader");
   assert.ok(way.length > 8, `only ${way.length} steps`);
   for (const expected of way.slice(0, -1).reverse()) {
     await page.keyboard.press("Backspace");
@@ -70,7 +70,7 @@ pageTest("A node's field leads to the event that changed it, and the causes of t
   await select(page, name);
   await page.keyboard.press("Escape");
   await inspector(page).getByRole("button", { name: "commit_index" }).click();
-  await tells(page, `${name} commits`);
+  await inspectorSays(page, `${name} commits`);
   await page.locator(`[data-node="${name}"][data-cause="true"]`).waitFor();
   assert.ok((await page.locator('[data-node][data-cause="true"]').count()) >= 3, "a majority holds it");
   assert.ok((await page.locator(`[data-link$=":${name}"][data-cause="true"]`).count()) >= 2, "their answers came");
@@ -90,7 +90,7 @@ pageTest("The inspector says why a message was lost, and what cut its link", AFT
   const lost = page.locator('[data-message][data-motion="lost"]');
   while ((await lost.count()) === 0) await step(page, "forward");
   await lost.first().dispatchEvent("click");
-  await tells(page, "since the link is cut");
+  await inspectorSays(page, "since the link is cut");
   await inspector(page).getByText("Safety never depends on the network").waitFor();
   await inspector(page).getByRole("button", { name: /^The link between .* is cut\.$/ }).first().click();
   await inspector(page).getByText("It began by hand, or with a step of the scenario.").waitFor();
@@ -118,7 +118,7 @@ pageTest("On a phone, a tap on a cause selects its event", { ...PHONE, ...AFTER_
   await page.getByRole("button", { name: /becomes the leader of term/ }).first().tap();
   const chain = page.getByRole("region", { name: "How it came about" });
   await chain.getByRole("button", { name: /becomes a candidate in term/ }).tap();
-  await tells(page, "becomes a candidate in term");
+  await inspectorSays(page, "becomes a candidate in term");
   assert.deepEqual(await accessibilityFindings(page), []);
 });
 

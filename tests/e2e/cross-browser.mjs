@@ -1,11 +1,11 @@
-// Tests the main functions of the page in browsers that engines.mjs starts, without Playwright.
+// Tests the main functions of the page in browsers that other-browsers.mjs starts, without Playwright.
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { setTimeout as wait } from "node:timers/promises";
 
-import { serveSite } from "./site.mjs";
-import { PATIENCE_MS } from "./wait.mjs";
+import { serveSite } from "./static-server.mjs";
+import { TIMEOUT_MS } from "./wait.mjs";
 
 /** The End key in WebDriver. */
 const END = "\uE010";
@@ -21,7 +21,7 @@ export function testIn(browser, missing, start) {
     const site = await serveSite();
     const engine = await start();
     try {
-      const page = handsOn(engine);
+      const page = userActions(engine);
       await page.open(site.url);
       const parts = { replacesLeader, goesBackInTime, closesLists, worksOffline };
       for (const [name, part] of Object.entries(parts)) {
@@ -109,14 +109,14 @@ async function worksOffline(page, site) {
 }
 
 /** Returns functions that use the page as a person does. */
-function handsOn(engine) {
+function userActions(engine) {
   const run = (body, ...args) => engine.run(`return (${body}).apply(null, arguments)`, args);
   const until = async (what, probe, ...args) => {
-    for (const end = Date.now() + PATIENCE_MS; Date.now() < end; await wait(50)) {
+    for (const end = Date.now() + TIMEOUT_MS; Date.now() < end; await wait(50)) {
       const found = await run(probe, ...args);
       if (found) return found;
     }
-    throw new Error(`waited ${PATIENCE_MS / 1000} s in vain: ${what}`);
+    throw new Error(`waited ${TIMEOUT_MS / 1000} s in vain: ${what}`);
   };
   const box = (selector) =>
     until(`${selector} is seen`, (selector) => {

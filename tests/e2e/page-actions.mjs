@@ -93,13 +93,13 @@ export function playing(page) {
   return page.locator('[data-clock][data-playing="true"]').waitFor();
 }
 
-export function standing(page) {
+export function paused(page) {
   return page.locator('[data-clock][data-playing="false"]').waitFor();
 }
 
 export async function pause(page) {
   await page.getByRole("button", { name: "Pause", exact: true }).click();
-  await standing(page);
+  await paused(page);
 }
 
 /** Presses Play. The run may have stopped again by itself when this returns, for example at a key moment. */

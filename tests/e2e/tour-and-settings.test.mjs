@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 
-import { becomes, choose, clickLane, frame, leader, menu, play, playing, send, standing } from "./cluster.mjs";
+import { becomes, choose, clickLane, frame, leader, menu, play, playing, send, paused } from "./page-actions.mjs";
 import { accessibilityFindings, eventually, pageTest } from "./harness.mjs";
 
 const step = (page, number) => page.getByText(`${number} of 5`, { exact: true });
@@ -72,7 +72,7 @@ pageTest("Shortcuts of a single character can be switched off", async ({ page, o
     assert.equal(await menu(page, "node-1").isVisible(), false);
     assert.equal(await page.getByRole("dialog", { name: "How to use" }).isVisible(), false);
     await page.keyboard.press("ArrowRight");
-    await standing(page);
+    await paused(page);
     await play(page);
   }
 });

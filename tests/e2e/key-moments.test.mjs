@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 
-import { chooseScenario, leader, play, restart, speed } from "./cluster.mjs";
+import { chooseScenario, leader, play, restart, speed } from "./page-actions.mjs";
 import { accessibilityFindings, eventually, pageTest } from "./harness.mjs";
 
 const FIGURE_8 = "Figure 8: a majority is not enough";
@@ -10,7 +10,7 @@ const FIGURE_8 = "Figure 8: a majority is not enough";
 const title = (page) => page.locator('.notice[data-tone="moment"] b');
 
 /** Waits until the run is paused at this time, in microseconds. */
-async function standsAt(page, us) {
+async function pausedAt(page, us) {
   await eventually(page, `the clock stands at ${us} µs`, (us) => {
     const { timeUs, playing } = document.querySelector("[data-clock]").dataset;
     return Number(timeUs) === us && playing === "false";
@@ -21,21 +21,21 @@ pageTest("The run pauses at each key moment with an explanation, and jumps to a 
   await chooseScenario(page, { label: FIGURE_8 });
   // The run must pause at key moments at a high speed, too.
   await speed(page, 70);
-  await standsAt(page, 54_000);
+  await pausedAt(page, 54_000);
   assert.match(await title(page).textContent(), /two of five nodes/);
   assert.deepEqual(await accessibilityFindings(page), []);
   await play(page);
-  await standsAt(page, 74_000);
+  await pausedAt(page, 74_000);
 
   await page.getByRole("button", { name: "0.099 s" }).click();
-  await standsAt(page, 99_000);
+  await pausedAt(page, 99_000);
   const clock = page.getByRole("textbox", { name: "Go to this time" });
   await clock.fill("soon");
   await clock.press("Enter");
   assert.equal(await clock.evaluate((field) => field.checkValidity()), false);
   await clock.fill("109 ms");
   await clock.press("Enter");
-  await standsAt(page, 109_000);
+  await pausedAt(page, 109_000);
   assert.match(await title(page).textContent(), /a majority, and not committed/);
 });
 

@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 
-import { becomes, choose, frame, leader, passes, pause, play, speed, time } from "./cluster.mjs";
+import { becomes, choose, frame, leader, passes, pause, play, speed, time } from "./page-actions.mjs";
 import { accessibilityFindings, eventually, pageTest } from "./harness.mjs";
 
 const PHONE = { viewport: { width: 390, height: 844 }, hasTouch: true, isMobile: true };

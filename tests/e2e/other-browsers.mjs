@@ -10,7 +10,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as wait } from "node:timers/promises";
 
-import { PATIENCE_MS } from "./wait.mjs";
+import { TIMEOUT_MS } from "./wait.mjs";
 
 /** The size of the window. At this width, the legend is a popover. */
 const WIDTH = 1000;
@@ -145,7 +145,7 @@ export async function startWebKit() {
 
 /** Calls `attempt` until it succeeds, because a browser needs time to start. */
 async function succeeds(attempt) {
-  for (const until = Date.now() + PATIENCE_MS; ; await wait(100)) {
+  for (const until = Date.now() + TIMEOUT_MS; ; await wait(100)) {
     try {
       return await attempt();
     } catch (reason) {

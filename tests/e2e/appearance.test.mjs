@@ -2,9 +2,9 @@
 
 import assert from "node:assert/strict";
 
-import { AFTER_ELECTION, NODES, becomes, choose, frame, holds, leader, pause, play, send, step } from "./cluster.mjs";
+import { AFTER_ELECTION, NODES, becomes, choose, frame, holds, leader, pause, play, send, step } from "./page-actions.mjs";
 import { pageTest } from "./harness.mjs";
-import { eventuallyTold } from "./wait.mjs";
+import { eventuallyAsync } from "./wait.mjs";
 
 const PHONE = { viewport: { width: 390, height: 844 }, hasTouch: true, isMobile: true };
 
@@ -137,7 +137,7 @@ pageTest("A message is drawn where it can be clicked, in the colours of the them
   assert.notEqual(colours.length, 0, "nothing is drawn there");
   await page.emulateMedia({ colorScheme: "dark" });
   const isOther = `!(${drawnMessage})().colours.some((colour) => ${JSON.stringify(colours)}.includes(colour))`;
-  await eventuallyTold(page, "it has other colours", isOther);
+  await eventuallyAsync(page, "it has other colours", isOther);
 });
 
 pageTest("Entries that are not applied show the colour of their term", { fragment: "#s=commit_figure8_old_term_not_counted&t=109000" }, async ({ page }) => {

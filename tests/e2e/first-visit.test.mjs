@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 
-import { NODES, assertSafe, leader, log, nodes, playing } from "./cluster.mjs";
+import { NODES, assertSafe, leader, log, nodes, playing } from "./page-actions.mjs";
 import { eventually, pageTest } from "./harness.mjs";
 
 pageTest("The run starts to play by itself", async ({ page }) => {
