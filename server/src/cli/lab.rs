@@ -36,7 +36,9 @@ pub(super) struct Args {
 
 pub(super) fn run(args: &Args) -> anyhow::Result<ExitCode> {
     let Some(router) = lab_router(crate::page::file) else {
-        bail!("this program was built without the page: run `make build` in its source, then build it again");
+        bail!(
+            "this program was built without the page: run `make build` or `trunk build --release` in its source, then build it again"
+        );
     };
     block_on(async {
         let listener = match TcpListener::bind((Ipv4Addr::LOCALHOST, args.port)).await {

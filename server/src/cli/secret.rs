@@ -39,6 +39,7 @@ pub(super) fn run(args: &Args) -> anyhow::Result<ExitCode> {
         ),
         Err(error) => return Err(error).with_context(|| format!("cannot write {name}")),
     }
-    pipe::to_stderr(&format!("wrote a new secret to {name}, which only you can read\n"))?;
+    let readers = if cfg!(unix) { "only you can read" } else { "has the access rights of its folder" };
+    pipe::to_stderr(&format!("wrote a new secret to {name}, which {readers}\n"))?;
     Ok(ExitCode::SUCCESS)
 }

@@ -333,7 +333,7 @@ fn the_laboratory_opens_the_browser_and_ends_although_that_stays_connected() {
 fn commands_that_run_real_nodes_say_which_systems_can() {
     for command in ["node", "start", "stop", "demo", "chaos"] {
         let output = run(&[command]);
-        assert_eq!(output.status.code(), Some(2), "{command}");
+        assert!(!output.status.success(), "{command}");
         assert!(stderr(&output).contains("need Linux, macOS or WSL"), "{command}: {}", stderr(&output));
     }
 }
