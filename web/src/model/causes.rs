@@ -1,9 +1,9 @@
 //! Explains why an event happened: its causes, step by step back to a timer, a client or a user, and its effects.
 //!
 //! Each event of the simulator names the event that triggered it, such as the arrival of a message or the completion of
-//! a write. What matters to a user is the rule between the two, so [`because`] inserts the fact of the same step: a
+//! a write. What matters to a user is the rule between the two, so [`cause_of`] inserts the fact of the same step: a
 //! vote is sent because it was granted, and it was granted because it was requested. The decision of a majority has
-//! several causes, one for each answer that it counted: see [`grounds`].
+//! several causes, one for each answer that it counted: see [`contributing_events`].
 //!
 //! [`CausesView`] collects the causes of an event, for all panels that highlight them. It leaves out most earlier
 //! events, although nearly every event of a few round trips ago could have had some influence. Its size is limited.
