@@ -39,7 +39,7 @@ build() {
     for patch in "$root"/tests/planted/*.patch; do
         patch --silent --strip=1 --no-backup-if-mismatch --directory="$copy" <"$patch"
     done
-    edit 's/^name = "mini-raft"$/name = "mini-raft-planted"/' "$copy/server/Cargo.toml"
+    edit 's/ = "mini-raft"$/ = "mini-raft-planted"/' "$copy/server/Cargo.toml"
     edit 's/mini-raft-server\([]"]\)/mini-raft-server-planted\1/' "$copy"/{Cargo.toml,Cargo.lock,server/Cargo.toml}
     edit 's/^version.workspace = true$/version = "0.0.0-planted"/' "$copy/server/node/Cargo.toml"
     edit '/^name = "mini-raft-node"$/{n;s/.*/version = "0.0.0-planted"/;}' "$copy/Cargo.lock"
