@@ -256,7 +256,7 @@ bench-page: ## Measure the built page (dist/): its speed, frames, jumps, start, 
 	$(RUN) node scripts/bench-page.mjs
 
 .PHONY: bench-server
-bench-server: ## Measure five real nodes over HTTP with wrk, and compare them with five nodes of etcd if it is installed
+bench-server: ## Measure five real nodes over HTTP with h2load, and compare them with five nodes of etcd if it is installed
 	@scripts/setup.sh rust
 	scripts/bench-server.sh
 

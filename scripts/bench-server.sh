@@ -1,20 +1,20 @@
 #!/usr/bin/env bash
 # Measures the throughput and latency of five real nodes over HTTP, with disk syncs enabled. If etcd is installed,
-# measures five nodes of etcd in the same run, for comparison.
+# measures five nodes of etcd in the same run, over gRPC, which is its own protocol.
 #
 #   scripts/bench-server.sh [SECONDS]     duration of each measurement (default 6)
 #
-# Needs wrk. On Debian, the packages are `wrk` and `etcd-server`. All requests go to the leader. The nodes and the load
-# generator share the machine, so only the ratios between the two systems are comparable with other machines.
+# Needs h2load. On Debian, the packages are `nghttp2-client` and `etcd-server`. All requests go to the leader. The nodes
+# and h2load share the machine, so only the ratios between the two systems are comparable with other machines.
 set -euo pipefail
 
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 seconds=${1:-6}
-connections=(1 16 64 256)
+at_a_time=(1 16 64 256)
 base=${MINI_RAFT_BENCH_PORT:-18000}
 
-if ! command -v wrk >/dev/null 2>&1; then
-    echo "bench-server: wrk is not installed (Debian: apt-get install wrk)" >&2
+if ! command -v h2load >/dev/null 2>&1; then
+    echo "bench-server: h2load is not installed (Debian: apt-get install nghttp2-client)" >&2
     exit 1
 fi
 cargo build --release --locked -p mini-raft-server
@@ -33,9 +33,37 @@ tidy_up() {
 }
 trap tidy_up EXIT
 
-# Runs one measurement with these arguments: script, work, connections, address. Prints "rate p50 p99 failures".
+# Both systems get one key with a value of 64 bytes. A gRPC message is a zero byte, its length in four bytes, and its
+# protobuf fields: 1 is the key, 2 the value.
+value=$(printf 'x%.0s' {1..64})
+printf %s "$value" >"$work/value"
+printf '\0\0\0\0\x47\x0a\x03key\x12\x40%s' "$value" >"$work/Put"
+printf '\0\0\0\0\x05\x0a\x03key' >"$work/Range"
+
+# Runs h2load with these arguments. Prints "rate p50 p99 failures".
 measure() {
-    (cd scripts/load && WORK=$2 wrk -t1 -c"$3" -d"${seconds}s" --timeout 5s -s "$1" "$4") | sed -n 's/^RESULT //p'
+    rm -f "$work/requests"
+    h2load --duration "$seconds" --log-file "$work/requests" "$@" >/dev/null
+    # Each line has a request's start, its status, and its microseconds.
+    sort -k3,3n "$work/requests" | awk -v seconds="$seconds" '
+        $2 ~ /^2/ { ms[++done] = $3 / 1000; next }
+        { failed++ }
+        END { printf "%.0f %.2f %.2f %d\n", done / seconds, ms[int(done * 0.5) + 1], ms[int(done * 0.99) + 1], failed }'
+}
+
+# These two take the work (write or read) and the number of requests at a time.
+measure_ours() {
+    local request=("$our_url/v1/kv/key")
+    [[ $1 == read ]] || request+=(--header ':method: PUT' --data "$work/value")
+    measure --h1 --clients "$2" "${request[@]}"
+}
+
+# The clients of etcd send all their requests over one connection.
+measure_etcd() {
+    local method=Put
+    [[ $1 == write ]] || method=Range
+    measure --max-concurrent-streams "$2" --header 'content-type: application/grpc' --header 'te: trailers' \
+        --data "$work/$method" "$etcd_url/etcdserverpb.KV/$method"
 }
 
 start_ours() {
@@ -86,18 +114,18 @@ our_url=$(start_ours)
 declare -A results
 echo "measuring: requests a second, p50 ms, p99 ms, failures" >&2
 for work_kind in write read; do
-    for count in "${connections[@]}"; do
-        results[ours-$work_kind-$count]=$(measure ours.lua "$work_kind" "$count" "$our_url")
+    for count in "${at_a_time[@]}"; do
+        results[ours-$work_kind-$count]=$(measure_ours "$work_kind" "$count")
         echo "  ours $work_kind $count: ${results[ours-$work_kind-$count]}" >&2
         [[ -n $have_etcd ]] || continue
-        results[etcd-$work_kind-$count]=$(measure etcd.lua "$work_kind" "$count" "$etcd_url")
+        results[etcd-$work_kind-$count]=$(measure_etcd "$work_kind" "$count")
         echo "  etcd $work_kind $count: ${results[etcd-$work_kind-$count]}" >&2
     done
 done
 
-printf '\n%-6s %5s | %9s %8s %8s | %9s %8s %8s | %6s\n' work conns "ours/s" "p50 ms" "p99 ms" "etcd/s" "p50 ms" "p99 ms" ratio
+printf '\n%-6s %5s | %9s %8s %8s | %9s %8s %8s | %6s\n' work load "ours/s" "p50 ms" "p99 ms" "etcd/s" "p50 ms" "p99 ms" ratio
 for work_kind in write read; do
-    for count in "${connections[@]}"; do
+    for count in "${at_a_time[@]}"; do
         read -r rate p50 p99 failures <<<"${results[ours-$work_kind-$count]}"
         read -r their_rate their_p50 their_p99 their_failures <<<"${results[etcd-$work_kind-$count]:-- - - 0}"
         ratio=-
