@@ -5,10 +5,11 @@
 //! leaves in `target/released-api/` at that commit.
 #![cfg(test)]
 
+mod items;
+
 use std::collections::BTreeSet;
 use std::fs;
 use std::path::{Path, PathBuf};
-use std::process::Command;
 
 /// Released types that have a new name: the former name, and today's.
 const RENAMED: &[(&str, &str)] = &[
@@ -21,7 +22,7 @@ const RENAMED: &[(&str, &str)] = &[
 #[test]
 fn the_released_interface_of_core_is_still_there() {
     let folder = target().join("released-api");
-    let now = public_items(&folder);
+    let now = items::of_core(&root(), &folder);
     let lines: String = now.iter().map(|item| format!("{item}\n")).collect();
     fs::write(folder.join("public-items.txt"), lines).expect("the target can be written");
 
@@ -66,26 +67,4 @@ fn root() -> PathBuf {
 /// Where cargo builds the workspace.
 fn target() -> PathBuf {
     std::env::var_os("CARGO_TARGET_DIR").map_or_else(|| root().join("target"), |target| root().join(target))
-}
-
-/// The public items of `mini-raft-core`, as rustdoc knows them. `target` is a folder of their own: in the common one,
-/// `RUSTC_BOOTSTRAP` would have cargo compile dependencies anew.
-fn public_items(target: &Path) -> BTreeSet<String> {
-    let cargo = std::env::var_os("CARGO").unwrap_or_else(|| "cargo".into());
-    let built = Command::new(cargo)
-        .args(["rustdoc", "--quiet", "--package", "mini-raft-core", "--lib", "--locked", "--target-dir"])
-        .arg(target)
-        .args(["--", "-Zunstable-options", "--output-format=json", "--cap-lints=allow"])
-        // JSON is unstable in this Rust, whose version rust-toolchain.toml pins.
-        .env("RUSTC_BOOTSTRAP", "1")
-        .current_dir(root())
-        .output()
-        .expect("cargo runs");
-    assert!(built.status.success(), "{}", String::from_utf8_lossy(&built.stderr));
-    let interface = public_api::Builder::from_rustdoc_json(target.join("doc/mini_raft_core.json"))
-        .omit_blanket_impls(true)
-        .omit_auto_trait_impls(true)
-        .build()
-        .expect("public-api reads the JSON of this Rust: their versions fit together");
-    interface.items().map(ToString::to_string).collect()
 }
