@@ -4,7 +4,7 @@
 #
 #   scripts/mutation.sh [OPTION...]     options of cargo-mutants: --shard 0/4, --re 'commit', --list
 #
-# told.rs is excluded, because its tests are in core/sim: it makes a node follow a recording.
+# replay.rs is excluded, because its tests are in core/sim: it makes a node follow a recording.
 #
 # A change that makes the tests run forever counts as noticed: all tests together normally take less than a second.
 set -euo pipefail
@@ -28,7 +28,7 @@ main() {
     export RUST_BACKTRACE=0
     # The exit status is 2 after unnoticed changes, which are checked below, and 3 after tests that did not end.
     (cd "$root" && CARGO_PROFILE_DEV_OPT_LEVEL=0 CARGO_PROFILE_DEV_DEBUG=false \
-        cargo mutants --package mini-raft-protocol --exclude told.rs --exclude time.rs --exclude rng.rs --gitignore true \
+        cargo mutants --package mini-raft-protocol --exclude replay.rs --exclude time.rs --exclude rng.rs --gitignore true \
         --jobs "$(getconf _NPROCESSORS_ONLN)" --timeout 10 --output "$folder" "$@" -- --lib) || status=$?
     case $status in 0 | 2 | 3) ;; *) exit "$status" ;; esac
     [ -f "$folder/mutants.out/missed.txt" ] || return 0

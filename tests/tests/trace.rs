@@ -5,8 +5,8 @@ use mini_raft_core::play::play;
 use mini_raft_core::scenario::{self, Check, Scenario};
 use mini_raft_core::time::Micros;
 use mini_raft_core::trace::TraceWriter;
-use mini_raft_tests::outsider;
 use mini_raft_tests::played::builtin;
+use mini_raft_tests::reference_checker;
 
 fn trace_of(scenario: &Scenario) -> String {
     let mut trace = String::new();
@@ -28,7 +28,7 @@ fn complaints_after(mut lines: Vec<String>, place: usize, replacement: Option<St
         Some(line) => lines[place] = line,
         None => drop(lines.remove(place)),
     }
-    outsider::complaints(&outsider::with_right_end(&lines)).join("\n")
+    reference_checker::complaints(&reference_checker::with_right_end(&lines)).join("\n")
 }
 
 fn place_of(lines: &[String], parts: &[&str]) -> usize {
@@ -46,7 +46,7 @@ fn an_outsider_finds_nothing_wrong() {
         }
         // The rest of a long scenario adds nothing new.
         scenario.end_at(scenario.until.min(Micros::from_millis(15_000)));
-        let complaints = outsider::complaints(&trace_of(&scenario));
+        let complaints = reference_checker::complaints(&trace_of(&scenario));
         let first: Vec<_> = complaints.iter().take(5).collect();
         assert!(complaints.is_empty(), "{}: {first:#?}", builtin.stem);
     }
@@ -62,7 +62,7 @@ fn a_value_grows_no_longer_than_the_limit() {
         "steps":[{"at_ms":200,"do":"set","client":"c","key":"x","value":"VALUE"}]}"#;
     let scenario = scenario.replace("VALUE", &"v".repeat(250));
     let trace = trace_of(&Scenario::from_json(&scenario).expect("a scenario"));
-    assert_eq!(outsider::complaints(&trace), [""; 0]);
+    assert_eq!(reference_checker::complaints(&trace), [""; 0]);
     let (mut longest, mut rejected) = (0, 0);
     for line in trace.lines().filter(|line| line.contains(r#""ev":"return""#)) {
         let line: serde_json::Value = serde_json::from_str(line).expect("JSON");
@@ -79,7 +79,7 @@ fn an_outsider_finds_the_lost_entry_of_figure_8_without_its_rule() {
     // The independent program finds the violation by its own checks, without the trace's `violation` lines.
     let without: Vec<String> =
         trace.lines().filter(|line| !line.contains(r#""ev":"violation""#)).map(str::to_owned).collect();
-    let complaints = outsider::complaints(&outsider::with_right_end(&without)).join("\n");
+    let complaints = reference_checker::complaints(&reference_checker::with_right_end(&without)).join("\n");
     assert!(complaints.contains("leads without the committed entry (3, 2)"), "{complaints}");
     assert!(complaints.contains("at 3, node-4 applies"), "{complaints}");
 }
@@ -97,8 +97,10 @@ fn a_trace_can_be_made_again_from_its_first_line() {
 fn a_changed_byte_changes_the_hash() {
     let trace = lines().join("\n") + "\n";
     let changed = trace.replacen("\"client\":\"c1\"", "\"client\":\"c7\"", 1);
-    assert!(outsider::complaints(&trace).is_empty());
-    assert!(outsider::complaints(&changed).iter().any(|complaint| complaint.contains("the hash is")));
+    assert!(reference_checker::complaints(&trace).is_empty());
+    assert!(
+        reference_checker::complaints(&changed).iter().any(|complaint| complaint.contains("the hash is"))
+    );
 }
 
 #[test]

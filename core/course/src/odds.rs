@@ -69,7 +69,7 @@ impl Odds {
         let mut events = Vec::new();
         // This command is always possible.
         let _ = run.command(Command::Chance { seed }, &mut events);
-        let mut led_since = is_led(run.world()).then_some(now);
+        let mut led_since = has_working_leader(run.world()).then_some(now);
         future.led_after = led_since.map(|_| Micros::ZERO);
         while run.next_at().is_some_and(|at| at <= now + self.span) {
             events.clear();
@@ -77,8 +77,8 @@ impl Odds {
             for event in &events {
                 self.watch(event, now, &mut future);
             }
-            if events.iter().any(changes_reign) {
-                let led = is_led(run.world());
+            if events.iter().any(may_change_leader) {
+                let led = has_working_leader(run.world());
                 match led_since {
                     Some(since) if !led => {
                         future.led_for += run.now() - since;
@@ -115,7 +115,7 @@ impl Odds {
 }
 
 /// Whether there is a working leader: it is running, and a majority that it can reach follows it.
-fn is_led(world: &World) -> bool {
+fn has_working_leader(world: &World) -> bool {
     let leader = world.leader().and_then(|leader| world.machine(leader));
     let Some(leader) = leader.filter(|machine| machine.status() == Status::Running) else { return false };
     let Some(node) = leader.node() else { return false };
@@ -129,8 +129,8 @@ fn is_led(world: &World) -> bool {
     })
 }
 
-/// Whether [`is_led`] may change with this event.
-fn changes_reign(event: &Event) -> bool {
+/// Whether [`has_working_leader`] may change with this event.
+fn may_change_leader(event: &Event) -> bool {
     matches!(
         &event.kind,
         EventKind::Fact(Fact::RoleChanged { .. })
@@ -249,7 +249,7 @@ mod tests {
                 (counted.committed_after, counted.is_lost, counted.is_broken)
             );
             assert!(seen.committed_after.is_some());
-            assert_eq!(is_led(branches.timeline().present().world()), ends_led(&odds, seed));
+            assert_eq!(has_working_leader(branches.timeline().present().world()), ends_led(&odds, seed));
             branches.timeline_mut().seek(now, &mut events);
         }
     }

@@ -13,7 +13,7 @@ use super::rules::{Rule, Rules};
 
 impl<R: Rules> Node<R> {
     /// Refuses a request of an old term, so that its sender learns the current one (§5.1).
-    pub(super) fn answer_stale(&mut self, from: NodeId, body: &Body, out: &mut Output) {
+    pub(crate) fn answer_stale(&mut self, from: NodeId, body: &Body, out: &mut Output) {
         if !self.rules.keeps(Rule::StaleLeaderAnswered) {
             return;
         }
@@ -29,7 +29,7 @@ impl<R: Rules> Node<R> {
         }
     }
 
-    pub(super) fn append_requested(
+    pub(crate) fn handle_append_entries(
         &mut self,
         from: NodeId,
         term: Term,
@@ -54,7 +54,7 @@ impl<R: Rules> Node<R> {
     }
 
     /// Accepts `from` as the leader of the current term. Returns `false` if this server leads that term itself.
-    pub(super) fn follow(&mut self, from: NodeId, out: &mut Output) -> bool {
+    pub(crate) fn follow(&mut self, from: NodeId, out: &mut Output) -> bool {
         match &mut self.role {
             // Election Safety: no other server leads this term, so a claim to do so is ignored.
             Role::Leader(_) => return false,
@@ -63,7 +63,7 @@ impl<R: Rules> Node<R> {
                 follower.leader = Some(from);
                 follower.leader_heard_at = Some(self.now);
                 if other_leader {
-                    self.refuse_reads_here(Some(from), out);
+                    self.refuse_follower_reads(Some(from), out);
                 }
             }
             Role::PreCandidate(_) | Role::Candidate(_) => {
@@ -149,7 +149,7 @@ impl<R: Rules> Node<R> {
 
     fn truncate(&mut self, from: Index, out: &mut Output) {
         if from <= self.log.last().index {
-            self.cut_log(from, out);
+            self.truncate_log(from, out);
             self.durability.stage_truncation(from);
         }
     }

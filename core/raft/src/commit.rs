@@ -10,13 +10,13 @@ use super::rules::{Rule, Rules};
 impl<R: Rules> Node<R> {
     /// Figure 2, Leaders: "If there exists an N such that N > commitIndex, a majority of matchIndex[i] ≥ N, and
     /// log[N].term == currentTerm: set commitIndex = N."
-    pub(super) fn advance_commit(&mut self, out: &mut Output) {
+    pub(crate) fn advance_commit(&mut self, out: &mut Output) {
         let is_all_committed = self.commit_index >= self.log.last().index;
         if !matches!(self.role, Role::Leader(_)) || is_all_committed {
             return;
         }
-        let short = self.short_of_majority(Rule::CommitMajority) + self.counts_although_removed();
-        let (from, voters) = (self.commit_index, self.deciding());
+        let short = self.quorum_slack(Rule::CommitMajority) + self.counts_although_removed();
+        let (from, voters) = (self.commit_index, self.quorum_configuration());
         // Most replies commit nothing. This check notices that without sorting every `match_index`.
         if !voters.decides(short, |voter| self.match_index_of(voter) > from) {
             return;
@@ -30,7 +30,7 @@ impl<R: Rules> Node<R> {
         }
         self.committed_to(held_by_quorum);
         self.note(out, || {
-            let voters = self.deciding();
+            let voters = self.quorum_configuration();
             let needed = voters.quorum().saturating_sub(short) as u32;
             let holds = |voter: &NodeId| self.match_index_of(*voter) >= held_by_quorum;
             let holders = voters.all_voters().into_iter().filter(holds).collect();
@@ -50,7 +50,7 @@ impl<R: Rules> Node<R> {
 
     /// Figure 2, AppendEntries 5: a follower commits what the leader has committed, as far as its own log is known to
     /// match.
-    pub(super) fn learn_commit(&mut self, leader_commit: Index, verified: Index, out: &mut Output) {
+    pub(crate) fn learn_commit(&mut self, leader_commit: Index, verified: Index, out: &mut Output) {
         let bounded = self.rules.keeps(Rule::FollowerCommitBounded);
         let bound = if bounded { verified } else { self.log.last().index };
         let (from, to) = (self.commit_index, leader_commit.min(bound));
@@ -76,7 +76,7 @@ impl<R: Rules> Node<R> {
 
     /// Adds the entries that are committed but not applied yet to `out.apply` (Figure 2, All Servers), and answers
     /// their proposals.
-    pub(super) fn apply_committed(&mut self, out: &mut Output) {
+    pub(crate) fn apply_committed(&mut self, out: &mut Output) {
         if self.last_applied >= self.commit_index {
             return;
         }

@@ -15,7 +15,7 @@ use super::rules::{Rule, Rules};
 
 /// The writes under way, and the messages and votes that wait for them.
 #[derive(Clone, Debug)]
-pub(super) struct Durability {
+pub(crate) struct Durability {
     /// The last index of the log that is on stable storage.
     index: Index,
     last_id: WriteId,
@@ -77,7 +77,7 @@ impl Held {
 
 impl Durability {
     /// Starts with a log that is on stable storage up to `index`.
-    pub(super) fn new(index: Index) -> Durability {
+    pub(crate) fn new(index: Index) -> Durability {
         Durability {
             index,
             last_id: WriteId(0),
@@ -87,48 +87,48 @@ impl Durability {
         }
     }
 
-    pub(super) fn index(&self) -> Index {
+    pub(crate) fn index(&self) -> Index {
         self.index
     }
 
-    pub(super) fn is_pending(&self) -> bool {
+    pub(crate) fn is_pending(&self) -> bool {
         !self.pending.is_empty()
     }
 
     /// Returns whether a term or a vote is not on stable storage yet.
-    pub(super) fn hard_state_is_pending(&self) -> bool {
+    pub(crate) fn hard_state_is_pending(&self) -> bool {
         self.staged.hard_state || self.pending.iter().any(|write| write.hard_state)
     }
 
-    pub(super) fn stage_hard_state(&mut self) {
+    pub(crate) fn stage_hard_state(&mut self) {
         self.staged.hard_state = true;
     }
 
     /// Returns whether this step has already appended entries.
-    pub(super) fn appends_in_this_step(&self) -> bool {
+    pub(crate) fn appends_in_this_step(&self) -> bool {
         self.staged.entries.is_some()
     }
 
-    pub(super) fn stage_entries(&mut self, entries: Arc<[Entry]>) {
+    pub(crate) fn stage_entries(&mut self, entries: Arc<[Entry]>) {
         assert!(self.staged.entries.is_none(), "a step appends once");
         self.staged.entries = Some(entries);
     }
 
-    pub(super) fn stage_truncation(&mut self, from: Index) {
+    pub(crate) fn stage_truncation(&mut self, from: Index) {
         assert!(self.staged.entries.is_none(), "a step truncates before it appends");
         self.staged.truncate_from = Some(from);
         self.forget_from(from);
     }
 
     /// Drops all messages and votes that wait, because a write failed.
-    pub(super) fn abandon(&mut self) {
+    pub(crate) fn abandon(&mut self) {
         self.staged = Staged::default();
         self.pending.clear();
         self.held.clear();
     }
 
     /// Adds a snapshot to this step's write. The log on disk is valid up to `valid_to` until the snapshot replaces it.
-    pub(super) fn stage_snapshot(&mut self, snapshot: Arc<Snapshot>, valid_to: Index) {
+    pub(crate) fn stage_snapshot(&mut self, snapshot: Arc<Snapshot>, valid_to: Index) {
         self.forget_from(valid_to.next());
         self.staged.snapshot = Some(snapshot);
     }
@@ -170,7 +170,7 @@ impl Durability {
 
 impl<R: Rules> Node<R> {
     /// Sends a message once all writes so far, including this step's, are on stable storage.
-    pub(super) fn send_when_durable(&mut self, to: NodeId, body: Body) {
+    pub(crate) fn send_when_durable(&mut self, to: NodeId, body: Body) {
         let message = self.message(to, body);
         self.durability.staged.held.push(Held::Message(message));
     }
@@ -178,7 +178,7 @@ impl<R: Rules> Node<R> {
     /// Sends a reply at once, unless a new term, vote or admission is not on stable storage yet: then the reply waits
     /// for it (Figure 2, "updated on stable storage before responding"). Otherwise, a leader might step down for a term
     /// that a crash can undo.
-    pub(super) fn answer(&mut self, to: NodeId, body: Body, out: &mut Output) {
+    pub(crate) fn answer(&mut self, to: NodeId, body: Body, out: &mut Output) {
         if self.durability.hard_state_is_pending() {
             self.send_when_durable(to, body);
         } else {
@@ -187,13 +187,13 @@ impl<R: Rules> Node<R> {
     }
 
     /// Counts this candidate's own vote when it is on stable storage.
-    pub(super) fn count_own_vote_when_durable(&mut self) {
+    pub(crate) fn count_own_vote_when_durable(&mut self) {
         self.durability.staged.held.push(Held::OwnVote(self.hard_state.current_term));
     }
 
     /// Ends a step: requests one write for all its changes, and sends the messages that need not wait.
     #[inline]
-    pub(super) fn flush(&mut self, out: &mut Output) {
+    pub(crate) fn flush(&mut self, out: &mut Output) {
         if !self.durability.staged.is_empty() {
             self.flush_staged(out);
         }
@@ -218,7 +218,7 @@ impl<R: Rules> Node<R> {
     }
 
     /// Records that all writes up to `id` are on stable storage, and sends the messages that waited for them.
-    pub(super) fn write_done(&mut self, id: WriteId, out: &mut Output) {
+    pub(crate) fn write_done(&mut self, id: WriteId, out: &mut Output) {
         let by_id = self.rules.keeps(Rule::WriteMatchedById);
         let Durability { pending, index, .. } = &mut self.durability;
         let done = pending.partition_point(|write| write.id <= id);
@@ -230,16 +230,16 @@ impl<R: Rules> Node<R> {
         // Until the end of the step, nothing is added to `held`.
         let mut held = std::mem::take(&mut self.durability.held);
         let done = held.partition_point(|(waits_for, _)| *waits_for <= id);
-        self.let_go(held.drain(..done), out);
+        self.release_held(held.drain(..done), out);
         if !by_id {
             let acknowledges = |held: &Held| held.acknowledges().is_some_and(|it| it <= index);
-            self.let_go(held.extract_if(.., |(_, held)| acknowledges(held)), out);
+            self.release_held(held.extract_if(.., |(_, held)| acknowledges(held)), out);
         }
         self.durability.held = held;
         self.advance_commit(out);
     }
 
-    fn let_go(&mut self, held: impl Iterator<Item = (WriteId, Held)>, out: &mut Output) {
+    fn release_held(&mut self, held: impl Iterator<Item = (WriteId, Held)>, out: &mut Output) {
         for (_, held) in held {
             match held {
                 Held::Message(message) => out.messages.push(message),
@@ -249,7 +249,7 @@ impl<R: Rules> Node<R> {
     }
 
     /// Returns the leader's own `match_index`: the last index on its stable storage (thesis 10.2.1).
-    pub(super) fn own_match_index(&self) -> Index {
+    pub(crate) fn own_match_index(&self) -> Index {
         if self.rules.keeps(Rule::LeaderCountsAfterSync) {
             self.durability.index
         } else {

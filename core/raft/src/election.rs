@@ -10,7 +10,7 @@ use super::rules::{Rule, Rules};
 
 impl<R: Rules> Node<R> {
     /// Tries to become leader, after an election timeout without a message from a leader.
-    pub(super) fn election_timed_out(&mut self, out: &mut Output) {
+    pub(crate) fn election_timed_out(&mut self, out: &mut Output) {
         if self.keeps_lease() {
             // Only a timer set by `Input::SetElectionDeadline` expires so early.
             return self.postpone_election(self.lease_kept_until);
@@ -28,12 +28,12 @@ impl<R: Rules> Node<R> {
         }
     }
 
-    pub(super) fn note_abstention(&self, out: &mut Output) {
+    pub(crate) fn note_abstention(&self, out: &mut Output) {
         self.note(out, || Fact::ElectionNotStarted { lost_disk: self.forgets().is_some() });
     }
 
     /// Starts an election because the leader asked for it (thesis 3.10), without PreVote.
-    pub(super) fn take_over(&mut self, leader: NodeId, out: &mut Output) {
+    pub(crate) fn campaign_on_transfer(&mut self, leader: NodeId, out: &mut Output) {
         if self.rules.keeps(Rule::TransferSkipsPreVote) || !self.config.pre_vote {
             self.start_election(RoleReason::TimeoutNow { leader }, out);
         } else {
@@ -78,13 +78,13 @@ impl<R: Rules> Node<R> {
         self.count_own_vote_when_durable();
     }
 
-    pub(super) fn own_vote_is_durable(&mut self, term: Term, out: &mut Output) {
+    pub(crate) fn own_vote_is_durable(&mut self, term: Term, out: &mut Output) {
         if term == self.hard_state.current_term && matches!(self.role, Role::Candidate(_)) {
             self.count_vote(self.config.id, out);
         }
     }
 
-    pub(super) fn pre_vote_requested(
+    pub(crate) fn handle_pre_vote(
         &mut self,
         from: NodeId,
         term: Term,
@@ -110,7 +110,7 @@ impl<R: Rules> Node<R> {
         }
     }
 
-    pub(super) fn vote_requested(
+    pub(crate) fn handle_request_vote(
         &mut self,
         from: NodeId,
         term: Term,
@@ -147,7 +147,7 @@ impl<R: Rules> Node<R> {
         self.send_after_vote(from, reply, out);
     }
 
-    pub(super) fn vote_replied(&mut self, from: NodeId, reply: VoteReply, out: &mut Output) {
+    pub(crate) fn handle_vote_reply(&mut self, from: NodeId, reply: VoteReply, out: &mut Output) {
         let current = reply.campaign_term == self.hard_state.current_term;
         let counts = current || !self.rules.keeps(Rule::VotesOfCurrentTerm);
         match &mut self.role {
@@ -160,7 +160,7 @@ impl<R: Rules> Node<R> {
         }
     }
 
-    pub(super) fn pre_vote_granted(&mut self, from: NodeId, reply: VoteReply, out: &mut Output) {
+    pub(crate) fn pre_vote_granted(&mut self, from: NodeId, reply: VoteReply, out: &mut Output) {
         let asked_for = match self.role {
             Role::PreCandidate(_) => self.hard_state.current_term.next(),
             Role::Candidate(_) if !self.rules.keeps(Rule::PreVoteIsNoVote) => self.hard_state.current_term,
@@ -171,7 +171,7 @@ impl<R: Rules> Node<R> {
         }
     }
 
-    pub(super) fn pre_vote_denied(&mut self, from: NodeId, out: &mut Output) {
+    pub(crate) fn pre_vote_denied(&mut self, from: NodeId, out: &mut Output) {
         if let Role::PreCandidate(campaign) = &mut self.role {
             campaign.denied.insert(from);
             self.note(out, || Fact::VoteDenied { voter: from, pre_vote: true });
@@ -179,8 +179,11 @@ impl<R: Rules> Node<R> {
     }
 
     fn count_vote(&mut self, voter: NodeId, out: &mut Output) {
-        let short = self.short_of_majority(Rule::ElectionMajority);
-        let (voters, needed) = (self.deciding().into_owned(), self.deciding().quorum().saturating_sub(short));
+        let short = self.quorum_slack(Rule::ElectionMajority);
+        let (voters, needed) = (
+            self.quorum_configuration().into_owned(),
+            self.quorum_configuration().quorum().saturating_sub(short),
+        );
         let needed = needed.max(1) as u32;
         let pre_vote = matches!(self.role, Role::PreCandidate(_));
         let (Role::PreCandidate(campaign) | Role::Candidate(campaign)) = &mut self.role else {

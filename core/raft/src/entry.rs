@@ -6,7 +6,7 @@ use serde::{Deserialize, Serialize};
 
 use super::configuration::Configuration;
 use super::ids::{EntryId, Index, Term};
-use super::serial::bytes;
+use super::serialization::bytes;
 
 /// Immutable bytes that several owners share: an entry sent to four followers is not copied four times.
 pub type Bytes = Arc<[u8]>;

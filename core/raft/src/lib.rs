@@ -23,21 +23,21 @@ pub mod servers;
 pub mod time;
 
 mod append;
+mod check_quorum;
 mod commit;
-mod configurations;
+mod configuration_history;
 mod durability;
 mod election;
 mod log;
 mod membership;
 mod node;
 mod progress;
-mod quorum;
 mod read;
 mod read_here;
+mod replay;
 mod replication;
-mod serial;
+mod serialization;
 mod snapshot;
-mod told;
 mod transfer;
 mod transition;
 
@@ -60,7 +60,7 @@ pub use message::{
 };
 pub use node::{ElectionTimer, Node};
 pub use progress::{InFlight, Progress, ProgressState};
+pub use replay::Sight;
 pub use role::RoleName;
 pub use rules::{Breaks, Paper, Rule, Rules, Switchable};
 pub use servers::Servers;
-pub use told::Sight;

@@ -41,7 +41,7 @@ impl Log {
     }
 
     /// Creates a log that ends with `base`, and whose entries up to there are unknown.
-    pub(super) fn after(base: EntryId) -> Log {
+    pub(crate) fn after(base: EntryId) -> Log {
         Log { base, last: base, ..Log::default() }
     }
 
@@ -88,7 +88,7 @@ impl Log {
     }
 
     /// Adds at most `count` entries to the end of `list`, starting with the entry at `from`.
-    pub(super) fn copy_to(&self, list: &mut Vec<Entry>, from: Index, count: u64) {
+    pub(crate) fn copy_to(&self, list: &mut Vec<Entry>, from: Index, count: u64) {
         let mut room = count as usize;
         for run in self.runs_from(from) {
             let part = &run[..run.len().min(room)];
@@ -109,18 +109,18 @@ impl Log {
     }
 
     /// Returns at most `count` entries, starting with the entry at `from`, in a slice that several messages can share.
-    pub(super) fn slice(&self, from: Index, count: u64) -> Arc<[Entry]> {
+    pub(crate) fn slice(&self, from: Index, count: u64) -> Arc<[Entry]> {
         let count = count.min(self.last.index.next().0.saturating_sub(from.0));
         self.iter_from(from).take(count as usize).cloned().collect()
     }
 
     /// Returns the first index, after the snapshot, of the run of entries with this term that ends at `index`.
-    pub(super) fn first_index_of_term(&self, term: Term, index: Index) -> Index {
+    pub(crate) fn first_index_of_term(&self, term: Term, index: Index) -> Index {
         self.partition_point(self.first_index(), index, |found| found < term)
     }
 
     /// Returns the last index, at or before `limit`, of an entry with this term.
-    pub(super) fn last_index_of_term(&self, term: Term, limit: Index) -> Option<Index> {
+    pub(crate) fn last_index_of_term(&self, term: Term, limit: Index) -> Option<Index> {
         let (first, end) = (self.base.index, limit.min(self.last.index).next());
         let later = self.partition_point(first, end, |found| found <= term);
         let index = later.prev();

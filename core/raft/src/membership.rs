@@ -7,6 +7,7 @@ use std::borrow::Cow;
 use std::collections::btree_map;
 use std::sync::Arc;
 
+use super::check_quorum::Majority;
 use super::configuration::{Configuration, MembershipChange};
 use super::entry::{Entry, Payload};
 use super::fact::{Fact, RoleReason};
@@ -14,7 +15,6 @@ use super::ids::{Incarnation, Index, NodeId};
 use super::io::{Answer, Output, ProposalId, Refusal};
 use super::node::Node;
 use super::progress::Progress;
-use super::quorum::Majority;
 use super::role::{ChangeUnderWay, Role};
 use super::rules::{Rule, Rules};
 use crate::time::Micros;
@@ -41,7 +41,7 @@ impl<R: Rules> Node<R> {
     }
 
     /// Returns the configuration whose majorities decide: the one in use, unless a rule about it is left out.
-    pub(super) fn deciding(&self) -> Cow<'_, Configuration> {
+    pub(crate) fn quorum_configuration(&self) -> Cow<'_, Configuration> {
         let configuration = self.configuration();
         let rules = &self.rules;
         if rules.keeps(Rule::JointNeedsBoth) && rules.keeps(Rule::LearnersNotCounted) {
@@ -62,7 +62,7 @@ impl<R: Rules> Node<R> {
     /// A server that is being removed is a voter until it knows that its removal is committed. Perhaps only this server
     /// has the entry that removes it. Then the others need its vote, but cannot get it because their logs are older
     /// (thesis 4.2.2).
-    pub(super) fn may_campaign(&self) -> bool {
+    pub(crate) fn may_campaign(&self) -> bool {
         self.configurations.since(self.commit_index).any(|it| it.is_voter(self.config.id))
             && self.forgets().is_none()
     }
@@ -74,14 +74,14 @@ impl<R: Rules> Node<R> {
     }
 
     /// Returns all other members, by id.
-    pub(super) fn others(&self) -> Vec<NodeId> {
+    pub(crate) fn others(&self) -> Vec<NodeId> {
         let mut members = self.configuration().members();
         members.retain(|id| *id != self.config.id);
         members
     }
 
     /// Appends entries to the log. If one of them is a configuration, it is in use from now on.
-    pub(super) fn append_to_log(&mut self, entries: &Arc<[Entry]>, out: &mut Output) {
+    pub(crate) fn append_to_log(&mut self, entries: &Arc<[Entry]>, out: &mut Output) {
         let mut changed = false;
         for entry in entries.iter() {
             changed |= self.configurations.appended(entry);
@@ -94,7 +94,7 @@ impl<R: Rules> Node<R> {
     }
 
     /// Truncates the log from `from` on. If that removes a configuration, the previous one is in use again.
-    pub(super) fn cut_log(&mut self, from: Index, out: &mut Output) {
+    pub(crate) fn truncate_log(&mut self, from: Index, out: &mut Output) {
         self.log.truncate_from(from);
         let rolls_back = self.rules.keeps(Rule::ConfigurationRollsBack);
         if rolls_back && self.configurations.truncated(from) {
@@ -104,7 +104,7 @@ impl<R: Rules> Node<R> {
 
     /// Handles a change of the configuration in use: a leader begins to send to new members, and stops sending to those
     /// that left.
-    pub(super) fn configuration_changed(&mut self, out: &mut Output) {
+    pub(crate) fn configuration_changed(&mut self, out: &mut Output) {
         let (index, configuration) = self.configurations.latest().clone();
         self.note(out, || Fact::ConfigurationInUse { index, configuration: configuration.clone() });
         let (id, now, last) = (self.config.id, self.now, self.log.last().index);
@@ -127,7 +127,7 @@ impl<R: Rules> Node<R> {
     }
 
     /// Begins a requested change of the cluster's members, or refuses it.
-    pub(super) fn change_membership(
+    pub(crate) fn change_membership(
         &mut self,
         proposal: ProposalId,
         change: MembershipChange,
@@ -220,13 +220,13 @@ impl<R: Rules> Node<R> {
     }
 
     /// Continues the change under way as far as possible, at the end of a step.
-    pub(super) fn advance_membership(&mut self, out: &mut Output) {
+    pub(crate) fn advance_membership(&mut self, out: &mut Output) {
         // A step can append only once. If a rule is left out, entries may commit at once, so that there is more to
         // append.
         if self.durability.appends_in_this_step() || !self.has_agreed_configuration() {
             return;
         }
-        let caught_up = self.judge_newcomers();
+        let caught_up = self.check_catch_up();
         let Role::Leader(leader) = &self.role else { return };
         let configuration = self.configuration();
         if configuration.is_joint() {
@@ -238,7 +238,7 @@ impl<R: Rules> Node<R> {
         match &leader.change {
             Some(change) if *change.target == *configuration => self.change_is_done(out),
             Some(change) if self.now >= change.give_up_at => {
-                self.give_up_change(Refusal::CatchUpTooSlow, out);
+                self.abort_change(Refusal::CatchUpTooSlow, out);
             }
             Some(change) if let Some(next) = self.admitting_newcomers_of(&change.target) => {
                 self.append_configuration(next, out);
@@ -246,7 +246,7 @@ impl<R: Rules> Node<R> {
             Some(change) if caught_up => match self.majority_of(&change.target) {
                 Majority::Answers => self.enter_next_configuration(out),
                 Majority::MayAnswer => {}
-                Majority::Lacks(missing) => self.give_up_change(Refusal::MajorityMissing { missing }, out),
+                Majority::Lacks(missing) => self.abort_change(Refusal::MajorityMissing { missing }, out),
             },
             _ => {}
         }
@@ -273,7 +273,7 @@ impl<R: Rules> Node<R> {
     }
 
     /// Refuses the change under way. The voters stay the same.
-    fn give_up_change(&mut self, refusal: Refusal, out: &mut Output) {
+    fn abort_change(&mut self, refusal: Refusal, out: &mut Output) {
         if let Some(change) = self.leader_mut().and_then(|leader| leader.change.take()) {
             self.note(out, || Fact::ChangeRefused { refusal });
             out.answers.push(Answer::ProposalRefused { proposal: change.proposal, refusal });
@@ -282,7 +282,7 @@ impl<R: Rules> Node<R> {
 
     /// Returns when the leader gives up the change under way; `None` while a configuration in the log is joint or not
     /// committed yet.
-    pub(super) fn change_given_up_at(&self) -> Option<Micros> {
+    pub(crate) fn change_deadline(&self) -> Option<Micros> {
         let Role::Leader(leader) = &self.role else { return None };
         let in_the_log = self.configuration_index() > self.commit_index || self.configuration().is_joint();
         leader.change.as_ref().filter(|_| !in_the_log).map(|change| change.give_up_at)
@@ -293,7 +293,7 @@ impl<R: Rules> Node<R> {
     /// While clients write, a new voter never has the whole log. So it only has to reach the end that the log had at
     /// some moment, within an election timeout from that moment. If this takes longer, it has to reach the present end
     /// of the log next.
-    fn judge_newcomers(&mut self) -> bool {
+    fn check_catch_up(&mut self) -> bool {
         let (now, last) = (self.now, self.log.last().index);
         let Role::Leader(leader) = &self.role else { return false };
         let Some(change) = &leader.change else { return false };
@@ -376,7 +376,7 @@ impl<R: Rules> Node<R> {
     /// The leader that appended this configuration knew of the loss. It had also committed a configuration in which
     /// this server is no voter. So a log without that configuration cannot win an election with a vote that this server
     /// has forgotten. An admission from before the loss names another incarnation, and has no effect.
-    pub(super) fn remember_if_admitted(&mut self, out: &mut Output) {
+    pub(crate) fn remember_if_admitted(&mut self, out: &mut Output) {
         let (index, configuration) = self.configurations.latest();
         let Some(incarnation) = self.hard_state.forgetful else { return };
         if configuration.admits(self.config.id, incarnation) {

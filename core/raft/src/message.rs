@@ -1,7 +1,7 @@
 //! Messages between servers: the RPCs of the paper as one-way messages, requests and replies alike.
 //!
 //! The fields define the format of messages, as JSON and as compact bytes. So a change of a field needs a new version
-//! of that format. `core/sim/src/sim/form/message.rs` has the names of the fields in traces, and
+//! of that format. `core/sim/src/sim/event_json/message.rs` has the names of the fields in traces, and
 //! `core/sim/src/scenario/event_like.rs` lists those that a check may name.
 
 use std::sync::Arc;
@@ -12,7 +12,7 @@ use super::configuration::Configuration;
 use super::entry::{Bytes, Entry};
 use super::ids::{EntryId, Incarnation, Index, NodeId, Term};
 use super::io::ReadId;
-use super::serial::{bytes, entries};
+use super::serialization::{bytes, entries};
 
 /// A message from one server to another.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

@@ -7,7 +7,7 @@
 use std::sync::Arc;
 
 use super::config::Config;
-use super::configurations::Configurations;
+use super::configuration_history::Configurations;
 use super::durability::Durability;
 use super::entry::{Entry, Payload, Snapshot};
 use super::fact::{Fact, RoleReason};
@@ -24,11 +24,11 @@ use crate::rng::Rng;
 use crate::time::Micros;
 
 /// A term that no honest cluster reaches.
-const TERM_OF_NOBODY: Term = Term(1 << 62);
+const TERM_INVALID: Term = Term(1 << 62);
 
-/// The maximum by which one message can raise the term beyond `TERM_OF_NOBODY`. This keeps terms for the next
+/// The maximum by which one message can raise the term beyond `TERM_INVALID`. This keeps terms for the next
 /// elections: an attacker needs more than 2^31 messages to use them up.
-const TERM_LEAP_MAX: u64 = 1 << 32;
+const TERM_JUMP_MAX: u64 = 1 << 32;
 
 /// When the election timer was set and when it runs out, in the node's local time.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -42,23 +42,23 @@ pub struct ElectionTimer {
 /// A server of a cluster, without I/O. See the [module documentation](super).
 #[derive(Clone, Debug)]
 pub struct Node<R: Rules> {
-    pub(super) config: Config,
-    pub(super) rules: R,
-    pub(super) hard_state: HardState,
-    pub(super) log: Log,
-    pub(super) configurations: Configurations,
-    pub(super) commit_index: Index,
-    pub(super) last_applied: Index,
-    pub(super) role: Role,
-    pub(super) durability: Durability,
-    pub(super) incoming: Option<Incoming>,
+    pub(crate) config: Config,
+    pub(crate) rules: R,
+    pub(crate) hard_state: HardState,
+    pub(crate) log: Log,
+    pub(crate) configurations: Configurations,
+    pub(crate) commit_index: Index,
+    pub(crate) last_applied: Index,
+    pub(crate) role: Role,
+    pub(crate) durability: Durability,
+    pub(crate) incoming: Option<Incoming>,
     /// Until this time, the server votes for nobody, even in another role, in another term or after a restart: a leader
     /// may rely on it (thesis 6.4.1). Only an election that the leader asked for is an exception.
-    pub(super) lease_kept_until: Micros,
+    pub(crate) lease_kept_until: Micros,
     /// The id of the last request for an index to read at that this server sent to a leader.
-    pub(super) last_asked: ReadId,
+    pub(crate) last_asked: ReadId,
     halted: bool,
-    pub(super) now: Micros,
+    pub(crate) now: Micros,
     election_timer: ElectionTimer,
     timeouts: Rng,
 }
@@ -140,7 +140,7 @@ impl<R: Rules> Node<R> {
         self.advance_membership(out);
         self.apply_committed(out);
         self.serve_reads(out);
-        self.serve_reads_here(out);
+        self.serve_follower_reads(out);
         self.flush(out);
     }
 
@@ -153,7 +153,7 @@ impl<R: Rules> Node<R> {
                 .values()
                 .map(|progress| progress.heartbeat_at)
                 .chain(leader.transfer.map(|transfer| transfer.give_up_at))
-                .chain(self.change_given_up_at())
+                .chain(self.change_deadline())
                 .chain(self.config.check_quorum.then_some(leader.check_quorum_at))
                 .min()
                 .unwrap_or(Micros::MAX),
@@ -307,7 +307,7 @@ impl<R: Rules> Node<R> {
                 self.send_due_heartbeats(out);
             }
             _ => {
-                self.give_up_reads_here(out);
+                self.expire_follower_reads(out);
                 if self.now >= self.election_timer.deadline {
                     self.election_timed_out(out);
                 }
@@ -335,7 +335,7 @@ impl<R: Rules> Node<R> {
         if to != self.config.id || from == to {
             return;
         }
-        let highest = Term(self.hard_state.current_term.max(TERM_OF_NOBODY).0.saturating_add(TERM_LEAP_MAX));
+        let highest = Term(self.hard_state.current_term.max(TERM_INVALID).0.saturating_add(TERM_JUMP_MAX));
         if term > highest {
             // The server raises its term as far as allowed, and ignores the content. So two servers whose terms a
             // forged message has driven apart meet again.
@@ -348,8 +348,8 @@ impl<R: Rules> Node<R> {
         match body {
             // These two handle the term themselves: a request for a vote or a pre-vote need not disturb a server that
             // hears from a leader (thesis 4.2.3, 9.6).
-            Body::PreVote(request) => return self.pre_vote_requested(from, term, request, out),
-            Body::RequestVote(request) => return self.vote_requested(from, term, request, out),
+            Body::PreVote(request) => return self.handle_pre_vote(from, term, request, out),
+            Body::RequestVote(request) => return self.handle_request_vote(from, term, request, out),
             // A grant of a pre-vote may come from a server whose term is behind ours.
             Body::PreVoteReply(reply) if reply.vote_granted => {
                 return self.pre_vote_granted(from, reply, out);
@@ -372,25 +372,25 @@ impl<R: Rules> Node<R> {
             let rule = if is_reply { Rule::VotesOfCurrentTerm } else { Rule::StaleTermRejected };
             let is_of_leader = matches!(body, Body::AppendEntries(_) | Body::InstallSnapshot(_));
             if is_of_leader && !self.rules.keeps(Rule::TermNeverDecreases) {
-                self.go_back_to(term, from, out);
+                self.revert_term(term, from, out);
             } else if self.rules.keeps(rule) {
                 return self.answer_stale(from, &body, out);
             }
         }
         match body {
-            Body::RequestVoteReply(reply) => self.vote_replied(from, reply, out),
+            Body::RequestVoteReply(reply) => self.handle_vote_reply(from, reply, out),
             Body::PreVoteReply(_) => self.pre_vote_denied(from, out),
-            Body::AppendEntries(request) => self.append_requested(from, term, request, out),
+            Body::AppendEntries(request) => self.handle_append_entries(from, term, request, out),
             Body::AppendEntriesReply(reply) if term == self.hard_state.current_term => {
-                self.append_replied(from, reply, out)
+                self.handle_append_reply(from, reply, out)
             }
-            Body::InstallSnapshot(request) => self.install_requested(from, request, out),
+            Body::InstallSnapshot(request) => self.handle_install_snapshot(from, request, out),
             Body::InstallSnapshotReply(reply) if term == self.hard_state.current_term => {
-                self.install_replied(from, reply, out)
+                self.handle_install_reply(from, reply, out)
             }
             Body::TimeoutNow => self.timeout_now(from, out),
-            Body::ReadIndex(request) => self.read_index_requested(from, request, out),
-            Body::ReadIndexReply(reply) => self.read_index_replied(reply, out),
+            Body::ReadIndex(request) => self.handle_read_index(from, request, out),
+            Body::ReadIndexReply(reply) => self.handle_read_index_reply(reply, out),
             Body::AppendEntriesReply(_) | Body::InstallSnapshotReply(_) => {}
             Body::PreVote(_) | Body::RequestVote(_) => unreachable!("vote requests are handled above"),
         }
@@ -431,43 +431,43 @@ impl<R: Rules> Node<R> {
     }
 
     /// Appends entries to the log, and adds them to the write of this step.
-    pub(super) fn append_own(&mut self, entries: Arc<[Entry]>, out: &mut Output) {
+    pub(crate) fn append_own(&mut self, entries: Arc<[Entry]>, out: &mut Output) {
         self.append_to_log(&entries, out);
         self.durability.stage_entries(entries);
     }
 
     /// Draws a new election timeout (§5.2) and starts it now.
-    pub(super) fn reset_election_timer(&mut self) {
+    pub(crate) fn reset_election_timer(&mut self) {
         let timeout = self.timeouts.span(self.config.election_timeout_min, self.config.election_timeout_max);
         self.election_timer = ElectionTimer { started_at: self.now, deadline: self.now + timeout };
     }
 
     /// Sets the time at which the running election timer expires.
-    pub(super) fn postpone_election(&mut self, deadline: Micros) {
+    pub(crate) fn postpone_election(&mut self, deadline: Micros) {
         self.election_timer.deadline = deadline;
     }
 
     /// The number of voters by which a decision may miss a majority: 0, or 1 if `rule` is left out.
-    pub(super) fn short_of_majority(&self, rule: Rule) -> usize {
+    pub(crate) fn quorum_slack(&self, rule: Rule) -> usize {
         usize::from(!self.rules.keeps(rule))
     }
 
-    pub(super) fn send(&self, to: NodeId, body: Body, out: &mut Output) {
+    pub(crate) fn send(&self, to: NodeId, body: Body, out: &mut Output) {
         out.messages.push(self.message(to, body));
     }
 
-    pub(super) fn message(&self, to: NodeId, body: Body) -> Message {
+    pub(crate) fn message(&self, to: NodeId, body: Body) -> Message {
         Message { from: self.config.id, to, term: self.hard_state.current_term, body }
     }
 
     /// Records a fact, if facts are turned on.
-    pub(super) fn note(&self, out: &mut Output, fact: impl FnOnce() -> Fact) {
+    pub(crate) fn note(&self, out: &mut Output, fact: impl FnOnce() -> Fact) {
         if self.records_facts() {
             out.facts.push(fact());
         }
     }
 
-    pub(super) fn records_facts(&self) -> bool {
+    pub(crate) fn records_facts(&self) -> bool {
         R::FACTS && self.config.facts
     }
 }

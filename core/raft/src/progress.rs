@@ -69,7 +69,7 @@ pub struct InFlight {
 
 impl Progress {
     /// Figure 2: `next_index` begins after the leader's last entry, `match_index` at 0.
-    pub(super) fn new(last_index: Index, now: Micros, round: u64) -> Progress {
+    pub(crate) fn new(last_index: Index, now: Micros, round: u64) -> Progress {
         Progress {
             next_index: last_index.next(),
             match_index: Index::ZERO,
@@ -84,7 +84,7 @@ impl Progress {
     }
 
     /// Whether entries may be sent now.
-    pub(super) fn may_send(&self, config: &Config) -> bool {
+    pub(crate) fn may_send(&self, config: &Config) -> bool {
         match &self.state {
             ProgressState::Probe { sent } => !sent,
             ProgressState::Replicate { inflight } => {
@@ -98,7 +98,7 @@ impl Progress {
     }
 
     /// Records that the follower's log matches up to `match_index`. Returns whether this is new.
-    pub(super) fn advance(&mut self, match_index: Index) -> bool {
+    pub(crate) fn advance(&mut self, match_index: Index) -> bool {
         let news = match_index > self.match_index;
         self.match_index = self.match_index.max(match_index);
         self.next_index = self.next_index.max(match_index.next());
@@ -123,13 +123,13 @@ impl Progress {
 
     /// Starts to probe from `next_index`, because the logs do not match before it, or because a message was lost.
     /// Entries that are known to match are not probed again.
-    pub(super) fn probe_from(&mut self, next_index: Index) {
+    pub(crate) fn probe_from(&mut self, next_index: Index) {
         self.next_index = next_index.max(self.match_index.next());
         self.state = ProgressState::Probe { sent: false };
     }
 
     /// Records that a message with entries was sent.
-    pub(super) fn sent_entries(&mut self, message: InFlight) {
+    pub(crate) fn sent_entries(&mut self, message: InFlight) {
         match &mut self.state {
             ProgressState::Probe { sent } => *sent = true,
             ProgressState::Replicate { inflight } => {

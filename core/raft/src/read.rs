@@ -17,7 +17,7 @@ use crate::time::Micros;
 
 /// The origin of a read.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Requester {
+pub(crate) enum Requester {
     /// A client of this node.
     Here(ReadId),
     /// A follower, with its id for the read.
@@ -26,9 +26,9 @@ pub(super) enum Requester {
 
 /// The reads that a leader has not answered yet, and the rounds of its messages.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Reads {
+pub(crate) struct Reads {
     /// The newest round that any message carries.
-    pub(super) round: u64,
+    pub(crate) round: u64,
     /// The rounds that no majority has answered yet, and the newest one that a majority has answered, with their start
     /// times. The oldest is first.
     begun: Vec<(u64, Micros)>,
@@ -47,44 +47,44 @@ struct UnconfirmedRead {
 
 /// A read that a majority has confirmed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) struct Confirmed {
-    pub(super) requester: Requester,
-    pub(super) read_index: Index,
+pub(crate) struct Confirmed {
+    pub(crate) requester: Requester,
+    pub(crate) read_index: Index,
 }
 
 impl Reads {
     /// Adds a new read. The next [`Reads::start_round`] includes it.
-    pub(super) fn add(&mut self, requester: Requester) {
+    pub(crate) fn add(&mut self, requester: Requester) {
         self.unstarted.push(requester);
     }
 
     /// Returns whether a round should begin: reads wait for one, and no round for earlier reads is under way.
-    pub(super) fn wants_round(&self) -> bool {
+    pub(crate) fn wants_round(&self) -> bool {
         !self.unstarted.is_empty() && self.waiting.is_empty()
     }
 
     /// Increases the round number, so that replies to messages from now on can be told from replies to earlier ones.
-    pub(super) fn mark(&mut self) -> u64 {
+    pub(crate) fn mark(&mut self) -> u64 {
         self.round += 1;
         self.round
     }
 
     /// Begins a round, with or without reads, and returns its number.
-    pub(super) fn next_round(&mut self, now: Micros) -> u64 {
+    pub(crate) fn next_round(&mut self, now: Micros) -> u64 {
         let round = self.mark();
         self.begun.push((round, now));
         round
     }
 
     /// Begins a round that will confirm all reads that have arrived so far.
-    pub(super) fn start_round(&mut self, commit_index: Index, now: Micros) {
+    pub(crate) fn start_round(&mut self, commit_index: Index, now: Micros) {
         let round = self.next_round(now);
         let waiting = |requester| UnconfirmedRead { requester, read_index: commit_index, round };
         self.waiting.extend(self.unstarted.drain(..).map(waiting));
     }
 
     /// Returns the reads that are confirmed because a majority has answered `round`, and removes them.
-    pub(super) fn confirm(&mut self, round: u64) -> Vec<Confirmed> {
+    pub(crate) fn confirm(&mut self, round: u64) -> Vec<Confirmed> {
         self.forget_begun_before(round);
         let count = self.waiting.iter().take_while(|waiting| waiting.round <= round).count();
         let confirmed = |UnconfirmedRead { requester, read_index, .. }| Confirmed { requester, read_index };
@@ -92,36 +92,36 @@ impl Reads {
     }
 
     /// Returns the start time of the newest round that a majority has answered, which is `round`.
-    pub(super) fn began_at(&mut self, round: u64) -> Option<Micros> {
+    pub(crate) fn began_at(&mut self, round: u64) -> Option<Micros> {
         self.forget_begun_before(round);
         self.begun.first().filter(|(begun, _)| *begun <= round).map(|(_, at)| *at)
     }
 
     /// Forgets the start times of all rounds up to `round`, which a majority has answered, except the newest.
-    pub(super) fn forget_begun_before(&mut self, round: u64) {
+    pub(crate) fn forget_begun_before(&mut self, round: u64) {
         let answered = self.begun.iter().take_while(|(begun, _)| *begun <= round).count();
         self.begun.drain(..answered.saturating_sub(1));
     }
 
     /// Returns whether any read is not answered yet.
-    pub(super) fn any(&self) -> bool {
+    pub(crate) fn any(&self) -> bool {
         !self.waiting.is_empty() || !self.unstarted.is_empty()
     }
 
     /// Returns whether any read waits for a majority to answer.
-    pub(super) fn any_waiting(&self) -> bool {
+    pub(crate) fn any_waiting(&self) -> bool {
         !self.waiting.is_empty()
     }
 
     /// Removes and returns all unanswered reads.
-    pub(super) fn drain(&mut self) -> impl Iterator<Item = Requester> {
+    pub(crate) fn drain(&mut self) -> impl Iterator<Item = Requester> {
         self.unstarted.drain(..).chain(self.waiting.drain(..).map(|waiting| waiting.requester))
     }
 }
 
 impl<R: Rules> Node<R> {
     /// Handles a read of a client, or of a follower for its client.
-    pub(super) fn read(&mut self, requester: Requester, out: &mut Output) {
+    pub(crate) fn read(&mut self, requester: Requester, out: &mut Output) {
         let commit_index = self.commit_index;
         if !matches!(self.role, Role::Leader(_)) {
             return self.refuse_read(requester, self.leader(), out);
@@ -142,7 +142,7 @@ impl<R: Rules> Node<R> {
     }
 
     /// Answers the reads that are confirmed, and begins a round for those that need one, at the end of a step.
-    pub(super) fn serve_reads(&mut self, out: &mut Output) {
+    pub(crate) fn serve_reads(&mut self, out: &mut Output) {
         if !matches!(&self.role, Role::Leader(leader) if leader.reads.any()) {
             return;
         }
@@ -157,7 +157,7 @@ impl<R: Rules> Node<R> {
         }
     }
 
-    pub(super) fn refuse_read(&self, requester: Requester, leader: Option<NodeId>, out: &mut Output) {
+    pub(crate) fn refuse_read(&self, requester: Requester, leader: Option<NodeId>, out: &mut Output) {
         self.note(out, || Fact::ReadRefused { leader });
         match requester {
             Requester::Here(read) => {
@@ -213,7 +213,7 @@ impl<R: Rules> Node<R> {
     }
 
     /// Returns the newest round that a majority has answered.
-    pub(super) fn round_of_quorum(&self) -> u64 {
+    pub(crate) fn round_of_quorum(&self) -> u64 {
         let Role::Leader(leader) = &self.role else { return 0 };
         let (id, newest) = (self.config.id, leader.reads.round);
         let answered = |voter: NodeId| match leader.progress.get(&voter) {
@@ -232,24 +232,24 @@ impl<R: Rules> Node<R> {
                 }
             }
         };
-        self.deciding().reached(0, answered, 0)
+        self.quorum_configuration().reached(0, answered, 0)
     }
 
     /// Promises the leader, after a message from it, to vote for nobody else for the minimum election timeout. Only
     /// clusters with leases need this.
-    pub(super) fn keep_lease(&mut self) {
+    pub(crate) fn keep_lease(&mut self) {
         if self.config.lease_reads.is_some() && self.config.check_quorum {
             self.lease_kept_until = self.now + self.config.election_timeout_min;
         }
     }
 
     /// Returns whether such a promise still holds. This server then ignores requests for votes.
-    pub(super) fn keeps_lease(&self) -> bool {
+    pub(crate) fn keeps_lease(&self) -> bool {
         self.now < self.lease_kept_until
     }
 
     #[cfg(test)]
-    pub(super) fn rounds_remembered(&self) -> usize {
+    pub(crate) fn rounds_remembered(&self) -> usize {
         match &self.role {
             Role::Leader(leader) => leader.reads.begun.len(),
             _ => 0,

@@ -12,7 +12,7 @@ use crate::time::Micros;
 
 /// The reads of a follower's own clients, the oldest first.
 #[derive(Clone, Debug, Default)]
-pub(super) struct ReadsHere(Vec<ReadHere>);
+pub(crate) struct FollowerReads(Vec<ReadHere>);
 
 #[derive(Clone, Copy, Debug)]
 struct ReadHere {
@@ -24,16 +24,16 @@ struct ReadHere {
     give_up_at: Micros,
 }
 
-impl ReadsHere {
+impl FollowerReads {
     /// Returns when the oldest read is given up.
-    pub(super) fn give_up_at(&self) -> Option<Micros> {
+    pub(crate) fn give_up_at(&self) -> Option<Micros> {
         self.0.first().map(|read| read.give_up_at)
     }
 }
 
 impl<R: Rules> Node<R> {
     /// Handles a read that this server answers itself, even if it is a follower.
-    pub(super) fn read_here(&mut self, read: ReadId, out: &mut Output) {
+    pub(crate) fn read_here(&mut self, read: ReadId, out: &mut Output) {
         let give_up_at = self.now + self.config.election_timeout_max;
         match &mut self.role {
             Role::Follower(Follower { leader: Some(leader), reads, .. }) => {
@@ -48,12 +48,12 @@ impl<R: Rules> Node<R> {
     }
 
     /// Handles a follower's request for an index to read at.
-    pub(super) fn read_index_requested(&mut self, from: NodeId, request: ReadIndex, out: &mut Output) {
+    pub(crate) fn handle_read_index(&mut self, from: NodeId, request: ReadIndex, out: &mut Output) {
         self.read(Requester::There(from, request.read), out);
     }
 
     /// Handles the leader's reply, which has no index if that server does not lead.
-    pub(super) fn read_index_replied(&mut self, reply: ReadIndexReply, out: &mut Output) {
+    pub(crate) fn handle_read_index_reply(&mut self, reply: ReadIndexReply, out: &mut Output) {
         let last_applied = self.last_applied;
         let Role::Follower(follower) = &mut self.role else { return };
         let Some(place) = follower.reads.0.iter().position(|it| it.asked == reply.read) else { return };
@@ -66,13 +66,13 @@ impl<R: Rules> Node<R> {
             }
             None => {
                 let refused = follower.reads.0.remove(place).read;
-                self.give_up_read(refused, None, out);
+                self.expire_read(refused, None, out);
             }
         }
     }
 
     /// Answers the reads whose index this server has applied, at the end of a step.
-    pub(super) fn serve_reads_here(&mut self, out: &mut Output) {
+    pub(crate) fn serve_follower_reads(&mut self, out: &mut Output) {
         let last_applied = self.last_applied;
         let Role::Follower(follower) = &mut self.role else { return };
         follower.reads.0.retain(|asked| match asked.read_index {
@@ -86,25 +86,25 @@ impl<R: Rules> Node<R> {
 
     /// Refuses reads that have waited too long: the request to the leader or the reply may be lost. The client has to
     /// ask again.
-    pub(super) fn give_up_reads_here(&mut self, out: &mut Output) {
+    pub(crate) fn expire_follower_reads(&mut self, out: &mut Output) {
         let (now, leader) = (self.now, self.leader());
         while let Role::Follower(follower) = &mut self.role
             && follower.reads.give_up_at().is_some_and(|at| at <= now)
         {
             let given_up = follower.reads.0.remove(0).read;
-            self.give_up_read(given_up, leader, out);
+            self.expire_read(given_up, leader, out);
         }
     }
 
     /// Refuses all reads, because this server follows another leader or none, and the earlier leader may never reply.
-    pub(super) fn refuse_reads_here(&mut self, leader: Option<NodeId>, out: &mut Output) {
+    pub(crate) fn refuse_follower_reads(&mut self, leader: Option<NodeId>, out: &mut Output) {
         let Role::Follower(follower) = &mut self.role else { return };
         for refused in std::mem::take(&mut follower.reads.0) {
-            self.give_up_read(refused.read, leader, out);
+            self.expire_read(refused.read, leader, out);
         }
     }
 
-    fn give_up_read(&self, read: ReadId, leader: Option<NodeId>, out: &mut Output) {
+    fn expire_read(&self, read: ReadId, leader: Option<NodeId>, out: &mut Output) {
         self.note(out, || Fact::ReadGivenUp { leader });
         out.answers.push(Answer::ReadRefused { read, refusal: Refusal::NotLeader { leader } });
     }

@@ -30,12 +30,12 @@ impl SharedEntries {
 
 impl<R: Rules> Node<R> {
     /// Sends every follower the entries that it lacks, as far as its window allows.
-    pub(super) fn replicate_to_all(&mut self, out: &mut Output) {
+    pub(crate) fn replicate_to_all(&mut self, out: &mut Output) {
         self.replicate_to_all_sharing(SharedEntries::default(), out);
     }
 
     /// Does the same as `replicate_to_all`, just after these entries were appended.
-    pub(super) fn replicate_appended(&mut self, entries: Arc<[Entry]>, out: &mut Output) {
+    pub(crate) fn replicate_appended(&mut self, entries: Arc<[Entry]>, out: &mut Output) {
         self.replicate_to_all_sharing(SharedEntries::appended(entries, &self.config), out);
     }
 
@@ -46,7 +46,7 @@ impl<R: Rules> Node<R> {
     }
 
     /// Sends one follower the entries that it lacks: none while a probe is unanswered or the window is full.
-    pub(super) fn replicate_to(&mut self, to: NodeId, out: &mut Output) {
+    pub(crate) fn replicate_to(&mut self, to: NodeId, out: &mut Output) {
         // After most replies, there is nothing to send.
         if self.progress_of(to).is_none_or(|progress| progress.next_index > self.log.last().index) {
             return;
@@ -77,7 +77,7 @@ impl<R: Rules> Node<R> {
     }
 
     /// Sends the heartbeats that are due. A message with entries counts as one.
-    pub(super) fn send_due_heartbeats(&mut self, out: &mut Output) {
+    pub(crate) fn send_due_heartbeats(&mut self, out: &mut Output) {
         let (now, leases) = (self.now, self.config.lease_reads.is_some() && self.config.check_quorum);
         let answered = if leases { self.round_of_quorum() } else { 0 };
         let Some(leader) = self.leader_mut() else { return };
@@ -94,7 +94,7 @@ impl<R: Rules> Node<R> {
     }
 
     /// Asks all followers for a reply at once, independently of reads.
-    pub(super) fn ask_followers(&mut self, out: &mut Output) {
+    pub(crate) fn ask_followers(&mut self, out: &mut Output) {
         let (now, answered) = (self.now, self.round_of_quorum());
         let Some(leader) = self.leader_mut() else { return };
         leader.reads.forget_begun_before(answered);
@@ -103,7 +103,7 @@ impl<R: Rules> Node<R> {
     }
 
     /// Sends every follower an empty AppendEntries at once. The replies confirm this leader (thesis 6.4).
-    pub(super) fn send_round(&mut self, out: &mut Output) {
+    pub(crate) fn send_round(&mut self, out: &mut Output) {
         for to in self.followers() {
             let Some(progress) = self.progress_of(to) else {
                 continue;
@@ -148,7 +148,7 @@ impl<R: Rules> Node<R> {
                 }
                 self.send_append(to, prev_index, Arc::from([]), out);
             }
-            ProgressState::Snapshot { .. } if chunk_is_lost => self.go_on_with_snapshot(to, out),
+            ProgressState::Snapshot { .. } if chunk_is_lost => self.resume_snapshot(to, out),
             ProgressState::Snapshot { .. } => {
                 let prev_index = progress.match_index;
                 self.send_append(to, prev_index, Arc::from([]), out);
@@ -159,7 +159,7 @@ impl<R: Rules> Node<R> {
     fn send_entries(&mut self, to: NodeId, next_index: Index, shared: &mut SharedEntries, out: &mut Output) {
         let entries = match &shared.0 {
             Some((first, entries)) if *first == next_index => entries.clone(),
-            _ => self.cut_message(next_index),
+            _ => self.next_batch(next_index),
         };
         shared.0 = Some((next_index, entries.clone()));
         let bytes = entries.iter().map(Entry::command_bytes).sum();
@@ -184,7 +184,7 @@ impl<R: Rules> Node<R> {
     }
 
     /// Returns the entries of one message, starting at `from`: at least one, and no more than its limits allow.
-    fn cut_message(&self, from: Index) -> Arc<[Entry]> {
+    fn next_batch(&self, from: Index) -> Arc<[Entry]> {
         let max_entries = u64::from(self.config.max_entries_per_append.max(1));
         let mut room = self.config.max_bytes_per_append;
         let fits = |entry: &&Entry| {
@@ -213,14 +213,14 @@ impl<R: Rules> Node<R> {
         self.send(to, Body::AppendEntries(AppendEntries { prev_log, entries, leader_commit, round }), out);
     }
 
-    pub(super) fn append_replied(&mut self, from: NodeId, reply: AppendEntriesReply, out: &mut Output) {
+    pub(crate) fn handle_append_reply(&mut self, from: NodeId, reply: AppendEntriesReply, out: &mut Output) {
         if !self.heard_from(from, reply.round, reply.forgetful, out) {
             return;
         }
         match reply.outcome {
             AppendOutcome::Success { match_index } => self.matched(from, match_index, out),
             AppendOutcome::Failure { prev_log_index, conflict_term, conflict_index } => {
-                self.back_up(from, prev_log_index, conflict_term, conflict_index, out);
+                self.backtrack(from, prev_log_index, conflict_term, conflict_index, out);
             }
         }
         self.replicate_to(from, out);
@@ -229,7 +229,7 @@ impl<R: Rules> Node<R> {
 
     /// Records a reply of the current term. Returns `false` if the reply does not count, because the follower has since
     /// left and rejoined the cluster, or has lost its disk.
-    pub(super) fn heard_from(
+    pub(crate) fn heard_from(
         &mut self,
         from: NodeId,
         round: u64,
@@ -267,7 +267,7 @@ impl<R: Rules> Node<R> {
     }
 
     /// Records that a follower has this log up to `match_index` on stable storage (Figure 2, Leaders).
-    pub(super) fn matched(&mut self, from: NodeId, match_index: Index, out: &mut Output) {
+    pub(crate) fn matched(&mut self, from: NodeId, match_index: Index, out: &mut Output) {
         let last = self.log.last().index;
         let Some(progress) = self.progress_mut(from).filter(|_| match_index <= last) else {
             return;
@@ -280,7 +280,7 @@ impl<R: Rules> Node<R> {
     }
 
     /// Goes back after a refusal at `prev_log_index`, to find where the follower's log matches (§5.3).
-    fn back_up(
+    fn backtrack(
         &mut self,
         from: NodeId,
         prev_log_index: Index,
@@ -326,18 +326,18 @@ impl<R: Rules> Node<R> {
         }
     }
 
-    pub(super) fn progress_of(&self, id: NodeId) -> Option<&Progress> {
+    pub(crate) fn progress_of(&self, id: NodeId) -> Option<&Progress> {
         match &self.role {
             Role::Leader(leader) => leader.progress.get(&id),
             _ => None,
         }
     }
 
-    pub(super) fn progress_mut(&mut self, id: NodeId) -> Option<&mut Progress> {
+    pub(crate) fn progress_mut(&mut self, id: NodeId) -> Option<&mut Progress> {
         self.leader_mut()?.progress.get_mut(&id)
     }
 
-    pub(super) fn leader_mut(&mut self) -> Option<&mut Leader> {
+    pub(crate) fn leader_mut(&mut self) -> Option<&mut Leader> {
         match &mut self.role {
             Role::Leader(leader) => Some(leader),
             _ => None,

@@ -11,12 +11,12 @@ use super::ids::{Index, NodeId};
 use super::io::ProposalId;
 use super::progress::Progress;
 use super::read::Reads;
-use super::read_here::ReadsHere;
+use super::read_here::FollowerReads;
 use crate::time::Micros;
 
 /// The role of a node (Figure 4, and the pre-candidate of thesis 9.6).
 #[derive(Clone, Debug)]
-pub(super) enum Role {
+pub(crate) enum Role {
     Follower(Follower),
     PreCandidate(Campaign),
     Candidate(Campaign),
@@ -57,67 +57,67 @@ impl fmt::Display for RoleName {
 
 /// What a follower knows of its leader.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Follower {
+pub(crate) struct Follower {
     /// The leader of the current term, once this server has heard from it.
-    pub(super) leader: Option<NodeId>,
+    pub(crate) leader: Option<NodeId>,
     /// When this server last heard from the leader; `None` if it has not in this term.
-    pub(super) leader_heard_at: Option<Micros>,
+    pub(crate) leader_heard_at: Option<Micros>,
     /// The reads for which this server asked the leader for an index.
-    pub(super) reads: ReadsHere,
+    pub(crate) reads: FollowerReads,
 }
 
 /// The votes of an election under way.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Campaign {
+pub(crate) struct Campaign {
     /// The servers that granted their vote.
-    pub(super) granted: BTreeSet<NodeId>,
+    pub(crate) granted: BTreeSet<NodeId>,
     /// The servers that refused it.
-    pub(super) denied: BTreeSet<NodeId>,
+    pub(crate) denied: BTreeSet<NodeId>,
 }
 
 /// The volatile state of leaders (Figure 2), and the pending requests of clients.
 #[derive(Clone, Debug)]
-pub(super) struct Leader {
+pub(crate) struct Leader {
     /// `next_index` and `match_index` of every other member.
-    pub(super) progress: BTreeMap<NodeId, Progress>,
+    pub(crate) progress: BTreeMap<NodeId, Progress>,
     /// Proposals in the log that are not applied yet, in the order of their indexes.
-    pub(super) proposals: Vec<(Index, ProposalId)>,
+    pub(crate) proposals: Vec<(Index, ProposalId)>,
     /// The reads that wait for an answer.
-    pub(super) reads: Reads,
+    pub(crate) reads: Reads,
     /// The index of the entry with which this leader began its term. The leader must commit it before it serves reads.
-    pub(super) first_of_term: Index,
+    pub(crate) first_of_term: Index,
     /// The earliest time of the next CheckQuorum.
-    pub(super) check_quorum_at: Micros,
+    pub(crate) check_quorum_at: Micros,
     /// The transfer of leadership under way.
-    pub(super) transfer: Option<Transfer>,
+    pub(crate) transfer: Option<Transfer>,
     /// Whether this leader told another server to take over. That server may do so at any time in this term, so this
     /// leader has no lease any more.
-    pub(super) timeout_now_sent: bool,
+    pub(crate) timeout_now_sent: bool,
     /// The change of the configuration under way, if this leader began it.
-    pub(super) change: Option<ChangeUnderWay>,
+    pub(crate) change: Option<ChangeUnderWay>,
     /// The number of bytes of commands in the log that are not committed yet.
-    pub(super) uncommitted_bytes: u64,
+    pub(crate) uncommitted_bytes: u64,
 }
 
 /// A change of the configuration under way (§6).
 #[derive(Clone, Debug)]
-pub(super) struct ChangeUnderWay {
-    pub(super) proposal: ProposalId,
-    pub(super) target: Arc<Configuration>,
-    pub(super) give_up_at: Micros,
+pub(crate) struct ChangeUnderWay {
+    pub(crate) proposal: ProposalId,
+    pub(crate) target: Arc<Configuration>,
+    pub(crate) give_up_at: Micros,
     /// A server becomes a voter only after it has answered this round or a later one.
-    pub(super) asked_in_round: u64,
+    pub(crate) asked_in_round: u64,
     /// The index that newcomers must reach to catch up: the end of the log at `goal_set_at`.
-    pub(super) goal: Index,
+    pub(crate) goal: Index,
     /// When `goal` was set.
-    pub(super) goal_set_at: Micros,
+    pub(crate) goal_set_at: Micros,
 }
 
 /// A transfer of leadership under way (thesis 3.10).
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Transfer {
-    pub(super) to: NodeId,
-    pub(super) give_up_at: Micros,
+pub(crate) struct Transfer {
+    pub(crate) to: NodeId,
+    pub(crate) give_up_at: Micros,
     /// When the target was last told to take over.
-    pub(super) told_at: Option<Micros>,
+    pub(crate) told_at: Option<Micros>,
 }

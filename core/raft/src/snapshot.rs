@@ -18,7 +18,7 @@ const INDEX_MAX: Index = Index(1 << 62);
 
 /// The chunks of a snapshot received so far. They are only in memory, so the transfer begins again after a restart.
 #[derive(Clone, Debug)]
-pub(super) struct Incoming {
+pub(crate) struct Incoming {
     /// The leader that sends the snapshot, and its term. Chunks of two leaders are never mixed.
     from: (NodeId, Term),
     last_included: EntryId,
@@ -27,7 +27,7 @@ pub(super) struct Incoming {
 
 impl<R: Rules> Node<R> {
     /// Replaces the log up to `index` with a snapshot that the driver took after applying that entry.
-    pub(super) fn snapshot_taken(&mut self, index: Index, data: Bytes, out: &mut Output) {
+    pub(crate) fn snapshot_taken(&mut self, index: Index, data: Bytes, out: &mut Output) {
         let Some(term) = self.log.term_at(index) else { return };
         if index <= self.log.snapshot_id().index || index > self.last_applied {
             return;
@@ -64,7 +64,7 @@ impl<R: Rules> Node<R> {
     }
 
     /// Begins to send the newest snapshot to a follower, because the entry that it needs next is compacted.
-    pub(super) fn send_snapshot(&mut self, to: NodeId, out: &mut Output) {
+    pub(crate) fn send_snapshot(&mut self, to: NodeId, out: &mut Output) {
         let (Some(snapshot), Some(progress)) = (self.log.snapshot().cloned(), self.progress_of(to)) else {
             return;
         };
@@ -79,7 +79,7 @@ impl<R: Rules> Node<R> {
 
     /// Sends a follower the next chunk of its snapshot. If there is a newer snapshot, the leader begins with that one
     /// instead: the log no longer has the entries after the older one.
-    pub(super) fn go_on_with_snapshot(&mut self, to: NodeId, out: &mut Output) {
+    pub(crate) fn resume_snapshot(&mut self, to: NodeId, out: &mut Output) {
         let newest = self.log.snapshot_id().index;
         let is_outdated = self.progress_of(to).is_some_and(|progress| match &progress.state {
             ProgressState::Snapshot { snapshot, .. } => snapshot.last_included.index < newest,
@@ -116,7 +116,12 @@ impl<R: Rules> Node<R> {
     }
 
     /// Handles a chunk of a snapshot (Figure 13, Receiver implementation).
-    pub(super) fn install_requested(&mut self, from: NodeId, request: InstallSnapshot, out: &mut Output) {
+    pub(crate) fn handle_install_snapshot(
+        &mut self,
+        from: NodeId,
+        request: InstallSnapshot,
+        out: &mut Output,
+    ) {
         if !is_well_formed(request.last_included, self.hard_state.current_term) || !self.follow(from, out) {
             return;
         }
@@ -146,7 +151,7 @@ impl<R: Rules> Node<R> {
 
     /// Drops the chunks received so far if the term of their leader has ended, or if the snapshot covers only committed
     /// entries.
-    pub(super) fn forget_incoming(&mut self) {
+    pub(crate) fn forget_incoming(&mut self) {
         let (current_term, commit_index) = (self.hard_state.current_term, self.commit_index);
         let is_of_use = |incoming: &Incoming| {
             incoming.from.1 == current_term && incoming.last_included.index > commit_index
@@ -222,12 +227,17 @@ impl<R: Rules> Node<R> {
         0
     }
 
-    pub(super) fn install_reply(&self, round: u64, match_index: Index, next_offset: u64) -> Body {
+    pub(crate) fn install_reply(&self, round: u64, match_index: Index, next_offset: u64) -> Body {
         let forgetful = self.forgets();
         Body::InstallSnapshotReply(InstallSnapshotReply { round, forgetful, match_index, next_offset })
     }
 
-    pub(super) fn install_replied(&mut self, from: NodeId, reply: InstallSnapshotReply, out: &mut Output) {
+    pub(crate) fn handle_install_reply(
+        &mut self,
+        from: NodeId,
+        reply: InstallSnapshotReply,
+        out: &mut Output,
+    ) {
         if !self.heard_from(from, reply.round, reply.forgetful, out) {
             return;
         }
@@ -237,7 +247,7 @@ impl<R: Rules> Node<R> {
             let moves = reply.next_offset != *offset && reply.next_offset < snapshot.data.len() as u64;
             if moves {
                 *offset = reply.next_offset;
-                self.go_on_with_snapshot(from, out);
+                self.resume_snapshot(from, out);
             }
         }
         self.replicate_to(from, out);
@@ -249,7 +259,7 @@ impl<R: Rules> Node<R> {
     ///
     /// A follower that replies to nothing is down, or its link is slow. Copies of the chunk would then only delay the
     /// messages that it needs.
-    pub(super) fn chunk_is_lost(&self, to: NodeId) -> bool {
+    pub(crate) fn chunk_is_lost(&self, to: NodeId) -> bool {
         self.progress_of(to).is_some_and(|progress| match progress.state {
             ProgressState::Snapshot { sent_at, next_round, .. } => {
                 progress.round_answered >= next_round

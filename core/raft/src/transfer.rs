@@ -11,7 +11,7 @@ use super::rules::Rules;
 impl<R: Rules> Node<R> {
     /// Begins to hand leadership over to `to`. This leader refuses proposals until `to` leads, or until an election
     /// timeout has passed.
-    pub(super) fn transfer_leadership(&mut self, to: NodeId, out: &mut Output) {
+    pub(crate) fn transfer_leadership(&mut self, to: NodeId, out: &mut Output) {
         let forgets = self.progress_of(to).is_some_and(|progress| progress.forgetful.is_some());
         let may_lead = self.configuration().voters().contains(&to) && !forgets;
         let give_up_at = self.now + self.config.election_timeout_max;
@@ -32,7 +32,7 @@ impl<R: Rules> Node<R> {
 
     /// Sends TimeoutNow once the target has the whole log, and repeats it because it may be lost. Gives up when the
     /// transfer takes too long.
-    pub(super) fn check_transfer(&mut self, out: &mut Output) {
+    pub(crate) fn check_transfer(&mut self, out: &mut Output) {
         let (now, last, heartbeat_interval) =
             (self.now, self.log.last().index, self.config.heartbeat_interval);
         let Some(leader) = self.leader_mut() else { return };
@@ -53,11 +53,11 @@ impl<R: Rules> Node<R> {
     }
 
     /// Starts an election because the leader asked for it. A candidate has already started one.
-    pub(super) fn timeout_now(&mut self, from: NodeId, out: &mut Output) {
+    pub(crate) fn timeout_now(&mut self, from: NodeId, out: &mut Output) {
         if !self.may_campaign() {
             self.note_abstention(out);
         } else if matches!(self.role, Role::Follower(_) | Role::PreCandidate(_)) {
-            self.take_over(from, out);
+            self.campaign_on_transfer(from, out);
         }
     }
 }

@@ -15,7 +15,7 @@ use super::rules::{Rule, Rules};
 
 impl<R: Rules> Node<R> {
     /// Makes this candidate the leader. The volatile state of leaders starts anew in each term (Figure 2).
-    pub(super) fn become_leader(&mut self, why: RoleReason, out: &mut Output) {
+    pub(crate) fn become_leader(&mut self, why: RoleReason, out: &mut Output) {
         let id = self.config.id;
         assert!(matches!(self.role, Role::Candidate(_)), "only a candidate becomes leader");
         let votes_once = self.rules.keeps(Rule::OneVotePerTerm) && self.rules.keeps(Rule::OwnVoteIsAVote);
@@ -51,7 +51,7 @@ impl<R: Rules> Node<R> {
 
     /// Becomes a follower of `leader`, or of nobody yet, in `term`. If that term is higher, the server adopts it and
     /// may vote again.
-    pub(super) fn become_follower(
+    pub(crate) fn become_follower(
         &mut self,
         term: Term,
         leader: Option<NodeId>,
@@ -77,7 +77,7 @@ impl<R: Rules> Node<R> {
             let requesters: Vec<Requester> = deposed.reads.drain().collect();
             requesters.into_iter().for_each(|requester| self.refuse_read(requester, leader, out));
         }
-        self.refuse_reads_here(leader, out);
+        self.refuse_follower_reads(leader, out);
         let leader_heard_at = leader.map(|_| self.now);
         let follower = Follower { leader, leader_heard_at, ..Follower::default() };
         self.change_role(Role::Follower(follower), why, out);
@@ -88,7 +88,7 @@ impl<R: Rules> Node<R> {
 
     /// Returns the reason for adopting a higher term. If this leader was handing over leadership, the reason names the
     /// server that it told to take over.
-    pub(super) fn higher_term(&self, from: NodeId, term: Term) -> RoleReason {
+    pub(crate) fn higher_term(&self, from: NodeId, term: Term) -> RoleReason {
         let handed_to = match &self.role {
             Role::Leader(leader) => leader.transfer.filter(|transfer| transfer.told_at.is_some()),
             _ => None,
@@ -97,15 +97,15 @@ impl<R: Rules> Node<R> {
     }
 
     /// Returns to the older term of `leader`. This happens only without [`Rule::TermNeverDecreases`].
-    pub(super) fn go_back_to(&mut self, term: Term, leader: NodeId, out: &mut Output) {
+    pub(crate) fn revert_term(&mut self, term: Term, leader: NodeId, out: &mut Output) {
         self.hard_state = HardState { current_term: term, voted_for: None, ..self.hard_state };
         self.durability.stage_hard_state();
         self.become_follower(term, Some(leader), RoleReason::LeaderDiscovered { leader }, out);
     }
 
-    pub(super) fn change_role(&mut self, role: Role, why: RoleReason, out: &mut Output) {
+    pub(crate) fn change_role(&mut self, role: Role, why: RoleReason, out: &mut Output) {
         // Only a follower keeps reads that wait for its leader's index, so a change of role refuses them.
-        self.refuse_reads_here(None, out);
+        self.refuse_follower_reads(None, out);
         let from = self.role();
         self.role = role;
         let (to, term) = (self.role(), self.hard_state.current_term);

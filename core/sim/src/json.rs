@@ -17,7 +17,7 @@ pub type CommandForm = fn(&mut String, &[u8]);
 pub(crate) fn told(value: &impl Serialize, command: CommandForm) -> String {
     // The usual length of a line of a trace.
     let mut out = Vec::with_capacity(512);
-    let mut serializer = serde_json::Serializer::with_formatter(&mut out, Spelling { command });
+    let mut serializer = serde_json::Serializer::with_formatter(&mut out, CanonicalFormatter { command });
     value.serialize(&mut serializer).expect("names are texts, and nothing fails to be written");
     String::from_utf8(out).expect("JSON is text")
 }
@@ -30,11 +30,11 @@ pub(crate) fn text(value: &impl Serialize) -> String {
 /// The exact form of numbers and strings. Traces are compared byte for byte, natively and in the browser, so an update
 /// of a library must not change them: fractions have up to six decimal places, and control characters have their
 /// numbers.
-struct Spelling {
+struct CanonicalFormatter {
     command: CommandForm,
 }
 
-impl Formatter for Spelling {
+impl Formatter for CanonicalFormatter {
     fn write_f64<W: ?Sized + io::Write>(&mut self, writer: &mut W, value: f64) -> io::Result<()> {
         let millionths = (value * 1e6).round() as u64;
         let point = if millionths.is_multiple_of(1_000_000) { ".0" } else { "" };

@@ -10,7 +10,7 @@
 //! - [`swarm`]: the random search for a scenario that breaks a property.
 
 #[macro_use]
-mod words;
+mod named_enum;
 
 pub mod check;
 pub mod judge;

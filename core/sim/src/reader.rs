@@ -3,7 +3,7 @@
 //! `mini-raft-core` does not re-export this module, so it may change.
 
 pub use crate::scenario::action::Action;
-pub use crate::scenario::descent::{Found, Object, file, parse};
-pub use crate::scenario::read::{Frame, of_value};
+pub use crate::scenario::fields::{Field, Object, file, parse};
+pub use crate::scenario::read::{Bounds, of_value};
 pub use crate::scenario::read_expect::condition;
 pub use crate::scenario::read_step::steps;

@@ -227,7 +227,7 @@ impl Run {
             StepOrigin::Person(number) => most.max(*number),
             StepOrigin::Scenario(_) => most,
         });
-        commands.iter().try_for_each(|command| self.obey(command, number + 1, events))
+        commands.iter().try_for_each(|command| self.execute(command, number + 1, events))
     }
 
     /// Carries out one command of a person; see [`Run::act`].
@@ -238,7 +238,7 @@ impl Run {
         self.act(&[command], events)
     }
 
-    fn obey(&mut self, command: &Command, number: u64, events: &mut Vec<Event>) -> Result<(), String> {
+    fn execute(&mut self, command: &Command, number: u64, events: &mut Vec<Event>) -> Result<(), String> {
         let mut at = self.now();
         if self.last_item_at == Some(at) {
             self.run_until(at, events);

@@ -32,7 +32,7 @@ const OLD_INTERVAL_EVENTS: u64 = 4_096;
 const OLD_MAX: usize = 1_024;
 
 /// Maximum number of older checkpoints of a branch that is not on the screen.
-const ASIDE_MAX: usize = 256;
+const INACTIVE_MAX: usize = 256;
 
 /// Maximum number of items that a move forward replays from the present, so that the caller gets every event. A longer
 /// move starts from a later checkpoint, if there is one.
@@ -335,7 +335,7 @@ impl Timeline {
 
     /// Reduces the number of checkpoints, because this run is not on the screen.
     fn rest(&mut self) {
-        while self.old.len() > ASIDE_MAX {
+        while self.old.len() > INACTIVE_MAX {
             self.thin();
         }
     }

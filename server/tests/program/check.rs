@@ -5,7 +5,7 @@ use std::sync::Arc;
 use mini_raft_core::replay::Reader;
 use mini_raft_core::run::Run;
 use mini_raft_core::time::Micros;
-use mini_raft_tests::outsider;
+use mini_raft_tests::reference_checker;
 use serde_json::Value;
 
 use super::script::{Scratch, mini_raft, run, run_with_input, stderr, stdout};
@@ -58,7 +58,7 @@ fn a_simulated_run_is_recorded() {
         assert_eq!(run.checks().violations(), [], "seed {seed}");
         recording
     };
-    assert_eq!(outsider::complaints(&record("19", "slow disk")), [""; 0]);
+    assert_eq!(reference_checker::complaints(&record("19", "slow disk")), [""; 0]);
     record("5", "lost disk");
 }
 

@@ -11,7 +11,7 @@ use mini_raft_harness::cluster::{ClusterShape, LocalCluster, Started};
 use mini_raft_node::client::kv::{RequestedConsistency, WriteCondition};
 use mini_raft_node::client::view::ClusterView;
 use mini_raft_node::client::{ClusterClient, Http};
-use mini_raft_tests::outsider;
+use mini_raft_tests::reference_checker;
 
 use super::script;
 
@@ -137,7 +137,7 @@ fn doctored(trace: &str, parts: &[&str], change: Change) -> String {
             lines[place] = lines[place].replacen(from, to, 1);
         }
     }
-    outsider::complaints(&outsider::with_right_end(&lines)).join("\n")
+    reference_checker::complaints(&reference_checker::with_right_end(&lines)).join("\n")
 }
 
 #[tokio::test]
@@ -155,7 +155,7 @@ async fn a_recording_in_which_a_leader_is_killed_passes_for_what_it_is_and_a_doc
     scene.until_it_has(&leader, "n59").await;
     let trace = scene.recorded();
 
-    let complaints = outsider::complaints(&trace);
+    let complaints = reference_checker::complaints(&trace);
     assert!(complaints.is_empty(), "{:#?}", &complaints[..complaints.len().min(8)]);
     let has = |parts: &[&str]| trace.lines().any(|line| parts.iter().all(|part| line.contains(part)));
     let of_leader = format!(r#""node":"{leader}""#);

@@ -14,7 +14,7 @@ use mini_raft_core::sim::EventKind;
 use mini_raft_core::time::Micros;
 use mini_raft_core::timeline::Timeline;
 use mini_raft_harness::cluster::{LocalCluster, Started};
-use mini_raft_tests::outsider;
+use mini_raft_tests::reference_checker;
 use mini_raft_tests::released::{unpacked, versions};
 use serde_json::Value;
 
@@ -103,7 +103,7 @@ fn a_recording_opens_with_all_its_events() {
         let opened = events.iter().filter(|event| !matches!(event.kind, EventKind::Drop { .. })).count();
         assert!(told > 100 && opened == told, "{opened} of {told} events");
         assert_eq!(timeline.present().checks().violations(), []);
-        assert_eq!(outsider::complaints(&text), [""; 0]);
+        assert_eq!(reference_checker::complaints(&text), [""; 0]);
     }
 }
 

@@ -11,7 +11,7 @@ use mini_raft_core::raft::{
 };
 use mini_raft_core::time::Micros;
 
-use super::bench::Bench;
+use super::cluster::Bench;
 use super::{Stage, notation};
 
 type Complaint = Box<dyn Error>;

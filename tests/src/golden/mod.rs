@@ -42,10 +42,10 @@
 //! Settings: `pre_vote`, `check_quorum`, `max_entries`, `max_bytes`, `max_inflight`, `max_uncommitted`, `chunk`,
 //! `lease_drift`.
 
-mod bench;
+mod cluster;
 mod commands;
-mod laws;
 mod notation;
+mod properties;
 mod view;
 
 use std::error::Error;
@@ -54,7 +54,7 @@ use std::path::Path;
 use goldenscript::{Command, Context};
 use mini_raft_core::raft::Rule;
 
-use bench::Bench;
+use cluster::Bench;
 
 /// Plays the script at `path` and compares its output.
 ///

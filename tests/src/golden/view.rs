@@ -2,7 +2,7 @@
 
 use mini_raft_core::raft::{Index, Node, NodeId, Progress, ProgressState, Switchable};
 
-use super::bench::Bench;
+use super::cluster::Bench;
 use super::commands::parse_id;
 use super::notation;
 

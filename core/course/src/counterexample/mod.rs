@@ -4,7 +4,7 @@
 //! would have said no. From then on, servers make promises that they would not have made with the rule, and sooner or
 //! later one of these promises is broken.
 
-mod aftermath;
+mod continuation;
 mod search;
 mod stored;
 
@@ -86,7 +86,7 @@ pub fn explain(scenario: &Scenario, aim: Aim) -> Option<Explanation> {
     let is_shared = |(ours, theirs): &(&Event, &Event)| is_same(ours, theirs) && ours.at == theirs.at;
     let parting = without.iter().zip(&with).take_while(is_shared).count();
     let refused = refused(&without[parting..], &with[parting..]);
-    let (ours, theirs) = refused.unwrap_or_else(|| parted(&without[parting..], &with[parting..]));
+    let (ours, theirs) = refused.unwrap_or_else(|| first_difference(&without[parting..], &with[parting..]));
     // Without progress, no promise is broken.
     let promise =
         ours.filter(|_| broken.is_some()).and_then(|ours| promise(&without, ours, &with[parting..]));
@@ -137,15 +137,15 @@ fn refused<'e>(without: &'e [Event], with: &'e [Event]) -> Option<(Option<&'e Ev
         // Events are in the order of time.
         let from = with.partition_point(|event| event.at < granted.at);
         let mut others = with[from..].iter().take_while(|event| event.at == granted.at);
-        let refused = others.find(|refused| is_instead(granted, refused) && refuses(granted, refused))?;
+        let refused = others.find(|refused| replaces(granted, refused) && refuses(granted, refused))?;
         Some((Some(granted), Some(refused)))
     })
 }
 
 /// Returns the first event that only one of the runs has, and what happens in its place in the other one.
-fn parted<'e>(without: &'e [Event], with: &'e [Event]) -> (Option<&'e Event>, Option<&'e Event>) {
+fn first_difference<'e>(without: &'e [Event], with: &'e [Event]) -> (Option<&'e Event>, Option<&'e Event>) {
     match (without.first(), with.first()) {
-        (Some(ours), Some(theirs)) if is_instead(ours, theirs) => (Some(ours), Some(theirs)),
+        (Some(ours), Some(theirs)) if replaces(ours, theirs) => (Some(ours), Some(theirs)),
         (ours, Some(theirs)) if ours.is_none_or(|ours| theirs.at < ours.at) => {
             // Perhaps it only happens later.
             (without.iter().find(|event| is_same(event, theirs)), Some(theirs))
@@ -156,7 +156,7 @@ fn parted<'e>(without: &'e [Event], with: &'e [Event]) -> (Option<&'e Event>, Op
 }
 
 /// Whether one event takes the place of the other in a run with other rules.
-fn is_instead(one: &Event, other: &Event) -> bool {
+fn replaces(one: &Event, other: &Event) -> bool {
     one.at == other.at && one.node == other.node
 }
 

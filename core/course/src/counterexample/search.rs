@@ -5,7 +5,7 @@ use mini_raft_sim::check::Property;
 use mini_raft_sim::scenario::{Check, Expect, Scenario};
 use mini_raft_sim::swarm::{Exercise, Finding, Wrong, draw, examine, minimize};
 
-use super::aftermath::continued;
+use super::continuation::continued;
 use super::{Aim, is_visible, stored};
 
 /// Runs the random scenario of this seed without the rules. Returns the scenario and its problem, if it shows what the
@@ -23,7 +23,7 @@ pub fn search(rules: &[Rule], aim: Aim, seed: u64) -> Option<(Scenario, Finding)
         scenario.setup.without.push(Rule::ChangeNeedsMajority);
     }
     if aim == Aim::Harm {
-        scenario.expect = vec![Expect { at: None, checks: vec![only_harm()] }];
+        scenario.expect = vec![Expect { at: None, checks: vec![allow_invisible_violations()] }];
     }
     let finding = examine(&scenario, &mut Exercise::default())?;
     let breaks = |kinds: [Breaks; 2]| rules.iter().any(|rule| kinds.contains(&rule.breaks()));
@@ -46,7 +46,7 @@ pub fn shrink(found: &(Scenario, Finding), runs_max: u64) -> Scenario {
 }
 
 /// Returns an expectation that is always met, and permits all violations that nobody sees.
-fn only_harm() -> Check {
+fn allow_invisible_violations() -> Check {
     let hidden = Property::ALL.iter().map(|property| property.name()).filter(|name| !is_visible(name));
     Check::Any(vec![
         Check::Violations(hidden.map(str::to_owned).collect()),

@@ -15,13 +15,13 @@ impl Logs {
         let log = &self.logs[place];
         // A leader appends at the end (§5.3), and its term is never lower than that of an entry before.
         let is_a_log = !log.contains(&0) && log.is_sorted();
-        is_a_log && self.beside.as_ref().is_none_or(|other| match_up(log, other))
+        is_a_log && self.beside.as_ref().is_none_or(|other| satisfies_log_matching(log, other))
     }
 }
 
 /// All entries of a term come from one leader, so two logs with this term agree in everything before it. Log Matching
 /// (§5.3) follows from that.
-fn match_up(one: &[u64], other: &[u64]) -> bool {
+fn satisfies_log_matching(one: &[u64], other: &[u64]) -> bool {
     let start = |log: &[u64], term| log.iter().position(|other| other == term);
     let mut starts = one.iter().filter_map(|term| start(one, term).zip(start(other, term)));
     starts.all(|(ours, theirs)| one[..ours] == other[..theirs])

@@ -2,7 +2,7 @@
 
 use mini_raft_protocol::NodeId;
 use mini_raft_protocol::time::Micros;
-use mini_raft_sim::reader::{self, Action, Found, Frame, Object, condition, steps};
+use mini_raft_sim::reader::{self, Action, Bounds, Field, Object, condition, steps};
 use mini_raft_sim::scenario::{self, EventLike, Mistakes, limits};
 
 use super::{Card, Choice, Forbidden, Lesson, Logs, Prediction, Question, Sheet, StartingPoint, Task};
@@ -29,28 +29,28 @@ pub(super) fn lesson(text: &str) -> Result<Lesson, Mistakes> {
 
 /// See [`Sheet::from_json`].
 pub(super) fn sheet(text: &str) -> Result<Sheet, Mistakes> {
-    reader::file(&reader::parse(text)?, Lesson::VERSION, whole_sheet)
+    reader::file(&reader::parse(text)?, Lesson::VERSION, read_sheet)
 }
 
-fn whole_sheet(object: &Object<'_>) -> Option<Sheet> {
+fn read_sheet(object: &Object<'_>) -> Option<Sheet> {
     let title = label(object, "title");
     let after = object.required("after").whole(1..=99);
-    let questions = object.required("questions").one_or_more(QUESTIONS, lone_question);
+    let questions = object.required("questions").one_or_more(QUESTIONS, sheet_question);
     object.refuse_others();
     Some(Sheet { title: title?, after: after? as usize, questions: questions? })
 }
 
 /// A question of a sheet, with its name.
-fn lone_question(found: &Found<'_>) -> Option<(String, Lesson)> {
-    let object = found.object()?;
+fn sheet_question(field: &Field<'_>) -> Option<(String, Lesson)> {
+    let object = field.object()?;
     let name = label(&object, "name");
     let title = label(&object, "title");
     let start = start(&object)?;
-    let frame = frame(&start, &object);
-    let steps = steps(&object.optional("steps"), &frame);
-    let prediction = asked(&object, 1, &frame);
+    let bounds = bounds(&start, &object);
+    let steps = steps(&object.optional("steps"), &bounds);
+    let prediction = asked(&object, 1, &bounds);
     object.refuse_others();
-    let (cards, tasks, until) = (Vec::new(), Vec::new(), frame.until);
+    let (cards, tasks, until) = (Vec::new(), Vec::new(), bounds.until);
     let (title, prediction) = (title?, prediction?);
     let idea = prediction.because.clone();
     Some((name?, Lesson { title, idea, start, cards, prediction, tasks, steps, until }))
@@ -61,29 +61,29 @@ fn whole(object: &Object<'_>) -> Option<Lesson> {
     let idea = sentence(&object.required("idea"));
     // Without its scenario, nothing else in the lesson can be judged.
     let start = start(object)?;
-    let frame = frame(&start, object);
-    let cards = object.required("cards").one_or_more(CARDS, |found| card(found, &frame)).unwrap_or_default();
-    let steps = steps(&object.required("steps"), &frame);
-    let prediction = prediction(&object.required("prediction"), cards.len(), &frame);
-    let tasks = object.required("tasks").one_or_more(TASKS, |found| task(found, &start));
+    let bounds = bounds(&start, object);
+    let cards = object.required("cards").one_or_more(CARDS, |field| card(field, &bounds)).unwrap_or_default();
+    let steps = steps(&object.required("steps"), &bounds);
+    let prediction = prediction(&object.required("prediction"), cards.len(), &bounds);
+    let tasks = object.required("tasks").one_or_more(TASKS, |field| task(field, &start));
     object.refuse_others();
     let (title, idea, prediction, tasks) = (title?, idea?, prediction?, tasks?);
-    Some(Lesson { title, idea, start, cards, prediction, tasks, steps, until: frame.until })
+    Some(Lesson { title, idea, start, cards, prediction, tasks, steps, until: bounds.until })
 }
 
 /// The run that `scenario` names or contains, up to `at_ms`.
 fn start(object: &Object<'_>) -> Option<StartingPoint> {
     let at = object.required("at_ms").millis((Micros::ZERO, limits::SPAN));
-    let found = object.required("scenario");
-    let mut scenario = if found.value.is_string() {
+    let field = object.required("scenario");
+    let mut scenario = if field.value.is_string() {
         let names = scenario::library().iter().map(|builtin| (builtin.stem, builtin));
-        found.choice("scenario", names)?.scenario()
+        field.choice("scenario", names)?.scenario()
     } else {
-        match reader::of_value(found.value) {
+        match reader::of_value(field.value) {
             Ok(scenario) => scenario,
             Err(inner) => {
                 for mistake in inner.0 {
-                    found.refuse_part(&mistake.place, mistake.problem);
+                    field.refuse_part(&mistake.place, mistake.problem);
                 }
                 return None;
             }
@@ -96,101 +96,101 @@ fn start(object: &Object<'_>) -> Option<StartingPoint> {
 }
 
 /// What steps and conditions must fit: the nodes of the scenario, and `until_ms` of this object.
-fn frame(start: &StartingPoint, object: &Object<'_>) -> Frame {
+fn bounds(start: &StartingPoint, object: &Object<'_>) -> Bounds {
     let until = object.required("until_ms").millis((start.at, limits::SPAN));
-    Frame { nodes: start.scenario.setup.nodes, until: until.unwrap_or(limits::SPAN) }
+    Bounds { nodes: start.scenario.setup.nodes, until: until.unwrap_or(limits::SPAN) }
 }
 
-fn card(found: &Found<'_>, frame: &Frame) -> Option<Card> {
-    let object = found.object()?;
+fn card(field: &Field<'_>, bounds: &Bounds) -> Option<Card> {
+    let object = field.object()?;
     let say = sentence(&object.required("say"));
-    let when = condition(&object.optional("when"), frame);
+    let when = condition(&object.optional("when"), bounds);
     object.refuse_others();
     Some(Card { say: say?, when })
 }
 
-fn prediction(found: &Found<'_>, cards: usize, frame: &Frame) -> Option<Prediction> {
-    let object = found.object()?;
+fn prediction(field: &Field<'_>, cards: usize, bounds: &Bounds) -> Option<Prediction> {
+    let object = field.object()?;
     let before = object.required("before").whole(1..=cards as u64 + 1);
-    let prediction = asked(&object, before.unwrap_or(1) as usize, frame);
+    let prediction = asked(&object, before.unwrap_or(1) as usize, bounds);
     object.refuse_others();
     prediction
 }
 
 /// The question in this object, with its answer and the reason.
-fn asked(object: &Object<'_>, before: usize, frame: &Frame) -> Option<Prediction> {
+fn asked(object: &Object<'_>, before: usize, bounds: &Bounds) -> Option<Prediction> {
     let ask = sentence(&object.required("ask"));
-    let answer = question(&object.required("answer"), frame);
+    let answer = question(&object.required("answer"), bounds);
     let because = sentence(&object.required("because"));
     Some(Prediction { before, ask: ask?, answer: answer?, because: because? })
 }
 
-fn question(found: &Found<'_>, frame: &Frame) -> Option<Question> {
-    let object = found.object()?;
-    let node = |found: Found<'_>| {
-        let id = found.value.as_str().and_then(|name| name.parse::<NodeId>().ok());
-        id.filter(|id| id.0 < frame.nodes).or_else(|| found.wrong_type("a node by its id"))
+fn question(field: &Field<'_>, bounds: &Bounds) -> Option<Question> {
+    let object = field.object()?;
+    let node = |field: Field<'_>| {
+        let id = field.value.as_str().and_then(|name| name.parse::<NodeId>().ok());
+        id.filter(|id| id.0 < bounds.nodes).or_else(|| field.wrong_type("a node by its id"))
     };
-    let choices = |found: Found<'_>| found.one_or_more(CHOICES, |found| choice(found, frame));
-    let question = if let Some(found) = object.given("choices") {
-        choices(found).map(Question::Choices)
-    } else if let Some(found) = object.given("count") {
-        let before = EventLike::read(&object.optional("before"), frame);
-        EventLike::read(&found, frame).map(|count| Question::Number { count, before })
-    } else if let Some(found) = object.given("nodes") {
-        EventLike::read(&found, frame).map(Question::Nodes)
-    } else if let Some(found) = object.given("removed") {
-        node(found).map(Question::Removed)
-    } else if let Some(found) = object.given("could_win_at_ms") {
-        found.millis((Micros::ZERO, frame.until)).map(Question::CouldWin)
-    } else if let Some(found) = object.given("several") {
-        choices(found).map(Question::Several)
-    } else if let Some(found) = object.given("could_be_lost") {
-        node(found).map(Question::CouldBeLost)
-    } else if let Some(found) = object.given("forgotten") {
-        node(found).map(Question::Forgotten)
-    } else if let Some(found) = object.given("logs") {
-        let (logs, beside) = (found.one_or_more(CHOICES, terms), terms(&object.optional("beside")));
+    let choices = |field: Field<'_>| field.one_or_more(CHOICES, |field| choice(field, bounds));
+    let question = if let Some(field) = object.given("choices") {
+        choices(field).map(Question::Choices)
+    } else if let Some(field) = object.given("count") {
+        let before = EventLike::read(&object.optional("before"), bounds);
+        EventLike::read(&field, bounds).map(|count| Question::Number { count, before })
+    } else if let Some(field) = object.given("nodes") {
+        EventLike::read(&field, bounds).map(Question::Nodes)
+    } else if let Some(field) = object.given("removed") {
+        node(field).map(Question::Removed)
+    } else if let Some(field) = object.given("could_win_at_ms") {
+        field.millis((Micros::ZERO, bounds.until)).map(Question::CouldWin)
+    } else if let Some(field) = object.given("several") {
+        choices(field).map(Question::Several)
+    } else if let Some(field) = object.given("could_be_lost") {
+        node(field).map(Question::CouldBeLost)
+    } else if let Some(field) = object.given("forgotten") {
+        node(field).map(Question::Forgotten)
+    } else if let Some(field) = object.given("logs") {
+        let (logs, beside) = (field.one_or_more(CHOICES, terms), terms(&object.optional("beside")));
         logs.map(|logs| Question::Logs(Logs { logs, beside }))
     } else {
         let kinds =
             "choices, count, nodes, removed, could_win_at_ms, several, could_be_lost, forgotten, logs";
-        found.wrong(format!("give one of {kinds}"))
+        field.wrong(format!("give one of {kinds}"))
     };
     object.refuse_others();
     question
 }
 
 /// The log with entries of these terms.
-fn terms(found: &Found<'_>) -> Option<Vec<u64>> {
-    found.list(LOG)?.iter().map(|term| term.whole(0..=99)).collect()
+fn terms(field: &Field<'_>) -> Option<Vec<u64>> {
+    field.list(LOG)?.iter().map(|term| term.whole(0..=99)).collect()
 }
 
-fn choice(found: &Found<'_>, frame: &Frame) -> Option<Choice> {
-    let object = found.object()?;
+fn choice(field: &Field<'_>, bounds: &Bounds) -> Option<Choice> {
+    let object = field.object()?;
     let say = sentence(&object.required("say"));
-    let when = condition(&object.required("when"), frame);
+    let when = condition(&object.required("when"), bounds);
     object.refuse_others();
     Some(Choice { say: say?, when: when? })
 }
 
-fn task(found: &Found<'_>, lesson: &StartingPoint) -> Option<Task> {
-    let object = found.object()?;
+fn task(field: &Field<'_>, lesson: &StartingPoint) -> Option<Task> {
+    let object = field.object()?;
     let own = if object.given("scenario").is_some() { Some(start(&object)?) } else { None };
-    let frame = frame(own.as_ref().unwrap_or(lesson), &object);
+    let bounds = bounds(own.as_ref().unwrap_or(lesson), &object);
     let say = sentence(&object.required("say"));
-    let when = condition(&object.required("when"), &frame);
+    let when = condition(&object.required("when"), &bounds);
     let forbid = object.optional("forbid").one_or_more(Action::ALL.len(), forbidden).unwrap_or_default();
     let hints = object.required("hints").one_or_more(HINTS, sentence);
-    let solution = steps(&object.required("solution"), &frame);
-    let wrong = object.required("wrong").one_or_more(TASKS, |found| Some(steps(found, &frame)));
+    let solution = steps(&object.required("solution"), &bounds);
+    let wrong = object.required("wrong").one_or_more(TASKS, |field| Some(steps(field, &bounds)));
     object.refuse_others();
     let (say, when, hints, wrong) = (say?, when?, hints?, wrong?);
-    Some(Task { say, when, start: own, forbid, hints, solution, wrong, until: frame.until })
+    Some(Task { say, when, start: own, forbid, hints, solution, wrong, until: bounds.until })
 }
 
-fn forbidden(found: &Found<'_>) -> Option<Forbidden> {
-    let object = found.object()?;
+fn forbidden(field: &Field<'_>) -> Option<Forbidden> {
+    let object = field.object()?;
     let acts = Action::ALL.iter().map(|act| (act.as_str(), act.as_str()));
     let act = object.required("do").choice("action", acts);
     let why = sentence(&object.required("why"));
@@ -198,8 +198,8 @@ fn forbidden(found: &Found<'_>) -> Option<Forbidden> {
     Some(Forbidden { act: act?, why: why? })
 }
 
-fn sentence(found: &Found<'_>) -> Option<String> {
-    found.text(1..=SENTENCE_BYTES).map(str::to_owned)
+fn sentence(field: &Field<'_>) -> Option<String> {
+    field.text(1..=SENTENCE_BYTES).map(str::to_owned)
 }
 
 fn label(object: &Object<'_>, name: &'static str) -> Option<String> {

@@ -46,7 +46,7 @@ impl Trial {
     }
 
     /// Does this, if it is possible.
-    fn does(&mut self, command: Command) -> bool {
+    fn try_command(&mut self, command: Command) -> bool {
         let at = self.run.now();
         let is_done = self.run.command(command.clone(), &mut Vec::new()).is_ok();
         if is_done {
@@ -55,7 +55,7 @@ impl Trial {
         is_done
     }
 
-    fn waits(&mut self, span: Micros) {
+    fn advance(&mut self, span: Micros) {
         self.run.run_until(self.run.now() + span, &mut Vec::new());
     }
 
@@ -63,8 +63,8 @@ impl Trial {
     fn elects(&mut self, node: NodeId) -> bool {
         (0..TRIES).any(|_| {
             // A node that is down cannot.
-            let asks = self.does(Command::Timeout { node: Target::Node(node) });
-            self.waits(ELECTION);
+            let asks = self.try_command(Command::Timeout { node: Target::Node(node) });
+            self.advance(ELECTION);
             let role = self.run.world().machine(node).and_then(Machine::node).map(|node| node.role());
             asks && role == Some(RoleName::Leader)
         })
@@ -72,7 +72,7 @@ impl Trial {
 
     /// Lets a node win an election with the votes of those nodes whose logs are no more up-to-date than its own. All
     /// other nodes crash first, and restart afterwards. Returns false if the node does not win.
-    fn lets_lead(&mut self, heir: NodeId) -> bool {
+    fn make_leader(&mut self, heir: NodeId) -> bool {
         let world = self.run.world();
         let Some(last) = world.machine(heir).map(|machine| log(machine).last()) else { return false };
         let (helpers, others): (Vec<&Machine>, Vec<&Machine>) =
@@ -97,13 +97,13 @@ impl Trial {
         }));
         let others: Vec<Target> = others.into_iter().map(node).collect();
         commands.into_iter().for_each(|command| {
-            self.does(command);
+            self.try_command(command);
         });
         let leads = self.elects(heir);
         for node in others {
-            self.does(Command::Restart { node });
+            self.try_command(Command::Restart { node });
         }
-        self.waits(REPLICATION);
+        self.advance(REPLICATION);
         leads
     }
 
@@ -183,7 +183,7 @@ impl Lesson {
         let run = self.at_start();
         let lead = |machine: &Machine| {
             let mut trial = Trial::new(run.clone());
-            trial.lets_lead(machine.id()).then_some(trial)
+            trial.make_leader(machine.id()).then_some(trial)
         };
         run.world().machines().iter().filter_map(lead).collect()
     }
@@ -191,8 +191,8 @@ impl Lesson {
     fn crash(&self, node: NodeId) -> Trial {
         let mut trial = Trial::new(self.at_start());
         let node = Target::Node(node);
-        trial.does(Command::Crash { node });
-        trial.does(Command::Restart { node });
+        trial.try_command(Command::Crash { node });
+        trial.try_command(Command::Restart { node });
         trial
     }
 

@@ -1,4 +1,4 @@
-use super::bench::Bench;
+use super::cluster::Cluster;
 use super::election::{request_vote, vote_granted};
 use crate::time::Micros;
 use crate::*;
@@ -6,17 +6,17 @@ use crate::*;
 /// Thesis 6.2: a leader that hears from no majority for an election timeout steps down, and tells its clients.
 #[test]
 fn checkquorum_isolated_leader_steps_down() {
-    let mut bench = Bench::new(5);
-    bench.elect(0);
-    bench.isolate(0);
-    let proposal = bench.propose(0, "lost");
+    let mut cluster = Cluster::new(5);
+    cluster.elect(0);
+    cluster.isolate(0);
+    let proposal = cluster.propose(0, "lost");
     for _ in 0..4 {
-        bench.pass(Micros::from_millis(50));
-        bench.network.clear();
+        cluster.pass(Micros::from_millis(50));
+        cluster.network.clear();
     }
-    assert_eq!(bench.node(0).role(), RoleName::Follower);
-    assert!(bench.answers[0].contains(&Answer::ProposalUnknown { proposal }));
-    assert!(bench.has_fact(0, |fact| matches!(
+    assert_eq!(cluster.node(0).role(), RoleName::Follower);
+    assert!(cluster.answers[0].contains(&Answer::ProposalUnknown { proposal }));
+    assert!(cluster.has_fact(0, |fact| matches!(
         fact,
         Fact::RoleChanged { why: RoleReason::QuorumLost { heard: 1, needed: 3, .. }, .. }
     )));
@@ -27,11 +27,11 @@ fn checkquorum_isolated_leader_steps_down() {
 #[test]
 fn checkquorum_is_due_after_the_least_election_timeout() {
     let leads_after = |spans: &[u64], config: fn(&mut Config)| {
-        let mut bench = Bench::with(3, config, []);
-        bench.elect(0);
-        bench.isolate(0);
-        spans.iter().for_each(|micros| bench.pass(Micros(*micros)));
-        bench.node(0).role() == RoleName::Leader
+        let mut cluster = Cluster::with(3, config, []);
+        cluster.elect(0);
+        cluster.isolate(0);
+        spans.iter().for_each(|micros| cluster.pass(Micros(*micros)));
+        cluster.node(0).role() == RoleName::Leader
     };
     let after = 150_000;
     assert!(leads_after(&[after - 1], |_| {}));
@@ -45,29 +45,29 @@ fn checkquorum_is_due_after_the_least_election_timeout() {
 /// Thesis 6.2: a leader that hears from a majority has nothing to do before the next heartbeat or the next check.
 #[test]
 fn checkquorum_leader_sleeps_until_something_is_due() {
-    let mut bench = Bench::with(3, |config| config.heartbeat_interval = Micros::from_millis(140), []);
-    bench.time_out(0);
-    bench.deliver_all();
-    assert_eq!(bench.node(0).role(), RoleName::Leader);
-    assert!(bench.node(0).deadline() > bench.now, "its first messages are sent");
+    let mut cluster = Cluster::with(3, |config| config.heartbeat_interval = Micros::from_millis(140), []);
+    cluster.time_out(0);
+    cluster.deliver_all();
+    assert_eq!(cluster.node(0).role(), RoleName::Leader);
+    assert!(cluster.node(0).deadline() > cluster.now, "its first messages are sent");
     for _ in 0..10 {
-        bench.pass(Micros::from_millis(140));
-        bench.deliver_all();
-        assert!(bench.node(0).deadline() > bench.now);
+        cluster.pass(Micros::from_millis(140));
+        cluster.deliver_all();
+        assert!(cluster.node(0).deadline() > cluster.now);
     }
 }
 
 /// Thesis 6.2: a slow but answering majority keeps its leader.
 #[test]
 fn checkquorum_active_leader_stays() {
-    let mut bench = Bench::new(5);
-    bench.elect(0);
-    bench.crash(3);
-    bench.crash(4);
+    let mut cluster = Cluster::new(5);
+    cluster.elect(0);
+    cluster.crash(3);
+    cluster.crash(4);
     for _ in 0..20 {
-        bench.heartbeat(0);
+        cluster.heartbeat(0);
     }
-    assert_eq!(bench.node(0).role(), RoleName::Leader);
+    assert_eq!(cluster.node(0).role(), RoleName::Leader);
 }
 
 /// Thesis 4.2.3: while a leader is alive, a voter withholds its vote and does not even adopt the candidate's term.
@@ -75,14 +75,14 @@ fn checkquorum_active_leader_stays() {
 #[test]
 fn checkquorum_vote_withheld_then_granted() {
     let asked = |rule: Option<Rule>| {
-        let mut bench = Bench::with(3, |_| {}, rule);
-        bench.elect(0);
-        let end = bench.node(1).log().last();
-        bench.inject(2, 1, 7, request_vote(7, end));
-        let at_once = (vote_granted(&mut bench, 2), bench.node(1).current_term());
-        bench.now += Micros::from_millis(150);
-        bench.inject(2, 1, 7, request_vote(7, end));
-        (at_once, vote_granted(&mut bench, 2))
+        let mut cluster = Cluster::with(3, |_| {}, rule);
+        cluster.elect(0);
+        let end = cluster.node(1).log().last();
+        cluster.inject(2, 1, 7, request_vote(7, end));
+        let at_once = (vote_granted(&mut cluster, 2), cluster.node(1).current_term());
+        cluster.now += Micros::from_millis(150);
+        cluster.inject(2, 1, 7, request_vote(7, end));
+        (at_once, vote_granted(&mut cluster, 2))
     };
     assert_eq!(asked(None), ((false, Term(1)), true));
     assert_eq!(asked(Some(Rule::VotesWithheld)), ((true, Term(7)), true), "a living leader is deposed");
@@ -93,15 +93,15 @@ fn checkquorum_vote_withheld_then_granted() {
 #[test]
 fn checkquorum_stuck_high_term_node_freed() {
     let heartbeat = |rule: Option<Rule>| {
-        let mut bench = Bench::with(3, |config| config.pre_vote = false, rule);
-        bench.elect(0);
-        bench.isolate(2);
-        bench.time_out(2);
-        bench.time_out(2);
-        bench.network.clear();
-        bench.heal();
-        bench.heartbeat(0);
-        (bench.node(0).role(), bench.node(0).current_term())
+        let mut cluster = Cluster::with(3, |config| config.pre_vote = false, rule);
+        cluster.elect(0);
+        cluster.isolate(2);
+        cluster.time_out(2);
+        cluster.time_out(2);
+        cluster.network.clear();
+        cluster.heal();
+        cluster.heartbeat(0);
+        (cluster.node(0).role(), cluster.node(0).current_term())
     };
     assert_eq!(heartbeat(None), (RoleName::Follower, Term(3)), "the next leader leads all");
     let leads_without_it = (RoleName::Leader, Term(1));

@@ -1,6 +1,6 @@
 use std::sync::Arc;
 
-use super::bench::Bench;
+use super::cluster::Cluster;
 use crate::time::Micros;
 use crate::*;
 
@@ -8,20 +8,20 @@ use crate::*;
 #[test]
 fn persist_term_and_vote() {
     let vote = |rule: Option<Rule>| {
-        let mut bench = Bench::with(3, |_| {}, rule);
-        bench.disks[0].slow = true;
+        let mut cluster = Cluster::with(3, |_| {}, rule);
+        cluster.disks[0].slow = true;
         let request =
             RequestVote { campaign_term: Term(1), last_log: EntryId::ZERO, leadership_transfer: false };
-        bench.inject(1, 0, 1, Body::RequestVote(request));
-        bench
+        cluster.inject(1, 0, 1, Body::RequestVote(request));
+        cluster
     };
-    let mut bench = vote(None);
-    assert!(bench.network.is_empty(), "the vote is told before it is durable");
-    bench.sync(0);
-    assert_eq!(bench.network.len(), 1);
-    bench.crash(0);
-    bench.start(0);
-    assert_eq!((bench.node(0).current_term(), bench.node(0).voted_for()), (Term(1), Some(NodeId(1))));
+    let mut cluster = vote(None);
+    assert!(cluster.network.is_empty(), "the vote is told before it is durable");
+    cluster.sync(0);
+    assert_eq!(cluster.network.len(), 1);
+    cluster.crash(0);
+    cluster.start(0);
+    assert_eq!((cluster.node(0).current_term(), cluster.node(0).voted_for()), (Term(1), Some(NodeId(1))));
 
     let mut broken = vote(Some(Rule::VoteIsDurable));
     assert_eq!(broken.network.len(), 1, "without the rule the vote is told at once");
@@ -33,32 +33,32 @@ fn persist_term_and_vote() {
 /// Figure 2: a candidate asks for votes, and counts its own, once its term and vote are durable.
 #[test]
 fn persist_before_send_of_a_candidacy() {
-    let mut bench = Bench::with(3, |config| config.pre_vote = false, []);
-    bench.disks[0].slow = true;
-    bench.time_out(0);
-    assert!(bench.network.is_empty());
-    assert_eq!(bench.node(0).votes_granted().count(), 0);
-    bench.sync(0);
-    assert_eq!(bench.network.len(), 2);
-    assert_eq!(bench.node(0).votes_granted().collect::<Vec<_>>(), [NodeId(0)]);
+    let mut cluster = Cluster::with(3, |config| config.pre_vote = false, []);
+    cluster.disks[0].slow = true;
+    cluster.time_out(0);
+    assert!(cluster.network.is_empty());
+    assert_eq!(cluster.node(0).votes_granted().count(), 0);
+    cluster.sync(0);
+    assert_eq!(cluster.network.len(), 2);
+    assert_eq!(cluster.node(0).votes_granted().collect::<Vec<_>>(), [NodeId(0)]);
 }
 
 /// Figure 2: a follower acknowledges entries once they are on stable storage.
 #[test]
 fn persist_before_send_of_an_acknowledgement() {
     let follow = |rule: Option<Rule>| {
-        let mut bench = Bench::with(2, |_| {}, rule);
-        bench.elect(1);
-        bench.disks[0].slow = true;
-        bench.propose(1, "x");
-        bench.deliver_all();
-        bench
+        let mut cluster = Cluster::with(2, |_| {}, rule);
+        cluster.elect(1);
+        cluster.disks[0].slow = true;
+        cluster.propose(1, "x");
+        cluster.deliver_all();
+        cluster
     };
-    let mut bench = follow(None);
-    assert_eq!(bench.node(1).commit_index(), Index(1));
-    bench.sync(0);
-    bench.deliver_all();
-    assert_eq!(bench.node(1).commit_index(), Index(2));
+    let mut cluster = follow(None);
+    assert_eq!(cluster.node(1).commit_index(), Index(1));
+    cluster.sync(0);
+    cluster.deliver_all();
+    assert_eq!(cluster.node(1).commit_index(), Index(2));
 
     let broken = follow(Some(Rule::AckAfterSync));
     assert_eq!(
@@ -72,18 +72,18 @@ fn persist_before_send_of_an_acknowledgement() {
 #[test]
 fn persist_term_with_its_entries() {
     let term_after_crash = |rule: Option<Rule>| {
-        let mut bench = Bench::with(3, |_| {}, rule);
-        bench.disks[0].slow = true;
+        let mut cluster = Cluster::with(3, |_| {}, rule);
+        cluster.disks[0].slow = true;
         let entry = Entry { term: Term(1), index: Index(1), payload: Payload::Noop };
         let entries = Arc::from([entry]);
         let request = AppendEntries { prev_log: EntryId::ZERO, entries, leader_commit: Index(0), round: 0 };
-        bench.inject(1, 0, 1, Body::AppendEntries(request));
-        bench.sync(0);
-        assert_eq!(bench.take_messages_to(1).len(), 1, "it acknowledges");
-        bench.crash(0);
-        bench.start(0);
-        assert_eq!(bench.terms(0), [1]);
-        bench.node(0).current_term()
+        cluster.inject(1, 0, 1, Body::AppendEntries(request));
+        cluster.sync(0);
+        assert_eq!(cluster.take_messages_to(1).len(), 1, "it acknowledges");
+        cluster.crash(0);
+        cluster.start(0);
+        assert_eq!(cluster.terms(0), [1]);
+        cluster.node(0).current_term()
     };
     assert_eq!(term_after_crash(None), Term(1));
     let without = term_after_crash(Some(Rule::TermBeforeEntries));
@@ -93,37 +93,37 @@ fn persist_term_with_its_entries() {
 /// A slow disk does not silence a follower: it answers heartbeats with the last index that is durable so far.
 #[test]
 fn slow_disk_answers_heartbeats() {
-    let mut bench = Bench::new(2);
-    bench.elect(1);
-    bench.disks[0].slow = true;
-    bench.propose(1, "x");
-    bench.deliver_all();
+    let mut cluster = Cluster::new(2);
+    cluster.elect(1);
+    cluster.disks[0].slow = true;
+    cluster.propose(1, "x");
+    cluster.deliver_all();
     for _ in 0..10 {
-        bench.heartbeat(1);
+        cluster.heartbeat(1);
     }
-    assert_eq!(bench.node(1).role(), RoleName::Leader, "it hears from a majority");
-    assert_eq!(bench.node(1).commit_index(), Index(1));
+    assert_eq!(cluster.node(1).role(), RoleName::Leader, "it hears from a majority");
+    assert_eq!(cluster.node(1).commit_index(), Index(1));
 }
 
 /// Thesis 10.2.1: a leader can commit with its followers alone while its own write is under way. It counts itself once
 /// that write is complete.
 #[test]
 fn persist_leader_own_disk_slow() {
-    let mut bench = Bench::new(5);
-    bench.elect(0);
-    bench.disks[0].slow = true;
-    bench.propose(0, "x");
-    bench.deliver_while(|message| message.to.0 <= 2);
+    let mut cluster = Cluster::new(5);
+    cluster.elect(0);
+    cluster.disks[0].slow = true;
+    cluster.propose(0, "x");
+    cluster.deliver_while(|message| message.to.0 <= 2);
     assert_eq!(
-        bench.node(0).commit_index(),
+        cluster.node(0).commit_index(),
         Index(1),
         "two followers, and the leader's own disk is not done"
     );
-    bench.heartbeat(0);
-    assert_eq!(bench.node(0).commit_index(), Index(2), "four followers are a majority without the leader");
-    bench.sync(0);
+    cluster.heartbeat(0);
+    assert_eq!(cluster.node(0).commit_index(), Index(2), "four followers are a majority without the leader");
+    cluster.sync(0);
 
-    let mut broken = Bench::without(5, Rule::LeaderCountsAfterSync);
+    let mut broken = Cluster::without(5, Rule::LeaderCountsAfterSync);
     broken.elect(0);
     broken.disks[0].slow = true;
     broken.propose(0, "x");
@@ -135,22 +135,22 @@ fn persist_leader_own_disk_slow() {
 #[test]
 fn persist_async_aba() {
     let durable_index_after = |rule: Option<Rule>| {
-        let mut bench = Bench::with(3, |_| {}, rule);
-        bench.disks[0].slow = true;
+        let mut cluster = Cluster::with(3, |_| {}, rule);
+        cluster.disks[0].slow = true;
         let append = |term| {
             let entry = Entry { term: Term(term), index: Index(1), payload: Payload::Noop };
             let (prev_log, entries) = (EntryId::ZERO, Arc::from([entry]));
             Body::AppendEntries(AppendEntries { prev_log, entries, leader_commit: Index(0), round: 0 })
         };
         // Entry 1 of term 1 is written, replaced by one of term 2, and returns with the leader of term 3.
-        bench.inject(1, 0, 1, append(1));
-        bench.inject(2, 0, 2, append(2));
-        bench.inject(1, 0, 3, append(1));
-        let writes = bench.disks[0].queue.iter().map(|write| write.id);
+        cluster.inject(1, 0, 1, append(1));
+        cluster.inject(2, 0, 2, append(2));
+        cluster.inject(1, 0, 3, append(1));
+        let writes = cluster.disks[0].queue.iter().map(|write| write.id);
         let (first, last) = (writes.clone().min(), writes.max());
         [first, last].map(|id| {
-            bench.step(0, Input::WriteDone(id.expect("a write is queued")));
-            bench.node(0).durable_index().0
+            cluster.step(0, Input::WriteDone(id.expect("a write is queued")));
+            cluster.node(0).durable_index().0
         })
     };
     assert_eq!(
@@ -168,38 +168,38 @@ fn persist_async_aba() {
 /// Figure 2: a server loses its commit index in a crash and learns it again. It applies every entry exactly once.
 #[test]
 fn persist_commit_recovered() {
-    let mut bench = Bench::new(3);
-    bench.elect(0);
-    bench.propose(0, "a");
-    bench.propose(0, "b");
-    bench.deliver_all();
-    bench.heartbeat(0);
-    bench.crash(1);
-    bench.start(1);
-    assert_eq!(bench.node(1).commit_index(), Index(0));
-    assert_eq!(bench.terms(1), [1, 1, 1]);
-    bench.heartbeat(0);
-    assert_eq!(bench.commands(1), ["a", "b"]);
+    let mut cluster = Cluster::new(3);
+    cluster.elect(0);
+    cluster.propose(0, "a");
+    cluster.propose(0, "b");
+    cluster.deliver_all();
+    cluster.heartbeat(0);
+    cluster.crash(1);
+    cluster.start(1);
+    assert_eq!(cluster.node(1).commit_index(), Index(0));
+    assert_eq!(cluster.terms(1), [1, 1, 1]);
+    cluster.heartbeat(0);
+    assert_eq!(cluster.commands(1), ["a", "b"]);
 }
 
 /// Acknowledged entries survive a power failure of all nodes.
 #[test]
 fn persist_unsynced_tail_lost() {
-    let mut bench = Bench::new(3);
-    bench.elect(0);
-    bench.propose(0, "acknowledged");
-    bench.deliver_all();
-    (0..3).for_each(|id| bench.disks[id].slow = true);
-    bench.propose(0, "unsynced");
-    bench.deliver_all();
-    (0..3).for_each(|id| bench.crash(id));
-    (0..3).for_each(|id| bench.disks[id as usize].slow = false);
-    (0..3).for_each(|id| bench.start(id));
-    bench.network.clear();
-    bench.elect(1);
-    bench.heartbeat(1);
+    let mut cluster = Cluster::new(3);
+    cluster.elect(0);
+    cluster.propose(0, "acknowledged");
+    cluster.deliver_all();
+    (0..3).for_each(|id| cluster.disks[id].slow = true);
+    cluster.propose(0, "unsynced");
+    cluster.deliver_all();
+    (0..3).for_each(|id| cluster.crash(id));
+    (0..3).for_each(|id| cluster.disks[id as usize].slow = false);
+    (0..3).for_each(|id| cluster.start(id));
+    cluster.network.clear();
+    cluster.elect(1);
+    cluster.heartbeat(1);
     for id in 0..3 {
-        assert_eq!(bench.commands(id), ["acknowledged"]);
+        assert_eq!(cluster.commands(id), ["acknowledged"]);
     }
 }
 
@@ -207,22 +207,22 @@ fn persist_unsynced_tail_lost() {
 /// continues in a later step, because a step appends only once.
 #[test]
 fn membership_change_that_commits_at_once_appends_once_in_a_step() {
-    let mut bench = Bench::with(2, |_| {}, [Rule::CommitMajority, Rule::LeaderCountsAfterSync]);
-    bench.add_stranger(2);
-    bench.elect(0);
-    bench.disks[0].slow = true;
+    let mut cluster = Cluster::with(2, |_| {}, [Rule::CommitMajority, Rule::LeaderCountsAfterSync]);
+    cluster.add_stranger(2);
+    cluster.elect(0);
+    cluster.disks[0].slow = true;
     let change = MembershipChange { add: vec![NodeId(2)], remove: vec![NodeId(1)], learners: Vec::new() };
-    bench.step(0, Input::ChangeMembership { id: ProposalId(1_000), change });
+    cluster.step(0, Input::ChangeMembership { id: ProposalId(1_000), change });
     // The new server's first heartbeat is due.
-    bench.step(0, Input::TimerCheck);
+    cluster.step(0, Input::TimerCheck);
     for _ in 0..20 {
-        let Some(message) = bench.network.pop_front() else { break };
-        bench.step(message.to.0, Input::Message(message));
-        if bench.node(0).configuration().is_joint() {
-            bench.propose(0, "x");
+        let Some(message) = cluster.network.pop_front() else { break };
+        cluster.step(message.to.0, Input::Message(message));
+        if cluster.node(0).configuration().is_joint() {
+            cluster.propose(0, "x");
         }
     }
-    assert_eq!(bench.node(0).configuration(), &Configuration::new([NodeId(0), NodeId(2)]));
+    assert_eq!(cluster.node(0).configuration(), &Configuration::new([NodeId(0), NodeId(2)]));
 }
 
 /// Without `Rule::WriteMatchedById`, a completed write also releases the acknowledgements up to its index, but no
@@ -239,18 +239,18 @@ fn persist_matched_by_index_lets_go_by_index() {
         })
     };
     let let_go_after_the_first_write = |rule: Option<Rule>| {
-        let mut bench = Bench::with(3, |_| {}, rule);
-        bench.disks[0].slow = true;
-        bench.inject(1, 0, 1, append(1, 1));
-        bench.inject(2, 0, 2, append(2, 1));
-        bench.inject(1, 0, 3, append(3, 2));
-        bench.now += Micros::from_millis(1_000);
+        let mut cluster = Cluster::with(3, |_| {}, rule);
+        cluster.disks[0].slow = true;
+        cluster.inject(1, 0, 1, append(1, 1));
+        cluster.inject(2, 0, 2, append(2, 1));
+        cluster.inject(1, 0, 3, append(3, 2));
+        cluster.now += Micros::from_millis(1_000);
         let vote =
             RequestVote { campaign_term: Term(4), last_log: EntryId::new(3, 2), leadership_transfer: false };
-        bench.inject(2, 0, 4, Body::RequestVote(vote));
-        let first = bench.disks[0].queue[0].id;
-        bench.step(0, Input::WriteDone(first));
-        bench.network.drain(..).map(|message| message.term.0).collect::<Vec<_>>()
+        cluster.inject(2, 0, 4, Body::RequestVote(vote));
+        let first = cluster.disks[0].queue[0].id;
+        cluster.step(0, Input::WriteDone(first));
+        cluster.network.drain(..).map(|message| message.term.0).collect::<Vec<_>>()
     };
     assert_eq!(let_go_after_the_first_write(None), [1]);
     assert_eq!(
@@ -263,11 +263,11 @@ fn persist_matched_by_index_lets_go_by_index() {
 /// §5.3: a heartbeat causes no write.
 #[test]
 fn persist_nothing_for_a_heartbeat() {
-    let mut bench = Bench::new(2);
-    bench.elect(1);
-    bench.disks[0].slow = true;
-    bench.heartbeat(1);
-    assert!(bench.disks[0].queue.is_empty());
+    let mut cluster = Cluster::new(2);
+    cluster.elect(1);
+    cluster.disks[0].slow = true;
+    cluster.heartbeat(1);
+    assert!(cluster.disks[0].queue.is_empty());
 }
 
 /// `Persistent::take` first truncates the log, then appends the new entries.

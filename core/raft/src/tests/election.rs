@@ -1,6 +1,6 @@
 use std::collections::BTreeSet;
 
-use super::bench::Bench;
+use super::cluster::Cluster;
 use crate::time::Micros;
 use crate::*;
 
@@ -9,8 +9,8 @@ pub(super) fn request_vote(term: u64, last_log: EntryId) -> Body {
     Body::RequestVote(RequestVote { campaign_term: Term(term), last_log, leadership_transfer: false })
 }
 
-pub(super) fn vote_granted(bench: &mut Bench, candidate: u32) -> bool {
-    let replies = bench.take_messages_to(candidate);
+pub(super) fn vote_granted(cluster: &mut Cluster, candidate: u32) -> bool {
+    let replies = cluster.take_messages_to(candidate);
     match &replies.last().expect("a vote request is always answered").body {
         Body::RequestVoteReply(reply) => reply.vote_granted,
         other => panic!("not an answer to a vote request: {other:?}"),
@@ -20,12 +20,12 @@ pub(super) fn vote_granted(bench: &mut Bench, candidate: u32) -> bool {
 /// §5.2: a candidate with the votes of a majority becomes leader, and the others follow it.
 #[test]
 fn test_initial_election() {
-    let mut bench = Bench::new(5);
-    bench.elect(3);
+    let mut cluster = Cluster::new(5);
+    cluster.elect(3);
     for id in 0..5 {
-        assert_eq!(bench.node(id).leader(), Some(NodeId(3)));
-        assert_eq!(bench.node(id).current_term(), Term(1));
-        assert_eq!(bench.terms(id), [1], "§8: a leader begins with an empty entry of its term");
+        assert_eq!(cluster.node(id).leader(), Some(NodeId(3)));
+        assert_eq!(cluster.node(id).current_term(), Term(1));
+        assert_eq!(cluster.terms(id), [1], "§8: a leader begins with an empty entry of its term");
     }
 }
 
@@ -33,33 +33,33 @@ fn test_initial_election() {
 /// refused.
 #[test]
 fn election_candidate_knows_who_refused_it() {
-    let mut bench = Bench::with(3, |config| config.pre_vote = false, []);
-    (1..3).for_each(|id| bench.start_with_log(id, 1, &[1]));
-    bench.time_out(0);
-    bench.time_out(0);
-    bench.deliver_all();
-    assert_eq!(bench.node(0).role(), RoleName::Candidate);
-    assert_eq!(bench.node(0).votes_granted().collect::<Vec<_>>(), [NodeId(0)]);
-    assert_eq!(bench.node(0).votes_denied().collect::<Vec<_>>(), [NodeId(1), NodeId(2)]);
+    let mut cluster = Cluster::with(3, |config| config.pre_vote = false, []);
+    (1..3).for_each(|id| cluster.start_with_log(id, 1, &[1]));
+    cluster.time_out(0);
+    cluster.time_out(0);
+    cluster.deliver_all();
+    assert_eq!(cluster.node(0).role(), RoleName::Candidate);
+    assert_eq!(cluster.node(0).votes_granted().collect::<Vec<_>>(), [NodeId(0)]);
+    assert_eq!(cluster.node(0).votes_denied().collect::<Vec<_>>(), [NodeId(1), NodeId(2)]);
 }
 
 /// §5.2: a server that hears from no leader asks all voters. Without replies, it tries again in a later term.
 #[test]
 fn election_timeout_starts_candidacy() {
-    let mut bench = Bench::with(5, |config| config.pre_vote = false, []);
-    bench.time_out(1);
-    assert_eq!(bench.node(1).role(), RoleName::Candidate);
-    assert_eq!((bench.node(1).current_term(), bench.node(1).voted_for()), (Term(1), Some(NodeId(1))));
-    let asked: Vec<u32> = bench.network.drain(..).map(|message| message.to.0).collect();
+    let mut cluster = Cluster::with(5, |config| config.pre_vote = false, []);
+    cluster.time_out(1);
+    assert_eq!(cluster.node(1).role(), RoleName::Candidate);
+    assert_eq!((cluster.node(1).current_term(), cluster.node(1).voted_for()), (Term(1), Some(NodeId(1))));
+    let asked: Vec<u32> = cluster.network.drain(..).map(|message| message.to.0).collect();
     assert_eq!(asked, [0, 2, 3, 4]);
-    bench.time_out(1);
-    assert_eq!(bench.node(1).current_term(), Term(2));
+    cluster.time_out(1);
+    assert_eq!(cluster.node(1).current_term(), Term(2));
 }
 
 /// §5.2: election timeouts are drawn anew each time, from the whole range.
 #[test]
 fn election_timeouts_randomised() {
-    let mut follower = Bench::new(3);
+    let mut follower = Cluster::new(3);
     let mut drawn = BTreeSet::new();
     for _ in 0..200 {
         follower.inject(1, 0, 1, heartbeat(EntryId::ZERO, 0));
@@ -74,15 +74,15 @@ fn election_timeouts_randomised() {
 /// if it repeats its request.
 #[test]
 fn election_one_vote_per_term() {
-    let mut bench = Bench::new(3);
-    bench.inject(1, 0, 1, request_vote(1, EntryId::ZERO));
-    assert!(vote_granted(&mut bench, 1));
-    bench.inject(2, 0, 1, request_vote(1, EntryId::ZERO));
-    assert!(!vote_granted(&mut bench, 2));
-    bench.inject(1, 0, 1, request_vote(1, EntryId::ZERO));
-    assert!(vote_granted(&mut bench, 1));
+    let mut cluster = Cluster::new(3);
+    cluster.inject(1, 0, 1, request_vote(1, EntryId::ZERO));
+    assert!(vote_granted(&mut cluster, 1));
+    cluster.inject(2, 0, 1, request_vote(1, EntryId::ZERO));
+    assert!(!vote_granted(&mut cluster, 2));
+    cluster.inject(1, 0, 1, request_vote(1, EntryId::ZERO));
+    assert!(vote_granted(&mut cluster, 1));
 
-    let mut broken = Bench::without(3, Rule::OneVotePerTerm);
+    let mut broken = Cluster::without(3, Rule::OneVotePerTerm);
     broken.inject(1, 0, 1, request_vote(1, EntryId::ZERO));
     assert!(vote_granted(&mut broken, 1));
     broken.inject(2, 0, 1, request_vote(1, EntryId::ZERO));
@@ -96,19 +96,19 @@ fn election_log_up_to_date_grid() {
     let end = |terms: &[u64]| EntryId::new(terms.last().copied().unwrap_or(0), terms.len() as u64);
     for ours in logs {
         for theirs in logs {
-            let mut bench = Bench::new(3);
-            bench.start_with_log(0, 2, ours);
-            bench.inject(1, 0, 3, request_vote(3, end(theirs)));
+            let mut cluster = Cluster::new(3);
+            cluster.start_with_log(0, 2, ours);
+            cluster.inject(1, 0, 3, request_vote(3, end(theirs)));
             let (our, their) = (end(ours), end(theirs));
             let expected = their.term > our.term || (their.term == our.term && their.index >= our.index);
-            assert_eq!(vote_granted(&mut bench, 1), expected, "ours {ours:?}, theirs {theirs:?}");
+            assert_eq!(vote_granted(&mut cluster, 1), expected, "ours {ours:?}, theirs {theirs:?}");
         }
     }
-    let mut broken = Bench::without(3, Rule::LogUpToDateTerm);
+    let mut broken = Cluster::without(3, Rule::LogUpToDateTerm);
     broken.start_with_log(0, 2, &[2]);
     broken.inject(1, 0, 3, request_vote(3, EntryId::new(1, 5)));
     assert!(vote_granted(&mut broken, 1), "without the rule only the length counts");
-    let mut broken = Bench::without(3, Rule::LogUpToDate);
+    let mut broken = Cluster::without(3, Rule::LogUpToDate);
     broken.start_with_log(0, 2, &[2]);
     broken.inject(1, 0, 3, request_vote(3, EntryId::ZERO));
     assert!(vote_granted(&mut broken, 1), "without the rule the log is not looked at");
@@ -117,36 +117,36 @@ fn election_log_up_to_date_grid() {
 /// §5.2: a split vote elects no leader in this term, but a later term has one.
 #[test]
 fn election_split_vote_resolves() {
-    let mut bench = Bench::with(4, |config| config.pre_vote = false, []);
-    bench.time_out(0);
-    bench.time_out(1);
+    let mut cluster = Cluster::with(4, |config| config.pre_vote = false, []);
+    cluster.time_out(0);
+    cluster.time_out(1);
     // node-2 hears node-0 first, node-3 hears node-1 first: two votes each, three are needed.
-    bench.deliver_while(|message| match &message.body {
+    cluster.deliver_while(|message| match &message.body {
         Body::RequestVote(_) => matches!((message.from.0, message.to.0), (0, 2) | (1, 3) | (0, 1) | (1, 0)),
         _ => true,
     });
-    assert!((0..4).all(|id| bench.node(id).role() != RoleName::Leader));
-    bench.time_out(1);
-    bench.deliver_all();
-    assert_eq!(bench.node(1).role(), RoleName::Leader);
-    assert_eq!(bench.node(1).current_term(), Term(2));
+    assert!((0..4).all(|id| cluster.node(id).role() != RoleName::Leader));
+    cluster.time_out(1);
+    cluster.deliver_all();
+    assert_eq!(cluster.node(1).role(), RoleName::Leader);
+    assert_eq!(cluster.node(1).current_term(), Term(2));
 }
 
 /// §5.2: a candidate that hears from a leader of its term follows it, and keeps its vote.
 #[test]
 fn election_candidate_yields_to_leader() {
-    let mut bench = Bench::with(3, |config| config.pre_vote = false, []);
-    bench.time_out(0);
-    bench.inject(1, 0, 1, heartbeat(EntryId::ZERO, 0));
-    assert_eq!(bench.node(0).role(), RoleName::Follower);
-    assert_eq!(bench.node(0).leader(), Some(NodeId(1)));
-    assert_eq!(bench.node(0).voted_for(), Some(NodeId(0)), "the vote lives as long as the term");
-    bench.inject(2, 0, 2, request_vote(2, EntryId::ZERO));
+    let mut cluster = Cluster::with(3, |config| config.pre_vote = false, []);
+    cluster.time_out(0);
+    cluster.inject(1, 0, 1, heartbeat(EntryId::ZERO, 0));
+    assert_eq!(cluster.node(0).role(), RoleName::Follower);
+    assert_eq!(cluster.node(0).leader(), Some(NodeId(1)));
+    assert_eq!(cluster.node(0).voted_for(), Some(NodeId(0)), "the vote lives as long as the term");
+    cluster.inject(2, 0, 2, request_vote(2, EntryId::ZERO));
     let leader = NodeId(1);
     let refused = |fact: &Fact| matches!(fact, Fact::VoteRefused { why: VoteRefusal::LeaderAlive { leader: it }, .. } if *it == leader);
-    assert!(bench.has_fact(0, refused), "thesis 4.2.3: it has heard the leader just now");
+    assert!(cluster.has_fact(0, refused), "thesis 4.2.3: it has heard the leader just now");
 
-    let mut broken = Bench::with(3, |config| config.pre_vote = false, [Rule::VoteKeptForTerm]);
+    let mut broken = Cluster::with(3, |config| config.pre_vote = false, [Rule::VoteKeptForTerm]);
     broken.time_out(0);
     broken.inject(1, 0, 1, heartbeat(EntryId::ZERO, 0));
     assert_eq!(broken.node(0).voted_for(), None, "without the rule the vote is free again");
@@ -156,21 +156,21 @@ fn election_candidate_yields_to_leader() {
 #[test]
 fn election_late_and_duplicate_votes_ignored() {
     let candidate = |rule: Option<Rule>| {
-        let mut bench = Bench::with(5, |config| config.pre_vote = false, rule);
-        bench.time_out(0);
-        bench.time_out(0);
-        bench.network.clear();
-        bench
+        let mut cluster = Cluster::with(5, |config| config.pre_vote = false, rule);
+        cluster.time_out(0);
+        cluster.time_out(0);
+        cluster.network.clear();
+        cluster
     };
     let vote = |term| Body::RequestVoteReply(VoteReply { campaign_term: Term(term), vote_granted: true });
-    let mut bench = candidate(None);
-    bench.inject(1, 0, 1, vote(1));
-    bench.inject(2, 0, 1, vote(1));
-    bench.inject(3, 0, 2, vote(2));
-    bench.inject(3, 0, 2, vote(2));
-    assert_eq!(bench.node(0).role(), RoleName::Candidate, "itself and node-3 are two of the three needed");
-    bench.inject(4, 0, 2, vote(2));
-    assert_eq!(bench.node(0).role(), RoleName::Leader);
+    let mut cluster = candidate(None);
+    cluster.inject(1, 0, 1, vote(1));
+    cluster.inject(2, 0, 1, vote(1));
+    cluster.inject(3, 0, 2, vote(2));
+    cluster.inject(3, 0, 2, vote(2));
+    assert_eq!(cluster.node(0).role(), RoleName::Candidate, "itself and node-3 are two of the three needed");
+    cluster.inject(4, 0, 2, vote(2));
+    assert_eq!(cluster.node(0).role(), RoleName::Leader);
 
     let mut broken = candidate(Some(Rule::VotesOfCurrentTerm));
     broken.inject(1, 0, 1, vote(1));
@@ -182,10 +182,10 @@ fn election_late_and_duplicate_votes_ignored() {
 #[test]
 fn election_needs_a_majority() {
     let ask = |rule: Option<Rule>| {
-        let mut bench = Bench::with(4, |config| config.pre_vote = false, rule);
-        bench.time_out(0);
-        bench.deliver_while(|message| message.from.0 == 1 || message.to.0 == 1);
-        bench.node(0).role()
+        let mut cluster = Cluster::with(4, |config| config.pre_vote = false, rule);
+        cluster.time_out(0);
+        cluster.deliver_while(|message| message.from.0 == 1 || message.to.0 == 1);
+        cluster.node(0).role()
     };
     assert_eq!(ask(None), RoleName::Candidate);
     assert_eq!(ask(Some(Rule::ElectionMajority)), RoleName::Leader, "without the rule two of four win");
@@ -194,60 +194,61 @@ fn election_needs_a_majority() {
 /// Thesis 9.6: a node that cannot win does not raise its term, so it disturbs nobody when it comes back.
 #[test]
 fn prevote_partitioned_node_keeps_term() {
-    let mut bench = Bench::new(3);
-    bench.elect(0);
-    bench.isolate(2);
+    let mut cluster = Cluster::new(3);
+    cluster.elect(0);
+    cluster.isolate(2);
     for _ in 0..5 {
-        bench.time_out(2);
-        bench.deliver_all();
+        cluster.time_out(2);
+        cluster.deliver_all();
     }
-    assert_eq!(bench.node(2).current_term(), Term(1));
-    assert_eq!(bench.node(2).role(), RoleName::PreCandidate);
-    bench.heal();
-    bench.heartbeat(0);
-    assert_eq!(bench.node(2).role(), RoleName::Follower);
-    assert_eq!(bench.node(0).role(), RoleName::Leader);
-    assert_eq!(bench.node(0).current_term(), Term(1));
+    assert_eq!(cluster.node(2).current_term(), Term(1));
+    assert_eq!(cluster.node(2).role(), RoleName::PreCandidate);
+    cluster.heal();
+    cluster.heartbeat(0);
+    assert_eq!(cluster.node(2).role(), RoleName::Follower);
+    assert_eq!(cluster.node(0).role(), RoleName::Leader);
+    assert_eq!(cluster.node(0).current_term(), Term(1));
 }
 
 /// Thesis 9.6: a pre-candidate that asks again records no change of role.
 #[test]
 fn prevote_asked_again_is_no_change() {
-    let mut bench = Bench::new(3);
+    let mut cluster = Cluster::new(3);
     for _ in 0..3 {
-        bench.time_out(0);
+        cluster.time_out(0);
     }
-    let changes = |bench: &Bench| {
-        let told = bench.facts[0].iter().filter_map(|fact| match fact {
+    let changes = |cluster: &Cluster| {
+        let told = cluster.facts[0].iter().filter_map(|fact| match fact {
             Fact::RoleChanged { from, to, .. } => Some((*from, *to)),
             _ => None,
         });
         told.collect::<Vec<_>>()
     };
     let (follower, asking, candidate) = (RoleName::Follower, RoleName::PreCandidate, RoleName::Candidate);
-    assert_eq!(changes(&bench), [(follower, asking)]);
-    bench.deliver_while(|message| !matches!(message.body, Body::RequestVote(_)));
-    assert_eq!(changes(&bench), [(follower, asking), (asking, candidate)]);
-    bench.time_out(0);
-    assert_eq!(changes(&bench)[2..], [(candidate, asking)]);
+    assert_eq!(changes(&cluster), [(follower, asking)]);
+    cluster.deliver_while(|message| !matches!(message.body, Body::RequestVote(_)));
+    assert_eq!(changes(&cluster), [(follower, asking), (asking, candidate)]);
+    cluster.time_out(0);
+    assert_eq!(changes(&cluster)[2..], [(candidate, asking)]);
 }
 
 /// Thesis 9.6: answering a pre-vote alters no term, no vote, no timer and nothing on disk.
 #[test]
 fn prevote_changes_nothing() {
-    let mut bench = Bench::new(3);
-    let before = (bench.node(0).current_term(), bench.node(0).voted_for(), bench.node(0).election_timer());
+    let mut cluster = Cluster::new(3);
+    let before =
+        (cluster.node(0).current_term(), cluster.node(0).voted_for(), cluster.node(0).election_timer());
     let request =
         RequestVote { campaign_term: Term(8), last_log: EntryId::new(1, 1), leadership_transfer: false };
-    bench.inject(1, 0, 7, Body::PreVote(request));
-    assert!(matches!(&bench.take_messages_to(1)[0].body, Body::PreVoteReply(reply) if reply.vote_granted));
+    cluster.inject(1, 0, 7, Body::PreVote(request));
+    assert!(matches!(&cluster.take_messages_to(1)[0].body, Body::PreVoteReply(reply) if reply.vote_granted));
     assert_eq!(
         before,
-        (bench.node(0).current_term(), bench.node(0).voted_for(), bench.node(0).election_timer())
+        (cluster.node(0).current_term(), cluster.node(0).voted_for(), cluster.node(0).election_timer())
     );
-    assert_eq!(bench.disks[0].durable, Persistent::default());
+    assert_eq!(cluster.disks[0].durable, Persistent::default());
 
-    let mut broken = Bench::without(3, Rule::PreVoteSetsNoTimer);
+    let mut broken = Cluster::without(3, Rule::PreVoteSetsNoTimer);
     broken.inject(1, 0, 7, Body::PreVote(request));
     assert_ne!(before.2, broken.node(0).election_timer(), "without the rule it waits once more");
 }
@@ -256,39 +257,39 @@ fn prevote_changes_nothing() {
 /// later.
 #[test]
 fn prevote_recent_leader_refused() {
-    let mut bench = Bench::new(3);
-    bench.elect(0);
-    bench.crash(0);
-    bench.time_out(1);
-    bench.deliver_all();
-    assert_eq!(bench.node(1).role(), RoleName::PreCandidate);
-    assert!(bench.has_fact(2, |fact| matches!(
+    let mut cluster = Cluster::new(3);
+    cluster.elect(0);
+    cluster.crash(0);
+    cluster.time_out(1);
+    cluster.deliver_all();
+    assert_eq!(cluster.node(1).role(), RoleName::PreCandidate);
+    assert!(cluster.has_fact(2, |fact| matches!(
         fact,
         Fact::VoteRefused { pre_vote: true, why: VoteRefusal::LeaderAlive { leader: NodeId(0) }, .. }
     )));
-    bench.now += Micros::from_millis(150);
-    bench.time_out(1);
-    bench.deliver_all();
-    assert_eq!(bench.node(1).role(), RoleName::Leader);
+    cluster.now += Micros::from_millis(150);
+    cluster.time_out(1);
+    cluster.deliver_all();
+    assert_eq!(cluster.node(1).role(), RoleName::Leader);
 }
 
 /// Thesis 9.6: a server with an old term and a better log learns the term from a refusal, and is elected.
 #[test]
 fn prevote_lower_term_node_unsticks() {
     let comes_to = |rule: Option<Rule>| {
-        let mut bench = Bench::with(3, |_| {}, rule);
-        bench.start_with_log(0, 5, &[1]);
-        bench.start_with_log(2, 1, &[1, 1]);
-        bench.crash(1);
-        bench.time_out(2);
-        bench.deliver_all();
-        let learnt = bench.node(2).current_term();
-        bench.time_out(0);
-        bench.deliver_all();
-        assert_ne!(bench.node(0).role(), RoleName::Leader, "its log is behind");
-        bench.time_out(2);
-        bench.deliver_all();
-        (learnt, bench.node(2).role())
+        let mut cluster = Cluster::with(3, |_| {}, rule);
+        cluster.start_with_log(0, 5, &[1]);
+        cluster.start_with_log(2, 1, &[1, 1]);
+        cluster.crash(1);
+        cluster.time_out(2);
+        cluster.deliver_all();
+        let learnt = cluster.node(2).current_term();
+        cluster.time_out(0);
+        cluster.deliver_all();
+        assert_ne!(cluster.node(0).role(), RoleName::Leader, "its log is behind");
+        cluster.time_out(2);
+        cluster.deliver_all();
+        (learnt, cluster.node(2).role())
     };
     assert_eq!(comes_to(None), (Term(5), RoleName::Leader), "the refusal told the term");
     let stuck = (Term(1), RoleName::PreCandidate);
@@ -299,11 +300,11 @@ fn prevote_lower_term_node_unsticks() {
 #[test]
 fn prevote_late_grants_after_win_ignored() {
     let late = |rule: Option<Rule>| {
-        let mut bench = Bench::with(5, |_| {}, rule);
-        bench.time_out(0);
+        let mut cluster = Cluster::with(5, |_| {}, rule);
+        cluster.time_out(0);
         // Two pre-votes are enough to make it a candidate. Its requests for votes are lost.
         let mut granted = 0;
-        bench.deliver_while(|message| match &message.body {
+        cluster.deliver_while(|message| match &message.body {
             Body::PreVoteReply(_) => {
                 granted += 1;
                 granted <= 2
@@ -311,12 +312,12 @@ fn prevote_late_grants_after_win_ignored() {
             Body::RequestVote(_) => false,
             _ => true,
         });
-        assert_eq!(bench.node(0).role(), RoleName::Candidate);
+        assert_eq!(cluster.node(0).role(), RoleName::Candidate);
         for voter in [3, 4] {
             let reply = VoteReply { campaign_term: Term(1), vote_granted: true };
-            bench.inject(voter, 0, 0, Body::PreVoteReply(reply));
+            cluster.inject(voter, 0, 0, Body::PreVoteReply(reply));
         }
-        bench.node(0).role()
+        cluster.node(0).role()
     };
     assert_eq!(late(None), RoleName::Candidate);
     assert_eq!(late(Some(Rule::PreVoteIsNoVote)), RoleName::Leader, "without the rule they are counted");
@@ -325,46 +326,46 @@ fn prevote_late_grants_after_win_ignored() {
 /// §5.2: the only voter leads without asking anybody, as soon as its vote is durable.
 #[test]
 fn election_single_node_cluster() {
-    let mut bench = Bench::new(1);
-    bench.disks[0].slow = true;
-    bench.time_out(0);
-    assert_eq!(bench.node(0).role(), RoleName::Candidate);
-    bench.sync(0);
-    assert_eq!(bench.node(0).role(), RoleName::Leader);
-    bench.propose(0, "alone");
-    assert_eq!(bench.commands(0), Vec::<String>::new(), "not durable, not committed");
-    bench.sync(0);
-    assert_eq!(bench.commands(0), ["alone"]);
-    assert!(bench.network.is_empty());
+    let mut cluster = Cluster::new(1);
+    cluster.disks[0].slow = true;
+    cluster.time_out(0);
+    assert_eq!(cluster.node(0).role(), RoleName::Candidate);
+    cluster.sync(0);
+    assert_eq!(cluster.node(0).role(), RoleName::Leader);
+    cluster.propose(0, "alone");
+    assert_eq!(cluster.commands(0), Vec::<String>::new(), "not durable, not committed");
+    cluster.sync(0);
+    assert_eq!(cluster.commands(0), ["alone"]);
+    assert!(cluster.network.is_empty());
 }
 
 /// §5.2: a candidate's own vote from an older term does not count in the current term, even if it becomes durable only
 /// now.
 #[test]
 fn election_own_vote_counts_in_its_term_alone() {
-    let mut bench = Bench::with(3, |config| config.pre_vote = false, []);
-    bench.disks[0].slow = true;
-    bench.time_out(0);
-    bench.time_out(0);
-    let first = bench.disks[0].queue[0].id;
-    bench.step(0, Input::WriteDone(first));
-    assert_eq!((bench.node(0).current_term(), bench.node(0).votes_granted().count()), (Term(2), 0));
-    assert!(bench.node(0).waits_for_disk());
-    bench.sync(0);
-    assert_eq!(bench.node(0).votes_granted().collect::<Vec<_>>(), [NodeId(0)]);
-    assert!(!bench.node(0).waits_for_disk());
+    let mut cluster = Cluster::with(3, |config| config.pre_vote = false, []);
+    cluster.disks[0].slow = true;
+    cluster.time_out(0);
+    cluster.time_out(0);
+    let first = cluster.disks[0].queue[0].id;
+    cluster.step(0, Input::WriteDone(first));
+    assert_eq!((cluster.node(0).current_term(), cluster.node(0).votes_granted().count()), (Term(2), 0));
+    assert!(cluster.node(0).waits_for_disk());
+    cluster.sync(0);
+    assert_eq!(cluster.node(0).votes_granted().collect::<Vec<_>>(), [NodeId(0)]);
+    assert!(!cluster.node(0).waits_for_disk());
 }
 
 /// §5.2: a candidate refuses a rival in the same term, because it has voted for itself, and stays a candidate.
 #[test]
 fn election_candidate_refuses_its_rival() {
     let gives_vote = |rule: Option<Rule>| {
-        let mut bench = Bench::with(3, |config| config.pre_vote = false, rule);
-        bench.time_out(0);
-        bench.network.clear();
-        bench.inject(1, 0, 1, request_vote(1, EntryId::ZERO));
-        assert_eq!(bench.node(0).role(), RoleName::Candidate);
-        vote_granted(&mut bench, 1)
+        let mut cluster = Cluster::with(3, |config| config.pre_vote = false, rule);
+        cluster.time_out(0);
+        cluster.network.clear();
+        cluster.inject(1, 0, 1, request_vote(1, EntryId::ZERO));
+        assert_eq!(cluster.node(0).role(), RoleName::Candidate);
+        vote_granted(&mut cluster, 1)
     };
     assert!(!gives_vote(None));
     assert!(gives_vote(Some(Rule::OwnVoteIsAVote)), "without the rule its own vote is free");
@@ -374,16 +375,16 @@ fn election_candidate_refuses_its_rival() {
 /// the leader's term or an older one by the rules of Figure 2.
 #[test]
 fn election_vote_is_withheld_from_later_terms_only() {
-    let mut bench = Bench::new(3);
-    bench.inject(1, 0, 3, heartbeat(EntryId::ZERO, 0));
+    let mut cluster = Cluster::new(3);
+    cluster.inject(1, 0, 3, heartbeat(EntryId::ZERO, 0));
     let mut why_refused = |term: u64| {
-        bench.facts[0].clear();
-        bench.inject(2, 0, term, request_vote(term, EntryId::ZERO));
-        let refusal = bench.facts[0].iter().find_map(|fact| match fact {
+        cluster.facts[0].clear();
+        cluster.inject(2, 0, term, request_vote(term, EntryId::ZERO));
+        let refusal = cluster.facts[0].iter().find_map(|fact| match fact {
             Fact::VoteRefused { why, .. } => Some(*why),
             _ => None,
         });
-        (refusal, bench.node(0).current_term())
+        (refusal, cluster.node(0).current_term())
     };
     let leader = NodeId(1);
     assert_eq!(why_refused(4), (Some(VoteRefusal::LeaderAlive { leader }), Term(3)));
@@ -396,38 +397,38 @@ fn election_vote_is_withheld_from_later_terms_only() {
 #[test]
 fn election_refusals_belong_to_their_election() {
     let no = |term| VoteReply { campaign_term: Term(term), vote_granted: false };
-    let mut bench = Bench::with(3, |config| config.pre_vote = false, []);
-    bench.time_out(0);
-    bench.time_out(0);
-    bench.inject(1, 0, 2, Body::RequestVoteReply(no(1)));
-    assert_eq!(bench.node(0).votes_denied().count(), 0);
-    bench.inject(1, 0, 2, Body::RequestVoteReply(no(2)));
-    assert_eq!(bench.node(0).votes_denied().collect::<Vec<_>>(), [NodeId(1)]);
+    let mut cluster = Cluster::with(3, |config| config.pre_vote = false, []);
+    cluster.time_out(0);
+    cluster.time_out(0);
+    cluster.inject(1, 0, 2, Body::RequestVoteReply(no(1)));
+    assert_eq!(cluster.node(0).votes_denied().count(), 0);
+    cluster.inject(1, 0, 2, Body::RequestVoteReply(no(2)));
+    assert_eq!(cluster.node(0).votes_denied().collect::<Vec<_>>(), [NodeId(1)]);
 
-    let mut bench = Bench::new(3);
-    bench.time_out(0);
-    bench.inject(1, 0, 0, Body::PreVoteReply(no(1)));
-    assert_eq!(bench.node(0).votes_denied().collect::<Vec<_>>(), [NodeId(1)]);
-    assert!(bench.has_fact(0, |fact| *fact == Fact::VoteDenied { voter: NodeId(1), pre_vote: true }));
+    let mut cluster = Cluster::new(3);
+    cluster.time_out(0);
+    cluster.inject(1, 0, 0, Body::PreVoteReply(no(1)));
+    assert_eq!(cluster.node(0).votes_denied().collect::<Vec<_>>(), [NodeId(1)]);
+    assert!(cluster.has_fact(0, |fact| *fact == Fact::VoteDenied { voter: NodeId(1), pre_vote: true }));
 }
 
 /// A message to another server, or with a term that no honest cluster reaches, changes nothing.
 #[test]
 fn malformed_messages_change_nothing() {
-    let mut bench = Bench::new(3);
-    bench.inject(1, 0, u64::MAX, request_vote(u64::MAX, EntryId::ZERO));
-    bench.inject(1, 0, 9, request_vote(3, EntryId::ZERO));
+    let mut cluster = Cluster::new(3);
+    cluster.inject(1, 0, u64::MAX, request_vote(u64::MAX, EntryId::ZERO));
+    cluster.inject(1, 0, 9, request_vote(3, EntryId::ZERO));
     let pre_vote = |campaign_term| RequestVote {
         campaign_term: Term(campaign_term),
         last_log: EntryId::ZERO,
         leadership_transfer: false,
     };
-    bench.inject(1, 0, 0, Body::PreVote(pre_vote(7)));
-    bench.inject(0, 0, 9, heartbeat(EntryId::ZERO, 0));
+    cluster.inject(1, 0, 0, Body::PreVote(pre_vote(7)));
+    cluster.inject(0, 0, 9, heartbeat(EntryId::ZERO, 0));
     let stray = Message { from: NodeId(1), to: NodeId(2), term: Term(9), body: Body::TimeoutNow };
-    bench.step(0, Input::Message(stray));
-    assert_eq!(bench.node(0).current_term(), Term::ZERO);
-    assert!(bench.network.is_empty());
+    cluster.step(0, Input::Message(stray));
+    assert_eq!(cluster.node(0).current_term(), Term::ZERO);
+    assert!(cluster.network.is_empty());
 }
 
 pub(super) fn heartbeat(prev_log: EntryId, leader_commit: u64) -> Body {
@@ -439,14 +440,14 @@ pub(super) fn heartbeat(prev_log: EntryId, leader_commit: u64) -> Body {
 /// seed.
 #[test]
 fn election_timers_run_where_they_are_needed() {
-    let mut bench = Bench::new(3);
-    bench.elect(0);
-    assert!(bench.node(0).election_timer().is_none() && bench.node(1).election_timer().is_some());
+    let mut cluster = Cluster::new(3);
+    cluster.elect(0);
+    assert!(cluster.node(0).election_timer().is_none() && cluster.node(1).election_timer().is_some());
     let drawn = |seed| {
-        let (mut node, mut out) = (bench.node(1).clone(), Output::default());
+        let (mut node, mut out) = (cluster.node(1).clone(), Output::default());
         node.reseed(seed);
-        node.step(bench.now, Input::SetElectionDeadline(bench.now), &mut out);
-        node.step(bench.now, Input::TimerCheck, &mut out);
+        node.step(cluster.now, Input::SetElectionDeadline(cluster.now), &mut out);
+        node.step(cluster.now, Input::TimerCheck, &mut out);
         node.election_timer().map(|timer| timer.deadline)
     };
     assert_ne!(drawn(1), drawn(2));
@@ -455,7 +456,7 @@ fn election_timers_run_where_they_are_needed() {
 /// Without `Rule::OwnVoteIsAVote`, a leader has not voted for itself.
 #[test]
 fn election_without_an_own_vote() {
-    let mut bench = Bench::without(3, Rule::OwnVoteIsAVote);
-    bench.elect(0);
-    assert_eq!((bench.node(0).role(), bench.node(0).voted_for()), (RoleName::Leader, None));
+    let mut cluster = Cluster::without(3, Rule::OwnVoteIsAVote);
+    cluster.elect(0);
+    assert_eq!((cluster.node(0).role(), cluster.node(0).voted_for()), (RoleName::Leader, None));
 }

@@ -1,6 +1,6 @@
 use std::sync::Arc;
 
-use super::bench::Bench;
+use super::cluster::Cluster;
 use super::snapshots::behind_a_snapshot;
 use crate::time::Micros;
 use crate::*;
@@ -8,36 +8,36 @@ use crate::*;
 /// At the limit of uncommitted bytes, a leader refuses proposals, but not its own no-op. A commit makes room again.
 #[test]
 fn replicate_uncommitted_limit() {
-    let mut bench = Bench::with(3, |config| config.max_uncommitted_bytes = 10, []);
-    bench.elect(0);
-    bench.isolate(0);
-    bench.propose(0, "12345678901");
-    let refused = bench.propose(0, "x");
+    let mut cluster = Cluster::with(3, |config| config.max_uncommitted_bytes = 10, []);
+    cluster.elect(0);
+    cluster.isolate(0);
+    cluster.propose(0, "12345678901");
+    let refused = cluster.propose(0, "x");
     let refusal = Refusal::TooMuchUncommitted;
-    assert_eq!(bench.answers[0], [Answer::ProposalRefused { proposal: refused, refusal }]);
-    bench.heal();
-    bench.heartbeat(0);
-    bench.heartbeat(0);
-    bench.propose(0, "y");
-    bench.deliver_all();
-    assert_eq!(bench.commands(0), ["12345678901", "y"]);
+    assert_eq!(cluster.answers[0], [Answer::ProposalRefused { proposal: refused, refusal }]);
+    cluster.heal();
+    cluster.heartbeat(0);
+    cluster.heartbeat(0);
+    cluster.propose(0, "y");
+    cluster.deliver_all();
+    assert_eq!(cluster.commands(0), ["12345678901", "y"]);
 }
 
 /// A commit makes room only for the bytes that it has committed.
 #[test]
 fn replicate_uncommitted_limit_counts_what_is_left() {
-    let mut bench = Bench::with(3, |config| config.max_uncommitted_bytes = 10, []);
-    bench.elect(0);
-    bench.isolate(0);
-    bench.propose(0, "four");
-    bench.propose(0, "nine more");
+    let mut cluster = Cluster::with(3, |config| config.max_uncommitted_bytes = 10, []);
+    cluster.elect(0);
+    cluster.isolate(0);
+    cluster.propose(0, "four");
+    cluster.propose(0, "nine more");
     let outcome = AppendOutcome::Success { match_index: Index(2) };
     let reply = AppendEntriesReply { round: 0, forgetful: None, outcome };
-    bench.inject(1, 0, 1, Body::AppendEntriesReply(reply));
-    assert_eq!(bench.commands(0), ["four"]);
-    bench.propose(0, "x");
-    let refused = bench.propose(0, "y");
-    let answers: Vec<_> = bench.answers[0]
+    cluster.inject(1, 0, 1, Body::AppendEntriesReply(reply));
+    assert_eq!(cluster.commands(0), ["four"]);
+    cluster.propose(0, "x");
+    let refused = cluster.propose(0, "y");
+    let answers: Vec<_> = cluster.answers[0]
         .iter()
         .filter_map(|answer| match answer {
             Answer::ProposalRefused { proposal, .. } => Some(*proposal),
@@ -50,18 +50,18 @@ fn replicate_uncommitted_limit_counts_what_is_left() {
 /// A message has no more bytes than its limit, except a single larger entry.
 #[test]
 fn replicate_message_byte_limit() {
-    let mut bench = Bench::with(2, |config| config.max_bytes_per_append = 10, []);
-    bench.elect(0);
-    bench.isolate(1);
+    let mut cluster = Cluster::with(2, |config| config.max_bytes_per_append = 10, []);
+    cluster.elect(0);
+    cluster.isolate(1);
     for command in ["1234", "5678", "90", "a command of many bytes", "12"] {
-        bench.propose(0, command);
-        bench.deliver_all();
+        cluster.propose(0, command);
+        cluster.deliver_all();
     }
-    bench.heal();
+    cluster.heal();
     let mut sizes = Vec::new();
     for _ in 0..3 {
-        bench.pass(Micros::from_millis(50));
-        bench.deliver_while(|message| {
+        cluster.pass(Micros::from_millis(50));
+        cluster.deliver_while(|message| {
             if let Body::AppendEntries(request) = &message.body
                 && !request.entries.is_empty()
             {
@@ -71,26 +71,26 @@ fn replicate_message_byte_limit() {
         });
     }
     assert_eq!(sizes, [10, 23, 2]);
-    bench.heartbeat(0);
-    assert_eq!(bench.commands(1).len(), 5);
+    cluster.heartbeat(0);
+    assert_eq!(cluster.commands(1).len(), 5);
 }
 
 /// Commands proposed together go out in one message, as far as its limits allow.
 #[test]
 fn replicate_batch_within_message_limits() {
     let sizes_of = |configure: fn(&mut Config), commands: &[&str]| {
-        let mut bench = Bench::with(2, configure, []);
-        bench.elect(0);
-        bench.propose_all(0, commands);
+        let mut cluster = Cluster::with(2, configure, []);
+        cluster.elect(0);
+        cluster.propose_all(0, commands);
         let mut sizes = Vec::new();
-        bench.deliver_while(|message| {
+        cluster.deliver_while(|message| {
             if let Body::AppendEntries(request) = &message.body {
                 sizes.extend((!request.entries.is_empty()).then_some(request.entries.len()));
             }
             true
         });
-        bench.heartbeat(0);
-        assert_eq!(bench.commands(1), commands);
+        cluster.heartbeat(0);
+        assert_eq!(cluster.commands(1), commands);
         sizes
     };
     assert_eq!(sizes_of(|config| config.max_bytes_per_append = 8, &["1234", "5678"]), [2]);
@@ -104,23 +104,23 @@ fn replicate_batch_within_message_limits() {
 /// nobody.
 #[test]
 fn persist_write_failure_stops_node() {
-    let mut bench = Bench::new(3);
-    bench.elect(0);
-    bench.disks[0].slow = true;
-    let proposal = bench.propose(0, "x");
-    bench.network.clear();
-    bench.disks[0].queue.clear();
-    bench.step(0, Input::WriteFailed);
-    assert!(bench.node(0).is_halted());
-    assert!(!bench.node(0).waits_for_disk(), "no write is under way any more");
-    assert!(bench.answers[0].contains(&Answer::ProposalUnknown { proposal }));
-    bench.propose(0, "y");
-    bench.now += Micros::from_millis(1_000);
-    bench.step(0, Input::TimerCheck);
-    assert!(bench.network.is_empty());
-    assert_eq!(bench.node(0).deadline(), Micros::MAX);
+    let mut cluster = Cluster::new(3);
+    cluster.elect(0);
+    cluster.disks[0].slow = true;
+    let proposal = cluster.propose(0, "x");
+    cluster.network.clear();
+    cluster.disks[0].queue.clear();
+    cluster.step(0, Input::WriteFailed);
+    assert!(cluster.node(0).is_halted());
+    assert!(!cluster.node(0).waits_for_disk(), "no write is under way any more");
+    assert!(cluster.answers[0].contains(&Answer::ProposalUnknown { proposal }));
+    cluster.propose(0, "y");
+    cluster.now += Micros::from_millis(1_000);
+    cluster.step(0, Input::TimerCheck);
+    assert!(cluster.network.is_empty());
+    assert_eq!(cluster.node(0).deadline(), Micros::MAX);
 
-    let mut broken = Bench::without(3, Rule::WriteFailureStops);
+    let mut broken = Cluster::without(3, Rule::WriteFailureStops);
     broken.elect(0);
     broken.step(0, Input::WriteFailed);
     assert!(!broken.node(0).is_halted());
@@ -129,10 +129,10 @@ fn persist_write_failure_stops_node() {
 /// Figure 13: a leader sends a snapshot in chunks, each after the reply to the one before.
 #[test]
 fn snapshot_in_chunks() {
-    let mut bench = chunked();
+    let mut cluster = chunked();
     let mut offsets = Vec::new();
-    bench.pass(Micros::from_millis(50));
-    bench.deliver_while(|message| {
+    cluster.pass(Micros::from_millis(50));
+    cluster.deliver_while(|message| {
         if let Body::InstallSnapshot(chunk) = &message.body {
             offsets.push(chunk.offset);
         }
@@ -141,7 +141,7 @@ fn snapshot_in_chunks() {
     // "state at 2" is ten bytes.
     assert_eq!(offsets, [0, 4, 8]);
     assert_eq!(
-        bench.restored[2].as_ref().map(|snapshot| snapshot.data.clone()),
+        cluster.restored[2].as_ref().map(|snapshot| snapshot.data.clone()),
         Some(Arc::from(*b"state at 2"))
     );
 }
@@ -150,37 +150,37 @@ fn snapshot_in_chunks() {
 /// mixture.
 #[test]
 fn snapshot_chunks_lost_reordered_resumed() {
-    let mut bench = chunked();
+    let mut cluster = chunked();
     let mut chunks = 0;
     for _ in 0..20 {
-        bench.pass(Micros::from_millis(50));
-        bench.deliver_while(|message| {
+        cluster.pass(Micros::from_millis(50));
+        cluster.deliver_while(|message| {
             let chunk = matches!(message.body, Body::InstallSnapshot(_));
             chunks += u32::from(chunk);
             // Every second chunk is lost.
             !chunk || chunks % 2 == 0
         });
     }
-    assert_eq!(bench.node(2).log().snapshot_id(), EntryId::new(1, 2));
+    assert_eq!(cluster.node(2).log().snapshot_id(), EntryId::new(1, 2));
 
-    let mut bench = chunked();
-    bench.pass(Micros::from_millis(50));
-    let first = bench.take_messages_to(2);
-    first.iter().chain(&first).for_each(|message| bench.step(2, Input::Message(message.clone())));
-    bench.crash(2);
-    bench.start(2);
-    bench.deliver_all();
+    let mut cluster = chunked();
+    cluster.pass(Micros::from_millis(50));
+    let first = cluster.take_messages_to(2);
+    first.iter().chain(&first).for_each(|message| cluster.step(2, Input::Message(message.clone())));
+    cluster.crash(2);
+    cluster.start(2);
+    cluster.deliver_all();
     for _ in 0..6 {
-        bench.heartbeat(0);
+        cluster.heartbeat(0);
     }
     let whole: Bytes = Arc::from(*b"state at 2");
-    assert_eq!(bench.restored[2].as_ref().map(|snapshot| snapshot.data.clone()), Some(whole));
+    assert_eq!(cluster.restored[2].as_ref().map(|snapshot| snapshot.data.clone()), Some(whole));
 }
 
 /// A chunk of another leader or of another snapshot starts a new transfer.
 #[test]
 fn snapshot_chunks_of_two_leaders_are_not_mixed() {
-    let mut bench = Bench::new(3);
+    let mut cluster = Cluster::new(3);
     let chunk = |index, offset, data: &[u8], done| {
         Body::InstallSnapshot(InstallSnapshot {
             last_included: EntryId::new(1, index),
@@ -191,15 +191,18 @@ fn snapshot_chunks_of_two_leaders_are_not_mixed() {
             round: 0,
         })
     };
-    bench.inject(1, 0, 1, chunk(5, 0, b"AAAA", false));
-    bench.inject(2, 0, 2, chunk(5, 4, b"bb", true));
-    assert!(bench.restored[0].is_none(), "the second half of another leader's snapshot");
-    bench.inject(2, 0, 2, chunk(5, 0, b"bbbb", false));
-    bench.inject(2, 0, 2, chunk(6, 4, b"cc", true));
-    assert!(bench.restored[0].is_none(), "the second half of another snapshot");
-    bench.inject(2, 0, 2, chunk(5, 0, b"bbbb", false));
-    bench.inject(2, 0, 2, chunk(5, 4, b"dd", true));
-    assert_eq!(bench.restored[0].as_ref().map(|snapshot| snapshot.data.clone()), Some(Arc::from(*b"bbbbdd")));
+    cluster.inject(1, 0, 1, chunk(5, 0, b"AAAA", false));
+    cluster.inject(2, 0, 2, chunk(5, 4, b"bb", true));
+    assert!(cluster.restored[0].is_none(), "the second half of another leader's snapshot");
+    cluster.inject(2, 0, 2, chunk(5, 0, b"bbbb", false));
+    cluster.inject(2, 0, 2, chunk(6, 4, b"cc", true));
+    assert!(cluster.restored[0].is_none(), "the second half of another snapshot");
+    cluster.inject(2, 0, 2, chunk(5, 0, b"bbbb", false));
+    cluster.inject(2, 0, 2, chunk(5, 4, b"dd", true));
+    assert_eq!(
+        cluster.restored[0].as_ref().map(|snapshot| snapshot.data.clone()),
+        Some(Arc::from(*b"bbbbdd"))
+    );
 }
 
 /// A follower drops the received chunks of a snapshot if it gets their entries in another way, or if the leader's term
@@ -207,20 +210,20 @@ fn snapshot_chunks_of_two_leaders_are_not_mixed() {
 #[test]
 fn snapshot_parts_are_forgotten_when_they_are_of_no_use() {
     let with_a_part = || {
-        let mut bench = chunked();
-        bench.pass(Micros::from_millis(50));
-        bench.deliver_while(|message| !matches!(&message.body, Body::InstallSnapshot(it) if it.offset > 0));
-        assert!(bench.node(2).incoming.is_some());
-        bench
+        let mut cluster = chunked();
+        cluster.pass(Micros::from_millis(50));
+        cluster.deliver_while(|message| !matches!(&message.body, Body::InstallSnapshot(it) if it.offset > 0));
+        assert!(cluster.node(2).incoming.is_some());
+        cluster
     };
-    let mut bench = with_a_part();
+    let mut cluster = with_a_part();
     let entry = |index| Entry { term: Term(1), index: Index(index), payload: Payload::Noop };
     let entries = Arc::from([entry(1), entry(2)]);
     let request = AppendEntries { prev_log: EntryId::ZERO, entries, leader_commit: Index(2), round: 0 };
-    bench.inject(0, 2, 1, Body::AppendEntries(request.clone()));
-    assert!(bench.node(2).incoming.is_none());
+    cluster.inject(0, 2, 1, Body::AppendEntries(request.clone()));
+    assert!(cluster.node(2).incoming.is_none());
 
-    let mut bench = with_a_part();
+    let mut cluster = with_a_part();
     let later = InstallSnapshot {
         last_included: EntryId::new(1, 5),
         configuration: Arc::new(Configuration::of_size(3)),
@@ -229,22 +232,22 @@ fn snapshot_parts_are_forgotten_when_they_are_of_no_use() {
         done: false,
         round: 0,
     };
-    bench.inject(0, 2, 1, Body::InstallSnapshot(later));
-    bench.inject(0, 2, 1, Body::AppendEntries(request));
-    assert!(bench.node(2).incoming.is_some(), "this snapshot is still newer");
+    cluster.inject(0, 2, 1, Body::InstallSnapshot(later));
+    cluster.inject(0, 2, 1, Body::AppendEntries(request));
+    assert!(cluster.node(2).incoming.is_some(), "this snapshot is still newer");
 
-    let mut bench = with_a_part();
-    bench.inject(1, 2, 2, Body::TimeoutNow);
-    assert!(bench.node(2).incoming.is_none());
+    let mut cluster = with_a_part();
+    cluster.inject(1, 2, 2, Body::TimeoutNow);
+    assert!(cluster.node(2).incoming.is_none());
 }
 
 /// Returns a bench of three servers. Its leader has a snapshot of ten bytes, in chunks of four, which node-2 needs.
-fn chunked() -> Bench {
+fn chunked() -> Cluster {
     chunked_with(|config| config.snapshot_chunk_bytes = 4)
 }
 
-fn chunked_with(config: fn(&mut Config)) -> Bench {
-    behind_a_snapshot(Bench::with(3, config, []))
+fn chunked_with(config: fn(&mut Config)) -> Cluster {
+    behind_a_snapshot(Cluster::with(3, config, []))
 }
 
 /// A follower ignores a snapshot that no correct leader can have: with an index that leaves none for later entries, or
@@ -253,8 +256,8 @@ fn chunked_with(config: fn(&mut Config)) -> Bench {
 #[test]
 fn snapshot_malformed_is_ignored() {
     for last_included in [EntryId::new(1, u64::MAX), EntryId::new(7, 9)] {
-        let mut bench = Bench::new(3);
-        bench.elect(0);
+        let mut cluster = Cluster::new(3);
+        cluster.elect(0);
         let chunk = InstallSnapshot {
             last_included,
             configuration: Arc::new(Configuration::of_size(3)),
@@ -263,13 +266,13 @@ fn snapshot_malformed_is_ignored() {
             done: true,
             round: 0,
         };
-        bench.inject(0, 1, 1, Body::InstallSnapshot(chunk));
-        assert_eq!(bench.node(1).log().last(), EntryId::new(1, 1));
-        assert!(bench.restored[1].is_none());
-        bench.elect(1);
-        bench.propose(1, "x");
-        bench.deliver_all();
-        assert_eq!(bench.commands(1), ["x"]);
+        cluster.inject(0, 1, 1, Body::InstallSnapshot(chunk));
+        assert_eq!(cluster.node(1).log().last(), EntryId::new(1, 1));
+        assert!(cluster.restored[1].is_none());
+        cluster.elect(1);
+        cluster.propose(1, "x");
+        cluster.deliver_all();
+        assert_eq!(cluster.commands(1), ["x"]);
     }
 }
 
@@ -277,32 +280,32 @@ fn snapshot_malformed_is_ignored() {
 /// Regression: a message with the greatest term ended elections forever.
 #[test]
 fn a_forged_term_does_not_end_elections() {
-    let forged = |bench: &mut Bench, to: u32, term: u64| {
+    let forged = |cluster: &mut Cluster, to: u32, term: u64| {
         let reply = AppendEntriesReply {
             round: 0,
             forgetful: None,
             outcome: AppendOutcome::Success { match_index: Index(0) },
         };
-        bench.inject((to + 1) % 3, to, term, Body::AppendEntriesReply(reply));
+        cluster.inject((to + 1) % 3, to, term, Body::AppendEntriesReply(reply));
     };
     let far = [1 << 62, (1 << 62) + 1, 1 << 63, u64::MAX];
     for term in far {
         for driven_apart in [&[0][..], &[0, 1, 2], &[0, 1, 1, 1, 2, 2]] {
-            let mut bench = Bench::new(3);
-            bench.elect(0);
-            driven_apart.iter().for_each(|to| forged(&mut bench, *to, term));
-            let leads = |bench: &Bench, id| bench.node(id).role() == RoleName::Leader;
+            let mut cluster = Cluster::new(3);
+            cluster.elect(0);
+            driven_apart.iter().for_each(|to| forged(&mut cluster, *to, term));
+            let leads = |cluster: &Cluster, id| cluster.node(id).role() == RoleName::Leader;
             for _ in 0..300 {
-                bench.pass(Micros::from_millis(10));
-                bench.deliver_all();
+                cluster.pass(Micros::from_millis(10));
+                cluster.deliver_all();
             }
-            let leader = (0..3).find(|id| leads(&bench, *id)).expect("somebody leads");
-            bench.propose(leader, "x");
-            bench.deliver_all();
+            let leader = (0..3).find(|id| leads(&cluster, *id)).expect("somebody leads");
+            cluster.propose(leader, "x");
+            cluster.deliver_all();
             for id in 0..3 {
-                assert_eq!(bench.node(id).leader(), Some(NodeId(leader)), "{term}, {driven_apart:?}");
+                assert_eq!(cluster.node(id).leader(), Some(NodeId(leader)), "{term}, {driven_apart:?}");
             }
-            assert_eq!(bench.commands(leader), ["x"]);
+            assert_eq!(cluster.commands(leader), ["x"]);
         }
     }
 }
@@ -312,58 +315,61 @@ fn a_forged_term_does_not_end_elections() {
 /// triggers no chunk.
 #[test]
 fn snapshot_chunks_are_sent_again_when_they_are_lost() {
-    let mut bench = chunked_with(|config| {
+    let mut cluster = chunked_with(|config| {
         config.snapshot_chunk_bytes = 4;
         config.check_quorum = false;
     });
-    let chunks = |bench: &mut Bench| {
+    let chunks = |cluster: &mut Cluster| {
         let mut lost = 0;
-        bench.deliver_while(|message| {
+        cluster.deliver_while(|message| {
             let is_chunk = matches!(message.body, Body::InstallSnapshot(_));
             lost += u32::from(is_chunk);
             !is_chunk
         });
         lost
     };
-    bench.step(0, Input::TimerCheck);
-    bench.deliver_while(|message| !matches!(message.body, Body::InstallSnapshot(_)));
-    let begun = |bench: &Bench| {
-        bench.node(0).progress().any(|(_, progress)| matches!(progress.state, ProgressState::Snapshot { .. }))
+    cluster.step(0, Input::TimerCheck);
+    cluster.deliver_while(|message| !matches!(message.body, Body::InstallSnapshot(_)));
+    let begun = |cluster: &Cluster| {
+        cluster
+            .node(0)
+            .progress()
+            .any(|(_, progress)| matches!(progress.state, ProgressState::Snapshot { .. }))
     };
-    while !begun(&bench) {
-        bench.pass(Micros::from_millis(50));
-        bench.deliver_while(|message| !matches!(message.body, Body::InstallSnapshot(_)));
+    while !begun(&cluster) {
+        cluster.pass(Micros::from_millis(50));
+        cluster.deliver_while(|message| !matches!(message.body, Body::InstallSnapshot(_)));
     }
-    bench.step(0, Input::TimerCheck);
-    assert!(bench.network.is_empty(), "the chunk stands for a heartbeat");
+    cluster.step(0, Input::TimerCheck);
+    assert!(cluster.network.is_empty(), "the chunk stands for a heartbeat");
     let answer = |next_offset| {
         let reply = InstallSnapshotReply { round: 0, forgetful: None, match_index: Index(0), next_offset };
         Body::InstallSnapshotReply(reply)
     };
     for offset in [0, 10, 11] {
-        bench.inject(2, 0, 1, answer(offset));
-        assert_eq!(chunks(&mut bench), 0, "an answer at {offset} moves nothing");
+        cluster.inject(2, 0, 1, answer(offset));
+        assert_eq!(chunks(&mut cluster), 0, "an answer at {offset} moves nothing");
     }
-    let passes = |bench: &mut Bench, span| {
-        bench.pass(Micros::from_millis(span));
-        chunks(bench)
+    let passes = |cluster: &mut Cluster, span| {
+        cluster.pass(Micros::from_millis(span));
+        chunks(cluster)
     };
     // Each step sends a heartbeat. Replies to the first ones show that the chunk is lost, but the timeout has not
     // passed yet.
-    assert_eq!([50, 50, 49, 50].map(|span| passes(&mut bench, span)), [0, 0, 0, 1]);
-    bench.pass(Micros::from_millis(100));
-    bench.network.clear();
-    assert_eq!(passes(&mut bench, 100), 0, "nothing that came after this one was answered");
-    assert_eq!(passes(&mut bench, 50), 1);
+    assert_eq!([50, 50, 49, 50].map(|span| passes(&mut cluster, span)), [0, 0, 0, 1]);
+    cluster.pass(Micros::from_millis(100));
+    cluster.network.clear();
+    assert_eq!(passes(&mut cluster, 100), 0, "nothing that came after this one was answered");
+    assert_eq!(passes(&mut cluster, 50), 1);
 }
 
 /// A server adopts the greatest term that one message may bring, and follows the leader of that term.
 #[test]
 fn the_farthest_term_in_reach_is_a_term() {
-    let mut bench = Bench::new(3);
+    let mut cluster = Cluster::new(3);
     let farthest = (1 << 62) + (1 << 32);
     let heartbeat =
         AppendEntries { prev_log: EntryId::ZERO, entries: Arc::from([]), leader_commit: Index(0), round: 0 };
-    bench.inject(1, 0, farthest, Body::AppendEntries(heartbeat));
-    assert_eq!((bench.node(0).current_term(), bench.node(0).leader()), (Term(farthest), Some(NodeId(1))));
+    cluster.inject(1, 0, farthest, Body::AppendEntries(heartbeat));
+    assert_eq!((cluster.node(0).current_term(), cluster.node(0).leader()), (Term(farthest), Some(NodeId(1))));
 }

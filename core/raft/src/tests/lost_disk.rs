@@ -1,54 +1,54 @@
 use std::sync::Arc;
 
-use super::bench::Bench;
+use super::cluster::Cluster;
 use super::membership::{ask, change, settle};
 use crate::time::Micros;
 use crate::*;
 
-fn lose_disk(bench: &mut Bench) {
-    bench.crash(1);
-    bench.start_wiped(1);
+fn lose_disk(cluster: &mut Cluster) {
+    cluster.crash(1);
+    cluster.start_wiped(1);
 }
 
 /// Returns a bench on which node-1 lost its disk, and got the whole log again from the leader node-0.
-fn filled_again() -> Bench {
-    let mut bench = Bench::new(3);
-    bench.elect(0);
-    bench.propose(0, "kept");
-    settle(&mut bench, 0);
-    lose_disk(&mut bench);
-    settle(&mut bench, 0);
-    bench
+fn filled_again() -> Cluster {
+    let mut cluster = Cluster::new(3);
+    cluster.elect(0);
+    cluster.propose(0, "kept");
+    settle(&mut cluster, 0);
+    lose_disk(&mut cluster);
+    settle(&mut cluster, 0);
+    cluster
 }
 
 /// Removes node-1 from the cluster, and adds it again as a new server.
-fn admit(bench: &mut Bench) {
-    ask(bench, 0, change(&[], &[1], &[]));
-    settle(bench, 0);
-    ask(bench, 0, change(&[1], &[], &[]));
-    settle(bench, 0);
+fn admit(cluster: &mut Cluster) {
+    ask(cluster, 0, change(&[], &[1], &[]));
+    settle(cluster, 0);
+    ask(cluster, 0, change(&[1], &[], &[]));
+    settle(cluster, 0);
 }
 
-fn forgets(bench: &Bench) -> Option<Incarnation> {
-    bench.disks[1].durable.hard_state.forgetful
+fn forgets(cluster: &Cluster) -> Option<Incarnation> {
+    cluster.disks[1].durable.hard_state.forgetful
 }
 
 /// A server that lost its disk neither votes nor counts until a configuration has admitted it again.
 #[test]
 fn persist_empty_disk_is_new_node() {
     let wiped = |rule: Option<Rule>| {
-        let mut bench = Bench::with(3, |_| {}, rule);
-        bench.elect(0);
-        bench.propose(0, "kept");
-        bench.deliver_all();
-        lose_disk(&mut bench);
-        bench.crash(0);
-        bench.now += Micros::from_millis(500);
+        let mut cluster = Cluster::with(3, |_| {}, rule);
+        cluster.elect(0);
+        cluster.propose(0, "kept");
+        cluster.deliver_all();
+        lose_disk(&mut cluster);
+        cluster.crash(0);
+        cluster.now += Micros::from_millis(500);
         let request =
             RequestVote { campaign_term: Term(2), last_log: EntryId::ZERO, leadership_transfer: false };
-        bench.inject(2, 1, 2, Body::RequestVote(request));
-        let reply = bench.take_messages_to(2).pop().expect("a vote request is answered");
-        (matches!(reply.body, Body::RequestVoteReply(reply) if reply.vote_granted), bench)
+        cluster.inject(2, 1, 2, Body::RequestVote(request));
+        let reply = cluster.take_messages_to(2).pop().expect("a vote request is answered");
+        (matches!(reply.body, Body::RequestVoteReply(reply) if reply.vote_granted), cluster)
     };
     assert!(!wiped(None).0);
     assert!(
@@ -56,48 +56,48 @@ fn persist_empty_disk_is_new_node() {
         "without the rule it votes for a log without a committed entry"
     );
 
-    let (_, mut bench) = wiped(None);
-    bench.start(0);
+    let (_, mut cluster) = wiped(None);
+    cluster.start(0);
     // In the first attempt, node-0 learns the term of node-1.
-    bench.time_out(0);
-    bench.deliver_all();
-    bench.elect(0);
-    settle(&mut bench, 0);
-    assert_eq!(bench.commands(1), ["kept"], "it gets the log");
-    bench.crash(2);
-    let before = bench.node(0).commit_index();
-    bench.propose(0, "with a forgetful one");
-    bench.deliver_all();
-    assert_eq!(bench.node(0).commit_index(), before, "and does not count");
-    bench.start(2);
-    settle(&mut bench, 0);
-    admit(&mut bench);
-    assert_eq!(forgets(&bench), None, "admitted anew, it is a voter as any other");
-    bench.crash(2);
-    bench.propose(0, "with the admitted one");
-    bench.deliver_all();
-    assert!(bench.commands(0).contains(&"with the admitted one".to_owned()));
+    cluster.time_out(0);
+    cluster.deliver_all();
+    cluster.elect(0);
+    settle(&mut cluster, 0);
+    assert_eq!(cluster.commands(1), ["kept"], "it gets the log");
+    cluster.crash(2);
+    let before = cluster.node(0).commit_index();
+    cluster.propose(0, "with a forgetful one");
+    cluster.deliver_all();
+    assert_eq!(cluster.node(0).commit_index(), before, "and does not count");
+    cluster.start(2);
+    settle(&mut cluster, 0);
+    admit(&mut cluster);
+    assert_eq!(forgets(&cluster), None, "admitted anew, it is a voter as any other");
+    cluster.crash(2);
+    cluster.propose(0, "with the admitted one");
+    cluster.deliver_all();
+    assert!(cluster.commands(0).contains(&"with the admitted one".to_owned()));
 }
 
 /// If the leader stays, a server that lost its disk gets the whole log again, though it had acknowledged it before. A
 /// late reply from before the loss does not make it count again.
 #[test]
 fn persist_lost_disk_is_filled_again() {
-    let mut bench = filled_again();
-    assert_eq!(bench.commands(1), ["kept"]);
-    let progress = |bench: &Bench| {
-        let of_wiped = bench.node(0).progress().find(|(id, _)| *id == NodeId(1));
+    let mut cluster = filled_again();
+    assert_eq!(cluster.commands(1), ["kept"]);
+    let progress = |cluster: &Cluster| {
+        let of_wiped = cluster.node(0).progress().find(|(id, _)| *id == NodeId(1));
         of_wiped.map(|(_, progress)| progress.forgetful)
     };
-    assert_eq!(progress(&bench), Some(Some(Incarnation(1))));
+    assert_eq!(progress(&cluster), Some(Some(Incarnation(1))));
     let outcome = AppendOutcome::Success { match_index: Index(2) };
-    bench.inject(
+    cluster.inject(
         1,
         0,
         1,
         Body::AppendEntriesReply(AppendEntriesReply { round: 0, forgetful: None, outcome }),
     );
-    assert_eq!(progress(&bench), Some(Some(Incarnation(1))), "an answer from before the loss");
+    assert_eq!(progress(&cluster), Some(Some(Incarnation(1))), "an answer from before the loss");
 }
 
 /// A server tells its leader of its admission only once that is on stable storage. If it told the leader earlier and
@@ -105,24 +105,24 @@ fn persist_lost_disk_is_filled_again() {
 /// server was ignored for the rest of the term.
 #[test]
 fn persist_lost_disk_tells_of_no_admission_that_a_crash_can_undo() {
-    let mut bench = filled_again();
-    bench.disks[1].slow = true;
-    let last = bench.node(1).log().last();
+    let mut cluster = filled_again();
+    cluster.disks[1].slow = true;
+    let last = cluster.node(1).log().last();
     let admits = Configuration::of_size(3).with_admitted([(NodeId(1), Incarnation(1))]);
     let payload = Payload::Configuration(Arc::new(admits));
     let admission = Entry { term: last.term, index: last.index.next(), payload };
     let append = |prev_log, entries| {
         Body::AppendEntries(AppendEntries { prev_log, entries, leader_commit: Index(0), round: 0 })
     };
-    bench.inject(0, 1, 1, append(last, Arc::from([admission])));
-    assert_eq!(bench.node(1).forgets(), None, "it knows that it is admitted");
-    assert_eq!(forgets(&bench), Some(Incarnation(1)), "its disk does not");
-    bench.inject(0, 1, 1, append(EntryId::new(1, 99), Arc::from([])));
-    assert!(bench.take_messages_to(0).is_empty());
-    bench.sync(1);
+    cluster.inject(0, 1, 1, append(last, Arc::from([admission])));
+    assert_eq!(cluster.node(1).forgets(), None, "it knows that it is admitted");
+    assert_eq!(forgets(&cluster), Some(Incarnation(1)), "its disk does not");
+    cluster.inject(0, 1, 1, append(EntryId::new(1, 99), Arc::from([])));
+    assert!(cluster.take_messages_to(0).is_empty());
+    cluster.sync(1);
     let told =
         |message: &Message| matches!(&message.body, Body::AppendEntriesReply(it) if it.forgetful.is_none());
-    assert!(bench.take_messages_to(0).iter().any(told));
+    assert!(cluster.take_messages_to(0).iter().any(told));
 }
 
 /// An admission from before the loss returns with the log, but has no effect. Otherwise, the server could vote for a
@@ -130,86 +130,86 @@ fn persist_lost_disk_tells_of_no_admission_that_a_crash_can_undo() {
 /// finds this with seed 1365.
 #[test]
 fn persist_lost_disk_believes_no_old_admission() {
-    let mut bench = Bench::new(3);
-    bench.elect(0);
-    admit(&mut bench);
-    lose_disk(&mut bench);
-    settle(&mut bench, 0);
-    assert!(bench.node(1).configuration().is_voter(NodeId(1)), "it has the whole log again");
-    assert_eq!(forgets(&bench), Some(Incarnation(1)), "it was admitted before it lost its disk");
+    let mut cluster = Cluster::new(3);
+    cluster.elect(0);
+    admit(&mut cluster);
+    lose_disk(&mut cluster);
+    settle(&mut cluster, 0);
+    assert!(cluster.node(1).configuration().is_voter(NodeId(1)), "it has the whole log again");
+    assert_eq!(forgets(&cluster), Some(Incarnation(1)), "it was admitted before it lost its disk");
 
-    admit(&mut bench);
-    assert_eq!(forgets(&bench), None);
-    assert_eq!(bench.node(1).configuration().admitted(), [(NodeId(1), Incarnation(1))]);
+    admit(&mut cluster);
+    assert_eq!(forgets(&cluster), None);
+    assert_eq!(cluster.node(1).configuration().admitted(), [(NodeId(1), Incarnation(1))]);
 
-    lose_disk(&mut bench);
-    settle(&mut bench, 0);
-    assert_eq!(forgets(&bench), Some(Incarnation(2)), "that admission was meant for the loss before");
+    lose_disk(&mut cluster);
+    settle(&mut cluster, 0);
+    assert_eq!(forgets(&cluster), Some(Incarnation(2)), "that admission was meant for the loss before");
 }
 
 /// The admission can also come with a snapshot, if its entry is compacted.
 #[test]
 fn persist_lost_disk_is_admitted_by_a_snapshot() {
-    let mut bench = Bench::new(3);
-    bench.elect(0);
-    lose_disk(&mut bench);
-    settle(&mut bench, 0);
-    ask(&mut bench, 0, change(&[], &[1], &[]));
-    settle(&mut bench, 0);
+    let mut cluster = Cluster::new(3);
+    cluster.elect(0);
+    lose_disk(&mut cluster);
+    settle(&mut cluster, 0);
+    ask(&mut cluster, 0, change(&[], &[1], &[]));
+    settle(&mut cluster, 0);
     // The server becomes a learner and replies, so the leader knows of the loss. It crashes before it gets the
     // admission.
-    ask(&mut bench, 0, change(&[], &[], &[1]));
-    settle(&mut bench, 0);
-    ask(&mut bench, 0, change(&[1], &[], &[]));
-    bench.crash(1);
-    settle(&mut bench, 0);
+    ask(&mut cluster, 0, change(&[], &[], &[1]));
+    settle(&mut cluster, 0);
+    ask(&mut cluster, 0, change(&[1], &[], &[]));
+    cluster.crash(1);
+    settle(&mut cluster, 0);
     assert!(
-        bench.node(0).configuration().admits(NodeId(1), Incarnation(1)),
+        cluster.node(0).configuration().admits(NodeId(1), Incarnation(1)),
         "{:?}",
-        bench.node(0).configuration()
+        cluster.node(0).configuration()
     );
-    bench.snapshot(0);
-    bench.start(1);
-    settle(&mut bench, 0);
-    assert!(bench.restored[1].is_some());
-    assert_eq!(forgets(&bench), None);
+    cluster.snapshot(0);
+    cluster.start(1);
+    settle(&mut cluster, 0);
+    assert!(cluster.restored[1].is_some());
+    assert_eq!(forgets(&cluster), None);
 }
 
 /// In a cluster of two, a server that lost its disk can acknowledge its own admission: without this acknowledgement,
 /// there is no majority.
 #[test]
 fn persist_lost_disk_is_admitted_as_one_of_two() {
-    let mut bench = Bench::new(2);
-    bench.elect(0);
-    ask(&mut bench, 0, change(&[], &[1], &[]));
-    settle(&mut bench, 0);
-    lose_disk(&mut bench);
-    ask(&mut bench, 0, change(&[1], &[], &[]));
-    settle(&mut bench, 0);
-    assert_eq!(forgets(&bench), None);
-    bench.propose(0, "by both");
-    bench.deliver_all();
-    assert_eq!(bench.commands(0), ["by both"]);
-    bench.crash(0);
-    bench.start(0);
-    bench.elect(0);
-    assert_eq!(bench.node(0).role(), RoleName::Leader, "and votes");
+    let mut cluster = Cluster::new(2);
+    cluster.elect(0);
+    ask(&mut cluster, 0, change(&[], &[1], &[]));
+    settle(&mut cluster, 0);
+    lose_disk(&mut cluster);
+    ask(&mut cluster, 0, change(&[1], &[], &[]));
+    settle(&mut cluster, 0);
+    assert_eq!(forgets(&cluster), None);
+    cluster.propose(0, "by both");
+    cluster.deliver_all();
+    assert_eq!(cluster.commands(0), ["by both"]);
+    cluster.crash(0);
+    cluster.start(0);
+    cluster.elect(0);
+    assert_eq!(cluster.node(0).role(), RoleName::Leader, "and votes");
 }
 
 /// If a learner loses its disk just before it becomes a voter, the leader first asks it once more, and admits it.
 /// Otherwise, it would be a voter that may not vote. Regression: a majority waited for its vote, and nobody could lead.
 #[test]
 fn persist_lost_disk_of_a_learner_is_noticed_before_it_votes() {
-    let mut bench = Bench::new(2);
-    bench.elect(0);
-    ask(&mut bench, 0, change(&[], &[], &[1]));
-    settle(&mut bench, 0);
-    assert_eq!(bench.node(0).configuration().learners(), [NodeId(1)]);
-    lose_disk(&mut bench);
-    ask(&mut bench, 0, change(&[1], &[], &[]));
-    settle(&mut bench, 0);
-    assert!(bench.node(0).configuration().voters().contains(&NodeId(1)));
-    assert_eq!(forgets(&bench), None);
+    let mut cluster = Cluster::new(2);
+    cluster.elect(0);
+    ask(&mut cluster, 0, change(&[], &[], &[1]));
+    settle(&mut cluster, 0);
+    assert_eq!(cluster.node(0).configuration().learners(), [NodeId(1)]);
+    lose_disk(&mut cluster);
+    ask(&mut cluster, 0, change(&[1], &[], &[]));
+    settle(&mut cluster, 0);
+    assert!(cluster.node(0).configuration().voters().contains(&NodeId(1)));
+    assert_eq!(forgets(&cluster), None);
 }
 
 /// A leader may crash at any point while it admits a server. It can still be elected afterwards, because the server is
@@ -218,56 +218,56 @@ fn persist_lost_disk_of_a_learner_is_noticed_before_it_votes() {
 #[test]
 fn persist_lost_disk_never_leaves_a_cluster_without_a_majority() {
     for step in 0..12 {
-        let mut bench = Bench::new(2);
-        bench.elect(0);
-        ask(&mut bench, 0, change(&[], &[1], &[]));
-        settle(&mut bench, 0);
-        lose_disk(&mut bench);
-        settle(&mut bench, 0);
-        ask(&mut bench, 0, change(&[1], &[], &[]));
+        let mut cluster = Cluster::new(2);
+        cluster.elect(0);
+        ask(&mut cluster, 0, change(&[], &[1], &[]));
+        settle(&mut cluster, 0);
+        lose_disk(&mut cluster);
+        settle(&mut cluster, 0);
+        ask(&mut cluster, 0, change(&[1], &[], &[]));
         let mut arrived = 0;
         for _ in 0..6 {
-            bench.now += Micros::from_millis(50);
-            bench.step(0, Input::TimerCheck);
-            bench.deliver_while(|_| {
+            cluster.now += Micros::from_millis(50);
+            cluster.step(0, Input::TimerCheck);
+            cluster.deliver_while(|_| {
                 arrived += 1;
                 arrived <= step
             });
         }
-        bench.crash(0);
-        bench.start(0);
-        bench.now += Micros::from_millis(500);
-        bench.time_out(0);
-        bench.deliver_all();
-        assert_eq!(bench.node(0).role(), RoleName::Leader, "interrupted after {step} messages");
+        cluster.crash(0);
+        cluster.start(0);
+        cluster.now += Micros::from_millis(500);
+        cluster.time_out(0);
+        cluster.deliver_all();
+        assert_eq!(cluster.node(0).role(), RoleName::Leader, "interrupted after {step} messages");
     }
 }
 
 /// A leader does not hand leadership over to a server that lost its disk, because that server may not campaign.
 #[test]
 fn persist_lost_disk_is_no_target_of_a_transfer() {
-    let mut bench = Bench::new(3);
-    bench.elect(0);
-    lose_disk(&mut bench);
-    settle(&mut bench, 0);
-    bench.step(0, Input::TransferLeadership(NodeId(1)));
+    let mut cluster = Cluster::new(3);
+    cluster.elect(0);
+    lose_disk(&mut cluster);
+    settle(&mut cluster, 0);
+    cluster.step(0, Input::TransferLeadership(NodeId(1)));
     let refused = Fact::TransferAborted { to: NodeId(1), why: TransferFailure::BadTarget };
-    assert!(bench.has_fact(0, |fact| *fact == refused));
+    assert!(cluster.has_fact(0, |fact| *fact == refused));
 }
 
 /// A late reply, sent before the server knew of its admission, does not end that admission.
 #[test]
 fn persist_lost_disk_is_not_distrusted_for_a_late_answer() {
-    let mut bench = Bench::new(3);
-    bench.elect(0);
-    lose_disk(&mut bench);
-    settle(&mut bench, 0);
-    admit(&mut bench);
-    let match_index = bench.node(0).log().last().index;
+    let mut cluster = Cluster::new(3);
+    cluster.elect(0);
+    lose_disk(&mut cluster);
+    settle(&mut cluster, 0);
+    admit(&mut cluster);
+    let match_index = cluster.node(0).log().last().index;
     let outcome = AppendOutcome::Success { match_index };
     let late = AppendEntriesReply { round: 1_000, forgetful: Some(Incarnation(1)), outcome };
-    bench.inject(1, 0, 1, Body::AppendEntriesReply(late));
-    let of_wiped = bench.node(0).progress().find(|(id, _)| *id == NodeId(1));
+    cluster.inject(1, 0, 1, Body::AppendEntriesReply(late));
+    let of_wiped = cluster.node(0).progress().find(|(id, _)| *id == NodeId(1));
     let known = of_wiped.map(|(_, progress)| (progress.match_index, progress.forgetful));
     assert_eq!(known, Some((match_index, None)));
 }
@@ -275,14 +275,14 @@ fn persist_lost_disk_is_not_distrusted_for_a_late_answer() {
 /// A server that loses its disk twice under one leader gets its log twice.
 #[test]
 fn persist_lost_disk_twice_is_filled_twice() {
-    let mut bench = Bench::new(3);
-    bench.elect(0);
-    bench.propose(0, "kept");
-    settle(&mut bench, 0);
+    let mut cluster = Cluster::new(3);
+    cluster.elect(0);
+    cluster.propose(0, "kept");
+    settle(&mut cluster, 0);
     for _ in 0..2 {
-        lose_disk(&mut bench);
-        settle(&mut bench, 0);
-        assert_eq!(bench.commands(1), ["kept"]);
+        lose_disk(&mut cluster);
+        settle(&mut cluster, 0);
+        assert_eq!(cluster.commands(1), ["kept"]);
     }
 }
 
@@ -290,17 +290,17 @@ fn persist_lost_disk_twice_is_filled_twice() {
 /// leader and follower exchanged messages without a pause.
 #[test]
 fn persist_lost_disk_makes_no_storm() {
-    let mut bench = Bench::without(3, Rule::ForgetfulNotCounted);
-    bench.elect(0);
-    bench.propose(0, "kept");
-    bench.deliver_all();
-    lose_disk(&mut bench);
-    bench.propose(0, "refused");
+    let mut cluster = Cluster::without(3, Rule::ForgetfulNotCounted);
+    cluster.elect(0);
+    cluster.propose(0, "kept");
+    cluster.deliver_all();
+    lose_disk(&mut cluster);
+    cluster.propose(0, "refused");
     for _ in 0..3 {
         let mut messages = 0;
-        bench.now += Micros::from_millis(50);
-        bench.step(0, Input::TimerCheck);
-        bench.deliver_while(|_| {
+        cluster.now += Micros::from_millis(50);
+        cluster.step(0, Input::TimerCheck);
+        cluster.deliver_while(|_| {
             messages += 1;
             messages < 1_000
         });
@@ -311,40 +311,40 @@ fn persist_lost_disk_makes_no_storm() {
 /// Thesis 6.2: a server that lost its disk also does not count for the majority that a leader must hear from.
 #[test]
 fn persist_lost_disk_keeps_no_leader() {
-    let mut bench = Bench::new(3);
-    bench.elect(0);
-    lose_disk(&mut bench);
-    bench.heartbeat(0);
-    bench.crash(2);
+    let mut cluster = Cluster::new(3);
+    cluster.elect(0);
+    lose_disk(&mut cluster);
+    cluster.heartbeat(0);
+    cluster.crash(2);
     for _ in 0..4 {
-        bench.heartbeat(0);
+        cluster.heartbeat(0);
     }
-    assert_eq!(bench.node(0).role(), RoleName::Follower);
+    assert_eq!(cluster.node(0).role(), RoleName::Follower);
 }
 
 /// A server that lost its disk may not know yet that the log admits it again. A new leader then hears of the loss once
 /// more. It sends the missing entries with the admission, and the server counts from then on.
 #[test]
 fn persist_lost_disk_is_told_of_its_admission_by_another_leader() {
-    let mut bench = filled_again();
-    ask(&mut bench, 0, change(&[], &[1], &[]));
-    settle(&mut bench, 0);
-    bench.step(0, Input::ChangeMembership { id: ProposalId(7), change: change(&[1], &[], &[]) });
+    let mut cluster = filled_again();
+    ask(&mut cluster, 0, change(&[], &[1], &[]));
+    settle(&mut cluster, 0);
+    cluster.step(0, Input::ChangeMembership { id: ProposalId(7), change: change(&[1], &[], &[]) });
     for _ in 0..4 {
-        bench.pass(Micros::from_millis(50));
+        cluster.pass(Micros::from_millis(50));
         // The server replies, but the entry that admits it does not reach it.
-        bench.deliver_while(|message| match &message.body {
+        cluster.deliver_while(|message| match &message.body {
             Body::AppendEntries(request) => message.to.0 != 1 || !admits_somebody(&request.entries),
             _ => true,
         });
     }
-    assert!(forgets(&bench).is_some() && !bench.node(2).configuration().admitted().is_empty());
-    bench.crash(0);
-    bench.start(0);
-    bench.elect(2);
-    settle(&mut bench, 2);
-    assert_eq!(forgets(&bench), None);
-    assert_eq!(bench.node(1).log().last(), bench.node(2).log().last());
+    assert!(forgets(&cluster).is_some() && !cluster.node(2).configuration().admitted().is_empty());
+    cluster.crash(0);
+    cluster.start(0);
+    cluster.elect(2);
+    settle(&mut cluster, 2);
+    assert_eq!(forgets(&cluster), None);
+    assert_eq!(cluster.node(1).log().last(), cluster.node(2).log().last());
 }
 
 fn admits_somebody(entries: &[Entry]) -> bool {

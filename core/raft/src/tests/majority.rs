@@ -1,17 +1,17 @@
 //! The leader refuses a change after which nobody could lead, but allows one that repairs the cluster.
 
-use super::bench::Bench;
+use super::cluster::Cluster;
 use super::membership::{ask, change, refusal, settle, voters};
 use crate::*;
 
 /// Returns a cluster of `count` servers led by node-0, in which the `dead` ones have been down for longer than an
 /// election timeout.
-fn cluster_with_dead(count: u32, dead: &[u32], without: Option<Rule>) -> Bench {
-    let mut bench = Bench::with(count, |_| {}, without);
-    bench.elect(0);
-    dead.iter().for_each(|id| bench.crash(*id));
-    settle(&mut bench, 0);
-    bench
+fn cluster_with_dead(count: u32, dead: &[u32], without: Option<Rule>) -> Cluster {
+    let mut cluster = Cluster::with(count, |_| {}, without);
+    cluster.elect(0);
+    dead.iter().for_each(|id| cluster.crash(*id));
+    settle(&mut cluster, 0);
+    cluster
 }
 
 fn missing(ids: &[u32]) -> Option<Refusal> {
@@ -23,14 +23,14 @@ fn missing(ids: &[u32]) -> Option<Refusal> {
 #[test]
 fn member_change_without_a_majority_is_refused() {
     let remove_a_living_one = |without| {
-        let mut bench = cluster_with_dead(3, &[2], without);
-        ask(&mut bench, 0, change(&[], &[1], &[]));
-        settle(&mut bench, 0);
-        bench
+        let mut cluster = cluster_with_dead(3, &[2], without);
+        ask(&mut cluster, 0, change(&[], &[1], &[]));
+        settle(&mut cluster, 0);
+        cluster
     };
-    let bench = remove_a_living_one(None);
-    assert_eq!(refusal(&bench, 0), missing(&[2]));
-    assert_eq!((voters(&bench, 0), bench.node(0).role()), (vec![0, 1, 2], RoleName::Leader));
+    let cluster = remove_a_living_one(None);
+    assert_eq!(refusal(&cluster, 0), missing(&[2]));
+    assert_eq!((voters(&cluster, 0), cluster.node(0).role()), (vec![0, 1, 2], RoleName::Leader));
 
     let mut broken = remove_a_living_one(Some(Rule::ChangeNeedsMajority));
     assert_eq!(refusal(&broken, 0), None);
@@ -46,12 +46,12 @@ fn member_change_without_a_majority_is_refused() {
 #[test]
 fn member_change_that_repairs_the_cluster_is_made() {
     let changed = |change: MembershipChange| {
-        let mut bench = cluster_with_dead(3, &[2], None);
-        bench.add_stranger(3);
-        ask(&mut bench, 0, change);
-        settle(&mut bench, 0);
-        assert_eq!(refusal(&bench, 0), None);
-        voters(&bench, 0)
+        let mut cluster = cluster_with_dead(3, &[2], None);
+        cluster.add_stranger(3);
+        ask(&mut cluster, 0, change);
+        settle(&mut cluster, 0);
+        assert_eq!(refusal(&cluster, 0), None);
+        voters(&cluster, 0)
     };
     assert_eq!(changed(change(&[], &[2], &[])), [0, 1]);
     assert_eq!(changed(change(&[3], &[2], &[])), [0, 1, 3]);
@@ -63,20 +63,20 @@ fn member_change_that_repairs_the_cluster_is_made() {
 #[test]
 fn member_change_does_not_count_on_a_lost_disk() {
     let wiped = || {
-        let mut bench = cluster_with_dead(3, &[2], None);
-        bench.start_wiped(2);
-        settle(&mut bench, 0);
-        bench
+        let mut cluster = cluster_with_dead(3, &[2], None);
+        cluster.start_wiped(2);
+        settle(&mut cluster, 0);
+        cluster
     };
-    let mut bench = wiped();
-    ask(&mut bench, 0, change(&[], &[1], &[]));
-    assert_eq!(refusal(&bench, 0), missing(&[2]));
+    let mut cluster = wiped();
+    ask(&mut cluster, 0, change(&[], &[1], &[]));
+    assert_eq!(refusal(&cluster, 0), missing(&[2]));
 
-    let mut bench = wiped();
-    bench.add_stranger(3);
-    ask(&mut bench, 0, change(&[3], &[2], &[]));
-    settle(&mut bench, 0);
-    assert_eq!((refusal(&bench, 0), voters(&bench, 0)), (None, vec![0, 1, 3]));
+    let mut cluster = wiped();
+    cluster.add_stranger(3);
+    ask(&mut cluster, 0, change(&[3], &[2], &[]));
+    settle(&mut cluster, 0);
+    assert_eq!((refusal(&cluster, 0), voters(&cluster, 0)), (None, vec![0, 1, 3]));
 }
 
 /// A new leader has not heard from all voters yet. It waits for their replies, and refuses a change only if there are
@@ -84,16 +84,16 @@ fn member_change_does_not_count_on_a_lost_disk() {
 #[test]
 fn member_change_right_after_an_election_waits_for_answers() {
     let asked_at_once = |dead: &[u32]| {
-        let mut bench = Bench::new(5);
-        dead.iter().for_each(|id| bench.crash(*id));
-        bench.time_out(0);
+        let mut cluster = Cluster::new(5);
+        dead.iter().for_each(|id| cluster.crash(*id));
+        cluster.time_out(0);
         // These three servers are enough to commit in the new term.
-        bench.deliver_while(|message| message.from.0 < 3 && message.to.0 < 3);
-        assert_eq!(bench.node(0).commit_index(), Index(1));
-        ask(&mut bench, 0, change(&[], &[1, 2], &[]));
-        assert_eq!((refusal(&bench, 0), voters(&bench, 0).len()), (None, 5));
-        settle(&mut bench, 0);
-        (refusal(&bench, 0), voters(&bench, 0))
+        cluster.deliver_while(|message| message.from.0 < 3 && message.to.0 < 3);
+        assert_eq!(cluster.node(0).commit_index(), Index(1));
+        ask(&mut cluster, 0, change(&[], &[1, 2], &[]));
+        assert_eq!((refusal(&cluster, 0), voters(&cluster, 0).len()), (None, 5));
+        settle(&mut cluster, 0);
+        (refusal(&cluster, 0), voters(&cluster, 0))
     };
     assert_eq!(asked_at_once(&[]), (None, vec![0, 3, 4]));
     assert_eq!(asked_at_once(&[3, 4]), (missing(&[3, 4]), vec![0, 1, 2, 3, 4]));
@@ -102,17 +102,17 @@ fn member_change_right_after_an_election_waits_for_answers() {
 /// If a voter dies while a newcomer catches up, the leader notices it before the new configuration is in use.
 #[test]
 fn member_change_is_judged_again_when_newcomers_have_caught_up() {
-    let mut bench = Bench::new(3);
-    bench.add_stranger(3);
-    bench.elect(0);
-    bench.isolate(3);
-    ask(&mut bench, 0, change(&[3], &[0, 1], &[]));
-    settle(&mut bench, 0);
-    assert_eq!(bench.node(0).configuration().learners(), [NodeId(3)]);
-    bench.crash(2);
-    settle(&mut bench, 0);
-    bench.heal();
-    settle(&mut bench, 0);
-    assert_eq!((refusal(&bench, 0), voters(&bench, 0)), (missing(&[2]), vec![0, 1, 2]));
-    assert_eq!(bench.node(0).role(), RoleName::Leader);
+    let mut cluster = Cluster::new(3);
+    cluster.add_stranger(3);
+    cluster.elect(0);
+    cluster.isolate(3);
+    ask(&mut cluster, 0, change(&[3], &[0, 1], &[]));
+    settle(&mut cluster, 0);
+    assert_eq!(cluster.node(0).configuration().learners(), [NodeId(3)]);
+    cluster.crash(2);
+    settle(&mut cluster, 0);
+    cluster.heal();
+    settle(&mut cluster, 0);
+    assert_eq!((refusal(&cluster, 0), voters(&cluster, 0)), (missing(&[2]), vec![0, 1, 2]));
+    assert_eq!(cluster.node(0).role(), RoleName::Leader);
 }

@@ -1,6 +1,6 @@
 use std::sync::Arc;
 
-use super::bench::Bench;
+use super::cluster::Cluster;
 use super::election::request_vote;
 use crate::time::Micros;
 use crate::*;
@@ -13,31 +13,31 @@ pub(super) fn change(add: &[u32], remove: &[u32], learners: &[u32]) -> Membershi
     MembershipChange { add: ids(add), remove: ids(remove), learners: ids(learners) }
 }
 
-pub(super) fn ask(bench: &mut Bench, id: u32, change: MembershipChange) -> ProposalId {
+pub(super) fn ask(cluster: &mut Cluster, id: u32, change: MembershipChange) -> ProposalId {
     let proposal = ProposalId(1_000);
-    bench.step(id, Input::ChangeMembership { id: proposal, change });
+    cluster.step(id, Input::ChangeMembership { id: proposal, change });
     proposal
 }
 
 /// Completes a change with a few heartbeats.
-pub(super) fn settle(bench: &mut Bench, leader: u32) {
+pub(super) fn settle(cluster: &mut Cluster, leader: u32) {
     for _ in 0..6 {
-        bench.heartbeat(leader);
+        cluster.heartbeat(leader);
     }
 }
 
-pub(super) fn voters(bench: &Bench, id: u32) -> Vec<u32> {
-    bench.node(id).configuration().voters().iter().map(|id| id.0).collect()
+pub(super) fn voters(cluster: &Cluster, id: u32) -> Vec<u32> {
+    cluster.node(id).configuration().voters().iter().map(|id| id.0).collect()
 }
 
-fn was_applied(bench: &Bench, id: u32) -> bool {
-    bench.answers[id as usize]
+fn was_applied(cluster: &Cluster, id: u32) -> bool {
+    cluster.answers[id as usize]
         .iter()
         .any(|answer| matches!(answer, Answer::Applied { proposal: ProposalId(1_000), .. }))
 }
 
-pub(super) fn refusal(bench: &Bench, id: u32) -> Option<Refusal> {
-    bench.answers[id as usize].iter().find_map(|answer| match answer {
+pub(super) fn refusal(cluster: &Cluster, id: u32) -> Option<Refusal> {
+    cluster.answers[id as usize].iter().find_map(|answer| match answer {
         Answer::ProposalRefused { proposal: ProposalId(1_000), refusal } => Some(*refusal),
         _ => None,
     })
@@ -46,41 +46,41 @@ pub(super) fn refusal(bench: &Bench, id: u32) -> Option<Refusal> {
 /// Thesis 4.2.1: a new server first gets the log as a learner, and counts only once it has caught up.
 #[test]
 fn member_add_learner_then_promote() {
-    let mut bench = Bench::new(3);
-    bench.add_stranger(3);
-    bench.elect(0);
-    bench.propose(0, "before");
-    bench.deliver_all();
-    ask(&mut bench, 0, change(&[3], &[], &[]));
-    assert_eq!(bench.node(0).configuration().learners(), ids(&[3]));
-    assert_eq!(voters(&bench, 0), [0, 1, 2], "it does not count yet");
-    settle(&mut bench, 0);
+    let mut cluster = Cluster::new(3);
+    cluster.add_stranger(3);
+    cluster.elect(0);
+    cluster.propose(0, "before");
+    cluster.deliver_all();
+    ask(&mut cluster, 0, change(&[3], &[], &[]));
+    assert_eq!(cluster.node(0).configuration().learners(), ids(&[3]));
+    assert_eq!(voters(&cluster, 0), [0, 1, 2], "it does not count yet");
+    settle(&mut cluster, 0);
     for id in 0..4 {
-        assert_eq!(voters(&bench, id), [0, 1, 2, 3], "node-{id}");
-        assert_eq!(bench.commands(id), ["before"], "node-{id}");
-        assert!(!bench.node(id).configuration().is_joint());
+        assert_eq!(voters(&cluster, id), [0, 1, 2, 3], "node-{id}");
+        assert_eq!(cluster.commands(id), ["before"], "node-{id}");
+        assert!(!cluster.node(id).configuration().is_joint());
     }
-    assert!(was_applied(&bench, 0));
+    assert!(was_applied(&cluster, 0));
 }
 
 /// Thesis 4.2.1: a learner never counts, neither for a commit nor for an election, and never campaigns.
 #[test]
 fn member_learner_never_campaigns() {
-    let mut bench = Bench::new(3);
-    bench.add_stranger(3);
-    bench.elect(0);
-    ask(&mut bench, 0, change(&[], &[], &[3]));
-    settle(&mut bench, 0);
-    assert_eq!(bench.node(0).configuration().learners(), ids(&[3]));
-    bench.time_out(3);
-    assert_eq!(bench.node(3).role(), RoleName::Follower);
-    bench.crash(1);
-    bench.crash(2);
-    bench.propose(0, "not on a majority");
-    bench.deliver_all();
-    assert!(bench.commands(0).is_empty());
+    let mut cluster = Cluster::new(3);
+    cluster.add_stranger(3);
+    cluster.elect(0);
+    ask(&mut cluster, 0, change(&[], &[], &[3]));
+    settle(&mut cluster, 0);
+    assert_eq!(cluster.node(0).configuration().learners(), ids(&[3]));
+    cluster.time_out(3);
+    assert_eq!(cluster.node(3).role(), RoleName::Follower);
+    cluster.crash(1);
+    cluster.crash(2);
+    cluster.propose(0, "not on a majority");
+    cluster.deliver_all();
+    assert!(cluster.commands(0).is_empty());
 
-    let mut broken = Bench::without(3, Rule::LearnersNotCounted);
+    let mut broken = Cluster::without(3, Rule::LearnersNotCounted);
     broken.add_stranger(3);
     broken.elect(0);
     ask(&mut broken, 0, change(&[], &[1], &[3]));
@@ -95,10 +95,10 @@ fn member_learner_never_campaigns() {
 #[test]
 fn member_promoted_learner_must_vote() {
     let votes = |rule: Option<Rule>| {
-        let mut bench = Bench::with(1, |_| {}, rule);
-        bench.add_stranger(1);
-        bench.inject(0, 1, 1, request_vote(1, EntryId::new(1, 1)));
-        let reply = bench.take_messages_to(0).pop();
+        let mut cluster = Cluster::with(1, |_| {}, rule);
+        cluster.add_stranger(1);
+        cluster.inject(0, 1, 1, request_vote(1, EntryId::new(1, 1)));
+        let reply = cluster.take_messages_to(0).pop();
         reply.is_some_and(|it| matches!(it.body, Body::RequestVoteReply(reply) if reply.vote_granted))
     };
     assert!(votes(None) && !votes(Some(Rule::LearnersVoteWhenAsked)));
@@ -108,11 +108,11 @@ fn member_promoted_learner_must_vote() {
 #[test]
 fn member_one_change_at_a_time() {
     let second_change = |rule: Option<Rule>| {
-        let mut bench = Bench::with(4, |_| {}, rule);
-        bench.elect(0);
-        bench.step(0, Input::ChangeMembership { id: ProposalId(1), change: change(&[], &[3], &[]) });
-        ask(&mut bench, 0, change(&[], &[2], &[]));
-        refusal(&bench, 0)
+        let mut cluster = Cluster::with(4, |_| {}, rule);
+        cluster.elect(0);
+        cluster.step(0, Input::ChangeMembership { id: ProposalId(1), change: change(&[], &[3], &[]) });
+        ask(&mut cluster, 0, change(&[], &[2], &[]));
+        refusal(&cluster, 0)
     };
     assert_eq!(second_change(None), Some(Refusal::ChangeUnderWay));
     assert_eq!(second_change(Some(Rule::OneChangeAtATime)), None);
@@ -122,68 +122,68 @@ fn member_one_change_at_a_time() {
 /// entries so far are committed.
 #[test]
 fn member_one_change_at_a_time_while_a_newcomer_catches_up() {
-    let mut bench = Bench::new(3);
-    bench.elect(0);
-    bench.step(0, Input::ChangeMembership { id: ProposalId(1), change: change(&[3], &[], &[]) });
+    let mut cluster = Cluster::new(3);
+    cluster.elect(0);
+    cluster.step(0, Input::ChangeMembership { id: ProposalId(1), change: change(&[3], &[], &[]) });
     for _ in 0..3 {
-        bench.pass(Micros::from_millis(50));
-        bench.deliver_while(|message| message.to.0 < 3);
+        cluster.pass(Micros::from_millis(50));
+        cluster.deliver_while(|message| message.to.0 < 3);
     }
-    assert_eq!(bench.node(0).configuration_index(), bench.node(0).commit_index());
-    ask(&mut bench, 0, change(&[], &[2], &[]));
-    assert_eq!(refusal(&bench, 0), Some(Refusal::ChangeUnderWay));
+    assert_eq!(cluster.node(0).configuration_index(), cluster.node(0).commit_index());
+    ask(&mut cluster, 0, change(&[], &[2], &[]));
+    assert_eq!(refusal(&cluster, 0), Some(Refusal::ChangeUnderWay));
 }
 
 /// Thesis 4.1: a new leader that completes its predecessor's change refuses another one until that is committed.
 #[test]
 fn member_one_change_at_a_time_while_a_former_leaders_is_completed() {
-    let mut bench = joint_on(&[3, 4], None);
-    bench.crash(0);
-    bench.now += Micros::from_millis(500);
-    bench.time_out(3);
-    bench.deliver_while(|message| match &message.body {
+    let mut cluster = joint_on(&[3, 4], None);
+    cluster.crash(0);
+    cluster.now += Micros::from_millis(500);
+    cluster.time_out(3);
+    cluster.deliver_while(|message| match &message.body {
         // The entry that ends the joint configuration reaches nobody.
         Body::AppendEntries(request) => request.entries.iter().all(
             |entry| !matches!(&entry.payload, Payload::Configuration(it) if !it.is_joint() && it.voters().len() == 3),
         ),
         _ => true,
     });
-    let leader = bench.node(3);
+    let leader = cluster.node(3);
     assert_eq!((leader.role(), leader.configuration().is_joint()), (RoleName::Leader, false));
     assert!(leader.configuration_index() > leader.commit_index() && leader.commit_index() > Index(3));
-    ask(&mut bench, 3, change(&[], &[4], &[]));
-    assert_eq!(refusal(&bench, 3), Some(Refusal::ChangeUnderWay));
+    ask(&mut cluster, 3, change(&[], &[4], &[]));
+    assert_eq!(refusal(&cluster, 3), Some(Refusal::ChangeUnderWay));
 }
 
 /// raft-dev 2015: without the rule, a leader builds on a configuration of its predecessor that may still be truncated.
 #[test]
 fn member_change_goes_on_from_what_may_be_cut_off_without_own_term_commit() {
-    let mut bench = Bench::with(3, |_| {}, [Rule::ChangeAfterOwnTermCommit]);
-    bench.elect(0);
-    bench.step(0, Input::ChangeMembership { id: ProposalId(1), change: change(&[], &[], &[3]) });
-    bench.deliver_while(|message| message.to.0 == 1);
-    let configuration = bench.node(1).configuration_index();
-    bench.crash(0);
-    bench.now += Micros::from_millis(500);
-    bench.time_out(1);
-    bench.deliver_while(|message| !matches!(message.body, Body::AppendEntries(_)));
-    assert_eq!(bench.node(1).role(), RoleName::Leader);
-    assert!(bench.node(1).commit_index() < configuration, "nobody has agreed on it");
-    ask(&mut bench, 1, change(&[], &[2], &[]));
-    assert_eq!(refusal(&bench, 1), None);
-    assert!(bench.node(1).configuration_index() > configuration);
+    let mut cluster = Cluster::with(3, |_| {}, [Rule::ChangeAfterOwnTermCommit]);
+    cluster.elect(0);
+    cluster.step(0, Input::ChangeMembership { id: ProposalId(1), change: change(&[], &[], &[3]) });
+    cluster.deliver_while(|message| message.to.0 == 1);
+    let configuration = cluster.node(1).configuration_index();
+    cluster.crash(0);
+    cluster.now += Micros::from_millis(500);
+    cluster.time_out(1);
+    cluster.deliver_while(|message| !matches!(message.body, Body::AppendEntries(_)));
+    assert_eq!(cluster.node(1).role(), RoleName::Leader);
+    assert!(cluster.node(1).commit_index() < configuration, "nobody has agreed on it");
+    ask(&mut cluster, 1, change(&[], &[2], &[]));
+    assert_eq!(refusal(&cluster, 1), None);
+    assert!(cluster.node(1).configuration_index() > configuration);
 }
 
 /// raft-dev 2015: a leader changes the configuration only after committing an entry of its own term.
 #[test]
 fn member_change_needs_own_term_commit() {
     let early_change = |rule: Option<Rule>| {
-        let mut bench = Bench::with(3, |_| {}, rule);
-        bench.time_out(0);
-        bench.deliver_while(|message| !matches!(message.body, Body::AppendEntries(_)));
-        assert_eq!(bench.node(0).role(), RoleName::Leader);
-        ask(&mut bench, 0, change(&[], &[2], &[]));
-        refusal(&bench, 0)
+        let mut cluster = Cluster::with(3, |_| {}, rule);
+        cluster.time_out(0);
+        cluster.deliver_while(|message| !matches!(message.body, Body::AppendEntries(_)));
+        assert_eq!(cluster.node(0).role(), RoleName::Leader);
+        ask(&mut cluster, 0, change(&[], &[2], &[]));
+        refusal(&cluster, 0)
     };
     assert_eq!(early_change(None), Some(Refusal::ChangeUnderWay));
     assert_eq!(early_change(Some(Rule::ChangeAfterOwnTermCommit)), None);
@@ -191,39 +191,39 @@ fn member_change_needs_own_term_commit() {
 
 /// Returns a bench on which the leader node-0 changes the voters from {0, 1, 2} to {0, 3, 4}. Its joint configuration
 /// has reached only the servers in `reached`.
-fn joint_on(reached: &[u32], rule: Option<Rule>) -> Bench {
-    let mut bench = Bench::with(3, |_| {}, rule);
-    bench.add_stranger(3);
-    bench.add_stranger(4);
-    bench.elect(0);
-    ask(&mut bench, 0, change(&[], &[], &[3, 4]));
-    settle(&mut bench, 0);
-    bench.step(0, Input::ChangeMembership { id: ProposalId(1), change: change(&[3, 4], &[1, 2], &[]) });
-    bench.deliver_while(|message| match &message.body {
+fn joint_on(reached: &[u32], rule: Option<Rule>) -> Cluster {
+    let mut cluster = Cluster::with(3, |_| {}, rule);
+    cluster.add_stranger(3);
+    cluster.add_stranger(4);
+    cluster.elect(0);
+    ask(&mut cluster, 0, change(&[], &[], &[3, 4]));
+    settle(&mut cluster, 0);
+    cluster.step(0, Input::ChangeMembership { id: ProposalId(1), change: change(&[3, 4], &[1, 2], &[]) });
+    cluster.deliver_while(|message| match &message.body {
         Body::AppendEntries(append) => append.entries.is_empty() || reached.contains(&message.to.0),
         _ => true,
     });
-    assert!(bench.node(0).configuration().is_joint());
-    bench
+    assert!(cluster.node(0).configuration().is_joint());
+    cluster
 }
 
 /// §6: in a joint configuration, one of the two majorities alone can neither commit an entry nor elect a leader.
 #[test]
 fn member_joint_needs_both_majorities() {
-    let joint_index = |bench: &Bench| bench.node(0).configuration_index();
+    let joint_index = |cluster: &Cluster| cluster.node(0).configuration_index();
     let only_new = joint_on(&[3, 4], None);
     assert!(only_new.node(0).commit_index() < joint_index(&only_new));
     let only_old = joint_on(&[1], None);
     assert!(only_old.node(0).commit_index() < joint_index(&only_old));
 
-    let mut bench = joint_on(&[3, 4], None);
-    bench.crash(0);
-    bench.now += Micros::from_millis(500);
-    bench.time_out(3);
-    bench.deliver_while(|message| [3, 4].contains(&message.from.0) && [3, 4].contains(&message.to.0));
-    assert_ne!(bench.node(3).role(), RoleName::Leader, "two of the three new voters, none of the old");
+    let mut cluster = joint_on(&[3, 4], None);
+    cluster.crash(0);
+    cluster.now += Micros::from_millis(500);
+    cluster.time_out(3);
+    cluster.deliver_while(|message| [3, 4].contains(&message.from.0) && [3, 4].contains(&message.to.0));
+    assert_ne!(cluster.node(3).role(), RoleName::Leader, "two of the three new voters, none of the old");
 
-    let mut broken = Bench::without(3, Rule::JointNeedsBoth);
+    let mut broken = Cluster::without(3, Rule::JointNeedsBoth);
     broken.add_stranger(3);
     broken.add_stranger(4);
     broken.elect(0);
@@ -238,31 +238,31 @@ fn member_joint_needs_both_majorities() {
 /// §6: when the leader dies in the joint configuration, its successor completes the change.
 #[test]
 fn member_joint_leader_crash_resumes() {
-    let mut bench = joint_on(&[3, 4], None);
-    bench.heal();
-    bench.crash(0);
-    bench.elect(3);
-    settle(&mut bench, 3);
-    assert_eq!(voters(&bench, 3), [0, 3, 4]);
-    assert!(!bench.node(3).configuration().is_joint());
+    let mut cluster = joint_on(&[3, 4], None);
+    cluster.heal();
+    cluster.crash(0);
+    cluster.elect(3);
+    settle(&mut cluster, 3);
+    assert_eq!(voters(&cluster, 3), [0, 3, 4]);
+    assert!(!cluster.node(3).configuration().is_joint());
 }
 
 /// §6: a configuration that is truncated from the log is not in use any more.
 #[test]
 fn member_uncommitted_config_rolls_back() {
     let cut = |rule: Option<Rule>| {
-        let mut bench = Bench::with(3, |_| {}, rule);
-        bench.elect(0);
-        bench.isolate(0);
-        ask(&mut bench, 0, change(&[], &[2], &[]));
-        assert!(bench.node(0).configuration().is_joint());
-        bench.network.clear();
-        bench.elect(1);
-        bench.propose(1, "newer");
-        bench.deliver_all();
-        bench.heal();
-        settle(&mut bench, 1);
-        voters(&bench, 0)
+        let mut cluster = Cluster::with(3, |_| {}, rule);
+        cluster.elect(0);
+        cluster.isolate(0);
+        ask(&mut cluster, 0, change(&[], &[2], &[]));
+        assert!(cluster.node(0).configuration().is_joint());
+        cluster.network.clear();
+        cluster.elect(1);
+        cluster.propose(1, "newer");
+        cluster.deliver_all();
+        cluster.heal();
+        settle(&mut cluster, 1);
+        voters(&cluster, 0)
     };
     assert_eq!(cut(None), [0, 1, 2]);
     assert_eq!(cut(Some(Rule::ConfigurationRollsBack)), [0, 1], "without the rule it stays in use");
@@ -272,22 +272,22 @@ fn member_uncommitted_config_rolls_back() {
 /// steps down.
 #[test]
 fn member_remove_leader() {
-    let mut bench = Bench::new(3);
-    bench.elect(0);
-    ask(&mut bench, 0, change(&[], &[0], &[]));
-    settle(&mut bench, 0);
-    assert_eq!(bench.node(0).role(), RoleName::Follower);
+    let mut cluster = Cluster::new(3);
+    cluster.elect(0);
+    ask(&mut cluster, 0, change(&[], &[0], &[]));
+    settle(&mut cluster, 0);
+    assert_eq!(cluster.node(0).role(), RoleName::Follower);
     assert!(
-        bench.has_fact(0, |fact| matches!(fact, Fact::RoleChanged { why: RoleReason::Removed { .. }, .. }))
+        cluster.has_fact(0, |fact| matches!(fact, Fact::RoleChanged { why: RoleReason::Removed { .. }, .. }))
     );
-    bench.time_out(0);
-    assert_eq!(bench.node(0).role(), RoleName::Follower, "it cannot campaign");
-    bench.elect(1);
-    bench.heartbeat(1);
-    assert_eq!(voters(&bench, 1), [1, 2]);
-    bench.propose(1, "goes on");
-    bench.deliver_all();
-    assert_eq!(bench.commands(1), ["goes on"]);
+    cluster.time_out(0);
+    assert_eq!(cluster.node(0).role(), RoleName::Follower, "it cannot campaign");
+    cluster.elect(1);
+    cluster.heartbeat(1);
+    assert_eq!(voters(&cluster, 1), [1, 2]);
+    cluster.propose(1, "goes on");
+    cluster.deliver_all();
+    assert_eq!(cluster.commands(1), ["goes on"]);
 }
 
 /// Thesis 4.2.2: a server may campaign while only its own log has the entry that removes it. Nobody else can be elected
@@ -295,41 +295,41 @@ fn member_remove_leader() {
 /// lead.
 #[test]
 fn member_leaving_campaigns_until_committed() {
-    let mut bench = Bench::new(2);
-    bench.elect(0);
-    ask(&mut bench, 0, change(&[], &[0], &[]));
-    bench.deliver_while(|message| match &message.body {
+    let mut cluster = Cluster::new(2);
+    cluster.elect(0);
+    ask(&mut cluster, 0, change(&[], &[0], &[]));
+    cluster.deliver_while(|message| match &message.body {
         Body::AppendEntries(request) => request.entries.iter().all(|entry| entry.index < Index(3)),
         _ => true,
     });
-    assert_eq!((voters(&bench, 0), voters(&bench, 1)), (vec![1], vec![1]));
-    assert!(!bench.node(0).configuration().is_joint() && bench.node(1).configuration().is_joint());
-    bench.crash(0);
-    bench.start(0);
-    bench.time_out(1);
-    bench.deliver_all();
-    assert_ne!(bench.node(1).role(), RoleName::Leader, "the log of node-0 is longer");
+    assert_eq!((voters(&cluster, 0), voters(&cluster, 1)), (vec![1], vec![1]));
+    assert!(!cluster.node(0).configuration().is_joint() && cluster.node(1).configuration().is_joint());
+    cluster.crash(0);
+    cluster.start(0);
+    cluster.time_out(1);
+    cluster.deliver_all();
+    assert_ne!(cluster.node(1).role(), RoleName::Leader, "the log of node-0 is longer");
     // In the first attempt, node-0 learns the term of node-1.
     for _ in 0..2 {
-        bench.time_out(0);
-        bench.deliver_all();
+        cluster.time_out(0);
+        cluster.deliver_all();
     }
     let has_left = |fact: &Fact| matches!(fact, Fact::RoleChanged { why: RoleReason::Removed { .. }, .. });
-    assert!(bench.has_fact(0, has_left), "it was elected, and leaves once that is committed");
-    bench.elect(1);
-    bench.time_out(0);
-    assert_eq!(bench.node(0).role(), RoleName::Follower, "it cannot campaign any more");
+    assert!(cluster.has_fact(0, has_left), "it was elected, and leaves once that is committed");
+    cluster.elect(1);
+    cluster.time_out(0);
+    assert_eq!(cluster.node(0).role(), RoleName::Follower, "it cannot campaign any more");
 }
 
 /// Thesis 4.2.2: the leader that is being removed does not count itself towards the new majority.
 #[test]
 fn member_removed_leader_not_counted() {
     let commits_with_one_other = |rule: Option<Rule>| {
-        let mut bench = Bench::with(4, |_| {}, rule);
-        bench.elect(0);
-        ask(&mut bench, 0, change(&[], &[0], &[]));
+        let mut cluster = Cluster::with(4, |_| {}, rule);
+        cluster.elect(0);
+        ask(&mut cluster, 0, change(&[], &[0], &[]));
         // The joint configuration reaches everyone, but the new one reaches only node-1.
-        bench.deliver_while(|message| match &message.body {
+        cluster.deliver_while(|message| match &message.body {
             Body::AppendEntries(request) => {
                 let new = request.entries.iter().any(|entry| {
                     matches!(&entry.payload, Payload::Configuration(configuration) if !configuration.is_joint())
@@ -338,7 +338,7 @@ fn member_removed_leader_not_counted() {
             }
             _ => true,
         });
-        bench.node(0).role()
+        cluster.node(0).role()
     };
     assert_eq!(commits_with_one_other(None), RoleName::Leader, "node-1 is one of the two needed of three");
     assert_eq!(commits_with_one_other(Some(Rule::RemovedLeaderNotCounted)), RoleName::Follower);
@@ -347,49 +347,49 @@ fn member_removed_leader_not_counted() {
 /// One change can replace a server: it adds the new one and removes the old one.
 #[test]
 fn member_replacement_in_one_step() {
-    let mut bench = Bench::new(3);
-    bench.add_stranger(3);
-    bench.elect(0);
-    ask(&mut bench, 0, change(&[3], &[2], &[]));
-    settle(&mut bench, 0);
-    assert_eq!(voters(&bench, 0), [0, 1, 3]);
-    assert!(was_applied(&bench, 0));
+    let mut cluster = Cluster::new(3);
+    cluster.add_stranger(3);
+    cluster.elect(0);
+    ask(&mut cluster, 0, change(&[3], &[2], &[]));
+    settle(&mut cluster, 0);
+    assert_eq!(voters(&cluster, 0), [0, 1, 3]);
+    assert!(was_applied(&cluster, 0));
 }
 
 /// §5.3: waiting entries are committed when a removal makes the majority smaller.
 #[test]
 fn member_commit_lowers_after_removal() {
-    let mut bench = Bench::new(5);
-    bench.elect(0);
-    bench.crash(3);
-    bench.crash(4);
-    ask(&mut bench, 0, change(&[], &[3, 4], &[]));
-    settle(&mut bench, 0);
-    assert_eq!(voters(&bench, 0), [0, 1, 2]);
-    bench.crash(2);
-    bench.propose(0, "two of three");
-    bench.deliver_all();
-    assert_eq!(bench.commands(0), ["two of three"]);
+    let mut cluster = Cluster::new(5);
+    cluster.elect(0);
+    cluster.crash(3);
+    cluster.crash(4);
+    ask(&mut cluster, 0, change(&[], &[3, 4], &[]));
+    settle(&mut cluster, 0);
+    assert_eq!(voters(&cluster, 0), [0, 1, 2]);
+    cluster.crash(2);
+    cluster.propose(0, "two of three");
+    cluster.deliver_all();
+    assert_eq!(cluster.commands(0), ["two of three"]);
 }
 
 /// A delayed reply from a server's earlier membership does not count for its new one.
 #[test]
 fn member_rejoin_same_term_stale_ack() {
     let rejoined = |rule: Option<Rule>| {
-        let mut bench = Bench::with(3, |_| {}, rule);
-        bench.elect(0);
-        bench.propose(0, "x");
-        let sent = bench.take_messages_to(2);
-        sent.into_iter().for_each(|message| bench.step(2, Input::Message(message)));
+        let mut cluster = Cluster::with(3, |_| {}, rule);
+        cluster.elect(0);
+        cluster.propose(0, "x");
+        let sent = cluster.take_messages_to(2);
+        sent.into_iter().for_each(|message| cluster.step(2, Input::Message(message)));
         let stale: Vec<Message> =
-            bench.take_messages_to(0).into_iter().filter(|message| message.from == NodeId(2)).collect();
+            cluster.take_messages_to(0).into_iter().filter(|message| message.from == NodeId(2)).collect();
         assert!(!stale.is_empty());
-        ask(&mut bench, 0, change(&[], &[2], &[]));
-        settle(&mut bench, 0);
-        bench.crash(2);
-        ask(&mut bench, 0, change(&[], &[], &[2]));
-        stale.into_iter().for_each(|message| bench.step(0, Input::Message(message)));
-        let of_2 = bench.node(0).progress().find(|(id, _)| *id == NodeId(2)).expect("it is back");
+        ask(&mut cluster, 0, change(&[], &[2], &[]));
+        settle(&mut cluster, 0);
+        cluster.crash(2);
+        ask(&mut cluster, 0, change(&[], &[], &[2]));
+        stale.into_iter().for_each(|message| cluster.step(0, Input::Message(message)));
+        let of_2 = cluster.node(0).progress().find(|(id, _)| *id == NodeId(2)).expect("it is back");
         of_2.1.match_index
     };
     assert_eq!(rejoined(None), Index(0));
@@ -407,10 +407,10 @@ fn member_bad_changes_are_refused() {
         (0, change(&[3], &[3], &[]), Refusal::BadChange),
         (1, change(&[], &[2], &[]), Refusal::NotLeader { leader: Some(NodeId(0)) }),
     ] {
-        let mut bench = Bench::new(3);
-        bench.elect(0);
-        ask(&mut bench, asked, wanted);
-        assert_eq!(refusal(&bench, asked), Some(expected));
+        let mut cluster = Cluster::new(3);
+        cluster.elect(0);
+        ask(&mut cluster, asked, wanted);
+        assert_eq!(refusal(&cluster, asked), Some(expected));
     }
 }
 
@@ -418,18 +418,18 @@ fn member_bad_changes_are_refused() {
 #[test]
 fn snapshot_carries_configuration() {
     let lagging = |rule: Option<Rule>| {
-        let mut bench = Bench::with(4, |_| {}, rule);
-        bench.elect(0);
-        bench.isolate(3);
-        ask(&mut bench, 0, change(&[], &[2], &[]));
-        settle(&mut bench, 0);
-        bench.snapshot(0);
-        bench.heal();
-        settle(&mut bench, 0);
-        assert!(bench.node(3).log().snapshot_id().index > Index(0));
-        bench.crash(3);
-        bench.start(3);
-        voters(&bench, 3)
+        let mut cluster = Cluster::with(4, |_| {}, rule);
+        cluster.elect(0);
+        cluster.isolate(3);
+        ask(&mut cluster, 0, change(&[], &[2], &[]));
+        settle(&mut cluster, 0);
+        cluster.snapshot(0);
+        cluster.heal();
+        settle(&mut cluster, 0);
+        assert!(cluster.node(3).log().snapshot_id().index > Index(0));
+        cluster.crash(3);
+        cluster.start(3);
+        voters(&cluster, 3)
     };
     assert_eq!(lagging(None), [0, 1, 3]);
     assert_eq!(lagging(Some(Rule::SnapshotCarriesConfiguration)), [0, 1, 2, 3]);
@@ -438,30 +438,30 @@ fn snapshot_carries_configuration() {
 /// If a hostile message has a configuration without voters, no server is elected and nothing is committed.
 #[test]
 fn member_nobody_is_harmless() {
-    let mut bench = Bench::new(3);
+    let mut cluster = Cluster::new(3);
     let nobody = Payload::Configuration(Arc::new(Configuration::new([])));
     let entry = Entry { term: Term(1), index: Index(1), payload: nobody };
     let entries = Arc::from([entry]);
     let request = AppendEntries { prev_log: EntryId::ZERO, entries, leader_commit: Index(1), round: 0 };
-    bench.inject(1, 0, 1, Body::AppendEntries(request));
-    bench.now += Micros::from_millis(1_000);
-    bench.time_out(0);
-    assert_eq!(bench.node(0).role(), RoleName::Follower);
+    cluster.inject(1, 0, 1, Body::AppendEntries(request));
+    cluster.now += Micros::from_millis(1_000);
+    cluster.time_out(0);
+    assert_eq!(cluster.node(0).role(), RoleName::Follower);
 }
 
 /// §7, thesis 4.1: a configuration is used as soon as it is in the log, and is part of a snapshot once it is applied.
 #[test]
 fn a_snapshot_has_the_configuration_that_is_applied() {
-    let mut bench = Bench::new(3);
-    bench.add_stranger(3);
-    bench.elect(0);
-    ask(&mut bench, 0, change(&[], &[], &[3]));
-    let learners = |bench: &Bench| {
-        let node = bench.node(0);
+    let mut cluster = Cluster::new(3);
+    cluster.add_stranger(3);
+    cluster.elect(0);
+    ask(&mut cluster, 0, change(&[], &[], &[3]));
+    let learners = |cluster: &Cluster| {
+        let node = cluster.node(0);
         [node.configuration(), node.applied_configuration()]
             .map(|one| (one.voters().len(), one.learners().len()))
     };
-    assert_eq!(learners(&bench), [(3, 1), (3, 0)]);
-    settle(&mut bench, 0);
-    assert_eq!(learners(&bench), [(3, 1), (3, 1)]);
+    assert_eq!(learners(&cluster), [(3, 1), (3, 0)]);
+    settle(&mut cluster, 0);
+    assert_eq!(learners(&cluster), [(3, 1), (3, 1)]);
 }

@@ -1,13 +1,14 @@
 //! The rules of the paper, one by one, on nodes that a test drives by hand.
 
-mod bench;
+mod cluster;
 
-mod asking;
+mod catch_up;
 mod check_quorum;
 mod commit;
 mod durability;
 mod election;
 mod facts;
+mod follower_probes;
 mod leases;
 mod limits;
 mod lost_disk;
@@ -15,7 +16,6 @@ mod lost_leadership;
 mod majority;
 mod membership;
 mod names;
-mod newcomers;
 mod read_here;
 mod reads;
 mod replication;

@@ -1,6 +1,6 @@
 use std::sync::Arc;
 
-use super::bench::Bench;
+use super::cluster::Cluster;
 use crate::time::Micros;
 use crate::*;
 
@@ -16,8 +16,8 @@ fn append(prev_log: EntryId, terms: &[u64], leader_commit: u64) -> Body {
     Body::AppendEntries(AppendEntries { prev_log, entries, leader_commit: Index(leader_commit), round: 0 })
 }
 
-fn outcome(bench: &mut Bench) -> AppendOutcome {
-    match bench.take_messages_to(1).pop().expect("an append is answered").body {
+fn outcome(cluster: &mut Cluster) -> AppendOutcome {
+    match cluster.take_messages_to(1).pop().expect("an append is answered").body {
         Body::AppendEntriesReply(reply) => reply.outcome,
         other => panic!("not an answer to an append: {other:?}"),
     }
@@ -26,16 +26,16 @@ fn outcome(bench: &mut Bench) -> AppendOutcome {
 /// §5.3: all servers apply the commands given to a leader, in the same order and at the same indexes.
 #[test]
 fn replicate_basic_agreement() {
-    let mut bench = Bench::new(5);
-    bench.elect(0);
+    let mut cluster = Cluster::new(5);
+    cluster.elect(0);
     for command in ["a", "b", "c"] {
-        bench.propose(0, command);
-        bench.deliver_all();
+        cluster.propose(0, command);
+        cluster.deliver_all();
     }
-    bench.heartbeat(0);
+    cluster.heartbeat(0);
     for id in 0..5 {
-        assert_eq!(bench.commands(id), ["a", "b", "c"]);
-        let indexes: Vec<u64> = bench.applied[id as usize].iter().map(|entry| entry.index.0).collect();
+        assert_eq!(cluster.commands(id), ["a", "b", "c"]);
+        let indexes: Vec<u64> = cluster.applied[id as usize].iter().map(|entry| entry.index.0).collect();
         assert_eq!(indexes, [1, 2, 3, 4]);
     }
 }
@@ -52,52 +52,52 @@ fn replicate_figure7_logs_converge() {
         &[1, 1, 1, 4, 4, 4, 4],
         &[1, 1, 1, 2, 2, 2, 3, 3, 3, 3, 3],
     ];
-    let mut bench = Bench::with(7, |config| config.pre_vote = false, []);
-    bench.start_with_log(0, 7, &leader);
+    let mut cluster = Cluster::with(7, |config| config.pre_vote = false, []);
+    cluster.start_with_log(0, 7, &leader);
     for (log, id) in followers.iter().zip(1..) {
-        bench.start_with_log(id, 7, log);
+        cluster.start_with_log(id, 7, log);
     }
-    bench.elect(0);
-    bench.heartbeat(0);
+    cluster.elect(0);
+    cluster.heartbeat(0);
     let mut expected = leader.to_vec();
     expected.push(8);
     for id in 0..7 {
-        assert_eq!(bench.terms(id), expected, "node-{id}");
-        assert_eq!(bench.node(id).commit_index(), Index(11));
+        assert_eq!(cluster.terms(id), expected, "node-{id}");
+        assert_eq!(cluster.node(id).commit_index(), Index(11));
     }
 }
 
 /// §5.3, last paragraph: one refusal for each conflicting term, not for each entry.
 #[test]
 fn replicate_fast_backtrack() {
-    let mut bench = Bench::new(3);
+    let mut cluster = Cluster::new(3);
     let mut stale = vec![1];
     stale.extend([2; 50]);
     stale.extend([3; 50]);
-    bench.start_with_log(0, 5, &[1, 4, 4]);
-    bench.start_with_log(1, 5, &[1, 4, 4]);
-    bench.start_with_log(2, 5, &stale);
+    cluster.start_with_log(0, 5, &[1, 4, 4]);
+    cluster.start_with_log(1, 5, &[1, 4, 4]);
+    cluster.start_with_log(2, 5, &stale);
     let mut refusals = 0;
-    bench.time_out(0);
-    bench.deliver_while(|message| {
+    cluster.time_out(0);
+    cluster.deliver_while(|message| {
         let refused = matches!(&message.body, Body::AppendEntriesReply(reply)
             if matches!(reply.outcome, AppendOutcome::Failure { .. }));
         refusals += u32::from(refused);
         true
     });
-    bench.heartbeat(0);
-    assert_eq!(bench.terms(2), [1, 4, 4, 6]);
+    cluster.heartbeat(0);
+    assert_eq!(cluster.terms(2), [1, 4, 4, 6]);
     assert!(refusals <= 4, "{refusals} refusals for two wrong terms");
 }
 
 /// Figure 2, AppendEntries 2: a follower refuses entries after a gap, and says where its log ends.
 #[test]
 fn replicate_gap_rejected() {
-    let mut bench = Bench::new(3);
-    bench.start_with_log(0, 1, &[1]);
-    bench.inject(1, 0, 1, append(EntryId::new(1, 3), &[1], 0));
+    let mut cluster = Cluster::new(3);
+    cluster.start_with_log(0, 1, &[1]);
+    cluster.inject(1, 0, 1, append(EntryId::new(1, 3), &[1], 0));
     assert_eq!(
-        outcome(&mut bench),
+        outcome(&mut cluster),
         AppendOutcome::Failure { prev_log_index: Index(3), conflict_term: None, conflict_index: Index(2) }
     );
 }
@@ -106,10 +106,10 @@ fn replicate_gap_rejected() {
 #[test]
 fn replicate_prev_log_is_checked() {
     let receive = |rule: Option<Rule>| {
-        let mut bench = Bench::with(3, |_| {}, rule);
-        bench.start_with_log(0, 3, &[1, 2]);
-        bench.inject(1, 0, 3, append(EntryId::new(3, 2), &[3], 0));
-        bench.terms(0)
+        let mut cluster = Cluster::with(3, |_| {}, rule);
+        cluster.start_with_log(0, 3, &[1, 2]);
+        cluster.inject(1, 0, 3, append(EntryId::new(3, 2), &[3], 0));
+        cluster.terms(0)
     };
     assert_eq!(receive(None), [1, 2]);
     assert_eq!(
@@ -123,10 +123,10 @@ fn replicate_prev_log_is_checked() {
 #[test]
 fn replicate_conflict_removed() {
     let receive = |rule: Option<Rule>| {
-        let mut bench = Bench::with(3, |_| {}, rule);
-        bench.start_with_log(0, 3, &[1, 2, 2]);
-        bench.inject(1, 0, 3, append(EntryId::new(1, 1), &[3], 0));
-        bench.terms(0)
+        let mut cluster = Cluster::with(3, |_| {}, rule);
+        cluster.start_with_log(0, 3, &[1, 2, 2]);
+        cluster.inject(1, 0, 3, append(EntryId::new(1, 1), &[3], 0));
+        cluster.terms(0)
     };
     assert_eq!(receive(None), [1, 3]);
     assert_eq!(receive(Some(Rule::ConflictRemoved)), [1, 2, 2], "without the rule the conflict stays");
@@ -136,10 +136,10 @@ fn replicate_conflict_removed() {
 #[test]
 fn replicate_reordered_append_keeps_tail() {
     let receive = |rule: Option<Rule>| {
-        let mut bench = Bench::with(3, |_| {}, rule);
-        bench.inject(1, 0, 1, append(EntryId::ZERO, &[1, 1, 1], 0));
-        bench.inject(1, 0, 1, append(EntryId::ZERO, &[1], 0));
-        bench.terms(0)
+        let mut cluster = Cluster::with(3, |_| {}, rule);
+        cluster.inject(1, 0, 1, append(EntryId::ZERO, &[1, 1, 1], 0));
+        cluster.inject(1, 0, 1, append(EntryId::ZERO, &[1], 0));
+        cluster.terms(0)
     };
     assert_eq!(receive(None), [1, 1, 1]);
     assert_eq!(receive(Some(Rule::MatchingKept)), [1], "without the rule acknowledged entries are lost");
@@ -148,31 +148,31 @@ fn replicate_reordered_append_keeps_tail() {
 /// Figure 2, AppendEntries: a repeated message changes the log only once, and gets the same reply again.
 #[test]
 fn replicate_duplicate_append_idempotent() {
-    let mut bench = Bench::new(3);
-    bench.inject(1, 0, 1, append(EntryId::ZERO, &[1, 1], 2));
-    let first = outcome(&mut bench);
-    bench.inject(1, 0, 1, append(EntryId::ZERO, &[1, 1], 2));
-    assert_eq!(outcome(&mut bench), first);
-    assert_eq!(bench.terms(0), [1, 1]);
-    assert_eq!(bench.applied[0].len(), 2);
+    let mut cluster = Cluster::new(3);
+    cluster.inject(1, 0, 1, append(EntryId::ZERO, &[1, 1], 2));
+    let first = outcome(&mut cluster);
+    cluster.inject(1, 0, 1, append(EntryId::ZERO, &[1, 1], 2));
+    assert_eq!(outcome(&mut cluster), first);
+    assert_eq!(cluster.terms(0), [1, 1]);
+    assert_eq!(cluster.applied[0].len(), 2);
 }
 
 /// §5.3: a refusal of an earlier probe, or at an index that is known to match, does not lower `next_index`.
 #[test]
 fn replicate_stale_reject_ignored() {
-    let mut bench = Bench::new(3);
-    bench.elect(0);
-    bench.propose(0, "a");
-    bench.deliver_all();
-    let before: Vec<Progress> = bench.node(0).progress().map(|(_, progress)| progress.clone()).collect();
+    let mut cluster = Cluster::new(3);
+    cluster.elect(0);
+    cluster.propose(0, "a");
+    cluster.deliver_all();
+    let before: Vec<Progress> = cluster.node(0).progress().map(|(_, progress)| progress.clone()).collect();
     // These indexes are before the last one known to match, at it, and after the last one sent.
     for prev_log_index in [1, 2, 3, 4].map(Index) {
         let outcome =
             AppendOutcome::Failure { prev_log_index, conflict_term: None, conflict_index: Index(1) };
         let reply = AppendEntriesReply { round: 0, forgetful: None, outcome };
-        bench.inject(1, 0, 1, Body::AppendEntriesReply(reply));
+        cluster.inject(1, 0, 1, Body::AppendEntriesReply(reply));
     }
-    let after: Vec<Progress> = bench.node(0).progress().map(|(_, progress)| progress.clone()).collect();
+    let after: Vec<Progress> = cluster.node(0).progress().map(|(_, progress)| progress.clone()).collect();
     assert_eq!(before, after);
 }
 
@@ -180,15 +180,15 @@ fn replicate_stale_reject_ignored() {
 #[test]
 fn replicate_lost_append_recovered() {
     let commands = |rule: Option<Rule>| {
-        let mut bench = Bench::with(3, |_| {}, rule);
-        bench.elect(0);
-        bench.propose(0, "lost");
-        bench.network.clear();
-        bench.propose(0, "follows");
-        bench.network.clear();
-        bench.heartbeat(0);
-        bench.heartbeat(0);
-        [0, 1, 2].map(|id| bench.commands(id))
+        let mut cluster = Cluster::with(3, |_| {}, rule);
+        cluster.elect(0);
+        cluster.propose(0, "lost");
+        cluster.network.clear();
+        cluster.propose(0, "follows");
+        cluster.network.clear();
+        cluster.heartbeat(0);
+        cluster.heartbeat(0);
+        [0, 1, 2].map(|id| cluster.commands(id))
     };
     for commands in commands(None) {
         assert_eq!(commands, ["lost", "follows"]);
@@ -201,10 +201,10 @@ fn replicate_lost_append_recovered() {
 /// Messages to several followers share the same entries.
 #[test]
 fn replicate_shares_what_it_sends() {
-    let mut bench = Bench::new(3);
-    bench.elect(0);
-    bench.propose(0, "a");
-    let sent: Vec<&Arc<[Entry]>> = bench
+    let mut cluster = Cluster::new(3);
+    cluster.elect(0);
+    cluster.propose(0, "a");
+    let sent: Vec<&Arc<[Entry]>> = cluster
         .network
         .iter()
         .filter_map(|message| match &message.body {
@@ -218,12 +218,12 @@ fn replicate_shares_what_it_sends() {
 /// Thesis 10.2.1: the leader sends entries without waiting for replies, and none twice.
 #[test]
 fn replicate_pipeline_no_retransmit() {
-    let mut bench = Bench::new(2);
-    bench.elect(0);
+    let mut cluster = Cluster::new(2);
+    cluster.elect(0);
     for command in ["a", "b", "c"] {
-        bench.propose(0, command);
+        cluster.propose(0, command);
     }
-    let sent: Vec<u64> = bench
+    let sent: Vec<u64> = cluster
         .network
         .iter()
         .flat_map(|message| match &message.body {
@@ -238,71 +238,71 @@ fn replicate_pipeline_no_retransmit() {
 /// message.
 #[test]
 fn replicate_window_saturates_and_resumes() {
-    let mut bench = Bench::with(2, |config| config.max_inflight = 2, []);
-    bench.elect(0);
+    let mut cluster = Cluster::with(2, |config| config.max_inflight = 2, []);
+    cluster.elect(0);
     for command in ["a", "b", "c", "d"] {
-        bench.propose(0, command);
+        cluster.propose(0, command);
     }
-    assert_eq!(bench.network.len(), 2);
+    assert_eq!(cluster.network.len(), 2);
     let mut lengths = Vec::new();
-    bench.deliver_while(|message| {
+    cluster.deliver_while(|message| {
         if let Body::AppendEntries(request) = &message.body {
             lengths.push(request.entries.len());
         }
         true
     });
     assert_eq!(lengths, [1, 1, 2]);
-    bench.heartbeat(0);
-    assert_eq!(bench.commands(1), ["a", "b", "c", "d"]);
+    cluster.heartbeat(0);
+    assert_eq!(cluster.commands(1), ["a", "b", "c", "d"]);
 }
 
 /// §5.3: if all replies to a full window are lost, the next heartbeat frees it.
 #[test]
 fn replicate_window_is_freed_by_a_heartbeat() {
-    let mut bench = Bench::with(2, |config| config.max_inflight = 1, []);
-    bench.elect(0);
-    bench.propose(0, "a");
-    bench.propose(0, "b");
-    bench.deliver_while(|message| !matches!(message.body, Body::AppendEntriesReply(_)));
-    bench.heartbeat(0);
-    bench.heartbeat(0);
-    assert_eq!(bench.commands(1), ["a", "b"]);
+    let mut cluster = Cluster::with(2, |config| config.max_inflight = 1, []);
+    cluster.elect(0);
+    cluster.propose(0, "a");
+    cluster.propose(0, "b");
+    cluster.deliver_while(|message| !matches!(message.body, Body::AppendEntriesReply(_)));
+    cluster.heartbeat(0);
+    cluster.heartbeat(0);
+    assert_eq!(cluster.commands(1), ["a", "b"]);
 }
 
 /// No message has more entries than its limit, and they have no gaps.
 #[test]
 fn replicate_message_size_limit() {
-    let mut bench = Bench::with(2, |config| config.max_entries_per_append = 3, []);
-    bench.elect(0);
-    bench.isolate(1);
+    let mut cluster = Cluster::with(2, |config| config.max_entries_per_append = 3, []);
+    cluster.elect(0);
+    cluster.isolate(1);
     for command in 0..10 {
-        bench.propose(0, &command.to_string());
-        bench.deliver_all();
+        cluster.propose(0, &command.to_string());
+        cluster.deliver_all();
     }
-    bench.heal();
-    bench.heartbeat(0);
+    cluster.heal();
+    cluster.heartbeat(0);
     let mut last = None;
-    bench.pass(Micros::from_millis(50));
-    bench.deliver_while(|message| {
+    cluster.pass(Micros::from_millis(50));
+    cluster.deliver_while(|message| {
         if let Body::AppendEntries(request) = &message.body {
             assert!(request.entries.len() <= 3);
             last = request.entries.last().map(|entry| entry.index).or(last);
         }
         true
     });
-    bench.heartbeat(0);
-    assert_eq!(bench.commands(1).len(), 10);
+    cluster.heartbeat(0);
+    assert_eq!(cluster.commands(1).len(), 10);
 }
 
 /// §5.3: an idle leader sends one message to each follower in a heartbeat interval, and nothing else.
 #[test]
 fn replicate_message_budget() {
-    let mut bench = Bench::new(5);
-    bench.elect(0);
+    let mut cluster = Cluster::new(5);
+    cluster.elect(0);
     let mut sent = 0;
     for _ in 0..20 {
-        bench.pass(Micros::from_millis(50));
-        bench.deliver_while(|_| {
+        cluster.pass(Micros::from_millis(50));
+        cluster.deliver_while(|_| {
             sent += 1;
             true
         });
@@ -313,14 +313,14 @@ fn replicate_message_budget() {
 /// A follower ignores an AppendEntries with a gap, or with terms that no leader can have.
 #[test]
 fn malformed_appends_are_ignored() {
-    let mut bench = Bench::new(3);
+    let mut cluster = Cluster::new(3);
     let hostile = [entries(3, &[1]), entries(1, &[2, 1]), entries(1, &[9])];
     for entries in hostile {
         let request = AppendEntries { prev_log: EntryId::ZERO, entries, leader_commit: Index(5), round: 0 };
-        bench.inject(1, 0, 2, Body::AppendEntries(request));
+        cluster.inject(1, 0, 2, Body::AppendEntries(request));
     }
-    assert_eq!(bench.terms(0), Vec::<u64>::new());
-    assert_eq!(bench.node(0).commit_index(), Index::ZERO);
+    assert_eq!(cluster.terms(0), Vec::<u64>::new());
+    assert_eq!(cluster.node(0).commit_index(), Index::ZERO);
 }
 
 /// Messages that confirm reads do not reveal lost entries. So heartbeats, which do, still go out during a steady stream
@@ -328,43 +328,43 @@ fn malformed_appends_are_ignored() {
 /// `mini-raft check --random` finds this with seed 906.
 #[test]
 fn replicate_lost_append_recovered_under_a_stream_of_reads() {
-    let mut bench = Bench::with(3, |config| config.max_inflight = 1, []);
-    bench.elect(0);
-    bench.propose(0, "lost");
-    bench.deliver_while(|message| message.to.0 != 2 && message.from.0 != 2);
+    let mut cluster = Cluster::with(3, |config| config.max_inflight = 1, []);
+    cluster.elect(0);
+    cluster.propose(0, "lost");
+    cluster.deliver_while(|message| message.to.0 != 2 && message.from.0 != 2);
     for read in 0..20 {
-        bench.now += Micros::from_millis(20);
-        bench.step(0, Input::Read(ReadId(read)));
-        bench.step(0, Input::TimerCheck);
-        bench.deliver_all();
+        cluster.now += Micros::from_millis(20);
+        cluster.step(0, Input::Read(ReadId(read)));
+        cluster.step(0, Input::TimerCheck);
+        cluster.deliver_all();
     }
-    assert_eq!(bench.commands(2), ["lost"]);
+    assert_eq!(cluster.commands(2), ["lost"]);
 }
 
 /// If lost entries are compacted meanwhile, the follower gets the snapshot, even though the window is full. Regression:
 /// a refusal at the end of a snapshot was taken for an old one, and the follower stayed behind forever.
 #[test]
 fn replicate_lost_append_that_is_compacted_since() {
-    let mut bench = Bench::with(3, |config| config.max_inflight = 1, []);
-    bench.elect(0);
-    bench.propose(0, "lost");
-    bench.deliver_while(|message| message.to.0 != 2 && message.from.0 != 2);
-    bench.propose(0, "follows");
-    bench.deliver_while(|message| message.to.0 != 2 && message.from.0 != 2);
-    bench.snapshot(0);
+    let mut cluster = Cluster::with(3, |config| config.max_inflight = 1, []);
+    cluster.elect(0);
+    cluster.propose(0, "lost");
+    cluster.deliver_while(|message| message.to.0 != 2 && message.from.0 != 2);
+    cluster.propose(0, "follows");
+    cluster.deliver_while(|message| message.to.0 != 2 && message.from.0 != 2);
+    cluster.snapshot(0);
     for _ in 0..4 {
-        bench.heartbeat(0);
+        cluster.heartbeat(0);
     }
-    assert_eq!(bench.node(2).log().last(), bench.node(0).log().last());
-    assert_eq!(bench.node(2).last_applied(), Index(3));
+    assert_eq!(cluster.node(2).log().last(), cluster.node(0).log().last());
+    assert_eq!(cluster.node(2).last_applied(), Index(3));
 }
 
 /// §5.2: a term has only one leader, so a leader ignores any other server that claims to lead its term.
 #[test]
 fn replicate_from_another_leader_of_the_term_is_not_believed() {
-    let mut bench = Bench::new(3);
-    bench.elect(0);
-    let log = bench.terms(0);
+    let mut cluster = Cluster::new(3);
+    cluster.elect(0);
+    let log = cluster.terms(0);
     let entry = Entry { term: Term(1), index: Index(2), payload: Payload::Command(Arc::from(*b"not mine")) };
     let append = AppendEntries {
         prev_log: EntryId::new(1, 1),
@@ -372,8 +372,8 @@ fn replicate_from_another_leader_of_the_term_is_not_believed() {
         leader_commit: Index(2),
         round: 9,
     };
-    bench.inject(1, 0, 1, Body::AppendEntries(append));
-    assert_eq!((bench.node(0).role(), bench.node(0).current_term()), (RoleName::Leader, Term(1)));
-    assert_eq!((bench.terms(0), bench.node(0).commit_index()), (log, Index(1)));
-    assert!(bench.network.is_empty(), "it is not answered");
+    cluster.inject(1, 0, 1, Body::AppendEntries(append));
+    assert_eq!((cluster.node(0).role(), cluster.node(0).current_term()), (RoleName::Leader, Term(1)));
+    assert_eq!((cluster.terms(0), cluster.node(0).commit_index()), (log, Index(1)));
+    assert!(cluster.network.is_empty(), "it is not answered");
 }

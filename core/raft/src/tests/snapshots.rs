@@ -1,7 +1,7 @@
 use std::collections::VecDeque;
 use std::sync::Arc;
 
-use super::bench::Bench;
+use super::cluster::Cluster;
 use crate::time::Micros;
 use crate::*;
 
@@ -19,44 +19,44 @@ fn install(last_included: EntryId) -> Body {
 /// §7: a snapshot replaces the log up to its last included entry, also on disk.
 #[test]
 fn test_snapshot_creation() {
-    let mut bench = Bench::new(3);
-    bench.elect(0);
-    bench.propose(0, "a");
-    bench.deliver_all();
-    bench.snapshot(0);
-    assert_eq!(bench.node(0).log().snapshot_id(), EntryId::new(1, 2));
-    assert_eq!(bench.node(0).log().first_index(), Index(3));
-    assert_eq!(bench.node(0).snapshot().map(|it| it.last_included), Some(EntryId::new(1, 2)));
-    assert!(bench.disks[0].durable.entries.is_empty());
-    bench.propose(0, "b");
-    bench.deliver_all();
-    bench.crash(0);
-    bench.start(0);
-    assert_eq!(bench.restored[0].as_ref().map(|s| s.last_included), Some(EntryId::new(1, 2)));
-    assert_eq!(bench.node(0).last_applied(), Index(2));
-    assert_eq!(bench.node(0).log().last(), EntryId::new(1, 3));
+    let mut cluster = Cluster::new(3);
+    cluster.elect(0);
+    cluster.propose(0, "a");
+    cluster.deliver_all();
+    cluster.snapshot(0);
+    assert_eq!(cluster.node(0).log().snapshot_id(), EntryId::new(1, 2));
+    assert_eq!(cluster.node(0).log().first_index(), Index(3));
+    assert_eq!(cluster.node(0).snapshot().map(|it| it.last_included), Some(EntryId::new(1, 2)));
+    assert!(cluster.disks[0].durable.entries.is_empty());
+    cluster.propose(0, "b");
+    cluster.deliver_all();
+    cluster.crash(0);
+    cluster.start(0);
+    assert_eq!(cluster.restored[0].as_ref().map(|s| s.last_included), Some(EntryId::new(1, 2)));
+    assert_eq!(cluster.node(0).last_applied(), Index(2));
+    assert_eq!(cluster.node(0).log().last(), EntryId::new(1, 3));
 }
 
 /// §7: a follower that needs compacted entries gets the snapshot, then the entries after it.
 #[test]
 fn snapshot_to_lagging_follower() {
-    let mut bench = Bench::new(3);
-    bench.elect(0);
-    bench.isolate(2);
+    let mut cluster = Cluster::new(3);
+    cluster.elect(0);
+    cluster.isolate(2);
     for command in ["a", "b", "c"] {
-        bench.propose(0, command);
-        bench.deliver_all();
+        cluster.propose(0, command);
+        cluster.deliver_all();
     }
-    bench.snapshot(0);
-    bench.propose(0, "d");
-    bench.deliver_all();
-    bench.heal();
-    bench.heartbeat(0);
-    bench.heartbeat(0);
-    assert_eq!(bench.restored[2].as_ref().map(|s| s.last_included), Some(EntryId::new(1, 4)));
-    assert_eq!(bench.commands(2), ["d"]);
-    assert_eq!(bench.node(2).log().last(), EntryId::new(1, 5));
-    let state = &bench.node(0).progress().find(|(id, _)| *id == NodeId(2)).expect("a follower").1.state;
+    cluster.snapshot(0);
+    cluster.propose(0, "d");
+    cluster.deliver_all();
+    cluster.heal();
+    cluster.heartbeat(0);
+    cluster.heartbeat(0);
+    assert_eq!(cluster.restored[2].as_ref().map(|s| s.last_included), Some(EntryId::new(1, 4)));
+    assert_eq!(cluster.commands(2), ["d"]);
+    assert_eq!(cluster.node(2).log().last(), EntryId::new(1, 5));
+    let state = &cluster.node(0).progress().find(|(id, _)| *id == NodeId(2)).expect("a follower").1.state;
     assert!(matches!(state, ProgressState::Replicate { .. }));
 }
 
@@ -64,69 +64,69 @@ fn snapshot_to_lagging_follower() {
 /// compacted. Regression: it never caught up.
 #[test]
 fn snapshot_to_follower_with_full_window() {
-    let mut bench = Bench::with(3, |config| (config.max_inflight, config.check_quorum) = (2, false), []);
-    bench.elect(0);
-    bench.isolate(2);
+    let mut cluster = Cluster::with(3, |config| (config.max_inflight, config.check_quorum) = (2, false), []);
+    cluster.elect(0);
+    cluster.isolate(2);
     for command in ["a", "b", "c", "d", "e"] {
-        bench.propose(0, command);
-        bench.deliver_all();
+        cluster.propose(0, command);
+        cluster.deliver_all();
     }
-    bench.snapshot(0);
-    bench.heal();
+    cluster.snapshot(0);
+    cluster.heal();
     for _ in 0..3 {
-        bench.heartbeat(0);
+        cluster.heartbeat(0);
     }
-    assert_eq!(bench.node(2).log().last(), EntryId::new(1, 6));
+    assert_eq!(cluster.node(2).log().last(), EntryId::new(1, 6));
 }
 
 /// Returns a bench whose leader node-0 has a snapshot of its whole log, which node-2 lacks.
-pub(super) fn behind_a_snapshot(mut bench: Bench) -> Bench {
-    bench.elect(0);
-    bench.isolate(2);
-    bench.propose(0, "a");
-    bench.deliver_all();
-    bench.snapshot(0);
-    bench.heal();
-    bench
+pub(super) fn behind_a_snapshot(mut cluster: Cluster) -> Cluster {
+    cluster.elect(0);
+    cluster.isolate(2);
+    cluster.propose(0, "a");
+    cluster.deliver_all();
+    cluster.snapshot(0);
+    cluster.heal();
+    cluster
 }
 
 /// §7: a snapshot that was lost is sent again.
 #[test]
 fn snapshot_lost_is_sent_again() {
-    let mut bench = behind_a_snapshot(Bench::with(3, |config| config.check_quorum = false, []));
+    let mut cluster = behind_a_snapshot(Cluster::with(3, |config| config.check_quorum = false, []));
     let mut lost = 0;
     for _ in 0..8 {
-        bench.pass(Micros::from_millis(50));
-        bench.deliver_while(|message| {
+        cluster.pass(Micros::from_millis(50));
+        cluster.deliver_while(|message| {
             let lose = matches!(message.body, Body::InstallSnapshot(_)) && lost == 0;
             lost += u32::from(lose);
             !lose
         });
     }
     assert_eq!(lost, 1);
-    assert_eq!(bench.node(2).log().snapshot_id(), EntryId::new(1, 2));
+    assert_eq!(cluster.node(2).log().snapshot_id(), EntryId::new(1, 2));
 }
 
 /// A follower that returns gets the newest snapshot at once, not first the older one that the leader was sending when
 /// it left.
 #[test]
 fn snapshot_to_returning_follower_is_the_newest() {
-    let mut bench = Bench::with(3, |config| (config.max_inflight, config.check_quorum) = (1, false), []);
-    bench.elect(0);
-    bench.isolate(2);
+    let mut cluster = Cluster::with(3, |config| (config.max_inflight, config.check_quorum) = (1, false), []);
+    cluster.elect(0);
+    cluster.isolate(2);
     for command in ["a", "b", "c", "d"] {
-        bench.propose(0, command);
-        bench.deliver_all();
-        bench.snapshot(0);
-        bench.heartbeat(0);
+        cluster.propose(0, command);
+        cluster.deliver_all();
+        cluster.snapshot(0);
+        cluster.heartbeat(0);
     }
-    assert!(bench.has_fact(0, |fact| matches!(fact, Fact::SnapshotSent { .. })), "while it is away");
-    let newest = bench.node(0).log().snapshot_id();
-    bench.heal();
+    assert!(cluster.has_fact(0, |fact| matches!(fact, Fact::SnapshotSent { .. })), "while it is away");
+    let newest = cluster.node(0).log().snapshot_id();
+    cluster.heal();
     let mut got = Vec::new();
     for _ in 0..8 {
-        bench.pass(Micros::from_millis(50));
-        bench.deliver_while(|message| {
+        cluster.pass(Micros::from_millis(50));
+        cluster.deliver_while(|message| {
             if let Body::InstallSnapshot(install) = &message.body {
                 got.push(install.last_included);
             }
@@ -139,33 +139,33 @@ fn snapshot_to_returning_follower_is_the_newest() {
 /// This is also so if the follower had acknowledged a part of the older snapshot.
 #[test]
 fn snapshot_to_returning_follower_is_the_newest_though_it_has_a_part_of_another() {
-    let mut bench = behind_a_snapshot(Bench::with(
+    let mut cluster = behind_a_snapshot(Cluster::with(
         3,
         |config| (config.snapshot_chunk_bytes, config.check_quorum) = (1, false),
         [],
     ));
-    let older = bench.node(0).log().snapshot_id();
+    let older = cluster.node(0).log().snapshot_id();
     let mut chunks = 0;
     for _ in 0..8 {
-        bench.pass(Micros::from_millis(50));
-        bench.deliver_while(|message| {
+        cluster.pass(Micros::from_millis(50));
+        cluster.deliver_while(|message| {
             let is_chunk = matches!(message.body, Body::InstallSnapshot(_));
             chunks += u32::from(is_chunk);
             !is_chunk || chunks == 1
         });
     }
     assert!(chunks >= 2, "the first was acknowledged");
-    bench.isolate(2);
-    bench.propose(0, "b");
-    bench.deliver_all();
-    bench.snapshot(0);
-    let newest = bench.node(0).log().snapshot_id();
+    cluster.isolate(2);
+    cluster.propose(0, "b");
+    cluster.deliver_all();
+    cluster.snapshot(0);
+    let newest = cluster.node(0).log().snapshot_id();
     assert!(newest.index > older.index);
-    bench.heal();
+    cluster.heal();
     let mut got = Vec::new();
     for _ in 0..40 {
-        bench.pass(Micros::from_millis(50));
-        bench.deliver_while(|message| {
+        cluster.pass(Micros::from_millis(50));
+        cluster.deliver_while(|message| {
             if let Body::InstallSnapshot(install) = &message.body {
                 got.push(install.last_included);
             }
@@ -173,21 +173,21 @@ fn snapshot_to_returning_follower_is_the_newest_though_it_has_a_part_of_another(
         });
     }
     assert!(got.iter().all(|last_included| *last_included == newest), "{newest}: {got:?}");
-    assert_eq!(bench.node(2).log().snapshot_id(), newest);
+    assert_eq!(cluster.node(2).log().snapshot_id(), newest);
 }
 
 /// Figure 13, rule 6: entries after a snapshot that matches the log are kept.
 #[test]
 fn snapshot_stale_keeps_matching_suffix() {
     let receive = |rule: Option<Rule>| {
-        let mut bench = Bench::with(3, |_| {}, rule);
-        bench.start_with_log(0, 1, &[1, 1, 1]);
-        bench.inject(1, 0, 1, install(EntryId::new(1, 2)));
-        bench
+        let mut cluster = Cluster::with(3, |_| {}, rule);
+        cluster.start_with_log(0, 1, &[1, 1, 1]);
+        cluster.inject(1, 0, 1, install(EntryId::new(1, 2)));
+        cluster
     };
-    let bench = receive(None);
-    assert_eq!(bench.node(0).log().last(), EntryId::new(1, 3));
-    assert_eq!(bench.disks[0].durable.entries.len(), 1);
+    let cluster = receive(None);
+    assert_eq!(cluster.node(0).log().last(), EntryId::new(1, 3));
+    assert_eq!(cluster.disks[0].durable.entries.len(), 1);
     let broken = receive(Some(Rule::SnapshotKeepsMatching));
     assert_eq!(
         broken.node(0).log().last(),
@@ -200,14 +200,14 @@ fn snapshot_stale_keeps_matching_suffix() {
 #[test]
 fn snapshot_conflicting_suffix_dropped() {
     let receive = |rule: Option<Rule>| {
-        let mut bench = Bench::with(3, |_| {}, rule);
-        bench.start_with_log(0, 2, &[1, 1, 1]);
-        bench.inject(1, 0, 2, install(EntryId::new(2, 2)));
-        bench
+        let mut cluster = Cluster::with(3, |_| {}, rule);
+        cluster.start_with_log(0, 2, &[1, 1, 1]);
+        cluster.inject(1, 0, 2, install(EntryId::new(2, 2)));
+        cluster
     };
-    let bench = receive(None);
-    assert_eq!(bench.node(0).log().last(), EntryId::new(2, 2));
-    assert!(bench.disks[0].durable.entries.is_empty());
+    let cluster = receive(None);
+    assert_eq!(cluster.node(0).log().last(), EntryId::new(2, 2));
+    assert!(cluster.disks[0].durable.entries.is_empty());
     let broken = receive(Some(Rule::SnapshotDropsConflict));
     assert_eq!(broken.node(0).log().last(), EntryId::new(1, 3), "without the rule a conflict stays");
 }
@@ -216,14 +216,14 @@ fn snapshot_conflicting_suffix_dropped() {
 #[test]
 fn snapshot_never_goes_back() {
     let receive = |rule: Option<Rule>| {
-        let mut bench = Bench::with(3, |_| {}, rule);
-        bench.elect(1);
-        bench.propose(1, "a");
-        bench.propose(1, "b");
-        bench.deliver_all();
-        bench.heartbeat(1);
-        bench.inject(1, 0, 1, install(EntryId::new(1, 2)));
-        bench.node(0).last_applied()
+        let mut cluster = Cluster::with(3, |_| {}, rule);
+        cluster.elect(1);
+        cluster.propose(1, "a");
+        cluster.propose(1, "b");
+        cluster.deliver_all();
+        cluster.heartbeat(1);
+        cluster.inject(1, 0, 1, install(EntryId::new(1, 2)));
+        cluster.node(0).last_applied()
     };
     assert_eq!(receive(None), Index(3));
     assert_eq!(receive(Some(Rule::SnapshotNeverGoesBack)), Index(2), "without the rule the state goes back");
@@ -232,30 +232,30 @@ fn snapshot_never_goes_back() {
 /// A snapshot is acknowledged once it is on stable storage; before that a crash leaves the old state.
 #[test]
 fn snapshot_crash_before_it_is_durable() {
-    let mut bench = Bench::new(3);
-    bench.start_with_log(0, 2, &[1]);
-    bench.disks[0].slow = true;
-    bench.inject(1, 0, 2, install(EntryId::new(2, 5)));
-    assert!(bench.take_messages_to(1).is_empty());
-    bench.crash(0);
-    bench.start(0);
-    assert_eq!(bench.node(0).log().last(), EntryId::new(1, 1));
-    bench.inject(1, 0, 2, install(EntryId::new(2, 5)));
-    bench.sync(0);
-    assert_eq!(bench.take_messages_to(1).len(), 1);
-    bench.crash(0);
-    bench.start(0);
-    assert_eq!(bench.node(0).log().last(), EntryId::new(2, 5));
+    let mut cluster = Cluster::new(3);
+    cluster.start_with_log(0, 2, &[1]);
+    cluster.disks[0].slow = true;
+    cluster.inject(1, 0, 2, install(EntryId::new(2, 5)));
+    assert!(cluster.take_messages_to(1).is_empty());
+    cluster.crash(0);
+    cluster.start(0);
+    assert_eq!(cluster.node(0).log().last(), EntryId::new(1, 1));
+    cluster.inject(1, 0, 2, install(EntryId::new(2, 5)));
+    cluster.sync(0);
+    assert_eq!(cluster.take_messages_to(1).len(), 1);
+    cluster.crash(0);
+    cluster.start(0);
+    assert_eq!(cluster.node(0).log().last(), EntryId::new(2, 5));
 }
 
 /// The node ignores a snapshot at an index that is not applied, not newer than its last one, or not in the log.
 #[test]
 fn snapshot_of_the_unapplied_is_refused() {
-    let mut bench = Bench::new(3);
-    bench.start_with_log(0, 1, &[1, 1]);
+    let mut cluster = Cluster::new(3);
+    cluster.start_with_log(0, 1, &[1, 1]);
     for index in [2, 9, 0] {
-        bench.step(0, Input::SnapshotTaken { index: Index(index), data: Arc::from([]) });
-        assert_eq!(bench.node(0).log().snapshot_id(), EntryId::ZERO);
+        cluster.step(0, Input::SnapshotTaken { index: Index(index), data: Arc::from([]) });
+        assert_eq!(cluster.node(0).log().snapshot_id(), EntryId::ZERO);
     }
 }
 
@@ -263,13 +263,13 @@ fn snapshot_of_the_unapplied_is_refused() {
 /// install.
 #[test]
 fn snapshot_of_an_old_term_tells_its_sender_the_current_one() {
-    let mut bench = Bench::new(3);
-    bench.elect(0);
-    bench.elect(1);
-    bench.inject(0, 2, 1, install(EntryId::new(1, 9)));
-    assert!(bench.restored[2].is_none());
-    assert_eq!(bench.node(2).leader(), Some(NodeId(1)));
-    let answers = bench.take_messages_to(0);
+    let mut cluster = Cluster::new(3);
+    cluster.elect(0);
+    cluster.elect(1);
+    cluster.inject(0, 2, 1, install(EntryId::new(1, 9)));
+    assert!(cluster.restored[2].is_none());
+    assert_eq!(cluster.node(2).leader(), Some(NodeId(1)));
+    let answers = cluster.take_messages_to(0);
     let [answer] = &answers[..] else { panic!("one answer, not {answers:?}") };
     assert_eq!(answer.term, Term(2));
     let Body::InstallSnapshotReply(reply) = &answer.body else { panic!("not {answer:?}") };
@@ -280,23 +280,23 @@ fn snapshot_of_an_old_term_tells_its_sender_the_current_one() {
 /// storage. Regression: the acknowledgement left before the term was on disk.
 #[test]
 fn snapshot_that_is_not_newer_is_acknowledged_when_the_term_is_durable() {
-    let mut bench = Bench::new(3);
-    bench.elect(0);
-    bench.propose(0, "kept");
-    bench.deliver_all();
-    bench.heartbeat(0);
-    assert_eq!(bench.node(2).commit_index(), Index(2));
-    bench.disks[2].slow = true;
-    bench.inject(1, 2, 7, install(EntryId::new(1, 1)));
-    assert!(bench.network.is_empty(), "term 7 is not on the disk yet");
-    bench.sync(2);
-    let answers = bench.take_messages_to(1);
+    let mut cluster = Cluster::new(3);
+    cluster.elect(0);
+    cluster.propose(0, "kept");
+    cluster.deliver_all();
+    cluster.heartbeat(0);
+    assert_eq!(cluster.node(2).commit_index(), Index(2));
+    cluster.disks[2].slow = true;
+    cluster.inject(1, 2, 7, install(EntryId::new(1, 1)));
+    assert!(cluster.network.is_empty(), "term 7 is not on the disk yet");
+    cluster.sync(2);
+    let answers = cluster.take_messages_to(1);
     let [answer] = &answers[..] else { panic!("one answer, not {answers:?}") };
     assert_eq!(answer.term, Term(7));
     let Body::InstallSnapshotReply(reply) = &answer.body else { panic!("not {answer:?}") };
     assert_eq!(reply.match_index, Index(2));
-    assert!(bench.restored[2].is_none());
-    assert_eq!(bench.commands(2), ["kept"]);
+    assert!(cluster.restored[2].is_none());
+    assert_eq!(cluster.commands(2), ["kept"]);
 }
 
 /// Figure 2, AppendEntries 2, with a snapshot: entries before its end are committed and match every leader; its last
@@ -304,10 +304,10 @@ fn snapshot_that_is_not_newer_is_acknowledged_when_the_term_is_durable() {
 #[test]
 fn snapshot_end_is_a_previous_entry() {
     let outcome = |prev_log: EntryId, first: u64| {
-        let mut bench = Bench::new(3);
-        bench.start_with_log(0, 2, &[1, 1]);
-        bench.inject(1, 0, 2, install(EntryId::new(2, 5)));
-        bench.network.clear();
+        let mut cluster = Cluster::new(3);
+        cluster.start_with_log(0, 2, &[1, 1]);
+        cluster.inject(1, 0, 2, install(EntryId::new(2, 5)));
+        cluster.network.clear();
         let entry = |index| Entry {
             term: if index <= 3 { Term(1) } else { Term(2) },
             index: Index(index),
@@ -315,8 +315,8 @@ fn snapshot_end_is_a_previous_entry() {
         };
         let entries = (first..=6).map(entry).collect();
         let request = AppendEntries { prev_log, entries, leader_commit: Index(0), round: 0 };
-        bench.inject(1, 0, 2, Body::AppendEntries(request));
-        match bench.take_messages_to(1).pop().expect("an answer").body {
+        cluster.inject(1, 0, 2, Body::AppendEntries(request));
+        match cluster.take_messages_to(1).pop().expect("an answer").body {
             Body::AppendEntriesReply(reply) => reply.outcome,
             other => panic!("not an answer to an append: {other:?}"),
         }
@@ -332,11 +332,11 @@ fn snapshot_end_is_a_previous_entry() {
 #[test]
 fn snapshot_at_the_end_of_the_log_cuts_nothing() {
     let cut = |terms: &[u64]| {
-        let mut bench = Bench::new(3);
-        bench.start_with_log(0, 2, terms);
-        bench.disks[0].slow = true;
-        bench.inject(1, 0, 2, install(EntryId::new(2, 2)));
-        bench.disks[0].queue.iter().find_map(|write| write.truncate_from)
+        let mut cluster = Cluster::new(3);
+        cluster.start_with_log(0, 2, terms);
+        cluster.disks[0].slow = true;
+        cluster.inject(1, 0, 2, install(EntryId::new(2, 2)));
+        cluster.disks[0].queue.iter().find_map(|write| write.truncate_from)
     };
     assert_eq!(cut(&[1, 1]), None);
     assert_eq!(cut(&[1, 1, 1]), Some(Index(3)));
@@ -346,17 +346,17 @@ fn snapshot_at_the_end_of_the_log_cuts_nothing() {
 #[test]
 fn snapshot_to_lagging_follower_while_nothing_follows_it() {
     let lagging = |rule: Option<Rule>| {
-        let mut bench = behind_a_snapshot(Bench::with(3, |_| {}, rule));
-        (0..5).for_each(|_| bench.heartbeat(0));
-        assert!(bench.node(0).deadline() > bench.now, "time goes on");
-        bench
+        let mut cluster = behind_a_snapshot(Cluster::with(3, |_| {}, rule));
+        (0..5).for_each(|_| cluster.heartbeat(0));
+        assert!(cluster.node(0).deadline() > cluster.now, "time goes on");
+        cluster
     };
     assert_eq!(lagging(None).node(2).log().snapshot_id(), EntryId::new(1, 2));
-    let mut bench = lagging(Some(Rule::SnapshotForLackingStart));
-    assert_eq!(bench.node(2).log().snapshot_id(), EntryId::ZERO, "without the rule it waits");
-    bench.propose(0, "b");
-    (0..5).for_each(|_| bench.heartbeat(0));
-    assert_eq!(bench.commands(2), ["b"], "until somebody asks for something");
+    let mut cluster = lagging(Some(Rule::SnapshotForLackingStart));
+    assert_eq!(cluster.node(2).log().snapshot_id(), EntryId::ZERO, "without the rule it waits");
+    cluster.propose(0, "b");
+    (0..5).for_each(|_| cluster.heartbeat(0));
+    assert_eq!(cluster.commands(2), ["b"], "until somebody asks for something");
 }
 
 /// §7: the leader keeps its log for a follower that is catching up, but not for one that does not answer. Regression: a
@@ -364,57 +364,57 @@ fn snapshot_to_lagging_follower_while_nothing_follows_it() {
 /// entry. 5,000 random runs do not find this.
 #[test]
 fn snapshot_waits_for_a_follower_that_needs_the_log() {
-    let mut bench = behind_a_snapshot(Bench::with(3, |config| config.check_quorum = false, []));
-    bench.propose_all(0, &["b", "c", "d"]);
-    bench.deliver_while(|message| message.to.0 != 2);
-    assert_eq!(bench.node(0).entries_to_compact(), 3);
-    assert!(!bench.node(0).log_is_needed(), "node-2 has not answered for long");
-    bench.pass(Micros::from_millis(50));
-    bench.deliver_while(|message| !matches!(message.body, Body::InstallSnapshot(_)));
-    assert!(bench.node(0).log_is_needed(), "node-2 is getting a snapshot, and needs what follows it");
-    assert!(!bench.node(1).log_is_needed(), "a follower has nobody to wait for");
-    bench.now += bench.node(0).config().election_timeout_max;
-    bench.step(0, Input::TimerCheck);
-    assert!(!bench.node(0).log_is_needed(), "node-2 has not answered for a whole election timeout");
-    (0..4).for_each(|_| bench.heartbeat(0));
-    assert!(!bench.node(0).log_is_needed(), "it has everything");
+    let mut cluster = behind_a_snapshot(Cluster::with(3, |config| config.check_quorum = false, []));
+    cluster.propose_all(0, &["b", "c", "d"]);
+    cluster.deliver_while(|message| message.to.0 != 2);
+    assert_eq!(cluster.node(0).entries_to_compact(), 3);
+    assert!(!cluster.node(0).log_is_needed(), "node-2 has not answered for long");
+    cluster.pass(Micros::from_millis(50));
+    cluster.deliver_while(|message| !matches!(message.body, Body::InstallSnapshot(_)));
+    assert!(cluster.node(0).log_is_needed(), "node-2 is getting a snapshot, and needs what follows it");
+    assert!(!cluster.node(1).log_is_needed(), "a follower has nobody to wait for");
+    cluster.now += cluster.node(0).config().election_timeout_max;
+    cluster.step(0, Input::TimerCheck);
+    assert!(!cluster.node(0).log_is_needed(), "node-2 has not answered for a whole election timeout");
+    (0..4).for_each(|_| cluster.heartbeat(0));
+    assert!(!cluster.node(0).log_is_needed(), "it has everything");
 }
 
 /// A distant follower needs a snapshot of a hundred chunks, and clients write three commands in each round trip. One
 /// snapshot is enough. Regression: the follower got one snapshot after the other.
 #[test]
 fn snapshot_of_many_parts_ends_while_clients_write() {
-    let mut bench = Bench::with(3, |config| config.snapshot_chunk_bytes = 1, []);
-    bench.elect(0);
-    bench.isolate(2);
-    bench.propose(0, "a");
-    bench.deliver_all();
-    let compact = |bench: &mut Bench| {
-        let index = bench.node(0).last_applied();
-        bench.step(0, Input::SnapshotTaken { index, data: vec![0; 100].into() });
+    let mut cluster = Cluster::with(3, |config| config.snapshot_chunk_bytes = 1, []);
+    cluster.elect(0);
+    cluster.isolate(2);
+    cluster.propose(0, "a");
+    cluster.deliver_all();
+    let compact = |cluster: &mut Cluster| {
+        let index = cluster.node(0).last_applied();
+        cluster.step(0, Input::SnapshotTaken { index, data: vec![0; 100].into() });
     };
-    compact(&mut bench);
-    bench.heal();
+    compact(&mut cluster);
+    cluster.heal();
     let mut on_its_way = Vec::new();
     for _ in 0..200 {
-        bench.pass(Micros::from_millis(10));
+        cluster.pass(Micros::from_millis(10));
         std::mem::take(&mut on_its_way)
             .into_iter()
-            .for_each(|message| bench.step(2, Input::Message(message)));
+            .for_each(|message| cluster.step(2, Input::Message(message)));
         for _ in 0..3 {
-            bench.propose(0, "x");
+            cluster.propose(0, "x");
         }
-        bench.deliver_while(|message| {
+        cluster.deliver_while(|message| {
             let far = message.to.0 == 2;
             on_its_way.extend(far.then(|| message.clone()));
             !far
         });
-        if bench.node(0).entries_to_compact() >= 10 && !bench.node(0).log_is_needed() {
-            compact(&mut bench);
+        if cluster.node(0).entries_to_compact() >= 10 && !cluster.node(0).log_is_needed() {
+            compact(&mut cluster);
         }
     }
-    assert_eq!(snapshots_sent(&bench), 1);
-    let (leader, follower) = (bench.node(0).last_applied(), bench.node(2).last_applied());
+    assert_eq!(snapshots_sent(&cluster), 1);
+    let (leader, follower) = (cluster.node(0).last_applied(), cluster.node(2).last_applied());
     assert!(leader.0 > 500 && follower.0 + 10 > leader.0, "{follower} of {leader}");
 }
 
@@ -422,44 +422,44 @@ fn snapshot_of_many_parts_ends_while_clients_write() {
 /// messages there, so their number must not grow. Regression: the link filled with copies of one chunk.
 #[test]
 fn snapshot_over_a_slow_link_is_not_buried_under_copies() {
-    let mut bench = behind_a_snapshot(Bench::with(3, |config| config.snapshot_chunk_bytes = 1, []));
-    let a_part = bench.node(0).config().election_timeout_min.0 * 2;
-    let (mut link, mut free_at, mut sent) = (VecDeque::new(), bench.now, 0);
+    let mut cluster = behind_a_snapshot(Cluster::with(3, |config| config.snapshot_chunk_bytes = 1, []));
+    let a_part = cluster.node(0).config().election_timeout_min.0 * 2;
+    let (mut link, mut free_at, mut sent) = (VecDeque::new(), cluster.now, 0);
     for _ in 0..2_000 {
-        bench.pass(Micros::from_millis(10));
-        bench.deliver_while(|message| {
+        cluster.pass(Micros::from_millis(10));
+        cluster.deliver_while(|message| {
             let slow = message.to.0 == 2;
             sent += u32::from(matches!(message.body, Body::InstallSnapshot(_)));
             link.extend(slow.then(|| message.clone()));
             !slow
         });
-        while bench.now >= free_at
+        while cluster.now >= free_at
             && let Some(message) = link.pop_front()
         {
             if matches!(message.body, Body::InstallSnapshot(_)) {
-                free_at = bench.now + Micros(a_part);
+                free_at = cluster.now + Micros(a_part);
             }
-            bench.step(2, Input::Message(message));
+            cluster.step(2, Input::Message(message));
         }
     }
-    assert!(bench.restored[2].is_some() && sent < 30, "{sent} messages for ten parts");
+    assert!(cluster.restored[2].is_some() && sent < 30, "{sent} messages for ten parts");
 }
 
-fn snapshots_sent(bench: &Bench) -> usize {
-    bench.facts[0].iter().filter(|fact| matches!(fact, Fact::SnapshotSent { .. })).count()
+fn snapshots_sent(cluster: &Cluster) -> usize {
+    cluster.facts[0].iter().filter(|fact| matches!(fact, Fact::SnapshotSent { .. })).count()
 }
 
 /// Equal snapshots of several servers can share their memory in a checkpoint.
 #[test]
 fn equal_snapshots_of_two_servers_can_be_one() {
-    let mut bench = Bench::new(3);
-    bench.elect(0);
-    bench.propose(0, "a");
-    bench.deliver_all();
-    bench.heartbeat(0);
-    bench.snapshot(0);
-    bench.snapshot(1);
-    let [one, mut other] = [0, 1].map(|id| bench.node(id).clone());
+    let mut cluster = Cluster::new(3);
+    cluster.elect(0);
+    cluster.propose(0, "a");
+    cluster.deliver_all();
+    cluster.heartbeat(0);
+    cluster.snapshot(0);
+    cluster.snapshot(1);
+    let [one, mut other] = [0, 1].map(|id| cluster.node(id).clone());
     let is_one = |other: &Node<Switchable>| Arc::ptr_eq(one.snapshot().unwrap(), other.snapshot().unwrap());
     assert!(!is_one(&other));
     other.share_log_with(one.log());

@@ -1,4 +1,4 @@
-use super::bench::Bench;
+use super::cluster::Cluster;
 use super::election::{heartbeat, request_vote, vote_granted};
 use crate::*;
 
@@ -7,27 +7,27 @@ use crate::*;
 #[test]
 fn election_higher_term_steps_down_every_role() {
     for role in [RoleName::Follower, RoleName::PreCandidate, RoleName::Candidate, RoleName::Leader] {
-        let mut bench = Bench::new(3);
+        let mut cluster = Cluster::new(3);
         match role {
             RoleName::Follower => {}
-            RoleName::PreCandidate => bench.time_out(0),
+            RoleName::PreCandidate => cluster.time_out(0),
             RoleName::Candidate => {
-                bench.time_out(0);
-                bench.deliver_while(|message| !matches!(message.body, Body::RequestVote(_)));
+                cluster.time_out(0);
+                cluster.deliver_while(|message| !matches!(message.body, Body::RequestVote(_)));
             }
-            RoleName::Leader => bench.elect(0),
+            RoleName::Leader => cluster.elect(0),
         }
-        assert_eq!(bench.node(0).role(), role);
+        assert_eq!(cluster.node(0).role(), role);
         let reply = AppendEntriesReply {
             round: 0,
             forgetful: None,
             outcome: AppendOutcome::Success { match_index: Index(0) },
         };
-        bench.inject(1, 0, 9, Body::AppendEntriesReply(reply));
-        assert_eq!(bench.node(0).role(), RoleName::Follower, "was {role}");
-        assert_eq!((bench.node(0).current_term(), bench.node(0).voted_for()), (Term(9), None));
+        cluster.inject(1, 0, 9, Body::AppendEntriesReply(reply));
+        assert_eq!(cluster.node(0).role(), RoleName::Follower, "was {role}");
+        assert_eq!((cluster.node(0).current_term(), cluster.node(0).voted_for()), (Term(9), None));
     }
-    let mut broken = Bench::without(3, Rule::HigherTermAdopted);
+    let mut broken = Cluster::without(3, Rule::HigherTermAdopted);
     broken.elect(0);
     let reply = AppendEntriesReply {
         round: 0,
@@ -41,16 +41,16 @@ fn election_higher_term_steps_down_every_role() {
 /// §5.1: a request of an old term changes nothing, and its sender learns the current one.
 #[test]
 fn election_stale_term_rejected() {
-    let mut bench = Bench::new(3);
-    bench.start_with_log(0, 5, &[1]);
-    bench.inject(1, 0, 4, append(EntryId::new(1, 1), 2, 4));
-    assert_eq!(bench.terms(0), [1]);
-    assert_eq!(bench.node(0).leader(), None);
-    assert_eq!(bench.take_messages_to(1)[0].term, Term(5));
-    bench.inject(2, 0, 4, request_vote(4, EntryId::new(9, 9)));
-    assert!(!vote_granted(&mut bench, 2));
+    let mut cluster = Cluster::new(3);
+    cluster.start_with_log(0, 5, &[1]);
+    cluster.inject(1, 0, 4, append(EntryId::new(1, 1), 2, 4));
+    assert_eq!(cluster.terms(0), [1]);
+    assert_eq!(cluster.node(0).leader(), None);
+    assert_eq!(cluster.take_messages_to(1)[0].term, Term(5));
+    cluster.inject(2, 0, 4, request_vote(4, EntryId::new(9, 9)));
+    assert!(!vote_granted(&mut cluster, 2));
 
-    let mut broken = Bench::without(3, Rule::StaleTermRejected);
+    let mut broken = Cluster::without(3, Rule::StaleTermRejected);
     broken.start_with_log(0, 5, &[1]);
     broken.inject(1, 0, 4, append(EntryId::new(1, 1), 2, 4));
     assert_eq!(broken.terms(0), [1, 4], "without the rule an old leader writes");
@@ -60,11 +60,11 @@ fn election_stale_term_rejected() {
 #[test]
 fn election_term_never_decreases() {
     let term_after = |rule: Option<Rule>| {
-        let mut bench = Bench::with(3, |_| {}, rule);
-        bench.inject(2, 0, 5, request_vote(5, EntryId::ZERO));
-        assert!(vote_granted(&mut bench, 2));
-        bench.inject(1, 0, 4, heartbeat(EntryId::ZERO, 0));
-        (bench.node(0).current_term(), bench.node(0).voted_for())
+        let mut cluster = Cluster::with(3, |_| {}, rule);
+        cluster.inject(2, 0, 5, request_vote(5, EntryId::ZERO));
+        assert!(vote_granted(&mut cluster, 2));
+        cluster.inject(1, 0, 4, heartbeat(EntryId::ZERO, 0));
+        (cluster.node(0).current_term(), cluster.node(0).voted_for())
     };
     assert_eq!(term_after(None), (Term(5), Some(NodeId(2))));
     let without = term_after(Some(Rule::TermNeverDecreases));
@@ -74,9 +74,9 @@ fn election_term_never_decreases() {
 /// A cluster still elects leaders after very many elections.
 #[test]
 fn election_terms_may_be_large() {
-    let mut bench = Bench::new(3);
-    bench.inject(1, 0, 1 << 40, heartbeat(EntryId::ZERO, 0));
-    assert_eq!((bench.node(0).current_term(), bench.node(0).leader()), (Term(1 << 40), Some(NodeId(1))));
+    let mut cluster = Cluster::new(3);
+    cluster.inject(1, 0, 1 << 40, heartbeat(EntryId::ZERO, 0));
+    assert_eq!((cluster.node(0).current_term(), cluster.node(0).leader()), (Term(1 << 40), Some(NodeId(1))));
 }
 
 fn append(prev_log: EntryId, index: u64, term: u64) -> Body {

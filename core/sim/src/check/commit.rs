@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use mini_raft_protocol::{Configuration, EntryId, Fact, Index, NodeId, RoleName, Term};
 
-use super::lineage::Lineage;
+use super::predecessors::Predecessors;
 use super::property::Property;
 use super::report::EventViolations;
 use super::server::{KnownServer, KnownServers};
@@ -41,16 +41,16 @@ impl Commits {
     }
 
     /// Returns the index up to which the log that ends with `log_end` was committed in this term or before.
-    pub(super) fn committed_by(&self, term: Term, log_end: EntryId, lineage: &Lineage) -> Index {
+    pub(super) fn committed_by(&self, term: Term, log_end: EntryId, predecessors: &Predecessors) -> Index {
         let commits = self.by_term.iter().filter(|(committed_in, _)| **committed_in <= term);
-        commits.map(|(_, entry)| lineage.common(log_end, *entry)).max().unwrap_or_default()
+        commits.map(|(_, entry)| predecessors.common(log_end, *entry)).max().unwrap_or_default()
     }
 
     pub(super) fn observe(
         &mut self,
         event: &Event,
         servers: &KnownServers,
-        lineage: &Lineage,
+        predecessors: &Predecessors,
         report: &mut EventViolations<'_>,
     ) {
         let Some(node) = event.node else {
@@ -59,7 +59,7 @@ impl Commits {
         let server = servers.get(node);
         match &event.kind {
             EventKind::Fact(Fact::RoleChanged { to: RoleName::Leader, term, .. }) => {
-                self.leads(node, *term, server.log_end, lineage, report)
+                self.leads(node, *term, server.log_end, predecessors, report)
             }
             EventKind::Fact(Fact::ConfigurationInUse { configuration, .. }) => {
                 let before = self.in_use.get(&node).map_or(&self.configuration, |[now, _]| now).clone();
@@ -73,15 +73,15 @@ impl Commits {
                 self.in_use.remove(&node);
             }
             EventKind::Commit { index } => {
-                never_back(node, "committed", server.commit_index, *index, report);
+                check_monotonic(node, "committed", server.commit_index, *index, report);
                 if server.leads(event.term) {
-                    self.commits(node, server, *index, servers, lineage, report);
+                    self.commits(node, server, *index, servers, predecessors, report);
                 }
             }
             EventKind::Apply { entry, .. } => applies(node, server.last_applied, entry.index, report),
             EventKind::Snapshot { last_included, origin: SnapshotOrigin::Installed } => {
                 let index = last_included.index;
-                never_back(node, "applied", server.last_applied, index, report);
+                check_monotonic(node, "applied", server.last_applied, index, report);
             }
             _ => {}
         }
@@ -93,14 +93,14 @@ impl Commits {
         leader: NodeId,
         term: Term,
         log_end: EntryId,
-        lineage: &Lineage,
+        predecessors: &Predecessors,
         report: &mut EventViolations<'_>,
     ) {
         let Some((earlier, committed)) = self.by_term.range(..term).next_back() else {
             return;
         };
-        if !lineage.contains(log_end, *committed) {
-            incomplete(leader, term, *earlier, *committed, lineage.common(log_end, *committed), report);
+        if !predecessors.contains(log_end, *committed) {
+            incomplete(leader, term, *earlier, *committed, predecessors.common(log_end, *committed), report);
         }
     }
 
@@ -110,26 +110,26 @@ impl Commits {
         server: &KnownServer,
         index: Index,
         servers: &KnownServers,
-        lineage: &Lineage,
+        predecessors: &Predecessors,
         report: &mut EventViolations<'_>,
     ) {
         let term = server.role_term;
-        let Some(entry) = lineage.at(server.log_end, index) else {
+        let Some(entry) = predecessors.at(server.log_end, index) else {
             let detail = format!("{leader} commits index {index}; its log ends with {}.", server.log_end);
             report.broken(Property::Durability, detail, [index], [leader]);
             return;
         };
         // A recording may report later, or never, what other servers have on disk.
-        if !lineage.has_begun_late() {
-            self.on_a_majority(leader, entry, servers, lineage, report);
+        if !predecessors.has_begun_late() {
+            self.on_a_majority(leader, entry, servers, predecessors, report);
         }
         // A leader of a later term must have the entry too, even if it was elected before the old leader commits.
         for (id, other) in servers.iter() {
             if other.role == RoleName::Leader
                 && other.role_term > term
-                && !lineage.contains(other.log_end, entry)
+                && !predecessors.contains(other.log_end, entry)
             {
-                let common = lineage.common(other.log_end, entry);
+                let common = predecessors.common(other.log_end, entry);
                 incomplete(id, other.role_term, term, entry, common, report);
             }
         }
@@ -138,7 +138,7 @@ impl Commits {
             self.by_term.pop_first();
         }
         // If all rules are followed, the entry extends the committed log. Otherwise, the first committed log stays.
-        if lineage.contains(entry, self.committed) {
+        if predecessors.contains(entry, self.committed) {
             self.committed = entry;
         }
     }
@@ -148,15 +148,15 @@ impl Commits {
         leader: NodeId,
         entry: EntryId,
         servers: &KnownServers,
-        lineage: &Lineage,
+        predecessors: &Predecessors,
         report: &mut EventViolations<'_>,
     ) {
         // A disk that was wiped counts with the log that it had before.
         let holds = |id: NodeId| {
             let server = servers.get(id);
             servers.is_unseen(id)
-                || lineage.contains(server.disk_end, entry)
-                || lineage.contains(server.wiped_end, entry)
+                || predecessors.contains(server.disk_end, entry)
+                || predecessors.contains(server.wiped_end, entry)
         };
         let born = [self.configuration.clone(), self.configuration.clone()];
         // The leader may have started to use the next configuration in the same step in which it committed.
@@ -202,7 +202,7 @@ fn incomplete(
     );
 }
 
-fn never_back(node: NodeId, what: &str, before: Index, after: Index, report: &mut EventViolations<'_>) {
+fn check_monotonic(node: NodeId, what: &str, before: Index, after: Index, report: &mut EventViolations<'_>) {
     if after < before {
         report.broken(
             Property::CommitMonotonic,

@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 use mini_raft_protocol::{AppendOutcome, Body, EntryId, HardState, Index, Message, NodeId, Term};
 
 use super::commit::Commits;
-use super::lineage::Lineage;
+use super::predecessors::Predecessors;
 use super::property::Property;
 use super::report::EventViolations;
 use super::server::{KnownServer, KnownServers};
@@ -45,7 +45,7 @@ impl DurabilityCheck {
         &mut self,
         event: &Event,
         servers: &KnownServers,
-        lineage: &Lineage,
+        predecessors: &Predecessors,
         commits: &Commits,
         report: &mut EventViolations<'_>,
     ) {
@@ -66,20 +66,20 @@ impl DurabilityCheck {
                 let NetworkPayload::Peer(message) = &**payload else {
                     return;
                 };
-                self.tells(node, *to, message, report);
+                self.check_reply(node, *to, message, report);
                 // A reply of an earlier term was held back too long, and no longer counts: for this server, that term
                 // has ended.
                 if let Some(index) = acknowledged(&message.body)
                     && message.term == event.term
                 {
-                    acknowledges(node, server, index, lineage, report);
+                    acknowledges(node, server, index, predecessors, report);
                 }
             }
             // A late message of an old leader may truncate entries that were committed in a later term, in which this
             // server has not taken part yet. The truncation is right if it removes no entry committed by the server's
             // own term.
             EventKind::Truncate { from }
-                if commits.committed_by(event.term, server.log_end, lineage) < *from =>
+                if commits.committed_by(event.term, server.log_end, predecessors) < *from =>
             {
                 let first = Cuts { kept: from.prev(), behind: *from };
                 let cuts = self.may_lose.entry(node).or_insert(first);
@@ -88,8 +88,16 @@ impl DurabilityCheck {
             }
             EventKind::Sync { last } => {
                 let cuts = self.may_lose.get(&node).copied();
-                loses(node, server, *last, cuts.map(|cuts| cuts.kept), lineage, commits.committed(), report);
-                let is_of_present_log = lineage.common(*last, server.log_end) == last.index;
+                loses(
+                    node,
+                    server,
+                    *last,
+                    cuts.map(|cuts| cuts.kept),
+                    predecessors,
+                    commits.committed(),
+                    report,
+                );
+                let is_of_present_log = predecessors.common(*last, server.log_end) == last.index;
                 let is_behind = cuts.is_some_and(|cuts| is_of_present_log && last.index >= cuts.behind);
                 if is_behind || *last == server.log_end {
                     self.may_lose.remove(&node);
@@ -98,7 +106,7 @@ impl DurabilityCheck {
             EventKind::Restart { hard_state, last, .. } => {
                 self.may_lose.remove(&node);
                 self.finds_vote(node, *hard_state, report);
-                finds_log(node, server, *last, lineage, report);
+                finds_log(node, server, *last, predecessors, report);
             }
             EventKind::Wipe => {
                 self.votes.remove(&node);
@@ -117,7 +125,13 @@ impl DurabilityCheck {
         }
     }
 
-    fn tells(&self, voter: NodeId, candidate: NodeId, message: &Message, report: &mut EventViolations<'_>) {
+    fn check_reply(
+        &self,
+        voter: NodeId,
+        candidate: NodeId,
+        message: &Message,
+        report: &mut EventViolations<'_>,
+    ) {
         let Body::RequestVoteReply(reply) = &message.body else {
             return;
         };
@@ -171,10 +185,10 @@ fn acknowledges(
     node: NodeId,
     server: &KnownServer,
     index: Index,
-    lineage: &Lineage,
+    predecessors: &Predecessors,
     report: &mut EventViolations<'_>,
 ) {
-    let durable = lineage.common(server.log_end, server.disk_end);
+    let durable = predecessors.common(server.log_end, server.disk_end);
     if durable < index {
         report.broken(
             Property::Durability,
@@ -191,13 +205,13 @@ fn loses(
     server: &KnownServer,
     last: EntryId,
     kept: Option<Index>,
-    lineage: &Lineage,
+    predecessors: &Predecessors,
     committed: EntryId,
     report: &mut EventViolations<'_>,
 ) {
-    let before = lineage.common(server.disk_end, committed);
+    let before = predecessors.common(server.disk_end, committed);
     let before = kept.map_or(before, |kept| kept.min(before));
-    let after = lineage.common(last, committed);
+    let after = predecessors.common(last, committed);
     if after < before {
         report.broken(
             Property::Durability,
@@ -214,10 +228,10 @@ fn finds_log(
     node: NodeId,
     server: &KnownServer,
     last: EntryId,
-    lineage: &Lineage,
+    predecessors: &Predecessors,
     report: &mut EventViolations<'_>,
 ) {
-    let found = lineage.common(last, server.disk_end);
+    let found = predecessors.common(last, server.disk_end);
     // The disk may or may not have made the truncations that were made in memory.
     let kept = server.disk_end.index.min(server.uncut);
     if found < kept {

@@ -2,7 +2,7 @@
 
 use mini_raft_protocol::{Entry, EntryId, Index, NodeId};
 
-use super::lineage::{Lineage, Mismatch};
+use super::predecessors::{Mismatch, Predecessors};
 use super::property::Property;
 use super::report::EventViolations;
 use super::server::{KnownServer, KnownServers};
@@ -12,7 +12,7 @@ use crate::sim::event::{Event, EventKind, SnapshotOrigin};
 pub(super) fn observe(
     event: &Event,
     servers: &KnownServers,
-    lineage: &mut Lineage,
+    predecessors: &mut Predecessors,
     report: &mut EventViolations<'_>,
 ) {
     let Some(node) = event.node else {
@@ -21,18 +21,20 @@ pub(super) fn observe(
     let server = servers.get(node);
     match &event.kind {
         EventKind::Append { entries } => {
-            let before =
-                lineage.at(server.log_end, entries.first().map_or(Index::ZERO, |first| first.index.prev()));
-            append(node, before.unwrap_or(server.log_end), entries, lineage, report);
+            let before = predecessors
+                .at(server.log_end, entries.first().map_or(Index::ZERO, |first| first.index.prev()));
+            append(node, before.unwrap_or(server.log_end), entries, predecessors, report);
         }
-        EventKind::Sight { node: sight, .. } => append(node, sight.before, &sight.entries, lineage, report),
+        EventKind::Sight { node: sight, .. } => {
+            append(node, sight.before, &sight.entries, predecessors, report)
+        }
         EventKind::Truncate { .. } | EventKind::Snapshot { .. } => {}
         _ => return,
     }
     // In the step in which a leader steps down, the event of its change of role may come after this one. Its term then
     // shows that it no longer leads.
     if server.leads(event.term)
-        && let Some((index, how)) = loss(server, &event.kind, lineage)
+        && let Some((index, how)) = loss(server, &event.kind, predecessors)
     {
         report.broken(
             Property::LeaderAppendOnly,
@@ -44,7 +46,7 @@ pub(super) fn observe(
 }
 
 /// Returns the first index that this event removes from a log, and how it does so; `None` if it removes nothing.
-fn loss(server: &KnownServer, kind: &EventKind, lineage: &Lineage) -> Option<(Index, String)> {
+fn loss(server: &KnownServer, kind: &EventKind, predecessors: &Predecessors) -> Option<(Index, String)> {
     let end = server.log_end;
     match kind {
         EventKind::Truncate { from } if *from <= end.index => {
@@ -55,7 +57,7 @@ fn loss(server: &KnownServer, kind: &EventKind, lineage: &Lineage) -> Option<(In
             (index <= end.index).then(|| (index, format!("overwrote its entries from index {index} on")))
         }
         EventKind::Snapshot { last_included, origin: SnapshotOrigin::Installed }
-            if !lineage.contains(end, *last_included) =>
+            if !predecessors.contains(end, *last_included) =>
         {
             let how = format!("replaced its log, which ends with {end}, by a snapshot up to {last_included}");
             Some((last_included.index, how))
@@ -69,12 +71,12 @@ fn append(
     node: NodeId,
     before: EntryId,
     entries: &[Entry],
-    lineage: &mut Lineage,
+    predecessors: &mut Predecessors,
     report: &mut EventViolations<'_>,
 ) {
     let mut before = before;
     for entry in entries {
-        if let Err(mismatch) = lineage.add(before, entry) {
+        if let Err(mismatch) = predecessors.add(before, entry) {
             let detail = describe(node, before, entry.id(), mismatch);
             report.broken(Property::LogMatching, detail, [entry.index], [node]);
         }

@@ -3,7 +3,7 @@
 //! [`Checks::observe`] takes every event in order, and returns the properties that it violates, with the evidence. The
 //! checks use events alone and never look into a node, so a test can write a history of events by hand. They can run
 //! for any length of time, because what they remember is small and shared between clones. The term of an entry and its
-//! origin stand for all entries of that term (see `lineage.rs`), and the checks forget what every node has compacted.
+//! origin stand for all entries of that term (see `predecessors.rs`), and the checks forget what every node has compacted.
 //!
 //! | property | file |
 //! |---|---|
@@ -17,9 +17,9 @@
 mod commit;
 mod durability;
 mod election;
-mod lineage;
 mod linearizability;
 mod log;
+mod predecessors;
 mod property;
 mod report;
 mod sequence;
@@ -41,8 +41,8 @@ use mini_raft_protocol::{Configuration, Index};
 use commit::Commits;
 use durability::DurabilityCheck;
 use election::Elections;
-use lineage::Lineage;
 use linearizability::Histories;
+use predecessors::Predecessors;
 use report::{EventViolations, Reports};
 use server::KnownServers;
 use state::States;
@@ -58,7 +58,7 @@ const ENTRIES_REMEMBERED: u64 = 2 * LOG_ENTRIES_MAX;
 #[derive(Clone, Debug)]
 pub struct Checks {
     servers: KnownServers,
-    lineage: Lineage,
+    predecessors: Predecessors,
     elections: Elections,
     commits: Commits,
     durability: DurabilityCheck,
@@ -73,7 +73,7 @@ impl Checks {
         let configuration = Configuration::of_size(setup.nodes);
         Checks {
             servers: KnownServers::new(&configuration),
-            lineage: Lineage::default(),
+            predecessors: Predecessors::default(),
             elections: Elections::default(),
             commits: Commits::new(configuration),
             durability: DurabilityCheck::default(),
@@ -89,7 +89,7 @@ impl Checks {
     /// nor the number of disks that hold a committed entry.
     pub fn of_record() -> Checks {
         let checks = Checks::new(&Setup { nodes: 0, ..Setup::default() });
-        Checks { lineage: Lineage::began_late(), ..checks }
+        Checks { predecessors: Predecessors::began_late(), ..checks }
     }
 
     /// Takes the next event and returns the violations that it shows.
@@ -104,15 +104,15 @@ impl Checks {
         let mut report = EventViolations::new(&mut self.reports, event.seq);
         // Each check sees the servers as they were before the event.
         self.elections.observe(event, &mut report);
-        log::observe(event, &self.servers, &mut self.lineage, &mut report);
-        self.durability.observe(event, &self.servers, &self.lineage, &self.commits, &mut report);
-        self.commits.observe(event, &self.servers, &self.lineage, &mut report);
+        log::observe(event, &self.servers, &mut self.predecessors, &mut report);
+        self.durability.observe(event, &self.servers, &self.predecessors, &self.commits, &mut report);
+        self.commits.observe(event, &self.servers, &self.predecessors, &mut report);
         self.states.observe(event, &mut report);
         if judges_histories {
             self.histories.observe(event, &mut report);
         }
         let found = report.into_found();
-        self.servers.update(event, &self.lineage);
+        self.servers.update(event, &self.predecessors);
         if matches!(event.kind, EventKind::Snapshot { .. }) {
             self.forget_compacted();
         }
@@ -141,7 +141,7 @@ impl Checks {
     /// Returns `true` if the checks judge this property. For a recording, they do not judge
     /// [`Property::Linearizability`].
     pub fn judges(&self, property: Property) -> bool {
-        property != Property::Linearizability || !self.lineage.has_begun_late()
+        property != Property::Linearizability || !self.predecessors.has_begun_late()
     }
 
     /// Returns how often the search for a linearizable order was given up, because there were too many possibilities.
@@ -154,10 +154,10 @@ impl Checks {
     /// committed one are also forgotten: a server that was down for so long gets a snapshot.
     fn forget_compacted(&mut self) {
         let committed = self.commits.committed();
-        let compacted = self.servers.compacted(committed, &self.lineage);
-        self.lineage.forget_before(compacted);
+        let compacted = self.servers.compacted(committed, &self.predecessors);
+        self.predecessors.forget_before(compacted);
         let remembered = compacted.index.max(Index(committed.index.0.saturating_sub(ENTRIES_REMEMBERED)));
-        self.lineage.forget_contents_before(remembered);
+        self.predecessors.forget_contents_before(remembered);
         self.states.forget_before(remembered);
     }
 }

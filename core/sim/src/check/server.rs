@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use mini_raft_protocol::{Configuration, Entry, EntryId, Fact, Index, NodeId, RoleName, Term};
 
-use super::lineage::Lineage;
+use super::predecessors::Predecessors;
 use crate::sim::event::{Event, EventKind, SnapshotOrigin};
 
 /// The known state of all servers.
@@ -58,18 +58,18 @@ impl KnownServers {
 
     /// Returns the last entry that every server has compacted, and that the log on each disk has in common with the
     /// committed log. No server will ever go back before it.
-    pub(super) fn compacted(&self, committed: EntryId, lineage: &Lineage) -> EntryId {
+    pub(super) fn compacted(&self, committed: EntryId, predecessors: &Predecessors) -> EntryId {
         let kept = |server: &KnownServer| {
-            server.older_snapshot_index.min(lineage.common(server.disk_end, committed))
+            server.older_snapshot_index.min(predecessors.common(server.disk_end, committed))
         };
         let index = self.by_id.values().map(kept).min().unwrap_or(Index::ZERO);
-        lineage.at(committed, index).unwrap_or(EntryId::ZERO)
+        predecessors.at(committed, index).unwrap_or(EntryId::ZERO)
     }
 
     /// Updates the known state with an event.
-    pub(super) fn update(&mut self, event: &Event, lineage: &Lineage) {
+    pub(super) fn update(&mut self, event: &Event, predecessors: &Predecessors) {
         if let Some(id) = event.node {
-            self.by_id.entry(id).or_insert_with(|| KnownServer::EMPTY).update(&event.kind, lineage);
+            self.by_id.entry(id).or_insert_with(|| KnownServer::EMPTY).update(&event.kind, predecessors);
         }
     }
 }
@@ -93,7 +93,7 @@ impl KnownServer {
         self.role == RoleName::Leader && self.role_term == term
     }
 
-    fn update(&mut self, kind: &EventKind, lineage: &Lineage) {
+    fn update(&mut self, kind: &EventKind, predecessors: &Predecessors) {
         match kind {
             EventKind::Fact(Fact::RoleChanged { to, term, .. }) => {
                 self.role = *to;
@@ -108,7 +108,7 @@ impl KnownServer {
                 let last = from.prev();
                 self.uncut = self.uncut.min(last);
                 if last < self.log_end.index {
-                    self.log_end = lineage
+                    self.log_end = predecessors
                         .at(self.log_end, last)
                         .unwrap_or(EntryId { term: self.log_end.term, index: last });
                 }
@@ -125,7 +125,7 @@ impl KnownServer {
                 self.older_snapshot_index = self.snapshot_index;
                 self.snapshot_index = last_included.index;
                 if *origin == SnapshotOrigin::Installed {
-                    self.install(*last_included, lineage);
+                    self.install(*last_included, predecessors);
                 }
             }
             EventKind::Sight { node, .. } => {
@@ -163,10 +163,10 @@ impl KnownServer {
     }
 
     /// Installs a snapshot (Figure 13, rules 6 to 8).
-    fn install(&mut self, last_included: EntryId, lineage: &Lineage) {
-        if !lineage.contains(self.log_end, last_included) {
+    fn install(&mut self, last_included: EntryId, predecessors: &Predecessors) {
+        if !predecessors.contains(self.log_end, last_included) {
             self.log_end = last_included;
-            self.uncut = self.uncut.min(lineage.common(self.disk_end, last_included));
+            self.uncut = self.uncut.min(predecessors.common(self.disk_end, last_included));
         }
         self.commit_index = self.commit_index.max(last_included.index);
         self.last_applied = last_included.index;

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use mini_raft_protocol::{Entry, Index, NodeId, Payload, Term};
 
-use super::lineage::content;
+use super::predecessors::content;
 use super::property::Property;
 use super::report::EventViolations;
 use super::sequence::Sequence;
@@ -76,7 +76,7 @@ impl States {
                 if let NetworkPayload::Reply { client, request, answer: ClientAnswer::Done { outcome, .. } } =
                     &**payload
                 {
-                    self.tells(node, client, *request, outcome, report);
+                    self.check_reply(node, client, *request, outcome, report);
                 }
             }
             EventKind::Sight { node: sight, .. } => {
@@ -166,7 +166,7 @@ impl States {
 
     /// Checks that a client is told the outcome that its request had when it was applied. Reads are not checked,
     /// because they are not in the log.
-    fn tells(
+    fn check_reply(
         &self,
         node: NodeId,
         client: &ClientId,

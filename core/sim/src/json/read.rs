@@ -32,7 +32,7 @@ pub(crate) fn parse(text: &str) -> Result<Value, SyntaxError> {
     let at = text.floor_char_boundary(line_start + error.column().saturating_sub(1));
     let (read, rest) = text.split_at(if error.is_eof() { text.len() } else { at });
     let place = format!(" at line {} column {}", error.line(), error.column());
-    let problem = match familiar(read, rest).map(str::to_owned).or_else(|| false_space(rest)) {
+    let problem = match common_mistake(read, rest).map(str::to_owned).or_else(|| false_space(rest)) {
         Some(problem) => problem,
         None if error.is_eof() => "the text ends before the value does".to_owned(),
         None => error.to_string().replace(&place, ""),
@@ -43,7 +43,7 @@ pub(crate) fn parse(text: &str) -> Result<Value, SyntaxError> {
 }
 
 /// Recognizes common mistakes at the position where the reader stopped.
-fn familiar(read: &str, rest: &str) -> Option<&'static str> {
+fn common_mistake(read: &str, rest: &str) -> Option<&'static str> {
     if rest.starts_with(['}', ']']) && read.trim_end().ends_with(',') {
         return Some("JSON has no comma after the last item: take it out");
     }

@@ -7,7 +7,7 @@ use serde::de::DeserializeOwned;
 use serde_json::Value;
 
 use super::Source;
-use super::sight::SeenState;
+use super::node_state::RecordedState;
 use crate::json::read::{SyntaxError, parse};
 use crate::sim::EventKind;
 
@@ -73,7 +73,7 @@ impl RecordedLine {
     // See `Reader::line`.
     #[inline]
     pub(super) fn event(&self, ev: &str) -> Result<EventKind, String> {
-        if ev == "view" { self.part::<SeenState>()?.sight() } else { self.part() }
+        if ev == "view" { self.part::<RecordedState>()?.sight() } else { self.part() }
     }
 }
 

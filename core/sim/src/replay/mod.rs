@@ -6,7 +6,7 @@
 //! line makes it panic.
 
 mod line;
-mod sight;
+mod node_state;
 mod simulated;
 #[cfg(test)]
 mod tests;
@@ -134,7 +134,7 @@ impl Reader {
             }
             // Only while a recording is being made: nothing more has happened until this moment.
             "now" => {
-                self.take_own(at);
+                self.record_own_events(at);
                 self.record.extend_to(at);
                 Ok(())
             }
@@ -263,13 +263,13 @@ impl Reader {
         if let Some((message, _)) = sent {
             self.next_message = self.next_message.max(message.saturating_add(1));
         }
-        self.lose_late(event.at);
-        self.take_own(event.at);
+        self.drop_expired(event.at);
+        self.record_own_events(event.at);
         let (node, at) = (event.node, event.at);
         let crashes = matches!(event.kind, EventKind::Crash { .. });
         let number = self.record.next();
         let event = Event { seq: number, ..event };
-        self.world.undergo(&event)?;
+        self.world.apply_recorded(&event)?;
         self.record.add(event);
         if crashes {
             let is_gone = |to: &Endpoint| node.map(Endpoint::Node).as_ref() == Some(to);
@@ -286,11 +286,11 @@ impl Reader {
     }
 
     /// Moves the caller's events up to this moment into the record.
-    fn take_own(&mut self, until: Micros) {
+    fn record_own_events(&mut self, until: Micros) {
         while self.own.first().is_some_and(|event| event.at <= until) {
             let event = Event { seq: self.record.next(), ..self.own.remove(0) };
             // The event is not one of a node, so it cannot be impossible.
-            let _ = self.world.undergo(&event);
+            let _ = self.world.apply_recorded(&event);
             self.record.add(event);
         }
     }
@@ -301,7 +301,7 @@ impl Reader {
     }
 
     /// Drops the messages that were sent too long before this moment.
-    fn lose_late(&mut self, now: Micros) {
+    fn drop_expired(&mut self, now: Micros) {
         loop {
             let Some(oldest) = self.world.flights().next() else { return };
             let (message, at) = (oldest.id, oldest.sent_at + LOST_AFTER);
@@ -324,7 +324,7 @@ impl Reader {
         let kind = EventKind::Drop { message, from, to, payload, why };
         let event = Event { seq: self.record.next(), at, cause, node: None, term: Term::ZERO, kind };
         // The message is under way, so its loss is possible.
-        let _ = self.world.undergo(&event);
+        let _ = self.world.apply_recorded(&event);
         self.record.add(event);
     }
 }

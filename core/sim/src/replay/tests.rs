@@ -1,11 +1,11 @@
 //! A simulated cluster reports its events as real nodes do, and the reader must reconstruct the same nodes from them.
 
-mod teller;
+mod recorder;
 
 use mini_raft_protocol::rng::Rng;
 use mini_raft_protocol::{Index, Log, Node, Switchable};
 
-use self::teller::{Done, START, told, view};
+use self::recorder::{Done, START, told, view};
 use super::*;
 use crate::run::Run;
 use crate::sim::command::{LinkTargets, MessageFilter};

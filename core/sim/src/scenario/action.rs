@@ -3,7 +3,7 @@
 use crate::kv::Op;
 use crate::sim::Command;
 
-words! {
+named_enum! {
 /// The action of a step: its field `do`.
 pub enum Action {
     Crash = "crash",

@@ -6,8 +6,8 @@ use mini_raft_protocol::NodeId;
 use serde::Serialize;
 use serde_json::{Map, Value};
 
-use super::descent::Found;
-use super::read::Frame;
+use super::fields::Field;
+use super::read::Bounds;
 
 /// Fields of an event's line in a trace. An event matches if its line has all of them.
 ///
@@ -64,25 +64,25 @@ impl EventLike {
 
     /// Whether an event matches, by its whole line in a trace.
     pub fn matches(&self, line: &Value) -> bool {
-        self.fields.iter().all(|(name, wanted)| line.get(name).is_some_and(|found| fits(wanted, found)))
+        self.fields.iter().all(|(name, wanted)| line.get(name).is_some_and(|field| fits(wanted, field)))
     }
 
     #[doc(hidden)] // Only for the reader of lessons, so not promised.
-    pub fn read(found: &Found<'_>, frame: &Frame) -> Option<EventLike> {
-        let object = found.object()?;
+    pub fn read(field: &Field<'_>, bounds: &Bounds) -> Option<EventLike> {
+        let object = field.object()?;
         let events = EVENTS.iter().map(|(name, fields)| (*name, (*name, *fields)));
         let (ev, fields) = object.required("ev").choice("event", events)?;
         let mut known = Map::new();
         known.insert("ev".to_owned(), ev.into());
         for name in ["node", "term"].into_iter().chain(fields.split_whitespace()) {
-            let Some(found) = object.given(name) else { continue };
+            let Some(field) = object.given(name) else { continue };
             if ["node", "for"].contains(&name) {
-                nodes(&found, frame);
+                nodes(&field, bounds);
             }
-            if found.value.to_string().len() > VALUE_BYTES {
-                found.refuse(format!("longer than {VALUE_BYTES} bytes"));
+            if field.value.to_string().len() > VALUE_BYTES {
+                field.refuse(format!("longer than {VALUE_BYTES} bytes"));
             }
-            known.insert(name.to_owned(), found.value.clone());
+            known.insert(name.to_owned(), field.value.clone());
         }
         object.refuse_others();
         Some(EventLike { fields: known })
@@ -90,25 +90,25 @@ impl EventLike {
 }
 
 /// Adds a mistake if this is neither a node nor a list of nodes.
-fn nodes(found: &Found<'_>, frame: &Frame) {
-    let names = found.value.as_array().map_or(std::slice::from_ref(found.value), Vec::as_slice);
+fn nodes(field: &Field<'_>, bounds: &Bounds) {
+    let names = field.value.as_array().map_or(std::slice::from_ref(field.value), Vec::as_slice);
     let is_node = |name: &Value| {
         let id = name.as_str().and_then(|name| name.parse::<NodeId>().ok());
-        id.is_some_and(|id| id.0 < frame.nodes)
+        id.is_some_and(|id| id.0 < bounds.nodes)
     };
     if !names.iter().all(is_node) {
-        let last = NodeId(frame.nodes - 1);
-        found.wrong_type::<()>(&format!("nodes from {} to {last}", NodeId(0)));
+        let last = NodeId(bounds.nodes - 1);
+        field.wrong_type::<()>(&format!("nodes from {} to {last}", NodeId(0)));
     }
 }
 
-fn fits(wanted: &Value, found: &Value) -> bool {
+fn fits(wanted: &Value, field: &Value) -> bool {
     match wanted {
-        Value::Array(any) => any.iter().any(|wanted| fits(wanted, found)),
+        Value::Array(any) => any.iter().any(|wanted| fits(wanted, field)),
         Value::Object(fields) => {
-            fields.iter().all(|(name, wanted)| found.get(name).is_some_and(|found| fits(wanted, found)))
+            fields.iter().all(|(name, wanted)| field.get(name).is_some_and(|field| fits(wanted, field)))
         }
-        _ => wanted == found,
+        _ => wanted == field,
     }
 }
 

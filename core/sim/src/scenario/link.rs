@@ -105,7 +105,7 @@ pub fn to_link(scenario: &Scenario) -> Result<String, TooLong> {
 /// # Errors
 /// Returns an error if the link would be longer than [`LINK_LETTERS_MAX`].
 pub fn text_to_link(text: &str) -> Result<String, TooLong> {
-    let link = seal(&compress(text.as_bytes()));
+    let link = encode_with_checksum(&compress(text.as_bytes()));
     if link.len() > LINK_LETTERS_MAX { Err(TooLong { letters: link.len() }) } else { Ok(link) }
 }
 
@@ -136,7 +136,7 @@ pub fn text_from_link(link: &str) -> Result<String, LinkFault> {
 }
 
 /// Adds the checksum, converts everything to base64url, and puts the version in front.
-fn seal(pieces: &[u8]) -> String {
+fn encode_with_checksum(pieces: &[u8]) -> String {
     let bytes = [&checksum(pieces)[..], pieces].concat();
     format!("{VERSION}.{}", BASE64URL_NOPAD.encode(&bytes))
 }
@@ -319,14 +319,14 @@ mod tests {
     #[test]
     fn hostile_links_are_refused_by_name() {
         let good = to_link(&small()).expect("it is short");
-        let sealed = |text: &str| seal(&compress(text.as_bytes()));
+        let sealed = |text: &str| encode_with_checksum(&compress(text.as_bytes()));
         let bomb = || {
             let mut pieces = vec![2, b'x'];
             for _ in 0..1_000 {
                 put_number(&mut pieces, 100_000 << 1 | 1);
                 put_number(&mut pieces, 1);
             }
-            seal(&pieces)
+            encode_with_checksum(&pieces)
         };
         let corpus = [
             (String::new(), "it does not begin with the version that this page reads, 1"),
@@ -344,12 +344,12 @@ mod tests {
                 "it is 8194 letters long, and no link is longer than 8192",
             ),
             (bomb(), "it contains more than 4194304 bytes of text"),
-            (seal(&[0xff, 0xff, 0xff, 0xff, 0xff, 0x7f]), "a part of it is missing"),
-            (seal(&[100, b'x']), "a part of it is missing"),
-            (seal(&[1, 0]), "a part of it is missing"),
-            (seal(&[1, 0xff, 0xff, 0xff, 0x7f]), "a part of it is missing"),
-            (seal(&[2, 0xff]), "a part of it is missing"),
-            (seal(&[]), "its scenario is wrong: line 1, column 1: the text ends"),
+            (encode_with_checksum(&[0xff, 0xff, 0xff, 0xff, 0xff, 0x7f]), "a part of it is missing"),
+            (encode_with_checksum(&[100, b'x']), "a part of it is missing"),
+            (encode_with_checksum(&[1, 0]), "a part of it is missing"),
+            (encode_with_checksum(&[1, 0xff, 0xff, 0xff, 0x7f]), "a part of it is missing"),
+            (encode_with_checksum(&[2, 0xff]), "a part of it is missing"),
+            (encode_with_checksum(&[]), "its scenario is wrong: line 1, column 1: the text ends"),
             (sealed("[[[["), "its scenario is wrong: line 1, column 5"),
             (
                 sealed(r#"{"version":1,"nodes":1000000,"until_ms":1}"#),
@@ -390,7 +390,7 @@ mod tests {
             if let Ok(text) = expand(&pieces) {
                 prop_assert!(text.len() <= TEXT_BYTES_MAX + MATCH_BYTES_MIN);
             }
-            let _ = from_link(&seal(&pieces));
+            let _ = from_link(&encode_with_checksum(&pieces));
         }
 
         #[test]

@@ -5,9 +5,9 @@
 //! with the program. The same scenario gives the same run, byte for byte, natively and in the browser.
 
 pub(crate) mod action;
-pub(crate) mod descent;
 mod event_like;
 pub mod expect;
+pub(crate) mod fields;
 mod library;
 pub mod link;
 pub(crate) mod read;
@@ -21,9 +21,9 @@ mod strategies;
 mod tests;
 
 pub(crate) use action::Action;
-pub use descent::{Mistake, Mistakes};
 pub use event_like::EventLike;
 pub use expect::{Check, EntryIs, Expect, LeaderIs, RunningAre, Unmet};
+pub use fields::{Mistake, Mistakes};
 pub use library::{Builtin, builtin, library};
 pub(crate) use read::of_value;
 
@@ -87,7 +87,7 @@ impl Scenario {
     /// # Errors
     /// Returns every mistake that could be found, each with its position.
     pub fn from_json(text: &str) -> Result<Scenario, Mistakes> {
-        of_value(&descent::parse(text)?)
+        of_value(&fields::parse(text)?)
     }
 
     /// Writes the scenario in one line, from which [`Scenario::from_json`] reads the same scenario. Most fields are

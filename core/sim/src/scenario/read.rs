@@ -5,7 +5,7 @@ use mini_raft_protocol::rules::Rule;
 use mini_raft_protocol::time::Micros;
 use serde_json::Value;
 
-use super::descent::{self, Found, Mistakes, Object, quote};
+use super::fields::{self, Field, Mistakes, Object, quote};
 use super::{Action, KeyMoment, Scenario, limits, read_expect, read_step};
 use crate::kv::ClientId;
 use crate::sim::{ClientSetup, DiskSetup, Mix, NetworkSetup, NodeSetup, Setup};
@@ -17,7 +17,7 @@ const REAL_SPAN: (Micros, Micros) = (Micros::from_millis(1), limits::SPAN);
 pub(super) const PROBABILITY: (f64, f64) = (0.0, 1.0);
 
 /// Limits for the steps and expectations. They come from other fields of the scenario.
-pub struct Frame {
+pub struct Bounds {
     /// The number of nodes that steps and expectations may name.
     pub nodes: u32,
     /// The end of the run.
@@ -26,7 +26,7 @@ pub struct Frame {
 
 /// Reads a scenario, which may be part of another JSON value.
 pub fn of_value(value: &Value) -> Result<Scenario, Mistakes> {
-    descent::file(value, Scenario::VERSION, whole)
+    fields::file(value, Scenario::VERSION, whole)
 }
 
 /// Reads a whole scenario. After a mistake, it continues with a default value, to find the other mistakes.
@@ -38,29 +38,29 @@ fn whole(object: &Object<'_>) -> Option<Scenario> {
     let nodes = nodes.map_or(limits::NODES, |nodes| nodes as u32);
     let until = object.required("until_ms").millis(ANY_SPAN).unwrap_or(limits::SPAN);
     let steps = object.optional("steps");
-    let frame = Frame { nodes: if grows(steps.value) { limits::NODES } else { nodes }, until };
+    let bounds = Bounds { nodes: if grows(steps.value) { limits::NODES } else { nodes }, until };
     let setup = setup(object, nodes);
-    let steps = read_step::steps(&steps, &frame);
-    let expect = read_expect::expectations(&object.optional("expect"), &frame);
+    let steps = read_step::steps(&steps, &bounds);
+    let expect = read_expect::expectations(&object.optional("expect"), &bounds);
     let key_moments = key_moments(&object.optional("moments"), until);
     object.refuse_others();
     Some(Scenario { name, about, setup, steps, until, expect, key_moments })
 }
 
-fn key_moments(found: &Found<'_>, until: Micros) -> Vec<KeyMoment> {
+fn key_moments(field: &Field<'_>, until: Micros) -> Vec<KeyMoment> {
     let mut moments: Vec<KeyMoment> = Vec::new();
-    for found in found.list(limits::MOMENTS).unwrap_or_default() {
-        let Some(moment) = key_moment(&found, until) else { continue };
+    for field in field.list(limits::MOMENTS).unwrap_or_default() {
+        let Some(moment) = key_moment(&field, until) else { continue };
         if moments.iter().any(|other| other.at == moment.at) {
-            found.refuse_part("at_ms", "another moment has this time".to_owned());
+            field.refuse_part("at_ms", "another moment has this time".to_owned());
         }
         moments.push(moment);
     }
     moments
 }
 
-fn key_moment(found: &Found<'_>, until: Micros) -> Option<KeyMoment> {
-    let object = found.object()?;
+fn key_moment(field: &Field<'_>, until: Micros) -> Option<KeyMoment> {
+    let object = field.object()?;
     let at = object.required("at_ms").millis((Micros::ZERO, until));
     let title = object.required("title").text(1..=limits::LABEL_BYTES);
     object.refuse_others();
@@ -86,8 +86,8 @@ fn setup(object: &Object<'_>, nodes: u32) -> Setup {
     }
 }
 
-fn config(found: &Found<'_>) -> Option<NodeSetup> {
-    let object = found.object()?;
+fn config(field: &Field<'_>) -> Option<NodeSetup> {
+    let object = field.object()?;
     let mut config = NodeSetup::default();
     let part = |name| object.optional(name);
     config.election_timeout =
@@ -112,7 +112,7 @@ fn config(found: &Found<'_>) -> Option<NodeSetup> {
     config.snapshot_every = part("snapshot_every").whole(0..=1_000_000_000).unwrap_or(config.snapshot_every);
     object.refuse_others();
     if config.heartbeat >= config.election_timeout.0 {
-        found.refuse(format!(
+        field.refuse(format!(
             "a heartbeat every {} comes too late for an election timeout of {}: heartbeat_ms must be below it",
             config.heartbeat, config.election_timeout.0
         ));
@@ -120,8 +120,8 @@ fn config(found: &Found<'_>) -> Option<NodeSetup> {
     Some(config)
 }
 
-fn network(found: &Found<'_>) -> Option<NetworkSetup> {
-    let object = found.object()?;
+fn network(field: &Field<'_>) -> Option<NetworkSetup> {
+    let object = field.object()?;
     let change = read_step::network_change(&object);
     object.refuse_others();
     let defaults = NetworkSetup::default();
@@ -132,8 +132,8 @@ fn network(found: &Found<'_>) -> Option<NetworkSetup> {
     })
 }
 
-fn disk(found: &Found<'_>) -> Option<DiskSetup> {
-    let object = found.object()?;
+fn disk(field: &Field<'_>) -> Option<DiskSetup> {
+    let object = field.object()?;
     let defaults = DiskSetup::default();
     let sync = object.optional("sync_ms").millis_range(ANY_SPAN);
     let keep = object.optional("keep").fraction(PROBABILITY);
@@ -141,55 +141,55 @@ fn disk(found: &Found<'_>) -> Option<DiskSetup> {
     Some(DiskSetup { sync: sync.unwrap_or(defaults.sync), keep: keep.unwrap_or(defaults.keep) })
 }
 
-fn clients(found: &Found<'_>) -> Option<Vec<ClientSetup>> {
+fn clients(field: &Field<'_>) -> Option<Vec<ClientSetup>> {
     let mut clients: Vec<ClientSetup> = Vec::new();
-    for found in found.list(limits::CLIENTS)? {
-        let Some(client) = client(&found) else {
+    for field in field.list(limits::CLIENTS)? {
+        let Some(client) = client(&field) else {
             continue;
         };
         if clients.iter().any(|other| other.id == client.id) {
-            found.refuse_part("id", format!("there is a client {} already", quote(&client.id.0)));
+            field.refuse_part("id", format!("there is a client {} already", quote(&client.id.0)));
         }
         clients.push(client);
     }
     Some(clients)
 }
 
-fn client(found: &Found<'_>) -> Option<ClientSetup> {
-    let object = found.object()?;
+fn client(field: &Field<'_>) -> Option<ClientSetup> {
+    let object = field.object()?;
     let id = client_id(&object.required("id"));
-    let every = object.optional("every_ms").or(Micros::from_millis(100), |found| found.millis(REAL_SPAN));
+    let every = object.optional("every_ms").or(Micros::from_millis(100), |field| field.millis(REAL_SPAN));
     let mix = object.optional("mix").or(Mix::default(), mix);
-    let keys = object.optional("keys").or(3, |found| found.whole(1..=limits::CLIENT_KEYS));
+    let keys = object.optional("keys").or(3, |field| field.whole(1..=limits::CLIENT_KEYS));
     object.refuse_others();
     Some(ClientSetup { id: id?, every: every?, mix: mix?, keys: keys? as u32 })
 }
 
 /// Reads a client's name. It must not be the name of a node, because a message names its sender and its receiver, and
 /// each can be a client or a node.
-pub(crate) fn client_id(found: &Found<'_>) -> Option<ClientId> {
-    let text = found.text(1..=limits::LABEL_BYTES)?;
+pub(crate) fn client_id(field: &Field<'_>) -> Option<ClientId> {
+    let text = field.text(1..=limits::LABEL_BYTES)?;
     if text.parse::<NodeId>().is_ok() {
-        return found.wrong(format!("{} is the name of a node", quote(text)));
+        return field.wrong(format!("{} is the name of a node", quote(text)));
     }
     Some(ClientId::new(text))
 }
 
 /// Reads the weights of a client's operations. A missing weight is 0.
-fn mix(found: &Found<'_>) -> Option<Mix> {
-    let object = found.object()?;
-    let weight = |name| Some(object.optional(name).or(0, |found| found.whole(0..=limits::WEIGHT))? as u32);
+fn mix(field: &Field<'_>) -> Option<Mix> {
+    let object = field.object()?;
+    let weight = |name| Some(object.optional(name).or(0, |field| field.whole(0..=limits::WEIGHT))? as u32);
     let (set, get, cas) = (weight("set"), weight("get"), weight("cas"));
     let (delete, append) = (weight("delete"), weight("append"));
     object.refuse_others();
     let mix = Mix { set: set?, get: get?, cas: cas?, delete: delete?, append: append? };
     if mix.set + mix.get + mix.cas + mix.delete + mix.append == 0 {
-        return found.wrong("one weight must be above 0");
+        return field.wrong("one weight must be above 0");
     }
     Some(mix)
 }
 
-fn without(found: &Found<'_>) -> Option<Vec<Rule>> {
+fn without(field: &Field<'_>) -> Option<Vec<Rule>> {
     let names: Vec<_> = Rule::ALL.iter().map(|rule| (rule.name(), *rule)).collect();
-    found.choices("rule", &names)
+    field.choices("rule", &names)
 }

@@ -5,8 +5,8 @@ use std::sync::Arc;
 use mini_raft_protocol::NodeId;
 use mini_raft_protocol::time::Micros;
 
-use super::descent::{Found, Object, quote};
-use super::read::{ANY_SPAN, Frame, PROBABILITY, client_id};
+use super::fields::{Field, Object, quote};
+use super::read::{ANY_SPAN, Bounds, PROBABILITY, client_id};
 use super::{Action, Step, limits};
 use crate::kv::Op;
 use crate::sim::Target;
@@ -17,31 +17,31 @@ use crate::sim::event::MessageKind;
 const NETWORK_FIELDS: [&str; 3] = ["latency_ms", "loss", "duplicate"];
 
 /// Reads a list of steps.
-pub fn steps(found: &Found<'_>, frame: &Frame) -> Vec<Step> {
-    let items = found.list(limits::STEPS).unwrap_or_default();
-    let steps: Vec<Step> = items.iter().filter_map(|found| step(found, frame)).collect();
+pub fn steps(field: &Field<'_>, bounds: &Bounds) -> Vec<Step> {
+    let items = field.list(limits::STEPS).unwrap_or_default();
+    let steps: Vec<Step> = items.iter().filter_map(|field| step(field, bounds)).collect();
     let is_operation = |step: &&Step| matches!(step.command, Command::Request { .. });
     let operations = steps.iter().filter(is_operation).count();
     if operations > limits::OPERATIONS {
-        found.refuse(format!("{operations} client operations, at most {} are allowed", limits::OPERATIONS));
+        field.refuse(format!("{operations} client operations, at most {} are allowed", limits::OPERATIONS));
     }
     steps
 }
 
-fn step(found: &Found<'_>, frame: &Frame) -> Option<Step> {
-    let object = found.object()?;
-    let at = object.required("at_ms").millis((Micros::ZERO, frame.until));
+fn step(field: &Field<'_>, bounds: &Bounds) -> Option<Step> {
+    let object = field.object()?;
+    let at = object.required("at_ms").millis((Micros::ZERO, bounds.until));
     let names = Action::ALL.iter().map(|action| (action.as_str(), *action));
     let action = object.required("do").choice("action", names)?;
-    let reader = StepReader { object, frame };
+    let reader = StepReader { object, bounds };
     let command = reader.command(action);
     reader.object.refuse_others();
     Some(Step { at: at?, command: command? })
 }
 
 /// Reads a node, given by its id or its role.
-pub(crate) fn target(found: &Found<'_>, frame: &Frame) -> Option<Target> {
-    let text = found.text(0..=usize::MAX)?;
+pub(crate) fn target(field: &Field<'_>, bounds: &Bounds) -> Option<Target> {
+    let text = field.text(0..=usize::MAX)?;
     match text {
         "leader" => return Some(Target::Leader),
         "follower" => return Some(Target::Follower),
@@ -49,15 +49,15 @@ pub(crate) fn target(found: &Found<'_>, frame: &Frame) -> Option<Target> {
         _ => {}
     }
     match text.parse::<NodeId>() {
-        Ok(id) if id.0 < frame.nodes => Some(Target::Node(id)),
+        Ok(id) if id.0 < bounds.nodes => Some(Target::Node(id)),
         _ => {
-            let last = NodeId(frame.nodes - 1);
+            let last = NodeId(bounds.nodes - 1);
             let problem = format!(
                 "unknown node {}, one of {} to {last}, leader, follower, candidate",
                 quote(text),
                 NodeId(0)
             );
-            found.wrong(problem)
+            field.wrong(problem)
         }
     }
 }
@@ -74,7 +74,7 @@ pub(crate) fn network_change(object: &Object<'_>) -> NetworkChange {
 /// Reads the fields of a step.
 struct StepReader<'v, 'f> {
     object: Object<'v>,
-    frame: &'f Frame,
+    bounds: &'f Bounds,
 }
 
 impl StepReader<'_, '_> {
@@ -147,17 +147,17 @@ impl StepReader<'_, '_> {
     }
 
     fn node(&self, name: &'static str) -> Option<Target> {
-        target(&self.object.required(name), self.frame)
+        target(&self.object.required(name), self.bounds)
     }
 
     /// Reads an optional node. The outer `None` stands for a mistake, and the inner one for a missing field.
     fn optional_node(&self, name: &'static str) -> Option<Option<Target>> {
-        self.object.optional(name).or(None, |found| target(found, self.frame).map(Some))
+        self.object.optional(name).or(None, |field| target(field, self.bounds).map(Some))
     }
 
     fn link(&self) -> Option<LinkTargets> {
         let (from, to) = (self.node("from"), self.node("to"));
-        let both = self.object.optional("both").or(true, Found::bool);
+        let both = self.object.optional("both").or(true, Field::bool);
         let (from, to) = (from?, to?);
         if from == to {
             self.object.refuse("a link needs two different nodes");
@@ -172,15 +172,15 @@ impl StepReader<'_, '_> {
     }
 
     fn groups(&self) -> Option<Vec<Vec<Target>>> {
-        let nodes = self.frame.nodes as usize;
+        let nodes = self.bounds.nodes as usize;
         let mut seen = Vec::new();
         let mut groups = Vec::new();
-        for found in self.object.required("groups").list(nodes)? {
+        for field in self.object.required("groups").list(nodes)? {
             let mut group = Vec::new();
-            for found in found.list(nodes)? {
-                let node = target(&found, self.frame)?;
+            for field in field.list(nodes)? {
+                let node = target(&field, self.bounds)?;
                 if seen.contains(&node) {
-                    return found.wrong("this node is in a group already");
+                    return field.wrong("this node is in a group already");
                 }
                 seen.push(node);
                 group.push(node);
@@ -202,8 +202,8 @@ impl StepReader<'_, '_> {
 
     /// Reads a list of nodes. A missing field is an empty list.
     fn nodes(&self, name: &'static str) -> Option<Vec<Target>> {
-        let items = self.object.optional(name).or(Vec::new(), |found| found.list(limits::NODES as usize))?;
-        let nodes: Vec<Target> = items.iter().filter_map(|found| target(found, self.frame)).collect();
+        let items = self.object.optional(name).or(Vec::new(), |field| field.list(limits::NODES as usize))?;
+        let nodes: Vec<Target> = items.iter().filter_map(|field| target(field, self.bounds)).collect();
         (nodes.len() == items.len()).then_some(nodes)
     }
 
@@ -219,11 +219,11 @@ impl StepReader<'_, '_> {
 
     fn messages(&self) -> Option<MessageFilter> {
         let kinds = MessageKind::ALL.iter().map(|kind| (kind.as_str(), Some(*kind)));
-        let kind = self.object.optional("kind").or(None, |found| found.choice("kind of message", kinds));
+        let kind = self.object.optional("kind").or(None, |field| field.choice("kind of message", kinds));
         let from = self.optional_node("from");
         let to = self.optional_node("to");
-        let count = self.object.optional("count").or(1, |found| found.whole(1..=limits::COUNT));
-        let id = self.object.optional("id").or(None, |found| found.whole(0..=u64::MAX).map(Some));
+        let count = self.object.optional("count").or(1, |field| field.whole(1..=limits::COUNT));
+        let id = self.object.optional("id").or(None, |field| field.whole(0..=u64::MAX).map(Some));
         Some(MessageFilter { kind: kind?, from: from?, to: to?, count: count? as u32, id: id? })
     }
 
@@ -233,7 +233,7 @@ impl StepReader<'_, '_> {
         let client = client_id(&self.object.required("client"));
         let key = self.object.required("key").text(1..=limits::KEY_BYTES).map(Arc::from);
         let to = self.optional_node("to");
-        let once = self.object.optional("once").or(false, Found::bool);
+        let once = self.object.optional("once").or(false, Field::bool);
         Some(Command::Request {
             client: client?,
             op: op(key)?,

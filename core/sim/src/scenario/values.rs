@@ -3,7 +3,7 @@
 
 use serde_json::Value;
 
-use super::{Mistakes, Scenario, descent, of_value};
+use super::{Mistakes, Scenario, fields, of_value};
 use crate::json;
 
 impl Scenario {
@@ -26,7 +26,7 @@ impl Scenario {
         &self,
         values: impl IntoIterator<Item = (&'v str, &'v str)>,
     ) -> Result<Scenario, Mistakes> {
-        let mut tree = descent::parse(&self.to_json())?;
+        let mut tree = fields::parse(&self.to_json())?;
         for (place, typed) in values {
             if let Some(value) = pointer(&tree, place).and_then(|pointer| tree.pointer_mut(&pointer)) {
                 *value = scalar(typed.trim());

@@ -8,15 +8,15 @@ use mini_raft_protocol::rng::Rng;
 use mini_raft_protocol::time::Micros;
 use mini_raft_protocol::{Index, NodeId};
 
-use super::agenda::AgendaSlot;
 use super::event::{ClientError, Event};
+use super::event_queue::QueueSlot;
+use super::random_streams::{self, StreamPurpose};
 use super::setup::{ClientSetup, Mix};
-use super::streams::{self, StreamPurpose};
 use crate::kv::{ClientId, Op, Outcome};
 
 /// The index of a client in [`World::clients`](super::World::clients).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) struct ClientPlace(pub(super) usize);
+pub(super) struct ClientIndex(pub(super) usize);
 
 /// A client, with the operation that it is running.
 #[derive(Clone, Debug)]
@@ -36,7 +36,7 @@ pub struct Client {
     pub(super) last: Option<Finished>,
     /// When the next operation of its schedule is due. In the past if an operation under way delays it.
     pub(super) next_own_at: Option<Micros>,
-    pub(super) retry: Option<AgendaSlot>,
+    pub(super) retry: Option<QueueSlot>,
 }
 
 /// An operation that has no result yet.
@@ -124,7 +124,7 @@ impl Client {
     /// A client that sends only what [`Command::Request`](super::Command::Request) asks for.
     pub(super) fn by_hand(seed: u64, id: ClientId) -> Client {
         Client {
-            rng: streams::client(seed, StreamPurpose::Client, &id),
+            rng: random_streams::client(seed, StreamPurpose::Client, &id),
             id,
             setup: None,
             requests: 0,
@@ -142,7 +142,7 @@ impl Client {
 
     /// Restarts the client's random numbers from this seed.
     pub(super) fn reseed(&mut self, seed: u64) {
-        self.rng = streams::client(seed, StreamPurpose::Client, &self.id);
+        self.rng = random_streams::client(seed, StreamPurpose::Client, &self.id);
     }
 
     /// The client's name.
@@ -187,7 +187,7 @@ impl Client {
     }
 
     /// Returns the believed leader; without one, a random server.
-    pub(super) fn whom_to_ask(&mut self, nodes: u32) -> NodeId {
+    pub(super) fn target_server(&mut self, nodes: u32) -> NodeId {
         match self.believed_leader {
             Some(leader) => leader,
             None => NodeId(self.rng.below(u64::from(nodes)) as u32),
@@ -195,7 +195,7 @@ impl Client {
     }
 
     /// Returns a random server other than `node`, unless `node` is the only one.
-    pub(super) fn another_than(&mut self, node: NodeId, nodes: u32) -> NodeId {
+    pub(super) fn random_server_except(&mut self, node: NodeId, nodes: u32) -> NodeId {
         let step = 1 + self.rng.below(u64::from(nodes.saturating_sub(1)));
         NodeId((node.0 + step as u32) % nodes)
     }

@@ -46,11 +46,11 @@ impl Serialize for Target {
 /// every mistake with its place.
 ///
 /// A new step also needs a keyword in `core/sim/src/scenario/action.rs`, a reader in `core/sim/src/scenario/read_step.rs`, its
-/// effect in `core/sim/src/sim/obey.rs`, and a row in `docs/formats.md`.
+/// effect in `core/sim/src/sim/execute.rs`, and a row in `docs/formats.md`.
 ///
 /// No compiler error leads to these places:
 /// - `command` in `core/sim/src/scenario/strategies.rs`: random steps for tests
-/// - `core/sim/src/swarm/faults.rs`: whether random runs contain the step, and `mends` in `core/sim/src/swarm/exercise.rs`: whether
+/// - `core/sim/src/swarm/faults.rs`: whether random runs contain the step, and `mends` in `core/sim/src/swarm/coverage.rs`: whether
 ///   it repairs something
 /// - `EVENTS` in `core/sim/src/scenario/event_like.rs`: which of its fields an expectation can name
 /// - `web/src/panels/scenarios/thumbnail.rs` and `kind_of` in `web/src/model/timeline_summary.rs`: whether the picture of a scenario

@@ -8,8 +8,8 @@ use mini_raft_protocol::{
     Entry, EntryId, HardState, Index, Log, NodeId, Persistent, Snapshot, Term, Write, WriteId,
 };
 
+use super::random_streams::{self, StreamPurpose};
 use super::setup::DiskSetup;
-use super::streams::{self, StreamPurpose};
 
 /// A simulated disk: durable state, and writes that are not durable yet.
 #[derive(Clone, Debug)]
@@ -61,16 +61,16 @@ impl Disk {
             sync_done_at: None,
             sync: setup.sync,
             fails: false,
-            rng: streams::node(seed, StreamPurpose::Disk, id, 0),
+            rng: random_streams::node(seed, StreamPurpose::Disk, id, 0),
             keep: setup.keep,
-            survival: streams::node(seed, StreamPurpose::Survival, id, 0),
+            survival: random_streams::node(seed, StreamPurpose::Survival, id, 0),
         }
     }
 
     /// Restarts the disk's random numbers from this seed.
     pub(super) fn reseed(&mut self, seed: u64, id: NodeId) {
-        self.rng = streams::node(seed, StreamPurpose::Disk, id, 0);
-        self.survival = streams::node(seed, StreamPurpose::Survival, id, 0);
+        self.rng = random_streams::node(seed, StreamPurpose::Disk, id, 0);
+        self.survival = random_streams::node(seed, StreamPurpose::Survival, id, 0);
     }
 
     /// The durable term and vote.
@@ -213,7 +213,7 @@ impl Disk {
 
     /// Handles the end of the process before its pending writes were synced: the oldest of them may be on the disk
     /// nevertheless. Returns the votes among those.
-    pub(super) fn keep_some(&mut self) -> Vec<HardState> {
+    pub(super) fn keep_unsynced_prefix(&mut self) -> Vec<HardState> {
         let mut votes = Vec::new();
         let keep = self.keep;
         while !self.pending.is_empty() && self.survival.chance(keep) {
@@ -232,7 +232,7 @@ impl Disk {
     }
 
     /// Replaces the disk by one that a recording reports: the log is durable up to `durable`, and the rest is pending.
-    pub(super) fn is_seen(&mut self, hard_state: HardState, log: Log, durable: Index) {
+    pub(super) fn replay_state(&mut self, hard_state: HardState, log: Log, durable: Index) {
         self.lose_pending();
         let entries: Arc<[Entry]> = log.iter_from(durable.next()).cloned().collect();
         (self.hard_state, self.log) = (hard_state, log);
@@ -246,13 +246,13 @@ impl Disk {
     }
 
     /// Takes over a term and vote that a recording reports as durable.
-    pub(super) fn told_hard_state(&mut self, current_term: Term, voted_for: Option<NodeId>) {
+    pub(super) fn replay_hard_state(&mut self, current_term: Term, voted_for: Option<NodeId>) {
         self.hard_state = HardState { current_term, voted_for, ..self.hard_state };
     }
 
     /// Takes over the end of the durable log from a recording: makes pending writes durable until the log ends with
     /// `last`.
-    pub(super) fn told_synced(&mut self, last: EntryId) {
+    pub(super) fn replay_synced(&mut self, last: EntryId) {
         while self.log.last() != last && !self.pending.is_empty() {
             let UnsyncedWrite { write, .. } = self.pending.remove(0);
             self.take(write);
@@ -260,7 +260,7 @@ impl Disk {
     }
 
     /// Takes over a durable snapshot from a recording, with the log that follows it.
-    pub(super) fn told_snapshot(&mut self, log: Log) {
+    pub(super) fn replay_snapshot(&mut self, log: Log) {
         self.lose_pending();
         self.log = log;
     }

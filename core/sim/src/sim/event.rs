@@ -8,7 +8,7 @@ use mini_raft_protocol::{Body, Entry, EntryId, Fact, HardState, Index, Message, 
 use serde::{Deserialize, Serialize};
 
 use super::command::Command;
-use super::form;
+use super::event_json;
 use crate::kv::{self, ClientId, Op, Outcome};
 
 /// Something that happened in a world.
@@ -34,7 +34,7 @@ pub struct Event {
 /// Traces, the feeds of real nodes and their recordings all have this JSON form: `ev` names the kind, and the other
 /// fields belong to it. Kinds that only a simulation can report are written, but never read.
 ///
-/// A new kind in traces also needs a line in `tests/src/outsider/form.rs`, and a row in `docs/formats.md`.
+/// A new kind in traces also needs a line in `tests/src/reference_checker/event_json.rs`, and a row in `docs/formats.md`.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(tag = "ev", rename_all = "kebab-case")]
 pub enum EventKind {
@@ -52,7 +52,7 @@ pub enum EventKind {
     /// The node appended entries to its log in memory.
     Append {
         /// The entries.
-        #[serde(with = "form::message::entries")]
+        #[serde(with = "event_json::message::entries")]
         entries: Arc<[Entry]>,
     },
     /// The node removed a conflicting suffix from its log in memory.
@@ -64,7 +64,7 @@ pub enum EventKind {
     Sync {
         /// The last entry on disk; if the disk has no entries, the last one that its snapshot covers. The log in memory
         /// may lack this entry already, while the write that removes it is still under way.
-        #[serde(flatten, with = "form::Plain")]
+        #[serde(flatten, with = "event_json::Plain")]
         last: EntryId,
     },
     /// The commit index advanced.
@@ -75,19 +75,19 @@ pub enum EventKind {
     /// The node applied an entry to the state machine.
     Apply {
         /// The entry.
-        #[serde(flatten, with = "form::applied")]
+        #[serde(flatten, with = "event_json::applied")]
         entry: Entry,
         /// The outcome of the entry's command; `None` for an entry without one.
-        #[serde(flatten, with = "form::outcome")]
+        #[serde(flatten, with = "event_json::outcome")]
         outcome: Option<Outcome>,
         /// The digest of the state after the entry: [`KvMachine::digest`](crate::kv::KvMachine::digest).
-        #[serde(with = "form::digits")]
+        #[serde(with = "event_json::digits")]
         digest: u64,
     },
     /// The node took or installed a snapshot.
     Snapshot {
         /// The last entry it covers.
-        #[serde(flatten, with = "form::OfSnapshot")]
+        #[serde(flatten, with = "event_json::OfSnapshot")]
         last_included: EntryId,
         /// Whether the node took the snapshot or received it.
         #[serde(rename = "how")]
@@ -103,7 +103,7 @@ pub enum EventKind {
         /// The receiver.
         to: Endpoint,
         /// The content.
-        #[serde(flatten, with = "form::payload")]
+        #[serde(flatten, with = "event_json::payload")]
         payload: Arc<NetworkPayload>,
     },
     /// A message arrived.
@@ -116,7 +116,7 @@ pub enum EventKind {
         /// The receiver.
         to: Endpoint,
         /// The content.
-        #[serde(flatten, with = "form::payload")]
+        #[serde(flatten, with = "event_json::payload")]
         payload: Arc<NetworkPayload>,
     },
     /// A message was lost, and will not arrive.
@@ -130,7 +130,7 @@ pub enum EventKind {
         /// The receiver.
         to: Endpoint,
         /// The content.
-        #[serde(flatten, with = "form::payload")]
+        #[serde(flatten, with = "event_json::payload")]
         payload: Arc<NetworkPayload>,
         /// The reason.
         why: DropReason,
@@ -152,10 +152,10 @@ pub enum EventKind {
     /// A node's process started.
     Restart {
         /// Term and vote found on disk.
-        #[serde(flatten, with = "form::OnDisk")]
+        #[serde(flatten, with = "event_json::OnDisk")]
         hard_state: HardState,
         /// The last entry found on disk, as in [`EventKind::Sync`].
-        #[serde(flatten, with = "form::Last")]
+        #[serde(flatten, with = "event_json::Last")]
         last: EntryId,
         /// The last index that the snapshot found on disk covers; 0 if there is none.
         snapshot_index: Index,
@@ -193,10 +193,10 @@ pub enum EventKind {
         #[serde(flatten)]
         op: Op,
         /// The result, or why there is none.
-        #[serde(flatten, serialize_with = "form::ended")]
+        #[serde(flatten, serialize_with = "event_json::ended")]
         result: Result<Outcome, ClientError>,
         /// The node that answered, and the log index of the state from which it answered; `None` without an answer.
-        #[serde(flatten, serialize_with = "form::served_by")]
+        #[serde(flatten, serialize_with = "event_json::served_by")]
         served_by: Option<(NodeId, Index)>,
     },
     /// A step of the scenario could not be carried out, or a server refused it later.
@@ -346,7 +346,7 @@ impl DropReason {
     }
 }
 
-words! {
+named_enum! {
 /// The kind of a message, as the trace names it.
 pub enum MessageKind {
     RequestVote = "request-vote",

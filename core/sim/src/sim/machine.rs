@@ -8,11 +8,11 @@ use mini_raft_protocol::{
     Switchable, Term,
 };
 
-use super::agenda::AgendaSlot;
 use super::clock::Clock;
 use super::disk::{Disk, Synced};
+use super::event_queue::QueueSlot;
+use super::random_streams::{self, StreamPurpose};
 use super::setup::{NodeSetup, Setup};
-use super::streams::{self, StreamPurpose};
 use crate::kv::{self, ClientId, Op};
 
 /// Whether a server's process is running.
@@ -53,9 +53,9 @@ pub struct Machine {
     /// How many times a process has started on this server.
     pub(super) boots: u64,
     /// The node's deadline on the agenda.
-    pub(super) timer: Option<AgendaSlot>,
+    pub(super) timer: Option<QueueSlot>,
     /// The end of the sync under way on the agenda.
-    pub(super) sync: Option<AgendaSlot>,
+    pub(super) sync: Option<QueueSlot>,
 }
 
 /// A server's process: everything that a crash loses.
@@ -252,7 +252,7 @@ impl Machine {
     /// [`DiskSetup::keep`](super::DiskSetup::keep) lets survive.
     pub(super) fn end(&mut self) -> Option<EndedProcess> {
         let process = self.process.take()?;
-        let survivors = self.disk.keep_some();
+        let survivors = self.disk.keep_unsynced_prefix();
         let lost = self.disk.first_unsynced();
         self.disk.lose_pending();
         let (term, waiting) = (process.node.current_term(), process.waiting.unwrap_or_default());
@@ -273,7 +273,7 @@ impl Process {
     }
 
     /// Returns an id that no earlier proposal or read of this process has.
-    pub(super) fn next_ask(&mut self) -> u64 {
+    pub(super) fn next_request_id(&mut self) -> u64 {
         self.next_ask += 1;
         self.next_ask
     }
@@ -281,7 +281,7 @@ impl Process {
 
 /// The seed of a node's election timeouts. Each start of the node has another one.
 fn election_seed(seed: u64, id: NodeId, boot: u64) -> u64 {
-    streams::node(seed, StreamPurpose::Election, id, boot).next_u64()
+    random_streams::node(seed, StreamPurpose::Election, id, boot).next_u64()
 }
 
 /// Restores the state machine from a snapshot that a server of this world has taken.

@@ -5,8 +5,8 @@ use std::sync::Arc;
 use mini_raft_protocol::time::Micros;
 use mini_raft_protocol::{Input, NodeId};
 
-use super::agenda::AgendaItem;
 use super::event::{DropReason, Endpoint, Event, EventKind, MessageKind, NetworkPayload};
+use super::event_queue::Scheduled;
 use super::machine::{RequestInProgress, Status, WaitingInput};
 use super::network::Flight;
 use super::world::{EventOrigin, World};
@@ -31,7 +31,7 @@ pub(super) struct Pattern {
 
 /// A command's effect on messages that are still to be sent.
 #[derive(Clone, Debug)]
-pub(super) struct Order {
+pub(super) struct MessageRule {
     handling: Handling,
     pattern: Pattern,
     left: u32,
@@ -66,9 +66,9 @@ impl World {
         };
         let message = self.launch(flight, origin, events);
         if way.is_doubled {
-            self.double(message, origin, events);
+            self.duplicate(message, origin, events);
         }
-        let Some(handling) = self.next_order(message) else {
+        let Some(handling) = self.next_rule(message) else {
             return;
         };
         match handling {
@@ -81,7 +81,7 @@ impl World {
                 }
             }
             Handling::Hold => self.hold(message),
-            Handling::Duplicate => self.double(message, origin, events),
+            Handling::Duplicate => self.duplicate(message, origin, events),
             Handling::Delay(by) => self.delay(message, by),
             Handling::Release => {}
         }
@@ -115,7 +115,7 @@ impl World {
         let Some(flight) = self.flights.remove(&message) else {
             return;
         };
-        self.network.put_down(&flight);
+        self.network.remove_load(&flight);
         let Flight { from, to, payload, sent_by, .. } = flight;
         let origin = match to {
             Endpoint::Node(id) => self.on(id, Some(sent_by)),
@@ -138,7 +138,7 @@ impl World {
                 Endpoint::Node(from),
                 Endpoint::Client(client),
             ) => {
-                self.client_hears(client, *from, *request, answer, delivered, events);
+                self.handle_client_reply(client, *from, *request, answer, delivered, events);
             }
             _ => unreachable!("a message for the wrong kind of receiver"),
         }
@@ -155,9 +155,9 @@ impl World {
         let Some(flight) = self.flights.remove(&message) else {
             return;
         };
-        self.network.put_down(&flight);
+        self.network.remove_load(&flight);
         if let Some(slot) = flight.slot {
-            self.agenda.remove(slot);
+            self.queue.remove(slot);
         }
         let origin = EventOrigin { cause, ..EventOrigin::default() };
         let kind =
@@ -197,7 +197,7 @@ impl World {
             }
             self.orders.retain(|order| order.left > 0);
         } else if left > 0 {
-            self.orders.push(Order { handling, pattern, left });
+            self.orders.push(MessageRule { handling, pattern, left });
         }
     }
 
@@ -216,7 +216,7 @@ impl World {
             Handling::Delay(by) => self.delay(message, by),
             Handling::Duplicate => {
                 let origin = EventOrigin { cause: Some(cause), ..EventOrigin::default() };
-                self.double(message, origin, events);
+                self.duplicate(message, origin, events);
             }
         }
     }
@@ -233,7 +233,7 @@ impl World {
         };
         let sent_by = self.emit(origin, kind, events);
         let flight = Flight { id, sent_by, ..flight };
-        let fits = self.network.take_up(&flight);
+        let fits = self.network.add_load(&flight);
         self.flights.insert(id, flight);
         if fits {
             self.schedule(id);
@@ -249,11 +249,11 @@ impl World {
             return;
         };
         if let Some(slot) = flight.slot.take() {
-            self.agenda.remove(slot);
+            self.queue.remove(slot);
         }
         if !flight.held() && !flight.waiting {
             let at = flight.ends_at().max(self.now);
-            flight.slot = Some(self.agenda.add(at, AgendaItem::Flight(message)));
+            flight.slot = Some(self.queue.add(at, Scheduled::Flight(message)));
         }
     }
 
@@ -282,7 +282,7 @@ impl World {
     }
 
     /// Sends a copy of a message.
-    fn double(&mut self, message: u64, origin: EventOrigin, events: &mut Vec<Event>) {
+    fn duplicate(&mut self, message: u64, origin: EventOrigin, events: &mut Vec<Event>) {
         let Some(flight) = self.flights.get(&message) else {
             return;
         };
@@ -299,7 +299,7 @@ impl World {
             // A server may refuse one of two equal requests and accept the other. Of two equal refusals, the client may
             // receive the second after the same server has accepted another attempt.
             let client = client.clone();
-            self.doubt(&client, *request);
+            self.mark_outcome_unknown(&client, *request);
         }
         let origin = EventOrigin { cause: origin.cause.or(Some(copy.sent_by)), ..origin };
         self.launch(copy, origin, events);
@@ -316,7 +316,7 @@ impl World {
     }
 
     /// Takes what the oldest matching order does to this message.
-    fn next_order(&mut self, message: u64) -> Option<Handling> {
+    fn next_rule(&mut self, message: u64) -> Option<Handling> {
         let flight = self.flights.get(&message)?;
         let place = self.orders.iter().position(|order| order.pattern.matches(flight))?;
         let order = &mut self.orders[place];

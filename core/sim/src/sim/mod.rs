@@ -14,15 +14,15 @@ pub mod record;
 pub mod setup;
 pub mod world;
 
-mod agenda;
+mod client_retry;
 mod clock;
-mod drive;
-pub(crate) mod form;
+mod driver;
+pub(crate) mod event_json;
+mod event_queue;
+mod execute;
 mod messages;
-mod obey;
-mod patience;
-mod streams;
-mod undergo;
+mod playback;
+mod random_streams;
 
 pub use client::{Client, Finished, Operation};
 pub use command::{Command, Target};

@@ -8,11 +8,11 @@ use mini_raft_protocol::NodeId;
 use mini_raft_protocol::rng::Rng;
 use mini_raft_protocol::time::Micros;
 
-use super::agenda::AgendaSlot;
 use super::command::NetworkChange;
 use super::event::{DropReason, Endpoint, NetworkPayload};
+use super::event_queue::QueueSlot;
+use super::random_streams::{self, StreamPurpose};
 use super::setup::NetworkSetup;
-use super::streams::{self, StreamPurpose};
 use crate::kv::ClientId;
 
 /// Maximum number of messages on a link, including those that wait for a paused receiver. The same limit holds for all
@@ -63,7 +63,7 @@ pub struct Flight {
     /// The latency of a copy of the message, if there is one.
     pub(super) copy_latency: Micros,
     /// The arrival or loss on the agenda.
-    pub(super) slot: Option<AgendaSlot>,
+    pub(super) slot: Option<QueueSlot>,
 }
 
 impl Flight {
@@ -159,7 +159,7 @@ struct Streams {
 
 /// What happens to a message that is sent now.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) struct Way {
+pub(super) struct Delivery {
     /// The time from sender to receiver.
     pub(super) latency: Micros,
     /// If the message is lost: how long after it was sent, and why.
@@ -190,7 +190,9 @@ impl Network {
                 let lane = if from < before && to < before { known.next() } else { None };
                 self.links.push(lane.unwrap_or_else(|| Lane {
                     link,
-                    streams: Streams::new(|purpose| streams::link(seed, purpose, NodeId(from), NodeId(to))),
+                    streams: Streams::new(|purpose| {
+                        random_streams::link(seed, purpose, NodeId(from), NodeId(to))
+                    }),
                     load: NetworkLoad::default(),
                 }));
             }
@@ -204,10 +206,10 @@ impl Network {
         let nodes = self.nodes;
         for (place, lane) in self.links.iter_mut().enumerate() {
             let (from, to) = (NodeId(place as u32 / nodes), NodeId(place as u32 % nodes));
-            lane.streams = Streams::new(|purpose| streams::link(seed, purpose, from, to));
+            lane.streams = Streams::new(|purpose| random_streams::link(seed, purpose, from, to));
         }
         for (client, connection) in &mut self.clients {
-            connection.streams = Streams::new(|purpose| streams::client(seed, purpose, client));
+            connection.streams = Streams::new(|purpose| random_streams::client(seed, purpose, client));
         }
     }
 
@@ -268,7 +270,7 @@ impl Network {
     ///
     /// Each stream is drawn from once for every message, whatever the probabilities are, so that a change of one
     /// probability shifts no other draw.
-    pub(super) fn draw(&mut self, from: &Endpoint, to: &Endpoint) -> Way {
+    pub(super) fn draw(&mut self, from: &Endpoint, to: &Endpoint) -> Delivery {
         match (from, to) {
             (Endpoint::Node(from), Endpoint::Node(to)) => {
                 let place = self.place(*from, *to).expect("a message between servers that exist");
@@ -289,13 +291,13 @@ impl Network {
     }
 
     /// Counts a new message on its link. Returns whether there is room for it.
-    pub(super) fn take_up(&mut self, flight: &Flight) -> bool {
-        self.load(&flight.from, &flight.to).take_up(flight.bytes)
+    pub(super) fn add_load(&mut self, flight: &Flight) -> bool {
+        self.load(&flight.from, &flight.to).add_load(flight.bytes)
     }
 
     /// Removes a message from the load of its link, also if there was no room for it.
-    pub(super) fn put_down(&mut self, flight: &Flight) {
-        self.load(&flight.from, &flight.to).put_down(flight.bytes);
+    pub(super) fn remove_load(&mut self, flight: &Flight) {
+        self.load(&flight.from, &flight.to).remove_load(flight.bytes);
     }
 
     fn load(&mut self, from: &Endpoint, to: &Endpoint) -> &mut NetworkLoad {
@@ -313,7 +315,7 @@ impl Network {
     fn connection(&mut self, client: &ClientId) -> &mut ClientConnections {
         let seed = self.seed;
         self.clients.entry(client.clone()).or_insert_with(|| ClientConnections {
-            streams: Streams::new(|purpose| streams::client(seed, purpose, client)),
+            streams: Streams::new(|purpose| random_streams::client(seed, purpose, client)),
             load: NetworkLoad::default(),
         })
     }
@@ -324,14 +326,14 @@ impl Network {
 }
 
 impl NetworkLoad {
-    pub(super) fn take_up(&mut self, bytes: u64) -> bool {
+    pub(super) fn add_load(&mut self, bytes: u64) -> bool {
         let is_first = self.messages == 0;
         self.messages += 1;
         self.bytes += bytes;
         is_first || (self.messages <= LINK_MESSAGES_MAX && self.bytes <= LINK_BYTES_MAX)
     }
 
-    pub(super) fn put_down(&mut self, bytes: u64) {
+    pub(super) fn remove_load(&mut self, bytes: u64) {
         self.messages -= 1;
         self.bytes -= bytes;
     }
@@ -346,14 +348,14 @@ impl Streams {
         }
     }
 
-    fn draw(&mut self, link: &Link) -> Way {
+    fn draw(&mut self, link: &Link) -> Delivery {
         // At least a microsecond, so that simulated time always advances.
         let latency = self.latency.span(link.latency.0, link.latency.1).max(Micros(1));
         let is_lost = self.loss.chance(link.loss);
         let lost_part = Micros(latency.0.saturating_mul(self.loss.between(300, 700)) / 1_000);
         let is_doubled = self.duplication.chance(link.duplicate);
         let copy = self.duplication.span(link.latency.0, link.latency.1).max(Micros(1));
-        Way {
+        Delivery {
             latency,
             lost_after: if link.cut {
                 // Half-way, so that a viewer sees where the message ends.

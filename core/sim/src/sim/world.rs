@@ -7,16 +7,16 @@ use mini_raft_protocol::rng::Rng;
 use mini_raft_protocol::time::Micros;
 use mini_raft_protocol::{EntryId, Node, NodeId, Output, RoleName, Switchable, Term};
 
-use super::agenda::{Agenda, AgendaItem};
-use super::client::{Client, ClientPlace};
+use super::client::{Client, ClientIndex};
 use super::command::Command;
 use super::event::{Event, EventKind};
+use super::event_queue::{EventQueue, Scheduled};
 use super::machine::{Machine, Status};
-use super::messages::Order;
+use super::messages::MessageRule;
 use super::network::{Flight, Network};
+use super::playback::Playback;
+use super::random_streams::{self, StreamPurpose};
 use super::setup::Setup;
-use super::streams::{self, StreamPurpose};
-use super::undergo::Playback;
 
 /// A deterministic world: the same setup, with the same commands at the same moments, produces the same events.
 ///
@@ -25,13 +25,13 @@ use super::undergo::Playback;
 pub struct World {
     pub(super) setup: Arc<Setup>,
     pub(super) now: Micros,
-    pub(super) agenda: Agenda,
+    pub(super) queue: EventQueue,
     pub(super) machines: Vec<Machine>,
     pub(super) network: Network,
     pub(super) flights: SharedMap<u64, Flight>,
     pub(super) next_message: u64,
     /// What commands will do to messages that are not sent yet.
-    pub(super) orders: Vec<Order>,
+    pub(super) orders: Vec<MessageRule>,
     pub(super) clients: Vec<Client>,
     /// The seed of all random numbers: that of the setup, or of the last [`Command::Chance`].
     pub(super) seed: u64,
@@ -60,7 +60,7 @@ impl World {
         let ids = (0..setup.nodes).map(NodeId);
         let mut world = World {
             now: Micros::ZERO,
-            agenda: Agenda::default(),
+            queue: EventQueue::default(),
             machines: ids.map(|id| Machine::new(setup, id)).collect(),
             network: Network::new(setup.seed, setup.nodes, &setup.network),
             flights: SharedMap::default(),
@@ -68,7 +68,7 @@ impl World {
             orders: Vec::new(),
             clients: Vec::new(),
             seed: setup.seed,
-            timers: streams::world(setup.seed, StreamPurpose::Timers),
+            timers: random_streams::world(setup.seed, StreamPurpose::Timers),
             next_event: 0,
             committed: EntryId::ZERO,
             playback: None,
@@ -98,7 +98,7 @@ impl World {
     pub fn next_at(&self) -> Option<Micros> {
         match &self.playback {
             Some(playback) => playback.next_at(),
-            None => self.agenda.next_at(),
+            None => self.queue.next_at(),
         }
     }
 
@@ -108,17 +108,17 @@ impl World {
         if self.playback.is_some() {
             return self.play_back(events);
         }
-        let Some((at, item)) = self.agenda.pop() else {
+        let Some((at, item)) = self.queue.pop() else {
             return false;
         };
         assert!(at >= self.now, "the agenda holds something from the past");
         self.now = at;
         match item {
-            AgendaItem::Timer(id) => self.timer_is_due(id, events),
-            AgendaItem::Sync(id) => self.sync_is_done(id, events),
-            AgendaItem::Flight(message) => self.flight_ends(message, events),
-            AgendaItem::NextOperation(client) => self.next_operation(client, events),
-            AgendaItem::Retry(client) => self.retry(client, events),
+            Scheduled::Timer(id) => self.timer_is_due(id, events),
+            Scheduled::Sync(id) => self.sync_is_done(id, events),
+            Scheduled::Flight(message) => self.flight_ends(message, events),
+            Scheduled::NextOperation(client) => self.next_operation(client, events),
+            Scheduled::Retry(client) => self.retry(client, events),
         }
         true
     }
@@ -139,7 +139,7 @@ impl World {
         if self.playback.is_some() {
             return Err("this run replays a recording, so nothing can be changed in it".to_owned());
         }
-        self.obey(command, events)
+        self.execute(command, events)
     }
 
     /// Shares memory between the equal parts of the servers' logs. This saves memory if a clone of the world is kept
@@ -267,16 +267,16 @@ impl World {
     /// Restarts all random numbers from this seed.
     pub(super) fn reseed(&mut self, seed: u64) {
         self.seed = seed;
-        self.timers = streams::world(seed, StreamPurpose::Timers);
+        self.timers = random_streams::world(seed, StreamPurpose::Timers);
         self.network.reseed(seed);
         self.machines.iter_mut().for_each(|machine| machine.reseed(seed));
         self.clients.iter_mut().for_each(|client| client.reseed(seed));
     }
 
-    pub(super) fn add_client(&mut self, client: Client) -> ClientPlace {
-        let place = ClientPlace(self.clients.len());
+    pub(super) fn add_client(&mut self, client: Client) -> ClientIndex {
+        let place = ClientIndex(self.clients.len());
         if let Some(at) = client.next_own_at {
-            self.agenda.add(at, AgendaItem::NextOperation(place));
+            self.queue.add(at, Scheduled::NextOperation(place));
         }
         self.clients.push(client);
         place

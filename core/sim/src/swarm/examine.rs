@@ -5,7 +5,7 @@ use std::panic::{AssertUnwindSafe, catch_unwind};
 
 use mini_raft_protocol::time::Micros;
 
-use super::exercise::Exercise;
+use super::coverage::Exercise;
 use crate::run::Run;
 use crate::scenario::{Check, LeaderIs, Scenario};
 use crate::sim::{Event, EventKind};
@@ -69,10 +69,10 @@ impl fmt::Display for Finding {
 }
 
 /// Runs a scenario until something is wrong: a property is violated whose violation the scenario does not expect, or an
-/// expectation is not met. Counts in `exercise` what happened in the run.
+/// expectation is not met. Counts in `coverage` what happened in the run.
 pub fn examine(scenario: &Scenario, exercise: &mut Exercise) -> Option<Finding> {
     let mut begun = None;
-    let found = outlive(|| {
+    let found = catch_panic(|| {
         let mut events = Vec::new();
         let run = begun.insert(Run::new(scenario.setup.clone(), scenario.moments(), &mut events));
         let checks = scenario.expect.iter().flat_map(|expect| &expect.checks);
@@ -87,7 +87,7 @@ pub fn examine(scenario: &Scenario, exercise: &mut Exercise) -> Option<Finding> 
 }
 
 /// Runs `work`, and returns the message if it panics.
-fn outlive<T>(work: impl FnOnce() -> T) -> Result<T, String> {
+fn catch_panic<T>(work: impl FnOnce() -> T) -> Result<T, String> {
     catch_unwind(AssertUnwindSafe(work)).map_err(|panic| {
         let text = panic.downcast_ref::<String>().map(String::as_str);
         text.or_else(|| panic.downcast_ref::<&str>().copied()).unwrap_or("an assertion failed").to_owned()
@@ -163,8 +163,8 @@ mod tests {
     /// A failed assertion is a finding, and does not end the search.
     #[test]
     fn what_an_assertion_said_is_kept() {
-        assert_eq!(outlive(|| 7), Ok(7));
-        assert_eq!(outlive(|| panic!("seed {}", 7)), Err::<(), _>("seed 7".to_owned()));
+        assert_eq!(catch_panic(|| 7), Ok(7));
+        assert_eq!(catch_panic(|| panic!("seed {}", 7)), Err::<(), _>("seed 7".to_owned()));
     }
 
     /// The run is judged as `mini-raft sim` judges it.

@@ -7,8 +7,8 @@ use mini_raft_protocol::NodeId;
 use mini_raft_protocol::time::Micros;
 
 use super::RECOVERY;
+use super::coverage::Exercise;
 use super::examine::{Finding, Wrong, examine};
-use super::exercise::Exercise;
 use crate::scenario::{Scenario, Step};
 use crate::sim::{ByteLimits, Command, DiskSetup, Mix, NetworkSetup, NodeSetup, Setup, Target};
 
@@ -39,8 +39,8 @@ pub fn minimize(scenario: &Scenario, finding: &Finding, runs_max: u64) -> Minimi
         let before = search.best.scenario.clone();
         search.leave_out_steps();
         search.leave_out_clients();
-        search.make_world_plain();
-        search.make_steps_plain();
+        search.simplify_world();
+        search.simplify_steps();
         if search.best.scenario == before || search.best.runs >= runs_max {
             return search.best;
         }
@@ -129,7 +129,7 @@ impl Minimizer {
         }
     }
 
-    fn make_world_plain(&mut self) {
+    fn simplify_world(&mut self) {
         for nodes in 1..self.best.scenario.setup.nodes {
             if self.try_change(|scenario| leave_out_nodes(scenario, nodes)) {
                 break;
@@ -159,7 +159,7 @@ impl Minimizer {
         }
     }
 
-    fn make_steps_plain(&mut self) {
+    fn simplify_steps(&mut self) {
         // Round the times, for the reader.
         for grain in [100_000, 10_000, 1_000] {
             let round = |at: Micros| Micros(at.0 / grain * grain);
@@ -179,7 +179,7 @@ impl Minimizer {
         for place in 0..self.free_steps() {
             self.try_change(|scenario| {
                 if let Some(step) = scenario.steps.get_mut(place) {
-                    make_plain(&mut step.command);
+                    simplify(&mut step.command);
                 }
             });
         }
@@ -192,7 +192,7 @@ fn ends_it(wrong: Wrong) -> bool {
 }
 
 /// Simplifies a command: it affects only one matching message, or cuts a link in only one direction.
-fn make_plain(command: &mut Command) {
+fn simplify(command: &mut Command) {
     match command {
         Command::Drop(filter) | Command::Hold(filter) | Command::Duplicate(filter) => filter.count = 1,
         Command::Cut { both, .. } => *both = false,

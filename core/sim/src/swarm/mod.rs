@@ -12,16 +12,16 @@
 //! seed.
 //! [`unmask`] leaves out a rule of Raft, to show that the search finds the bug that results.
 
+mod coverage;
 mod examine;
-mod exercise;
 mod faults;
 mod minimize;
 mod mutant;
 mod theme;
 mod world;
 
+pub use coverage::Exercise;
 pub use examine::{Finding, Wrong, examine};
-pub use exercise::Exercise;
 pub use minimize::{Minimized, minimize};
 pub use mutant::{draw_without, unmask};
 
@@ -76,7 +76,7 @@ pub fn draw(seed: u64) -> Scenario {
     for (number, after) in (1..).zip(PROBES_AFTER) {
         moments.extend(probe(&setup, number).into_iter().map(|command| (healed_at + after, command)));
     }
-    let heir = heir(&setup, &plan, &moments, &mut rng);
+    let heir = transfer_target(&setup, &plan, &moments, &mut rng);
     if let Some(heir) = heir {
         let to = Target::Node(heir);
         moments.extend(HANDOVERS_AFTER.map(|after| (healed_at + after, Command::Transfer { to })));
@@ -125,7 +125,12 @@ fn probe(setup: &Setup, number: u32) -> Vec<Command> {
 
 /// Draws a server to which a transfer of leadership must succeed: a voter that keeps its disk and catches up in time.
 /// `None` if there is none, or if a command may still drop or hold its `TimeoutNow` message.
-fn heir(setup: &Setup, plan: &FaultPlan, moments: &[(Micros, Command)], rng: &mut Rng) -> Option<NodeId> {
+fn transfer_target(
+    setup: &Setup,
+    plan: &FaultPlan,
+    moments: &[(Micros, Command)],
+    rng: &mut Rng,
+) -> Option<NodeId> {
     let heir = NodeId(rng.below(u64::from(setup.nodes)) as u32);
     let waits_for_it = |(_, command): &(Micros, Command)| match command {
         Command::Drop(filter) | Command::Hold(filter) => filter.kind == Some(MessageKind::TimeoutNow),

@@ -2,8 +2,8 @@
 
 use mini_raft_protocol::{Breaks, Rule};
 
+use super::coverage::Exercise;
 use super::examine::{Finding, Wrong, examine};
-use super::exercise::Exercise;
 use crate::scenario::Scenario;
 
 /// Draws the scenario of this seed, and leaves out a rule. The rest of the scenario does not depend on the rule.

@@ -334,7 +334,7 @@ impl Branches {
     fn begin(&mut self, next: Timeline, origin: Origin) {
         let branch = Branch { id: BranchId(self.next_id), name: None, origin };
         self.next_id += 1;
-        self.put_aside(next, branch);
+        self.switch_to(next, branch);
         if self.aside.len() >= BRANCHES_MAX {
             let unnamed = self.aside.iter().position(|(branch, _)| branch.name.is_none());
             self.aside.remove(unnamed.unwrap_or(0));
@@ -346,14 +346,14 @@ impl Branches {
     fn exchange(&mut self, id: BranchId, drops: bool) -> bool {
         let Some(place) = self.aside.iter().position(|(branch, _)| branch.id == id) else { return false };
         let (branch, timeline) = self.aside.remove(place);
-        self.put_aside(timeline, branch);
+        self.switch_to(timeline, branch);
         if drops {
             self.aside.pop();
         }
         true
     }
 
-    fn put_aside(&mut self, next: Timeline, branch: Branch) {
+    fn switch_to(&mut self, next: Timeline, branch: Branch) {
         self.is_makeshift = false;
         let mut left = std::mem::replace(&mut self.present, next);
         left.rest();

@@ -8,7 +8,7 @@ use serde::Serialize;
 use super::parts::CommandForm;
 use crate::json;
 use crate::kv;
-use crate::sim::form::message;
+use crate::sim::event_json::message;
 use crate::sim::{Event, EventKind, NetworkPayload};
 
 /// The facts that have lines in a trace. All other facts are left out.

@@ -9,14 +9,14 @@ pub use super::line::add_event;
 use super::line::behind;
 use crate::json;
 pub use crate::json::CommandForm;
-use crate::sim::form::message::{self, BodyForm};
+use crate::sim::event_json::message::{self, BodyForm};
 use mini_raft_protocol::{Configuration, Entry, Message};
 
 /// Adds a message to a JSON object that already has fields: `kind`, `msg_term` and the message's own fields.
 pub fn add_message(out: &mut String, told: &Message, command: CommandForm) {
     #[derive(Serialize)]
-    struct Said<'a>(#[serde(with = "BodyForm")] &'a mini_raft_protocol::Body);
-    let text = json::told(&Said(&told.body), command);
+    struct BodyJson<'a>(#[serde(with = "BodyForm")] &'a mini_raft_protocol::Body);
+    let text = json::told(&BodyJson(&told.body), command);
     let (kind, rest) = behind(&text, r#""kind":""#);
     add_fields(out, &format!("{kind},\"msg_term\":{}{rest}", told.term));
 }

@@ -1,4 +1,4 @@
-//! Measures the simulator: `make bench-sim`.
+//! Measures the simulator: `make cluster-sim`.
 //!
 //! ```text
 //! simulator            all of it, as text

@@ -12,13 +12,13 @@ use crate::kv::{self, ClientId, Op, Outcome};
 use crate::text::Quoted;
 
 /// The maximum number of operations under way on one key, including those that were never answered.
-const UNDER_WAY_MAX: usize = u64::BITS as usize;
+const PENDING_MAX: usize = u64::BITS as usize;
 
 /// The maximum number of possibilities to search when an operation ends.
-const POSSIBILITIES_MAX: usize = 1_000;
+const LINEARIZATIONS_MAX: usize = 1_000;
 
 /// The number of changes that the evidence names.
-const TOLD: usize = 3;
+const EVIDENCE_MAX: usize = 3;
 
 /// The result of the search after an event.
 #[derive(Debug, PartialEq, Eq)]
@@ -43,10 +43,10 @@ pub(super) struct KeyOperation {
 #[derive(Clone, Debug)]
 pub(super) struct KeyHistory {
     /// The operations under way. Each keeps its position.
-    under_way: Vec<Option<UnderWay>>,
+    under_way: Vec<Option<PendingOperation>>,
     /// All possible states of the key. It is empty if the state is unknown: after an outcome that nothing explains, and
     /// after the search was given up.
-    possible: Vec<Possibility>,
+    possible: Vec<Linearization>,
     /// The number of operations that have ended.
     ended: u64,
     /// Set once too many operations are under way to follow them all. The key is then not judged any more.
@@ -54,7 +54,7 @@ pub(super) struct KeyHistory {
 }
 
 #[derive(Clone, Debug)]
-struct UnderWay {
+struct PendingOperation {
     operation: Arc<KeyOperation>,
     /// The number of operations that had ended before this one began.
     began_after: u64,
@@ -64,7 +64,7 @@ struct UnderWay {
 
 /// A possible state of the key: some order of operations explains all outcomes so far and leads to it.
 #[derive(Clone, Debug)]
-struct Possibility {
+struct Linearization {
     /// The value of the key.
     value: Option<Arc<str>>,
     /// The changes under way that have taken effect, as a bit for each position.
@@ -73,7 +73,7 @@ struct Possibility {
     /// means that it may have failed.
     seen: Vec<(usize, Option<Arc<str>>)>,
     /// The last changes of the order, the newest last.
-    last: [Option<Arc<KeyOperation>>; TOLD],
+    last: [Option<Arc<KeyOperation>>; EVIDENCE_MAX],
 }
 
 /// How an operation ended, which an order must explain.
@@ -89,14 +89,14 @@ enum OperationEnd<'a> {
 
 impl Default for KeyHistory {
     fn default() -> KeyHistory {
-        KeyHistory { under_way: Vec::new(), possible: vec![Possibility::of(None)], ended: 0, blind: false }
+        KeyHistory { under_way: Vec::new(), possible: vec![Linearization::of(None)], ended: 0, blind: false }
     }
 }
 
 impl KeyHistory {
     pub(super) fn begins(&mut self, operation: KeyOperation) -> Judgement {
         let place = self.under_way.iter().position(Option::is_none).unwrap_or(self.under_way.len());
-        if self.blind || place == UNDER_WAY_MAX {
+        if self.blind || place == PENDING_MAX {
             self.possible.clear();
             return if std::mem::replace(&mut self.blind, true) {
                 Judgement::Explained
@@ -111,7 +111,8 @@ impl KeyHistory {
             possibility.look(place, &operation.op);
         }
         let operation = Arc::new(operation);
-        self.under_way[place] = Some(UnderWay { operation, began_after: self.ended, never_answered: false });
+        self.under_way[place] =
+            Some(PendingOperation { operation, began_after: self.ended, never_answered: false });
         Judgement::Explained
     }
 
@@ -122,7 +123,9 @@ impl KeyHistory {
             possibility.seen.retain(|(of, _)| *of != place);
         }
         match &mut self.under_way[place] {
-            Some(UnderWay { operation, never_answered, .. }) if !matches!(operation.op, Op::Get { .. }) => {
+            Some(PendingOperation { operation, never_answered, .. })
+                if !matches!(operation.op, Op::Get { .. }) =>
+            {
                 *never_answered = true;
                 self.forget_dominated();
                 true
@@ -160,14 +163,14 @@ impl KeyHistory {
         let ended = self.ended;
         self.ended += 1;
         if self.possible.is_empty() {
-            if let Some(UnderWay { began_after, .. }) = self.under_way[place].take()
+            if let Some(PendingOperation { began_after, .. }) = self.under_way[place].take()
                 && let OperationEnd::Answered(Outcome::Value(value)) = end
                 && began_after == ended
                 && !self.blind
                 && self.under_way.iter().flatten().all(|it| it.never_answered)
             {
                 // Nothing else happened during this read, so the value of the key is known again.
-                self.possible = vec![Possibility::of(value.clone())];
+                self.possible = vec![Linearization::of(value.clone())];
             }
             return Judgement::Explained;
         }
@@ -205,7 +208,7 @@ impl KeyHistory {
                     }
                 }
             }
-            if to_try.len() > POSSIBILITIES_MAX {
+            if to_try.len() > LINEARIZATIONS_MAX {
                 return Judgement::Undecided;
             }
         }
@@ -219,10 +222,10 @@ impl KeyHistory {
     /// explained by other operations that took effect first.
     fn explains(
         &self,
-        before: &Possibility,
+        before: &Linearization,
         place: usize,
         end: OperationEnd<'_>,
-    ) -> (Option<Possibility>, bool) {
+    ) -> (Option<Linearization>, bool) {
         let is_done = before.done & 1 << place != 0;
         let saw =
             |value: &Option<Arc<str>>| before.seen.iter().any(|(of, seen)| *of == place && seen == value);
@@ -241,8 +244,8 @@ impl KeyHistory {
     }
 
     /// Returns the state after the change at this position takes effect; `None` if it already has or cannot.
-    fn change(&self, before: &Possibility, place: usize) -> Option<Possibility> {
-        let UnderWay { operation, .. } = self.under_way[place].as_ref()?;
+    fn change(&self, before: &Linearization, place: usize) -> Option<Linearization> {
+        let PendingOperation { operation, .. } = self.under_way[place].as_ref()?;
         if before.done & 1 << place != 0 || self.is_too_late(before, operation) {
             return None;
         }
@@ -259,12 +262,12 @@ impl KeyHistory {
             // An append that would make the value too long does not take effect.
             Op::Append { value, .. } => Some(kv::appended(before.value.as_ref(), value)?),
         };
-        let mut after = Possibility { value, ..before.clone() };
+        let mut after = Linearization { value, ..before.clone() };
         after.done |= 1 << place;
         after.last.rotate_left(1);
-        after.last[TOLD - 1] = Some(operation.clone());
+        after.last[EVIDENCE_MAX - 1] = Some(operation.clone());
         for (other, under_way) in self.under_way.iter().enumerate() {
-            if let Some(UnderWay { operation, never_answered: false, .. }) = under_way {
+            if let Some(PendingOperation { operation, never_answered: false, .. }) = under_way {
                 after.look(other, &operation.op);
             }
         }
@@ -272,7 +275,7 @@ impl KeyHistory {
     }
 
     /// Returns whether a later request of the same client has taken effect: servers then ignore this one (thesis 6.3).
-    fn is_too_late(&self, before: &Possibility, operation: &KeyOperation) -> bool {
+    fn is_too_late(&self, before: &Linearization, operation: &KeyOperation) -> bool {
         self.under_way.iter().enumerate().any(|(other, it)| {
             before.done & 1 << other != 0
                 && it.as_ref().is_some_and(|it| {
@@ -281,7 +284,7 @@ impl KeyHistory {
         })
     }
 
-    fn add(&mut self, new: Possibility) {
+    fn add(&mut self, new: Linearization) {
         if !self.possible.iter().any(|known| self.dominates(known, &new)) {
             let mut possible = std::mem::take(&mut self.possible);
             possible.retain(|known| !self.dominates(&new, known));
@@ -298,9 +301,9 @@ impl KeyHistory {
 
     /// Returns whether `one` can explain everything later that `other` can: it has the same value, and has used up no
     /// more of the changes that need not take effect.
-    fn dominates(&self, one: &Possibility, other: &Possibility) -> bool {
+    fn dominates(&self, one: &Linearization, other: &Linearization) -> bool {
         let more = other.done & !one.done;
-        let need_not = |(place, it): (usize, &Option<UnderWay>)| {
+        let need_not = |(place, it): (usize, &Option<PendingOperation>)| {
             more & 1 << place == 0 || it.as_ref().is_some_and(|it| it.never_answered)
         };
         one.done & !other.done == 0
@@ -317,8 +320,8 @@ impl KeyHistory {
 
     /// Returns the evidence: the outcome of the operation, the possible outcomes, and an order that explains all
     /// earlier operations.
-    fn why(&self, place: usize, end: OperationEnd<'_>, tried: &[Possibility]) -> String {
-        let Some(UnderWay { operation, .. }) = &self.under_way[place] else { return String::new() };
+    fn why(&self, place: usize, end: OperationEnd<'_>, tried: &[Linearization]) -> String {
+        let Some(PendingOperation { operation, .. }) = &self.under_way[place] else { return String::new() };
         let mut values: Vec<String> = Vec::new();
         for possibility in tried {
             let seen = possibility.seen.iter().filter(|(of, _)| *of == place).map(|(_, seen)| seen);
@@ -330,7 +333,7 @@ impl KeyHistory {
                 }
             }
         }
-        values.truncate(TOLD);
+        values.truncate(EVIDENCE_MAX);
         let came_to = match end {
             OperationEnd::Answered(outcome) => format!("came to {outcome}"),
             OperationEnd::Rejected | OperationEnd::Over => "was rejected".to_owned(),
@@ -356,10 +359,10 @@ impl KeyHistory {
     }
 }
 
-impl Possibility {
+impl Linearization {
     /// Returns the state in which the key has this value, and nothing under way has taken effect.
-    fn of(value: Option<Arc<str>>) -> Possibility {
-        Possibility { value, done: 0, seen: Vec::new(), last: [const { None }; TOLD] }
+    fn of(value: Option<Arc<str>>) -> Linearization {
+        Linearization { value, done: 0, seen: Vec::new(), last: [const { None }; EVIDENCE_MAX] }
     }
 
     /// Records what a read or compare-and-set under way would see if it took effect now.

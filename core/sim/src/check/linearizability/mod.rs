@@ -27,13 +27,13 @@ pub(super) struct Histories {
     /// The history of each key.
     keys: BTreeMap<Arc<str>, Arc<KeyHistory>>,
     /// Changes that were never answered and may still take effect.
-    doubtful: Vec<Doubtful>,
+    doubtful: Vec<UnansweredWrite>,
     undecided: u64,
 }
 
 /// A change that was never answered.
 #[derive(Clone, Debug)]
-struct Doubtful {
+struct UnansweredWrite {
     client: ClientId,
     request: u64,
     key: Arc<str>,
@@ -54,7 +54,7 @@ impl Histories {
                     Err(ClientError::Unknown) => {
                         if self.key(op.key()).never_answered(client, *request) {
                             let (client, key) = (client.clone(), op.key().clone());
-                            self.doubtful.push(Doubtful { client, request: *request, key });
+                            self.doubtful.push(UnansweredWrite { client, request: *request, key });
                         }
                         Judgement::Explained
                     }
@@ -80,8 +80,8 @@ impl Histories {
         report: &mut EventViolations<'_>,
     ) -> Judgement {
         if !matches!(op, Op::Get { .. }) {
-            let is_over = |it: &Doubtful| it.client == *client;
-            for Doubtful { request, key, .. } in
+            let is_over = |it: &UnansweredWrite| it.client == *client;
+            for UnansweredWrite { request, key, .. } in
                 self.doubtful.extract_if(.., |it| is_over(it)).collect::<Vec<_>>()
             {
                 let judgement = self.key(&key).over(client, request);

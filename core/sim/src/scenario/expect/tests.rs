@@ -12,7 +12,7 @@ fn run(world: &mut World, millis: u64) {
     world.advance_to(until);
 }
 
-fn obey(world: &mut World, command: Command) {
+fn execute(world: &mut World, command: Command) {
     world.command(&command, &mut Vec::new()).expect("a command with a target");
 }
 
@@ -21,7 +21,7 @@ fn world_with_leader(setup: Setup) -> (World, NodeId) {
     let mut world = World::new(&setup, &mut Vec::new());
     run(&mut world, 1_000);
     let op = Op::Set { key: "k".into(), value: "v".into() };
-    obey(&mut world, Command::Request { client: ClientId::new("c"), op, to: Target::Leader, once: false });
+    execute(&mut world, Command::Request { client: ClientId::new("c"), op, to: Target::Leader, once: false });
     run(&mut world, 1_000);
     let leader = world.leader().expect("a leader");
     (world, leader)
@@ -58,7 +58,7 @@ fn what_is_so_is_met() {
     // Each once, in any order.
     let both = violations(&["durability", "vote-once"]);
     assert_eq!(both.judge(&world, &["vote-once", "durability"]), Ok(()));
-    obey(&mut world, Command::Crash { node: Target::Leader });
+    execute(&mut world, Command::Crash { node: Target::Leader });
     assert_eq!(Check::Leader(LeaderIs::NoOne).judge(&world, &[]), Ok(()));
 }
 
@@ -66,7 +66,7 @@ fn what_is_so_is_met() {
 fn what_is_not_so_is_told_with_what_is_there() {
     let (mut world, leader) = world_with_leader(Setup { nodes: 3, ..Setup::default() });
     let down = (0..3).map(NodeId).find(|id| *id != leader).expect("another");
-    obey(&mut world, Command::Crash { node: Target::Node(down) });
+    execute(&mut world, Command::Crash { node: Target::Node(down) });
     let role = |node, role| Check::Role { node, role };
     let leads = format!("found {leader} leading in term 1");
     for (check, expected) in [
@@ -109,7 +109,7 @@ fn what_is_not_so_is_told_with_what_is_there() {
         assert_eq!(unmet.to_string(), expected);
     }
     for node in world.machines().iter().map(Machine::id).filter(|id| *id != down).collect::<Vec<_>>() {
-        obey(&mut world, Command::Crash { node: Target::Node(node) });
+        execute(&mut world, Command::Crash { node: Target::Node(node) });
     }
     let unmet = Check::Leader(LeaderIs::Someone).judge(&world, &[]).expect_err("all are down");
     assert_eq!(unmet.to_string(), "expected a leader, found no leader");
@@ -124,7 +124,7 @@ fn of_two_leaders_the_one_of_the_later_term_counts() {
     let (mut world, old) = world_with_leader(setup);
     let others: Vec<_> = (0..3).map(NodeId).filter(|id| *id != old).collect();
     let group = others.iter().copied().map(Target::Node).collect();
-    obey(&mut world, Command::Partition { groups: vec![group, vec![Target::Node(old)]] });
+    execute(&mut world, Command::Partition { groups: vec![group, vec![Target::Node(old)]] });
     run(&mut world, 2_000);
     let role = world.machine(old).and_then(Machine::node).map(Node::role);
     assert_eq!(role, Some(RoleName::Leader));

@@ -1,6 +1,6 @@
 use mini_raft_protocol::{Node, NodeId};
 
-use super::lab::{Lab, busy_client};
+use super::harness::{Lab, busy_client};
 use crate::kv::Op;
 use crate::sim::command::TimerMove;
 use crate::sim::{Command, Endpoint, EventKind, Target};
@@ -10,7 +10,7 @@ fn lab_with(seed: u64) -> Lab {
     let (mut lab, _) = Lab::with_leader(3, |setup| setup.clients.push(busy_client("c", 20)));
     lab.run_ms(500);
     lab.forget();
-    lab.obey(Command::Chance { seed });
+    lab.execute(Command::Chance { seed });
     lab
 }
 
@@ -47,12 +47,12 @@ fn every_stream_of_chance_is_drawn_anew() {
         }),
         ("the election timeouts after a restart", |lab| {
             let node = Target::Node(lab.followers()[0]);
-            lab.obey(Command::Crash { node });
-            lab.obey(Command::Restart { node });
+            lab.execute(Command::Crash { node });
+            lab.execute(Command::Restart { node });
             format!("{:?}", lab.nodes().map(Node::deadline).collect::<Vec<_>>())
         }),
         ("where timers are moved", |lab| {
-            lab.obey(Command::Timers { how: TimerMove::Spread });
+            lab.execute(Command::Timers { how: TimerMove::Spread });
             format!("{:?}", lab.nodes().map(Node::deadline).collect::<Vec<_>>())
         }),
         ("what a client asks for", |lab| {
@@ -90,7 +90,7 @@ fn every_stream_of_chance_is_drawn_anew() {
         }),
         ("the election timeouts of a new server", |lab| {
             let add = vec![Target::Node(NodeId(3))];
-            lab.obey(Command::Members { add, remove: Vec::new(), learners: Vec::new() });
+            lab.execute(Command::Members { add, remove: Vec::new(), learners: Vec::new() });
             lab.run_ms(300);
             format!("{:?}", lab.node(NodeId(3)).election_timer().map(|it| it.deadline))
         }),

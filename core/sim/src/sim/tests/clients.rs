@@ -3,7 +3,7 @@ use std::collections::BTreeSet;
 use mini_raft_protocol::time::Micros;
 use mini_raft_protocol::{NodeId, Rule};
 
-use super::lab::{Lab, busy_client, kind};
+use super::harness::{Lab, busy_client, kind};
 use crate::kv::{ClientId, Op, Outcome};
 use crate::sim::command::NetworkChange;
 use crate::sim::event::{ClientAnswer, ClientError, MessageKind};
@@ -40,7 +40,7 @@ fn operations_through_a_follower() {
         Op::Delete { key: "city".into() },
         get("city"),
     ] {
-        lab.obey(ask(op, to));
+        lab.execute(ask(op, to));
     }
     lab.run_ms(2_000);
     let expected = [
@@ -71,7 +71,7 @@ fn operations_through_a_follower() {
 fn a_busy_client_queues() {
     let (mut lab, _) = Lab::with_leader(3, |_| {});
     for _ in 0..3 {
-        lab.obey(ask(get("x"), Target::Leader));
+        lab.execute(ask(get("x"), Target::Leader));
     }
     let client = lab.world.clients().next().expect("the client");
     assert_eq!((client.queued(), client.operation().map(|operation| operation.request)), (2, Some(1)));
@@ -93,8 +93,8 @@ fn a_busy_client_queues() {
 fn a_retried_request_is_applied_once() {
     let value_after_lost_reply = |without: Vec<Rule>| {
         let (mut lab, _) = Lab::with_leader(3, |setup| setup.without = without);
-        lab.obey(Command::Drop(kind(MessageKind::ClientReply, 1)));
-        lab.obey(ask(Op::Append { key: "log".into(), value: "a".into() }, Target::Leader));
+        lab.execute(Command::Drop(kind(MessageKind::ClientReply, 1)));
+        lab.execute(ask(Op::Append { key: "log".into(), value: "a".into() }, Target::Leader));
         lab.run_ms(3_000);
         let attempts = lab.count(
             |kind| matches!(kind, EventKind::Send { payload, .. } if payload.kind() == MessageKind::ClientRequest),
@@ -130,8 +130,8 @@ fn a_request_to_one_server_alone_is_not_done_by_another() {
         let others = (0..3).map(NodeId).filter(|id| *id != leader);
         let to = if asks_leader { leader } else { others.clone().next().expect("a follower") };
         let rest = others.map(Target::Node).collect();
-        lab.obey(Command::Partition { groups: vec![vec![leader.into()], rest] });
-        lab.obey(Command::Request { client: ClientId::new("hand"), op, to: to.into(), once });
+        lab.execute(Command::Partition { groups: vec![vec![leader.into()], rest] });
+        lab.execute(Command::Request { client: ClientId::new("hand"), op, to: to.into(), once });
         lab.run_ms(11_000);
         results(&lab)
     };
@@ -145,7 +145,7 @@ fn a_request_to_one_server_alone_is_not_done_by_another() {
 fn refused_by_everyone_is_rejected() {
     let mut lab = Lab::new(3);
     let alone = (0..3).map(|id| vec![Target::Node(NodeId(id))]).collect();
-    lab.obey(Command::Partition { groups: alone });
+    lab.execute(Command::Partition { groups: alone });
     lab.set("x", "1", Target::Node(NodeId(0)));
     lab.run_ms(9_900);
     assert!(results(&lab).is_empty());
@@ -163,12 +163,12 @@ fn taken_and_not_answered_is_unknown() {
     lab.run_until_true(|lab| lab.node(leader).log().last().index.0 == 2);
     let followers = lab.followers();
     for follower in &followers {
-        lab.obey(Command::Pause { node: (*follower).into() });
+        lab.execute(Command::Pause { node: (*follower).into() });
     }
     lab.run_ms(11_000);
     assert_eq!(results(&lab), [Err(ClientError::Unknown)]);
     for follower in followers {
-        lab.obey(Command::Resume { node: follower.into() });
+        lab.execute(Command::Resume { node: follower.into() });
     }
     lab.run_ms(2_000);
     let kv = lab.machine(leader).kv().and_then(|kv| kv.get("x"));
@@ -182,9 +182,9 @@ fn taken_and_not_answered_is_unknown() {
 fn a_request_with_a_doubled_message_is_never_certainly_rejected() {
     for doubled in [MessageKind::ClientRequest, MessageKind::ClientReply] {
         let mut lab = Lab::new(3);
-        lab.obey(Command::Duplicate(kind(doubled, 1)));
+        lab.execute(Command::Duplicate(kind(doubled, 1)));
         let alone = (0..3).map(|id| vec![Target::Node(NodeId(id))]).collect();
-        lab.obey(Command::Partition { groups: alone });
+        lab.execute(Command::Partition { groups: alone });
         lab.set("x", "1", Target::Node(NodeId(0)));
         lab.run_ms(11_000);
         assert_eq!(results(&lab), [Err(ClientError::Unknown)], "{doubled:?}");
@@ -212,7 +212,7 @@ fn hints_are_followed() {
 fn clients_survive_a_crash_of_the_leader() {
     let (mut lab, old) = Lab::with_leader(5, |setup| setup.clients.push(busy_client("c1", 50)));
     lab.run_ms(1_000);
-    lab.obey(Command::Crash { node: Target::Leader });
+    lab.execute(Command::Crash { node: Target::Leader });
     lab.forget();
     lab.run_ms(4_000);
     assert!(results(&lab).len() > 20 && results(&lab).iter().all(Result::is_ok));
@@ -259,8 +259,8 @@ fn patience_grows_with_latency() {
     });
     let latency = Some((Micros(200_000), Micros(200_000)));
     let change = NetworkChange { latency, ..NetworkChange::default() };
-    lab.obey(Command::Network { from: None, to: None, change });
-    lab.obey(ask(get("x"), Target::Leader));
+    lab.execute(Command::Network { from: None, to: None, change });
+    lab.execute(ask(get("x"), Target::Leader));
     lab.run_until_true(|lab| !results(lab).is_empty());
     let attempts = lab.count(
         |kind| matches!(kind, EventKind::Send { payload, .. } if payload.kind() == MessageKind::ClientRequest),
@@ -274,9 +274,9 @@ fn servers_that_came_later_are_tried() {
     let (mut lab, _) = Lab::with_leader(3, |_| {});
     lab.run_ms(500);
     let nodes = |ids: std::ops::Range<u32>| ids.map(|id| Target::Node(NodeId(id))).collect::<Vec<_>>();
-    lab.obey(Command::Members { add: nodes(3..6), remove: nodes(0..3), learners: Vec::new() });
+    lab.execute(Command::Members { add: nodes(3..6), remove: nodes(0..3), learners: Vec::new() });
     lab.run_until_true(|lab| lab.world.leader().is_some_and(|leader| leader.0 >= 3));
-    nodes(0..3).into_iter().for_each(|node| lab.obey(Command::Crash { node }));
+    nodes(0..3).into_iter().for_each(|node| lab.execute(Command::Crash { node }));
     lab.set("x", "1", Target::Node(NodeId(0)));
     lab.run_ms(10_000);
     assert_eq!(results(&lab), [Ok(Outcome::Done)]);

@@ -1,7 +1,7 @@
 use mini_raft_protocol::time::Micros;
 use mini_raft_protocol::{Fact, NodeId, RoleName};
 
-use super::lab::Lab;
+use super::harness::Lab;
 use crate::sim::command::TimerMove;
 use crate::sim::{Command, EventKind, Target};
 
@@ -11,7 +11,7 @@ fn a_fast_clock_times_out_sooner() {
     for (rate, factor) in [(2.0, 0.5), (0.5, 2.0), (1.25, 0.8)] {
         let mut lab = Lab::new(1);
         let due = lab.node(NodeId(0)).deadline();
-        lab.obey(Command::Clock { node: NodeId(0).into(), rate });
+        lab.execute(Command::Clock { node: NodeId(0).into(), rate });
         lab.run_until_true(|lab| lab.node(NodeId(0)).role() != RoleName::Follower);
         let expected = (due.0 as f64 * factor).ceil() as u64;
         assert_eq!(lab.world.now(), Micros(expected), "{rate}");
@@ -24,8 +24,8 @@ fn a_fast_clock_times_out_sooner() {
 #[test]
 fn the_end_of_a_timer_in_simulated_time() {
     let mut lab = Lab::new(3);
-    lab.obey(Command::Clock { node: NodeId(1).into(), rate: 1.1 });
-    lab.obey(Command::Clock { node: NodeId(2).into(), rate: 0.9 });
+    lab.execute(Command::Clock { node: NodeId(1).into(), rate: 1.1 });
+    lab.execute(Command::Clock { node: NodeId(2).into(), rate: 0.9 });
     let end = |id: u32, lab: &Lab| {
         let machine = lab.machine(NodeId(id));
         machine.to_world(lab.node(NodeId(id)).deadline())
@@ -50,7 +50,7 @@ fn a_timeout_by_hand() {
     let (mut lab, leader) = Lab::with_leader(3, |_| {});
     let follower = lab.followers()[0];
     lab.forget();
-    lab.obey(Command::Timeout { node: follower.into() });
+    lab.execute(Command::Timeout { node: follower.into() });
     assert_eq!(lab.node(follower).role(), RoleName::PreCandidate);
     let fault = &lab.events[0];
     assert_eq!(fault.kind, EventKind::Fault(Command::Timeout { node: follower.into() }));
@@ -64,7 +64,7 @@ fn a_timeout_by_hand() {
 fn spread_timers_lie_far_apart() {
     let mut lab = Lab::new(5);
     lab.run_ms(20);
-    lab.obey(Command::Timers { how: TimerMove::Spread });
+    lab.execute(Command::Timers { how: TimerMove::Spread });
     let mut deadlines: Vec<u64> = lab.nodes().map(|node| (node.deadline() - lab.world.now()).0).collect();
     deadlines.sort_unstable();
     assert_eq!(deadlines, [150_000, 187_500, 225_000, 262_500, 300_000]);
@@ -79,8 +79,8 @@ fn spread_timers_lie_far_apart() {
 #[test]
 fn aligned_timers_split_the_vote() {
     let mut lab = Lab::with(4, |setup| setup.config.pre_vote = false);
-    lab.obey(Command::Clock { node: NodeId(2).into(), rate: 1.2 });
-    lab.obey(Command::Timers { how: TimerMove::Align });
+    lab.execute(Command::Clock { node: NodeId(2).into(), rate: 1.2 });
+    lab.execute(Command::Timers { how: TimerMove::Align });
     let ends: Vec<Micros> =
         lab.world.machines().iter().filter_map(|it| Some(it.to_world(it.node()?.deadline()))).collect();
     assert!(ends.iter().all(|end| *end == ends[0]), "{ends:?}");
@@ -96,7 +96,7 @@ fn leadership_is_handed_over() {
     let (mut lab, leader) = Lab::with_leader(3, |_| {});
     let to = lab.followers()[1];
     assert_eq!(lab.refuse(Command::Transfer { to: Target::Leader }), format!("{leader} leads already"));
-    lab.obey(Command::Transfer { to: to.into() });
+    lab.execute(Command::Transfer { to: to.into() });
     lab.run_ms(100);
     assert_eq!(lab.world.leader(), Some(to));
 }

@@ -3,7 +3,7 @@ use std::collections::BTreeSet;
 use mini_raft_protocol::time::Micros;
 use mini_raft_protocol::{EntryId, Index, NodeId};
 
-use super::lab::{Lab, busy_client, committed};
+use super::harness::{Lab, busy_client, committed};
 use crate::sim::{Command, DropReason, EventKind, Status, Target};
 
 /// A crash loses every write that was not synced, and nothing else.
@@ -13,7 +13,7 @@ fn a_crash_loses_unsynced_writes_and_nothing_else() {
     lab.run_ms(1_000);
     let follower = lab.followers()[0];
     // From now on the follower's syncs take so long that its next entries stay in memory.
-    lab.obey(Command::Disk {
+    lab.execute(Command::Disk {
         node: follower.into(),
         sync: Some((Micros(9_000_000), Micros(9_000_000))),
         fails: false,
@@ -29,19 +29,23 @@ fn a_crash_loses_unsynced_writes_and_nothing_else() {
     assert_eq!((after_crash.first(), after_crash.last()), (Some(&durable), Some(&in_memory)));
     assert!(after_crash.is_sorted(), "each has what one more write brings: {after_crash:?}");
 
-    lab.obey(Command::Crash { node: follower.into() });
+    lab.execute(Command::Crash { node: follower.into() });
     assert_eq!(lab.machine(follower).status(), Status::Crashed);
     assert!(lab.machine(follower).node().is_none() && lab.machine(follower).kv().is_none());
     let lost = Some(durable.index.next());
     assert_eq!(lab.events.last().map(|event| &event.kind), Some(&EventKind::Crash { lost }));
     assert_eq!(lab.machine(follower).disk().pending().count(), 0);
 
-    lab.obey(Command::Restart { node: follower.into() });
+    lab.execute(Command::Restart { node: follower.into() });
     assert_eq!(lab.node(follower).log().last(), durable);
     assert_eq!(lab.machine(follower).boots(), 2);
     let found = lab.count(|kind| matches!(kind, EventKind::Restart { last, .. } if *last == durable));
     assert_eq!(found, 1);
-    lab.obey(Command::Disk { node: follower.into(), sync: Some((Micros(500), Micros(500))), fails: false });
+    lab.execute(Command::Disk {
+        node: follower.into(),
+        sync: Some((Micros(500), Micros(500))),
+        fails: false,
+    });
     lab.run_ms(2_000);
     assert!(lab.node(follower).commit_index().0 + 5 > committed(&lab).0, "it catches up");
     assert_eq!(lab.world.leader(), Some(leader), "and disturbs nobody");
@@ -53,8 +57,8 @@ fn only_figure_2s_persistent_state_survives() {
     let (mut lab, leader) = Lab::with_leader(3, |setup| setup.clients.push(busy_client("c1", 50)));
     lab.run_ms(1_000);
     let (term, vote) = (lab.node(leader).current_term(), lab.node(leader).voted_for());
-    lab.obey(Command::Crash { node: Target::Leader });
-    lab.obey(Command::Restart { node: leader.into() });
+    lab.execute(Command::Crash { node: Target::Leader });
+    lab.execute(Command::Restart { node: leader.into() });
     let node = lab.node(leader);
     assert_eq!((node.current_term(), node.voted_for()), (term, vote));
     assert_eq!((node.commit_index(), node.last_applied()), (Index::ZERO, Index::ZERO));
@@ -96,7 +100,7 @@ fn a_vote_waits_for_the_disk() {
 fn a_message_to_a_crashed_node_is_dropped_on_arrival() {
     let (mut lab, _) = Lab::with_leader(3, |_| {});
     let follower = lab.followers()[0];
-    lab.obey(Command::Crash { node: follower.into() });
+    lab.execute(Command::Crash { node: follower.into() });
     lab.forget();
     lab.run_ms(500);
     let down = |kind: &EventKind| matches!(kind, EventKind::Drop { why: DropReason::Down, .. });
@@ -118,9 +122,9 @@ fn a_wiped_node_starts_empty() {
         lab.refuse(Command::Wipe { node }),
         format!("{} is not down: only a crashed node loses its disk", lab.followers()[0])
     );
-    lab.obey(Command::Crash { node });
-    lab.obey(Command::Wipe { node });
-    lab.obey(Command::Restart { node });
+    lab.execute(Command::Crash { node });
+    lab.execute(Command::Wipe { node });
+    lab.execute(Command::Restart { node });
     let Target::Node(id) = node else { unreachable!("it was made from an id") };
     assert_eq!(lab.node(id).log().last(), EntryId::ZERO);
     assert_eq!(lab.node(id).current_term().0, 0);
@@ -131,8 +135,8 @@ fn a_wiped_node_starts_empty() {
 fn every_boot_draws_other_timeouts() {
     let mut lab = Lab::new(1);
     let first = lab.node(NodeId(0)).deadline();
-    lab.obey(Command::Crash { node: NodeId(0).into() });
-    lab.obey(Command::Restart { node: NodeId(0).into() });
+    lab.execute(Command::Crash { node: NodeId(0).into() });
+    lab.execute(Command::Restart { node: NodeId(0).into() });
     assert_ne!(lab.node(NodeId(0)).deadline(), first);
 }
 
@@ -147,7 +151,7 @@ fn what_cannot_be_done_is_refused_and_changes_nothing() {
     assert_eq!(lab.refuse(Command::Crash { node: NodeId(3).into() }), "there is no node-3");
     let cut = Command::Cut { from: node, to: node, both: true };
     assert_eq!(lab.refuse(cut), "node-1 has no link to itself");
-    lab.obey(Command::Crash { node });
+    lab.execute(Command::Crash { node });
     assert_eq!(lab.refuse(Command::Crash { node }), "node-1 is down already");
     assert_eq!(lab.refuse(Command::Pause { node }), "node-1 is not running");
     assert_eq!(lab.refuse(Command::Timeout { node }), "node-1 is not running");
@@ -163,12 +167,12 @@ fn a_write_that_fails_ends_the_process() {
             setup.without = without.into_iter().collect();
         });
         let follower = lab.followers()[0];
-        lab.obey(Command::Disk { node: follower.into(), sync: None, fails: true });
+        lab.execute(Command::Disk { node: follower.into(), sync: None, fails: true });
         lab.run_ms(500);
         let crashes = lab.count(|kind| matches!(kind, EventKind::Crash { .. }));
         assert_eq!(crashes, usize::from(without.is_none()), "{without:?}");
         if without.is_none() {
-            lab.obey(Command::Restart { node: follower.into() });
+            lab.execute(Command::Restart { node: follower.into() });
             lab.run_ms(1_000);
             assert!(lab.node(follower).commit_index().0 + 5 > committed(&lab).0, "it catches up");
         }
@@ -188,11 +192,11 @@ fn a_crash_may_keep_a_beginning_of_what_was_not_synced() {
         lab.run_ms(500);
         let follower = lab.followers()[0];
         let slow = Some((Micros(9_000_000), Micros(9_000_000)));
-        lab.obey(Command::Disk { node: follower.into(), sync: slow, fails: false });
+        lab.execute(Command::Disk { node: follower.into(), sync: slow, fails: false });
         lab.run_ms(120);
         let (durable, in_memory) =
             (lab.machine(follower).disk().log().last(), lab.node(follower).log().clone());
-        lab.obey(Command::Crash { node: follower.into() });
+        lab.execute(Command::Crash { node: follower.into() });
         let found = lab.machine(follower).disk().log().last();
         assert!(found.index >= durable.index && in_memory.holds(found));
         let lost = (found.index < in_memory.last().index).then(|| found.index.next());

@@ -3,7 +3,7 @@ use std::collections::BTreeMap;
 use mini_raft_protocol::time::Micros;
 use mini_raft_protocol::{NodeId, RoleName};
 
-use super::lab::{Lab, busy_client, kind};
+use super::harness::{Lab, busy_client, kind};
 use crate::sim::command::{LinkTargets, MessageFilter, NetworkChange};
 use crate::sim::event::MessageKind;
 use crate::sim::network::{LINK_BYTES_MAX, LINK_MESSAGES_MAX, NetworkLoad};
@@ -80,7 +80,7 @@ fn a_cut_in_one_direction() {
         flights.any(|flight| flight.from == Endpoint::Node(leader) && flight.to == Endpoint::Node(follower))
     });
     lab.forget();
-    lab.obey(Command::Cut { from: leader.into(), to: follower.into(), both: false });
+    lab.execute(Command::Cut { from: leader.into(), to: follower.into(), both: false });
     assert!(lab.world.network().link(leader, follower).is_some_and(|link| link.cut));
     assert!(lab.world.network().link(follower, leader).is_some_and(|link| !link.cut));
     assert!(lab.count(dropped(DropReason::Cut)) >= 1, "at once");
@@ -94,7 +94,7 @@ fn a_cut_in_one_direction() {
             if *from == Endpoint::Node(follower) && *to == Endpoint::Node(leader))
     }));
     assert!(lab.count(dropped(DropReason::Cut)) >= 5);
-    lab.obey(Command::Heal {
+    lab.execute(Command::Heal {
         link: Some(LinkTargets { from: leader.into(), to: follower.into(), both: false }),
     });
     lab.run_ms(1_000);
@@ -106,8 +106,8 @@ fn a_cut_in_one_direction() {
 fn a_partition_cuts_between_groups() {
     let mut lab = Lab::new(5);
     let ids = |ids: &[u32]| ids.iter().map(|id| NodeId(*id).into()).collect::<Vec<Target>>();
-    lab.obey(Command::Cut { from: NodeId(0).into(), to: NodeId(1).into(), both: true });
-    lab.obey(Command::Partition { groups: vec![ids(&[0, 1]), ids(&[2, 3])] });
+    lab.execute(Command::Cut { from: NodeId(0).into(), to: NodeId(1).into(), both: true });
+    lab.execute(Command::Partition { groups: vec![ids(&[0, 1]), ids(&[2, 3])] });
     for (from, to, link) in lab.world.network().links() {
         let together = from.0 < 4 && to.0 < 4 && from.0 / 2 == to.0 / 2;
         assert_eq!(link.cut, !together, "{from} {to}");
@@ -116,7 +116,7 @@ fn a_partition_cuts_between_groups() {
     assert_eq!(lab.refuse(twice), "node-1 is named twice");
     lab.run_ms(2_000);
     assert_eq!(lab.world.leader(), None, "no group has three");
-    lab.obey(Command::Heal { link: None });
+    lab.execute(Command::Heal { link: None });
     lab.run_ms(2_000);
     assert!(lab.world.leader().is_some());
 }
@@ -127,7 +127,7 @@ fn a_leader_in_the_minority() {
     let (mut lab, old) = Lab::with_leader(5, |setup| setup.clients.push(busy_client("c1", 50)));
     let others: Vec<Target> = lab.followers()[1..].iter().map(|id| (*id).into()).collect();
     let with_leader = vec![Target::Leader, lab.followers()[0].into()];
-    lab.obey(Command::Partition { groups: vec![with_leader, others] });
+    lab.execute(Command::Partition { groups: vec![with_leader, others] });
     let before = lab.node(old).commit_index();
     lab.run_ms(3_000);
     let new = lab.world.leader().expect("three of five elect one");
@@ -144,7 +144,7 @@ fn one_slow_link() {
     let follower = lab.followers()[0];
     let slow = (Micros(80_000), Micros(80_000));
     let change = NetworkChange { latency: Some(slow), ..NetworkChange::default() };
-    lab.obey(Command::Network { from: Some(leader.into()), to: Some(follower.into()), change });
+    lab.execute(Command::Network { from: Some(leader.into()), to: Some(follower.into()), change });
     lab.run_ms(100);
     lab.forget();
     lab.run_ms(1_000);
@@ -166,7 +166,7 @@ fn drops_by_hand() {
     lab.run_until_true(|lab| lab.world.flights().count() == 2);
     let under_way: Vec<u64> = lab.world.flights().map(|flight| flight.id).collect();
     lab.forget();
-    lab.obey(Command::Drop(MessageFilter { kind: None, from: None, to: None, count: 5, id: None }));
+    lab.execute(Command::Drop(MessageFilter { kind: None, from: None, to: None, count: 5, id: None }));
     assert_eq!(lab.world.flights().count(), 0);
     let dropped_now: Vec<u64> = lab
         .events
@@ -191,7 +191,7 @@ fn a_drop_of_this_very_message() {
     lab.run_until_true(|lab| lab.world.flights().count() == 2);
     let second = lab.world.flights().nth(1).map(|flight| flight.id);
     let this = MessageFilter { kind: None, from: None, to: None, count: 1, id: second };
-    lab.obey(Command::Drop(this.clone()));
+    lab.execute(Command::Drop(this.clone()));
     assert_eq!(lab.world.flights().count(), 1);
     assert!(lab.refuse(Command::Drop(this)).ends_with("is not under way"));
 }
@@ -207,11 +207,11 @@ fn held_messages_stand_still() {
     let left = lab.world.flight(id).map(|flight| flight.arrives_at - lab.world.now());
     let before = progress(&lab);
     let this = MessageFilter { kind: None, from: None, to: None, count: 1, id: Some(id) };
-    lab.obey(Command::Hold(this.clone()));
+    lab.execute(Command::Hold(this.clone()));
     lab.run_ms(5_000);
     assert_eq!(progress(&lab), before);
     assert!(lab.world.flight(id).is_some_and(|flight| flight.held()));
-    lab.obey(Command::Release(this));
+    lab.execute(Command::Release(this));
     assert_eq!(progress(&lab), before);
     let released_at = lab.world.now();
     lab.run_until_true(|lab| lab.world.flight(id).is_none());
@@ -222,11 +222,11 @@ fn held_messages_stand_still() {
 #[test]
 fn messages_of_a_kind_are_held_and_released() {
     let (mut lab, _) = Lab::with_leader(3, |_| {});
-    lab.obey(Command::Hold(kind(MessageKind::AppendEntries, 100)));
+    lab.execute(Command::Hold(kind(MessageKind::AppendEntries, 100)));
     lab.run_ms(120);
     let held = lab.world.flights().filter(|flight| flight.held()).count();
     assert!(held >= 4);
-    lab.obey(Command::Release(kind(MessageKind::AppendEntries, 100)));
+    lab.execute(Command::Release(kind(MessageKind::AppendEntries, 100)));
     assert_eq!(lab.world.flights().filter(|flight| flight.held()).count(), 0);
     lab.run_ms(200);
     assert_eq!(lab.world.flights().filter(|flight| flight.held()).count(), 0, "the order is over, too");
@@ -242,7 +242,7 @@ fn delayed_messages_arrive_later() {
     let before = lab.world.flights().next().cloned().expect("one is under way");
     let by = Micros::from_millis(70);
     let filter = MessageFilter { kind: None, from: None, to: None, count: 1, id: Some(before.id) };
-    lab.obey(Command::Delay { filter, by });
+    lab.execute(Command::Delay { filter, by });
     let now = lab.world.now();
     let after = lab.world.flight(before.id).cloned().expect("it is under way yet");
     assert_eq!(after.arrives_at, before.arrives_at + by);
@@ -251,7 +251,7 @@ fn delayed_messages_arrive_later() {
     assert_eq!(lab.world.now(), before.arrives_at + by);
 
     lab.run_until_true(|lab| lab.world.flights().count() == 0);
-    lab.obey(Command::Delay { filter: kind(MessageKind::AppendEntries, 1), by });
+    lab.execute(Command::Delay { filter: kind(MessageKind::AppendEntries, 1), by });
     lab.run_until_true(|lab| lab.world.flights().count() == 2);
     let waits: Vec<bool> = lab.world.flights().map(|it| it.arrives_at - it.sent_at > by).collect();
     assert_eq!(waits, [true, false]);
@@ -264,7 +264,7 @@ fn a_double_by_hand() {
     lab.run_until_true(|lab| lab.world.flights().count() == 2);
     let original = lab.world.flights().next().cloned().expect("one is under way");
     let this = MessageFilter { kind: None, from: None, to: None, count: 1, id: Some(original.id) };
-    lab.obey(Command::Duplicate(this));
+    lab.execute(Command::Duplicate(this));
     let copy = lab.world.flights().last().cloned().expect("the copy");
     assert_eq!((copy.payload, copy.from, copy.to), (original.payload.clone(), original.from, original.to));
     lab.run_ms(50);
@@ -303,7 +303,7 @@ fn copies_do_not_multiply_without_end() {
     });
     lab.set("k", "v", NodeId(0).into());
     for _ in 0..20 {
-        lab.obey(Command::Duplicate(kind(MessageKind::ClientRequest, 10_000)));
+        lab.execute(Command::Duplicate(kind(MessageKind::ClientRequest, 10_000)));
     }
     assert_eq!(lab.world.flights().count(), LINK_MESSAGES_MAX as usize);
 }
@@ -313,13 +313,13 @@ fn copies_do_not_multiply_without_end() {
 fn a_paused_server_keeps_so_much_waiting() {
     let (mut lab, leader) = Lab::with_leader(3, |setup| setup.config.heartbeat = Micros::from_millis(1));
     let paused = lab.followers()[0];
-    lab.obey(Command::Pause { node: paused.into() });
+    lab.execute(Command::Pause { node: paused.into() });
     lab.run_ms(5_000);
     let waiting = lab.world.flights().filter(|flight| flight.waiting).count();
     assert_eq!(waiting, LINK_MESSAGES_MAX as usize);
     let of_others = |kind: &EventKind| matches!(kind, EventKind::Drop { why: DropReason::Full, to, .. } if *to != paused.into());
     assert_eq!(lab.count(of_others), 0);
-    lab.obey(Command::Resume { node: paused.into() });
+    lab.execute(Command::Resume { node: paused.into() });
     lab.run_ms(1_000);
     assert_eq!((lab.world.leader(), lab.node(paused).leader()), (Some(leader), Some(leader)));
 }
@@ -328,9 +328,9 @@ fn a_paused_server_keeps_so_much_waiting() {
 #[test]
 fn a_link_holds_so_many_bytes() {
     let mut load = NetworkLoad::default();
-    assert!(load.take_up(2 * LINK_BYTES_MAX), "the first one");
-    assert!(!load.take_up(1));
-    load.put_down(2 * LINK_BYTES_MAX);
-    load.put_down(1);
-    assert!((0..4).all(|_| load.take_up(LINK_BYTES_MAX / 4)) && !load.take_up(1));
+    assert!(load.add_load(2 * LINK_BYTES_MAX), "the first one");
+    assert!(!load.add_load(1));
+    load.remove_load(2 * LINK_BYTES_MAX);
+    load.remove_load(1);
+    assert!((0..4).all(|_| load.add_load(LINK_BYTES_MAX / 4)) && !load.add_load(1));
 }

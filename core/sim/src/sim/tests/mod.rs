@@ -4,7 +4,7 @@ mod chance;
 mod clients;
 mod clocks;
 mod crashes;
-mod lab;
+mod harness;
 mod messages;
 mod pauses;
 mod sessions;

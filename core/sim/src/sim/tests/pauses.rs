@@ -1,7 +1,7 @@
 use mini_raft_protocol::time::Micros;
 use mini_raft_protocol::{Fact, NodeId, RoleName};
 
-use super::lab::{Lab, busy_client, committed};
+use super::harness::{Lab, busy_client, committed};
 use crate::sim::command::TimerMove;
 use crate::sim::{Command, DropReason, EventKind, Status, Target};
 
@@ -11,7 +11,7 @@ fn a_paused_node_stands_still() {
     let (mut lab, _) = Lab::with_leader(3, |setup| setup.clients.push(busy_client("c1", 50)));
     let follower = lab.followers()[0];
     lab.run_ms(500);
-    lab.obey(Command::Pause { node: follower.into() });
+    lab.execute(Command::Pause { node: follower.into() });
     let before = lab.node(follower).log().last();
     lab.forget();
     lab.run_ms(2_000);
@@ -31,12 +31,12 @@ fn a_paused_node_stands_still() {
 fn a_resumed_node_sees_what_waited_in_order() {
     let (mut lab, leader) = Lab::with_leader(3, |setup| setup.clients.push(busy_client("c1", 50)));
     let follower = lab.followers()[0];
-    lab.obey(Command::Pause { node: follower.into() });
+    lab.execute(Command::Pause { node: follower.into() });
     lab.run_ms(1_000);
     let waiting: Vec<u64> =
         lab.world.flights().filter(|flight| flight.waiting).map(|flight| flight.arrives_at.0).collect();
     lab.forget();
-    lab.obey(Command::Resume { node: follower.into() });
+    lab.execute(Command::Resume { node: follower.into() });
     let now = lab.world.now();
     assert!(lab.events.iter().all(|event| event.at == now));
     let delivered = lab.count(|kind| matches!(kind, EventKind::Deliver { .. }));
@@ -59,7 +59,7 @@ fn a_sync_ends_during_a_pause_and_is_reported_after_it() {
     lab.run_until_true(|lab| {
         lab.node(follower).waits_for_disk() && lab.machine(follower).disk().sync_done_at().is_some()
     });
-    lab.obey(Command::Pause { node: follower.into() });
+    lab.execute(Command::Pause { node: follower.into() });
     lab.run_ms(1_000);
     assert!(lab.node(follower).waits_for_disk());
     let durable = lab.machine(follower).disk().log().last();
@@ -68,7 +68,7 @@ fn a_sync_ends_during_a_pause_and_is_reported_after_it() {
     lab.run_ms(1_000);
     let told = |lab: &Lab| lab.count(|kind| matches!(kind, EventKind::Sync { last } if *last == durable));
     assert_eq!(told(&lab), 0);
-    lab.obey(Command::Resume { node: follower.into() });
+    lab.execute(Command::Resume { node: follower.into() });
     assert_eq!(told(&lab), 1);
     assert!(lab.node(follower).durable_index() >= lab.machine(follower).disk().log().last().index.prev());
 }
@@ -77,7 +77,7 @@ fn a_sync_ends_during_a_pause_and_is_reported_after_it() {
 #[test]
 fn a_paused_leader_is_replaced_and_steps_down() {
     let (mut lab, old) = Lab::with_leader(3, |_| {});
-    lab.obey(Command::Pause { node: Target::Leader });
+    lab.execute(Command::Pause { node: Target::Leader });
     lab.run_ms(2_000);
     let new = lab.world.leader();
     assert!(
@@ -85,7 +85,7 @@ fn a_paused_leader_is_replaced_and_steps_down() {
         "the highest term counts, also while the old one stands still"
     );
     assert_eq!(lab.node(old).role(), RoleName::Leader);
-    lab.obey(Command::Resume { node: old.into() });
+    lab.execute(Command::Resume { node: old.into() });
     lab.run_ms(200);
     assert_eq!(lab.node(old).role(), RoleName::Follower);
     let stepped_down =
@@ -98,12 +98,12 @@ fn a_paused_leader_is_replaced_and_steps_down() {
 fn a_crash_of_a_paused_node_drops_what_waited() {
     let (mut lab, _) = Lab::with_leader(3, |_| {});
     let follower = lab.followers()[0];
-    lab.obey(Command::Pause { node: follower.into() });
+    lab.execute(Command::Pause { node: follower.into() });
     lab.run_ms(500);
     let waiting = lab.world.flights().filter(|flight| flight.waiting).count();
     assert!(waiting > 5);
     lab.forget();
-    lab.obey(Command::Crash { node: follower.into() });
+    lab.execute(Command::Crash { node: follower.into() });
     assert_eq!(lab.count(|kind| matches!(kind, EventKind::Drop { why: DropReason::Down, .. })), waiting);
     assert_eq!(lab.world.flights().filter(|flight| flight.waiting).count(), 0);
 }
@@ -113,18 +113,18 @@ fn a_crash_of_a_paused_node_drops_what_waited() {
 fn a_vote_that_is_synced_during_a_pause_is_told_after_a_restart() {
     let mut lab = Lab::with(3, |setup| setup.disk.sync = (Micros(30_000), Micros(30_000)));
     let votes = |lab: &Lab| lab.machine(NodeId(1)).node().and_then(|node| node.voted_for()).is_some();
-    lab.obey(Command::Timeout { node: Target::Node(NodeId(0)) });
+    lab.execute(Command::Timeout { node: Target::Node(NodeId(0)) });
     lab.run_until_true(votes);
     let vote = lab.node(NodeId(1)).voted_for();
-    lab.obey(Command::Pause { node: Target::Node(NodeId(1)) });
+    lab.execute(Command::Pause { node: Target::Node(NodeId(1)) });
     lab.run_ms(100);
     let told = |lab: &Lab| {
         let of_voter = lab.events.iter().filter(|event| event.node == Some(NodeId(1)));
         of_voter.filter(|event| matches!(event.kind, EventKind::Vote { .. })).count()
     };
-    lab.obey(Command::Crash { node: Target::Node(NodeId(1)) });
+    lab.execute(Command::Crash { node: Target::Node(NodeId(1)) });
     assert_eq!(told(&lab), 0);
-    lab.obey(Command::Restart { node: Target::Node(NodeId(1)) });
+    lab.execute(Command::Restart { node: Target::Node(NodeId(1)) });
     assert_eq!((lab.node(NodeId(1)).voted_for(), told(&lab)), (vote, 1));
 }
 
@@ -133,7 +133,7 @@ fn a_vote_that_is_synced_during_a_pause_is_told_after_a_restart() {
 fn what_a_paused_server_cannot_do_is_refused() {
     let (mut lab, leader) = Lab::with_leader(3, |_| {});
     let other = lab.followers()[0];
-    lab.obey(Command::Pause { node: Target::Leader });
+    lab.execute(Command::Pause { node: Target::Leader });
     let stands_still = format!("{leader} leads, but is not running");
     assert_eq!(lab.refuse(Command::Transfer { to: Target::Node(other) }), stands_still);
     let members = Command::Members { add: vec![], remove: vec![Target::Node(other)], learners: vec![] };
@@ -141,7 +141,7 @@ fn what_a_paused_server_cannot_do_is_refused() {
     let snapshot = Command::Snapshot { node: Target::Node(leader) };
     assert_eq!(lab.refuse(snapshot), format!("{leader} is not running"));
     for id in lab.followers() {
-        lab.obey(Command::Crash { node: Target::Node(id) });
+        lab.execute(Command::Crash { node: Target::Node(id) });
     }
     let timers = Command::Timers { how: TimerMove::Align };
     assert_eq!(lab.refuse(timers), "no election timer is running");

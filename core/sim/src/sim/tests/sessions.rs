@@ -3,7 +3,7 @@ use std::collections::BTreeSet;
 use mini_raft_protocol::Rule;
 use mini_raft_protocol::time::Micros;
 
-use super::lab::{Lab, kind};
+use super::harness::{Lab, kind};
 use crate::kv::{ClientId, Op, Outcome};
 use crate::sim::event::{ClientError, MessageKind};
 use crate::sim::{Command, EventKind, Target};
@@ -19,12 +19,12 @@ fn after_a_late_copy(without: Vec<Rule>) -> Lab {
     append(&mut lab, "a", "1");
     lab.run_ms(300);
     append(&mut lab, "a", "2");
-    lab.obey(Command::Duplicate(kind(MessageKind::ClientRequest, 1)));
-    lab.obey(Command::Hold(kind(MessageKind::ClientRequest, 1)));
+    lab.execute(Command::Duplicate(kind(MessageKind::ClientRequest, 1)));
+    lab.execute(Command::Hold(kind(MessageKind::ClientRequest, 1)));
     lab.run_ms(2 * TIMEOUT_MS);
     append(&mut lab, "b", "1");
     lab.run_ms(300);
-    lab.obey(Command::Release(kind(MessageKind::ClientRequest, 1)));
+    lab.execute(Command::Release(kind(MessageKind::ClientRequest, 1)));
     lab.run_ms(300);
     lab
 }
@@ -32,7 +32,7 @@ fn after_a_late_copy(without: Vec<Rule>) -> Lab {
 /// Lets a client append a value to the key that has the client's name.
 fn append(lab: &mut Lab, client: &str, value: &str) {
     let op = Op::Append { key: client.into(), value: value.into() };
-    lab.obey(Command::Request { client: ClientId::new(client), op, to: Target::Leader, once: false });
+    lab.execute(Command::Request { client: ClientId::new(client), op, to: Target::Leader, once: false });
 }
 
 /// The values of a key, on all servers.
@@ -92,13 +92,13 @@ fn a_client_that_was_forgotten_begins_anew() {
 fn a_session_outlives_the_log() {
     let value_after_restart = |without: Vec<Rule>| {
         let (mut lab, leader) = Lab::with_leader(1, |setup| setup.without = without);
-        lab.obey(Command::Drop(kind(MessageKind::ClientReply, 1)));
+        lab.execute(Command::Drop(kind(MessageKind::ClientReply, 1)));
         append(&mut lab, "a", "1");
         lab.run_ms(100);
         let node = leader.into();
         for command in [Command::Snapshot { node }, Command::Crash { node }, Command::Restart { node }] {
             lab.run_ms(20);
-            lab.obey(command);
+            lab.execute(command);
         }
         lab.run_ms(3_000);
         assert_eq!(last_result(&lab, "a"), Some(Ok(Outcome::Done)));

@@ -1,7 +1,7 @@
 use mini_raft_protocol::time::Micros;
 use mini_raft_protocol::{Index, Node, NodeId};
 
-use super::lab::{Lab, busy_client};
+use super::harness::{Lab, busy_client};
 use crate::sim::event::SnapshotOrigin;
 use crate::sim::setup::LOG_ENTRIES_MAX;
 use crate::sim::{Command, EventKind, Target};
@@ -62,7 +62,7 @@ fn a_snapshot_by_hand() {
     let (mut lab, leader) = Lab::with_leader(3, |_| {});
     lab.set("city", "Oslo", Target::Leader);
     lab.run_ms(300);
-    lab.obey(Command::Snapshot { node: Target::Leader });
+    lab.execute(Command::Snapshot { node: Target::Leader });
     assert_eq!(lab.node(leader).log().snapshot_id(), lab.node(leader).log().last());
     let why = lab.refuse(Command::Snapshot { node: Target::Leader });
     assert_eq!(why, format!("{leader} has applied nothing since its last snapshot"));
@@ -75,10 +75,10 @@ fn a_restart_from_a_snapshot() {
     lab.set("city", "Oslo", Target::Leader);
     lab.run_ms(200);
     let digest = lab.machine(leader).kv().map(|kv| kv.digest());
-    lab.obey(Command::Snapshot { node: Target::Leader });
+    lab.execute(Command::Snapshot { node: Target::Leader });
     lab.run_ms(50);
-    lab.obey(Command::Crash { node: leader.into() });
-    lab.obey(Command::Restart { node: leader.into() });
+    lab.execute(Command::Crash { node: leader.into() });
+    lab.execute(Command::Restart { node: leader.into() });
     assert_eq!(lab.machine(leader).kv().map(|kv| kv.digest()), digest);
     assert!(lab.node(leader).last_applied() > Index(1));
 }
@@ -89,10 +89,10 @@ fn a_snapshot_is_durable_only_when_synced() {
     let (mut lab, leader) = Lab::with_leader(1, |_| {});
     lab.set("city", "Oslo", Target::Leader);
     lab.run_ms(200);
-    lab.obey(Command::Snapshot { node: Target::Leader });
-    lab.obey(Command::Crash { node: leader.into() });
+    lab.execute(Command::Snapshot { node: Target::Leader });
+    lab.execute(Command::Crash { node: leader.into() });
     assert!(lab.machine(leader).disk().snapshot().is_none());
-    lab.obey(Command::Restart { node: leader.into() });
+    lab.execute(Command::Restart { node: leader.into() });
     lab.run_ms(1_000);
     assert_eq!(lab.machine(leader).kv().and_then(|kv| kv.get("city")).as_deref(), Some("Oslo"));
 }
@@ -105,9 +105,9 @@ fn a_node_that_is_far_behind_gets_a_snapshot() {
         setup.clients.push(busy_client("c1", 30));
     });
     let behind = lab.followers()[0];
-    lab.obey(Command::Crash { node: behind.into() });
+    lab.execute(Command::Crash { node: behind.into() });
     lab.run_ms(3_000);
-    lab.obey(Command::Restart { node: behind.into() });
+    lab.execute(Command::Restart { node: behind.into() });
     lab.run_ms(1_000);
     let installed = lab
         .events

@@ -1,6 +1,6 @@
 use mini_raft_protocol::time::Micros;
 
-use super::lab::{Lab, busy_client};
+use super::harness::{Lab, busy_client};
 use crate::sim::{Command, Endpoint, Event, EventKind, Target};
 
 fn eventful(seed: u64) -> Lab {
@@ -32,7 +32,7 @@ fn a_clone_goes_on_the_same() {
     let mut clone = Lab { world: lab.world.clone(), events: Vec::new() };
     lab.forget();
     lab.run_ms(2_000);
-    clone.obey(Command::Snapshot { node: Target::Leader });
+    clone.execute(Command::Snapshot { node: Target::Leader });
     clone.run_ms(500);
     let mut other = Lab { world: eventful(3).world, events: Vec::new() };
     other.run_ms(2_000);
@@ -80,7 +80,7 @@ fn an_action_here_shifts_no_draw_elsewhere() {
         let (mut lab, leader) = Lab::with_leader(3, |_| {});
         let others = lab.followers();
         if by_hand {
-            lab.obey(Command::Cut { from: leader.into(), to: others[0].into(), both: true });
+            lab.execute(Command::Cut { from: leader.into(), to: others[0].into(), both: true });
         }
         lab.forget();
         lab.run_ms(100);

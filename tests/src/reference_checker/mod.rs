@@ -2,9 +2,9 @@
 //!
 //! It uses a JSON reader, but no code of this project, and so proves that a trace contains enough information.
 
-mod form;
-mod laws;
+mod format;
 mod machine;
+mod properties;
 mod store;
 
 use serde_json::Value;
@@ -12,8 +12,8 @@ use serde_json::Value;
 /// Returns all problems of a trace. There are none if it has the correct format and its run keeps the properties of
 /// Raft.
 pub fn complaints(trace: &str) -> Vec<String> {
-    let mut form = form::Form::default();
-    let mut run = laws::Run::default();
+    let mut form = format::Form::default();
+    let mut run = properties::Run::default();
     let mut complaints = Vec::new();
     for (place, text_of_line) in trace.lines().enumerate() {
         let mut found = Vec::new();
@@ -37,7 +37,7 @@ pub fn with_right_end(lines: &[String]) -> String {
     let body: String = lines[..lines.len() - 1].iter().map(|line| format!("{line}\n")).collect();
     let mut end: Value = serde_json::from_str(&lines[lines.len() - 1]).expect("the last line is JSON");
     end["events"] = (lines.len() - 1).into();
-    let mut hash = form::Hash::default();
+    let mut hash = format::Hash::default();
     hash.add(&body);
     end["hash"] = hash.digits().into();
     format!("{body}{end}\n")

@@ -3,7 +3,7 @@
 //! JSON has bytes as base64; compact formats have them as they are.
 
 /// Serialization of a field of bytes, for `#[serde(with = "bytes")]`.
-pub(super) mod bytes {
+pub(crate) mod bytes {
     use std::borrow::Cow;
     use std::fmt;
 
@@ -46,7 +46,7 @@ pub(super) mod bytes {
 
 /// Reading of entries. It does not trust the number of entries that a message claims: memory grows only as entries
 /// arrive.
-pub(super) mod entries {
+pub(crate) mod entries {
     use std::fmt;
     use std::sync::Arc;
 

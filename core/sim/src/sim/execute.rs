@@ -17,7 +17,7 @@ const CLOCK_RATE_MAX: f64 = 100.0;
 const MACHINES_MAX: usize = 9;
 
 impl World {
-    pub(super) fn obey(&mut self, command: &Command, events: &mut Vec<Event>) -> Result<(), String> {
+    pub(super) fn execute(&mut self, command: &Command, events: &mut Vec<Event>) -> Result<(), String> {
         match command {
             Command::Crash { node } => {
                 let id = self.find(*node)?;
@@ -133,7 +133,7 @@ impl World {
         };
         let slots = [machine.timer.take(), machine.sync.take()];
         for slot in slots.into_iter().flatten() {
-            self.agenda.remove(slot);
+            self.queue.remove(slot);
         }
         let origin = EventOrigin { term, ..self.on(id, None) };
         let crashed = self.emit(origin, EventKind::Crash { lost }, events);
@@ -334,7 +334,7 @@ impl World {
         while self.machines.len() < count {
             self.add_machine(cause, events);
         }
-        let ask = self.machine_mut(leader).process.as_mut().map(|process| process.next_ask());
+        let ask = self.machine_mut(leader).process.as_mut().map(|process| process.next_request_id());
         if let Some(ask) = ask {
             self.drive(leader, Input::ChangeMembership { id: ProposalId(ask), change }, Some(cause), events);
         }
@@ -355,7 +355,7 @@ impl World {
         if !self.runs(id) {
             return Err(format!("{id} is not running"));
         }
-        if !self.has_news_for_snapshot(id) {
+        if !self.has_applied_since_snapshot(id) {
             return Err(format!("{id} has applied nothing since its last snapshot"));
         }
         let cause = self.fault(Command::Snapshot { node: id.into() }, Some(id), events);

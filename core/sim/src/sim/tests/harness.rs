@@ -56,7 +56,7 @@ impl Lab {
     }
 
     /// Carries out a command, which must be possible.
-    pub(super) fn obey(&mut self, command: Command) {
+    pub(super) fn execute(&mut self, command: Command) {
         self.world.command(&command, &mut self.events).expect("a command with a target");
     }
 
@@ -88,7 +88,7 @@ impl Lab {
     /// Lets a client send `set key value`, first to this server.
     pub(super) fn set(&mut self, key: &str, value: &str, to: Target) {
         let op = Op::Set { key: key.into(), value: value.into() };
-        self.obey(Command::Request { client: ClientId::new("hand"), op, to, once: false });
+        self.execute(Command::Request { client: ClientId::new("hand"), op, to, once: false });
     }
 
     /// How many events match.

@@ -4,11 +4,11 @@ use mini_raft_map::{Key, SharedMap};
 use mini_raft_protocol::NodeId;
 use mini_raft_protocol::time::Micros;
 
-use super::client::ClientPlace;
+use super::client::ClientIndex;
 
 /// What a world does when an item of its agenda is due.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum AgendaItem {
+pub(super) enum Scheduled {
     /// A node's deadline has come.
     Timer(NodeId),
     /// A disk has finished a sync.
@@ -16,25 +16,25 @@ pub(super) enum AgendaItem {
     /// A message arrives or is lost, by its id.
     Flight(u64),
     /// A client begins the next operation of its schedule.
-    NextOperation(ClientPlace),
+    NextOperation(ClientIndex),
     /// A client sends its request again, or gives up waiting for an answer.
-    Retry(ClientPlace),
+    Retry(ClientIndex),
 }
 
 /// Identifies an item on the agenda, for its removal.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) struct AgendaSlot {
+pub(super) struct QueueSlot {
     at: Micros,
     order: u64,
 }
 
-impl Key for AgendaSlot {
+impl Key for QueueSlot {
     type Prefix = ();
 
     fn prefix(&self) {}
 }
 
-impl AgendaSlot {
+impl QueueSlot {
     /// When the item is due.
     pub(super) fn at(self) -> Micros {
         self.at
@@ -43,22 +43,22 @@ impl AgendaSlot {
 
 /// The agenda of a world. The order of items is total, so a run is deterministic.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Agenda {
-    items: SharedMap<AgendaSlot, AgendaItem>,
+pub(super) struct EventQueue {
+    items: SharedMap<QueueSlot, Scheduled>,
     next_order: u64,
 }
 
-impl Agenda {
+impl EventQueue {
     /// Adds an item, after all others of the same moment.
-    pub(super) fn add(&mut self, at: Micros, item: AgendaItem) -> AgendaSlot {
-        let slot = AgendaSlot { at, order: self.next_order };
+    pub(super) fn add(&mut self, at: Micros, item: Scheduled) -> QueueSlot {
+        let slot = QueueSlot { at, order: self.next_order };
         self.next_order += 1;
         self.items.insert(slot, item);
         slot
     }
 
     /// Removes an item. Does nothing if the item is no longer on the agenda.
-    pub(super) fn remove(&mut self, slot: AgendaSlot) {
+    pub(super) fn remove(&mut self, slot: QueueSlot) {
         self.items.remove(&slot);
     }
 
@@ -68,7 +68,7 @@ impl Agenda {
     }
 
     /// Removes the next item and returns it with its time.
-    pub(super) fn pop(&mut self) -> Option<(Micros, AgendaItem)> {
+    pub(super) fn pop(&mut self) -> Option<(Micros, Scheduled)> {
         self.items.pop_first().map(|(slot, item)| (slot.at, item))
     }
 }
@@ -79,22 +79,22 @@ mod tests {
 
     #[test]
     fn earlier_first_and_at_one_moment_in_the_order_of_asking() {
-        let mut agenda = Agenda::default();
-        agenda.add(Micros(5), AgendaItem::Flight(1));
-        let removed = agenda.add(Micros(3), AgendaItem::Flight(2));
-        agenda.add(Micros(5), AgendaItem::Flight(3));
-        agenda.add(Micros(4), AgendaItem::Flight(4));
-        agenda.remove(removed);
-        assert_eq!(agenda.next_at(), Some(Micros(4)));
-        let order: Vec<_> = std::iter::from_fn(|| agenda.pop()).collect();
+        let mut queue = EventQueue::default();
+        queue.add(Micros(5), Scheduled::Flight(1));
+        let removed = queue.add(Micros(3), Scheduled::Flight(2));
+        queue.add(Micros(5), Scheduled::Flight(3));
+        queue.add(Micros(4), Scheduled::Flight(4));
+        queue.remove(removed);
+        assert_eq!(queue.next_at(), Some(Micros(4)));
+        let order: Vec<_> = std::iter::from_fn(|| queue.pop()).collect();
         assert_eq!(
             order,
             [
-                (Micros(4), AgendaItem::Flight(4)),
-                (Micros(5), AgendaItem::Flight(1)),
-                (Micros(5), AgendaItem::Flight(3))
+                (Micros(4), Scheduled::Flight(4)),
+                (Micros(5), Scheduled::Flight(1)),
+                (Micros(5), Scheduled::Flight(3))
             ]
         );
-        agenda.remove(removed);
+        queue.remove(removed);
     }
 }

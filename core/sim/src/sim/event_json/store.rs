@@ -23,11 +23,11 @@ impl<'de> Deserialize<'de> for CommandBytes {
             StoreCommandForm::deserialize(deserializer)?;
         let value = || value.map(Arc::from).ok_or_else(|| serde::de::Error::missing_field("value"));
         let op = match op {
-            Does::Set => Op::Set { key, value: value()? },
-            Does::SetIf => {
+            OperationForm::Set => Op::Set { key, value: value()? },
+            OperationForm::SetIf => {
                 Op::Cas { key, value: value()?, expected: condition.and_then(ConditionForm::in_words) }
             }
-            Does::Delete | Does::DeleteIf => Op::Delete { key },
+            OperationForm::Delete | OperationForm::DeleteIf => Op::Delete { key },
         };
         // Clients of the HTTP API have no names, and their requests have no numbers.
         Ok(CommandBytes(kv::KvCommand { client, request: 0, op, stamp: None }.encode()))
@@ -39,7 +39,7 @@ impl<'de> Deserialize<'de> for CommandBytes {
 #[serde(expecting = "an object")]
 struct StoreCommandForm {
     client: ClientId,
-    op: Does,
+    op: OperationForm,
     key: Arc<str>,
     #[serde(flatten)]
     value: Option<ValueForm>,
@@ -49,7 +49,7 @@ struct StoreCommandForm {
 
 #[derive(Deserialize)]
 #[serde(rename_all = "kebab-case")]
-enum Does {
+enum OperationForm {
     Set,
     SetIf,
     Delete,

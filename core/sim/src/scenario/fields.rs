@@ -69,7 +69,7 @@ pub fn parse(text: &str) -> Result<Value, Mistakes> {
 /// version can be checked.
 pub fn file<T>(value: &Value, version: u64, read: fn(&Object<'_>) -> Option<T>) -> Result<T, Mistakes> {
     let mistakes = RefCell::default();
-    let root = Found { place: String::new(), value, is_missing: false, mistakes: &mistakes };
+    let root = Field { place: String::new(), value, is_missing: false, mistakes: &mistakes };
     let whole = root.object().and_then(|object| {
         let found = object.required("version");
         if found.value.as_u64() != Some(version) {
@@ -83,7 +83,7 @@ pub fn file<T>(value: &Value, version: u64, read: fn(&Object<'_>) -> Option<T>) 
 
 /// A JSON value and its position, or a field that is missing. Reading a missing field gives `None`, and is no mistake.
 #[derive(Clone)]
-pub struct Found<'v> {
+pub struct Field<'v> {
     place: String,
     /// Null if the field is missing.
     pub value: &'v Value,
@@ -94,13 +94,13 @@ pub struct Found<'v> {
 
 /// A JSON object and its position.
 pub struct Object<'v> {
-    found: Found<'v>,
+    found: Field<'v>,
     fields: &'v Map<String, Value>,
     /// The names of the fields that were looked up.
     known: RefCell<Vec<&'static str>>,
 }
 
-impl<'v> Found<'v> {
+impl<'v> Field<'v> {
     /// Reads the value, or returns `default` if it is missing. So `None` always stands for a mistake.
     pub(crate) fn or<T>(&self, default: T, read: impl FnOnce(&Self) -> Option<T>) -> Option<T> {
         if self.is_missing { Some(default) } else { read(self) }
@@ -115,14 +115,14 @@ impl<'v> Found<'v> {
     }
 
     /// Reads a list of at most `max` items.
-    pub fn list(&self, max: usize) -> Option<Vec<Found<'v>>> {
+    pub fn list(&self, max: usize) -> Option<Vec<Field<'v>>> {
         let Value::Array(items) = self.value else {
             return self.wrong_type("a list");
         };
         if items.len() > max {
             return self.wrong(format!("{} items, at most {max} are allowed", items.len()));
         }
-        let found = |(number, value)| Found { place: format!("{}[{number}]", self.place), value, ..*self };
+        let found = |(number, value)| Field { place: format!("{}[{number}]", self.place), value, ..*self };
         Some(items.iter().enumerate().map(found).collect())
     }
 
@@ -278,18 +278,18 @@ impl<'v> Found<'v> {
 
 impl<'v> Object<'v> {
     /// Returns a field that may be missing.
-    pub fn optional(&self, name: &'static str) -> Found<'v> {
+    pub fn optional(&self, name: &'static str) -> Field<'v> {
         let mut known = self.known.borrow_mut();
         if !known.contains(&name) {
             known.push(name);
         }
         let value = self.fields.get(name);
         let place = self.place_of(name);
-        Found { place, value: value.unwrap_or(&Value::Null), is_missing: value.is_none(), ..self.found }
+        Field { place, value: value.unwrap_or(&Value::Null), is_missing: value.is_none(), ..self.found }
     }
 
     /// Returns a field, and adds a mistake if it is missing.
-    pub fn required(&self, name: &'static str) -> Found<'v> {
+    pub fn required(&self, name: &'static str) -> Field<'v> {
         let found = self.optional(name);
         if found.is_missing {
             self.refuse(format!("missing field \"{name}\""));
@@ -298,7 +298,7 @@ impl<'v> Object<'v> {
     }
 
     /// Returns an optional field only if it is there.
-    pub fn given(&self, name: &'static str) -> Option<Found<'v>> {
+    pub fn given(&self, name: &'static str) -> Option<Field<'v>> {
         Some(self.optional(name)).filter(|found| !found.is_missing)
     }
 
@@ -314,7 +314,7 @@ impl<'v> Object<'v> {
         for name in self.fields.keys().filter(|name| !known.contains(&name.as_str())) {
             let quoted = quote(name);
             let place = self.place_of(&quoted[1..quoted.len() - 1]);
-            Found { place, ..self.found }
+            Field { place, ..self.found }
                 .refuse(format!("unknown field {quoted}, one of {}", known.join(", ")));
         }
     }

@@ -20,7 +20,7 @@ use super::world::World;
 use crate::kv::{self, ClientId, Op, Outcome};
 
 /// Assumed latency of a message whose arrival is not recorded yet, so that it can be drawn.
-const LATENCY_GUESSED: Micros = Micros(1_000);
+const DEFAULT_LATENCY: Micros = Micros(1_000);
 
 /// The position of a world in its record.
 #[derive(Clone, Debug)]
@@ -94,7 +94,7 @@ impl World {
         self.next_event += 1;
         self.now = event.at;
         // Impossible events were refused when the record was read.
-        let _ = self.undergo(&event);
+        let _ = self.apply_recorded(&event);
         events.push(event);
         true
     }
@@ -103,14 +103,14 @@ impl World {
     ///
     /// # Errors
     /// Returns the reason if the event is impossible in this world, which then stays as it is.
-    pub(crate) fn undergo(&mut self, event: &Event) -> Result<(), String> {
+    pub(crate) fn apply_recorded(&mut self, event: &Event) -> Result<(), String> {
         match &event.kind {
             EventKind::Send { message, from, to, payload } => {
-                self.sees_sent(event, *message, from, to, payload);
+                self.replay_sent(event, *message, from, to, payload);
             }
             EventKind::Deliver { message, payload, .. } => {
                 self.flights.remove(message);
-                self.sees_answer(payload);
+                self.replay_reply(payload);
             }
             EventKind::Drop { message, .. } => {
                 self.flights.remove(message);
@@ -121,10 +121,10 @@ impl World {
                 self.client_of(client).operation = Some(operation);
             }
             EventKind::Return { client, .. } => self.client_of(client).operation = None,
-            EventKind::Fault(fault) => self.sees_fault(fault),
+            EventKind::Fault(fault) => self.replay_fault(fault),
             kind => {
                 if let Some(id) = event.node {
-                    self.undergo_on(id, kind)?;
+                    self.apply_recorded_on(id, kind)?;
                     self.note_committed(id);
                 }
             }
@@ -132,16 +132,16 @@ impl World {
         Ok(())
     }
 
-    fn undergo_on(&mut self, id: NodeId, kind: &EventKind) -> Result<(), String> {
+    fn apply_recorded_on(&mut self, id: NodeId, kind: &EventKind) -> Result<(), String> {
         let nodes = self.setup.nodes;
         let Some(machine) = self.machines.get_mut(id.0 as usize) else {
             return Err(format!("there is no {id}"));
         };
         match kind {
-            EventKind::Sight { node, kv } => machine.is_seen(nodes, node, kv),
+            EventKind::Sight { node, kv } => machine.replay_state(nodes, node, kv),
             EventKind::Restart { hard_state, last, snapshot_index } => {
                 machine.boots += 1;
-                machine.is_seen(
+                machine.replay_state(
                     nodes,
                     &found(nodes, *hard_state, *last, *snapshot_index),
                     &kv::KvMachine::new(),
@@ -149,7 +149,7 @@ impl World {
                 // A node cuts links only for the lifetime of its process.
                 (0..nodes).for_each(|to| self.network.set_cut(id, NodeId(to), false));
             }
-            EventKind::Crash { .. } => machine.is_gone(),
+            EventKind::Crash { .. } => machine.replay_crash(),
             EventKind::Wipe if machine.process.is_none() => {
                 machine.disk.wipe();
                 machine.wipes += 1;
@@ -158,7 +158,7 @@ impl World {
                 let Machine { process: Some(process), disk, .. } = machine else {
                     return Err(format!("{id} has not reported its state yet, or is not running"));
                 };
-                return process.undergoes(kind, disk);
+                return process.apply_recorded(kind, disk);
             }
         }
         Ok(())
@@ -175,7 +175,7 @@ impl World {
     }
 
     /// Cuts or repairs a link. Real nodes report no other faults.
-    fn sees_fault(&mut self, fault: &Command) {
+    fn replay_fault(&mut self, fault: &Command) {
         let (link, cut) = match *fault {
             Command::Cut { from, to, both } => (LinkTargets { from, to, both }, true),
             Command::Heal { link: Some(link) } => (link, false),
@@ -190,7 +190,7 @@ impl World {
     }
 
     /// Updates a leader's `match_index` for a follower, if this message is a reply that contains one.
-    fn sees_answer(&mut self, payload: &NetworkPayload) {
+    fn replay_reply(&mut self, payload: &NetworkPayload) {
         let NetworkPayload::Peer(Message { from, to, term, body }) = payload else { return };
         let match_index = match body {
             Body::AppendEntriesReply(reply) => match reply.outcome {
@@ -205,7 +205,7 @@ impl World {
         }
     }
 
-    fn sees_sent(
+    fn replay_sent(
         &mut self,
         event: &Event,
         message: u64,
@@ -220,7 +220,7 @@ impl World {
             to: to.clone(),
             payload: payload.clone(),
             sent_at: event.at,
-            arrives_at: arrival.unwrap_or(event.at + LATENCY_GUESSED),
+            arrives_at: arrival.unwrap_or(event.at + DEFAULT_LATENCY),
             lost: None,
             held_at: None,
             waiting: false,
@@ -257,18 +257,18 @@ fn found(nodes: u32, hard_state: HardState, last: EntryId, snapshot_index: Index
 }
 
 impl Machine {
-    fn is_seen(&mut self, nodes: u32, sight: &Sight, kv: &kv::KvMachine) {
+    fn replay_state(&mut self, nodes: u32, sight: &Sight, kv: &kv::KvMachine) {
         let config = Config::new(self.id(), Configuration::of_size(nodes));
         let node = Node::seen(config, Switchable::without([]), sight);
-        self.disk.is_seen(sight.hard_state, node.log().clone(), sight.durable_index);
+        self.disk.replay_state(sight.hard_state, node.log().clone(), sight.durable_index);
         self.process = Some(Box::new(Process::new(node, kv.clone())));
         self.boots = self.boots.max(1);
     }
 
-    fn is_gone(&mut self) {
+    fn replay_crash(&mut self) {
         if let Some(process) = self.process.take() {
             // A node sends no message of a term before the term is durable.
-            self.disk.told_hard_state(process.node.current_term(), process.node.voted_for());
+            self.disk.replay_hard_state(process.node.current_term(), process.node.voted_for());
             self.disk.lose_pending();
         }
     }
@@ -276,7 +276,7 @@ impl Machine {
 
 impl Process {
     /// Updates the process and its disk as this event says.
-    fn undergoes(&mut self, kind: &EventKind, disk: &mut Disk) -> Result<(), String> {
+    fn apply_recorded(&mut self, kind: &EventKind, disk: &mut Disk) -> Result<(), String> {
         let node = &mut self.node;
         let id = node.id();
         let write = |truncate_from, entries| Write {
@@ -288,7 +288,7 @@ impl Process {
         };
         match kind {
             EventKind::Fact(fact) => node.told(fact),
-            EventKind::Vote { candidate, term } => disk.told_hard_state(*term, Some(*candidate)),
+            EventKind::Vote { candidate, term } => disk.replay_hard_state(*term, Some(*candidate)),
             EventKind::Append { entries } => {
                 if !node.told_appended(entries) {
                     let last = node.log().last();
@@ -306,7 +306,7 @@ impl Process {
             }
             EventKind::Sync { last } => {
                 node.told_synced(last.index);
-                disk.told_synced(*last);
+                disk.replay_synced(*last);
             }
             EventKind::Commit { index } => node.told_committed(*index),
             EventKind::Apply { entry, outcome, .. } => {
@@ -319,7 +319,7 @@ impl Process {
             }
             EventKind::Snapshot { last_included, origin } => {
                 node.told_snapshot(*last_included);
-                disk.told_snapshot(node.log().clone());
+                disk.replay_snapshot(node.log().clone());
                 if *origin == SnapshotOrigin::Installed {
                     // The record does not contain the snapshot's data. A `Sight` of the node's new state follows.
                     self.kv = kv::KvMachine::new();

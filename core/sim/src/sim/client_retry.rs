@@ -3,9 +3,9 @@
 use mini_raft_protocol::time::Micros;
 use mini_raft_protocol::{Index, NodeId};
 
-use super::agenda::AgendaItem;
-use super::client::{Client, ClientPlace, Finished, Operation, QueuedOperation};
+use super::client::{Client, ClientIndex, Finished, Operation, QueuedOperation};
 use super::event::{ClientAnswer, ClientError, Endpoint, Event, EventKind, NetworkPayload};
+use super::event_queue::Scheduled;
 use super::world::{EventOrigin, World};
 use crate::kv::{ClientId, Op, Outcome};
 
@@ -22,7 +22,7 @@ const REDIRECTS_MAX: u32 = 3;
 impl World {
     /// Adds a requested operation to a client's queue. The client sends it as soon as the operation before has ended.
     pub(super) fn request(&mut self, id: &ClientId, queued: QueuedOperation, events: &mut Vec<Event>) {
-        let client = match self.client_place(id) {
+        let client = match self.client_index(id) {
             Some(place) => place,
             None => self.add_client(Client::by_hand(self.seed, id.clone())),
         };
@@ -31,12 +31,12 @@ impl World {
     }
 
     /// Begins the next operation of a client's schedule, which is due now.
-    pub(super) fn next_operation(&mut self, client: ClientPlace, events: &mut Vec<Event>) {
+    pub(super) fn next_operation(&mut self, client: ClientIndex, events: &mut Vec<Event>) {
         self.begin_next(client, events);
     }
 
     /// Retries an operation after a pause, or after an attempt without an answer.
-    pub(super) fn retry(&mut self, client: ClientPlace, events: &mut Vec<Event>) {
+    pub(super) fn retry(&mut self, client: ClientIndex, events: &mut Vec<Event>) {
         let (now, nodes) = (self.now, self.servers());
         let this = self.client_mut(client);
         this.retry = None;
@@ -55,13 +55,13 @@ impl World {
         }
         let to = match this.believed_leader {
             Some(leader) => leader,
-            None => this.another_than(last, nodes),
+            None => this.random_server_except(last, nodes),
         };
         self.attempt(client, to, invoked_by, events);
     }
 
     /// Handles a server's answer.
-    pub(super) fn client_hears(
+    pub(super) fn handle_client_reply(
         &mut self,
         id: &ClientId,
         from: NodeId,
@@ -70,7 +70,7 @@ impl World {
         cause: u64,
         events: &mut Vec<Event>,
     ) {
-        let Some(client) = self.client_place(id) else {
+        let Some(client) = self.client_index(id) else {
             return;
         };
         let this = self.client_mut(client);
@@ -118,13 +118,13 @@ impl World {
                         operation.redirects += 1;
                         self.attempt(client, leader, cause, events);
                     }
-                    _ => self.rest(client),
+                    _ => self.schedule_next_operation(client),
                 }
             }
             ClientAnswer::Unknown if is_of_last_attempt => {
                 operation.may_be_done = true;
                 this.believed_leader = None;
-                self.rest(client);
+                self.schedule_next_operation(client);
             }
             ClientAnswer::Unknown => operation.may_be_done = true,
             ClientAnswer::NotLeader { .. } => {}
@@ -132,8 +132,8 @@ impl World {
     }
 
     /// Notes that a server may carry out this request without the client learning of it.
-    pub(super) fn doubt(&mut self, id: &ClientId, request: u64) {
-        if let Some(client) = self.client_place(id) {
+    pub(super) fn mark_outcome_unknown(&mut self, id: &ClientId, request: u64) {
+        if let Some(client) = self.client_index(id) {
             let operation = self.client_mut(client).operation.as_mut();
             if let Some(operation) = operation.filter(|operation| operation.request == request) {
                 operation.may_be_done = true;
@@ -142,7 +142,7 @@ impl World {
     }
 
     /// Begins the next requested operation, or one of the client's schedule that is due, unless one is under way.
-    fn begin_next(&mut self, client: ClientPlace, events: &mut Vec<Event>) {
+    fn begin_next(&mut self, client: ClientIndex, events: &mut Vec<Event>) {
         let (now, nodes) = (self.now, self.servers());
         let this = self.client_mut(client);
         if this.operation.is_some() {
@@ -157,15 +157,15 @@ impl World {
         }
         this.next_own_at = None;
         if let Some((every, op)) = this.draw_op() {
-            let to = this.whom_to_ask(nodes);
+            let to = this.target_server(nodes);
             let next = now + every.max(Micros(1));
             this.next_own_at = Some(next);
-            self.agenda.add(next, AgendaItem::NextOperation(client));
+            self.queue.add(next, Scheduled::NextOperation(client));
             self.begin(client, QueuedOperation { op, to, once: false }, events);
         }
     }
 
-    fn begin(&mut self, client: ClientPlace, queued: QueuedOperation, events: &mut Vec<Event>) {
+    fn begin(&mut self, client: ClientIndex, queued: QueuedOperation, events: &mut Vec<Event>) {
         let QueuedOperation { op, to, once } = queued;
         let this = self.client_mut(client);
         let request = this.next_request();
@@ -188,7 +188,7 @@ impl World {
     }
 
     /// Sends the request of the operation under way to this server.
-    fn attempt(&mut self, client: ClientPlace, to: NodeId, cause: u64, events: &mut Vec<Event>) {
+    fn attempt(&mut self, client: ClientIndex, to: NodeId, cause: u64, events: &mut Vec<Event>) {
         let this = self.client_mut(client);
         let id = this.id().clone();
         let Some(operation) = &mut this.operation else {
@@ -212,14 +212,14 @@ impl World {
     }
 
     /// Ends the operation under way without a result.
-    fn give_up(&mut self, client: ClientPlace, cause: u64, events: &mut Vec<Event>) {
+    fn give_up(&mut self, client: ClientIndex, cause: u64, events: &mut Vec<Event>) {
         let operation = self.client_mut(client).operation.as_ref();
         let may_be_done = operation.is_some_and(|operation| operation.may_be_done);
         let error = if may_be_done { ClientError::Unknown } else { ClientError::Rejected };
         self.finish(client, Err(error), None, cause, events);
     }
 
-    fn rest(&mut self, client: ClientPlace) {
+    fn schedule_next_operation(&mut self, client: ClientIndex) {
         let this = self.client_mut(client);
         let span = this.backoff();
         if let Some(operation) = &mut this.operation {
@@ -229,22 +229,22 @@ impl World {
     }
 
     /// Schedules the next retry after this span, but not after the moment at which the client gives up.
-    fn retry_in(&mut self, client: ClientPlace, span: Micros) {
+    fn retry_in(&mut self, client: ClientIndex, span: Micros) {
         let now = self.now;
         let this = self.client_mut(client);
         let before = this.retry.take();
         let give_up_at =
             this.operation.as_ref().map_or(now, |operation| operation.started_at + GIVE_UP_AFTER);
         if let Some(slot) = before {
-            self.agenda.remove(slot);
+            self.queue.remove(slot);
         }
         let at = (now + span).min(give_up_at).max(now);
-        self.client_mut(client).retry = Some(self.agenda.add(at, AgendaItem::Retry(client)));
+        self.client_mut(client).retry = Some(self.queue.add(at, Scheduled::Retry(client)));
     }
 
     fn finish(
         &mut self,
-        client: ClientPlace,
+        client: ClientIndex,
         result: Result<Outcome, ClientError>,
         served_by: Option<(NodeId, Index)>,
         cause: u64,
@@ -273,7 +273,7 @@ impl World {
         };
         this.finish(finished);
         if let Some(slot) = retry {
-            self.agenda.remove(slot);
+            self.queue.remove(slot);
         }
         let origin = EventOrigin { cause: Some(cause), ..EventOrigin::default() };
         self.emit(origin, kind, events);
@@ -285,11 +285,11 @@ impl World {
         self.machines.len() as u32
     }
 
-    fn client_place(&self, id: &ClientId) -> Option<ClientPlace> {
-        self.clients.iter().position(|client| client.id() == id).map(ClientPlace)
+    fn client_index(&self, id: &ClientId) -> Option<ClientIndex> {
+        self.clients.iter().position(|client| client.id() == id).map(ClientIndex)
     }
 
-    fn client_mut(&mut self, place: ClientPlace) -> &mut Client {
+    fn client_mut(&mut self, place: ClientIndex) -> &mut Client {
         &mut self.clients[place.0]
     }
 }

@@ -11,30 +11,30 @@ type ConfigurationAt = (Index, Arc<Configuration>);
 
 /// The configurations of a log: the one it begins with, and those of its entries.
 #[derive(Clone, Debug)]
-pub(super) struct Configurations {
+pub(crate) struct Configurations {
     base: ConfigurationAt,
     /// The configurations in the log after `base`, in order.
     entries: Vec<ConfigurationAt>,
 }
 
 impl Configurations {
-    pub(super) fn new(base_index: Index, base: Arc<Configuration>) -> Configurations {
+    pub(crate) fn new(base_index: Index, base: Arc<Configuration>) -> Configurations {
         Configurations { base: (base_index, base), entries: Vec::new() }
     }
 
     /// The configuration in use, and its index.
-    pub(super) fn latest(&self) -> &ConfigurationAt {
+    pub(crate) fn latest(&self) -> &ConfigurationAt {
         self.entries.last().unwrap_or(&self.base)
     }
 
     /// The configuration in use at `index`, which is in the log or is the last index that the snapshot covers.
-    pub(super) fn at(&self, index: Index) -> &Arc<Configuration> {
+    pub(crate) fn at(&self, index: Index) -> &Arc<Configuration> {
         let (until_then, _) = self.split_after(index);
         &until_then.last().unwrap_or(&self.base).1
     }
 
     /// The configuration in use at `index`, and all later ones.
-    pub(super) fn since(&self, index: Index) -> impl Iterator<Item = &Configuration> {
+    pub(crate) fn since(&self, index: Index) -> impl Iterator<Item = &Configuration> {
         let (_, later) = self.split_after(index);
         std::iter::once(self.at(index)).chain(later.iter().map(|(_, it)| it)).map(|it| &**it)
     }
@@ -45,7 +45,7 @@ impl Configurations {
     }
 
     /// Records the configuration of an appended entry. Returns whether the entry has one.
-    pub(super) fn appended(&mut self, entry: &Entry) -> bool {
+    pub(crate) fn appended(&mut self, entry: &Entry) -> bool {
         if let Payload::Configuration(configuration) = &entry.payload {
             self.entries.push((entry.index, configuration.clone()));
             return true;
@@ -55,21 +55,21 @@ impl Configurations {
 
     /// Removes the configurations from `from` on, where the log is truncated. Returns whether the configuration in use
     /// changed.
-    pub(super) fn truncated(&mut self, from: Index) -> bool {
+    pub(crate) fn truncated(&mut self, from: Index) -> bool {
         let before = self.entries.len();
         self.entries.retain(|(index, _)| *index < from);
         self.entries.len() < before
     }
 
     /// Keeps only the configuration in use at `index` and later ones, since a snapshot covers the log up to there.
-    pub(super) fn compacted(&mut self, index: Index) {
+    pub(crate) fn compacted(&mut self, index: Index) {
         self.base = (index, self.at(index).clone());
         self.entries.retain(|(at, _)| *at > index);
     }
 
     /// Starts with the configuration of a snapshot that replaced the log up to `index`. `keep` says whether the entries
     /// after it stay.
-    pub(super) fn installed(&mut self, index: Index, configuration: Arc<Configuration>, keep: bool) {
+    pub(crate) fn installed(&mut self, index: Index, configuration: Arc<Configuration>, keep: bool) {
         self.base = (index, configuration);
         self.entries.retain(|(at, _)| keep && *at > index);
     }

@@ -10,8 +10,8 @@ use mini_raft_core::raft::{
 };
 use mini_raft_core::time::Micros;
 
-use super::laws::Laws;
 use super::notation;
+use super::properties::Laws;
 
 /// Maximum number of steps for one command. More of them are an endless loop.
 const STEPS_MAX: usize = 10_000;

@@ -17,7 +17,7 @@ use crate::hash::FieldHasher;
 
 /// The known entries of all logs.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Lineage {
+pub(super) struct Predecessors {
     terms: BTreeMap<Term, TermEntries>,
     /// Whether logs had entries before the recording began.
     began_late: bool,
@@ -48,10 +48,10 @@ pub(super) enum Mismatch {
     Content,
 }
 
-impl Lineage {
+impl Predecessors {
     /// Creates the lineage of logs whose first entries are unknown.
-    pub(super) fn began_late() -> Lineage {
-        Lineage { began_late: true, ..Lineage::default() }
+    pub(super) fn began_late() -> Predecessors {
+        Predecessors { began_late: true, ..Predecessors::default() }
     }
 
     /// Returns whether logs had entries before the recording began.
@@ -192,38 +192,38 @@ mod tests {
     }
 
     /// Returns the lineage of the logs `1@1 2@1 3@1`, `1@1 2@1 3@3 4@3` and `1@1 2@2`.
-    fn three_branches() -> Lineage {
-        let mut lineage = Lineage::default();
+    fn three_branches() -> Predecessors {
+        let mut predecessors = Predecessors::default();
         for log in [&[(1, 1), (1, 2), (1, 3)][..], &[(1, 1), (1, 2), (3, 3), (3, 4)], &[(1, 1), (2, 2)]] {
             let mut before = EntryId::ZERO;
             for (term, index) in log {
                 let entry = noop(*term, *index);
-                assert_eq!(lineage.add(before, &entry), Ok(()));
+                assert_eq!(predecessors.add(before, &entry), Ok(()));
                 before = entry.id();
             }
         }
-        lineage
+        predecessors
     }
 
     #[test]
     fn a_log_is_known_by_its_last_entry() {
-        let lineage = three_branches();
+        let predecessors = three_branches();
         let end = EntryId::new(3, 4);
-        let log: Vec<Option<EntryId>> = (1..=5).map(|index| lineage.at(end, Index(index))).collect();
+        let log: Vec<Option<EntryId>> = (1..=5).map(|index| predecessors.at(end, Index(index))).collect();
         let expected = [(1, 1), (1, 2), (3, 3), (3, 4)].map(|(term, index)| Some(EntryId::new(term, index)));
         assert_eq!(log[..4], expected);
         assert_eq!(log[4], None);
-        assert!(!lineage.contains(end, EntryId::new(2, 2)));
-        assert!(lineage.contains(end, EntryId::ZERO));
+        assert!(!predecessors.contains(end, EntryId::new(2, 2)));
+        assert!(predecessors.contains(end, EntryId::ZERO));
     }
 
     #[test]
     fn two_logs_are_the_same_up_to_where_they_part() {
-        let lineage = three_branches();
+        let predecessors = three_branches();
         let common = |a: (u64, u64), b: (u64, u64)| {
             let (a, b) = (EntryId::new(a.0, a.1), EntryId::new(b.0, b.1));
-            assert_eq!(lineage.common(a, b), lineage.common(b, a));
-            lineage.common(a, b).0
+            assert_eq!(predecessors.common(a, b), predecessors.common(b, a));
+            predecessors.common(a, b).0
         };
         assert_eq!(common((1, 3), (3, 4)), 2);
         assert_eq!(common((2, 2), (3, 4)), 1);
@@ -234,24 +234,24 @@ mod tests {
 
     #[test]
     fn what_differs_from_elsewhere_is_a_mismatch() {
-        let mut lineage = three_branches();
-        let other_origin = lineage.add(EntryId::new(2, 2), &noop(3, 3));
+        let mut predecessors = three_branches();
+        let other_origin = predecessors.add(EntryId::new(2, 2), &noop(3, 3));
         let elsewhere = Some(EntryId::new(1, 2));
         assert_eq!(other_origin, Err(Mismatch::Predecessor { elsewhere }));
-        let before_the_first = lineage.add(EntryId::new(1, 1), &noop(3, 2));
+        let before_the_first = predecessors.add(EntryId::new(1, 1), &noop(3, 2));
         assert_eq!(before_the_first, Err(Mismatch::Predecessor { elsewhere: None }));
-        assert_eq!(lineage.add(EntryId::new(1, 1), &noop(1, 3)), Err(Mismatch::OutOfOrder));
-        assert_eq!(lineage.add(EntryId::new(3, 4), &noop(2, 5)), Err(Mismatch::OutOfOrder));
+        assert_eq!(predecessors.add(EntryId::new(1, 1), &noop(1, 3)), Err(Mismatch::OutOfOrder));
+        assert_eq!(predecessors.add(EntryId::new(3, 4), &noop(2, 5)), Err(Mismatch::OutOfOrder));
         let other_content = Entry { payload: Payload::Command([1][..].into()), ..noop(3, 4) };
-        assert_eq!(lineage.add(EntryId::new(3, 3), &other_content), Err(Mismatch::Content));
-        assert_eq!(lineage.add(EntryId::new(3, 3), &noop(3, 4)), Ok(()));
+        assert_eq!(predecessors.add(EntryId::new(3, 3), &other_content), Err(Mismatch::Content));
+        assert_eq!(predecessors.add(EntryId::new(3, 3), &noop(3, 4)), Ok(()));
     }
 
     #[test]
     fn what_lies_before_the_snapshots_is_forgotten() {
-        let mut lineage = three_branches();
-        lineage.forget_before(EntryId::new(3, 4));
-        assert_eq!(lineage.terms.keys().copied().collect::<Vec<_>>(), [Term(3)]);
-        assert!(lineage.contains(EntryId::new(3, 4), EntryId::new(3, 3)));
+        let mut predecessors = three_branches();
+        predecessors.forget_before(EntryId::new(3, 4));
+        assert_eq!(predecessors.terms.keys().copied().collect::<Vec<_>>(), [Term(3)]);
+        assert!(predecessors.contains(EntryId::new(3, 4), EntryId::new(3, 3)));
     }
 }

@@ -8,9 +8,9 @@ use mini_raft_protocol::{
     Refusal, Rule, Rules, Write,
 };
 
-use super::agenda::AgendaItem;
 use super::disk::Synced;
 use super::event::{ClientAnswer, Endpoint, Event, EventKind, NetworkPayload, SnapshotOrigin};
+use super::event_queue::Scheduled;
 use super::machine::{self, RequestInProgress, WaitingInput};
 use super::setup::LOG_ENTRIES_MAX;
 use super::world::{EventOrigin, World};
@@ -23,7 +23,7 @@ impl World {
         let (setup, now) = (self.setup.clone(), self.now);
         self.machine_mut(id).start(&setup, now, &mut out);
         let seen = self.seen(id);
-        self.do_output(id, seen, cause, &mut out, events);
+        self.handle_output(id, seen, cause, &mut out, events);
         self.output = out;
     }
 
@@ -36,7 +36,7 @@ impl World {
         if let Some(process) = &mut self.machine_mut(id).process {
             process.node.step(local, input, &mut out);
         }
-        self.do_output(id, seen, cause, &mut out, events);
+        self.handle_output(id, seen, cause, &mut out, events);
         self.output = out;
         self.take_snapshot_if_due(id, cause, events);
     }
@@ -54,7 +54,7 @@ impl World {
         let Some(process) = &mut self.machine_mut(id).process else {
             return;
         };
-        let ask = process.next_ask();
+        let ask = process.next_request_id();
         let input = if let Op::Get { .. } = asked.op {
             process.asked.insert(ask, asked);
             // A leader answers the read itself. A follower asks its leader for the read index.
@@ -87,9 +87,9 @@ impl World {
             return;
         }
         if let Some(slot) = armed {
-            self.agenda.remove(slot);
+            self.queue.remove(slot);
         }
-        self.machine_mut(id).timer = due.map(|at| self.agenda.add(at, AgendaItem::Timer(id)));
+        self.machine_mut(id).timer = due.map(|at| self.queue.add(at, Scheduled::Timer(id)));
     }
 
     /// Ends a sync: its writes are durable, or have failed. A paused process learns of this when it resumes; its next
@@ -146,7 +146,7 @@ impl World {
 
     /// Takes a snapshot of the state machine, unless nothing was applied since the last one.
     pub(super) fn take_snapshot(&mut self, id: NodeId, cause: Option<u64>, events: &mut Vec<Event>) {
-        if self.has_news_for_snapshot(id)
+        if self.has_applied_since_snapshot(id)
             && let Some(process) = &self.machines[id.0 as usize].process
         {
             let index = process.node.last_applied();
@@ -159,7 +159,7 @@ impl World {
     }
 
     /// Whether the node has applied entries since its last snapshot.
-    pub(super) fn has_news_for_snapshot(&self, id: NodeId) -> bool {
+    pub(super) fn has_applied_since_snapshot(&self, id: NodeId) -> bool {
         let node = self.machines[id.0 as usize].node();
         node.is_some_and(|node| node.last_applied() > node.log().snapshot_id().index)
     }
@@ -187,7 +187,7 @@ impl World {
     }
 
     /// Carries out a node's output, in the order that [`Output`] prescribes, and leaves `out` empty.
-    fn do_output(
+    fn handle_output(
         &mut self,
         id: NodeId,
         before: BeforeStep,
@@ -231,7 +231,7 @@ impl World {
     fn begin_sync(&mut self, id: NodeId) {
         let now = self.now;
         if let Some(at) = self.machine_mut(id).disk.begin_sync(now) {
-            self.machine_mut(id).sync = Some(self.agenda.add(at, AgendaItem::Sync(id)));
+            self.machine_mut(id).sync = Some(self.queue.add(at, Scheduled::Sync(id)));
         }
     }
 

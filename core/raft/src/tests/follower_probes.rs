@@ -1,4 +1,4 @@
-use super::bench::Bench;
+use super::cluster::Cluster;
 use crate::time::Micros;
 use crate::*;
 
@@ -7,20 +7,20 @@ use crate::*;
 #[test]
 fn checkquorum_leader_that_asks_hears_followers_with_busy_disks() {
     let leads_after_a_while = |asks: bool| {
-        let mut bench = Bench::new(3);
-        bench.elect(0);
-        bench.disks[1].slow = true;
-        bench.disks[2].slow = true;
+        let mut cluster = Cluster::new(3);
+        cluster.elect(0);
+        cluster.disks[1].slow = true;
+        cluster.disks[2].slow = true;
         for _ in 0..10 {
             // The leader sends entries so often that no heartbeat is due.
-            bench.propose(0, "x");
+            cluster.propose(0, "x");
             if asks {
-                bench.step(0, Input::AskFollowers);
+                cluster.step(0, Input::AskFollowers);
             }
-            bench.deliver_all();
-            bench.pass(Micros::from_millis(40));
+            cluster.deliver_all();
+            cluster.pass(Micros::from_millis(40));
         }
-        bench.node(0).role() == RoleName::Leader
+        cluster.node(0).role() == RoleName::Leader
     };
     assert!(!leads_after_a_while(false));
     assert!(leads_after_a_while(true));
@@ -28,7 +28,7 @@ fn checkquorum_leader_that_asks_hears_followers_with_busy_disks() {
 
 #[test]
 fn only_a_leader_asks() {
-    let mut bench = Bench::new(3);
-    bench.step(1, Input::AskFollowers);
-    assert!(bench.network.is_empty());
+    let mut cluster = Cluster::new(3);
+    cluster.step(1, Input::AskFollowers);
+    assert!(cluster.network.is_empty());
 }

@@ -1,4 +1,4 @@
-//! Nodes from recordings. Such a node is never driven with [`Node::step`]. Instead, the `told` methods set its state to
+//! Nodes from recordings. Such a node is never driven with [`Node::step`]. Instead, the `replay` methods set its state to
 //! what the recording says.
 //!
 //! It answers the same questions as any other node, as far as the recording goes. What is not recorded is unknown:
@@ -10,7 +10,7 @@ use std::sync::Arc;
 
 use super::config::Config;
 use super::configuration::Configuration;
-use super::configurations::Configurations;
+use super::configuration_history::Configurations;
 use super::durability::Durability;
 use super::entry::{Entry, Snapshot};
 use super::fact::{Fact, RoleReason};
@@ -71,7 +71,7 @@ impl<R: Rules> Node<R> {
         node.commit_index = sight.commit_index;
         node.last_applied = sight.last_applied;
         node.durability = Durability::new(sight.durable_index);
-        node.take_role(sight.role, sight.leader);
+        node.set_role(sight.role, sight.leader);
         match &mut node.role {
             Role::Candidate(campaign) | Role::PreCandidate(campaign) => {
                 campaign.granted = sight.votes_granted.iter().copied().collect();
@@ -90,7 +90,7 @@ impl<R: Rules> Node<R> {
     /// Applies a fact that the node recorded.
     pub fn told(&mut self, fact: &Fact) {
         match fact {
-            Fact::RoleChanged { to, term, why, .. } => self.told_role(*to, *term, *why),
+            Fact::RoleChanged { to, term, why, .. } => self.replay_role(*to, *term, *why),
             Fact::VoteGranted { candidate, pre_vote: false, .. } => {
                 self.hard_state.voted_for = Some(*candidate);
             }
@@ -114,13 +114,13 @@ impl<R: Rules> Node<R> {
                 }
             }
             Fact::NextIndexBacked { follower, to, .. } => {
-                if let Some(progress) = self.told_progress(*follower) {
+                if let Some(progress) = self.replayed_progress(*follower) {
                     progress.probe_from(*to);
                 }
             }
             Fact::SnapshotSent { follower, last_included, .. } => {
-                let snapshot = self.unseen_snapshot(*last_included);
-                if let Some(progress) = self.told_progress(*follower) {
+                let snapshot = self.placeholder_snapshot(*last_included);
+                if let Some(progress) = self.replayed_progress(*follower) {
                     progress.state =
                         ProgressState::Snapshot { snapshot, offset: 0, sent_at: Micros::ZERO, next_round: 0 };
                 }
@@ -130,8 +130,8 @@ impl<R: Rules> Node<R> {
                 self.configuration_changed(&mut Output::default());
             }
             Fact::AdmittedAnew { .. } => self.hard_state.forgetful = None,
-            Fact::TransferStarted { to } => self.told_transfer(Some(*to)),
-            Fact::TransferAborted { .. } => self.told_transfer(None),
+            Fact::TransferStarted { to } => self.replay_transfer(Some(*to)),
+            Fact::TransferAborted { .. } => self.replay_transfer(None),
             _ => {}
         }
     }
@@ -176,7 +176,7 @@ impl<R: Rules> Node<R> {
 
     /// Replaces the log up to `last_included` with a snapshot, which the node took itself or got from its leader.
     pub fn told_snapshot(&mut self, last_included: EntryId) {
-        let snapshot = self.unseen_snapshot(last_included);
+        let snapshot = self.placeholder_snapshot(last_included);
         if self.log.holds(last_included) {
             self.log.compact(snapshot);
         } else {
@@ -190,21 +190,21 @@ impl<R: Rules> Node<R> {
     /// log, is ignored.
     pub fn told_match(&mut self, follower: NodeId, term: Term, match_index: Index) {
         let is_news = term == self.hard_state.current_term && match_index <= self.log.last().index;
-        if let Some(progress) = self.told_progress(follower).filter(|_| is_news) {
+        if let Some(progress) = self.replayed_progress(follower).filter(|_| is_news) {
             progress.advance(match_index);
         }
     }
 
     /// Records that the node sent a message with entries.
     pub fn told_sent(&mut self, to: NodeId, message: InFlight) {
-        if let Some(progress) = self.told_progress(to)
+        if let Some(progress) = self.replayed_progress(to)
             && !matches!(progress.state, ProgressState::Snapshot { .. })
         {
             progress.sent_entries(message);
         }
     }
 
-    fn told_role(&mut self, to: RoleName, term: Term, why: RoleReason) {
+    fn replay_role(&mut self, to: RoleName, term: Term, why: RoleReason) {
         if term > self.hard_state.current_term {
             self.hard_state = HardState { current_term: term, voted_for: None, ..self.hard_state };
         }
@@ -215,10 +215,10 @@ impl<R: Rules> Node<R> {
             RoleReason::LeaderDiscovered { leader } => Some(leader),
             _ => None,
         };
-        self.take_role(to, leader);
+        self.set_role(to, leader);
     }
 
-    fn take_role(&mut self, role: RoleName, leader: Option<NodeId>) {
+    fn set_role(&mut self, role: RoleName, leader: Option<NodeId>) {
         self.role = match role {
             RoleName::Follower => Role::Follower(Follower { leader, ..Follower::default() }),
             RoleName::PreCandidate => Role::PreCandidate(Campaign::default()),
@@ -244,21 +244,21 @@ impl<R: Rules> Node<R> {
         };
     }
 
-    fn told_progress(&mut self, of: NodeId) -> Option<&mut Progress> {
+    fn replayed_progress(&mut self, of: NodeId) -> Option<&mut Progress> {
         match &mut self.role {
             Role::Leader(leader) => leader.progress.get_mut(&of),
             _ => None,
         }
     }
 
-    fn told_transfer(&mut self, to: Option<NodeId>) {
+    fn replay_transfer(&mut self, to: Option<NodeId>) {
         if let Role::Leader(leader) = &mut self.role {
             leader.transfer = to.map(|to| Transfer { to, give_up_at: Micros::MAX, told_at: None });
         }
     }
 
     /// Returns a snapshot whose data is unknown.
-    fn unseen_snapshot(&self, last_included: EntryId) -> Arc<Snapshot> {
+    fn placeholder_snapshot(&self, last_included: EntryId) -> Arc<Snapshot> {
         let configuration = Arc::new(self.configuration().clone());
         Arc::new(Snapshot { last_included, configuration, data: Arc::from([]) })
     }

@@ -10,13 +10,13 @@ use serde::Deserialize;
 
 use crate::kv::{KvMachine, Op};
 use crate::sim::EventKind;
-use crate::sim::form::{self, message, store};
+use crate::sim::event_json::{self, message, store};
 
 /// The state that a real node reports, as far as the page shows it.
 #[derive(Deserialize)]
 #[serde(expecting = "an object")]
-pub(super) struct SeenState {
-    #[serde(flatten, with = "form::OnDisk")]
+pub(super) struct RecordedState {
+    #[serde(flatten, with = "event_json::OnDisk")]
     hard_state: HardState,
     role: RoleName,
     leader: Option<NodeId>,
@@ -31,13 +31,13 @@ pub(super) struct SeenState {
     #[serde(flatten, with = "message::configuration")]
     configuration: Arc<Configuration>,
     votes_granted: Vec<NodeId>,
-    progress: Vec<SeenFollower>,
-    keys: Vec<SeenKey>,
+    progress: Vec<RecordedFollower>,
+    keys: Vec<RecordedKey>,
 }
 
 #[derive(Deserialize)]
 #[serde(expecting = "an object")]
-struct SeenFollower {
+struct RecordedFollower {
     id: NodeId,
     match_index: Index,
     next_index: Index,
@@ -46,13 +46,13 @@ struct SeenFollower {
 
 #[derive(Deserialize)]
 #[serde(expecting = "an object")]
-struct SeenKey {
+struct RecordedKey {
     key: Arc<str>,
     #[serde(flatten)]
     value: store::ValueForm,
 }
 
-impl SeenState {
+impl RecordedState {
     /// Converts the line to an event.
     ///
     /// # Errors
@@ -75,7 +75,7 @@ impl SeenState {
             return Err(problem);
         }
         let mut kv = KvMachine::new();
-        for SeenKey { key, value } in self.keys {
+        for RecordedKey { key, value } in self.keys {
             kv.run(Op::Set { key, value: value.into() });
         }
         Ok(EventKind::Sight { node: Arc::new(node), kv: Arc::new(kv) })
@@ -97,7 +97,7 @@ fn impossible(sight: &Sight) -> Option<String> {
         .then(|| format!("its log ends with {last}, and it has more"))
 }
 
-fn progress(told: SeenFollower) -> (NodeId, Progress) {
+fn progress(told: RecordedFollower) -> (NodeId, Progress) {
     let state = match told.state.as_str() {
         "replicate" => ProgressState::Replicate { inflight: Vec::new() },
         // The line does not say which snapshot is under way.

@@ -79,7 +79,7 @@ pub(crate) mod applied {
 /// session expired or the value would be too long, otherwise null.
 #[derive(Serialize)]
 #[serde(untagged)]
-enum Came<'a> {
+enum OutcomeForm<'a> {
     Value(&'a str),
     Swapped(bool),
     Expired { expired_us: Micros },
@@ -87,15 +87,15 @@ enum Came<'a> {
     Nothing,
 }
 
-impl Came<'_> {
-    fn of(outcome: Option<&Outcome>) -> Came<'_> {
+impl OutcomeForm<'_> {
+    fn of(outcome: Option<&Outcome>) -> OutcomeForm<'_> {
         match outcome {
-            Some(Outcome::Value(Some(value))) => Came::Value(value),
-            Some(Outcome::Swapped(swapped)) => Came::Swapped(*swapped),
-            Some(Outcome::Expired(now)) => Came::Expired { expired_us: *now },
-            Some(Outcome::TooLong) => Came::TooLong { too_long: true },
+            Some(Outcome::Value(Some(value))) => OutcomeForm::Value(value),
+            Some(Outcome::Swapped(swapped)) => OutcomeForm::Swapped(*swapped),
+            Some(Outcome::Expired(now)) => OutcomeForm::Expired { expired_us: *now },
+            Some(Outcome::TooLong) => OutcomeForm::TooLong { too_long: true },
             Some(Outcome::Value(None) | Outcome::Done | Outcome::Stale | Outcome::Malformed) | None => {
-                Came::Nothing
+                OutcomeForm::Nothing
             }
         }
     }
@@ -111,9 +111,9 @@ pub(crate) mod outcome {
     ) -> Result<S::Ok, S::Error> {
         #[derive(Serialize)]
         struct Form<'a> {
-            result: Came<'a>,
+            result: OutcomeForm<'a>,
         }
-        Form { result: Came::of(outcome.as_ref()) }.serialize(serializer)
+        Form { result: OutcomeForm::of(outcome.as_ref()) }.serialize(serializer)
     }
 
     /// Reads the outcome that a real node reports.
@@ -158,11 +158,11 @@ pub(crate) fn ended<S: Serializer>(
     #[derive(Serialize)]
     #[serde(untagged)]
     enum Form<'a> {
-        Done { ok: bool, result: Came<'a> },
+        Done { ok: bool, result: OutcomeForm<'a> },
         Failed { ok: bool, error: ClientError },
     }
     match ended {
-        Ok(outcome) => Form::Done { ok: true, result: Came::of(Some(outcome)) },
+        Ok(outcome) => Form::Done { ok: true, result: OutcomeForm::of(Some(outcome)) },
         Err(error) => Form::Failed { ok: false, error: *error },
     }
     .serialize(serializer)
@@ -209,7 +209,7 @@ pub(crate) mod payload {
     #[derive(Serialize)]
     #[serde(untagged)]
     enum AnswerForm<'a> {
-        Done { ok: bool, result: Came<'a>, index: Index },
+        Done { ok: bool, result: OutcomeForm<'a>, index: Index },
         Expired { ok: bool, error: &'static str, expired_us: Micros, index: Index },
         TooLong { ok: bool, error: &'static str, index: Index },
         NotLeader { ok: bool, error: &'static str, leader: Option<NodeId> },
@@ -226,7 +226,7 @@ pub(crate) mod payload {
                     AnswerForm::TooLong { ok: false, error: "too-long", index }
                 }
                 ClientAnswer::Done { ref outcome, index } => {
-                    AnswerForm::Done { ok: true, result: Came::of(Some(outcome)), index }
+                    AnswerForm::Done { ok: true, result: OutcomeForm::of(Some(outcome)), index }
                 }
                 ClientAnswer::NotLeader { leader } => {
                     AnswerForm::NotLeader { ok: false, error: "not-leader", leader }

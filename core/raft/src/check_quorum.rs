@@ -13,7 +13,7 @@ use crate::time::Micros;
 
 /// Whether a majority of a configuration's voters answers the leader.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Majority {
+pub(crate) enum Majority {
     /// A majority has answered recently.
     Answers,
     /// It depends on voters that have not had time to answer yet.
@@ -32,7 +32,7 @@ enum Voter {
 
 impl<R: Rules> Node<R> {
     /// Makes a leader step down if it has heard from no majority for an election timeout (thesis 6.2).
-    pub(super) fn check_quorum(&mut self, out: &mut Output) {
+    pub(crate) fn check_quorum(&mut self, out: &mut Output) {
         let (now, span) = (self.now, self.config.election_timeout_min);
         let Role::Leader(leader) = &mut self.role else {
             return;
@@ -73,7 +73,7 @@ impl<R: Rules> Node<R> {
     /// This check is not in the paper. A joint configuration is in use even if it can never be committed, and no other
     /// can follow it. For example, if a living server is removed while another one is dead, the cluster may never have
     /// a leader again. So the leader checks this while it can still refuse the change.
-    pub(super) fn majority_of(&self, target: &Configuration) -> Majority {
+    pub(crate) fn majority_of(&self, target: &Configuration) -> Majority {
         if !self.rules.keeps(Rule::ChangeNeedsMajority) {
             return Majority::Answers;
         }

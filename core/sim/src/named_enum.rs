@@ -1,7 +1,7 @@
 //! Enums whose variants have names in a file format.
 
 /// Defines an enum with a name for each variant, for writing, reading and matching. `ALL` lists the variants.
-macro_rules! words {
+macro_rules! named_enum {
     ($(#[$about:meta])* $seen:vis enum $name:ident { $($variant:ident = $word:literal,)* }) => {
         $(#[$about])*
         #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use crate::time::Micros;
 use crate::*;
 
-pub(super) struct Bench {
+pub(super) struct Cluster {
     nodes: Vec<Option<Node<Switchable>>>,
     /// The number of servers in the first configuration.
     born: u32,
@@ -34,22 +34,22 @@ pub(super) struct Disk {
     pub(super) slow: bool,
 }
 
-impl Bench {
-    pub(super) fn new(count: u32) -> Bench {
-        Bench::with(count, |_| {}, [])
+impl Cluster {
+    pub(super) fn new(count: u32) -> Cluster {
+        Cluster::with(count, |_| {}, [])
     }
 
-    pub(super) fn without(count: u32, rule: Rule) -> Bench {
-        Bench::with(count, |_| {}, [rule])
+    pub(super) fn without(count: u32, rule: Rule) -> Cluster {
+        Cluster::with(count, |_| {}, [rule])
     }
 
     pub(super) fn with(
         count: u32,
         config: fn(&mut Config),
         without: impl IntoIterator<Item = Rule>,
-    ) -> Bench {
+    ) -> Cluster {
         let each = || 0..count;
-        let mut bench = Bench {
+        let mut cluster = Cluster {
             nodes: each().map(|_| None).collect(),
             born: count,
             config,
@@ -65,8 +65,8 @@ impl Bench {
             next_proposal: 0,
             losses: 0,
         };
-        each().for_each(|id| bench.start(id));
-        bench
+        each().for_each(|id| cluster.start(id));
+        cluster
     }
 
     pub(super) fn node(&self, id: u32) -> &Node<Switchable> {
