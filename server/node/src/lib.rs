@@ -1,7 +1,7 @@
 //! A real node of Mini-Raft, and its client.
 //!
 //! The Raft core decides, and this crate acts: it gives the core real time, a disk and a network. To read it, begin
-//! with [`node`], the actor that owns the core.
+//! with [`node`], the actor that owns the core. [`run()`] starts a node together with its HTTP server.
 //!
 //! - [`platform`]: what nodes and clients ask of the operating system, or of a simulated machine.
 //! - [`storage`]: the disk of a node.
@@ -24,3 +24,7 @@ pub mod shell;
 pub mod storage;
 pub mod store;
 pub mod wire;
+
+mod run;
+
+pub use run::{Surroundings, run, serve};

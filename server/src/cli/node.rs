@@ -3,7 +3,6 @@
 use std::process::ExitCode;
 
 use anyhow::{Context, Result};
-use mini_raft_node::node;
 use mini_raft_node::platform::{os, stderr};
 use mini_raft_node::settings::{NodeArgs, NodeSettings};
 
@@ -32,7 +31,7 @@ pub(super) fn run(args: &Args) -> Result<ExitCode> {
     os::ensure_nodes_can_run()?;
     let settings = NodeSettings::load(&args.node)?;
     logging::start(settings.log_format, &settings.log_filter).context("cannot start the log")?;
-    let code = node::run(settings, crate::page::file).unwrap_or_else(|error| {
+    let code = mini_raft_node::run(settings, crate::page::file).unwrap_or_else(|error| {
         tracing::error!("{error:#}");
         ExitCode::from(super::FAILED)
     });

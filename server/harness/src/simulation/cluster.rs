@@ -10,9 +10,10 @@ use std::io::ErrorKind;
 use std::process::ExitCode;
 use std::sync::Arc;
 
-use mini_raft_node::node::{Directory, Surroundings, serve};
+use mini_raft_node::node::Directory;
 use mini_raft_node::platform::Listener;
 use mini_raft_node::storage::{DirectoryOwner, Storage, StorageOptions};
+use mini_raft_node::{Surroundings, serve};
 use mini_raft_protocol::rng::Rng;
 use mini_raft_protocol::{EntryId, NodeId};
 use tokio::sync::{mpsc, oneshot};

@@ -29,7 +29,7 @@
 //! | `changes` | | keeps the latest changes of the store for watchers |
 //! | `links` | | injects network faults |
 //! | `handle` | | lets HTTP handlers reach the actor |
-//! | [`run`] | | starts and connects all parts, and stops them at the end |
+//! | `start` | | starts and connects all parts, and stops them at the end |
 //!
 //! The core has no clock and no disk of its own. The actor passes it the time in microseconds, and tells it when a
 //! write is durable. The parts wait for each other only through these messages, so a slow disk delays no heartbeat.
@@ -62,9 +62,9 @@ mod reasons;
 mod refusals;
 mod repeats;
 mod request;
-mod run;
 mod snapshot_due;
 mod snapshots;
+mod start;
 mod status;
 mod transfers;
 
@@ -75,5 +75,5 @@ pub use handle::{Missing, NodeFailure, NodeHandle};
 pub use links::{Direction, InjectedLinkFault, LinkFaults};
 pub use loading::{Directory, Doing, Loading};
 pub use request::{CompletedRead, CompletedWrite, Consistency, Declined, Query, ReadResult};
-pub use run::{Surroundings, run, serve};
+pub(crate) use start::StartingNode;
 pub use status::{ActorStatus, PeerProgress};

@@ -1,0 +1,206 @@
+//! Starts the parts of a node in their order, and stops them at the end.
+
+use std::path::Path;
+use std::sync::Arc;
+use std::time::Duration;
+
+use anyhow::{Context, Result};
+use mini_raft_protocol::time::Micros;
+use mini_raft_protocol::{Config, Configuration, Incarnation, Node, Output, Paper};
+use tokio::time::Instant;
+
+use super::actor::{Actor, UnansweredRequests};
+use super::applying::Committed;
+use super::bootstrap::{self, Bootstrap};
+use super::disk::{DiskGauge, DiskHandle};
+use super::door::{PeerDoor, random};
+use super::groups::Gathered;
+use super::handle::NodeHandle;
+use super::inbox::{Arrival, Arrivals, Inbox, inbox};
+use super::links::LinkFaults;
+use super::loading::{Directory, Loaded, load};
+use super::log_on_disk::LogOnDisk;
+use super::peers::PeerQueues;
+use super::promises::Promises;
+use super::reasons::LeaderContact;
+use super::snapshot_due::SnapshotDue;
+use crate::feed::{Feed, FeedRecorder};
+use crate::settings::NodeSettings;
+use crate::storage::{Presence, Recovered};
+
+/// Maximum number of entries in one message, so that the entries of one sync can go out together.
+const ENTRIES_PER_APPEND_MAX: u32 = 1024;
+
+/// Maximum bytes of commands in one message (a single larger command is allowed), and in all messages that are on their
+/// way to one follower. The next message to a follower waits behind those. So they must not take long, even on a slow
+/// link or when the follower waits for a processor.
+const BYTES_PER_APPEND_MAX: u64 = 256 << 10;
+const BYTES_UNDER_WAY_MAX: u64 = 4 << 20;
+
+/// A node that has not read its disk yet. Its HTTP server gets these parts first, so that it can report the progress.
+pub(crate) struct StartingNode {
+    pub(crate) handle: NodeHandle,
+    pub(crate) door: PeerDoor,
+    pub(crate) gauge: Arc<DiskGauge>,
+    pub(crate) feed: Arc<Feed>,
+    inbox: Inbox,
+    arrivals: Arrivals,
+}
+
+impl StartingNode {
+    pub(crate) fn new(settings: &NodeSettings) -> Result<StartingNode> {
+        let (inbox, arrivals) = inbox();
+        let handle = NodeHandle::new(inbox.clone(), settings.limits.proposals);
+        let door = PeerDoor::new(settings, handle.clone(), LinkFaults::default())?;
+        let feed = Feed::new(door.boot());
+        Ok(StartingNode { handle, door, gauge: Arc::default(), feed, inbox, arrivals })
+    }
+
+    /// Runs the node until `stop` completes. It awaits `stop_api` after the actor has answered its last request.
+    pub(crate) async fn run(
+        self,
+        settings: &NodeSettings,
+        directory: Directory,
+        stop: impl Future<Output = ()>,
+        stop_api: impl Future<Output = ()>,
+    ) -> Result<()> {
+        let StartingNode { handle, door, gauge, feed, inbox, arrivals } = self;
+        tokio::pin!(stop);
+        let is_real = matches!(directory, Directory::Real(_));
+        let loaded = tokio::select! {
+            biased;
+            loaded = load(settings, directory, handle.reading()) => loaded?,
+            () = &mut stop => {
+                tracing::info!("stopping before the data directory is read");
+                stop_api.await;
+                return Ok(());
+            }
+        };
+        let presence = is_real
+            .then(|| Presence::of(&settings.data))
+            .transpose()
+            .context("the data directory is gone")?;
+        let removed = removed(presence, &settings.data);
+        tokio::pin!(removed);
+        let Loaded { storage, recovered, store } = loaded;
+        let done = {
+            let inbox = inbox.clone();
+            move |id| inbox.put(Arrival::WriteDone(id))
+        };
+        let (drafter, promises) = (storage.drafter(), Promises::of(storage.promises()));
+        let (disk, disk_thread) =
+            DiskHandle::start(storage, gauge, done).context("no thread for the disk")?;
+        door.open(&recovered, disk.clone(), promises.clone());
+        handle.reading().finish();
+
+        let bootstrap = tokio::select! {
+            biased;
+            bootstrap = bootstrap::run(settings, &recovered, &door, &disk) => bootstrap,
+            error = &mut removed => return Err(error),
+            () = &mut stop => {
+                stop_api.await;
+                return Ok(());
+            }
+        };
+        let peers = PeerQueues::start(&door);
+        let config = config_of(settings, &recovered, bootstrap)?;
+        let (mut out, epoch, found) = (Output::default(), Instant::now(), recovered.persistent.hard_state);
+        let snapshot_bytes = recovered.persistent.snapshot.as_ref().map_or(0, |it| it.data.len() as u64);
+        let node = Node::new(config, Paper, recovered.persistent, Micros::ZERO, &mut out);
+        // The store was already restored from this snapshot.
+        out.restore = None;
+        let log_on_disk = LogOnDisk::ending_at(node.log().last());
+        let changes = handle.changes();
+        changes.begin_anew(store.applied_index() + 1);
+        let committed = Committed::after(node.last_applied(), node.log().last().index);
+        let recorder = FeedRecorder::start(feed, epoch, found, &node, &out);
+        let told = (node.role(), node.current_term(), node.leader());
+        let leadership = handle.leadership_board();
+        leadership.tell(told.1, told.2);
+        let actor = Actor {
+            node,
+            store,
+            committed,
+            disk,
+            log_on_disk,
+            peers,
+            promises,
+            contradiction: recovered.contradiction,
+            arrivals,
+            inbox,
+            epoch,
+            heard: LeaderContact::default(),
+            asked_at: Micros::ZERO,
+            drafter,
+            snapshot_due: SnapshotDue::new(settings.id, settings.snapshot_every, snapshot_bytes),
+            out,
+            waiting: UnansweredRequests::default(),
+            gathered: Gathered::default(),
+            stopping: None,
+            pause: Duration::ZERO,
+            cluster_clock: None,
+            leadership,
+            told,
+            elections: 0,
+            leader_changes: 0,
+            changes,
+            recorder,
+        };
+        let actor = tokio::spawn(actor.run());
+        handle.take_part();
+
+        tokio::select! {
+            biased;
+            () = &mut stop => {}
+            why = door.refused() => anyhow::bail!(
+                "{why}. Empty the data directory, and restore no copy: the node then comes back as a learner"
+            ),
+            error = &mut removed => return Err(error),
+        }
+        tracing::info!("stopping");
+        handle.stop();
+        // The actor does not fail: a panic ends the whole process.
+        let _ = actor.await;
+        stop_api.await;
+        disk_thread.ended().await;
+        tracing::info!("stopped");
+        Ok(())
+    }
+}
+
+/// Waits until the data directory is removed or moved, and returns the error that says so. That does not happen to a
+/// simulated one, which has no `presence`.
+async fn removed(presence: Option<Presence>, data: &Path) -> anyhow::Error {
+    const LOOK_EVERY: Duration = Duration::from_millis(500);
+    let Some(presence) = presence else { return std::future::pending().await };
+    loop {
+        tokio::time::sleep(LOOK_EVERY).await;
+        let presence = presence.clone();
+        // Another thread looks, because the disk may hang.
+        if tokio::task::spawn_blocking(move || presence.has_ended()).await.unwrap_or(false) {
+            let data = data.display();
+            return anyhow::anyhow!(
+                "{data} was removed or moved: nothing that this node writes would be there after a restart"
+            );
+        }
+    }
+}
+
+fn config_of(settings: &NodeSettings, recovered: &Recovered, bootstrap: Bootstrap) -> Result<Config> {
+    let (first_voters, lost_disk) = match bootstrap {
+        Bootstrap::FirstDisk { first_voters } => (first_voters, None),
+        // The core has already written the loss to disk, or the node was admitted since. The core continues from there.
+        Bootstrap::LostDisk if !recovered.fresh => (settings.first_voters(), None),
+        Bootstrap::LostDisk => (settings.first_voters(), Some(Incarnation(recovered.disk_id))),
+    };
+    Ok(Config {
+        configuration: Configuration::new(first_voters),
+        lost_disk,
+        max_entries_per_append: ENTRIES_PER_APPEND_MAX,
+        max_bytes_per_append: BYTES_PER_APPEND_MAX,
+        max_inflight_bytes: BYTES_UNDER_WAY_MAX,
+        // The process log says why leadership was lost, whether or not anybody reads the feed.
+        facts: true,
+        ..settings.raft_config(random()?)
+    })
+}
