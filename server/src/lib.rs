@@ -1,7 +1,130 @@
-//! The command `mini-raft`: its subcommands are in [`cli`].
+//! The command `mini-raft`: reads the command line, and runs one of the subcommands in `commands/`.
 //!
 //! The node that it runs is the crate `mini-raft-node`. The clusters that it starts and tests are `mini-raft-harness`.
 
-pub mod cli;
-
+mod access;
+mod commands;
+mod exit;
+mod input;
+mod interrupt;
+mod output;
 mod page;
+mod runtime;
+mod target;
+
+use std::process::ExitCode;
+
+use clap::{Parser, Subcommand, ValueEnum};
+
+use crate::commands::{
+    bench, chaos, check, completions, demo, inspect, kv, lab, members, mutants, node, record, rules, secret,
+    sim, start, status, watch,
+};
+use crate::output::complaint;
+
+/// The exit code of a run in which an expectation or a property failed.
+const FAILED: u8 = 1;
+/// The exit code if the command line or its input is wrong.
+const BAD_INPUT: u8 = 2;
+
+/// A laboratory for the Raft consensus algorithm: a cluster of real processes, and a simulator.
+#[derive(Debug, Parser)]
+#[command(
+    name = "mini-raft",
+    version,
+    arg_required_else_help = true,
+    max_term_width = 100,
+    after_help = "\
+First steps:
+  mini-raft lab             play with a simulated cluster in the browser
+  mini-raft demo            see how Raft works, step by step, on a real cluster
+  mini-raft start           start your own cluster
+  mini-raft watch           watch it while you kill one of its processes
+  mini-raft help COMMAND    see what a command does, with examples and exit codes"
+)]
+struct Cli {
+    #[command(subcommand)]
+    command: Subcommands,
+}
+
+#[derive(Debug, Subcommand)]
+enum Subcommands {
+    Lab(lab::Args),
+    Start(start::StartArgs),
+    Stop(start::StopArgs),
+    Node(Box<node::Args>),
+    Status(status::Args),
+    Watch(watch::Args),
+    Demo(demo::Args),
+    Set(kv::SetArgs),
+    Get(kv::GetArgs),
+    Delete(kv::DeleteArgs),
+    Cas(kv::cas::Args),
+    List(kv::list::Args),
+    Restore(kv::restore::Args),
+    Members(members::Args),
+    Transfer(members::TransferArgs),
+    Snapshot(members::SnapshotArgs),
+    Health(status::HealthArgs),
+    Inspect(inspect::Args),
+    Bench(bench::Args),
+    Chaos(chaos::Args),
+    Record(record::Args),
+    Secret(secret::Args),
+    Sim(sim::Args),
+    Check(check::Args),
+    Mutants(mutants::Args),
+    Rules(rules::Args),
+    Completions(completions::Args),
+}
+
+/// How results are printed.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
+enum OutputFormat {
+    /// For people.
+    Text,
+    /// For programs: JSON. Later versions keep its form.
+    Json,
+}
+
+/// Runs the command line. Prints errors to standard error, with advice; with `--format json` as one JSON object.
+pub fn run() -> ExitCode {
+    let cli = match Cli::try_parse() {
+        Ok(cli) => cli,
+        Err(error) => return ExitCode::from(complaint::tell_of_command_line(&error)),
+    };
+    let result = match cli.command {
+        Subcommands::Lab(args) => lab::run(&args),
+        Subcommands::Start(args) => start::start(&args),
+        Subcommands::Stop(args) => start::stop(&args),
+        Subcommands::Status(args) => status::run(&args),
+        Subcommands::Watch(args) => watch::run(&args),
+        Subcommands::Demo(args) => demo::run(&args),
+        Subcommands::Set(args) => kv::set(&args),
+        Subcommands::Get(args) => kv::get(&args),
+        Subcommands::Delete(args) => kv::delete(&args),
+        Subcommands::Cas(args) => kv::cas::run(&args),
+        Subcommands::List(args) => kv::list::run(&args),
+        Subcommands::Restore(args) => kv::restore::run(&args),
+        Subcommands::Members(args) => members::run(&args),
+        Subcommands::Transfer(args) => members::transfer(&args),
+        Subcommands::Snapshot(args) => members::snapshot(&args),
+        Subcommands::Bench(args) => bench::run(&args),
+        Subcommands::Health(args) => status::health(&args),
+        Subcommands::Inspect(args) => inspect::run(&args),
+        Subcommands::Chaos(args) => chaos::run(&args),
+        Subcommands::Record(args) => record::run(&args),
+        Subcommands::Secret(args) => secret::run(&args),
+        Subcommands::Sim(args) => sim::run(&args),
+        Subcommands::Check(args) => check::run(&args),
+        Subcommands::Mutants(args) => mutants::run(&args),
+        Subcommands::Rules(args) => rules::run(&args),
+        Subcommands::Completions(args) => completions::run(&args),
+        Subcommands::Node(args) => node::run(&args),
+    };
+    result.unwrap_or_else(|error| {
+        let code = exit::code_of(&error);
+        complaint::tell(&format!("{error:#}"), code);
+        ExitCode::from(code)
+    })
+}

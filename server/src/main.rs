@@ -3,5 +3,5 @@
 use std::process::ExitCode;
 
 fn main() -> ExitCode {
-    mini_raft_server::cli::run()
+    mini_raft_server::run()
 }

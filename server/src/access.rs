@@ -1,0 +1,137 @@
+//! How a command authenticates to nodes and proxies, and which proxies it trusts.
+
+use std::fs;
+use std::path::{Path, PathBuf};
+
+use anyhow::{Context, bail, ensure};
+use data_encoding::BASE64;
+use mini_raft_harness::cluster::{token_flag, token_in};
+use mini_raft_node::client::{Authorities, Http, NodeUrl, Token};
+use mini_raft_node::settings::file_text::{decode, first_false_space};
+use mini_raft_node::shell::shell_word;
+
+/// The flag for the token of the clients.
+#[derive(Clone, Debug, clap::Args)]
+pub(crate) struct TokenFile {
+    /// The file with the token that the nodes ask for.
+    #[arg(long, value_name = "FILE", env = "MINI_RAFT_CLIENT_TOKEN_FILE")]
+    client_token_file: Option<PathBuf>,
+}
+
+/// The flags of a command that asks nodes.
+#[derive(Clone, Debug, clap::Args)]
+pub(crate) struct Access {
+    #[command(flatten)]
+    token: TokenFile,
+
+    /// Trust a proxy at https://… whose certificate is signed by an authority in this PEM file [default: the authorities
+    /// that this machine trusts].
+    #[arg(long, value_name = "FILE", env = "MINI_RAFT_CA_FILE")]
+    ca_file: Option<PathBuf>,
+
+    /// Log in to a proxy at https://… with the name and the password in this file: one line NAME:PASSWORD.
+    #[arg(
+        long,
+        value_name = "FILE",
+        env = "MINI_RAFT_PROXY_LOGIN_FILE",
+        conflicts_with = "client_token_file"
+    )]
+    proxy_login_file: Option<PathBuf>,
+}
+
+impl TokenFile {
+    /// The flags that make the nodes of a new cluster require this token.
+    pub(crate) fn node_flags(&self) -> Vec<String> {
+        self.client_token_file.iter().map(|file| token_flag(file)).collect()
+    }
+}
+
+impl Access {
+    /// Removes the token and the login, unless the command line itself names their files.
+    pub(crate) fn keep_only(&mut self, is_given: impl Fn(&str) -> bool) {
+        self.token.client_token_file.take_if(|_| !is_given("client_token_file"));
+        self.proxy_login_file.take_if(|_| !is_given("proxy_login_file"));
+    }
+
+    /// The flags that give another command the same access, each after a space.
+    pub(crate) fn arguments(&self) -> String {
+        let flags = [
+            ("client-token-file", &self.token.client_token_file),
+            ("ca-file", &self.ca_file),
+            ("proxy-login-file", &self.proxy_login_file),
+        ];
+        let argument = |(flag, file): (&str, &Option<PathBuf>)| {
+            Some(format!(" --{flag} {}", shell_word(file.as_ref()?)))
+        };
+        flags.into_iter().filter_map(argument).collect()
+    }
+
+    /// Creates connections to these nodes. If no file with a token is named, `usual` returns the token.
+    pub(crate) fn http(
+        &self,
+        nodes: &[NodeUrl],
+        usual: impl FnOnce() -> anyhow::Result<Option<Token>>,
+    ) -> anyhow::Result<Http> {
+        let token = match (&self.proxy_login_file, &self.token.client_token_file) {
+            (Some(file), _) => {
+                let is_encrypted = !nodes.is_empty() && nodes.iter().all(NodeUrl::is_proxy);
+                ensure!(is_encrypted, "--proxy-login-file needs a --url that begins with https://");
+                Some(login_in(file)?)
+            }
+            (None, Some(file)) => Some(token_in(file)?),
+            (None, None) => usual()?,
+        };
+        Ok(Http::with(token, self.authorities(nodes)?))
+    }
+
+    /// The authorities to trust. Reads those of this machine only if a URL needs them, because that
+    /// takes some milliseconds.
+    fn authorities(&self, nodes: &[NodeUrl]) -> anyhow::Result<Authorities> {
+        if !nodes.iter().any(NodeUrl::is_proxy) {
+            return Ok(Authorities::none());
+        }
+        let Some(file) = &self.ca_file else {
+            return Authorities::of_system()
+                .context("name a file with the certificate of the proxy's authority with --ca-file");
+        };
+        let bytes = fs::read(file).with_context(|| format!("cannot read {}", file.display()))?;
+        // Only the certificates must be ASCII. The comments between them may have any encoding.
+        let text = decode(&bytes).unwrap_or_else(|_| String::from_utf8_lossy(&bytes));
+        Authorities::in_pem(text.as_bytes()).with_context(|| match first_false_space(&text) {
+            Some(cause) => format!("cannot use {} ({cause})", file.display()),
+            None => format!("cannot use {}", file.display()),
+        })
+    }
+}
+
+/// Reads the name and the password in this file, as a proxy expects them (RFC 7617). An error does not show
+/// the content of the file.
+fn login_in(file: &Path) -> anyhow::Result<Token> {
+    let bytes = fs::read(file).with_context(|| format!("cannot read {}", file.display()))?;
+    let Ok(text) = decode(&bytes) else {
+        // The usual message would show a byte of the password.
+        bail!("{} is not UTF-8 text, but perhaps Windows-1252 (\"ANSI\"): save it as UTF-8", file.display());
+    };
+    let login = text.trim_end_matches(['\r', '\n']);
+    if !login.contains(':') || login.contains(char::is_control) {
+        bail!("{} holds no login: write NAME:PASSWORD into it, on one line", file.display());
+    }
+    Ok(Token::of_authorization(&format!("Basic {}", BASE64.encode(login.as_bytes())))?)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_login_in_another_encoding_is_read_or_named_without_its_content() {
+        let folder = tempfile::tempdir().expect("a folder");
+        let file = folder.path().join("login");
+        let wide: Vec<u8> = "\u{feff}me:secret\r\n".encode_utf16().flat_map(u16::to_le_bytes).collect();
+        fs::write(&file, wide).expect("a file");
+        assert!(login_in(&file).is_ok());
+        fs::write(&file, b"me:caf\xe9").expect("a file");
+        let refused = login_in(&file).map(drop).expect_err("it is Windows-1252").to_string();
+        assert!(refused.contains("Windows-1252") && !refused.contains("0xe9"), "{refused}");
+    }
+}

@@ -1,0 +1,214 @@
+//! `mini-raft chaos`: faults under load, and the proof that nothing was lost.
+
+use std::path::PathBuf;
+use std::process::ExitCode;
+use std::time::Duration;
+
+use anyhow::bail;
+use mini_raft_harness::chaos::nemesis::{can_cut_links, restore};
+use mini_raft_harness::chaos::run::{ChaosProgress, sweep};
+use mini_raft_harness::chaos::{ChaosFaultKind, ChaosPlan, ChaosReport, run as run_plan};
+use mini_raft_harness::cluster::{ClusterShape, LocalCluster, Started, flags_must_be_right};
+use mini_raft_node::shell::shell_word;
+
+use crate::access::TokenFile;
+use crate::commands::start::this_program;
+use crate::interrupt::{Interrupted, interrupted};
+use crate::output::text::{Style, counted, harmless, harmless_lines, json_text, thousands};
+use crate::output::{pipe, progress};
+use crate::target::duration;
+use crate::{FAILED, OutputFormat, runtime};
+
+/// Timeout for starting a cluster that this command creates itself.
+const START_MAX: Duration = Duration::from_secs(60);
+
+/// Kill, pause and cut off nodes under load, then check that no acknowledged write is lost.
+///
+/// Clients write and read while processes are killed (kill -9) and started again, paused for longer than an election
+/// timeout, and cut off from each other. At the end, the command repairs all faults and checks that the history of
+/// every key is linearizable, every acknowledged write can be read back, all nodes hold the same data, and no term had
+/// two leaders.
+///
+/// Without --dir, the command starts five nodes of its own, and removes them at the end. A cluster in --dir keeps
+/// running, and the command removes the keys of the test from it.
+#[derive(Debug, clap::Args)]
+#[command(after_help = "\
+Examples:
+  mini-raft chaos
+  mini-raft chaos --for 2m --faults kill,pause --seed 7
+  mini-raft start -- --enable-chaos && mini-raft chaos --dir .mini-raft
+
+Exit status:
+  0  nothing was lost
+  1  something was lost or is in doubt, a node ended by itself, the cluster did not serve again, or the run tested
+     nothing; the report says which
+  2  the command line is wrong, or the cluster cannot be used
+  130  it was interrupted, and nothing was verified")]
+pub(crate) struct Args {
+    /// Use the cluster that `mini-raft start` created in this directory [default: a temporary cluster].
+    #[arg(long, value_name = "DIR")]
+    dir: Option<PathBuf>,
+
+    #[command(flatten)]
+    token: TokenFile,
+
+    /// How long to inject faults, for example 30 (seconds), 500ms or 2m.
+    #[arg(long = "for", value_name = "TIME", default_value = "30s", value_parser = duration)]
+    span: Duration,
+
+    /// The kinds of faults, separated by commas [default: all that the cluster allows].
+    #[arg(long, value_name = "KIND", value_delimiter = ',', value_enum)]
+    faults: Vec<ChaosFaultKind>,
+
+    /// This number determines the faults and their order, but not their exact times [default: a random number].
+    #[arg(long, value_name = "NUMBER")]
+    seed: Option<u64>,
+
+    /// How to print the report.
+    #[arg(long, value_enum, default_value_t = OutputFormat::Text)]
+    format: OutputFormat,
+}
+
+pub(crate) fn run(args: &Args) -> anyhow::Result<ExitCode> {
+    let seed = match args.seed {
+        Some(seed) => seed,
+        None => random_seed()?,
+    };
+    let report = match &args.dir {
+        Some(dir) => {
+            let mut cluster = LocalCluster::open(dir, &this_program()?)?;
+            if let Some(down) = cluster.nodes().into_iter().find(|node| !cluster.runs(&node.id)) {
+                bail!("{} does not run: `mini-raft start --dir {}` first", down.id, shell_word(dir));
+            }
+            runtime::block_on(suffer(&mut cluster, args, seed, true))?
+        }
+        None => {
+            let dir = tempfile::tempdir()?;
+            let flags = [vec!["--enable-chaos".to_owned()], args.token.node_flags()].concat();
+            flags_must_be_right(&flags)?;
+            let shape = ClusterShape { nodes: Some(5), base_port: Some(0), flags };
+            let mut cluster =
+                LocalCluster::open_or_create(&dir.path().join("cluster"), &shape, &this_program()?)?;
+            let result = runtime::block_on(async {
+                let bar = progress::of_waiting("starting five nodes");
+                let started = cluster.start(START_MAX, &mut |_| {}).await.and_then(Started::complete);
+                bar.finish_and_clear();
+                started?;
+                suffer(&mut cluster, args, seed, false).await
+            });
+            cluster.kill_own();
+            result?
+        }
+    };
+    pipe::to_stdout(&match args.format {
+        OutputFormat::Json => json_text(&report),
+        OutputFormat::Text => as_text(&report, Style::of_stdout()),
+    })?;
+    Ok(if report.ok { ExitCode::SUCCESS } else { ExitCode::from(FAILED) })
+}
+
+async fn suffer(
+    cluster: &mut LocalCluster,
+    args: &Args,
+    seed: u64,
+    is_foreign: bool,
+) -> anyhow::Result<ChaosReport> {
+    let http = cluster.http()?;
+    let can_cut = match can_cut_links(cluster, &http).await {
+        Err(error) if args.faults.contains(&ChaosFaultKind::Partition) => return Err(error),
+        result => result.is_ok(),
+    };
+    if can_cut {
+        cluster.enable_chaos();
+    }
+    let kinds = match (args.faults.is_empty(), can_cut) {
+        (false, _) => args.faults.clone(),
+        (true, true) => ChaosFaultKind::ALL.to_vec(),
+        (true, false) => vec![ChaosFaultKind::Kill, ChaosFaultKind::Pause],
+    };
+    if !can_cut && args.faults.is_empty() && args.format == OutputFormat::Text {
+        pipe::to_stderr("note: no links are cut: the nodes were started without --enable-chaos\n")?;
+    }
+    let interrupted = interrupted()?;
+    let prefix = format!("chaos-{:08x}/", random_seed()? as u32);
+    let plan = ChaosPlan { kinds, span: args.span, kills: 0, seed, prefix };
+    let bar = progress::of_waiting("waiting for the cluster");
+    let mut tell = |moment: &ChaosProgress<'_>| bar.set_message(how_far(moment));
+    let ran = tokio::select! {
+        ran = run_plan(cluster, &plan, &mut tell) => ran,
+        () = interrupted => Err(Interrupted("nothing was verified").into()),
+    };
+    if !ran.as_ref().is_ok_and(|ran| ran.report.ok) {
+        bar.set_message("bringing all nodes back");
+        restore(cluster, &http).await;
+    }
+    let mut kept = None;
+    if is_foreign {
+        bar.set_message("removing the keys");
+        let why = sweep(cluster, &plan.prefix).await.err();
+        kept = why.map(|why| format!("keys that begin with {:?} are still there: {why:#}", plan.prefix));
+    }
+    bar.finish_and_clear();
+    let mut report = ran?.report;
+    report.ok &= kept.is_none();
+    report.problems.extend(kept);
+    Ok(report)
+}
+
+fn random_seed() -> anyhow::Result<u64> {
+    let mut bytes = [0; 4];
+    getrandom::fill(&mut bytes)?;
+    // Four bytes make a seed that is short enough to type.
+    Ok(u64::from(u32::from_le_bytes(bytes)))
+}
+
+fn how_far(moment: &ChaosProgress<'_>) -> String {
+    let writes = counted(moment.writes, "write", "writes");
+    let faults = counted(moment.faults as u64, "fault", "faults");
+    format!("{writes} acknowledged, {faults}; {}", harmless(moment.what))
+}
+
+fn as_text(report: &ChaosReport, style: Style) -> String {
+    let seconds = report.duration_ms as f64 / 1000.0;
+    let operations = &report.operations;
+    let mut lines = vec![
+        format!(
+            "{seconds:.1} s with seed {}: {} and {} answered, {} refused, {} of unknown outcome",
+            report.seed,
+            counted(operations.writes, "write", "writes"),
+            counted(operations.reads, "read", "reads"),
+            thousands(operations.refused),
+            thousands(operations.unknown),
+        ),
+        faults_as_text(report),
+        format!(
+            "judged {} with {}, read back {}",
+            counted(report.linearizability.keys, "history", "histories"),
+            counted(report.linearizability.operations, "operation", "operations"),
+            counted(report.read_back.acknowledged, "write", "writes"),
+        ),
+    ];
+    if report.ok {
+        let good = "nothing lost: every history is linearizable, all nodes hold the same";
+        lines.push(style.good(good));
+    }
+    lines.extend(report.problems.iter().map(|problem| style.bad(&harmless_lines(problem))));
+    lines.iter().map(|line| format!("{line}\n")).collect()
+}
+
+fn faults_as_text(report: &ChaosReport) -> String {
+    let of = |kind| report.faults.iter().filter(|fault| fault.kind == kind).count() as u64;
+    let mut waits: Vec<u64> = report.faults.iter().map(|fault| fault.served_after_ms).collect();
+    waits.sort_unstable();
+    let (median, longest) = (waits.get(waits.len() / 2), waits.last());
+    format!(
+        "{} ({} processes), {}, {}; {}; served again after {} ms at the median, {} ms at most",
+        counted(of(ChaosFaultKind::Kill), "kill", "kills"),
+        report.kills,
+        counted(of(ChaosFaultKind::Pause), "pause", "pauses"),
+        counted(of(ChaosFaultKind::Partition), "partition", "partitions"),
+        counted(report.leader_changes, "change of the leader", "changes of the leader"),
+        thousands(median.copied().unwrap_or(0)),
+        thousands(longest.copied().unwrap_or(0)),
+    )
+}

@@ -1,0 +1,274 @@
+//! `mini-raft check --server`: plays simulated clusters of the nodes that this program ships, on all cores.
+
+use std::collections::BTreeMap;
+use std::io::BufWriter;
+use std::ops::Range;
+use std::path::Path;
+use std::process::ExitCode;
+use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
+use std::sync::mpsc;
+use std::thread;
+use std::time::{Duration, Instant};
+
+use anyhow::Context;
+use mini_raft_core::rng::Rng;
+use mini_raft_harness::cluster::private;
+use mini_raft_harness::simulation::plan::SimulationPlan;
+use mini_raft_harness::simulation::run::{self, RunReport, play, smallest};
+use mini_raft_harness::simulation::story::Story;
+use mini_raft_node::recording;
+use serde_json::json;
+
+use super::report::columns;
+use crate::interrupt::{self, INTERRUPTED};
+use crate::output::text::{Style, counted, harmless, harmless_lines, json_text, thousands};
+use crate::output::{pipe, progress};
+use crate::{FAILED, OutputFormat};
+
+/// All runs together.
+#[derive(Default)]
+struct Sum {
+    runs: u64,
+    simulated_ms: u64,
+    answered: u64,
+    acknowledged: u64,
+    undecided: u64,
+    served_after_ms_max: u64,
+    struck: BTreeMap<&'static str, u64>,
+    /// The same for the same runs, in whatever order they end.
+    hash: u64,
+    /// The seeds of the runs that failed, each with what went wrong.
+    failures: BTreeMap<u64, Vec<String>>,
+}
+
+impl Sum {
+    fn add(&mut self, seed: u64, report: RunReport) {
+        self.runs += 1;
+        self.simulated_ms += report.simulated_ms;
+        self.answered += report.answered;
+        self.acknowledged += report.acknowledged;
+        self.undecided += report.undecided;
+        self.served_after_ms_max = self.served_after_ms_max.max(report.served_after_ms);
+        self.hash ^= Rng::stream(report.hash.0, seed).next_u64();
+        for (name, count) in report.struck {
+            *self.struck.entry(name).or_default() += count;
+        }
+        if !report.problems.is_empty() {
+            self.failures.insert(seed, report.problems);
+        }
+    }
+
+    /// Whether the runs tested nothing.
+    fn is_idle(&self) -> bool {
+        self.acknowledged == 0 && self.failures.is_empty()
+    }
+
+    fn has_passed(&self) -> bool {
+        self.failures.is_empty() && !self.is_idle()
+    }
+
+    fn exit_code(&self) -> ExitCode {
+        if self.has_passed() { ExitCode::SUCCESS } else { ExitCode::from(FAILED) }
+    }
+}
+
+/// Plays the run with this seed, and prints its events and its report.
+pub(super) fn tell(seed: u64) -> anyhow::Result<ExitCode> {
+    let (began, story, mut sum) = (Instant::now(), Story::in_words(), Sum::default());
+    sum.add(seed, play(&SimulationPlan::draw(seed), &story));
+    let report = as_text(&sum, None, 1, began.elapsed(), Style::of_stdout());
+    pipe::to_stdout(&format!("{}\n\n{report}", harmless_lines(&story.take_lines().join("\n"))))?;
+    Ok(sum.exit_code())
+}
+
+/// Plays the runs with these seeds, and prints a report. If it is interrupted, it reports the runs so far.
+pub(super) fn run(
+    seeds: &Range<u64>,
+    jobs: usize,
+    minimize: bool,
+    record: Option<&Path>,
+    format: OutputFormat,
+) -> anyhow::Result<ExitCode> {
+    let stop = interrupt::flag()?;
+    if let Some(path) = record {
+        // An error should show at once, but the file keeps its content until there is a new recording.
+        private::options().open(path).with_context(|| cannot_write(path))?;
+    }
+    let began = Instant::now();
+    let sum = search(seeds, jobs, &stop)?;
+    let (elapsed, played) = (began.elapsed(), seeds.start..seeds.start + sum.runs);
+    let failed = sum.failures.keys().next().copied();
+    let first = SimulationPlan::draw(failed.unwrap_or(seeds.start));
+    let reduced =
+        (minimize && failed.is_some() && !stop.load(Ordering::Relaxed)).then(|| reduce(&first, &stop));
+    // From now on, a signal ends the process at once.
+    let is_interrupted = stop.swap(true, Ordering::Relaxed);
+    pipe::to_stdout(&match format {
+        OutputFormat::Json => as_json(&sum, reduced.as_ref(), &played, jobs, elapsed),
+        OutputFormat::Text => as_text(&sum, reduced.as_ref(), jobs, elapsed, Style::of_stdout()),
+    })?;
+    if let Some(path) = record {
+        write_recording(reduced.as_ref().map_or(&first, |reduced| &reduced.plan), failed.is_some(), path)?;
+    }
+    if played.end < seeds.end {
+        pipe::to_stderr(&format!("interrupted: go on with --seeds {}..{}\n", played.end, seeds.end))?;
+        return Ok(ExitCode::from(INTERRUPTED));
+    }
+    if is_interrupted && minimize && failed.is_some() {
+        pipe::to_stderr("interrupted: fewer faults may be enough\n")?;
+    }
+    Ok(sum.exit_code())
+}
+
+/// Plays the seeds in their order, on this many threads, until `stop` is set. Runs that have begun are finished.
+fn search(seeds: &Range<u64>, jobs: usize, stop: &AtomicBool) -> anyhow::Result<Sum> {
+    let bar = progress::of_runs(seeds.end - seeds.start);
+    let (next, (sender, reports)) = (AtomicU64::new(seeds.start), mpsc::channel());
+    thread::scope(|scope| {
+        for number in 0..jobs {
+            let (sender, next) = (sender.clone(), &next);
+            let work = move || {
+                loop {
+                    let seed = next.fetch_add(1, Ordering::Relaxed);
+                    if seed >= seeds.end
+                        || sender.send((seed, play(&SimulationPlan::draw(seed), &Story::default()))).is_err()
+                        || stop.load(Ordering::Relaxed)
+                    {
+                        return;
+                    }
+                }
+            };
+            let thread = thread::Builder::new().name(format!("run-{number}"));
+            thread.spawn_scoped(scope, work).context("cannot start a thread")?;
+        }
+        drop(sender);
+        let mut sum = Sum::default();
+        for (seed, report) in reports {
+            // A search can take hours, and nobody should have to wait for its end to look at a failure.
+            if !report.problems.is_empty() && seeds.end - seeds.start > 1 {
+                bar.suspend(|| pipe::to_stderr(&format!("seed {seed} fails: {}\n", replay(seed))))?;
+            }
+            sum.add(seed, report);
+            bar.set_position(sum.runs);
+        }
+        bar.finish_and_clear();
+        Ok(sum)
+    })
+}
+
+/// A failing run with as few faults as were found to be enough.
+struct ReducedRun {
+    plan: SimulationPlan,
+    /// What goes wrong in it, which may differ from what goes wrong with all faults.
+    problems: Vec<String>,
+}
+
+/// Leaves out faults while the run still fails, until `stop` is set.
+fn reduce(plan: &SimulationPlan, stop: &AtomicBool) -> ReducedRun {
+    let waiting = progress::of_waiting("looking for the fewest faults that still make it fail");
+    let problems = |plan: &SimulationPlan| play(plan, &Story::default()).problems;
+    let plan = smallest(plan, |plan| !stop.load(Ordering::Relaxed) && !problems(plan).is_empty());
+    let reduced = ReducedRun { problems: problems(&plan), plan };
+    waiting.finish_and_clear();
+    reduced
+}
+
+/// Plays this run once more, which `fails` or not, and writes what its nodes report.
+fn write_recording(plan: &SimulationPlan, fails: bool, path: &Path) -> anyhow::Result<()> {
+    let (report, gathering) = run::record(plan)?;
+    anyhow::ensure!(
+        report.problems.is_empty() != fails,
+        "a recorded run must be the same as without a recorder, but this one is not"
+    );
+    private::create(path)
+        .and_then(|file| recording::write(gathering, BufWriter::new(file)))
+        .with_context(|| cannot_write(path))?;
+    let name = harmless(&path.display().to_string());
+    let hint = format!("seed {} is recorded in {name}: drop it on the page of `mini-raft lab`\n", plan.seed);
+    Ok(pipe::to_stderr(&hint)?)
+}
+
+fn cannot_write(path: &Path) -> String {
+    format!("cannot write to {}", harmless(&path.display().to_string()))
+}
+
+fn replay(seed: u64) -> String {
+    format!("mini-raft check --server --seeds {seed}")
+}
+
+/// The faults of a run and its operator, one in each line.
+fn strikes(plan: &SimulationPlan) -> Vec<String> {
+    let strikes = plan.strikes.iter().map(|strike| format!("{} ms: {}", strike.at_ms, strike.fault));
+    let operator = plan.is_operated.then(|| "an operator changes the leader and the members".to_owned());
+    strikes.chain(operator).collect()
+}
+
+fn as_json(
+    sum: &Sum,
+    reduced: Option<&ReducedRun>,
+    seeds: &Range<u64>,
+    jobs: usize,
+    elapsed: Duration,
+) -> String {
+    let failure = |(seed, problems): (&u64, &Vec<String>)| json!({ "seed": seed, "problems": problems, "replay": replay(*seed) });
+    json_text(&json!({
+        "ok": sum.has_passed(),
+        "seeds": [seeds.start, seeds.end],
+        "runs": sum.runs,
+        "simulated_seconds": sum.simulated_ms as f64 / 1000.0,
+        "answered": sum.answered,
+        "acknowledged": sum.acknowledged,
+        "undecided": sum.undecided,
+        "served_after_ms_max": sum.served_after_ms_max,
+        "faults": sum.struck,
+        "hash": format!("{:016x}", sum.hash),
+        "jobs": jobs,
+        "seconds": elapsed.as_secs_f64(),
+        "failures": sum.failures.iter().map(failure).collect::<Vec<_>>(),
+        "fewest_faults": reduced.map(|reduced| strikes(&reduced.plan)),
+        "problems_with_fewest_faults": reduced.map(|reduced| &reduced.problems),
+    }))
+}
+
+fn as_text(sum: &Sum, reduced: Option<&ReducedRun>, jobs: usize, elapsed: Duration, style: Style) -> String {
+    let simulated_s = sum.simulated_ms as f64 / 1000.0;
+    let mut text = format!(
+        "{} in {:.1} s on {}: {:.3} simulated hours, {:.0} times as fast as real time\n",
+        counted(sum.runs, "run", "runs"),
+        elapsed.as_secs_f64(),
+        counted(sum.runs.min(jobs as u64), "thread", "threads"),
+        simulated_s / 3600.0,
+        simulated_s / elapsed.as_secs_f64().max(1e-6),
+    );
+    text.push_str(&format!(
+        "{} operations answered, {} acknowledged writes read back; served at most {} ms after the last fault\n",
+        thousands(sum.answered),
+        thousands(sum.acknowledged),
+        thousands(sum.served_after_ms_max),
+    ));
+    if sum.undecided > 0 {
+        text.push_str(&format!("the check of linearizability gave up on {} keys\n", sum.undecided));
+    }
+    let struck: Vec<_> = sum.struck.iter().map(|(name, count)| ((*name).to_owned(), *count)).collect();
+    text.push_str(&format!("\n{}\n{}\n", style.bold("faults that struck"), columns(&struck)));
+    for (seed, problems) in &sum.failures {
+        text.push_str(&format!("{} seed {seed}\n", style.bad("FAILED")));
+        for problem in problems {
+            text.push_str(&format!("  {}\n", harmless(problem)));
+        }
+        text.push_str(&format!("  replay: {}\n", replay(*seed)));
+    }
+    if let Some(ReducedRun { plan, problems }) = reduced {
+        let strikes = strikes(plan);
+        let faults = if strikes.is_empty() { "without any fault" } else { "with only these faults:" };
+        text.push_str(&format!("seed {} still fails {faults}\n", plan.seed));
+        strikes.iter().for_each(|strike| text.push_str(&format!("  {strike}\n")));
+        problems.iter().for_each(|problem| text.push_str(&format!("  then: {}\n", harmless(problem))));
+    }
+    if sum.is_idle() {
+        text.push_str(&format!("{}: no write was read back\n", style.bad("failed")));
+    } else if sum.failures.is_empty() {
+        text.push_str(&style.good("passed\n"));
+    }
+    text
+}

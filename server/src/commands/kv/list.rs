@@ -1,0 +1,123 @@
+//! `mini-raft list`: the keys of a cluster with their values.
+
+use std::process::ExitCode;
+
+use anyhow::Context;
+use mini_raft_node::client::ClusterClient;
+use mini_raft_node::client::kv::{KeyItem, RequestedConsistency, Served};
+use serde_json::{Map, Value, json};
+
+use super::{ConsistencyArg, insert_value, stale};
+use crate::output::pipe;
+use crate::output::text::{harmless, json_text};
+use crate::target::TimedTarget;
+use crate::{OutputFormat, exit, runtime};
+
+/// Maximum number of keys in one answer of a cluster.
+const PAGE_ITEMS_MAX: u64 = 1_000;
+
+/// List keys with their values, in the order of the keys.
+///
+/// In text format, each line has a key, a tab and the value. Control characters are shown as \u{..}. A value that is
+/// not text is shown in base64, after "base64:".
+///
+/// The command reads more than 1,000 keys in several steps. If others write meanwhile, the list may contain some of
+/// their writes and miss earlier ones.
+///
+/// With --consistency stale, the command fails if the node has applied nothing. It warns if the node has no leader, or
+/// has not caught up since its start.
+#[derive(Debug, clap::Args)]
+#[command(after_help = format!("\
+Examples:
+  mini-raft list
+  mini-raft list user/ --limit 10
+  mini-raft list --format json
+  mini-raft list --consistency stale --url http://127.0.0.1:8003
+
+{}", exit::HELP))]
+pub(crate) struct Args {
+    /// Only keys that begin with this.
+    #[arg(default_value = "")]
+    prefix: String,
+
+    /// The maximum number of keys.
+    #[arg(long, value_name = "N", value_parser = clap::value_parser!(u64).range(1..))]
+    limit: Option<u64>,
+
+    /// Which writes the answer may miss.
+    #[arg(long, value_enum, default_value_t = ConsistencyArg::Linearizable)]
+    consistency: ConsistencyArg,
+
+    #[command(flatten)]
+    asked: TimedTarget,
+
+    /// How to print them.
+    #[arg(long, value_enum, default_value_t = OutputFormat::Text)]
+    format: OutputFormat,
+}
+
+pub(crate) fn run(args: &Args) -> anyhow::Result<ExitCode> {
+    let mut client = args.asked.client()?;
+    let limit = args.limit.unwrap_or(u64::MAX);
+    let items = runtime::block_on(read(&mut client, &args.prefix, limit, args.consistency.into()))?;
+    pipe::to_stdout(&match args.format {
+        OutputFormat::Json => as_json(&items)?,
+        OutputFormat::Text => as_text(&items)?,
+    })?;
+    Ok(ExitCode::SUCCESS)
+}
+
+async fn read(
+    client: &mut ClusterClient,
+    prefix: &str,
+    limit: u64,
+    consistency: RequestedConsistency,
+) -> anyhow::Result<Vec<KeyItem>> {
+    let mut items: Vec<KeyItem> = Vec::new();
+    let mut cursor = None;
+    // Different nodes may serve the pages. The one that is furthest behind matters.
+    let mut oldest: Option<Served> = None;
+    loop {
+        let left = limit - items.len() as u64;
+        let page = client.list_with(prefix, left.min(PAGE_ITEMS_MAX), cursor.as_deref(), consistency).await?;
+        items.extend(page.items);
+        cursor = page.next_cursor;
+        let served = oldest.filter(|oldest| oldest.index <= page.served.index).unwrap_or(page.served);
+        if cursor.is_none() || items.len() as u64 >= limit {
+            items.truncate(usize::try_from(limit).unwrap_or(usize::MAX));
+            if consistency == RequestedConsistency::Stale {
+                stale::check(client, &served).await?;
+            }
+            return Ok(items);
+        }
+        oldest = Some(served);
+    }
+}
+
+fn bytes_of(item: &KeyItem) -> anyhow::Result<Vec<u8>> {
+    item.bytes().with_context(|| format!("the answer holds no value for the key {:?}", item.key))
+}
+
+fn as_json(items: &[KeyItem]) -> anyhow::Result<String> {
+    let of = |item: &KeyItem| -> anyhow::Result<Value> {
+        let mut object = Map::new();
+        object.insert("key".to_owned(), json!(item.key));
+        insert_value(&mut object, &bytes_of(item)?);
+        object.insert("mod_index".to_owned(), json!(item.mod_index));
+        Ok(Value::Object(object))
+    };
+    let items: Vec<Value> = items.iter().map(of).collect::<anyhow::Result<_>>()?;
+    Ok(json_text(&items))
+}
+
+fn as_text(items: &[KeyItem]) -> anyhow::Result<String> {
+    let mut text = String::new();
+    for item in items {
+        let value = match String::from_utf8(bytes_of(item)?) {
+            Ok(value) => harmless(&value),
+            Err(error) => format!("base64:{}", data_encoding::BASE64.encode(error.as_bytes())),
+        };
+        text.push_str(&format!("{}\t{value}\n", harmless(&item.key)));
+    }
+    Ok(text)
+}

@@ -1,0 +1,158 @@
+//! `mini-raft restore`: writes the keys of a backup.
+
+use std::fs;
+use std::io::{IsTerminal, Read, stdin};
+use std::path::PathBuf;
+use std::process::ExitCode;
+use std::sync::Mutex;
+
+use anyhow::{Context, anyhow, ensure};
+use bytes::Bytes;
+use futures_util::future::try_join_all;
+use mini_raft_node::client::kv::{KeyItem, KeyPage, WriteCondition};
+use mini_raft_node::client::{CallFailure, ClusterClient};
+use mini_raft_node::settings::file_text::{decode, from_json};
+use serde_json::json;
+
+use super::{KEY_BYTES_MAX, VALUE_BYTES_MAX};
+use crate::output::text::json_text;
+use crate::output::{pipe, progress};
+use crate::target::TimedTarget;
+use crate::{OutputFormat, exit, runtime};
+
+/// Number of writes at the same time. The cluster syncs them to disk together.
+const WRITERS: usize = 16;
+
+/// Write the keys that `mini-raft list --format json` has printed.
+///
+/// Existing keys get the values in the backup. Keys that are not in the backup stay as they are. The command writes
+/// nothing unless it can read the whole backup, and it is safe to run it twice.
+#[derive(Debug, clap::Args)]
+#[command(after_help = format!("\
+Examples:
+  mini-raft list --format json > backup.json
+  mini-raft restore backup.json
+
+{}", exit::HELP))]
+pub(crate) struct Args {
+    /// The file with the backup. Without it, or with -, the backup is read from standard input.
+    #[arg(value_name = "FILE", default_value = "-")]
+    file: PathBuf,
+
+    #[command(flatten)]
+    asked: TimedTarget,
+
+    /// How to print the result.
+    #[arg(long, value_enum, default_value_t = OutputFormat::Text)]
+    format: OutputFormat,
+}
+
+pub(crate) fn run(args: &Args) -> anyhow::Result<ExitCode> {
+    let name = args.file.display();
+    let mut bytes = Vec::new();
+    if args.file.as_os_str() == "-" {
+        if stdin().is_terminal() {
+            pipe::to_stderr("type the backup, or name its file; Ctrl-D ends it\n")?;
+        }
+        stdin().lock().read_to_end(&mut bytes).context("cannot read standard input")?;
+    } else {
+        bytes = fs::read(&args.file).with_context(|| format!("cannot read {name}"))?;
+    }
+    let text = decode(&bytes).map_err(|cause| anyhow!("cannot read {name}: {cause}"))?;
+    let pairs = pairs_in(&text).with_context(|| {
+        format!("{name} is no output of `mini-raft list --format json`, nothing was written")
+    })?;
+    let count = pairs.len();
+    let mut client = args.asked.client()?;
+    runtime::block_on(write(&mut client, pairs))?;
+    exit::print_done(&match args.format {
+        OutputFormat::Json => json_text(&json!({ "keys": count })),
+        OutputFormat::Text => format!("restored {count} {}\n", if count == 1 { "key" } else { "keys" }),
+    })?;
+    Ok(ExitCode::SUCCESS)
+}
+
+/// Reads keys and values from the output of `mini-raft list`, or from an answer of `GET /v1/kv`.
+fn pairs_in(text: &str) -> anyhow::Result<Vec<(String, Bytes)>> {
+    let items = if text.trim_start().starts_with('{') {
+        let page: KeyPage = from_json(text)?;
+        ensure!(page.next_cursor.is_none(), "it is one page of several: join their items into one list");
+        page.items
+    } else {
+        from_json(text)?
+    };
+    let pair = |item: KeyItem| {
+        let (key, value) = (&item.key, item.bytes());
+        let value = value.with_context(|| format!("the key {key:?} has no value"))?;
+        ensure!(
+            value.len() as u64 <= VALUE_BYTES_MAX,
+            "the value of {key:?} is longer than {VALUE_BYTES_MAX} bytes"
+        );
+        ensure!(!key.is_empty(), "a key is empty");
+        ensure!(key.len() as u64 <= KEY_BYTES_MAX, "the key {key:?} is longer than {KEY_BYTES_MAX} bytes");
+        // A cluster of an earlier version may have such keys.
+        let is_step = [".", ".."].contains(&key.as_str());
+        ensure!(!is_step, "no key can be called {key:?} any more: give it another name in the file");
+        Ok((item.key, value.into()))
+    };
+    items.into_iter().map(pair).collect()
+}
+
+async fn write(client: &mut ClusterClient, pairs: Vec<(String, Bytes)>) -> anyhow::Result<()> {
+    // Finds the leader, so that all writers ask it directly.
+    client.list("", 1, None).await?;
+    let (client, count) = (&*client, pairs.len() as u64);
+    let (bar, pairs) = (progress::of_keys(count), Mutex::new(pairs.into_iter()));
+    let next = || pairs.lock().expect("no writer panics").next();
+    let writers = (0..WRITERS).map(async |_| {
+        let mut client = client.clone();
+        while let Some((key, value)) = next() {
+            client.set(&key, value, &WriteCondition::Always).await.map_err(|why| (key, why))?;
+            bar.inc(1);
+        }
+        Ok(())
+    });
+    let written = try_join_all(writers).await;
+    bar.finish_and_clear();
+    written.map(drop).map_err(|(key, why): (String, CallFailure)| {
+        let done = bar.position();
+        // Other keys may have been written, whatever happened to this one.
+        CallFailure::Unknown(format!(
+            "at least {done} of {count} keys are written. The command stopped at the key {key:?}: {why}. Run it again \
+             to write the rest"
+        ))
+        .into()
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn what_is_no_backup_is_refused_as_a_whole() {
+        let good =
+            r#"[{"key":"a","value":"1","mod_index":3},{"key":"b","value_base64":"/wA=","mod_index":4}]"#;
+        let pairs = pairs_in(good).expect("a backup");
+        assert_eq!(pairs, [("a".to_owned(), "1".into()), ("b".to_owned(), Bytes::from_static(&[0xff, 0]))]);
+        let answer = format!(r#"{{"items":{good},"next_cursor":null}}"#);
+        assert_eq!(pairs_in(&answer).expect("the last page"), pairs);
+        for wrong in [
+            "",
+            "{}",
+            r#"{"items":[],"next_cursor":"YQ"}"#,
+            r#"[{"key":"a","mod_index":3}]"#,
+            r#"[{"key":"","value":"1","mod_index":3}]"#,
+            r#"[{"key":"..","value":"1","mod_index":3}]"#,
+            r#"[{"key":"a","value_base64":"?","mod_index":3}]"#,
+        ] {
+            assert!(pairs_in(wrong).is_err(), "{wrong}");
+        }
+    }
+
+    #[test]
+    fn a_no_break_space_is_named_with_its_place() {
+        let refused = pairs_in("[\n{\"key\":\"ä\",\u{a0}\"value\":\"1\"}]").expect_err("it is no JSON");
+        assert!(refused.to_string().starts_with("line 2, column 12: this is a no-break space"), "{refused}");
+    }
+}

@@ -1,0 +1,101 @@
+//! Says what a stale read lacks, so that nobody takes the answer of an emptied or restarted node for all keys.
+
+use mini_raft_node::client::kv::Served;
+use mini_raft_node::client::{CallFailure, ClusterClient, NodeStatus};
+
+use crate::output::pipe;
+use crate::output::text::harmless;
+
+/// Asks the node that served a stale read for its status, and warns if the answer lacks more than the latest writes.
+///
+/// # Errors
+/// If the node has applied nothing, so that its answer says nothing about the keys.
+pub(super) async fn check(client: &mut ClusterClient, served: &Served) -> anyhow::Result<()> {
+    let status = client.status().await.ok();
+    // A proxy may have passed this request to another node.
+    let status = status.filter(|status| served.by.as_ref().is_none_or(|by| *by == status.id));
+    if let Some(warning) = warning_about(served, status.as_ref())? {
+        pipe::to_stderr(&format!("warning: {warning}\n"))?;
+    }
+    Ok(())
+}
+
+fn warning_about(served: &Served, status: Option<&NodeStatus>) -> Result<Option<String>, CallFailure> {
+    let node = harmless(served.by.as_deref().or(status.map(|it| it.id.as_str())).unwrap_or("the node"));
+    let applied = served.index.or(status.map(|status| status.last_applied));
+    if applied == Some(0) {
+        let why = match status {
+            Some(status) if status.last_index > 0 => unapplied(0, status),
+            Some(status) if status.forgetful => "it has lost its disk".to_owned(),
+            _ => "it has applied no entry yet".to_owned(),
+        };
+        return Err(CallFailure::Unavailable(format!(
+            "{node} cannot tell which keys exist, so ask another node: {why}"
+        )));
+    }
+    let (Some(applied), Some(status)) = (applied, status) else {
+        return Ok(Some(format!("keys may be missing or old: {node} did not report its status")));
+    };
+    let why = if status.ready {
+        return Ok(None);
+    } else if applied < status.last_index {
+        unapplied(applied, status)
+    } else if status.forgetful {
+        format!("it has lost its disk, and has got the log back up to entry {applied}")
+    } else if status.leader.is_none() {
+        format!("it knows no leader, and other nodes may have entries after its last one, {applied}")
+    } else {
+        return Ok(None);
+    };
+    Ok(Some(format!("keys may be missing or old on {node}: {why}")))
+}
+
+fn unapplied(applied: u64, status: &NodeStatus) -> String {
+    let next = match status.leader.is_some() || status.loading.is_some() {
+        true => "Try again when it has caught up",
+        false => {
+            "It needs a leader for that. Keep its directory: `mini-raft inspect DIR --entries` shows them"
+        }
+    };
+    format!("it has not applied entries {} to {} of its log. {next}", applied + 1, status.last_index)
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::*;
+
+    /// A follower without a leader.
+    fn alone(last_applied: u64, last_index: u64) -> NodeStatus {
+        let status = json!({
+            "id": "node-1", "role": "follower", "term": 1,
+            "commit_index": last_applied, "last_applied": last_applied, "last_index": last_index,
+        });
+        serde_json::from_value(status).expect("a status")
+    }
+
+    fn at(index: u64) -> Served {
+        Served { by: Some("node-1".to_owned()), index: Some(index), term: Some(1) }
+    }
+
+    #[test]
+    fn an_answer_from_nothing_fails_even_if_the_node_has_caught_up_since() {
+        let ready = NodeStatus { ready: true, ..alone(9, 9) };
+        for status in [None, Some(&alone(0, 0)), Some(&alone(0, 9)), Some(&ready)] {
+            assert!(matches!(warning_about(&at(0), status), Err(CallFailure::Unavailable(_))), "{status:?}");
+        }
+    }
+
+    #[test]
+    fn a_warning_names_what_is_missing() {
+        let warning = |status: Option<&NodeStatus>| warning_about(&at(5), status).expect("an answer");
+        let names =
+            |status: Option<&NodeStatus>, text: &str| warning(status).is_some_and(|it| it.contains(text));
+        assert!(names(Some(&alone(5, 9)), "entries 6 to 9"));
+        assert!(names(Some(&alone(5, 5)), "no leader"));
+        assert!(names(Some(&NodeStatus { forgetful: true, ..alone(5, 5) }), "lost its disk"));
+        assert!(names(None, "did not report"));
+        assert_eq!(warning(Some(&NodeStatus { ready: true, ..alone(5, 9) })), None, "the usual lag");
+    }
+}

@@ -1,0 +1,74 @@
+//! `mini-raft lab`: the page without a cluster.
+
+use std::io::ErrorKind;
+use std::net::Ipv4Addr;
+use std::process::ExitCode;
+use std::thread;
+
+use anyhow::{Context, bail};
+use mini_raft_node::api::lab_router;
+use tokio::net::TcpListener;
+
+use crate::interrupt::interrupted;
+use crate::output::pipe;
+use crate::runtime::block_on;
+
+/// Open the laboratory in the browser: a simulated cluster, without any real one.
+///
+/// This serves the page to this machine alone, until you press Ctrl-C.
+#[derive(Debug, clap::Args)]
+#[command(after_help = "\
+Examples:
+  mini-raft lab
+  mini-raft lab --port 8081 --no-open
+
+Exit status:
+  0  you ended it
+  2  the port cannot be used, or this program was built without the page")]
+pub(crate) struct Args {
+    /// The port on 127.0.0.1; with 0 the system chooses one.
+    #[arg(long, default_value_t = 8080)]
+    port: u16,
+    /// Only print the address, and open no browser.
+    #[arg(long)]
+    no_open: bool,
+}
+
+pub(crate) fn run(args: &Args) -> anyhow::Result<ExitCode> {
+    let Some(router) = lab_router(crate::page::file) else {
+        bail!(
+            "this program was built without the page: run `make build` or `trunk build --release` in its source, then build it again"
+        );
+    };
+    block_on(async {
+        let listener = match TcpListener::bind((Ipv4Addr::LOCALHOST, args.port)).await {
+            Err(error) if error.kind() == ErrorKind::AddrInUse => {
+                bail!(
+                    "port {} is in use: end the program that uses it, or choose another port with --port",
+                    args.port
+                )
+            }
+            bound => bound.with_context(|| format!("port {} cannot be used", args.port))?,
+        };
+        let end = interrupted()?;
+        let address = format!("http://{}", listener.local_addr()?);
+        pipe::to_stdout(&format!("The laboratory is at {address} (Ctrl-C ends it)\n"))?;
+        if !args.no_open {
+            // This blocks while the browser starts, and the browser requests the page meanwhile.
+            thread::spawn(move || open_browser(&address));
+        }
+        // Does not wait for open connections: browsers keep some without sending a request.
+        tokio::select! {
+            served = axum::serve(listener, router).into_future() => served?,
+            () = end => {}
+        }
+        Ok(ExitCode::SUCCESS)
+    })
+}
+
+fn open_browser(address: &str) {
+    if open::that_detached(address).is_err() {
+        // If this fails too, nothing is lost, because the address has been printed already.
+        let _ = pipe::to_stderr("No browser could be opened: open the address yourself.\n");
+    }
+}

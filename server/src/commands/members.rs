@@ -1,0 +1,188 @@
+//! `mini-raft members`, `transfer`, `snapshot`: the administration of a cluster.
+
+use std::process::ExitCode;
+use std::time::Duration;
+
+use mini_raft_node::client::CallFailure;
+use mini_raft_node::client::admin::{Members, MembersChange};
+use mini_raft_node::client::view::ClusterView;
+use serde_json::json;
+
+use crate::output::pipe;
+use crate::output::text::{harmless, json_text};
+use crate::target::{ClusterTarget, STATUS_MAX, TimedTarget, duration};
+use crate::{OutputFormat, exit, runtime};
+
+/// Show the members of a cluster, or change them.
+///
+/// One command makes all its changes together, by joint consensus, so the old and the new members can never decide
+/// differently. Use --add also for a voter that has lost its disk: it first receives the log, and then votes again.
+#[derive(Debug, clap::Args)]
+#[command(after_help = format!("\
+Examples:
+  mini-raft members
+  mini-raft members --remove node-4
+  mini-raft members --add node-4 --remove node-0
+  mini-raft members --learner node-4
+
+{}", exit::HELP))]
+pub(crate) struct Args {
+    /// Make this node a voter. Separate several nodes with commas.
+    #[arg(long, value_name = "NODE", value_delimiter = ',')]
+    add: Vec<String>,
+
+    /// Remove this node from the cluster. Separate several nodes with commas.
+    #[arg(long, value_name = "NODE", value_delimiter = ',')]
+    remove: Vec<String>,
+
+    /// Make this node a learner, which receives the log but does not vote. Separate several nodes with commas.
+    #[arg(long, value_name = "NODE", value_delimiter = ',')]
+    learner: Vec<String>,
+
+    #[command(flatten)]
+    target: ClusterTarget,
+
+    /// Give up after this time, for example 60 (seconds), 500ms or 2m. A new voter must first catch up with the log.
+    #[arg(long, value_name = "TIME", default_value = "60", value_parser = duration)]
+    timeout: Duration,
+
+    /// How to print them.
+    #[arg(long, value_enum, default_value_t = OutputFormat::Text)]
+    format: OutputFormat,
+}
+
+/// Transfer the leadership to another node, without waiting for an election timeout.
+#[derive(Debug, clap::Args)]
+#[command(after_help = format!("\
+Examples:
+  mini-raft transfer node-1
+  mini-raft transfer
+
+{}", exit::HELP))]
+pub(crate) struct TransferArgs {
+    /// The new leader [default: the other voter that has most of the log].
+    #[arg(value_name = "NODE")]
+    to: Option<String>,
+
+    #[command(flatten)]
+    asked: TimedTarget,
+
+    /// How to print the result.
+    #[arg(long, value_enum, default_value_t = OutputFormat::Text)]
+    format: OutputFormat,
+}
+
+/// Make a node take a snapshot, and drop the part of its log that the snapshot covers.
+#[derive(Debug, clap::Args)]
+#[command(after_help = format!("\
+Examples:
+  mini-raft snapshot
+  mini-raft snapshot node-3
+
+{}", exit::HELP))]
+pub(crate) struct SnapshotArgs {
+    /// The node that takes the snapshot [default: the leader].
+    node: Option<String>,
+
+    #[command(flatten)]
+    asked: TimedTarget,
+
+    /// How to print the result.
+    #[arg(long, value_enum, default_value_t = OutputFormat::Text)]
+    format: OutputFormat,
+}
+
+pub(crate) fn run(args: &Args) -> anyhow::Result<ExitCode> {
+    let mut client = args.target.client(args.timeout)?;
+    let change =
+        MembersChange { add: args.add.clone(), remove: args.remove.clone(), learners: args.learner.clone() };
+    if change == MembersChange::default() {
+        let (voters, learners) = runtime::block_on(who_belongs(&args.target))?;
+        return print_members(args.format, &voters, &learners, None);
+    }
+    let Members { voters, learners, index } =
+        runtime::block_on(async { Ok(client.change_members(&change).await?) })?;
+    print_members(args.format, &voters, &learners, Some(index))
+}
+
+pub(crate) fn transfer(args: &TransferArgs) -> anyhow::Result<ExitCode> {
+    let mut client = args.asked.client()?;
+    let now = runtime::block_on(async { Ok(client.transfer(args.to.as_deref()).await?) })?;
+    exit::print_done(&match args.format {
+        OutputFormat::Json => json_text(&now),
+        OutputFormat::Text => format!("{} leads in term {}\n", harmless(&now.leader), now.term),
+    })?;
+    Ok(ExitCode::SUCCESS)
+}
+
+pub(crate) fn snapshot(args: &SnapshotArgs) -> anyhow::Result<ExitCode> {
+    let client = args.asked.client()?;
+    let (id, snapshot) = runtime::block_on(async {
+        let id = match &args.node {
+            Some(id) => id.clone(),
+            None => {
+                let view = look(&args.asked.target).await?;
+                let nobody = || CallFailure::Unavailable("there is no leader now: name the node".to_owned());
+                view.leader().ok_or_else(nobody)?.id.clone()
+            }
+        };
+        let url = args.asked.target.url_of(client.http(), &id).await?;
+        Ok((id, client.snapshot(&url).await?))
+    })?;
+    exit::print_done(&match args.format {
+        OutputFormat::Json => {
+            json_text(&json!({ "node": id, "index": snapshot.index, "term": snapshot.term }))
+        }
+        OutputFormat::Text => {
+            format!(
+                "{} has a snapshot up to entry {}, which is of term {}\n",
+                harmless(&id),
+                snapshot.index,
+                snapshot.term
+            )
+        }
+    })?;
+    Ok(ExitCode::SUCCESS)
+}
+
+/// The voters and the learners, as the leader sees them; without a leader, as the node with the longest log does.
+async fn who_belongs(target: &ClusterTarget) -> anyhow::Result<(Vec<String>, Vec<String>)> {
+    let view = look(target).await?;
+    let source = view.leader().or_else(|| view.answers().max_by_key(|status| status.last_index));
+    match source {
+        Some(status) => Ok((status.voters.clone(), status.learners.clone())),
+        None => {
+            let start = target.dir_argument().map(|dir| format!(": `mini-raft start{dir}` starts it"));
+            let why = format!("no node of the {} answers{}", target.name(), start.unwrap_or_default());
+            Err(CallFailure::Unavailable(why).into())
+        }
+    }
+}
+
+async fn look(target: &ClusterTarget) -> anyhow::Result<ClusterView> {
+    let http = target.http()?;
+    let nodes = target.nodes(&http).await?;
+    Ok(ClusterView::of(&http, &nodes, STATUS_MAX).await)
+}
+
+fn print_members(
+    format: OutputFormat,
+    voters: &[String],
+    learners: &[String],
+    index: Option<u64>,
+) -> anyhow::Result<ExitCode> {
+    let text = match format {
+        OutputFormat::Json => json_text(&json!({ "voters": voters, "learners": learners, "index": index })),
+        OutputFormat::Text => {
+            let listed = |nodes: &[String]| harmless(&nodes.join(", "));
+            let learners = if learners.is_empty() { "none".to_owned() } else { listed(learners) };
+            let by = index.map_or(String::new(), |index| format!("changed by entry {index} of the log\n"));
+            format!("voters: {}\nlearners: {learners}\n{by}", listed(voters))
+        }
+    };
+    match index {
+        Some(_) => exit::print_done(&text)?,
+        None => pipe::to_stdout(&text)?,
+    }
+    Ok(ExitCode::SUCCESS)
+}

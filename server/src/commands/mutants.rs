@@ -1,0 +1,173 @@
+//! `mini-raft mutants`: shows that the random search finds every rule that is left out.
+
+use std::num::NonZeroUsize;
+use std::path::PathBuf;
+use std::process::ExitCode;
+use std::sync::atomic::{AtomicUsize, Ordering};
+use std::sync::mpsc;
+use std::thread::{self, available_parallelism};
+
+use anyhow::Context;
+use mini_raft_core::raft::{Breaks, Rule};
+use mini_raft_core::swarm::{Finding, draw_without, minimize, unmask};
+use serde_json::{Value, json};
+
+use crate::commands::rules;
+use crate::output::{pipe, progress};
+use crate::{FAILED, OutputFormat};
+
+/// Maximum number of runs for finding the smallest scenario of one rule.
+const MINIMIZE_RUNS_MAX: u64 = 1_500;
+
+/// Leave out each rule of Raft in turn, and look for the first random scenario that goes wrong without it.
+///
+/// The search tries the same seeds for every rule, from 0 on, without any hint of where to look. Then it looks for the
+/// smallest scenario that still fails. The result is a table in Markdown. Rules that only affect the speed are not left
+/// out. To check that nothing goes wrong with all rules, use `mini-raft check --random`.
+#[derive(Debug, clap::Args)]
+#[command(after_help = "\
+Examples:
+  mini-raft mutants
+  mini-raft mutants --rule commit-majority --seeds 100
+  mini-raft mutants --output mutants.md
+
+Exit status:
+  0  the search noticed every rule that was left out
+  1  a rule was left out, and nothing went wrong
+  2  the command line is wrong")]
+pub(crate) struct Args {
+    /// Only this rule; may be given more than once. `mini-raft rules` lists them.
+    #[arg(long = "rule", value_name = "RULE", value_parser = rules::by_name(), hide_possible_values = true)]
+    rules: Vec<Rule>,
+
+    /// The maximum number of seeds to try for each rule.
+    #[arg(long, value_name = "N", default_value_t = 3_000)]
+    seeds: u64,
+
+    /// How many threads [default: one for each core].
+    #[arg(long, value_name = "N")]
+    jobs: Option<NonZeroUsize>,
+
+    /// Write the table to this file [default: standard output].
+    #[arg(long, value_name = "FILE")]
+    output: Option<PathBuf>,
+
+    /// How to print what was found; as text it is a table in Markdown.
+    #[arg(long, value_enum, default_value_t = OutputFormat::Text)]
+    format: OutputFormat,
+}
+
+/// The failure that was found without a rule.
+struct CaughtMutant {
+    seed: u64,
+    finding: Finding,
+    /// Servers and steps of the smallest scenario that still fails.
+    nodes: u32,
+    steps: usize,
+}
+
+pub(crate) fn run(args: &Args) -> anyhow::Result<ExitCode> {
+    let can_be_found = Rule::ALL.iter().copied().filter(|rule| rule.breaks() != Breaks::Pace);
+    let rules = if args.rules.is_empty() { can_be_found.collect() } else { args.rules.clone() };
+    let jobs = args.jobs.or_else(|| available_parallelism().ok()).map_or(1, NonZeroUsize::get);
+    let bar = progress::of_runs(rules.len() as u64);
+    let found = find_all(&rules, args.seeds, jobs, |done| bar.set_position(done))?;
+    bar.finish_and_clear();
+    let text = match args.format {
+        OutputFormat::Text => as_markdown(&rules, &found, args.seeds),
+        OutputFormat::Json => as_json(&rules, &found),
+    };
+    match &args.output {
+        Some(file) => std::fs::write(file, text)
+            .with_context(|| format!("cannot write the table to {}", file.display()))?,
+        None => pipe::to_stdout(&text)?,
+    }
+    Ok(if found.iter().all(Option::is_some) { ExitCode::SUCCESS } else { ExitCode::from(FAILED) })
+}
+
+/// Looks for a failure without each of the rules, each on one thread. Calls `progress` with the
+/// number of rules that are done.
+fn find_all(
+    rules: &[Rule],
+    seeds: u64,
+    jobs: usize,
+    mut progress: impl FnMut(u64),
+) -> anyhow::Result<Vec<Option<CaughtMutant>>> {
+    let next = AtomicUsize::new(0);
+    let (sender, receiver) = mpsc::channel();
+    let mut found: Vec<Option<CaughtMutant>> = rules.iter().map(|_| None).collect();
+    thread::scope(|scope| {
+        for number in 0..jobs {
+            let (sender, next) = (sender.clone(), &next);
+            let work = move || {
+                while let Some(rule) = rules.get(next.fetch_add(1, Ordering::Relaxed)) {
+                    if sender.send((*rule, find(*rule, seeds))).is_err() {
+                        return;
+                    }
+                }
+            };
+            thread::Builder::new()
+                .name(format!("rule-{number}"))
+                .spawn_scoped(scope, work)
+                .context("cannot start a thread")?;
+        }
+        drop(sender);
+        for (done, (rule, outcome)) in (1..).zip(receiver) {
+            let place = rules.iter().position(|it| *it == rule).expect("it is one of them");
+            found[place] = outcome;
+            progress(done);
+        }
+        Ok(found)
+    })
+}
+
+/// Finds the first seed that fails without this rule, and the size of the smallest scenario that still fails.
+fn find(rule: Rule, seeds: u64) -> Option<CaughtMutant> {
+    let (seed, finding) = (0..seeds).find_map(|seed| Some((seed, unmask(rule, seed)?)))?;
+    let smallest = minimize(&draw_without(rule, seed), &finding, MINIMIZE_RUNS_MAX);
+    let (nodes, steps) = (smallest.scenario.setup.nodes, smallest.scenario.steps.len());
+    Some(CaughtMutant { seed, finding, nodes, steps })
+}
+
+fn as_json(rules: &[Rule], found: &[Option<CaughtMutant>]) -> String {
+    let one = |(rule, found): (&Rule, &Option<CaughtMutant>)| {
+        let found = found.as_ref().map(|CaughtMutant { seed, finding, nodes, steps }| {
+            json!({ "seed": seed, "property": finding.wrong.name(), "nodes": nodes, "steps": steps })
+        });
+        json!({ "rule": rule.name(), "section": rule.section(), "found": found })
+    };
+    let all: Vec<Value> = rules.iter().zip(found).map(one).collect();
+    format!("{:#}\n", Value::from(all))
+}
+
+fn as_markdown(rules: &[Rule], found: &[Option<CaughtMutant>], seeds: u64) -> String {
+    let mut text = format!(
+        "# Every rule left out, and found\n\n\
+         `mini-raft mutants` leaves out each rule of Raft in turn and runs random scenarios until one goes wrong. \
+         It tries the same scenarios for every rule, from seed 0 up to {seeds}, so a seed also tells how many runs found \
+         nothing. With all rules, none of these scenarios goes wrong.\n\
+         The last two columns give the size of the smallest scenario that still fails in the same way. For `liveness`, \
+         the steps include those that repair everything at the end.\n\n\
+         To see a failure:\n\n\
+         ```sh\n\
+         mini-raft check --random --seeds SEED --without RULE --minimize\n\
+         ```\n\n\
+         For `one-change-at-a-time` add `--without change-needs-majority`: that safeguard prevents most of the damage, so \
+         the search leaves it out as well.\n\n\
+         The search skips `pre-vote-sets-no-timer`, `snapshot-for-lacking-start`, `change-needs-majority` and \
+         `answers-of-this-membership`. Without these rules a cluster is only late, or waits for a request or for a dead \
+         server, and a random search cannot tell that from a slow cluster.\n\n\
+         | Rule | Clause | Seed | What goes wrong | Servers | Steps |\n\
+         | --- | --- | ---: | --- | ---: | ---: |\n"
+    );
+    for (rule, found) in rules.iter().zip(found) {
+        let outcome = match found {
+            Some(CaughtMutant { seed, finding, nodes, steps }) => {
+                format!("{seed} | {} | {nodes} | {steps}", finding.wrong.name())
+            }
+            None => "– | nothing found | – | –".to_owned(),
+        };
+        text.push_str(&format!("| `{rule}` | {} | {outcome} |\n", rule.section()));
+    }
+    text
+}

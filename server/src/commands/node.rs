@@ -1,0 +1,40 @@
+//! `mini-raft node`: one server of a cluster.
+
+use std::process::ExitCode;
+
+use anyhow::{Context, Result};
+use mini_raft_node::platform::{os, stderr};
+use mini_raft_node::settings::{NodeArgs, NodeSettings};
+
+use crate::output::logging;
+
+/// Run one node of a cluster, in the foreground.
+#[derive(Debug, clap::Args)]
+#[command(after_help = "\
+Examples:
+  mini-raft node --id node-0 --listen 127.0.0.1:8000 --data data/0 \\
+      --peers node-0=http://127.0.0.1:8000,node-1=http://127.0.0.1:8001,node-2=http://127.0.0.1:8002
+  mini-raft node --config node-0.toml
+
+Each flag has a variable, such as MINI_RAFT_LISTEN for --listen, and a key in the file of --config, such as listen.
+Flags take precedence over variables, and variables over the file.
+
+On SIGTERM or Ctrl-C, the node transfers its leadership, answers the requests in progress, and ends with exit code 0.
+It logs SIGHUP and continues.
+Exit codes: 0 stopped; 1 it could not start, or a peer refused it; 2 bad settings, all of them named.")]
+pub(crate) struct Args {
+    #[command(flatten)]
+    node: NodeArgs,
+}
+
+pub(crate) fn run(args: &Args) -> Result<ExitCode> {
+    os::ensure_nodes_can_run()?;
+    let settings = NodeSettings::load(&args.node)?;
+    logging::start(settings.log_format, &settings.log_filter).context("cannot start the log")?;
+    let code = mini_raft_node::run(settings, crate::page::file).unwrap_or_else(|error| {
+        tracing::error!("{error:#}");
+        ExitCode::from(crate::FAILED)
+    });
+    stderr::flush();
+    Ok(code)
+}

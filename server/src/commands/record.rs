@@ -1,0 +1,134 @@
+//! `mini-raft record`: the feeds of all nodes as one trace.
+
+use std::collections::BTreeMap;
+use std::io::{BufWriter, Write};
+use std::path::Path;
+use std::process::ExitCode;
+use std::sync::Arc;
+use std::sync::atomic::Ordering;
+use std::time::Duration;
+
+use anyhow::Context;
+use mini_raft_harness::cluster::private;
+use mini_raft_node::client::CallFailure;
+use mini_raft_node::recording::{Count, Gathering, gather, write};
+use serde_json::json;
+use tokio::sync::watch;
+
+use crate::interrupt::interrupted;
+use crate::output::text::{counted, harmless, json_line};
+use crate::output::{pipe, progress};
+use crate::target::{ClusterTarget, duration};
+use crate::{OutputFormat, runtime};
+
+/// Record what happens on all nodes of a cluster.
+///
+/// The record is a trace in JSON Lines, in the same format as a simulated run that `mini-raft sim --trace` writes: who
+/// leads and why, every message, every entry. Nodes may crash and restart meanwhile. The command writes the record when
+/// it ends, also after Ctrl-C.
+#[derive(Debug, clap::Args)]
+#[command(after_help = "\
+Examples:
+  mini-raft record --for 10s --output run.jsonl
+  mini-raft record --for 5s | jq -c 'select(.ev == \"role\")'
+
+Exit status:
+  0  the record was written
+  2  the command line is wrong, there is no cluster in that directory, or the record cannot be written
+  3  no node sent its events")]
+pub(crate) struct Args {
+    #[command(flatten)]
+    target: ClusterTarget,
+
+    /// How long to record, for example 10 (seconds), 500ms or 2m [default: until Ctrl-C].
+    #[arg(long = "for", value_name = "TIME", value_parser = duration)]
+    span: Option<Duration>,
+
+    /// Write it to this file; - is standard output.
+    #[arg(long, short, value_name = "FILE", default_value = "-")]
+    output: String,
+
+    /// How to print the summary at the end. Text goes to standard error. JSON goes to standard output, or to standard
+    /// error if the record is on standard output.
+    #[arg(long, value_enum, default_value_t = OutputFormat::Text)]
+    format: OutputFormat,
+}
+
+pub(crate) fn run(args: &Args) -> anyhow::Result<ExitCode> {
+    // The file is opened before the recording, so that an error shows at once.
+    let out: Box<dyn Write> = match args.output.as_str() {
+        "-" => pipe::trace_to_stdout(),
+        path => {
+            Box::new(private::create(Path::new(path)).with_context(|| format!("cannot write to {path}"))?)
+        }
+    };
+    let gathering = runtime::block_on(record(args))?;
+    let silent: Vec<(String, String)> =
+        gathering.silent().map(|(node, why)| (node.id.to_string(), why.to_owned())).collect();
+    if args.format == OutputFormat::Text {
+        for (node, why) in &silent {
+            pipe::to_stderr(&format!("note: {} sent no events: {}\n", harmless(node), harmless(why)))?;
+        }
+    }
+    if silent.len() == gathering.nodes() {
+        let why = format!("no node sent its events: does the {} run? (mini-raft status)", args.target.name());
+        return Err(CallFailure::Unavailable(why).into());
+    }
+    let summary =
+        write(gathering, BufWriter::new(out)).with_context(|| format!("cannot write to {}", args.output))?;
+    match args.format {
+        OutputFormat::Text => pipe::to_stderr(&format!(
+            "recorded {} of {}{}\n",
+            counted(summary.events, "line", "lines"),
+            counted(summary.nodes, "node", "nodes"),
+            if silent.is_empty() { String::new() } else { format!(", {} silent", silent.len()) },
+        ))?,
+        OutputFormat::Json => {
+            let silent: BTreeMap<String, String> = silent.into_iter().collect();
+            let told = json!({ "lines": summary.events, "nodes": summary.nodes, "silent": silent });
+            let tell = if args.output == "-" { pipe::to_stderr } else { pipe::to_stdout };
+            tell(&json_line(&told))?;
+        }
+    }
+    Ok(ExitCode::SUCCESS)
+}
+
+async fn record(args: &Args) -> anyhow::Result<Gathering> {
+    let http = args.target.http()?;
+    let nodes = args.target.nodes(&http).await?;
+    let interrupted = interrupted()?;
+    let (end, stop) = watch::channel(false);
+    let (all, count) = (nodes.len() as u64, Arc::new(Count::default()));
+    let bar = progress::of_waiting("recording, Ctrl-C ends it");
+    let over = async {
+        match args.span {
+            Some(span) => tokio::time::sleep(span).await,
+            None => std::future::pending().await,
+        }
+    };
+    let told = async {
+        let mut is_told = false;
+        loop {
+            tokio::time::sleep(Duration::from_millis(100)).await;
+            // Scripts can wait for this line: everything from here on is recorded.
+            if !is_told && count.nodes.load(Ordering::Relaxed) == all {
+                bar.suspend(|| pipe::to_stderr(&format!("recording {}\n", counted(all, "node", "nodes"))))?;
+                is_told = true;
+            }
+            bar.set_message(format!("{} lines, Ctrl-C ends it", count.lines.load(Ordering::Relaxed)));
+        }
+    };
+    let ended = async {
+        let result: anyhow::Result<()> = tokio::select! {
+            () = over => Ok(()),
+            failed = told => failed,
+            () = interrupted => Ok(()),
+        };
+        end.send_replace(true);
+        result
+    };
+    let (gathering, ended) = tokio::join!(gather(&http, nodes, stop, count.clone()), ended);
+    ended?;
+    bar.finish_and_clear();
+    Ok(gathering)
+}

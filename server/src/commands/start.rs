@@ -1,0 +1,261 @@
+//! `mini-raft start` and `mini-raft stop`: a cluster of processes on this machine.
+
+use std::path::{Path, PathBuf};
+use std::process::ExitCode;
+use std::time::Duration;
+
+use anyhow::{Context, ensure};
+use mini_raft_harness::cluster::{
+    ClusterShape, LocalCluster, Started, TOKEN_FLAG, flags_must_be_right, token_flag,
+};
+use mini_raft_node::client::ReportedPeer;
+use mini_raft_node::platform::os;
+use mini_raft_node::storage::{Inspection, ProblemKind, StorageProblem};
+use serde_json::json;
+
+use crate::output::text::{Style, harmless, harmless_lines, json_text};
+use crate::output::{complaint, pipe, progress};
+use crate::target::{DIR, dir_argument, duration};
+use crate::{FAILED, OutputFormat, runtime};
+
+/// Start a cluster of processes on this machine.
+///
+/// Each node is a process of its own, with a directory for its data and a file for its log, and listens only on
+/// 127.0.0.1. The command returns when a leader is ready and every node follows it.
+///
+/// The command starts only the nodes that do not run yet, so it is safe to run it twice, and it restarts nodes that
+/// were killed. If a node cannot start, because of a damaged disk or a port in use, the command reports it and goes on
+/// without it, as long as the other nodes are a majority.
+#[derive(Debug, clap::Args)]
+#[command(after_help = "\
+Examples:
+  mini-raft start
+  mini-raft start --nodes 3 --base-port 9000 --dir /tmp/three
+  mini-raft start -- --election-timeout-ms 300,600 --log-format json
+
+Exit status:
+  0  a leader is ready; standard error names each node that was left out
+  1  no leader is ready; standard error says why. The nodes that this command started are stopped again, unless most
+     disks are lost: then they keep running, so that you can copy their keys
+  2  the command line is wrong")]
+pub(crate) struct StartArgs {
+    /// How many nodes a new cluster has [default: 5].
+    #[arg(long, value_name = "N", value_parser = clap::value_parser!(u16).range(1..=9))]
+    nodes: Option<u16>,
+
+    /// The port of node-0. The other nodes use the ports that follow. 0 chooses free ports [default: 8000].
+    #[arg(long, value_name = "PORT")]
+    base_port: Option<u16>,
+
+    /// Where the cluster keeps its data, logs and secret.
+    #[arg(long, value_name = "DIR", default_value = DIR, env = "MINI_RAFT_DIR")]
+    dir: PathBuf,
+
+    /// Make every node require the token in this file from clients, as with `-- --client-token-file FILE`. Commands
+    /// that use this cluster's directory find the token by themselves.
+    #[arg(long, value_name = "FILE", env = "MINI_RAFT_CLIENT_TOKEN_FILE")]
+    client_token_file: Option<PathBuf>,
+
+    /// Stop requiring a token from clients, whatever --client-token-file or its variable says.
+    #[arg(long)]
+    no_client_token: bool,
+
+    /// Give up after this time, for example 30 (seconds), 500ms or 2m. The time starts again whenever a node has loaded
+    /// more of its data.
+    #[arg(long, value_name = "TIME", default_value = "30", value_parser = duration)]
+    timeout: Duration,
+
+    /// How to print the result.
+    #[arg(long, value_enum, default_value_t = OutputFormat::Text)]
+    format: OutputFormat,
+
+    /// More flags of `mini-raft node`, for every node. Later starts use them again, until you give other flags. The
+    /// token stays even then, and --enable-chaos applies to this start only.
+    #[arg(last = true, value_name = "NODE_FLAG")]
+    flags: Vec<String>,
+}
+
+/// Stop the processes of a cluster on this machine.
+///
+/// The command asks each process to end (SIGTERM), and kills those that have not ended after the timeout. The data,
+/// logs and secret stay, and `mini-raft start` uses them again. To delete the cluster, remove its directory.
+#[derive(Debug, clap::Args)]
+#[command(after_help = "\
+Examples:
+  mini-raft stop
+  mini-raft stop --dir /tmp/three
+
+Exit status:
+  0  no node runs any more
+  1  there is no cluster in that directory, or a process does not end
+  2  the command line is wrong")]
+pub(crate) struct StopArgs {
+    /// The directory of the cluster, as given to `mini-raft start`.
+    #[arg(long, value_name = "DIR", default_value = DIR, env = "MINI_RAFT_DIR")]
+    dir: PathBuf,
+
+    /// Kill processes that have not ended after this time, for example 10 (seconds), 500ms or 2m.
+    #[arg(long, value_name = "TIME", default_value = "10", value_parser = duration)]
+    timeout: Duration,
+
+    /// How to print the result.
+    #[arg(long, value_enum, default_value_t = OutputFormat::Text)]
+    format: OutputFormat,
+}
+
+pub(crate) fn start(args: &StartArgs) -> anyhow::Result<ExitCode> {
+    flags_must_be_right(&args.flags)?;
+    flags_must_be_right(&args.client_token_file.iter().map(|file| token_flag(file)).collect::<Vec<_>>())?;
+    or_failed(try_to_start(args))
+}
+
+pub(crate) fn stop(args: &StopArgs) -> anyhow::Result<ExitCode> {
+    or_failed(try_to_stop(args))
+}
+
+/// The path of this program, which also runs the nodes. Fails on a system that runs none.
+pub(crate) fn this_program() -> anyhow::Result<PathBuf> {
+    os::ensure_nodes_can_run()?;
+    std::env::current_exe().context("cannot find this program itself")
+}
+
+/// Prints an error, if there is one, and returns the exit code. It is never that of a wrong command line.
+fn or_failed(result: anyhow::Result<()>) -> anyhow::Result<ExitCode> {
+    if let Err(error) = result {
+        complaint::tell(&format!("{error:#}"), FAILED);
+        return Ok(ExitCode::from(FAILED));
+    }
+    Ok(ExitCode::SUCCESS)
+}
+
+fn try_to_start(args: &StartArgs) -> anyhow::Result<()> {
+    let names_token = args.flags.iter().any(|flag| flag.starts_with(TOKEN_FLAG));
+    ensure!(
+        !(args.no_client_token && names_token),
+        "--no-client-token and {TOKEN_FLAG} contradict each other"
+    );
+    let shape = ClusterShape { nodes: args.nodes, base_port: args.base_port, flags: args.flags.clone() };
+    let mut cluster = LocalCluster::open_or_create(&args.dir, &shape, &this_program()?)?;
+    if args.no_client_token {
+        cluster.ask_for_no_token()?;
+    }
+    let mut has_new_flags = !args.flags.is_empty();
+    if let Some(file) = &args.client_token_file
+        && !args.no_client_token
+        && !names_token
+    {
+        has_new_flags |= cluster.ask_for_token(file)?;
+    }
+    let bar = progress::of_waiting("starting");
+    let started =
+        runtime::block_on(cluster.start(args.timeout, &mut |how_far| bar.set_message(harmless(how_far))));
+    bar.finish_and_clear();
+    let started = started.map_err(|error| with_what_not_to_do(error, &cluster))?;
+    pipe::to_stdout(&match args.format {
+        OutputFormat::Json => started_as_json(&cluster, &started),
+        OutputFormat::Text => started_as_text(&cluster, &started, &args.dir, Style::of_stdout()),
+    })?;
+    let is_old = |node: &ReportedPeer| !started.started.contains(&node.id);
+    if has_new_flags && cluster.nodes().iter().any(is_old) {
+        let stop = format!("mini-raft stop{}", dir_argument(&args.dir));
+        pipe::to_stderr(&format!(
+            "note: nodes that ran already keep their old flags: run `{stop}`, then start the cluster again\n"
+        ))?;
+    }
+    let lost_disk =
+        started.view.answers().filter(|status| status.forgetful && args.format == OutputFormat::Text);
+    for id in lost_disk.map(|status| harmless(&status.id)) {
+        let admit = format!("mini-raft members --add {id}{}", dir_argument(&args.dir));
+        pipe::to_stderr(&format!(
+            "note: {id} has lost its disk and does not vote: `{admit}` lets it vote again\n"
+        ))?;
+    }
+    // A program finds the failed nodes in the JSON result.
+    for failed in started.failed.iter().filter(|_| args.format == OutputFormat::Text) {
+        pipe::to_stderr(&format!("warning: {} is left out: {}\n", failed.id, harmless_lines(&failed.why)))?;
+    }
+    Ok(())
+}
+
+/// Adds a warning to the error if half of the nodes or more have damaged data. The error of each damaged node advises
+/// the user to empty its directory, which is wrong if the other nodes are not a majority.
+fn with_what_not_to_do(error: anyhow::Error, cluster: &LocalCluster) -> anyhow::Error {
+    let nodes = cluster.nodes();
+    let is_lost =
+        |problem: &StorageProblem| matches!(problem.kind, ProblemKind::Damaged | ProblemKind::Missing);
+    let is_damaged = |node: &&ReportedPeer| {
+        Inspection::of(&cluster.data_of(&node.id)).is_ok_and(|found| found.problems.iter().any(is_lost))
+    };
+    let damaged = nodes.iter().filter(is_damaged).count();
+    if damaged * 2 < nodes.len() {
+        return error;
+    }
+    anyhow::anyhow!(
+        "{error:#}\nThe data of {damaged} of {} nodes is damaged. Do not empty their directories: a node with an empty \
+         directory does not vote until a majority admits it, and the remaining nodes are no majority. Do not stop \
+         nodes that still run: their keys can be copied, as docs/operations.md says under \"If a majority of the disks \
+         is lost\". Keep copies of the damaged directories, and run `mini-raft inspect` to see what is wrong. If the \
+         data cannot be repaired, start a new cluster and restore a backup.",
+        nodes.len()
+    )
+}
+
+fn started_as_json(cluster: &LocalCluster, started: &Started) -> String {
+    json_text(&json!({
+        "dir": cluster.dir(),
+        "leader": started.view.leader().map(|leader| &leader.id),
+        "term": started.view.term(),
+        "started": started.started,
+        "failed": started.failed,
+        "nodes": cluster.nodes(),
+    }))
+}
+
+fn started_as_text(cluster: &LocalCluster, started: &Started, dir: &Path, style: Style) -> String {
+    let mut text = String::new();
+    for node in cluster.nodes() {
+        let is_new = started.started.contains(&node.id);
+        let has_failed = started.failed.iter().any(|failed| failed.id == node.id);
+        let how = match (has_failed, is_new) {
+            (true, _) => style.bad("failed"),
+            (false, true) => style.good("started"),
+            (false, false) => style.dim("ran already"),
+        };
+        text.push_str(&format!("{}  {}  {how}\n", style.bold(&node.id), node.url));
+    }
+    let leader = started.view.leader().expect("a cluster that is ready has a leader");
+    let after = match started.started.is_empty() {
+        true => String::new(),
+        false => format!(", after {:.1} s", started.took.as_secs_f64()),
+    };
+    text.push_str(&format!("{} leads in term {}{after}\n", harmless(&leader.id), leader.term));
+    let dir_argument = dir_argument(dir);
+    text.push_str(&style.dim(&format!("mini-raft watch{dir_argument}  to look at it\n")));
+    text.push_str(&style.dim(&format!("mini-raft stop{dir_argument}   to end it\n")));
+    text
+}
+
+fn try_to_stop(args: &StopArgs) -> anyhow::Result<()> {
+    let mut cluster = LocalCluster::open(&args.dir, &this_program()?)?;
+    let bar = progress::of_waiting("stopping");
+    let stopped = runtime::block_on(cluster.stop(args.timeout));
+    bar.finish_and_clear();
+    let stopped = stopped?;
+    pipe::to_stdout(&match args.format {
+        OutputFormat::Json => json_text(&json!({
+            "stopped": stopped.stopped,
+            "killed": stopped.killed,
+            "not_running": stopped.not_running,
+        })),
+        OutputFormat::Text => {
+            let lines = [
+                ("stopped", &stopped.stopped),
+                ("did not end when asked, killed", &stopped.killed),
+                ("did not run", &stopped.not_running),
+            ];
+            let told = lines.iter().filter(|(_, nodes)| !nodes.is_empty());
+            told.map(|(what, nodes)| format!("{what}: {}\n", nodes.join(", "))).collect()
+        }
+    })?;
+    Ok(())
+}

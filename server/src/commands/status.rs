@@ -1,0 +1,152 @@
+//! `mini-raft status` and `mini-raft health`: the state of a cluster, and whether one node is alive. [`table`]
+//! formats the state for people.
+
+mod table;
+
+use std::process::ExitCode;
+use std::time::Duration;
+
+use mini_raft_node::client::view::{ClusterHealth, ClusterView, Membership, NodeAnswer};
+use mini_raft_node::client::{ApiRequest, NodeUrl};
+use serde_json::{Value, json};
+
+use crate::access::Access;
+use crate::output::pipe;
+use crate::output::text::{Style, harmless, json_text, width_of_stdout};
+use crate::target::{ClusterTarget, STATUS_MAX, duration};
+use crate::{FAILED, OutputFormat, runtime};
+
+/// Show the state of every node of a cluster.
+///
+/// The command asks all nodes at the same time. A cluster is healthy if a leader is ready, and every member answers,
+/// follows the leader, and has not lost its disk. A cluster with a ready leader that is not healthy is degraded, and
+/// still serves clients. Without a ready leader, it is down.
+#[derive(Debug, clap::Args)]
+#[command(after_help = "\
+Examples:
+  mini-raft status
+  mini-raft status --url http://127.0.0.1:8003 --format json
+
+Exit status:
+  0  the state of the cluster was printed, also if it is degraded or down
+  1  it was printed, and a leader has contradicted the committed entries of a node
+  2  the command line is wrong, or there is no cluster in that directory
+  3  no node at --url answers")]
+pub(crate) struct Args {
+    #[command(flatten)]
+    target: ClusterTarget,
+
+    /// How to print it.
+    #[arg(long, value_enum, default_value_t = OutputFormat::Text)]
+    format: OutputFormat,
+}
+
+/// Check whether a node is alive, for example as the health check of a container.
+#[derive(Debug, clap::Args)]
+#[command(after_help = "\
+Examples:
+  mini-raft health --url http://127.0.0.1:8000
+  mini-raft health --ready
+
+Exit status:
+  0  the node is alive; with --ready, it can serve clients
+  1  it is not, or cannot
+  2  the command line is wrong")]
+pub(crate) struct HealthArgs {
+    /// The node.
+    #[arg(long, value_name = "URL", default_value = "http://127.0.0.1:8000", env = "MINI_RAFT_URL")]
+    url: NodeUrl,
+
+    #[command(flatten)]
+    access: Access,
+
+    /// Ask whether it can serve clients, and not only whether it lives.
+    #[arg(long)]
+    ready: bool,
+
+    /// Give up after this time, for example 2 (seconds), 500ms or 2m.
+    #[arg(long, value_name = "TIME", default_value = "2", value_parser = duration)]
+    timeout: Duration,
+
+    /// How to print it.
+    #[arg(long, value_enum, default_value_t = OutputFormat::Text)]
+    format: OutputFormat,
+}
+
+pub(crate) fn run(args: &Args) -> anyhow::Result<ExitCode> {
+    let view = runtime::block_on(async {
+        let http = args.target.http()?;
+        let nodes = args.target.nodes(&http).await?;
+        Ok(ClusterView::of(&http, &nodes, STATUS_MAX).await)
+    })?;
+    pipe::to_stdout(&match args.format {
+        OutputFormat::Json => json_text(&as_json(&view, &args.target)),
+        OutputFormat::Text => table::as_text(&view, &args.target, Style::of_stdout(), width_of_stdout()),
+    })?;
+    Ok(if view.contradictions().next().is_none() { ExitCode::SUCCESS } else { ExitCode::from(FAILED) })
+}
+
+pub(crate) fn health(args: &HealthArgs) -> anyhow::Result<ExitCode> {
+    let path = if args.ready { "/readyz" } else { "/livez" };
+    let answer = runtime::block_on(async {
+        let http = args.access.http(std::slice::from_ref(&args.url), || Ok(None))?;
+        Ok(http.ask(&args.url, &ApiRequest::get(path.to_owned()), args.timeout).await)
+    })?;
+    let trouble = match answer {
+        Ok(reply) if reply.status.is_success() && reply.body.trim_ascii() == b"ok" => None,
+        Ok(reply) if reply.status.is_success() => Some(format!("{} is no node of mini-raft", args.url)),
+        Ok(reply) => {
+            Some(format!("{}{path} answers {}: {}", args.url, reply.status, first_line(&reply.body)))
+        }
+        Err(why) => Some(why),
+    };
+    match args.format {
+        OutputFormat::Json => {
+            let value = json!({ "url": args.url, "ok": trouble.is_none(), "why": trouble });
+            pipe::to_stdout(&json_text(&value))?;
+        }
+        OutputFormat::Text => match &trouble {
+            None => pipe::to_stdout("ok\n")?,
+            Some(why) => pipe::to_stderr(&format!("error: {}\n", harmless(why)))?,
+        },
+    }
+    Ok(if trouble.is_none() { ExitCode::SUCCESS } else { ExitCode::from(FAILED) })
+}
+
+fn first_line(body: &[u8]) -> String {
+    let text = String::from_utf8_lossy(body);
+    text.lines().next().unwrap_or_default().chars().take(200).collect()
+}
+
+/// The state of a cluster, for programs.
+pub(crate) fn as_json(view: &ClusterView, target: &ClusterTarget) -> Value {
+    let nodes: Vec<Value> = view.nodes.iter().map(|node| node_as_json(node, view, target)).collect();
+    json!({
+        "leader": view.leader().map(|leader| &leader.id),
+        "term": view.term(),
+        "healthy": view.health() == ClusterHealth::Healthy,
+        "nodes": nodes,
+    })
+}
+
+fn node_as_json(node: &NodeAnswer, view: &ClusterView, target: &ClusterTarget) -> Value {
+    let status = node.status.as_ref().ok();
+    json!({
+        "id": node.node.id,
+        "url": node.node.url,
+        "pid": target.pid(&node.node.id),
+        "reachable": status.is_some(),
+        "member": view.membership(&node.node.id).map(Membership::name),
+        "lost_disk": status.map(|status| status.forgetful),
+        "contradiction": status.map(|status| &status.contradiction),
+        "disk_full": status.map(|status| status.disk_full),
+        "role": status.map(|status| &status.role),
+        "term": status.map(|status| status.term),
+        "commit_index": status.map(|status| status.commit_index),
+        "last_applied": status.map(|status| status.last_applied),
+        "last_index": status.map(|status| status.last_index),
+        "snapshot_index": status.map(|status| status.snapshot_index),
+        "loading": status.map(|status| &status.loading),
+        "chaos": status.map(|status| status.chaos),
+    })
+}

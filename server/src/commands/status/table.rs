@@ -1,0 +1,307 @@
+//! The state of a cluster, for people: one line for each node, as wide as the terminal allows, then
+//! notes and useful commands.
+
+use mini_raft_node::client::view::{ClusterHealth, ClusterView, LOST_MAJORITY, Membership, NodeAnswer};
+
+use crate::output::text::{Style, harmless, pad, wrap};
+use crate::target::ClusterTarget;
+
+/// The names of the columns. A new one must come last, because scripts may count the columns.
+const NAMES: [&str; 10] =
+    ["node", "role", "term", "commit", "applied", "last", "snapshot", "pid", "member", "url"];
+/// The columns that are left out if there is no room, the least important first.
+const LEFT_OUT: [&str; 5] = ["url", "snapshot", "last", "applied", "pid"];
+
+/// The whole text, in lines of at most this width if possible.
+pub(super) fn as_text(view: &ClusterView, target: &ClusterTarget, style: Style, width: usize) -> String {
+    let rows: Vec<[String; 10]> = view.nodes.iter().map(|node| row(node, view, target)).collect();
+    let mut shown: Vec<usize> = (0..NAMES.len()).collect();
+    for name in LEFT_OUT {
+        if line(&NAMES.map(str::to_owned), &rows, &shown).len().max(longest(&rows, &shown)) <= width {
+            break;
+        }
+        shown.retain(|&column| NAMES[column] != name);
+    }
+    let mut text = headline(view, target, style);
+    text.push_str(&style.dim(&line(&NAMES.map(str::to_owned), &rows, &shown)));
+    text.push('\n');
+    for (row, node) in rows.iter().zip(&view.nodes) {
+        let cells = line(row, &rows, &shown);
+        text.push_str(&match &node.status {
+            Ok(status) if status.is_leader() => style.bold(&cells),
+            Ok(_) => cells,
+            Err(_) => style.bad(&cells),
+        });
+        text.push('\n');
+    }
+    let has_reasons = shown.contains(&(NAMES.len() - 1));
+    text.push_str(&notes(view, !has_reasons).iter().map(|note| wrap(note, "", width)).collect::<String>());
+    if view.has_lost_its_majority_if(|id| target.has_lost_its_disk(id)) {
+        let lost = wrap(LOST_MAJORITY, "", width);
+        text.push_str(&lost.lines().map(|line| style.bad(line) + "\n").collect::<String>());
+        return text;
+    }
+    for (command, purpose) in commands(view, target) {
+        text.push_str(&style.dim(&format!("{command}  {purpose}\n")));
+    }
+    text
+}
+
+fn headline(view: &ClusterView, target: &ClusterTarget, style: Style) -> String {
+    let health = view.health();
+    let named = match health {
+        // A leader with a full disk still answers reads.
+        ClusterHealth::Down if view.leader().is_some_and(|leader| leader.disk_full) => {
+            style.bad("down for writes")
+        }
+        ClusterHealth::Healthy => style.good(health.name()),
+        ClusterHealth::Degraded | ClusterHealth::Down => style.bad(health.name()),
+    };
+    let leader = match view.leader() {
+        Some(leader) => format!("{} leads in term {}", harmless(&leader.id), leader.term),
+        None => format!("nobody leads, term {}", or_dash(view.term())),
+    };
+    format!("{}: {named}, {leader}\n", harmless(&target.name()))
+}
+
+/// These columns of a row, each as wide as its widest cell.
+fn line(row: &[String; 10], rows: &[[String; 10]], shown: &[usize]) -> String {
+    let cell = |&column: &usize| {
+        let of_column = rows.iter().map(|row| row[column].chars().count());
+        let width = of_column.max().unwrap_or(0).max(NAMES[column].len());
+        match NAMES[column] {
+            "node" | "role" | "member" | "url" => pad(&row[column], width),
+            _ => format!("{:>width$}", row[column]),
+        }
+    };
+    shown.iter().map(cell).collect::<Vec<_>>().join("  ").trim_end().to_owned()
+}
+
+fn longest(rows: &[[String; 10]], shown: &[usize]) -> usize {
+    rows.iter().map(|row| line(row, rows, shown).chars().count()).max().unwrap_or(0)
+}
+
+fn or_dash(known: Option<impl ToString>) -> String {
+    known.map_or("-".to_owned(), |known| known.to_string())
+}
+
+/// The cells of a node. The last one says why if the node does not answer.
+fn row(node: &NodeAnswer, view: &ClusterView, target: &ClusterTarget) -> [String; 10] {
+    let id = harmless(&node.node.id);
+    let pid = or_dash(target.pid(&node.node.id));
+    let member = or_dash(view.membership(&node.node.id).map(Membership::name));
+    let status = match &node.status {
+        Ok(status) => status,
+        Err(why) => {
+            let none = || "-".to_owned();
+            let role = "unreachable".to_owned();
+            return [id, role, none(), none(), none(), none(), none(), pid, member, harmless(why)];
+        }
+    };
+    let numbers =
+        [status.term, status.commit_index, status.last_applied, status.last_index, status.snapshot_index];
+    let [term, commit, applied, last, snapshot] = numbers.map(|number| number.to_string());
+    let role = if status.loading.is_some() { "loading".to_owned() } else { harmless(&status.role) };
+    let member = if status.forgetful { format!("{member}, lost its disk") } else { member };
+    [id, role, term, commit, applied, last, snapshot, pid, member, harmless(node.node.url.as_str())]
+}
+
+/// Notes on what the table does not show.
+fn notes(view: &ClusterView, with_reasons: bool) -> Vec<String> {
+    let mut notes: Vec<String> =
+        view.loading().map(|(id, loading)| format!("{} is {}", harmless(id), loading.in_words())).collect();
+    notes.extend(view.contradictions().map(|(id, why)| format!("{}: {}", harmless(id), harmless(why))));
+    notes.extend(view.with_full_disks().map(|id| {
+        format!("the disk of {} is full: the node stores no new entries until there is room", harmless(id))
+    }));
+    let mut reasons: Vec<(&str, Vec<String>)> = Vec::new();
+    for node in view.nodes.iter().filter(|_| with_reasons) {
+        let Err(why) = &node.status else { continue };
+        match reasons.iter_mut().find(|(other, _)| other == why) {
+            Some((_, nodes)) => nodes.push(harmless(&node.node.id)),
+            None => reasons.push((why, vec![harmless(&node.node.id)])),
+        }
+    }
+    notes.extend(reasons.iter().map(|(why, nodes)| format!("{}: {}", nodes.join(", "), harmless(why))));
+    let with_chaos: Vec<String> =
+        view.answers().filter(|status| status.chaos).map(|status| harmless(&status.id)).collect();
+    if !with_chaos.is_empty() {
+        let whom =
+            if with_chaos.len() == view.nodes.len() { "all nodes".to_owned() } else { with_chaos.join(", ") };
+        let these = if with_chaos.len() == 1 { "this node" } else { "these nodes" };
+        notes.push(format!(
+            "chaos is enabled at {whom}: clients that may write can also cut off, pause and crash {these}"
+        ));
+    }
+    notes
+}
+
+/// The commands that can help now, each with its purpose. Leaves out commands that the cluster would refuse.
+fn commands(view: &ClusterView, target: &ClusterTarget) -> Vec<(String, String)> {
+    let mut commands = Vec::new();
+    let is_down = |node: &&NodeAnswer| {
+        let is_removed = view.membership(&node.node.id) == Some(Membership::Removed);
+        node.status.is_err() && target.pid(&node.node.id).is_none() && !is_removed
+    };
+    let down: Vec<String> = view.nodes.iter().filter(is_down).map(|node| node.node.id.clone()).collect();
+    if let (false, Some(dir_argument)) = (down.is_empty(), target.dir_argument()) {
+        let whom = if down.len() == view.nodes.len() { "it".to_owned() } else { down.join(", ") };
+        commands.push((format!("mini-raft start{dir_argument}"), format!("to start {whom}")));
+    }
+    // Without a leader, no node can be admitted.
+    if view.health() != ClusterHealth::Down {
+        let lost: Vec<&str> =
+            view.answers().filter(|status| status.forgetful).map(|status| status.id.as_str()).collect();
+        if !lost.is_empty() {
+            let command =
+                format!("mini-raft members --add {}{}", harmless(&lost.join(",")), target.argument());
+            let whom = if lost.len() == 1 { "it" } else { "them" };
+            commands.push((command, format!("to let {whom} vote again")));
+        }
+    }
+    commands
+}
+
+#[cfg(test)]
+mod tests {
+    use clap::{Args, Command, FromArgMatches};
+
+    use super::*;
+    use mini_raft_node::client::{NodeUrl, ReportedPeer};
+
+    fn target(args: &[&str]) -> ClusterTarget {
+        let matches =
+            ClusterTarget::augment_args(Command::new("x").no_binary_name(true)).get_matches_from(args);
+        ClusterTarget::from_arg_matches(&matches).expect("a target")
+    }
+
+    fn node(number: u16, more: &str) -> NodeAnswer {
+        let status = format!(
+            r#"{{"id":"node-{number}","role":"{}","term":12,"ready":true,"leader":"node-0","commit_index":12345678,
+                "last_applied":12345678,"last_index":12345678,"snapshot_index":12345000,
+                "voters":["node-0","node-1","node-2"]{more}}}"#,
+            if number == 0 { "leader" } else { "follower" }
+        );
+        let url = NodeUrl::local(8000 + number);
+        let node = ReportedPeer { id: format!("node-{number}"), url };
+        NodeAnswer { node, status: Ok(serde_json::from_str(&status).expect("a status")) }
+    }
+
+    fn silent(number: u16) -> NodeAnswer {
+        let why = format!(
+            "cannot connect to http://127.0.0.1:{}: Connection refused (os error 111)",
+            8000 + number
+        );
+        NodeAnswer { status: Err(why), ..node(number, "") }
+    }
+
+    fn text(nodes: Vec<NodeAnswer>, width: usize) -> String {
+        as_text(&ClusterView { nodes }, &target(&["--dir", "/nowhere/my cluster"]), Style::plain(), width)
+    }
+
+    #[test]
+    fn a_suggested_command_has_the_same_access() {
+        let target =
+            target(&["--url", "https://proxy", "--client-token-file", "my token", "--ca-file", "ca.pem"]);
+        let nodes = vec![node(0, ""), node(1, r#","forgetful":true"#), node(2, "")];
+        let text = as_text(&ClusterView { nodes }, &target, Style::plain(), 200);
+        assert!(text.contains(" --client-token-file 'my token' --ca-file ca.pem"), "{text}");
+    }
+
+    #[test]
+    fn every_line_fits_a_terminal_of_80_columns() {
+        let lost = r#","forgetful":true"#;
+        let loading = r#","chaos":true,"loading":{"doing":"applying","done":1,"total":4}"#;
+        for nodes in [
+            vec![node(0, ""), node(1, ""), node(2, "")],
+            vec![node(0, ""), node(1, loading), node(2, lost)],
+            vec![node(0, ""), node(1, ""), silent(2)],
+            vec![silent(0), silent(1), silent(2)],
+            vec![silent(0), node(1, lost), node(2, lost)],
+        ] {
+            let text = text(nodes, 80);
+            assert!(text.lines().all(|line| line.chars().count() <= 80), "{text}");
+        }
+    }
+
+    #[test]
+    fn a_script_finds_each_column_in_its_place() {
+        let text = text(vec![node(0, ""), node(1, ""), silent(2)], usize::MAX);
+        let leader: Vec<&str> = text.lines().nth(2).expect("a line").split_whitespace().collect();
+        let expected =
+            ["node-0", "leader", "12", "12345678", "12345678", "12345678", "12345000", "-", "voter"];
+        assert_eq!((&leader[..9], leader[9]), (&expected[..], "http://127.0.0.1:8000"));
+        assert!(text.contains("cannot connect to http://127.0.0.1:8002"), "{text}");
+    }
+
+    #[test]
+    fn only_what_can_succeed_is_recommended() {
+        let lost = r#","forgetful":true"#;
+        let start = "mini-raft start --dir '/nowhere/my cluster'";
+        let one_lost = text(vec![node(0, ""), node(1, ""), node(2, lost)], 80);
+        assert!(
+            one_lost.contains("mini-raft members --add node-2 --dir '/nowhere/my cluster'"),
+            "{one_lost}"
+        );
+        assert!(!one_lost.contains(start), "{one_lost}");
+        let nobody_leads = text(vec![silent(0), node(1, ""), node(2, lost)], 80);
+        assert!(!nobody_leads.contains("members --add") && nobody_leads.contains(start), "{nobody_leads}");
+        let majority_lost = text(vec![silent(0), node(1, lost), node(2, lost)], 80);
+        assert!(!majority_lost.contains("mini-raft "), "{majority_lost}");
+        // The remaining nodes may hold the only copy of the data.
+        let words = majority_lost.split_whitespace().collect::<Vec<_>>().join(" ");
+        let (copy, anew) = (words.find("copy their keys"), words.find("new cluster"));
+        assert!(copy.is_some() && copy < anew, "{majority_lost}");
+    }
+
+    /// No node runs here, because a start that cannot succeed ends the nodes again.
+    #[test]
+    fn what_directories_say_of_lost_disks_counts_where_nobody_answers() {
+        let dir = tempfile::tempdir().expect("a directory");
+        for (id, forgetful) in [("node-0", "null"), ("node-1", r#""00000000000000a1""#), ("node-2", "null")] {
+            std::fs::create_dir(dir.path().join(id)).expect("a directory");
+            let state = format!(r#"{{"format":1,"forgetful":{forgetful},"record":9}}"#);
+            std::fs::write(dir.path().join(id).join("state.json"), state).expect("a file");
+        }
+        let target = target(&["--dir", dir.path().to_str().expect("UTF-8")]);
+        let text = || {
+            let nodes = vec![silent(0), silent(1), silent(2)];
+            as_text(&ClusterView { nodes }, &target, Style::plain(), 500)
+        };
+        assert!(text().contains("mini-raft start"), "{}", text());
+        std::fs::copy(dir.path().join("node-1/state.json"), dir.path().join("node-2/state.json"))
+            .expect("a copy");
+        assert!(text().contains(LOST_MAJORITY) && !text().contains("mini-raft start"), "{}", text());
+    }
+
+    #[test]
+    fn a_full_disk_is_named() {
+        let mut full = node(0, r#","disk_full":true"#);
+        if let Ok(status) = &mut full.status {
+            status.ready = false;
+        }
+        let text = text(vec![full], 500);
+        assert!(
+            text.contains("the disk of node-0 is full") && text.contains(": down for writes, "),
+            "{text}"
+        );
+    }
+
+    /// No leader would send it anything.
+    #[test]
+    fn a_node_that_was_removed_is_not_to_be_started() {
+        let removed = text(vec![node(0, ""), node(1, ""), node(2, ""), silent(3)], 80);
+        assert!(removed.contains("removed") && !removed.contains("mini-raft start"), "{removed}");
+    }
+
+    #[test]
+    fn a_node_that_loads_says_how_far_it_is_and_chaos_is_told() {
+        let loading = r#","loading":{"doing":"reading","done":3,"total":4}"#;
+        let text = text(vec![node(0, r#","chaos":true"#), node(1, loading), node(2, "")], 80);
+        assert!(
+            text.contains("node-1  loading") && text.contains("node-1 is reading its data, 75 %"),
+            "{text}"
+        );
+        assert!(text.contains("chaos is enabled at node-0:") && text.contains("crash this node\n"), "{text}");
+    }
+}

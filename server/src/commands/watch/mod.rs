@@ -1,0 +1,273 @@
+//! `mini-raft watch`: shows a cluster on the screen, as it changes.
+//!
+//! [`history`] computes rates from the nodes' counters, [`events`] describes the changes between two views, and
+//! [`draw`] draws the screen. This module asks the nodes, reads the keys, and ends the command.
+
+mod draw;
+mod events;
+mod history;
+mod look;
+mod panels;
+
+use std::io::{ErrorKind, IsTerminal, Write, stdout};
+use std::pin::pin;
+use std::process::ExitCode;
+use std::time::{Duration, Instant, SystemTime};
+
+use anyhow::{Context, bail};
+use events::Events;
+use history::SampleHistory;
+use look::Look;
+use mini_raft_node::client::view::ClusterView;
+use mini_raft_node::client::{Http, ReportedPeer};
+use ratatui::Terminal;
+use ratatui::backend::TestBackend;
+use ratatui::crossterm::event::{self, Event, KeyCode, KeyEvent, KeyEventKind, KeyModifiers};
+use ratatui::crossterm::terminal;
+use tokio::sync::mpsc;
+
+use crate::commands::status;
+use crate::interrupt::interrupted;
+use crate::output::pipe;
+use crate::output::text::json_line;
+use crate::target::{ClusterTarget, STATUS_MAX, duration};
+use crate::{OutputFormat, runtime};
+
+/// Width and height of a frame as text, if there is no terminal.
+const USUAL_SIZE: (u16, u16) = (100, 30);
+
+/// Watch a cluster: who leads, how far each node is, how many operations it does, and what happened.
+///
+/// The command asks all nodes again and again and updates the screen, until you press q, Esc or Ctrl-C. With --format
+/// json, it prints a line for each update: the JSON of `mini-raft status`, and the time.
+#[derive(Debug, clap::Args)]
+#[command(after_help = "\
+Examples:
+  mini-raft watch
+  mini-raft watch --url http://127.0.0.1:8000 --interval 2s
+  NO_COLOR=1 mini-raft watch --ascii
+  mini-raft watch --once
+  mini-raft watch --format json | jq -c '[.time, .leader, .term]'
+
+Exit status:
+  0  you ended it, or --once was given
+  2  the command line is wrong, there is no cluster in that directory, or there is no terminal
+  3  no node at --url answers")]
+pub(crate) struct Args {
+    #[command(flatten)]
+    target: ClusterTarget,
+
+    /// The time between two updates, for example 1 (second), 500ms or 2m.
+    #[arg(long, value_name = "TIME", default_value = "500ms", value_parser = duration)]
+    interval: Duration,
+
+    /// Print one frame as text, or one line of JSON, and end. The frame takes one --interval, because rates need two
+    /// measurements.
+    #[arg(long)]
+    once: bool,
+
+    /// Draw only with ASCII characters [default: only if the locale is not UTF-8].
+    #[arg(long)]
+    ascii: bool,
+
+    /// How to show it.
+    #[arg(long, value_enum, default_value_t = OutputFormat::Text)]
+    format: OutputFormat,
+}
+
+/// The data that the screen shows.
+struct Board {
+    /// The name of the cluster.
+    name: String,
+    /// The latest view; `None` before the first.
+    view: Option<ClusterView>,
+    /// The time of that view.
+    looked_at: SystemTime,
+    history: SampleHistory,
+    events: Events,
+    look: Look,
+}
+
+impl Board {
+    fn new(args: &Args, look: Look) -> Board {
+        Board {
+            name: args.target.name(),
+            view: None,
+            looked_at: SystemTime::now(),
+            history: SampleHistory::default(),
+            events: Events::default(),
+            look,
+        }
+    }
+
+    fn take(&mut self, seen: ClusterLook) {
+        self.events.compare(self.view.as_ref(), &seen.view, seen.wall);
+        self.history.add(&seen.view, seen.at);
+        self.looked_at = seen.wall;
+        self.view = Some(seen.view);
+    }
+}
+
+/// One view of all nodes.
+struct ClusterLook {
+    view: ClusterView,
+    /// When the nodes were asked. A running node answers at once, so its counters are from this moment, even if
+    /// another node delays the view.
+    at: Instant,
+    wall: SystemTime,
+}
+
+impl ClusterLook {
+    async fn now(http: &Http, nodes: &[ReportedPeer], within: Duration) -> ClusterLook {
+        let (at, wall) = (Instant::now(), SystemTime::now());
+        ClusterLook { view: ClusterView::of(http, nodes, within).await, at, wall }
+    }
+}
+
+pub(crate) fn run(args: &Args) -> anyhow::Result<ExitCode> {
+    if args.format == OutputFormat::Json {
+        runtime::block_on(tell(args))?;
+        return Ok(ExitCode::SUCCESS);
+    }
+    if args.once {
+        return once(args);
+    }
+    if !stdout().is_terminal() {
+        bail!("there is no terminal to draw on: --once prints one frame as text");
+    }
+    runtime::block_on(watch(args))?;
+    Ok(ExitCode::SUCCESS)
+}
+
+fn once(args: &Args) -> anyhow::Result<ExitCode> {
+    let mut board = Board::new(args, Look::without_colour(args.ascii));
+    runtime::block_on(async {
+        let (http, nodes) = find(args).await?;
+        board.take(ClusterLook::now(&http, &nodes, STATUS_MAX).await);
+        // Rates need two views.
+        tokio::time::sleep(args.interval).await;
+        board.take(ClusterLook::now(&http, &nodes, STATUS_MAX).await);
+        Ok(())
+    })?;
+    let (width, height) = terminal::size().unwrap_or(USUAL_SIZE);
+    pipe::to_stdout(&as_text(&board, width, height))?;
+    Ok(ExitCode::SUCCESS)
+}
+
+/// Prints a line for each view, until the reader closes the pipe.
+async fn tell(args: &Args) -> anyhow::Result<()> {
+    let (http, nodes) = find(args).await?;
+    let mut looks = look_again_and_again(http, nodes, args.interval);
+    while let Some(ClusterLook { view, wall, .. }) = looks.recv().await {
+        let mut look = status::as_json(&view, &args.target);
+        look["time"] = draw::utc(wall).into();
+        match write!(stdout(), "{}", json_line(&look)) {
+            Err(error) if error.kind() == ErrorKind::BrokenPipe => break,
+            written => written.context("cannot write to standard output")?,
+        }
+        if args.once {
+            break;
+        }
+    }
+    Ok(())
+}
+
+/// Draws the frame as lines of text, without spaces at their ends.
+fn as_text(board: &Board, width: u16, height: u16) -> String {
+    let mut terminal = Terminal::new(TestBackend::new(width, height)).expect("it draws in memory");
+    terminal.draw(|frame| draw::draw(frame, board)).expect("it draws in memory");
+    let buffer = terminal.backend().buffer();
+    let mut text = String::new();
+    for y in 0..height {
+        let mut line = String::new();
+        let mut x = 0;
+        while x < width {
+            let symbol = buffer[(x, y)].symbol();
+            line.push_str(symbol);
+            // A wide character takes two cells, of which the second is empty.
+            x += ratatui::text::Span::raw(symbol).width().max(1) as u16;
+        }
+        text.push_str(line.trim_end());
+        text.push('\n');
+    }
+    text.trim_end().to_owned() + "\n"
+}
+
+async fn find(args: &Args) -> anyhow::Result<(Http, Vec<ReportedPeer>)> {
+    let http = args.target.http()?;
+    let nodes = args.target.nodes(&http).await?;
+    Ok((http, nodes))
+}
+
+async fn watch(args: &Args) -> anyhow::Result<()> {
+    let (http, nodes) = find(args).await?;
+    let mut looks = look_again_and_again(http, nodes, args.interval);
+    let mut board = Board::new(args, Look::of_terminal(args.ascii));
+    let mut interrupted = pin!(interrupted()?);
+    // `try_init` also restores the terminal after a panic.
+    let mut terminal = ratatui::try_init().context("cannot draw on this terminal")?;
+    let mut keys = keys();
+    let result = loop {
+        if let Err(error) = terminal.draw(|frame| draw::draw(frame, &board)) {
+            break Err(error).context("cannot draw on this terminal");
+        }
+        tokio::select! {
+            Some(seen) = looks.recv() => board.take(seen),
+            key = keys.recv() => match key {
+                Some(Ok(Event::Key(key))) if ends(key) => break Ok(()),
+                // After any other key, or a change of the terminal's size, the loop draws again.
+                Some(Ok(_)) => {}
+                Some(Err(error)) => break Err(error).context("cannot read keys"),
+                None => break Ok(()),
+            },
+            () = &mut interrupted => break Ok(()),
+        }
+    };
+    ratatui::restore();
+    result
+}
+
+fn ends(key: KeyEvent) -> bool {
+    let is_ctrl_c = key.code == KeyCode::Char('c') && key.modifiers.contains(KeyModifiers::CONTROL);
+    key.kind == KeyEventKind::Press && (is_ctrl_c || matches!(key.code, KeyCode::Char('q') | KeyCode::Esc))
+}
+
+fn look_again_and_again(
+    http: Http,
+    nodes: Vec<ReportedPeer>,
+    interval: Duration,
+) -> mpsc::Receiver<ClusterLook> {
+    let (sender, receiver) = mpsc::channel(1);
+    tokio::spawn(async move {
+        let mut ticks = tokio::time::interval(interval);
+        ticks.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
+        loop {
+            ticks.tick().await;
+            // The timeout is short, so that a silent node does not delay the view of the others.
+            let seen = ClusterLook::now(&http, &nodes, interval.min(STATUS_MAX)).await;
+            if sender.send(seen).await.is_err() {
+                return;
+            }
+        }
+    });
+    receiver
+}
+
+/// Receives keys and changes of the terminal's size. The thread that reads them ends with the program, because a
+/// blocking read cannot be cancelled.
+fn keys() -> mpsc::UnboundedReceiver<std::io::Result<Event>> {
+    let (sender, receiver) = mpsc::unbounded_channel();
+    std::thread::spawn(move || {
+        loop {
+            let event = event::read();
+            let is_last = event.is_err();
+            if sender.send(event).is_err() || is_last {
+                return;
+            }
+        }
+    });
+    receiver
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,88 @@
+//! The exit codes of the commands that talk to a cluster.
+
+use mini_raft_node::client::{CallFailure, ReportedEffect, ReportedProblem};
+
+use crate::interrupt::{INTERRUPTED, Interrupted};
+use crate::output::pipe;
+use crate::{BAD_INPUT, FAILED};
+
+/// The request certainly had no effect, so it can be sent again.
+pub(crate) const UNAVAILABLE: u8 = 3;
+/// The request may have taken effect, or may still do so.
+pub(crate) const UNKNOWN: u8 = 4;
+
+/// The text about exit codes in the help of these commands.
+pub(crate) const HELP: &str = "\
+Exit status:
+  0  done
+  1  there is no such key, or a condition is not true: nothing was changed
+  2  the command line, or what it asks for, is wrong: nothing was changed
+  3  the cluster did not do it, and will not do it later: you can safely try again
+  4  the outcome is unknown: it may have been done, or may still be done
+
+Under --format json an error is one JSON object on standard error: error, outcome (not_applied or unknown), exit.";
+
+/// Prints the result of a change. If printing fails, the error is `CallFailure::Unknown`, because it must not
+/// say that nothing was done.
+pub(crate) fn print_done(text: &str) -> Result<(), CallFailure> {
+    let silent =
+        |error| CallFailure::Unknown(format!("it was done, but the result cannot be printed: {error}"));
+    pipe::to_stdout(text).map_err(silent)
+}
+
+/// The exit code for an error of a command.
+pub(crate) fn code_of(error: &anyhow::Error) -> u8 {
+    if error.is::<Interrupted>() {
+        return INTERRUPTED;
+    }
+    match error.downcast_ref() {
+        None => BAD_INPUT,
+        Some(CallFailure::Refused(problem)) => code_of_problem(problem),
+        Some(CallFailure::Unavailable(_)) => UNAVAILABLE,
+        Some(CallFailure::Unknown(_)) => UNKNOWN,
+    }
+}
+
+fn code_of_problem(problem: &ReportedProblem) -> u8 {
+    match (problem.status, problem.outcome) {
+        // The cluster would refuse the same change again.
+        (_, ReportedEffect::NotApplied) if problem.code == "bad_change" => BAD_INPUT,
+        // An answer without a code does not come from a node, and says nothing about a key.
+        (404 | 412, _) if !problem.code.is_empty() => FAILED,
+        // Another change is in progress, or a former leader has refused: a later attempt may succeed.
+        (409 | 429, ReportedEffect::NotApplied) => UNAVAILABLE,
+        // A status of success here comes from another program, which is not a node.
+        (200..=299 | 400..=499 | 501, ReportedEffect::NotApplied) => BAD_INPUT,
+        (_, ReportedEffect::NotApplied) => UNAVAILABLE,
+        (_, ReportedEffect::Unknown) => UNKNOWN,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn problem(status: u16, outcome: &str) -> ReportedProblem {
+        let json = format!(r#"{{"status":{status},"code":"some","outcome":"{outcome}"}}"#);
+        serde_json::from_str(&json).expect("a problem")
+    }
+
+    #[test]
+    fn only_what_is_certain_is_called_certain() {
+        let cases = [
+            (404, "not_applied", FAILED),
+            (412, "not_applied", FAILED),
+            (400, "not_applied", BAD_INPUT),
+            (413, "not_applied", BAD_INPUT),
+            (200, "not_applied", BAD_INPUT),
+            (409, "not_applied", UNAVAILABLE),
+            (507, "not_applied", UNAVAILABLE),
+            (500, "unknown", UNKNOWN),
+        ];
+        for (status, outcome, code) in cases {
+            assert_eq!(code_of_problem(&problem(status, outcome)), code, "{status}");
+        }
+        let of_another_program = ReportedProblem { code: String::new(), ..problem(404, "not_applied") };
+        assert_eq!(code_of_problem(&of_another_program), BAD_INPUT);
+    }
+}

@@ -1,0 +1,71 @@
+//! Signals that interrupt a command.
+
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::{Arc, mpsc};
+
+use anyhow::Context;
+use mini_raft_node::platform::os::{EndSignal, SignalListener};
+
+/// The exit code of an interrupted command, as shells set it for Ctrl-C.
+pub(crate) const INTERRUPTED: u8 = 130;
+
+/// The error of an interrupted command. The text says what the command has not done.
+#[derive(Debug, thiserror::Error)]
+#[error("interrupted: {0}")]
+pub(crate) struct Interrupted(pub(crate) &'static str);
+
+/// Listens for signals from now on. The future completes at Ctrl-C, at SIGTERM, and when the terminal is closed.
+/// Must be called on a runtime.
+///
+/// # Errors
+/// When the system does not let this process listen for signals.
+pub(crate) fn interrupted() -> anyhow::Result<impl Future<Output = ()>> {
+    let (ended, mut hung_up) = (told_to_end()?, listen_to(EndSignal::Hangup)?);
+    Ok(async move {
+        tokio::select! {
+            () = ended => {}
+            _ = hung_up.recv() => {}
+        }
+    })
+}
+
+/// Like [`interrupted`], but only for Ctrl-C and SIGTERM.
+fn told_to_end() -> anyhow::Result<impl Future<Output = ()>> {
+    let mut interrupted = listen_to(EndSignal::Interrupt)?;
+    let mut terminated = listen_to(EndSignal::Terminate)?;
+    Ok(async move {
+        tokio::select! {
+            _ = interrupted.recv() => {}
+            _ = terminated.recv() => {}
+        }
+    })
+}
+
+fn listen_to(kind: EndSignal) -> anyhow::Result<SignalListener> {
+    SignalListener::new(kind).context("cannot listen to signals")
+}
+
+/// For work on threads: returns a flag that Ctrl-C or SIGTERM sets. A signal that finds it set ends the process.
+/// A closed terminal does not count, so that `nohup` protects work that takes hours.
+///
+/// # Errors
+/// When the system does not let this process listen for signals.
+pub(crate) fn flag() -> anyhow::Result<Arc<AtomicBool>> {
+    let (flag, (tell, listening)) = (Arc::<AtomicBool>::default(), mpsc::channel());
+    let shared = flag.clone();
+    let listen = async move {
+        loop {
+            let signal = told_to_end()?;
+            // Only the first one is awaited.
+            let _ = tell.send(());
+            signal.await;
+            if shared.swap(true, Ordering::Relaxed) {
+                std::process::exit(INTERRUPTED.into());
+            }
+        }
+    };
+    let thread = std::thread::Builder::new().name("signals".to_owned());
+    thread.spawn(|| crate::runtime::block_on::<()>(listen)).context("cannot start a thread")?;
+    listening.recv().context("cannot listen to signals")?;
+    Ok(flag)
+}

@@ -1,0 +1,7 @@
+//! What the commands write to a terminal or a pipe.
+
+pub(crate) mod complaint;
+pub(crate) mod logging;
+pub(crate) mod pipe;
+pub(crate) mod progress;
+pub(crate) mod text;

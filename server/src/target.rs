@@ -1,0 +1,234 @@
+//! The cluster that a command works with.
+
+use std::ops::Deref;
+use std::path::{Path, PathBuf};
+use std::time::Duration;
+
+use anyhow::{Context, anyhow, bail};
+use clap::parser::ValueSource;
+use clap::{ArgMatches, FromArgMatches};
+use mini_raft_node::client::view::nodes_known_to;
+use mini_raft_node::client::{CallFailure, ClusterClient, Http, NodeUrl, ReportedPeer};
+
+use crate::access::Access;
+
+pub(crate) use mini_raft_harness::cluster::manifest::USUAL_DIR as DIR;
+use mini_raft_harness::cluster::manifest::{Manifest, ManifestNode};
+use mini_raft_node::shell::shell_word;
+use mini_raft_node::storage::has_lost_an_earlier_disk;
+
+/// Timeout for the status of one node.
+pub(crate) const STATUS_MAX: Duration = Duration::from_secs(1);
+
+/// A cluster on this machine or elsewhere.
+#[derive(Clone, Debug)]
+pub(crate) struct ClusterTarget(TargetArgs);
+
+/// What the command line and the environment say about it.
+#[derive(Clone, Debug, clap::Args)]
+pub(crate) struct TargetArgs {
+    /// The directory of the cluster, as given to `mini-raft start`.
+    #[arg(long, value_name = "DIR", default_value = DIR, env = "MINI_RAFT_DIR")]
+    dir: PathBuf,
+
+    /// Use the cluster of the node at this URL, not the one in --dir. Separate several URLs with commas, in case one
+    /// node is down. The URL of a proxy in front of the nodes begins with https://.
+    #[arg(long, value_name = "URL", value_delimiter = ',', env = "MINI_RAFT_URL")]
+    url: Vec<NodeUrl>,
+
+    #[command(flatten)]
+    access: Access,
+}
+
+/// The cluster, and how long to wait for it.
+#[derive(Clone, Debug, clap::Args)]
+pub(crate) struct TimedTarget {
+    #[command(flatten)]
+    pub(crate) target: ClusterTarget,
+
+    /// Give up after this time, for example 5 (seconds), 500ms or 2m.
+    #[arg(long, value_name = "TIME", default_value = "5", value_parser = duration)]
+    timeout: Duration,
+}
+
+impl clap::Args for ClusterTarget {
+    fn augment_args(command: clap::Command) -> clap::Command {
+        TargetArgs::augment_args(command).mut_arg("client_token_file", |token| {
+            token.help("The file with the token that the nodes ask for [default: what the cluster in --dir was started with]")
+        })
+    }
+
+    fn augment_args_for_update(command: clap::Command) -> clap::Command {
+        TargetArgs::augment_args_for_update(command)
+    }
+}
+
+impl FromArgMatches for ClusterTarget {
+    /// A `--dir` on the command line takes precedence over a URL in the environment, and over the
+    /// token or login for that URL.
+    fn from_arg_matches(matches: &ArgMatches) -> Result<ClusterTarget, clap::Error> {
+        let mut args = TargetArgs::from_arg_matches(matches)?;
+        let is_given = |id: &str| matches.value_source(id) == Some(ValueSource::CommandLine);
+        if is_given("dir") && !is_given("url") && !args.url.is_empty() {
+            args.url.clear();
+            args.access.keep_only(is_given);
+        }
+        Ok(ClusterTarget(args))
+    }
+
+    fn update_from_arg_matches(&mut self, matches: &ArgMatches) -> Result<(), clap::Error> {
+        *self = ClusterTarget::from_arg_matches(matches)?;
+        Ok(())
+    }
+}
+
+impl Deref for ClusterTarget {
+    type Target = TargetArgs;
+
+    fn deref(&self) -> &TargetArgs {
+        &self.0
+    }
+}
+
+impl ClusterTarget {
+    /// Names the cluster by its URL or directory.
+    pub(crate) fn name(&self) -> String {
+        match self.url.first() {
+            Some(url) => format!("cluster of {url}"),
+            None => format!("cluster in {}", self.dir.display()),
+        }
+    }
+
+    fn manifest(&self) -> anyhow::Result<Manifest> {
+        let is_there = Manifest::exists(&self.dir);
+        Manifest::load(&self.dir).map_err(|error| match is_there {
+            true => error,
+            false => anyhow!("{error:#}, or --url for a node that runs elsewhere"),
+        })
+    }
+
+    /// Creates connections to the cluster, with the token that its nodes require.
+    pub(crate) fn http(&self) -> anyhow::Result<Http> {
+        self.access.http(&self.url, || match self.url.is_empty() {
+            true => self.manifest()?.client_token(),
+            false => Ok(None),
+        })
+    }
+
+    /// The URLs that are known without asking a node. Leaves out a node whose port another program uses now.
+    pub(crate) fn urls(&self) -> anyhow::Result<Vec<NodeUrl>> {
+        if self.url.is_empty() {
+            let nodes = self.manifest()?.nodes;
+            Ok(nodes.iter().filter(|member| !member.is_replaced()).map(ManifestNode::url).collect())
+        } else {
+            Ok(self.url.clone())
+        }
+    }
+
+    /// Creates a client of the cluster, whose calls take at most `timeout`.
+    pub(crate) fn client(&self, timeout: Duration) -> anyhow::Result<ClusterClient> {
+        // After this check, the client below has at least one node to ask.
+        if self.url.is_empty() && !self.manifest()?.nodes.iter().any(ManifestNode::is_running) {
+            let start = format!("`mini-raft start{}`", dir_argument(&self.dir));
+            let why = format!("no node of the {} runs: {start} starts it", self.name());
+            return Err(CallFailure::Unavailable(why).into());
+        }
+        Ok(ClusterClient::over(self.http()?, self.urls()?, timeout))
+    }
+
+    /// All nodes: those in the directory, or those that a node at a given URL knows.
+    pub(crate) async fn nodes(&self, http: &Http) -> anyhow::Result<Vec<ReportedPeer>> {
+        if self.url.is_empty() {
+            return Ok(self.manifest()?.urls());
+        }
+        let mut why = Vec::new();
+        for url in &self.url {
+            match nodes_known_to(http, url, STATUS_MAX).await {
+                Ok(nodes) => return Ok(nodes),
+                Err(error) => why.push(error),
+            }
+        }
+        Err(CallFailure::Unavailable(why.join("; ")).into())
+    }
+
+    /// The arguments with which another command works with this cluster; empty for the default one.
+    pub(crate) fn argument(&self) -> String {
+        let cluster = self.dir_argument().unwrap_or_else(|| {
+            let urls: Vec<String> = self.url.iter().map(NodeUrl::to_string).collect();
+            format!(" --url {}", urls.join(","))
+        });
+        cluster + &self.access.arguments()
+    }
+
+    /// Like `argument`, for a cluster that can be started here; `None` for a cluster that is given by URL.
+    pub(crate) fn dir_argument(&self) -> Option<String> {
+        self.url.is_empty().then(|| dir_argument(&self.dir))
+    }
+
+    /// The pid of the node, if it is a process of this machine that runs.
+    pub(crate) fn pid(&self, id: &str) -> Option<u32> {
+        let manifest = self.url.is_empty().then(|| Manifest::load(&self.dir).ok()).flatten()?;
+        manifest.member(id)?.pid()
+    }
+
+    /// Whether the directory of this node says that it has lost an earlier disk, and has not been admitted again.
+    pub(crate) fn has_lost_its_disk(&self, id: &str) -> bool {
+        self.url.is_empty() && has_lost_an_earlier_disk(&self.dir.join(id))
+    }
+
+    /// The URL of the node with this name.
+    pub(crate) async fn url_of(&self, http: &Http, id: &str) -> anyhow::Result<NodeUrl> {
+        let nodes = self.nodes(http).await?;
+        let Some(node) = nodes.iter().find(|node| node.id == id) else {
+            let known: Vec<&str> = nodes.iter().map(|node| node.id.as_str()).collect();
+            bail!("there is no node {id} in the {}, only {}", self.name(), known.join(", "));
+        };
+        Ok(node.url.clone())
+    }
+}
+
+impl TimedTarget {
+    /// Creates a client of the cluster.
+    pub(crate) fn client(&self) -> anyhow::Result<ClusterClient> {
+        self.target.client(self.timeout)
+    }
+}
+
+/// Reads a length of time on the command line.
+pub(crate) fn duration(text: &str) -> anyhow::Result<Duration> {
+    let number = |digits: &str, seconds: f64| -> anyhow::Result<Duration> {
+        let count: f64 = digits.parse().context("the number is missing or wrong")?;
+        let duration = Duration::try_from_secs_f64(count * seconds).context("it is negative or too long")?;
+        match duration {
+            Duration::ZERO => bail!("it must be more than 0"),
+            longer if longer > Duration::from_secs(86_400) => bail!("it is more than a day"),
+            duration => Ok(duration),
+        }
+    };
+    let (digits, seconds) = match text {
+        text if text.ends_with("ms") => (&text[..text.len() - 2], 0.001),
+        text if text.ends_with('s') => (&text[..text.len() - 1], 1.0),
+        text if text.ends_with('m') => (&text[..text.len() - 1], 60.0),
+        text => (text, 1.0),
+    };
+    number(digits, seconds).with_context(|| format!("{text:?} is not a time such as 5, 1.5s, 500ms or 2m"))
+}
+
+/// The argument with which another command works with the cluster in this directory; empty for the default one.
+pub(crate) fn dir_argument(dir: &Path) -> String {
+    if dir == Path::new(DIR) { String::new() } else { format!(" --dir {}", shell_word(dir)) }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_time_is_a_number_with_or_without_its_unit() {
+        let of = |text| duration(text).expect("a time").as_millis();
+        assert_eq!([of("5"), of("1.5s"), of("500ms"), of("2m")], [5_000, 1_500, 500, 120_000]);
+        for wrong in ["", "s", "-1", "0", "NaN", "inf", "5h", "1e9", "99999m"] {
+            assert!(duration(wrong).is_err(), "{wrong:?} was taken");
+        }
+    }
+}
