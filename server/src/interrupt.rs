@@ -20,7 +20,7 @@ pub(crate) struct Interrupted(pub(crate) &'static str);
 /// # Errors
 /// When the system does not let this process listen for signals.
 pub(crate) fn interrupted() -> anyhow::Result<impl Future<Output = ()>> {
-    let (ended, mut hung_up) = (told_to_end()?, listen_to(EndSignal::Hangup)?);
+    let (ended, mut hung_up) = (termination_signal()?, listen_to(EndSignal::Hangup)?);
     Ok(async move {
         tokio::select! {
             () = ended => {}
@@ -30,7 +30,7 @@ pub(crate) fn interrupted() -> anyhow::Result<impl Future<Output = ()>> {
 }
 
 /// Like [`interrupted`], but only for Ctrl-C and SIGTERM.
-fn told_to_end() -> anyhow::Result<impl Future<Output = ()>> {
+fn termination_signal() -> anyhow::Result<impl Future<Output = ()>> {
     let mut interrupted = listen_to(EndSignal::Interrupt)?;
     let mut terminated = listen_to(EndSignal::Terminate)?;
     Ok(async move {
@@ -55,7 +55,7 @@ pub(crate) fn flag() -> anyhow::Result<Arc<AtomicBool>> {
     let shared = flag.clone();
     let listen = async move {
         loop {
-            let signal = told_to_end()?;
+            let signal = termination_signal()?;
             // Only the first one is awaited.
             let _ = tell.send(());
             signal.await;

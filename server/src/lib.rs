@@ -20,7 +20,7 @@ use crate::commands::{
     bench, chaos, check, completions, demo, inspect, kv, lab, members, mutants, node, record, rules, secret,
     sim, start, status, watch,
 };
-use crate::output::complaint;
+use crate::output::error_output;
 
 /// The exit code of a run in which an expectation or a property failed.
 const FAILED: u8 = 1;
@@ -91,7 +91,7 @@ enum OutputFormat {
 pub fn run() -> ExitCode {
     let cli = match Cli::try_parse() {
         Ok(cli) => cli,
-        Err(error) => return ExitCode::from(complaint::tell_of_command_line(&error)),
+        Err(error) => return ExitCode::from(error_output::tell_of_command_line(&error)),
     };
     let result = match cli.command {
         Subcommands::Lab(args) => lab::run(&args),
@@ -124,7 +124,7 @@ pub fn run() -> ExitCode {
     };
     result.unwrap_or_else(|error| {
         let code = exit::code_of(&error);
-        complaint::tell(&format!("{error:#}"), code);
+        error_output::tell(&format!("{error:#}"), code);
         ExitCode::from(code)
     })
 }

@@ -57,7 +57,7 @@ fn what_is_stored_goes_wrong_only_without_its_rule() {
     assert!(wrong.is_empty(), "{}", wrong.join("\n"));
 }
 
-/// A run with harm breaks a law too, so it is a candidate for the first counterexample.
+/// A run with harm breaks a property too, so it is a candidate for the first counterexample.
 #[test]
 fn no_run_with_harm_is_smaller_than_the_one_that_is_shown_first() {
     for rule in Rule::ALL.iter() {
@@ -81,7 +81,7 @@ fn entries_behind_a_snapshot_that_does_not_match_harm_nobody() {
     assert!(harm(Rule::SnapshotKeepsMatching).is_some());
 }
 
-/// A person may play on after the law has broken. A failed assertion would end the page.
+/// A person may play on after the property has broken. A failed assertion would end the page.
 #[test]
 fn every_run_can_go_on() {
     let ended = filter_map(&rules_and_aims(), |&(rule, aim)| {
@@ -103,7 +103,7 @@ fn is_explained(why: &Explanation) -> bool {
         && promised_at <= why.at
 }
 
-/// Whether the page offers such a counterexample. It offers the harm after a broken law that nobody sees.
+/// Whether the page offers such a counterexample. It offers the harm after a broken property that nobody sees.
 fn is_wanted(rule: Rule, aim: Aim) -> bool {
     match aim {
         Aim::Law => true,

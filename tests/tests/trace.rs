@@ -37,7 +37,7 @@ fn place_of(lines: &[String], parts: &[&str]) -> usize {
 }
 
 #[test]
-fn an_outsider_finds_nothing_wrong() {
+fn the_reference_checker_finds_nothing_wrong() {
     for builtin in scenario::library() {
         let mut scenario = builtin.scenario();
         let breaks = |check: &Check| matches!(check, Check::Violations(names) if !names.is_empty());
@@ -74,7 +74,7 @@ fn a_value_grows_no_longer_than_the_limit() {
 }
 
 #[test]
-fn an_outsider_finds_the_lost_entry_of_figure_8_without_its_rule() {
+fn the_reference_checker_finds_the_lost_entry_of_figure_8_without_its_rule() {
     let trace = trace_of(&builtin("without_commit_only_current_term"));
     // The independent program finds the violation by its own checks, without the trace's `violation` lines.
     let without: Vec<String> =

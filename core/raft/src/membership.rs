@@ -185,8 +185,8 @@ impl<R: Rules> Node<R> {
         let with_strangers = (!strangers.is_empty()).then(|| configuration.with_learners(strangers));
         // The earlier change is unfinished. This happens only without `Rule::OneChangeAtATime`.
         let overtakes = unfinished.then(|| configuration.joint_with(&target));
-        let patience = Micros(self.config.election_timeout_max.0.saturating_mul(CATCH_UP_TIMEOUTS));
-        let (give_up_at, goal) = (self.now + patience, self.log.last().index);
+        let time_limit = Micros(self.config.election_timeout_max.0.saturating_mul(CATCH_UP_TIMEOUTS));
+        let (give_up_at, goal) = (self.now + time_limit, self.log.last().index);
         if let Some(leader) = self.leader_mut() {
             // Learners that become voters must reply once more, so that the leader notices a loss of their disks.
             let asked_in_round = if asks_again { leader.reads.next_round(now) } else { 0 };

@@ -29,9 +29,9 @@ pub struct Run {
     origins: Arc<Vec<StepOrigin>>,
     /// How many steps are done.
     done: usize,
-    /// How many steps and items of the agenda are done.
+    /// How many steps and items of the event queue are done.
     items: u64,
-    /// The time of the last item of the agenda that is done.
+    /// The time of the last item of the event queue that is done.
     last_item_at: Option<Micros>,
     pending: PendingSteps,
     judges: Vec<Judge>,
@@ -152,13 +152,13 @@ impl Run {
         self.world.now()
     }
 
-    /// The time of the next step, item of the agenda or event of a record; `None` if there is none.
+    /// The time of the next step, item of the event queue or event of a record; `None` if there is none.
     pub fn next_at(&self) -> Option<Micros> {
         let step = self.steps.get(self.done).map(|(at, _)| *at);
         step.into_iter().chain(self.world.next_at()).min()
     }
 
-    /// How many steps and items of the agenda are done, including a person's actions.
+    /// How many steps and items of the event queue are done, including a person's actions.
     pub fn items(&self) -> u64 {
         self.items
     }
@@ -173,7 +173,7 @@ impl Run {
         &self.steps
     }
 
-    /// Carries out the next step, or processes the next item of the agenda, at its time. At the same moment, steps come
+    /// Carries out the next step, or processes the next item of the event queue, at its time. At the same moment, steps come
     /// first. Returns false if there is nothing left to do.
     pub fn step(&mut self, events: &mut Vec<Event>) -> bool {
         let Some(next_at) = self.next_at() else {
@@ -216,7 +216,7 @@ impl Run {
     /// Carries out commands of a person now, as one deed, and adds them to the journal.
     ///
     /// The journal has only the times of commands, and when it is replayed, the steps of a moment come before its
-    /// agenda. If the present moment has already begun, this method therefore finishes it first, and carries out the
+    /// event queue. If the present moment has already begun, this method therefore finishes it first, and carries out the
     /// commands a microsecond later.
     ///
     /// # Errors

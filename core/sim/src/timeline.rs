@@ -345,7 +345,7 @@ impl Timeline {
         self.old.len() + self.recent.len()
     }
 
-    /// Processes one step of the journal or one item of the agenda.
+    /// Processes one step of the journal or one item of the event queue.
     fn step(&mut self, events: &mut Vec<Event>) {
         let first = events.len();
         self.present.step(events);

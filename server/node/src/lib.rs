@@ -27,4 +27,4 @@ pub mod wire;
 
 mod run;
 
-pub use run::{Surroundings, run, serve};
+pub use run::{Environment, run, serve};

@@ -23,35 +23,35 @@ use crate::storage::Faults;
 /// If something keeps the node from starting, such as a directory that must not be used or an address in use; nothing
 /// was changed then. Also if the node must stop, because a peer refuses it or its data directory is gone.
 pub fn run(settings: NodeSettings, page: api::PageFiles) -> Result<ExitCode> {
-    end_with_a_panic();
+    abort_on_panic();
     // The address is tried before anything is created: a node that cannot serve leaves no directory behind.
     std::net::TcpListener::bind(settings.listen).map_err(|error| cannot_listen(settings.listen, error))?;
     let faults = settings.inject_disk_faults.as_deref().map(Faults::from_file).transpose()?.map(Arc::new);
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;
-    let ended = runtime.block_on(on_this_system(settings, page, faults));
+    let ended = runtime.block_on(run_process(settings, page, faults));
     // This does not wait for background work: looking up a peer's name, or reading a large directory, may take very
     // long.
     runtime.shutdown_background();
     ended
 }
 
-async fn on_this_system(
+async fn run_process(
     settings: NodeSettings,
     page: api::PageFiles,
     faults: Option<Arc<Faults>>,
 ) -> Result<ExitCode> {
-    let stop = stop_wanted()?;
+    let stop = shutdown_signal()?;
     for warning in &settings.warnings {
         tracing::warn!("{warning}");
     }
     let listener = TcpListener::bind(settings.listen).await;
     let listener = listener.map_err(|error| cannot_listen(settings.listen, error))?;
     let directory = Directory::Real(faults);
-    serve(settings, Surroundings { listener: Listener::Tcp(listener), directory, page, stop }).await
+    serve(settings, Environment { listener: Listener::Tcp(listener), directory, page, stop }).await
 }
 
 /// What a node gets from the process in which it runs.
-pub struct Surroundings<S> {
+pub struct Environment<S> {
     /// Accepts the connections to the node.
     pub listener: Listener,
     /// The file system with its data directory.
@@ -68,16 +68,16 @@ pub struct Surroundings<S> {
 /// As [`run`].
 pub async fn serve(
     settings: NodeSettings,
-    surroundings: Surroundings<impl Future<Output = ()>>,
+    environment: Environment<impl Future<Output = ()>>,
 ) -> Result<ExitCode> {
-    let Surroundings { listener, directory, page, stop } = surroundings;
+    let Environment { listener, directory, page, stop } = environment;
     let node = StartingNode::new(&settings)?;
     let (streams_end, stopping) = watch::channel(false);
     let app = api::App::new(
         &settings,
         api::ApiParts {
             node: node.handle.clone(),
-            door: node.door.clone(),
+            peer_auth: node.peer_auth.clone(),
             gauge: node.gauge.clone(),
             feed: node.feed.clone(),
             stopping,
@@ -111,7 +111,7 @@ fn cannot_listen(address: SocketAddr, error: io::Error) -> anyhow::Error {
 }
 
 /// Handles signals from now on. Returns a future that waits until the process is asked to end.
-fn stop_wanted() -> Result<impl Future<Output = ()>> {
+fn shutdown_signal() -> Result<impl Future<Output = ()>> {
     let mut terminate = SignalListener::new(EndSignal::Terminate).context("SIGTERM cannot be waited for")?;
     let mut interrupt = SignalListener::new(EndSignal::Interrupt).context("SIGINT cannot be waited for")?;
     // Tools that rotate logs send SIGHUP, and `nohup` promises that a closed terminal ends nothing.
@@ -134,7 +134,7 @@ fn stop_wanted() -> Result<impl Future<Output = ()>> {
 
 /// Makes a panic in any thread end the process, not the thread alone: it means that an assumption of this program is
 /// wrong.
-fn end_with_a_panic() {
+fn abort_on_panic() {
     // The default hook writes directly to standard error. If that blocked, the process would never end.
     std::panic::set_hook(Box::new(|panic| {
         let (thread, backtrace) = (std::thread::current(), Backtrace::capture());
@@ -150,7 +150,7 @@ fn end_with_a_panic() {
 
 #[cfg(all(test, unix))]
 mod tests {
-    use super::end_with_a_panic;
+    use super::abort_on_panic;
     use std::os::unix::process::ExitStatusExt;
     use std::process::Command;
 
@@ -162,7 +162,7 @@ mod tests {
     fn a_panic_in_any_thread_ends_the_process() {
         if std::env::var_os(PANIC).is_some() {
             crate::platform::stderr::start(|_| Vec::new()).expect("a thread");
-            end_with_a_panic();
+            abort_on_panic();
             let thread = std::thread::spawn(|| panic!("on purpose"));
             assert!(thread.join().is_err());
             std::process::exit(0);

@@ -137,7 +137,7 @@ async fn load(
     let until = tokio::time::Instant::now() + args.span;
     let mut clients = JoinSet::new();
     for number in 0..args.clients {
-        clients.spawn(one_client(client.anew(), ClientLoad::of(args, number), until));
+        clients.spawn(one_client(client.with_new_connections(), ClientLoad::of(args, number), until));
     }
     let mut all = histogram()?;
     let mut failures = Failures::default();

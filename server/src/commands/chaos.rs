@@ -80,7 +80,7 @@ pub(crate) fn run(args: &Args) -> anyhow::Result<ExitCode> {
             if let Some(down) = cluster.nodes().into_iter().find(|node| !cluster.runs(&node.id)) {
                 bail!("{} does not run: `mini-raft start --dir {}` first", down.id, shell_word(dir));
             }
-            runtime::block_on(suffer(&mut cluster, args, seed, true))?
+            runtime::block_on(inject_faults(&mut cluster, args, seed, true))?
         }
         None => {
             let dir = tempfile::tempdir()?;
@@ -94,7 +94,7 @@ pub(crate) fn run(args: &Args) -> anyhow::Result<ExitCode> {
                 let started = cluster.start(START_MAX, &mut |_| {}).await.and_then(Started::complete);
                 bar.finish_and_clear();
                 started?;
-                suffer(&mut cluster, args, seed, false).await
+                inject_faults(&mut cluster, args, seed, false).await
             });
             cluster.kill_own();
             result?
@@ -107,7 +107,7 @@ pub(crate) fn run(args: &Args) -> anyhow::Result<ExitCode> {
     Ok(if report.ok { ExitCode::SUCCESS } else { ExitCode::from(FAILED) })
 }
 
-async fn suffer(
+async fn inject_faults(
     cluster: &mut LocalCluster,
     args: &Args,
     seed: u64,
@@ -133,7 +133,7 @@ async fn suffer(
     let prefix = format!("chaos-{:08x}/", random_seed()? as u32);
     let plan = ChaosPlan { kinds, span: args.span, kills: 0, seed, prefix };
     let bar = progress::of_waiting("waiting for the cluster");
-    let mut tell = |moment: &ChaosProgress<'_>| bar.set_message(how_far(moment));
+    let mut tell = |moment: &ChaosProgress<'_>| bar.set_message(describe_progress(moment));
     let ran = tokio::select! {
         ran = run_plan(cluster, &plan, &mut tell) => ran,
         () = interrupted => Err(Interrupted("nothing was verified").into()),
@@ -162,7 +162,7 @@ fn random_seed() -> anyhow::Result<u64> {
     Ok(u64::from(u32::from_le_bytes(bytes)))
 }
 
-fn how_far(moment: &ChaosProgress<'_>) -> String {
+fn describe_progress(moment: &ChaosProgress<'_>) -> String {
     let writes = counted(moment.writes, "write", "writes");
     let faults = counted(moment.faults as u64, "fault", "faults");
     format!("{writes} acknowledged, {faults}; {}", harmless(moment.what))

@@ -97,7 +97,7 @@ pub(crate) fn run(args: &Args) -> anyhow::Result<ExitCode> {
     let change =
         MembersChange { add: args.add.clone(), remove: args.remove.clone(), learners: args.learner.clone() };
     if change == MembersChange::default() {
-        let (voters, learners) = runtime::block_on(who_belongs(&args.target))?;
+        let (voters, learners) = runtime::block_on(current_members(&args.target))?;
         return print_members(args.format, &voters, &learners, None);
     }
     let Members { voters, learners, index } =
@@ -146,7 +146,7 @@ pub(crate) fn snapshot(args: &SnapshotArgs) -> anyhow::Result<ExitCode> {
 }
 
 /// The voters and the learners, as the leader sees them; without a leader, as the node with the longest log does.
-async fn who_belongs(target: &ClusterTarget) -> anyhow::Result<(Vec<String>, Vec<String>)> {
+async fn current_members(target: &ClusterTarget) -> anyhow::Result<(Vec<String>, Vec<String>)> {
     let view = look(target).await?;
     let source = view.leader().or_else(|| view.answers().max_by_key(|status| status.last_index));
     match source {

@@ -289,8 +289,8 @@ fn seconds(span: Micros) -> String {
 mod tests {
     use mini_raft_core::scenario::Scenario;
 
-    use super::super::text::Style;
     use super::{Size, as_text, simulate};
+    use crate::output::text::Style;
 
     #[test]
     fn a_report_fits_its_terminal() {

@@ -14,7 +14,7 @@ use mini_raft_node::storage::{Inspection, ProblemKind, StorageProblem};
 use serde_json::json;
 
 use crate::output::text::{Style, harmless, harmless_lines, json_text};
-use crate::output::{complaint, pipe, progress};
+use crate::output::{error_output, pipe, progress};
 use crate::target::{DIR, dir_argument, duration};
 use crate::{FAILED, OutputFormat, runtime};
 
@@ -122,7 +122,7 @@ pub(crate) fn this_program() -> anyhow::Result<PathBuf> {
 /// Prints an error, if there is one, and returns the exit code. It is never that of a wrong command line.
 fn or_failed(result: anyhow::Result<()>) -> anyhow::Result<ExitCode> {
     if let Err(error) = result {
-        complaint::tell(&format!("{error:#}"), FAILED);
+        error_output::tell(&format!("{error:#}"), FAILED);
         return Ok(ExitCode::from(FAILED));
     }
     Ok(ExitCode::SUCCESS)
@@ -148,9 +148,9 @@ fn try_to_start(args: &StartArgs) -> anyhow::Result<()> {
     }
     let bar = progress::of_waiting("starting");
     let started =
-        runtime::block_on(cluster.start(args.timeout, &mut |how_far| bar.set_message(harmless(how_far))));
+        runtime::block_on(cluster.start(args.timeout, &mut |progress| bar.set_message(harmless(progress))));
     bar.finish_and_clear();
-    let started = started.map_err(|error| with_what_not_to_do(error, &cluster))?;
+    let started = started.map_err(|error| with_damage_warning(error, &cluster))?;
     pipe::to_stdout(&match args.format {
         OutputFormat::Json => started_as_json(&cluster, &started),
         OutputFormat::Text => started_as_text(&cluster, &started, &args.dir, Style::of_stdout()),
@@ -179,7 +179,7 @@ fn try_to_start(args: &StartArgs) -> anyhow::Result<()> {
 
 /// Adds a warning to the error if half of the nodes or more have damaged data. The error of each damaged node advises
 /// the user to empty its directory, which is wrong if the other nodes are not a majority.
-fn with_what_not_to_do(error: anyhow::Error, cluster: &LocalCluster) -> anyhow::Error {
+fn with_damage_warning(error: anyhow::Error, cluster: &LocalCluster) -> anyhow::Error {
     let nodes = cluster.nodes();
     let is_lost =
         |problem: &StorageProblem| matches!(problem.kind, ProblemKind::Damaged | ProblemKind::Missing);

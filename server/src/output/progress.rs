@@ -7,7 +7,7 @@ use indicatif::{ProgressBar, ProgressState, ProgressStyle};
 use mini_raft_core::time::Micros;
 
 /// Delay before the bar appears. Shorter runs need none.
-const PATIENCE: Duration = Duration::from_secs(1);
+const SHOW_AFTER: Duration = Duration::from_secs(1);
 
 /// Number of events between two checks of the clock, because a check costs more than most events.
 const EVENTS_A_LOOK: u32 = 4_096;
@@ -34,7 +34,7 @@ impl RunProgress {
             return;
         };
         self.events += 1;
-        if !self.events.is_multiple_of(EVENTS_A_LOOK) || self.started_at.elapsed() < PATIENCE {
+        if !self.events.is_multiple_of(EVENTS_A_LOOK) || self.started_at.elapsed() < SHOW_AFTER {
             return;
         }
         if bar.is_hidden() {

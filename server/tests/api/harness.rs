@@ -13,7 +13,7 @@ use serde_json::Value;
 use tempfile::TempDir;
 
 /// Timeout, far longer than any step takes on a busy machine.
-const PATIENCE: Duration = Duration::from_secs(60);
+const TIMEOUT: Duration = Duration::from_secs(60);
 
 /// A node without peers. Dropping it ends its process.
 pub(crate) struct TestNode {
@@ -32,7 +32,7 @@ impl TestNode {
         let cluster =
             LocalCluster::open_or_create(&dir.path().join("c"), &shape, program).expect("a cluster");
         let mut node = TestNode { cluster, http: Http::new(), _dir: dir };
-        let started = node.cluster.start(PATIENCE, &mut |_| {}).await;
+        let started = node.cluster.start(TIMEOUT, &mut |_| {}).await;
         started.and_then(Started::complete).expect("it starts");
         node
     }
@@ -42,7 +42,7 @@ impl TestNode {
     }
 
     pub(crate) async fn ask(&self, request: &ApiRequest) -> Reply {
-        self.http.ask(&self.url(), request, PATIENCE).await.expect("an answer")
+        self.http.ask(&self.url(), request, TIMEOUT).await.expect("an answer")
     }
 
     /// Sends a `GET` request with these headers.
@@ -60,7 +60,7 @@ impl TestNode {
     /// Opens an event stream. `headers` has further header lines.
     pub(crate) fn listen(&self, path: &str, headers: &str) -> Listener {
         let mut stream = TcpStream::connect(self.url().authority()).expect("a connection");
-        stream.set_read_timeout(Some(PATIENCE)).expect("a socket");
+        stream.set_read_timeout(Some(TIMEOUT)).expect("a socket");
         let head = format!("GET {path} HTTP/1.1\r\nHost: {}\r\n{headers}\r\n", self.url().authority());
         stream.write_all(head.as_bytes()).expect("it is sent");
         let mut listener = Listener { lines: BufReader::new(stream), head: String::new() };
@@ -103,7 +103,7 @@ impl Listener {
     /// Returns the next block of lines, which is an event if it has data.
     pub(crate) fn next(&mut self) -> Heard {
         let mut heard = Heard::default();
-        let deadline = Instant::now() + PATIENCE;
+        let deadline = Instant::now() + TIMEOUT;
         loop {
             let line = self.line();
             // Keep-alive comments alone do not end the wait.

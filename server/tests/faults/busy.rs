@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use super::harness::{PATIENCE, TestCluster, put_once, without};
+use super::harness::{TIMEOUT, TestCluster, put_once, without};
 
 /// Followers acknowledge entries when the entries are on their disks. Even if that takes longer than an election
 /// timeout, and the leader sends new entries all the time, the leader still hears from its followers.
@@ -22,7 +22,7 @@ async fn followers_with_slow_disks_cost_no_leadership_while_entries_go_out() {
     for number in 0..100 {
         let (http, url) = (test.http.clone(), test.url(&leader.id));
         let request = put_once(&format!("k{number}"), "v");
-        writes.push(tokio::spawn(async move { http.ask(&url, &request, PATIENCE).await }));
+        writes.push(tokio::spawn(async move { http.ask(&url, &request, TIMEOUT).await }));
         // More often than the leader sends heartbeats.
         tokio::time::sleep(Duration::from_millis(60)).await;
     }

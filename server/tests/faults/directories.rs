@@ -121,8 +121,9 @@ async fn a_directory_of_a_later_version_is_refused() {
     // The file is complete and has the right checksum, as a later version would leave it.
     let (body, _) = text.rsplit_once(",\n  \"checksum\"").expect("a seal");
     let body = body.replacen("\"format\": 1", "\"format\": 99", 1);
-    let seal = format!(",\n  \"checksum\": \"crc32c:{:08x}\"\n}}\n", crc32c::crc32c(body.as_bytes()));
-    fs::write(&state, body + &seal).expect("it is written");
+    let checksum_field =
+        format!(",\n  \"checksum\": \"crc32c:{:08x}\"\n}}\n", crc32c::crc32c(body.as_bytes()));
+    fs::write(&state, body + &checksum_field).expect("it is written");
     let (code, said) = refused(test.node_command("node-2").arg("--data").arg(&data)).await;
     assert_eq!(code, Some(1), "{said}");
     assert!(said.contains("format 99") && said.contains("state.json"), "{said}");

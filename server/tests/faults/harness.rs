@@ -16,11 +16,11 @@ use tempfile::TempDir;
 use tokio::time::{Instant, sleep};
 
 /// Time limit for everything that a test waits for: far longer than it takes on a busy machine.
-pub(crate) const PATIENCE: Duration = Duration::from_secs(60);
+pub(crate) const TIMEOUT: Duration = Duration::from_secs(60);
 /// Delay between two checks of what a test waits for.
-const LOOK_EVERY: Duration = Duration::from_millis(20);
+const POLL_INTERVAL: Duration = Duration::from_millis(20);
 /// Timeout for the answer of one node.
-const ANSWER_MAX: Duration = Duration::from_secs(10);
+const ANSWER_TIMEOUT: Duration = Duration::from_secs(10);
 /// Number of lines that are shown of each log when a test fails.
 const LOG_LINES: usize = 25;
 
@@ -42,7 +42,7 @@ impl TestCluster {
         let shape = ClusterShape { nodes: Some(nodes), base_port: Some(0), flags };
         let mut cluster = LocalCluster::open_or_create(&dir.path().join("c"), &shape, Path::new(PROGRAM))
             .expect("a cluster");
-        cluster.start(PATIENCE, &mut |_| {}).await.and_then(Started::complete).expect("the nodes start");
+        cluster.start(TIMEOUT, &mut |_| {}).await.and_then(Started::complete).expect("the nodes start");
         TestCluster { cluster, http: Http::new(), dir, by_hand: Vec::new() }
     }
 
@@ -135,7 +135,7 @@ impl TestCluster {
 
     /// A client with a long timeout.
     pub(crate) fn client(&self) -> ClusterClient {
-        ClusterClient::new(self.cluster.urls(), PATIENCE)
+        ClusterClient::new(self.cluster.urls(), TIMEOUT)
     }
 
     pub(crate) async fn put(&self, key: &str, value: &str) {
@@ -152,11 +152,11 @@ impl TestCluster {
 
     /// Returns one node's answer to one request, whatever the answer says.
     pub(crate) async fn ask(&self, id: &str, request: &ApiRequest) -> Result<Reply, String> {
-        self.http.ask(&self.url(id), request, ANSWER_MAX).await
+        self.http.ask(&self.url(id), request, ANSWER_TIMEOUT).await
     }
 
     pub(crate) async fn status(&self, id: &str) -> Result<NodeStatus, String> {
-        status_of(&self.http, &self.url(id), ANSWER_MAX).await
+        status_of(&self.http, &self.url(id), ANSWER_TIMEOUT).await
     }
 
     /// Waits until these nodes agree on a leader that is one of them, and returns its status.
@@ -184,7 +184,7 @@ impl TestCluster {
     pub(crate) async fn all_equal(&self) {
         let nodes = self.cluster.nodes();
         eventually("equal stores on all nodes", async || {
-            let view = ClusterView::of(&self.http, &nodes, ANSWER_MAX).await;
+            let view = ClusterView::of(&self.http, &nodes, ANSWER_TIMEOUT).await;
             let states: Vec<_> = view.answers().map(|it| (it.last_applied, it.digest.clone())).collect();
             let equal = states.len() == nodes.len() && states.iter().all(|state| *state == states[0]);
             equal.then_some(())
@@ -211,13 +211,13 @@ impl Drop for TestCluster {
 
 /// Calls `look` until it finds something, and returns that. Panics after the time limit.
 pub(crate) async fn eventually<T>(what: &str, mut look: impl AsyncFnMut() -> Option<T>) -> T {
-    let deadline = Instant::now() + PATIENCE;
+    let deadline = Instant::now() + TIMEOUT;
     loop {
         if let Some(found) = look().await {
             return found;
         }
-        assert!(Instant::now() < deadline, "{what} did not come within {} s", PATIENCE.as_secs());
-        sleep(LOOK_EVERY).await;
+        assert!(Instant::now() < deadline, "{what} did not come within {} s", TIMEOUT.as_secs());
+        sleep(POLL_INTERVAL).await;
     }
 }
 

@@ -6,7 +6,7 @@ use std::path::PathBuf;
 use std::process::{Child, Command, Stdio};
 use std::time::Duration;
 
-use mini_raft_harness::chaos::judge::{HistoryVerdict, judge};
+use mini_raft_harness::chaos::linearizability::{HistoryVerdict, judge};
 use mini_raft_harness::chaos::run::{equal_in_the_end, read_back};
 use mini_raft_harness::chaos::workload::{Workload, WorkloadPace};
 use mini_raft_node::client::view::ClusterView;
@@ -20,7 +20,7 @@ use super::storms::judged_by_others;
 
 /// Duration of a fault: several election timeouts.
 const HELD: Duration = Duration::from_secs(4);
-const ANSWER_MAX: Duration = Duration::from_secs(2);
+const ANSWER_TIMEOUT: Duration = Duration::from_secs(2);
 /// A hardware address that nobody has: what is sent there is lost.
 const NOBODY: &str = "02:00:00:00:00:01";
 
@@ -205,7 +205,7 @@ impl Network {
         let nodes: Vec<ReportedPeer> =
             numbers.iter().map(|number| self.nodes[usize::from(*number)].clone()).collect();
         eventually("a leader", async || {
-            let view = ClusterView::of(&self.http, &nodes, ANSWER_MAX).await;
+            let view = ClusterView::of(&self.http, &nodes, ANSWER_TIMEOUT).await;
             let leader = view.answers().find(|status| status.is_leader() && status.ready)?;
             let agreed = |status: &NodeStatus| {
                 status.term == leader.term && status.leader.as_ref() == Some(&leader.id)

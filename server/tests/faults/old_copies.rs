@@ -9,7 +9,7 @@ use mini_raft_node::client::{ApiRequest, ClusterClient};
 use serde_json::Value;
 
 use super::directories::copy;
-use super::harness::{PATIENCE, PROGRAM, TestCluster, eventually, put_once, without};
+use super::harness::{PROGRAM, TIMEOUT, TestCluster, eventually, put_once, without};
 
 /// Number of keys that are written after the backup.
 const KEYS: u64 = 10;
@@ -140,7 +140,7 @@ async fn a_node_whose_committed_entries_are_contradicted_keeps_them_until_an_ope
     }
     let urls: Vec<_> = restored.copies.iter().map(|id| test.url(id)).collect();
     for url in &urls {
-        ClusterClient::new(urls.clone(), PATIENCE).snapshot(url).await.expect("a snapshot");
+        ClusterClient::new(urls.clone(), TIMEOUT).snapshot(url).await.expect("a snapshot");
     }
     test.cluster.spawn(&survivor).expect("it starts");
     restored.assert_survivor_objects().await;

@@ -5,7 +5,7 @@ use mini_raft_harness::cluster::process::Signal;
 use mini_raft_node::client::ApiRequest;
 use mini_raft_node::client::kv::WriteCondition;
 
-use super::harness::{PATIENCE, TestCluster, eventually, put_once, without};
+use super::harness::{TIMEOUT, TestCluster, eventually, put_once, without};
 
 /// Number of reads that wait for a paused leader.
 const READS: usize = 20;
@@ -34,7 +34,7 @@ async fn a_leader_that_was_stopped_gives_no_stale_read_and_steps_down() {
                 let (http, url) = (http.clone(), url.clone());
                 tokio::spawn(async move {
                     let request = ApiRequest::get("/v1/kv/k".to_owned());
-                    http.ask(&url, &request, PATIENCE).await
+                    http.ask(&url, &request, TIMEOUT).await
                 })
             })
             .collect();
@@ -65,7 +65,7 @@ async fn a_forwarded_request_does_not_wait_for_a_leader_that_stopped_when_anothe
     test.cluster.signal(&old.id, Signal::Stop).expect("it stops");
     let (write, read) = (put_once("k", "v"), ApiRequest::get("/v1/kv/k?forward=true".to_owned()));
     let (written, read) =
-        tokio::join!(test.http.ask(&url, &write, PATIENCE), test.http.ask(&url, &read, PATIENCE));
+        tokio::join!(test.http.ask(&url, &write, TIMEOUT), test.http.ask(&url, &read, TIMEOUT));
     test.cluster.signal(&old.id, Signal::Continue).expect("it goes on");
     for reply in [written.expect("an answer"), read.expect("an answer")] {
         assert!(!String::from_utf8_lossy(&reply.body).contains("\"timeout\""), "{reply:?}");

@@ -10,7 +10,7 @@ use mini_raft_core::raft::message::{Body, Message, RequestVote};
 use mini_raft_core::raft::{EntryId, Index, NodeId, Term};
 use mini_raft_harness::cluster::manifest::Manifest;
 use mini_raft_node::client::{ApiRequest, NodeStatus, Reply};
-use mini_raft_node::wire::{BootId, Hello, Nonce, PeerIdentity, Sealer, Secret};
+use mini_raft_node::wire::{BootId, Hello, Nonce, PeerIdentity, Secret, Signer};
 
 use super::harness::{TestCluster, problem};
 
@@ -26,8 +26,8 @@ async fn cluster() -> (TestCluster, NodeStatus) {
     (test, leader)
 }
 
-/// Seals messages in the name of node-2, with this cluster name and this secret. `None` stands for the real one.
-fn claimant(test: &TestCluster, cluster: Option<&str>, secret: Option<&str>) -> Sealer {
+/// Signs messages in the name of node-2, with this cluster name and this secret. `None` stands for the real one.
+fn claimant(test: &TestCluster, cluster: Option<&str>, secret: Option<&str>) -> Signer {
     let real = std::fs::read_to_string(test.cluster.dir().join("secret")).expect("the secret");
     let name = Manifest::load(test.cluster.dir()).expect("a manifest").cluster;
     let identity = PeerIdentity {
@@ -36,7 +36,7 @@ fn claimant(test: &TestCluster, cluster: Option<&str>, secret: Option<&str>) -> 
         boot: BootId(7),
         secret: Secret::new(secret.unwrap_or(real.trim()).as_bytes()).expect("long enough"),
     };
-    Sealer::new(identity, NodeId(0))
+    Signer::new(identity, NodeId(0))
 }
 
 fn hello() -> Hello {
@@ -72,22 +72,22 @@ async fn forged_frames_and_those_of_other_clusters_change_nothing() {
     let (test, leader) = cluster().await;
     let forger = claimant(&test, None, Some("a secret that somebody guessed"));
     let stranger = claimant(&test, Some("another-cluster"), None);
-    for (sealer, status) in [(&forger, 401), (&stranger, 412)] {
-        assert_eq!(send(&test, "hello", sealer.hello(&hello()).frame()).await.status, status);
-        assert_eq!(send(&test, "request-vote", sealer.message(&campaign()).frame()).await.status, status);
+    for (signer, status) in [(&forger, 401), (&stranger, 412)] {
+        assert_eq!(send(&test, "hello", signer.hello(&hello()).frame()).await.status, status);
+        assert_eq!(send(&test, "request-vote", signer.message(&campaign()).frame()).await.status, status);
         let stream = ApiRequest::write_once(
             Method::POST,
             "/raft/v1/stream".to_owned(),
-            sealer.message(&campaign()).prefixed(),
+            signer.message(&campaign()).prefixed(),
         );
         assert_eq!(test.ask("node-0", &stream).await.expect("an answer").status, 401, "without a seal");
-        let sealed = stream.with("raft-seal", sealer.stream());
-        assert_eq!(test.ask("node-0", &sealed).await.expect("an answer").status, status);
-        let json = sealer.message_json(&campaign());
+        let signed = stream.with("raft-seal", signer.stream());
+        assert_eq!(test.ask("node-0", &signed).await.expect("an answer").status, status);
+        let json = signer.message_json(&campaign());
         let request =
             ApiRequest::write_once(Method::POST, "/raft/v1/request-vote".to_owned(), Bytes::from(json.body))
                 .with("content-type", "application/json")
-                .with("raft-seal", json.seal);
+                .with("raft-seal", json.signature);
         assert_eq!(test.ask("node-0", &request).await.expect("an answer").status, status);
     }
     // A real message of a member, with one bit changed on the way.
@@ -153,7 +153,7 @@ async fn replayed_frames_are_refused_also_after_a_restart() {
         assert_eq!(send(&test, "request-vote", frame.clone()).await.status, 409);
     }
     let json = member.message_json(&pre_vote);
-    assert!(BASE64URL_NOPAD.decode(json.seal.as_bytes()).is_ok());
+    assert!(BASE64URL_NOPAD.decode(json.signature.as_bytes()).is_ok());
     let recorded = member.message(&campaign()).frame();
     test.cluster.kill("node-0").await.expect("it ends");
     test.cluster.spawn("node-0").expect("it starts");

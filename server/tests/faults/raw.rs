@@ -6,12 +6,12 @@ use std::time::Instant;
 
 use mini_raft_node::client::NodeUrl;
 
-use super::harness::PATIENCE;
+use super::harness::TIMEOUT;
 
 /// Connects to this node. A read fails if nothing arrives for a long time.
 pub(crate) fn connect(url: &NodeUrl) -> TcpStream {
     let stream = TcpStream::connect(url.authority()).expect("a connection");
-    stream.set_read_timeout(Some(PATIENCE)).expect("a socket");
+    stream.set_read_timeout(Some(TIMEOUT)).expect("a socket");
     stream
 }
 
@@ -55,7 +55,7 @@ pub(crate) fn until_closed(stream: &mut TcpStream) {
 /// Reads everything until the other end closes the connection. Panics if that takes too long, even if something still
 /// arrives.
 pub(crate) fn text_until_closed(stream: &mut TcpStream) -> String {
-    let deadline = Instant::now() + PATIENCE;
+    let deadline = Instant::now() + TIMEOUT;
     let (mut bytes, mut piece) = (Vec::new(), [0; 4096]);
     loop {
         match stream.read(&mut piece).expect("an open connection, or its end") {

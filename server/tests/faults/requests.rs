@@ -185,7 +185,7 @@ async fn too_many_writes_at_once_are_told_to_come_later() {
         .map(|number| {
             let (http, url) = (test.http.clone(), test.url(&leader.id));
             let request = put_once(&format!("k{number}"), "v");
-            tokio::spawn(async move { http.ask(&url, &request, super::harness::PATIENCE).await })
+            tokio::spawn(async move { http.ask(&url, &request, super::harness::TIMEOUT).await })
         })
         .collect();
     let mut refused = 0;

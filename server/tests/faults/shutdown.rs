@@ -11,7 +11,7 @@ use mini_raft_harness::cluster::process;
 use mini_raft_node::client::feed::{FeedItem, FeedSubscription};
 use mini_raft_node::client::{ApiRequest, Http};
 
-use super::harness::{PATIENCE, TestCluster, eventually, problem, put_once, without};
+use super::harness::{TIMEOUT, TestCluster, eventually, problem, put_once, without};
 use super::raw;
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -38,7 +38,7 @@ async fn a_leader_told_to_end_hands_over_and_answers_and_exits_0() {
                     }
                     let key = format!("w{writer}-{number}");
                     // After the node has ended there is no answer, and nothing more to ask.
-                    let Ok(reply) = http.ask(&url, &put_once(&key, &key), PATIENCE).await else { return };
+                    let Ok(reply) = http.ask(&url, &put_once(&key, &key), TIMEOUT).await else { return };
                     let status = reply.status.as_u16();
                     assert!([201, 307, 503, 504].contains(&status), "{reply:?}");
                     if status == 201 {
@@ -76,7 +76,7 @@ async fn a_transfer_that_is_overtaken_by_the_end_of_the_leader_is_told_of_it() {
     test.cluster.signal(&wanted, process::Signal::Stop).expect("it stops");
     let (http, url) = (test.http.clone(), test.url(&leader.id));
     let transfer = ApiRequest::post("/v1/transfer".to_owned(), &serde_json::json!({ "to": &wanted }));
-    let asked = tokio::spawn(async move { http.ask(&url, &transfer, PATIENCE).await });
+    let asked = tokio::spawn(async move { http.ask(&url, &transfer, TIMEOUT).await });
     eventually("the transfer", async || {
         let reply = test.ask(&leader.id, &put_once("k", "v")).await.ok()?;
         (reply.status == 503 && problem(&reply)["code"] == "transferring").then_some(())

@@ -9,7 +9,7 @@ use mini_raft_node::client::{CallFailure, ClusterClient, NodeUrl, REPEAT_SPAN};
 use mini_raft_node::store::REQUEST_KEPT_MS;
 use tokio::net::TcpListener;
 
-use super::fake::{Act, fake, ok, problem, redirect, stranger};
+use super::fake_nodes::{Act, fake, ok, problem, redirect, stranger};
 
 /// The URL of a port on which no process listens.
 async fn nobody() -> NodeUrl {

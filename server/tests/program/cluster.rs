@@ -445,13 +445,13 @@ fn one_frame_of_the_dashboard_is_text() {
 fn the_demo_tells_a_true_story() {
     let output = run(&["demo", "--auto", "--format", "json"]);
     assert_eq!(code(&output), 0, "{}{}", stdout(&output), stderr(&output));
-    let story: Value = serde_json::from_str(&stdout(&output)).expect("JSON");
+    let event_log: Value = serde_json::from_str(&stdout(&output)).expect("JSON");
     let acts: Vec<&str> =
-        story["acts"].as_array().expect("acts").iter().filter_map(|act| act["name"].as_str()).collect();
+        event_log["acts"].as_array().expect("acts").iter().filter_map(|act| act["name"].as_str()).collect();
     assert_eq!(acts, ["Leader election", "Log replication", "Fault tolerance"]);
-    let facts = story["acts"][2]["facts"].as_array().expect("facts");
-    assert!(facts.iter().any(|fact| fact["measured"]["ms_without_leader"].is_u64()), "{story:#}");
-    assert!(facts.iter().any(|fact| fact["measured"]["kept"].as_u64() >= Some(100)), "{story:#}");
+    let facts = event_log["acts"][2]["facts"].as_array().expect("facts");
+    assert!(facts.iter().any(|fact| fact["measured"]["ms_without_leader"].is_u64()), "{event_log:#}");
+    assert!(facts.iter().any(|fact| fact["measured"]["kept"].as_u64() >= Some(100)), "{event_log:#}");
 }
 
 #[test]

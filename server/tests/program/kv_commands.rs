@@ -7,7 +7,7 @@ use std::process::{Command, Output};
 use mini_raft_node::client::NodeUrl;
 use serde_json::Value;
 
-use super::fake::{Act, fake, ok, problem};
+use super::fake_nodes::{Act, fake, ok, problem};
 use super::script::{mini_raft as mini_raft_command, run, run_with_input, stderr, stdout};
 
 /// Runs the program on a separate thread, so that the fake node can answer on the others.

@@ -10,12 +10,10 @@ mod cli;
 mod client;
 #[cfg(unix)]
 mod cluster;
-mod fake;
+mod fake_nodes;
 #[cfg(unix)]
 mod feed;
 mod kv_commands;
-#[cfg(unix)]
-mod promises;
 #[cfg(unix)]
 mod proxy;
 #[cfg(unix)]
@@ -25,6 +23,8 @@ mod record;
 #[cfg(unix)]
 mod released;
 mod script;
+#[cfg(unix)]
+mod stable_interface;
 #[cfg(unix)]
 mod systemd;
 #[cfg(unix)]

@@ -13,7 +13,7 @@ use tokio::runtime::Runtime;
 
 use super::script::{mini_raft, stderr, stdout};
 
-const PATIENCE: Duration = Duration::from_secs(60);
+const TIMEOUT: Duration = Duration::from_secs(60);
 
 /// A cluster of three nodes in its own directory. Dropping it ends the cluster.
 struct Scene(TempDir);
@@ -71,7 +71,7 @@ fn a_cluster_remembers_its_token_and_others_are_told_what_to_do() {
     let follower = nodes.iter().find(|node| node["role"] == "follower").expect("there are two");
     let follower = follower["url"].as_str().expect("a URL").parse().expect("a URL");
     let http = Http::with(Some(token_in(&file).expect("a token")), Authorities::none());
-    let asked = async { http.ask(&follower, &ApiRequest::get("/v1/kv/a".to_owned()), PATIENCE).await };
+    let asked = async { http.ask(&follower, &ApiRequest::get("/v1/kv/a".to_owned()), TIMEOUT).await };
     let reply = Runtime::new().expect("a runtime").block_on(asked).expect("an answer");
     assert_eq!(reply.status, 200, "most clients do not send a token on to where they are redirected");
 

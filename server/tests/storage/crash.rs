@@ -2,10 +2,10 @@
 
 use std::io::ErrorKind;
 
-use super::work::{Model, Step, apply, command, life, open};
+use super::workload::{Model, Step, apply, command, life, open};
 use mini_raft_harness::simulation::disk::{Failure, Loss, MemoryDisk};
 
-/// Seeds of lives: random sequences of steps (`work.rs`). Together they contain every kind of step, also at the ends of
+/// Seeds of lives: random sequences of steps (`workload.rs`). Together they contain every kind of step, also at the ends of
 /// segments.
 const LIVES: std::ops::Range<u64> = 0..6;
 const STEPS: usize = 40;

@@ -3,7 +3,7 @@
 use mini_raft_core::raft::{Entry, Index, Persistent};
 use mini_raft_node::storage::{ProblemKind, UnusableDirectory};
 
-use super::work::{Model, Step, apply, life, open};
+use super::workload::{Model, Step, apply, life, open};
 use mini_raft_harness::simulation::disk::MemoryDisk;
 
 /// How the process ends after the last step.

@@ -5,7 +5,7 @@ use std::io::ErrorKind;
 use mini_raft_core::raft::Write;
 use mini_raft_node::storage::WriteError;
 
-use super::work::{Model, Step, apply, life, no_write, open};
+use super::workload::{Model, Step, apply, life, no_write, open};
 use mini_raft_harness::simulation::disk::{Failure, Loss, MemoryDisk};
 
 const STEPS: usize = 60;

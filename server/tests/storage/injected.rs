@@ -7,7 +7,7 @@ use mini_raft_node::storage::{
     DiskFault, Faults, FileOperation, InjectedError, Storage, StorageOptions, WriteError,
 };
 
-use super::work::{command, identity};
+use super::workload::{command, identity};
 
 fn fault(operation: FileOperation, file: &str, error: InjectedError) -> DiskFault {
     DiskFault { operation, file: file.to_owned(), skip: 0, times: None, delay_ms: 0, error: Some(error) }

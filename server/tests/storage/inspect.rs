@@ -8,7 +8,7 @@ use mini_raft_node::storage::{Storage, StorageOptions};
 use mini_raft_node::store::{self, Condition, StoreOp};
 use serde_json::Value;
 
-use super::work::{Step, apply, command, identity, life};
+use super::workload::{Step, apply, command, identity, life};
 
 fn inspect(dir: &Path, args: &[&str]) -> Output {
     let mut program = Command::new(env!("CARGO_BIN_EXE_mini-raft"));
@@ -45,7 +45,7 @@ fn inspect_shows_a_directory_in_use_and_changes_nothing() {
     let dir = dir.path();
     let (mut storage, _) =
         Storage::open(dir, &identity(), StorageOptions::default()).expect("a new directory");
-    let mut model = super::work::Model::default();
+    let mut model = super::workload::Model::default();
     for step in life(32, 60) {
         apply(&mut storage, &step).expect("it is written");
         model.take(&step);

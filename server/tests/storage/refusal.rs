@@ -6,7 +6,7 @@ use std::path::Path;
 use mini_raft_core::raft::{NodeId, Persistent};
 use mini_raft_node::storage::{DirectoryOwner, ProblemKind, Storage, StorageOptions, UnusableDirectory};
 
-use super::work::{command, identity, options};
+use super::workload::{command, identity, options};
 
 fn refusal(dir: &Path, identity: &DirectoryOwner) -> UnusableDirectory {
     Storage::open(dir, identity, options()).expect_err("the directory must be refused")

@@ -11,7 +11,7 @@ use mini_raft_core::raft::{
 use mini_raft_core::time::Micros;
 
 use super::notation;
-use super::properties::Laws;
+use super::properties::Properties;
 
 /// Maximum number of steps for one command. More of them are an endless loop.
 const STEPS_MAX: usize = 10_000;
@@ -51,7 +51,7 @@ pub(super) struct Bench {
     /// Links that lose every message, by sender and receiver.
     pub(super) cut: BTreeSet<(NodeId, NodeId)>,
     names: Vec<String>,
-    laws: Laws,
+    properties: Properties,
     told: String,
 }
 
@@ -68,7 +68,7 @@ impl Bench {
             held: Vec::new(),
             cut: BTreeSet::new(),
             names: Vec::new(),
-            laws: Laws::default(),
+            properties: Properties::default(),
             told: String::new(),
         };
         for id in (0..count).map(NodeId) {
@@ -124,7 +124,7 @@ impl Bench {
 
     /// Returns what has happened since the last call. If a property of Raft was violated, returns an error instead.
     pub(super) fn take_told(&mut self) -> Result<String, String> {
-        let broken = self.laws.take_broken();
+        let broken = self.properties.take_broken();
         if broken.is_empty() || !self.keeps_all_rules {
             Ok(std::mem::take(&mut self.told))
         } else {
@@ -310,7 +310,7 @@ impl Bench {
         let (term, role, commit_index) = (node.current_term(), node.role(), node.commit_index());
         let who = format!("{}@{term}", notation::node(id));
         if role == RoleName::Leader {
-            self.laws.leads(id, term);
+            self.properties.leads(id, term);
         }
         let mut lines: Vec<String> = out.facts.iter().filter_map(notation::fact).collect();
         lines.extend(out.writes.iter().map(|write| format!("writes {}", notation::write(write))));
@@ -349,7 +349,7 @@ impl Bench {
             }
         }
         for entry in &out.apply {
-            self.laws.applies(id, entry);
+            self.properties.applies(id, entry);
             let Payload::Command(bytes) = &entry.payload else { continue };
             self.tell(&format!("{who} applies {}", notation::entry(entry)));
             if let Some(server) = self.servers.get_mut(&id) {
@@ -399,7 +399,7 @@ impl Bench {
 
     fn watch_entries(&mut self, mut before: EntryId, entries: &[Entry]) {
         for entry in entries {
-            self.laws.holds(entry, before);
+            self.properties.holds(entry, before);
             before = entry.id();
         }
     }

@@ -14,11 +14,11 @@ use mini_raft_core::time::Micros;
 use super::cluster::Bench;
 use super::{Stage, notation};
 
-type Complaint = Box<dyn Error>;
+type ScriptError = Box<dyn Error>;
 
 impl Stage {
     /// Carries out a command. Returns its output, without what the nodes did.
-    pub(super) fn obey(&mut self, command: &Command) -> Result<String, Complaint> {
+    pub(super) fn execute(&mut self, command: &Command) -> Result<String, ScriptError> {
         let mut args = command.consume_args();
         if command.name == "cluster" {
             self.bench = Some(cluster(&mut args, self.without)?);
@@ -63,7 +63,7 @@ impl Stage {
     }
 }
 
-fn cluster(args: &mut ArgumentConsumer, forced: Option<Rule>) -> Result<Bench, Complaint> {
+fn cluster(args: &mut ArgumentConsumer, forced: Option<Rule>) -> Result<Bench, ScriptError> {
     let count: u32 = next(args, "how many servers")?;
     let rules = args.take_key("without").unwrap_or_default();
     let mut without = rules.split_whitespace().map(str::parse).collect::<Result<Vec<Rule>, _>>()?;
@@ -75,14 +75,14 @@ fn cluster(args: &mut ArgumentConsumer, forced: Option<Rule>) -> Result<Bench, C
     Ok(bench)
 }
 
-fn newcomer(bench: &mut Bench, args: &mut ArgumentConsumer) -> Result<(), Complaint> {
+fn newcomer(bench: &mut Bench, args: &mut ArgumentConsumer) -> Result<(), ScriptError> {
     let mut config = Config::new(id(args)?, Configuration::new([]));
     Settings::take(args)?.apply(&mut config);
     bench.add(config);
     Ok(())
 }
 
-fn restart(bench: &mut Bench, args: &mut ArgumentConsumer) -> Result<(), Complaint> {
+fn restart(bench: &mut Bench, args: &mut ArgumentConsumer) -> Result<(), ScriptError> {
     let id = id(args)?;
     bench.crash(id)?;
     Settings::take(args)?.apply(&mut bench.server(id)?.config);
@@ -97,7 +97,7 @@ struct Settings(Vec<Setting>);
 type Setting = Box<dyn Fn(&mut Config)>;
 
 impl Settings {
-    fn take(args: &mut ArgumentConsumer) -> Result<Settings, Complaint> {
+    fn take(args: &mut ArgumentConsumer) -> Result<Settings, ScriptError> {
         let mut settings = Settings::default();
         settings.one(args, "pre_vote", |config, on| config.pre_vote = on)?;
         settings.one(args, "check_quorum", |config, on| config.check_quorum = on)?;
@@ -116,7 +116,7 @@ impl Settings {
         args: &mut ArgumentConsumer,
         name: &str,
         set: fn(&mut Config, T),
-    ) -> Result<(), Complaint> {
+    ) -> Result<(), ScriptError> {
         if let Some(value) = key::<T>(args, name)? {
             self.0.push(Box::new(move |config| set(config, value)));
         }
@@ -128,7 +128,7 @@ impl Settings {
     }
 }
 
-fn log(bench: &mut Bench, args: &mut ArgumentConsumer) -> Result<(), Complaint> {
+fn log(bench: &mut Bench, args: &mut ArgumentConsumer) -> Result<(), ScriptError> {
     let id = id(args)?;
     let term = key(args, "term")?;
     let terms: Vec<u64> = positional(args).into_iter().map(str::parse).collect::<Result<_, _>>()?;
@@ -137,7 +137,7 @@ fn log(bench: &mut Bench, args: &mut ArgumentConsumer) -> Result<(), Complaint> 
     Ok(())
 }
 
-fn timer(bench: &mut Bench, name: &str, args: &mut ArgumentConsumer) -> Result<(), Complaint> {
+fn timer(bench: &mut Bench, name: &str, args: &mut ArgumentConsumer) -> Result<(), ScriptError> {
     let id = id(args)?;
     let interval = bench.node(id)?.config().heartbeat_interval;
     match name {
@@ -175,7 +175,7 @@ struct Filter {
 }
 
 impl Filter {
-    fn take(args: &mut ArgumentConsumer) -> Result<Filter, Complaint> {
+    fn take(args: &mut ArgumentConsumer) -> Result<Filter, ScriptError> {
         Ok(Filter {
             from: args.take_key("from").map(parse_id).transpose()?,
             to: args.take_key("to").map(parse_id).transpose()?,
@@ -208,7 +208,7 @@ impl Filter {
     }
 }
 
-fn count(bench: &Bench, args: &mut ArgumentConsumer) -> Result<(), Complaint> {
+fn count(bench: &Bench, args: &mut ArgumentConsumer) -> Result<(), ScriptError> {
     let wanted: usize = next(args, "how many messages")?;
     let filter = Filter::take(args)?;
     let fitting = bench.network.iter().filter(|message| filter.fits(message));
@@ -220,7 +220,7 @@ fn count(bench: &Bench, args: &mut ArgumentConsumer) -> Result<(), Complaint> {
     Err(format!("{count} such messages are under way, not {wanted}:\n{list}").into())
 }
 
-fn messages(bench: &mut Bench, name: &str, args: &mut ArgumentConsumer) -> Result<(), Complaint> {
+fn messages(bench: &mut Bench, name: &str, args: &mut ArgumentConsumer) -> Result<(), ScriptError> {
     let picked = Filter::take(args)?.pick(bench);
     if picked.is_empty() {
         return Err("no such message is under way".into());
@@ -234,7 +234,7 @@ fn messages(bench: &mut Bench, name: &str, args: &mut ArgumentConsumer) -> Resul
     Ok(())
 }
 
-fn links(bench: &mut Bench, name: &str, args: &mut ArgumentConsumer) -> Result<(), Complaint> {
+fn links(bench: &mut Bench, name: &str, args: &mut ArgumentConsumer) -> Result<(), ScriptError> {
     match name {
         "cut" => {
             let link = (id(args)?, id(args)?);
@@ -253,7 +253,7 @@ fn links(bench: &mut Bench, name: &str, args: &mut ArgumentConsumer) -> Result<(
     Ok(())
 }
 
-fn machine(bench: &mut Bench, name: &str, args: &mut ArgumentConsumer) -> Result<(), Complaint> {
+fn machine(bench: &mut Bench, name: &str, args: &mut ArgumentConsumer) -> Result<(), ScriptError> {
     let id = id(args)?;
     match name {
         "slow" => bench.server(id)?.slow = true,
@@ -271,13 +271,13 @@ fn machine(bench: &mut Bench, name: &str, args: &mut ArgumentConsumer) -> Result
     Ok(())
 }
 
-fn propose(bench: &mut Bench, args: &mut ArgumentConsumer) -> Result<(), Complaint> {
+fn propose(bench: &mut Bench, args: &mut ArgumentConsumer) -> Result<(), ScriptError> {
     let (id, size) = (id(args)?, key(args, "size")?.unwrap_or(0));
     bench.propose(id, &positional(args), size);
     Ok(())
 }
 
-fn request(bench: &mut Bench, name: &str, args: &mut ArgumentConsumer) -> Result<(), Complaint> {
+fn request(bench: &mut Bench, name: &str, args: &mut ArgumentConsumer) -> Result<(), ScriptError> {
     let at = id(args)?;
     let input = match name {
         "read" | "readhere" => {
@@ -297,7 +297,7 @@ fn request(bench: &mut Bench, name: &str, args: &mut ArgumentConsumer) -> Result
     Ok(())
 }
 
-fn inject(bench: &mut Bench, args: &mut ArgumentConsumer) -> Result<(), Complaint> {
+fn inject(bench: &mut Bench, args: &mut ArgumentConsumer) -> Result<(), ScriptError> {
     let (from, to) = (id(args)?, id(args)?);
     let kind = args.next_pos().ok_or("what kind of message?")?;
     let term = Term(key(args, "term")?.ok_or("of which term?")?);

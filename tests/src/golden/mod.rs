@@ -86,7 +86,7 @@ impl goldenscript::Runner for Stage {
     type Command = Command;
 
     fn run(&mut self, command: &Command, _context: &Context) -> Result<String, Box<dyn Error>> {
-        let shown = self.obey(command)?;
+        let shown = self.execute(command)?;
         let bench = self.bench.as_mut().ok_or("a script begins with `cluster`")?;
         Ok(bench.take_told()? + &shown)
     }

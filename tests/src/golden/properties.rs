@@ -8,7 +8,7 @@ use super::notation;
 
 /// The observations so far, and the violations found.
 #[derive(Default)]
-pub(super) struct Laws {
+pub(super) struct Properties {
     leaders: BTreeMap<Term, NodeId>,
     /// Each entry's text, and the entry before it.
     entries: BTreeMap<EntryId, (String, EntryId)>,
@@ -16,7 +16,7 @@ pub(super) struct Laws {
     broken: Vec<String>,
 }
 
-impl Laws {
+impl Properties {
     /// Election Safety (§5.2): at most one leader in a term.
     pub(super) fn leads(&mut self, id: NodeId, term: Term) {
         let first = *self.leaders.entry(term).or_insert(id);

@@ -1,6 +1,6 @@
-//! Random continuations of a run in which a law has just broken.
+//! Random continuations of a run in which a property has just broken.
 //!
-//! A broken law harms somebody only if more goes wrong at once: an entry that was acknowledged too early is lost only in
+//! A broken property harms somebody only if more goes wrong at once: an entry that was acknowledged too early is lost only in
 //! a crash before its sync. Random runs from the start hardly ever hit that moment.
 
 use mini_raft_protocol::NodeId;

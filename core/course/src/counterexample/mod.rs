@@ -20,7 +20,7 @@ use mini_raft_sim::sim::event::NetworkPayload;
 use mini_raft_sim::sim::{Event, EventKind, Setup};
 use mini_raft_sim::swarm::{Exercise, Wrong, examine};
 
-/// The laws whose violation somebody sees: state machines differ, or a client was told something false.
+/// The properties whose violation somebody sees: state machines differ, or a client was told something false.
 const VISIBLE: [Property; 3] =
     [Property::StateMachineSafety, Property::Linearizability, Property::ExactlyOnce];
 
@@ -30,7 +30,7 @@ const EVENTS_MAX: usize = 200_000;
 /// What a counterexample shows.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Aim {
-    /// A law of Raft breaks, or the cluster makes no progress.
+    /// A property of Raft breaks, or the cluster makes no progress.
     #[default]
     Law,
     /// The harm is visible: state machines differ, or a client was told something false.
@@ -47,11 +47,11 @@ pub struct Explanation {
     /// The first promise that would not have been made with all rules: a vote, an acknowledgement, a commit, or an
     /// answer to a client.
     pub promise: Option<Event>,
-    /// The violation of a law. `None` if the cluster only makes no progress.
+    /// The violation of a property. `None` if the cluster only makes no progress.
     pub broken: Option<Event>,
-    /// The expected progress that is missing. `None` if a law breaks.
+    /// The expected progress that is missing. `None` if a property breaks.
     pub missing: Option<Check>,
-    /// When the law breaks, or when the progress is missed.
+    /// When the property breaks, or when the progress is missed.
     pub at: Micros,
 }
 

@@ -11,7 +11,7 @@ use super::{Aim, is_visible, stored};
 /// Runs the random scenario of this seed without the rules. Returns the scenario and its problem, if it shows what the
 /// rules prevent.
 pub fn search(rules: &[Rule], aim: Aim, seed: u64) -> Option<(Scenario, Finding)> {
-    // Harm is most likely right after a law has broken. Every fourth run begins anew, to find other ways.
+    // Harm is most likely right after a property has broken. Every fourth run begins anew, to find other ways.
     let broken = rules.first().filter(|_| aim == Aim::Harm && !seed.is_multiple_of(4));
     let mut scenario = match broken.and_then(|rule| stored(*rule, Aim::Law)) {
         Some(scenario) => continued(scenario, seed),

@@ -7,7 +7,7 @@ use super::Aim;
 
 const STORED: &str = include_str!("stored.jsonl");
 
-/// Returns the stored counterexample of a rule. One of harm exists only if nobody sees the broken law, and harm is
+/// Returns the stored counterexample of a rule. One of harm exists only if nobody sees the broken property, and harm is
 /// possible.
 pub fn stored(rule: Rule, aim: Aim) -> Option<Scenario> {
     // Names are unique, and `to_json` writes them first. To read all scenarios would take too long.

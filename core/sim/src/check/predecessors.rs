@@ -49,7 +49,7 @@ pub(super) enum Mismatch {
 }
 
 impl Predecessors {
-    /// Creates the lineage of logs whose first entries are unknown.
+    /// Creates the predecessors of logs whose first entries are unknown.
     pub(super) fn began_late() -> Predecessors {
         Predecessors { began_late: true, ..Predecessors::default() }
     }
@@ -191,7 +191,7 @@ mod tests {
         Entry { term: Term(term), index: Index(index), payload: Payload::Noop }
     }
 
-    /// Returns the lineage of the logs `1@1 2@1 3@1`, `1@1 2@1 3@3 4@3` and `1@1 2@2`.
+    /// Returns the predecessors of the logs `1@1 2@1 3@1`, `1@1 2@1 3@3 4@3` and `1@1 2@2`.
     fn three_branches() -> Predecessors {
         let mut predecessors = Predecessors::default();
         for log in [&[(1, 1), (1, 2), (1, 3)][..], &[(1, 1), (1, 2), (3, 3), (3, 4)], &[(1, 1), (2, 2)]] {

@@ -202,13 +202,13 @@ impl World {
         let payload = NetworkPayload::Request { client: id.clone(), request, op, since };
         let origin = EventOrigin { cause: Some(cause), ..EventOrigin::default() };
         self.send(Endpoint::Client(id), Endpoint::Node(to), payload, origin, events);
-        let patience = if once {
+        let time_limit = if once {
             GIVE_UP_AFTER
         } else {
             let slowest = self.network.default_setup().latency.1;
             ATTEMPT_MIN.max(Micros(slowest.0.saturating_mul(6)))
         };
-        self.retry_in(client, patience);
+        self.retry_in(client, time_limit);
     }
 
     /// Ends the operation under way without a result.

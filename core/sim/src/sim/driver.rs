@@ -75,7 +75,7 @@ impl World {
         self.drive(id, Input::TimerCheck, None, events);
     }
 
-    /// Puts the node's deadline on the agenda, or removes it if the node is paused or crashed.
+    /// Puts the node's deadline on the event queue, or removes it if the node is paused or crashed.
     pub(super) fn arm_timer(&mut self, id: NodeId) {
         let machine = &self.machines[id.0 as usize];
         let deadline = machine.node().filter(|_| self.runs(id)).map(|node| node.deadline());

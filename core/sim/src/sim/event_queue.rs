@@ -1,4 +1,4 @@
-//! The agenda: what a world will do, ordered by time. Items of the same moment keep the order in which they were added.
+//! The event queue: what a world will do, ordered by time. Items of the same moment keep the order in which they were added.
 
 use mini_raft_map::{Key, SharedMap};
 use mini_raft_protocol::NodeId;
@@ -6,7 +6,7 @@ use mini_raft_protocol::time::Micros;
 
 use super::client::ClientIndex;
 
-/// What a world does when an item of its agenda is due.
+/// What a world does when an item of its event queue is due.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Scheduled {
     /// A node's deadline has come.
@@ -21,7 +21,7 @@ pub(super) enum Scheduled {
     Retry(ClientIndex),
 }
 
-/// Identifies an item on the agenda, for its removal.
+/// Identifies an item on the event queue, for its removal.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) struct QueueSlot {
     at: Micros,
@@ -41,7 +41,7 @@ impl QueueSlot {
     }
 }
 
-/// The agenda of a world. The order of items is total, so a run is deterministic.
+/// The event queue of a world. The order of items is total, so a run is deterministic.
 #[derive(Clone, Debug, Default)]
 pub(super) struct EventQueue {
     items: SharedMap<QueueSlot, Scheduled>,
@@ -57,12 +57,12 @@ impl EventQueue {
         slot
     }
 
-    /// Removes an item. Does nothing if the item is no longer on the agenda.
+    /// Removes an item. Does nothing if the item is no longer on the event queue.
     pub(super) fn remove(&mut self, slot: QueueSlot) {
         self.items.remove(&slot);
     }
 
-    /// When the next item is due; `None` if the agenda is empty.
+    /// When the next item is due; `None` if the event queue is empty.
     pub(super) fn next_at(&self) -> Option<Micros> {
         self.items.first().map(|(slot, _)| slot.at)
     }

@@ -10,7 +10,7 @@ use super::machine::{EndedProcess, Machine, Status, WaitingInput};
 use super::messages::{Handling, Pattern};
 use super::world::{EventOrigin, World};
 
-/// The maximum rate of a clock: the timers of a faster one would fill the agenda.
+/// The maximum rate of a clock: the timers of a faster one would fill the event queue.
 const CLOCK_RATE_MAX: f64 = 100.0;
 
 /// The maximum number of servers in a world.

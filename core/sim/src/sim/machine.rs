@@ -52,9 +52,9 @@ pub struct Machine {
     pub(super) untold: Vec<HardState>,
     /// How many times a process has started on this server.
     pub(super) boots: u64,
-    /// The node's deadline on the agenda.
+    /// The node's deadline on the event queue.
     pub(super) timer: Option<QueueSlot>,
-    /// The end of the sync under way on the agenda.
+    /// The end of the sync under way on the event queue.
     pub(super) sync: Option<QueueSlot>,
 }
 

@@ -188,16 +188,16 @@ impl World {
         let mut left = count - matching.len() as u32;
         if handling == Handling::Release {
             // Releasing also cancels earlier commands to hold messages that are not sent yet.
-            for order in &mut self.orders {
+            for order in &mut self.message_rules {
                 if order.handling == Handling::Hold && order.pattern == pattern {
                     let spared = order.left.min(left);
                     order.left -= spared;
                     left -= spared;
                 }
             }
-            self.orders.retain(|order| order.left > 0);
+            self.message_rules.retain(|order| order.left > 0);
         } else if left > 0 {
-            self.orders.push(MessageRule { handling, pattern, left });
+            self.message_rules.push(MessageRule { handling, pattern, left });
         }
     }
 
@@ -243,7 +243,7 @@ impl World {
         id
     }
 
-    /// Puts a message's arrival or loss on the agenda, or removes it while the message is held or waiting.
+    /// Puts a message's arrival or loss on the event queue, or removes it while the message is held or waiting.
     fn schedule(&mut self, message: u64) {
         let Some(flight) = self.flights.get_mut(&message) else {
             return;
@@ -318,12 +318,12 @@ impl World {
     /// Takes what the oldest matching order does to this message.
     fn next_rule(&mut self, message: u64) -> Option<Handling> {
         let flight = self.flights.get(&message)?;
-        let place = self.orders.iter().position(|order| order.pattern.matches(flight))?;
-        let order = &mut self.orders[place];
+        let place = self.message_rules.iter().position(|order| order.pattern.matches(flight))?;
+        let order = &mut self.message_rules[place];
         let handling = order.handling;
         order.left -= 1;
         if order.left == 0 {
-            self.orders.remove(place);
+            self.message_rules.remove(place);
         }
         Some(handling)
     }

@@ -1,6 +1,6 @@
 //! The simulator: a deterministic world of servers, disks, clocks, a network and clients.
 //!
-//! A [`World`] has an agenda, ordered by time. Everything that a person or a scenario does to it is a [`Command`];
+//! A [`World`] has an event queue, ordered by time. Everything that a person or a scenario does to it is a [`Command`];
 //! everything that happens is an [`Event`], which names the event that caused it.
 //! A world can also replay a [`Record`] of real nodes: its servers then take over what the record says.
 

@@ -62,7 +62,7 @@ pub struct Flight {
     pub(super) bytes: u64,
     /// The latency of a copy of the message, if there is one.
     pub(super) copy_latency: Micros,
-    /// The arrival or loss on the agenda.
+    /// The arrival or loss on the event queue.
     pub(super) slot: Option<QueueSlot>,
 }
 

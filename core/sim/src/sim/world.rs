@@ -1,4 +1,4 @@
-//! The world: its agenda, servers, network and clients, and the loop in which time passes.
+//! The world: its event queue, servers, network and clients, and the loop in which time passes.
 
 use std::sync::Arc;
 
@@ -31,7 +31,7 @@ pub struct World {
     pub(super) flights: SharedMap<u64, Flight>,
     pub(super) next_message: u64,
     /// What commands will do to messages that are not sent yet.
-    pub(super) orders: Vec<MessageRule>,
+    pub(super) message_rules: Vec<MessageRule>,
     pub(super) clients: Vec<Client>,
     /// The seed of all random numbers: that of the setup, or of the last [`Command::Chance`].
     pub(super) seed: u64,
@@ -40,7 +40,7 @@ pub struct World {
     pub(super) next_event: u64,
     /// The last entry that any server has known to be committed.
     committed: EntryId,
-    /// The record that this world replays instead of processing its agenda, if there is one.
+    /// The record that this world replays instead of processing its event queue, if there is one.
     pub(super) playback: Option<Playback>,
     /// A buffer that all steps reuse.
     pub(super) output: Output,
@@ -65,7 +65,7 @@ impl World {
             network: Network::new(setup.seed, setup.nodes, &setup.network),
             flights: SharedMap::default(),
             next_message: 0,
-            orders: Vec::new(),
+            message_rules: Vec::new(),
             clients: Vec::new(),
             seed: setup.seed,
             timers: random_streams::world(setup.seed, StreamPurpose::Timers),
@@ -94,7 +94,7 @@ impl World {
         self.now
     }
 
-    /// The time of the next item on the agenda, or of the next event in the record; `None` if there is none.
+    /// The time of the next item on the event queue, or of the next event in the record; `None` if there is none.
     pub fn next_at(&self) -> Option<Micros> {
         match &self.playback {
             Some(playback) => playback.next_at(),
@@ -102,7 +102,7 @@ impl World {
         }
     }
 
-    /// Advances time to the next item on the agenda and processes it, or replays the next event of the record. Returns
+    /// Advances time to the next item on the event queue and processes it, or replays the next event of the record. Returns
     /// false if there is none.
     pub fn step(&mut self, events: &mut Vec<Event>) -> bool {
         if self.playback.is_some() {
@@ -111,7 +111,7 @@ impl World {
         let Some((at, item)) = self.queue.pop() else {
             return false;
         };
-        assert!(at >= self.now, "the agenda holds something from the past");
+        assert!(at >= self.now, "the event queue holds something from the past");
         self.now = at;
         match item {
             Scheduled::Timer(id) => self.timer_is_due(id, events),
@@ -123,7 +123,7 @@ impl World {
         true
     }
 
-    /// Advances time to `t`, but not beyond the next item on the agenda or the end of the record. Time never goes back.
+    /// Advances time to `t`, but not beyond the next item on the event queue or the end of the record. Time never goes back.
     pub fn advance_to(&mut self, t: Micros) {
         let end = self.playback.as_ref().map_or(Micros::MAX, Playback::until);
         let limit = self.next_at().unwrap_or(end);

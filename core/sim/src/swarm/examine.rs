@@ -10,7 +10,7 @@ use crate::run::Run;
 use crate::scenario::{Check, LeaderIs, Scenario};
 use crate::sim::{Event, EventKind};
 
-/// Maximum number of steps and agenda items in a simulated second. A run with more is endless: servers answer each
+/// Maximum number of steps and event queue items in a simulated second. A run with more is endless: servers answer each
 /// other for ever. Ordinary runs have a hundredth of it.
 const ITEMS_A_SECOND_MAX: u64 = 100_000;
 

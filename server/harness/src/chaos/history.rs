@@ -12,7 +12,7 @@ use mini_raft_sim::sim::event::ClientError;
 
 /// An operation begins or ends.
 #[derive(Clone, Debug)]
-pub enum Happening {
+pub enum HistoryEvent {
     /// This client begins an operation.
     Begins {
         /// The client, which does one operation at a time.
@@ -45,7 +45,7 @@ pub struct RecordedOperation {
 /// Records what all clients of a run do.
 #[derive(Debug, Default)]
 pub struct HistoryRecorder {
-    happenings: Mutex<Vec<Happening>>,
+    happenings: Mutex<Vec<HistoryEvent>>,
     clients: AtomicU32,
 }
 
@@ -62,14 +62,14 @@ impl HistoryRecorder {
     /// Records that an operation begins now.
     pub fn begin(&self, client: u32, op: Op) -> Begun {
         let mut happenings = self.happenings.lock().unwrap_or_else(PoisonError::into_inner);
-        happenings.push(Happening::Begins { client, op });
+        happenings.push(HistoryEvent::Begins { client, op });
         Begun(happenings.len() - 1)
     }
 
     /// Records that the operation ends now.
     pub fn end(&self, Begun(begun): Begun, result: Result<Outcome, ClientError>) {
         let mut happenings = self.happenings.lock().unwrap_or_else(PoisonError::into_inner);
-        happenings.push(Happening::Ends { begun, result });
+        happenings.push(HistoryEvent::Ends { begun, result });
     }
 
     /// All operations so far, by key, each key's in the order in which they began.
@@ -77,13 +77,13 @@ impl HistoryRecorder {
         let happenings = self.happenings.lock().unwrap_or_else(PoisonError::into_inner);
         let mut results = BTreeMap::new();
         for (place, happening) in happenings.iter().enumerate() {
-            if let Happening::Ends { begun, result } = happening {
+            if let HistoryEvent::Ends { begun, result } = happening {
                 results.insert(*begun, (place, result.clone()));
             }
         }
         let mut keys: BTreeMap<Arc<str>, Vec<RecordedOperation>> = BTreeMap::new();
         for (begins, happening) in happenings.iter().enumerate() {
-            if let Happening::Begins { client, op } = happening {
+            if let HistoryEvent::Begins { client, op } = happening {
                 let ends = results.remove(&begins);
                 let operation = RecordedOperation { client: *client, op: op.clone(), begins, ends };
                 keys.entry(op.key().clone()).or_default().push(operation);

@@ -4,8 +4,8 @@
 //! - [`workload`]: clients that write and read during a run.
 //! - [`history`]: what they did and saw, on one monotonic clock.
 //! - [`nemesis`]: kills, pauses and partitions, drawn from a seed.
-//! - [`judge`]: is there an order of all operations that explains what was seen?
-//! - [`ledger`]: keys that are written once, and read back in the end: is anything lost?
+//! - [`linearizability`]: is there an order of all operations that explains what was seen?
+//! - [`unique_writes`]: keys that are written once, and read back in the end: is anything lost?
 //! - [`mod@run`]: a whole run, from the first write to the verdict.
 //! - [`report`]: the result of a run.
 //!
@@ -17,14 +17,14 @@
 //! with an undecided history is not good.
 
 pub mod history;
-pub mod judge;
-pub mod ledger;
+pub mod linearizability;
 pub mod nemesis;
 pub mod report;
 pub mod run;
+pub mod unique_writes;
 pub mod workload;
 
-mod watch;
+mod leader_watch;
 
 pub use nemesis::ChaosFaultKind;
 pub use report::ChaosReport;

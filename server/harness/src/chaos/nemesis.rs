@@ -16,9 +16,9 @@ use crate::cluster::LocalCluster;
 use crate::cluster::process::Signal;
 
 /// How long a node may take to cut or heal a link: one that was killed a moment ago has to start first.
-const ANSWER_MAX: Duration = Duration::from_secs(30);
+const ANSWER_TIMEOUT: Duration = Duration::from_secs(30);
 /// How often the node is asked meanwhile.
-const ASK_EVERY: Duration = Duration::from_millis(50);
+const RETRY_INTERVAL: Duration = Duration::from_millis(50);
 
 /// The kinds of faults.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, clap::ValueEnum)]
@@ -237,12 +237,12 @@ async fn ask(
     let nodes = cluster.nodes();
     let url = &nodes.iter().find(|other| other.id == node).context("no such node")?.url;
     let request = ApiRequest::post(format!("/v1/chaos/{what}"), body);
-    let deadline = Instant::now() + ANSWER_MAX;
+    let deadline = Instant::now() + ANSWER_TIMEOUT;
     let reply = loop {
-        match http.ask(url, &request, ANSWER_MAX).await {
+        match http.ask(url, &request, ANSWER_TIMEOUT).await {
             Ok(reply) => break reply,
             Err(why) if Instant::now() >= deadline => bail!(why),
-            Err(_) => sleep(ASK_EVERY).await,
+            Err(_) => sleep(RETRY_INTERVAL).await,
         }
     };
     match reply.status {

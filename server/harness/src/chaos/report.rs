@@ -24,7 +24,7 @@ pub struct ChaosReport {
     /// What the clients did.
     pub operations: Operations,
     /// The faults that struck.
-    pub faults: Vec<Struck>,
+    pub faults: Vec<InjectedFault>,
     /// How many times a process was killed.
     pub kills: u64,
     /// How often the leader changed.
@@ -54,7 +54,7 @@ pub struct Operations {
 
 /// A fault that struck.
 #[derive(Clone, Debug, Serialize)]
-pub struct Struck {
+pub struct InjectedFault {
     /// When, from the start of the clients.
     pub at_ms: u64,
     /// Its kind.
@@ -91,9 +91,9 @@ pub struct ReadBack {
     pub invented: Vec<String>,
 }
 
-impl Struck {
-    pub(super) fn new(at: Duration, fault: &ChaosFault) -> Struck {
-        Struck {
+impl InjectedFault {
+    pub(super) fn new(at: Duration, fault: &ChaosFault) -> InjectedFault {
+        InjectedFault {
             at_ms: at.as_millis() as u64,
             kind: fault.kind,
             what: fault.what.clone(),
@@ -165,7 +165,7 @@ mod tests {
 
     fn good() -> ChaosReport {
         let operations = Operations { writes: WRITES_MIN, reads: 1, ..Operations::default() };
-        let struck = |operations| Struck {
+        let struck = |operations| InjectedFault {
             at_ms: 1,
             kind: ChaosFaultKind::Kill,
             what: String::new(),

@@ -13,19 +13,19 @@ use mini_raft_protocol::rng::Rng;
 use tokio::time::{Instant, sleep};
 
 use super::history::{HistoryRecorder, RecordedOperation};
-use super::judge::{HistoryVerdict, judge};
+use super::leader_watch::Watch;
+use super::linearizability::{HistoryVerdict, judge};
 use super::nemesis::{ChaosFault, ChaosFaultKind};
-use super::report::{ChaosReport, Judged, Operations, ReadBack, Struck};
-use super::watch::Watch;
+use super::report::{ChaosReport, InjectedFault, Judged, Operations, ReadBack};
 use super::workload::{OperationTally, Workload, WorkloadPace};
 use crate::cluster::LocalCluster;
 
 /// How long a cluster may take to serve clients after a fault has ended, and to hold the same data on all nodes.
 const RECOVERY_MAX: Duration = Duration::from_secs(60);
 /// Interval at which a condition is checked again.
-const LOOK_EVERY: Duration = Duration::from_millis(20);
+const POLL_INTERVAL: Duration = Duration::from_millis(20);
 /// How long a node may take to report its status.
-const ANSWER_MAX: Duration = Duration::from_secs(2);
+const ANSWER_TIMEOUT: Duration = Duration::from_secs(2);
 /// Number of keys that are removed at the same time, after a run.
 const SWEEPERS: usize = 16;
 /// Number of lines that are shown from the log of a node that ended by itself.
@@ -61,7 +61,7 @@ pub struct ChaosProgress<'a> {
 
 /// A run that has ended.
 #[derive(Debug)]
-pub struct Ran {
+pub struct FinishedRun {
     /// Its report.
     pub report: ChaosReport,
     /// What the clients did and saw, for further checks.
@@ -79,7 +79,7 @@ pub async fn run(
     cluster: &mut LocalCluster,
     plan: &ChaosPlan,
     progress: &mut dyn FnMut(&ChaosProgress<'_>),
-) -> anyhow::Result<Ran> {
+) -> anyhow::Result<FinishedRun> {
     cluster.until_ready(Instant::now() + RECOVERY_MAX, &mut |_| {}).await?;
     let client = cluster.client(RECOVERY_MAX)?;
     let mut load = Workload::start(&client, &plan.prefix, plan.seed, WorkloadPace::FAST);
@@ -90,7 +90,7 @@ pub async fn run(
         began: Instant::now(),
         report: ChaosReport { seed: plan.seed, ..ChaosReport::default() },
     };
-    let suffered = run.suffer(cluster, plan, progress).await;
+    let suffered = run.inject_faults(cluster, plan, progress).await;
     run.report.duration_ms = run.began.elapsed().as_millis() as u64;
     load.stop().await;
     let seen = run.watch.seen();
@@ -116,7 +116,7 @@ pub async fn run(
     if let Err(why) = examined {
         run.report.problems.push(format!("{why:#}"));
     }
-    Ok(Ran { report: run.report.close(), recorder: load.recorder.clone() })
+    Ok(FinishedRun { report: run.report.close(), recorder: load.recorder.clone() })
 }
 
 struct ChaosRun {
@@ -129,7 +129,7 @@ struct ChaosRun {
 
 impl ChaosRun {
     /// Lets faults strike, one after the other, until the plan is fulfilled.
-    async fn suffer(
+    async fn inject_faults(
         &mut self,
         cluster: &mut LocalCluster,
         plan: &ChaosPlan,
@@ -150,7 +150,7 @@ impl ChaosRun {
             let fault = ChaosFault::draw(&to_come, &ids, seen.leader.as_deref(), at_leader, &mut rng);
             to_come.retain(|kind| *kind != fault.kind);
             self.tell(progress, &fault.what);
-            let mut struck = Struck::new(self.began.elapsed(), &fault);
+            let mut struck = InjectedFault::new(self.began.elapsed(), &fault);
             let ended_before = self.tally.ended();
             let result = fault.strike(cluster, self.client.http()).await;
             if result.is_ok() {
@@ -202,7 +202,7 @@ impl ChaosRun {
             if Instant::now() > deadline {
                 bail!("{else_what} within {} s", RECOVERY_MAX.as_secs());
             }
-            sleep(LOOK_EVERY).await;
+            sleep(POLL_INTERVAL).await;
         }
         Ok(())
     }
@@ -217,7 +217,7 @@ impl ChaosRun {
 pub async fn equal_in_the_end(http: &Http, nodes: &[ReportedPeer]) -> bool {
     let deadline = Instant::now() + RECOVERY_MAX;
     loop {
-        let view = ClusterView::of(http, nodes, ANSWER_MAX).await;
+        let view = ClusterView::of(http, nodes, ANSWER_TIMEOUT).await;
         let states: Vec<_> = view.answers().map(|status| (status.last_applied, &status.digest)).collect();
         let complete = states.len() == nodes.len();
         if complete && states.iter().all(|state| *state == states[0]) {
@@ -226,7 +226,7 @@ pub async fn equal_in_the_end(http: &Http, nodes: &[ReportedPeer]) -> bool {
         if Instant::now() > deadline {
             return false;
         }
-        sleep(LOOK_EVERY).await;
+        sleep(POLL_INTERVAL).await;
     }
 }
 

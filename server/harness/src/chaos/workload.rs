@@ -18,7 +18,7 @@ use tokio::sync::watch;
 use tokio::task::JoinSet;
 
 use super::history::HistoryRecorder;
-use super::ledger::{Ledger, ToldResult};
+use super::unique_writes::{ClientResult, Ledger};
 
 /// How many clients there are, and how long each waits between two operations.
 #[derive(Clone, Copy, Debug)]
@@ -35,11 +35,11 @@ impl WorkloadPace {
 }
 
 /// How long a client waits for its answer.
-const PATIENCE: Duration = Duration::from_secs(3);
+const REQUEST_TIMEOUT: Duration = Duration::from_secs(3);
 /// Number of operations after which a group takes a new key.
-const OPERATIONS_A_KEY: u64 = 250;
+const OPERATIONS_PER_KEY: u64 = 250;
 /// Number of operations with an unknown outcome after which a group takes a new key: each doubles the possible orders.
-const DOUBTS_A_KEY: u64 = 2;
+const UNKNOWN_PER_KEY_MAX: u64 = 2;
 /// The groups: what their clients do, and how many there are of them.
 const GROUPS: [(ClientRole, u64); 6] = [
     (ClientRole::Register, 5),
@@ -141,7 +141,11 @@ impl Workload {
                     // tested.
                     keyed: id.is_multiple_of(2),
                     written: 0,
-                    client: ClusterClient::over(like.http().anew(), like.nodes().to_vec(), PATIENCE),
+                    client: ClusterClient::over(
+                        like.http().with_new_connections(),
+                        like.nodes().to_vec(),
+                        REQUEST_TIMEOUT,
+                    ),
                     nodes: like.nodes().to_vec(),
                     rng: Rng::stream(seed, u64::from(id)),
                     group: group.clone(),
@@ -193,7 +197,7 @@ impl ClientGroup {
     fn key(&self) -> Arc<str> {
         let mut turn = self.turn.lock().unwrap_or_else(PoisonError::into_inner);
         turn.operations += 1;
-        if turn.operations > OPERATIONS_A_KEY || turn.doubts >= DOUBTS_A_KEY {
+        if turn.operations > OPERATIONS_PER_KEY || turn.doubts >= UNKNOWN_PER_KEY_MAX {
             *turn = GroupKey { key: turn.key + 1, operations: 1, doubts: 0 };
         }
         format!("{}-{}", self.name, turn.key).into()
@@ -272,9 +276,9 @@ impl WorkloadClient {
         let key = format!("{}-{value}", self.group.name);
         let result = self.write(&key, &value, &WriteCondition::Always).await.map(|_| Outcome::Done);
         let told = match &result {
-            Ok(_) => ToldResult::Done,
-            Err(ClientError::Rejected) => ToldResult::Refused,
-            Err(ClientError::Unknown) => ToldResult::Unknown,
+            Ok(_) => ClientResult::Done,
+            Err(ClientError::Rejected) => ClientResult::Refused,
+            Err(ClientError::Unknown) => ClientResult::Unknown,
         };
         self.ledger.note(key, value.to_string(), told);
         self.after(&result);

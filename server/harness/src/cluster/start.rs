@@ -16,9 +16,9 @@ use super::process::Signal;
 use super::{LocalCluster, must_be_free, port_must_be_free, stop_command};
 
 /// Delay between two checks whether the nodes serve requests.
-const LOOK_EVERY: Duration = Duration::from_millis(50);
+const POLL_INTERVAL: Duration = Duration::from_millis(50);
 /// Timeout for the answer of one node.
-const ANSWER_MAX: Duration = Duration::from_millis(500);
+const ANSWER_TIMEOUT: Duration = Duration::from_millis(500);
 /// Range in which free ports are searched, below the ports of outgoing connections (from 32768 on, unless Linux is
 /// configured otherwise).
 const FREE_PORT_MIN: u16 = 20_000;
@@ -161,7 +161,7 @@ impl LocalCluster {
     async fn running_nodes_must_let_us_in(&self) -> anyhow::Result<()> {
         let (http, status) = (self.http()?, ApiRequest::get("/v1/status".to_owned()));
         for member in self.manifest.nodes.iter().filter(|member| member.is_running()) {
-            let reply = http.ask(&member.url(), &status, ANSWER_MAX).await;
+            let reply = http.ask(&member.url(), &status, ANSWER_TIMEOUT).await;
             if reply.is_ok_and(|reply| reply.status == StatusCode::UNAUTHORIZED) {
                 bail!(
                     "{} runs, and requires another token than the one that is now in the token's file: stop the nodes \
@@ -181,7 +181,7 @@ impl LocalCluster {
         progress: &mut dyn FnMut(&str),
     ) -> anyhow::Result<ClusterView> {
         let http = self.http()?;
-        let mut patience = StartDeadline::beginning(within, Instant::now());
+        let mut deadline = StartDeadline::beginning(within, Instant::now());
         self.others_must_be_a_majority(attempt)?;
         loop {
             self.start_what_does_not_run(attempt)?;
@@ -190,7 +190,7 @@ impl LocalCluster {
             let is_left_out = |node: &ReportedPeer| attempt.failed.iter().any(|failed| failed.id == node.id);
             let (left_out, nodes): (Vec<ReportedPeer>, Vec<ReportedPeer>) =
                 self.nodes().into_iter().partition(is_left_out);
-            let mut view = ClusterView::of(&http, &nodes, ANSWER_MAX).await;
+            let mut view = ClusterView::of(&http, &nodes, ANSWER_TIMEOUT).await;
             let silent = |node| NodeAnswer { node, status: Err("it is left out".to_owned()) };
             view.nodes.extend(left_out.into_iter().map(silent));
             let is_down = view.health() == ClusterHealth::Down;
@@ -198,8 +198,8 @@ impl LocalCluster {
             if !is_down && late.is_empty() {
                 return Ok(view);
             }
-            progress(&how_far(&view));
-            if patience.ends(&view, Instant::now()) {
+            progress(&describe_progress(&view));
+            if deadline.ends(&view, Instant::now()) {
                 if is_down {
                     attempt.is_for_rescue = view.has_lost_its_majority();
                     let failed = in_words(&attempt.failed);
@@ -208,7 +208,7 @@ impl LocalCluster {
                 attempt.failed.extend(late);
                 return Ok(view);
             }
-            sleep(LOOK_EVERY).await;
+            sleep(POLL_INTERVAL).await;
         }
     }
 
@@ -254,16 +254,16 @@ impl LocalCluster {
     ) -> anyhow::Result<ClusterView> {
         let (http, nodes) = (self.http()?, self.nodes());
         loop {
-            let view = ClusterView::of(&http, &nodes, ANSWER_MAX).await;
+            let view = ClusterView::of(&http, &nodes, ANSWER_TIMEOUT).await;
             if view.all_follow() && view.answers().count() == nodes.len() {
                 return Ok(view);
             }
             self.none_has_ended()?;
-            progress(&how_far(&view));
+            progress(&describe_progress(&view));
             if Instant::now() >= deadline {
                 bail!("the cluster did not get ready in time: {}", what_is_missing(&view));
             }
-            sleep(LOOK_EVERY).await;
+            sleep(POLL_INTERVAL).await;
         }
     }
 
@@ -360,7 +360,7 @@ fn late(view: &ClusterView, left_out: &[Failed]) -> Vec<Failed> {
     nodes.filter_map(|node| Some(Failed { id: node.node.id.clone(), why: why(node)? })).collect()
 }
 
-fn how_far(view: &ClusterView) -> String {
+fn describe_progress(view: &ClusterView) -> String {
     let full: Vec<&str> = view.with_full_disks().collect();
     if !full.is_empty() {
         return format!("there is no room on the disk of {}", full.join(", "));
@@ -385,14 +385,14 @@ fn how_far(view: &ClusterView) -> String {
 
 fn what_is_missing(view: &ClusterView) -> String {
     if view.has_lost_its_majority() {
-        return format!("{}: {LOST_MAJORITY}", how_far(view));
+        return format!("{}: {LOST_MAJORITY}", describe_progress(view));
     }
     let silent: Vec<String> = view
         .nodes
         .iter()
         .filter_map(|node| node.status.as_ref().err().map(|why| format!("{}: {why}", node.node.id)))
         .collect();
-    if silent.is_empty() { how_far(view) } else { silent.join("; ") }
+    if silent.is_empty() { describe_progress(view) } else { silent.join("; ") }
 }
 
 #[cfg(test)]
@@ -433,16 +433,19 @@ mod tests {
     #[test]
     fn a_node_is_waited_for_as_long_as_it_loads_more() {
         let (began, within) = (Instant::now(), Duration::from_secs(30));
-        let mut patience = StartDeadline::beginning(within, began);
-        let mut ends = |spans: u32, loaded| patience.ends(&view(loaded), began + within * spans);
+        let mut deadline = StartDeadline::beginning(within, began);
+        let mut ends = |spans: u32, loaded| deadline.ends(&view(loaded), began + within * spans);
         assert!((0..20).all(|done| !ends(done, Some(done.into()))));
         assert!(ends(20, Some(19)), "it stands still");
         // After everything is loaded, the node has the usual time again.
         assert!(!ends(21, None) && ends(22, None));
-        assert_eq!(how_far(&view(Some(20))), "node-0 is reading its data, 40 %");
+        assert_eq!(describe_progress(&view(Some(20))), "node-0 is reading its data, 40 %");
         // Five nodes, each with a phrase of its own, would need several lines.
         let nodes = [10, 20, 30].into_iter().flat_map(|done| view(Some(done)).nodes).collect();
-        assert_eq!(how_far(&ClusterView { nodes }), "3 nodes are loading their data, the slowest has 20 %");
+        assert_eq!(
+            describe_progress(&ClusterView { nodes }),
+            "3 nodes are loading their data, the slowest has 20 %"
+        );
     }
 
     #[test]

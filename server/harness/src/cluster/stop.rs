@@ -9,7 +9,7 @@ use super::LocalCluster;
 use super::process::Signal;
 
 /// Delay between two checks whether a process has ended.
-const LOOK_EVERY: Duration = Duration::from_millis(20);
+const POLL_INTERVAL: Duration = Duration::from_millis(20);
 /// Time limit for the end of a killed process. If it takes longer, something is wrong with the system.
 const KILL_MAX: Duration = Duration::from_secs(10);
 
@@ -43,7 +43,7 @@ impl LocalCluster {
         }
         let deadline = Instant::now() + grace;
         while Instant::now() < deadline && stopped.stopped.iter().any(|id| self.runs(id)) {
-            sleep(LOOK_EVERY).await;
+            sleep(POLL_INTERVAL).await;
         }
         for id in stopped.stopped.clone() {
             if self.reach(&id, Signal::Kill)? {
@@ -62,7 +62,7 @@ impl LocalCluster {
             if Instant::now() >= deadline {
                 bail!("{id} was killed but does not end: the system is probably waiting for a disk");
             }
-            sleep(LOOK_EVERY).await;
+            sleep(POLL_INTERVAL).await;
         }
         Ok(())
     }

@@ -14,8 +14,8 @@ use tokio::time::{Instant, sleep};
 
 use super::addresses::url_of;
 use super::operator::{admit_all, operate};
-use super::plain::{PlainClient, PlainKey};
 use super::plan::SimulationPlan;
+use super::raw_clients::{PlainClient, PlainKey};
 use super::watchers::{self, Watched, watch};
 use crate::chaos::history::HistoryRecorder;
 use crate::chaos::run::{equal_in_the_end, read_back};
@@ -66,7 +66,7 @@ pub(super) async fn use_cluster(plan: SimulationPlan, mut healed: Receiver<bool>
     let watchers: Vec<_> = (0..WATCHERS).map(|_| Arc::<Mutex<Watched>>::default()).collect();
     for (number, watched) in (0..).zip(&watchers) {
         let rng = Rng::stream(seed, 100 + number);
-        tokio::spawn(watch(client.http().anew(), urls.clone(), PREFIX, rng, watched.clone()));
+        tokio::spawn(watch(client.http().with_new_connections(), urls.clone(), PREFIX, rng, watched.clone()));
     }
     let turn = Arc::<PlainKey>::default();
     let mut plain_clients = JoinSet::new();
@@ -82,7 +82,7 @@ pub(super) async fn use_cluster(plan: SimulationPlan, mut healed: Receiver<bool>
         plain_clients.spawn(client.run());
     }
     let operator = plan.is_operated.then(|| {
-        let client = ClusterClient::over(client.http().anew(), urls.clone(), OPERATOR_MAX);
+        let client = ClusterClient::over(client.http().with_new_connections(), urls.clone(), OPERATOR_MAX);
         tokio::spawn(operate(client, peers.clone(), Rng::stream(seed, 200)))
     });
     // This ends only with the run.

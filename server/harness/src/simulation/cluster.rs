@@ -3,7 +3,7 @@
 //! Time goes on in slices of one millisecond. In each, every process runs on its own; then the network delivers what has
 //! arrived. Nothing arrives in the slice in which it was sent, so the order of the processes does not matter.
 
-mod strike;
+mod inject;
 
 use std::collections::BTreeMap;
 use std::io::ErrorKind;
@@ -13,18 +13,18 @@ use std::sync::Arc;
 use mini_raft_node::node::Directory;
 use mini_raft_node::platform::Listener;
 use mini_raft_node::storage::{DirectoryOwner, Storage, StorageOptions};
-use mini_raft_node::{Surroundings, serve};
+use mini_raft_node::{Environment, serve};
 use mini_raft_protocol::rng::Rng;
 use mini_raft_protocol::{EntryId, NodeId};
 use tokio::sync::{mpsc, oneshot};
 
 use super::addresses::{place_of, settings_of};
 use super::disk::{Loss, MemoryDisk};
+use super::event_log::EventLog;
 use super::fault::{CLIENTS, DISK_ERROR, OLD_DISK, POWER, SimulatedFault};
 use super::machine::{DiskSpeed, Hardware, ProcessEnd, Processor, SimulatedProcess};
 use super::network::{Disturbance, Listening, MachineId, MemoryNetwork, RECORDER};
 use super::plan::SimulationPlan;
-use super::story::Story;
 
 /// Parts of the last words of a node whose disk the others refuse: an old copy, or an empty disk that took itself for
 /// the node's first.
@@ -45,7 +45,7 @@ pub(super) struct SimulatedCluster {
     /// The time since the start, in milliseconds.
     pub(super) now_ms: u64,
     network: MemoryNetwork,
-    story: Story,
+    event_log: EventLog,
     nodes: Vec<SimulatedNode>,
     /// What happens later: by time, in the order in which it was decided.
     agenda: BTreeMap<(u64, u64), Later>,
@@ -70,7 +70,7 @@ struct SimulatedNode {
     rate: u64,
     rest: u64,
     /// What ends the process soon.
-    fate: Option<Fate>,
+    fate: Option<ScheduledAction>,
     /// How long the process stays away when it has ended.
     away_ms: u64,
     /// The reasons for which the others may refuse its disk, if it has lost one. Any other refusal is a fault.
@@ -87,7 +87,7 @@ impl SimulatedNode {
 
     /// Whether an operation of its disk has failed since the process started.
     fn has_had_disk_error(&self) -> bool {
-        matches!(self.fate, Some(Fate::DiskError(at)) if self.disk.operations() > at)
+        matches!(self.fate, Some(ScheduledAction::DiskError(at)) if self.disk.operations() > at)
     }
 
     fn lose_disk(&mut self) {
@@ -96,7 +96,7 @@ impl SimulatedNode {
 }
 
 #[derive(Clone, Debug)]
-enum Fate {
+enum ScheduledAction {
     /// The power of these nodes fails.
     Power { nodes: Vec<usize>, loss: Loss, breaks_disk: bool, for_ms: u64 },
     /// This operation of the disk fails.
@@ -105,7 +105,7 @@ enum Fate {
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 enum Later {
-    Strike(usize),
+    ScheduledFault(usize),
     CutPower(usize),
     Start(usize),
     Resume(usize),
@@ -129,8 +129,8 @@ enum Later {
 
 impl SimulatedCluster {
     /// Starts all nodes of a new cluster.
-    pub(super) fn start(plan: SimulationPlan, story: Story) -> SimulatedCluster {
-        let network = MemoryNetwork::new(plan.seed, plan.travel_ms, story.clone());
+    pub(super) fn start(plan: SimulationPlan, event_log: EventLog) -> SimulatedCluster {
+        let network = MemoryNetwork::new(plan.seed, plan.travel_ms, event_log.clone());
         let node = || SimulatedNode {
             disk: new_disk(),
             disk_speed: plan.disk_speed,
@@ -151,7 +151,7 @@ impl SimulatedCluster {
         let mut cluster = SimulatedCluster {
             now_ms: 0,
             network,
-            story,
+            event_log,
             nodes,
             agenda: BTreeMap::new(),
             decided: 0,
@@ -160,7 +160,7 @@ impl SimulatedCluster {
             plan,
         };
         for number in 0..cluster.plan.strikes.len() {
-            cluster.decide(cluster.plan.strikes[number].at_ms, Later::Strike(number));
+            cluster.decide(cluster.plan.strikes[number].at_ms, Later::ScheduledFault(number));
         }
         (0..cluster.nodes.len()).for_each(|node| cluster.start_node(node));
         cluster
@@ -182,7 +182,7 @@ impl SimulatedCluster {
     }
 
     /// Lets a millisecond pass.
-    pub(super) fn go_on(&mut self) {
+    pub(super) fn advance(&mut self) {
         while let Some(entry) = self.agenda.first_entry()
             && entry.key().0 <= self.now_ms
         {
@@ -208,9 +208,9 @@ impl SimulatedCluster {
 
     fn carry_out(&mut self, later: Later) {
         match later {
-            Later::Strike(number) => self.strike(self.plan.strikes[number].fault.clone()),
+            Later::ScheduledFault(number) => self.strike(self.plan.strikes[number].fault.clone()),
             Later::CutPower(node) => {
-                if let Some(Fate::Power { .. }) = self.nodes[node].fate {
+                if let Some(ScheduledAction::Power { .. }) = self.nodes[node].fate {
                     self.cut_power(node);
                 }
             }
@@ -317,8 +317,8 @@ impl SimulatedCluster {
     fn end_fate(&mut self, number: usize) {
         let has_struck = self.nodes[number].has_had_disk_error();
         let name = match self.nodes[number].fate.take() {
-            Some(Fate::Power { .. }) => POWER,
-            Some(Fate::DiskError(_)) if !has_struck => DISK_ERROR,
+            Some(ScheduledAction::Power { .. }) => POWER,
+            Some(ScheduledAction::DiskError(_)) if !has_struck => DISK_ERROR,
             _ => return,
         };
         self.struck.entry(name).and_modify(|count| *count -= 1);
@@ -327,11 +327,12 @@ impl SimulatedCluster {
 
     /// Cuts the power of the nodes that share the fate of this one.
     fn cut_power(&mut self, first: usize) {
-        let Some(Fate::Power { nodes, loss, breaks_disk, for_ms }) = self.nodes[first].fate.take() else {
+        let Some(ScheduledAction::Power { nodes, loss, breaks_disk, for_ms }) = self.nodes[first].fate.take()
+        else {
             return;
         };
         for (number, node) in (0..).zip(nodes) {
-            self.story.remark(self.now_ms, format_args!("node-{node} loses its power"));
+            self.event_log.remark(self.now_ms, format_args!("node-{node} loses its power"));
             if self.nodes[node].process.is_none() {
                 // It has ended by itself, and starts when its time has come. Its disk loses what was not synced now.
                 self.nodes[node].disk = self.nodes[node].disk.after_power_failure(loss);
@@ -352,7 +353,7 @@ impl SimulatedCluster {
     /// Handles the end of a process.
     fn after(&mut self, number: usize, end: ProcessEnd<anyhow::Result<ExitCode>>) {
         let node = &mut self.nodes[number];
-        if matches!(node.fate, Some(Fate::Power { .. })) && node.disk.is_dead() {
+        if matches!(node.fate, Some(ScheduledAction::Power { .. })) && node.disk.is_dead() {
             return self.cut_power(number);
         }
         let was_told_to = node.stop.is_none();
@@ -374,7 +375,7 @@ impl SimulatedCluster {
                 if node.refusals.iter().any(|reason| why.to_string().contains(reason)) =>
             {
                 // An operator reads the message, and follows it.
-                self.story.tell(
+                self.event_log.tell(
                     self.now_ms,
                     number as MachineId,
                     "disk refused",
@@ -408,7 +409,7 @@ impl SimulatedCluster {
         let settings = settings_of(&self.plan, number, node.starts);
         let (stop, stopped) = oneshot::channel::<()>();
         node.stop = Some(stop);
-        let surroundings = Surroundings {
+        let environment = Environment {
             page: |_| None,
             listener: Listener::Simulated(arriving),
             directory: Directory::Simulated {
@@ -429,16 +430,16 @@ impl SimulatedCluster {
             disk_speed: node.disk_speed,
             processor: node.processor,
             seed: Rng::stream(self.plan.seed, (place + 1) << 32 | node.starts).next_u64(),
-            story: self.story.clone(),
+            event_log: self.event_log.clone(),
         };
-        self.story.tell(
+        self.event_log.tell(
             self.now_ms,
             place,
             "start",
             [node.starts, 0, 0],
             format_args!("node-{number} starts"),
         );
-        node.process = Some(SimulatedProcess::start(parts, muted, serve(settings, surroundings)));
+        node.process = Some(SimulatedProcess::start(parts, muted, serve(settings, environment)));
     }
 
     /// Ends all faults. Nodes that are down start soon.
@@ -446,7 +447,7 @@ impl SimulatedCluster {
         let waiting = std::mem::take(&mut self.agenda);
         for later in waiting.into_values() {
             match later {
-                Later::Strike(_) | Later::Mend(..) | Later::Reset { .. } => {}
+                Later::ScheduledFault(_) | Later::Mend(..) | Later::Reset { .. } => {}
                 Later::PrepareRestore(..) | Later::Restore(..) => {}
                 later => self.decide_in(0, later),
             }
@@ -455,7 +456,7 @@ impl SimulatedCluster {
         // An error that has happened may still end its process.
         for number in 0..self.nodes.len() {
             let node = &self.nodes[number];
-            if matches!(node.fate, Some(Fate::DiskError(_))) && !node.has_had_disk_error() {
+            if matches!(node.fate, Some(ScheduledAction::DiskError(_))) && !node.has_had_disk_error() {
                 node.disk.make_room();
                 self.end_fate(number);
             }
@@ -487,7 +488,7 @@ impl SimulatedCluster {
             disk_speed: (0, 0),
             processor: Processor::IDLE,
             seed: Rng::stream(self.plan.seed, place).next_u64(),
-            story: self.story.clone(),
+            event_log: self.event_log.clone(),
         }
     }
 }

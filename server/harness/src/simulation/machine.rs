@@ -18,8 +18,8 @@ use tokio::task::JoinHandle;
 use tokio::time::{advance, sleep};
 
 use super::disk::MemoryDisk;
+use super::event_log::EventLog;
 use super::network::{MachineId, MemoryNetwork};
-use super::story::Story;
 
 /// The speed of a disk: the least and the greatest time of a write, in milliseconds.
 pub(super) type DiskSpeed = (u64, u64);
@@ -59,7 +59,7 @@ pub(super) struct Host {
     /// Why the process has ended itself.
     aborted: RefCell<Option<String>>,
     muted: Arc<AtomicBool>,
-    story: Story,
+    event_log: EventLog,
 }
 
 thread_local! {
@@ -126,7 +126,7 @@ impl SimulatedMachine for Host {
         // A power failure shows as an operation of the disk that fails.
         let why = if self.disk.is_dead() { "its power has failed" } else { why };
         self.disk.freeze();
-        self.story.tell(
+        self.event_log.tell(
             self.network.now_ms(),
             self.place,
             "abort",
@@ -169,7 +169,7 @@ pub(super) struct Hardware {
     pub(super) processor: Processor,
     /// Determines all random numbers of this process.
     pub(super) seed: u64,
-    pub(super) story: Story,
+    pub(super) event_log: EventLog,
 }
 
 impl<T: Send + 'static> SimulatedProcess<T> {
@@ -179,7 +179,7 @@ impl<T: Send + 'static> SimulatedProcess<T> {
         F: Future<Output = T> + Send + 'static,
     {
         keep_panics();
-        let Hardware { place, network, find, disk, disk_speed, processor, seed, story } = parts;
+        let Hardware { place, network, find, disk, disk_speed, processor, seed, event_log } = parts;
         let host = Rc::new(Host {
             place,
             network,
@@ -190,7 +190,7 @@ impl<T: Send + 'static> SimulatedProcess<T> {
             processor: Cell::new(processor),
             aborted: RefCell::default(),
             muted,
-            story,
+            event_log,
         });
         let mut builder = Builder::new_current_thread();
         // In which order tasks run must not depend on how many ran before: a run is the same if somebody records it.

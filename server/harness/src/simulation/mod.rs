@@ -12,10 +12,10 @@
 //! | `network` | connections between machines |
 //! | [`disk`] | a disk that forgets, fails and fills |
 //! | `clients` | what clients do, and check in the end |
-//! | `plain` | clients that share no code with ours |
+//! | `raw_clients` | clients that share no code with ours |
 //! | `operator` | hands leadership over, takes snapshots, changes the members |
 //! | `watchers` | clients that watch for changes, and what they must see |
-//! | [`story`] | the hash of all events |
+//! | [`event_log`] | the hash of all events |
 //!
 //! # Design
 //! The nodes run on tokio, whose clock can stand still. What else they ask of the system is in [`mini_raft_node::platform`]. The
@@ -31,10 +31,10 @@
 //! no process could be paused or have a slower clock than the others.
 
 pub mod disk;
+pub mod event_log;
 pub mod fault;
 pub mod plan;
 pub mod run;
-pub mod story;
 
 mod addresses;
 mod clients;
@@ -42,5 +42,5 @@ mod cluster;
 mod machine;
 mod network;
 mod operator;
-mod plain;
+mod raw_clients;
 mod watchers;

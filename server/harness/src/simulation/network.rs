@@ -7,7 +7,7 @@
 //! How long bytes travel depends only on the seed, the connection and their place in it. So it does not matter in which
 //! order the tasks of one process send them.
 
-mod half;
+mod socket;
 #[cfg(test)]
 mod tests;
 
@@ -21,9 +21,9 @@ use mini_raft_node::platform::Pipe;
 use mini_raft_protocol::rng::Rng;
 use tokio::sync::mpsc::UnboundedSender;
 
-use self::half::Half;
+use self::socket::MemorySocket;
+use super::event_log::EventLog;
 use super::fault::name_of;
-use super::story::Story;
 
 /// A machine, by its number.
 pub(super) type MachineId = u64;
@@ -55,7 +55,7 @@ struct NetworkState {
     asked: BTreeMap<MachineId, u64>,
     /// When something arrives: the time, the connection, and the end that sent it.
     agenda: BTreeSet<(u64, u64, usize)>,
-    story: Story,
+    event_log: EventLog,
 }
 
 /// A process that accepts connections.
@@ -121,7 +121,7 @@ enum SegmentKind {
 
 impl MemoryNetwork {
     /// Creates a network on which bytes travel for a time in this range, beyond one millisecond.
-    pub(super) fn new(seed: u64, travel_ms: (u64, u64), story: Story) -> MemoryNetwork {
+    pub(super) fn new(seed: u64, travel_ms: (u64, u64), event_log: EventLog) -> MemoryNetwork {
         MemoryNetwork(Arc::new(Mutex::new(NetworkState {
             seed,
             now_ms: 0,
@@ -132,7 +132,7 @@ impl MemoryNetwork {
             connections: BTreeMap::new(),
             asked: BTreeMap::new(),
             agenda: BTreeSet::new(),
-            story,
+            event_log,
         })))
     }
 
@@ -242,7 +242,7 @@ impl MemoryNetwork {
                 |place, is_open| ConnectionEnd { place, is_open, silence_max_ms, ..ConnectionEnd::default() };
             state.connections.insert(id, [end(from, true), end(to, false)]);
             state.send(id, 0, SegmentKind::Open);
-            Half { network: self.clone(), id, end: 0, muted }
+            MemorySocket { network: self.clone(), id, end: 0, muted }
         };
         std::future::poll_fn(|context| {
             let mut state = self.state();
@@ -350,14 +350,14 @@ impl NetworkState {
         if first != RECORDER {
             let [to, from] = [place, [second, first][at]].map(|place| name_of(place as usize));
             let words = format_args!("{from} > {to}, connection {}: {name}, {bytes} bytes", id as u32);
-            self.story.tell(self.now_ms, place, name, [id, at as u64, bytes], words);
+            self.event_log.tell(self.now_ms, place, name, [id, at as u64, bytes], words);
         }
         match what {
             SegmentKind::Open => {
                 // A process that is stopping has closed its listener.
                 let listening = self.listeners.get(&place).filter(|process| !process.to.is_closed()).cloned();
                 let accepted = listening.is_some_and(|Listening { to, muted }| {
-                    to.send(Box::new(Half { network: network.clone(), id, end: at, muted })).is_ok()
+                    to.send(Box::new(MemorySocket { network: network.clone(), id, end: at, muted })).is_ok()
                 });
                 self.end(id, at).is_open = accepted;
                 self.send(

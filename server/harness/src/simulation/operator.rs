@@ -9,7 +9,7 @@ use mini_raft_protocol::rng::Rng;
 use tokio::time::{Instant, sleep};
 
 /// How long a node may take to report its status.
-const ANSWER_MAX: Duration = Duration::from_secs(2);
+const ANSWER_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// Hands leadership over, takes snapshots, and removes and adds nodes, until it is dropped. What fails is left so.
 pub(super) async fn operate(mut client: ClusterClient, nodes: Vec<ReportedPeer>, mut rng: Rng) {
@@ -42,7 +42,7 @@ pub(super) async fn admit_all(
 ) -> Result<(), String> {
     let deadline = Instant::now() + within;
     loop {
-        let view = ClusterView::of(client.http(), nodes, ANSWER_MAX).await;
+        let view = ClusterView::of(client.http(), nodes, ANSWER_TIMEOUT).await;
         let voters = view.leader().map(|leader| leader.voters.clone()).unwrap_or_default();
         let is_missing = |id: &String| {
             !voters.contains(id) || view.answers().any(|status| status.id == *id && status.forgetful)

@@ -36,12 +36,12 @@ pub struct SimulationPlan {
     /// How long faults strike, in milliseconds.
     pub faulty_ms: u64,
     /// The faults, in the order of time.
-    pub strikes: Vec<Strike>,
+    pub strikes: Vec<ScheduledFault>,
 }
 
 /// A fault that strikes at this time.
 #[derive(Clone, Debug)]
-pub struct Strike {
+pub struct ScheduledFault {
     /// Milliseconds since the start of the run.
     pub at_ms: u64,
     /// The fault.
@@ -146,7 +146,7 @@ impl SimulationPlan {
                 node = rng.below(nodes as u64) as usize;
             }
             let fault = draw_fault(kind, node, nodes, &mut rng);
-            let strike = Strike { at_ms, fault };
+            let strike = ScheduledFault { at_ms, fault };
             plan.strikes.extend(draw_sequel(kind, &strike, nodes, &mut rng));
             // Data is safe only while a majority keeps its disks.
             if !strike.fault.loses_a_disk() || std::mem::take(&mut may_lose_a_disk) {
@@ -175,7 +175,7 @@ impl SimulationPlan {
 
 /// Draws short power failures and disk errors, several a second. A missing sync shows only if one of them hits the right
 /// operation, and other runs have too few for that.
-fn draw_disk_storm(faulty_ms: u64, nodes: usize, rng: &mut Rng) -> Vec<Strike> {
+fn draw_disk_storm(faulty_ms: u64, nodes: usize, rng: &mut Rng) -> Vec<ScheduledFault> {
     let (mut strikes, mut at_ms, mut node) = (Vec::new(), 1500, 0);
     while at_ms < faulty_ms {
         // The others keep the cluster writing.
@@ -193,18 +193,23 @@ fn draw_disk_storm(faulty_ms: u64, nodes: usize, rng: &mut Rng) -> Vec<Strike> {
                 for_ms,
             },
         };
-        strikes.push(Strike { at_ms, fault });
+        strikes.push(ScheduledFault { at_ms, fault });
         at_ms += rng.between(20, 300);
     }
     strikes
 }
 
 /// Draws the faults that follow this one.
-fn draw_sequel(kind: SimulatedFaultKind, first: &Strike, nodes: usize, rng: &mut Rng) -> Vec<Strike> {
+fn draw_sequel(
+    kind: SimulatedFaultKind,
+    first: &ScheduledFault,
+    nodes: usize,
+    rng: &mut Rng,
+) -> Vec<ScheduledFault> {
     let (node, later_ms) = match first.fault {
         SimulatedFault::Restart { node, for_ms } if kind == SimulatedFaultKind::RollingRestart => {
             let step_ms = for_ms + rng.between(100, 1500);
-            let restart = |turn| Strike {
+            let restart = |turn| ScheduledFault {
                 at_ms: first.at_ms + turn as u64 * step_ms,
                 fault: SimulatedFault::Restart { node: (node + turn) % nodes, for_ms },
             };
@@ -217,12 +222,12 @@ fn draw_sequel(kind: SimulatedFaultKind, first: &Strike, nodes: usize, rng: &mut
                 false => ((node + 1) % nodes, 2..nodes),
             };
             let others = others.map(|distance| (node + distance) % nodes);
-            let overload = |node| Strike {
+            let overload = |node| ScheduledFault {
                 at_ms: first.at_ms,
                 fault: SimulatedFault::Overload { node, entry_ms, for_ms },
             };
             let fault = SimulatedFault::Pause { node: paused, for_ms: rng.between(300, 3000) };
-            let pause = Strike { at_ms: first.at_ms + rng.between(0, for_ms / 2), fault };
+            let pause = ScheduledFault { at_ms: first.at_ms + rng.between(0, for_ms / 2), fault };
             return others.map(overload).chain([pause]).collect();
         }
         // What the failed operation left out shows only after a power failure.
@@ -238,7 +243,7 @@ fn draw_sequel(kind: SimulatedFaultKind, first: &Strike, nodes: usize, rng: &mut
     let (operations, loss) = (rng.below(24) as usize, draw_loss(rng));
     let fault =
         SimulatedFault::Power { nodes: vec![node], operations, loss, breaks_disk: false, for_ms: 200 };
-    vec![Strike { at_ms: first.at_ms + later_ms, fault }]
+    vec![ScheduledFault { at_ms: first.at_ms + later_ms, fault }]
 }
 
 fn draw_loss(rng: &mut Rng) -> Loss {

@@ -10,10 +10,10 @@ use tokio::sync::watch;
 
 use super::clients::{Seen, peers_of, use_cluster};
 use super::cluster::SimulatedCluster;
+use super::event_log::EventLog;
 use super::machine::{ProcessEnd, SimulatedProcess};
-use super::plain::without_filling;
 use super::plan::SimulationPlan;
-use super::story::Story;
+use super::raw_clients::without_filling;
 use crate::chaos::run::judged;
 
 /// How long the clients may take to check everything after the last fault.
@@ -41,8 +41,8 @@ pub struct RunReport {
 }
 
 /// Plays a run.
-pub fn play(plan: &SimulationPlan, story: &Story) -> RunReport {
-    play_before(plan, story, &mut None)
+pub fn play(plan: &SimulationPlan, event_log: &EventLog) -> RunReport {
+    play_before(plan, event_log, &mut None)
 }
 
 /// Plays a run, and records what its nodes report.
@@ -50,26 +50,26 @@ pub fn play(plan: &SimulationPlan, story: &Story) -> RunReport {
 /// # Errors
 /// When the recorder fails.
 pub fn record(plan: &SimulationPlan) -> anyhow::Result<(RunReport, Gathering)> {
-    let mut witness = Some(Witness::default());
-    let report = play_before(plan, &Story::default(), &mut witness);
-    Ok((report, witness.and_then(Witness::end).context("the recorder failed")?))
+    let mut witness = Some(RecorderProcess::default());
+    let report = play_before(plan, &EventLog::default(), &mut witness);
+    Ok((report, witness.and_then(RecorderProcess::end).context("the recorder failed")?))
 }
 
 /// The process that records a run.
 #[derive(Default)]
-struct Witness {
+struct RecorderProcess {
     process: Option<SimulatedProcess<Gathering>>,
     stop: watch::Sender<bool>,
 }
 
-impl Witness {
+impl RecorderProcess {
     fn begin(&mut self, cluster: &SimulatedCluster, nodes: Vec<ReportedPeer>) {
         let stop = self.stop.subscribe();
         let recording = async move { gather(&Http::new(), nodes, stop, Arc::default()).await };
         self.process = Some(SimulatedProcess::start(cluster.recording_machine(), Arc::default(), recording));
     }
 
-    fn go_on(&mut self) {
+    fn advance(&mut self) {
         if let Some(process) = &mut self.process {
             process.run_for(1);
         }
@@ -78,7 +78,7 @@ impl Witness {
     /// Ends the recording. The nodes stand still meanwhile.
     fn end(mut self) -> Option<Gathering> {
         self.stop.send_replace(true);
-        self.go_on();
+        self.advance();
         match self.process?.ended()? {
             ProcessEnd::Returned(gathering) => Some(gathering),
             _ => None,
@@ -86,8 +86,12 @@ impl Witness {
     }
 }
 
-fn play_before(plan: &SimulationPlan, story: &Story, witness: &mut Option<Witness>) -> RunReport {
-    let mut cluster = SimulatedCluster::start(plan.clone(), story.clone());
+fn play_before(
+    plan: &SimulationPlan,
+    event_log: &EventLog,
+    witness: &mut Option<RecorderProcess>,
+) -> RunReport {
+    let mut cluster = SimulatedCluster::start(plan.clone(), event_log.clone());
     let seen = Arc::new(Mutex::new(Seen::default()));
     let (heal, healed) = watch::channel(false);
     let script = use_cluster(plan.clone(), healed, seen.clone());
@@ -104,10 +108,10 @@ fn play_before(plan: &SimulationPlan, story: &Story, witness: &mut Option<Witnes
         if cluster.now_ms > plan.faulty_ms && !*heal.borrow() && cluster.is_whole() {
             heal.send_replace(true);
         }
-        cluster.go_on();
+        cluster.advance();
         clients.run_for(1);
         if let Some(witness) = witness {
-            witness.go_on();
+            witness.advance();
         }
         match clients.ended() {
             None => {}
@@ -140,7 +144,7 @@ fn play_before(plan: &SimulationPlan, story: &Story, witness: &mut Option<Witnes
         acknowledged: seen.acknowledged,
         undecided,
         served_after_ms: seen.served_after_ms,
-        hash: story.hash(),
+        hash: event_log.hash(),
     }
 }
 
@@ -175,7 +179,7 @@ mod tests {
     use crate::simulation::disk::Loss;
     use crate::simulation::fault::SimulatedFault;
     use crate::simulation::machine::Processor;
-    use crate::simulation::plan::Strike;
+    use crate::simulation::plan::ScheduledFault;
 
     /// A run in which faults strike for a few seconds only.
     fn short(seed: u64) -> SimulationPlan {
@@ -184,7 +188,7 @@ mod tests {
 
     #[test]
     fn a_cluster_without_faults_serves_its_clients() {
-        let report = play(&short(1).without_faults(), &Story::default());
+        let report = play(&short(1).without_faults(), &EventLog::default());
         assert_eq!(report.problems, [""; 0]);
         assert!(report.acknowledged > 10, "{report:?}");
     }
@@ -192,12 +196,15 @@ mod tests {
     /// Plays a run in which this node gets back a copy that was made at this time. Returns whether the others refuse it.
     fn is_copy_refused(node: usize, at_ms: u64) -> bool {
         let fault = SimulatedFault::Restore { node, age_ms: 1500, for_ms: 50 };
-        let strikes = vec![Strike { at_ms, fault }];
+        let strikes = vec![ScheduledFault { at_ms, fault }];
         let plan =
             SimulationPlan { nodes: 3, strikes, processor: Processor::IDLE, is_operated: false, ..short(1) };
-        let story = Story::in_words();
-        assert_eq!(play(&plan, &story).problems, [""; 0]);
-        story.take_lines().iter().any(|line| line.contains(&format!("the disk of node-{node} is refused")))
+        let event_log = EventLog::in_words();
+        assert_eq!(play(&plan, &event_log).problems, [""; 0]);
+        event_log
+            .take_lines()
+            .iter()
+            .any(|line| line.contains(&format!("the disk of node-{node} is refused")))
     }
 
     /// Such a copy has an empty log. If it passed for a new disk, its vote could elect a leader that lacks acknowledged
@@ -220,9 +227,12 @@ mod tests {
             let slow = SimulatedFault::SlowDisk { node, speed: (800, 900), for_ms: 1000 };
             let (nodes, loss) = (vec![node], Loss::All);
             let power = SimulatedFault::Power { nodes, operations: 0, loss, breaks_disk: false, for_ms: 20 };
-            let strikes = vec![Strike { at_ms: 2000, fault: slow }, Strike { at_ms: 2700, fault: power }];
+            let strikes = vec![
+                ScheduledFault { at_ms: 2000, fault: slow },
+                ScheduledFault { at_ms: 2700, fault: power },
+            ];
             let plan = SimulationPlan { nodes: 3, strikes, is_operated: false, ..short(1) };
-            assert_eq!(play(&plan, &Story::default()).problems, [""; 0], "node-{node}");
+            assert_eq!(play(&plan, &EventLog::default()).problems, [""; 0], "node-{node}");
         }
     }
 
@@ -246,10 +256,13 @@ mod tests {
             for_ms: 500,
         };
         let overload = SimulatedFault::Overload { node: 0, entry_ms: 50, for_ms: 3000 };
-        let strikes = vec![Strike { at_ms: 1500, fault: overload }, Strike { at_ms: 2000, fault: power }];
+        let strikes = vec![
+            ScheduledFault { at_ms: 1500, fault: overload },
+            ScheduledFault { at_ms: 2000, fault: power },
+        ];
         let plan = SimulationPlan { strikes, ..short(2) };
         let (report, gathering) = record(&plan).expect("a recording");
-        assert_eq!(report.hash, play(&plan, &Story::default()).hash);
+        assert_eq!(report.hash, play(&plan, &EventLog::default()).hash);
         assert_eq!(gathering.silent().count(), 0);
         assert_eq!(
             mini_raft_node::recording::write(gathering, std::io::sink()).expect("it is written").ends,
@@ -260,14 +273,14 @@ mod tests {
     #[test]
     fn the_same_seed_gives_the_same_run() {
         let [(one, first), (two, second)] = [(); 2].map(|()| {
-            let story = Story::in_words();
-            (play(&short(2), &story), story.take_lines())
+            let event_log = EventLog::in_words();
+            (play(&short(2), &event_log), event_log.take_lines())
         });
         if let Some(place) = (0..first.len()).find(|place| first.get(*place) != second.get(*place)) {
             let (from, to) = (place.saturating_sub(5), place + 1);
             panic!("they differ: {:#?}\n{:#?}", &first[from..to], second.get(from..to));
         }
         assert_eq!(one.hash, two.hash);
-        assert_ne!(one.hash, play(&short(3), &Story::default()).hash, "another seed gives another run");
+        assert_ne!(one.hash, play(&short(3), &EventLog::default()).hash, "another seed gives another run");
     }
 }

@@ -11,10 +11,10 @@ use serde::{Deserialize, Serialize};
 use super::problem::Problem;
 use super::request::{ForwardOnly, json_of, options_of};
 use super::{App, newcomers};
-use crate::node::{ActorStatus, Declined, NodeFailure};
+use crate::node::{ActorStatus, NodeFailure, Rejection};
 
 /// Maximum delay on the network of the last message from a node that has died.
-const ON_THE_WAY_MAX: Duration = Duration::from_millis(100);
+const NETWORK_DELAY_MAX: Duration = Duration::from_millis(100);
 
 /// The body of `POST /v1/members`.
 #[derive(Debug, Deserialize)]
@@ -57,13 +57,13 @@ pub(super) async fn members(State(app): State<App>, request: Request) -> Result<
     if before.role == RoleName::Leader {
         // The core counts on each node that it has heard from within an election timeout. After this wait, a node that
         // died just before this request has been silent for longer.
-        tokio::time::sleep(app.election_timeout + ON_THE_WAY_MAX).await;
+        tokio::time::sleep(app.election_timeout + NETWORK_DELAY_MAX).await;
     }
     let lost = newcomers::voters_without_disk(&app, &add).await?;
     let change = MembershipChange { add, remove, learners };
     let entry = if lost.is_empty() {
         app.node.change_members(change.clone()).await.map_err(|failure| match failure {
-            NodeFailure::Declined(Declined::Refused(Refusal::BadChange)) => bad_change(&before, &change),
+            NodeFailure::Rejection(Rejection::Refused(Refusal::BadChange)) => bad_change(&before, &change),
             failure => declined(failure),
         })?
     } else {

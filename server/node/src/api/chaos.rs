@@ -57,19 +57,19 @@ struct Nothing {}
 
 async fn cut(State(app): State<App>, request: Request) -> Result<StatusCode, Problem> {
     let Links { peers, direction } = json_of(request).await?;
-    app.door.links().set(&app.known(peers)?, InjectedLinkFault::Cut(direction));
+    app.peer_auth.links().set(&app.known(peers)?, InjectedLinkFault::Cut(direction));
     Ok(StatusCode::NO_CONTENT)
 }
 
 async fn heal(State(app): State<App>, request: Request) -> Result<StatusCode, Problem> {
     let Links { peers, direction: _ } = json_of(request).await?;
-    app.door.links().set(&app.known(peers)?, InjectedLinkFault::None);
+    app.peer_auth.links().set(&app.known(peers)?, InjectedLinkFault::None);
     Ok(StatusCode::NO_CONTENT)
 }
 
 async fn delay(State(app): State<App>, request: Request) -> Result<StatusCode, Problem> {
     let Delay { peers, ms } = json_of(request).await?;
-    app.door.links().set(&app.known(peers)?, InjectedLinkFault::Delay(span(ms)?));
+    app.peer_auth.links().set(&app.known(peers)?, InjectedLinkFault::Delay(span(ms)?));
     Ok(StatusCode::NO_CONTENT)
 }
 

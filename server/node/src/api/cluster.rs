@@ -3,7 +3,7 @@
 //!
 //! Attackers could use such a relay to reach hosts that are closed to them. So this node relays requests only to
 //! the configured nodes, and only to a few of their paths. It relays `/v1/chaos` only if it has that path
-//! itself, and `/v1/cluster` never, so that relays cannot be chained. `guard` has already checked whether the
+//! itself, and `/v1/cluster` never, so that relays cannot be chained. `cross_site` has already checked whether the
 //! client may use this node at all.
 
 use std::convert::Infallible;
@@ -52,7 +52,7 @@ pub(super) async fn events(
         Problem::bad_request(format!("from={from:?} is not the id of an event of the whole cluster"))
     })?;
     let place = app.followers.clone().try_acquire_owned();
-    let place = Arc::new(place.map_err(|_| sse::no_place("readers of the whole cluster"))?);
+    let place = Arc::new(place.map_err(|_| sse::too_many_streams("readers of the whole cluster"))?);
     let nodes = app.peers().filter_map(|(id, url)| {
         let node = ReportedPeer { id: id.to_string(), url: url.parse().ok()? };
         let after = after.iter().find(|(of, _)| *of == node.id).map(|(_, event)| (*event).to_owned());
@@ -97,7 +97,7 @@ pub(super) async fn relay(
     let (head, body) = request.into_parts();
     match read_body(body, VALUE_MAX).await {
         Ok(payload) => {
-            let answer = forward::pass_on(&app, head, payload, uri, &node).await;
+            let answer = forward::proxy_request(&app, head, payload, uri, &node).await;
             // An endless stream also ends when this node stops.
             let until_stopped =
                 |body: Body| Body::from_stream(body.into_data_stream().take_until(app.stopped()));

@@ -59,7 +59,7 @@ pub(super) fn judge(headers: &HeaderMap, current: &str) -> Result<ConditionalRea
 }
 
 /// Adds the `ETag` of this version to the response.
-pub(super) fn put_on(mut response: Response, mod_index: u64) -> Response {
+pub(super) fn add_header(mut response: Response, mod_index: u64) -> Response {
     let tag =
         HeaderValue::try_from(format!("\"{mod_index}\"")).expect("digits in quotes are a header's value");
     response.headers_mut().insert(header::ETAG, tag);

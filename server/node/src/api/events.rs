@@ -76,7 +76,7 @@ pub(super) async fn events(
             Problem::bad_request(format!("from={text:?} is neither \"start\" nor the id of an event"))
         })?,
     };
-    let reader = app.feed.reader().ok_or_else(|| sse::no_place("readers of the feed"))?;
+    let reader = app.feed.reader().ok_or_else(|| sse::too_many_streams("readers of the feed"))?;
     let mut follower = EventStream {
         next: from.seq(app.feed.boot()),
         reader,
@@ -86,7 +86,7 @@ pub(super) async fn events(
         ended: false,
     };
     match follower.next {
-        Some(next) => follower.tell_position(next),
+        Some(next) => follower.send_position(next),
         None => follower.take_view().await.map_err(|failure| app.problem(failure, &uri))?,
     }
     Ok(sse::response_of(follower.events()))
@@ -130,7 +130,7 @@ impl EventStream {
                 tokio::select! {
                     biased;
                     () = self.reader.wait_for(next) => {}
-                    () = tokio::time::sleep(sse::POSITION_SPAN) => self.tell_position(next),
+                    () = tokio::time::sleep(sse::POSITION_INTERVAL) => self.send_position(next),
                     () = stopped => {
                         let end = format!(r#"{{"last_seq":{}}}"#, next - 1);
                         self.ready.push_back(Event::default().event("end").data(end));
@@ -162,7 +162,7 @@ impl EventStream {
     }
 
     /// Sends the position before line `next`, so that a client that loses its connection now continues with that line.
-    fn tell_position(&mut self, next: u64) {
+    fn send_position(&mut self, next: u64) {
         self.ready.push_back(self.position(next - 1));
     }
 

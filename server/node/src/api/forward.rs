@@ -18,7 +18,7 @@ use http_body_util::Full;
 
 use super::problem::Problem;
 use super::request::read_body;
-use super::{App, guard};
+use super::{App, cross_site};
 use crate::store::command::VALUE_MAX;
 
 /// Marks a forwarded request, which is not forwarded again.
@@ -29,7 +29,7 @@ const TIMEOUT: Duration = Duration::from_millis(4_950);
 const LONG_TIMEOUT: Duration = Duration::from_secs(50);
 /// How long a leader may still take to answer after it has lost leadership. If it still runs, its own answer says what
 /// has become of the request.
-const LAST_WORDS_MAX: Duration = Duration::from_millis(500);
+const DEPOSED_LEADER_TIMEOUT: Duration = Duration::from_millis(500);
 /// Hop-by-hop headers (RFC 9110, 7.6.1); `Connection` may name more.
 const HOP_BY_HOP: [HeaderName; 9] = [
     header::CONNECTION,
@@ -79,25 +79,25 @@ where
     let ends_with_leadership = uri.path() != "/v1/transfer";
     tokio::select! {
         biased;
-        answer = pass_on(app, head, payload, uri.clone(), "the leader") => {
+        answer = proxy_request(app, head, payload, uri.clone(), "the leader") => {
             // The client must not get a redirect, which it may be unable to follow.
             let is_redirect = answer.status() == StatusCode::TEMPORARY_REDIRECT;
             if is_redirect { leadership_changed(true) } else { answer }
         }
         // The former leader may be paused or partitioned: the client can ask the new one.
-        () = silence_after_leading(app, &uri), if ends_with_leadership => leadership_changed(changes_nothing),
+        () = deposed_leader_timeout(app, &uri), if ends_with_leadership => leadership_changed(changes_nothing),
     }
 }
 
 /// Completes when the leader at this URL has lost leadership, as far as this node knows, and has had time to answer.
-async fn silence_after_leading(app: &App, asked: &Uri) {
+async fn deposed_leader_timeout(app: &App, asked: &Uri) {
     let (asked_in, _) = app.node.leadership();
     let is_another = |leader| {
         let url = app.url_of(leader).and_then(|url| url.parse::<Uri>().ok());
         url.is_some_and(|url| url.authority() != asked.authority())
     };
     app.node.leadership_is(|term, leader| term > asked_in || leader.is_some_and(is_another)).await;
-    tokio::time::sleep(LAST_WORDS_MAX).await;
+    tokio::time::sleep(DEPOSED_LEADER_TIMEOUT).await;
 }
 
 fn leadership_changed(nothing_done: bool) -> Response {
@@ -118,7 +118,7 @@ fn is_forwarded(app: &App, request: &Request) -> bool {
         return false;
     }
     // Clients behind a proxy may be unable to reach the leader's own address.
-    guard::has_public_host(app, headers)
+    cross_site::has_public_host(app, headers)
         || forward_option(request.uri())
             .unwrap_or_else(|| app.client_token.is_some() || !request.body().is_end_stream())
 }
@@ -129,7 +129,13 @@ fn forward_option(uri: &Uri) -> Option<bool> {
 }
 
 /// Sends a client's request to another node and returns its answer. `target` names that node in errors.
-pub(super) async fn pass_on(app: &App, head: Parts, payload: Bytes, uri: Uri, target: &str) -> Response {
+pub(super) async fn proxy_request(
+    app: &App,
+    head: Parts,
+    payload: Bytes,
+    uri: Uri,
+    target: &str,
+) -> Response {
     let changes_nothing = head.method.is_safe();
     let mut forwarded = hyper::Request::new(Full::new(payload));
     *forwarded.method_mut() = head.method;

@@ -125,12 +125,14 @@ async fn write(app: &App, head: &Parts, encoded: Encoded) -> Result<Response, Pr
     };
     let written = match written {
         Ok(written) => written,
-        Err(failure) => return Err(app.problem_of_waiting(failure, &head.uri).await),
+        Err(failure) => return Err(app.timeout_problem(failure, &head.uri).await),
     };
     app.counters.wrote(began.elapsed());
     let mut response = match written.outcome {
-        WriteResult::Created { mod_index } => etag::put_on(StatusCode::CREATED.into_response(), mod_index),
-        WriteResult::Replaced { mod_index } => etag::put_on(StatusCode::OK.into_response(), mod_index),
+        WriteResult::Created { mod_index } => {
+            etag::add_header(StatusCode::CREATED.into_response(), mod_index)
+        }
+        WriteResult::Replaced { mod_index } => etag::add_header(StatusCode::OK.into_response(), mod_index),
         WriteResult::Deleted { existed: true } => StatusCode::NO_CONTENT.into_response(),
         WriteResult::Deleted { existed: false } => not_found().into_response(),
         WriteResult::PreconditionFailed { current: None } => {
@@ -168,10 +170,10 @@ pub(super) async fn get(State(app): State<App>, request: Request) -> Result<Resp
         ReadResult::Key(Some(record)) => match etag::judge(&head.headers, &record.mod_index.to_string())? {
             ConditionalRead::Send => {
                 let kind = [(header::CONTENT_TYPE, "application/octet-stream")];
-                etag::put_on((kind, Body::from(record.value)).into_response(), record.mod_index)
+                etag::add_header((kind, Body::from(record.value)).into_response(), record.mod_index)
             }
             ConditionalRead::NotModified => {
-                etag::put_on(StatusCode::NOT_MODIFIED.into_response(), record.mod_index)
+                etag::add_header(StatusCode::NOT_MODIFIED.into_response(), record.mod_index)
             }
             ConditionalRead::PreconditionFailed => another_version(record.mod_index),
         },
@@ -224,7 +226,7 @@ async fn read(
             app.counters.read();
             Ok(read)
         }
-        Err(failure) => Err(app.problem_of_waiting(failure, uri).await),
+        Err(failure) => Err(app.timeout_problem(failure, uri).await),
     }
 }
 
@@ -323,7 +325,7 @@ fn precondition_failed(detail: String) -> Problem {
 /// Answers a request whose condition names only other versions than the current one.
 fn another_version(mod_index: u64) -> Response {
     let problem = precondition_failed(format!("the key has the ETag \"{mod_index}\""));
-    etag::put_on(problem.into_response(), mod_index)
+    etag::add_header(problem.into_response(), mod_index)
 }
 
 fn describe(app: &App, headers: &mut HeaderMap, index: Index, term: Term) {

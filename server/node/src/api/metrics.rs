@@ -1,4 +1,4 @@
-//! `GET /metrics`: the node's metrics for Prometheus. `exposition` has the two text formats.
+//! `GET /metrics`: the node's metrics for Prometheus. `metrics_format` has the two text formats.
 
 use std::borrow::Cow;
 
@@ -17,7 +17,7 @@ use prometheus_client::registry::{Registry, Unit};
 use tokio::time::Instant;
 
 use super::App;
-use super::exposition::MetricsFormat;
+use super::metrics_format::MetricsFormat;
 
 /// The number of requests, and how long they took.
 #[derive(Clone, Debug)]

@@ -1,24 +1,25 @@
 //! The HTTP server of a node, for clients, operators and peers.
 //!
 //! `router` lists all endpoints; each file has one group of them. [`serve`] accepts connections within limits, and
-//! `front` receives their requests. Every error is a `problem::Problem`.
+//! `fast_path` receives their requests. Every error is a `problem::Problem`.
 
-mod access;
 mod admin;
 mod chaos;
+mod client_auth;
 mod cluster;
+mod connection_slots;
 mod counters;
+mod cross_site;
 mod etag;
 mod events;
-mod exposition;
+mod fast_path;
 mod forward;
-mod front;
-mod guard;
 mod idempotency;
-mod idle;
+mod idle_timeout;
 mod kv;
 mod lingering_close;
 mod metrics;
+mod metrics_format;
 mod newcomers;
 mod open_files;
 mod openapi;
@@ -27,7 +28,6 @@ mod peer;
 mod problem;
 mod request;
 mod serve;
-mod slots;
 mod sse;
 mod status;
 mod watch;
@@ -54,7 +54,7 @@ use self::counters::{ApiCounters, CountersView};
 use self::problem::Problem;
 use crate::client::connections;
 use crate::feed::Feed;
-use crate::node::{DiskGauge, NodeFailure, NodeHandle, PeerDoor};
+use crate::node::{DiskGauge, NodeFailure, NodeHandle, PeerAuth};
 use crate::platform::Connector;
 use crate::settings::{ClientToken, NodeSettings, PublicNames};
 
@@ -62,7 +62,7 @@ pub use page::{PageFile, PageFiles, lab_router};
 pub use serve::{HttpServer, serve};
 
 /// Maximum time to find out why a request timed out. Its client has already waited for the whole timeout.
-const LOOK_MAX: Duration = Duration::from_millis(50);
+const DIAGNOSIS_TIMEOUT: Duration = Duration::from_millis(50);
 
 /// The state that all handlers share. Clones are cheap.
 #[derive(Clone)]
@@ -81,7 +81,7 @@ pub struct AppState {
     identity: ApiIdentity,
     served_by: HeaderValue,
     node: NodeHandle,
-    door: PeerDoor,
+    peer_auth: PeerAuth,
     gauge: Arc<DiskGauge>,
     counters: ApiCounters,
     requests: metrics::RequestMetrics,
@@ -103,7 +103,7 @@ pub struct ApiParts {
     /// Sends requests to the actor of the node.
     pub node: NodeHandle,
     /// Authenticates peers.
-    pub door: PeerDoor,
+    pub peer_auth: PeerAuth,
     /// Measurements of the disk thread.
     pub gauge: Arc<DiskGauge>,
     /// The events of the node.
@@ -134,7 +134,7 @@ struct ApiIdentity {
 impl App {
     /// The state of a node with these settings.
     pub fn new(settings: &NodeSettings, parts: ApiParts) -> App {
-        let ApiParts { node, door, gauge, feed, stopping, page } = parts;
+        let ApiParts { node, peer_auth, gauge, feed, stopping, page } = parts;
         App(Arc::new(AppState {
             identity: ApiIdentity {
                 id: settings.id,
@@ -147,7 +147,7 @@ impl App {
             served_by: HeaderValue::try_from(settings.id.to_string())
                 .expect("a node's name is a header's value"),
             node,
-            door,
+            peer_auth,
             gauge,
             counters: ApiCounters::default(),
             requests: metrics::RequestMetrics::default(),
@@ -201,15 +201,15 @@ impl App {
 
     /// Like `problem`, for a read or a write. If the request timed out while this node was still applying its log, the
     /// problem says so.
-    async fn problem_of_waiting(&self, failure: NodeFailure, uri: &Uri) -> Problem {
+    async fn timeout_problem(&self, failure: NodeFailure, uri: &Uri) -> Problem {
         let has_waited = matches!(failure, NodeFailure::TimedOut { .. });
         let problem = self.problem(failure, uri);
         if !has_waited {
             return problem;
         }
-        let status = tokio::time::timeout(LOOK_MAX, self.node.status()).await;
+        let status = tokio::time::timeout(DIAGNOSIS_TIMEOUT, self.node.status()).await;
         match status.ok().and_then(|status| status.ok()?.loading) {
-            Some(loading) => problem.because(format!("this node is {}", status::how_far(loading))),
+            Some(loading) => problem.because(format!("this node is {}", status::describe_progress(loading))),
             None => problem,
         }
     }
@@ -232,7 +232,7 @@ fn router(app: App) -> Router {
         .route("/v1/watch", get(watch::watch))
         .route("/v1/events", get(events::events))
         .route("/v1/cluster/events", get(cluster::events))
-        .route("/v1/session", post(access::session))
+        .route("/v1/session", post(client_auth::session))
         .route("/v1/status", get(status::status))
         .route("/version", get(status::version))
         .route("/metrics", get(metrics::metrics))
@@ -241,7 +241,7 @@ fn router(app: App) -> Router {
         clients = clients.merge(chaos::router());
     }
     let clients = clients
-        .route_layer(middleware::from_fn_with_state(app.clone(), access::check))
+        .route_layer(middleware::from_fn_with_state(app.clone(), client_auth::check))
         // These need no token: they say only whether the node works, and the page has no data in it.
         .route("/livez", get(status::livez))
         .route("/readyz", get(status::readyz))
@@ -250,14 +250,14 @@ fn router(app: App) -> Router {
         .method_not_allowed_fallback(other_methods)
         .fallback(page::file)
         // Not for peers: their frames are authenticated.
-        .layer(middleware::from_fn_with_state(app.clone(), guard::check));
+        .layer(middleware::from_fn_with_state(app.clone(), cross_site::check));
     let peers = peer::router().method_not_allowed_fallback(other_methods);
     let completed = middleware::map_response_with_state(app.clone(), completed);
     clients.merge(peers).layer(completed).with_state(app)
 }
 
 async fn completed(State(app): State<App>, answer: Response) -> Response {
-    access::completed_for_everybody(&app, answer)
+    client_auth::add_public_details(&app, answer)
 }
 
 async fn other_methods() -> Problem {

@@ -18,22 +18,22 @@ use tokio::time::{Instant, sleep, timeout};
 use super::App;
 use super::problem::Problem;
 use crate::client::innermost;
-use crate::node::{ActorStatus, Declined, NodeFailure};
+use crate::node::{ActorStatus, NodeFailure, Rejection};
 
 /// How long a new voter may take to answer.
-const ANSWER_SPAN_MAX: Duration = Duration::from_secs(1);
+const ANSWER_TIMEOUT: Duration = Duration::from_secs(1);
 /// How long a new voter may take to start, and to tell the leader that its disk is lost.
-const WAIT_SPAN_MAX: Duration = Duration::from_secs(5);
+const WAIT_TIMEOUT: Duration = Duration::from_secs(5);
 /// How long to retry a change while another one is under way.
 const CHANGE_WAIT_MAX: Duration = Duration::from_secs(5);
 /// The time between two checks.
-const LOOK_EVERY: Duration = Duration::from_millis(50);
+const POLL_INTERVAL: Duration = Duration::from_millis(50);
 /// The most bytes of a status.
 const STATUS_BYTES_MAX: usize = 1 << 20;
 
 /// The part of a node's status that matters here.
 #[derive(Clone, Copy, Debug, Deserialize)]
-struct SelfPortrait {
+struct NewcomerStatus {
     forgetful: bool,
 }
 
@@ -43,11 +43,11 @@ struct SelfPortrait {
 /// # Errors
 /// When an added node does not run.
 pub(super) async fn voters_without_disk(app: &App, added: &[NodeId]) -> Result<Vec<NodeId>, Problem> {
-    let deadline = Instant::now() + WAIT_SPAN_MAX;
+    let deadline = Instant::now() + WAIT_TIMEOUT;
     let mut lost = Vec::new();
     for &id in added.iter().filter(|id| **id != app.id()) {
         let Some(status) = status_if_leading(app).await else { return Ok(Vec::new()) };
-        let portrait = portrait_of(app, id, deadline).await?;
+        let portrait = fetch_status(app, id, deadline).await?;
         if !portrait.forgetful || !is_voter(&status, id) {
             continue;
         }
@@ -56,7 +56,7 @@ pub(super) async fn voters_without_disk(app: &App, added: &[NodeId]) -> Result<V
             if Instant::now() >= deadline {
                 return Err(unreachable(id, "has lost its disk, and this leader has not heard of it yet"));
             }
-            sleep(LOOK_EVERY).await;
+            sleep(POLL_INTERVAL).await;
         }
         lost.push(id);
     }
@@ -83,10 +83,10 @@ pub(super) async fn change_after_another(
     let deadline = Instant::now() + CHANGE_WAIT_MAX;
     loop {
         match app.node.change_members(change.clone()).await {
-            Err(NodeFailure::Declined(Declined::Refused(Refusal::ChangeUnderWay)))
+            Err(NodeFailure::Rejection(Rejection::Refused(Refusal::ChangeUnderWay)))
                 if Instant::now() < deadline =>
             {
-                sleep(LOOK_EVERY).await;
+                sleep(POLL_INTERVAL).await;
             }
             result => return result,
         }
@@ -107,25 +107,25 @@ async fn is_known_to_forget(app: &App, id: NodeId) -> bool {
 }
 
 /// Asks the node for its status until it has started.
-async fn portrait_of(app: &App, id: NodeId, deadline: Instant) -> Result<SelfPortrait, Problem> {
+async fn fetch_status(app: &App, id: NodeId, deadline: Instant) -> Result<NewcomerStatus, Problem> {
     let url = app.url_of(id).unwrap_or_default().to_owned();
     loop {
-        let why = match timeout(ANSWER_SPAN_MAX, ask(app, &url)).await {
+        let why = match timeout(ANSWER_TIMEOUT, ask(app, &url)).await {
             Ok(Ok(Some(portrait))) => return Ok(portrait),
             Ok(Ok(None)) if Instant::now() < deadline => {
-                sleep(LOOK_EVERY).await;
+                sleep(POLL_INTERVAL).await;
                 continue;
             }
             Ok(Ok(None)) => "does not get ready".to_owned(),
             Ok(Err(why)) => format!("does not answer ({why})"),
-            Err(_) => format!("does not answer within {} s", ANSWER_SPAN_MAX.as_secs()),
+            Err(_) => format!("does not answer within {} s", ANSWER_TIMEOUT.as_secs()),
         };
         return Err(unreachable(id, &format!("is at {url} and {why}")));
     }
 }
 
 /// Asks once; `None` while the node starts.
-async fn ask(app: &App, url: &str) -> Result<Option<SelfPortrait>, String> {
+async fn ask(app: &App, url: &str) -> Result<Option<NewcomerStatus>, String> {
     let request = Request::get(format!("{url}/v1/status")).body(Full::new(Bytes::new()));
     let mut request = request.map_err(|error| error.to_string())?;
     app.authorize(request.headers_mut());

@@ -1,7 +1,7 @@
 //! The limit of open files: each connection needs one, and a node that cannot open any hears no peer.
 
+use super::connection_slots::UNIDENTIFIED_MAX;
 use super::lingering_close::LINGERING_MAX;
-use super::slots::UNIDENTIFIED_MAX;
 use crate::platform::os;
 
 /// Open files for the log, snapshots and connections to peers.

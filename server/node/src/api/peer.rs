@@ -1,4 +1,4 @@
-//! `/raft/v1/*`: messages from peers. A message has no effect before its seal is verified.
+//! `/raft/v1/*`: messages from peers. A message has no effect before its signature is verified.
 
 use std::time::Duration;
 
@@ -14,14 +14,14 @@ use http_body_util::BodyExt;
 use super::App;
 use super::problem::Problem;
 use super::request::{read_body, read_body_within};
-use crate::node::{Declined, NodeFailure, Received};
+use crate::node::{NodeFailure, Received, Rejection};
 use crate::wire::{Deframer, MAX_FRAME, Rejected};
 
 /// Maximum size of a hello, and of a leader's question whether a follower is alive. Both contain only a header with the
-/// cluster's name, a few numbers and a seal.
+/// cluster's name, a few numbers and a signature.
 const SHORT_BYTES_MAX: usize = 1 << 10;
 /// Timeout for receiving such a short message. A peer waits equally long for the answer to its hello.
-const SHORT_SPAN_MAX: Duration = Duration::from_secs(1);
+const SHORT_BODY_TIMEOUT: Duration = Duration::from_secs(1);
 /// Maximum number of longer messages that may arrive outside a stream at the same time. Each may have up to
 /// [`MAX_FRAME`] bytes, and its sender is not authenticated before all of them are here. Nodes themselves send only
 /// short messages outside a stream, which need no slot.
@@ -39,17 +39,17 @@ pub(super) fn router() -> Router<App> {
 
 /// Receives one frame with a hello. Its sender is not authenticated yet, so the frame must be short and arrive soon.
 async fn hello(State(app): State<App>, request: Request) -> Result<Response, Problem> {
-    let body = read_body_within(request.into_body(), SHORT_BYTES_MAX, SHORT_SPAN_MAX).await?;
+    let body = read_body_within(request.into_body(), SHORT_BYTES_MAX, SHORT_BODY_TIMEOUT).await?;
     receive(&app, body).await
 }
 
-/// Receives one frame, or one message as JSON with its seal in the header `Raft-Seal`.
+/// Receives one frame, or one message as JSON with its signature in the header `Raft-Seal`.
 async fn one(State(app): State<App>, request: Request) -> Result<Response, Problem> {
     let (head, body) = request.into_parts();
     let kind = head.headers.get(header::CONTENT_TYPE).and_then(|kind| kind.to_str().ok()).unwrap_or_default();
     let is_short = body.size_hint().upper().is_some_and(|bytes| bytes <= SHORT_BYTES_MAX as u64);
     let body = if is_short {
-        read_body_within(body, SHORT_BYTES_MAX, SHORT_SPAN_MAX).await?
+        read_body_within(body, SHORT_BYTES_MAX, SHORT_BODY_TIMEOUT).await?
     } else {
         let Ok(_place) = app.unproven.try_acquire() else {
             let detail = "this node is already receiving the maximum number of long messages: use a stream";
@@ -58,26 +58,30 @@ async fn one(State(app): State<App>, request: Request) -> Result<Response, Probl
         read_body(body, MAX_FRAME).await?
     };
     if kind.starts_with("application/json") {
-        app.door.receive_json(seal_of(&head.headers), &body).map_err(|rejected| refused(&app, &rejected))?;
+        app.peer_auth
+            .receive_json(signature_of(&head.headers), &body)
+            .map_err(|rejected| refused(&app, &rejected))?;
         return Ok(StatusCode::ACCEPTED.into_response());
     }
     receive(&app, body).await
 }
 
 async fn receive(app: &App, frame: Bytes) -> Result<Response, Problem> {
-    match app.door.receive(frame).await.map_err(|rejected| refused(app, &rejected))? {
+    match app.peer_auth.receive(frame).await.map_err(|rejected| refused(app, &rejected))? {
         Received::Message => Ok(StatusCode::ACCEPTED.into_response()),
         Received::Hello(reply) => Ok(Body::from(reply.frame()).into_response()),
-        Received::Loading => Err(Problem::of(app.node.not_yet(), app, "")),
-        Received::Stopping => Err(Problem::of(NodeFailure::Declined(Declined::Stopping), app, "")),
+        Received::Loading => Err(Problem::of(app.node.not_ready_reason(), app, "")),
+        Received::Stopping => Err(Problem::of(NodeFailure::Rejection(Rejection::Stopping), app, "")),
     }
 }
 
 /// Receives frames for as long as the peer keeps the request open. The header `Raft-Seal` authenticates the peer first,
 /// so that nobody else can hold a connection slot reserved for peers, or make this node buffer a part of a frame.
 async fn stream(State(app): State<App>, request: Request) -> Result<StatusCode, Problem> {
-    let mut stream =
-        app.door.begin_stream(seal_of(request.headers())).map_err(|rejected| refused(&app, &rejected))?;
+    let mut stream = app
+        .peer_auth
+        .begin_stream(signature_of(request.headers()))
+        .map_err(|rejected| refused(&app, &rejected))?;
     let mut body = request.into_body();
     let mut frames = Deframer::new();
     let stopped = app.stopped();
@@ -101,19 +105,19 @@ async fn stream(State(app): State<App>, request: Request) -> Result<StatusCode, 
         let Ok(data) = piece.into_data() else { continue };
         frames.push(&data);
         while let Some(frame) = frames.pop().map_err(|error| Problem::bad_request(error.to_string()))? {
-            app.door.receive(frame).await.map_err(|rejected| refused(&app, &rejected))?;
+            app.peer_auth.receive(frame).await.map_err(|rejected| refused(&app, &rejected))?;
         }
     }
 }
 
-fn seal_of(headers: &HeaderMap) -> &str {
-    headers.get("raft-seal").and_then(|seal| seal.to_str().ok()).unwrap_or_default()
+fn signature_of(headers: &HeaderMap) -> &str {
+    headers.get("raft-seal").and_then(|signature| signature.to_str().ok()).unwrap_or_default()
 }
 
 fn refused(app: &App, rejected: &Rejected) -> Problem {
     let status = StatusCode::from_u16(rejected.status()).unwrap_or(StatusCode::BAD_REQUEST);
     tracing::debug!(code = rejected.code(), "a frame was rejected: {rejected}");
-    app.door.note_rejected(rejected);
+    app.peer_auth.note_rejected(rejected);
     app.rejected_frames.count(rejected.code());
     Problem::new(status, rejected.code(), rejected.to_string())
 }

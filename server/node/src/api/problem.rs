@@ -8,8 +8,8 @@ use mini_raft_protocol::{NodeId, Refusal, Term};
 use serde::Serialize;
 
 use super::App;
-use super::status::how_far;
-use crate::node::{Declined, Missing, NodeFailure};
+use super::status::describe_progress;
+use crate::node::{Missing, NodeFailure, Rejection};
 
 /// The error code that a node sends while it stops.
 const STOPPING: &str = "stopping";
@@ -105,52 +105,52 @@ impl Problem {
     /// uses the leader's configured URL, never the `Host` that the client sent.
     pub(super) fn of(failure: NodeFailure, app: &App, path: &str) -> Problem {
         match failure {
-            NodeFailure::Declined(Declined::Refused(refusal)) => Problem::refused(refusal, app, path),
-            NodeFailure::Declined(Declined::Unknown) => Problem::new(
+            NodeFailure::Rejection(Rejection::Refused(refusal)) => Problem::refused(refusal, app, path),
+            NodeFailure::Rejection(Rejection::Unknown) => Problem::new(
                 StatusCode::GATEWAY_TIMEOUT,
                 "leadership_lost",
                 "this node lost leadership before the write was committed: the write may or may not take effect. Read \
                  the key, or retry with the same Idempotency-Key",
             )
             .unknown(),
-            NodeFailure::Declined(Declined::DiskFull) => Problem::new(
+            NodeFailure::Rejection(Rejection::DiskFull) => Problem::new(
                 StatusCode::INSUFFICIENT_STORAGE,
                 "disk_full",
                 "the disk of this node is full: it accepts no writes until there is room",
             )
             .retry_after_ms(1000),
-            NodeFailure::Declined(Declined::TooManyRequests) => Problem::new(
+            NodeFailure::Rejection(Rejection::TooManyRequests) => Problem::new(
                 StatusCode::TOO_MANY_REQUESTS,
                 "overloaded",
                 "the cluster has no room to remember another Idempotency-Key: it keeps each for a minute",
             )
             .retry_after_ms(1000),
-            NodeFailure::Declined(Declined::NoLease) => Problem::new(
+            NodeFailure::Rejection(Rejection::NoLease) => Problem::new(
                 StatusCode::CONFLICT,
                 "no_lease",
                 "lease reads are off on this cluster: start the nodes with --lease-reads-drift-percent, or use \
                  consistency=linearizable",
             ),
-            NodeFailure::Declined(Declined::TransferFailed(why)) => {
+            NodeFailure::Rejection(Rejection::TransferFailed(why)) => {
                 Problem::new(StatusCode::CONFLICT, "transfer_failed", why.as_ref())
             }
-            NodeFailure::Declined(Declined::NothingToSnapshot) => {
+            NodeFailure::Rejection(Rejection::NothingToSnapshot) => {
                 Problem::new(StatusCode::CONFLICT, "nothing_to_snapshot", "no entry is applied yet")
             }
-            NodeFailure::Declined(Declined::NoThread) => Problem::new(
+            NodeFailure::Rejection(Rejection::NoThread) => Problem::new(
                 StatusCode::TOO_MANY_REQUESTS,
                 "overloaded",
                 "the system has no thread for a snapshot now",
             )
             .retry_after_ms(1000),
-            NodeFailure::Declined(Declined::Stopping) => {
+            NodeFailure::Rejection(Rejection::Stopping) => {
                 Problem::new(StatusCode::SERVICE_UNAVAILABLE, STOPPING, "this node is stopping: ask another one")
                     .retry_after_ms(0)
             }
             NodeFailure::Loading(loading) => Problem::new(
                 StatusCode::SERVICE_UNAVAILABLE,
                 "starting",
-                format!("this node is starting: it is {}", how_far(loading)),
+                format!("this node is starting: it is {}", describe_progress(loading)),
             )
             .retry_after_ms(200),
             NodeFailure::Starting => Problem::new(

@@ -15,11 +15,11 @@ use serde::de::DeserializeOwned;
 use super::problem::Problem;
 
 /// How long a body may take to come in.
-const BODY_SPAN_MAX: Duration = Duration::from_secs(10);
+const BODY_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// Reads the whole body; an error if it is too large or too slow.
 pub(super) async fn read_body(body: Body, bytes_max: usize) -> Result<Bytes, Problem> {
-    read_body_within(body, bytes_max, BODY_SPAN_MAX).await
+    read_body_within(body, bytes_max, BODY_TIMEOUT).await
 }
 
 /// Reads the whole body; an error if it has more bytes or takes longer.

@@ -13,11 +13,11 @@ use hyper_util::server::graceful::GracefulShutdown;
 use tokio::sync::watch;
 
 use super::App;
-use super::front::Front;
-use super::idle::{HeadersTimer, IDLE_TIMEOUT, SharedReadState};
+use super::connection_slots::Slots;
+use super::fast_path::Front;
+use super::idle_timeout::{HeadersTimer, IDLE_TIMEOUT, SharedReadState};
 use super::lingering_close::LingeringClose;
 use super::open_files;
-use super::slots::Slots;
 use super::write_timeout::WriteTimeout;
 use crate::platform::{Listener, os};
 

@@ -11,9 +11,9 @@ use futures_util::stream::Stream;
 use super::problem::Problem;
 
 /// Interval between the keep-alive comments of a stream without events.
-const QUIET_SPAN_MAX: Duration = Duration::from_secs(10);
+const KEEPALIVE_INTERVAL: Duration = Duration::from_secs(10);
 /// Interval between the [`position`] events of a stream without other events. They keep the connection alive, too.
-pub(super) const POSITION_SPAN: Duration = Duration::from_secs(5);
+pub(super) const POSITION_INTERVAL: Duration = Duration::from_secs(5);
 /// Tells nginx, and other proxies that know this header, to pass on each event at once.
 const BUFFERING: HeaderName = HeaderName::from_static("x-accel-buffering");
 
@@ -21,7 +21,7 @@ const BUFFERING: HeaderName = HeaderName::from_static("x-accel-buffering");
 pub(super) fn response_of(
     events: impl Stream<Item = Result<Event, Infallible>> + Send + 'static,
 ) -> Response {
-    let sse = Sse::new(events).keep_alive(KeepAlive::new().interval(QUIET_SPAN_MAX));
+    let sse = Sse::new(events).keep_alive(KeepAlive::new().interval(KEEPALIVE_INTERVAL));
     let mut response = sse.into_response();
     let headers = response.headers_mut();
     headers.insert(header::CACHE_CONTROL, HeaderValue::from_static("no-store"));
@@ -46,7 +46,7 @@ pub(super) fn position(id: impl ToString) -> Event {
 }
 
 /// The error when there are too many streams of one kind. `readers` names their clients, such as `watchers`.
-pub(super) fn no_place(readers: &str) -> Problem {
+pub(super) fn too_many_streams(readers: &str) -> Problem {
     let detail = format!("this node already has the maximum number of {readers}");
     Problem::new(StatusCode::TOO_MANY_REQUESTS, "overloaded", detail).retry_after_ms(1000)
 }

@@ -12,7 +12,7 @@ use super::problem::Problem;
 use super::request::options_of;
 use super::{App, CountersView};
 use crate::client;
-use crate::node::{ActorStatus, Doing, Loading, NodeFailure};
+use crate::node::{ActorStatus, Loading, LoadingPhase, NodeFailure};
 
 /// The answer to `GET /v1/status`.
 #[derive(Debug, Serialize)]
@@ -36,7 +36,7 @@ struct PeerView {
 }
 
 pub(super) async fn status(State(app): State<App>, uri: Uri) -> Result<Response, Problem> {
-    let status = how_it_is(&app, &uri).await?;
+    let status = current_status(&app, &uri).await?;
     let view = StatusView {
         leader_url: status.leader.and_then(|leader| app.url_of(leader)).map(str::to_owned),
         counters: app.counters.view(&status, app.gauge.syncs()),
@@ -51,7 +51,7 @@ pub(super) async fn status(State(app): State<App>, uri: Uri) -> Result<Response,
 }
 
 /// Returns the node's status, also while the node still reads its data directory.
-async fn how_it_is(app: &App, uri: &Uri) -> Result<ActorStatus, Problem> {
+async fn current_status(app: &App, uri: &Uri) -> Result<ActorStatus, Problem> {
     match app.node.status().await {
         Err(NodeFailure::Loading(loading)) => Ok(ActorStatus::while_loading(app.id(), loading)),
         status => status.map_err(|failure| app.problem(failure, uri)),
@@ -59,11 +59,11 @@ async fn how_it_is(app: &App, uri: &Uri) -> Result<ActorStatus, Problem> {
 }
 
 /// Describes what this node does before it is ready, in the words of the command line.
-pub(super) fn how_far(loading: Loading) -> String {
+pub(super) fn describe_progress(loading: Loading) -> String {
     let Loading { doing, done, total } = loading;
     let doing = match doing {
-        Doing::Reading => "reading",
-        Doing::Applying => "applying",
+        LoadingPhase::Reading => "reading",
+        LoadingPhase::Applying => "applying",
     };
     client::ReportedLoading { doing: doing.to_owned(), done, total }.in_words()
 }
@@ -84,8 +84,8 @@ struct ReadyOptions {
 /// `GET /readyz`: this node can serve requests, or forward them to a leader.
 pub(super) async fn readyz(State(app): State<App>, uri: Uri) -> Result<Response, Problem> {
     let options: ReadyOptions = options_of(&uri)?;
-    let status = how_it_is(&app, &uri).await?;
-    let loading = status.loading.map(how_far);
+    let status = current_status(&app, &uri).await?;
+    let loading = status.loading.map(describe_progress);
     let code = if status.ready { StatusCode::OK } else { StatusCode::SERVICE_UNAVAILABLE };
     if options.verbose.is_none() {
         let text = match status.contradiction.or(loading) {

@@ -22,7 +22,7 @@ use crate::node::Watcher;
 use crate::store::{Compacted, KeyChange, ValueChange};
 
 /// Timeout for asking the leader for its status.
-const LEADER_SPAN_MAX: Duration = Duration::from_secs(2);
+const LEADER_TIMEOUT: Duration = Duration::from_secs(2);
 
 #[derive(Debug, Default, Deserialize)]
 #[serde(deny_unknown_fields)]
@@ -51,7 +51,7 @@ pub(super) async fn watch(State(app): State<App>, uri: Uri, headers: HeaderMap) 
     let last_id = sse::last_event_id(&headers);
     let last_seen = last_id.and_then(|id| id.parse::<u64>().ok());
     let from = last_seen.map(|index| index.saturating_add(1)).or(from);
-    let place = app.watchers.clone().try_acquire_owned().map_err(|_| sse::no_place("watchers"))?;
+    let place = app.watchers.clone().try_acquire_owned().map_err(|_| sse::too_many_streams("watchers"))?;
     let watch = |from| app.node.watch(prefix.clone(), from).map_err(|failure| app.problem(failure, &uri));
     let (watcher, first) = match (watch(from)?, last_seen) {
         // An `EventSource` gives up at any status but 200, and does not show that status to the page. So the
@@ -75,7 +75,7 @@ pub(super) async fn watch(State(app): State<App>, uri: Uri, headers: HeaderMap) 
     })?;
     let first = first.unwrap_or_else(|| position_of(&watcher));
     let events =
-        stream::once(async { Ok(first) }).chain(events(app.clone(), watcher, place, sse::POSITION_SPAN));
+        stream::once(async { Ok(first) }).chain(events(app.clone(), watcher, place, sse::POSITION_INTERVAL));
     Ok(sse::response_of(events.take_until(Box::pin(app.stopped()))))
 }
 
@@ -93,7 +93,7 @@ fn events(
             Ok(Ok(changes)) => changes.iter().map(event_of).collect(),
             Err(_) if watcher.is_ahead() => match next_index_of_cluster(&app, watcher.position()).await {
                 Some(next) => {
-                    watcher.go_on_from(next);
+                    watcher.resume_from(next);
                     vec![lagged(1, next, next)]
                 }
                 None => vec![position_of(&watcher)],
@@ -121,7 +121,7 @@ async fn next_index_of_cluster(app: &App, wanted: u64) -> Option<u64> {
         (here.ready, here.last_index.0, here.commit_index.0)
     } else {
         let leader = app.url_of(here.leader?)?.parse().ok()?;
-        let leader = status_of(&app.client(), &leader, LEADER_SPAN_MAX).await.ok()?;
+        let leader = status_of(&app.client(), &leader, LEADER_TIMEOUT).await.ok()?;
         (leader.is_leader() && leader.ready, leader.last_index, leader.commit_index)
     };
     (is_ready && wanted > last_index + 1).then_some(commit_index + 1)

@@ -12,7 +12,7 @@ use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
 use tokio::sync::oneshot;
 use tokio::time::{Sleep, sleep};
 
-use super::idle::SharedReadState;
+use super::idle_timeout::SharedReadState;
 
 /// A stream that returns an error when no written byte is accepted for `timeout`.
 #[derive(Debug)]

@@ -8,7 +8,7 @@ use hyper::StatusCode;
 use hyper::body::Incoming;
 use tokio::time::timeout;
 
-use super::http::{Http, Silence};
+use super::http::{Http, NoResponse};
 use super::request::{ApiRequest, percent_encoded};
 use super::url::NodeUrl;
 
@@ -126,8 +126,10 @@ impl FeedSubscription {
             return Err(NoFeed::Failed(format!("{node} did not begin within {} s", BEGIN_MAX.as_secs())));
         };
         let response = begun.map_err(|silence| match silence {
-            Silence::NobodyThere(why) => NoFeed::NobodyThere(why),
-            Silence::NotSent(why) | Silence::Mistrusted(why) | Silence::MaybeSent(why) => NoFeed::Failed(why),
+            NoResponse::NobodyThere(why) => NoFeed::NobodyThere(why),
+            NoResponse::NotSent(why) | NoResponse::Mistrusted(why) | NoResponse::MaybeSent(why) => {
+                NoFeed::Failed(why)
+            }
         })?;
         match response.status() {
             status if status.is_success() => {}

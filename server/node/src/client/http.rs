@@ -58,7 +58,7 @@ impl Reply {
 
 /// Why there is no answer.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) enum Silence {
+pub(super) enum NoResponse {
     /// The request did not reach the node, because no process listens at its address.
     NobodyThere(String),
     /// The request certainly did not reach the node.
@@ -70,13 +70,13 @@ pub(super) enum Silence {
     MaybeSent(String),
 }
 
-impl Silence {
+impl NoResponse {
     pub(super) fn why(&self) -> &str {
         match self {
-            Silence::NobodyThere(why)
-            | Silence::NotSent(why)
-            | Silence::Mistrusted(why)
-            | Silence::MaybeSent(why) => why,
+            NoResponse::NobodyThere(why)
+            | NoResponse::NotSent(why)
+            | NoResponse::Mistrusted(why)
+            | NoResponse::MaybeSent(why) => why,
         }
     }
 }
@@ -113,7 +113,7 @@ impl Http {
     }
 
     /// Returns a client with the same settings that opens its own connections.
-    pub fn anew(&self) -> Http {
+    pub fn with_new_connections(&self) -> Http {
         Http::with(self.token.clone(), self.authorities.clone())
     }
 
@@ -130,15 +130,16 @@ impl Http {
         node: &NodeUrl,
         request: &ApiRequest,
         within: Duration,
-    ) -> Result<Reply, Silence> {
+    ) -> Result<Reply, NoResponse> {
         let answer = tokio::time::timeout(within, self.exchange_unbounded(node, request)).await;
-        let late = || Silence::MaybeSent(format!("{node} did not answer within {} ms", within.as_millis()));
+        let late =
+            || NoResponse::MaybeSent(format!("{node} did not answer within {} ms", within.as_millis()));
         answer.unwrap_or_else(|_| Err(late()))
     }
 
-    async fn exchange_unbounded(&self, node: &NodeUrl, request: &ApiRequest) -> Result<Reply, Silence> {
+    async fn exchange_unbounded(&self, node: &NodeUrl, request: &ApiRequest) -> Result<Reply, NoResponse> {
         let (head, body) = self.send(node, request).await?.into_parts();
-        let broken = |error| Silence::MaybeSent(format!("the answer of {node} broke off: {error}"));
+        let broken = |error| NoResponse::MaybeSent(format!("the answer of {node} broke off: {error}"));
         let body = Limited::new(body, BODY_BYTES_MAX).collect().await.map_err(broken)?.to_bytes();
         Ok(Reply { status: head.status, headers: head.headers, body })
     }
@@ -149,7 +150,7 @@ impl Http {
         &self,
         node: &NodeUrl,
         request: &ApiRequest,
-    ) -> Result<Response<Incoming>, Silence> {
+    ) -> Result<Response<Incoming>, NoResponse> {
         let mut message = hyper::Request::builder()
             .method(request.method.clone())
             .uri(node.at(&request.path))
@@ -163,9 +164,9 @@ impl Http {
         }
         let mut message = message
             .body(Full::new(request.body.clone()))
-            .map_err(|error| Silence::NotSent(format!("the request cannot be sent: {error}")))?;
+            .map_err(|error| NoResponse::NotSent(format!("the request cannot be sent: {error}")))?;
         if let Some(token) = &self.token {
-            token.put_on(message.headers_mut());
+            token.add_header(message.headers_mut());
         }
         self.inner.request(message).await.map_err(|error| silence(node, &error))
     }
@@ -195,17 +196,17 @@ impl Default for Http {
     }
 }
 
-fn silence(node: &NodeUrl, error: &legacy::Error) -> Silence {
+fn silence(node: &NodeUrl, error: &legacy::Error) -> NoResponse {
     let cause = innermost(error);
     if error.is_connect() {
         let why = format!("cannot connect to {node}: {cause}");
         if let Some(advice) = tls::advice(cause) {
-            return Silence::Mistrusted(format!("{why}; {advice}"));
+            return NoResponse::Mistrusted(format!("{why}; {advice}"));
         }
         let is_refused = cause.downcast_ref().is_some_and(|error: &io::Error| error.kind() == REFUSED);
-        if is_refused { Silence::NobodyThere(why) } else { Silence::NotSent(why) }
+        if is_refused { NoResponse::NobodyThere(why) } else { NoResponse::NotSent(why) }
     } else {
-        Silence::MaybeSent(format!("the connection to {node} broke: {cause}"))
+        NoResponse::MaybeSent(format!("the connection to {node} broke: {cause}"))
     }
 }
 

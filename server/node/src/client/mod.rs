@@ -16,13 +16,13 @@ pub mod kv;
 pub mod view;
 
 mod http;
+mod node_errors;
 mod problem;
 mod request;
 mod retry;
 mod status;
 mod tls;
 mod token;
-mod troubles;
 mod url;
 
 use std::time::Duration;
@@ -66,8 +66,8 @@ impl ClusterClient {
     }
 
     /// Returns a client of the same cluster that opens its own connections.
-    pub fn anew(&self) -> ClusterClient {
-        ClusterClient { http: self.http.anew(), ..self.clone() }
+    pub fn with_new_connections(&self) -> ClusterClient {
+        ClusterClient { http: self.http.with_new_connections(), ..self.clone() }
     }
 
     /// The nodes that this client knows: those that it was created with, and leaders that answers have named.

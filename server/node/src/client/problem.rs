@@ -58,13 +58,13 @@ impl ReportedProblem {
     pub(super) fn of(reply: &Reply) -> ReportedProblem {
         let document =
             serde_json::from_slice(&reply.body).ok().filter(|it: &ReportedProblem| !it.code.is_empty());
-        let mut problem = document.unwrap_or_else(|| ReportedProblem::of_a_stranger(reply.status));
+        let mut problem = document.unwrap_or_else(|| ReportedProblem::from_foreign_response(reply.status));
         problem.status = reply.status.as_u16();
         problem
     }
 
     /// Creates the problem for an answer that did not come from a node.
-    pub(super) fn of_a_stranger(status: StatusCode) -> ReportedProblem {
+    pub(super) fn from_foreign_response(status: StatusCode) -> ReportedProblem {
         // A status of success, or of a server error, may come from a proxy that hides a node's answer.
         let may_be_done =
             status.is_success() || status.is_server_error() && status != StatusCode::NOT_IMPLEMENTED;

@@ -8,11 +8,11 @@ use hyper::header::LOCATION;
 use tokio::time::Instant;
 
 use super::ClusterClient;
-use super::http::{Reply, Silence};
+use super::http::{NoResponse, Reply};
+use super::node_errors::NodeErrors;
 use super::problem::{ReportedEffect, ReportedProblem};
 use super::request::{ApiRequest, Repeat};
 use super::status::NodeStatus;
-use super::troubles::Troubles;
 use super::url::NodeUrl;
 use super::view::nodes_known_to;
 use crate::platform::os;
@@ -23,14 +23,14 @@ const PAUSE_MIN: Duration = Duration::from_millis(10);
 /// Maximum delay before a retry. It is short, because a client may wait this much longer than an election takes.
 const PAUSE_MAX: Duration = Duration::from_millis(150);
 /// Timeout for the check whether a node responds, which precedes every request that may be sent only once.
-const SIGN_OF_LIFE_MAX: Duration = Duration::from_secs(1);
-/// After `timeout / PARTS_BEFORE_DOUBT` without an answer, the client repeatedly asks the node for its status. It
+const PROBE_TIMEOUT: Duration = Duration::from_secs(1);
+/// After `timeout / PROBE_AFTER_DIVISOR` without an answer, the client repeatedly asks the node for its status. It
 /// keeps waiting while the node sends its status: a large value takes time, and sending it again would only add to
 /// the load of a busy node.
-const PARTS_BEFORE_DOUBT: u32 = 8;
-/// If the node does not send its status within `timeout / PARTS_FOR_A_SIGN`, the client considers it
+const PROBE_AFTER_DIVISOR: u32 = 8;
+/// If the node does not send its status within `timeout / PROBE_TIMEOUT_DIVISOR`, the client considers it
 /// dead, and asks another one.
-const PARTS_FOR_A_SIGN: u32 = 4;
+const PROBE_TIMEOUT_DIVISOR: u32 = 4;
 /// Maximum number of redirects that a call follows before it asks the next node in their order. After more of them, the
 /// nodes probably do not agree on who leads: some were removed, or have not heard of the new leader yet.
 const REDIRECTS_MAX: u32 = 3;
@@ -85,7 +85,7 @@ impl BootInstant {
 
 /// The state of all attempts of one request.
 struct Attempts {
-    troubles: Troubles,
+    node_errors: NodeErrors,
     /// The start of the current attempt.
     began: BootInstant,
     /// The start of the first attempt that may have taken effect.
@@ -124,15 +124,15 @@ impl ClusterClient {
                     }))
                 }
                 Ok(reply) if request.is_about_keys() && !reply.is_about_keys() => {
-                    attempts.after_stranger(&node, reply.status, request.repeat, self.nodes.len())
+                    attempts.after_foreign_response(&node, reply.status, request.repeat, self.nodes.len())
                 }
                 Ok(reply) => attempts.after_reply(&node, reply, request.repeat),
-                Err(Silence::Mistrusted(why)) if self.nodes.len() == 1 => {
+                Err(NoResponse::Mistrusted(why)) if self.nodes.len() == 1 => {
                     AfterAttempt::Fail(attempts.unavailable(why))
                 }
                 Err(silence) => {
-                    let was_short = left < self.timeout / PARTS_FOR_A_SIGN;
-                    attempts.after_silence(&node, &silence, request.repeat, was_short)
+                    let was_short = left < self.timeout / PROBE_TIMEOUT_DIVISOR;
+                    attempts.after_no_response(&node, &silence, request.repeat, was_short)
                 }
             };
             let pause = match next {
@@ -164,7 +164,7 @@ impl ClusterClient {
         if self.nodes.len() > 1 || node.is_proxy() {
             return;
         }
-        if let Ok(known) = nodes_known_to(&self.http, node, within.min(SIGN_OF_LIFE_MAX)).await {
+        if let Ok(known) = nodes_known_to(&self.http, node, within.min(PROBE_TIMEOUT)).await {
             self.nodes.extend(known.into_iter().map(|known| known.url).filter(|url| url != node));
         }
     }
@@ -176,13 +176,13 @@ impl ClusterClient {
         node: &NodeUrl,
         request: &ApiRequest,
         within: Duration,
-    ) -> Result<Reply, Silence> {
+    ) -> Result<Reply, NoResponse> {
         let began = Instant::now();
         if request.repeat == Repeat::IfNotApplied {
             let sign = ApiRequest::get("/version".to_owned());
-            let sign = self.http.exchange(node, &sign, within.min(SIGN_OF_LIFE_MAX)).await;
+            let sign = self.http.exchange(node, &sign, within.min(PROBE_TIMEOUT)).await;
             sign.map_err(|silence| match silence {
-                Silence::MaybeSent(why) => Silence::NotSent(why),
+                NoResponse::MaybeSent(why) => NoResponse::NotSent(why),
                 other => other,
             })?;
         }
@@ -200,14 +200,14 @@ impl ClusterClient {
         let answer = tokio::select! {
             biased;
             answer = self.http.exchange(node, &request, within) => answer,
-            () = self.silence_of(node, &loading), if may_be_sent_again => {
+            () = self.until_unresponsive(node, &loading), if may_be_sent_again => {
                 let after = began.elapsed().as_millis();
-                Err(Silence::MaybeSent(format!("{node} did not answer within {after} ms")))
+                Err(NoResponse::MaybeSent(format!("{node} did not answer within {after} ms")))
             }
         };
         match (answer, loading.get()) {
-            (Err(Silence::MaybeSent(why)), Some(loading)) => {
-                Err(Silence::MaybeSent(format!("{why}: it is {loading}")))
+            (Err(NoResponse::MaybeSent(why)), Some(loading)) => {
+                Err(NoResponse::MaybeSent(format!("{why}: it is {loading}")))
             }
             (answer, _) => answer,
         }
@@ -216,11 +216,12 @@ impl ClusterClient {
     /// Completes when this node, which owes an answer to a request, does not send its status either. Its process may be
     /// blocked as a whole or in part, so this asks for the status, which needs all parts of the node. If the node is
     /// still loading its data, this notes its progress in `loading`.
-    async fn silence_of(&self, node: &NodeUrl, loading: &OnceLock<String>) {
+    async fn until_unresponsive(&self, node: &NodeUrl, loading: &OnceLock<String>) {
         let sign = ApiRequest::get("/v1/status".to_owned());
         loop {
-            tokio::time::sleep(self.timeout / PARTS_BEFORE_DOUBT).await;
-            let Ok(reply) = self.http.exchange(node, &sign, self.timeout / PARTS_FOR_A_SIGN).await else {
+            tokio::time::sleep(self.timeout / PROBE_AFTER_DIVISOR).await;
+            let Ok(reply) = self.http.exchange(node, &sign, self.timeout / PROBE_TIMEOUT_DIVISOR).await
+            else {
                 return;
             };
             if let Some(found) = reply.json::<NodeStatus>().ok().and_then(|status| status.loading) {
@@ -231,30 +232,31 @@ impl ClusterClient {
 }
 
 /// The failure of a request that may have taken effect, with this reason.
-fn in_doubt(why: &str) -> CallFailure {
+fn outcome_unknown(why: &str) -> CallFailure {
     CallFailure::Unknown(format!("{why}; it may have been done, or may still be: check before you retry"))
 }
 
 impl Attempts {
     fn beginning(began: BootInstant) -> Attempts {
-        Attempts { troubles: Troubles::default(), began, doubt_since: None, redirects: 0, pauses: 0 }
+        Attempts { node_errors: NodeErrors::default(), began, doubt_since: None, redirects: 0, pauses: 0 }
     }
 
-    /// How much of `patience` is left for further attempts. After an attempt that may have taken effect, retries must
+    /// How much of `time_limit` is left for further attempts. After an attempt that may have taken effect, retries must
     /// end before the cluster forgets the idempotency key.
-    fn time_left(&self, patience: Duration, now: BootInstant) -> Duration {
-        self.doubt_since
-            .map_or(patience, |since| patience.min(REPEAT_SPAN.saturating_sub(now.0.saturating_sub(since.0))))
+    fn time_left(&self, time_limit: Duration, now: BootInstant) -> Duration {
+        self.doubt_since.map_or(time_limit, |since| {
+            time_limit.min(REPEAT_SPAN.saturating_sub(now.0.saturating_sub(since.0)))
+        })
     }
 
     /// Whether to give up when this much time is left.
     fn are_over(&self, left: Duration) -> bool {
-        let is_certain = !self.troubles.is_empty() && self.doubt_since.is_none();
+        let is_certain = !self.node_errors.is_empty() && self.doubt_since.is_none();
         left.is_zero() || is_certain && left < LAST_ATTEMPT_MIN
     }
 
     /// Notes that the current attempt may have taken effect.
-    fn doubt(&mut self, repeat: Repeat) {
+    fn mark_outcome_unknown(&mut self, repeat: Repeat) {
         if repeat == Repeat::Keyed {
             self.doubt_since.get_or_insert(self.began);
         }
@@ -282,12 +284,12 @@ impl Attempts {
         if !is_passing && !is_under_way && !is_in_the_way {
             return AfterAttempt::Fail(self.refused(problem));
         }
-        self.troubles.said(node, problem.text());
+        self.node_errors.said(node, problem.text());
         if problem.outcome == ReportedEffect::Unknown || is_under_way {
             if repeat == Repeat::IfNotApplied {
-                return AfterAttempt::Fail(in_doubt(&problem.text()));
+                return AfterAttempt::Fail(outcome_unknown(&problem.text()));
             }
-            self.doubt(repeat);
+            self.mark_outcome_unknown(repeat);
         }
         match problem.leader_url.filter(|_| !node.is_proxy()) {
             Some(leader) if leader == *node => AfterAttempt::Wait(pause),
@@ -298,14 +300,14 @@ impl Attempts {
     }
 
     /// Handles an answer that did not come from a node. The other addresses may be right.
-    fn after_stranger(
+    fn after_foreign_response(
         &mut self,
         node: &NodeUrl,
         status: StatusCode,
         repeat: Repeat,
         nodes: usize,
     ) -> AfterAttempt {
-        let mut problem = ReportedProblem::of_a_stranger(status).at_address(node);
+        let mut problem = ReportedProblem::from_foreign_response(status).at_address(node);
         if repeat == Repeat::Read {
             problem.outcome = ReportedEffect::NotApplied;
         }
@@ -314,11 +316,11 @@ impl Attempts {
         }
         if problem.outcome == ReportedEffect::Unknown {
             if repeat == Repeat::IfNotApplied {
-                return AfterAttempt::Fail(in_doubt(&problem.text()));
+                return AfterAttempt::Fail(outcome_unknown(&problem.text()));
             }
-            self.doubt(repeat);
+            self.mark_outcome_unknown(repeat);
         }
-        self.troubles.said(node, problem.text());
+        self.node_errors.said(node, problem.text());
         AfterAttempt::GoOn(None)
     }
 
@@ -328,17 +330,18 @@ impl Attempts {
         match location.map(NodeUrl::of_location) {
             // A node behind the proxy was unable to forward the request to the leader.
             Some(_) if node.is_proxy() && !problem.code.is_empty() => {
-                self.troubles.said(node, problem.text());
+                self.node_errors.said(node, problem.text());
                 AfterAttempt::GoOn(None)
             }
             // The proxy itself redirects, perhaps to a login page, which must not receive the token.
             Some(_) if node.is_proxy() => AfterAttempt::Fail(self.refused(problem)),
             Some(Ok(leader)) => {
-                self.troubles.said(node, format!("the leader is said to be at {leader}"));
+                self.node_errors.said(node, format!("the leader is said to be at {leader}"));
                 AfterAttempt::Ask(leader)
             }
             Some(Err(error)) => {
-                self.troubles.said(node, format!("it redirects to an address that cannot be used: {error}"));
+                self.node_errors
+                    .said(node, format!("it redirects to an address that cannot be used: {error}"));
                 AfterAttempt::GoOn(None)
             }
             None => AfterAttempt::Fail(self.refused(problem)),
@@ -361,34 +364,35 @@ impl Attempts {
     /// Returns the failure when the current attempt had no effect and the client gives up. An earlier
     /// attempt may have had one.
     fn unavailable(&self, why: String) -> CallFailure {
-        if self.doubt_since.is_some() { in_doubt(&why) } else { CallFailure::Unavailable(why) }
+        if self.doubt_since.is_some() { outcome_unknown(&why) } else { CallFailure::Unavailable(why) }
     }
 
     /// Handles a missing answer. If the attempt was short, the node's earlier answer remains the reported reason,
     /// because the node had no time to repeat it.
-    fn after_silence(
+    fn after_no_response(
         &mut self,
         node: &NodeUrl,
-        silence: &Silence,
+        silence: &NoResponse,
         repeat: Repeat,
         was_short: bool,
     ) -> AfterAttempt {
-        if !(was_short && matches!(silence, Silence::MaybeSent(_)) && self.troubles.has_said(node)) {
-            self.troubles.silent(node, silence.why().to_owned());
+        if !(was_short && matches!(silence, NoResponse::MaybeSent(_)) && self.node_errors.has_answered(node))
+        {
+            self.node_errors.silent(node, silence.why().to_owned());
         }
-        if let Silence::MaybeSent(why) = silence {
+        if let NoResponse::MaybeSent(why) = silence {
             if repeat == Repeat::IfNotApplied {
-                return AfterAttempt::Fail(in_doubt(why));
+                return AfterAttempt::Fail(outcome_unknown(why));
             }
-            self.doubt(repeat);
+            self.mark_outcome_unknown(repeat);
         }
         AfterAttempt::GoOn(None)
     }
 
     fn give_up(self, after: Duration, nodes: &[NodeUrl]) -> CallFailure {
-        let (after, troubles) = (after.as_millis(), self.troubles.in_words(nodes.len()));
+        let (after, node_errors) = (after.as_millis(), self.node_errors.in_words(nodes.len()));
         let what = if self.doubt_since.is_some() { "no answer" } else { "not done" };
-        self.unavailable(format!("{what} within {after} ms: {troubles}"))
+        self.unavailable(format!("{what} within {after} ms: {node_errors}"))
     }
 
     fn next_pause(&mut self) -> Duration {
@@ -413,9 +417,9 @@ mod tests {
         let short = LAST_ATTEMPT_MIN / 2;
         let mut attempts = Attempts::beginning(BootInstant::now());
         assert!(!attempts.are_over(short), "the first is made, however short the time");
-        attempts.troubles.said(&node, "no leader".to_owned());
+        attempts.node_errors.said(&node, "no leader".to_owned());
         assert!(attempts.are_over(short) && !attempts.are_over(LAST_ATTEMPT_MIN));
-        attempts.doubt(Repeat::Keyed);
+        attempts.mark_outcome_unknown(Repeat::Keyed);
         assert!(!attempts.are_over(short), "another answer could end the doubt");
     }
 
@@ -423,12 +427,12 @@ mod tests {
     fn a_reason_outlasts_a_last_attempt_without_time_for_an_answer() {
         let node = "http://127.0.0.1:1".parse().expect("a URL");
         let mut attempts = Attempts::beginning(BootInstant::now());
-        attempts.troubles.said(&node, "the disk is full".to_owned());
-        let silence = Silence::MaybeSent("it did not answer".to_owned());
-        attempts.after_silence(&node, &silence, Repeat::Keyed, true);
-        assert!(attempts.troubles.in_words(1).contains("the disk is full"));
-        attempts.after_silence(&node, &silence, Repeat::Keyed, false);
-        assert_eq!(attempts.troubles.in_words(1), "it did not answer");
+        attempts.node_errors.said(&node, "the disk is full".to_owned());
+        let silence = NoResponse::MaybeSent("it did not answer".to_owned());
+        attempts.after_no_response(&node, &silence, Repeat::Keyed, true);
+        assert!(attempts.node_errors.in_words(1).contains("the disk is full"));
+        attempts.after_no_response(&node, &silence, Repeat::Keyed, false);
+        assert_eq!(attempts.node_errors.in_words(1), "it did not answer");
     }
 
     /// Otherwise the cluster could have forgotten the idempotency key, and apply the request twice.
@@ -438,11 +442,16 @@ mod tests {
         let (short, long) = (Duration::from_secs(20), Duration::from_secs(3600));
         let node = "http://127.0.0.1:1".parse().expect("a URL");
         let mut attempts = Attempts::beginning(at(0));
-        attempts.after_silence(&node, &Silence::NotSent("refused".to_owned()), Repeat::Keyed, false);
+        attempts.after_no_response(&node, &NoResponse::NotSent("refused".to_owned()), Repeat::Keyed, false);
         assert_eq!(attempts.time_left(long, at(100)), long, "nothing was done yet");
         for second in [100, 120] {
             attempts.began = at(second);
-            attempts.after_silence(&node, &Silence::MaybeSent("reset".to_owned()), Repeat::Keyed, false);
+            attempts.after_no_response(
+                &node,
+                &NoResponse::MaybeSent("reset".to_owned()),
+                Repeat::Keyed,
+                false,
+            );
             // The first attempt that may have taken effect counts.
             assert_eq!(attempts.time_left(long, at(120)), REPEAT_SPAN - Duration::from_secs(20));
         }

@@ -26,7 +26,7 @@ impl Token {
     }
 
     /// Adds the token to the headers of a request.
-    pub(super) fn put_on(&self, headers: &mut HeaderMap) {
+    pub(super) fn add_header(&self, headers: &mut HeaderMap) {
         headers.insert(AUTHORIZATION, self.0.clone());
     }
 }
@@ -45,7 +45,7 @@ mod tests {
     fn a_token_is_put_on_requests_and_printed_nowhere() {
         let token = Token::of_authorization("Bearer s3cret+/=").expect("a token");
         let mut headers = HeaderMap::new();
-        token.put_on(&mut headers);
+        token.add_header(&mut headers);
         assert_eq!(headers[AUTHORIZATION], "Bearer s3cret+/=");
         assert!(!format!("{token:?} {headers:?}").contains("s3cret"));
         let error = Token::of_authorization("Bearer s3cret\n").expect_err("no header has two lines");

@@ -27,9 +27,9 @@ pub struct FeedRecorder {
     feed: Arc<Feed>,
     id: NodeId,
     epoch: Instant,
-    /// Since when there have been no readers. After `patience`, the recorder turns itself off.
+    /// Since when there have been no readers. After `idle_limit`, the recorder turns itself off.
     quiet_since: Instant,
-    patience: Duration,
+    idle_limit: Duration,
     on: bool,
     /// The number of the last line.
     seq: u64,
@@ -69,7 +69,7 @@ impl FeedRecorder {
             id: node.id(),
             epoch,
             quiet_since: epoch,
-            patience: AFTER_START,
+            idle_limit: AFTER_START,
             on: true,
             seq: 0,
             lines: Vec::new(),
@@ -86,7 +86,7 @@ impl FeedRecorder {
             .with("snapshot_term", snapshot.term)
             .with("boot", format!("{:016x}", recorder.feed.boot().0));
         recorder.add(restart);
-        recorder.hear_writes(node, out);
+        recorder.record_writes(node, out);
         recorder
     }
 
@@ -142,10 +142,10 @@ impl FeedRecorder {
         };
     }
 
-    /// Records what the node did in a step. `out` is its output since the last [`obeyed`](Self::obeyed).
+    /// Records what the node did in a step. `out` is its output since the last [`output_handled`](Self::output_handled).
     pub fn after(&mut self, node: &Node<Paper>, out: &Output) {
         if let Some(id) = self.before.write_done.take() {
-            self.hear_disk(node, id);
+            self.record_synced(node, id);
         }
         if self.on {
             for fact in &out.facts[self.facts..] {
@@ -153,7 +153,7 @@ impl FeedRecorder {
             }
         }
         self.facts = out.facts.len();
-        self.hear_writes(node, out);
+        self.record_writes(node, out);
         if self.on {
             self.compare(node, out);
         }
@@ -188,7 +188,7 @@ impl FeedRecorder {
     }
 
     /// Notes that the node's output was carried out and is empty again.
-    pub fn obeyed(&mut self) {
+    pub fn output_handled(&mut self) {
         (self.facts, self.writes) = (0, 0);
     }
 
@@ -201,35 +201,35 @@ impl FeedRecorder {
             self.feed.push(self.lines.drain(..));
         }
         if self.feed.is_read() {
-            (self.quiet_since, self.patience) = (Instant::now(), AFTER_READERS);
-        } else if self.quiet_since.elapsed() > self.patience {
-            self.fall_silent();
+            (self.quiet_since, self.idle_limit) = (Instant::now(), AFTER_READERS);
+        } else if self.quiet_since.elapsed() > self.idle_limit {
+            self.pause_recording();
         }
     }
 
     /// Stops recording if there are no readers, because very much is about to happen at once.
-    pub fn rest_unless_read(&mut self) {
+    pub fn pause_without_readers(&mut self) {
         if self.on && !self.feed.is_read() {
             self.lines.clear();
-            self.fall_silent();
+            self.pause_recording();
         }
     }
 
-    fn fall_silent(&mut self) {
+    fn pause_recording(&mut self) {
         // No line gets the next number: a reader that comes back for it learns that lines are missing.
         self.seq += 1;
-        self.feed.fall_silent(self.seq + 1);
+        self.feed.pause_recording(self.seq + 1);
         self.on = false;
     }
 
     /// Records what is durable now that all writes up to this one are on disk.
-    fn hear_disk(&mut self, node: &Node<Paper>, id: WriteId) {
+    fn record_synced(&mut self, node: &Node<Paper>, id: WriteId) {
         while let Some((_, hard_state)) = self.hard_states.pop_front_if(|(write, _)| *write <= id) {
             let HardState { current_term, voted_for, .. } = hard_state;
             let is_new = (current_term, voted_for) != (self.durable.current_term, self.durable.voted_for);
             self.durable = hard_state;
             if let Some(candidate) = voted_for.filter(|_| is_new && self.on) {
-                self.tell(node, &EventKind::Vote { candidate, term: current_term });
+                self.record_event(node, &EventKind::Vote { candidate, term: current_term });
             }
         }
         let index = node.durable_index();
@@ -239,11 +239,11 @@ impl FeedRecorder {
         }
         if self.on && index != self.before.durable_index {
             let term = node.log().term_at(index).or(written.map(|end| end.term)).unwrap_or(Term::ZERO);
-            self.tell(node, &EventKind::Sync { last: EntryId { term, index } });
+            self.record_event(node, &EventKind::Sync { last: EntryId { term, index } });
         }
     }
 
-    fn hear_writes(&mut self, node: &Node<Paper>, out: &Output) {
+    fn record_writes(&mut self, node: &Node<Paper>, out: &Output) {
         for write in &out.writes[self.writes..] {
             if let Some(hard_state) = write.hard_state {
                 self.hard_states.push_back((write.id, hard_state));
@@ -258,16 +258,16 @@ impl FeedRecorder {
 
     fn add_write(&mut self, node: &Node<Paper>, write: &Write) {
         if let Some(from) = write.truncate_from {
-            self.tell(node, &EventKind::Truncate { from });
+            self.record_event(node, &EventKind::Truncate { from });
         }
         if !write.entries.is_empty() {
-            self.tell(node, &EventKind::Append { entries: write.entries.clone() });
+            self.record_event(node, &EventKind::Append { entries: write.entries.clone() });
         }
     }
 
     fn add_fact(&mut self, node: &Node<Paper>, fact: &Fact) {
         if let Fact::RoleChanged { .. } | Fact::ConfigurationInUse { .. } = fact {
-            self.tell(node, &EventKind::Fact(fact.clone()));
+            self.record_event(node, &EventKind::Fact(fact.clone()));
         }
         let line = self.line("fact", node.current_term()).with_fact(fact);
         self.add(line);
@@ -279,10 +279,10 @@ impl FeedRecorder {
         if snapshot != self.before.snapshot {
             let installed = out.restore.as_ref().is_some_and(|restored| restored.last_included == snapshot);
             let origin = if installed { SnapshotOrigin::Installed } else { SnapshotOrigin::Taken };
-            self.tell(node, &EventKind::Snapshot { last_included: snapshot, origin });
+            self.record_event(node, &EventKind::Snapshot { last_included: snapshot, origin });
         }
         if node.commit_index() != self.before.commit_index {
-            self.tell(node, &EventKind::Commit { index: node.commit_index() });
+            self.record_event(node, &EventKind::Commit { index: node.commit_index() });
         }
     }
 
@@ -291,7 +291,7 @@ impl FeedRecorder {
     }
 
     /// Adds an event that the simulator's traces have, too.
-    fn tell(&mut self, node: &Node<Paper>, kind: &EventKind) {
+    fn record_event(&mut self, node: &Node<Paper>, kind: &EventKind) {
         let line = LineBuilder::of(self.head(node.current_term()), kind);
         self.add(line);
     }

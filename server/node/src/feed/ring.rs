@@ -90,7 +90,7 @@ impl Feed {
 
     /// Forgets all lines, because nothing is recorded from now on until the line `next`. A reader that asks for an
     /// earlier line is told that it has missed some.
-    pub(super) fn fall_silent(&self, next: u64) {
+    pub(super) fn pause_recording(&self, next: u64) {
         let mut ring = self.ring();
         ring.lines.clear();
         (ring.first, ring.bytes) = (next, 0);
@@ -173,7 +173,7 @@ mod tests {
     #[test]
     fn a_reader_knows_of_a_silence() {
         let (feed, reader) = feed_of_three();
-        feed.fall_silent(7);
+        feed.pause_recording(7);
         assert_eq!(numbers(&reader, 6, 9), Err(Missed { first: 7 }), "6 was left out");
         feed.push(["line 7".to_owned()].into_iter());
         assert_eq!(numbers(&reader, 7, 9), Ok(vec![7]));

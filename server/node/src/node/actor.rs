@@ -1,6 +1,6 @@
 //! The actor: one task that owns the core and the store, and carries out what the core asks for.
 //!
-//! Each turn of its loop handles the waiting arrivals, and passes client requests to the core in groups (`groups.rs`).
+//! Each turn of its loop handles the waiting arrivals, and passes client requests to the core in groups (`batching.rs`).
 //! The actor never waits for the disk or the network.
 
 use std::collections::BTreeMap;
@@ -15,17 +15,17 @@ use mini_raft_protocol::{
 use tokio::task::yield_now;
 use tokio::time::{Instant, sleep};
 
-use super::applying::Committed;
-use super::changes::SharedChanges;
+use super::apply::Committed;
+use super::batching::{PendingBatch, WaitingRead};
+use super::change_history::SharedChanges;
 use super::disk::DiskHandle;
-use super::groups::{Gathered, WaitingRead};
 use super::handle::LeadershipWatch;
-use super::inbox::{Arrival, Arrivals, Inbox};
+use super::inbox::{ActorInput, Inbox, InboxReceiver};
+use super::leadership_log::LeaderContact;
 use super::log_on_disk::LogOnDisk;
+use super::peer_acks::PeerAcks;
 use super::peers::PeerQueues;
-use super::promises::Promises;
-use super::reasons::LeaderContact;
-use super::request::{ActorRequest, Asker, CompletedWrite, Consistency, Declined, DiskStanding};
+use super::request::{ActorRequest, CompletedWrite, Consistency, DiskStatus, Rejection, Responder};
 use super::snapshot_due::SnapshotDue;
 use super::transfers::{STALL_MAX, Transfers};
 use crate::feed::FeedRecorder;
@@ -42,20 +42,20 @@ pub(super) struct Actor {
     pub(super) disk: DiskHandle,
     pub(super) log_on_disk: LogOnDisk,
     pub(super) peers: PeerQueues,
-    pub(super) promises: Promises,
+    pub(super) peer_acks: PeerAcks,
     /// Why this node takes no part in its cluster; `None` while it does.
     pub(super) contradiction: Option<Contradiction>,
-    pub(super) arrivals: Arrivals,
+    pub(super) arrivals: InboxReceiver,
     pub(super) inbox: Inbox,
     pub(super) epoch: Instant,
     pub(super) heard: LeaderContact,
-    /// When this leader last asked its silent followers for an answer (`asking.rs`).
+    /// When this leader last asked its silent followers for an answer (`follower_probes.rs`).
     pub(super) asked_at: Micros,
     pub(super) drafter: Drafter,
     pub(super) snapshot_due: SnapshotDue,
     pub(super) out: Output,
     pub(super) waiting: UnansweredRequests,
-    pub(super) gathered: Gathered,
+    pub(super) gathered: PendingBatch,
     pub(super) stopping: Option<Instant>,
     /// Pause after the current turn: an injected fault, or the time that the turn has taken on a simulated machine.
     pub(super) pause: Duration,
@@ -77,11 +77,11 @@ pub(super) struct Actor {
 #[derive(Default)]
 pub(super) struct UnansweredRequests {
     last_id: u64,
-    pub(super) writes: BTreeMap<ProposalId, Asker<Result<CompletedWrite, Declined>>>,
-    pub(super) changes: BTreeMap<ProposalId, Asker<Result<EntryId, Declined>>>,
+    pub(super) writes: BTreeMap<ProposalId, Responder<Result<CompletedWrite, Rejection>>>,
+    pub(super) changes: BTreeMap<ProposalId, Responder<Result<EntryId, Rejection>>>,
     pub(super) reads: BTreeMap<ReadId, Vec<WaitingRead>>,
     pub(super) transfers: Transfers,
-    pub(super) snapshots: Vec<Asker<Result<EntryId, Declined>>>,
+    pub(super) snapshots: Vec<Responder<Result<EntryId, Rejection>>>,
 }
 
 impl UnansweredRequests {
@@ -94,11 +94,11 @@ impl UnansweredRequests {
 impl Actor {
     /// Runs until the node is told to stop and has answered all requests, or has no more time for them.
     pub(super) async fn run(mut self) {
-        self.obey();
+        self.handle_output();
         self.recorder.begin(&self.node, &self.store);
         if let Some(contradiction) = self.contradiction {
             self.withdraw(contradiction);
-            self.obey();
+            self.handle_output();
         }
         // This timer is always set, and is due before the time limits of requests. Otherwise each of those would wake
         // the runtime.
@@ -115,22 +115,22 @@ impl Actor {
                 () = yield_now(), if self.committed.has_more() => {}
                 () = &mut alarm => {}
             }
-            self.take_ready();
-            self.hear_what_lies_unread().await;
+            self.handle_ready_inputs();
+            self.drain_sockets().await;
             self.gather().await;
-            self.hand_over_groups();
+            self.flush_batches();
             if self.now() >= self.node.deadline() {
                 self.step(Input::TimerCheck);
             }
-            self.leave_a_stalled_disk();
+            self.transfer_if_disk_stalls();
             self.ask_silent_followers();
-            self.obey();
+            self.handle_output();
             self.note_commit();
             self.settle_transfers();
-            self.tell_who_leads();
+            self.publish_leadership();
             self.recorder.publish();
             if self.may_stop() {
-                self.take_leave();
+                self.fail_pending_requests();
                 return self.disk.close();
             }
             if !self.pause.is_zero() {
@@ -144,7 +144,7 @@ impl Actor {
     }
 
     pub(super) fn step(&mut self, input: Input) {
-        self.note_heard(&input);
+        self.note_leader_contact(&input);
         let now = self.now();
         self.recorder.before(&self.node, &input);
         self.node.step(now, input, &mut self.out);
@@ -152,16 +152,16 @@ impl Actor {
     }
 
     /// Handles waiting arrivals, fewer than `TURN_MAX`, so that timers fire on time.
-    pub(super) fn take_ready(&mut self) {
+    pub(super) fn handle_ready_inputs(&mut self) {
         for _ in 1..TURN_MAX {
             let Some(arrival) = self.arrivals.ready() else { break };
             self.take(arrival);
         }
     }
 
-    fn take(&mut self, arrival: Arrival) {
+    fn take(&mut self, arrival: ActorInput) {
         match arrival {
-            Arrival::Peer { message, frame, place } => {
+            ActorInput::Peer { message, frame, place } => {
                 drop(place);
                 self.check_for_contradiction(&message);
                 if self.contradiction.is_some() {
@@ -169,46 +169,46 @@ impl Actor {
                 }
                 if matches!(message.body, Body::InstallSnapshot(_)) {
                     // The next step may hand out a snapshot that covers the entries handed out before. Those come
-                    // first, because `obey` restores a snapshot before it applies entries.
-                    self.obey();
+                    // first, because `handle_output` restores a snapshot before it applies entries.
+                    self.handle_output();
                 }
-                self.promises.heard(&message);
+                self.peer_acks.heard(&message);
                 self.recorder.delivered(&self.node, &message, frame);
                 self.step(Input::Message(message));
             }
-            Arrival::WriteDone(id) => {
+            ActorInput::WriteDone(id) => {
                 self.log_on_disk.done(id);
                 self.step(Input::WriteDone(id));
                 if self.node.role() == RoleName::Leader {
                     self.peers.report_disk(self.disk_standing());
                 }
             }
-            Arrival::Request(request) => self.hear(request),
-            Arrival::Restored { index, store, bytes } => self.restored(index, *store, bytes),
-            Arrival::SnapshotDrafted(draft) => self.snapshot_drafted(draft),
-            Arrival::Hello { peer, term, last, answer } => {
-                let _ = answer.send(self.promises.hello(peer, term, last));
+            ActorInput::Request(request) => self.handle(request),
+            ActorInput::Restored { index, store, bytes } => self.restored(index, *store, bytes),
+            ActorInput::SnapshotDrafted(draft) => self.snapshot_drafted(draft),
+            ActorInput::Hello { peer, term, last, answer } => {
+                let _ = answer.send(self.peer_acks.hello(peer, term, last));
             }
-            Arrival::DiskLost(peer) => self.promises.disk_lost(peer, self.node.current_term()),
-            Arrival::Standing { answer } => {
+            ActorInput::DiskLost(peer) => self.peer_acks.disk_lost(peer, self.node.current_term()),
+            ActorInput::DiskStatus { answer } => {
                 let _ = answer.send(self.disk_standing());
             }
-            Arrival::Stop => self.begin_to_stop(),
+            ActorInput::Stop => self.begin_shutdown(),
         }
     }
 
-    fn disk_standing(&self) -> DiskStanding {
-        DiskStanding {
+    fn disk_standing(&self) -> DiskStatus {
+        DiskStatus {
             term: self.node.current_term(),
             last_log: self.log_on_disk.end(),
             forgetful: self.node.forgets().is_some(),
         }
     }
 
-    fn hear(&mut self, request: ActorRequest) {
+    fn handle(&mut self, request: ActorRequest) {
         // A node that was the only voter of its own history would otherwise go on serving as its leader.
         let is_withdrawn = self.contradiction.is_some();
-        let no_leader = Declined::Refused(Refusal::NotLeader { leader: None });
+        let no_leader = Rejection::Refused(Refusal::NotLeader { leader: None });
         match request {
             ActorRequest::Write { answer, .. } if is_withdrawn => answer.tell(Err(no_leader)),
             ActorRequest::Members { answer, .. } if is_withdrawn => answer.tell(Err(no_leader)),
@@ -220,19 +220,19 @@ impl Actor {
             ActorRequest::Write { command, answer } => self.propose(command, answer),
             ActorRequest::Read { query, consistency, answer } => self.read(query, consistency, answer),
             ActorRequest::Members { answer, .. } if self.stopping.is_some() => {
-                answer.tell(Err(Declined::Stopping))
+                answer.tell(Err(Rejection::Stopping))
             }
             ActorRequest::Transfer { answer, .. } if self.stopping.is_some() => {
-                answer.tell(Err(Declined::Stopping))
+                answer.tell(Err(Rejection::Stopping))
             }
             ActorRequest::Snapshot { answer } if self.stopping.is_some() => {
-                answer.tell(Err(Declined::Stopping))
+                answer.tell(Err(Rejection::Stopping))
             }
             ActorRequest::Members { change, answer } => self.change_members(change, answer),
             ActorRequest::Transfer { to, answer } => self.transfer(to, answer),
             ActorRequest::Snapshot { answer } => self.snapshot_wanted(answer),
             ActorRequest::View { answer } => {
-                self.obey();
+                self.handle_output();
                 answer.tell(self.recorder.view(&self.node, self.committed.applied(), &self.store));
             }
             ActorRequest::Status { answer } => {
@@ -242,16 +242,16 @@ impl Actor {
         }
     }
 
-    fn change_members(&mut self, change: MembershipChange, answer: Asker<Result<EntryId, Declined>>) {
+    fn change_members(&mut self, change: MembershipChange, answer: Responder<Result<EntryId, Rejection>>) {
         let id = ProposalId(self.waiting.next_id());
         self.waiting.changes.insert(id, answer);
         self.step(Input::ChangeMembership { id, change });
     }
 
     /// Carries out what the core asks for, in the order of the fields of [`Output`].
-    pub(super) fn obey(&mut self) {
+    pub(super) fn handle_output(&mut self) {
         let mut out = std::mem::take(&mut self.out);
-        self.tell_losses(&out.facts);
+        self.log_losses(&out.facts);
         if let Some(last) = out.writes.last() {
             self.log_on_disk.given(last.id, self.node.log().last());
             self.disk.write(std::mem::take(&mut out.writes));
@@ -271,11 +271,11 @@ impl Actor {
         self.take_committed(&mut out.apply, &mut out.answers);
         out.clear();
         self.out = out;
-        self.recorder.obeyed();
+        self.recorder.output_handled();
     }
 
     /// Answers the requests that wait for this result. `Answer::Applied` is always a membership change here: a write is
-    /// answered when the store applies it (`applying.rs`).
+    /// answered when the store applies it (`apply.rs`).
     pub(super) fn answer(&mut self, answer: Answer) {
         match answer {
             Answer::Applied { proposal, entry } => {
@@ -284,9 +284,9 @@ impl Actor {
                 }
             }
             Answer::ProposalRefused { proposal, refusal } => {
-                self.decline(proposal, Declined::Refused(self.without_lost_leader(refusal)));
+                self.decline(proposal, Rejection::Refused(self.without_lost_leader(refusal)));
             }
-            Answer::ProposalUnknown { proposal } => self.decline(proposal, Declined::Unknown),
+            Answer::ProposalUnknown { proposal } => self.decline(proposal, Rejection::Unknown),
             Answer::ReadReady { read, .. } => {
                 for (query, waiter) in self.waiting.reads.remove(&read).unwrap_or_default() {
                     waiter.tell(Ok(self.look(&query)));
@@ -295,13 +295,13 @@ impl Actor {
             Answer::ReadRefused { read, refusal } => {
                 let refusal = self.without_lost_leader(refusal);
                 for (_, waiter) in self.waiting.reads.remove(&read).unwrap_or_default() {
-                    waiter.tell(Err(Declined::Refused(refusal)));
+                    waiter.tell(Err(Rejection::Refused(refusal)));
                 }
             }
         }
     }
 
-    pub(super) fn decline(&mut self, proposal: ProposalId, why: Declined) {
+    pub(super) fn decline(&mut self, proposal: ProposalId, why: Rejection) {
         if let Some(waiter) = self.waiting.writes.remove(&proposal) {
             waiter.tell(Err(why));
         } else if let Some(waiter) = self.waiting.changes.remove(&proposal) {

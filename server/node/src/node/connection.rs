@@ -20,10 +20,10 @@ use crate::settings::ClientToken;
 use crate::wire::MAX_FRAME;
 
 /// How long a peer may take to accept a connection, or to answer.
-const ANSWER_SPAN_MAX: Duration = Duration::from_secs(1);
+const ANSWER_TIMEOUT: Duration = Duration::from_secs(1);
 /// How long data may wait for room on a connection, or for the peer's TCP acknowledgement, before the connection is
 /// given up.
-pub(super) const SEND_SPAN_MAX: Duration = Duration::from_secs(2);
+pub(super) const SEND_TIMEOUT: Duration = Duration::from_secs(2);
 
 pub(super) struct PeerConnection {
     sender: SendRequest<BoxBody<Bytes, Infallible>>,
@@ -35,8 +35,8 @@ impl PeerConnection {
         // A peer that is cut off acknowledges nothing. Without the second timeout, TCP would keep the connection for
         // minutes, with ever longer intervals between retransmissions. After the network heals, data would wait for the
         // next one.
-        let connecting = connect(authority, SEND_SPAN_MAX);
-        let stream = timeout(ANSWER_SPAN_MAX, connecting).await.context("no connection")??;
+        let connecting = connect(authority, SEND_TIMEOUT);
+        let stream = timeout(ANSWER_TIMEOUT, connecting).await.context("no connection")??;
         let (sender, connection) = handshake(TokioIo::new(stream)).await?;
         // If the connection breaks, the requests on it fail and report that.
         tokio::spawn(async move { drop(connection.await) });
@@ -68,7 +68,7 @@ impl PeerConnection {
 
     async fn exchange(&mut self, request: Builder, body: Bytes) -> Result<(StatusCode, Bytes)> {
         let response = self.send(request, Full::new(body).boxed());
-        let response = timeout(ANSWER_SPAN_MAX, response).await.context("no answer")??;
+        let response = timeout(ANSWER_TIMEOUT, response).await.context("no answer")??;
         answer_in(response).await
     }
 
@@ -76,10 +76,10 @@ impl PeerConnection {
     /// stream.
     pub(super) async fn stream(
         &mut self,
-        seal: String,
+        signature: String,
         frames: Channel<Bytes>,
     ) -> Result<Response<Incoming>> {
-        self.send(request_to("stream").header("raft-seal", seal), frames.boxed()).await
+        self.send(request_to("stream").header("raft-seal", signature), frames.boxed()).await
     }
 
     async fn send(
@@ -97,7 +97,7 @@ impl PeerConnection {
 pub(super) async fn answer_in(response: Response<Incoming>) -> Result<(StatusCode, Bytes)> {
     let (head, body) = response.into_parts();
     let body = Limited::new(body, MAX_FRAME).collect();
-    let body = timeout(ANSWER_SPAN_MAX, body).await.context("the answer has no end")?;
+    let body = timeout(ANSWER_TIMEOUT, body).await.context("the answer has no end")?;
     let body = body.map_err(|error| anyhow::anyhow!("the answer is broken: {error}"))?;
     Ok((head.status, body.to_bytes()))
 }

@@ -6,7 +6,7 @@
 //! messages, and serves only `stale` reads. A file in its data directory keeps it so after a restart.
 //!
 //! The core forgets its commit index at a restart, and would then let the leader replace the entries. So the node also
-//! notes that index among the [promises](super::promises), and checks each message before the core gets it.
+//! notes that index among the [acknowledgements](super::peer_acks), and checks each message before the core gets it.
 
 use mini_raft_protocol::{Body, EntryId, Index, Log, Message};
 
@@ -21,7 +21,7 @@ impl Actor {
         // Only an entry of the current term proves that this term is on disk too. Otherwise the node could restart in
         // an earlier term, whose leader need not have the entry (Figure 8).
         if self.node.log().term_at(index) == Some(term) {
-            self.promises.committed(self.node.id(), EntryId { term, index });
+            self.peer_acks.committed(self.node.id(), EntryId { term, index });
         }
     }
 
@@ -31,12 +31,12 @@ impl Actor {
         if self.contradiction.is_some() || message.term < self.node.current_term() {
             return;
         }
-        let committed = self.node.commit_index().max(self.promises.committed_index(self.node.id()));
+        let committed = self.node.commit_index().max(self.peer_acks.committed_index(self.node.id()));
         let Some(index) = contradicted_index(self.node.log(), committed, &message.body) else { return };
         let contradiction = Contradiction { leader: message.from, term: message.term, index, committed };
         self.withdraw(contradiction);
         // The committed entries go to the disk before the record that names them.
-        self.obey();
+        self.handle_output();
         self.disk.record_contradiction(contradiction);
     }
 

@@ -287,7 +287,7 @@ impl<F: Fn(WriteId) + Send> DiskWorker<F> {
         loop {
             let wait = match self.unsettled_since {
                 Some(since) => SETTLE_AFTER.min(SETTLE_MAX.saturating_sub(since.elapsed())),
-                // Nothing was written here, but peers may have made new promises, which the storage notes too.
+                // Nothing was written here, but peers may have made new acknowledgements, which the storage notes too.
                 None => SETTLE_MAX,
             };
             if !wait.is_zero() {
@@ -315,7 +315,7 @@ impl<F: Fn(WriteId) + Send> DiskWorker<F> {
     }
 
     /// Repeats a write until it is durable. It waits for room on a full disk: nothing was written, so the contents of
-    /// the disk are certain, and nobody was promised the write, so a node that stops may leave it undone. After any
+    /// the disk are certain, and the write was not acknowledged, so a node that stops may leave it undone. After any
     /// other failure it is unknown what is on stable storage, and no sync may be retried (the kernel may have discarded
     /// the pages): the process ends at once.
     async fn durably(

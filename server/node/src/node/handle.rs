@@ -8,12 +8,12 @@ use mini_raft_protocol::{EntryId, MembershipChange, Message, NodeId, Term};
 use tokio::sync::oneshot::error::RecvError;
 use tokio::sync::{Semaphore, oneshot, watch};
 
-use super::changes::{SharedChanges, Watcher};
-use super::inbox::{Arrival, Inbox};
+use super::change_history::{SharedChanges, Watcher};
+use super::duplicate_requests::Repeats;
+use super::inbox::{ActorInput, Inbox};
 use super::loading::{Loading, ReadingGauge};
-use super::repeats::Repeats;
 use super::request::{
-    ActorRequest, Asker, CompletedRead, CompletedWrite, Consistency, Declined, DiskStanding, Query,
+    ActorRequest, CompletedRead, CompletedWrite, Consistency, DiskStatus, Query, Rejection, Responder,
 };
 use super::status::ActorStatus;
 use crate::feed::{FeedView, FrameId};
@@ -24,15 +24,15 @@ const PEER_BACKLOG_MAX: usize = 8192;
 /// Maximum number of waiting requests other than reads and writes.
 const QUESTIONS_MAX: usize = 256;
 /// Time limit for a client's request.
-const REQUEST_SPAN_MAX: Duration = Duration::from_millis(4_800);
+const REQUEST_TIMEOUT: Duration = Duration::from_millis(4_800);
 /// Time limit for a snapshot, and for a membership change: a new server must catch up first.
-const CHANGE_SPAN_MAX: Duration = Duration::from_secs(30);
+const CHANGE_TIMEOUT: Duration = Duration::from_secs(30);
 
 /// Why a request failed.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum NodeFailure {
     /// The actor declined it.
-    Declined(Declined),
+    Rejection(Rejection),
     /// The node is still reading its data directory.
     Loading(Loading),
     /// The node does not take part yet: it asks its peers whether its empty disk is a new one.
@@ -78,10 +78,10 @@ struct RequestTimeLimit {
 
 /// For requests that go through the log.
 const WRITE: RequestTimeLimit =
-    RequestTimeLimit { span_max: REQUEST_SPAN_MAX, missing: Missing::Majority, maybe_done: true };
+    RequestTimeLimit { span_max: REQUEST_TIMEOUT, missing: Missing::Majority, maybe_done: true };
 /// For requests that the actor answers at once.
-const GLANCE: RequestTimeLimit =
-    RequestTimeLimit { span_max: REQUEST_SPAN_MAX, missing: Missing::Moment, maybe_done: false };
+const IMMEDIATE: RequestTimeLimit =
+    RequestTimeLimit { span_max: REQUEST_TIMEOUT, missing: Missing::Moment, maybe_done: false };
 
 /// Sends requests and messages to the actor. Clones are cheap.
 #[derive(Clone, Debug)]
@@ -139,7 +139,7 @@ impl NodeHandle {
     }
 
     /// Where the actor publishes the term and the leader.
-    pub(super) fn leadership_board(&self) -> LeadershipWatch {
+    pub(super) fn leadership_watch(&self) -> LeadershipWatch {
         self.leadership.clone()
     }
 
@@ -154,24 +154,24 @@ impl NodeHandle {
     }
 
     /// Why the node does not accept requests yet.
-    pub fn not_yet(&self) -> NodeFailure {
+    pub fn not_ready_reason(&self) -> NodeFailure {
         self.reading.now().map_or(NodeFailure::Starting, NodeFailure::Loading)
     }
 
     /// Starts to accept requests.
-    pub(super) fn take_part(&self) {
+    pub(super) fn set_ready(&self) {
         self.taking_part.store(true, Ordering::Release);
     }
 
     /// Whether the actor runs.
-    pub fn takes_part(&self) -> bool {
+    pub fn is_ready(&self) -> bool {
         self.taking_part.load(Ordering::Acquire)
     }
 
     /// Puts a command through the log.
     pub async fn write(&self, command: Vec<u8>) -> Result<CompletedWrite, NodeFailure> {
         let request = |answer| ActorRequest::Write { command, answer };
-        self.ask(&self.waiting, WRITE, request).await?.map_err(NodeFailure::Declined)
+        self.ask(&self.waiting, WRITE, request).await?.map_err(NodeFailure::Rejection)
     }
 
     /// Like [`write`](Self::write), for a request with an idempotency key. If the same request is already in progress,
@@ -181,48 +181,48 @@ impl NodeHandle {
         request: RequestKey<'_>,
         command: Vec<u8>,
     ) -> Result<CompletedWrite, NodeFailure> {
-        if !self.takes_part() {
-            return Err(self.not_yet());
+        if !self.is_ready() {
+            return Err(self.not_ready_reason());
         }
         let (said, begun) = self.repeats.join_or_begin(request, &self.waiting)?;
         match begun {
-            Some(answer) => self.inbox.put(Arrival::Request(ActorRequest::Write { command, answer })),
+            Some(answer) => self.inbox.put(ActorInput::Request(ActorRequest::Write { command, answer })),
             // Frees the command now: it may be large, and the wait may be long.
             None => drop(command),
         }
-        WRITE.wait_for(said).await?.map_err(NodeFailure::Declined)
+        WRITE.wait_for(said).await?.map_err(NodeFailure::Rejection)
     }
 
     /// Reads from the store.
     pub async fn read(&self, query: Query, consistency: Consistency) -> Result<CompletedRead, NodeFailure> {
-        let patience =
-            RequestTimeLimit { span_max: REQUEST_SPAN_MAX, missing: Missing::Majority, maybe_done: false };
+        let time_limit =
+            RequestTimeLimit { span_max: REQUEST_TIMEOUT, missing: Missing::Majority, maybe_done: false };
         let request = |answer| ActorRequest::Read { query, consistency, answer };
-        self.ask(&self.waiting, patience, request).await?.map_err(NodeFailure::Declined)
+        self.ask(&self.waiting, time_limit, request).await?.map_err(NodeFailure::Rejection)
     }
 
     /// Changes the membership (§6).
     pub async fn change_members(&self, change: MembershipChange) -> Result<EntryId, NodeFailure> {
-        let patience =
-            RequestTimeLimit { span_max: CHANGE_SPAN_MAX, missing: Missing::Majority, maybe_done: true };
+        let time_limit =
+            RequestTimeLimit { span_max: CHANGE_TIMEOUT, missing: Missing::Majority, maybe_done: true };
         let request = |answer| ActorRequest::Members { change, answer };
-        self.ask(&self.questions, patience, request).await?.map_err(NodeFailure::Declined)
+        self.ask(&self.questions, time_limit, request).await?.map_err(NodeFailure::Rejection)
     }
 
     /// Hands leadership over (thesis 3.10).
     pub async fn transfer(&self, to: Option<NodeId>) -> Result<(NodeId, Term), NodeFailure> {
-        let patience =
-            RequestTimeLimit { span_max: REQUEST_SPAN_MAX, missing: Missing::Leader, maybe_done: true };
+        let time_limit =
+            RequestTimeLimit { span_max: REQUEST_TIMEOUT, missing: Missing::Leader, maybe_done: true };
         let request = |answer| ActorRequest::Transfer { to, answer };
-        self.ask(&self.questions, patience, request).await?.map_err(NodeFailure::Declined)
+        self.ask(&self.questions, time_limit, request).await?.map_err(NodeFailure::Rejection)
     }
 
     /// Takes a snapshot now (§7).
     pub async fn take_snapshot(&self) -> Result<EntryId, NodeFailure> {
-        let patience =
-            RequestTimeLimit { span_max: CHANGE_SPAN_MAX, missing: Missing::Snapshot, maybe_done: true };
+        let time_limit =
+            RequestTimeLimit { span_max: CHANGE_TIMEOUT, missing: Missing::Snapshot, maybe_done: true };
         let request = |answer| ActorRequest::Snapshot { answer };
-        self.ask(&self.questions, patience, request).await?.map_err(NodeFailure::Declined)
+        self.ask(&self.questions, time_limit, request).await?.map_err(NodeFailure::Rejection)
     }
 
     /// Watches changes of keys with this prefix, from index `from`, or from now on without one. Returns [`Compacted`]
@@ -232,71 +232,66 @@ impl NodeHandle {
         prefix: String,
         from: Option<u64>,
     ) -> Result<Result<Watcher, Compacted>, NodeFailure> {
-        if !self.takes_part() {
-            return Err(self.not_yet());
+        if !self.is_ready() {
+            return Err(self.not_ready_reason());
         }
         Ok(self.changes.watch(prefix, from))
     }
 
     /// The current state of the node for the feed, which records from now on.
     pub async fn view(&self) -> Result<FeedView, NodeFailure> {
-        self.ask(&self.questions, GLANCE, |answer| ActorRequest::View { answer }).await
+        self.ask(&self.questions, IMMEDIATE, |answer| ActorRequest::View { answer }).await
     }
 
     /// The status of the node.
     pub async fn status(&self) -> Result<ActorStatus, NodeFailure> {
-        self.ask(&self.questions, GLANCE, |answer| ActorRequest::Status { answer }).await
+        self.ask(&self.questions, IMMEDIATE, |answer| ActorRequest::Status { answer }).await
     }
 
     /// Pauses the actor for this time: an injected fault.
     pub fn pause(&self, duration: Duration) {
-        self.inbox.put(Arrival::Request(ActorRequest::Pause(duration)));
+        self.inbox.put(ActorInput::Request(ActorRequest::Pause(duration)));
     }
 
     /// Passes a peer's message to the actor. The message is dropped if the actor does not run yet, or too many are
     /// waiting.
     pub fn deliver(&self, message: Message, frame: FrameId) {
-        if !self.takes_part() {
+        if !self.is_ready() {
             return;
         }
         if let Ok(place) = self.peer_backlog.clone().try_acquire_owned() {
-            self.inbox.put(Arrival::Peer { message, frame, place });
+            self.inbox.put(ActorInput::Peer { message, frame, place });
         }
     }
 
-    /// Tells the actor that a peer has come back without the disk on which it made its promises.
+    /// Tells the actor that a peer has come back without the disk on which it made its acknowledgements.
     pub(super) fn disk_lost(&self, peer: NodeId) {
-        self.inbox.put(Arrival::DiskLost(peer));
+        self.inbox.put(ActorInput::DiskLost(peer));
     }
 
-    /// Checks whether a peer that starts has less on its disk than it promised. If so, returns the reason in words.
-    pub(super) async fn younger_than_promised(
-        &self,
-        peer: NodeId,
-        term: Term,
-        last: EntryId,
-    ) -> Option<String> {
-        if !self.takes_part() {
+    /// Checks whether a peer that starts has less on its disk than it acknowledged. If so, returns the reason in words.
+    pub(super) async fn is_rolled_back(&self, peer: NodeId, term: Term, last: EntryId) -> Option<String> {
+        if !self.is_ready() {
             return None;
         }
         let (answer, said) = oneshot::channel();
-        self.inbox.put(Arrival::Hello { peer, term, last, answer });
+        self.inbox.put(ActorInput::Hello { peer, term, last, answer });
         said.await.unwrap_or(None)
     }
 
     /// What this node tells its peers about its disk; `None` before the actor runs.
-    pub(super) async fn standing(&self) -> Option<DiskStanding> {
-        if !self.takes_part() {
+    pub(super) async fn disk_status(&self) -> Option<DiskStatus> {
+        if !self.is_ready() {
             return None;
         }
         let (answer, said) = oneshot::channel();
-        self.inbox.put(Arrival::Standing { answer });
+        self.inbox.put(ActorInput::DiskStatus { answer });
         said.await.ok()
     }
 
     /// Tells the actor to stop.
     pub(super) fn stop(&self) {
-        self.inbox.put(Arrival::Stop);
+        self.inbox.put(ActorInput::Stop);
     }
 
     /// Sends a request to the actor and waits for the answer. The request keeps its slot until the actor has answered
@@ -304,16 +299,16 @@ impl NodeHandle {
     async fn ask<T>(
         &self,
         places: &Arc<Semaphore>,
-        patience: RequestTimeLimit,
-        request: impl FnOnce(Asker<T>) -> ActorRequest,
+        time_limit: RequestTimeLimit,
+        request: impl FnOnce(Responder<T>) -> ActorRequest,
     ) -> Result<T, NodeFailure> {
-        if !self.takes_part() {
-            return Err(self.not_yet());
+        if !self.is_ready() {
+            return Err(self.not_ready_reason());
         }
         let place = places.clone().try_acquire_owned().map_err(|_| NodeFailure::Overloaded)?;
         let (answer, said) = oneshot::channel();
-        self.inbox.put(Arrival::Request(request(Asker::new(answer, place))));
-        patience.wait_for(said).await
+        self.inbox.put(ActorInput::Request(request(Responder::new(answer, place))));
+        time_limit.wait_for(said).await
     }
 }
 
@@ -344,14 +339,14 @@ mod tests {
     async fn the_place_of_a_write_is_taken_until_the_actor_answers_it() {
         let (inbox, mut arrivals) = inbox();
         let node = NodeHandle::new(inbox, 1);
-        node.take_part();
+        node.set_ready();
         let mut context = Context::from_waker(Waker::noop());
         assert!(pin!(node.write(vec![1])).poll(&mut context).is_pending(), "and its client goes away");
         assert_eq!(node.write(vec![2]).await.expect_err("no place"), NodeFailure::Overloaded);
-        let Some(Arrival::Request(ActorRequest::Write { answer, .. })) = arrivals.next().await else {
+        let Some(ActorInput::Request(ActorRequest::Write { answer, .. })) = arrivals.next().await else {
             panic!("the command is there")
         };
-        answer.tell(Err(Declined::Unknown));
+        answer.tell(Err(Rejection::Unknown));
         assert!(pin!(node.write(vec![3])).poll(&mut context).is_pending());
     }
 
@@ -360,19 +355,19 @@ mod tests {
     async fn a_request_that_comes_again_joins_the_first_until_the_actor_answers_it() {
         let (inbox, mut arrivals) = inbox();
         let node = NodeHandle::new(inbox, 1);
-        node.take_part();
+        node.set_ready();
         let request = |fingerprint| RequestKey { key: "k", fingerprint: Fingerprint([fingerprint; 16]) };
         let mut context = Context::from_waker(Waker::noop());
         assert!(pin!(node.write_once(request(1), vec![1])).poll(&mut context).is_pending());
         let mut again = pin!(node.write_once(request(1), vec![1]));
         assert!(again.as_mut().poll(&mut context).is_pending());
         assert_eq!(node.write_once(request(2), vec![2]).await.expect_err("another"), NodeFailure::KeyInUse);
-        let Some(Arrival::Request(ActorRequest::Write { answer, .. })) = arrivals.next().await else {
+        let Some(ActorInput::Request(ActorRequest::Write { answer, .. })) = arrivals.next().await else {
             panic!("the command is there")
         };
         assert!(arrivals.ready().is_none(), "once");
-        answer.tell(Err(Declined::DiskFull));
-        assert_eq!(again.await.expect_err("as it was told"), NodeFailure::Declined(Declined::DiskFull));
+        answer.tell(Err(Rejection::DiskFull));
+        assert_eq!(again.await.expect_err("as it was told"), NodeFailure::Rejection(Rejection::DiskFull));
         assert!(pin!(node.write_once(request(2), vec![2])).poll(&mut context).is_pending());
         assert!(arrivals.ready().is_some(), "the key is free again");
     }
@@ -381,7 +376,7 @@ mod tests {
     async fn a_node_that_has_ended_is_not_taken_for_one_without_a_majority() {
         let (inbox, arrivals) = inbox();
         let node = NodeHandle::new(inbox, 1);
-        node.take_part();
+        node.set_ready();
         drop(arrivals);
         assert_eq!(node.status().await.expect_err("it ended"), NodeFailure::Ended { maybe_done: false });
         assert_eq!(node.write(vec![1]).await.expect_err("it ended"), NodeFailure::Ended { maybe_done: true });

@@ -4,14 +4,14 @@ use mini_raft_protocol::{EntryId, Index, Message, NodeId, Term, WriteId};
 use tokio::sync::mpsc::{UnboundedReceiver, UnboundedSender, unbounded_channel};
 use tokio::sync::{OwnedSemaphorePermit, oneshot};
 
-use super::request::{ActorRequest, DiskStanding};
+use super::request::{ActorRequest, DiskStatus};
 use crate::feed::FrameId;
 use crate::storage::SnapshotDraft;
 use crate::store::Store;
 
 /// An input of the actor.
 #[derive(Debug)]
-pub(super) enum Arrival {
+pub(super) enum ActorInput {
     /// A message from a peer, and the frame that carried it. `place` is the message's slot in the backlog.
     Peer { message: Message, frame: FrameId, place: OwnedSemaphorePermit },
     /// A request from the rest of the process.
@@ -23,12 +23,12 @@ pub(super) enum Arrival {
     /// A thread has restored the store from the snapshot that ends at `index` and has this many bytes.
     Restored { index: Index, store: Box<Store>, bytes: u64 },
     /// A peer has started, with this term and last log entry. The answer has a reason to refuse the peer, if that is
-    /// less than it promised.
+    /// less than it acknowledged.
     Hello { peer: NodeId, term: Term, last: EntryId, answer: oneshot::Sender<Option<String>> },
-    /// A peer has come back without the disk on which it made its promises.
+    /// A peer has come back without the disk on which it made its acknowledgements.
     DiskLost(NodeId),
     /// Asks what this node tells its peers about its disk.
-    Standing { answer: oneshot::Sender<DiskStanding> },
+    DiskStatus { answer: oneshot::Sender<DiskStatus> },
     /// The process should end: hand leadership over, then stop.
     Stop,
 }
@@ -36,28 +36,28 @@ pub(super) enum Arrival {
 /// The sending end of the queues. Clones send to the same queues.
 #[derive(Clone, Debug)]
 pub(super) struct Inbox {
-    cluster: UnboundedSender<Arrival>,
-    requests: UnboundedSender<Arrival>,
+    cluster: UnboundedSender<ActorInput>,
+    requests: UnboundedSender<ActorInput>,
 }
 
 /// The receiving end of the queues.
 #[derive(Debug)]
-pub(super) struct Arrivals {
-    cluster: UnboundedReceiver<Arrival>,
-    requests: UnboundedReceiver<Arrival>,
+pub(super) struct InboxReceiver {
+    cluster: UnboundedReceiver<ActorInput>,
+    requests: UnboundedReceiver<ActorInput>,
 }
 
 /// Creates the queues, and returns both ends.
-pub(super) fn inbox() -> (Inbox, Arrivals) {
+pub(super) fn inbox() -> (Inbox, InboxReceiver) {
     let ((to_cluster, cluster), (to_requests, requests)) = (unbounded_channel(), unbounded_channel());
-    (Inbox { cluster: to_cluster, requests: to_requests }, Arrivals { cluster, requests })
+    (Inbox { cluster: to_cluster, requests: to_requests }, InboxReceiver { cluster, requests })
 }
 
 impl Inbox {
     /// Queues an arrival for the actor.
-    pub(super) fn put(&self, arrival: Arrival) {
+    pub(super) fn put(&self, arrival: ActorInput) {
         let queue = match arrival {
-            Arrival::Request(_) => &self.requests,
+            ActorInput::Request(_) => &self.requests,
             _ => &self.cluster,
         };
         // This fails only when the actor has ended, because the process is about to end.
@@ -65,9 +65,9 @@ impl Inbox {
     }
 }
 
-impl Arrivals {
+impl InboxReceiver {
     /// Waits for the next arrival. Returns `None` when nothing can send one any more.
-    pub(super) async fn next(&mut self) -> Option<Arrival> {
+    pub(super) async fn next(&mut self) -> Option<ActorInput> {
         tokio::select! {
             biased;
             arrival = self.cluster.recv() => arrival,
@@ -76,7 +76,7 @@ impl Arrivals {
     }
 
     /// Returns the next arrival, if one is waiting.
-    pub(super) fn ready(&mut self) -> Option<Arrival> {
+    pub(super) fn ready(&mut self) -> Option<ActorInput> {
         self.cluster.try_recv().or_else(|_| self.requests.try_recv()).ok()
     }
 }
@@ -92,14 +92,14 @@ mod tests {
     async fn what_clients_want_comes_after_what_the_cluster_needs() {
         let (inbox, mut arrivals) = inbox();
         for _ in 0..3 {
-            inbox.put(Arrival::Request(ActorRequest::Pause(Duration::ZERO)));
+            inbox.put(ActorInput::Request(ActorRequest::Pause(Duration::ZERO)));
         }
-        inbox.put(Arrival::WriteDone(WriteId(1)));
-        inbox.put(Arrival::WriteDone(WriteId(2)));
-        assert!(matches!(arrivals.next().await, Some(Arrival::WriteDone(WriteId(1)))));
-        assert!(matches!(arrivals.ready(), Some(Arrival::WriteDone(WriteId(2)))));
+        inbox.put(ActorInput::WriteDone(WriteId(1)));
+        inbox.put(ActorInput::WriteDone(WriteId(2)));
+        assert!(matches!(arrivals.next().await, Some(ActorInput::WriteDone(WriteId(1)))));
+        assert!(matches!(arrivals.ready(), Some(ActorInput::WriteDone(WriteId(2)))));
         for _ in 0..3 {
-            assert!(matches!(arrivals.next().await, Some(Arrival::Request(_))));
+            assert!(matches!(arrivals.next().await, Some(ActorInput::Request(_))));
         }
         assert!(arrivals.ready().is_none());
     }

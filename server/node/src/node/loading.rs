@@ -19,7 +19,7 @@ use crate::store::Store;
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 pub struct Loading {
     /// The current step.
-    pub doing: Doing,
+    pub doing: LoadingPhase,
     /// Bytes or entries that are done.
     pub done: u64,
     /// Bytes or entries in total.
@@ -29,7 +29,7 @@ pub struct Loading {
 /// What a node does before it is ready.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "snake_case")]
-pub enum Doing {
+pub enum LoadingPhase {
     /// Reading the data directory; counted in bytes.
     Reading,
     /// Applying the log to the store; counted in entries.
@@ -49,7 +49,11 @@ impl ReadingGauge {
     pub(super) fn now(&self) -> Option<Loading> {
         let total = self.bytes.load(Ordering::Relaxed);
         let done = self.bytes_read.load(Ordering::Relaxed).min(total);
-        (!self.is_done.load(Ordering::Acquire)).then_some(Loading { doing: Doing::Reading, done, total })
+        (!self.is_done.load(Ordering::Acquire)).then_some(Loading {
+            doing: LoadingPhase::Reading,
+            done,
+            total,
+        })
     }
 
     /// Notes that everything is read.

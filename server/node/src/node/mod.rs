@@ -5,29 +5,29 @@
 //! | `actor` | one task | steps the core, applies entries to the store, answers requests |
 //! | `disk` | one thread | writes to the storage, and makes all waiting writes durable with one sync |
 //! | `peers` | one task per peer | keeps a connection open and sends the core's messages |
-//! | `door` | | authenticates this node to its peers, and the peers to this node |
+//! | `peer_auth` | | authenticates this node to its peers, and the peers to this node |
 //! | `log_on_disk` | | tracks where the log on disk ends, which the node reports to its peers when it connects |
-//! | `promises` | | records what each peer has promised, to detect a peer that starts with an old copy of its disk |
+//! | `peer_acks` | | records what each peer has acknowledged, to detect a peer that starts with an old copy of its disk |
 //! | `contradiction` | | stops taking part when a leader contradicts committed entries |
-//! | `reasons` | | logs why this node lost leadership or its leader |
-//! | `refusals` | | logs peers that refuse this node, and frames that this node refuses |
+//! | `leadership_log` | | logs why this node lost leadership or its leader |
+//! | `refusal_log` | | logs peers that refuse this node, and frames that this node refuses |
 //! | `outbox` | | queues messages for one peer |
 //! | `connection` | | an HTTP connection to a peer |
 //! | `inbox` | | queues messages and requests for the actor |
-//! | `asking` | | lets a leader ask followers that are silent because they are busy |
+//! | `follower_probes` | | lets a leader ask followers that are silent because they are busy |
 //! | `loading` | a thread | reads the data directory before the actor runs |
-//! | `applying` | | applies committed entries to the store in small batches |
-//! | `lateness` | | handles waiting messages before a late timer, when the process could not run for a while |
-//! | `repeats` | | joins a repeated request to the first one while that is in progress |
-//! | `express` | one task per peer | sends a leader's questions past the entries that are on their way to a peer |
-//! | `groups` | | passes client requests to the core in groups |
+//! | `apply` | | applies committed entries to the store in small batches |
+//! | `late_timers` | | handles waiting messages before a late timer, when the process could not run for a while |
+//! | `duplicate_requests` | | joins a repeated request to the first one while that is in progress |
+//! | `priority_link` | one task per peer | sends a leader's questions past the entries that are on their way to a peer |
+//! | `batching` | | passes client requests to the core in groups |
 //! | `transfers` | | hands leadership over |
-//! | `ending` | | answers all requests and hands leadership over when the node is told to stop |
+//! | `shutdown` | | answers all requests and hands leadership over when the node is told to stop |
 //! | `bootstrap` | before the actor | decides whether a node with an empty disk founds a cluster, joins one, or has lost a disk |
 //! | `snapshots` | one thread per snapshot | encodes the store and writes it beside the log |
 //! | `snapshot_due` | | decides when to compact the log |
-//! | `changes` | | keeps the latest changes of the store for watchers |
-//! | `links` | | injects network faults |
+//! | `change_history` | | keeps the latest changes of the store for watchers |
+//! | `link_faults` | | injects network faults |
 //! | `handle` | | lets HTTP handlers reach the actor |
 //! | `start` | | starts and connects all parts, and stops them at the end |
 //!
@@ -38,42 +38,42 @@
 //! answer would cost more than the work itself.
 
 mod actor;
-mod applying;
-mod asking;
+mod apply;
+mod batching;
 mod bootstrap;
-mod changes;
+mod change_history;
 mod connection;
 mod contradiction;
 mod disk;
-mod door;
-mod ending;
-mod express;
-mod groups;
+mod duplicate_requests;
+mod follower_probes;
 mod handle;
 mod inbox;
-mod lateness;
-mod links;
+mod late_timers;
+mod leadership_log;
+mod link_faults;
 mod loading;
 mod log_on_disk;
 mod outbox;
+mod peer_acks;
+mod peer_auth;
 mod peers;
-mod promises;
-mod reasons;
-mod refusals;
-mod repeats;
+mod priority_link;
+mod refusal_log;
 mod request;
+mod shutdown;
 mod snapshot_due;
 mod snapshots;
 mod start;
 mod status;
 mod transfers;
 
-pub use changes::Watcher;
+pub use change_history::Watcher;
 pub use disk::DiskGauge;
-pub use door::{FrameStream, PeerDoor, Received};
 pub use handle::{Missing, NodeFailure, NodeHandle};
-pub use links::{Direction, InjectedLinkFault, LinkFaults};
-pub use loading::{Directory, Doing, Loading};
-pub use request::{CompletedRead, CompletedWrite, Consistency, Declined, Query, ReadResult};
+pub use link_faults::{Direction, InjectedLinkFault, LinkFaults};
+pub use loading::{Directory, Loading, LoadingPhase};
+pub use peer_auth::{FrameStream, PeerAuth, Received};
+pub use request::{CompletedRead, CompletedWrite, Consistency, Query, ReadResult, Rejection};
 pub(crate) use start::StartingNode;
 pub use status::{ActorStatus, PeerProgress};

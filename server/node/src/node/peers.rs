@@ -3,7 +3,7 @@
 //!
 //! A message that cannot be sent now is dropped, as a network drops messages: the core sends again what matters.
 //!
-//! Two rules here protect against old copies of a data directory (`promises.rs`):
+//! Two rules here protect against old copies of a data directory (`peer_acks.rs`):
 //!
 //! - A leader adds a *disk report* to its messages: a hello with the end of the log on its disk. Every released version
 //!   remembers a hello, so the report needs no new kind of frame.
@@ -25,35 +25,35 @@ use tokio::sync::mpsc::Sender;
 use tokio::sync::watch;
 use tokio::time::{Instant, sleep, timeout};
 
-use super::connection::{SEND_SPAN_MAX, answer_in};
-use super::door::{LARGE, PeerDoor};
-use super::express::Express;
-use super::links::Passage;
+use super::connection::{SEND_TIMEOUT, answer_in};
+use super::link_faults::Delivery;
 use super::outbox::{Messages, Numbered, Outbox, outbox};
-use super::refusals::{RefusalLog, Refused};
-use super::request::DiskStanding;
+use super::peer_auth::{LARGE, PeerAuth};
+use super::priority_link::PriorityLink;
+use super::refusal_log::{RefusalLog, Refused};
+use super::request::DiskStatus;
 use crate::feed::FrameId;
 use crate::platform::spawn_blocking;
 
 /// Size from which no more messages are added to a piece.
-const PIECE_BYTES_MAX: usize = 256 << 10;
+const BATCH_BYTES_MAX: usize = 256 << 10;
 /// Delays before a task connects again: the first one, and the upper limit.
 const PAUSE_MIN: Duration = Duration::from_millis(20);
 const PAUSE_MAX: Duration = Duration::from_millis(500);
 
 /// Time after which a connection counts as a good one.
-const LASTED: Duration = Duration::from_secs(1);
+const STABLE_AFTER: Duration = Duration::from_secs(1);
 
 /// Minimum time between two disk reports to a peer, which keeps their cost independent of the load.
 const REPORT_INTERVAL: Duration = Duration::from_millis(20);
 
 /// The queues of messages to all peers.
 pub(super) struct PeerQueues {
-    door: PeerDoor,
+    peer_auth: PeerAuth,
     queues: BTreeMap<NodeId, Outbox>,
-    express: BTreeMap<NodeId, Sender<Numbered>>,
+    priority_links: BTreeMap<NodeId, Sender<Numbered>>,
     tally: Arc<MessageTally>,
-    disk_report: watch::Sender<Option<DiskStanding>>,
+    disk_report: watch::Sender<Option<DiskStatus>>,
     /// Number of peers that have neither accepted this node's first hello nor failed to answer it.
     first_hellos_open: Arc<AtomicUsize>,
 }
@@ -89,15 +89,15 @@ impl MessageTally {
 
 impl PeerQueues {
     /// Starts the tasks for all peers.
-    pub(super) fn start(door: &PeerDoor) -> PeerQueues {
+    pub(super) fn start(peer_auth: &PeerAuth) -> PeerQueues {
         let tally = Arc::<MessageTally>::default();
         let disk_report = watch::Sender::new(None);
-        let first_hellos_open = Arc::new(AtomicUsize::new(door.others().count()));
+        let first_hellos_open = Arc::new(AtomicUsize::new(peer_auth.others().count()));
         let link = |peer| {
             let (outbox, messages) = outbox();
             let link = PeerLink {
                 peer,
-                door: door.clone(),
+                peer_auth: peer_auth.clone(),
                 messages,
                 tally: tally.clone(),
                 refusals: RefusalLog::default(),
@@ -108,11 +108,11 @@ impl PeerQueues {
             tokio::spawn(link.run());
             (peer, outbox)
         };
-        let express = |peer| (peer, Express::start(peer, door.clone()));
+        let priority_links = |peer| (peer, PriorityLink::start(peer, peer_auth.clone()));
         PeerQueues {
-            door: door.clone(),
-            queues: door.others().map(link).collect(),
-            express: door.others().map(express).collect(),
+            peer_auth: peer_auth.clone(),
+            queues: peer_auth.others().map(link).collect(),
+            priority_links: peer_auth.others().map(priority_links).collect(),
             tally,
             disk_report,
             first_hellos_open,
@@ -121,8 +121,8 @@ impl PeerQueues {
 
     /// Tells all peers how far this leader's disk is. The report travels with a later message, at the latest with a
     /// heartbeat.
-    pub(super) fn report_disk(&self, standing: DiskStanding) {
-        self.disk_report.send_replace(Some(standing));
+    pub(super) fn report_disk(&self, disk_status: DiskStatus) {
+        self.disk_report.send_replace(Some(disk_status));
     }
 
     /// The number of messages to peers, and how many of them never left this node.
@@ -141,7 +141,7 @@ impl PeerQueues {
 
     /// Like [`send`](Self::send), for a question that must not wait behind what is on its way to the peer.
     pub(super) fn ask(&self, question: Message, told: impl FnOnce(&Message, FrameId)) {
-        if let Some(queue) = self.express.get(&question.to) {
+        if let Some(queue) = self.priority_links.get(&question.to) {
             self.put(question, told, |numbered| queue.try_send(numbered).is_ok());
         }
     }
@@ -152,9 +152,9 @@ impl PeerQueues {
         told: impl FnOnce(&Message, FrameId),
         into_queue: impl FnOnce(Numbered) -> bool,
     ) {
-        let Some(sealer) = self.door.sealer(message.to) else { return };
-        let counter = sealer.next_counter();
-        told(&message, FrameId { boot: self.door.boot(), counter });
+        let Some(signer) = self.peer_auth.signer(message.to) else { return };
+        let counter = signer.next_counter();
+        told(&message, FrameId { boot: self.peer_auth.boot(), counter });
         self.tally.messages.fetch_add(1, Ordering::Relaxed);
         if !into_queue(Numbered { message, counter }) {
             self.tally.lose(1);
@@ -164,18 +164,18 @@ impl PeerQueues {
 
 struct PeerLink {
     peer: NodeId,
-    door: PeerDoor,
+    peer_auth: PeerAuth,
     messages: Messages,
     tally: Arc<MessageTally>,
     refusals: RefusalLog,
-    disk_report: watch::Receiver<Option<DiskStanding>>,
+    disk_report: watch::Receiver<Option<DiskStatus>>,
     next_report_at: Instant,
     /// The counter in [`PeerQueues`]; `None` once this link has lowered it.
     first_hellos_open: Option<Arc<AtomicUsize>>,
 }
 
-/// Sealed messages that are sent together.
-struct Piece {
+/// Signed messages that are sent together.
+struct FrameBatch {
     bytes: Bytes,
     messages: u64,
 }
@@ -187,12 +187,12 @@ impl PeerLink {
         loop {
             let began = Instant::now();
             let ended = self.connected().await;
-            let lasted = began.elapsed() > LASTED;
+            let lasted = began.elapsed() > STABLE_AFTER;
             match ended {
                 Ok(()) => return,
                 Err(error) => {
                     if let Some(refused) = error.downcast_ref() {
-                        self.refusals.hear(Instant::now(), refused);
+                        self.refusals.handle(Instant::now(), refused);
                     }
                     if lasted || !told {
                         tracing::info!(peer = %self.peer, "no connection: {error:#}");
@@ -211,18 +211,18 @@ impl PeerLink {
 
     /// Connects, and sends messages until the connection breaks. Returns `Ok` only when the process ends.
     async fn connected(&mut self) -> Result<()> {
-        let connected = self.door.connect(self.peer).await;
+        let connected = self.peer_auth.connect(self.peer).await;
         let is_refused = connected.as_ref().is_ok_and(|(_, reply)| reply.refusal.is_some());
         if let Some(open) = self.first_hellos_open.take_if(|_| !is_refused) {
             open.fetch_sub(1, Ordering::Relaxed);
         }
         let (mut connection, _) = connected?;
         let (mut pieces, frames) = Channel::<Bytes>::new(4);
-        let seal = self.door.sealer(self.peer).context("no such peer")?.stream();
-        let response = connection.stream(seal, frames);
+        let signature = self.peer_auth.signer(self.peer).context("no such peer")?.stream();
+        let response = connection.stream(signature, frames);
         tokio::pin!(response);
         tracing::debug!(peer = %self.peer, "connected");
-        let lasted = sleep(LASTED);
+        let lasted = sleep(STABLE_AFTER);
         tokio::pin!(lasted);
         loop {
             let message = tokio::select! {
@@ -235,13 +235,13 @@ impl PeerLink {
                 message = self.messages.next() => message,
             };
             let Some(message) = message else { return Ok(()) };
-            let Some(Piece { bytes, messages }) = self.piece(message).await else {
+            let Some(FrameBatch { bytes, messages }) = self.piece(message).await else {
                 self.tally.lose(1);
                 continue;
             };
             let sent = tokio::select! {
                 biased;
-                sent = timeout(SEND_SPAN_MAX, pieces.send_data(bytes)) => sent,
+                sent = timeout(SEND_TIMEOUT, pieces.send_data(bytes)) => sent,
                 response = &mut response => return Err(self.ended(response?).await),
             };
             match sent {
@@ -258,15 +258,15 @@ impl PeerLink {
         }
     }
 
-    /// Seals a message in a frame. Another thread does that for a large message, so that this one can serve others
+    /// Signs a message in a frame. Another thread does that for a large message, so that this one can serve others
     /// meanwhile.
-    async fn sealed(&self, numbered: Numbered) -> Option<Bytes> {
-        let (door, peer, is_large) = (self.door.clone(), self.peer, is_large(&numbered.message));
-        let seal = move || {
+    async fn signed_frame(&self, numbered: Numbered) -> Option<Bytes> {
+        let (peer_auth, peer, is_large) = (self.peer_auth.clone(), self.peer, is_large(&numbered.message));
+        let signature = move || {
             let Numbered { message, counter } = numbered;
-            Some(door.sealer(peer)?.message_numbered(&message, counter).prefixed())
+            Some(peer_auth.signer(peer)?.message_numbered(&message, counter).prefixed())
         };
-        if is_large { spawn_blocking(seal).await.ok()? } else { seal() }
+        if is_large { spawn_blocking(signature).await.ok()? } else { signature() }
     }
 
     /// Returns why the peer has ended the stream, which would otherwise last as long as both nodes run.
@@ -277,38 +277,38 @@ impl PeerLink {
         }
     }
 
-    /// Seals the message and those that wait behind it as one piece. Returns `None` if a fault of the link drops the
+    /// Signs the message and those that wait behind it as one piece. Returns `None` if a fault of the link drops the
     /// message.
-    async fn piece(&mut self, first: Numbered) -> Option<Piece> {
-        match self.door.links().to(self.peer) {
-            Passage::Now => {}
-            Passage::After(delay) => sleep(delay).await,
-            Passage::Lost => return None,
+    async fn piece(&mut self, first: Numbered) -> Option<FrameBatch> {
+        match self.peer_auth.links().to(self.peer) {
+            Delivery::Now => {}
+            Delivery::After(delay) => sleep(delay).await,
+            Delivery::Lost => return None,
         }
-        let first = self.sealed(first).await?;
+        let first = self.signed_frame(first).await?;
         let mut piece = BytesMut::from(first);
         let mut messages = 1;
-        while piece.len() < PIECE_BYTES_MAX
+        while piece.len() < BATCH_BYTES_MAX
             && let Some(next) = self.messages.ready()
         {
-            piece.extend_from_slice(&self.sealed(next).await?);
+            piece.extend_from_slice(&self.signed_frame(next).await?);
             messages += 1;
         }
         if let Some(report) = self.due_disk_report() {
             piece.extend_from_slice(&report);
         }
-        Some(Piece { bytes: piece.freeze(), messages })
+        Some(FrameBatch { bytes: piece.freeze(), messages })
     }
 
-    /// Returns the sealed disk report if there is a new one, and the last one is old enough. A report that is lost with
+    /// Returns the signed disk report if there is a new one, and the last one is old enough. A report that is lost with
     /// its connection is not sent again: the hello of the next connection says at least as much.
     fn due_disk_report(&mut self) -> Option<Bytes> {
         if !self.disk_report.has_changed().ok()? || Instant::now() < self.next_report_at {
             return None;
         }
         self.next_report_at = Instant::now() + REPORT_INTERVAL;
-        let standing = (*self.disk_report.borrow_and_update())?;
-        self.door.disk_report(self.peer, standing)
+        let disk_status = (*self.disk_report.borrow_and_update())?;
+        self.peer_auth.disk_report(self.peer, disk_status)
     }
 }
 
@@ -329,7 +329,7 @@ mod tests {
 
     use super::super::handle::NodeHandle;
     use super::super::inbox::inbox;
-    use super::super::links::LinkFaults;
+    use super::super::link_faults::LinkFaults;
     use super::*;
     use crate::settings::{NodeArgs, NodeSettings};
 
@@ -344,8 +344,8 @@ mod tests {
         assert!(why(StatusCode::CONFLICT).contains("409"), "{}", why(StatusCode::CONFLICT));
     }
 
-    /// The door of node-0, whose only peer has this listener.
-    fn door_to(listener: &TcpListener) -> PeerDoor {
+    /// The authenticator of node-0, whose only peer has this listener.
+    fn door_to(listener: &TcpListener) -> PeerAuth {
         let port = listener.local_addr().expect("an address").port();
         let secret = tempfile::NamedTempFile::new().expect("a file");
         std::fs::write(secret.path(), "a secret of the test").expect("it is written");
@@ -359,7 +359,7 @@ mod tests {
         };
         let settings = NodeSettings::load(&args).expect("settings");
         let (inbox, _events) = inbox();
-        PeerDoor::new(&settings, NodeHandle::new(inbox, 1), LinkFaults::default()).expect("a door")
+        PeerAuth::new(&settings, NodeHandle::new(inbox, 1), LinkFaults::default()).expect("an authenticator")
     }
 
     #[tokio::test]
@@ -390,7 +390,7 @@ mod tests {
     #[tokio::test]
     async fn a_question_has_a_connection_of_its_own() {
         let listener = TcpListener::bind("127.0.0.1:0").await.expect("a port");
-        let door = door_to(&listener);
+        let peer_auth = door_to(&listener);
         let body = Body::AppendEntries(AppendEntries {
             prev_log: EntryId::ZERO,
             entries: [].into(),
@@ -398,7 +398,7 @@ mod tests {
             round: 1,
         });
         let question = Message { from: NodeId(0), to: NodeId(1), term: Term(1), body };
-        PeerQueues::start(&door).ask(question, |_, _| {});
+        PeerQueues::start(&peer_auth).ask(question, |_, _| {});
         let asked = async {
             loop {
                 let (mut stream, _) = listener.accept().await.expect("a connection");

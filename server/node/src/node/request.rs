@@ -5,7 +5,7 @@ use std::sync::Arc;
 use mini_raft_protocol::{EntryId, Index, MembershipChange, NodeId, Refusal, Term};
 use tokio::sync::{OwnedSemaphorePermit, oneshot};
 
-use super::repeats::InProgressGuard;
+use super::duplicate_requests::InProgressGuard;
 use super::status::ActorStatus;
 use crate::feed::FeedView;
 use crate::store::{KeyRecord, RecordPage, WriteResult};
@@ -13,16 +13,16 @@ use crate::store::{KeyRecord, RecordPage, WriteResult};
 /// Answers one request and frees its slot. The slot stays taken after the client disconnects, because the request is
 /// still being processed.
 #[derive(Debug)]
-pub(super) struct Asker<T> {
+pub(super) struct Responder<T> {
     answer: oneshot::Sender<T>,
     _place: OwnedSemaphorePermit,
     _mark: Option<InProgressGuard>,
 }
 
-impl<T> Asker<T> {
+impl<T> Responder<T> {
     /// Sends the answer to `answer`, and keeps the slot `place` until then.
-    pub(super) fn new(answer: oneshot::Sender<T>, place: OwnedSemaphorePermit) -> Asker<T> {
-        Asker { answer, _place: place, _mark: None }
+    pub(super) fn new(answer: oneshot::Sender<T>, place: OwnedSemaphorePermit) -> Responder<T> {
+        Responder { answer, _place: place, _mark: None }
     }
 
     /// Like [`new`](Self::new), for a request with an idempotency key, which `mark` keeps in progress until it is
@@ -31,8 +31,8 @@ impl<T> Asker<T> {
         answer: oneshot::Sender<T>,
         place: OwnedSemaphorePermit,
         mark: InProgressGuard,
-    ) -> Asker<T> {
-        Asker { answer, _place: place, _mark: Some(mark) }
+    ) -> Responder<T> {
+        Responder { answer, _place: place, _mark: Some(mark) }
     }
 
     /// Sends the answer and frees the slot. If the client no longer waits, the answer is dropped.
@@ -50,7 +50,7 @@ pub(super) enum ActorRequest {
         /// The encoded command, to which the actor adds the time.
         command: Vec<u8>,
         /// The result of the command.
-        answer: Asker<Result<CompletedWrite, Declined>>,
+        answer: Responder<Result<CompletedWrite, Rejection>>,
     },
     /// A read from the store.
     Read {
@@ -59,14 +59,14 @@ pub(super) enum ActorRequest {
         /// How fresh it must be.
         consistency: Consistency,
         /// What was read.
-        answer: Asker<Result<CompletedRead, Declined>>,
+        answer: Responder<Result<CompletedRead, Rejection>>,
     },
     /// A change of the membership (§6).
     Members {
         /// The change.
         change: MembershipChange,
         /// The entry of the new configuration, when it is committed.
-        answer: Asker<Result<EntryId, Declined>>,
+        answer: Responder<Result<EntryId, Rejection>>,
     },
     /// A transfer of leadership (thesis 3.10); answered when there is a new leader, or when the transfer has failed.
     Transfer {
@@ -74,22 +74,22 @@ pub(super) enum ActorRequest {
         /// success.
         to: Option<NodeId>,
         /// The new leader and its term.
-        answer: Asker<Result<(NodeId, Term), Declined>>,
+        answer: Responder<Result<(NodeId, Term), Rejection>>,
     },
     /// A snapshot now (§7); answered when the log is compacted in memory.
     Snapshot {
         /// The last entry that the snapshot covers.
-        answer: Asker<Result<EntryId, Declined>>,
+        answer: Responder<Result<EntryId, Rejection>>,
     },
     /// The current state of the node, for the feed.
     View {
         /// The state.
-        answer: Asker<FeedView>,
+        answer: Responder<FeedView>,
     },
     /// The status of the node.
     Status {
         /// The status.
-        answer: Asker<ActorStatus>,
+        answer: Responder<ActorStatus>,
     },
     /// An injected fault: the actor does nothing for this time.
     Pause(std::time::Duration),
@@ -97,7 +97,7 @@ pub(super) enum ActorRequest {
 
 /// What this node tells its peers about its disk.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct DiskStanding {
+pub(super) struct DiskStatus {
     /// Its `current_term`.
     pub(super) term: Term,
     /// The last entry of its log on stable storage.
@@ -166,7 +166,7 @@ pub struct CompletedWrite {
 
 /// Why the actor declined a request.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Declined {
+pub enum Rejection {
     /// The core refused: nothing was done.
     Refused(Refusal),
     /// The command is in a log, and may or may not be committed.

@@ -51,7 +51,7 @@ impl SnapshotDue {
     }
 
     /// Postpones the next attempt after a failed snapshot. `entries` were applied since the last successful one.
-    pub(super) fn put_off(&mut self, entries: u64) {
+    pub(super) fn postpone(&mut self, entries: u64) {
         let a_while = self.entries_max / 16 + 1;
         self.put_off_to = Some(entries.saturating_add(a_while).max(self.entries_max));
     }
@@ -108,11 +108,11 @@ mod tests {
     fn what_found_no_room_is_not_tried_again_at_once() {
         let mut due = SnapshotDue::new(NodeId(0), 1_600, 0);
         due.begun();
-        due.put_off(1_700);
+        due.postpone(1_700);
         assert!(!due.is_due(1_800, false) && due.is_due(1_801, false));
         due.taken(10);
         assert!(!due.is_due(1_599, false) && due.is_due(1_600, false));
-        due.put_off(3);
+        due.postpone(3);
         assert!(!due.is_due(1_599, false) && due.is_due(1_600, false));
     }
 

@@ -9,15 +9,15 @@ use std::sync::Arc;
 use mini_raft_protocol::{EntryId, Index, Input, Snapshot};
 
 use super::actor::Actor;
-use super::inbox::Arrival;
-use super::request::{Asker, Declined};
+use super::inbox::ActorInput;
+use super::request::{Rejection, Responder};
 use crate::platform::spawn_thread;
 use crate::storage::{SnapshotDraft, WriteError};
 
 impl Actor {
-    pub(super) fn snapshot_wanted(&mut self, answer: Asker<Result<EntryId, Declined>>) {
+    pub(super) fn snapshot_wanted(&mut self, answer: Responder<Result<EntryId, Rejection>>) {
         if self.node.last_applied() == Index::ZERO {
-            answer.tell(Err(Declined::NothingToSnapshot));
+            answer.tell(Err(Rejection::NothingToSnapshot));
         } else if self.node.last_applied() == self.node.log().snapshot_id().index {
             answer.tell(Ok(self.node.log().snapshot_id()));
         } else {
@@ -40,7 +40,7 @@ impl Actor {
     /// Freezes the store, which is cheap, and lets another thread do the rest. Does nothing if another snapshot is in
     /// progress.
     fn take_snapshot(&mut self) {
-        let Some(pen) = self.drafter.take_pen() else { return };
+        let Some(permit) = self.drafter.try_acquire() else { return };
         let index = self.node.last_applied();
         let term =
             self.node.log().term_at(index).expect("the last entry applied is in the log, or its snapshot's");
@@ -49,7 +49,7 @@ impl Actor {
         self.snapshot_due.begun();
         let draft = move || {
             let (last_included, data) = (EntryId { term, index }, state.encode().into());
-            let draft = match pen.write(Arc::new(Snapshot { last_included, configuration, data })) {
+            let draft = match permit.write(Arc::new(Snapshot { last_included, configuration, data })) {
                 Ok(draft) => Some(draft),
                 Err(error @ WriteError::Full { .. }) => {
                     tracing::warn!(%error, "no snapshot was taken, as there is no room for it");
@@ -57,17 +57,17 @@ impl Actor {
                 }
                 Err(error) => super::disk::give_up(&error),
             };
-            inbox.put(Arrival::SnapshotDrafted(draft));
+            inbox.put(ActorInput::SnapshotDrafted(draft));
         };
         if let Err(error) = spawn_thread("snapshot", draft) {
             tracing::warn!(%error, "no snapshot was taken, as there is no thread for it");
-            self.no_snapshot(Declined::NoThread);
+            self.no_snapshot(Rejection::NoThread);
         }
     }
 
     /// Handles a snapshot whose file is durable; `None` if there was no room for it.
     pub(super) fn snapshot_drafted(&mut self, draft: Option<SnapshotDraft>) {
-        let Some(draft) = draft else { return self.no_snapshot(Declined::DiskFull) };
+        let Some(draft) = draft else { return self.no_snapshot(Rejection::DiskFull) };
         let Snapshot { last_included, data, .. } = &**draft.snapshot();
         let (index, data) = (last_included.index, data.clone());
         self.snapshot_due.taken(data.len() as u64);
@@ -77,15 +77,15 @@ impl Actor {
             self.disk.adopt(draft);
         }
         let covered = self.node.log().snapshot_id();
-        for asker in self.waiting.snapshots.drain(..) {
-            asker.tell(Ok(covered));
+        for responder in self.waiting.snapshots.drain(..) {
+            responder.tell(Ok(covered));
         }
     }
 
-    fn no_snapshot(&mut self, why: Declined) {
-        self.snapshot_due.put_off(self.entries_since_snapshot());
-        for asker in self.waiting.snapshots.drain(..) {
-            asker.tell(Err(why.clone()));
+    fn no_snapshot(&mut self, why: Rejection) {
+        self.snapshot_due.postpone(self.entries_since_snapshot());
+        for responder in self.waiting.snapshots.drain(..) {
+            responder.tell(Err(why.clone()));
         }
     }
 

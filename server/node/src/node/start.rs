@@ -10,19 +10,19 @@ use mini_raft_protocol::{Config, Configuration, Incarnation, Node, Output, Paper
 use tokio::time::Instant;
 
 use super::actor::{Actor, UnansweredRequests};
-use super::applying::Committed;
+use super::apply::Committed;
+use super::batching::PendingBatch;
 use super::bootstrap::{self, Bootstrap};
 use super::disk::{DiskGauge, DiskHandle};
-use super::door::{PeerDoor, random};
-use super::groups::Gathered;
 use super::handle::NodeHandle;
-use super::inbox::{Arrival, Arrivals, Inbox, inbox};
-use super::links::LinkFaults;
+use super::inbox::{ActorInput, Inbox, InboxReceiver, inbox};
+use super::leadership_log::LeaderContact;
+use super::link_faults::LinkFaults;
 use super::loading::{Directory, Loaded, load};
 use super::log_on_disk::LogOnDisk;
+use super::peer_acks::PeerAcks;
+use super::peer_auth::{PeerAuth, random};
 use super::peers::PeerQueues;
-use super::promises::Promises;
-use super::reasons::LeaderContact;
 use super::snapshot_due::SnapshotDue;
 use crate::feed::{Feed, FeedRecorder};
 use crate::settings::NodeSettings;
@@ -35,25 +35,25 @@ const ENTRIES_PER_APPEND_MAX: u32 = 1024;
 /// way to one follower. The next message to a follower waits behind those. So they must not take long, even on a slow
 /// link or when the follower waits for a processor.
 const BYTES_PER_APPEND_MAX: u64 = 256 << 10;
-const BYTES_UNDER_WAY_MAX: u64 = 4 << 20;
+const INFLIGHT_BYTES_MAX: u64 = 4 << 20;
 
 /// A node that has not read its disk yet. Its HTTP server gets these parts first, so that it can report the progress.
 pub(crate) struct StartingNode {
     pub(crate) handle: NodeHandle,
-    pub(crate) door: PeerDoor,
+    pub(crate) peer_auth: PeerAuth,
     pub(crate) gauge: Arc<DiskGauge>,
     pub(crate) feed: Arc<Feed>,
     inbox: Inbox,
-    arrivals: Arrivals,
+    arrivals: InboxReceiver,
 }
 
 impl StartingNode {
     pub(crate) fn new(settings: &NodeSettings) -> Result<StartingNode> {
         let (inbox, arrivals) = inbox();
         let handle = NodeHandle::new(inbox.clone(), settings.limits.proposals);
-        let door = PeerDoor::new(settings, handle.clone(), LinkFaults::default())?;
-        let feed = Feed::new(door.boot());
-        Ok(StartingNode { handle, door, gauge: Arc::default(), feed, inbox, arrivals })
+        let peer_auth = PeerAuth::new(settings, handle.clone(), LinkFaults::default())?;
+        let feed = Feed::new(peer_auth.boot());
+        Ok(StartingNode { handle, peer_auth, gauge: Arc::default(), feed, inbox, arrivals })
     }
 
     /// Runs the node until `stop` completes. It awaits `stop_api` after the actor has answered its last request.
@@ -64,7 +64,7 @@ impl StartingNode {
         stop: impl Future<Output = ()>,
         stop_api: impl Future<Output = ()>,
     ) -> Result<()> {
-        let StartingNode { handle, door, gauge, feed, inbox, arrivals } = self;
+        let StartingNode { handle, peer_auth, gauge, feed, inbox, arrivals } = self;
         tokio::pin!(stop);
         let is_real = matches!(directory, Directory::Real(_));
         let loaded = tokio::select! {
@@ -85,24 +85,24 @@ impl StartingNode {
         let Loaded { storage, recovered, store } = loaded;
         let done = {
             let inbox = inbox.clone();
-            move |id| inbox.put(Arrival::WriteDone(id))
+            move |id| inbox.put(ActorInput::WriteDone(id))
         };
-        let (drafter, promises) = (storage.drafter(), Promises::of(storage.promises()));
+        let (drafter, peer_acks) = (storage.drafter(), PeerAcks::of(storage.peer_acks()));
         let (disk, disk_thread) =
             DiskHandle::start(storage, gauge, done).context("no thread for the disk")?;
-        door.open(&recovered, disk.clone(), promises.clone());
+        peer_auth.open(&recovered, disk.clone(), peer_acks.clone());
         handle.reading().finish();
 
         let bootstrap = tokio::select! {
             biased;
-            bootstrap = bootstrap::run(settings, &recovered, &door, &disk) => bootstrap,
+            bootstrap = bootstrap::run(settings, &recovered, &peer_auth, &disk) => bootstrap,
             error = &mut removed => return Err(error),
             () = &mut stop => {
                 stop_api.await;
                 return Ok(());
             }
         };
-        let peers = PeerQueues::start(&door);
+        let peers = PeerQueues::start(&peer_auth);
         let config = config_of(settings, &recovered, bootstrap)?;
         let (mut out, epoch, found) = (Output::default(), Instant::now(), recovered.persistent.hard_state);
         let snapshot_bytes = recovered.persistent.snapshot.as_ref().map_or(0, |it| it.data.len() as u64);
@@ -111,11 +111,11 @@ impl StartingNode {
         out.restore = None;
         let log_on_disk = LogOnDisk::ending_at(node.log().last());
         let changes = handle.changes();
-        changes.begin_anew(store.applied_index() + 1);
+        changes.reset_at(store.applied_index() + 1);
         let committed = Committed::after(node.last_applied(), node.log().last().index);
         let recorder = FeedRecorder::start(feed, epoch, found, &node, &out);
         let told = (node.role(), node.current_term(), node.leader());
-        let leadership = handle.leadership_board();
+        let leadership = handle.leadership_watch();
         leadership.tell(told.1, told.2);
         let actor = Actor {
             node,
@@ -124,7 +124,7 @@ impl StartingNode {
             disk,
             log_on_disk,
             peers,
-            promises,
+            peer_acks,
             contradiction: recovered.contradiction,
             arrivals,
             inbox,
@@ -135,7 +135,7 @@ impl StartingNode {
             snapshot_due: SnapshotDue::new(settings.id, settings.snapshot_every, snapshot_bytes),
             out,
             waiting: UnansweredRequests::default(),
-            gathered: Gathered::default(),
+            gathered: PendingBatch::default(),
             stopping: None,
             pause: Duration::ZERO,
             cluster_clock: None,
@@ -147,12 +147,12 @@ impl StartingNode {
             recorder,
         };
         let actor = tokio::spawn(actor.run());
-        handle.take_part();
+        handle.set_ready();
 
         tokio::select! {
             biased;
             () = &mut stop => {}
-            why = door.refused() => anyhow::bail!(
+            why = peer_auth.refused() => anyhow::bail!(
                 "{why}. Empty the data directory, and restore no copy: the node then comes back as a learner"
             ),
             error = &mut removed => return Err(error),
@@ -171,10 +171,10 @@ impl StartingNode {
 /// Waits until the data directory is removed or moved, and returns the error that says so. That does not happen to a
 /// simulated one, which has no `presence`.
 async fn removed(presence: Option<Presence>, data: &Path) -> anyhow::Error {
-    const LOOK_EVERY: Duration = Duration::from_millis(500);
+    const POLL_INTERVAL: Duration = Duration::from_millis(500);
     let Some(presence) = presence else { return std::future::pending().await };
     loop {
-        tokio::time::sleep(LOOK_EVERY).await;
+        tokio::time::sleep(POLL_INTERVAL).await;
         let presence = presence.clone();
         // Another thread looks, because the disk may hang.
         if tokio::task::spawn_blocking(move || presence.has_ended()).await.unwrap_or(false) {
@@ -198,7 +198,7 @@ fn config_of(settings: &NodeSettings, recovered: &Recovered, bootstrap: Bootstra
         lost_disk,
         max_entries_per_append: ENTRIES_PER_APPEND_MAX,
         max_bytes_per_append: BYTES_PER_APPEND_MAX,
-        max_inflight_bytes: BYTES_UNDER_WAY_MAX,
+        max_inflight_bytes: INFLIGHT_BYTES_MAX,
         // The process log says why leadership was lost, whether or not anybody reads the feed.
         facts: true,
         ..settings.raft_config(random()?)

@@ -119,7 +119,7 @@ impl ActorStatus {
 
 impl Actor {
     /// Logs, counts and publishes a change of the role, the term or the leader.
-    pub(super) fn tell_who_leads(&mut self) {
+    pub(super) fn publish_leadership(&mut self) {
         let now = (self.node.role(), self.node.current_term(), self.leader());
         if now != self.told {
             let stands = matches!(now.0, RoleName::Candidate | RoleName::Leader);

@@ -6,16 +6,16 @@ use std::time::Duration;
 use mini_raft_protocol::{Input, NodeId, Refusal, RoleName, Term};
 
 use super::actor::Actor;
-use super::request::{Asker, Declined};
+use super::request::{Rejection, Responder};
 
 /// A leader whose disk takes longer than this for one sync hands leadership over.
 pub(super) const STALL_MAX: Duration = Duration::from_millis(1000);
 
 /// The outcome of a transfer: the new leader and its term.
-type Transferred = Result<(NodeId, Term), Declined>;
+type Transferred = Result<(NodeId, Term), Rejection>;
 
 /// The requests for another leader that wait for an answer, each with the leader that it names, if any.
-pub(super) type Transfers = Vec<(Option<NodeId>, Asker<Transferred>)>;
+pub(super) type Transfers = Vec<(Option<NodeId>, Responder<Transferred>)>;
 
 /// The leader, as this node sees it, and the node to which it is handing leadership.
 #[derive(Clone, Copy, Debug)]
@@ -27,10 +27,10 @@ struct LeaderSeen {
 }
 
 impl Actor {
-    pub(super) fn transfer(&mut self, to: Option<NodeId>, answer: Asker<Transferred>) {
+    pub(super) fn transfer(&mut self, to: Option<NodeId>, answer: Responder<Transferred>) {
         if self.node.role() != RoleName::Leader {
             let refusal = Refusal::NotLeader { leader: self.leader() };
-            answer.tell(Err(Declined::Refused(refusal)));
+            answer.tell(Err(Rejection::Refused(refusal)));
             return;
         }
         if to == Some(self.node.id()) {
@@ -38,13 +38,13 @@ impl Actor {
             return;
         }
         if let Some(learner) = to.filter(|to| !self.node.configuration().voters().contains(to)) {
-            answer.tell(Err(Declined::TransferFailed(
+            answer.tell(Err(Rejection::TransferFailed(
                 format!("{learner} has no vote, so it cannot lead").into(),
             )));
             return;
         }
         let Some(successor) = to.or_else(|| self.successor()) else {
-            answer.tell(Err(Declined::TransferFailed("there is no other voter".into())));
+            answer.tell(Err(Rejection::TransferFailed("there is no other voter".into())));
             return;
         };
         self.waiting.transfers.push((to, answer));
@@ -75,7 +75,7 @@ impl Actor {
     }
 
     /// Hands leadership over if this leader's disk is full or hangs: all clients would have to wait for it.
-    pub(super) fn leave_a_stalled_disk(&mut self) {
+    pub(super) fn transfer_if_disk_stalls(&mut self) {
         let gauge = self.disk.gauge();
         let (is_full, busy) = (gauge.is_full(), gauge.busy_for());
         let stalled = is_full || busy > STALL_MAX;
@@ -95,7 +95,7 @@ impl Actor {
 
 /// The outcome of a transfer to `wanted`, or to any other node without it; `None` while it is not known.
 fn outcome(wanted: Option<NodeId>, seen: LeaderSeen) -> Option<Transferred> {
-    let failed = |why: String| Some(Err(Declined::TransferFailed(why.into())));
+    let failed = |why: String| Some(Err(Rejection::TransferFailed(why.into())));
     match (seen.role, seen.transferring_to, seen.leader) {
         (RoleName::Leader, Some(to), _) if wanted.is_some_and(|wanted| wanted != to) => {
             failed(format!("a later request is transferring leadership to {to}"))
@@ -131,7 +131,7 @@ mod tests {
     }
 
     fn has_failed(outcome: Option<Transferred>) -> bool {
-        matches!(outcome, Some(Err(Declined::TransferFailed(_))))
+        matches!(outcome, Some(Err(Rejection::TransferFailed(_))))
     }
 
     #[test]

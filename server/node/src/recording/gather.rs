@@ -21,7 +21,7 @@ const WAITING_MAX: usize = 1_024;
 
 /// The lines of one node, in the order of their events.
 #[derive(Clone, Debug)]
-pub(super) struct NodeStory {
+pub(super) struct NodeLines {
     pub(super) node: ReportedPeer,
     pub(super) heard: Vec<TimedLine>,
     /// Whether nothing listens at its address any more.
@@ -36,13 +36,13 @@ pub(super) struct TimedLine {
     pub(super) at_us: u64,
     /// The id of the line, after which a feed can continue: the run of the process, and the line's number in it.
     pub(super) id: String,
-    pub(super) brief: Brief,
+    pub(super) brief: LineHeader,
     pub(super) line: String,
 }
 
 /// The fields of a line that are needed to put it in order.
 #[derive(Clone, Debug, Deserialize)]
-pub(super) struct Brief {
+pub(super) struct LineHeader {
     pub(super) t_us: u64,
     pub(super) seq: u64,
     pub(super) ev: String,
@@ -56,7 +56,7 @@ pub(super) struct Brief {
     to: serde_json::Value,
 }
 
-impl Brief {
+impl LineHeader {
     /// Identifies a message among all messages: by its sender, its receiver and its id.
     pub(super) fn message(&self) -> Option<(String, String, String)> {
         let (from, to) = (self.from.as_str()?, self.to.as_str()?);
@@ -76,7 +76,7 @@ pub(super) enum News {
 /// A recording that has ended.
 #[derive(Clone, Debug)]
 pub struct Gathering {
-    pub(super) stories: Vec<NodeStory>,
+    pub(super) stories: Vec<NodeLines>,
     /// The length of the recording.
     pub(super) span_us: u64,
 }
@@ -89,8 +89,9 @@ impl Gathering {
 
     /// The nodes without any line, each with the reason.
     pub fn silent(&self) -> impl Iterator<Item = (&ReportedPeer, &str)> {
-        let silent = self.stories.iter().filter(|story| story.heard.is_empty());
-        silent.map(|story| (&story.node, story.trouble.as_deref().unwrap_or("its feed was empty")))
+        let silent = self.stories.iter().filter(|event_log| event_log.heard.is_empty());
+        silent
+            .map(|event_log| (&event_log.node, event_log.trouble.as_deref().unwrap_or("its feed was empty")))
     }
 }
 
@@ -112,21 +113,21 @@ pub async fn gather(
 ) -> Gathering {
     let began = Instant::now();
     let mut following = Following::begin(http, nodes.iter().map(|node| (node.clone(), None)), began);
-    let story = |node| NodeStory { node, heard: Vec::new(), is_gone: false, trouble: None };
-    let mut stories: Vec<NodeStory> = nodes.into_iter().map(story).collect();
+    let event_log = |node| NodeLines { node, heard: Vec::new(), is_gone: false, trouble: None };
+    let mut stories: Vec<NodeLines> = nodes.into_iter().map(event_log).collect();
     let mut take = |(place, news): (usize, News)| {
-        let story = &mut stories[place];
+        let event_log = &mut stories[place];
         match news {
             News::Line(heard) => {
-                if story.heard.is_empty() {
+                if event_log.heard.is_empty() {
                     count.nodes.fetch_add(1, Ordering::Relaxed);
                 }
-                story.is_gone = false;
-                story.heard.push(heard);
+                event_log.is_gone = false;
+                event_log.heard.push(heard);
                 count.lines.fetch_add(1, Ordering::Relaxed) < LINES_MAX
             }
             News::Trouble { why, is_gone } => {
-                (story.trouble, story.is_gone) = (Some(why), is_gone);
+                (event_log.trouble, event_log.is_gone) = (Some(why), is_gone);
                 true
             }
         }

@@ -12,16 +12,16 @@ use super::trace::{UNKNOWN, start, text_of};
 use crate::client::{Http, ReportedPeer};
 
 /// Interval at which new lines are passed on.
-const BEAT: Duration = Duration::from_millis(40);
+const FLUSH_INTERVAL: Duration = Duration::from_millis(40);
 /// How long lines are held back, because other nodes may still send earlier ones.
 const HOLD: Duration = Duration::from_millis(80);
 /// How long before the start an event can have happened: a reader that reconnects also gets the events that it missed.
-const LOOKS_BACK: Duration = Duration::from_secs(60);
+const LOOKBACK: Duration = Duration::from_secs(60);
 /// Maximum number of parts that wait for the reader.
 const WAITING_MAX: usize = 8;
 /// Time after which a reader that takes no parts is disconnected. While it blocks, the feeds of the nodes are not read,
 /// which must not look like silence of the nodes. It may connect again, and continues where it stopped.
-const PATIENCE: Duration = Duration::from_secs(1);
+const READER_TIMEOUT: Duration = Duration::from_secs(1);
 
 /// Lines that are passed on together.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -44,7 +44,7 @@ pub fn live(
     http: &Http,
     nodes: Vec<(ReportedPeer, Option<String>)>,
 ) -> std::io::Result<mpsc::Receiver<LineBatch>> {
-    let http = http.anew();
+    let http = http.with_new_connections();
     let (give, parts) = mpsc::channel(WAITING_MAX);
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;
     std::thread::Builder::new()
@@ -68,7 +68,7 @@ impl LiveMerger {
         let ids: Vec<String> = nodes.iter().map(|(node, _)| node.id.clone()).collect();
         let now = Instant::now();
         // If there is no such moment, the machine has not run for that long, and no reader can have missed so much.
-        let zero = now.checked_sub(LOOKS_BACK).unwrap_or(now);
+        let zero = now.checked_sub(LOOKBACK).unwrap_or(now);
         #[expect(clippy::disallowed_methods, reason = "a recording tells its reader when it began")]
         let wall = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default();
         let began_ms = wall.saturating_sub(now - zero).as_millis() as u64;
@@ -77,7 +77,7 @@ impl LiveMerger {
         let first = start(&json!({ "nodes": named, "began_ms": began_ms, "unknown": UNKNOWN }));
         let last: Vec<Option<String>> = nodes.iter().map(|(_, last)| last.clone()).collect();
         let mut merger = Merger::new(ids.len());
-        merger.go_on((now - zero).as_micros() as u64, &last);
+        merger.resume((now - zero).as_micros() as u64, &last);
         LiveMerger {
             following: Following::begin(http, nodes.into_iter(), zero),
             merger,
@@ -91,10 +91,10 @@ impl LiveMerger {
     async fn run(mut self, give: mpsc::Sender<LineBatch>) {
         let mut lines = std::mem::take(&mut self.first);
         loop {
-            sleep(BEAT).await;
+            sleep(FLUSH_INTERVAL).await;
             while let Some((node, news)) = self.following.ready() {
                 match news {
-                    News::Line(heard) => self.merger.hear(node, heard),
+                    News::Line(heard) => self.merger.push_line(node, heard),
                     News::Trouble { is_gone: true, .. } => self.merger.is_gone(node),
                     News::Trouble { .. } => {}
                 }
@@ -102,7 +102,7 @@ impl LiveMerger {
             let until_us = self.zero.elapsed().saturating_sub(HOLD).as_micros() as u64;
             self.add(until_us, &mut lines);
             let part = LineBatch { id: self.place(), lines: std::mem::take(&mut lines) };
-            if give.send_timeout(part, PATIENCE).await.is_err() {
+            if give.send_timeout(part, READER_TIMEOUT).await.is_err() {
                 return;
             }
         }

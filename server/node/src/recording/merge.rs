@@ -11,7 +11,7 @@ use std::collections::{BTreeMap, VecDeque};
 use super::gather::TimedLine;
 
 /// How long the arrival of a message waits until its sending has its place.
-const PATIENCE_US: u64 = 1_000_000;
+const SEND_WAIT_US: u64 = 1_000_000;
 /// A node without lines for this long is stopped or cut off: even an idle one has heartbeats to record.
 const SILENCE_US: u64 = 1_500_000;
 /// Maximum number of sendings that are remembered. After that the oldest are forgotten: their messages are lost.
@@ -82,7 +82,7 @@ impl Merger {
     }
 
     /// Continues a recording after a break that ends now. `last_ids` are the last lines of the nodes before the break.
-    pub(super) fn go_on(&mut self, now_us: u64, last_ids: &[Option<String>]) {
+    pub(super) fn resume(&mut self, now_us: u64, last_ids: &[Option<String>]) {
         self.began_us = now_us;
         for (queue, id) in self.queues.iter_mut().zip(last_ids) {
             if let Some((boot, _)) = id.as_deref().and_then(|id| id.split_once('.')) {
@@ -92,13 +92,13 @@ impl Merger {
     }
 
     /// Adds a line of a node.
-    pub(super) fn hear(&mut self, node: usize, heard: TimedLine) {
+    pub(super) fn push_line(&mut self, node: usize, heard: TimedLine) {
         if heard.brief.ev == "send"
             && let Some(message) = heard.brief.message()
         {
             self.sendings.insert(message, 0);
         }
-        self.queues[node].hear(heard);
+        self.queues[node].push_line(heard);
     }
 
     /// Notes that nothing listens at the node's address any more.
@@ -113,7 +113,7 @@ impl Merger {
             heads.filter_map(|(place, queue)| Some((queue.head_at()?, place)))
         };
         // At the end of a recording no more lines come, so arrivals can wait for ever.
-        let is_patient = |at_us| until_us == u64::MAX || at_us + PATIENCE_US > until_us;
+        let is_patient = |at_us| until_us == u64::MAX || at_us + SEND_WAIT_US > until_us;
         let waits = |(at_us, place): &(u64, usize)| self.waits(*place) && is_patient(*at_us);
         let (at_us, place) = match heads().filter(|head| !waits(head)).min() {
             Some(head) => head,
@@ -187,7 +187,7 @@ impl Merger {
 }
 
 impl LineQueue {
-    fn hear(&mut self, heard: TimedLine) {
+    fn push_line(&mut self, heard: TimedLine) {
         let (boot, _) = heard.id.split_once('.').unwrap_or_default();
         if boot != self.boot || self.clocks.is_empty() {
             self.end();
@@ -240,7 +240,7 @@ mod tests {
     fn merger(nodes: &[&[(u64, u64, &str)]]) -> Merger {
         let mut merger = Merger::new(nodes.len());
         for (node, lines) in nodes.iter().enumerate() {
-            told(lines).into_iter().for_each(|heard| merger.hear(node, heard));
+            told(lines).into_iter().for_each(|heard| merger.push_line(node, heard));
         }
         merger
     }
@@ -304,7 +304,7 @@ mod tests {
     fn while_nodes_tell_more_only_what_is_certain_is_placed() {
         let mut merger = merger(&[&[(100, 100, COMMIT), (400, 400, COMMIT)], &[(300, 300, COMMIT)]]);
         assert_eq!(placed(&mut merger, 200), [(100, "0 commit".to_owned())]);
-        told(&[(350, 200, COMMIT)]).into_iter().for_each(|heard| merger.hear(1, heard));
+        told(&[(350, 200, COMMIT)]).into_iter().for_each(|heard| merger.push_line(1, heard));
         assert_eq!(names(&placed(&mut merger, 350)), ["1 commit", "1 commit"]);
         assert_eq!(names(&placed(&mut merger, 400)), ["0 commit"]);
     }
@@ -313,9 +313,11 @@ mod tests {
     fn after_a_break_one_learns_whose_process_ended_meanwhile() {
         let mut merger = Merger::new(4);
         let last = Some("0.1".to_owned());
-        merger.go_on(1_000_000, &[last.clone(), last.clone(), last, None]);
-        told(&[(1_000_100, 700, COMMIT)]).into_iter().for_each(|heard| merger.hear(0, heard));
-        told(&[(1_000_200, 50, r#""ev":"restart""#)]).into_iter().for_each(|heard| merger.hear(1, heard));
+        merger.resume(1_000_000, &[last.clone(), last.clone(), last, None]);
+        told(&[(1_000_100, 700, COMMIT)]).into_iter().for_each(|heard| merger.push_line(0, heard));
+        told(&[(1_000_200, 50, r#""ev":"restart""#)])
+            .into_iter()
+            .for_each(|heard| merger.push_line(1, heard));
         merger.is_gone(2);
         merger.is_gone(3);
         assert_eq!(names(&placed(&mut merger, 1_100_000)), ["1 crash", "2 crash", "0 commit", "1 restart"]);
@@ -327,7 +329,7 @@ mod tests {
         assert_eq!(names(&placed(&mut merger, 1_000_000)), ["0 commit"]);
         assert_eq!(placed(&mut merger, 2_000_000), [(100 + SILENCE_US, "0 pause".to_owned())]);
         assert_eq!(placed(&mut merger, 3_000_000), []);
-        merger.hear(0, told(&[(3_500_000, 3_500_000, COMMIT)]).remove(0));
+        merger.push_line(0, told(&[(3_500_000, 3_500_000, COMMIT)]).remove(0));
         assert_eq!(names(&placed(&mut merger, 4_000_000)), ["0 resume", "0 commit"]);
         merger.is_gone(0);
         assert_eq!(names(&placed(&mut merger, 9_000_000)), ["0 crash"]);

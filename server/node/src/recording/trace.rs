@@ -5,7 +5,7 @@ use std::io::{self, Write};
 use mini_raft_sim::text::escaped_json;
 use serde_json::json;
 
-use super::gather::{Gathering, LINES_MAX, NodeStory};
+use super::gather::{Gathering, LINES_MAX, NodeLines};
 use super::merge::{MergedKind, Merger, Placed};
 
 /// What a recording does not say, in words for its readers.
@@ -37,8 +37,8 @@ pub struct RecordingSummary {
 /// When it cannot be written.
 pub fn write(gathering: Gathering, out: impl Write) -> io::Result<RecordingSummary> {
     let Gathering { stories, span_us } = gathering;
-    let heard = |story: &&NodeStory| !story.heard.is_empty();
-    let lines: usize = stories.iter().map(|story| story.heard.len()).sum();
+    let heard = |event_log: &&NodeLines| !event_log.heard.is_empty();
+    let lines: usize = stories.iter().map(|event_log| event_log.heard.len()).sum();
     let mut summary = RecordingSummary {
         events: 0,
         nodes: stories.iter().filter(heard).count() as u64,
@@ -47,16 +47,16 @@ pub fn write(gathering: Gathering, out: impl Write) -> io::Result<RecordingSumma
     };
     let nodes: Vec<serde_json::Value> = stories
         .iter()
-        .map(|story| json!({ "id": story.node.id, "url": story.node.url, "lines": story.heard.len() }))
+        .map(|event_log| json!({ "id": event_log.node.id, "url": event_log.node.url, "lines": event_log.heard.len() }))
         .collect();
     let recorded = json!({ "nodes": nodes, "span_us": span_us, "cut_short": lines as u64 > LINES_MAX, "unknown": UNKNOWN });
     let mut file = Lines { out, hash: 0xcbf2_9ce4_8422_2325, lines: 0 };
     file.line(&start(&recorded))?;
     let (ids, mut merger): (Vec<String>, _) =
-        (stories.iter().map(|story| story.node.id.clone()).collect(), Merger::new(stories.len()));
-    for (node, story) in stories.into_iter().enumerate() {
-        story.heard.into_iter().for_each(|heard| merger.hear(node, heard));
-        if story.is_gone {
+        (stories.iter().map(|event_log| event_log.node.id.clone()).collect(), Merger::new(stories.len()));
+    for (node, event_log) in stories.into_iter().enumerate() {
+        event_log.heard.into_iter().for_each(|heard| merger.push_line(node, heard));
+        if event_log.is_gone {
             merger.is_gone(node);
         }
     }

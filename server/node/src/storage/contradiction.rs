@@ -5,9 +5,9 @@ use std::fmt;
 use mini_raft_protocol::{Index, NodeId, Term};
 use serde::{Deserialize, Serialize};
 
+use super::checksummed_json::with_checksum;
 use super::error::WriteError;
 use super::files::Files;
-use super::sealed::seal;
 use super::segment::FORMAT;
 use super::state::{STATE_DRAFT, rename, sync_dir, write_draft};
 
@@ -36,7 +36,7 @@ impl Contradiction {
             #[serde(flatten)]
             contradiction: Contradiction,
         }
-        let (bytes, _) = seal(&File { format: FORMAT, contradiction: *self });
+        let (bytes, _) = with_checksum(&File { format: FORMAT, contradiction: *self });
         write_draft(files, STATE_DRAFT, &bytes)?;
         rename(files, STATE_DRAFT, CONTRADICTION)?;
         sync_dir(files, "")

@@ -99,7 +99,7 @@ impl Faults {
     /// Follows the list of faults in this file. There are no faults while the file does not exist.
     pub fn from_file(path: &Path) -> io::Result<Faults> {
         let faults = Faults { source: Some(path.to_owned()), armed: Mutex::default() };
-        faults.look_again()?;
+        faults.reload()?;
         Ok(faults)
     }
 
@@ -108,7 +108,7 @@ impl Faults {
         *self.armed.lock().unwrap_or_else(PoisonError::into_inner) = Armed::of(faults);
     }
 
-    fn look_again(&self) -> io::Result<()> {
+    fn reload(&self) -> io::Result<()> {
         let Some(path) = &self.source else { return Ok(()) };
         let text = match fs::read(path) {
             Err(error) if error.kind() == ErrorKind::NotFound => b"[]".to_vec(),
@@ -124,8 +124,8 @@ impl Faults {
     }
 
     /// Applies the faults that match this operation. Returns an error, or how much of the operation to carry out.
-    fn meet(&self, operation: FileOperation, name: &str) -> io::Result<Extent> {
-        self.look_again()?;
+    fn apply_faults(&self, operation: FileOperation, name: &str) -> io::Result<Extent> {
+        self.reload()?;
         let mut delay_ms = 0;
         let mut failure = None;
         let mut armed = self.armed.lock().unwrap_or_else(PoisonError::into_inner);
@@ -204,7 +204,7 @@ impl Files for FaultyFiles {
     }
 
     fn create(&self, name: &str) -> io::Result<Box<dyn FileHandle>> {
-        self.faults.meet(FileOperation::Create, name)?;
+        self.faults.apply_faults(FileOperation::Create, name)?;
         Ok(self.handle(self.files.create(name)?, name))
     }
 
@@ -213,22 +213,22 @@ impl Files for FaultyFiles {
     }
 
     fn make_dir(&self, dir: &str) -> io::Result<()> {
-        self.faults.meet(FileOperation::Create, dir)?;
+        self.faults.apply_faults(FileOperation::Create, dir)?;
         self.files.make_dir(dir)
     }
 
     fn rename(&self, from: &str, to: &str) -> io::Result<()> {
-        self.faults.meet(FileOperation::Rename, to)?;
+        self.faults.apply_faults(FileOperation::Rename, to)?;
         self.files.rename(from, to)
     }
 
     fn remove(&self, name: &str) -> io::Result<()> {
-        self.faults.meet(FileOperation::Remove, name)?;
+        self.faults.apply_faults(FileOperation::Remove, name)?;
         self.files.remove(name)
     }
 
     fn sync_dir(&self, dir: &str) -> io::Result<()> {
-        self.faults.meet(FileOperation::Sync, dir)?;
+        self.faults.apply_faults(FileOperation::Sync, dir)?;
         self.files.sync_dir(dir)
     }
 }
@@ -240,7 +240,7 @@ impl FileHandle for FaultyHandle {
     }
 
     fn write_at(&mut self, bytes: &[u8], offset: u64) -> io::Result<usize> {
-        let count = match self.faults.meet(FileOperation::Write, &self.name)? {
+        let count = match self.faults.apply_faults(FileOperation::Write, &self.name)? {
             Extent::Whole => bytes.len(),
             Extent::Half => bytes.len().div_ceil(2),
         };
@@ -248,7 +248,7 @@ impl FileHandle for FaultyHandle {
     }
 
     fn sync(&mut self) -> io::Result<()> {
-        self.faults.meet(FileOperation::Sync, &self.name)?;
+        self.faults.apply_faults(FileOperation::Sync, &self.name)?;
         self.file.sync()
     }
 }

@@ -11,7 +11,7 @@ use serde::Deserialize;
 use super::DirectoryOwner;
 use super::error::{StorageProblem, UnusableDirectory, place};
 use super::files::{Files, RealFiles};
-use super::reading::{LOCK, Reading, SPARE, SnapshotChoice, SnapshotFile, blank};
+use super::read_directory::{LOCK, Reading, SPARE, SnapshotChoice, SnapshotFile, blank};
 use super::replay::SegmentView;
 use super::state::{Hex, STATE};
 

@@ -5,7 +5,7 @@ use std::io::{self, Read, Write};
 use std::path::{Path, PathBuf};
 
 use super::error::{FileError, ProblemKind, StorageProblem, UnusableDirectory};
-use super::reading::LOCK;
+use super::read_directory::LOCK;
 use crate::platform::os;
 
 /// The exclusive right to use a data directory, held until this value is dropped.

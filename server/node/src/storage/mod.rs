@@ -4,7 +4,7 @@
 //! |---|---|
 //! | `state.json` | the owner of the directory, term and vote, and how far the log is known to reach (`state.rs`) |
 //! | `log/0000000000000001.log` … | segments of the log (`segment.rs`), each with records (`record.rs`) |
-//! | `log/spare` | the next segment, created in advance (`making.rs`) |
+//! | `log/spare` | the next segment, created in advance (`create.rs`) |
 //! | `snapshot.json`, `snapshot.previous.json` | the two newest snapshots (`snapshot.rs`) |
 //! | `snapshot.damaged.json` | a damaged snapshot that the node did not need, kept for examination |
 //! | `contradiction.json` | exists only if a leader contradicted committed entries (`contradiction.rs`) |
@@ -17,7 +17,7 @@
 //! itself a part of a record, so truncated entries cannot come back after a crash.
 //!
 //! A snapshot's file is made durable before the record that names it. Until that record is durable, the previous
-//! snapshot counts. Another thread writes the snapshots of this node's own state, while the log goes on (`draft.rs`).
+//! snapshot counts. Another thread writes the snapshots of this node's own state, while the log goes on (`snapshot_draft.rs`).
 //!
 //! `state.json` repeats what the log says as of one of its records. It is written
 //!
@@ -46,23 +46,23 @@
 //! Two more faults go unnoticed: a failed sync of a directory above this one while it is created, and one in four
 //! billion random changes, because the checksums have 32 bits.
 
+mod checksummed_json;
 mod contradiction;
-mod draft;
+mod create;
 mod error;
 mod faults;
 mod files;
 mod inspection;
-mod journal;
 mod lock;
-mod making;
-mod position;
-mod reading;
+mod log_position;
+mod read_directory;
 mod record;
 mod replay;
-mod sealed;
 mod segment;
 mod snapshot;
+mod snapshot_draft;
 mod state;
+mod wal;
 
 use std::collections::BTreeMap;
 use std::fmt;
@@ -73,19 +73,19 @@ use std::sync::{Arc, PoisonError};
 use mini_raft_protocol::{Index, NodeId, Persistent, Snapshot, Write};
 
 pub use contradiction::Contradiction;
-pub use draft::{Drafter, Pen, SnapshotDraft};
 pub use error::{ProblemKind, StorageProblem, UnusableDirectory, WriteError};
 pub use faults::{DiskFault, Faults, FileOperation, InjectedError};
 pub use files::{FileHandle, Files, RealFiles};
 pub use inspection::{Inspection, SegmentSummary, SnapshotSummary, has_lost_an_earlier_disk};
 pub use lock::Presence;
-pub use state::{Promise, PromiseBook};
+pub use snapshot_draft::{DraftPermit, Drafter, SnapshotDraft};
+pub use state::{Acknowledged, AcknowledgedByPeer};
 
 use faults::FaultyFiles;
-use journal::Journal;
 use lock::Lock;
-use position::{Position, SnapshotName};
+use log_position::{Position, SnapshotName};
 use state::{Hex, StateFile};
+use wal::Wal;
 
 /// The owner of a data directory.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -141,11 +141,11 @@ pub struct Storage {
     /// The content of `state.json`.
     state: StateFile,
     position: Position,
-    journal: Journal,
+    wal: Wal,
     /// The snapshots in `snapshot.json` and `snapshot.previous.json`.
     snapshot: Option<SnapshotName>,
     previous: Option<SnapshotName>,
-    promises: PromiseBook,
+    promises: AcknowledgedByPeer,
     drafter: Drafter,
     /// A snapshot file that waits for the write that names it.
     draft: Option<SnapshotDraft>,
@@ -167,9 +167,9 @@ impl Storage {
         identity: &DirectoryOwner,
         options: StorageOptions,
     ) -> Result<(Storage, Recovered), UnusableDirectory> {
-        making::make_root(dir)?;
+        create::make_root(dir)?;
         let files = RealFiles::at(dir).counting(options.bytes_read.clone());
-        making::refuse_others(&files)?;
+        create::refuse_others(&files)?;
         let lock = Lock::take(dir)?;
         let files: Box<dyn Files> = match options.faults.clone() {
             Some(faults) => Box::new(FaultyFiles { files: Box::new(files), faults }),
@@ -186,7 +186,7 @@ impl Storage {
         identity: &DirectoryOwner,
         options: StorageOptions,
     ) -> Result<(Storage, Recovered), UnusableDirectory> {
-        making::open(files, identity, &options)
+        create::open(files, identity, &options)
     }
 
     /// Makes these writes durable, in this order.
@@ -202,7 +202,7 @@ impl Storage {
             return Ok(());
         }
         let snapshot = writes.iter().rev().find_map(|write| write.snapshot.as_ref());
-        self.journal.make_room(&*self.files, writes.iter().map(record::bytes_max).sum())?;
+        self.wal.make_room(&*self.files, writes.iter().map(record::bytes_max).sum())?;
         let file = snapshot.map(|snapshot| self.draft_of(snapshot)).transpose()?;
         if let Some((draft, _)) = file {
             snapshot::put_first(&*self.files, self.snapshot, draft)?;
@@ -210,7 +210,7 @@ impl Storage {
             self.draft = None;
         }
         let mut position = self.position.clone();
-        let parts = self.journal.begin();
+        let parts = self.wal.begin();
         for write in writes {
             // Of several snapshots only the last one has a file. It makes the earlier ones obsolete within the same
             // record.
@@ -219,7 +219,7 @@ impl Storage {
             let checksum = file.filter(|_| has_file).map_or(0, |(_, checksum)| checksum);
             record::put_write(parts, &mut position, write, checksum);
         }
-        self.journal.append(&*self.files, &self.position).map_err(|error| match file {
+        self.wal.append(&*self.files, &self.position).map_err(|error| match file {
             // The snapshot files have been renamed already, so the write cannot be retried.
             Some(_) => error.fatal(),
             None => error,
@@ -230,7 +230,7 @@ impl Storage {
             self.previous = self.snapshot;
             self.snapshot = self.position.snapshot;
         }
-        let is_new_segment = self.state.last_segment != self.journal.segments().1;
+        let is_new_segment = self.state.last_segment != self.wal.segments().1;
         let is_overdue = self.position.record - self.state.record >= BEHIND_MAX;
         if is_new_segment || is_overdue {
             match self.catch_up() {
@@ -246,7 +246,7 @@ impl Storage {
     /// draft.
     fn draft_of(&self, snapshot: &Snapshot) -> Result<(&'static str, u32), WriteError> {
         if let Some(draft) = self.draft.as_ref().filter(|draft| draft.is_of(snapshot)) {
-            return Ok((draft::OWN_DRAFT, draft.checksum));
+            return Ok((snapshot_draft::OWN_DRAFT, draft.checksum));
         }
         let (bytes, checksum) = snapshot::encode(snapshot, &self.state.cluster);
         state::write_draft(&*self.files, snapshot::SNAPSHOT_DRAFT, &bytes)?;
@@ -263,12 +263,12 @@ impl Storage {
         self.draft = Some(draft);
     }
 
-    /// The promises of the peers, as read from the disk. The caller adds new ones, and the storage saves them.
-    pub fn promises(&self) -> PromiseBook {
+    /// The acknowledgements of the peers, as read from the disk. The caller adds new ones, and the storage saves them.
+    pub fn peer_acks(&self) -> AcknowledgedByPeer {
         self.promises.clone()
     }
 
-    fn known_promises(&self) -> BTreeMap<NodeId, Promise> {
+    fn known_acks(&self) -> BTreeMap<NodeId, Acknowledged> {
         self.promises.lock().unwrap_or_else(PoisonError::into_inner).clone()
     }
 
@@ -281,17 +281,17 @@ impl Storage {
             if storage.is_behind() {
                 storage.catch_up()?;
             }
-            storage.journal.prepare_spare(&*storage.files)
+            storage.wal.prepare_spare(&*storage.files)
         })
     }
 
-    /// Writes the number of the log's last record and the peers' promises to `state.json`. To be called when nothing
+    /// Writes the number of the log's last record and the peers' acknowledgements to `state.json`. To be called when nothing
     /// was written for a while. If the log loses acknowledged records afterwards, the next start detects that.
     pub fn settle(&mut self) -> Result<(), WriteError> {
         self.unless_failed(|storage| {
             let is_current = storage.state.record == storage.position.record
                 && !storage.is_behind()
-                && storage.state.promises == storage.known_promises();
+                && storage.state.promises == storage.known_acks();
             if is_current { Ok(()) } else { storage.catch_up() }
         })
     }
@@ -358,14 +358,14 @@ impl Storage {
 
     /// Whether the term, the vote or the first segment in `state.json` is out of date. Other changes can wait.
     fn is_behind(&self) -> bool {
-        let first_segment = self.journal.first_needed(self.covered());
+        let first_segment = self.wal.first_needed(self.covered());
         self.state.hard_state() != self.position.hard_state || self.state.first_segment != first_segment
     }
 
     /// Brings `state.json` up to date, then removes the segments that are no longer needed.
     fn catch_up(&mut self) -> Result<(), WriteError> {
         self.write_state(|_| {})?;
-        self.journal.remove_before(&*self.files, self.state.first_segment)
+        self.wal.remove_before(&*self.files, self.state.first_segment)
     }
 
     /// The last entry that the log no longer needs, because the older of the two snapshots covers it.
@@ -376,12 +376,12 @@ impl Storage {
     /// Writes `state.json` with the current state and this change. On a full disk, nothing changes.
     fn write_state(&mut self, change: impl FnOnce(&mut StateFile)) -> Result<(), WriteError> {
         let mut state = self.state.clone();
-        state.promises = self.known_promises();
+        state.promises = self.known_acks();
         state.set_hard_state(self.position.hard_state);
         state.record = self.position.record;
         state.durable = self.position.terms.last().into();
-        state.first_segment = self.journal.first_needed(self.covered());
-        state.last_segment = self.journal.segments().1;
+        state.first_segment = self.wal.first_needed(self.covered());
+        state.last_segment = self.wal.segments().1;
         change(&mut state);
         state.write(&*self.files)?;
         self.state = state;

@@ -16,7 +16,7 @@ use mini_raft_protocol::{
     Configuration, Entry, EntryId, HardState, Incarnation, Index, NodeId, Payload, Term, Write,
 };
 
-use super::position::{Position, SnapshotName};
+use super::log_position::{Position, SnapshotName};
 
 const HARD_STATE: u8 = 1;
 const SNAPSHOT: u8 = 2;
@@ -138,7 +138,7 @@ fn put_length(out: &mut Vec<u8>, length: usize) {
 }
 
 /// Takes the next part of a record off `rest`. Returns `None` if the bytes are not a valid part.
-pub(super) fn take_part(rest: &mut &[u8]) -> Option<RecordPart> {
+pub(super) fn set_ready(rest: &mut &[u8]) -> Option<RecordPart> {
     let [tag] = take(rest)?;
     Some(match tag {
         HARD_STATE => RecordPart::HardState(hard_state_of(take(rest)?)?),
@@ -276,7 +276,7 @@ mod tests {
         for length in 0..=bytes.len() {
             let mut rest = &bytes[..length];
             let mut parts = Vec::new();
-            while let Some(part) = take_part(&mut rest) {
+            while let Some(part) = set_ready(&mut rest) {
                 parts.push(part);
             }
             assert_eq!(parts, expected[..parts.len()]);

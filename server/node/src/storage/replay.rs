@@ -2,11 +2,11 @@
 
 use mini_raft_protocol::{Entry, EntryId, Index, Term};
 
+use super::checksummed_json::Corruption;
 use super::error::{ProblemKind, StorageProblem, place};
 use super::files::Files;
-use super::position::{LogTerms, Position};
-use super::record::{RecordPart, take_part};
-use super::sealed::Flaw;
+use super::log_position::{LogTerms, Position};
+use super::record::{RecordPart, set_ready};
 use super::segment::{AtOffset, BadHeader, FIRST_RECORD, FORMAT, SegmentHeader, read_next};
 use super::state::StateFile;
 
@@ -39,7 +39,7 @@ pub(super) struct Torn {
 #[derive(Debug, Default)]
 pub(super) struct Replay {
     pub(super) position: Position,
-    /// The entries after the base of `position.terms`, without gaps.
+    /// The entries after the base of `log_position.terms`, without gaps.
     pub(super) entries: Vec<Entry>,
     pub(super) segments: Vec<SegmentView>,
     pub(super) torn: Option<Torn>,
@@ -83,7 +83,8 @@ impl LogReader<'_> {
         let problem = |kind, expected: String, found: String| {
             StorageProblem::new(kind, place(self.files, name), expected, found)
         };
-        let damage = |flaw: Flaw| problem(ProblemKind::Damaged, flaw.expected, flaw.found).at(flaw.offset);
+        let damage =
+            |flaw: Corruption| problem(ProblemKind::Damaged, flaw.expected, flaw.found).at(flaw.offset);
         let bytes = match self.files.read(name) {
             Ok(bytes) => bytes.unwrap_or_default(),
             Err(error) => {
@@ -93,10 +94,10 @@ impl LogReader<'_> {
         };
         let header = SegmentHeader::decode(&bytes).map_err(|bad| match bad {
             BadHeader::Newer(format) => newer(place(self.files, name), format),
-            BadHeader::Flaw(flaw) => damage(flaw),
+            BadHeader::Corruption(flaw) => damage(flaw),
         })?;
         self.check_header(&header, number, bytes.len() as u64, is_first)
-            .map_err(|(offset, expected, found)| damage(Flaw { offset, expected, found }))?;
+            .map_err(|(offset, expected, found)| damage(Corruption { offset, expected, found }))?;
         if is_first || !self.connected {
             self.replay.position = header.before.clone();
             self.replay.entries.clear();
@@ -128,7 +129,7 @@ impl LogReader<'_> {
                             false => format!("record {record} or zeros, since a later segment follows"),
                         };
                         let found = format!("a part of it: {why}");
-                        return Err(damage(Flaw { offset: at as u64, expected, found }));
+                        return Err(damage(Corruption { offset: at as u64, expected, found }));
                     }
                     let to = bytes.iter().rposition(|byte| *byte != 0).map_or(at, |last| last + 1);
                     let (name, from, to) = (name.to_owned(), at as u64, to as u64);
@@ -137,11 +138,12 @@ impl LogReader<'_> {
                 }
                 AtOffset::Record { parts, next } => {
                     self.replay.position.record = record;
-                    let entries = self
-                        .take_parts(parts)
-                        .map_err(|(expected, found)| damage(Flaw { offset: at as u64, expected, found }))?;
-                    self.check_state()
-                        .map_err(|(expected, found)| damage(Flaw { offset: at as u64, expected, found }))?;
+                    let entries = self.take_parts(parts).map_err(|(expected, found)| {
+                        damage(Corruption { offset: at as u64, expected, found })
+                    })?;
+                    self.check_state().map_err(|(expected, found)| {
+                        damage(Corruption { offset: at as u64, expected, found })
+                    })?;
                     at = next;
                     if let Some(view) = self.replay.segments.last_mut() {
                         view.used_bytes = at as u64;
@@ -192,7 +194,7 @@ impl LogReader<'_> {
         let Replay { position, entries, .. } = &mut self.replay;
         let mut count = 0;
         while !parts.is_empty() {
-            let Some(part) = take_part(&mut parts) else {
+            let Some(part) = set_ready(&mut parts) else {
                 return Err(("parts of writes".to_owned(), "other bytes with a right checksum".to_owned()));
             };
             match part {

@@ -28,9 +28,9 @@
 
 use mini_raft_protocol::{EntryId, HardState};
 
-use super::position::{LogTerms, Position, SnapshotName};
+use super::checksummed_json::Corruption;
+use super::log_position::{LogTerms, Position, SnapshotName};
 use super::record::{hard_state_bytes, hard_state_of, take, take_id, take_u32, take_u64};
-use super::sealed::Flaw;
 
 /// Size of a sector, which reaches a disk as a whole or not at all.
 pub(super) const SECTOR: usize = 512;
@@ -60,7 +60,7 @@ pub(super) struct SegmentHeader {
 /// Why a header cannot be read.
 pub(super) enum BadHeader {
     Newer(u32),
-    Flaw(Flaw),
+    Corruption(Corruption),
 }
 
 impl SegmentHeader {
@@ -94,7 +94,7 @@ impl SegmentHeader {
 
     pub(super) fn decode(segment: &[u8]) -> Result<SegmentHeader, BadHeader> {
         let flaw = |offset, expected: &str, found: String| {
-            BadHeader::Flaw(Flaw { offset, expected: expected.to_owned(), found })
+            BadHeader::Corruption(Corruption { offset, expected: expected.to_owned(), found })
         };
         let Some(sector) = segment.first_chunk::<SECTOR>() else {
             return Err(flaw(0, "a segment of the log", format!("only {} bytes", segment.len())));
@@ -214,7 +214,7 @@ pub(super) enum AtOffset<'a> {
     /// A record that was not written completely. The text says what is missing.
     Torn(&'static str),
     /// Bytes that differ from what was written.
-    Damage(Flaw),
+    Damage(Corruption),
 }
 
 /// Reads the segment at offset `at`, where the record with this number should begin.
@@ -224,7 +224,7 @@ pub(super) fn read_next(segment: &[u8], at: usize, seed: u32, number: u64) -> At
         return AtOffset::End;
     };
     let damage = |offset: usize, expected: String, found: String| {
-        AtOffset::Damage(Flaw { offset: offset as u64, expected, found })
+        AtOffset::Damage(Corruption { offset: offset as u64, expected, found })
     };
     if first >= RECORD_HEADER {
         return unwritten_header(segment, at, first, seed, number);
@@ -273,7 +273,7 @@ pub(super) fn read_next(segment: &[u8], at: usize, seed: u32, number: u64) -> At
 /// Decides what it means that the header is all zeros, but the byte at `at + first` is not.
 fn unwritten_header(segment: &[u8], at: usize, first: usize, seed: u32, number: u64) -> AtOffset<'static> {
     let damage = |offset: usize, expected: &str, found: String| {
-        AtOffset::Damage(Flaw { offset: offset as u64, expected: expected.to_owned(), found })
+        AtOffset::Damage(Corruption { offset: offset as u64, expected: expected.to_owned(), found })
     };
     let sector_end = (at + 1).next_multiple_of(SECTOR);
     if at + first < sector_end {

@@ -10,10 +10,10 @@ use mini_raft_protocol::{Configuration, EntryId, Incarnation, NodeId, Snapshot};
 use serde::de::IgnoredAny;
 use serde::{Deserialize, Serialize};
 
+use super::checksummed_json::{Corruption, parse, with_checksum};
 use super::error::WriteError;
 use super::files::Files;
-use super::position::SnapshotName;
-use super::sealed::{Flaw, parse, seal};
+use super::log_position::SnapshotName;
 use super::segment::FORMAT;
 use super::state::{Hex, StoredEntryId, rename, sync_dir};
 
@@ -42,7 +42,7 @@ struct Form {
 pub(super) fn encode(snapshot: &Snapshot, cluster: &str) -> (Vec<u8>, u32) {
     let configuration = &snapshot.configuration;
     let admitted = configuration.admitted().iter().map(|(id, incarnation)| (*id, Hex(incarnation.0)));
-    seal(&Form {
+    with_checksum(&Form {
         format: FORMAT,
         cluster: cluster.to_owned(),
         last_included: snapshot.last_included.into(),
@@ -56,9 +56,9 @@ pub(super) fn encode(snapshot: &Snapshot, cluster: &str) -> (Vec<u8>, u32) {
 }
 
 /// Decodes the snapshot in a file whose checksum was verified.
-pub(super) fn decode(bytes: &[u8]) -> Result<Arc<Snapshot>, Flaw> {
+pub(super) fn decode(bytes: &[u8]) -> Result<Arc<Snapshot>, Corruption> {
     let form: Form = parse(bytes)?;
-    let data = BASE64.decode(form.data.as_bytes()).map_err(|error| Flaw {
+    let data = BASE64.decode(form.data.as_bytes()).map_err(|error| Corruption {
         offset: 0,
         expected: "data in base64".to_owned(),
         found: error.to_string(),

@@ -10,9 +10,9 @@ use mini_raft_protocol::{EntryId, HardState, Incarnation, Index, NodeId, Term};
 use serde::de::IgnoredAny;
 use serde::{Deserialize, Serialize};
 
+use super::checksummed_json::with_checksum;
 use super::error::{FileError, WriteError};
 use super::files::{Files, write_all_at};
-use super::sealed::seal;
 
 pub(super) const STATE: &str = "state.json";
 pub(super) const STATE_DRAFT: &str = "state.json.new";
@@ -43,10 +43,10 @@ pub(super) struct StateFile {
     pub(super) last_segment: u64,
     /// The identity of the disk with which each peer was first seen.
     pub(super) peer_disks: BTreeMap<NodeId, Hex>,
-    /// The promises of the peers when the file was written, and under the node's own id an entry that it has committed.
+    /// The acknowledgements of the peers when the file was written, and under the node's own id an entry that it has committed.
     /// Directories of earlier versions do not have this field.
     #[serde(default)]
-    pub(super) promises: BTreeMap<NodeId, Promise>,
+    pub(super) promises: BTreeMap<NodeId, Acknowledged>,
     #[serde(rename = "checksum", default, skip_serializing)]
     pub(super) _checksum: IgnoredAny,
 }
@@ -55,16 +55,16 @@ pub(super) struct StateFile {
 /// as that term lasts. A follower never truncates entries that it acknowledged to the leader of the same term.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct Promise {
+pub struct Acknowledged {
     /// The term.
     pub term: Term,
     /// Index of the last entry that the peer's log certainly contains.
     pub index: Index,
 }
 
-/// The greatest promise of each peer. All clones share one book. The node enters new promises here, and the storage
+/// The greatest acknowledgement of each peer. All clones share one map. The node enters new acknowledgements here, and the storage
 /// saves them whenever it writes `state.json`.
-pub type PromiseBook = Arc<Mutex<BTreeMap<NodeId, Promise>>>;
+pub type AcknowledgedByPeer = Arc<Mutex<BTreeMap<NodeId, Acknowledged>>>;
 
 /// An [`EntryId`] as it is written to the files.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -103,7 +103,7 @@ impl StateFile {
 
     /// Replaces `state.json`. If the disk is full, the old file stays.
     pub(super) fn write(&self, files: &dyn Files) -> Result<(), WriteError> {
-        let (bytes, _) = seal(self);
+        let (bytes, _) = with_checksum(self);
         write_draft(files, STATE_DRAFT, &bytes)?;
         rename(files, STATE_DRAFT, STATE)?;
         sync_dir(files, "")

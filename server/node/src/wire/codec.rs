@@ -3,7 +3,7 @@
 use mini_raft_protocol::{Body, Message};
 use serde::{Deserialize, Serialize};
 
-use super::validity::complaint_about;
+use super::validity::find_invalid;
 
 /// The first byte of a message in compact form; it changes whenever the form does.
 pub const MESSAGE_VERSION: u8 = 1;
@@ -81,7 +81,7 @@ pub fn decode_json(bytes: &[u8]) -> Result<Message, BadMessage> {
 }
 
 fn possible(message: Message) -> Result<Message, BadMessage> {
-    match complaint_about(&message) {
+    match find_invalid(&message) {
         None => Ok(message),
         Some(complaint) => Err(BadMessage::Impossible(complaint)),
     }

@@ -11,8 +11,8 @@ use std::str::FromStr;
 
 use mini_raft_protocol::NodeId;
 
-use super::seal::BootId;
 use super::secret::MAC_LENGTH;
+use super::sign::BootId;
 
 /// The version of the frames and of what they carry.
 pub const WIRE_VERSION: u8 = 2;

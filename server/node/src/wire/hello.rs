@@ -6,7 +6,7 @@ use mini_raft_protocol::Term;
 use serde::{Deserialize, Serialize};
 
 use super::codec::BadMessage;
-use super::seal::BootId;
+use super::sign::BootId;
 
 const HELLO_VERSION: u8 = 2;
 

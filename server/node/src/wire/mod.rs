@@ -2,10 +2,10 @@
 //!
 //! - [`codec`]: encodes a message of the core as compact bytes or as JSON, and refuses bytes that cannot be a message.
 //! - [`frame`]: the layout of a frame: an unencrypted header with its kind, the body, and HMAC-SHA-256 over both.
-//! - [`seal`] and [`open`]: make and verify frames. A frame is refused if it was seen before, if it was made for an
+//! - [`sign`] and [`verify`]: make and verify frames. A frame is refused if it was seen before, if it was made for an
 //!   earlier run of its receiver, or if it comes from an earlier session of its sender.
 //! - [`hello`]: the exchange that begins a session between two nodes.
-//! - [`deframer`]: splits the long body of an HTTP request into frames. Such a request begins with a *seal*, which is a
+//! - [`deframer`]: splits the long body of an HTTP request into frames. Such a request begins with a *signature*, which is a
 //!   header with its MAC, so only members of the cluster can hold one open.
 //! - [`secret`]: the secret that the members of a cluster share.
 //!
@@ -24,20 +24,20 @@ pub mod codec;
 pub mod deframer;
 pub mod frame;
 pub mod hello;
-pub mod open;
-pub mod seal;
 pub mod secret;
+pub mod sign;
+pub mod verify;
 
+mod replay_window;
 mod validity;
-mod window;
 
 pub use codec::BadMessage;
 pub use deframer::{Deframer, FrameTooLong};
 pub use frame::{ClusterId, FrameKind, MAX_BODY, MAX_FRAME, WIRE_VERSION};
 pub use hello::{Hello, HelloReply, Nonce};
-pub use open::{FrameContent, HelloAnswer, Opened, Opener, Rejected};
-pub use seal::{BootId, PeerIdentity, Sealed, SealedJson, Sealer};
 pub use secret::Secret;
+pub use sign::{BootId, PeerIdentity, SignedFrame, SignedJson, Signer};
+pub use verify::{FrameContent, HelloAnswer, Rejected, Verified, Verifier};
 
 #[cfg(test)]
 mod tests;

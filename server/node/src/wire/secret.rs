@@ -15,7 +15,7 @@ pub(super) const MAC_LENGTH: usize = 32;
 /// back.
 ///
 /// It has a second key if the first release of this program reads a different secret from the same file. Frames are
-/// accepted with either key, and a hello is answered with the key that sealed it.
+/// accepted with either key, and a hello is answered with the key that signed it.
 #[derive(Clone)]
 pub struct Secret {
     keys: Vec<Hmac<Sha256>>,

@@ -24,33 +24,33 @@ fn message(from: u32, to: u32) -> Message {
     Message { from: NodeId(from), to: NodeId(to), term: Term(3), body: Body::TimeoutNow }
 }
 
-/// `sealer` says hello to `opener`.
-fn meet(sealer: &Sealer, opener: &Opener, nonce: u8) -> HelloReply {
+/// `signer` says hello to `verifier`.
+fn meet(signer: &Signer, verifier: &Verifier, nonce: u8) -> HelloReply {
     let hello = hello(nonce);
-    let opened = opener.open(&sealer.hello(&hello).frame()).expect("a hello");
+    let opened = verifier.open(&signer.hello(&hello).frame()).expect("a hello");
     assert_eq!(opened.body, FrameContent::Hello(hello.clone()));
     let answer = HelloAnswer { known_disk: Some(77), refusal: None };
-    let reply = opener.reply(&opened, &hello, answer).frame();
-    sealer.accept(&hello, &reply).expect("an answer")
+    let reply = verifier.reply(&opened, &hello, answer).frame();
+    signer.accept(&hello, &reply).expect("an answer")
 }
 
 /// node-0 in its run 10, which has said hello to node-1 in its run 20.
-fn met() -> (Sealer, Opener) {
-    let (sealer, opener) = (Sealer::new(identity(0, 10), NodeId(1)), Opener::new(identity(1, 20)));
-    let reply = meet(&sealer, &opener, 1);
+fn met() -> (Signer, Verifier) {
+    let (signer, verifier) = (Signer::new(identity(0, 10), NodeId(1)), Verifier::new(identity(1, 20)));
+    let reply = meet(&signer, &verifier, 1);
     assert_eq!((reply.boot, reply.session, reply.known_disk), (BootId(20), 1, Some(77)));
-    (sealer, opener)
+    (signer, verifier)
 }
 
-fn refusal(opener: &Opener, frame: &[u8]) -> Rejected {
-    opener.open(frame).expect_err("refused")
+fn refusal(verifier: &Verifier, frame: &[u8]) -> Rejected {
+    verifier.open(frame).expect_err("refused")
 }
 
 #[test]
 fn after_a_hello_frames_are_taken() {
-    let (sealer, opener) = met();
+    let (signer, verifier) = met();
     for _ in 0..3 {
-        let opened = opener.open(&sealer.message(&message(0, 1)).frame()).expect("a message");
+        let opened = verifier.open(&signer.message(&message(0, 1)).frame()).expect("a message");
         assert_eq!(
             (opened.from, opened.boot, opened.body),
             (NodeId(0), BootId(10), FrameContent::Message(message(0, 1)))
@@ -60,80 +60,80 @@ fn after_a_hello_frames_are_taken() {
 
 #[test]
 fn a_replayed_frame_is_refused_in_any_order() {
-    let (sealer, opener) = met();
-    let frames: Vec<_> = (0..5).map(|_| sealer.message(&message(0, 1)).frame()).collect();
+    let (signer, verifier) = met();
+    let frames: Vec<_> = (0..5).map(|_| signer.message(&message(0, 1)).frame()).collect();
     for at in [2, 0, 4, 1, 3] {
-        opener.open(&frames[at]).expect("new");
+        verifier.open(&frames[at]).expect("new");
     }
     for (at, frame) in frames.iter().enumerate() {
         let counter = u64::try_from(at).expect("few") + 1;
-        assert_eq!(refusal(&opener, frame), Rejected::Replayed { counter });
+        assert_eq!(refusal(&verifier, frame), Rejected::Replayed { counter });
     }
 }
 
 #[test]
 fn a_frame_for_an_earlier_run_of_its_receiver_is_refused() {
-    let (sealer, _) = met();
-    let recorded = sealer.message(&message(0, 1)).frame();
-    let restarted = Opener::new(identity(1, 21));
+    let (signer, _) = met();
+    let recorded = signer.message(&message(0, 1)).frame();
+    let restarted = Verifier::new(identity(1, 21));
     assert_eq!(refusal(&restarted, &recorded), Rejected::Stale);
-    meet(&sealer, &restarted, 2);
+    meet(&signer, &restarted, 2);
     assert_eq!(refusal(&restarted, &recorded), Rejected::Stale);
-    restarted.open(&sealer.message(&message(0, 1)).frame()).expect("of the new session");
+    restarted.open(&signer.message(&message(0, 1)).frame()).expect("of the new session");
 }
 
 #[test]
 fn a_frame_of_an_earlier_run_of_its_sender_never_comes_back() {
-    let (sealer, opener) = met();
-    let (seen, held) = (sealer.message(&message(0, 1)).frame(), sealer.message(&message(0, 1)).frame());
-    opener.open(&seen).expect("new");
-    let restarted = Sealer::new(identity(0, 11), NodeId(1));
-    meet(&restarted, &opener, 2);
-    opener.open(&held).expect("nothing of the next session has come yet");
-    opener.open(&restarted.message(&message(0, 1)).frame()).expect("of the new session");
-    let late = sealer.message(&message(0, 1)).frame();
+    let (signer, verifier) = met();
+    let (seen, held) = (signer.message(&message(0, 1)).frame(), signer.message(&message(0, 1)).frame());
+    verifier.open(&seen).expect("new");
+    let restarted = Signer::new(identity(0, 11), NodeId(1));
+    meet(&restarted, &verifier, 2);
+    verifier.open(&held).expect("nothing of the next session has come yet");
+    verifier.open(&restarted.message(&message(0, 1)).frame()).expect("of the new session");
+    let late = signer.message(&message(0, 1)).frame();
     for frame in [seen, held, late] {
-        assert_eq!(refusal(&opener, &frame), Rejected::Stale);
+        assert_eq!(refusal(&verifier, &frame), Rejected::Stale);
     }
 }
 
 /// A replayed hello reveals what the answer says, and changes nothing for the hello's sender.
 #[test]
 fn a_replayed_hello_changes_nothing() {
-    let (sealer, opener) = met();
-    let recorded = sealer.hello(&hello(1)).frame();
-    opener.open(&sealer.message(&message(0, 1)).frame()).expect("new");
+    let (signer, verifier) = met();
+    let recorded = signer.hello(&hello(1)).frame();
+    verifier.open(&signer.message(&message(0, 1)).frame()).expect("new");
     for _ in 0..100 {
-        let opened = opener.open(&recorded).expect("a hello");
-        let reply = opener.reply(&opened, &hello(1), HelloAnswer::default()).frame();
-        assert_eq!(sealer.accept(&hello(9), &reply), Err(Rejected::Stale), "the answer to another hello");
+        let opened = verifier.open(&recorded).expect("a hello");
+        let reply = verifier.reply(&opened, &hello(1), HelloAnswer::default()).frame();
+        assert_eq!(signer.accept(&hello(9), &reply), Err(Rejected::Stale), "the answer to another hello");
     }
-    opener.open(&sealer.message(&message(0, 1)).frame()).expect("still the same session");
+    verifier.open(&signer.message(&message(0, 1)).frame()).expect("still the same session");
 }
 
 #[test]
 fn a_refused_hello_begins_no_session() {
-    let (sealer, opener) = (Sealer::new(identity(0, 10), NodeId(1)), Opener::new(identity(1, 20)));
-    let opened = opener.open(&sealer.hello(&hello(1)).frame()).expect("a hello");
+    let (signer, verifier) = (Signer::new(identity(0, 10), NodeId(1)), Verifier::new(identity(1, 20)));
+    let opened = verifier.open(&signer.hello(&hello(1)).frame()).expect("a hello");
     let answer = HelloAnswer { known_disk: Some(78), refusal: Some("an old backup".to_owned()) };
     let reply =
-        sealer.accept(&hello(1), &opener.reply(&opened, &hello(1), answer).frame()).expect("an answer");
+        signer.accept(&hello(1), &verifier.reply(&opened, &hello(1), answer).frame()).expect("an answer");
     assert_eq!(reply.refusal.as_deref(), Some("an old backup"));
-    assert_eq!(refusal(&opener, &sealer.message(&message(0, 1)).frame()), Rejected::Stale);
+    assert_eq!(refusal(&verifier, &signer.message(&message(0, 1)).frame()), Rejected::Stale);
 }
 
 #[test]
 fn every_frame_but_the_true_one_is_refused_by_its_own_name() {
-    let (sealer, opener) = met();
-    let (met_frame, fresh) = (sealer.message(&message(0, 1)).frame(), message(0, 1));
+    let (signer, verifier) = met();
+    let (met_frame, fresh) = (signer.message(&message(0, 1)).frame(), message(0, 1));
     let other_cluster = PeerIdentity { cluster: "shop".parse().expect("a name"), ..identity(0, 10) };
     let forger = PeerIdentity { secret: Secret::new(&[7; 16]).expect("long enough"), ..identity(0, 10) };
-    let of = |identity: PeerIdentity, to| Sealer::new(identity, NodeId(to)).message(&fresh).frame().to_vec();
+    let of = |identity: PeerIdentity, to| Signer::new(identity, NodeId(to)).message(&fresh).frame().to_vec();
     let mut newer = met_frame.to_vec();
     newer[3] = WIRE_VERSION + 1;
     let reply = {
-        let opened = opener.open(&sealer.hello(&hello(5)).frame()).expect("a hello");
-        opener.reply(&opened, &hello(5), HelloAnswer::default()).frame().to_vec()
+        let opened = verifier.open(&signer.hello(&hello(5)).frame()).expect("a hello");
+        verifier.reply(&opened, &hello(5), HelloAnswer::default()).frame().to_vec()
     };
     let cases = [
         (newer, "other_version", 412),
@@ -145,86 +145,95 @@ fn every_frame_but_the_true_one_is_refused_by_its_own_name() {
         (reply, "other_node", 412),
         (Vec::new(), "not_authentic", 401),
         (b"GET / HTTP/1.1".to_vec(), "not_authentic", 401),
-        (sealer.message(&message(2, 1)).frame().to_vec(), "malformed", 400),
-        (sealer.message(&message(0, 0)).frame().to_vec(), "malformed", 400),
+        (signer.message(&message(2, 1)).frame().to_vec(), "malformed", 400),
+        (signer.message(&message(0, 0)).frame().to_vec(), "malformed", 400),
     ];
     for (frame, code, status) in cases {
-        let rejected = refusal(&opener, &frame);
+        let rejected = refusal(&verifier, &frame);
         assert_eq!((rejected.code(), rejected.status()), (code, status), "{rejected}");
     }
-    opener.open(&met_frame).expect("none of that harmed the session");
+    verifier.open(&met_frame).expect("none of that harmed the session");
 }
 
 #[test]
 fn a_message_as_json_is_sealed_like_any_other() {
-    let (sealer, opener) = met();
-    let SealedJson { seal, body } = sealer.message_json(&message(0, 1));
+    let (signer, verifier) = met();
+    let SignedJson { signature, body } = signer.message_json(&message(0, 1));
     let forged = body.replace(r#""term":3"#, r#""term":9"#);
-    assert_eq!(opener.open_json(&seal, forged.as_bytes()).expect_err("forged"), Rejected::NotAuthentic);
-    assert_eq!(opener.open_json("no base64!", body.as_bytes()).expect_err("forged"), Rejected::NotAuthentic);
-    let opened = opener.open_json(&seal, body.as_bytes()).expect("a message");
+    assert_eq!(
+        verifier.verify_json(&signature, forged.as_bytes()).expect_err("forged"),
+        Rejected::NotAuthentic
+    );
+    assert_eq!(
+        verifier.verify_json("no base64!", body.as_bytes()).expect_err("forged"),
+        Rejected::NotAuthentic
+    );
+    let opened = verifier.verify_json(&signature, body.as_bytes()).expect("a message");
     assert_eq!(opened.body, FrameContent::Message(message(0, 1)));
-    let again = opener.open_json(&seal, body.as_bytes()).expect_err("replayed");
+    let again = verifier.verify_json(&signature, body.as_bytes()).expect_err("replayed");
     assert_eq!(again, Rejected::Replayed { counter: 1 });
 }
 
-/// Only a peer itself can open its stream, and a recorded seal cannot end the open one.
+/// Only a peer itself can open its stream, and a recorded signature cannot end the open one.
 #[test]
 fn a_stream_is_opened_by_a_member_in_its_session_and_once() {
-    let (sealer, opener) = met();
-    let seal = sealer.stream();
-    assert_eq!(opener.open_stream(&seal), Ok(NodeId(0)));
-    assert_eq!(opener.open_stream(&seal), Err(Rejected::Replayed { counter: 1 }));
-    assert_eq!(opener.open_stream(""), Err(Rejected::NotAuthentic));
-    assert_eq!(opener.open_stream(&Sealer::new(identity(0, 10), NodeId(1)).stream()), Err(Rejected::Stale));
-    let of_a_message = sealer.message_json(&message(0, 1)).seal;
-    assert_eq!(opener.open_stream(&of_a_message), Err(Rejected::NotAuthentic), "it is over a body too");
-    assert_eq!(opener.open_json(&sealer.stream(), b"").expect_err("no message").code(), "malformed");
-    let frame = sealer.message(&message(0, 1)).frame();
+    let (signer, verifier) = met();
+    let signature = signer.stream();
+    assert_eq!(verifier.verify_stream(&signature), Ok(NodeId(0)));
+    assert_eq!(verifier.verify_stream(&signature), Err(Rejected::Replayed { counter: 1 }));
+    assert_eq!(verifier.verify_stream(""), Err(Rejected::NotAuthentic));
+    assert_eq!(
+        verifier.verify_stream(&Signer::new(identity(0, 10), NodeId(1)).stream()),
+        Err(Rejected::Stale)
+    );
+    let of_a_message = signer.message_json(&message(0, 1)).signature;
+    assert_eq!(verifier.verify_stream(&of_a_message), Err(Rejected::NotAuthentic), "it is over a body too");
+    assert_eq!(verifier.verify_json(&signer.stream(), b"").expect_err("no message").code(), "malformed");
+    let frame = signer.message(&message(0, 1)).frame();
     let of_a_frame = data_encoding::BASE64URL_NOPAD.encode(&frame);
-    assert!(matches!(opener.open_stream(&of_a_frame), Err(Rejected::Malformed(_))));
+    assert!(matches!(verifier.verify_stream(&of_a_frame), Err(Rejected::Malformed(_))));
 }
 
 #[test]
 fn an_answer_of_somebody_else_is_refused() {
-    let (sealer, opener) = met();
-    let opened = opener.open(&sealer.hello(&hello(3)).frame()).expect("a hello");
-    let reply = opener.reply(&opened, &hello(3), HelloAnswer::default()).frame();
-    let stranger = Sealer::new(identity(0, 10), NodeId(2));
+    let (signer, verifier) = met();
+    let opened = verifier.open(&signer.hello(&hello(3)).frame()).expect("a hello");
+    let reply = verifier.reply(&opened, &hello(3), HelloAnswer::default()).frame();
+    let stranger = Signer::new(identity(0, 10), NodeId(2));
     assert!(matches!(stranger.accept(&hello(3), &reply), Err(Rejected::Malformed(_))), "it asked node-2");
-    let restarted = Sealer::new(identity(0, 11), NodeId(1));
+    let restarted = Signer::new(identity(0, 11), NodeId(1));
     assert_eq!(restarted.accept(&hello(3), &reply), Err(Rejected::Stale), "an earlier run asked");
-    let message_frame = sealer.message(&message(0, 1)).frame();
-    assert!(sealer.accept(&hello(3), &message_frame).is_err(), "it is no answer");
+    let message_frame = signer.message(&message(0, 1)).frame();
+    assert!(signer.accept(&hello(3), &message_frame).is_err(), "it is no answer");
 }
 
 #[test]
 fn the_later_of_two_sessions_is_kept() {
-    let (sealer, opener) = met();
+    let (signer, verifier) = met();
     let open = |nonce| {
-        let opened = opener.open(&sealer.hello(&hello(nonce)).frame()).expect("a hello");
-        opener.reply(&opened, &hello(nonce), HelloAnswer::default()).frame()
+        let opened = verifier.open(&signer.hello(&hello(nonce)).frame()).expect("a hello");
+        verifier.reply(&opened, &hello(nonce), HelloAnswer::default()).frame()
     };
     let (earlier, later) = (open(2), open(3));
-    assert_eq!(sealer.accept(&hello(3), &later).expect("an answer").session, 3);
-    assert_eq!(sealer.accept(&hello(2), &earlier).expect("an answer").session, 2);
-    let later = sealer.message(&message(0, 1)).frame();
-    opener.open(&later).expect("of the later session");
-    assert_eq!(refusal(&opener, &later), Rejected::Replayed { counter: 1 });
+    assert_eq!(signer.accept(&hello(3), &later).expect("an answer").session, 3);
+    assert_eq!(signer.accept(&hello(2), &earlier).expect("an answer").session, 2);
+    let later = signer.message(&message(0, 1)).frame();
+    verifier.open(&later).expect("of the later session");
+    assert_eq!(refusal(&verifier, &later), Rejected::Replayed { counter: 1 });
 }
 
 #[test]
 fn an_authentic_frame_with_nonsense_is_malformed() {
-    let (sealer, opener) = met();
+    let (signer, verifier) = met();
     let nonsense = Message { term: Term(0), ..message(0, 1) };
-    let rejected = refusal(&opener, &sealer.message(&nonsense).frame());
+    let rejected = refusal(&verifier, &signer.message(&nonsense).frame());
     assert_eq!((rejected.code(), rejected.status()), ("malformed", 400));
-    opener.open(&sealer.message(&message(0, 1)).frame()).expect("the session goes on");
+    verifier.open(&signer.message(&message(0, 1)).frame()).expect("the session goes on");
 }
 
 #[test]
 fn identities_do_not_show_the_secret() {
-    assert!(format!("{:?}", Sealer::new(identity(0, 10), NodeId(1))).contains("Secret(…)"));
+    assert!(format!("{:?}", Signer::new(identity(0, 10), NodeId(1))).contains("Secret(…)"));
 }
 
 proptest! {
@@ -236,14 +245,14 @@ proptest! {
         flip in 1..=255u8,
         cut in any::<proptest::sample::Index>(),
     ) {
-        let (sealer, opener) = met();
-        let frame = sealer.message(&message).frame();
+        let (signer, verifier) = met();
+        let frame = signer.message(&message).frame();
         let mut changed = frame.to_vec();
         changed[at.index(frame.len())] ^= flip;
-        let status = refusal(&opener, &changed).status();
+        let status = refusal(&verifier, &changed).status();
         prop_assert!([401, 412].contains(&status), "{}", status);
-        prop_assert!([401, 412].contains(&refusal(&opener, &frame[..cut.index(frame.len())]).status()));
-        prop_assert_eq!(opener.open(&frame).expect("the true one").body, FrameContent::Message(message));
+        prop_assert!([401, 412].contains(&refusal(&verifier, &frame[..cut.index(frame.len())]).status()));
+        prop_assert_eq!(verifier.open(&frame).expect("the true one").body, FrameContent::Message(message));
     }
 
     /// A hello and its answer are read whole or not at all.
@@ -267,14 +276,14 @@ proptest! {
         prop_assert!(HelloReply::decode(&junk).is_err() || junk.len() > 17);
     }
 
-    /// Bytes that nobody sealed are refused without a panic.
+    /// Bytes that nobody signed are refused without a panic.
     #[test]
     fn hostile_bytes_are_not_authentic(tail in proptest::collection::vec(any::<u8>(), 0..300)) {
-        let opener = Opener::new(identity(1, 20));
+        let verifier = Verifier::new(identity(1, 20));
         let head = [&b"MRF"[..], &[WIRE_VERSION, 3], b"lab"].concat();
-        let status = refusal(&opener, &[&head[..], &tail].concat()).status();
+        let status = refusal(&verifier, &[&head[..], &tail].concat()).status();
         prop_assert_eq!(status, 401);
-        prop_assert!([401, 412].contains(&refusal(&opener, &tail).status()));
+        prop_assert!([401, 412].contains(&refusal(&verifier, &tail).status()));
     }
 }
 
@@ -285,26 +294,26 @@ fn nodes_understand_each_other_if_they_share_one_of_two_keys() {
     let both = || secret("a secret of the lab ").or(secret("a secret of the lab"));
     for known in ["a secret of the lab ", "a secret of the lab"] {
         for (from, to) in [(both(), secret(known)), (secret(known), both())] {
-            let sealer = Sealer::new(PeerIdentity { secret: from, ..identity(0, 10) }, NodeId(1));
-            let opener = Opener::new(PeerIdentity { secret: to, ..identity(1, 20) });
+            let signer = Signer::new(PeerIdentity { secret: from, ..identity(0, 10) }, NodeId(1));
+            let verifier = Verifier::new(PeerIdentity { secret: to, ..identity(1, 20) });
             let hello = hello(1);
-            let frame = sealer.hello(&hello).frame();
-            let frame = match opener.open(&frame) {
+            let frame = signer.hello(&hello).frame();
+            let frame = match verifier.open(&frame) {
                 Err(Rejected::NotAuthentic) => {
-                    sealer.use_next_key();
-                    sealer.hello(&hello).frame()
+                    signer.use_next_key();
+                    signer.hello(&hello).frame()
                 }
                 _ => frame,
             };
             // A peer that is still starting understands it, and does not answer yet.
-            opener.open(&frame).expect("one of two keys");
-            let frame = sealer.hello(&hello).frame();
-            let opened = opener.open(&frame).expect("a hello with the same key");
-            let reply = opener.reply(&opened, &hello, HelloAnswer::default()).frame();
-            sealer.accept(&hello, &reply).expect("an answer");
-            opener.open_stream(&sealer.stream()).expect("a stream");
-            opener.open(&sealer.message(&message(0, 1)).frame()).expect("a message");
-            opener.open(&sealer.hello(&hello).frame()).expect("a hello with the key that the peer knows");
+            verifier.open(&frame).expect("one of two keys");
+            let frame = signer.hello(&hello).frame();
+            let opened = verifier.open(&frame).expect("a hello with the same key");
+            let reply = verifier.reply(&opened, &hello, HelloAnswer::default()).frame();
+            signer.accept(&hello, &reply).expect("an answer");
+            verifier.verify_stream(&signer.stream()).expect("a stream");
+            verifier.open(&signer.message(&message(0, 1)).frame()).expect("a message");
+            verifier.open(&signer.hello(&hello).frame()).expect("a hello with the key that the peer knows");
         }
     }
 }

@@ -10,7 +10,7 @@ use mini_raft_protocol::{AppendEntries, Body, EntryId, Index, InstallSnapshot, M
 const GREATEST: u64 = 1 << 56;
 
 /// Returns what is impossible in the message; `None` if nothing is.
-pub(super) fn complaint_about(message: &Message) -> Option<String> {
+pub(super) fn find_invalid(message: &Message) -> Option<String> {
     check(message).err()
 }
 

@@ -13,9 +13,9 @@ use std::time::{Duration, Instant};
 use anyhow::Context;
 use mini_raft_core::rng::Rng;
 use mini_raft_harness::cluster::private;
+use mini_raft_harness::simulation::event_log::EventLog;
 use mini_raft_harness::simulation::plan::SimulationPlan;
 use mini_raft_harness::simulation::run::{self, RunReport, play, smallest};
-use mini_raft_harness::simulation::story::Story;
 use mini_raft_node::recording;
 use serde_json::json;
 
@@ -74,10 +74,10 @@ impl Sum {
 
 /// Plays the run with this seed, and prints its events and its report.
 pub(super) fn tell(seed: u64) -> anyhow::Result<ExitCode> {
-    let (began, story, mut sum) = (Instant::now(), Story::in_words(), Sum::default());
-    sum.add(seed, play(&SimulationPlan::draw(seed), &story));
+    let (began, event_log, mut sum) = (Instant::now(), EventLog::in_words(), Sum::default());
+    sum.add(seed, play(&SimulationPlan::draw(seed), &event_log));
     let report = as_text(&sum, None, 1, began.elapsed(), Style::of_stdout());
-    pipe::to_stdout(&format!("{}\n\n{report}", harmless_lines(&story.take_lines().join("\n"))))?;
+    pipe::to_stdout(&format!("{}\n\n{report}", harmless_lines(&event_log.take_lines().join("\n"))))?;
     Ok(sum.exit_code())
 }
 
@@ -131,7 +131,9 @@ fn search(seeds: &Range<u64>, jobs: usize, stop: &AtomicBool) -> anyhow::Result<
                 loop {
                     let seed = next.fetch_add(1, Ordering::Relaxed);
                     if seed >= seeds.end
-                        || sender.send((seed, play(&SimulationPlan::draw(seed), &Story::default()))).is_err()
+                        || sender
+                            .send((seed, play(&SimulationPlan::draw(seed), &EventLog::default())))
+                            .is_err()
                         || stop.load(Ordering::Relaxed)
                     {
                         return;
@@ -166,7 +168,7 @@ struct ReducedRun {
 /// Leaves out faults while the run still fails, until `stop` is set.
 fn reduce(plan: &SimulationPlan, stop: &AtomicBool) -> ReducedRun {
     let waiting = progress::of_waiting("looking for the fewest faults that still make it fail");
-    let problems = |plan: &SimulationPlan| play(plan, &Story::default()).problems;
+    let problems = |plan: &SimulationPlan| play(plan, &EventLog::default()).problems;
     let plan = smallest(plan, |plan| !stop.load(Ordering::Relaxed) && !problems(plan).is_empty());
     let reduced = ReducedRun { problems: problems(&plan), plan };
     waiting.finish_and_clear();

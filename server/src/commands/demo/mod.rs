@@ -1,27 +1,27 @@
 //! `mini-raft demo`: election, replication, fault tolerance, on a real cluster, told step by step.
 //!
-//! Every fact that it prints was measured in the same run: [`teller`] prints it together with the result of its check.
-//! [`acts`] has the three acts, [`writer`] the client that writes while the leader is killed.
+//! Every fact that it prints was measured in the same run: [`narrator`] prints it together with the result of its check.
+//! [`steps`] has the three acts, [`writer`] the client that writes while the leader is killed.
 
-mod acts;
-mod cast;
-mod teller;
+mod cluster;
+mod narrator;
+mod steps;
 mod writer;
 
 use std::process::ExitCode;
 use std::time::Duration;
 
 use anyhow::Context;
-use cast::Cast;
+use cluster::DemoCluster;
 use mini_raft_harness::cluster::process::Signal;
 use mini_raft_harness::cluster::{ClusterShape, LocalCluster, flags_must_be_right};
-use teller::{DemoPace, Teller};
+use narrator::{DemoPace, Narrator};
 use tempfile::TempDir;
 
 use crate::access::TokenFile;
 use crate::commands::start::this_program;
 use crate::interrupt::{INTERRUPTED, interrupted};
-use crate::output::{complaint, pipe};
+use crate::output::{error_output, pipe};
 use crate::{FAILED, OutputFormat, runtime};
 
 /// Timeout for stopping the nodes at the end.
@@ -90,9 +90,9 @@ impl Drop for Stage {
 pub(crate) fn run(args: &Args) -> anyhow::Result<ExitCode> {
     let pace =
         if args.auto || args.format == OutputFormat::Json { DemoPace::Auto } else { DemoPace::of_reader() };
-    let mut teller = Teller::new(args.format, pace);
-    let told = runtime::block_on(tell(args, &mut teller));
-    teller.end(told.as_ref().map(|_| ()))?;
+    let mut narrator = Narrator::new(args.format, pace);
+    let told = runtime::block_on(tell(args, &mut narrator));
+    narrator.end(told.as_ref().map(|_| ()))?;
     match told {
         Ok(DemoEnd::AtItsEnd) => Ok(ExitCode::SUCCESS),
         Ok(DemoEnd::Interrupted) => {
@@ -100,7 +100,7 @@ pub(crate) fn run(args: &Args) -> anyhow::Result<ExitCode> {
             Ok(ExitCode::from(INTERRUPTED))
         }
         Err(error) => {
-            complaint::tell(&format!("{error:#}"), FAILED);
+            error_output::tell(&format!("{error:#}"), FAILED);
             Ok(ExitCode::from(FAILED))
         }
     }
@@ -113,17 +113,17 @@ enum DemoEnd {
     Interrupted,
 }
 
-async fn tell(args: &Args, teller: &mut Teller) -> anyhow::Result<DemoEnd> {
+async fn tell(args: &Args, narrator: &mut Narrator) -> anyhow::Result<DemoEnd> {
     let interrupted = interrupted()?;
     let mut stage = Stage::new(args.base_port, args.token.node_flags())?;
-    let story = async {
-        let mut cast = Cast::new(&mut stage.cluster)?;
-        acts::election(&mut cast, teller).await?;
-        acts::replication(&mut cast, teller).await?;
-        acts::faults(&mut cast, teller).await
+    let event_log = async {
+        let mut cluster = DemoCluster::new(&mut stage.cluster)?;
+        steps::election(&mut cluster, narrator).await?;
+        steps::replication(&mut cluster, narrator).await?;
+        steps::faults(&mut cluster, narrator).await
     };
     let ended = tokio::select! {
-        told = story => told.map(|()| DemoEnd::AtItsEnd),
+        told = event_log => told.map(|()| DemoEnd::AtItsEnd),
         () = interrupted => Ok(DemoEnd::Interrupted),
     };
     stage.cluster.stop(STOP_MAX).await?;

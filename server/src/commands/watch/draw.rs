@@ -7,7 +7,7 @@ use ratatui::layout::{Constraint, Layout, Rect};
 use ratatui::text::{Line, Span};
 use ratatui::widgets::Paragraph;
 
-use super::{Board, panels};
+use super::{ScreenState, panels};
 use crate::output::text::harmless;
 
 /// Minimum width for the overview and the metrics side by side.
@@ -20,7 +20,7 @@ const EVENTS_HEIGHT_MIN: u16 = 4;
 const CURVE_HEIGHT_MIN: u16 = 5;
 const CURVE_HEIGHT_MAX: u16 = 10;
 
-pub(super) fn draw(frame: &mut Frame<'_>, board: &Board) {
+pub(super) fn draw(frame: &mut Frame<'_>, board: &ScreenState) {
     let area = frame.area();
     let [title, body, footer] =
         Layout::vertical([Constraint::Length(1), Constraint::Fill(1), Constraint::Length(1)]).areas(area);
@@ -78,7 +78,7 @@ fn take(rest: &mut Rect, height: u16) -> Rect {
     taken
 }
 
-fn draw_top(frame: &mut Frame<'_>, area: Rect, board: &Board) {
+fn draw_top(frame: &mut Frame<'_>, area: Rect, board: &ScreenState) {
     if area.width >= SIDE_BY_SIDE {
         let [left, right] = Layout::horizontal([Constraint::Length(35), Constraint::Fill(1)]).areas(area);
         panels::overview(frame, left, board);
@@ -91,7 +91,7 @@ fn draw_top(frame: &mut Frame<'_>, area: Rect, board: &Board) {
     }
 }
 
-fn title_line(board: &Board, width: u16) -> Paragraph<'static> {
+fn title_line(board: &ScreenState, width: u16) -> Paragraph<'static> {
     let title = if board.look.unicode && width >= SIDE_BY_SIDE {
         "🚀 Mini-Raft Cluster Dashboard"
     } else {
@@ -105,7 +105,7 @@ fn title_line(board: &Board, width: u16) -> Paragraph<'static> {
     Paragraph::new(line.centered())
 }
 
-fn footer_line(board: &Board, width: u16) -> Paragraph<'static> {
+fn footer_line(board: &ScreenState, width: u16) -> Paragraph<'static> {
     let keys = "q quits";
     let room = usize::from(width).saturating_sub(keys.len() + 2);
     let forms = match board.view {

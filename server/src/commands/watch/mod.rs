@@ -6,8 +6,8 @@
 mod draw;
 mod events;
 mod history;
-mod look;
 mod panels;
+mod theme;
 
 use std::io::{ErrorKind, IsTerminal, Write, stdout};
 use std::pin::pin;
@@ -17,13 +17,13 @@ use std::time::{Duration, Instant, SystemTime};
 use anyhow::{Context, bail};
 use events::Events;
 use history::SampleHistory;
-use look::Look;
 use mini_raft_node::client::view::ClusterView;
 use mini_raft_node::client::{Http, ReportedPeer};
 use ratatui::Terminal;
 use ratatui::backend::TestBackend;
 use ratatui::crossterm::event::{self, Event, KeyCode, KeyEvent, KeyEventKind, KeyModifiers};
 use ratatui::crossterm::terminal;
+use theme::Theme;
 use tokio::sync::mpsc;
 
 use crate::commands::status;
@@ -76,7 +76,7 @@ pub(crate) struct Args {
 }
 
 /// The data that the screen shows.
-struct Board {
+struct ScreenState {
     /// The name of the cluster.
     name: String,
     /// The latest view; `None` before the first.
@@ -85,12 +85,12 @@ struct Board {
     looked_at: SystemTime,
     history: SampleHistory,
     events: Events,
-    look: Look,
+    look: Theme,
 }
 
-impl Board {
-    fn new(args: &Args, look: Look) -> Board {
-        Board {
+impl ScreenState {
+    fn new(args: &Args, look: Theme) -> ScreenState {
+        ScreenState {
             name: args.target.name(),
             view: None,
             looked_at: SystemTime::now(),
@@ -100,7 +100,7 @@ impl Board {
         }
     }
 
-    fn take(&mut self, seen: ClusterLook) {
+    fn take(&mut self, seen: ClusterPoll) {
         self.events.compare(self.view.as_ref(), &seen.view, seen.wall);
         self.history.add(&seen.view, seen.at);
         self.looked_at = seen.wall;
@@ -109,7 +109,7 @@ impl Board {
 }
 
 /// One view of all nodes.
-struct ClusterLook {
+struct ClusterPoll {
     view: ClusterView,
     /// When the nodes were asked. A running node answers at once, so its counters are from this moment, even if
     /// another node delays the view.
@@ -117,10 +117,10 @@ struct ClusterLook {
     wall: SystemTime,
 }
 
-impl ClusterLook {
-    async fn now(http: &Http, nodes: &[ReportedPeer], within: Duration) -> ClusterLook {
+impl ClusterPoll {
+    async fn now(http: &Http, nodes: &[ReportedPeer], within: Duration) -> ClusterPoll {
         let (at, wall) = (Instant::now(), SystemTime::now());
-        ClusterLook { view: ClusterView::of(http, nodes, within).await, at, wall }
+        ClusterPoll { view: ClusterView::of(http, nodes, within).await, at, wall }
     }
 }
 
@@ -140,13 +140,13 @@ pub(crate) fn run(args: &Args) -> anyhow::Result<ExitCode> {
 }
 
 fn once(args: &Args) -> anyhow::Result<ExitCode> {
-    let mut board = Board::new(args, Look::without_colour(args.ascii));
+    let mut board = ScreenState::new(args, Theme::without_colour(args.ascii));
     runtime::block_on(async {
         let (http, nodes) = find(args).await?;
-        board.take(ClusterLook::now(&http, &nodes, STATUS_MAX).await);
+        board.take(ClusterPoll::now(&http, &nodes, STATUS_MAX).await);
         // Rates need two views.
         tokio::time::sleep(args.interval).await;
-        board.take(ClusterLook::now(&http, &nodes, STATUS_MAX).await);
+        board.take(ClusterPoll::now(&http, &nodes, STATUS_MAX).await);
         Ok(())
     })?;
     let (width, height) = terminal::size().unwrap_or(USUAL_SIZE);
@@ -157,8 +157,8 @@ fn once(args: &Args) -> anyhow::Result<ExitCode> {
 /// Prints a line for each view, until the reader closes the pipe.
 async fn tell(args: &Args) -> anyhow::Result<()> {
     let (http, nodes) = find(args).await?;
-    let mut looks = look_again_and_again(http, nodes, args.interval);
-    while let Some(ClusterLook { view, wall, .. }) = looks.recv().await {
+    let mut looks = poll_cluster(http, nodes, args.interval);
+    while let Some(ClusterPoll { view, wall, .. }) = looks.recv().await {
         let mut look = status::as_json(&view, &args.target);
         look["time"] = draw::utc(wall).into();
         match write!(stdout(), "{}", json_line(&look)) {
@@ -173,7 +173,7 @@ async fn tell(args: &Args) -> anyhow::Result<()> {
 }
 
 /// Draws the frame as lines of text, without spaces at their ends.
-fn as_text(board: &Board, width: u16, height: u16) -> String {
+fn as_text(board: &ScreenState, width: u16, height: u16) -> String {
     let mut terminal = Terminal::new(TestBackend::new(width, height)).expect("it draws in memory");
     terminal.draw(|frame| draw::draw(frame, board)).expect("it draws in memory");
     let buffer = terminal.backend().buffer();
@@ -201,8 +201,8 @@ async fn find(args: &Args) -> anyhow::Result<(Http, Vec<ReportedPeer>)> {
 
 async fn watch(args: &Args) -> anyhow::Result<()> {
     let (http, nodes) = find(args).await?;
-    let mut looks = look_again_and_again(http, nodes, args.interval);
-    let mut board = Board::new(args, Look::of_terminal(args.ascii));
+    let mut looks = poll_cluster(http, nodes, args.interval);
+    let mut board = ScreenState::new(args, Theme::of_terminal(args.ascii));
     let mut interrupted = pin!(interrupted()?);
     // `try_init` also restores the terminal after a panic.
     let mut terminal = ratatui::try_init().context("cannot draw on this terminal")?;
@@ -232,11 +232,7 @@ fn ends(key: KeyEvent) -> bool {
     key.kind == KeyEventKind::Press && (is_ctrl_c || matches!(key.code, KeyCode::Char('q') | KeyCode::Esc))
 }
 
-fn look_again_and_again(
-    http: Http,
-    nodes: Vec<ReportedPeer>,
-    interval: Duration,
-) -> mpsc::Receiver<ClusterLook> {
+fn poll_cluster(http: Http, nodes: Vec<ReportedPeer>, interval: Duration) -> mpsc::Receiver<ClusterPoll> {
     let (sender, receiver) = mpsc::channel(1);
     tokio::spawn(async move {
         let mut ticks = tokio::time::interval(interval);
@@ -244,7 +240,7 @@ fn look_again_and_again(
         loop {
             ticks.tick().await;
             // The timeout is short, so that a silent node does not delay the view of the others.
-            let seen = ClusterLook::now(&http, &nodes, interval.min(STATUS_MAX)).await;
+            let seen = ClusterPoll::now(&http, &nodes, interval.min(STATUS_MAX)).await;
             if sender.send(seen).await.is_err() {
                 return;
             }

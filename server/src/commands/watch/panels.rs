@@ -9,7 +9,7 @@ use ratatui::text::{Line, Span};
 use ratatui::widgets::{Block, Cell, Paragraph, Row, Sparkline, Table};
 
 use super::events::ChangeKind;
-use super::{Board, draw};
+use super::{ScreenState, draw};
 use crate::output::text::{brief, harmless, thousands};
 
 /// Minimum width for a sign before each role.
@@ -53,7 +53,7 @@ fn is_outside(membership: Option<Membership>) -> bool {
 }
 
 /// The cluster in one line.
-pub(super) fn summary(board: &Board) -> Paragraph<'static> {
+pub(super) fn summary(board: &ScreenState) -> Paragraph<'static> {
     let Some(view) = &board.view else {
         return Paragraph::new("");
     };
@@ -65,7 +65,7 @@ pub(super) fn summary(board: &Board) -> Paragraph<'static> {
     ]))
 }
 
-pub(super) fn overview(frame: &mut Frame<'_>, area: Rect, board: &Board) {
+pub(super) fn overview(frame: &mut Frame<'_>, area: Rect, board: &ScreenState) {
     let block = block(board, "Cluster Overview");
     let Some(view) = &board.view else {
         frame.render_widget(Paragraph::new("looking …").block(block), area);
@@ -105,7 +105,7 @@ fn term(view: &ClusterView) -> String {
     view.term().map_or("-".to_owned(), |term| term.to_string())
 }
 
-fn health(board: &Board, view: &ClusterView) -> Span<'static> {
+fn health(board: &ScreenState, view: &ClusterView) -> Span<'static> {
     let (sign, style) = match view.health() {
         ClusterHealth::Healthy => ("✓ ", board.look.good()),
         ClusterHealth::Degraded => ("! ", board.look.warning()),
@@ -115,7 +115,7 @@ fn health(board: &Board, view: &ClusterView) -> Span<'static> {
     Span::styled(format!("{sign}{}", view.health().name().to_uppercase()), style)
 }
 
-pub(super) fn nodes(frame: &mut Frame<'_>, area: Rect, board: &Board) {
+pub(super) fn nodes(frame: &mut Frame<'_>, area: Rect, board: &ScreenState) {
     let Some(view) = &board.view else {
         return;
     };
@@ -212,7 +212,7 @@ fn numbers(status: &NodeStatus, leader: Option<&NodeStatus>, width: usize) -> [S
     ]
 }
 
-pub(super) fn metrics(frame: &mut Frame<'_>, area: Rect, board: &Board) {
+pub(super) fn metrics(frame: &mut Frame<'_>, area: Rect, board: &ScreenState) {
     let metrics = board.history.metrics();
     let look = board.look;
     // Two borders, the label, the value, a space.
@@ -258,7 +258,7 @@ fn in_millis(millis: f64) -> String {
     }
 }
 
-fn bar(board: &Board, part: f64, width: usize) -> [Span<'static>; 2] {
+fn bar(board: &ScreenState, part: f64, width: usize) -> [Span<'static>; 2] {
     let full = (part.clamp(0.0, 1.0) * width as f64).round() as usize;
     // A small value still gets a bar.
     let full = if part > 0.0 { full.max(1).min(width) } else { 0 };
@@ -270,7 +270,7 @@ fn bar(board: &Board, part: f64, width: usize) -> [Span<'static>; 2] {
 }
 
 /// Operations per second over the last minute, the newest at the right.
-pub(super) fn curve(frame: &mut Frame<'_>, area: Rect, board: &Board) {
+pub(super) fn curve(frame: &mut Frame<'_>, area: Rect, board: &ScreenState) {
     let rates = board.history.metrics().operations_a_second;
     let max = rates.iter().copied().fold(0.0, f64::max);
     let title = format!("Operations/sec, at most {}", thousands(max.round() as u64));
@@ -318,7 +318,7 @@ fn fitted(values: &[f64], columns: usize) -> Vec<u64> {
         .collect()
 }
 
-pub(super) fn events(frame: &mut Frame<'_>, area: Rect, board: &Board) {
+pub(super) fn events(frame: &mut Frame<'_>, area: Rect, board: &ScreenState) {
     let look = board.look;
     let lines = board.events.newest_first().take(usize::from(area.height)).map(|event| {
         let style = match event.kind {
@@ -335,7 +335,7 @@ pub(super) fn events(frame: &mut Frame<'_>, area: Rect, board: &Board) {
     frame.render_widget(Paragraph::new(lines.collect::<Vec<_>>()).block(block(board, "Events")), area);
 }
 
-fn block(board: &Board, title: &str) -> Block<'static> {
+fn block(board: &ScreenState, title: &str) -> Block<'static> {
     Block::bordered()
         .border_set(board.look.border())
         .border_style(board.look.frame())

@@ -25,14 +25,14 @@ fn silent(number: u16) -> NodeAnswer {
 }
 
 /// A cluster that did 100 operations in a second, and whose node-2 then stopped answering.
-fn board(unicode: bool) -> Board {
-    let mut board = Board {
+fn board(unicode: bool) -> ScreenState {
+    let mut board = ScreenState {
         name: "cluster in x".to_owned(),
         view: None,
         looked_at: UNIX_EPOCH,
         history: SampleHistory::default(),
         events: Events::default(),
-        look: Look::plain(unicode),
+        look: Theme::plain(unicode),
     };
     let (began, wall) = (Instant::now(), UNIX_EPOCH + Duration::from_secs(1_730_449_845));
     let looks = [
@@ -42,7 +42,7 @@ fn board(unicode: bool) -> Board {
     for (second, nodes) in looks.into_iter().enumerate() {
         let later = Duration::from_secs(second as u64);
         let view = ClusterView { nodes };
-        board.take(ClusterLook { view, at: began + later, wall: wall + later });
+        board.take(ClusterPoll { view, at: began + later, wall: wall + later });
     }
     board
 }

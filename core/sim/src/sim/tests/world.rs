@@ -98,7 +98,7 @@ fn an_action_here_shifts_no_draw_elsewhere() {
     assert_eq!(latencies(false), latencies(true));
 }
 
-/// Time advances to the next item on the agenda at most, and never goes back.
+/// Time advances to the next item on the event queue at most, and never goes back.
 #[test]
 fn time_does_not_pass_what_is_due() {
     let mut lab = Lab::new(3);

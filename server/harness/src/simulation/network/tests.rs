@@ -8,10 +8,10 @@ use tokio::task::yield_now;
 use super::*;
 
 fn network() -> MemoryNetwork {
-    MemoryNetwork::new(1, (0, 5), Story::default())
+    MemoryNetwork::new(1, (0, 5), EventLog::default())
 }
 
-async fn go_on(network: &MemoryNetwork, span_ms: u64) {
+async fn advance(network: &MemoryNetwork, span_ms: u64) {
     for _ in 0..span_ms {
         network.go_on_until(network.now_ms() + 1);
         yield_now().await;
@@ -21,7 +21,7 @@ async fn go_on(network: &MemoryNetwork, span_ms: u64) {
 /// Connects machine 0 to machine 1.
 async fn connect(network: &MemoryNetwork) -> io::Result<Box<dyn Pipe>> {
     let connecting = tokio::spawn(network.clone().connect(0, Some(1), 1000, Arc::default()));
-    go_on(network, 20).await;
+    advance(network, 20).await;
     connecting.await.expect("no panic")
 }
 
@@ -43,7 +43,7 @@ async fn bytes_arrive_in_order() {
     for part in [&b"one "[..], b"two ", b"three"] {
         near.write_all(part).await.expect("there is room");
     }
-    go_on(&network, 20).await;
+    advance(&network, 20).await;
     let mut read = [0; 13];
     far.read_exact(&mut read).await.expect("all of it");
     assert_eq!(&read, b"one two three");
@@ -59,7 +59,7 @@ async fn a_cut_breaks_the_connection_whatever_other_faults_come_and_go() {
         network.mend(0, 1, other);
     }
     near.write_all(b"lost").await.expect("nobody knows yet");
-    go_on(&network, 2500).await;
+    advance(&network, 2500).await;
     let read = near.read_u8().now_or_never().expect("it has broken");
     assert_eq!(read.expect_err("no answer").kind(), ErrorKind::TimedOut);
 }
@@ -72,7 +72,7 @@ async fn a_half_closed_connection_works_in_one_direction() {
     for end in &mut ends {
         end.write_all(b"x").await.expect("neither sender is told");
     }
-    go_on(&network, 20).await;
+    advance(&network, 20).await;
     let mut counts = ends.map(|mut end| end.read(&mut [0; 8]).now_or_never().and_then(Result::ok));
     counts.sort();
     assert_eq!(counts, [Some(0), Some(1)]);
@@ -86,11 +86,11 @@ async fn a_half_closed_connection_is_reset_by_a_machine_that_has_restarted() {
         let network = network();
         let [mut near, _far] = both_ends(&network).await;
         network.cut_power(1);
-        go_on(&network, wait_ms).await;
+        advance(&network, wait_ms).await;
         network.close_half(1);
         network.listen(1, Listening { to: unbounded_channel().0, muted: Arc::default() });
         near.write_all(b"x").await.expect("nobody knows yet");
-        go_on(&network, 20).await;
+        advance(&network, 20).await;
         assert!(near.write_all(b"x").await.is_err(), "after {wait_ms} ms");
     }
 }

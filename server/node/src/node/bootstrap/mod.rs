@@ -14,11 +14,11 @@
 //! # Lost disks
 //! A node that lost its disk may have voted and acknowledged entries, and no longer knows it. If it took part as if
 //! nothing had happened, two leaders could win one term, and committed entries could be lost. Only its peers can tell:
-//! each durably remembers the first disk of every other node that said hello to it ([`PeerDoor`]). If one of them knows
+//! each durably remembers the first disk of every other node that said hello to it ([`PeerAuth`]). If one of them knows
 //! another disk, the node neither votes nor counts until the leader has admitted it anew (see `HardState::forgetful` in
 //! the core).
 //!
-//! A *majority of the other voters* is enough to rule that out. What the node promised with an earlier disk counted only
+//! A *majority of the other voters* is enough to rule that out. What the node acknowledged with an earlier disk counted only
 //! as part of a majority, all of whose members had heard its hello. Any majority of the others includes one of them.
 //!
 //! # `--new-cluster`
@@ -40,7 +40,7 @@ use mini_raft_protocol::NodeId;
 use tokio::time::sleep;
 
 use super::disk::DiskHandle;
-use super::door::PeerDoor;
+use super::peer_auth::PeerAuth;
 use crate::settings::NodeSettings;
 use crate::storage::Recovered;
 use decision::{Decision, EmptyNode, Start};
@@ -58,7 +58,7 @@ pub(super) enum Bootstrap {
         /// Voters of the configuration that applies before the first one in the log; none if the node joins.
         first_voters: Vec<NodeId>,
     },
-    /// The disk replaces a lost one: the node no longer knows what it promised before.
+    /// The disk replaces a lost one: the node no longer knows what it acknowledged before.
     LostDisk,
 }
 
@@ -69,7 +69,7 @@ pub(super) enum Bootstrap {
 pub(super) async fn run(
     settings: &NodeSettings,
     recovered: &Recovered,
-    door: &PeerDoor,
+    peer_auth: &PeerAuth,
     disk: &DiskHandle,
 ) -> Bootstrap {
     let Recovered { born: is_confirmed, fresh, first_voters: recorded, .. } = recovered;
@@ -87,10 +87,10 @@ pub(super) async fn run(
             return Bootstrap::LostDisk;
         }
         // The process ended before enough peers had answered.
-        door.begin_probation(settings.id, recorded.clone(), BTreeSet::new());
+        peer_auth.begin_probation(settings.id, recorded.clone(), BTreeSet::new());
         return Bootstrap::FirstDisk { first_voters: recorded.clone() };
     }
-    let first_voters = match ask_until_decided(settings, recovered.disk_id, door).await {
+    let first_voters = match ask_until_decided(settings, recovered.disk_id, peer_auth).await {
         Start::LostDisk => {
             tracing::warn!(
                 "this node has lost its disk: it only learns until it is admitted anew, with `mini-raft members --add NODE`"
@@ -99,12 +99,12 @@ pub(super) async fn run(
                 disk.found(Vec::new()).await;
             }
             // The core writes the loss to disk. If the node restarts before that, it asks its peers again.
-            door.comes_back_without_its_disk();
+            peer_auth.comes_back_without_its_disk();
             return Bootstrap::LostDisk;
         }
         Start::OnProbation { voters, witnesses } => {
             disk.found(voters.clone()).await;
-            door.begin_probation(settings.id, voters.clone(), witnesses);
+            peer_auth.begin_probation(settings.id, voters.clone(), witnesses);
             return Bootstrap::FirstDisk { first_voters: voters };
         }
         Start::Voter { voters } => voters,
@@ -124,11 +124,11 @@ pub(super) async fn run(
 }
 
 /// Asks all peers again and again, and logs what the node waits for whenever that changes.
-async fn ask_until_decided(settings: &NodeSettings, disk_id: u64, door: &PeerDoor) -> Start {
+async fn ask_until_decided(settings: &NodeSettings, disk_id: u64, peer_auth: &PeerAuth) -> Start {
     let node = EmptyNode { id: settings.id, new_cluster: settings.new_cluster, join: settings.join };
     let (mut pause, mut logged) = (PAUSE_MIN, None);
     loop {
-        let answers = probe::ask_all(door, disk_id, settings.client_token.as_ref()).await;
+        let answers = probe::ask_all(peer_auth, disk_id, settings.client_token.as_ref()).await;
         match decision::decide(node, &answers) {
             Decision::Start(start) => return start,
             Decision::Wait(reason) if logged.as_ref() == Some(&reason) => {}

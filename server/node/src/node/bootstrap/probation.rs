@@ -40,7 +40,7 @@ impl Probation {
     }
 
     /// Counts a peer's answer to a hello. `knows_another` says whether the peer knows another disk of this node.
-    pub(in crate::node) fn hear(&self, peer: NodeId, knows_another: bool) -> HelloVerdict {
+    pub(in crate::node) fn handle(&self, peer: NodeId, knows_another: bool) -> HelloVerdict {
         let mut state = self.0.lock().unwrap_or_else(PoisonError::into_inner);
         let Some(Unconfirmed { own, first_voters, witnesses }) = &mut *state else {
             return HelloVerdict::GoOn;
@@ -64,14 +64,14 @@ mod tests {
     #[test]
     fn a_node_passes_when_most_of_the_other_voters_know_no_other_disk() {
         let (probation, voters) = (Probation::default(), (0..5).map(NodeId).collect::<Vec<_>>());
-        assert_eq!(probation.hear(NodeId(1), true), HelloVerdict::GoOn, "it is not on probation");
+        assert_eq!(probation.handle(NodeId(1), true), HelloVerdict::GoOn, "it is not on probation");
         probation.begin(NodeId(0), voters.clone(), BTreeSet::from([NodeId(1)]));
-        assert_eq!(probation.hear(NodeId(1), false), HelloVerdict::GoOn, "the same peer again");
-        assert_eq!(probation.hear(NodeId(2), false), HelloVerdict::GoOn);
-        assert_eq!(probation.hear(NodeId(5), false), HelloVerdict::GoOn, "no voter");
-        assert_eq!(probation.hear(NodeId(3), true), HelloVerdict::Failed);
-        assert_eq!(probation.hear(NodeId(3), true), HelloVerdict::Failed, "also when it is asked again");
-        assert_eq!(probation.hear(NodeId(4), false), HelloVerdict::Passed(voters));
-        assert_eq!(probation.hear(NodeId(3), true), HelloVerdict::GoOn, "nothing that counted was lost");
+        assert_eq!(probation.handle(NodeId(1), false), HelloVerdict::GoOn, "the same peer again");
+        assert_eq!(probation.handle(NodeId(2), false), HelloVerdict::GoOn);
+        assert_eq!(probation.handle(NodeId(5), false), HelloVerdict::GoOn, "no voter");
+        assert_eq!(probation.handle(NodeId(3), true), HelloVerdict::Failed);
+        assert_eq!(probation.handle(NodeId(3), true), HelloVerdict::Failed, "also when it is asked again");
+        assert_eq!(probation.handle(NodeId(4), false), HelloVerdict::Passed(voters));
+        assert_eq!(probation.handle(NodeId(3), true), HelloVerdict::GoOn, "nothing that counted was lost");
     }
 }

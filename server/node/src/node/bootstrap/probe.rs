@@ -12,8 +12,8 @@ use tokio::task::JoinSet;
 
 use super::decision::{Answer, Answers};
 use crate::node::connection::PeerConnection;
-use crate::node::door::PeerDoor;
-use crate::node::refusals::Refused;
+use crate::node::peer_auth::PeerAuth;
+use crate::node::refusal_log::Refused;
 use crate::settings::ClientToken;
 
 /// The part of a peer's status that describes its log.
@@ -26,18 +26,18 @@ struct PeerStatus {
 }
 
 /// Asks all peers at once, for a node with this disk. The round ends early if a peer knows another disk.
-pub(super) async fn ask_all(door: &PeerDoor, disk_id: u64, token: Option<&ClientToken>) -> Answers {
+pub(super) async fn ask_all(peer_auth: &PeerAuth, disk_id: u64, token: Option<&ClientToken>) -> Answers {
     let mut questions = JoinSet::new();
-    for peer in door.others() {
-        let (door, token) = (door.clone(), token.cloned());
+    for peer in peer_auth.others() {
+        let (peer_auth, token) = (peer_auth.clone(), token.cloned());
         questions.spawn(async move {
-            let Ok(connection) = door.open_connection(peer).await else { return (peer, Answer::Down) };
-            let answer = ask(&door, peer, connection, disk_id, token.as_ref()).await;
+            let Ok(connection) = peer_auth.open_connection(peer).await else { return (peer, Answer::Down) };
+            let answer = ask(&peer_auth, peer, connection, disk_id, token.as_ref()).await;
             (peer, answer.unwrap_or_else(|error| Answer::Failed(format!("{error:#}"))))
         });
     }
     let unfinished = |peer| (peer, Answer::Failed("the question was cancelled".to_owned()));
-    let mut answers: Answers = door.others().map(unfinished).collect();
+    let mut answers: Answers = peer_auth.others().map(unfinished).collect();
     while let Some(Ok((peer, answer))) = questions.join_next().await {
         let is_decisive = answer == Answer::KnowsOtherDisk;
         answers.insert(peer, answer);
@@ -49,13 +49,13 @@ pub(super) async fn ask_all(door: &PeerDoor, disk_id: u64, token: Option<&Client
 }
 
 async fn ask(
-    door: &PeerDoor,
+    peer_auth: &PeerAuth,
     peer: NodeId,
     mut connection: PeerConnection,
     disk_id: u64,
     token: Option<&ClientToken>,
 ) -> Result<Answer> {
-    let reply = door.say_hello(peer, &mut connection).await?;
+    let reply = peer_auth.say_hello(peer, &mut connection).await?;
     if reply.known_disk.is_some_and(|known| known != disk_id) {
         return Ok(Answer::KnowsOtherDisk);
     }

@@ -1,0 +1,130 @@
+//! What each fault does to a simulated cluster.
+
+use std::io::ErrorKind;
+
+use super::{Later, ScheduledAction, SimulatedCluster};
+use crate::simulation::disk::Failure;
+use crate::simulation::fault::{CLIENTS, SimulatedFault};
+use crate::simulation::machine::Processor;
+use crate::simulation::network::{Disturbance, MachineId};
+
+/// How long a power failure waits for the operation of the disk at which it should strike.
+const POWER_LATEST_MS: u64 = 2000;
+
+impl SimulatedCluster {
+    /// Begins a fault and schedules its end, unless the state of its node rules it out.
+    pub(super) fn strike(&mut self, fault: SimulatedFault) {
+        for node in &mut self.nodes {
+            // A few operations do not matter, such as the removal of a file that nobody reads.
+            if let Some(ScheduledAction::DiskError(at)) = node.fate
+                && node.disk.operations() > at + 20
+            {
+                node.fate = None;
+            }
+        }
+        let is_possible = match &fault {
+            // A node that is down loses its power while it starts.
+            SimulatedFault::Power { nodes, .. } => self.nodes[nodes[0]].fate.is_none(),
+            SimulatedFault::Cut { .. }
+            | SimulatedFault::Delay { .. }
+            | SimulatedFault::Reset { .. }
+            | SimulatedFault::Clock { .. }
+            | SimulatedFault::Overload { .. }
+            | SimulatedFault::SlowDisk { .. } => true,
+            SimulatedFault::Kill { node, .. }
+            | SimulatedFault::Restart { node, .. }
+            | SimulatedFault::Pause { node, .. }
+            | SimulatedFault::DiskError { node, .. }
+            | SimulatedFault::FullDisk { node, .. }
+            | SimulatedFault::ClockJump { node, .. }
+            | SimulatedFault::Wipe { node, .. }
+            | SimulatedFault::Restore { node, .. } => self.is_up(*node) && !self.nodes[*node].is_paused,
+        };
+        if !is_possible {
+            return;
+        }
+        // An old copy counts when the node gets it.
+        if !matches!(fault, SimulatedFault::Restore { .. }) {
+            *self.struck.entry(fault.name()).or_default() += 1;
+        }
+        self.event_log.tell(self.now_ms, 0, fault.name(), [0; 3], format_args!("fault: {fault}"));
+        match fault {
+            SimulatedFault::Power { nodes, operations, loss, breaks_disk, for_ms } => {
+                let first = nodes[0];
+                let node = &mut self.nodes[first];
+                node.disk.fail_at(node.disk.operations() + operations, Failure::Death);
+                node.fate = Some(ScheduledAction::Power { nodes, loss, breaks_disk, for_ms });
+                self.decide_instead_in(POWER_LATEST_MS, Later::CutPower(first));
+            }
+            SimulatedFault::Kill { node, for_ms } => {
+                self.end_process(node);
+                self.nodes[node].disk = self.nodes[node].disk.after_kill();
+                self.decide_in(for_ms, Later::Start(node));
+            }
+            SimulatedFault::Restart { node, for_ms } => {
+                self.nodes[node].away_ms = for_ms;
+                if let Some(stop) = self.nodes[node].stop.take() {
+                    // A process that has just ended needs no telling.
+                    let _ = stop.send(());
+                }
+            }
+            SimulatedFault::Pause { node, for_ms } => {
+                self.nodes[node].is_paused = true;
+                self.decide_in(for_ms, Later::Resume(node));
+            }
+            SimulatedFault::Cut { links, for_ms } => self.disturb(links, Disturbance::Cut, for_ms),
+            SimulatedFault::Delay { node, delay_ms, for_ms } => {
+                let others = (0..self.nodes.len()).chain([CLIENTS]).filter(|other| *other != node);
+                let links = others.flat_map(|other| [(node, other), (other, node)]).collect();
+                self.disturb(links, Disturbance::Delay(delay_ms), for_ms);
+            }
+            SimulatedFault::DiskError { node, operations, for_ms } => {
+                let struck = &mut self.nodes[node];
+                let at = struck.disk.operations() + operations;
+                struck.disk.fail_at(at, Failure::Error(ErrorKind::Other));
+                struck.fate = Some(ScheduledAction::DiskError(at));
+                struck.away_ms = for_ms;
+            }
+            SimulatedFault::FullDisk { node, for_ms } => {
+                self.nodes[node].set_full(true);
+                self.decide_instead_in(for_ms, Later::MakeRoom(node));
+            }
+            SimulatedFault::SlowDisk { node, speed, for_ms } => {
+                self.set_disk_speed(node, speed);
+                self.decide_instead_in(for_ms, Later::SpeedUp(node));
+            }
+            SimulatedFault::Overload { node, entry_ms, for_ms } => {
+                self.set_processor(node, Processor::overloaded(entry_ms));
+                self.decide_instead_in(for_ms, Later::Relieve(node));
+            }
+            SimulatedFault::Clock { node, rate, for_ms } => {
+                self.nodes[node].rate = rate;
+                self.decide_instead_in(for_ms, Later::SetClock(node));
+            }
+            SimulatedFault::ClockJump { node, by_ms } => {
+                if let Some(process) = &mut self.nodes[node].process {
+                    process.pause_for(by_ms);
+                }
+            }
+            SimulatedFault::Wipe { node, for_ms } => {
+                self.end_process(node);
+                self.nodes[node].lose_disk();
+                self.decide_in(for_ms, Later::Start(node));
+            }
+            SimulatedFault::Restore { node, age_ms, for_ms } => {
+                self.nodes[node].copy = Some(self.nodes[node].disk.copy());
+                self.decide_in(age_ms, Later::PrepareRestore(node, for_ms));
+            }
+            SimulatedFault::Reset { node, is_half, pause_ms, for_ms } => {
+                self.carry_out(Later::Reset { node, is_half, pause_ms, until_ms: self.now_ms + for_ms });
+            }
+        }
+    }
+
+    fn disturb(&mut self, links: Vec<(usize, usize)>, fault: Disturbance, for_ms: u64) {
+        for (from, to) in &links {
+            self.network.disturb(*from as MachineId, *to as MachineId, fault);
+        }
+        self.decide_in(for_ms, Later::Mend(links, fault));
+    }
+}

@@ -1,0 +1,113 @@
+//! The last failure of each node during one request. A client reports them when it gives up.
+
+use super::url::NodeUrl;
+
+/// The last failure of each node that was asked, the newest at the end.
+#[derive(Clone, Debug, Default)]
+pub(super) struct NodeErrors(Vec<(NodeUrl, NodeError)>);
+
+#[derive(Clone, Debug)]
+enum NodeError {
+    /// The node answered, but did not do what was asked.
+    Said(String),
+    /// The node did not answer.
+    Silent(String),
+}
+
+impl NodeErrors {
+    /// Records what the node answered.
+    pub(super) fn said(&mut self, node: &NodeUrl, what: String) {
+        self.put(node, NodeError::Said(what));
+    }
+
+    /// Records why the node did not answer.
+    pub(super) fn silent(&mut self, node: &NodeUrl, why: String) {
+        self.put(node, NodeError::Silent(why));
+    }
+
+    /// Whether the last failure of this node was an answer.
+    pub(super) fn has_answered(&self, node: &NodeUrl) -> bool {
+        self.0.iter().any(|(other, trouble)| other == node && trouble.said().is_some())
+    }
+
+    /// Whether no node has failed.
+    pub(super) fn is_empty(&self) -> bool {
+        self.0.is_empty()
+    }
+
+    fn put(&mut self, node: &NodeUrl, trouble: NodeError) {
+        self.0.retain(|(other, _)| other != node);
+        self.0.push((node.clone(), trouble));
+    }
+
+    /// Describes all failures in one line. `nodes` is the number of nodes that the client knows. If no majority of them
+    /// answers, the text begins with that, because it explains the rest.
+    pub(super) fn in_words(&self, nodes: usize) -> String {
+        let silent: Vec<&String> = self.0.iter().filter_map(|(_, trouble)| trouble.silence()).collect();
+        let said = self.0.iter().rev().find_map(|(_, trouble)| trouble.said());
+        let answering = nodes.saturating_sub(silent.len());
+        if let (0, 2.., Some(last)) = (answering, nodes, silent.last()) {
+            return format!(
+                "none of the {nodes} nodes answers: do they run? To start nodes on this machine, use `mini-raft start` \
+                 with the --dir of their cluster; {last}"
+            );
+        }
+        let no_majority = (nodes > 1 && answering * 2 <= nodes)
+            .then(|| format!("of {nodes} nodes {answering} can be reached, and a majority is needed"));
+        let parts = no_majority.iter().chain(said).chain(silent);
+        parts.map(String::as_str).collect::<Vec<_>>().join("; ")
+    }
+}
+
+impl NodeError {
+    fn said(&self) -> Option<&String> {
+        match self {
+            NodeError::Said(what) => Some(what),
+            NodeError::Silent(_) => None,
+        }
+    }
+
+    fn silence(&self) -> Option<&String> {
+        match self {
+            NodeError::Said(_) => None,
+            NodeError::Silent(why) => Some(why),
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_missing_majority_is_told_before_the_single_troubles() {
+        let mut node_errors = NodeErrors::default();
+        node_errors.said(&NodeUrl::local(1), "node-0: no leader is known".to_owned());
+        node_errors.silent(&NodeUrl::local(2), "cannot connect to the second".to_owned());
+        let one_of_three = "node-0: no leader is known; cannot connect to the second";
+        assert_eq!(node_errors.in_words(3), one_of_three);
+        node_errors.silent(&NodeUrl::local(3), "cannot connect to the third".to_owned());
+        assert_eq!(
+            node_errors.in_words(3),
+            "of 3 nodes 1 can be reached, and a majority is needed; node-0: no leader is known; cannot connect to the \
+             second; cannot connect to the third"
+        );
+        node_errors.silent(&NodeUrl::local(1), "cannot connect to the first".to_owned());
+        let none = node_errors.in_words(3);
+        assert!(
+            none.contains("`mini-raft start`") && none.ends_with("; cannot connect to the first"),
+            "{none}"
+        );
+        // A node that answers again no longer counts as silent.
+        node_errors.said(&NodeUrl::local(1), "node-0: no leader is known".to_owned());
+        node_errors.said(&NodeUrl::local(3), "node-2: too much waits".to_owned());
+        assert_eq!(node_errors.in_words(3), "node-2: too much waits; cannot connect to the second");
+    }
+
+    #[test]
+    fn a_single_node_is_no_majority_to_be_missed() {
+        let mut node_errors = NodeErrors::default();
+        node_errors.silent(&NodeUrl::local(1), "cannot connect to it".to_owned());
+        assert_eq!(node_errors.in_words(1), "cannot connect to it");
+    }
+}

@@ -1,0 +1,126 @@
+//! Passes client requests to the core in groups. A group of commands shares one write, one sync and one message to each
+//! peer. A group of reads shares one round of questions to the followers. With many clients that costs less than half
+//! of what separate requests would.
+
+use std::time::Duration;
+
+use mini_raft_protocol::{Input, Proposal, ProposalId, ReadId, RoleName};
+use tokio::task::yield_now;
+use tokio::time::Instant;
+
+use super::actor::Actor;
+use super::request::{CompletedRead, CompletedWrite, Consistency, Query, ReadResult, Rejection, Responder};
+use crate::store::{ClusterClock, command};
+
+/// Maximum time for which a group waits for more requests.
+const BATCH_DELAY_MAX: Duration = Duration::from_millis(1);
+
+/// A query, and the reader that waits for its answer.
+pub(super) type WaitingRead = (Query, Responder<Result<CompletedRead, Rejection>>);
+
+/// Requests that were not passed to the core yet.
+#[derive(Default)]
+pub(super) struct PendingBatch {
+    proposals: Vec<Proposal>,
+    readers: Vec<WaitingRead>,
+}
+
+impl PendingBatch {
+    fn count(&self) -> usize {
+        self.proposals.len() + self.readers.len()
+    }
+}
+
+impl Actor {
+    /// Lets clients that are ready add their requests to the group, as long as more of them come. Messages from peers
+    /// and the disk that arrive meanwhile are handled at once.
+    pub(super) async fn gather(&mut self) {
+        let (began, mut known) = (Instant::now(), 0);
+        while self.gathered.count() > known && began.elapsed() < BATCH_DELAY_MAX {
+            known = self.gathered.count();
+            self.handle_output();
+            yield_now().await;
+            self.handle_ready_inputs();
+        }
+    }
+
+    /// Passes the gathered requests to the core.
+    pub(super) fn flush_batches(&mut self) {
+        let PendingBatch { proposals, readers } = std::mem::take(&mut self.gathered);
+        if !proposals.is_empty() {
+            self.step(Input::Propose(proposals));
+        }
+        if !readers.is_empty() {
+            let id = ReadId(self.waiting.next_id());
+            self.waiting.reads.insert(id, readers);
+            self.step(Input::Read(id));
+        }
+    }
+
+    pub(super) fn propose(
+        &mut self,
+        mut command: Vec<u8>,
+        answer: Responder<Result<CompletedWrite, Rejection>>,
+    ) {
+        if self.stopping.is_some() {
+            answer.tell(Err(Rejection::Stopping));
+            return;
+        }
+        if self.disk.gauge().is_full() && self.node.role() == RoleName::Leader {
+            answer.tell(Err(Rejection::DiskFull));
+            return;
+        }
+        let now_ms = self.cluster_time_ms();
+        if self.node.role() == RoleName::Leader && self.store.lacks_room_for(&command, now_ms) {
+            answer.tell(Err(Rejection::TooManyRequests));
+            return;
+        }
+        let id = ProposalId(self.waiting.next_id());
+        self.waiting.writes.insert(id, answer);
+        command::stamp(&mut command, now_ms);
+        self.gathered.proposals.push(Proposal { id, command: command.into() });
+    }
+
+    /// The cluster time that commands are stamped with. When this node begins to lead, the clock continues from the
+    /// time that the state machine has reached.
+    fn cluster_time_ms(&mut self) -> u64 {
+        let (term, now) = (self.node.current_term(), self.epoch.elapsed());
+        let reached_ms = self.store.time_ms();
+        match self.cluster_clock {
+            // The clock may be behind the state machine, if commands of earlier leaders were applied after it began.
+            Some((begun_in, clock)) if begun_in == term && clock.read_ms(now) >= reached_ms => {
+                clock.read_ms(now)
+            }
+            _ => {
+                self.cluster_clock = Some((term, ClusterClock::begin(reached_ms, now)));
+                reached_ms
+            }
+        }
+    }
+
+    pub(super) fn read(
+        &mut self,
+        query: Query,
+        consistency: Consistency,
+        answer: Responder<Result<CompletedRead, Rejection>>,
+    ) {
+        match consistency {
+            Consistency::Stale => answer.tell(Ok(self.look(&query))),
+            Consistency::Lease if self.node.config().lease_reads.is_none() => {
+                answer.tell(Err(Rejection::NoLease));
+            }
+            Consistency::Lease | Consistency::Linearizable => self.gathered.readers.push((query, answer)),
+        }
+    }
+
+    /// Answers a query from the store as it is now.
+    pub(super) fn look(&self, query: &Query) -> CompletedRead {
+        let found = match query {
+            Query::Key(key) => ReadResult::Key(self.store.get(key).cloned()),
+            Query::Prefix { prefix, after, limit } => {
+                ReadResult::Page(self.store.list(prefix, after.as_deref(), *limit))
+            }
+        };
+        CompletedRead { applied: self.committed.applied(), term: self.node.current_term(), found }
+    }
+}

@@ -1,0 +1,31 @@
+//! Lets a leader ask its followers for an answer when they are silent because they are busy.
+//!
+//! Followers acknowledge entries only when these are on disk, and while a leader sends entries it sends no heartbeats.
+//! With large values or slow disks an acknowledgement can take longer than an election timeout, and a leader that hears
+//! no majority for that long steps down. A question is answered at once, because it waits neither for the disk nor
+//! behind entries: it has a [connection of its own](super::priority_link).
+
+use mini_raft_protocol::{Input, Progress};
+
+use super::actor::Actor;
+
+impl Actor {
+    pub(super) fn ask_silent_followers(&mut self) {
+        let (now, interval) = (self.now(), self.node.config().heartbeat_interval);
+        if now < self.asked_at + interval || self.contradiction.is_some() {
+            return;
+        }
+        let last = self.node.log().last().index;
+        let is_silent =
+            |progress: &Progress| progress.match_index < last && progress.heard_at + interval < now;
+        if self.node.progress().any(|(_, progress)| is_silent(progress)) {
+            self.asked_at = now;
+            // Messages that are waiting in `out` go the usual way first, so that only the questions are left in it.
+            self.handle_output();
+            self.step(Input::AskFollowers);
+            for question in self.out.messages.drain(..) {
+                self.peers.ask(question, |message, frame| self.recorder.sent(&self.node, message, frame));
+            }
+        }
+    }
+}

@@ -1,0 +1,109 @@
+//! Who leads as far as this node knows, and why it has lost leadership or its leader, for the process log.
+
+use mini_raft_protocol::time::Micros;
+use mini_raft_protocol::{Body, Fact, Input, Message, NodeId, Refusal, RoleName, RoleReason};
+
+use super::actor::Actor;
+
+/// What this node has heard of its leader, in addition to the core's facts.
+#[derive(Debug, Default)]
+pub(super) struct LeaderContact {
+    /// When the last message came from the leader that this node follows.
+    leader_at: Micros,
+    /// The leader of which nothing was heard for an election timeout.
+    lost: Option<NodeId>,
+}
+
+impl LeaderContact {
+    fn leader(&mut self, now: Micros) {
+        *self = LeaderContact { leader_at: now, lost: None };
+    }
+
+    /// Notes the loss of this leader, and returns whether that is news. A node that may not stand for election notices
+    /// the loss again at each election timeout.
+    fn loses(&mut self, leader: NodeId) -> bool {
+        self.lost.replace(leader) != Some(leader)
+    }
+}
+
+impl Actor {
+    /// Notes when a leader's message arrives: the log may need the time later.
+    pub(super) fn note_leader_contact(&mut self, input: &Input) {
+        if let Input::Message(Message { from, body, .. }) = input
+            && matches!(body, Body::AppendEntries(_) | Body::InstallSnapshot(_))
+            && (self.heard.lost == Some(*from) || self.node.leader().is_none_or(|leader| leader == *from))
+        {
+            self.heard.leader(self.now());
+        }
+    }
+
+    /// The leader, as far as this node knows. The core of a node that may not stand for election keeps the name of the
+    /// last leader until it hears of another. A learner that was removed never does, and would send clients there for
+    /// ever. A node whose committed entries were contradicted accepts no leader.
+    pub(super) fn leader(&self) -> Option<NodeId> {
+        self.node.leader().filter(|leader| self.heard.lost != Some(*leader) && self.contradiction.is_none())
+    }
+
+    /// Removes a leader that was [lost](Self::leader) from the core's refusal.
+    pub(super) fn without_lost_leader(&self, refusal: Refusal) -> Refusal {
+        match refusal {
+            Refusal::NotLeader { leader } if leader == self.heard.lost => Refusal::NotLeader { leader: None },
+            refusal => refusal,
+        }
+    }
+
+    /// Logs each loss of leadership or of the leader, and each failed transfer, among these facts.
+    pub(super) fn log_losses(&mut self, facts: &[Fact]) {
+        for fact in facts {
+            match fact {
+                Fact::TransferAborted { to, why } => {
+                    tracing::warn!(%to, "leadership was not handed over to {to}: {why}");
+                }
+                Fact::ElectionTimedOut { leader: Some(leader) } if self.heard.loses(*leader) => {
+                    let ms = self.now().0.saturating_sub(self.heard.leader_at.0) / 1000;
+                    tracing::warn!(%leader, ms, "lost the leader: nothing was heard of {leader} for {ms} ms");
+                }
+                Fact::RoleChanged { from: RoleName::Leader, why, .. } => log_lost_leadership(why),
+                _ => {}
+            }
+        }
+    }
+}
+
+fn log_lost_leadership(why: &RoleReason) {
+    match why {
+        RoleReason::HigherTerm { term, handed_to: Some(to), .. } => {
+            tracing::info!(%to, %term, "leadership was handed over to {to}");
+        }
+        RoleReason::HigherTerm { from, term, handed_to: None } => {
+            tracing::warn!(%from, %term, "lost the leadership: {from} has the higher term {term}");
+        }
+        RoleReason::QuorumLost { heard, needed, missing, silent_for } => {
+            let ms = silent_for.0 / 1000;
+            tracing::warn!(
+                heard,
+                needed,
+                ms,
+                "lost the leadership: only {heard} of the {needed} nodes that a majority needs were heard, including \
+                 this one, for {ms} ms; missing: {missing}"
+            );
+        }
+        RoleReason::Removed { index } => {
+            tracing::info!(%index, "gave up the leadership: this node was removed from the cluster");
+        }
+        other => tracing::warn!("lost the leadership: {other:?}"),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_loss_is_told_once_until_a_leader_is_heard_again() {
+        let (mut heard, leader) = (LeaderContact::default(), NodeId(1));
+        assert_eq!([heard.loses(leader), heard.loses(leader), heard.loses(leader)], [true, false, false]);
+        heard.leader(Micros::from_millis(7));
+        assert_eq!([heard.loses(leader), heard.loses(leader)], [true, false]);
+    }
+}

@@ -1,0 +1,215 @@
+//! Logs peers that refuse this node, and frames that this node refuses: why, and how to fix it, but not too often.
+
+use std::collections::BTreeMap;
+use std::sync::{Mutex, PoisonError};
+use std::time::Duration;
+
+use hyper::StatusCode;
+use mini_raft_protocol::NodeId;
+use serde::Deserialize;
+use tokio::time::Instant;
+
+use crate::wire::Rejected;
+
+/// Shorter refusals are not logged, because nobody needs to act: a peer that has restarted accepts the next hello.
+const LASTS_MIN: Duration = Duration::from_secs(1);
+/// Interval at which a refusal that goes on is logged again.
+const AGAIN_AFTER: Duration = Duration::from_secs(600);
+/// Refused frames belong to one series if no more than this time is between them: a peer that is refused tries again
+/// within half a second.
+const SERIES_GAP_MAX: Duration = Duration::from_secs(2);
+/// A shorter series is not logged. It is not proven who sends the frames. So several peers that start one after the
+/// other, and are each refused once because they know two forms of the secret, look like one peer that is refused again
+/// and again.
+const SERIES_MIN: Duration = Duration::from_secs(5);
+/// Maximum number of characters in the log from a peer's answer: it is not proven that a peer has sent it.
+const DETAIL_MAX: usize = 300;
+
+/// A peer's answer that refuses what this node sent.
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+#[error("{peer} answers {status}: {detail:?}")]
+pub(super) struct Refused {
+    peer: NodeId,
+    status: StatusCode,
+    code: String,
+    detail: String,
+}
+
+/// The fields that are read from a problem document.
+#[derive(Debug, Default, Deserialize)]
+struct Document {
+    #[serde(default)]
+    code: String,
+    #[serde(default)]
+    detail: String,
+}
+
+impl Refused {
+    /// Whether the peer does not know the secret with which the frame was signed.
+    pub(super) fn is_not_authentic(&self) -> bool {
+        self.code == Rejected::NotAuthentic.code()
+    }
+
+    /// Whether the peer does not take part yet.
+    pub(super) fn is_starting(&self) -> bool {
+        self.code == "starting"
+    }
+
+    /// Reads the refusal from the peer's answer.
+    pub(super) fn of(peer: NodeId, status: StatusCode, body: &[u8]) -> Refused {
+        let Document { code, detail } = serde_json::from_slice(body).unwrap_or_default();
+        Refused { peer, status, code, detail: detail.chars().take(DETAIL_MAX).collect() }
+    }
+}
+
+/// How to fix refusals with this code; `None` if they end by themselves.
+fn advice(code: &str) -> Option<&'static str> {
+    Some(match code {
+        "not_authentic" => {
+            "their peer secrets differ: start all nodes with the same --peer-secret-file (without one, each user of a \
+             machine has a secret of their own)"
+        }
+        "other_cluster" => {
+            "they belong to different clusters: start all nodes with the same --cluster, or without it with the same \
+             --peers"
+        }
+        "other_version" | "malformed" => "run the same version of mini-raft on all nodes",
+        "other_node" => "a URL in --peers leads to the wrong node: correct --peers",
+        "stale_session" | "replayed" => {
+            "another process uses the same id, or repeats old messages: run each node only once, and put no proxy that \
+             repeats requests between the nodes"
+        }
+        _ => return None,
+    })
+}
+
+/// What was logged about the refusals of one peer.
+#[derive(Debug, Default)]
+pub(super) struct RefusalLog {
+    since: Option<Instant>,
+    told: Option<(Instant, String)>,
+}
+
+impl RefusalLog {
+    /// Notes that the peer refuses this node, and logs it if that is due.
+    pub(super) fn handle(&mut self, now: Instant, refused: &Refused) {
+        let Refused { peer, code, detail, .. } = refused;
+        let Some(mend) = advice(code) else { return };
+        let since = *self.since.get_or_insert(now);
+        let is_told = self.told.as_ref().is_some_and(|(at, told)| told == code && now - *at < AGAIN_AFTER);
+        if !is_told && now - since >= LASTS_MIN {
+            tracing::warn!(%peer, code, "{peer} refuses this node ({detail:?}): {mend}");
+            self.told = Some((now, code.clone()));
+        }
+    }
+
+    /// Whether the peer has refused this node since it last accepted it.
+    pub(super) fn has_begun(&self) -> bool {
+        self.since.is_some()
+    }
+
+    /// Notes that the peer accepts this node again, and logs that if the refusal was logged.
+    pub(super) fn end(&mut self, peer: NodeId) {
+        if let (Some(since), Some(_)) = (self.since.take(), self.told.take()) {
+            tracing::info!(%peer, seconds = since.elapsed().as_secs(), "{peer} accepts this node again");
+        }
+    }
+}
+
+/// What was logged about frames that this node refuses. All frames that are refused with the same code share one log
+/// line.
+#[derive(Debug, Default)]
+pub(super) struct RejectionLog(Mutex<BTreeMap<&'static str, Series>>);
+
+/// Frames that were refused with the same code, each soon after the one before.
+#[derive(Clone, Copy, Debug)]
+struct Series {
+    since: Instant,
+    latest: Instant,
+    /// When the log last had a line about this kind.
+    told: Option<Instant>,
+}
+
+impl RejectionLog {
+    /// Notes a refused frame, and logs it if that is due. Frames of an old session are not logged: they come whenever a
+    /// node restarts.
+    pub(super) fn handle(&self, now: Instant, rejected: &Rejected) {
+        let code = rejected.code();
+        let mend = match rejected {
+            Rejected::Stale | Rejected::Replayed { .. } | Rejected::Malformed(_) => None,
+            _ => advice(code),
+        };
+        let Some(mend) = mend else { return };
+        let mut kinds = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        let series = kinds.entry(code).or_insert(Series { since: now, latest: now, told: None });
+        if now - series.latest > SERIES_GAP_MAX {
+            series.since = now;
+        }
+        series.latest = now;
+        if now - series.since >= SERIES_MIN && series.told.is_none_or(|at| now - at >= AGAIN_AFTER) {
+            series.told = Some(now);
+            tracing::warn!(code, "this node refuses messages in the name of a peer ({rejected}): {mend}");
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const PEER: NodeId = NodeId(1);
+
+    fn refused(code: &str) -> Refused {
+        let body = format!(r#"{{"code": "{code}", "detail": "why"}}"#);
+        Refused::of(PEER, StatusCode::UNAUTHORIZED, body.as_bytes())
+    }
+
+    /// Returns for each of these refusals whether it was logged. A refusal is a time in seconds, and a code.
+    fn told(log: &mut RefusalLog, refusals: &[(u64, &str)]) -> Vec<bool> {
+        let began = Instant::now();
+        let is_told = |(seconds, code): &(u64, &str)| {
+            let before = log.told.clone();
+            log.handle(began + Duration::from_secs(*seconds), &refused(code));
+            log.told != before
+        };
+        refusals.iter().map(is_told).collect()
+    }
+
+    #[test]
+    fn a_refusal_is_told_when_it_lasts_and_then_rarely() {
+        let mut log = RefusalLog::default();
+        let refusals = [
+            (0, "not_authentic"),
+            (1, "not_authentic"),
+            (2, "not_authentic"),
+            (3, "other_cluster"),
+            (602, "other_cluster"),
+            (603, "other_cluster"),
+        ];
+        assert_eq!(told(&mut log, &refusals), [false, true, false, true, false, true]);
+        log.end(PEER);
+        assert!(!log.has_begun());
+        assert_eq!(told(&mut log, &refusals[..2]), [false, true], "the next one is news");
+    }
+
+    /// A peer that knows two forms of the secret is refused once when it connects, and works with the other form.
+    #[test]
+    fn refused_frames_are_told_when_they_keep_coming_and_then_rarely() {
+        let (log, began) = (RejectionLog::default(), Instant::now());
+        let is_told = |seconds: u64| {
+            let now = began + Duration::from_secs(seconds);
+            log.handle(now, &Rejected::NotAuthentic);
+            log.0.lock().expect("no test panicked")["not_authentic"].told == Some(now)
+        };
+        assert!(![0, 1, 10, 20, 21].into_iter().any(is_told), "single frames");
+        assert_eq!([22, 24, 25, 26].map(is_told), [false, false, true, false]);
+        assert!(![700, 702, 704].into_iter().any(is_told) && is_told(705));
+    }
+
+    #[test]
+    fn a_node_that_starts_or_ends_refuses_nobody() {
+        let mut log = RefusalLog::default();
+        assert_eq!(told(&mut log, &[(0, "starting"), (9, "stopping"), (700, "")]), [false; 3]);
+        assert!(!log.has_begun());
+    }
+}

@@ -1,0 +1,58 @@
+//! Stops a node: hands leadership over, and answers every request that still waits.
+
+use std::time::Duration;
+
+use mini_raft_protocol::{Input, RoleName};
+use tokio::time::Instant;
+
+use super::actor::{Actor, UnansweredRequests};
+use super::request::Rejection;
+
+impl Actor {
+    pub(super) fn begin_shutdown(&mut self) {
+        if self.stopping.is_some() {
+            return;
+        }
+        self.stopping = Some(Instant::now());
+        if self.node.role() == RoleName::Leader
+            && let Some(to) = self.successor()
+        {
+            tracing::info!(%to, "handing leadership over before the end");
+            self.step(Input::TransferLeadership(to));
+        }
+    }
+
+    /// Whether the node may stop now: it was told to, no longer leads others and has answered all requests, or has run
+    /// out of time for that.
+    pub(super) fn may_stop(&self) -> bool {
+        let Some(since) = self.stopping else { return false };
+        let time_limit = Duration::from_micros(self.node.config().election_timeout_max.0) * 2;
+        let alone = self.node.configuration().voters().len() <= 1;
+        let led = self.node.role() == RoleName::Leader && !alone;
+        let UnansweredRequests { writes, changes, reads, transfers, .. } = &self.waiting;
+        let all_know = writes.is_empty() && changes.is_empty() && reads.is_empty() && transfers.is_empty();
+        (!led && all_know) || since.elapsed() > time_limit
+    }
+
+    /// Answers the requests that still wait, because this node will not learn what becomes of them.
+    pub(super) fn fail_pending_requests(&mut self) {
+        let UnansweredRequests { writes, changes, reads, transfers, snapshots, .. } =
+            std::mem::take(&mut self.waiting);
+        // These commands may be in a log, and may still be committed.
+        for (_, responder) in writes {
+            responder.tell(Err(Rejection::Unknown));
+        }
+        for (_, responder) in changes {
+            responder.tell(Err(Rejection::Unknown));
+        }
+        for (_, responder) in reads.into_values().flatten() {
+            responder.tell(Err(Rejection::Stopping));
+        }
+        for responder in snapshots {
+            responder.tell(Err(Rejection::Stopping));
+        }
+        for (_, responder) in transfers {
+            responder.tell(Err(Rejection::TransferFailed("this node stops before another one leads".into())));
+        }
+    }
+}

@@ -1,0 +1,255 @@
+//! Makes a new data directory, and cleans up what a crash left in an existing one.
+
+use std::collections::BTreeMap;
+use std::path::Path;
+use std::sync::atomic::AtomicBool;
+use std::sync::{Arc, Mutex};
+
+use serde::de::IgnoredAny;
+
+use super::error::{FileError, UnusableDirectory, WriteError};
+use super::files::Files;
+use super::read_directory::{DAMAGED, LOG, LOG_DRAFT, Reading, SPARE, SnapshotChoice, not_ours};
+use super::segment::FORMAT;
+use super::snapshot::{PREVIOUS, SNAPSHOT};
+use super::snapshot_draft::Drafter;
+use super::state::{Hex, STATE, STATE_DRAFT, StateFile, sync_names};
+use super::wal::Wal;
+use super::{DirectoryOwner, Recovered, Storage, StorageOptions};
+use crate::platform::{self, os};
+
+/// Creates the directory and its missing parents. Their names are durable when this returns.
+pub(super) fn make_root(dir: &Path) -> Result<(), UnusableDirectory> {
+    let trouble = |file: &Path, operation| {
+        let file = file.to_owned();
+        move |source| FileError { file, operation, source }
+    };
+    let missing = dir.ancestors().take_while(|path| !is_there(path)).count();
+    let made = os::private_dir().recursive(true).create(dir);
+    made.map_err(trouble(dir, "making the directory"))?;
+    if dir.join(STATE).exists() {
+        return Ok(());
+    }
+    // An earlier start may have created some of the parents and ended before it synced their names. So all of them are
+    // synced until the data directory is complete. This user may have no access to a parent that this start did not
+    // create. Then somebody else created it, and a failed sync of it does not matter.
+    let dir = dir.canonicalize().map_err(trouble(dir, "finding"))?;
+    for (place, above) in dir.ancestors().skip(1).enumerate() {
+        let synced = os::sync_dir(above);
+        if place < missing {
+            synced.map_err(trouble(above, "syncing"))?;
+        }
+    }
+    Ok(())
+}
+
+/// Refuses a directory with other people's files, so that nothing is put into it.
+pub(super) fn refuse_others(files: &dyn Files) -> Result<(), UnusableDirectory> {
+    let names = files.list("").map_err(FileError::with(files, "", "listing"))?.unwrap_or_default();
+    not_ours(files, &names).map_or(Ok(()), |problem| Err(problem.into()))
+}
+
+fn is_there(path: &Path) -> bool {
+    path.as_os_str().is_empty() || path.is_dir()
+}
+
+/// Opens a data directory, or makes a new one, and prepares it for writing at the end of its log.
+pub(super) fn open(
+    files: Box<dyn Files>,
+    identity: &DirectoryOwner,
+    options: &StorageOptions,
+) -> Result<(Storage, Recovered), UnusableDirectory> {
+    let mut notes = Vec::new();
+    let mut reading = Reading::of(&*files, Some(identity))?;
+    let is_new = reading.is_blank;
+    if is_new {
+        make(&*files, identity, options)?;
+        notes.push(format!("made the data directory {}", files.root().display()));
+        reading = Reading::of(&*files, Some(identity))?;
+    }
+    if !reading.problems.is_empty() {
+        return Err(UnusableDirectory { problems: reading.problems });
+    }
+    let state = reading.state.clone().expect("a directory without problems has a state");
+    if reading.log_is_draft && !is_new {
+        // The log gets its name next. Without `state.json`, whose name may exist only in memory, it would be damage.
+        sync_names(&*files, "", STATE_DRAFT)?;
+        reading.leftovers.retain(|name| name != STATE_DRAFT);
+    }
+    clean_up_after_crash(&*files, &mut reading, &mut notes)?;
+    if !is_new {
+        Wal::write_again(&*files, &reading.log)?;
+    }
+    let wal = Wal::at_end_of(&*files, &reading.log, state.disk.0, options.segment_bytes)?;
+    let named = |name: &str| reading.whole(name).map(|(name, _)| *name);
+    // The snapshot files may have been renamed since they were read.
+    let (snapshot, previous) = match reading.choice {
+        SnapshotChoice::None | SnapshotChoice::Fallback(None) => (None, None),
+        SnapshotChoice::Named(SNAPSHOT) => (named(SNAPSHOT), named(PREVIOUS)),
+        SnapshotChoice::Named(name) | SnapshotChoice::Fallback(Some(name)) => (named(name), None),
+    };
+    let persistent = reading.persistent();
+    let recovered = Recovered {
+        persistent,
+        fresh: reading.log.position.record == 0,
+        born: state.born,
+        first_voters: state.first_voters.clone(),
+        disk_id: state.disk.0,
+        contradiction: reading.contradiction,
+        notes,
+    };
+    let position = reading.log.position;
+    let (files, failed) = (Arc::<dyn Files>::from(files), Arc::<AtomicBool>::default());
+    let promises = state.promises.clone();
+    let drafter = Drafter {
+        files: files.clone(),
+        cluster: state.cluster.clone(),
+        failed: failed.clone(),
+        busy: Arc::default(),
+    };
+    let storage = Storage {
+        files,
+        state,
+        position,
+        wal,
+        snapshot,
+        previous,
+        promises: Arc::new(Mutex::new(promises)),
+        drafter,
+        draft: None,
+        failed,
+        _lock: None,
+    };
+    Ok((storage, recovered))
+}
+
+/// Makes a data directory. It counts as one as soon as `state.json` has its final name.
+fn make(
+    files: &dyn Files,
+    identity: &DirectoryOwner,
+    options: &StorageOptions,
+) -> Result<(), UnusableDirectory> {
+    let disk_id = draw().map_err(FileError::with(files, "", "drawing a number for the disk"))?;
+    files.make_dir(LOG_DRAFT).map_err(FileError::with(files, LOG_DRAFT, "making the directory"))?;
+    for left_over in
+        files.list(LOG_DRAFT).map_err(FileError::with(files, LOG_DRAFT, "listing"))?.unwrap_or_default()
+    {
+        let name = format!("{LOG_DRAFT}/{left_over}");
+        files.remove(&name).map_err(FileError::with(files, &name, "removing"))?;
+    }
+    // From the moment that `state.json` exists, the log's directory is required. So its name must be durable first.
+    sync_names(files, "", STATE_DRAFT)?;
+    Wal::make_first(files, LOG_DRAFT, disk_id, options.segment_bytes)?;
+    let state = StateFile {
+        format: FORMAT,
+        cluster: identity.cluster.clone(),
+        node: identity.node,
+        disk: Hex(disk_id),
+        born: false,
+        first_voters: Vec::new(),
+        current_term: Default::default(),
+        voted_for: None,
+        forgetful: None,
+        record: 0,
+        durable: mini_raft_protocol::EntryId::ZERO.into(),
+        first_segment: 1,
+        last_segment: 1,
+        peer_disks: BTreeMap::new(),
+        promises: BTreeMap::new(),
+        _checksum: IgnoredAny,
+    };
+    state.write(files).map_err(FileError::from)?;
+    Ok(())
+}
+
+/// Cleans up what a crash left. A further crash may interrupt this after any step.
+fn clean_up_after_crash(
+    files: &dyn Files,
+    reading: &mut Reading,
+    notes: &mut Vec<String>,
+) -> Result<(), UnusableDirectory> {
+    let move_file =
+        |from: &str, to: &str| files.rename(from, to).map_err(FileError::with(files, to, "renaming"));
+    if reading.log_is_draft {
+        move_file(LOG_DRAFT, LOG)?;
+        for segment in &mut reading.log.segments {
+            segment.name = segment.name.replacen(LOG_DRAFT, LOG, 1);
+        }
+        for name in &mut reading.leftovers {
+            *name = name.replacen(LOG_DRAFT, LOG, 1);
+        }
+    }
+    if let Some(torn) = &reading.log.torn {
+        let (bytes, place) = (torn.to - torn.from, files.root().join(&torn.name));
+        notes.push(format!(
+            "{}, byte {}: record {} was not written to its end ({}); cut {bytes} bytes that nobody relied on",
+            place.display(),
+            torn.from,
+            torn.record,
+            torn.why
+        ));
+    }
+    notes.extend(
+        reading.survivable.iter().map(|problem| format!("not needed for this start: {}", problem.finding())),
+    );
+    match reading.choice {
+        SnapshotChoice::Named(SNAPSHOT) => {}
+        SnapshotChoice::Named(other) => {
+            move_file(other, SNAPSHOT)?;
+            notes.push("went back to the previous snapshot, which the log names".to_owned());
+        }
+        SnapshotChoice::Fallback(older) => {
+            if reading.snapshots.iter().any(|file| file.name == SNAPSHOT) && older != Some(SNAPSHOT) {
+                move_file(SNAPSHOT, DAMAGED)?;
+            }
+            if let Some(older) = older.filter(|older| *older != SNAPSHOT) {
+                move_file(older, SNAPSHOT)?;
+            }
+            let from = older.map_or("the log alone", |_| "the snapshot before it and the log");
+            notes.push(format!("the newest snapshot is lost; started from {from}"));
+        }
+        SnapshotChoice::None => {
+            reading.leftovers.extend(reading.snapshots.iter().map(|file| file.name.to_owned()));
+        }
+    }
+    let is_segment = |name: &&String| name.starts_with(LOG) && *name != SPARE;
+    let (segments, others): (Vec<_>, Vec<_>) = reading.leftovers.iter().partition(is_segment);
+    remove_leftovers(files, &others, notes)?;
+    // The names that were read may exist only in memory. The bytes of these files are durable, because they were synced
+    // before the files got their names.
+    sync_names(files, "", STATE_DRAFT)?;
+    // Until now, a power failure could bring back an older `state.json`, which needs these segments. On a full disk it
+    // still can, as `sync_names` says; but only their removal makes room there.
+    remove_leftovers(files, &segments, notes)
+}
+
+fn remove_leftovers(
+    files: &dyn Files,
+    names: &[&String],
+    notes: &mut Vec<String>,
+) -> Result<(), UnusableDirectory> {
+    for name in names {
+        files.remove(name).map_err(FileError::with(files, name, "removing"))?;
+        // The spare segment remains after every stop, not only after a crash.
+        if *name != SPARE {
+            notes.push(format!("removed {name}, which a crash had left over"));
+        }
+    }
+    Ok(())
+}
+
+fn draw() -> std::io::Result<u64> {
+    let mut bytes = [0; 8];
+    platform::fill_random(&mut bytes)?;
+    Ok(u64::from_le_bytes(bytes))
+}
+
+impl From<WriteError> for FileError {
+    fn from(error: WriteError) -> FileError {
+        let full = std::io::ErrorKind::StorageFull.into();
+        match error {
+            WriteError::Full { file } => FileError { file, operation: "writing", source: full },
+            WriteError::Failed { file, operation, source } => FileError { file, operation, source },
+        }
+    }
+}

@@ -1,0 +1,367 @@
+//! Reads a data directory and finds all problems with it, without changing anything.
+
+use std::sync::Arc;
+
+use mini_raft_protocol::{EntryId, Persistent, Snapshot};
+use serde::Deserialize;
+use serde::de::DeserializeOwned;
+
+use super::DirectoryOwner;
+use super::checksummed_json::{self, Corruption};
+use super::contradiction::{CONTRADICTION, Contradiction};
+use super::error::{FileError, ProblemKind, StorageProblem, place};
+use super::files::Files;
+use super::log_position::SnapshotName;
+use super::replay::{Replay, entries_after, newer, replay};
+use super::segment::FORMAT;
+use super::snapshot::{PREVIOUS, SNAPSHOT, SNAPSHOT_DRAFT, decode};
+use super::snapshot_draft::OWN_DRAFT;
+use super::state::{STATE, STATE_DRAFT, StateFile};
+
+/// The directory of the log.
+pub(super) const LOG: &str = "log";
+/// The directory of the log while the data directory is made.
+pub(super) const LOG_DRAFT: &str = "log.new";
+/// The segment that was made in advance.
+pub(super) const SPARE: &str = "log/spare";
+/// The file that locks the directory.
+pub(super) const LOCK: &str = "LOCK";
+/// A snapshot that failed its checks, kept for an investigation.
+pub(super) const DAMAGED: &str = "snapshot.damaged.json";
+/// Names that may exist in a directory before it becomes a data directory.
+const ALLOWED_WHEN_NEW: [&str; 4] = [LOCK, LOG_DRAFT, STATE_DRAFT, "lost+found"];
+
+const DATA_DIRECTORY_NAMES: &str = "a data directory of mini-raft";
+
+/// Names that identify a data directory.
+const OURS: [&str; 4] = [STATE, LOG, SNAPSHOT, PREVIOUS];
+
+/// What was read from a data directory.
+#[derive(Debug, Default)]
+pub(super) struct Reading {
+    /// Whether there is no data directory yet: it does not exist, is empty, or was not made completely.
+    pub(super) is_blank: bool,
+    /// Whether the directory belongs to another program.
+    pub(super) is_not_ours: bool,
+    pub(super) state: Option<StateFile>,
+    pub(super) contradiction: Option<Contradiction>,
+    pub(super) log: Replay,
+    pub(super) snapshots: Vec<SnapshotFile>,
+    pub(super) choice: SnapshotChoice,
+    /// Whether `state.json` and the log have no problems, so that their term and vote are right.
+    pub(super) knows_hard_state: bool,
+    /// Whether the log is still in [`LOG_DRAFT`]: the directory was made completely, except for this last renaming.
+    pub(super) log_is_draft: bool,
+    /// Files that are not needed, left behind by an earlier process.
+    pub(super) leftovers: Vec<String>,
+    /// Problems that keep a node from starting.
+    pub(super) problems: Vec<StorageProblem>,
+    /// Damage that does not keep a node from starting.
+    pub(super) survivable: Vec<StorageProblem>,
+}
+
+/// One of the two snapshot files.
+#[derive(Debug)]
+pub(super) struct SnapshotFile {
+    pub(super) name: &'static str,
+    pub(super) bytes: u64,
+    pub(super) content: Result<(SnapshotName, Arc<Snapshot>), StorageProblem>,
+}
+
+/// The snapshot from which the node starts.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(super) enum SnapshotChoice {
+    /// No snapshot; the log begins with entry 1.
+    #[default]
+    None,
+    /// The snapshot that the log names, in the file with this name.
+    Named(&'static str),
+    /// The snapshot that the log names is lost. The log leads to the same state, from the older snapshot in the file
+    /// with this name, or alone.
+    Fallback(Option<&'static str>),
+}
+
+impl Reading {
+    /// Reads and checks everything. Without an identity, the directory may belong to any node.
+    pub(super) fn of(files: &dyn Files, identity: Option<&DirectoryOwner>) -> Result<Reading, FileError> {
+        let names = files.list("").map_err(FileError::with(files, "", "listing"))?.unwrap_or_default();
+        let has = |name: &str| names.iter().any(|other| other == name);
+        let mut reading = Reading::default();
+        if names.iter().all(|name| ALLOWED_WHEN_NEW.contains(&name.as_str())) {
+            reading.is_blank = true;
+            return Ok(reading);
+        }
+        if let Some(problem) = not_ours(files, &names) {
+            reading.problems.push(problem);
+            reading.is_not_ours = true;
+            return Ok(reading);
+        }
+        if !has(STATE) {
+            let other = names.iter().find(|name| OURS.contains(&name.as_str())).map_or(LOG, |name| name);
+            let expected = format!("the file that belongs to {other}");
+            reading.problems.push(StorageProblem::new(
+                ProblemKind::Missing,
+                place(files, STATE),
+                expected,
+                "none",
+            ));
+        } else {
+            match read_sealed(files, STATE)? {
+                Ok(state) => {
+                    reading.problems.extend(identity.and_then(|identity| foreign(files, &state, identity)));
+                    reading.state = Some(state);
+                }
+                Err(problem) => reading.problems.push(problem),
+            }
+        }
+        // What another node wrote is not read any further: nothing in it is ours.
+        if reading.problems.iter().any(|problem| problem.kind == ProblemKind::Foreign) {
+            return Ok(reading);
+        }
+        for draft in [STATE_DRAFT, SNAPSHOT_DRAFT, OWN_DRAFT] {
+            reading.leftovers.extend(has(draft).then(|| draft.to_owned()));
+        }
+        reading.read_log(files, has(LOG), has(LOG_DRAFT))?;
+        reading.knows_hard_state = reading.problems.is_empty();
+        reading.read_snapshots(files)?;
+        if reading.problems.is_empty() {
+            reading.choose_snapshot(files);
+        }
+        if has(CONTRADICTION) {
+            match read_sealed(files, CONTRADICTION)? {
+                Ok(contradiction) => reading.contradiction = Some(contradiction),
+                Err(problem) => reading.problems.push(problem),
+            }
+        }
+        Ok(reading)
+    }
+
+    /// Returns the state with which a node starts. Moves the log entries out of `self`.
+    pub(super) fn persistent(&mut self) -> Persistent {
+        let name = match self.choice {
+            SnapshotChoice::None | SnapshotChoice::Fallback(None) => None,
+            SnapshotChoice::Named(name) | SnapshotChoice::Fallback(Some(name)) => Some(name),
+        };
+        let snapshot = name.and_then(|name| self.whole(name)).map(|(_, snapshot)| snapshot.clone());
+        let covered = snapshot.as_ref().map_or(EntryId::ZERO, |snapshot| snapshot.last_included);
+        Persistent {
+            hard_state: self.log.position.hard_state,
+            snapshot,
+            entries: entries_after(std::mem::take(&mut self.log.entries), covered.index),
+        }
+    }
+
+    /// The snapshot in the file with this name, if it passed its checks.
+    pub(super) fn whole(&self, name: &str) -> Option<&(SnapshotName, Arc<Snapshot>)> {
+        self.snapshots.iter().find(|file| file.name == name)?.content.as_ref().ok()
+    }
+
+    fn read_log(&mut self, files: &dyn Files, has_log: bool, has_draft: bool) -> Result<(), FileError> {
+        let may_be_draft = self.state.as_ref().is_some_and(|state| state.record == 0);
+        self.log_is_draft = !has_log && has_draft && may_be_draft;
+        let dir = if self.log_is_draft { LOG_DRAFT } else { LOG };
+        let missing = |name: &str, expected: &str| {
+            StorageProblem::new(ProblemKind::Missing, place(files, name), expected, "none")
+        };
+        let Some(names) = files.list(dir).map_err(FileError::with(files, dir, "listing"))? else {
+            self.problems.push(missing(LOG, "the log that belongs to the other files"));
+            return Ok(());
+        };
+        let mut segments = Vec::new();
+        for name in names {
+            let path = format!("{dir}/{name}");
+            match segment_number(&name) {
+                Some(number) if self.state.as_ref().is_none_or(|state| number >= state.first_segment) => {
+                    segments.push((number, path));
+                }
+                Some(_) => self.leftovers.push(path),
+                None if path == SPARE => self.leftovers.push(path),
+                // A file of another program does no harm.
+                None => {}
+            }
+        }
+        let first = self.state.as_ref().map(|state| state.first_segment).or(segments.first().map(|it| it.0));
+        let due =
+            (first.unwrap_or(1)..).zip(segments.iter().map(|it| it.0)).find(|(due, found)| due != found);
+        let due = due.map(|it| it.0).or(segments.is_empty().then_some(first.unwrap_or(1)));
+        if let Some(due) = due {
+            self.problems.push(missing(&segment_name(dir, due), "this segment of the log"));
+        }
+        // If a segment is missing, the segments before it are still read.
+        let whole_until = due.unwrap_or(u64::MAX);
+        segments.retain(|(number, _)| *number < whole_until);
+        self.log = replay(files, self.state.as_ref(), &segments);
+        self.problems.append(&mut self.log.problems);
+        Ok(())
+    }
+
+    fn read_snapshots(&mut self, files: &dyn Files) -> Result<(), FileError> {
+        for name in [SNAPSHOT, PREVIOUS] {
+            let Some(bytes) = files.read(name).map_err(FileError::with(files, name, "reading"))? else {
+                continue;
+            };
+            let content = read_snapshot(files, name, &bytes, self.state.as_ref());
+            if let Err(problem) = &content {
+                let list = match problem.kind {
+                    ProblemKind::Newer => &mut self.problems,
+                    _ => &mut self.survivable,
+                };
+                list.push(problem.clone());
+            }
+            self.snapshots.push(SnapshotFile { name, bytes: bytes.len() as u64, content });
+        }
+        Ok(())
+    }
+
+    /// Chooses the snapshot from which to start. Adds a problem if neither a snapshot nor the log alone is enough.
+    fn choose_snapshot(&mut self, files: &dyn Files) {
+        let position = &self.log.position;
+        let terms = &position.terms;
+        let leads_to_the_log = |id: EntryId| terms.term_at(id.index) == Some(id.term);
+        let Some(named) = position.snapshot else {
+            self.choice = SnapshotChoice::None;
+            if !leads_to_the_log(EntryId::ZERO) {
+                self.problems.push(gap(files, &self.log, EntryId::ZERO));
+            }
+            return;
+        };
+        let found =
+            self.snapshots.iter().find(|file| matches!(&file.content, Ok((name, _)) if *name == named));
+        if let Some(file) = found {
+            self.choice = SnapshotChoice::Named(file.name);
+            if !leads_to_the_log(named.last_included) {
+                self.problems.push(gap(files, &self.log, named.last_included));
+            }
+            return;
+        }
+        let expected =
+            format!("the snapshot of entry {} with seal {:08x}", named.last_included, named.checksum);
+        let lost =
+            StorageProblem::new(ProblemKind::Missing, place(files, SNAPSHOT), expected, "none that is whole");
+        let older = self.snapshots.iter().find(|file| {
+            let id = file.content.as_ref().ok().map(|(name, _)| name.last_included);
+            id.is_some_and(|id| id.index < named.last_included.index && leads_to_the_log(id))
+        });
+        if older.is_some() || leads_to_the_log(EntryId::ZERO) {
+            self.choice = SnapshotChoice::Fallback(older.map(|file| file.name));
+            self.survivable.push(lost);
+        } else {
+            self.problems.append(&mut self.survivable);
+            self.problems.push(lost);
+        }
+    }
+}
+
+/// Returns a problem if the directory is neither empty nor a data directory of this program.
+pub(super) fn not_ours(files: &dyn Files, names: &[String]) -> Option<StorageProblem> {
+    let is_in = |list: &[&str], name: &String| list.contains(&name.as_str());
+    if names.iter().any(|name| is_in(&OURS, name)) {
+        return None;
+    }
+    let other = names.iter().find(|name| !is_in(&ALLOWED_WHEN_NEW, name))?;
+    let found = format!("\"{other}\" and no {STATE}");
+    Some(StorageProblem::new(ProblemKind::NotOurs, place(files, ""), DATA_DIRECTORY_NAMES, found))
+}
+
+/// The problem with a directory that holds nothing yet.
+pub(super) fn blank(files: &dyn Files) -> StorageProblem {
+    let problem =
+        StorageProblem::new(ProblemKind::NotOurs, place(files, ""), DATA_DIRECTORY_NAMES, "an empty one");
+    StorageProblem {
+        advice: "A node that starts with this directory makes a new data directory of it",
+        ..problem
+    }
+}
+
+/// The number of the segment in the file with this name, or `None` if the name is not a segment's.
+fn segment_number(name: &str) -> Option<u64> {
+    let number = name.strip_suffix(".log")?.parse().ok()?;
+    segment_name("", number).ends_with(&format!("/{name}")).then_some(number)
+}
+
+/// The path of a segment, relative to the data directory.
+pub(super) fn segment_name(dir: &str, number: u64) -> String {
+    format!("{dir}/{number:016}.log")
+}
+
+fn read_sealed<T: DeserializeOwned>(
+    files: &dyn Files,
+    name: &str,
+) -> Result<Result<T, StorageProblem>, FileError> {
+    let bytes = files.read(name).map_err(FileError::with(files, name, "reading"))?.unwrap_or_default();
+    Ok(checked(files, name, &bytes)
+        .and_then(|_| checksummed_json::parse(&bytes).map_err(damage(files, name))))
+}
+
+fn read_snapshot(
+    files: &dyn Files,
+    name: &str,
+    bytes: &[u8],
+    state: Option<&StateFile>,
+) -> Result<(SnapshotName, Arc<Snapshot>), StorageProblem> {
+    #[derive(Deserialize)]
+    struct Owner {
+        cluster: String,
+    }
+    let checksum = checked(files, name, bytes)?;
+    let owner: Owner = checksummed_json::parse(bytes).map_err(damage(files, name))?;
+    if let Some(state) = state.filter(|state| state.cluster != owner.cluster) {
+        let (expected, found) = (&state.cluster, &owner.cluster);
+        let expected = format!("a snapshot of cluster \"{expected}\"");
+        let found = format!("one of \"{found}\"");
+        return Err(StorageProblem::new(ProblemKind::Foreign, place(files, name), expected, found));
+    }
+    let snapshot = decode(bytes).map_err(damage(files, name))?;
+    Ok((SnapshotName { last_included: snapshot.last_included, checksum }, snapshot))
+}
+
+/// Returns the checksum of a file that is whole and has a format that this program reads.
+fn checked(files: &dyn Files, name: &str, bytes: &[u8]) -> Result<u32, StorageProblem> {
+    #[derive(Deserialize)]
+    struct Form {
+        format: u32,
+    }
+    let checksum = checksummed_json::check(bytes).map_err(damage(files, name))?;
+    let form: Form = checksummed_json::parse(bytes).map_err(damage(files, name))?;
+    if form.format > FORMAT { Err(newer(place(files, name), form.format)) } else { Ok(checksum) }
+}
+
+fn damage<'a>(files: &'a dyn Files, name: &'a str) -> impl FnOnce(Corruption) -> StorageProblem + 'a {
+    move |flaw| {
+        StorageProblem::new(ProblemKind::Damaged, place(files, name), flaw.expected, flaw.found)
+            .at(flaw.offset)
+    }
+}
+
+/// Advice if only the cluster's name differs. Without `--cluster`, the name is derived from the nodes of the cluster,
+/// so it changes when a node is added.
+const RENAMED: &str = "Give each cluster its own directories. If this is the same cluster with other nodes, keep its \
+     old name: start all nodes with that name as --cluster";
+
+fn foreign(files: &dyn Files, state: &StateFile, identity: &DirectoryOwner) -> Option<StorageProblem> {
+    let described = |cluster: &str, node| format!("the directory of {node} of cluster \"{cluster}\"");
+    let (expected, found) =
+        (described(&identity.cluster, identity.node), described(&state.cluster, state.node));
+    let problem =
+        || StorageProblem::new(ProblemKind::Foreign, place(files, STATE), expected.clone(), found.clone());
+    (expected != found).then(|| match state.node == identity.node {
+        true => StorageProblem { advice: RENAMED, ..problem() },
+        false => problem(),
+    })
+}
+
+/// The problem with a log that does not continue where the snapshot ends, or where an empty log would begin.
+fn gap(files: &dyn Files, log: &Replay, covered: EntryId) -> StorageProblem {
+    let terms = &log.position.terms;
+    let file = place(files, log.segments.first().map_or(LOG, |segment| &segment.name));
+    let found = match terms.term_at(covered.index) {
+        Some(term) => format!("entry {} there", EntryId { term, index: covered.index }),
+        None => format!("a log that goes on after entry {}", terms.base()),
+    };
+    StorageProblem::new(
+        ProblemKind::Damaged,
+        file,
+        format!("a log that goes on after entry {covered}"),
+        found,
+    )
+}

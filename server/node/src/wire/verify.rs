@@ -1,0 +1,302 @@
+//! The receiving end: verifies that a frame is authentic, meant for this node, and new.
+
+use std::collections::BTreeMap;
+use std::sync::{Mutex, PoisonError};
+
+use data_encoding::BASE64URL_NOPAD;
+use mini_raft_protocol::{Message, NodeId};
+
+use super::codec::{BadMessage, decode, decode_json};
+use super::frame::{FrameHeader, FrameKind, NoFrame, UnverifiedFrame, WIRE_VERSION, parse};
+use super::hello::{Hello, HelloReply};
+use super::replay_window::Window;
+use super::secret::KeyIndex;
+use super::sign::{BootId, PeerIdentity, SignedFrame, sign_reply};
+
+/// Stands for no session: sessions are numbered from 1.
+const NO_SESSION: u64 = 0;
+
+/// Opens the frames that are sent to this node, from any sender and over any number of connections: verifies and
+/// decodes them.
+#[derive(Debug)]
+pub struct Verifier {
+    identity: PeerIdentity,
+    peers: Mutex<PeerSessions>,
+}
+
+/// A frame that was verified.
+#[derive(Clone, Debug)]
+pub struct Verified {
+    /// The node that made it.
+    pub from: NodeId,
+    /// The run of that node.
+    pub boot: BootId,
+    /// The frame's number among those of that run to this node; 0 for a hello.
+    pub counter: u64,
+    /// The key that signed it, which signs the answer too.
+    pub(super) key: KeyIndex,
+    /// What the frame carries.
+    pub body: FrameContent,
+}
+
+/// What an opened frame carries.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum FrameContent {
+    /// The beginning of a session: answer with [`Verifier::reply`].
+    Hello(Hello),
+    /// A message of the core.
+    Message(Message),
+}
+
+/// Why a frame is refused. Its content has no effect.
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+pub enum Rejected {
+    /// It has another version of the protocol.
+    #[error("wire version {found}, this binary speaks {WIRE_VERSION}")]
+    OtherVersion {
+        /// The version found.
+        found: u8,
+    },
+    /// It is meant for another cluster.
+    #[error("a frame of cluster {found:?}, this is {own:?}")]
+    OtherCluster {
+        /// The cluster that it names.
+        found: String,
+        /// This one.
+        own: String,
+    },
+    /// Its MAC is wrong, or it is not a frame at all.
+    #[error("not authentic: no frame, or of somebody who does not know the secret of this cluster")]
+    NotAuthentic,
+    /// It is authentic, but for another node.
+    #[error("a frame for {found}, this is {own}")]
+    OtherNode {
+        /// The node it is for.
+        found: NodeId,
+        /// This one.
+        own: NodeId,
+    },
+    /// It was made for an earlier run of this node, or for a session that a later one has replaced. Its sender has to
+    /// say hello again.
+    #[error("of a session that is over: say hello first")]
+    Stale,
+    /// It was seen before, or is too old to tell.
+    #[error("replayed: counter {counter} was seen before, or is too far back")]
+    Replayed {
+        /// Its counter.
+        counter: u64,
+    },
+    /// It is authentic, but carries no valid message.
+    #[error("{0}")]
+    Malformed(#[from] BadMessage),
+}
+
+impl Rejected {
+    /// The HTTP status for this error.
+    pub fn status(&self) -> u16 {
+        match self {
+            Rejected::OtherVersion { .. } | Rejected::OtherCluster { .. } | Rejected::OtherNode { .. } => 412,
+            Rejected::NotAuthentic => 401,
+            Rejected::Stale | Rejected::Replayed { .. } => 409,
+            Rejected::Malformed(_) => 400,
+        }
+    }
+
+    /// A code for programs and metrics.
+    pub fn code(&self) -> &'static str {
+        match self {
+            Rejected::OtherVersion { .. } => "other_version",
+            Rejected::OtherCluster { .. } => "other_cluster",
+            Rejected::OtherNode { .. } => "other_node",
+            Rejected::NotAuthentic => "not_authentic",
+            Rejected::Stale => "stale_session",
+            Rejected::Replayed { .. } => "replayed",
+            Rejected::Malformed(_) => "malformed",
+        }
+    }
+}
+
+/// The sessions of all peers.
+#[derive(Debug, Default)]
+struct PeerSessions {
+    sessions_given: u64,
+    by_id: BTreeMap<NodeId, PeerSession>,
+}
+
+/// A peer whose frames are accepted.
+#[derive(Debug)]
+struct PeerSession {
+    /// Its current session, which a later one may replace.
+    session: u64,
+    boot: BootId,
+    counters: Window,
+}
+
+impl Verifier {
+    /// Creates a verifier for frames to this node.
+    pub fn new(identity: PeerIdentity) -> Verifier {
+        Verifier { identity, peers: Mutex::default() }
+    }
+
+    /// Opens a frame: verifies and decodes it.
+    pub fn open(&self, frame: &[u8]) -> Result<Verified, Rejected> {
+        let parts = parse_frame(frame)?;
+        let key = verify(&self.identity, &parts, &[parts.signed])?;
+        self.read(&parts.header, key, &parts.signed[parts.body_at..])
+    }
+
+    /// Verifies a message that came as JSON, with its signature beside it.
+    pub fn verify_json(&self, signature: &str, body: &[u8]) -> Result<Verified, Rejected> {
+        let (header, key) = self.verify_detached(signature, FrameKind::MessageJson, body)?;
+        self.read(&header, key, body)
+    }
+
+    /// Verifies the signature that begins a stream of frames, and returns the node that the stream comes from.
+    pub fn verify_stream(&self, signature: &str) -> Result<NodeId, Rejected> {
+        let (header, _) = self.verify_detached(signature, FrameKind::Stream, &[])?;
+        self.admit(&header)?;
+        Ok(header.from)
+    }
+
+    /// Verifies a signature together with a body that came separately. Returns the frame's header, and the key of the signature.
+    fn verify_detached(
+        &self,
+        signature: &str,
+        kind: FrameKind,
+        body: &[u8],
+    ) -> Result<(FrameHeader, KeyIndex), Rejected> {
+        let signature = BASE64URL_NOPAD.decode(signature.as_bytes()).map_err(|_| Rejected::NotAuthentic)?;
+        let parts = parse_frame(&signature)?;
+        let key = verify(&self.identity, &parts, &[parts.signed, body])?;
+        // A signature that contained a body of its own would stand for two messages at once.
+        if parts.body_at != parts.signed.len() || FrameKind::of_code(parts.header.kind) != Some(kind) {
+            return Err(BadMessage::Form("this seal is for something else".to_owned()).into());
+        }
+        Ok((parts.header, key))
+    }
+
+    /// Answers a hello. A node that is refused gets no session, so it cannot send messages.
+    pub fn reply(&self, opened: &Verified, hello: &Hello, answer: HelloAnswer) -> SignedFrame {
+        let session = if answer.refusal.is_some() { NO_SESSION } else { self.next_session() };
+        self.reply_in(session, opened, hello, answer)
+    }
+
+    /// Answers a hello of a node that may ask, but may not send messages. The node is not refused for good: it can say
+    /// hello again when it knows that it lost its disk.
+    pub fn reply_without_session(
+        &self,
+        opened: &Verified,
+        hello: &Hello,
+        known_disk: Option<u64>,
+    ) -> SignedFrame {
+        self.reply_in(NO_SESSION, opened, hello, HelloAnswer { known_disk, refusal: None })
+    }
+
+    fn reply_in(&self, session: u64, opened: &Verified, hello: &Hello, answer: HelloAnswer) -> SignedFrame {
+        let HelloAnswer { known_disk, refusal } = answer;
+        let reply = HelloReply { nonce: hello.nonce, boot: self.identity.boot, session, known_disk, refusal };
+        sign_reply(&self.identity, opened, &reply)
+    }
+
+    fn next_session(&self) -> u64 {
+        let mut peers = self.peers.lock().unwrap_or_else(PoisonError::into_inner);
+        peers.sessions_given += 1;
+        peers.sessions_given
+    }
+
+    /// Decodes an authentic frame for this node.
+    fn read(&self, header: &FrameHeader, key: KeyIndex, body: &[u8]) -> Result<Verified, Rejected> {
+        let opened =
+            |body| Verified { from: header.from, boot: header.boot, counter: header.counter, key, body };
+        let decoded = match FrameKind::of_code(header.kind) {
+            Some(FrameKind::Hello) => return Ok(opened(FrameContent::Hello(Hello::decode(body)?))),
+            Some(FrameKind::Message) => decode,
+            Some(FrameKind::MessageJson) => decode_json,
+            Some(FrameKind::HelloReply | FrameKind::Stream) | None => {
+                return Err(BadMessage::Form(format!("a frame of kind {}", header.kind)).into());
+            }
+        };
+        let message = decoded(body)?;
+        if (message.from, message.to) != (header.from, header.to) {
+            return Err(
+                BadMessage::Impossible("the message and its frame name other nodes".to_owned()).into()
+            );
+        }
+        self.admit(header)?;
+        Ok(opened(FrameContent::Message(message)))
+    }
+
+    /// Accepts a new frame of its sender's current session, or of a later session, which then becomes the current one.
+    fn admit(&self, header: &FrameHeader) -> Result<(), Rejected> {
+        let FrameHeader { from, boot, session, counter, .. } = *header;
+        let mut peers = self.peers.lock().unwrap_or_else(PoisonError::into_inner);
+        // Only a node that got the answer to its hello knows this run, and the number of a session.
+        if header.receiver != self.identity.boot || session > peers.sessions_given {
+            return Err(Rejected::Stale);
+        }
+        let begun = || PeerSession { session: NO_SESSION, boot: BootId::NONE, counters: Window::new() };
+        let peer = peers.by_id.entry(from).or_insert_with(begun);
+        if session > peer.session {
+            *peer = PeerSession { session, boot, counters: Window::new() };
+        }
+        if session != peer.session || boot != peer.boot {
+            return Err(Rejected::Stale);
+        }
+        if peer.counters.admit(counter) { Ok(()) } else { Err(Rejected::Replayed { counter }) }
+    }
+}
+
+/// What a node answers to a hello.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct HelloAnswer {
+    /// As in [`HelloReply::known_disk`].
+    pub known_disk: Option<u64>,
+    /// As in [`HelloReply::refusal`].
+    pub refusal: Option<String>,
+}
+
+fn parse_frame(bytes: &[u8]) -> Result<UnverifiedFrame<'_>, Rejected> {
+    parse(bytes).map_err(|no_frame| match no_frame {
+        NoFrame::Version(found) => Rejected::OtherVersion { found },
+        NoFrame::Form => Rejected::NotAuthentic,
+    })
+}
+
+/// Verifies the answer of `from` to `hello`, and also returns the key of its signature.
+pub(super) fn verify_reply(
+    own: &PeerIdentity,
+    from: NodeId,
+    hello: &Hello,
+    frame: &[u8],
+) -> Result<(HelloReply, KeyIndex), Rejected> {
+    let parts = parse_frame(frame)?;
+    let key = verify(own, &parts, &[parts.signed])?;
+    if FrameKind::of_code(parts.header.kind) != Some(FrameKind::HelloReply) || parts.header.from != from {
+        return Err(BadMessage::Form(format!("this is not the answer of {from} to a hello")).into());
+    }
+    let reply = HelloReply::decode(&parts.signed[parts.body_at..])?;
+    if parts.header.receiver != own.boot || reply.nonce != hello.nonce {
+        return Err(Rejected::Stale);
+    }
+    if reply.boot != parts.header.boot || reply.boot == BootId::NONE {
+        return Err(BadMessage::Impossible("the answer names another boot id".to_owned()).into());
+    }
+    Ok((reply, key))
+}
+
+/// Verifies that a frame is authentic and for this node, and returns its key. The cluster is checked first: a node of
+/// another cluster does not know the secret either, and should learn the real reason.
+fn verify(own: &PeerIdentity, parts: &UnverifiedFrame<'_>, signed: &[&[u8]]) -> Result<KeyIndex, Rejected> {
+    if parts.cluster != own.cluster.as_str() {
+        let (found, own) = (parts.cluster.to_owned(), own.cluster.to_string());
+        return Err(Rejected::OtherCluster { found, own });
+    }
+    let key = own.secret.key_of(signed, parts.code).ok_or(Rejected::NotAuthentic)?;
+    if parts.header.to != own.id {
+        return Err(Rejected::OtherNode { found: parts.header.to, own: own.id });
+    }
+    if parts.header.from == own.id {
+        return Err(BadMessage::Impossible(format!("{} speaks to itself", own.id)).into());
+    }
+    Ok(key)
+}

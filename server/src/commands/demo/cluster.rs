@@ -1,0 +1,107 @@
+//! The cluster of the demo, with functions that look at it and wait for changes.
+
+use std::time::Duration;
+
+use anyhow::{Context, bail};
+use mini_raft_harness::cluster::LocalCluster;
+use mini_raft_node::client::kv::RequestedConsistency;
+use mini_raft_node::client::view::{ClusterHealth, ClusterView};
+use mini_raft_node::client::{ClusterClient, Http, NodeStatus, NodeUrl, ReportedPeer};
+use tokio::time::{Instant, sleep};
+
+/// Timeout for every change that must happen.
+pub(super) const WAIT_TIMEOUT: Duration = Duration::from_secs(30);
+/// Interval between two looks at the cluster. It limits how exactly times are measured.
+const POLL_INTERVAL: Duration = Duration::from_millis(5);
+/// Timeout for the answer of one node.
+const ANSWER_TIMEOUT: Duration = Duration::from_millis(500);
+/// Timeout of the clients in the demo.
+const CLIENT_MAX: Duration = Duration::from_secs(10);
+
+/// The cluster of the demo.
+pub(super) struct DemoCluster<'a> {
+    pub(super) cluster: &'a mut LocalCluster,
+    http: Http,
+}
+
+impl<'a> DemoCluster<'a> {
+    pub(super) fn new(cluster: &'a mut LocalCluster) -> anyhow::Result<DemoCluster<'a>> {
+        let http = cluster.http()?;
+        Ok(DemoCluster { cluster, http })
+    }
+
+    /// A client that knows all nodes.
+    pub(super) fn client(&self) -> ClusterClient {
+        self.client_of(self.cluster.urls(), CLIENT_MAX)
+    }
+
+    /// A client that knows only these nodes.
+    pub(super) fn client_of(&self, nodes: Vec<NodeUrl>, timeout: Duration) -> ClusterClient {
+        ClusterClient::over(self.http.with_new_connections(), nodes, timeout)
+    }
+
+    /// The current state of all nodes.
+    pub(super) async fn look(&self) -> ClusterView {
+        ClusterView::of(&self.http, &self.cluster.nodes(), ANSWER_TIMEOUT).await
+    }
+
+    /// The current leader.
+    pub(super) async fn leader(&self) -> anyhow::Result<NodeStatus> {
+        self.look().await.leader().cloned().context("nobody leads")
+    }
+
+    /// Looks at these nodes until `seen` returns something. Returns that, and how long it took.
+    pub(super) async fn until<T>(
+        &self,
+        nodes: &[ReportedPeer],
+        what: &str,
+        seen: impl Fn(&ClusterView) -> Option<T>,
+    ) -> anyhow::Result<(T, Duration)> {
+        let began = Instant::now();
+        while began.elapsed() < WAIT_TIMEOUT {
+            if let Some(found) = seen(&ClusterView::of(&self.http, nodes, ANSWER_TIMEOUT).await) {
+                return Ok((found, began.elapsed()));
+            }
+            sleep(POLL_INTERVAL).await;
+        }
+        bail!("this did not come true within {} s: {what}", WAIT_TIMEOUT.as_secs())
+    }
+
+    /// Waits until a leader is ready and all nodes follow it. Returns the leader, and how long it took.
+    pub(super) async fn until_healthy(&self) -> anyhow::Result<(NodeStatus, Duration)> {
+        let healthy = |view: &ClusterView| {
+            let is_whole =
+                view.health() == ClusterHealth::Healthy && view.nodes.iter().all(|node| node.status.is_ok());
+            view.leader().filter(|_| is_whole).cloned()
+        };
+        self.until(&self.cluster.nodes(), "all nodes follow one leader", healthy).await
+    }
+
+    /// Waits until all these nodes have applied the entry. Returns how long it took.
+    pub(super) async fn until_applied(&self, nodes: &[ReportedPeer], index: u64) -> anyhow::Result<Duration> {
+        let applied = |view: &ClusterView| {
+            let has = |status: &NodeStatus| status.last_applied >= index;
+            view.nodes.iter().all(|node| node.status.as_ref().is_ok_and(has)).then_some(())
+        };
+        let what = format!("all have applied entry {index}");
+        Ok(self.until(nodes, &what, applied).await?.1)
+    }
+
+    /// The value of the key in this node's own store, which may be out of date.
+    pub(super) async fn held_by(&self, node: &ReportedPeer, key: &str) -> anyhow::Result<Option<Vec<u8>>> {
+        let mut client = self.client_of(vec![node.url.clone()], CLIENT_MAX);
+        let found = client.get(key, RequestedConsistency::Stale).await?;
+        let by = found.as_ref().and_then(|found| found.served.by.as_deref());
+        if let Some(by) = by.filter(|by| *by != node.id) {
+            bail!("{} was asked for what it holds itself, and {by} answered", node.id);
+        }
+        Ok(found.map(|found| found.value.to_vec()))
+    }
+
+    /// All nodes except these.
+    pub(super) fn others(&self, than: &[&str]) -> Vec<ReportedPeer> {
+        let mut nodes = self.cluster.nodes();
+        nodes.retain(|node| !than.contains(&node.id.as_str()));
+        nodes
+    }
+}
