@@ -18,11 +18,9 @@
 //! | [`event_log`] | the hash of all events |
 //!
 //! # Design
-//! The nodes run on tokio, whose clock can stand still. What else they ask of the system is in [`mini_raft_node::platform`]. The
-//! code between it and the core is that of real nodes, with hyper's connections and axum's router.
-//!
-//! The other way is to separate all decisions from I/O, as the core does. That runs faster, but leaves loops for the I/O
-//! that no simulation would run.
+//! The nodes run on tokio, whose clock can stand still. What else they ask of the system is in
+//! [`mini_raft_node::platform`]. The code between it and the core is that of real nodes, with hyper's connections and
+//! axum's router.
 //!
 //! The core's simulator keeps its own driver and state machine, because they do another job: a world is a value that the
 //! page copies to go back in time, which tasks cannot be, and its commands are text with sessions, not HTTP's bytes.
