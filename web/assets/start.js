@@ -51,7 +51,7 @@
 
   var reason = obstacle();
 
-  // The program needs to know whether a node of a cluster serves the page (web/src/browser/node/serving.rs). Without
+  // The program needs to know whether a node of a cluster serves the page (web/src/browser/node/detect.rs). Without
   // this request, it does not show the page.
   if (!reason) {
     // Without a network, only a node on this machine can respond.

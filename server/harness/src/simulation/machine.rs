@@ -67,7 +67,7 @@ thread_local! {
     static PANIC: RefCell<Option<String>> = const { RefCell::new(None) };
 }
 
-/// Keeps the messages of panics in simulated processes: a real node ends with any panic (`node/run.rs`).
+/// Keeps the messages of panics in simulated processes: a real node ends with any panic (`server/node/src/run.rs`).
 fn keep_panics() {
     static ONCE: Once = Once::new();
     ONCE.call_once(|| {
