@@ -4,7 +4,7 @@ use mini_raft_core::judge::Standing;
 use mini_raft_core::lesson::{Lesson, Question, RightAnswer, Task, builtin, library};
 use mini_raft_core::raft::{EntryId, Node, NodeId, Switchable};
 use mini_raft_core::run::Run;
-use mini_raft_core::scenario::Step;
+use mini_raft_core::scenario::{Scenario, Step};
 use mini_raft_core::sim::{Command, Machine, World};
 use mini_raft_core::time::Micros;
 use mini_raft_core::timeline::Timeline;
@@ -48,7 +48,7 @@ fn every_solution_achieves_its_task() {
 fn neither_waiting_nor_a_wrong_attempt_achieves_a_task() {
     for (stem, lesson) in lessons() {
         for (number, task) in tasks(&lesson) {
-            assert_eq!(task.wrong.len(), 2, "{stem}, task {number}");
+            assert!(task.wrong.len() >= 2, "{stem}, task {number}");
             let nothing = Vec::new();
             for (place, steps) in [&nothing].into_iter().chain(&task.wrong).enumerate() {
                 for seed in [None, Some(1), Some(2), Some(3)] {
@@ -57,6 +57,107 @@ fn neither_waiting_nor_a_wrong_attempt_achieves_a_task() {
                     assert!(!is_met, "{stem}, task {number}, attempt {place}, {seed:?}: {standing:?}");
                 }
             }
+        }
+    }
+}
+
+/// Reads steps. Unlike those in a lesson, they may name nodes that a student adds.
+fn steps(json: &str) -> Vec<Step> {
+    let scenario = format!(r#"{{ "version": 1, "nodes": 9, "until_ms": 10000, "steps": [{json}] }}"#);
+    Scenario::from_json(&scenario).expect("steps without mistakes").steps
+}
+
+/// Returns how the first task of a lesson stands after these steps, all of which it must allow.
+fn standing_after(stem: &str, json: &str) -> Standing {
+    let lesson = builtin(stem).expect("it is in the library").lesson();
+    let (task, steps) = (&lesson.tasks[0], steps(json));
+    assert_eq!(steps.iter().find_map(|step| task.forbids(&step.command)), None, "{stem}");
+    attempt(&lesson, task, &steps, None).standing(0).expect("a judge")
+}
+
+#[test]
+fn another_way_to_the_goal_achieves_a_task() {
+    for (stem, way, json) in [
+        (
+            "02_committed",
+            "a smaller cluster",
+            r#"{ "at_ms": 300, "do": "members", "remove": ["node-3", "node-4"] },
+               { "at_ms": 600, "do": "crash", "node": "node-2" },
+               { "at_ms": 600, "do": "crash", "node": "node-3" },
+               { "at_ms": 600, "do": "crash", "node": "node-4" },
+               { "at_ms": 620, "do": "set", "client": "you", "key": "x", "value": "1" }"#,
+        ),
+        (
+            "02_committed",
+            "the request is under way when the servers crash",
+            r#"{ "at_ms": 300, "do": "set", "client": "you", "key": "x", "value": "1" },
+               { "at_ms": 300, "do": "crash", "node": "node-3" },
+               { "at_ms": 300, "do": "crash", "node": "node-4" }"#,
+        ),
+        (
+            "05_entries_that_vanish",
+            "the leader of a later term",
+            r#"{ "at_ms": 500, "do": "transfer", "to": "node-1" },
+               { "at_ms": 700, "do": "partition", "groups": [["node-0", "node-1"], ["node-2", "node-3", "node-4"]] },
+               { "at_ms": 710, "do": "set", "client": "you", "key": "a", "value": "1", "to": "node-1" },
+               { "at_ms": 1800, "do": "heal" }"#,
+        ),
+        (
+            "08_last_word",
+            "node-1 wins its second election",
+            r#"{ "at_ms": 410, "do": "partition", "groups": [["node-0"], ["node-2"], ["node-1", "node-3", "node-4"]] },
+               { "at_ms": 411, "do": "timeout", "node": "node-1" },
+               { "at_ms": 412, "do": "timeout", "node": "node-1" },
+               { "at_ms": 445, "do": "partition", "groups": [["node-0", "node-2"], ["node-3", "node-4"]] }"#,
+        ),
+        (
+            "13_members",
+            "a larger cluster",
+            r#"{ "at_ms": 1500, "do": "members", "add": ["node-4"] },
+               { "at_ms": 2500, "do": "crash", "node": "node-2" },
+               { "at_ms": 2500, "do": "crash", "node": "node-3" }"#,
+        ),
+    ] {
+        let standing = standing_after(stem, json);
+        assert!(matches!(standing, Standing::Met(_)), "{stem}, {way}: {standing:?}");
+    }
+}
+
+/// The task of lesson 13 is about the four servers with which it begins.
+#[test]
+fn a_server_that_was_added_does_not_count_as_switched_off() {
+    let json = r#"{ "at_ms": 1500, "do": "members", "add": ["node-4"] },
+                  { "at_ms": 2500, "do": "crash", "node": "node-2" },
+                  { "at_ms": 2500, "do": "crash", "node": "node-4" }"#;
+    assert!(matches!(standing_after("13_members", json), Standing::Open(_)));
+}
+
+#[test]
+fn a_task_says_when_it_can_no_longer_be_achieved() {
+    for (stem, why, json) in [
+        ("06_who_may_win", "node-1 has caught up", r#"{ "at_ms": 310, "do": "timeout", "node": "node-0" }"#),
+        ("07_majority_not_enough", "x is committed", ""),
+        ("08_last_word", "x is committed before node-1 leads", r#"{ "at_ms": 410, "do": "heal" }"#),
+        ("12_asked_twice", "the first leader has answered", ""),
+    ] {
+        let standing = standing_after(stem, json);
+        assert!(matches!(standing, Standing::Failed(_)), "{stem}, {why}: {standing:?}");
+    }
+}
+
+/// The first cards of lessons 3 and 5 ask to isolate the leader, and to send it a write.
+#[test]
+fn a_card_is_not_done_by_half_of_what_it_asks() {
+    let no_write =
+        r#"{ "at_ms": 600, "do": "partition", "groups": [["node-1", "node-2", "node-3", "node-4"]] }"#;
+    let one_cut = r#"{ "at_ms": 600, "do": "cut", "from": "node-0", "to": "node-1" },
+                     { "at_ms": 610, "do": "set", "client": "you", "key": "a", "value": "1" }"#;
+    for stem in ["03_two_leaders", "05_entries_that_vanish"] {
+        let lesson = builtin(stem).expect("it is in the library").lesson();
+        for json in [no_write, one_cut] {
+            let checks = lesson.cards[0].when.iter().cloned().collect();
+            let run = lesson.start.play(&steps(json), checks, lesson.until).expect("a short run");
+            assert!(matches!(run.standing(0), Some(Standing::Open(_))), "{stem}: {json}");
         }
     }
 }
