@@ -68,7 +68,7 @@ impl Navigation {
                 session.update(LibraryMsg::Load(0));
             }
             session.update(Msg::OpenLink(link));
-            let is_searching = session.counterexamples.search().is_some_and(|hunt| hunt.is_running);
+            let is_searching = session.counterexamples.is_searching();
             is_pending = is_link && (is_searching || session.player.notices.current().tone == Tone::Bad);
         }
         self.enter(id, session, is_pending);

@@ -14,7 +14,7 @@ pub enum CounterexampleMsg {
     Search,
     /// Stops the search.
     StopSearch,
-    /// Goes to the moment before the law breaks.
+    /// Goes to the moment before the property breaks.
     GoBefore,
     /// Shows the same steps with all rules beside the run.
     Compare,

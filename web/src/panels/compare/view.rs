@@ -51,7 +51,7 @@ pub(super) struct SideView {
     pub(super) at: String,
     /// The leader at that moment, in a few words.
     pub(super) leader: String,
-    /// The laws that are broken so far.
+    /// The properties that are broken so far.
     pub(super) broken: String,
 }
 

@@ -176,7 +176,7 @@ mod tests {
         }
     }
 
-    /// Each stored counterexample is explained in the order of time, and the last sentence names the law and the nodes.
+    /// Each stored counterexample is explained in the order of time, and the last sentence names the property and the nodes.
     #[test]
     fn every_rule_is_explained() {
         for rule in Rule::ALL {

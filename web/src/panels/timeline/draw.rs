@@ -32,7 +32,7 @@ pub(super) struct TimeAxis {
 /// A label on the strip.
 #[derive(Clone, Debug, PartialEq)]
 pub(super) struct Label {
-    /// Its kind: `leadership`, `mark` or `time`.
+    /// Its kind: `reign` (a leadership), `mark` or `time`.
     pub(super) about: &'static str,
     /// Its left edge in CSS pixels. For a time, this is its middle.
     pub(super) x: f64,

@@ -18,7 +18,7 @@ use super::run::ActiveRun;
 use crate::msg::CounterexampleMsg;
 use crate::text;
 
-/// How long the run with all rules goes on after the law broke in the other one, so that both can be played side by
+/// How long the run with all rules goes on after the property broke in the other one, so that both can be played side by
 /// side.
 const COMPARED_FOR: Micros = Micros::from_millis(3_000);
 /// How long the run goes on after that before the page says that it has ended.
@@ -202,7 +202,7 @@ impl Counterexamples {
         let mut events = Vec::new();
         let mut with_all_rules = Timeline::new(kept(&scenario.setup), scenario.moments(), &mut events);
         with_all_rules.seek(why.at + COMPARED_FOR, &mut events);
-        // The scenario ends where the law breaks, but the user may want to see what comes of it.
+        // The scenario ends where the property breaks, but the user may want to see what comes of it.
         let until = if why.broken.is_some() { scenario.until + GOES_ON_FOR } else { scenario.until };
         player.load(Scenario { until: until.min(limits::SPAN), ..scenario }, None);
         go_before(&why, player);
@@ -220,7 +220,7 @@ impl Counterexamples {
     }
 }
 
-/// Goes to the moment before the last event before the law breaks.
+/// Goes to the moment before the last event before the property breaks.
 fn go_before(why: &Explanation, player: &mut Player) {
     player.set_playing(false);
     match &why.broken {

@@ -11,7 +11,7 @@ use crate::msg::{BreakCondition, Breakpoint};
 pub struct Breakpoints {
     /// The user's break-points.
     pub list: Vec<Breakpoint>,
-    /// Whether violations pause nothing. A lesson judges its run itself, and in some, a student has to break a law.
+    /// Whether violations pause nothing. A lesson judges its run itself, and in some, a student has to break a property.
     pub(in crate::session) ignores_violations: bool,
 }
 

@@ -11,7 +11,7 @@ fn open(session: &mut PageSession, rules: &[&str], harm: bool) {
     session.update(CounterexampleMsg::Open { rules, harm });
 }
 
-/// Every stored counterexample opens at the moment before its law breaks, and the next event breaks it. With the rule,
+/// Every stored counterexample opens at the moment before its property breaks, and the next event breaks it. With the rule,
 /// nothing is broken at that time.
 #[test]
 fn every_rule_breaks_at_the_next_event() {

@@ -291,7 +291,7 @@ fn the_answers_of_a_teachers_lesson_are_about_what_happens_in_it() {
     assert_eq!(right("the servers that become the leader"), Some(RightAnswer::Nodes(vec![second])));
 }
 
-/// A lesson judges its run itself, so a broken law stops no skip in it.
+/// A lesson judges its run itself, so a broken property stops no skip in it.
 #[test]
 fn a_skip_in_a_lesson_passes_a_broken_law() {
     let lessons = session().course.syllabus.lessons().to_vec();
