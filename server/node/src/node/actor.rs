@@ -180,7 +180,7 @@ impl Actor {
                 self.log_on_disk.done(id);
                 self.step(Input::WriteDone(id));
                 if self.node.role() == RoleName::Leader {
-                    self.peers.report_disk(self.disk_standing());
+                    self.peers.report_disk(self.disk_status());
                 }
             }
             ActorInput::Request(request) => self.handle(request),
@@ -191,13 +191,13 @@ impl Actor {
             }
             ActorInput::DiskLost(peer) => self.peer_acks.disk_lost(peer, self.node.current_term()),
             ActorInput::DiskStatus { answer } => {
-                let _ = answer.send(self.disk_standing());
+                let _ = answer.send(self.disk_status());
             }
             ActorInput::Stop => self.begin_shutdown(),
         }
     }
 
-    fn disk_standing(&self) -> DiskStatus {
+    fn disk_status(&self) -> DiskStatus {
         DiskStatus {
             term: self.node.current_term(),
             last_log: self.log_on_disk.end(),

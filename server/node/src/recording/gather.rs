@@ -76,7 +76,7 @@ pub(super) enum News {
 /// A recording that has ended.
 #[derive(Clone, Debug)]
 pub struct Gathering {
-    pub(super) stories: Vec<NodeLines>,
+    pub(super) feeds: Vec<NodeLines>,
     /// The length of the recording.
     pub(super) span_us: u64,
 }
@@ -84,14 +84,13 @@ pub struct Gathering {
 impl Gathering {
     /// How many nodes were to be recorded.
     pub fn nodes(&self) -> usize {
-        self.stories.len()
+        self.feeds.len()
     }
 
     /// The nodes without any line, each with the reason.
     pub fn silent(&self) -> impl Iterator<Item = (&ReportedPeer, &str)> {
-        let silent = self.stories.iter().filter(|event_log| event_log.heard.is_empty());
-        silent
-            .map(|event_log| (&event_log.node, event_log.trouble.as_deref().unwrap_or("its feed was empty")))
+        let silent = self.feeds.iter().filter(|feed| feed.heard.is_empty());
+        silent.map(|feed| (&feed.node, feed.trouble.as_deref().unwrap_or("its feed was empty")))
     }
 }
 
@@ -113,21 +112,21 @@ pub async fn gather(
 ) -> Gathering {
     let began = Instant::now();
     let mut following = Following::begin(http, nodes.iter().map(|node| (node.clone(), None)), began);
-    let event_log = |node| NodeLines { node, heard: Vec::new(), is_gone: false, trouble: None };
-    let mut stories: Vec<NodeLines> = nodes.into_iter().map(event_log).collect();
+    let feed = |node| NodeLines { node, heard: Vec::new(), is_gone: false, trouble: None };
+    let mut feeds: Vec<NodeLines> = nodes.into_iter().map(feed).collect();
     let mut take = |(place, news): (usize, News)| {
-        let event_log = &mut stories[place];
+        let feed = &mut feeds[place];
         match news {
             News::Line(heard) => {
-                if event_log.heard.is_empty() {
+                if feed.heard.is_empty() {
                     count.nodes.fetch_add(1, Ordering::Relaxed);
                 }
-                event_log.is_gone = false;
-                event_log.heard.push(heard);
+                feed.is_gone = false;
+                feed.heard.push(heard);
                 count.lines.fetch_add(1, Ordering::Relaxed) < LINES_MAX
             }
             News::Trouble { why, is_gone } => {
-                (event_log.trouble, event_log.is_gone) = (Some(why), is_gone);
+                (feed.trouble, feed.is_gone) = (Some(why), is_gone);
                 true
             }
         }
@@ -145,7 +144,7 @@ pub async fn gather(
     while let Some(news) = following.ready() {
         take(news);
     }
-    Gathering { stories, span_us: began.elapsed().as_micros() as u64 }
+    Gathering { feeds, span_us: began.elapsed().as_micros() as u64 }
 }
 
 /// The tasks that follow the nodes. They end when this is dropped.

@@ -36,27 +36,23 @@ pub struct RecordingSummary {
 /// # Errors
 /// When it cannot be written.
 pub fn write(gathering: Gathering, out: impl Write) -> io::Result<RecordingSummary> {
-    let Gathering { stories, span_us } = gathering;
-    let heard = |event_log: &&NodeLines| !event_log.heard.is_empty();
-    let lines: usize = stories.iter().map(|event_log| event_log.heard.len()).sum();
-    let mut summary = RecordingSummary {
-        events: 0,
-        nodes: stories.iter().filter(heard).count() as u64,
-        ends: 0,
-        unseen: 0,
-    };
-    let nodes: Vec<serde_json::Value> = stories
+    let Gathering { feeds, span_us } = gathering;
+    let heard = |feed: &&NodeLines| !feed.heard.is_empty();
+    let lines: usize = feeds.iter().map(|feed| feed.heard.len()).sum();
+    let mut summary =
+        RecordingSummary { events: 0, nodes: feeds.iter().filter(heard).count() as u64, ends: 0, unseen: 0 };
+    let nodes: Vec<serde_json::Value> = feeds
         .iter()
-        .map(|event_log| json!({ "id": event_log.node.id, "url": event_log.node.url, "lines": event_log.heard.len() }))
+        .map(|feed| json!({ "id": feed.node.id, "url": feed.node.url, "lines": feed.heard.len() }))
         .collect();
     let recorded = json!({ "nodes": nodes, "span_us": span_us, "cut_short": lines as u64 > LINES_MAX, "unknown": UNKNOWN });
     let mut file = Lines { out, hash: 0xcbf2_9ce4_8422_2325, lines: 0 };
     file.line(&start(&recorded))?;
     let (ids, mut merger): (Vec<String>, _) =
-        (stories.iter().map(|event_log| event_log.node.id.clone()).collect(), Merger::new(stories.len()));
-    for (node, event_log) in stories.into_iter().enumerate() {
-        event_log.heard.into_iter().for_each(|heard| merger.push_line(node, heard));
-        if event_log.is_gone {
+        (feeds.iter().map(|feed| feed.node.id.clone()).collect(), Merger::new(feeds.len()));
+    for (node, feed) in feeds.into_iter().enumerate() {
+        feed.heard.into_iter().for_each(|heard| merger.push_line(node, heard));
+        if feed.is_gone {
             merger.is_gone(node);
         }
     }

@@ -31,7 +31,7 @@ pub(super) const DAMAGED: &str = "snapshot.damaged.json";
 /// Names that may exist in a directory before it becomes a data directory.
 const ALLOWED_WHEN_NEW: [&str; 4] = [LOCK, LOG_DRAFT, STATE_DRAFT, "lost+found"];
 
-const DATA_DIRECTORY_NAMES: &str = "a data directory of mini-raft";
+const EXPECTED_DIRECTORY: &str = "a data directory of mini-raft";
 
 /// Names that identify a data directory.
 const OURS: [&str; 4] = [STATE, LOG, SNAPSHOT, PREVIOUS];
@@ -260,13 +260,13 @@ pub(super) fn not_ours(files: &dyn Files, names: &[String]) -> Option<StoragePro
     }
     let other = names.iter().find(|name| !is_in(&ALLOWED_WHEN_NEW, name))?;
     let found = format!("\"{other}\" and no {STATE}");
-    Some(StorageProblem::new(ProblemKind::NotOurs, place(files, ""), DATA_DIRECTORY_NAMES, found))
+    Some(StorageProblem::new(ProblemKind::NotOurs, place(files, ""), EXPECTED_DIRECTORY, found))
 }
 
 /// The problem with a directory that holds nothing yet.
 pub(super) fn blank(files: &dyn Files) -> StorageProblem {
     let problem =
-        StorageProblem::new(ProblemKind::NotOurs, place(files, ""), DATA_DIRECTORY_NAMES, "an empty one");
+        StorageProblem::new(ProblemKind::NotOurs, place(files, ""), EXPECTED_DIRECTORY, "an empty one");
     StorageProblem {
         advice: "A node that starts with this directory makes a new data directory of it",
         ..problem
