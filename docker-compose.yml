@@ -18,7 +18,8 @@
 # machine alone. To require a token, write 32 random characters into a
 # file client-token that the user 10001 may read, and remove the "#" from the
 # lines with secrets, client-token and CLIENT_TOKEN below.
-# The peer secret protects only the messages between nodes.
+# The peer secret protects only the messages between nodes. If the running nodes
+# read theirs from a file on the host, update all of them at once.
 ---
 name: mini-raft
 

@@ -1,13 +1,12 @@
-//! Records what each peer has acknowledged to this node: its votes, and the entries that it acknowledged. A peer that
+//! Records what each peer has acknowledged to this node: its votes, and the entries that it has stored. A peer that
 //! starts with less than that has an old copy of its disk, and can contradict what it no longer remembers.
 //!
 //! Every node keeps this record, not only the leader: former leaders and candidates know what they were told. Each
-//! acknowledgement was on the peer's stable storage when the peer made it. This node writes its record to disk some time later,
-//! with the next note of how far its log reaches. So after a restart it does not enforce the acknowledgements that it had not
-//! written yet.
+//! acknowledgement was on the peer's stable storage when the peer made it. This node writes its record to disk some
+//! time later, with the next note of how far its log reaches. So after a restart it enforces only what it had written.
 //!
 //! A leader acknowledges no entries. Instead, it repeats its hello on the open connection, with the end of the log on
-//! its own disk (`peers.rs`). Its `leader_commit` is no acknowledgement: followers can commit entries that its disk lacks.
+//! its own disk (`peers.rs`). Its `leader_commit` will not do: followers can commit entries that its disk lacks.
 //!
 //! Under its own id, the node records the last entry that it has committed (`contradiction.rs`). Released versions read
 //! such a record and ignore it.
@@ -85,7 +84,7 @@ impl PeerAcks {
         self.by_peer().get(&own).map_or(Index::ZERO, |acknowledged| acknowledged.index)
     }
 
-    /// Adjusts the acknowledgement of a peer that has lost its disk. The acknowledgement stays known, because a copy of that disk may
+    /// Adjusts the acknowledgement of a peer that has lost its disk. It stays known, because a copy of that disk may
     /// come back. But the peer may have stood for election in a term that no other node has reached, and may now come
     /// back in the current one. So the acknowledgement is lowered to the current term.
     pub(super) fn disk_lost(&self, peer: NodeId, current_term: Term) {

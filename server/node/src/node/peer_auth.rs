@@ -57,7 +57,7 @@ struct OwnDisk {
     disk: DiskHandle,
     disk_id: u64,
     fresh: bool,
-    standing_at_start: DiskStatus,
+    status_at_start: DiskStatus,
     /// Whether the node came back without its earlier disk, and was not admitted anew before this start. Its hellos
     /// then say `forgetful` until the next start, even if it is admitted meanwhile.
     came_back: AtomicBool,
@@ -141,7 +141,7 @@ impl PeerAuth {
             disk,
             disk_id: recovered.disk_id,
             fresh: recovered.fresh,
-            standing_at_start: DiskStatus {
+            status_at_start: DiskStatus {
                 term: persistent.hard_state.current_term,
                 last_log: last,
                 forgetful: persistent.hard_state.forgetful.is_some(),
@@ -281,8 +281,8 @@ impl PeerAuth {
             own.reject_disk(peer, hello.disk_id);
             return Ok(self.0.verifier.reply_without_session(opened, hello, known_disk));
         }
-        // A peer that lost its disk is not held to its acknowledgements. They stay known, because its old disk may come back.
-        // An empty log alone is no excuse: a copy of the known disk may be from before its first entry.
+        // A peer that lost its disk is not held to its acknowledgements. They stay known, because its old disk may come
+        // back. An empty log alone is no excuse: a copy of the known disk may be from before its first entry.
         let refusal = match (hello.fresh && has_another_disk) || hello.forgetful {
             true => None,
             false => self.is_rolled_back(own, peer, hello).await,
@@ -290,8 +290,8 @@ impl PeerAuth {
         Ok(self.0.verifier.reply(opened, hello, HelloAnswer { known_disk, refusal }))
     }
 
-    /// If the peer's disk is older than its acknowledgements, returns the reason in words. The actor knows the latest acknowledgements.
-    /// Before it runs, no peer has made an acknowledgement since the start, so those on disk are enough.
+    /// If the peer's disk is older than its acknowledgements, returns the reason in words. The actor knows the latest
+    /// ones. Before it runs, no peer has acknowledged anything since the start, so those on disk are enough.
     async fn is_rolled_back(&self, own: &OwnDisk, peer: NodeId, hello: &Hello) -> Option<String> {
         match self.0.node.is_ready() {
             true => self.0.node.is_rolled_back(peer, hello.term, hello.last_log).await,
@@ -370,9 +370,9 @@ impl PeerAuth {
 
     async fn hello(&self) -> Result<Hello> {
         let own_disk = self.0.own_disk.get().context("the data directory is still being read")?;
-        let OwnDisk { disk_id, fresh, standing_at_start, ref came_back, .. } = *own_disk;
+        let OwnDisk { disk_id, fresh, status_at_start, ref came_back, .. } = *own_disk;
         let DiskStatus { term, last_log, forgetful } =
-            self.0.node.disk_status().await.unwrap_or(standing_at_start);
+            self.0.node.disk_status().await.unwrap_or(status_at_start);
         let forgetful = forgetful || came_back.load(Ordering::Acquire);
         Ok(Hello { nonce: Nonce(random_bytes()?), disk_id, fresh, term, last_log, forgetful })
     }

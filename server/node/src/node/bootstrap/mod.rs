@@ -26,8 +26,9 @@
 //! other peers are down. It is then on `probation`. A node sends no message to a peer before that peer has answered its
 //! hello, so a peer that remembers a lost disk never counts a vote from the new one.
 //!
-//! This is the only way to found a second cluster: while all nodes with a log are down, empty nodes with the flag can
-//! be a majority. The writes of the first cluster are then lost.
+//! This is the only way to found a second cluster: while all nodes with a log are down, empty nodes can be a majority.
+//! One of them with the flag is enough, because nodes that wait to be added vote too. The writes of the first cluster
+//! are then lost.
 
 mod decision;
 mod probation;
