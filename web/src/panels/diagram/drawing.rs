@@ -41,7 +41,7 @@ pub(super) fn Drawing(state: DiagramState) -> impl IntoView {
             data-diagram=""
             data-from-us=move || view.read().from_us
             data-to-us=move || view.read().to_us
-            data-highlighted=move || view.read().has_highlight().to_string()
+            data-lit=move || view.read().has_highlight().to_string()
             use:watch_size=move |width, height| size.set((width, height))
             on:wheel=move |event| state.turn_wheel(&event)
             on:pointerdown=move |event| state.press(&event)
