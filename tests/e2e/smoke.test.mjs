@@ -20,7 +20,7 @@ pageTest("After a crash, the page shows the message for a bug report", { allow: 
     dispatchEvent(new ErrorEvent("error", { error: new WebAssembly.RuntimeError("unreachable") }));
   });
   const said = await page.locator("#start").textContent();
-  assert.match(said, /has stopped.*add this: panicked at core\/src\/run\.rs:7:9:\nno such node$/s);
+  assert.match(said, /has stopped.*add this: panicked at core\/sim\/src\/run\.rs:7:9:\nno such node$/s);
 });
 
 const refused = { allow: [/Content Security Policy/] };
