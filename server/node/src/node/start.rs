@@ -153,7 +153,8 @@ impl StartingNode {
             biased;
             () = &mut stop => {}
             why = peer_auth.refused() => anyhow::bail!(
-                "{why}. Empty the data directory, and restore no copy: the node then comes back as a learner"
+                "{why}. Move the data directory aside, and restore no copy: the node then comes back as a learner. If a \
+                 majority of the nodes is refused, first export the keys of a node that still runs (docs/operations.md)"
             ),
             error = &mut removed => return Err(error),
         }

@@ -134,7 +134,12 @@ async fn ask_until_decided(settings: &NodeSettings, disk_id: u64, peer_auth: &Pe
             Decision::Start(start) => return start,
             Decision::Wait(reason) if logged.as_ref() == Some(&reason) => {}
             Decision::Wait(reason) => {
-                tracing::info!("the disk is empty, and this node waits: {reason}");
+                // A peer that is down may just start later. One that runs and fails usually needs an operator.
+                if matches!(reason, decision::WaitReason::PeerFailed { .. }) {
+                    tracing::warn!("the disk is empty, and this node waits: {reason}");
+                } else {
+                    tracing::info!("the disk is empty, and this node waits: {reason}");
+                }
                 logged = Some(reason);
             }
         }
