@@ -52,7 +52,7 @@ GIT_AUTHOR_DATE=2000-01-01T00:00:00Z GIT_COMMITTER_DATE=2000-01-01T00:00:00Z \
 
 # Cargo does not look for changes in fetched sources, so it would install the program of an earlier test.
 cargo clean --quiet --manifest-path "$repository/Cargo.toml" --target-dir "$target" \
-    -p mini-raft-{server,harness,node,core,course,sim,map,protocol}
+    --package=mini-raft-{server,harness,node,core,course,sim,map,protocol}
 # With QUICK, the page's wasm file is that of `make build`, which saves minutes.
 [ -z "${QUICK:-}" ] || export MINI_RAFT_PAGE_TARGET=$target
 # The program simulates nothing here, so its core need not be optimised.
