@@ -64,7 +64,7 @@ pageTest("A click on an arrow goes back to the moment when its message arrived",
   await page.mouse.move(box.x + (x1 + x2) / 2, box.y + (y1 + y2) / 2);
   await page.locator('.diagram-hover[d^="M"]').waitFor({ state: "attached" });
   await frame(page);
-  const [, seconds, thousandths] = (await page.locator(".diagram-told").textContent()).match(/arrived at (\d+)\.(\d+) s/);
+  const [, seconds, thousandths] = (await page.locator(".diagram-status").textContent()).match(/arrived at (\d+)\.(\d+) s/);
   await page.mouse.down();
   await page.mouse.up();
   await frame(page);
@@ -81,9 +81,9 @@ pageTest("The diagram marks a stale lease read, and shows the value that it shou
   await page.locator('.diagram-calls [data-look="broken"]').first().waitFor({ state: "attached" });
   // The violation has paused the run, and is selected.
   await paused(page);
-  const told = page.locator(".diagram-told");
-  await told.getByText('came to "old" and should have seen "new"').waitFor();
-  await told.getByText("answered on a lease").waitFor();
+  const status = page.locator(".diagram-status");
+  await status.getByText('came to "old" and should have seen "new"').waitFor();
+  await status.getByText("answered on a lease").waitFor();
   assert.equal(await page.locator(".diagram-names text").count(), 7, "five nodes and two clients");
 });
 

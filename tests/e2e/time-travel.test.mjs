@@ -8,7 +8,7 @@ import { accessibilityFindings, eventually, pageTest } from "./harness.mjs";
 const PHONE = { viewport: { width: 390, height: 844 }, hasTouch: true, isMobile: true };
 
 const track = (page) => page.getByRole("slider", { name: "Moment" });
-const ghosts = (page) => page.locator(".time-ghost");
+const branchBars = (page) => page.locator(".time-branch");
 const undo = (page) => page.getByRole("button", { name: "Undo", exact: true });
 const redo = (page) => page.getByRole("button", { name: "Redo", exact: true });
 
@@ -45,21 +45,21 @@ pageTest("An action in the past starts a branch, and one click returns to the fi
   const end = await time(page);
   const acted = await dragTo(page, end - 1_200_000);
   assert.ok(Math.abs(acted - (end - 1_200_000)) < 50_000, `${acted} of ${end}`);
-  assert.equal(await ghosts(page).count(), 0);
+  assert.equal(await branchBars(page).count(), 0);
 
   await choose(page, name, "Crash");
   await becomes(page, name, { role: "down" });
-  const ghost = page.locator('.time-ghost[data-branch="first run"]');
-  await ghost.waitFor();
-  assert.equal(Number(await ghost.getAttribute("data-to-us")), end);
-  assert.ok(Math.abs(Number(await ghost.getAttribute("data-from-us")) - acted) <= 1);
+  const branchBar = page.locator('.time-branch[data-branch="first run"]');
+  await branchBar.waitFor();
+  assert.equal(Number(await branchBar.getAttribute("data-to-us")), end);
+  assert.ok(Math.abs(Number(await branchBar.getAttribute("data-from-us")) - acted) <= 1);
   await page.locator('[data-mark="crash"]').waitFor({ state: "attached" });
 
-  await ghost.click();
+  await branchBar.click();
   await eventually(page, "the leader is back", (name) => document.querySelector(`[data-node="${name}"][data-role="leader"]`), name);
   assert.equal((await shown(page)).end, end);
   assert.equal(await page.locator('[data-mark="crash"]').count(), 0);
-  await page.locator(`.time-ghost[data-branch="${name} crashes"]`).click();
+  await page.locator(`.time-branch[data-branch="${name} crashes"]`).click();
   await becomes(page, name, { role: "down" });
 });
 
@@ -77,10 +77,10 @@ pageTest("A crash can be undone and redone", async ({ page }) => {
   await undo(page).click();
   await becomes(page, name, { role: "leader" });
   assert.ok(Math.abs((await time(page)) - acted) <= 1, "at the moment when it was done");
-  await page.locator(`.time-ghost[data-branch="first run"]`).waitFor();
+  await page.locator(`.time-branch[data-branch="first run"]`).waitFor();
   await redo(page).click();
   await becomes(page, name, { role: "down" });
-  assert.equal(await ghosts(page).count(), 0, "nothing is left of it");
+  assert.equal(await branchBars(page).count(), 0, "nothing is left of it");
 
   await page.locator("body").press("Control+z");
   await becomes(page, name, { role: "leader" });
@@ -102,7 +102,7 @@ pageTest("Two branches are compared, and the first difference is marked", async 
   const names = page.getByRole("textbox", { name: "Name of first run" });
   await names.fill("calm");
   await names.press("Enter");
-  await page.locator('.time-ghost[data-branch="calm"]').waitFor();
+  await page.locator('.time-branch[data-branch="calm"]').waitFor();
   await page.getByRole("button", { name: "Compare with calm" }).click();
   const dialog = page.getByRole("dialog", { name: "Two branches" });
   await dialog.waitFor();
@@ -121,7 +121,7 @@ pageTest("Two branches are compared, and the first difference is marked", async 
   await page.getByRole("button", { name: "Branches: 2" }).click();
   await page.getByRole("button", { name: "Delete calm" }).click();
   await page.getByRole("button", { name: "Delete calm: for good" }).click();
-  await eventually(page, "no ghost", () => !document.querySelector(".time-ghost"));
+  await eventually(page, "no other branch", () => !document.querySelector(".time-branch"));
 });
 
 pageTest("The timeline is a slider for the keyboard, and the events panel steps from event to event", async ({ page }) => {

@@ -79,7 +79,7 @@ pub struct Branches {
     /// The deeds that were undone and can be redone, the next one at the end.
     undone: Vec<Deed>,
     /// Whether undoing or redoing created the present branch.
-    is_makeshift: bool,
+    is_from_undo: bool,
     /// The branch that began when a step was last left out.
     left_out: Option<BranchId>,
     next_id: u32,
@@ -94,7 +94,7 @@ impl Branches {
             current,
             aside: Vec::new(),
             undone: Vec::new(),
-            is_makeshift: false,
+            is_from_undo: false,
             left_out: None,
             next_id: 1,
         }
@@ -201,7 +201,7 @@ impl Branches {
                 next.seek_before(deed.place, deed.at, events);
                 next.give_up_future();
                 self.begin(next, Origin::Undid { from: self.current.id, deed: deed.clone() });
-                self.is_makeshift = true;
+                self.is_from_undo = true;
             }
         }
         self.undone.push(deed);
@@ -228,7 +228,7 @@ impl Branches {
             None if is_left_over => self.present = again,
             None => {
                 self.begin(again, Origin::Did { from: self.current.id, deed });
-                self.is_makeshift = true;
+                self.is_from_undo = true;
             }
         }
         true
@@ -306,7 +306,7 @@ impl Branches {
     /// Whether the present branch is only an intermediate stage of undoing: nothing new was done in it, and it has no
     /// name.
     fn is_left_over(&self) -> bool {
-        self.is_makeshift && !self.undone.is_empty() && self.current.name.is_none()
+        self.is_from_undo && !self.undone.is_empty() && self.current.name.is_none()
     }
 
     /// Searches the branches from which this one descends for one without the deed.
@@ -354,7 +354,7 @@ impl Branches {
     }
 
     fn switch_to(&mut self, next: Timeline, branch: Branch) {
-        self.is_makeshift = false;
+        self.is_from_undo = false;
         let mut left = std::mem::replace(&mut self.present, next);
         left.rest();
         self.aside.push((std::mem::replace(&mut self.current, branch), left));

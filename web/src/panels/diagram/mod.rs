@@ -51,7 +51,7 @@ fn Panel(#[prop(into)] view: Signal<DiagramView>) -> impl IntoView {
         <div class="diagram">
             <Tools state/>
             <Drawing state/>
-            <p class="diagram-told" role="status">{text}</p>
+            <p class="diagram-status" role="status">{text}</p>
         </div>
     }
 }

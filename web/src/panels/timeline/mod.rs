@@ -45,7 +45,7 @@ pub fn Timeline() -> impl IntoView {
             <Tools state/>
             <div class="time-strip">
                 <Track state/>
-                <div class="time-ghosts">
+                <div class="time-branches">
                     <For each=others key=Clone::clone let:branch><Bar state branch/></For>
                 </div>
             </div>
@@ -100,7 +100,7 @@ fn Bar(state: TimelineState, branch: BranchView) -> impl IntoView {
     let title = format!("Return to the branch {name}");
     view! {
         <button
-            class="time-ghost"
+            class="time-branch"
             type="button"
             data-branch=name.clone()
             data-from-us=from_us

@@ -14,8 +14,8 @@ use crate::timeline::Timeline;
 struct SavedBranches {
     current: SavedBranch,
     aside: Vec<SavedBranch>,
-    undone: Vec<SavedDeed>,
-    is_makeshift: bool,
+    undone: Vec<SavedAction>,
+    is_from_undo: bool,
     left_out: Option<u32>,
     next_id: u32,
 }
@@ -34,12 +34,12 @@ struct SavedBranch {
 #[derive(Serialize, Deserialize)]
 enum SavedOrigin {
     Opened,
-    Did(u32, SavedDeed),
-    Undid(u32, SavedDeed),
+    Did(u32, SavedAction),
+    Undid(u32, SavedAction),
 }
 
 #[derive(Serialize, Deserialize)]
-struct SavedDeed {
+struct SavedAction {
     place: usize,
     at_us: u64,
     commands: Vec<SavedCommand>,
@@ -64,8 +64,8 @@ impl Branches {
         json::text(&SavedBranches {
             current: SavedBranch::of(&self.current, &self.present),
             aside: self.others().map(|(branch, timeline)| SavedBranch::of(branch, timeline)).collect(),
-            undone: self.undone.iter().map(SavedDeed::of).collect(),
-            is_makeshift: self.is_makeshift,
+            undone: self.undone.iter().map(SavedAction::of).collect(),
+            is_from_undo: self.is_from_undo,
             left_out: self.left_out.map(|id| id.0),
             next_id: self.next_id,
         })
@@ -97,8 +97,8 @@ impl Branches {
             present,
             current,
             aside,
-            undone: saved.undone.iter().map(SavedDeed::read).collect::<Option<_>>()?,
-            is_makeshift: saved.is_makeshift,
+            undone: saved.undone.iter().map(SavedAction::read).collect::<Option<_>>()?,
+            is_from_undo: saved.is_from_undo,
             left_out: saved.left_out.map(BranchId),
             next_id: saved.next_id,
         })
@@ -114,8 +114,8 @@ impl SavedBranch {
             name: branch.name.clone(),
             origin: match &branch.origin {
                 Origin::Opened => SavedOrigin::Opened,
-                Origin::Did { from, deed } => SavedOrigin::Did(from.0, SavedDeed::of(deed)),
-                Origin::Undid { from, deed } => SavedOrigin::Undid(from.0, SavedDeed::of(deed)),
+                Origin::Did { from, deed } => SavedOrigin::Did(from.0, SavedAction::of(deed)),
+                Origin::Undid { from, deed } => SavedOrigin::Undid(from.0, SavedAction::of(deed)),
             },
             steps: steps.map(|((at, command), origin)| (at.0, SavedCommand::of(command), *origin)).collect(),
             present: SavedPosition { at_us: run.now().0, items: run.items() },
@@ -169,9 +169,9 @@ impl SavedPosition {
     }
 }
 
-impl SavedDeed {
-    fn of(deed: &Deed) -> SavedDeed {
-        SavedDeed {
+impl SavedAction {
+    fn of(deed: &Deed) -> SavedAction {
+        SavedAction {
             place: deed.place,
             at_us: deed.at.0,
             commands: deed.commands.iter().map(SavedCommand::of).collect(),
