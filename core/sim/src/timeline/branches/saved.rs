@@ -1,4 +1,7 @@
 //! Saves all branches of a run as text, and restores them by playing their journals again.
+//!
+//! Only the page uses this, so it is hidden from the documentation: the methods and the text are not promised, and any
+//! version may change them.
 
 use mini_raft_protocol::time::Micros;
 use serde::{Deserialize, Serialize};
@@ -60,6 +63,7 @@ struct SavedCommand(String);
 impl Branches {
     /// Returns the text from which [`Branches::restore`] makes the same branches. It is for keeping a run for a short
     /// time: another version may be unable to read it.
+    #[doc(hidden)] // For the page only; not promised.
     pub fn save(&self) -> String {
         json::text(&SavedBranches {
             current: SavedBranch::of(&self.current, &self.present),
@@ -76,6 +80,7 @@ impl Branches {
     ///
     /// Calls `played` with each event of each branch. The present branch ends early after `events_max` events, and the
     /// others share as many. A branch that ends early keeps its later steps.
+    #[doc(hidden)] // For the page only; not promised.
     pub fn restore(
         &self,
         setup: &Setup,
