@@ -5,7 +5,7 @@ import { mkdtemp, readFile, rm, truncate, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 
-import { becomes, choose, play, paused, time } from "./page-actions.mjs";
+import { becomes, choose, frame, play, paused, time } from "./page-actions.mjs";
 import { accessibilityFindings, eventually, pageTest } from "./harness.mjs";
 
 const START = { fragment: "#s=initial_election&t=0" };
@@ -37,10 +37,15 @@ async function openFile(page, file) {
   await course(page).locator("input[type=file]").setInputFiles(chosen);
 }
 
-/** Lets the browser give this answer when the page asks for persistent storage. */
+/** Lets the browser give this answer when the page asks for persistent storage, and remember it. */
 function answerPersist(page, granted) {
   return page.addInitScript((granted) => {
-    navigator.storage.persist = async () => ((window.asked = true), granted);
+    navigator.storage.persisted = async () => localStorage.granted === "true";
+    navigator.storage.persist = async () => {
+      window.asked = true;
+      localStorage.granted = granted;
+      return granted;
+    };
   }, granted);
 }
 
@@ -75,6 +80,14 @@ pageTest("Without persistent storage, the page reminds the student to save", { o
   assert.deepEqual(JSON.parse(await readFile(await download.path(), "utf8")).lessons["01_first_leader"].solved, [0]);
   await openCourse(page);
   await course(page).getByText("This browser may delete your progress").waitFor();
+
+  await page.reload();
+  await says(page, "This browser may delete your progress");
+  await frame(page);
+  assert.equal(await page.evaluate(() => window.asked), undefined, "old results are no reason to ask again");
+  await openPage("#lesson=1.2");
+  await predict(page, "node-1");
+  await eventually(page, "the request for persistent storage", () => window.asked);
 });
 
 pageTest("With persistent storage, there is no reminder", { open: false }, async ({ page, openPage }) => {
@@ -82,9 +95,15 @@ pageTest("With persistent storage, there is no reminder", { open: false }, async
   await openPage("#lesson=1.2");
   await predict(page, "node-1");
   await eventually(page, "the request for persistent storage", () => window.asked);
-  await openCourse(page);
-  await course(page).getByText("0 of 15 done").waitFor();
-  assert.equal(await page.getByText("This browser may delete your progress").count(), 0);
+  const assertNoReminder = async () => {
+    await openCourse(page);
+    await course(page).getByText("0 of 15 done").waitFor();
+    assert.equal(await page.getByText("This browser may delete your progress").count(), 0);
+  };
+  await assertNoReminder();
+  await page.reload();
+  await assertNoReminder();
+  assert.equal(await page.evaluate(() => window.asked), undefined);
 });
 
 pageTest("A reload keeps the run, the teacher's texts, and the answer in the teacher's lesson", START, async ({ page }) => {

@@ -57,10 +57,10 @@ impl Progress {
         serde_json::to_string_pretty(&File { mini_raft_progress: 1, saved: self }).unwrap_or_default()
     }
 
-    /// Whether the student has answered a question or solved a task.
-    pub fn has_results(&self) -> bool {
-        let has_result = |lesson: &LessonProgress| lesson.said.is_some() || !lesson.solved.is_empty();
-        self.practice > 0 || self.lessons.values().any(has_result)
+    /// The number of answered questions and solved tasks. Random questions count up to the last answered one.
+    pub fn result_count(&self) -> u64 {
+        let count = |lesson: &LessonProgress| u64::from(lesson.said.is_some()) + lesson.solved.len() as u64;
+        self.lessons.values().map(count).fold(self.practice, u64::saturating_add)
     }
 
     /// Adds a file, which may be older or newer. Each lesson goes on at the later of the two steps.

@@ -24,7 +24,7 @@ pub use self::files::{download, on_file};
 pub use self::focus::{catch_focus, focus, focus_beside, focus_once_drawn, follow_focus, reveal};
 pub use self::image_export::{PictureFormat, save_picture};
 pub use self::node::{Connection, ServingNode, SignInError, once_node_is_known, use_connection};
-pub use self::storage::{Storage, on_stored, persist_storage};
+pub use self::storage::{Storage, is_storage_persistent, on_stored, persist_storage};
 pub use self::worker::{WebWorker, run_worker};
 
 /// Calls `handle` with each event of this name, for as long as the target exists. It gets an event before the elements

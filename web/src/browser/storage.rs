@@ -62,10 +62,19 @@ pub fn on_stored(name: &str, changed: impl Fn() + 'static) {
 
 /// Asks the browser never to delete the storage by itself, and returns whether it agrees. Firefox asks the user.
 pub async fn persist_storage() -> bool {
+    ask_storage_manager("persist").await
+}
+
+/// Returns whether the browser has agreed to [`persist_storage`] before. This never asks the user.
+pub async fn is_storage_persistent() -> bool {
+    ask_storage_manager("persisted").await
+}
+
+async fn ask_storage_manager(method: &str) -> bool {
     // A page without HTTPS has no `navigator.storage`.
     let ask = || -> Result<Promise, JsValue> {
         let manager = Reflect::get(&window().navigator(), &"storage".into())?;
-        Reflect::get(&manager, &"persist".into())?.dyn_into::<Function>()?.call0(&manager)?.dyn_into()
+        Reflect::get(&manager, &method.into())?.dyn_into::<Function>()?.call0(&manager)?.dyn_into()
     };
     let Ok(answer) = ask() else { return false };
     answer.await.is_ok_and(|granted| granted.is_truthy())

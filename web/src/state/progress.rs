@@ -12,7 +12,19 @@ const NAME: &str = "lessons";
 /// Reads the stored progress, and from now on merges each change of this tab or another one.
 pub fn keep_progress(run: RunHandle, prefs: Preferences) {
     let (is_stored, is_persistent) = (RwSignal::new(true), RwSignal::new(false));
+    let has_asked = StoredValue::new(false);
+    spawn_local(async move {
+        if browser::is_storage_persistent().await {
+            is_persistent.set(true);
+        }
+    });
     let sync = move || {
+        // Firefox asks the user, so the page waits for a new result, and asks only once in a visit.
+        let may_ask = !has_asked.get_value() && !is_persistent.get_untracked();
+        if may_ask && run.update(|session| session.course.has_new_result()) {
+            has_asked.set_value(true);
+            spawn_local(async move { is_persistent.set(browser::persist_storage().await) });
+        }
         let stored = Storage::Local.get(NAME).unwrap_or_default();
         if let Some(merged) = run.update(|session| session.course.sync(&stored)) {
             is_stored.set(Storage::Local.set(NAME, &merged));
@@ -30,13 +42,7 @@ pub fn keep_progress(run: RunHandle, prefs: Preferences) {
         }
     });
 
-    // Firefox asks the user, so the page waits until there is something to lose.
-    let has_results = run.view(Refresh::Event, |session| session.course.syllabus.progress.has_results());
-    Effect::new(move |_| {
-        if has_results.get() {
-            spawn_local(async move { is_persistent.set(browser::persist_storage().await) });
-        }
-    });
+    let has_results = run.view(Refresh::Event, |session| session.course.syllabus.progress.result_count() > 0);
     Effect::new(move |_| {
         let is_safe = is_stored.get() && is_persistent.get();
         prefs.progress_at_risk.set(has_results.get() && !is_safe);

@@ -84,6 +84,11 @@ impl Course {
         (self.syllabus.progress != self.synced).then(|| self.syllabus.progress.to_json())
     }
 
+    /// Whether this tab has an answer or a solved task that is newer than the last [`Course::sync`].
+    pub fn has_new_result(&self) -> bool {
+        self.syllabus.progress.result_count() > self.synced.result_count()
+    }
+
     /// Merges the progress with the text in the browser's storage, which another tab may have changed. Returns the text
     /// to store, unless the storage has it already.
     pub fn sync(&mut self, stored: &str) -> Option<String> {
