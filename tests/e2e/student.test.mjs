@@ -5,7 +5,7 @@ import { mkdtemp, readFile, rm, truncate, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 
-import { becomes, choose, frame, play, paused, time } from "./page-actions.mjs";
+import { becomes, choose, frame, play, paused, restart, speed, time } from "./page-actions.mjs";
 import { accessibilityFindings, eventually, pageTest } from "./harness.mjs";
 
 const START = { fragment: "#s=initial_election&t=0" };
@@ -14,6 +14,7 @@ const card = (page) => page.locator(".lesson");
 const press = (page, name) => card(page).getByRole("button", { name, exact: true }).click();
 const says = (page, text) => card(page).getByText(text).first().waitFor();
 const course = (page) => page.getByRole("dialog", { name: "Learn Raft" });
+const author = (page) => page.getByRole("dialog", { name: "Make a lesson of this run" });
 const openCourse = (page) => page.getByRole("button", { name: "Lessons", exact: true }).click();
 const hashIs = (page, hash) => eventually(page, `the address ${hash}`, (hash) => location.hash === hash, hash);
 
@@ -35,6 +36,52 @@ async function openFile(page, file) {
   await openCourse(page);
   const chosen = typeof file === "string" ? file : { name: "file.json", mimeType: "application/json", buffer: file };
   await course(page).locator("input[type=file]").setInputFiles(chosen);
+}
+
+/** Returns the keys of the bookmarks in the tab's storage, the oldest first. */
+function bookmarks(page) {
+  return page.evaluate(() => Object.keys(sessionStorage).filter((key) => key.startsWith("mini-raft.bookmark.")).sort());
+}
+
+/** Adds bookmarks that are older than those of the page. */
+function addOldBookmarks(page, count, length) {
+  return page.evaluate(
+    ([count, length]) => {
+      for (let id = 100; id < 100 + count; id++) sessionStorage.setItem(`mini-raft.bookmark.0${id}`, "x".repeat(length));
+    },
+    [count, length],
+  );
+}
+
+/** Fills the tab's storage to the last character, as another page of the same host may. */
+function fillStorage(page) {
+  return page.evaluate(() => {
+    let value = "";
+    for (let length = 1 << 23; length > 0; length >>= 1) {
+      try {
+        sessionStorage.setItem("other", value + "x".repeat(length));
+        value += "x".repeat(length);
+      } catch {
+        // The storage has no room for this much, so the loop tries half of it.
+      }
+    }
+  });
+}
+
+/** Lets node-2 win the first election, and opens the dialog that makes a lesson of that. */
+async function beginLesson(page) {
+  await choose(page, "node-2", "Time out");
+  await play(page);
+  await becomes(page, "node-2", { role: "leader" });
+  await openAuthor(page);
+  await paused(page);
+  for (const field of await author(page).locator(".author-fields textarea").all()) await field.fill("Let node-2 lead.");
+}
+
+async function openAuthor(page) {
+  await page.getByRole("button", { name: "Share and save" }).click();
+  await page.getByRole("button", { name: "Make a lesson of this run" }).click();
+  await author(page).getByLabel("Title").waitFor();
 }
 
 /** Lets the browser give this answer when the page asks for persistent storage, and remember it. */
@@ -107,26 +154,15 @@ pageTest("With persistent storage, there is no reminder", { open: false }, async
 });
 
 pageTest("A reload keeps the run, the teacher's texts, and the answer in the teacher's lesson", START, async ({ page }) => {
-  const dialog = page.getByRole("dialog", { name: "Make a lesson of this run" });
-  const openAuthor = async () => {
-    await page.getByRole("button", { name: "Share and save" }).click();
-    await page.getByRole("button", { name: "Make a lesson of this run" }).click();
-    await dialog.getByLabel("Title").waitFor();
-  };
-  await choose(page, "node-2", "Time out");
-  await play(page);
-  await becomes(page, "node-2", { role: "leader" });
-  await openAuthor();
-  await paused(page);
-  for (const field of await dialog.locator(".author-fields textarea").all()) await field.fill("Let node-2 lead.");
+  await beginLesson(page);
   const leftAt = await time(page);
   await page.reload();
   await becomes(page, "node-2", { role: "leader" });
   assert.equal(await time(page), leftAt);
-  await openAuthor();
-  assert.equal(await dialog.getByLabel("Title").inputValue(), "Let node-2 lead.");
+  await openAuthor(page);
+  assert.equal(await author(page).getByLabel("Title").inputValue(), "Let node-2 lead.");
 
-  await dialog.getByRole("button", { name: "Try it" }).click();
+  await author(page).getByRole("button", { name: "Try it" }).click();
   await press(page, "Next");
   await predict(page, "Yes.");
   await card(page).locator('[data-done="true"]').waitFor();
@@ -160,6 +196,150 @@ pageTest("Back and Forward go through the chosen scenarios and lessons, as they 
   await page.goForward();
   await says(page, "Which server will lead?");
   assert.equal(await entries(), first + 2);
+});
+
+pageTest("Back returns to a changed run after a restart, another seed and the tour, also after a reload", async ({ page }) => {
+  const entries = () => page.evaluate(() => history.length);
+  const first = await entries();
+  await restart(page);
+  assert.equal(await entries(), first, "a run without changes needs no entry");
+  const startTour = async () => {
+    await page.keyboard.press("?");
+    await page.getByRole("button", { name: "Take the tour: five steps" }).click();
+  };
+  await choose(page, "node-4", "Crash");
+  for (const replace of [() => restart(page), () => restart(page, 7), startTour]) {
+    await replace();
+    await page.getByText("The run that you changed is kept").first().waitFor();
+    assert.equal(await entries(), first + 1);
+    await page.reload();
+    await page.locator('[data-node="node-4"]:not([data-role="down"])').waitFor();
+    await frame(page);
+    await page.goBack();
+    await becomes(page, "node-4", { role: "down" });
+  }
+});
+
+pageTest("A teacher's lesson keeps its answer when the student leaves it, and opens it again", START, async ({ page }) => {
+  await beginLesson(page);
+  const [download] = await Promise.all([page.waitForEvent("download"), author(page).getByRole("button", { name: "Save as a file" }).click()]);
+  const file = await readFile(await download.path());
+  await author(page).getByRole("button", { name: "Try it" }).click();
+  await press(page, "Next");
+  await predict(page, "Yes.");
+  const answered = card(page).locator('[data-done="true"]');
+  await answered.waitFor();
+  const link = await page.evaluate(() => location.hash);
+  await press(page, "Leave the lesson");
+  await hashIs(page, "");
+  await page.reload();
+  await becomes(page, "node-2", {});
+  await frame(page);
+  assert.equal(await page.getByText("cannot restore").count(), 0);
+  await page.goBack();
+  await hashIs(page, link);
+  await answered.waitFor();
+
+  const reopen = async (file) => {
+    await press(page, "Leave the lesson");
+    await card(page).waitFor({ state: "detached" });
+    await openFile(page, file);
+    await press(page, "Next");
+    await eventually(page, "the question", () => location.hash.endsWith("&step=2"));
+    return card(page).getByRole("button", { name: "That is my prediction" }).count();
+  };
+  assert.equal(await reopen(file), 0, "the same file has its answer");
+  assert.equal(await reopen(Buffer.from(String(file).replace("Let node-2 lead.", "Another lesson"))), 1, "another file has none");
+});
+
+pageTest("A bookmark may lack new fields, and the page says so if it cannot restore one", { fragment: "#lesson=1" }, async ({ page }) => {
+  // The page saves when it unloads, so the bookmark must change after that.
+  await page.addInitScript(() => {
+    const key = `mini-raft.bookmark.${history.state}`;
+    const { from, to } = JSON.parse(sessionStorage.edit);
+    const text = sessionStorage[key];
+    window.edited = text.includes(from);
+    if (to === null) sessionStorage.removeItem(key);
+    else sessionStorage[key] = text.replace(from, to);
+  });
+  const reloadWith = async (from, to) => {
+    await page.evaluate((edit) => (sessionStorage.edit = JSON.stringify(edit)), { from, to });
+    await page.reload();
+    await card(page).waitFor();
+    assert.ok(await page.evaluate(() => window.edited), from);
+  };
+  const notice = page.getByRole("alert").getByText("cannot restore what you did here");
+  await press(page, "Task");
+  await choose(page, "node-4", "Crash");
+  await reloadWith('"hints":0,', "");
+  await becomes(page, "node-4", { role: "down" });
+  assert.equal(await notice.count(), 0);
+  for (const [from, to] of [["{", "["], ["next_id", "other"], ["{", null]]) {
+    await reloadWith(from, to);
+    await notice.waitFor();
+  }
+});
+
+pageTest("The tab keeps the newest 50 bookmarks, and a run that does not fit evicts none", START, async ({ page }) => {
+  const notice = page.getByRole("alert").getByText("no room for this run");
+  await addOldBookmarks(page, 60, 1);
+  const all = await bookmarks(page);
+  await choose(page, "node-4", "Crash");
+  await eventually(page, "the oldest is gone", (key) => !(key in sessionStorage), all[0]);
+  assert.deepEqual(await bookmarks(page), all.slice(-50));
+
+  // The bookmark of a teacher's lesson has the whole file.
+  const lesson = await readFile(new URL("../../lessons/01_first_leader.json", import.meta.url), "utf8");
+  await openFile(page, Buffer.from(lesson + " ".repeat(2_000_000)));
+  await notice.waitFor();
+  assert.deepEqual(await bookmarks(page), all.slice(-50));
+
+  await page.goBack();
+  await notice.waitFor({ state: "detached" });
+  await fillStorage(page);
+  await openFile(page, Buffer.from(lesson + " ".repeat(100_000)));
+  await notice.waitFor();
+  assert.deepEqual(await bookmarks(page), all.slice(-50));
+});
+
+pageTest("The teacher's texts evict old bookmarks, and the dialog says so if they do not fit", START, async ({ page }) => {
+  await beginLesson(page);
+  await addOldBookmarks(page, 3, 5000);
+  await fillStorage(page);
+  const [task, warning] = [author(page).getByLabel("Task", { exact: true }), author(page).getByText("cannot store these texts")];
+  await task.fill("y".repeat(50_000));
+  await warning.waitFor();
+  await task.fill("y".repeat(2000));
+  await warning.waitFor({ state: "hidden" });
+  await page.reload();
+  await becomes(page, "node-2", { role: "leader" });
+  await openAuthor(page);
+  assert.equal(await task.inputValue(), "y".repeat(2000));
+});
+
+pageTest("A slider saves no bookmark in its frames, and a timer saves the last change", START, async ({ page }) => {
+  await page.evaluate(() => {
+    const [request, setItem] = [window.requestAnimationFrame, Storage.prototype.setItem];
+    let isInFrame = false;
+    window.requestAnimationFrame = (draw) =>
+      request((now) => {
+        isInFrame = true;
+        draw(now);
+        isInFrame = false;
+      });
+    window.savesInFrames = 0;
+    Storage.prototype.setItem = function (key, value) {
+      if (isInFrame && key.startsWith("mini-raft.bookmark.")) window.savesInFrames++;
+      setItem.call(this, key, value);
+    };
+  });
+  for (let position = 10; position < 20; position++) {
+    await speed(page, position);
+    await frame(page);
+  }
+  await choose(page, "node-4", "Crash");
+  await eventually(page, "the crash is saved", () => /do\W+crash/.test(sessionStorage[`mini-raft.bookmark.${history.state}`]));
+  assert.equal(await page.evaluate(() => window.savesInFrames), 0);
 });
 
 pageTest("Links open as chat programs deliver them, and a wrong one stays wrong", { fragment: "#lesson%3D1.2" }, async ({ page, openPage }) => {

@@ -10,7 +10,6 @@ use wasm_bindgen::JsCast;
 use wasm_bindgen::closure::Closure;
 
 use crate::browser::{self, Connection, WebWorker};
-use crate::msg::{Msg, PlaybackMsg};
 use crate::navigation::Navigation;
 use crate::panels::stage::Animation;
 use crate::session::{Download, PageSession, WorkerTask};
@@ -43,7 +42,7 @@ pub fn start(
         dispatcher,
         prefs,
         connection,
-        navigation: Navigation::start(run, connection, move || dispatcher.wake()),
+        navigation: Navigation::start(run, dispatcher, connection),
         worker: None,
         news,
         animation: Animation::default(),
@@ -150,18 +149,10 @@ impl FrameLoop {
     fn frame(&mut self, session: &mut PageSession, now_ms: f64) -> (NextFrame, Vec<Refresh>) {
         self.navigation.follow_browser(session);
         let msgs = self.dispatcher.take();
-        // Dragging the timeline replaces no run, and has no time to spare.
-        let may_change_run = session.loader.is_reading()
-            || msgs.iter().any(|msg| !matches!(msg, Msg::Playback(PlaybackMsg::Seek { .. })));
-        if may_change_run {
-            self.navigation.save(session);
-        }
         if msgs.is_empty() && session.player.needs_backfill() {
             session.player.backfill();
         }
-        for msg in msgs {
-            session.update(msg);
-        }
+        self.navigation.update_session(session, msgs);
         if let Some(Download { name, kind, text }) = session.outbox.download.take() {
             browser::download(&name, kind, &text);
         }
@@ -190,10 +181,6 @@ impl FrameLoop {
         let out_of_time = || clock.as_ref().is_some_and(|clock| clock.now() - started_ms > ADVANCE_MS_MAX);
         session.read_recording(out_of_time);
         self.navigation.follow_session(session);
-        if may_change_run {
-            // A tab that crashes has no time to save.
-            self.navigation.save(session);
-        }
         session.advance(span_ms, out_of_time);
         session.player.expire(now_ms);
         let (due, text_waits) = self.due(session, now_ms);

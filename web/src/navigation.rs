@@ -1,26 +1,32 @@
 //! Reload, Back and Forward. Each scenario or lesson that the user opens gets an entry in the browser's history, and
-//! the tab's storage keeps a [`Bookmark`] for each entry.
+//! so does each run that replaces a changed one. The tab's storage keeps a [`Bookmark`] for each entry.
 //!
 //! The entry itself holds only an id: when the page hears of Back, it can no longer write to the entry that was left.
 
-use std::cell::RefCell;
+use std::cell::{Cell, RefCell};
 use std::rc::Rc;
+use std::time::Duration;
 
-use leptos::prelude::window_event_listener_untyped;
+use leptos::prelude::{set_timeout, window_event_listener_untyped};
 
 use crate::browser::{self, Connection, Storage};
 use crate::model::fragment;
 use crate::msg::{LibraryMsg, Msg};
 use crate::session::{Bookmark, PageSession, Subject, Tone};
-use crate::state::RunHandle;
+use crate::state::{Dispatcher, RunHandle};
+use crate::text;
 
-/// How the names of bookmarks in the storage begin. The id of the entry follows.
-const BOOKMARK: &str = "bookmark.";
+/// How long a change waits to be saved. Saving blocks the page, and a slider sends a message in every frame.
+const SAVE_DELAY: Duration = Duration::from_secs(1);
 
 /// Keeps the session and the browser's history in step. The animation loop calls it in each frame.
 #[derive(Clone)]
 pub(crate) struct Navigation {
+    run: RunHandle,
+    dispatcher: Dispatcher,
     connection: Connection,
+    /// Whether a timer will save the changes.
+    is_save_scheduled: Rc<Cell<bool>>,
     /// The entry that the session shows. `None` before the first frame.
     entry: Rc<RefCell<Option<Entry>>>,
 }
@@ -33,19 +39,27 @@ struct Entry {
     /// Whether the entry's link has not opened its run: it is wrong, or a search is running. A reload then tries the link
     /// again, and the next run takes the entry over.
     is_pending: bool,
-    /// The bookmark in the storage.
-    stored: String,
+    /// Whether the session has had messages since the bookmark was saved.
+    has_changes: bool,
+    /// Whether the storage has refused the last bookmark. The user is told only once.
+    is_refused: bool,
 }
 
 impl Navigation {
-    /// Saves the run whenever the page is hidden, and calls `wake` when the browser has moved to another entry.
-    pub(crate) fn start(run: RunHandle, connection: Connection, wake: impl Fn() + 'static) -> Navigation {
-        let navigation = Navigation { connection, entry: Rc::default() };
+    /// Saves the run whenever the page is hidden, and requests a frame when the browser has moved to another entry.
+    pub(crate) fn start(run: RunHandle, dispatcher: Dispatcher, connection: Connection) -> Navigation {
+        let navigation = Navigation {
+            run,
+            dispatcher,
+            connection,
+            is_save_scheduled: Rc::default(),
+            entry: Rc::default(),
+        };
         for name in ["pagehide", "visibilitychange"] {
             let navigation = navigation.clone();
             window_event_listener_untyped(name, move |_| run.update(|session| navigation.save(session)));
         }
-        window_event_listener_untyped("popstate", move |_| wake());
+        window_event_listener_untyped("popstate", move |_| dispatcher.wake());
         navigation
     }
 
@@ -57,34 +71,68 @@ impl Navigation {
             entry => entry.is_none(),
         };
         self.save(session);
-        let is_return = id.is_some() && !is_first;
+        let was_visited = id.is_some();
         let id = id.unwrap_or_else(browser::name_entry);
-        let is_restored = take_bookmark(&id).is_some_and(|bookmark| self.restore(&bookmark, session));
+        // The bookmark leaves the storage. If restoring it stops the page, the next reload then starts without it.
+        let bookmark = browser::take_bookmark(&id).and_then(|text| serde_json::from_str(&text).ok());
+        let is_restored = bookmark.is_some_and(|bookmark| self.restore(&bookmark, session));
         let mut is_pending = false;
         if !is_restored {
             let link = browser::fragment();
             let is_link = fragment::parse(&link).is_some();
-            if is_return && !is_link {
+            if was_visited && !is_first && !is_link {
                 session.update(LibraryMsg::Load(0));
             }
             session.update(Msg::OpenLink(link));
             let is_searching = session.counterexamples.is_searching();
             is_pending = is_link && (is_searching || session.player.notices.current().tone == Tone::Bad);
+            if was_visited && !is_pending && Storage::Tab.is_allowed() {
+                session.update(Msg::Warn(text::share::BOOKMARK_LOST));
+            }
         }
         self.enter(id, session, is_pending);
     }
 
-    /// Adds an entry if the session has begun to show another scenario or lesson. [`Navigation::save`] must have saved
-    /// the previous one before.
+    /// Passes the messages of a frame to the session. Saves the run before it can be replaced, and other changes later.
+    pub(crate) fn update_session(&self, session: &mut PageSession, msgs: Vec<Msg>) {
+        // These replace the run whenever they are done.
+        if session.loader.is_reading() || session.counterexamples.is_searching() {
+            self.save_changes(session);
+        }
+        let mut is_saved = false;
+        for msg in msgs {
+            // After the first such message, the run may no longer be that of the entry.
+            if !is_saved && msg.may_replace_run() {
+                self.save(session);
+                is_saved = true;
+            }
+            if !matches!(msg, Msg::WorkerOutput(_)) {
+                self.schedule_save();
+            }
+            session.update(msg);
+        }
+    }
+
+    /// Adds an entry if the session has begun to show another scenario or lesson, has left a lesson, or has replaced a run
+    /// that the user changed.
     pub(crate) fn follow_session(&self, session: &PageSession) {
         let mut borrowed = self.entry.borrow_mut();
         let Some(entry) = borrowed.as_mut() else { return };
-        let is_same_run = std::mem::replace(&mut entry.run_id, session.run().id()) == session.run().id();
-        // The page watches a cluster before it has a run of it.
-        if is_same_run && (!session.live.is_watched() || entry.subject == Subject::Cluster) {
+        let old_run_id = std::mem::replace(&mut entry.run_id, session.run().id());
+        // The subject can change without the run: the page watches a cluster before it has a run of it, and the run of a
+        // lesson stays when the student leaves.
+        let is_same_kind = match entry.subject {
+            Subject::Cluster => true,
+            Subject::Course(..) => !session.live.is_watched() && session.shows_lesson(),
+            Subject::Scenario(_) => !session.live.is_watched() && !session.shows_lesson(),
+        };
+        if old_run_id == entry.run_id && is_same_kind {
             return;
         }
-        if Subject::of(session) != entry.subject {
+        // The run that a cluster replaces already has the entry before that of the cluster.
+        let keeps_old_run =
+            session.player.previous_run_id() == Some(old_run_id) && entry.subject != Subject::Cluster;
+        if keeps_old_run || Subject::of(session) != entry.subject {
             let link = Subject::link(session);
             let id =
                 if entry.is_pending { browser::replace_entry(&link) } else { browser::push_entry(&link) };
@@ -94,23 +142,52 @@ impl Navigation {
     }
 
     /// Stores the bookmark of the entry that the session shows.
-    pub(crate) fn save(&self, session: &PageSession) {
+    fn save(&self, session: &PageSession) {
         let mut entry = self.entry.borrow_mut();
         let Some(entry) = entry.as_mut() else { return };
+        entry.has_changes = false;
         entry.is_pending &= !session.run().branches().can_undo();
         if entry.is_pending {
             return;
         }
-        let text = serde_json::to_string(&Bookmark::of(session)).unwrap_or_default();
-        if text != entry.stored {
-            store_bookmark(&entry.id, &text);
-            entry.stored = text;
+        let bookmark = serde_json::to_string(&Bookmark::of(session)).unwrap_or_default();
+        let is_refused = Storage::Tab.is_allowed() && !browser::store_bookmark(&entry.id, &bookmark);
+        if is_refused && !entry.is_refused {
+            self.dispatcher.send(Msg::Warn(text::share::BOOKMARK_TOO_LARGE));
+        }
+        entry.is_refused = is_refused;
+    }
+
+    fn save_changes(&self, session: &PageSession) {
+        let has_changes = self.entry.borrow().as_ref().is_some_and(|entry| entry.has_changes);
+        if has_changes {
+            self.save(session);
+        }
+    }
+
+    /// Saves the bookmark after [`SAVE_DELAY`], because a tab that crashes has no time to save.
+    fn schedule_save(&self) {
+        self.entry.borrow_mut().iter_mut().for_each(|entry| entry.has_changes = true);
+        if !self.is_save_scheduled.replace(true) {
+            let navigation = self.clone();
+            let save = move || {
+                navigation.is_save_scheduled.set(false);
+                navigation.run.update(|session| navigation.save_changes(session));
+            };
+            set_timeout(save, SAVE_DELAY);
         }
     }
 
     fn enter(&self, id: String, session: &PageSession, is_pending: bool) {
         let (subject, run_id) = (Subject::of(session), session.run().id());
-        self.entry.replace(Some(Entry { id, subject, run_id, is_pending, stored: String::new() }));
+        self.entry.replace(Some(Entry {
+            id,
+            subject,
+            run_id,
+            is_pending,
+            has_changes: false,
+            is_refused: false,
+        }));
         self.save(session);
     }
 
@@ -123,24 +200,5 @@ impl Navigation {
             session.update(watch);
         }
         true
-    }
-}
-
-/// Takes the bookmark out of the storage. If restoring it stops the page, the next reload then starts without it.
-fn take_bookmark(id: &str) -> Option<Bookmark> {
-    let name = format!("{BOOKMARK}{id}");
-    let text = Storage::Tab.get(&name)?;
-    Storage::Tab.remove(&name);
-    serde_json::from_str(&text).ok()
-}
-
-/// Stores a bookmark. If the storage is full, the bookmarks of the oldest entries make room.
-fn store_bookmark(id: &str, text: &str) {
-    let name = format!("{BOOKMARK}{id}");
-    while !Storage::Tab.set(&name, text) {
-        let others =
-            Storage::Tab.names().into_iter().filter(|other| other.starts_with(BOOKMARK) && *other != name);
-        let Some(oldest) = others.min() else { return };
-        Storage::Tab.remove(&oldest);
     }
 }

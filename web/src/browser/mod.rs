@@ -10,6 +10,7 @@ mod focus;
 mod image_export;
 mod node;
 mod storage;
+mod tab_storage;
 mod worker;
 
 use js_sys::Promise;
@@ -25,6 +26,7 @@ pub use self::focus::{catch_focus, focus, focus_beside, focus_once_drawn, follow
 pub use self::image_export::{PictureFormat, save_picture};
 pub use self::node::{Connection, ServingNode, SignInError, once_node_is_known, use_connection};
 pub use self::storage::{Storage, is_storage_persistent, on_stored, persist_storage};
+pub use self::tab_storage::{store_bookmark, store_in_tab, take_bookmark};
 pub use self::worker::{WebWorker, run_worker};
 
 /// Calls `handle` with each event of this name, for as long as the target exists. It gets an event before the elements

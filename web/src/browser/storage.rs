@@ -41,6 +41,11 @@ impl Storage {
         keys.filter_map(|key| Some(key.strip_prefix(PREFIX)?.to_owned())).collect()
     }
 
+    /// Returns whether the browser lets the page use this store.
+    pub fn is_allowed(self) -> bool {
+        self.open().is_some()
+    }
+
     fn open(self) -> Option<web_sys::Storage> {
         match self {
             Storage::Local => window().local_storage().ok().flatten(),

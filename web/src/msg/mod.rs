@@ -88,10 +88,42 @@ pub enum Msg {
     /// Restarts the run with these settings: the texts of the form's fields in their order, and then the names of the rules
     /// to leave out.
     ApplySettings(Vec<String>),
+    /// Shows this problem as a notice.
+    Warn(&'static str),
     /// Closes the notice.
     DismissNotice,
     /// Passes on a part of the worker's output.
     WorkerOutput(String),
+}
+
+impl Msg {
+    /// Whether this message can replace the run on the screen at once, or open or leave a lesson.
+    pub fn may_replace_run(&self) -> bool {
+        match self {
+            Msg::Playback(msg) => matches!(msg, PlaybackMsg::StepKeyMoment(_)),
+            Msg::Branch(msg) => *msg == BranchMsg::Undo,
+            Msg::Share(msg) => matches!(msg, ShareMsg::RunScript(_)),
+            Msg::Live(msg) => matches!(msg, LiveMsg::Connect { .. }),
+            Msg::Library(_)
+            | Msg::Course(_)
+            | Msg::Counterexample(_)
+            | Msg::OpenFile { .. }
+            | Msg::OpenLink(_)
+            | Msg::StartTour
+            | Msg::ApplySettings(_) => true,
+            Msg::Selection(_)
+            | Msg::Cluster(_)
+            | Msg::View(_)
+            | Msg::Odds(_)
+            | Msg::MenuKey { .. }
+            | Msg::StageSize { .. }
+            | Msg::RefuseFile { .. }
+            | Msg::Warn(_)
+            | Msg::DismissNotice => false,
+            // A search replaces the run only with its last part, which the message does not tell.
+            Msg::WorkerOutput(_) => false,
+        }
+    }
 }
 
 /// Lets a component send the message of a part without wrapping it.

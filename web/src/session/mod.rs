@@ -213,6 +213,7 @@ impl PageSession {
                 self.library.load(0, player);
             }
             Msg::ApplySettings(typed) => self.settings.apply(typed, player, &mut self.course),
+            Msg::Warn(problem) => player.notices.show(NoticeView::short(Tone::Bad, problem)),
             Msg::DismissNotice => player.notices.dismiss(),
             Msg::WorkerOutput(part) if self.counterexamples.is_searching() => {
                 let outcome = self.counterexamples.on_worker_output(&part, player, outbox);

@@ -3,7 +3,7 @@
 use leptos::prelude::*;
 use mini_raft_course::authoring::LessonForm;
 
-use crate::browser::Storage;
+use crate::browser::{self, Storage};
 use crate::model::{Overlays, SPEED_DEFAULT, speed_at, step_of};
 
 /// The user's preferences, and which dialogs are open.
@@ -40,6 +40,8 @@ pub struct Preferences {
     pub author_open: RwSignal<bool>,
     /// What a teacher has filled in there. Stored for this tab only.
     pub author_form: RwSignal<LessonForm>,
+    /// Whether the browser has refused to store that form. Not stored.
+    pub author_form_at_risk: RwSignal<bool>,
     /// Whether the dialog with the lessons is open. Not stored.
     pub course_open: RwSignal<bool>,
     /// Whether the dialog with the rules that can be left out is open. Not stored.
@@ -113,6 +115,7 @@ impl Default for Preferences {
             help_open: RwSignal::default(),
             author_open: RwSignal::default(),
             author_form: RwSignal::default(),
+            author_form_at_risk: RwSignal::default(),
             course_open: RwSignal::default(),
             rules_open: RwSignal::default(),
             odds_open: RwSignal::default(),
@@ -167,7 +170,8 @@ impl Preferences {
         Effect::new(move |_| store("overlays", &self.overlays.get().letters()));
         Effect::new(move |_| store("tour", if self.newcomer.get() { "on" } else { OFF }));
         Effect::new(move |_| {
-            Storage::Tab.set("author", &serde_json::to_string(&*self.author_form.read()).unwrap_or_default());
+            let text = serde_json::to_string(&*self.author_form.read()).unwrap_or_default();
+            self.author_form_at_risk.set(!browser::store_in_tab("author", &text));
         });
         Effect::new(move |_| store("letters", if self.letters.get() { "on" } else { OFF }));
         Effect::new(move |_| {

@@ -50,6 +50,12 @@ pub fn link_stands(at: Micros, steps: usize, plays: bool) -> String {
 /// Notice that a reload or Back could not reach the moment at which the user left the run.
 pub const BOOKMARK_TOO_FAR: &str = "You left this run at a later moment. So much happens before it that the page stopped here. Your later steps follow when you play.";
 
+/// Notice that a reload or Back finds no bookmark, or one that this version cannot read.
+pub const BOOKMARK_LOST: &str = "The page cannot restore what you did here: the browser no longer has it, or another version of the page has stored it. You begin anew.";
+
+/// Notice that the browser's storage has no room for the bookmark.
+pub const BOOKMARK_TOO_LARGE: &str = "The browser has no room for this run, so a reload or Back loses your latest changes. Use “Share and save” to keep it.";
+
 /// Notice that a reload or Back leads to a recording, which is too large for the browser's storage.
 pub fn recording_not_kept(name: &str) -> String {
     format!("The page does not keep recordings. Open {name} again to see it.")

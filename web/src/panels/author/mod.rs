@@ -26,6 +26,9 @@ const PLAY_ON: &str = "What you did by hand has had no effect yet that could be 
 
 /// What to do if the run has too many events.
 const TOO_LONG: &str = "This run is too long for a lesson. Begin it anew, and do your steps earlier.";
+/// What to do if the browser does not store the form.
+const NOT_STORED: &str =
+    "The browser cannot store these texts, so a reload loses them. Save the lesson as a file.";
 /// The name of the lesson's file.
 const FILE: &str = "lesson.json";
 
@@ -59,6 +62,7 @@ fn Form(suggestions: Suggestions) -> impl IntoView {
     let Suggestions { steps, goals, answers, .. } = suggestions;
     // The texts stay from the last time. What was chosen then may not fit the run any more.
     let form = use_preferences().author_form;
+    let is_at_risk = use_preferences().author_form_at_risk;
     let choose = |chosen: &mut String, from: &[Suggestion]| {
         if !from.iter().any(|fitting| fitting.json == *chosen) {
             *chosen = from.first().map(|fitting| fitting.json.clone()).unwrap_or_default();
@@ -86,6 +90,7 @@ fn Form(suggestions: Suggestions) -> impl IntoView {
             <TextField name="Up to three hints, a line for each" rows=3 form of={|form| &mut form.hints}/>
             <TextField name="What your students know afterwards" rows=2 form of={|form| &mut form.idea}/>
         </div>
+        <p class="note" role="status" hidden=move || !is_at_risk.get()>{NOT_STORED}</p>
         <Finished form/>
     }
 }

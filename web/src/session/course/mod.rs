@@ -13,7 +13,7 @@ use mini_raft_core::scenario::link::text_to_link;
 use mini_raft_core::sim::Setup;
 use mini_raft_core::time::Micros;
 use mini_raft_course::attempt::{Attempt, AttemptState, DemoStep, LessonPart};
-use mini_raft_course::progress::Progress;
+use mini_raft_course::progress::{LessonProgress, Progress};
 use mini_raft_course::syllabus::Syllabus;
 use serde::{Deserialize, Serialize};
 
@@ -37,6 +37,8 @@ pub struct Course {
     own_file: String,
     /// That file, packed for a link. Empty if it is too long.
     own_link: String,
+    /// The student's progress in that lesson.
+    own_progress: LessonProgress,
     open: Option<OpenLesson>,
     /// Whether the student has left the open lesson. The run and the step stay as they are.
     is_left: bool,
@@ -311,10 +313,13 @@ impl Course {
         self.syllabus.lesson(unit).map(|lesson| self.replace_lesson(unit, lesson)).is_some()
     }
 
-    /// Opens a lesson that somebody has made, from the beginning.
+    /// Opens a lesson that somebody has made. The answers stay if it is the same file as the last one.
     fn enter_own(&mut self, file: &str) -> Result<(), Mistakes> {
         let lesson = Lesson::from_json(file)?;
         lesson.verify()?;
+        if file != self.own_file {
+            self.own_progress = LessonProgress::default();
+        }
         (self.is_left, self.own_file) = (false, file.to_owned());
         self.own_link = text_to_link(file).unwrap_or_default();
         self.replace_lesson(Unit::Own, lesson);
@@ -322,7 +327,9 @@ impl Course {
     }
 
     fn replace_lesson(&mut self, unit: Unit, lesson: Lesson) {
-        let attempt = Attempt::new(lesson, self.syllabus.progress_of(unit));
+        let progress =
+            if unit == Unit::Own { self.own_progress.clone() } else { self.syllabus.progress_of(unit) };
+        let attempt = Attempt::new(lesson, progress);
         // The run of the previous lesson now belongs to this one, so it is replaced and not kept.
         let run_id = self.open.as_ref().and_then(|open| open.run_id);
         self.open = Some(OpenLesson::new(unit, self.syllabus.name(unit), attempt, run_id));
@@ -337,10 +344,11 @@ impl Course {
     }
 
     fn store_progress(&mut self) {
-        if let Some(open) = &self.open
-            && let Some(name) = &open.name
-        {
+        let Some(open) = &self.open else { return };
+        if let Some(name) = &open.name {
             self.syllabus.progress.lessons.insert(name.clone(), open.progress().clone());
+        } else if open.unit == Unit::Own {
+            self.own_progress = open.progress().clone();
         }
     }
 
