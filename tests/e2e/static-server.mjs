@@ -2,11 +2,11 @@
 
 import { createServer } from "node:http";
 import { readFile } from "node:fs/promises";
-import { extname, join, normalize, sep } from "node:path";
+import { extname, join, normalize, resolve, sep } from "node:path";
 import { fileURLToPath } from "node:url";
 
-/** The folder of the page that `make build` has built. */
-export const DIST = fileURLToPath(new URL("../../dist/", import.meta.url));
+/** The folder of the page that `make build` has built, or the one in `MINI_RAFT_PAGE`, such as `target/trunk`. */
+export const DIST = join(resolve(process.env.MINI_RAFT_PAGE ?? fileURLToPath(new URL("../../dist", import.meta.url))), sep);
 
 const TYPES = {
   ".css": "text/css; charset=utf-8",

@@ -1,6 +1,7 @@
 //! A course on Raft, as far as it needs no page.
 //!
 //! - [`lesson`]: lessons, their tasks and their questions.
+//! - [`parts`]: the parts of the page that lessons introduce.
 //! - [`syllabus`]: the order of the lessons and the questions, and endless random ones.
 //! - [`attempt`]: a student's way through one lesson. This is where a task is judged.
 //! - [`progress`]: what a student has answered and solved, as it is stored.
@@ -14,6 +15,7 @@ pub mod authoring;
 pub mod counterexample;
 pub mod lesson;
 pub mod odds;
+pub mod parts;
 mod practice;
 pub mod progress;
 pub mod syllabus;

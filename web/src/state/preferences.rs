@@ -9,6 +9,8 @@ use crate::model::{Overlays, SPEED_DEFAULT, speed_at, step_of};
 /// The user's preferences, and which dialogs are open.
 #[derive(Clone, Copy)]
 pub struct Preferences {
+    /// The view of the run.
+    pub view: RwSignal<PageView>,
     /// The colour theme.
     pub theme: RwSignal<ColourTheme>,
     /// The name of the open panel, at the side of a wide window or in the sheet of a small one; see `panels::sidebar`.
@@ -56,6 +58,17 @@ pub struct Preferences {
     pub sign_in_open: RwSignal<bool>,
 }
 
+/// One of the three views of a run.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum PageView {
+    /// What a first visitor and a lecture hall see.
+    Play,
+    /// The course.
+    Learn,
+    /// All panels and controls.
+    Laboratory,
+}
+
 /// The colour theme of the page.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum ColourTheme {
@@ -100,6 +113,7 @@ impl Default for Preferences {
     /// Returns the preferences of a first visitor.
     fn default() -> Preferences {
         Preferences {
+            view: RwSignal::new(PageView::Laboratory),
             theme: RwSignal::default(),
             tab: RwSignal::new(tab::INSPECTOR.to_owned()),
             speed: RwSignal::new(SPEED_DEFAULT),

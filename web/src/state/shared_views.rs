@@ -1,8 +1,9 @@
 //! Views that several panels use, so that the page computes them only once.
 
 use leptos::prelude::*;
+use mini_raft_course::parts::{Part, Parts};
 
-use super::{Preferences, Refresh, RunHandle, deduplicated};
+use super::{PageView, Preferences, Refresh, RunHandle, deduplicated};
 use crate::model::{CausesView, Overlays, StageView, WhatIfView, causes_view, what_if_view};
 use crate::msg::Selection;
 use crate::session::PageSession;
@@ -21,7 +22,41 @@ pub struct SharedViews {
     pub what_if: Signal<WhatIfView>,
     /// Whether a lesson has asked a question. Until the answer, the page explains nothing.
     pub is_asked: Memo<bool>,
+    /// The panels, marks and actions that the page shows.
+    pub parts: Memo<Parts>,
+    /// What the card of a lesson names.
+    pub highlight: Memo<Highlight>,
 }
+
+/// What the card of a lesson names, and the page therefore highlights.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Highlight {
+    /// The numbers of the servers.
+    pub nodes: Vec<u32>,
+    /// The parts that the card introduces.
+    pub parts: Parts,
+}
+
+/// The parts that Play shows.
+const PLAY: &[Part] = &[
+    Part::Roles,
+    Part::Timers,
+    Part::Terms,
+    Part::Heartbeats,
+    Part::Power,
+    Part::Cuts,
+    Part::MessageActions,
+    Part::Timeout,
+    Part::Pause,
+    Part::Transfer,
+    Part::Wipe,
+    Part::Snapshot,
+    Part::Logs,
+    Part::Data,
+    Part::Requests,
+    Part::Leaders,
+    Part::Checks,
+];
 
 /// The current scenario, and the names of all scenarios.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -59,7 +94,17 @@ impl SharedViews {
             causes: deduplicated(move || causes.get()),
             what_if: deduplicated(move || what_if.get()),
             is_asked: run.view(Refresh::Event, PageSession::has_open_question),
+            parts: Memo::new(move |_| match prefs.view.get() {
+                PageView::Play => Parts::of(PLAY),
+                PageView::Learn | PageView::Laboratory => Parts::ALL,
+            }),
+            highlight: Memo::new(|_| Highlight::default()),
         }
+    }
+
+    /// Whether the page shows this part. A reactive caller runs again when the parts change.
+    pub fn shows(self, part: Part) -> bool {
+        self.parts.get().has(part)
     }
 }
 

@@ -1,0 +1,83 @@
+//! The parts of the page that a lesson introduces one by one: panels, marks and actions.
+
+/// A panel, a mark or an action of the page.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Part {
+    /// A server's role: its word, its fill, and the leader's crown.
+    Roles,
+    /// The ring around a server.
+    Timers,
+    /// The number of a term, on servers and on entries.
+    Terms,
+    /// The small messages of a leader that has nothing to copy, and their answers.
+    Heartbeats,
+    /// The clients on the stage, and their messages.
+    Clients,
+    /// The button that crashes or restarts a server.
+    Power,
+    /// Cutting and healing links, and drawing a partition.
+    Cuts,
+    /// Selecting a message, to drop, delay or duplicate it.
+    MessageActions,
+    /// Ending a server's timer.
+    Timeout,
+    /// Pausing and resuming a server.
+    Pause,
+    /// Transferring the leadership.
+    Transfer,
+    /// Wiping a server's disk.
+    Wipe,
+    /// Taking a snapshot.
+    Snapshot,
+    /// Adding and removing members.
+    Members,
+    /// Changing the rate of a server's clock or the speed of its disk.
+    Hardware,
+    /// Each server's log.
+    Logs,
+    /// The indexes above the logs.
+    Indexes,
+    /// The marks of `next_index` and `match_index` in the logs.
+    ReplicationMarks,
+    /// Each server's data.
+    Data,
+    /// The form that sends a request.
+    Requests,
+    /// The form's choice of the server that gets a request, and of a request that is applied only once.
+    RequestOptions,
+    /// The leaders on the timeline.
+    Leaders,
+    /// The verdict of the checks.
+    Checks,
+    /// The inspector, which explains what is selected.
+    Inspector,
+    /// The buttons *What if …* and *Break it …*.
+    Experiments,
+    /// Everything else that the laboratory has.
+    Laboratory,
+}
+
+/// A set of parts.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct Parts(u32);
+
+impl Parts {
+    /// All parts.
+    pub const ALL: Parts = Parts(u32::MAX);
+
+    /// Returns the set of these parts.
+    pub fn of(parts: &[Part]) -> Parts {
+        parts.iter().fold(Parts::default(), |set, part| set.with(*part))
+    }
+
+    /// Returns this set with one more part.
+    #[must_use]
+    pub fn with(self, part: Part) -> Parts {
+        Parts(self.0 | 1 << part as u32)
+    }
+
+    /// Whether the set has this part.
+    pub fn has(self, part: Part) -> bool {
+        self.with(part) == self
+    }
+}
