@@ -8,7 +8,6 @@ use mini_raft_core::sim::World;
 use mini_raft_course::what_if::logs::{committed_up_to, log_of};
 
 use super::stage::{MemberKind, member};
-use crate::text;
 
 /// The log of one node.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -103,8 +102,8 @@ impl LogIndexes {
     }
 }
 
-/// Returns the logs of a world, with the entries in this range of indexes.
-pub fn log_rows(world: &World, range: Range<u64>) -> Vec<LogRow> {
+/// Returns the logs of a world, with the entries in this range of indexes. `label` words their content.
+pub fn log_rows(world: &World, range: Range<u64>, label: fn(&Payload) -> String) -> Vec<LogRow> {
     let mut labels = Vec::new();
     let row = |machine| {
         let log = log_of(machine);
@@ -121,7 +120,7 @@ pub fn log_rows(world: &World, range: Range<u64>) -> Vec<LogRow> {
                 applied: node.map_or(0, |node| node.last_applied().0),
             },
             progress: None,
-            cells: cells(log, range.clone(), &mut labels),
+            cells: cells(log, range.clone(), label, &mut labels),
         }
     };
     world.machines().iter().map(row).collect()
@@ -132,6 +131,7 @@ pub fn log_rows(world: &World, range: Range<u64>) -> Vec<LogRow> {
 fn cells<'a>(
     log: &'a Log,
     range: Range<u64>,
+    label: fn(&Payload) -> String,
     labels: &mut Vec<Option<(&'a Payload, Arc<str>)>>,
 ) -> Vec<LogCell> {
     let entries = log.iter_from(Index(range.start)).take_while(|entry| entry.index.0 < range.end);
@@ -141,7 +141,7 @@ fn cells<'a>(
             labels.resize(labels.len().max(column + 1), None);
             let label = match &labels[column] {
                 Some((payload, label)) if **payload == entry.payload => label.clone(),
-                _ => text::payload_label(&entry.payload).into(),
+                _ => label(&entry.payload).into(),
             };
             labels[column] = Some((&entry.payload, label.clone()));
             LogCell { index: entry.index.0, term: entry.term.0, label }

@@ -31,6 +31,7 @@ pub mod network;
 pub mod notice;
 pub mod odds;
 pub mod playback;
+pub mod replicas;
 pub mod rules;
 pub mod scenarios;
 pub mod settings;

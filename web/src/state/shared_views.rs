@@ -106,6 +106,11 @@ impl SharedViews {
     pub fn shows(self, part: Part) -> bool {
         self.parts.get().has(part)
     }
+
+    /// Whether the card of a lesson introduces this part.
+    pub fn highlights(self, part: Part) -> bool {
+        self.highlight.read().parts.has(part)
+    }
 }
 
 /// Returns the shared views of this page.

@@ -7,15 +7,20 @@ mod view;
 use leptos::html;
 use leptos::prelude::*;
 use mini_raft_core::check::Property;
+use mini_raft_course::parts::Part;
 
 use self::view::{ChecksView, ViolationView, checks_view};
 use crate::msg::{Selection, SelectionMsg};
-use crate::state::{Refresh, tab, use_dispatcher, use_inspect, use_preferences, use_run};
+use crate::state::{Refresh, tab, use_dispatcher, use_inspect, use_preferences, use_run, use_shared};
 use crate::text::{self, plural};
 use crate::ui::{CloseButton, For, sentence};
 
 /// The reason why a property is not checked on a watched cluster.
 const NOT_JUDGED: &str = "Not judged here: the page does not see the requests of other clients.";
+
+/// What the verdict of Play and Learn means.
+const NO_CONFLICT: &str =
+    "A server may lag behind, but no two servers have ever disagreed about a final change.";
 
 /// Shows the badge and the list.
 #[component]
@@ -26,9 +31,13 @@ pub fn Checks() -> impl IntoView {
 #[component]
 fn BadgeAndList(#[prop(into)] view: Signal<ChecksView>) -> impl IntoView {
     let holds = move || view.read().violations == 0;
-    let name = move || {
-        let summary = view.read().summary();
-        if holds() { format!("{summary} of safety hold") } else { format!("Safety is broken: {summary}") }
+    let shared = use_shared();
+    let is_simple = move || !shared.shows(Part::Laboratory);
+    let words = move || if is_simple() { view.read().verdict().to_owned() } else { view.read().summary() };
+    let name = move || match (is_simple(), holds()) {
+        (true, _) => words(),
+        (false, true) => format!("{} of safety hold", words()),
+        (false, false) => format!("Safety is broken: {}", words()),
     };
     let list = NodeRef::<html::Div>::new();
     let open = use_preferences().tab;
@@ -46,13 +55,16 @@ fn BadgeAndList(#[prop(into)] view: Signal<ChecksView>) -> impl IntoView {
     view! {
         <button
             class="checks-badge"
+            class:highlighted=move || shared.highlights(Part::Checks)
+            hidden=move || !shared.shows(Part::Checks)
+            data-simple=move || is_simple().then_some("")
             popovertarget="checks-list"
             aria-label=name
             data-checks=""
             data-violations=move || view.read().violations
         >
             <span aria-hidden="true">{move || sign(Some(holds()))}</span>
-            <span>{move || view.read().summary()}</span>
+            <span>{words}</span>
         </button>
         <div
             class="checks-list"
@@ -71,6 +83,7 @@ fn BadgeAndList(#[prop(into)] view: Signal<ChecksView>) -> impl IntoView {
                     <Violation violation/>
                 </For>
             </ul>
+            <p class="checks-about" hidden=move || !is_simple() || !holds()>{NO_CONFLICT}</p>
             <ul class="checks-properties">
                 {move || view.read().properties.iter().map(property).collect_view()}
             </ul>

@@ -8,6 +8,16 @@ use crate::text;
 /// Maximum number of violations with details. The others are only counted.
 const DETAILS_MAX: usize = 8;
 
+/// What it means in plain words that a property is broken.
+const VERDICTS: [(Property, &str); 6] = [
+    (Property::StateMachineSafety, "The servers disagree"),
+    (Property::LeaderCompleteness, "A final change is lost"),
+    (Property::ElectionSafety, "Two leaders in one term"),
+    (Property::ExactlyOnce, "A request was not done exactly once"),
+    (Property::Linearizability, "A client got a wrong answer"),
+    (Property::VoteOnce, "A server voted twice"),
+];
+
 /// The results of all safety checks.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub(super) struct ChecksView {
@@ -37,6 +47,16 @@ pub(super) struct ViolationView {
 }
 
 impl ChecksView {
+    /// Returns the result in plain words. It names the broken law that is easiest to see.
+    pub(super) fn verdict(&self) -> &'static str {
+        let is_broken = |property| self.properties.contains(&(property, Some(false)));
+        match VERDICTS.into_iter().find(|(property, _)| is_broken(*property)) {
+            Some((_, verdict)) => verdict,
+            None if self.violations > 0 => "A law of Raft is broken",
+            None => "No conflict",
+        }
+    }
+
     /// Returns the number of checks, or the number of violations if there are any.
     pub(super) fn summary(&self) -> String {
         match self.violations {
@@ -109,6 +129,7 @@ mod tests {
         checks.observe(&elected(1, 2));
         let broken = checks_view_of(&checks);
         assert!(broken.violations >= 1);
+        assert_eq!([holds.verdict(), broken.verdict()], ["No conflict", "Two leaders in one term"]);
         assert_eq!(broken.properties[0], (Property::ElectionSafety, Some(false)));
         assert_eq!((broken.details[0].property.as_str(), broken.details[0].event), ("Election safety", 1));
     }

@@ -139,7 +139,7 @@ fn compare_view_of(ours: &World, theirs: &World) -> CompareView {
     };
     let shown = (begin, (begin + COLUMNS).min(last + 1));
     for (side, world) in worlds.into_iter().enumerate() {
-        for (pair, row) in nodes.iter_mut().zip(log_rows(world, shown.0..shown.1)) {
+        for (pair, row) in nodes.iter_mut().zip(log_rows(world, shown.0..shown.1, text::payload_label)) {
             pair.rows[side] = Some(row);
         }
     }

@@ -58,7 +58,7 @@ pub(super) struct CellView {
 
 /// Returns the handout of the present moment.
 pub(super) fn handout(session: &PageSession) -> HandoutView {
-    let rows = log_rows(session.world(), 1..u64::MAX);
+    let rows = log_rows(session.world(), 1..u64::MAX, crate::text::payload_label);
     let last = rows.iter().map(|row| row.last).max().unwrap_or_default();
     let first = (last.saturating_sub(COLUMNS * BLOCKS_MAX) / COLUMNS) * COLUMNS + 1;
     let states: Vec<String> =
@@ -109,7 +109,9 @@ mod tests {
         session.update(PlaybackMsg::SkipAhead);
         let view = handout(&session);
         assert!(view.left_out.is_empty() && view.moment.contains(" s of the run"), "{view:?}");
-        for (position, row) in log_rows(session.world(), 1..u64::MAX).iter().enumerate() {
+        for (position, row) in
+            log_rows(session.world(), 1..u64::MAX, crate::text::payload_label).iter().enumerate()
+        {
             let cells = view.blocks.iter().flat_map(|block| &block.rows[position].cells);
             assert!(row.last > 2 * COLUMNS);
             assert_eq!(cells.flatten().count() as u64, row.last);

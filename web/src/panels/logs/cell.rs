@@ -1,7 +1,10 @@
 //! The view model of a cell in the log strip, and the keys by which cells keep their elements.
 
 use crate::model::hue;
-use crate::model::log::{CellState, LogCell};
+use crate::model::log::{CellState, LogCell, LogRow};
+
+/// What an entry without a label says about itself.
+const EMPTY: &str = "an empty entry, with which a new leader begins";
 
 /// An entry as one node has it.
 #[derive(Clone, Debug, PartialEq)]
@@ -17,7 +20,7 @@ pub(super) struct LogCellView {
 }
 
 /// The attributes of a cell's element. One without a value is left out.
-pub(super) type CellAttributes = [(&'static str, Option<String>); 10];
+pub(super) type CellAttributes = [(&'static str, Option<String>); 11];
 
 impl LogCellView {
     pub(super) fn attributes(&self) -> CellAttributes {
@@ -27,6 +30,7 @@ impl LogCellView {
             Some(true) => (Some("yes"), ", safe"),
             Some(false) => (Some("no"), ", could be lost"),
         };
+        let label = if label.is_empty() { EMPTY } else { &**label };
         let name = format!("entry {index} of node-{node}, term {term}, {label}, {state}{safety}");
         [
             ("id", self.is_selected.then(|| cell_id(node, *index))),
@@ -37,10 +41,30 @@ impl LogCellView {
             ("data-term", Some(term.to_string())),
             ("data-hue", hue(*term).map(|hue| hue.to_string())),
             ("data-state", Some(state.to_owned())),
+            ("data-empty", self.entry.label.is_empty().then(String::new)),
             ("data-safe", safe.map(str::to_owned)),
             ("data-selected", Some(self.is_selected.to_string())),
         ]
     }
+}
+
+/// Returns the cells of a row. `safe` is the last index that can no longer be lost, if the overlay shows that. `shift` is
+/// that of [`BuiltColumns`].
+pub(super) fn cell_views(
+    row: &LogRow,
+    safe: Option<u64>,
+    selected: Option<(u32, u64)>,
+    shift: u64,
+) -> Vec<LogCellView> {
+    let cell = |entry: &LogCell| LogCellView {
+        key: entry.index.wrapping_sub(shift),
+        node: row.node,
+        entry: entry.clone(),
+        state: row.reach.state_of(entry.index),
+        is_safe: safe.map(|up_to| entry.index <= up_to),
+        is_selected: selected == Some((row.node, entry.index)),
+    };
+    row.cells.iter().map(cell).collect()
 }
 
 /// Returns the id of the selected cell, for `aria-activedescendant`.

@@ -4,6 +4,7 @@
 mod axis;
 mod cell;
 mod row;
+mod simple;
 #[cfg(all(test, target_arch = "wasm32"))]
 mod tests;
 mod view;
@@ -16,6 +17,7 @@ use web_sys::{Event, KeyboardEvent};
 use self::axis::{Axis, px};
 use self::cell::{BuiltColumns, cell_id};
 use self::row::{Columns, Row};
+pub use self::simple::{SimpleLogs, SimpleLogsKey};
 use self::view::{LogView, entry_of, log_view, next_entry};
 use crate::model::Overlay;
 use crate::msg::{Selection, ViewMsg};

@@ -4,9 +4,9 @@ use leptos::html;
 use leptos::prelude::*;
 
 use super::axis::{AxisStart, GAP_PX, NAME_PX, START_PX, px};
-use super::cell::{BuiltColumns, CellAttributes, LogCellView};
+use super::cell::{BuiltColumns, CellAttributes, LogCellView, cell_views};
 use super::view::LogView;
-use crate::model::log::{LogCell, LogProgress};
+use crate::model::log::{LogProgress, LogRow};
 use crate::model::stage::MemberKind;
 use crate::state::use_shared;
 use crate::ui::For;
@@ -36,24 +36,10 @@ pub(super) fn Row(view: Signal<LogView>, node: u32, columns: Columns) -> impl In
     });
     let snapshot = Memo::new(move |_| row.read().snapshot);
     let progress = Memo::new(move |_| row.read().progress);
-    // A node without a vote is part of no majority, however long its log is.
-    let without_vote = Memo::new(move |_| {
-        let row = row.read();
-        (row.up && row.member != MemberKind::Voter).then(|| row.member.follower())
-    });
+    let without_vote = Memo::new(move |_| without_vote(&row.read()));
     let is_leader = move || (view.read().leader == Some(node)).to_string();
     let cells = Memo::new(move |_| {
-        let (row, safe, selected) = (row.read(), safe.get(), columns.selected.get());
-        let shift = columns.built.get().shift;
-        let cell = |entry: &LogCell| LogCellView {
-            key: entry.index.wrapping_sub(shift),
-            node,
-            entry: entry.clone(),
-            state: row.reach.state_of(entry.index),
-            is_safe: safe.map(|up_to| entry.index <= up_to),
-            is_selected: selected == Some((node, entry.index)),
-        };
-        row.cells.iter().map(cell).collect::<Vec<_>>()
+        cell_views(&row.read(), safe.get(), columns.selected.get(), columns.built.get().shift)
     });
     let keys = move || cells.read().iter().map(|cell| cell.key).collect::<Vec<_>>();
     let first = move || row.read().cells.first().map_or(0, |cell| cell.index);
@@ -66,7 +52,7 @@ pub(super) fn Row(view: Signal<LogView>, node: u32, columns: Columns) -> impl In
             <Show when=move || { snapshot.get() > 0 }><Snapshot last=snapshot columns/></Show>
             <div class="logs-cells" role="presentation" style:left=move || px(columns.start.get().left_px(first()))>
                 <For each=keys key=|key| *key let:key>
-                    <Cell view=Memo::new(move |_| cells.read().iter().find(|cell| cell.key == key).cloned())/>
+                    <Cell look="logs-cell" view=Memo::new(move |_| cells.read().iter().find(|cell| cell.key == key).cloned())/>
                 </For>
             </div>
             // After the cells, so that frames and marks are drawn over them.
@@ -76,6 +62,11 @@ pub(super) fn Row(view: Signal<LogView>, node: u32, columns: Columns) -> impl In
             <Show when=move || progress.read().is_some()><Marks node progress columns/></Show>
         </div>
     }
+}
+
+/// Returns why a running node has no vote. It is then part of no majority, however long its log is.
+pub(super) fn without_vote(row: &LogRow) -> Option<&'static str> {
+    (row.up && row.member != MemberKind::Voter).then(|| row.member.follower())
 }
 
 /// The block that stands for the entries in a snapshot.
@@ -93,9 +84,9 @@ fn Snapshot(last: Memo<u64>, columns: Columns) -> impl IntoView {
     }
 }
 
-/// The cell of an entry. It has no view once its entry has left the strip.
+/// The cell of an entry, with the class `look`. It has no view once its entry has left the strip.
 #[component]
-fn Cell(view: Memo<Option<LogCellView>>) -> impl IntoView {
+pub(super) fn Cell(look: &'static str, view: Memo<Option<LogCellView>>) -> impl IntoView {
     let element = NodeRef::<html::Div>::new();
     // A jump in time changes every cell. An effect for each attribute would take most of the time of the jump.
     Effect::new(move |before: Option<Option<CellAttributes>>| {
@@ -113,7 +104,7 @@ fn Cell(view: Memo<Option<LogCellView>>) -> impl IntoView {
     });
     let text = move |of: fn(&LogCellView) -> String| move || view.read().as_ref().map(of).unwrap_or_default();
     view! {
-        <div translate="no" class="logs-cell" role="gridcell" node_ref=element>
+        <div translate="no" class=look role="gridcell" node_ref=element>
             <small>{text(|cell| cell.entry.term.to_string())}</small>
             " "
             <span>{text(|cell| cell.entry.label.to_string())}</span>

@@ -1,17 +1,25 @@
 //! The view model of the log strip: a row for each node and a column for each index, but only the columns in view.
 
-use mini_raft_core::raft::{NodeId, RoleName};
+use std::ops::Range;
+
+use mini_raft_core::raft::{NodeId, Payload, RoleName};
 use mini_raft_core::sim::{Machine, World};
 use mini_raft_course::what_if::logs::log_of;
 
-use super::axis::{Axis, AxisStart, COLUMN_PX};
+use super::axis::{Axis, AxisStart, COLUMN_PX, NAME_PX};
 use crate::model::log::{LogProgress, LogRow, log_rows};
 use crate::msg::Selection;
 use crate::session::PageSession;
+use crate::text;
 
 /// Number of additional columns on either side of those in view, so that a quick scroll finds them ready.
 /// A strip that follows the end has none.
 const OVERSCAN: u64 = 4;
+/// In Play and Learn: the width of an entry that shows only its term, and what each letter of a label adds.
+const TERM_PX: f64 = 22.0;
+const LETTER_PX: f64 = 7.0;
+/// Maximum length of logs that always show their labels.
+const SHORT_LOG: usize = 6;
 
 /// The logs, side by side.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -28,35 +36,65 @@ pub(super) struct LogView {
     pub(super) rows: Vec<LogRow>,
 }
 
+impl LogView {
+    /// Whether the logs are too wide for this many CSS pixels with their labels, but fit if each entry shows only its
+    /// term, as in the figures of the paper. Short logs keep their labels.
+    pub(super) fn fits_only_as_terms(&self, width_px: f64) -> bool {
+        let (first, last) = self.built;
+        let mut letters = vec![0; (last + 1).saturating_sub(first) as usize];
+        for cell in self.rows.iter().flat_map(|row| &row.cells) {
+            let most = &mut letters[(cell.index - first) as usize];
+            *most = cell.label.chars().count().max(*most);
+        }
+        let as_terms = NAME_PX + letters.len() as f64 * TERM_PX;
+        let with_labels = as_terms + letters.iter().sum::<usize>() as f64 * LETTER_PX;
+        letters.len() > SHORT_LOG && as_terms <= width_px && width_px < with_labels
+    }
+}
+
 /// Builds the log strip of the session.
 pub(super) fn log_view(session: &PageSession) -> LogView {
     let (first, columns) = session.view_options.log_window;
-    let selection = session.selection.current();
-    let leader = match selection {
-        Selection::Node(id) => Some(id),
-        _ => None,
-    };
-    let mut view = log_view_of(session.world(), leader, first, columns);
-    if let Selection::Entry { node, index } = selection {
-        view.selected = Some((node, index));
-    }
-    view
+    log_view_of(session.world(), session.selection.current(), first, columns)
 }
 
-/// Builds the log strip of a world: `columns` columns from `first` on, or the last ones. The marks show what the node
-/// `seen_by` knows of the other logs if it is a leader, or else what the current leader knows.
-fn log_view_of(world: &World, seen_by: Option<u32>, first: Option<u64>, columns: u64) -> LogView {
+/// Builds the logs of Play and Learn: `columns` columns up to the index `end`, or the last ones.
+pub(super) fn simple_log_view(session: &PageSession, end: Option<u64>, columns: u64) -> LogView {
+    let window = |last: u64| {
+        let to = end.map_or(last, |end| end.min(last)) + 1;
+        to.saturating_sub(columns)..to
+    };
+    logs_in(session.world(), session.selection.current(), window, text::plain_label)
+}
+
+/// Builds the log strip of a world: `columns` columns from `first` on, or the last ones.
+fn log_view_of(world: &World, selection: Selection, first: Option<u64>, columns: u64) -> LogView {
+    let window = |last: u64| match first {
+        Some(first) => first.saturating_sub(OVERSCAN)..first.saturating_add(columns).saturating_add(OVERSCAN),
+        None => (last + 1).saturating_sub(columns)..last + 1,
+    };
+    logs_in(world, selection, window, text::payload_label)
+}
+
+/// Builds the logs of a world. `window` gets the last index of any log, and returns the indexes to build. The marks show
+/// what the selected node knows of the other logs if it is a leader, or else what the current leader knows.
+fn logs_in(
+    world: &World,
+    selection: Selection,
+    window: impl Fn(u64) -> Range<u64>,
+    label: fn(&Payload) -> String,
+) -> LogView {
+    let (seen_by, selected) = match selection {
+        Selection::Node(id) => (Some(id), None),
+        Selection::Entry { node, index } => (None, Some((node, index))),
+        _ => (None, None),
+    };
     let logs = || world.machines().iter().map(log_of);
     let origin = logs().map(|log| log.snapshot_id().index.0 + 1).min().unwrap_or(1);
     let last = logs().map(|log| log.last().index.0).max().unwrap_or(0).max(origin - 1);
-    let (from, to) = match first {
-        Some(first) => {
-            (first.saturating_sub(OVERSCAN), first.saturating_add(columns).saturating_add(OVERSCAN))
-        }
-        None => ((last + 1).saturating_sub(columns), last + 1),
-    };
+    let Range { start: from, end: to } = window(last);
     let from = from.max(origin);
-    let mut rows = log_rows(world, from..to);
+    let mut rows = log_rows(world, from..to, label);
 
     let leads = |id: &NodeId| {
         let node = world.machine(*id).and_then(Machine::node);
@@ -75,7 +113,7 @@ fn log_view_of(world: &World, seen_by: Option<u32>, first: Option<u64>, columns:
         axis: Axis { start: AxisStart { origin, has_snapshot, column_px: COLUMN_PX }, last },
         built: (from, last.min(to.saturating_sub(1))),
         leader: leader.map(|id| id.0),
-        selected: None,
+        selected,
         rows,
     }
 }
@@ -130,7 +168,7 @@ mod tests {
     fn states_of(label: &str, sample: &mut TestRun, node: NodeId) -> Vec<CellState> {
         let mut seen = Vec::new();
         for _ in 0..2_000 {
-            let view = log_view_of(sample.world(), None, None, 10);
+            let view = log_view_of(sample.world(), Selection::default(), None, 10);
             let row = row(&view, node);
             let cell = row.cells.iter().find(|cell| cell.label.as_ref() == label);
             let state = cell.map(|cell| row.reach.state_of(cell.index));
@@ -166,12 +204,12 @@ mod tests {
             sample.set("n", &number.to_string());
             sample.run_for(60);
         }
-        let last = log_view_of(sample.world(), None, None, 10).axis.last;
+        let last = log_view_of(sample.world(), Selection::default(), None, 10).axis.last;
         assert!(last > 100, "{last}");
-        let tail = log_view_of(sample.world(), None, None, 10);
+        let tail = log_view_of(sample.world(), Selection::default(), None, 10);
         let indexes: Vec<u64> = row(&tail, leader).cells.iter().map(|cell| cell.index).collect();
         assert_eq!(indexes, (last - 9..=last).collect::<Vec<_>>());
-        let middle = log_view_of(sample.world(), None, Some(50), 10);
+        let middle = log_view_of(sample.world(), Selection::default(), Some(50), 10);
         let indexes: Vec<u64> = row(&middle, leader).cells.iter().map(|cell| cell.index).collect();
         assert_eq!(indexes, (50 - OVERSCAN..60 + OVERSCAN).collect::<Vec<_>>());
         assert_eq!(middle.built, (50 - OVERSCAN, 59 + OVERSCAN));
@@ -185,7 +223,7 @@ mod tests {
         let follower =
             sample.world().machines().iter().map(Machine::id).find(|id| *id != leader).expect("others");
         sample.command(Command::Crash { node: Target::Node(follower) });
-        let view = log_view_of(sample.world(), None, None, 10);
+        let view = log_view_of(sample.world(), Selection::default(), None, 10);
         let down = row(&view, follower);
         assert!(!down.up);
         assert_eq!(states(down), [CellState::Committed; 2]);
@@ -200,7 +238,7 @@ mod tests {
         sample.run_until(|world| running(world).any(|node| node.commit_index() == Index(2)));
         assert_eq!(running(sample.world()).filter(|node| node.commit_index() == Index(2)).count(), 1);
         sample.command(Command::Crash { node: Target::Node(leader) });
-        let view = log_view_of(sample.world(), None, None, 10);
+        let view = log_view_of(sample.world(), Selection::default(), None, 10);
         let holds = |row: &&LogRow| row.reach.durable >= 2;
         assert!(view.rows.iter().filter(holds).count() >= 3);
         for row in view.rows.iter().filter(holds) {
@@ -217,7 +255,7 @@ mod tests {
         sample.run_until(|world| world.leader().is_some_and(|leader| leader != old));
         sample.set("city", "Bergen");
         sample.run_for(300);
-        let view = log_view_of(sample.world(), None, None, 10);
+        let view = log_view_of(sample.world(), Selection::default(), None, 10);
         assert_eq!(states(row(&view, old)), [CellState::Applied, CellState::Appended]);
         let leader = NodeId(view.leader.expect("one leads"));
         assert_eq!(states(row(&view, leader))[..2], [CellState::Applied; 2]);
@@ -228,7 +266,7 @@ mod tests {
     #[test]
     fn the_leader_knows_the_others_and_not_itself() {
         let (sample, leader) = TestRun::with_leader();
-        let view = log_view_of(sample.world(), None, None, 10);
+        let view = log_view_of(sample.world(), Selection::default(), None, 10);
         assert_eq!(view.leader, Some(leader.0));
         for row in &view.rows {
             assert_eq!(row.progress.is_none(), row.node == leader.0);
@@ -243,13 +281,13 @@ mod tests {
     #[test]
     fn a_snapshot_moves_the_first_column_when_every_node_has_one() {
         let (mut sample, _) = TestRun::with_entry();
-        assert_eq!(log_view_of(sample.world(), None, None, 10).axis.start.origin, 1);
+        assert_eq!(log_view_of(sample.world(), Selection::default(), None, 10).axis.start.origin, 1);
         for node in 0..5 {
             sample.command(Command::Snapshot { node: Target::Node(NodeId(node)) });
         }
         sample.set("city", "Bergen");
         sample.run_for(300);
-        let view = log_view_of(sample.world(), None, None, 10);
+        let view = log_view_of(sample.world(), Selection::default(), None, 10);
         assert_eq!(view.axis.start, AxisStart { origin: 3, has_snapshot: true, column_px: COLUMN_PX });
         assert_eq!(view.axis.last, 3);
         assert_eq!(view.rows.iter().map(|row| row.snapshot).collect::<Vec<_>>(), [2; 5]);

@@ -4,6 +4,7 @@ use std::sync::Arc;
 
 use leptos::prelude::*;
 use mini_raft_core::kv::Op;
+use mini_raft_course::parts::Part;
 use web_sys::SubmitEvent;
 
 use super::view::MachinesView;
@@ -14,12 +15,13 @@ use crate::ui::For;
 
 /// The form: the operation, its arguments, and the node to ask.
 #[component]
-pub(super) fn RequestForm(#[prop(into)] view: Signal<MachinesView>) -> impl IntoView {
+pub(super) fn Form(#[prop(into)] view: Signal<MachinesView>) -> impl IntoView {
     let dispatcher = use_dispatcher();
     let text = |first: &str| RwSignal::new(first.to_owned());
     let (operation, to) = (text("set"), text("leader"));
     let once = RwSignal::new(false);
-    let stage = use_shared().stage;
+    let shared = use_shared();
+    let has_options = move || shared.shows(Part::RequestOptions);
     let (key, value, expected) = (text("city"), text("Oslo"), text(""));
     let nodes = Memo::new(move |_| view.read().nodes.iter().map(|column| column.node).collect::<Vec<_>>());
     Effect::new(move |_| {
@@ -43,8 +45,8 @@ pub(super) fn RequestForm(#[prop(into)] view: Signal<MachinesView>) -> impl Into
         };
         dispatcher.send(ClusterMsg::Request {
             op,
-            to: to.read_untracked().parse().ok(),
-            once: once.get_untracked(),
+            to: to.read_untracked().parse().ok().filter(|_| has_options()),
+            once: once.get_untracked() && has_options(),
         });
     };
     let takes_value = move || matches!(operation.read().as_str(), "set" | "append" | "cas");
@@ -80,7 +82,11 @@ pub(super) fn RequestForm(#[prop(into)] view: Signal<MachinesView>) -> impl Into
                 <span>"Value"</span>
                 <input type="text" autocomplete="off" spellcheck="false" maxlength="256" bind:value=value/>
             </label>
-            <div class="request-whom">
+            <div
+                class="request-whom"
+                class:highlighted=move || shared.highlights(Part::RequestOptions)
+                hidden=move || !has_options()
+            >
                 <label class="request-to">
                     <span>"Ask"</span>
                     <select aria-label="Ask" bind:value=to>
@@ -93,7 +99,7 @@ pub(super) fn RequestForm(#[prop(into)] view: Signal<MachinesView>) -> impl Into
                 <label
                     class="request-once"
                     title="No other node is asked if this one refuses, or does not answer"
-                    hidden=move || stage.read().source != RunSource::Simulation
+                    hidden=move || shared.stage.read().source != RunSource::Simulation
                 >
                     <input
                         type="checkbox"

@@ -1,6 +1,7 @@
 //! The state machines of all nodes side by side, and the form for client requests.
 
 mod form;
+mod simple;
 #[cfg(all(test, target_arch = "wasm32"))]
 mod tests;
 mod view;
@@ -9,7 +10,8 @@ use std::sync::Arc;
 
 use leptos::prelude::*;
 
-use self::form::RequestForm;
+use self::form::Form;
+pub use self::simple::{RequestForm, SimpleData};
 use self::view::{MachinesView, state_view};
 use crate::browser;
 use crate::state::{Refresh, use_run};
@@ -27,7 +29,7 @@ fn Machines(#[prop(into)] view: Signal<MachinesView>) -> impl IntoView {
         <section class="state" id="panel-state" aria-labelledby="state-title">
             <h2 id="state-title">"State machines"</h2>
             <Values view/>
-            <RequestForm view/>
+            <Form view/>
             <button class="skip" type="button" on:click=|_| browser::focus(".lesson-next")>"To the lesson"</button>
             <Requests view/>
             // Screen readers announce answers, but not the waiting time, which changes all the time.
@@ -116,6 +118,7 @@ fn Value(view: Signal<MachinesView>, key: Arc<str>, position: usize) -> impl Int
     let text = move || value.read().value.clone();
     view! {
         <td
+            translate="no"
             data-differs=move || value.read().differs.to_string()
             data-kv=move || text().map(|_| format!("node-{}:{key}", column.get().0))
             data-down=move || text().is_none().then(|| (!column.get().1).to_string())

@@ -55,6 +55,7 @@ async fn a_request_is_shown_while_it_waits_and_when_it_is_answered() {
         asked: "set city to “Oslo”".to_owned(),
         outcome: outcome.to_owned(),
         state,
+        ..RequestView::default()
     };
     view.update(|view| view.requests = vec![request(RequestState::Waiting, "sent to node-0")]);
     settled().await;

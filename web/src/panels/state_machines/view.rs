@@ -89,8 +89,18 @@ pub(super) struct RequestView {
     pub(super) asked: String,
     /// The result, or what the request waits for.
     pub(super) outcome: String,
+    /// The result without times and indexes. It is empty while the request waits.
+    pub(super) answer: String,
     /// The state of the request.
     pub(super) state: RequestState,
+}
+
+impl RequestView {
+    /// Returns the request and its result as a sentence for Play and Learn.
+    pub(super) fn in_plain_words(&self) -> String {
+        let answer = if self.state == RequestState::Waiting { "no answer yet" } else { &self.answer };
+        text::capital(format!("{}: {answer}.", self.asked))
+    }
 }
 
 /// The states of a request.
@@ -173,7 +183,7 @@ fn requests<'a>(events: impl Iterator<Item = &'a Event>) -> Vec<RequestView> {
                     request: *request,
                     asked: text::op(op),
                     outcome: "waits for an answer".to_owned(),
-                    state: RequestState::Waiting,
+                    ..RequestView::default()
                 });
             }
             EventKind::Return { client, request, op, result, served_by } if is_you(client) => {
@@ -188,6 +198,14 @@ fn requests<'a>(events: impl Iterator<Item = &'a Event>) -> Vec<RequestView> {
                     Err(ClientError::Rejected) => format!("refused{by} after {took}: it was not done"),
                     Err(ClientError::Unknown) => {
                         format!("no answer after {took}: it may or may not have been done")
+                    }
+                };
+                view.answer = match (result, served_by) {
+                    (Ok(outcome), Some((node, _))) => format!("{node} answers {}", plain_answer(outcome)),
+                    (Ok(outcome), None) => format!("the answer is {}", plain_answer(outcome)),
+                    (Err(ClientError::Rejected), _) => "refused, so it was not done".to_owned(),
+                    (Err(ClientError::Unknown), _) => {
+                        "no answer came, so it may or may not have been done".to_owned()
                     }
                 };
                 view.state = if result.is_ok() { RequestState::Done } else { RequestState::Failed };
@@ -212,6 +230,16 @@ fn describe_waiting(requests: &mut [RequestView], client: &Client, now: Micros) 
     if client.queued() > 0 {
         view.outcome +=
             &format!("; {} behind it", text::plural(client.queued() as u64, "request", "requests"));
+    }
+}
+
+fn plain_answer(outcome: &Outcome) -> String {
+    match outcome {
+        Outcome::Value(Some(value)) => format!("“{value}”"),
+        Outcome::Value(None) => "that there is no such key".to_owned(),
+        Outcome::Swapped(false) => "that the value was not as expected, and stays".to_owned(),
+        Outcome::Done | Outcome::Swapped(true) => "that it is done".to_owned(),
+        other => format!("that {}", text::outcome(other)),
     }
 }
 
@@ -275,6 +303,14 @@ mod tests {
         sample.run_for(400);
         let [set, get] = &requests(sample.important.requests())[..] else { panic!("two requests") };
         assert_eq!(set.state, RequestState::Done);
+        assert_eq!(
+            [&waiting[0], set, get].map(RequestView::in_plain_words),
+            [
+                "Set city to “Oslo”: no answer yet.".to_owned(),
+                format!("Set city to “Oslo”: {leader} answers that it is done."),
+                format!("Get city: {leader} answers “Oslo”."),
+            ]
+        );
         assert!(set.outcome.starts_with(&format!("done by {leader} at index 2 in ")), "{}", set.outcome);
         assert!(set.outcome.ends_with(" ms"), "{}", set.outcome);
         assert!(

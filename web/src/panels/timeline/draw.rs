@@ -86,8 +86,8 @@ pub(super) fn paths(view: &TimelineView, width: f64) -> Vec<PathView> {
 /// Returns as many labels as the strip has room for.
 pub(super) fn labels(view: &TimelineView, width: f64) -> Vec<Label> {
     let axis = TimeAxis::new(view, width);
-    let mut labels: Vec<Label> =
-        view.leaderships.iter().filter_map(|leadership| leadership_label(leadership, axis)).collect();
+    let mut labels =
+        leadership_labels(view, axis, |node, term| [format!("T{term} node-{node}"), format!("T{term}")]);
     let mut taken: Vec<(f64, f64)> = Vec::new();
     // The most serious kinds of marks get their labels first.
     for (kind, _, word) in KINDS.into_iter().rev() {
@@ -106,6 +106,13 @@ pub(super) fn labels(view: &TimelineView, width: f64) -> Vec<Label> {
     }
     labels.extend(times(view, axis));
     labels
+}
+
+/// Returns the labels of Play and Learn, which only say who leads.
+pub(super) fn leader_labels(view: &TimelineView, width: f64) -> Vec<Label> {
+    leadership_labels(view, TimeAxis::new(view, width), |node, _| {
+        [format!("node-{node} leads"), format!("node-{node}")]
+    })
 }
 
 /// The kinds of marks, from the least to the most serious, each with its value of `data-mark` and its label.
@@ -161,12 +168,16 @@ fn tick(mark: &TimelineMark, axis: TimeAxis) -> String {
     format!("M{:.1} {:.1}V{AXIS_Y:.1}", axis.x(mark.at.0), LABELS_Y + 3.0)
 }
 
-fn leadership_label(leadership: &LeadershipView, axis: TimeAxis) -> Option<Label> {
-    let x = axis.x(leadership.from_us) + 7.0;
-    let room = axis.x(leadership.to_us) - x - 4.0;
-    let words = [format!("T{} node-{}", leadership.term, leadership.node), format!("T{}", leadership.term)];
-    let text = words.into_iter().find(|words| words.len() as f64 * LETTER_PX <= room)?;
-    Some(Label { about: "reign", x, y: LEADERSHIP_LABEL_Y, hue: hue(leadership.term), text })
+/// Labels each leadership with the first of its `words`, for its node and term, that fits.
+fn leadership_labels(view: &TimelineView, axis: TimeAxis, words: fn(u32, u64) -> [String; 2]) -> Vec<Label> {
+    let label = |leadership: &LeadershipView| {
+        let x = axis.x(leadership.from_us) + 7.0;
+        let room = axis.x(leadership.to_us) - x - 4.0;
+        let fits = |words: &String| words.len() as f64 * LETTER_PX <= room;
+        let text = words(leadership.node, leadership.term).into_iter().find(fits)?;
+        Some(Label { about: "reign", x, y: LEADERSHIP_LABEL_Y, hue: hue(leadership.term), text })
+    };
+    view.leaderships.iter().filter_map(label).collect()
 }
 
 fn times(view: &TimelineView, axis: TimeAxis) -> impl Iterator<Item = Label> {
@@ -242,6 +253,15 @@ mod tests {
         let bars = paths(&view(), 1_000.0).into_iter().filter(|path| path.look == "reign");
         assert_eq!(bars.map(|path| path.hue).collect::<Vec<_>>(), [Some(1), Some(7)]);
         assert_eq!(d(&view(), "commits").matches('M').count(), 2);
+    }
+
+    #[test]
+    fn the_simple_bar_only_says_who_leads() {
+        let texts =
+            |width| leader_labels(&view(), width).into_iter().map(|label| label.text).collect::<Vec<_>>();
+        assert_eq!(texts(1_000.0), ["node-1 leads", "node-2 leads"]);
+        assert_eq!(texts(200.0), ["node-1", "node-2"]);
+        assert_eq!(texts(100.0), [""; 0]);
     }
 
     #[test]

@@ -1,5 +1,5 @@
 //! The timeline at the bottom of the page: the whole run, in which the user can go to any moment, and the other
-//! branches.
+//! branches. In Play and Learn, it is one slim bar with the leaders.
 
 mod branches;
 mod draw;
@@ -10,13 +10,14 @@ mod track;
 pub(crate) mod view;
 
 use leptos::prelude::*;
+use mini_raft_course::parts::Part;
 
 use self::draw::TimeAxis;
 use self::tools::Tools;
 use self::track::Track;
 use self::view::{BranchView, TimelineView, timeline};
 use crate::msg::{BranchMsg, ViewMsg};
-use crate::state::{Dispatcher, Refresh, use_dispatcher, use_run};
+use crate::state::{Dispatcher, Refresh, use_dispatcher, use_run, use_shared};
 use crate::ui::{For, sentence};
 
 /// Factor by which a button or a key zooms.
@@ -28,7 +29,7 @@ const EDGE_PX: f64 = 160.0;
 /// The timeline.
 #[component]
 pub fn Timeline() -> impl IntoView {
-    let run = use_run();
+    let (run, shared) = (use_run(), use_shared());
     let view = run.view(Refresh::Frame, timeline);
     let now_us = run.view(Refresh::Frame, |session| session.world().now().0);
     let state = TimelineState { view, now_us, width: RwSignal::new(1_000.0), dispatcher: use_dispatcher() };
@@ -37,12 +38,14 @@ pub fn Timeline() -> impl IntoView {
         <section
             class="timeline"
             aria-label="Timeline"
+            data-simple=move || (!shared.shows(Part::Laboratory)).then_some("")
+            data-leaders=move || shared.shows(Part::Leaders).to_string()
             data-timeline=""
             data-from-us=move || view.read().from_us
             data-to-us=move || view.read().to_us
             data-end-us=move || view.read().end_us
         >
-            <Tools state/>
+            <Show when=move || shared.shows(Part::Laboratory)><Tools state/></Show>
             <div class="time-strip">
                 <Track state/>
                 <div class="time-branches">

@@ -1,9 +1,10 @@
 //! The strip itself: a slider over the run, painted with its history.
 
 use leptos::prelude::*;
+use mini_raft_course::parts::Part;
 use web_sys::{KeyboardEvent, MouseEvent, PointerEvent, WheelEvent};
 
-use super::draw::{Label, labels, paths};
+use super::draw::{Label, labels, leader_labels, paths};
 use super::{TimelineState, ZOOM};
 use crate::msg::PlaybackMsg;
 use crate::state::use_shared;
@@ -17,6 +18,7 @@ const PAGE_STEP: f64 = 0.1;
 #[component]
 pub(super) fn Track(state: TimelineState) -> impl IntoView {
     let TimelineState { view, now_us, width, .. } = state;
+    let shared = use_shared();
     let is_dragged = RwSignal::new(false);
     let press = move |event: PointerEvent| {
         // Without the capture, a drag would end at the edge of the strip.
@@ -43,6 +45,7 @@ pub(super) fn Track(state: TimelineState) -> impl IntoView {
     view! {
         <div
             class="time-track"
+            class:highlighted=move || shared.highlights(Part::Leaders)
             role="slider"
             tabindex="0"
             aria-label="Moment"
@@ -67,9 +70,14 @@ pub(super) fn Track(state: TimelineState) -> impl IntoView {
 #[component]
 fn Drawing(state: TimelineState) -> impl IntoView {
     let TimelineState { view, now_us, width, .. } = state;
-    let causes = use_shared().causes;
+    let shared = use_shared();
+    let causes = shared.causes;
+    let is_simple = move || !shared.shows(Part::Laboratory);
     let paths = Memo::new(move |_| paths(&view.read(), width.get()));
-    let labels = Memo::new(move |_| labels(&view.read(), width.get()));
+    let labels = Memo::new(move |_| match is_simple() {
+        true => leader_labels(&view.read(), width.get()),
+        false => labels(&view.read(), width.get()),
+    });
     let key = |label: &Label| (label.about, format!("{:.1}", label.x), label.text.clone());
     let future = move || {
         let axis = state.axis();
@@ -84,7 +92,10 @@ fn Drawing(state: TimelineState) -> impl IntoView {
     };
     let now = move || {
         let x = state.axis().x(now_us.get());
-        format!("M{x:.1} 2V46M{x:.1} 46m-5 0a5 5 0 1 0 10 0a5 5 0 1 0 -10 0")
+        match is_simple() {
+            true => format!("M{x:.1} 13V39"),
+            false => format!("M{x:.1} 2V46M{x:.1} 46m-5 0a5 5 0 1 0 10 0a5 5 0 1 0 -10 0"),
+        }
     };
     view! {
         <svg class="time-sheet" aria-hidden="true">

@@ -1,0 +1,193 @@
+//! The logs as Play and Learn draw them: each column is as wide as its entries need.
+//!
+//! The style sheet anchors the scroll position at the right edge, so the strip follows the end of the logs by itself.
+
+use leptos::prelude::*;
+use mini_raft_course::parts::Part;
+use web_sys::{Element, Event, KeyboardEvent, MouseEvent, ScrollIntoViewOptions, ScrollLogicalPosition};
+
+use super::cell::{cell_id, cell_views};
+use super::clicked_entry;
+use super::row::{Cell, without_vote};
+use super::view::{LogView, next_entry, simple_log_view};
+use crate::model::Overlay;
+use crate::model::log::LogProgress;
+use crate::msg::Selection;
+use crate::state::{Refresh, use_inspect, use_preferences, use_run, use_shared};
+use crate::ui::{For, watch_size};
+
+/// Number of columns that are built at first, and that are added when the user scrolls near the first one.
+const COLUMNS: u64 = 40;
+/// Distance from an edge within which the strip counts as scrolled to it, in CSS pixels.
+const EDGE_PX: i32 = 24;
+
+/// The logs of all servers.
+#[component]
+pub fn SimpleLogs() -> impl IntoView {
+    let (shared, inspect) = (use_shared(), use_inspect());
+    // While the user reads earlier entries, the last column stays the same. Otherwise new entries would move them.
+    let (end, columns) = (RwSignal::new(None), RwSignal::new(COLUMNS));
+    let view =
+        use_run().view(Refresh::Event, move |session| simple_log_view(session, end.get(), columns.get()));
+    let built = Memo::new(move |_| view.read().built);
+    let selected = Memo::new(move |_| view.read().selected.filter(|_| shared.shows(Part::Inspector)));
+    let width_px = RwSignal::new(f64::INFINITY);
+    let is_narrow = Memo::new(move |_| {
+        shared.shows(Part::Indexes)
+            && shared.shows(Part::Terms)
+            && view.read().fits_only_as_terms(width_px.get())
+    });
+    let scrolled = move |event: Event| {
+        let strip = event_target::<Element>(&event);
+        let from_end = -strip.scroll_left();
+        if from_end < EDGE_PX {
+            end.set(None);
+            columns.set(COLUMNS);
+            return;
+        }
+        let (first, last) = built.get_untracked();
+        end.set(Some(last));
+        if strip.scroll_width() - strip.client_width() - from_end < EDGE_PX {
+            columns.set((last + 1).saturating_sub(first) + COLUMNS);
+        }
+    };
+    let select = move |(node, index)| inspect(Selection::Entry { node, index });
+    let press = move |event: KeyboardEvent| {
+        let entry = next_entry(&view.read_untracked(), &event.key());
+        if let Some((node, index)) = entry.filter(|_| shared.shows(Part::Inspector)) {
+            event.prevent_default();
+            event.stop_propagation();
+            select((node, index));
+            let cell = document().query_selector(&format!("[data-log='node-{node}:{index}']"));
+            let nearest = ScrollIntoViewOptions::new();
+            nearest.set_block(ScrollLogicalPosition::Nearest);
+            if let Ok(Some(cell)) = cell {
+                cell.scroll_into_view_with_scroll_into_view_options(&nearest);
+            }
+        }
+    };
+    let click = move |event: MouseEvent| {
+        if let Some(entry) = clicked_entry(&event).filter(|_| shared.shows(Part::Inspector)) {
+            select(entry);
+        }
+    };
+    let indexes = move || built.get().0..=built.get().1;
+    let template = move || format!("repeat({}, max-content) 1fr", indexes().count() + 2);
+    let nodes = move || view.read().rows.iter().map(|row| row.node).collect::<Vec<_>>();
+    let shows = move |part| move || shared.shows(part).to_string();
+    view! {
+        <div
+            class="replica-logs"
+            class:highlighted=move || shared.highlights(Part::Logs)
+            hidden=move || !shared.shows(Part::Logs)
+            data-terms=shows(Part::Terms)
+            data-indexes=shows(Part::Indexes)
+            data-selectable=shows(Part::Inspector)
+            data-narrow=move || is_narrow.get().then_some("")
+        >
+            <h2><b>"Log"</b>": the changes, in order"</h2>
+            <div
+                class="replica-scroll"
+                role="grid"
+                tabindex="0"
+                data-scrolls=""
+                aria-label="Logs of all servers"
+                aria-activedescendant=move || selected.get().map(|(node, index)| cell_id(node, index))
+                use:watch_size=move |width, _| width_px.set(width)
+                on:scroll=scrolled
+                on:keydown=press
+                on:click=click
+            >
+                <div class="replica-grid" role="presentation" style:grid-template-columns=template>
+                    <div class="replica-indexes" class:highlighted=move || shared.highlights(Part::Indexes) role="row">
+                        <span class="replica-name" role="columnheader">"index"</span>
+                        <i role="presentation"></i>
+                        <For each=indexes key=|index| *index let:index><span role="columnheader">{index}</span></For>
+                    </div>
+                    <For each=nodes key=|node| *node let:node><Row view node selected/></For>
+                </div>
+            </div>
+        </div>
+    }
+}
+
+/// Says in plain words what the looks of an entry mean.
+#[component]
+pub fn SimpleLogsKey() -> impl IntoView {
+    let (shared, overlays) = (use_shared(), use_preferences().overlays);
+    let hides_safety = move || !overlays.get().shows(Overlay::Entries);
+    view! {
+        <ul class="replica-key" aria-label="How an entry is drawn" hidden=move || !shared.shows(Part::Logs)>
+            <li><i class="entry" data-state="appended"></i>"not final yet"</li>
+            <li><i class="entry" data-state="applied"></i>"final"</li>
+            <li><i class="entry" data-state="applied" data-empty=""></i>"a new leader began"</li>
+            <li hidden=move || !shared.shows(Part::Terms)><b aria-hidden="true">"2"</b>"term"</li>
+            <li hidden=hides_safety><i class="entry" data-safe="yes"></i>"safe"</li>
+            <li hidden=hides_safety><i class="entry" data-safe="no"></i>"could be lost"</li>
+            <li
+                translate="no"
+                class="logs-legend-marks"
+                class:highlighted=move || shared.highlights(Part::ReplicationMarks)
+                hidden=move || !shared.shows(Part::ReplicationMarks)
+            >
+                <b>"]"</b>"match_index"<b>"["</b>"next_index"
+            </li>
+        </ul>
+    }
+}
+
+/// The log of one server.
+#[component]
+fn Row(view: Memo<LogView>, node: u32, selected: Memo<Option<(u32, u64)>>) -> impl IntoView {
+    let shared = use_shared();
+    let row =
+        Memo::new(move |_| view.read().rows.iter().find(|row| row.node == node).cloned().unwrap_or_default());
+    let built = Memo::new(move |_| view.read().built);
+    // The names have the first column of the grid, and the snapshots the second.
+    let line_before = move |index: u64| index.saturating_sub(built.get().0) + 3;
+    let safe = Memo::new(move |_| shared.what_if.read().safe.get(node as usize).copied());
+    let cells = Memo::new(move |_| cell_views(&row.read(), safe.get(), selected.get(), 0));
+    let keys = move || cells.read().iter().map(|cell| cell.key).collect::<Vec<_>>();
+    let snapshot = Memo::new(move |_| row.read().snapshot);
+    let without_vote = Memo::new(move |_| without_vote(&row.read()));
+    let is_leader = Memo::new(move |_| view.read().leader == Some(node) && shared.shows(Part::Roles));
+    let progress = Memo::new(move |_| row.read().progress.filter(|_| shared.shows(Part::ReplicationMarks)));
+    let mark = move |name: &'static str, index: u64, before: u64| {
+        let (first, last) = built.get();
+        (first..=last + 1).contains(&before).then(|| {
+            view! {
+                <i
+                    class="logs-mark"
+                    role="presentation"
+                    data-mark=name
+                    title=format!("{name}_index of node-{node}: {index}")
+                    style:grid-column-start=line_before(before).to_string()
+                ></i>
+            }
+        })
+    };
+    let marks = move |LogProgress { next_index, match_index }| {
+        (mark("match", match_index, match_index + 1), mark("next", next_index, next_index))
+    };
+    view! {
+        <div class="replica-row" role="row" data-down=move || (!row.read().up).to_string()>
+            <span class="replica-name" role="rowheader" data-leader=move || is_leader.get().to_string()>
+                <span translate="no" class:highlighted=move || shared.highlight.read().nodes.contains(&node)>
+                    {format!("node-{node}")}
+                </span>
+                {move || without_vote.get().map(|word| view! { " " <small>{word}</small> })}
+            </span>
+            <span
+                class="replica-snapshot"
+                role=move || if snapshot.get() == 0 { "presentation" } else { "gridcell" }
+                style:grid-column-end=move || line_before(snapshot.get().min(built.get().1) + 1).to_string()
+            >
+                {move || (snapshot.get() > 0).then(|| format!("snapshot 1–{}", snapshot.get()))}
+            </span>
+            <For each=keys key=|key| *key let:key>
+                <Cell look="entry" view=Memo::new(move |_| cells.read().iter().find(|cell| cell.key == key).cloned())/>
+            </For>
+            {move || progress.get().map(marks)}
+        </div>
+    }
+}

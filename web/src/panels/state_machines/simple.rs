@@ -1,0 +1,82 @@
+//! The data and the requests as Play and Learn show them.
+
+use std::sync::Arc;
+
+use leptos::prelude::*;
+use mini_raft_course::parts::Part;
+
+use super::Value;
+use super::form::Form;
+use super::view::{MachinesView, RequestState, state_view};
+use crate::state::{Refresh, use_run, use_shared};
+use crate::ui::{For, sentence};
+
+/// The data of all servers: a row for each server, and a column for each key.
+#[component]
+pub fn SimpleData() -> impl IntoView {
+    let shared = use_shared();
+    let view: Signal<MachinesView> = use_run().view(Refresh::Text, state_view).into();
+    let keys = Memo::new(move |_| view.read().keys.iter().map(|row| row.key.clone()).collect::<Vec<_>>());
+    let rows = move || view.read().nodes.iter().map(|column| column.node).enumerate().collect::<Vec<_>>();
+    let head = |key: Arc<str>| view! { <th scope="col" translate="no" title=key.clone()>{key.clone()}</th> };
+    let row = move |(position, node): (usize, u32)| {
+        let is_up = Memo::new(move |_| view.read().nodes.get(position).is_some_and(|column| column.up));
+        let note = move || match (is_up.get(), keys.read().is_empty()) {
+            (false, _) => Some("crashed"),
+            (true, true) => Some("empty"),
+            (true, false) => None,
+        };
+        let note = move || {
+            note().map(|note| view! { <td class="replica-note" colspan=keys.read().len().max(1)>{note}</td> })
+        };
+        view! {
+            <tr>
+                <th scope="row" translate="no">
+                    <span class:highlighted=move || shared.highlight.read().nodes.contains(&node)>
+                        {format!("node-{node}")}
+                    </span>
+                </th>
+                {note}
+                <For each=move || if is_up.get() { keys.get() } else { Vec::new() } key=Clone::clone let:key>
+                    <Value view key position/>
+                </For>
+            </tr>
+        }
+    };
+    view! {
+        <div
+            class="replica-data"
+            class:highlighted=move || shared.highlights(Part::Data)
+            hidden=move || !shared.shows(Part::Data)
+        >
+            <h2><b>"Data"</b></h2>
+            <div tabindex="0" data-scrolls="" role="group" aria-label="Data of all servers">
+                <table>
+                    <thead><tr><td></td><For each=move || keys.get() key=Clone::clone children=head/></tr></thead>
+                    <tbody><For each=rows key=|row| *row children=row/></tbody>
+                </table>
+            </div>
+        </div>
+    }
+}
+
+/// The form that sends a request, and the answer to the last one.
+#[component]
+pub fn RequestForm() -> impl IntoView {
+    let shared = use_shared();
+    let view = use_run().view(Refresh::Text, state_view);
+    let last =
+        Memo::new(move |_| view.read().requests.first().map(|last| (last.state, last.in_plain_words())));
+    view! {
+        <div
+            class="simple-request"
+            class:highlighted=move || shared.highlights(Part::Requests)
+            hidden=move || !shared.shows(Part::Requests)
+        >
+            <Form view/>
+            <p aria-live="polite" data-state=move || last.read().as_ref().map(|(state, _)| RequestState::name(*state))>
+                {move || last.get().map(|(_, words)| sentence(words))}
+            </p>
+        </div>
+    }
+}
