@@ -57,6 +57,38 @@ pub enum Part {
     Laboratory,
 }
 
+impl Part {
+    /// Each part with its name in the file of a lesson.
+    pub(crate) const NAMES: [(&str, Part); 26] = [
+        ("roles", Part::Roles),
+        ("timers", Part::Timers),
+        ("terms", Part::Terms),
+        ("heartbeats", Part::Heartbeats),
+        ("clients", Part::Clients),
+        ("power", Part::Power),
+        ("cuts", Part::Cuts),
+        ("message-actions", Part::MessageActions),
+        ("timeout", Part::Timeout),
+        ("pause", Part::Pause),
+        ("transfer", Part::Transfer),
+        ("wipe", Part::Wipe),
+        ("snapshot", Part::Snapshot),
+        ("members", Part::Members),
+        ("hardware", Part::Hardware),
+        ("logs", Part::Logs),
+        ("indexes", Part::Indexes),
+        ("replication-marks", Part::ReplicationMarks),
+        ("data", Part::Data),
+        ("requests", Part::Requests),
+        ("request-options", Part::RequestOptions),
+        ("leaders", Part::Leaders),
+        ("checks", Part::Checks),
+        ("inspector", Part::Inspector),
+        ("experiments", Part::Experiments),
+        ("laboratory", Part::Laboratory),
+    ];
+}
+
 /// A set of parts.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Parts(u32);
@@ -74,6 +106,18 @@ impl Parts {
     #[must_use]
     pub fn with(self, part: Part) -> Parts {
         Parts(self.0 | 1 << part as u32)
+    }
+
+    /// Returns the parts that are in this set or in the other.
+    #[must_use]
+    pub fn union(self, other: Parts) -> Parts {
+        Parts(self.0 | other.0)
+    }
+
+    /// Returns the parts that are in this set and not in the other.
+    #[must_use]
+    pub fn without(self, other: Parts) -> Parts {
+        Parts(self.0 & !other.0)
     }
 
     /// Whether the set has this part.

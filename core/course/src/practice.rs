@@ -12,6 +12,7 @@ use mini_raft_sim::scenario::{Scenario, Step};
 use mini_raft_sim::sim::{ClientSetup, Command, Machine, Mix, Setup, Target, World};
 use mini_raft_sim::swarm;
 
+use crate::lesson::guide::Guide;
 use crate::lesson::{Lesson, Mark, Prediction, Question, RightAnswer, StartingPoint};
 use crate::what_if::ballot::ballot;
 use crate::what_if::logs::{log_of, running};
@@ -209,6 +210,7 @@ fn lesson(scenario: &Scenario, more: Vec<Step>, at: Micros, answer: Question, as
         tasks: Vec::new(),
         steps: Vec::new(),
         until: at,
+        guide: Guide::default(),
     }
 }
 

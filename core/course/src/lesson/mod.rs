@@ -7,9 +7,12 @@
 //! A [`Sheet`] has questions between two lessons. Each is a lesson that consists of nothing but its question.
 
 mod answer;
+#[doc(hidden)] // For the page only; not promised.
+pub mod guide;
 mod library;
 mod logs;
 mod read;
+mod read_guide;
 #[cfg(test)]
 mod tests;
 mod trial;
@@ -48,6 +51,9 @@ pub struct Lesson {
     pub steps: Vec<Step>,
     /// The end of that run.
     pub until: Micros,
+    /// How the page presents the cards.
+    #[doc(hidden)] // For the page only; not promised.
+    pub guide: guide::Guide,
 }
 
 /// A run, and the moment at which it is handed to the student.

@@ -5,12 +5,13 @@ use mini_raft_protocol::time::Micros;
 use mini_raft_sim::reader::{self, Action, Bounds, Field, Object, condition, steps};
 use mini_raft_sim::scenario::{self, EventLike, Mistakes, limits};
 
+use super::guide::{CardPage, Guide, Introduced};
+use super::read_guide::{guide, hidden, introduced};
 use super::{Card, Choice, Forbidden, Lesson, Logs, Prediction, Question, Sheet, StartingPoint, Task};
+use crate::parts::Parts;
 
 /// A sentence or two, in bytes.
 const SENTENCE_BYTES: usize = 400;
-/// `cards`.
-const CARDS: usize = 12;
 /// `choices`.
 const CHOICES: usize = 9;
 /// `tasks`, and the `wrong` attempts of each.
@@ -35,13 +36,14 @@ pub(super) fn sheet(text: &str) -> Result<Sheet, Mistakes> {
 fn read_sheet(object: &Object<'_>) -> Option<Sheet> {
     let title = label(object, "title");
     let after = object.required("after").whole(1..=99);
-    let questions = object.required("questions").one_or_more(QUESTIONS, sheet_question);
+    let hides = hidden(object);
+    let questions = object.required("questions").one_or_more(QUESTIONS, |field| sheet_question(field, hides));
     object.refuse_others();
     Some(Sheet { title: title?, after: after? as usize, questions: questions? })
 }
 
-/// A question of a sheet, with its name.
-fn sheet_question(field: &Field<'_>) -> Option<(String, Lesson)> {
+/// A question of a sheet, with its name. `hides` is that of the sheet.
+fn sheet_question(field: &Field<'_>, hides: Parts) -> Option<(String, Lesson)> {
     let object = field.object()?;
     let name = label(&object, "name");
     let title = label(&object, "title");
@@ -49,11 +51,12 @@ fn sheet_question(field: &Field<'_>) -> Option<(String, Lesson)> {
     let bounds = bounds(&start, &object);
     let steps = steps(&object.optional("steps"), &bounds);
     let prediction = asked(&object, 1, &bounds);
+    let guide = Guide { hides: hides.union(hidden(&object)), ..Guide::default() };
     object.refuse_others();
     let (cards, tasks, until) = (Vec::new(), Vec::new(), bounds.until);
     let (title, prediction) = (title?, prediction?);
     let idea = prediction.because.clone();
-    Some((name?, Lesson { title, idea, start, cards, prediction, tasks, steps, until }))
+    Some((name?, Lesson { title, idea, start, cards, prediction, tasks, steps, until, guide }))
 }
 
 fn whole(object: &Object<'_>) -> Option<Lesson> {
@@ -62,17 +65,21 @@ fn whole(object: &Object<'_>) -> Option<Lesson> {
     // Without its scenario, nothing else in the lesson can be judged.
     let start = start(object)?;
     let bounds = bounds(&start, object);
-    let cards = object.required("cards").one_or_more(CARDS, |field| card(field, &bounds)).unwrap_or_default();
+    let mut guide = guide(object, &bounds);
+    let cards: Vec<Card> =
+        guide.cards.chunk_by(|a, b| a.card == b.card).map(|pages| card(&pages[0])).collect();
     let steps = steps(&object.required("steps"), &bounds);
     let prediction = prediction(&object.required("prediction"), cards.len(), &bounds);
     let tasks = object.required("tasks").one_or_more(TASKS, |field| task(field, &start));
     object.refuse_others();
-    let (title, idea, prediction, tasks) = (title?, idea?, prediction?, tasks?);
-    Some(Lesson { title, idea, start, cards, prediction, tasks, steps, until: bounds.until })
+    let (title, idea, prediction) = (title?, idea?, prediction?);
+    let (tasks, introduced) = tasks?.into_iter().unzip();
+    guide.tasks = introduced;
+    Some(Lesson { title, idea, start, cards, prediction, tasks, steps, until: bounds.until, guide })
 }
 
 /// The run that `scenario` names or contains, up to `at_ms`.
-fn start(object: &Object<'_>) -> Option<StartingPoint> {
+pub(super) fn start(object: &Object<'_>) -> Option<StartingPoint> {
     let at = object.required("at_ms").millis((Micros::ZERO, limits::SPAN));
     let field = object.required("scenario");
     let mut scenario = if field.value.is_string() {
@@ -96,17 +103,19 @@ fn start(object: &Object<'_>) -> Option<StartingPoint> {
 }
 
 /// What steps and conditions must fit: the nodes of the scenario, and `until_ms` of this object.
-fn bounds(start: &StartingPoint, object: &Object<'_>) -> Bounds {
+pub(super) fn bounds(start: &StartingPoint, object: &Object<'_>) -> Bounds {
     let until = object.required("until_ms").millis((start.at, limits::SPAN));
     Bounds { nodes: start.scenario.setup.nodes, until: until.unwrap_or(limits::SPAN) }
 }
 
-fn card(field: &Field<'_>, bounds: &Bounds) -> Option<Card> {
-    let object = field.object()?;
-    let say = sentence(&object.required("say"));
-    let when = condition(&object.optional("when"), bounds);
-    object.refuse_others();
-    Some(Card { say: say?, when })
+/// The card that begins with this page. The condition of a card with a run of its own says nothing about the lesson's run.
+fn card(first: &CardPage) -> Card {
+    Card { say: first.say.clone(), when: first.when.clone().filter(|_| first.scene.is_none()) }
+}
+
+pub(super) fn node(field: &Field<'_>, bounds: &Bounds) -> Option<NodeId> {
+    let id = field.value.as_str().and_then(|name| name.parse::<NodeId>().ok());
+    id.filter(|id| id.0 < bounds.nodes).or_else(|| field.wrong_type("a node by its id"))
 }
 
 fn prediction(field: &Field<'_>, cards: usize, bounds: &Bounds) -> Option<Prediction> {
@@ -127,10 +136,7 @@ fn asked(object: &Object<'_>, before: usize, bounds: &Bounds) -> Option<Predicti
 
 fn question(field: &Field<'_>, bounds: &Bounds) -> Option<Question> {
     let object = field.object()?;
-    let node = |field: Field<'_>| {
-        let id = field.value.as_str().and_then(|name| name.parse::<NodeId>().ok());
-        id.filter(|id| id.0 < bounds.nodes).or_else(|| field.wrong_type("a node by its id"))
-    };
+    let node = |field: Field<'_>| node(&field, bounds);
     let choices = |field: Field<'_>| field.one_or_more(CHOICES, |field| choice(field, bounds));
     let question = if let Some(field) = object.given("choices") {
         choices(field).map(Question::Choices)
@@ -174,7 +180,7 @@ fn choice(field: &Field<'_>, bounds: &Bounds) -> Option<Choice> {
     Some(Choice { say: say?, when: when? })
 }
 
-fn task(field: &Field<'_>, lesson: &StartingPoint) -> Option<Task> {
+fn task(field: &Field<'_>, lesson: &StartingPoint) -> Option<(Task, Introduced)> {
     let object = field.object()?;
     let own = if object.given("scenario").is_some() { Some(start(&object)?) } else { None };
     let bounds = bounds(own.as_ref().unwrap_or(lesson), &object);
@@ -184,9 +190,10 @@ fn task(field: &Field<'_>, lesson: &StartingPoint) -> Option<Task> {
     let hints = object.required("hints").one_or_more(HINTS, sentence);
     let solution = steps(&object.required("solution"), &bounds);
     let wrong = object.required("wrong").one_or_more(TASKS, |field| Some(steps(field, &bounds)));
+    let introduced = introduced(&object);
     object.refuse_others();
     let (say, when, hints, wrong) = (say?, when?, hints?, wrong?);
-    Some(Task { say, when, start: own, forbid, hints, solution, wrong, until: bounds.until })
+    Some((Task { say, when, start: own, forbid, hints, solution, wrong, until: bounds.until }, introduced))
 }
 
 fn forbidden(field: &Field<'_>) -> Option<Forbidden> {
@@ -198,7 +205,7 @@ fn forbidden(field: &Field<'_>) -> Option<Forbidden> {
     Some(Forbidden { act: act?, why: why? })
 }
 
-fn sentence(field: &Field<'_>) -> Option<String> {
+pub(super) fn sentence(field: &Field<'_>) -> Option<String> {
     field.text(1..=SENTENCE_BYTES).map(str::to_owned)
 }
 

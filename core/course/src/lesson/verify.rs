@@ -22,6 +22,12 @@ impl Lesson {
         } else if self.answer().is_none() {
             mistakes.add("prediction.answer.choices", "exactly one choice must be true at until_ms");
         }
+        for (number, scene) in self.guide.scenes.iter().enumerate() {
+            if scene.start.play(&scene.steps, Vec::new(), scene.until).is_none() {
+                let first = self.guide.cards.iter().find(|page| page.scene == Some(number));
+                mistakes.add(format!("cards[{}].until_ms", first.map_or(0, |page| page.card)), &too_long);
+            }
+        }
         for (number, task) in self.tasks.iter().enumerate() {
             let start = task.start.as_ref().unwrap_or(&self.start);
             match start.play(&task.solution, vec![task.when.clone()], task.until) {

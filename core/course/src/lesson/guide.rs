@@ -1,0 +1,81 @@
+//! How the page leads a student through a lesson: the pages of its cards, their buttons, and what they introduce.
+
+use mini_raft_protocol::time::Micros;
+use mini_raft_protocol::{Index, NodeId};
+use mini_raft_sim::scenario::{Check, Step};
+
+use super::StartingPoint;
+use crate::parts::Parts;
+
+/// The pages of a lesson's cards, and what the lesson introduces.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct Guide {
+    /// The pages of all cards, in their order.
+    pub cards: Vec<CardPage>,
+    /// The runs of the cards that have one of their own.
+    pub scenes: Vec<Scene>,
+    /// What each task introduces.
+    pub tasks: Vec<Introduced>,
+    /// The parts of earlier lessons that this one does not need.
+    pub hides: Parts,
+}
+
+/// A page of a card.
+#[derive(Clone, Debug, PartialEq)]
+pub struct CardPage {
+    /// The position of its card in the lesson.
+    pub card: usize,
+    /// The position of its run in [`Guide::scenes`]; `None` for the run of the lesson.
+    pub scene: Option<usize>,
+    /// The text.
+    pub say: String,
+    /// The button plays the run until this is true.
+    pub when: Option<Check>,
+    /// The name of the button; `None` for the default one.
+    pub button: Option<String>,
+    /// What appears with this page.
+    pub introduces: Introduced,
+    /// What the button selects, so that the inspector explains it.
+    pub select: Option<Select>,
+    /// Whether the answer to the prediction follows this page.
+    pub reveals: bool,
+}
+
+/// A run, with what the cards do in it.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Scene {
+    /// Where it begins.
+    pub start: StartingPoint,
+    /// What the cards ask for.
+    pub steps: Vec<Step>,
+    /// Its end.
+    pub until: Micros,
+}
+
+/// What a page or a task introduces.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Introduced {
+    /// Panels, marks and actions.
+    pub parts: Parts,
+    /// Terms, by their ids in the glossary.
+    pub terms: Vec<String>,
+}
+
+/// Something that the inspector can explain.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Select {
+    /// The server that leads.
+    Leader,
+    /// This server.
+    Node(NodeId),
+    /// The entry at this index in the log of this server.
+    Entry(NodeId, Index),
+}
+
+impl Guide {
+    /// Returns the parts that the cards and the tasks introduce.
+    pub fn introduced(&self) -> Parts {
+        let all = self.cards.iter().map(|page| &page.introduces).chain(&self.tasks);
+        all.fold(Parts::default(), |parts, introduced| parts.union(introduced.parts))
+    }
+}

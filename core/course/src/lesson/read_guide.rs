@@ -1,0 +1,99 @@
+//! From the JSON of the cards to their pages.
+
+use mini_raft_protocol::Index;
+use mini_raft_sim::reader::{Bounds, Field, Object, condition, steps};
+
+use super::guide::{CardPage, Guide, Introduced, Scene, Select};
+use super::read::{bounds, node, sentence, start};
+use crate::parts::{Part, Parts};
+
+/// `cards`.
+const CARDS: usize = 12;
+/// `then` of a card.
+const FURTHER_PAGES: usize = 9;
+/// `introduces` and `hides`.
+const NAMES: usize = 32;
+/// `button`, in bytes.
+const BUTTON_BYTES: usize = 120;
+
+/// Reads `cards` and `hides` of a lesson. The tasks are left empty.
+pub(super) fn guide(lesson: &Object<'_>, bounds: &Bounds) -> Guide {
+    let mut guide = Guide::default();
+    let cards = lesson.required("cards").one_or_more(CARDS, |field| card(field, bounds));
+    for (card, (scene, pages)) in cards.into_iter().flatten().enumerate() {
+        let position = scene.is_some().then_some(guide.scenes.len());
+        guide.scenes.extend(scene);
+        guide.cards.extend(pages.into_iter().map(|page| CardPage { card, scene: position, ..page }));
+    }
+    guide.hides = hidden(lesson);
+    guide
+}
+
+/// Reads `hides` of a lesson, a sheet or a question.
+pub(super) fn hidden(object: &Object<'_>) -> Parts {
+    let parts = object.optional("hides").one_or_more(NAMES, |field| field.choice("part", Part::NAMES));
+    Parts::of(&parts.unwrap_or_default())
+}
+
+/// Reads `introduces` of a page or a task. A name may be both a part and a term.
+pub(super) fn introduced(object: &Object<'_>) -> Introduced {
+    let names = object.optional("introduces").one_or_more(NAMES, |field| field.text(1..=64));
+    let mut introduced = Introduced::default();
+    for name in names.unwrap_or_default() {
+        if let Some((_, part)) = Part::NAMES.iter().find(|(known, _)| *known == name) {
+            introduced.parts = introduced.parts.with(*part);
+        }
+        introduced.terms.push(name.to_owned());
+    }
+    introduced
+}
+
+/// The run of a card, if it has one of its own, and its pages.
+fn card(field: &Field<'_>, lesson: &Bounds) -> Option<(Option<Scene>, Vec<CardPage>)> {
+    let object = field.object()?;
+    let own = if object.given("scenario").is_some() { Some(start(&object)?) } else { None };
+    let own_bounds = own.as_ref().map(|start| bounds(start, &object));
+    let bounds = own_bounds.as_ref().unwrap_or(lesson);
+    let scene = own.map(|start| Scene {
+        start,
+        steps: steps(&object.optional("steps"), bounds),
+        until: bounds.until,
+    });
+    let first = page(&object, bounds);
+    let further = object.optional("then").one_or_more(FURTHER_PAGES, |field| {
+        let object = field.object()?;
+        let page = page(&object, bounds);
+        object.refuse_others();
+        page
+    });
+    object.refuse_others();
+    Some((scene, [first?].into_iter().chain(further.unwrap_or_default()).collect()))
+}
+
+fn page(object: &Object<'_>, bounds: &Bounds) -> Option<CardPage> {
+    let say = sentence(&object.required("say"));
+    let when = condition(&object.optional("when"), bounds);
+    let button = object.optional("button").text(1..=BUTTON_BYTES).map(str::to_owned);
+    let mut introduces = introduced(object);
+    let select = object.given("select").and_then(|field| select(&field, bounds));
+    if select.is_some() {
+        introduces.parts = introduces.parts.with(Part::Inspector);
+    }
+    let reveals = object.optional("reveals");
+    let reveals = reveals.value.as_bool().or_else(|| reveals.wrong_type("true or false")).unwrap_or_default();
+    Some(CardPage { card: 0, scene: None, say: say?, when, button, introduces, select, reveals })
+}
+
+fn select(field: &Field<'_>, bounds: &Bounds) -> Option<Select> {
+    if field.value.as_str() == Some("leader") {
+        return Some(Select::Leader);
+    }
+    if !field.value.is_object() {
+        return node(field, bounds).map(Select::Node);
+    }
+    let object = field.object()?;
+    let (node, index) =
+        (node(&object.required("node"), bounds), object.required("index").whole(1..=u64::MAX));
+    object.refuse_others();
+    Some(Select::Entry(node?, Index(index?)))
+}
