@@ -60,6 +60,7 @@ fn mount(node: RwSignal<Option<ServingNode>>) {
         frame_loop::start(run, dispatcher, prefs, connection, news);
         follow_layout(prefs);
         browser::follow_focus();
+        browser::explain_terms();
         keyboard::listen();
         view! { <Page news/> }
     });

@@ -2,6 +2,7 @@
 //!
 //! - [`lesson`]: lessons, their tasks and their questions.
 //! - [`parts`]: the parts of the page that lessons introduce.
+//! - [`glossary`]: the terms that the page explains.
 //! - [`syllabus`]: the order of the lessons and the questions, and endless random ones.
 //! - [`attempt`]: a student's way through one lesson. This is where a task is judged.
 //! - [`progress`]: what a student has answered and solved, as it is stored.
@@ -13,6 +14,7 @@
 pub mod attempt;
 pub mod authoring;
 pub mod counterexample;
+pub mod glossary;
 pub mod lesson;
 pub mod odds;
 pub mod parts;

@@ -139,7 +139,7 @@ fn mark(control: &Element, means: InputDevice) {
 
 /// Closes an open popover unless it or its button has the focus, because it could cover the focused element.
 fn close_popover_beside(focused: &Element) {
-    let Some(popover) = find("[popover]:popover-open") else { return };
+    let Some(popover) = find(":popover-open:not(.tooltip)") else { return };
     if focused.get_attribute("popovertarget") != Some(popover.id()) && !popover.contains(Some(focused)) {
         let _ = popover.hide_popover();
     }

@@ -11,6 +11,7 @@ mod image_export;
 mod node;
 mod storage;
 mod tab_storage;
+mod tooltip;
 mod worker;
 
 use js_sys::Promise;
@@ -27,6 +28,7 @@ pub use self::image_export::{PictureFormat, save_picture};
 pub use self::node::{Connection, ServingNode, SignInError, once_node_is_known, use_connection};
 pub use self::storage::{Storage, is_storage_persistent, on_stored, persist_storage};
 pub use self::tab_storage::{store_bookmark, store_in_tab, take_bookmark};
+pub use self::tooltip::{explain_terms, is_term_in_use};
 pub use self::worker::{WebWorker, run_worker};
 
 /// Calls `handle` with each event of this name, for as long as the target exists. It gets an event before the elements

@@ -13,6 +13,7 @@ pub mod save_reminder;
 pub mod sentence;
 pub mod size;
 pub mod slider;
+pub mod term;
 pub mod wheel;
 
 pub use close_button::CloseButton;
@@ -25,7 +26,8 @@ pub use modal::{Modal, dialog_while, is_on_backdrop};
 pub use paths::{PathView, Paths};
 pub use pointer::{handler_of, position_in_handler};
 pub use save_reminder::SaveReminder;
-pub use sentence::sentence;
+pub use sentence::{explained, explained_with, sentence};
 pub use size::watch_size;
 pub use slider::{Slider, SliderScale};
+pub use term::Term;
 pub use wheel::wheel_turn;

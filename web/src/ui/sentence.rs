@@ -1,22 +1,72 @@
-//! Sentences with parts that a browser must not translate.
+//! Sentences with parts that a browser must not translate, and with terms that explain themselves.
+
+use std::ops::Range;
 
 use leptos::prelude::*;
+use mini_raft_course::glossary::{self, Definition};
 
+use super::term::term;
 use crate::text::literals;
 
 /// Shows a text, and marks its names, keys, values and code with `translate="no"`.
 pub fn sentence(text: impl AsRef<str>) -> AnyView {
-    marked(text.as_ref())
+    let text = text.as_ref();
+    marked(text, literals(text).into_iter().map(|range| (range, None)).collect(), &untranslated)
 }
 
-fn marked(text: &str) -> AnyView {
+/// Like [`sentence`], and the first use of each term of the glossary explains itself. The terms can have the focus, so
+/// the text must not be inside a button or a `<label>`.
+pub fn explained(text: impl AsRef<str>) -> AnyView {
+    explained_with(text.as_ref(), &untranslated)
+}
+
+/// Like [`explained`], but `literal` shows the names, keys, values and code.
+pub fn explained_with(text: &str, literal: &dyn Fn(String) -> AnyView) -> AnyView {
+    marked(text, literals_and_terms(text), literal)
+}
+
+/// The bytes of a literal, or those of a term and its definition.
+type Mark = (Range<usize>, Option<&'static Definition>);
+
+/// Returns the literals of a text and the first use of each term, in order.
+fn literals_and_terms(text: &str) -> Vec<Mark> {
+    let mut marks: Vec<Mark> = literals(text).into_iter().map(|range| (range, None)).collect();
+    for glossary::Mention { range, definition } in glossary::mentions(text) {
+        if marks.iter().any(|(_, earlier)| *earlier == Some(definition)) {
+            continue;
+        }
+        let position = marks.partition_point(|(other, _)| other.end <= range.start);
+        match marks.get_mut(position).filter(|(other, _)| other.start < range.end) {
+            None => marks.insert(position, (range, Some(definition))),
+            Some(code) if code.0 == range && is_code(&text[range.clone()]) => code.1 = Some(definition),
+            // A user's key or value may be spelled like a term.
+            Some(_) => {}
+        }
+    }
+    marks
+}
+
+/// Whether a term is the name of a field or a message, such as `next_index` or `RequestVote`.
+fn is_code(term: &str) -> bool {
+    term.contains('_') || term.chars().skip(1).any(char::is_uppercase)
+}
+
+fn untranslated(words: String) -> AnyView {
+    view! { <span translate="no">{words}</span> }.into_any()
+}
+
+fn marked(text: &str, marks: Vec<Mark>, literal: &dyn Fn(String) -> AnyView) -> AnyView {
     let mut parts = Vec::new();
     let mut end = 0;
-    for literal in literals(text) {
-        parts.push(text[end..literal.start].to_owned().into_any());
-        end = literal.end;
-        let literal = text[literal].to_owned();
-        parts.push(view! { <span translate="no">{literal}</span> }.into_any());
+    for (range, definition) in marks {
+        parts.push(text[end..range.start].to_owned().into_any());
+        end = range.end;
+        let words = text[range].to_owned();
+        parts.push(match definition {
+            None => literal(words),
+            Some(definition) if is_code(&words) => term(definition, untranslated(words)),
+            Some(definition) => term(definition, words.into_any()),
+        });
     }
     let rest = text[end..].to_owned();
     if parts.is_empty() {
@@ -24,4 +74,30 @@ fn marked(text: &str) -> AnyView {
     }
     // One element holds the parts, because a grid or a flex box would lay out each on its own.
     view! { <span>{parts}{rest}</span> }.into_any()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::literals_and_terms;
+
+    fn found(text: &str) -> Vec<(&str, Option<&str>)> {
+        let marks = literals_and_terms(text).into_iter();
+        marks.map(|(range, definition)| (&text[range], definition.map(|it| it.id))).collect()
+    }
+
+    #[test]
+    fn only_the_first_use_of_a_term_is_marked() {
+        assert_eq!(
+            found("Votes for node-1: a vote, its next_index"),
+            [("Votes", Some("vote")), ("node-1", None), ("next_index", Some("next-index"))]
+        );
+    }
+
+    #[test]
+    fn keys_and_values_are_no_terms() {
+        assert_eq!(
+            found("Set log to “a term”, leader = x, in the log"),
+            [("log", None), ("“a term”", None), ("leader = x", None), ("log", Some("log"))]
+        );
+    }
 }

@@ -1,0 +1,119 @@
+//! The one tooltip of the page, which explains a term on hover, focus or tap.
+//!
+//! It listens on the window and reads the text from the term's attribute, so it also works for the copies that a
+//! browser's translator makes of a term.
+
+use leptos::prelude::{document, request_animation_frame, window};
+use wasm_bindgen::JsCast;
+use web_sys::{Element, Event, HtmlElement, KeyboardEvent, PointerEvent};
+
+use super::{find, listen};
+
+/// Selects the terms.
+const TERM: &str = "[data-glossary]";
+/// The attribute of the term whose tooltip is open.
+const OPEN: &str = "data-explaining";
+/// Selects that term.
+const OPEN_TERM: &str = "[data-explaining]";
+/// Selects the tooltip. It exists only while it is open.
+const TOOLTIP: &str = ".tooltip";
+/// The least distance between the tooltip and the edges of the window, in pixels.
+const MARGIN: f64 = 8.0;
+
+/// Opens and closes the tooltip for as long as the page is open.
+pub fn explain_terms() {
+    let on = |name, handle: fn(&Event)| listen(&window(), name, Box::new(move |event| handle(&event)));
+    // Not `pointerover`: a text that appears under a resting pointer must not open the tooltip.
+    on("pointermove", |event| {
+        let is_mouse = event.dyn_ref().is_some_and(|event: &PointerEvent| event.pointer_type() != "touch");
+        match around(event, TERM) {
+            Some(term) if is_mouse => open(&term),
+            None if is_mouse && around(event, TOOLTIP).is_none() && !is_opened_by_keyboard() => close(),
+            _ => {}
+        }
+    });
+    for name in ["pointerup", "focusin"] {
+        on(name, |event| around(event, TERM).map_or_else(close, |term| open(&term)));
+    }
+    on("focusout", |event| {
+        if around(event, OPEN_TERM).is_some() {
+            close();
+        }
+    });
+    on("keydown", |event| {
+        let is_escape = event.dyn_ref().is_some_and(|event: &KeyboardEvent| event.key() == "Escape");
+        if is_escape && find(TOOLTIP).is_some() {
+            // The dialog or the menu behind the tooltip stays open.
+            event.prevent_default();
+            event.stop_propagation();
+            close();
+        }
+    });
+}
+
+/// Whether the user reads about a term inside this element, or has moved the keyboard's focus to one.
+pub fn is_term_in_use(within: &Element) -> bool {
+    within.query_selector("[data-explaining], [data-glossary]:focus-visible").is_ok_and(|term| term.is_some())
+}
+
+/// Returns the event's target or its nearest ancestor that matches the selector.
+fn around(event: &Event, selector: &str) -> Option<Element> {
+    event.target()?.dyn_ref::<Element>()?.closest(selector).ok()?
+}
+
+fn is_opened_by_keyboard() -> bool {
+    find("[data-explaining]:focus-visible").is_some()
+}
+
+fn open(term: &Element) {
+    if term.has_attribute(OPEN) {
+        return;
+    }
+    close();
+    let (Some(meaning), Ok(tooltip)) = (meaning_of(term), document().create_element("div")) else { return };
+    let tooltip: HtmlElement = tooltip.unchecked_into();
+    // As a popover, it lies above everything, and no panel cuts it off.
+    for (name, value) in [("class", "tooltip"), ("role", "tooltip"), ("popover", "manual")] {
+        let _ = tooltip.set_attribute(name, value);
+    }
+    tooltip.set_text_content(Some(&meaning));
+    // Outside an open dialog, the pointer could not reach it.
+    if let Ok(Some(parent)) = term.closest("dialog, body") {
+        let _ = parent.append_child(&tooltip);
+        let _ = tooltip.show_popover();
+        let _ = term.set_attribute(OPEN, "");
+        follow(term.clone(), tooltip, meaning);
+    }
+}
+
+fn close() {
+    if let Some(term) = find(OPEN_TERM) {
+        let _ = term.remove_attribute(OPEN);
+    }
+    if let Some(tooltip) = find(TOOLTIP) {
+        tooltip.remove();
+    }
+}
+
+fn meaning_of(term: &Element) -> Option<String> {
+    term.get_attribute("aria-description")
+}
+
+/// Keeps the tooltip at its term, which may move. Closes it when the term disappears, or becomes another one.
+fn follow(term: Element, tooltip: HtmlElement, meaning: String) {
+    if !tooltip.is_connected() {
+        return;
+    }
+    let word = term.get_bounding_client_rect();
+    if word.width() == 0.0 || meaning_of(&term).as_ref() != Some(&meaning) {
+        return close();
+    }
+    let size = tooltip.get_bounding_client_rect();
+    let page_width = document().document_element().map_or(0, |page| page.client_width());
+    let centred = word.left() + (word.width() - size.width()) / 2.0;
+    let left = centred.min(f64::from(page_width) - size.width() - MARGIN).max(MARGIN);
+    let above = word.top() - size.height();
+    let top = if above >= MARGIN { above } else { word.bottom() };
+    let _ = tooltip.style().set_property("translate", &format!("{left:.0}px {top:.0}px"));
+    request_animation_frame(move || follow(term, tooltip, meaning));
+}

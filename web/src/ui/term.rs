@@ -1,0 +1,23 @@
+//! A term of the glossary, which explains itself.
+
+use leptos::prelude::*;
+use mini_raft_course::glossary::{self, Definition};
+
+/// A label that is a term of the glossary. It can have the focus, so it must not be inside a button or a `<label>`.
+#[component]
+pub fn Term(
+    /// The id of the term in the glossary.
+    id: &'static str,
+    /// The label. Without it, the usual spelling of the term is shown.
+    #[prop(optional)]
+    children: Option<Children>,
+) -> impl IntoView {
+    let definition = glossary::definition(id).expect("the glossary has this term");
+    term(definition, children.map_or_else(|| definition.spellings[0].into_any(), |label| label()))
+}
+
+/// Marks these words as a term. [`explain_terms`](crate::browser::explain_terms) opens its tooltip.
+pub(super) fn term(definition: &'static Definition, words: AnyView) -> AnyView {
+    view! { <span data-glossary=definition.id tabindex="0" aria-description=definition.meaning>{words}</span> }
+        .into_any()
+}
