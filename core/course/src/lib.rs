@@ -4,7 +4,7 @@
 //! - [`parts`]: the parts of the page that lessons introduce.
 //! - [`glossary`]: the terms that the page explains.
 //! - [`syllabus`]: the order of the lessons and the questions, and endless random ones.
-//! - [`attempt`]: a student's way through one lesson. This is where a task is judged.
+//! - [`attempt`]: a student's way through one lesson.
 //! - [`progress`]: what a student has answered and solved, as it is stored.
 //! - [`authoring`]: makes a lesson of a run.
 //! - [`counterexample`]: for each rule of Raft, a run that goes wrong without it.

@@ -6,22 +6,22 @@
 //!
 //! A [`Sheet`] has questions between two lessons. Each is a lesson that consists of nothing but its question.
 
-mod answer;
 #[doc(hidden)] // For the page only; not promised.
 pub mod guide;
 mod library;
 mod logs;
 mod read;
 mod read_guide;
+mod right_answer;
+mod simulate_answer;
 #[cfg(test)]
 mod tests;
-mod trial;
 mod verify;
 
-pub use answer::RightAnswer;
 pub use library::{BuiltinLesson, builtin, library, sheets};
 pub use logs::Logs;
-pub use trial::Mark;
+pub use right_answer::RightAnswer;
+pub use simulate_answer::Mark;
 
 use mini_raft_protocol::NodeId;
 use mini_raft_protocol::time::Micros;

@@ -7,7 +7,7 @@ use mini_raft_sim::judge::is_like;
 use mini_raft_sim::run::Run;
 use mini_raft_sim::sim::{Event, EventKind, Machine};
 
-use super::trial::could_win;
+use super::simulate_answer::could_win;
 use super::{Choice, Lesson, Mark, Question};
 
 /// The answer to a [`Question`].
