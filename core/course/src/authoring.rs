@@ -4,7 +4,7 @@ use mini_raft_protocol::NodeId;
 use mini_raft_protocol::time::Micros;
 use mini_raft_sim::kv::Op;
 use mini_raft_sim::run::Run;
-use mini_raft_sim::scenario::{Check, EntryIs, LeaderIs, Scenario, Step};
+use mini_raft_sim::scenario::{Check, EntryIs, LeaderIs, Mistake, Scenario, Step};
 use mini_raft_sim::sim::{Command, Target};
 use mini_raft_sim::timeline::Timeline;
 use serde::{Deserialize, Serialize};
@@ -37,6 +37,41 @@ pub struct LessonForm {
     /// The hints.
     pub hints: String,
 }
+
+/// The labels of the fields of a [`LessonForm`].
+pub mod label {
+    /// The label of the title.
+    pub const TITLE: &str = "Title";
+    /// The label of the cards.
+    pub const CARDS: &str = "What to look at and to do, a line for each sentence";
+    /// The label of the question.
+    pub const ASK: &str = "Question before the task";
+    /// The label of the kind of answer.
+    pub const ANSWER: &str = "Its answer";
+    /// The label of the reason.
+    pub const BECAUSE: &str = "Why that is the answer";
+    /// The label of the task.
+    pub const SAY: &str = "Task";
+    /// The label of the task's condition.
+    pub const GOAL: &str = "It is solved when";
+    /// The label of the hints.
+    pub const HINTS: &str = "Up to three hints, a line for each";
+    /// The label of the idea.
+    pub const IDEA: &str = "What your students know afterwards";
+}
+
+/// The places in a lesson's file, each with the label of the field that fills it.
+const PLACES: [(&str, &str); 9] = [
+    ("title", label::TITLE),
+    ("cards", label::CARDS),
+    ("prediction.ask", label::ASK),
+    ("prediction.answer", label::ANSWER),
+    ("prediction.because", label::BECAUSE),
+    ("tasks[0].say", label::SAY),
+    ("tasks[0].when", label::GOAL),
+    ("tasks[0].hints", label::HINTS),
+    ("idea", label::IDEA),
+];
 
 impl LessonForm {
     /// A form in which every text is filled in.
@@ -106,11 +141,15 @@ impl Outline {
         }
     }
 
-    /// Returns the lesson as a file, and its mistakes.
+    /// Returns the lesson as a file, and its mistakes, named by the labels of the form and in their order.
     pub fn draft(&self, form: &LessonForm) -> (String, Vec<String>) {
         let file = self.lesson(form);
         let mistakes = Lesson::from_json(&file).err().map(|mistakes| mistakes.0).unwrap_or_default();
-        (file, mistakes.iter().map(ToString::to_string).collect())
+        // The question follows the last card, so its position is wrong only if a card is.
+        let own = mistakes.iter().filter(|mistake| mistake.place != "prediction.before");
+        let mut named: Vec<(usize, String)> = own.map(by_label).collect();
+        named.sort_by_key(|(position, _)| *position);
+        (file, named.into_iter().map(|(_, words)| words).collect())
     }
 
     /// Divides the run at the first step that was done by hand. `None` if there is none. Later steps of the scenario belong
@@ -261,6 +300,17 @@ impl Outline {
             hints = json(&lines(&form.hints)),
         )
     }
+}
+
+/// Words a mistake with the label of its field, and returns the position of that field too.
+fn by_label(mistake: &Mistake) -> (usize, String) {
+    let named = PLACES.iter().enumerate().find_map(|(position, (place, label))| {
+        let within = mistake.place.strip_prefix(place)?;
+        let item = within.strip_prefix('[').and_then(|rest| rest.split_once(']')?.0.parse::<usize>().ok());
+        let line = item.map(|item| format!(" (line {})", item + 1)).unwrap_or_default();
+        Some((position, format!("{label}{line}: {}", mistake.problem.replace(" items, ", " lines, "))))
+    });
+    named.unwrap_or_else(|| (PLACES.len(), format!("The run: {}", mistake.problem)))
 }
 
 /// The answer to the question whether this will come true.

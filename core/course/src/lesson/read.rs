@@ -10,8 +10,10 @@ use super::read_guide::{guide, hidden, introduced};
 use super::{Card, Choice, Forbidden, Lesson, Logs, Prediction, Question, Sheet, StartingPoint, Task};
 use crate::parts::Parts;
 
-/// A sentence or two, in bytes.
-const SENTENCE_BYTES: usize = 400;
+/// A sentence or two, in characters.
+const SENTENCE: usize = 400;
+/// A title or a name, in characters.
+const LABEL: usize = 80;
 /// `choices`.
 const CHOICES: usize = 9;
 /// `tasks`, and the `wrong` attempts of each.
@@ -206,9 +208,18 @@ fn forbidden(field: &Field<'_>) -> Option<Forbidden> {
 }
 
 pub(super) fn sentence(field: &Field<'_>) -> Option<String> {
-    field.text(1..=SENTENCE_BYTES).map(str::to_owned)
+    text(field, SENTENCE)
 }
 
 fn label(object: &Object<'_>, name: &'static str) -> Option<String> {
-    object.required(name).text(1..=limits::LABEL_BYTES).map(str::to_owned)
+    text(&object.required(name), LABEL)
+}
+
+/// Reads a text of at most `max` characters. A limit in bytes would allow a third as much in some languages.
+fn text(field: &Field<'_>, max: usize) -> Option<String> {
+    let text = field.text(1..=usize::MAX)?;
+    match text.chars().count() {
+        length if length > max => field.wrong(format!("{length} characters long, at most {max} are allowed")),
+        _ => Some(text.to_owned()),
+    }
 }

@@ -5,7 +5,7 @@ mod tests;
 
 use leptos::prelude::*;
 use mini_raft_core::scenario::link::text_to_link;
-use mini_raft_course::authoring::{LessonForm, Suggestion, Suggestions};
+use mini_raft_course::authoring::{LessonForm, Suggestion, Suggestions, label};
 
 use crate::browser;
 use crate::msg::{Msg, PlaybackMsg};
@@ -80,15 +80,15 @@ fn Form(suggestions: Suggestions) -> impl IntoView {
             <ol>{steps}</ol>
         </section>
         <div class="author-fields">
-            <TextField name="Title" rows=1 form of={|form| &mut form.title}/>
-            <TextField name="What to look at and to do, a line for each sentence" rows=3 form of={|form| &mut form.cards}/>
-            <TextField name="Question before the task" rows=2 form of={|form| &mut form.ask}/>
-            <ChoiceField name="Its answer" choices=answers form of={|form| &mut form.answer}/>
-            <TextField name="Why that is the answer" rows=2 form of={|form| &mut form.because}/>
-            <TextField name="Task" rows=2 form of={|form| &mut form.say}/>
-            <ChoiceField name="It is solved when" choices=goals form of={|form| &mut form.goal}/>
-            <TextField name="Up to three hints, a line for each" rows=3 form of={|form| &mut form.hints}/>
-            <TextField name="What your students know afterwards" rows=2 form of={|form| &mut form.idea}/>
+            <TextField name=label::TITLE rows=1 form of={|form| &mut form.title}/>
+            <TextField name=label::CARDS rows=3 form of={|form| &mut form.cards}/>
+            <TextField name=label::ASK rows=2 form of={|form| &mut form.ask}/>
+            <ChoiceField name=label::ANSWER choices=answers form of={|form| &mut form.answer}/>
+            <TextField name=label::BECAUSE rows=2 form of={|form| &mut form.because}/>
+            <TextField name=label::SAY rows=2 form of={|form| &mut form.say}/>
+            <ChoiceField name=label::GOAL choices=goals form of={|form| &mut form.goal}/>
+            <TextField name=label::HINTS rows=3 form of={|form| &mut form.hints}/>
+            <TextField name=label::IDEA rows=2 form of={|form| &mut form.idea}/>
         </div>
         <p class="note" role="status" hidden=move || !is_at_risk.get()>{NOT_STORED}</p>
         <Finished form/>
@@ -151,7 +151,7 @@ fn Finished(form: RwSignal<LessonForm>) -> impl IntoView {
         <section>
             <h3>"The lesson"</h3>
             <div role="status" hidden=move || !is_wrong()>
-                <p>"Still missing or wrong, with the place in the file:"</p>
+                <p>"Still missing or wrong:"</p>
                 <ul class="author-mistakes">{mistakes}</ul>
             </div>
             <p class="files">

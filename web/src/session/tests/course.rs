@@ -238,7 +238,17 @@ fn what_was_done_by_hand_becomes_a_lesson() {
     let text = |text: &str| text.to_owned();
     let mut form = LessonForm { title: text("Node 1"), goal: goal.json.clone(), ..LessonForm::default() };
     let (_, mistakes) = lesson_draft(session.run(), &form);
-    assert!(mistakes.contains(&text("idea: must not be empty")), "{mistakes:?}");
+    assert!(mistakes.contains(&text("Task: must not be empty")), "{mistakes:?}");
+    let cards = format!("{}\n{}", "é".repeat(400), "é".repeat(401));
+    let long =
+        LessonForm { cards, hints: text("a\nb\nc\nd"), goal: form.goal.clone(), ..LessonForm::sample() };
+    assert_eq!(
+        lesson_draft(session.run(), &long).1,
+        [
+            "What to look at and to do, a line for each sentence (line 2): 401 characters long, at most 400 are allowed",
+            "Up to three hints, a line for each: 4 lines, at most 3 are allowed",
+        ]
+    );
     for field in
         [&mut form.idea, &mut form.cards, &mut form.ask, &mut form.because, &mut form.say, &mut form.hints]
     {
