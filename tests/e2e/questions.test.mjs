@@ -54,7 +54,7 @@ pageTest("A teacher makes a lesson of a run, and sends it as a link", START, asy
   await page.getByRole("button", { name: "Share and save" }).click();
   await page.getByRole("button", { name: "Make a lesson of this run" }).click();
   const dialog = page.getByRole("dialog", { name: "Make a lesson of this run" });
-  await dialog.getByText("title: must not be empty").waitFor();
+  await dialog.getByText("Title: must not be empty").waitFor();
   assert.deepEqual(await accessibilityFindings(page), []);
   for (const field of await dialog.locator(".author-fields textarea").all()) await field.fill("Let node-2 lead.");
   await dialog.getByLabel("It is solved when").selectOption({ label: "node-2 leads" });
@@ -83,6 +83,15 @@ pageTest("A handout has the logs and the diagram, and nothing else", { fragment:
   assert.ok(await page.locator(".handout .diagram-sheet").isVisible());
   await page.evaluate(() => dispatchEvent(new Event("afterprint")));
   await page.locator(".handout").waitFor({ state: "detached" });
+});
+
+pageTest("The handout of a question is one sheet with the question and its logs", { fragment: "#questions=1.1" }, async ({ page }) => {
+  await page.getByRole("checkbox").first().waitFor();
+  const pdf = (await page.pdf({ format: "A4" })).toString("latin1");
+  assert.equal(pdf.match(/\/Type ?\/Page\b/g).length, 1);
+  await page.emulateMedia({ media: "print" });
+  await page.evaluate(() => dispatchEvent(new Event("beforeprint")));
+  await page.locator(".handout").getByRole("listitem").filter({ hasText: "1 3 2 3" }).waitFor();
 });
 
 pageTest("The quick messages of Figure 8 get several sheets, which end at the present", { fragment: "#s=commit_figure8_old_term_not_counted&t=132000" }, async ({ page }) => {

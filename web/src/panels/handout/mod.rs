@@ -1,11 +1,13 @@
-//! The run on paper: its name and moment, the logs, and the diagram. It exists only while the browser prints.
+//! The run on paper: its name and moment, the logs, and the diagram or the open question. It exists only
+//! while the browser prints.
 
 mod view;
 
 use leptos::prelude::*;
 
-use self::view::{BlockView, CellView, RowView, handout};
+use self::view::{BlockView, CellView, QuestionView, RowView, handout};
 use super::diagram::PrintedDiagram;
+use crate::model::hue;
 use crate::state::{Refresh, use_run};
 
 /// The handout, which the browser prints in place of the page.
@@ -20,13 +22,15 @@ pub fn Handout() -> impl IntoView {
 #[component]
 fn Sheets() -> impl IntoView {
     let view = use_run().view(Refresh::Event, handout).get_untracked();
+    let (has_diagram, has_logs) = (view.question.is_none(), !view.blocks.is_empty());
     view! {
         <article class="handout">
             <header>
                 <h1>{view.title}</h1>
                 <p>{view.moment}</p>
             </header>
-            <section class="handout-logs">
+            {view.question.map(|question| view! { <Question question/> })}
+            <section class="handout-logs" hidden=!has_logs>
                 <h2>"Logs"</h2>
                 <ul class="logs-legend">
                     <li><i class="logs-sample" data-state="unsynced"></i>"in memory"</li>
@@ -37,12 +41,34 @@ fn Sheets() -> impl IntoView {
                 {(!view.left_out.is_empty()).then(|| view! { <p>{view.left_out}</p> })}
                 {view.blocks.into_iter().map(|block| view! { <Block block/> }).collect_view()}
             </section>
-            <section class="handout-diagram">
-                <h2>"Diagram: time runs downwards"</h2>
-                <PrintedDiagram/>
-            </section>
+            <Show when=move || has_diagram>
+                <section class="handout-diagram">
+                    <h2>"Diagram: time runs downwards"</h2>
+                    <PrintedDiagram/>
+                </section>
+            </Show>
         </article>
     }
+}
+
+/// A question, with a box to tick before each possible answer.
+#[component]
+fn Question(question: QuestionView) -> impl IntoView {
+    let QuestionView { ask, choices, are_logs, beside } = question;
+    let choice = |words: String| view! { <li>{if are_logs { log(&words) } else { words.into_any() }}</li> };
+    view! {
+        <section class="handout-question">
+            <p>{ask}</p>
+            {beside.map(|terms| view! { <p>{log(&terms)}</p> })}
+            <ul>{choices.into_iter().map(choice).collect_view()}</ul>
+        </section>
+    }
+}
+
+/// Draws a log that is given as the terms of its entries.
+fn log(terms: &str) -> AnyView {
+    let cell = |term: &str| view! { <i data-hue=term.parse().ok().and_then(hue)>{term.to_owned()}</i> " " };
+    terms.split(' ').map(cell).collect_view().into_any()
 }
 
 /// A range of indexes in all logs.

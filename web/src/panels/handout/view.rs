@@ -1,8 +1,11 @@
 //! What a handout says about a run.
 
+use mini_raft_core::lesson::Question;
+use mini_raft_course::attempt::LessonPart;
+
 use crate::model::hue;
 use crate::model::log::{LogRow, log_rows};
-use crate::session::PageSession;
+use crate::session::{PageSession, choices};
 use crate::text;
 
 /// The number of entries side by side, so that each is readable on a sheet in portrait.
@@ -17,10 +20,25 @@ pub(super) struct HandoutView {
     pub(super) title: String,
     /// The moment, and the seed.
     pub(super) moment: String,
+    /// The question, if the page shows one. Then the handout has no diagram, which could give the answer away.
+    pub(super) question: Option<QuestionView>,
     /// Which entries are missing, if the logs are too long.
     pub(super) left_out: String,
     /// The logs, a block of indexes at a time.
     pub(super) blocks: Vec<BlockView>,
+}
+
+/// A question, without its answer.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub(super) struct QuestionView {
+    /// The question.
+    pub(super) ask: String,
+    /// The possible answers; none if the answer is a number.
+    pub(super) choices: Vec<String>,
+    /// Whether each choice is a log: the terms of its entries, separated by spaces.
+    pub(super) are_logs: bool,
+    /// The log beside which they must be possible.
+    pub(super) beside: Option<String>,
 }
 
 /// A range of indexes in all logs.
@@ -58,7 +76,7 @@ pub(super) struct CellView {
 
 /// Returns the handout of the present moment.
 pub(super) fn handout(session: &PageSession) -> HandoutView {
-    let rows = log_rows(session.world(), 1..u64::MAX, crate::text::payload_label);
+    let rows = log_rows(session.world(), 1..u64::MAX, text::payload_label);
     let last = rows.iter().map(|row| row.last).max().unwrap_or_default();
     let first = (last.saturating_sub(COLUMNS * BLOCKS_MAX) / COLUMNS) * COLUMNS + 1;
     let states: Vec<String> =
@@ -72,8 +90,26 @@ pub(super) fn handout(session: &PageSession) -> HandoutView {
         };
         BlockView { rows: rows.iter().zip(&states).map(row).collect(), indexes }
     };
+    let open = session.course.lesson_of(session.run());
+    let asking =
+        open.filter(|open| open.attempt.part() == LessonPart::Question).map(|open| &open.attempt.lesson);
+    let question = asking.map(|lesson| {
+        let logs = if let Question::Logs(logs) = &lesson.prediction.answer { Some(logs) } else { None };
+        QuestionView {
+            ask: lesson.prediction.ask.replace("**", ""),
+            choices: choices(&lesson.prediction.answer, session.world()),
+            are_logs: logs.is_some(),
+            beside: logs.and_then(|logs| logs.beside.as_deref()).map(text::lesson::log),
+        }
+    });
+    if let Some(lesson) = asking.filter(|_| question.as_ref().is_some_and(|question| question.are_logs)) {
+        // Such a question brings its own logs, and is about no run.
+        return HandoutView { title: lesson.title.clone(), question, ..HandoutView::default() };
+    }
     HandoutView {
-        title: text::scenario_name(&session.run().scenario.name),
+        title: asking
+            .map_or_else(|| text::scenario_name(&session.run().scenario.name), |it| it.title.clone()),
+        question,
         moment: format!(
             "At {} of the run with seed {}",
             text::moment(session.world().now()),
@@ -109,8 +145,7 @@ mod tests {
         session.update(PlaybackMsg::SkipAhead);
         let view = handout(&session);
         assert!(view.left_out.is_empty() && view.moment.contains(" s of the run"), "{view:?}");
-        for (position, row) in
-            log_rows(session.world(), 1..u64::MAX, crate::text::payload_label).iter().enumerate()
+        for (position, row) in log_rows(session.world(), 1..u64::MAX, text::payload_label).iter().enumerate()
         {
             let cells = view.blocks.iter().flat_map(|block| &block.rows[position].cells);
             assert!(row.last > 2 * COLUMNS);
