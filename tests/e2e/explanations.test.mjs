@@ -145,7 +145,7 @@ pageTest("An overlay shows which nodes could win an election, and stays on after
   await page.keyboard.press("Escape");
   await others.first().click();
   await inspector(page).locator("summary").filter({ hasText: `Could ${other} win an election now?` }).click();
-  await inspector(page).getByText(/of the 3 votes that it needs/).first().waitFor();
+  await inspector(page).getByText(/it would get \d .*that it needs/).first().waitFor();
   assert.deepEqual(await accessibilityFindings(page), []);
   await openPage();
   await page.locator("[data-could-win]").first().waitFor();

@@ -91,6 +91,14 @@ pub fn plural(number: u64, one: &str, many: &str) -> String {
     format!("{} {}", count(number), if number == 1 { one } else { many })
 }
 
+/// Compares a number of votes with the number that is needed: `2 of the 3 votes that it needs`.
+pub fn of_needed(granted: usize, needed: usize, votes: &str) -> String {
+    match granted > needed {
+        true => format!("{granted} {votes}, more than the {needed} that it needs"),
+        false => format!("{granted} of the {needed} {votes} that it needs"),
+    }
+}
+
 /// Returns the name of a scenario for the beginning of a sentence.
 pub fn scenario(name: &str) -> String {
     if name.is_empty() { "The scenario".to_owned() } else { format!("“{name}”") }
@@ -265,7 +273,7 @@ pub fn payload(payload: &Payload) -> String {
         Payload::Configuration(configuration) => {
             format!("configuration: {} vote", names(configuration.voters()))
         }
-        Payload::Noop => "no-op: the entry with which a leader begins its term".to_owned(),
+        Payload::Noop => "no-op".to_owned(),
         Payload::Command(bytes) => KvCommand::decode(bytes).map_or_else(
             |_| format!("a command of {}", plural(bytes.len() as u64, "byte", "bytes")),
             |command| op(&command.op),

@@ -6,7 +6,7 @@ use mini_raft_course::what_if::ballot::{Ballot, Eligibility, LikelyVote};
 use super::crash::CrashLoss;
 use super::rival::Rival;
 use super::{Chance, Overlay};
-use crate::text::{entries, names, refusal, subject};
+use crate::text::{entries, names, of_needed, refusal, subject};
 
 /// Returns the name of an overlay, for its switch.
 pub fn overlay(overlay: Overlay) -> &'static str {
@@ -79,12 +79,11 @@ pub fn ballot(ballot: &Ballot) -> String {
         (_, true) => "Yes, if it asked now and the voters ignored any present leader",
         (_, false) => "No",
     };
-    let mut text = format!(
-        "{answer}: it would get {} of the {} votes that it needs ({}).",
-        granted.len(),
-        ballot.needed,
-        names(&granted),
-    );
+    let votes = of_needed(granted.len(), ballot.needed, "votes");
+    let mut text = format!("{answer}: it would get {votes} ({}).", names(&granted));
+    if !ballot.could_win && granted.len() >= ballot.needed {
+        text += " But the cluster is changing, so it needs a majority of the old voters and a majority of the new ones.";
+    }
     for (voter, why) in ballot.refused() {
         text += &format!(" {voter} would refuse: {}.", refusal(&why));
     }

@@ -13,7 +13,7 @@ use self::view::{ChecksView, ViolationView, checks_view};
 use crate::msg::{Selection, SelectionMsg};
 use crate::state::{Refresh, tab, use_dispatcher, use_inspect, use_preferences, use_run, use_shared};
 use crate::text::{self, plural};
-use crate::ui::{CloseButton, For, sentence};
+use crate::ui::{CloseButton, For, explained};
 
 /// The reason why a property is not checked on a watched cluster.
 const NOT_JUDGED: &str = "Not judged here: the page does not see the requests of other clients.";
@@ -107,7 +107,7 @@ fn Violation(violation: ViolationView) -> impl IntoView {
         <li>
             <b>{property}</b>
             " "
-            {sentence(detail)}
+            {explained(detail)}
             <button
                 class="link"
                 type="button"
@@ -131,9 +131,9 @@ fn property(&(property, holds): &(Property, Option<bool>)) -> impl IntoView + us
         <li data-property=property.name() data-holds=holds.map(|holds| holds.to_string())>
             <span class="checks-mark" role="img" aria-label=state>{sign(holds)}</span>
             <div>
-                <b>{text::property(property.name())}</b>
+                <b>{explained(text::property(property.name()))}</b>
                 <span class="checks-section">{property.section()}</span>
-                <p>{property.about()}</p>
+                <p>{explained(property.about())}</p>
                 {holds.is_none().then(|| view! { <p>{NOT_JUDGED}</p> })}
             </div>
         </li>

@@ -10,7 +10,7 @@ use self::view::{MetricRow, MetricsTable, NodeRow, Overview, metrics, overview};
 use crate::model::hue;
 use crate::msg::Selection;
 use crate::state::{Refresh, use_inspect, use_run};
-use crate::ui::{For, sentence};
+use crate::ui::{For, Term, explained};
 
 /// The panel.
 #[component]
@@ -34,7 +34,7 @@ fn Cluster(#[prop(into)] view: Signal<Overview>) -> impl IntoView {
             <h2>"Cluster overview"</h2>
             <p class="health" data-health=move || health().0>
                 <b>{move || health().1}</b>
-                <span>{move || sentence(health().2)}</span>
+                <span>{move || explained(health().2)}</span>
             </p>
             <dl class="tiles">
                 <Tile name="Total nodes" view of=|view| view.nodes.len()/>
@@ -46,7 +46,7 @@ fn Cluster(#[prop(into)] view: Signal<Overview>) -> impl IntoView {
                 </Show>
                 <Tile name="Unreachable" view of=|view| view.unreachable/>
                 <div class="tile" data-hue=move || hue(view.read().term)>
-                    <dt>"Current term"</dt>
+                    <dt>{explained("Current term")}</dt>
                     <dd class="tile-term">{move || view.read().term}</dd>
                 </div>
             </dl>
@@ -58,9 +58,9 @@ fn Cluster(#[prop(into)] view: Signal<Overview>) -> impl IntoView {
                     <tr>
                         <th scope="col">"Node"</th>
                         <th scope="col">"State"</th>
-                        <th scope="col">"Term"</th>
-                        <th scope="col">"Commit"</th>
-                        <th scope="col">"Log size"</th>
+                        <th scope="col">{explained("Term")}</th>
+                        <th scope="col"><Term id="commit-index">"Commit"</Term></th>
+                        <th scope="col">{explained("Log size")}</th>
                     </tr>
                 </thead>
                 <tbody>
@@ -80,7 +80,7 @@ fn Tile(name: &'static str, view: Signal<Overview>, of: fn(&Overview) -> usize) 
     let count = move || of(&view.read());
     view! {
         <div class="tile" data-zero=move || (count() == 0).to_string()>
-            <dt>{name}</dt>
+            <dt>{explained(name)}</dt>
             <dd>{count}</dd>
         </div>
     }

@@ -1,12 +1,13 @@
 //! The fields of the selected item. Each field is highlighted for a moment when its value changes.
 
 use leptos::prelude::*;
+use mini_raft_course::glossary;
 
 use super::view::{FieldView, InspectorView, PeerRow};
 use crate::model::{fraction, hue};
 use crate::msg::{FieldName, Follow, NodeField, SelectionMsg};
 use crate::state::use_dispatcher;
-use crate::ui::{For, sentence};
+use crate::ui::{For, Term, explained, sentence};
 
 /// The fields of a section.
 #[component]
@@ -35,14 +36,26 @@ pub(super) fn Fields(view: Signal<InspectorView>, section: &'static str) -> impl
 #[component]
 fn FieldRow(view: Signal<InspectorView>, name: String, field: Signal<FieldView>) -> impl IntoView {
     let name = match field.read_untracked().last_change_of {
-        Some(field) => view! { <FieldButton field>{sentence(name)}</FieldButton> }.into_any(),
-        None => sentence(name),
+        Some(field) => {
+            // A term inside a button could not have the focus, so the button itself explains it.
+            let term = glossary::mentions(&name).first().map(|mention| mention.definition);
+            let (id, meaning) = (term.map(|term| term.id), term.map(|term| term.meaning));
+            view! { <FieldButton field attr:data-glossary=id attr:aria-description=meaning>{sentence(name)}</FieldButton> }
+                .into_any()
+        }
+        None if field.read_untracked().is_key => sentence(name),
+        None => explained(name),
     };
     let watched = watch(view, move || field.read().value.clone());
+    // Other values may be a user's words.
+    let value = move || match watched.read().value.as_str() {
+        value @ ("no-op" | "leader" | "follower" | "candidate" | "pre-candidate") => explained(value),
+        value => sentence(value),
+    };
     view! {
         <dt translate=field.read_untracked().is_key.then_some("no")>{name}</dt>
         <dd data-hue=move || field.read().term.and_then(hue) data-changed=move || watched.read().mark>
-            {move || sentence(&watched.read().value)}
+            {value}
         </dd>
     }
 }
@@ -103,8 +116,8 @@ pub(super) fn Peers(view: Signal<InspectorView>) -> impl IntoView {
             <thead>
                 <tr>
                     <th scope="col">"node"</th>
-                    <th translate="no" scope="col">"next_index"</th>
-                    <th translate="no" scope="col">"match_index"</th>
+                    <th translate="no" scope="col"><Term id="next-index"/></th>
+                    <th translate="no" scope="col"><Term id="match-index"/></th>
                     <th scope="col">"sends"</th>
                 </tr>
             </thead>

@@ -13,13 +13,14 @@ use self::view::{InspectorView, LEADER_STATE, Why, inspector_view};
 use crate::model::hue;
 use crate::msg::{ClusterMsg, Selection, SelectionMsg};
 use crate::session::PageSession;
-use crate::state::{Refresh, use_dispatcher, use_inspect, use_run};
-use crate::ui::{For, LinkSliders, sentence};
+use crate::state::{Refresh, use_dispatcher, use_inspect, use_run, use_shared};
+use crate::ui::{For, LinkSliders, explained, sentence};
 
 /// The panel.
 #[component]
 pub fn Inspector() -> impl IntoView {
-    view! { <Selected view=use_run().view(Refresh::Event, inspector_view)/> }
+    let parts = use_shared().parts;
+    view! { <Selected view=use_run().view(Refresh::Event, move |session| inspector_view(session, parts.get()))/> }
 }
 
 /// Returns the name of the item that the panel shows.
@@ -38,10 +39,11 @@ fn Selected(#[prop(into)] view: Signal<InspectorView>) -> impl IntoView {
         let view = view.read();
         view.sections.iter().map(|part| (view.subject, part.title, part.note)).collect::<Vec<_>>()
     };
+    let heading = Memo::new(move |_| view.read().heading.clone());
     let link = Memo::new(move |_| view.read().link.map(|link| (link.from, link.to)));
     view! {
         <div class="inspector" data-hue=move || view.read().term.and_then(hue)>
-            <h2 class="inspector-heading">{move || sentence(&view.read().heading)}</h2>
+            <h2 class="inspector-heading" hidden=move || heading.read().is_empty()>{move || explained(heading.get())}</h2>
             <Show when=move || view.read().why.is_some()>
                 <MainQuestion why=Signal::derive(move || view.read().why.clone().unwrap_or_default())/>
             </Show>
@@ -56,7 +58,7 @@ fn Selected(#[prop(into)] view: Signal<InspectorView>) -> impl IntoView {
             </Show>
             <For each=sections key=|part| *part let((_, title, note))>
                 <section class="inspector-section">
-                    <h3>{title}<small>{note}</small></h3>
+                    <h3>{explained(title)}<small>{note}</small></h3>
                     {(title == LEADER_STATE).then(|| view! { <Peers view/> })}
                     <Fields view section=title/>
                 </section>
@@ -68,11 +70,10 @@ fn Selected(#[prop(into)] view: Signal<InspectorView>) -> impl IntoView {
 
 #[component]
 fn MainQuestion(why: Signal<Why>) -> impl IntoView {
-    let has_answer = move || !why.read().answer.is_empty();
+    let question = Memo::new(move |_| why.read().question.clone());
     view! {
         <div class="why">
-            <b>{move || sentence(&why.read().question)}</b>
-            <Show when=has_answer><p>{move || sentence(&why.read().answer)}</p></Show>
+            <b>{move || explained(question.get())}</b>
             <Explanation why/>
         </div>
     }
@@ -88,19 +89,21 @@ fn Question(view: Signal<InspectorView>, question: String) -> impl IntoView {
     view! {
         <details>
             <summary>{sentence(question)}</summary>
-            <p>{move || sentence(&why.read().answer)}</p>
             <Explanation why/>
         </details>
     }
 }
 
-/// The rule behind an answer, and a button that leads to the event behind it.
+/// An answer, the rule behind it, and a button that leads to the event behind it.
 #[component]
 fn Explanation(why: Signal<Why>) -> impl IntoView {
+    let answer = Memo::new(move |_| why.read().answer.clone());
+    let answer =
+        move || Some(answer.get()).filter(|it| !it.is_empty()).map(|it| view! { <p>{explained(it)}</p> });
     let (rule, event) = (Memo::new(move |_| why.read().rule), Memo::new(move |_| why.read().event));
     let rule = move || {
         rule.get().map(|rule| {
-            view! { <p class="why-rule"><span class="why-section">{rule.section}</span>" "{sentence(rule.rule)}</p> }
+            view! { <p class="why-rule"><span class="why-section">{rule.section}</span>" "{explained(rule.rule)}</p> }
         })
     };
     let event = move || {
@@ -108,7 +111,7 @@ fn Explanation(why: Signal<Why>) -> impl IntoView {
             view! { <p class="why-event"><EventButton event text="See how it came about".to_owned()/></p> }
         })
     };
-    (rule, event)
+    (answer, rule, event)
 }
 
 /// The chain of causes of an event, rule by rule, back to its origin.

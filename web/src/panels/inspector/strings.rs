@@ -26,6 +26,47 @@ pub enum VoterReply {
     Down,
 }
 
+/// The reason why a follower no longer hears from its leader.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum LeaderSilence {
+    /// The leader has crashed.
+    Down,
+    /// The leader is paused.
+    Paused,
+    /// The node no longer leads the follower's term.
+    SteppedDown,
+    /// The link from the leader delivers nothing.
+    CutOff,
+}
+
+/// Explains why a follower of this leader starts no election. `timeout` is the length of its election timer.
+pub fn follows(leader: NodeId, term: Term, silence: Option<LeaderSilence>, timeout: Micros) -> String {
+    let timeout = text::span(timeout);
+    let state = match silence {
+        None => {
+            return format!(
+                "{leader} leads term {term}, and each of its messages resets the election timer. Only {timeout} without \
+                 a message would start the next election."
+            );
+        }
+        Some(LeaderSilence::Down) => "is down",
+        Some(LeaderSilence::Paused) => "is paused",
+        Some(LeaderSilence::SteppedDown) => "has stepped down",
+        Some(LeaderSilence::CutOff) => "can no longer reach it",
+    };
+    format!(
+        "It still follows {leader}, but {leader} {state}. Its election timer is running out: after {timeout} without a \
+         message, it asks for votes itself."
+    )
+}
+
+/// Says who has elected a leader. `voters` are the other nodes that voted for it.
+pub fn elected(voters: &[NodeId], needed: usize) -> String {
+    let others =
+        if voters.is_empty() { String::new() } else { format!(", and {} voted for it too", names(voters)) };
+    format!("It voted for itself{others}. It needed a majority: {}.", plural(needed as u64, "vote", "votes"))
+}
+
 /// Returns the question that [`campaign`] answers.
 pub fn not_won(node: NodeId, pre_vote: bool, term: Term, is_over: bool) -> String {
     match (pre_vote, is_over) {

@@ -13,6 +13,7 @@ mod what_if;
 
 use mini_raft_core::raft::{Clause, Index, NodeId, Term};
 use mini_raft_core::sim::{Event, World};
+use mini_raft_course::parts::{Part, Parts};
 
 use crate::model::past_events::Past;
 use crate::model::related_events::{CAUSE, related};
@@ -22,6 +23,8 @@ use crate::text;
 
 /// The title of the section that shows [`InspectorView::peers`].
 pub const LEADER_STATE: &str = "Leader state";
+/// The title of the section with the fields of a selected message.
+const MESSAGE_FIELDS: &str = "Fields";
 
 /// The content of the inspector.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -167,6 +170,24 @@ impl InspectorView {
         }
     }
 
+    /// Keeps only the main explanation, and what else these parts of a lesson need.
+    fn for_lesson(self, world: &World, past: Past, parts: Parts) -> InspectorView {
+        let of_role = self.node().and_then(|id| node::why_in_role(world, past, NodeId(id)));
+        let why = of_role.or(self.why).map(|why| Why { rule: None, event: None, ..why });
+        let is_needed = |section: &Section| {
+            parts.has(Part::ReplicationMarks) && [LEADER_STATE, MESSAGE_FIELDS].contains(&section.title)
+        };
+        InspectorView {
+            subject: self.subject,
+            heading: if why.is_some() { String::new() } else { self.heading },
+            term: self.term,
+            why,
+            sections: self.sections.into_iter().filter(is_needed).collect(),
+            peers: self.peers,
+            ..InspectorView::default()
+        }
+    }
+
     /// Removes all explanations, while a lesson waits for the student's own.
     fn without_reasons(self) -> InspectorView {
         let answer = text::lesson::ANSWER_FIRST.to_owned();
@@ -210,10 +231,11 @@ pub(super) fn title(world: &World, selection: Selection) -> String {
     }
 }
 
-/// Builds the inspector of the session.
-pub fn inspector_view(session: &PageSession) -> InspectorView {
+/// Builds the inspector of the session, for a page that shows these parts.
+pub fn inspector_view(session: &PageSession, parts: Parts) -> InspectorView {
     let view = session.selection.with_known_events(&session.player, |past| {
-        inspector_view_of(session.world(), past, session.selection.current())
+        let view = inspector_view_of(session.world(), past, session.selection.current());
+        if parts.has(Part::Laboratory) { view } else { view.for_lesson(session.world(), past, parts) }
     });
     let link = view.link.and_then(|link| link::editable_settings(link, session.source()));
     let view = InspectorView { link, jump_count: session.player.jump_count, ..view };

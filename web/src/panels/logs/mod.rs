@@ -22,7 +22,7 @@ use self::view::{LogView, entry_of, log_view, next_entry};
 use crate::model::Overlay;
 use crate::msg::{Selection, ViewMsg};
 use crate::state::{Dispatcher, Refresh, use_dispatcher, use_inspect, use_preferences, use_run};
-use crate::ui::{For, target_of, watch_size};
+use crate::ui::{For, Term, target_of, watch_size};
 
 /// Minimum width of a column in which an entry shows its content. In a narrower one, it shows only its term.
 const WITH_LABEL_PX: u32 = 64;
@@ -57,7 +57,7 @@ fn LogStrip(#[prop(into)] view: Signal<LogView>) -> impl IntoView {
     view! {
         <section class="logs" id="panel-logs" aria-labelledby="logs-title">
             <div class="logs-head">
-                <h2 id="logs-title">"Logs"</h2>
+                <h2 id="logs-title"><Term id="log">"Logs"</Term></h2>
                 <Legend/>
                 <button class="logs-follow" hidden=move || scroll.follows.get() on:click=show_end>
                     "Follow the end →"
@@ -79,12 +79,12 @@ fn Legend() -> impl IntoView {
             data-safety=move || overlays.get().shows(Overlay::Entries).to_string()
         >
             <li><i class="logs-sample" data-state="unsynced"></i>"in memory"</li>
-            <li><i class="logs-sample" data-state="appended"></i>"on disk"</li>
-            <li><i class="logs-sample" data-state="committed"></i>"committed"</li>
-            <li><i class="logs-sample" data-state="applied"></i>"applied here"</li>
+            <li><i class="logs-sample" data-state="appended"></i><Term id="sync">"on disk"</Term></li>
+            <li><i class="logs-sample" data-state="committed"></i><Term id="commit">"committed"</Term></li>
+            <li><i class="logs-sample" data-state="applied"></i><Term id="apply">"applied here"</Term></li>
             <li class="logs-legend-safety"><i class="logs-sample" data-safe="yes"></i>"safe"</li>
             <li class="logs-legend-safety"><i class="logs-sample" data-safe="no"></i>"could be lost"</li>
-            <li translate="no" class="logs-legend-marks"><b>"]"</b>"match_index"<b>"["</b>"next_index"</li>
+            <li translate="no" class="logs-legend-marks"><b>"]"</b><Term id="match-index"/><b>"["</b><Term id="next-index"/></li>
         </ul>
     }
 }
@@ -151,7 +151,7 @@ fn Grid(view: Signal<LogView>, scroll: LogScroll) -> impl IntoView {
         >
             <div class="logs-content" role="presentation" node_ref=content>
                 <div class="logs-axis" role="row">
-                    <span class="logs-name" role="columnheader">"index"</span>
+                    <span class="logs-name" role="columnheader"><Term id="index"/></span>
                     <div class="logs-cells" role="presentation" style:left=left>
                         <For each=heads key=|key| *key let:key><Head key columns/></For>
                     </div>

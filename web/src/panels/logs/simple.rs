@@ -14,7 +14,7 @@ use crate::model::Overlay;
 use crate::model::log::LogProgress;
 use crate::msg::Selection;
 use crate::state::{Refresh, use_inspect, use_preferences, use_run, use_shared};
-use crate::ui::{For, watch_size};
+use crate::ui::{For, Term, watch_size};
 
 /// Number of columns that are built at first, and that are added when the user scrolls near the first one.
 const COLUMNS: u64 = 40;
@@ -85,7 +85,7 @@ pub fn SimpleLogs() -> impl IntoView {
             data-selectable=shows(Part::Inspector)
             data-narrow=move || is_narrow.get().then_some("")
         >
-            <h2><b>"Log"</b>": the changes, in order"</h2>
+            <h2><b><Term id="log">"Log"</Term></b>": the changes, in order"</h2>
             <div
                 class="replica-scroll"
                 role="grid"
@@ -100,7 +100,7 @@ pub fn SimpleLogs() -> impl IntoView {
             >
                 <div class="replica-grid" role="presentation" style:grid-template-columns=template>
                     <div class="replica-indexes" class:highlighted=move || shared.highlights(Part::Indexes) role="row">
-                        <span class="replica-name" role="columnheader">"index"</span>
+                        <span class="replica-name" role="columnheader"><Term id="index"/></span>
                         <i role="presentation"></i>
                         <For each=indexes key=|index| *index let:index><span role="columnheader">{index}</span></For>
                     </div>
@@ -119,9 +119,9 @@ pub fn SimpleLogsKey() -> impl IntoView {
     view! {
         <ul class="replica-key" aria-label="How an entry is drawn" hidden=move || !shared.shows(Part::Logs)>
             <li><i class="entry" data-state="appended"></i>"not final yet"</li>
-            <li><i class="entry" data-state="applied"></i>"final"</li>
-            <li><i class="entry" data-state="applied" data-empty=""></i>"a new leader began"</li>
-            <li hidden=move || !shared.shows(Part::Terms)><b aria-hidden="true">"2"</b>"term"</li>
+            <li><i class="entry" data-state="applied"></i><Term id="commit">"final"</Term></li>
+            <li><i class="entry" data-state="applied" data-empty=""></i><Term id="no-op">"a new leader began"</Term></li>
+            <li hidden=move || !shared.shows(Part::Terms)><b aria-hidden="true">"2"</b><Term id="term"/></li>
             <li hidden=hides_safety><i class="entry" data-safe="yes"></i>"safe"</li>
             <li hidden=hides_safety><i class="entry" data-safe="no"></i>"could be lost"</li>
             <li
@@ -130,7 +130,7 @@ pub fn SimpleLogsKey() -> impl IntoView {
                 class:highlighted=move || shared.highlights(Part::ReplicationMarks)
                 hidden=move || !shared.shows(Part::ReplicationMarks)
             >
-                <b>"]"</b>"match_index"<b>"["</b>"next_index"
+                <b>"]"</b><Term id="match-index"/><b>"["</b><Term id="next-index"/>
             </li>
         </ul>
     }

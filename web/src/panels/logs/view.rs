@@ -153,7 +153,7 @@ mod tests {
     use mini_raft_course::what_if::logs::running;
 
     use super::*;
-    use crate::model::log::CellState;
+    use crate::model::log::{CellState, LogCell};
     use crate::model::test_run::TestRun;
 
     fn states(row: &LogRow) -> Vec<CellState> {
@@ -291,6 +291,33 @@ mod tests {
         assert_eq!(view.axis.start, AxisStart { origin: 3, has_snapshot: true, column_px: COLUMN_PX });
         assert_eq!(view.axis.last, 3);
         assert_eq!(view.rows.iter().map(|row| row.snapshot).collect::<Vec<_>>(), [2; 5]);
+    }
+
+    #[test]
+    fn the_simple_logs_are_readable_and_can_stay_at_an_earlier_end() {
+        let mut session = PageSession::new(1.0);
+        session.update(crate::msg::PlaybackMsg::SkipAhead);
+        let tail = simple_log_view(&session, None, 4);
+        assert!(tail.axis.last > 4);
+        assert_eq!(tail.built, (tail.axis.last - 3, tail.axis.last));
+        assert_eq!(simple_log_view(&session, Some(u64::MAX), 4), tail, "after a jump back in time");
+        let start = simple_log_view(&session, Some(2), 4);
+        let [no_op, first] = &start.rows[0].cells[..] else { panic!("{start:?}") };
+        assert!(no_op.label.is_empty() && first.label.contains(" = "), "{start:?}");
+    }
+
+    /// Figure 7 fits a phone.
+    #[test]
+    fn entries_lose_their_labels_only_if_that_makes_a_long_log_fit() {
+        let logs = |last| {
+            let cell = |index| LogCell { index, term: 1, label: "city = Oslo".into() };
+            let row = LogRow { cells: (1..=last).map(cell).collect(), ..LogRow::default() };
+            LogView { built: (1, last), rows: vec![row], ..LogView::default() }
+        };
+        assert!(logs(12).fits_only_as_terms(358.0));
+        for (last, width_px) in [(12, 1_900.0), (4, 358.0), (40, 358.0), (0, 358.0)] {
+            assert!(!logs(last).fits_only_as_terms(width_px), "{last} in {width_px}");
+        }
     }
 
     fn view(selected: Option<(u32, u64)>) -> LogView {

@@ -15,7 +15,7 @@ pub use self::simple::{RequestForm, SimpleData};
 use self::view::{MachinesView, state_view};
 use crate::browser;
 use crate::state::{Refresh, use_run};
-use crate::ui::{For, sentence};
+use crate::ui::{For, Term, sentence};
 
 /// The panel.
 #[component]
@@ -27,7 +27,7 @@ pub fn StateMachines() -> impl IntoView {
 fn Machines(#[prop(into)] view: Signal<MachinesView>) -> impl IntoView {
     view! {
         <section class="state" id="panel-state" aria-labelledby="state-title">
-            <h2 id="state-title">"State machines"</h2>
+            <h2 id="state-title"><Term id="state-machine">"State machines"</Term></h2>
             <Values view/>
             <Form view/>
             <button class="skip" type="button" on:click=|_| browser::focus(".lesson-next")>"To the lesson"</button>
@@ -54,7 +54,7 @@ fn Values(view: Signal<MachinesView>) -> impl IntoView {
             <table class="state-table">
                 <thead>
                     <tr>
-                        <th scope="col">"key"<small>"applied"</small></th>
+                        <th scope="col">"key"<small><Term id="apply">"applied"</Term></small></th>
                         <For each=nodes key=|node| *node let:node><Head view node/></For>
                     </tr>
                 </thead>

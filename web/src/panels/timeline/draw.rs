@@ -12,6 +12,8 @@ const LEADERSHIP_BOTTOM: f64 = 35.0;
 const LEADERSHIP_LABEL_Y: f64 = 30.0;
 const AXIS_Y: f64 = 46.0;
 const TIMES_Y: f64 = 58.0;
+/// Radius of the corners of a leadership's bar.
+const CORNER_PX: f64 = 4.0;
 /// Height of the column with the most commits.
 const COMMITS_PX: f64 = 8.0;
 /// Maximum width of a letter in a label.
@@ -150,7 +152,14 @@ fn gaps(view: &TimelineView, axis: TimeAxis) -> String {
 fn bar(leadership: &LeadershipView, axis: TimeAxis) -> String {
     let (left, right) = (axis.x(leadership.from_us) + 1.0, axis.x(leadership.to_us) - 0.5);
     let right = right.max(left + 0.5);
-    format!("M{left:.1} {LEADERSHIP_TOP:.1}H{right:.1}V{LEADERSHIP_BOTTOM:.1}H{left:.1}Z")
+    let r = CORNER_PX.min((right - left) / 2.0);
+    let corner = |x: f64, y: f64| format!("a{r:.1} {r:.1} 0 0 1 {x:.1} {y:.1}");
+    let (start, end, top, bottom) = (left + r, right - r, LEADERSHIP_TOP, LEADERSHIP_BOTTOM);
+    [
+        format!("M{start:.1} {top:.1}H{end:.1}{}V{:.1}{}", corner(r, r), bottom - r, corner(-r, r)),
+        format!("H{start:.1}{}V{:.1}{}Z", corner(-r, -r), top + r, corner(r, -r)),
+    ]
+    .concat()
 }
 
 fn commits(view: &TimelineView, width: f64) -> String {

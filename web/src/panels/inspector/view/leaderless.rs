@@ -87,7 +87,7 @@ fn vote_count(node: &Node<Switchable>) -> String {
         _ => ("pre-votes", format!("to stand in term {}", node.current_term().next())),
     };
     let (granted, needed) = (node.votes_granted().count(), node.configuration().quorum());
-    format!("{} has {granted} of the {needed} {votes} that it needs {term}", node.id())
+    format!("{} has {} {term}", node.id(), text::of_needed(granted, needed, votes))
 }
 
 /// Names the nodes that have no vote because they lost their disks, in a separate sentence. Returns an empty text if

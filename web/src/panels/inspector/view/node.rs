@@ -45,13 +45,29 @@ pub(super) fn view(world: &World, past: Past, id: NodeId) -> Option<InspectorVie
             view.sections.push(state_machine(machine));
             view.more.extend(why_leader(world, past, machine));
             view.more.extend(campaign::why_not_won(world, past, node));
-            view.more.extend(campaign::why_follower(node));
+            view.more.extend(campaign::why_follower(world, node));
             view.more.push(what_if::could_win(world, machine));
             view.more.push(what_if::would_lose(machine));
         }
     }
     view.sections.push(storage(world, machine));
     Some(view)
+}
+
+/// Explains the role of a running node, which is what a lesson asks about when it selects one.
+pub(super) fn why_in_role(world: &World, past: Past, id: NodeId) -> Option<Why> {
+    let machine = world.machine(id)?;
+    let node =
+        machine.node().filter(|node| node.forgets().is_none() && machine.status() == Status::Running)?;
+    match node.role() {
+        RoleName::Leader => {
+            campaign::why_leads(world, past, node).or_else(|| why_leader(world, past, machine))
+        }
+        RoleName::Follower if node.leader().is_some() => campaign::why_follower(world, node),
+        RoleName::Follower | RoleName::PreCandidate | RoleName::Candidate => {
+            campaign::why_not_won(world, past, node)
+        }
+    }
 }
 
 fn heading(status: Status, node: &Node<Switchable>) -> String {
@@ -154,7 +170,7 @@ fn state_machine(machine: &Machine) -> Section {
         keys if keys > KEYS_MAX => fields.push(FieldView::new("more keys", keys - KEYS_MAX)),
         _ => {}
     }
-    Section { title: "State machine", note: "what the applied entries led to", fields }
+    Section { title: "State machine", note: "", fields }
 }
 
 fn storage(world: &World, machine: &Machine) -> Section {

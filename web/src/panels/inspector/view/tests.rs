@@ -1,5 +1,6 @@
 //! Tests of the inspector with real runs.
 
+mod elections;
 mod leaderless;
 
 use mini_raft_core::sim::{Command, EventKind, Target};
@@ -361,7 +362,7 @@ fn what_is_selected_leads_to_the_events_that_made_it_so() {
 fn an_entry_that_can_be_lost_names_who_would_take_it_away() {
     let mut session = figure_8_at(109);
     session.update(SelectionMsg::Select(Selection::Entry { node: 0, index: 3 }));
-    let more = inspector_view(&session).more;
+    let more = inspector_view(&session, Parts::ALL).more;
     let why = more.iter().find(|why| why.question == "Could entry 3 still be lost?").expect("it is asked");
     assert!(why.answer.starts_with("Yes: node-4, which is down, does not have it"), "{}", why.answer);
     assert!(why.answer.contains("the logs of node-2 and node-3 are no more up-to-date"), "{}", why.answer);
@@ -383,7 +384,7 @@ fn figure_8_at(millis: u64) -> PageSession {
 #[test]
 fn a_new_leader_with_older_entries_says_what_it_waits_for() {
     for moment in [93, 128] {
-        let view = inspector_view(&figure_8_at(moment));
+        let view = inspector_view(&figure_8_at(moment), Parts::ALL);
         assert!(matches!(view.subject, Subject::Leader(_)), "{moment}: {view:?}");
         let why = view.why.expect("its entries are not committed");
         assert!(why.question.ends_with("not committed yet?"), "{moment}: {}", why.question);
@@ -392,7 +393,7 @@ fn a_new_leader_with_older_entries_says_what_it_waits_for() {
         assert_eq!(why.rule.expect("a rule").section, "§5.4.2, Figure 8");
     }
     // What counts is the entry of term 4, which is on two disks. The unreachable nodes are not the reason.
-    let view = inspector_view(&figure_8_at(109));
+    let view = inspector_view(&figure_8_at(109), Parts::ALL);
     let text = answer(&view);
     assert!(text.contains("the first entry of the leader's own term, entry "), "{text}");
     assert!(text.contains("counts that one on 2 of 5 nodes (node-0 and node-1); a majority is 3."), "{text}");

@@ -1,0 +1,109 @@
+//! Tests that the inspector says only true things about leaders and votes.
+
+use mini_raft_core::raft::{Fact, RoleName};
+use mini_raft_core::sim::Setup;
+
+use super::*;
+
+fn answer_to(sample: &TestRun, node: NodeId, question: &str) -> Why {
+    let more = inspect(sample, Selection::Node(node.0)).more;
+    more.into_iter().find(|why| why.question.contains(question)).expect("the question is asked")
+}
+
+fn in_lesson(sample: &TestRun, node: NodeId, parts: &[Part]) -> InspectorView {
+    inspect(sample, Selection::Node(node.0)).for_lesson(sample.world(), sample.past(), Parts::of(parts))
+}
+
+#[test]
+fn a_leader_that_cannot_be_heard_is_not_said_to_reset_the_timer() {
+    let (_, leader) = TestRun::with_leader();
+    let (node, follower) = (Target::Node(leader), other_than(leader, 1));
+    for (commands, state) in [
+        (vec![Command::Crash { node }], "is down"),
+        (vec![Command::Pause { node }], "is paused"),
+        (vec![Command::Crash { node }, Command::Restart { node }], "has stepped down"),
+        (
+            vec![Command::Cut { from: node, to: Target::Node(follower), both: false }],
+            "can no longer reach it",
+        ),
+    ] {
+        let (mut sample, _) = TestRun::with_leader();
+        for command in commands {
+            sample.command(command);
+        }
+        sample.run_for(40);
+        let answer = answer_to(&sample, follower, "not lead?").answer;
+        assert!(answer.contains(&format!("{leader} {state}.")) && !answer.contains("leads"), "{answer}");
+    }
+}
+
+/// The first rounds are lost on cut links, and the later ones are refused. The oldest events are forgotten.
+#[test]
+fn a_pre_vote_is_explained_by_its_last_round_alone() {
+    let (mut sample, leader) = TestRun::with_leader();
+    let (cut, voter) = (other_than(leader, 1), other_than(leader, 2));
+    sample.isolate(cut);
+    sample.run_for(1_000);
+    sample.command(Command::Heal { link: None });
+    sample.command(Command::Cut { from: Target::Node(leader), to: Target::Node(cut), both: true });
+    for _ in 0..20 {
+        sample.run_for(130);
+        let is_timeout = |event: &&Event| {
+            event.node == Some(cut) && matches!(event.kind, EventKind::Fact(Fact::ElectionTimedOut { .. }))
+        };
+        let timeout = sample.events.iter().rfind(is_timeout).expect("it asks again and again").clone();
+        sample.events.retain(|event| event.at + Micros::from_millis(100) >= timeout.at);
+        let answer = answer_to(&sample, cut, "not stand").answer;
+        assert!(answer.contains(&format!(" at {}, ", text::moment(timeout.at))), "{answer}");
+        let is_refused = sample.events.iter().any(|event| {
+            event.seq > timeout.seq
+                && event.node == Some(voter)
+                && matches!(event.kind, EventKind::Fact(Fact::VoteRefused { .. }))
+        });
+        assert_eq!(answer.contains(&format!("{voter} refused")), is_refused, "{answer}");
+    }
+}
+
+#[test]
+fn a_campaign_that_a_crash_ended_is_over() {
+    let (mut sample, leader) = TestRun::with_leader();
+    let cut = other_than(leader, 1);
+    sample.isolate(cut);
+    sample.run_for(1_000);
+    sample.crash(cut);
+    sample.restart(cut);
+    assert!(answer_to(&sample, cut, "not stand").question.starts_with("Why did "));
+}
+
+#[test]
+fn more_votes_than_needed_are_not_a_part_of_them() {
+    let (sample, leader) = TestRun::with_leader();
+    let answer = answer_to(&sample, other_than(leader, 1), "win an election now").answer;
+    assert!(answer.contains("it would get 5 votes, more than the 3 that it needs"), "{answer}");
+}
+
+/// At this moment, the laboratory first asks why the leader's no-op is not committed.
+#[test]
+fn a_lesson_shows_only_why_the_leader_leads() {
+    let mut sample = TestRun::new(Setup::default());
+    sample.run_until(|world| world.leader().is_some());
+    let leader = sample.world().leader().expect("it has just won");
+    let view = in_lesson(&sample, leader, &[]);
+    let why = view.why.as_ref().expect("an explanation");
+    assert_eq!(why.question, format!("Why does {leader} lead?"));
+    for node in sample.world().machines().iter().filter_map(|machine| machine.node()) {
+        let has_voted = node.role() != RoleName::Leader && node.voted_for() == Some(leader);
+        assert_eq!(why.answer.contains(&node.id().to_string()), has_voted, "{}", why.answer);
+    }
+    let terms = mini_raft_course::glossary::mentions(&why.answer).into_iter();
+    assert!(
+        terms.map(|term| term.definition.id).all(|id| ["vote", "majority"].contains(&id)),
+        "{}",
+        why.answer
+    );
+    assert!(
+        why.rule.is_none() && view.heading.is_empty() && view.more.is_empty() && view.sections.is_empty()
+    );
+    let sections = in_lesson(&sample, leader, &[Part::ReplicationMarks]).sections;
+    assert_eq!(sections.iter().map(|section| section.title).collect::<Vec<_>>(), [LEADER_STATE]);
+}
