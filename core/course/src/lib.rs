@@ -13,6 +13,8 @@
 
 pub mod attempt;
 pub mod authoring;
+#[cfg(test)]
+mod content_tests;
 pub mod counterexample;
 pub mod glossary;
 pub mod lesson;

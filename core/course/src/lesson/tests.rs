@@ -2,9 +2,26 @@
 
 use super::*;
 
-const RIGHT: &str = include_str!("../../../../lessons/01_first_leader.json");
+/// A lesson without mistakes.
+const RIGHT: &str = r#"{
+  "version": 1, "title": "Who leads?", "idea": "The first to ask.", "scenario": "initial_election", "at_ms": 0,
+  "cards": [
+    { "say": "Nobody leads.", "when": { "leader": false } },
+    { "say": "Play.", "when": { "leader": true } },
+    { "say": "It has won.", "when": { "event": { "ev": "role", "why": "election-won" } } }
+  ],
+  "prediction": {
+    "before": 2, "ask": "Who?", "answer": { "nodes": { "ev": "role", "role": "leader" } }, "because": "It asks first."
+  },
+  "steps": [], "until_ms": 500,
+  "tasks": [{
+    "say": "Let node-3 lead.", "when": { "event": { "ev": "role", "role": "leader", "node": "node-3" } },
+    "hints": ["End its timer."], "solution": [{ "at_ms": 50, "do": "timeout", "node": "node-3" }],
+    "wrong": [[{ "at_ms": 250, "do": "timeout", "node": "node-3" }]], "until_ms": 1000
+  }]
+}"#;
 
-/// The mistakes of the first lesson with this change.
+/// The mistakes of that lesson with this change.
 fn mistakes(from: &str, to: &str) -> String {
     assert!(RIGHT.contains(from), "{from}");
     Lesson::from_json(&RIGHT.replacen(from, to, 1)).expect_err("this lesson is wrong").to_string()
@@ -55,7 +72,7 @@ fn a_task_may_forbid_an_act() {
 /// up.
 #[test]
 fn a_lesson_begins_with_its_judges() {
-    let lesson = builtin("01_first_leader").expect("it is in the library").lesson();
+    let lesson = Lesson::from_json(RIGHT).expect("it is right");
     let mut events = Vec::new();
     let mut timeline = lesson.begin(&mut events);
     assert_eq!(timeline.present().now(), lesson.start.at);

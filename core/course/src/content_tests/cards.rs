@@ -1,0 +1,177 @@
+//! The run of a lesson shows what its cards and its prediction say.
+
+use mini_raft_protocol::time::Micros;
+use mini_raft_protocol::{EntryId, Index, Node, NodeId, RoleName, Switchable};
+use mini_raft_sim::judge::Standing;
+use mini_raft_sim::sim::{Machine, World};
+
+use super::{lesson, lessons, steps};
+use crate::lesson::RightAnswer;
+
+/// Returns the world that a student sees beside the page of a lesson that has these words.
+fn world_at(number: usize, words: &str) -> World {
+    let lesson = lesson(number);
+    let pages = &lesson.guide.cards;
+    let position = pages.iter().position(|page| page.say.contains(words)).expect("a page says so");
+    let before = pages[..position].iter().filter(|page| page.scene.is_none());
+    let checks = before.filter_map(|page| page.when.clone()).collect();
+    let run = lesson.start.play(&lesson.steps, checks, lesson.until).expect("a short run");
+    let moments = run.judges().iter().map(|judge| judge.met_at().expect("each page comes true"));
+    let at = moments.max().unwrap_or(lesson.start.at);
+    lesson.start.play(&lesson.steps, Vec::new(), at).expect("a short run").world().clone()
+}
+
+fn node(world: &World, id: u32) -> &Node<Switchable> {
+    world.machine(NodeId(id)).and_then(Machine::node).expect("it runs")
+}
+
+fn last(world: &World, id: u32) -> EntryId {
+    node(world, id).log().last()
+}
+
+fn term(world: &World, id: u32) -> u64 {
+    node(world, id).current_term().0
+}
+
+/// Returns the commit index and the last index of a node.
+fn indexes(world: &World, id: u32) -> (u64, u64) {
+    (node(world, id).commit_index().0, last(world, id).index.0)
+}
+
+fn city(world: &World, id: u32) -> Option<String> {
+    let kv = world.machine(NodeId(id)).and_then(Machine::kv).expect("it runs");
+    kv.get("city").map(|value| value.to_string())
+}
+
+/// A page's condition says when its button stops. The next page claims more than that.
+#[test]
+fn the_pages_of_lessons_0_to_5_describe_the_run() {
+    let world = world_at(0, "The followers have copied");
+    assert!((0..3).all(|id| indexes(&world, id) == (1, 2)), "all have the entry, and it is still dashed");
+
+    let world = world_at(1, "ran out first");
+    assert!((0..5).all(|id| (node(&world, id).role() == RoleName::Candidate) == (id == 1)));
+    assert_eq!(world_at(1, "While heartbeats arrive").leader(), Some(NodeId(1)));
+    assert_eq!(world_at(1, "This is term 2").leading().map(|leader| leader.current_term().0), Some(2));
+
+    let world = world_at(2, "has filled the entry");
+    assert_eq!(indexes(&world, 0), (2, 2));
+    assert!((1..5).all(|id| indexes(&world, id).0 == 1), "the followers do not know yet");
+
+    let world = world_at(3, "Two crowns");
+    assert_eq!((term(&world, 0), world.leading().map(|leader| leader.current_term().0)), (1, Some(2)));
+
+    let world = world_at(4, "by bad luck");
+    let ends = || (0..4).map(|id| node(&world, id).election_timer().expect("a timer").deadline);
+    assert!(ends().max().unwrap() - ends().min().unwrap() < Micros::from_millis(30), "a message takes 30 ms");
+    let world = world_at(4, "node-1 was early enough");
+    assert_eq!([0, 2, 3].map(|id| node(&world, id).voted_for() == Some(NodeId(1))), [true, true, false]);
+
+    let world = world_at(5, "the guess is 4");
+    assert_eq!([0, 2].map(|id| last(&world, id)), [EntryId::new(1, 3), EntryId::new(3, 4)]);
+    let world = world_at(5, "The logs agreed up to entry 2");
+    assert_eq!(last(&world, 0), last(&world, 2));
+}
+
+#[test]
+fn the_pages_of_lessons_6_to_15_describe_the_run() {
+    let world = world_at(6, "candidate in term 8");
+    assert_eq!((term(&world, 6), last(&world, 6).term.0), (8, 3));
+    assert!((1..6).all(|id| term(&world, id) < 8 && last(&world, id).term > last(&world, 6).term));
+    let world = world_at(6, "these seven logs differ");
+    assert_eq!(world.leader(), None);
+    assert_eq!((0..7).filter(|id| last(&world, *id).index > last(&world, 1).index).count(), 4);
+
+    assert!(node(&world_at(7, "still dashed"), 0).commit_index() < Index(3));
+    let world = world_at(7, "The links work again");
+    assert_eq!([1, 2, 3].map(|id| last(&world, 4) > last(&world, id)), [false, true, true]);
+
+    let world = world_at(8, "have heard nothing of it");
+    assert_eq!([0, 1, 2].map(|id| term(&world, id)), [1, 2, 1]);
+    assert_eq!(indexes(&world, 0), (1, 2));
+
+    let world = world_at(9, "the whole log again");
+    assert_eq!(world.machine(NodeId(4)).map(Machine::wipes), Some(1));
+    assert_eq!(last(&world, 4), last(&world, 0));
+
+    let world = world_at(10, "a high term and an old log");
+    assert!((0..4).all(|id| last(&world, id) > last(&world, 4) && term(&world, id) < term(&world, 4)));
+    assert_eq!(world_at(10, "Now nobody leads").leader(), None);
+
+    assert_eq!(node(&world_at(11, "stepped down"), 0).role(), RoleName::Follower);
+    assert_eq!(city(&world_at(11, "still says Oslo"), 0).as_deref(), Some("Oslo"));
+
+    assert_eq!(world_at(13, "happens to be the leader").leader(), Some(NodeId(3)));
+    assert_ne!(world_at(13, "The three members").leader(), Some(NodeId(3)));
+
+    let world = world_at(14, "entries 1 to 4");
+    assert!((0..4).all(|id| node(&world, id).log().snapshot_id().index == Index(4)));
+    assert_eq!(indexes(&world_at(14, "it is now 5"), 4), (5, 5));
+
+    let world = world_at(15, "Four logs have the entry");
+    assert_eq!([0, 1, 2, 3, 4].map(|id| indexes(&world, id)), [(2, 2), (1, 2), (1, 2), (1, 2), (1, 1)]);
+}
+
+/// Lessons 3 and 5 ask to isolate the leader, and to send it a write.
+#[test]
+fn a_card_is_not_done_by_half_of_what_it_asks() {
+    let no_write =
+        r#"{ "at_ms": 600, "do": "partition", "groups": [["node-1", "node-2", "node-3", "node-4"]] }"#;
+    let one_cut = r#"{ "at_ms": 600, "do": "cut", "from": "node-0", "to": "node-1" },
+                     { "at_ms": 610, "do": "set", "client": "you", "key": "city", "value": "Rome" }"#;
+    for lesson in [lesson(3), lesson(5)] {
+        let last_page = lesson.guide.cards.iter().rfind(|page| page.card == 0).expect("a first card");
+        for json in [no_write, one_cut] {
+            let checks = last_page.when.iter().cloned().collect();
+            let run = lesson.start.play(&steps(json), checks, lesson.until).expect("a short run");
+            assert!(matches!(run.standing(0), Some(Standing::Open(_))), "{}: {json}", lesson.title);
+        }
+    }
+}
+
+/// While every rule is kept, no property is broken.
+#[test]
+fn the_runs_keep_every_property() {
+    for (stem, lesson) in
+        lessons().into_iter().filter(|(_, lesson)| lesson.start.scenario.setup.without.is_empty())
+    {
+        let mut run = lesson.run();
+        run.run_until(lesson.until, &mut Vec::new());
+        assert_eq!(run.checks().broken(), [""; 0], "{stem}");
+    }
+}
+
+/// The task of lesson 7 says that the entry is committed if nobody does anything.
+#[test]
+fn an_old_entry_is_committed_with_a_new_one() {
+    let lesson = lesson(7);
+    let city_at = |at| city(lesson.start.play(&[], Vec::new(), at).expect("a short run").world(), 0);
+    assert_eq!(city_at(lesson.start.at), None);
+    assert_eq!(city_at(Micros::from_millis(400)).as_deref(), Some("Oslo"));
+}
+
+/// What the lessons explain is what happens in their runs.
+#[test]
+fn the_answers_are_those_that_the_lessons_explain() {
+    use RightAnswer::{Choice, Entries, Nodes, Number};
+    let expected = [
+        Choice(0),
+        Nodes(vec![NodeId(1)]),
+        Number(2),
+        Choice(1),
+        Number(1),
+        Entries(NodeId(0), vec![EntryId::new(1, 3)]),
+        Nodes([1, 3, 4].map(NodeId).to_vec()),
+        Choice(0),
+        Choice(0),
+        Choice(1),
+        Choice(1),
+        Choice(1),
+        Choice(1),
+        Choice(1),
+        Choice(1),
+        Choice(1),
+    ];
+    let found: Vec<_> = lessons().iter().map(|(_, lesson)| lesson.answer()).collect();
+    assert_eq!(found, expected.map(Some));
+}

@@ -1,0 +1,164 @@
+//! The course uses no term and no action before it has introduced them.
+
+use std::collections::BTreeSet;
+
+use mini_raft_sim::judge::Judge;
+use mini_raft_sim::reader::Action;
+use mini_raft_sim::scenario::Step;
+use mini_raft_sim::sim::{Command, Target};
+
+use super::lessons;
+use crate::glossary::{definition, mentions};
+use crate::lesson::{Lesson, Question, sheets};
+use crate::parts::{Part, Parts};
+
+/// The number of words that a page may have, so that it is read at a glance and fits on the card.
+const PAGE_WORDS: usize = 50;
+
+/// A student who reads the course from its beginning.
+#[derive(Default)]
+struct Reader {
+    known: BTreeSet<String>,
+    /// The terms that came too early, each with its text.
+    surprises: Vec<String>,
+}
+
+impl Reader {
+    fn read(&mut self, text: &str) {
+        let unknown = mentions(text).into_iter().filter(|it| !self.known.contains(it.definition.id));
+        self.surprises.extend(unknown.map(|it| format!("{}: {text}", it.definition.id)));
+    }
+
+    fn read_question(&mut self, lesson: &Lesson) {
+        self.read(&lesson.prediction.ask);
+        if let Question::Choices(choices) | Question::Several(choices) = &lesson.prediction.answer {
+            choices.iter().for_each(|choice| self.read(&choice.say));
+        }
+    }
+
+    fn read_lesson(&mut self, lesson: &Lesson) {
+        let mut asked = false;
+        for page in &lesson.guide.cards {
+            if !asked && page.card + 1 == lesson.prediction.before {
+                self.read_question(lesson);
+                asked = true;
+            }
+            self.known.extend(page.introduces.terms.iter().cloned());
+            [&page.say].into_iter().chain(&page.button).for_each(|text| self.read(text));
+        }
+        self.read_question(lesson);
+        self.read(&lesson.prediction.because);
+        for (task, introduces) in lesson.tasks.iter().zip(&lesson.guide.tasks) {
+            self.known.extend(introduces.terms.iter().cloned());
+            let reasons = task.forbid.iter().map(|forbidden| &forbidden.why);
+            [&task.say].into_iter().chain(&task.hints).chain(reasons).for_each(|text| self.read(text));
+        }
+        self.read(&lesson.idea);
+    }
+}
+
+#[test]
+fn no_text_uses_a_term_before_its_introduction() {
+    let (mut reader, sheets) = (Reader::default(), sheets());
+    for (number, (_, lesson)) in lessons().iter().enumerate() {
+        // The title stands above the first page.
+        reader.read(&lesson.title);
+        reader.read_lesson(lesson);
+        for (_, sheet) in sheets.iter().filter(|(_, sheet)| sheet.after == number) {
+            for (_, question) in &sheet.questions {
+                reader.read(&question.title);
+                reader.read_question(question);
+                reader.read(&question.prediction.because);
+            }
+        }
+    }
+    assert!(reader.surprises.is_empty(), "{}", reader.surprises.join("\n"));
+}
+
+#[test]
+fn a_page_that_introduces_a_term_uses_it() {
+    for (stem, lesson) in lessons() {
+        for page in &lesson.guide.cards {
+            let used: Vec<_> = mentions(&page.say).iter().map(|it| it.definition.id).collect();
+            let terms = page.introduces.terms.iter().filter(|id| definition(id).is_some());
+            for id in terms {
+                assert!(used.contains(&id.as_str()), "{stem}: {id}: {}", page.say);
+            }
+        }
+    }
+}
+
+#[test]
+fn pages_are_short() {
+    for (stem, lesson) in lessons() {
+        let cards = lesson.guide.cards.iter().map(|page| &page.say);
+        let tasks = lesson.tasks.iter().map(|task| &task.say);
+        for text in cards.chain(tasks).chain([&lesson.prediction.because, &lesson.idea]) {
+            assert!(text.split_whitespace().count() <= PAGE_WORDS, "{stem}: {text}");
+        }
+    }
+}
+
+/// Returns the part of the page with which a student gives this command.
+fn part_for(command: &Command) -> Part {
+    match Action::of(command) {
+        Action::Crash | Action::Restart => Part::Power,
+        Action::Wipe => Part::Wipe,
+        Action::Pause | Action::Resume => Part::Pause,
+        Action::Cut | Action::Heal | Action::Partition => Part::Cuts,
+        Action::Disk | Action::Clock => Part::Hardware,
+        Action::Timeout => Part::Timeout,
+        Action::Transfer => Part::Transfer,
+        Action::Members => Part::Members,
+        Action::Snapshot => Part::Snapshot,
+        Action::Drop | Action::Hold | Action::Release | Action::Duplicate | Action::Delay => {
+            Part::MessageActions
+        }
+        Action::Set | Action::Get | Action::Delete | Action::Cas | Action::Append => match command {
+            Command::Request { to: Target::Leader, once: false, .. } => Part::Requests,
+            _ => Part::RequestOptions,
+        },
+        Action::Network | Action::Timers | Action::Chance => Part::Laboratory,
+    }
+}
+
+/// Returns the steps of a page's button: those after the moment of the pages before it, up to its own.
+fn steps_of_button(lesson: &Lesson, card: usize) -> Vec<&Step> {
+    let page = &lesson.guide.cards[card];
+    let (start, steps, until) = match page.scene.map(|scene| &lesson.guide.scenes[scene]) {
+        Some(scene) => (&scene.start, &scene.steps, scene.until),
+        None => (&lesson.start, &lesson.steps, lesson.until),
+    };
+    let moment_after = |pages: usize| {
+        let in_this_run = lesson.guide.cards[..pages].iter().filter(|other| other.scene == page.scene);
+        let checks = in_this_run.filter_map(|page| page.when.clone()).collect();
+        let run = start.play(steps, checks, until).expect("a short run");
+        run.judges().iter().filter_map(Judge::met_at).max().unwrap_or(start.at)
+    };
+    let (from, to) = (moment_after(card), moment_after(card + 1));
+    steps.iter().filter(|step| from < step.at && step.at <= to).collect()
+}
+
+/// A button may send a request before the student has the form, but its client must be on the stage.
+#[test]
+fn buttons_and_solutions_use_only_actions_that_are_shown() {
+    let mut earlier = Parts::default();
+    for (stem, lesson) in lessons() {
+        let mut shown = earlier.without(lesson.guide.hides);
+        for (card, page) in lesson.guide.cards.iter().enumerate() {
+            shown = shown.union(page.introduces.parts);
+            for step in steps_of_button(&lesson, card) {
+                let is_request = matches!(step.command, Command::Request { .. });
+                let part = if is_request { Part::Clients } else { part_for(&step.command) };
+                assert!(shown.has(part), "{stem}: {part:?} is hidden: {}", page.say);
+            }
+        }
+        for (task, introduces) in lesson.tasks.iter().zip(&lesson.guide.tasks) {
+            shown = shown.union(introduces.parts);
+            for part in task.solution.iter().map(|step| part_for(&step.command)) {
+                assert!(shown.has(part), "{stem}: {part:?} is hidden: {}", task.say);
+            }
+        }
+        earlier = earlier.union(lesson.guide.introduced());
+    }
+}

@@ -1,0 +1,28 @@
+//! Tests of what the files in `lessons/` say.
+
+mod cards;
+mod introductions;
+mod tasks;
+
+use mini_raft_sim::scenario::{Scenario, Step};
+
+use crate::lesson::{Lesson, library};
+
+/// Returns all lessons with their names, in the order of the course.
+fn lessons() -> Vec<(&'static str, Lesson)> {
+    let first = Lesson::from_json(include_str!("../../../../lessons/00_why.json")).expect("no mistakes");
+    let others = library().iter().map(|builtin| (builtin.stem, builtin.lesson()));
+    [("00_why", first)].into_iter().chain(others).collect()
+}
+
+/// Returns the lesson with this number.
+fn lesson(number: usize) -> Lesson {
+    let found = lessons().into_iter().find(|(stem, _)| stem.starts_with(&format!("{number:02}")));
+    found.expect("the course has it").1
+}
+
+/// Reads steps. Unlike those in a lesson, they may name nodes that a student adds.
+fn steps(json: &str) -> Vec<Step> {
+    let scenario = format!(r#"{{ "version": 1, "nodes": 9, "until_ms": 10000, "steps": [{json}] }}"#);
+    Scenario::from_json(&scenario).expect("steps without mistakes").steps
+}
