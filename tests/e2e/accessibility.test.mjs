@@ -44,7 +44,7 @@ for (const colorScheme of ["light", "dark"]) {
     await page.locator("[data-checks]").click();
     await assertAccessible(page, "the checks are open");
     await page.getByRole("button", { name: "Help", exact: true }).click();
-    await page.getByRole("dialog", { name: "How to use this laboratory" }).waitFor();
+    await page.getByRole("dialog", { name: "How to use this page" }).waitFor();
     await assertAccessible(page, "the help is open");
   });
 }

@@ -22,7 +22,7 @@ export function testIn(browser, missing, start) {
     const engine = await start();
     try {
       const page = userActions(engine);
-      await page.open(site.url);
+      await page.open(`${site.url}#view=laboratory`);
       const parts = { replacesLeader, goesBackInTime, closesLists, worksOffline };
       for (const [name, part] of Object.entries(parts)) {
         await context.test(name, async () => {

@@ -16,6 +16,7 @@
 //
 // | Element | Attributes |
 // |---|---|
+// | root | `data-view`: `play`, `learn` or `laboratory` |
 // | node | `data-node="node-0"`, `data-role` (`follower`, `pre-candidate`, `candidate`, `leader`, `down`, `paused`), `data-term`, `data-commit`, `data-last-index` |
 // | link | `data-link="node-0:node-1"`, `data-cut` |
 // | message | `data-message` (its id), `data-kind`, `data-from`, `data-to`, `data-motion`: `flying`, `held`, `lost` |
@@ -65,6 +66,7 @@ after(async () => {
  *
  * `options` are Playwright's options for a browser context (viewport, colorScheme, reducedMotion, hasTouch, …) and
  * - `fragment`: opens the page at this fragment, such as "#help";
+ * - `firstVisit`: if true, the browser remembers no view, so the plain address opens Play and not the laboratory;
  * - `open`: if false, the test opens the page itself, with `openPage`;
  * - `allow`: patterns of errors that the test causes on purpose.
  *
@@ -73,7 +75,7 @@ after(async () => {
  */
 export function pageTest(name, options, body) {
   if (typeof options === "function") [options, body] = [{}, options];
-  const { fragment = "", open = true, allow = [], ...contextOptions } = options;
+  const { fragment = "", firstVisit = false, open = true, allow = [], ...contextOptions } = options;
   test(name, async (report) => {
     const contexts = [];
     const complaints = [];
@@ -88,6 +90,7 @@ export function pageTest(name, options, body) {
         const ask = window.requestAnimationFrame.bind(window);
         window.requestAnimationFrame = (callback) => setTimeout(() => ask(callback), ms);
       }, FRAME_MS);
+      if (!firstVisit) await context.addInitScript(preferLaboratory);
       const page = await context.newPage();
       const openPage = async (at = fragment) => {
         await page.goto(site.url + at);
@@ -111,6 +114,15 @@ export function pageTest(name, options, body) {
     }
     assert.deepEqual(unexpected(), [], "the page complained");
   });
+}
+
+/** Runs in the page. Makes the visitor one who has chosen the laboratory before. */
+function preferLaboratory() {
+  try {
+    localStorage["mini-raft.view"] ??= "laboratory";
+  } catch {
+    // A blank page has no storage.
+  }
 }
 
 /** Returns the serious and critical findings of an axe-core scan, each as a line: rule, element, explanation. */

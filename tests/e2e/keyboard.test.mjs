@@ -210,7 +210,7 @@ pageTest("The help opens with ?, shows the keys, and closes with Escape", async 
   const button = page.getByRole("button", { name: "Help", exact: true });
   await button.focus();
   await page.keyboard.press("Enter");
-  const dialog = page.getByRole("dialog", { name: "How to use this laboratory" });
+  const dialog = page.getByRole("dialog", { name: "How to use this page" });
   await dialog.waitFor();
   await dialog.getByText("Page Down").waitFor();
   await page.keyboard.press("Escape");

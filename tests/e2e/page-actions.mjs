@@ -58,6 +58,18 @@ export async function select(page, name) {
   await menu(page, name).waitFor();
 }
 
+/** Switches to "Play", "Learn" or "Laboratory", and waits until the page shows that view. */
+export async function switchView(page, name) {
+  await page.getByRole("navigation", { name: "Views" }).getByRole("link", { name }).click();
+  await viewIs(page, name.toLowerCase());
+}
+
+/** Waits until the page shows "play", "learn" or "laboratory". */
+export async function viewIs(page, view) {
+  await page.locator(`:root[data-view="${view}"]`).waitFor();
+  await frame(page);
+}
+
 /** Chooses a scenario by `{ label }` or `{ index }`, and waits until the page has opened it and set its speed. */
 export async function chooseScenario(page, option) {
   await page.getByRole("combobox", { name: "Scenario" }).selectOption(option);

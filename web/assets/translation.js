@@ -30,6 +30,7 @@
   wrap(Node, "nodeValue", itsParent);
   wrap(Element, "innerHTML", itself);
   wrap(Element, "remove", itsParent);
+  wrap(HTMLSelectElement, "remove", itsParent);
   wrap(CharacterData, "remove", itsParent);
 
   /** Wraps a method or a setter. `changedElement` returns the element whose children a call on a node changes. */

@@ -2,32 +2,39 @@
 
 use leptos::mount::mount_to_body;
 use leptos::prelude::*;
+use mini_raft_course::parts::Part;
 
 use crate::browser::{self, Connection, ServingNode, use_connection};
 use crate::frame_loop;
 use crate::keyboard;
-use crate::model::fragment;
+use crate::model::{PageView, fragment};
 use crate::msg::Msg;
 use crate::panels::author::Author;
 use crate::panels::compare::Compare;
 use crate::panels::connecting::Connecting;
-use crate::panels::course::Course;
+use crate::panels::counterexample::Counterexample;
+use crate::panels::course::{Course, CourseStart};
 use crate::panels::handout::Handout;
 use crate::panels::help::Help;
+use crate::panels::intro::Intro;
+use crate::panels::lesson::Lesson;
 use crate::panels::logs::Logs;
+use crate::panels::notice::Notice;
 use crate::panels::odds::Odds;
+use crate::panels::playback::Playback;
 use crate::panels::rules::Rules;
 use crate::panels::scenarios::Scenarios;
 use crate::panels::share::Share;
 use crate::panels::sidebar::Sidebar;
 use crate::panels::sign_in::SignIn;
 use crate::panels::stage::Stage;
+use crate::panels::summary::Summary;
 use crate::panels::timeline::Timeline;
 use crate::panels::top_bar::TopBar;
 use crate::session::PageSession;
 use crate::state::{
     Dispatcher, Preferences, Refresh, RunHandle, SharedViews, keep_progress, set_root_attribute,
-    use_dispatcher, use_preferences, use_run,
+    use_dispatcher, use_preferences, use_run, use_shared,
 };
 
 /// Mounts the page in the document's body, once it is known whether a cluster node has served it. That decides what the
@@ -43,7 +50,9 @@ fn mount(node: RwSignal<Option<ServingNode>>) {
         prefs.persist();
         let dispatcher = Dispatcher::default();
         let connection = Connection::new(node, dispatcher);
-        let run = RunHandle::new(PageSession::new(prefs.speed.get_untracked()));
+        let view = view_of_address().unwrap_or(prefs.view.get_untracked());
+        prefs.view.set(view);
+        let run = RunHandle::new(PageSession::in_view(view, prefs.speed.get_untracked()));
         if let Some(watch) = connection.connect_msg().filter(|_| !address_names_a_run()) {
             run.update(|session| session.update(watch));
         }
@@ -59,6 +68,7 @@ fn mount(node: RwSignal<Option<ServingNode>>) {
         let news = RwSignal::new(String::new());
         frame_loop::start(run, dispatcher, prefs, connection, news);
         follow_layout(prefs);
+        follow_view(run, prefs);
         browser::follow_focus();
         browser::explain_terms();
         keyboard::listen();
@@ -78,16 +88,15 @@ fn Page(news: RwSignal<String>) -> impl IntoView {
         is_known || before == Some(&true)
     });
     open_files(is_known);
+    let shared = use_shared();
+    let panels = move || if shared.shows(Part::Laboratory) { "all" } else { "few" };
     view! {
         <Show when=move || is_known.get() fallback=Connecting>
-            <div class="page">
+            <div class="page" data-panels=panels>
                 <TopBar/>
-                <Stage/>
-                <div class="sheet">
-                    <Logs/>
-                    <Sidebar/>
-                </div>
-                <Timeline/>
+                <Cards/>
+                <Run/>
+                <div class="foot"><Playback/><Timeline/></div>
                 <Author/>
                 <Compare/>
                 <Course/>
@@ -104,6 +113,50 @@ fn Page(news: RwSignal<String>) -> impl IntoView {
     }
 }
 
+/// The column with the card of a lesson or of a counterexample. It is empty if there is none.
+#[component]
+fn Cards() -> impl IntoView {
+    let view = use_preferences().view;
+    view! {
+        <div class="card-column">
+            <Lesson/>
+            <Show when=move || view.get() == PageView::Learn fallback=Counterexample><CourseStart/></Show>
+        </div>
+    }
+}
+
+/// The stage, and the panels around it.
+#[component]
+fn Run() -> impl IntoView {
+    let shared = use_shared();
+    view! {
+        <div class="run">
+            <div class="scene">
+                <Show when=move || shared.shows(Part::Laboratory)><Intro/></Show>
+                <Notice/>
+                <Stage/>
+            </div>
+            <Show when=move || shared.shows(Part::Laboratory) fallback=Summary>
+                <div class="sheet"><Logs/><Sidebar/></div>
+            </Show>
+        </div>
+    }
+}
+
+/// Shows the view of the session. On a projector, Play takes the place of the laboratory.
+fn follow_view(run: RunHandle, prefs: Preferences) {
+    let of_session = run.view(Refresh::Event, PageSession::view);
+    Effect::new(move |_| {
+        let view = match of_session.get() {
+            PageView::Laboratory if prefs.projector.get() => PageView::Play,
+            view => view,
+        };
+        if view != prefs.view.get_untracked() {
+            prefs.view.set(view);
+        }
+    });
+}
+
 /// Applies the layout that the fragment of the page's URL names, now and whenever the fragment changes.
 fn follow_layout(prefs: Preferences) {
     let apply = move || {
@@ -118,6 +171,11 @@ fn follow_layout(prefs: Preferences) {
     };
     apply();
     window_event_listener_untyped("hashchange", move |_| apply());
+}
+
+/// The view in which the page's URL opens, if it says.
+fn view_of_address() -> Option<PageView> {
+    fragment::parse(&browser::fragment())?.ok()?.opens_in()
 }
 
 /// Whether the page's URL names a run. The page of a node then shows that run instead of its cluster.

@@ -11,7 +11,7 @@ use leptos::prelude::{set_timeout, window_event_listener_untyped};
 
 use crate::browser::{self, Connection, Storage};
 use crate::model::fragment;
-use crate::msg::{LibraryMsg, Msg};
+use crate::msg::Msg;
 use crate::session::{Bookmark, PageSession, Subject, Tone};
 use crate::state::{Dispatcher, RunHandle};
 use crate::text;
@@ -81,7 +81,7 @@ impl Navigation {
             let link = browser::fragment();
             let is_link = fragment::parse(&link).is_some();
             if was_visited && !is_first && !is_link {
-                session.update(LibraryMsg::Load(0));
+                session.load_first_scenario();
             }
             session.update(Msg::OpenLink(link));
             let is_searching = session.counterexamples.is_searching();

@@ -6,13 +6,14 @@ mod layout;
 mod tests;
 
 use leptos::prelude::*;
+use mini_raft_course::parts::Part;
 use wasm_bindgen::JsCast;
 use web_sys::KeyboardEvent;
 
 use self::keys::{KeyAction, action_of_key, action_of_remote};
 use self::layout::latin;
 use crate::browser;
-use crate::model::{speed_at, step_of};
+use crate::model::{PageView, speed_at, step_of};
 use crate::msg::{BranchMsg, Msg, OddsMsg, PlaybackMsg, Selection, SelectionMsg};
 use crate::state::{SharedViews, tab, use_dispatcher, use_preferences, use_shared};
 use crate::ui::{focus_by_digit, target_of};
@@ -23,7 +24,7 @@ const CLICK_FOCUSED: &str =
 
 /// Handles key presses for as long as the page is open.
 pub fn listen() {
-    let SharedViews { stage, is_asked, .. } = use_shared();
+    let SharedViews { stage, is_asked, parts, .. } = use_shared();
     let dispatcher = use_dispatcher();
     let prefs = use_preferences();
     end_black_screen_by_pointer(prefs.blank);
@@ -89,6 +90,9 @@ pub fn listen() {
             KeyAction::Toggle(overlay) => prefs.overlays.update(|shown| *shown = shown.toggled(overlay)),
             KeyAction::Breakpoints => {
                 prefs.projector.set(false);
+                if !parts.get_untracked().has(Part::Laboratory) {
+                    dispatcher.send(Msg::SwitchView(PageView::Laboratory));
+                }
                 prefs.tab.set(tab::EVENTS.to_owned());
                 browser::focus_once_drawn(".breaks summary");
             }

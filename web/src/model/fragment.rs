@@ -4,13 +4,14 @@
 //! its second step, `#break=log-up-to-date` for what happens without a rule.
 //!
 //! `s` is the scenario ([`mini_raft_core::scenario::link`]) or the name of one in the library, and `t` is the moment in
-//! microseconds. `projector` adapts the page to a projector. Two parts are for an embedded page: `embed` has the
-//! visible panels, and `play` starts the playback at once.
+//! microseconds. `view` names the view, and `projector` adapts the page to a projector. Two parts are for an embedded
+//! page: `embed` has the visible panels, and `play` starts the playback at once.
 
 use mini_raft_core::scenario::limits;
 use mini_raft_core::text::steers;
 use mini_raft_core::time::Micros;
 
+use super::PageView;
 use crate::msg::Unit;
 
 /// The panels that `embed` may name; the stage is always shown.
@@ -37,6 +38,21 @@ pub struct Fragment<'f> {
     pub plays: bool,
     /// Whether the page is adapted to a projector.
     pub projector: bool,
+    /// The view that the link names.
+    pub view: Option<PageView>,
+}
+
+impl Fragment<'_> {
+    /// The view in which the link opens. `None` if it leaves the choice to the user.
+    pub fn opens_in(&self) -> Option<PageView> {
+        self.view.or(match &self.panels {
+            // Only the laboratory has these panels.
+            Some(panels) if panels.contains(&"side") || panels.contains(&"top") => Some(PageView::Laboratory),
+            Some(_) => Some(PageView::Play),
+            None if self.scenario.is_some() || self.broken.is_some() => Some(PageView::Laboratory),
+            None => self.projector.then_some(PageView::Play),
+        })
+    }
 }
 
 /// A lesson or a question, and a step.
@@ -82,7 +98,9 @@ fn percent_decoded(text: &str) -> String {
 /// link is invalid.
 pub fn parse(fragment: &str) -> Option<Result<Fragment<'_>, String>> {
     let text = fragment.strip_prefix('#').unwrap_or(fragment);
-    let is_view = |part: &str| matches!(part, "embed" | "projector") || part.starts_with("embed=");
+    let is_view = |part: &str| {
+        matches!(part, "embed" | "projector") || part.starts_with("embed=") || part.starts_with("view=")
+    };
     let is_run = STARTS.iter().any(|name| text.starts_with(name));
     (is_run || text.split('&').any(is_view)).then(|| parts(text))
 }
@@ -125,10 +143,15 @@ fn parts(text: &str) -> Result<Fragment<'_>, String> {
                 }
                 fragment.panels = Some(panels);
             }
+            "view" => {
+                let view = PageView::named(value).ok_or("view: expected play, learn or laboratory")?;
+                fragment.view = Some(view);
+            }
             "play" => fragment.plays = true,
             "projector" => fragment.projector = true,
             _ => {
-                let known = "s, t, lesson, questions, practice, own, step, break, embed, play and projector";
+                let known =
+                    "s, t, lesson, questions, practice, own, step, break, view, embed, play and projector";
                 return Err(format!("it has a part that this page does not know (it knows {known})"));
             }
         }
@@ -142,6 +165,15 @@ fn parts(text: &str) -> Result<Fragment<'_>, String> {
 /// Returns the link to this moment of an encoded scenario.
 pub fn link(scenario: &str, moment: Micros) -> String {
     format!("#s={scenario}&t={}", moment.0)
+}
+
+/// Returns the link that shows what this fragment of an embedded page does, as a whole page in this view.
+pub fn without_embedding(fragment: &str, view: PageView) -> String {
+    let is_kept = |part: &&str| !matches!(part.split('=').next(), Some("" | "embed" | "view"));
+    let view = format!("view={}", view.name());
+    let parts: Vec<&str> =
+        fragment.trim_start_matches('#').split('&').filter(is_kept).chain([&*view]).collect();
+    format!("#{}", parts.join("&"))
 }
 
 /// The link to this step of a lesson, or to a question. `packed` is the file of a lesson that somebody has made; if it is
@@ -175,6 +207,7 @@ mod tests {
             panels: Some(vec!["stage", "logs"]),
             plays: true,
             projector: true,
+            view: None,
         };
         assert_eq!(parse(&whole), Some(Ok(read)));
         assert_eq!(parse("#embed"), Some(Ok(Fragment { panels: Some(vec![]), ..Fragment::default() })));
@@ -243,6 +276,15 @@ mod tests {
     }
 
     #[test]
+    fn an_embedded_page_links_to_the_whole_one() {
+        assert_eq!(
+            without_embedding("#s=a&t=5&embed=stage,logs&play", PageView::Play),
+            "#s=a&t=5&play&view=play"
+        );
+        assert_eq!(without_embedding("#view=play&embed", PageView::Laboratory), "#view=laboratory");
+    }
+
+    #[test]
     fn other_fragments_are_left_alone() {
         for other in ["", "#", "#help", "#/a/b", "#t=5"] {
             assert_eq!(parse(other), None);
@@ -262,6 +304,7 @@ mod tests {
             ("#own=1.a&step=0", "step: expected a number"),
             ("#practice=x", "practice: expected a number"),
             ("#s=1.a&embed=all", "embed: expected some of stage, logs, side, top"),
+            ("#view=all", "view: expected play, learn or laboratory"),
             ("#s=1.a&script=x", "it has a part that this page does not know"),
         ] {
             let fault = parse(fragment).expect("it is ours").expect_err("it is wrong");

@@ -17,6 +17,7 @@ pub mod important_events;
 pub mod log;
 pub mod menu;
 pub mod messages_in_flight;
+pub mod page_view;
 pub mod past_events;
 pub mod related_events;
 pub mod run_source;
@@ -37,6 +38,7 @@ pub(crate) use messages_in_flight::ends;
 pub use messages_in_flight::{
     MessageShape, MessageStyle, Motion, PlacedFlight, message_style, place_flights,
 };
+pub use page_view::PageView;
 pub use run_source::RunSource;
 pub use speed::{SLIDER_STEPS, SPEED_DEFAULT, clamp_speed, speed_at, speed_before, speed_between, step_of};
 pub use stage::{ClientView, CountedVote, LaneView, NodeState, NodeView, StageView, stage_view};

@@ -26,6 +26,7 @@ pub use self::playback::{BreakCondition, Breakpoint, PlaybackMsg};
 pub use self::selection::{FieldName, Follow, NodeField, Selection, SelectionMsg};
 pub use self::share::{FileFormat, ShareMsg};
 pub use self::view::{DiagramWindow, EventFilter, EventsAbout, ViewMsg};
+use crate::model::PageView;
 
 /// A request of the user, or news from outside, for the session.
 #[derive(Clone, Debug, PartialEq)]
@@ -83,8 +84,8 @@ pub enum Msg {
     },
     /// Opens the link with this URL fragment. A fragment without a run has no effect.
     OpenLink(String),
-    /// Starts the tour of the page from the beginning.
-    StartTour,
+    /// Shows the run in this view, at the same moment.
+    SwitchView(PageView),
     /// Restarts the run with these settings: the texts of the form's fields in their order, and then the names of the rules
     /// to leave out.
     ApplySettings(Vec<String>),
@@ -109,7 +110,7 @@ impl Msg {
             | Msg::Counterexample(_)
             | Msg::OpenFile { .. }
             | Msg::OpenLink(_)
-            | Msg::StartTour
+            | Msg::SwitchView(_)
             | Msg::ApplySettings(_) => true,
             Msg::Selection(_)
             | Msg::Cluster(_)

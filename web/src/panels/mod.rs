@@ -41,5 +41,6 @@ pub mod sign_in;
 pub mod source;
 pub mod stage;
 pub mod state_machines;
+pub mod summary;
 pub mod timeline;
 pub mod top_bar;

@@ -1,4 +1,4 @@
-//! What the page needs to continue after a reload or Back: the run with all its branches, and its lesson.
+//! What the page needs to continue after a reload or Back: the run with all its branches, its lesson, and its view.
 
 use mini_raft_core::scenario::{Scenario, library};
 use serde::{Deserialize, Serialize};
@@ -6,6 +6,7 @@ use serde::{Deserialize, Serialize};
 use super::course::LessonBookmark;
 use super::player::SIMULATE_EVENTS_MAX;
 use super::{NoticeView, PageSession, Tone};
+use crate::model::PageView;
 use crate::msg::Unit;
 use crate::text;
 
@@ -32,6 +33,8 @@ pub struct RunBookmark {
     branches: String,
     playing: bool,
     speed: f64,
+    /// `None` in the bookmark of an earlier version, which had only the laboratory.
+    view: Option<PageView>,
 }
 
 /// What the page is about. Each new subject gets an entry in the browser's history.
@@ -66,6 +69,7 @@ impl Bookmark {
             branches: run.branches().save(),
             playing: session.player.is_playing(),
             speed: session.player.playback.speed(),
+            view: Some(session.chosen_view),
         }))
     }
 
@@ -77,7 +81,8 @@ impl Bookmark {
         let is_restored = match self {
             Bookmark::Cluster => false,
             Bookmark::Recording(name) => {
-                session.library.load(0, &mut session.player);
+                session.chosen_view = PageView::Laboratory;
+                session.load_first_scenario();
                 session.player.set_playing(false);
                 let notice = NoticeView::short(Tone::Plain, text::share::recording_not_kept(name));
                 session.player.notices.show_pause_reason(notice);
@@ -96,6 +101,7 @@ impl RunBookmark {
     fn restore(&self, session: &mut PageSession) -> Option<()> {
         let scenario = Scenario::from_json(&self.scenario).ok()?;
         self.open(&scenario, session)?;
+        session.chosen_view = self.view.unwrap_or(PageView::Laboratory);
         // A task may have begun with other timers than those of its lesson.
         session.player.restore_run(scenario, self.seed, &self.branches)?;
         session.propagate();

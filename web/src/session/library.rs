@@ -3,6 +3,7 @@
 use mini_raft_core::scenario::{self, Scenario};
 use mini_raft_core::time::Micros;
 
+use super::example;
 use super::player::Player;
 use super::run::ActiveRun;
 use crate::msg::LibraryMsg;
@@ -36,6 +37,10 @@ impl Library {
             LibraryMsg::Restart { .. } if player.run.is_recording() => player.seek(Micros::ZERO),
             LibraryMsg::Restart { seed } => player.restart(seed),
             LibraryMsg::Load(position) => self.load(position, player),
+            LibraryMsg::LoadExample if player.previous_scenario().is_some_and(example::is) => {
+                player.return_to_previous();
+            }
+            LibraryMsg::LoadExample => player.load(example::scenario(), None),
             LibraryMsg::ReturnToPrevious => player.return_to_previous(),
         }
     }

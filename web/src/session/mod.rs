@@ -4,13 +4,14 @@
 //! which moves the run through the [`Player`]. The session then passes the player's changes on to the other parts.
 //!
 //! What concerns several parts is here, in `cluster` (faults and requests), `open` (files and links), `bookmark`
-//! (reload and Back) and `queries` (what panels ask).
+//! (reload and Back), `views` (Play, Learn and the laboratory) and `queries` (what panels ask).
 
 mod bookmark;
 mod branches;
 mod cluster;
 pub mod counterexample;
 mod course;
+mod example;
 mod library;
 mod live;
 pub mod odds;
@@ -25,8 +26,8 @@ mod settings;
 mod share;
 #[cfg(test)]
 mod tests;
-mod tour;
 mod view_options;
+mod views;
 
 pub use self::bookmark::{Bookmark, Subject};
 use self::branches::Branching;
@@ -46,8 +47,8 @@ pub use self::selection::SelectionState;
 pub use self::settings::SettingsView;
 use self::settings::settings_view;
 pub use self::share::ShareView;
-pub use self::tour::Tour;
 pub use self::view_options::ViewOptions;
+use crate::model::PageView;
 use crate::msg::{
     Comparison, CourseMsg, Direction, Follow, LibraryMsg, LiveMsg, Msg, OddsMsg, PlaybackMsg, Selection,
     SelectionMsg,
@@ -67,8 +68,6 @@ pub struct PageSession {
     pub library: Library,
     /// The lessons, and the student's progress.
     pub course: Course,
-    /// The user's progress in the tour.
-    pub tour: Tour,
     /// Runs without rules of Raft.
     pub counterexamples: Counterexamples,
     /// The possible futures of a moment.
@@ -84,10 +83,12 @@ pub struct PageSession {
     /// What the browser has to do.
     pub outbox: Outbox,
     branching: Branching,
+    /// The view that the page shows while no lesson is open.
+    chosen_view: PageView,
 }
 
 impl PageSession {
-    /// Opens free play at this speed, just before the first election.
+    /// Opens free play in the laboratory at this speed, just before the first election.
     pub fn new(speed: f64) -> PageSession {
         let library = Library::default();
         let free_play = &library.scenarios()[0];
@@ -98,7 +99,6 @@ impl PageSession {
             view_options: ViewOptions::default(),
             library,
             course: Course::default(),
-            tour: Tour::default(),
             counterexamples: Counterexamples::default(),
             odds: OddsState::default(),
             live: LiveCluster::default(),
@@ -106,6 +106,7 @@ impl PageSession {
             share: ShareView::default(),
             outbox: Outbox::default(),
             branching: Branching::default(),
+            chosen_view: PageView::Laboratory,
         }
     }
 
@@ -201,17 +202,17 @@ impl PageSession {
                 self.odds.update(msg, player, self.selection.current(), outbox);
             }
             Msg::Share(msg) => self.share.update(msg, player, &self.library, &self.counterexamples, outbox),
+            Msg::Live(msg @ LiveMsg::Connect { .. }) => {
+                self.live.update(msg, player);
+                self.switch_view(PageView::Laboratory);
+            }
             Msg::Live(msg) => self.live.update(msg, player),
             Msg::MenuKey { key, focused } => self.press_menu_key(key, focused),
             Msg::StageSize { width, height } => player.stage.resize((width, height), player.run.world()),
             Msg::OpenFile { name, text } => self.open_file(&name, &text),
             Msg::RefuseFile { name, cause } => player.notices.show_file_error(&name, vec![cause]),
             Msg::OpenLink(fragment) => self.open_link(&fragment),
-            Msg::StartTour => {
-                self.tour = Tour::default();
-                self.course.leave();
-                self.library.load(0, player);
-            }
+            Msg::SwitchView(view) => self.switch_view(view),
             Msg::ApplySettings(typed) => self.settings.apply(typed, player, &mut self.course),
             Msg::Warn(problem) => player.notices.show(NoticeView::short(Tone::Bad, problem)),
             Msg::DismissNotice => player.notices.dismiss(),
@@ -251,9 +252,6 @@ impl PageSession {
             // Otherwise, the result of the search would later replace the run or the lesson.
             self.counterexamples.stop_search(&mut self.outbox);
         }
-        if changes.went_back {
-            self.tour = self.tour.after_going_back();
-        }
         if changes.moved {
             self.course.on_move(&mut self.player);
         }
@@ -272,10 +270,9 @@ impl PageSession {
     fn on_counterexample(&mut self, outcome: Outcome) {
         match outcome {
             Outcome::Nothing => {}
-            // The card of a lesson would hide that of the counterexample.
-            Outcome::Opened => self.course.leave(),
+            Outcome::Opened => self.switch_view(PageView::Laboratory),
             Outcome::Searching => {
-                self.course.leave();
+                self.switch_view(PageView::Laboratory);
                 self.odds.on_worker_lost();
             }
             Outcome::Rewound => self.selection.select(Selection::Nothing, &mut self.player),

@@ -4,6 +4,7 @@ use mini_raft_core::scenario::link::{LinkFault, from_link, text_from_link};
 use mini_raft_core::scenario::{self, Scenario};
 
 use super::{NoticeView, PageSession, Player, Tone};
+use crate::model::PageView;
 use crate::model::fragment::{self, Fragment};
 use crate::text;
 use crate::text::share::mistakes;
@@ -26,7 +27,7 @@ impl PageSession {
     pub(super) fn open_file(&mut self, name: &str, text: &str) {
         let player = &mut self.player;
         if self.loader.open(name, text, player) {
-            return;
+            return self.switch_view(PageView::Laboratory);
         }
         match self.course.merge_file(text) {
             Some(Ok(())) => {
@@ -37,8 +38,12 @@ impl PageSession {
         }
         let opened = match is_lesson(text) {
             true => self.course.open_own(text, 0, player),
-            false => Scenario::from_json(text).map(|scenario| player.load(scenario, None)),
+            false => Scenario::from_json(text).map(|scenario| {
+                self.player.load(scenario, None);
+                self.switch_view(PageView::Laboratory);
+            }),
         };
+        let player = &mut self.player;
         match opened {
             Ok(()) => player.notices.show(NoticeView::short(Tone::Plain, text::share::file_opened(name))),
             Err(found) => player.notices.show_file_error(name, mistakes(&found)),
@@ -49,8 +54,18 @@ impl PageSession {
     pub(super) fn open_link(&mut self, fragment: &str) {
         let fragment = fragment::as_meant(fragment);
         let Some(parsed) = fragment::parse(&fragment) else { return };
-        if let Err(LinkError { cause, details }) = self.try_link(parsed) {
-            self.library.load(0, &mut self.player);
+        let (view, is_lesson) = match &parsed {
+            Ok(link) => (link.opens_in(), link.lesson.is_some() || link.own.is_some()),
+            Err(_) => (None, false),
+        };
+        let opened = self.try_link(parsed);
+        match view {
+            Some(view) if is_lesson => self.chosen_view = view,
+            Some(view) => self.switch_view(view),
+            None => {}
+        }
+        if let Err(LinkError { cause, details }) = opened {
+            self.load_first_scenario();
             self.player.set_playing(false);
             let title = format!("The link cannot be opened: {cause}. Here is the first scenario instead.");
             self.player.notices.show(NoticeView::new(Tone::Bad, title, details));

@@ -4,12 +4,12 @@ use leptos::prelude::*;
 use mini_raft_course::authoring::LessonForm;
 
 use crate::browser::{self, Storage};
-use crate::model::{Overlays, SPEED_DEFAULT, speed_at, step_of};
+use crate::model::{Overlays, PageView, SPEED_DEFAULT, speed_at, step_of};
 
 /// The user's preferences, and which dialogs are open.
 #[derive(Clone, Copy)]
 pub struct Preferences {
-    /// The view of the run.
+    /// The view on the screen. It follows the session, and `Msg::SwitchView` changes it.
     pub view: RwSignal<PageView>,
     /// The colour theme.
     pub theme: RwSignal<ColourTheme>,
@@ -22,10 +22,6 @@ pub struct Preferences {
     pub free_play: RwSignal<bool>,
     /// The enabled "what if" overlays.
     pub overlays: RwSignal<Overlays>,
-    /// Whether the page offers the first lesson. Stored as `tour`, which visitors of earlier versions were offered.
-    pub newcomer: RwSignal<bool>,
-    /// Whether the page shows its tour. Not stored.
-    pub tour: RwSignal<bool>,
     /// Whether the student has progress in the lessons that the browser has not promised to keep. Not stored.
     pub progress_at_risk: RwSignal<bool>,
     /// Whether single letters, digits and signs are keyboard shortcuts.
@@ -56,17 +52,6 @@ pub struct Preferences {
     pub share_open: RwSignal<bool>,
     /// Whether the dialog for a node's token is open. Not stored.
     pub sign_in_open: RwSignal<bool>,
-}
-
-/// One of the three views of a run.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum PageView {
-    /// What a first visitor and a lecture hall see.
-    Play,
-    /// The course.
-    Learn,
-    /// All panels and controls.
-    Laboratory,
 }
 
 /// The colour theme of the page.
@@ -110,7 +95,7 @@ impl ColourTheme {
 }
 
 impl Default for Preferences {
-    /// Returns the preferences of a first visitor.
+    /// Returns the default preferences, in the laboratory.
     fn default() -> Preferences {
         Preferences {
             view: RwSignal::new(PageView::Laboratory),
@@ -119,8 +104,6 @@ impl Default for Preferences {
             speed: RwSignal::new(SPEED_DEFAULT),
             free_play: RwSignal::new(true),
             overlays: RwSignal::default(),
-            newcomer: RwSignal::new(true),
-            tour: RwSignal::default(),
             progress_at_risk: RwSignal::default(),
             letters: RwSignal::new(true),
             projector: RwSignal::default(),
@@ -144,6 +127,7 @@ impl Preferences {
     /// Returns the preferences that the browser has stored.
     pub fn load() -> Preferences {
         let prefs = Preferences::default();
+        prefs.view.set(read_stored("view").and_then(|name| PageView::named(&name)).unwrap_or(PageView::Play));
         if is_small_window() {
             // A small window shows the stage above the panel, so the logs are the most useful panel for a first
             // visitor.
@@ -160,7 +144,6 @@ impl Preferences {
         if let Some(letters) = read_stored("overlays") {
             prefs.overlays.set(Overlays::of_letters(&letters));
         }
-        prefs.newcomer.set(!is_off("tour"));
         let author_form = Storage::Tab.get("author").and_then(|text| serde_json::from_str(&text).ok());
         prefs.author_form.set(author_form.unwrap_or_default());
         prefs.letters.set(!is_off("letters"));
@@ -170,8 +153,9 @@ impl Preferences {
         prefs
     }
 
-    /// Stores every later change, and applies the theme and the projector layout to the document.
+    /// Stores every later change, and applies the view, the theme and the projector layout to the document.
     pub fn persist(self) {
+        Effect::new(move |_| set_root_attribute("data-view", Some(self.view.get().name())));
         Effect::new(move |_| {
             let theme = self.theme.get();
             store("theme", theme.name());
@@ -182,7 +166,6 @@ impl Preferences {
         });
         Effect::new(move |_| store("tab", &self.tab.read()));
         Effect::new(move |_| store("overlays", &self.overlays.get().letters()));
-        Effect::new(move |_| store("tour", if self.newcomer.get() { "on" } else { OFF }));
         Effect::new(move |_| {
             let text = serde_json::to_string(&*self.author_form.read()).unwrap_or_default();
             self.author_form_at_risk.set(!browser::store_in_tab("author", &text));
@@ -196,6 +179,11 @@ impl Preferences {
         });
         Effect::new(move |_| set_root_attribute("data-blank", self.blank.get().then_some("")));
     }
+}
+
+/// Makes the plain address open this view from now on. Only the user's own choice does, not a link or a file.
+pub fn remember_view(view: PageView) {
+    store("view", view.name());
 }
 
 /// Sets or removes an attribute of the root element, for the style sheets.

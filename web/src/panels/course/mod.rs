@@ -1,9 +1,11 @@
 //! The dialog with all lessons and the student's progress.
 
+mod start;
 mod view;
 
 use leptos::prelude::*;
 
+pub use self::start::{CourseStart, LearnButton};
 use self::view::{UnitView, course_view};
 use crate::browser;
 use crate::msg::{CourseMsg, Unit};

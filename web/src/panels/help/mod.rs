@@ -1,58 +1,78 @@
-//! The help: an introduction, things to try, a legend, and the keyboard shortcuts.
+//! The help: an introduction, the theme, things to try, a legend, and the keyboard shortcuts.
 
 mod strings;
 #[cfg(all(test, target_arch = "wasm32"))]
 mod tests;
 
 use leptos::prelude::*;
+use mini_raft_course::parts::Part;
 
-use self::strings::{KEYS, LEGEND, TRY};
-use crate::msg::Msg;
-use crate::state::{use_dispatcher, use_preferences};
+use self::strings::{ABOUT, BASIC_LEGEND, BASIC_TRY, KEYS, LEGEND, TRY};
+use crate::state::{ColourTheme, use_preferences, use_shared};
+use crate::text;
 use crate::ui::{Modal, sentence};
 
 /// The dialog. It is open while `prefs.help_open` is true.
 #[component]
 pub fn Help() -> impl IntoView {
     let open = use_preferences().help_open;
-    view! { <Modal name="help" title="How to use this laboratory" open><Contents/></Modal> }
+    view! { <Modal name="help" title="How to use this page" open><Contents/></Modal> }
 }
 
+/// The help for the laboratory, or a shorter one for Play and Learn.
 #[component]
 fn Contents() -> impl IntoView {
-    let (prefs, dispatcher) = (use_preferences(), use_dispatcher());
-    let begin_tour = move |_| {
-        prefs.help_open.set(false);
-        prefs.tour.set(true);
-        dispatcher.send(Msg::StartTour);
-    };
+    let has_all = use_shared().parts.get_untracked().has(Part::Laboratory);
+    let (things, marks) = if has_all { (TRY, LEGEND) } else { (BASIC_TRY, &[][..]) };
     let legend = |(what, means): &(&'static str, &'static str)| {
         view! { <dt>{sentence(what)}</dt><dd>{sentence(means)}</dd> }
     };
     view! {
         <div class="help-scroll" tabindex="0" data-scrolls="">
-            <p>
-                "Five servers run the Raft consensus algorithm on a simulated network, in your browser. They agree on one log of \
-                 commands although any server and any link may fail. You can break all of it; nothing here can be damaged."
-            </p>
-            <p class="files">
-                <button type="button" on:click=begin_tour>"Take the tour: five steps, a minute"</button>
-            </p>
+            <p>{ABOUT}</p>
+            <Display/>
             <h3>"Try this"</h3>
-            <ol>{TRY.iter().map(|line| view! { <li>{sentence(line)}</li> }).collect_view()}</ol>
+            <ol>{things.iter().map(|line| view! { <li>{sentence(line)}</li> }).collect_view()}</ol>
             <h3>"What you see"</h3>
-            <dl class="help-legend">{LEGEND.iter().map(legend).collect_view()}</dl>
-            <h3>"Keys"</h3>
-            <p>
-                <label>
-                    <input type="checkbox" bind:checked=prefs.letters/>
-                    " Single letters, digits and signs are shortcuts. Switch them off if you control your computer by \
-                     voice. Space, the arrows, Page Up and Down, Esc and the shortcuts with Ctrl stay."
-                </label>
-            </p>
-            <table class="help-keys">
-                <tbody>{KEYS.iter().map(|(keys, does)| view! { <Row keys does/> }).collect_view()}</tbody>
-            </table>
+            <dl class="help-legend">{BASIC_LEGEND.iter().chain(marks).map(legend).collect_view()}</dl>
+            <details class="help-more" open=has_all>
+                <summary>"Keys"</summary>
+                <p>
+                    <label>
+                        <input type="checkbox" bind:checked=use_preferences().letters/>
+                        " Single letters, digits and signs are shortcuts. Switch them off if you control your computer by \
+                         voice. Space, the arrows, Page Up and Down, Esc and the shortcuts with Ctrl stay."
+                    </label>
+                </p>
+                <table class="help-keys">
+                    <tbody>{KEYS.iter().map(|(keys, does)| view! { <Row keys does/> }).collect_view()}</tbody>
+                </table>
+            </details>
+        </div>
+    }
+}
+
+/// The theme and the projector, for which Play and Learn have no buttons in the top bar.
+#[component]
+fn Display() -> impl IntoView {
+    let prefs = use_preferences();
+    let choice = move |theme: ColourTheme| {
+        view! {
+            <label>
+                <input
+                    type="radio"
+                    name="theme"
+                    prop:checked=move || prefs.theme.get() == theme
+                    on:change=move |_| prefs.theme.set(theme)
+                />
+                {text::capital(theme.name().to_owned())}
+            </label>
+        }
+    };
+    view! {
+        <div class="help-display">
+            <div role="radiogroup" aria-label="Colours"><span>"Colours:"</span>{ColourTheme::ALL.map(choice)}</div>
+            <label><input type="checkbox" bind:checked=prefs.projector/>"Large, for a lecture hall"</label>
         </div>
     }
 }

@@ -1,6 +1,32 @@
 //! The texts of the help.
 
-/// Things to try, in the suggested order.
+/// What the page is.
+pub(super) const ABOUT: &str = "Raft lets several servers keep the same data, although any of them may fail. Here they run in \
+                                your browser, in slow motion. Break whatever you like: nothing can be damaged.";
+
+/// Things that a beginner can try.
+pub(super) const BASIC_TRY: &[&str] = &[
+    "Switch off the server with the crown, with its power button. The others wait a moment, and then choose a new leader.",
+    "Switch it on again. It gets the changes that it has missed.",
+    "Send a change of your own, and watch it travel to every server.",
+    "Switch off three of the five. The other two change nothing more, because they are no majority.",
+    "Click a line to cut it, and again to mend it.",
+    "Drag the mark on the timeline at the bottom to go back in time.",
+];
+
+/// The graphic elements of all views, and their meanings.
+pub(super) const BASIC_LEGEND: &[(&str, &str)] = &[
+    ("Filled, with a crown", "the leader: it takes each change, and copies it to the others"),
+    (
+        "Ring around a server",
+        "its timer: if it runs out before the leader is heard, the server asks for votes",
+    ),
+    ("Colour", "the term: each election begins a new one, with the next number and another colour"),
+    ("Log", "a server's list of changes; a change is filled in once it counts"),
+    ("Bars of the timeline", "who led, and when"),
+];
+
+/// Things to try in the laboratory, in the suggested order.
 pub(super) const TRY: &[&str] = &[
     "Click the leader (the node with the crown) and crash it. The others notice when it falls silent, and elect another.",
     "Send a request with the form of the state machines, and watch the entry travel: into the leader's log, into the others', committed once a majority has it on disk, applied everywhere.",
@@ -16,11 +42,8 @@ pub(super) const TRY: &[&str] = &[
      cause of that event, and so on, back to the origin.",
 ];
 
-/// The legend: graphic elements and their meanings.
+/// The further graphic elements of the laboratory.
 pub(super) const LEGEND: &[(&str, &str)] = &[
-    ("Colour", "the term: everything of one colour belongs to one term; its number is always shown, too"),
-    ("Crown and double ring", "the leader"),
-    ("Ring that runs down", "the election timer: when it is empty, the node asks for votes"),
     ("Dashed circle and dots", "a candidate, and the votes that it has"),
     ("Hollow and crossed; hatched", "crashed; paused"),
     ("Two numbers in a node", "commit index, of last index"),
@@ -36,7 +59,6 @@ pub(super) const LEGEND: &[(&str, &str)] = &[
         "What if",
         "who could win: a node that would get a majority if it asked now; a bar under an entry: whoever leads next has it, whatever crashes; hatched: it could still be lost",
     ),
-    ("Bars of the timeline", "who led, and in which term; dashes where nobody did"),
     (
         "] and [ in a log",
         "the last entry that the leader knows to be on the node (match_index), and the next one to send (next_index)",
@@ -86,7 +108,7 @@ pub(super) const KEYS: &[(&[&str], &str)] = &[
     (&["←", "→", "Home", "End"], "on the timeline: through the whole run; + and - show less of it or more"),
     (
         &["Z"],
-        "for a projector: the ring and the logs large, the rest out of the way; F11 fills the screen. A presenter's remote then goes from one key moment to the next, or from step to step of a lesson, and B turns the screen black",
+        "for a projector: Play, or the lesson, in large; F11 fills the screen. A presenter's remote then goes from one key moment to the next, or from step to step of a lesson, and B turns the screen black",
     ),
     (&["?"], "this help"),
 ];

@@ -4,7 +4,6 @@ use leptos::prelude::*;
 use wasm_bindgen_test::wasm_bindgen_test;
 
 use super::Help;
-use crate::msg::Msg;
 use crate::state::use_preferences;
 use crate::test_support::{Mounted, settled};
 
@@ -19,16 +18,4 @@ async fn the_help_is_a_dialog_that_the_choice_opens_and_a_button_closes() {
     mounted.button("Close").click();
     settled().await;
     assert_eq!((mounted.count("dialog[open]"), mounted.count(".help-keys")), (0, 0));
-}
-
-#[wasm_bindgen_test]
-async fn the_tour_begins_again_where_the_dialog_was() {
-    let mounted = Mounted::new(|| {
-        use_preferences().help_open.set(true);
-        view! { <Help/> }
-    });
-    settled().await;
-    mounted.button("Take the tour: five steps, a minute").click();
-    settled().await;
-    assert_eq!((mounted.dispatcher.take(), mounted.count("dialog[open]")), (vec![Msg::StartTour], 0));
 }

@@ -18,8 +18,10 @@ pub fn Notice() -> impl IntoView {
     };
     // A screen reader announces only changes inside an element that already exists.
     view! {
-        <div role="status">{move || card(false)}</div>
-        <div role="alert">{move || card(true)}</div>
+        <div class="notices">
+            <div role="status">{move || card(false)}</div>
+            <div role="alert">{move || card(true)}</div>
+        </div>
     }
 }
 

@@ -8,26 +8,31 @@ mod view;
 use leptos::html;
 use leptos::prelude::*;
 use mini_raft_core::time::Micros;
+use mini_raft_course::parts::Part;
 use web_sys::KeyboardEvent;
 
 use self::strings::{TIME_RULE, speed_words};
 pub use self::view::{ClockView, clock_view};
 use crate::browser;
-use crate::model::{SLIDER_STEPS, speed_at, step_of};
-use crate::msg::{Msg, PlaybackMsg};
-use crate::state::{Refresh, use_dispatcher, use_preferences, use_run};
+use crate::model::{PageView, SLIDER_STEPS, fragment, speed_at, step_of};
+use crate::msg::{LibraryMsg, PlaybackMsg};
+use crate::state::{Refresh, use_dispatcher, use_preferences, use_run, use_shared};
 use crate::text::{moment, moments};
 use crate::ui::{Glyph, Icon};
 
-/// The playback controls.
+/// The playback controls. Play and Learn have only a few.
 #[component]
 pub fn Playback() -> impl IntoView {
+    let (prefs, shared) = (use_preferences(), use_shared());
     let clock = use_run().view(Refresh::Frame, clock_view);
+    let has_all = move || shared.shows(Part::Laboratory);
     view! {
         <div class="playback" role="group" aria-label="Playback">
             <Steps clock/>
+            <Show when=move || prefs.view.get() == PageView::Play><Restart/></Show>
             <Speed/>
-            <Clock clock/>
+            <Show when=has_all fallback=move || view! { <HiddenClock clock/> }><Clock clock/></Show>
+            <Show when=move || prefs.embedded.get()><FullPage/></Show>
         </div>
     }
 }
@@ -39,38 +44,67 @@ pub fn Steps(
     #[prop(into)]
     clock: Signal<ClockView>,
 ) -> impl IntoView {
-    let dispatcher = use_dispatcher();
+    let (dispatcher, shared, projector) = (use_dispatcher(), use_shared(), use_preferences().projector);
     let plays = Memo::new(move |_| clock.read().playing);
+    let has_steps = move || shared.shows(Part::Laboratory) || projector.get();
+    let toggle =
+        move |_| dispatcher.send(if plays.get_untracked() { PlaybackMsg::Pause } else { PlaybackMsg::Play });
     view! {
         <div class="segments">
+            <Show when=has_steps>
+                <button
+                    type="button"
+                    aria-label="Step back"
+                    title="Step back (left arrow)"
+                    disabled=move || !clock.read().can_step_back
+                    on:click=move |_| dispatcher.send(PlaybackMsg::StepBack)
+                >
+                    <Icon glyph=Glyph::StepBack/>
+                </button>
+            </Show>
             <button
-                type="button"
-                aria-label="Step back"
-                title="Step back (left arrow)"
-                disabled=move || !clock.read().can_step_back
-                on:click=move |_| dispatcher.send(PlaybackMsg::StepBack)
-            >
-                <Icon glyph=Glyph::StepBack/>
-            </button>
-            <button
-                class="primary"
+                class:primary=move || shared.shows(Part::Laboratory)
                 type="button"
                 aria-label=move || if plays.get() { "Pause" } else { "Play" }
                 title="Play or pause (space)"
-                on:click=move |_| dispatcher.send(if plays.get_untracked() { Msg::Playback(PlaybackMsg::Pause) } else { Msg::Playback(PlaybackMsg::Play) })
+                on:click=toggle
             >
                 {move || view! { <Icon glyph=if plays.get() { Glyph::Pause } else { Glyph::Play }/> }}
             </button>
-            <button
-                type="button"
-                aria-label="Step forward"
-                title="Step forward (right arrow)"
-                on:click=move |_| dispatcher.send(PlaybackMsg::StepForward)
-            >
-                <Icon glyph=Glyph::StepForward/>
-            </button>
+            <Show when=has_steps>
+                <button
+                    type="button"
+                    aria-label="Step forward"
+                    title="Step forward (right arrow)"
+                    on:click=move |_| dispatcher.send(PlaybackMsg::StepForward)
+                >
+                    <Icon glyph=Glyph::StepForward/>
+                </button>
+            </Show>
         </div>
     }
+}
+
+#[component]
+fn Restart() -> impl IntoView {
+    let (dispatcher, scenario) = (use_dispatcher(), use_shared().scenario);
+    let restart = move |_| dispatcher.send(LibraryMsg::Restart { seed: scenario.read_untracked().seed });
+    view! {
+        <button class="square" type="button" aria-label="Start again" title="Start again" on:click=restart>
+            <Icon glyph=Glyph::Again/>
+        </button>
+    }
+}
+
+/// The link from an embedded page to the same scenario or lesson on the whole page.
+#[component]
+fn FullPage() -> impl IntoView {
+    let view = use_preferences().view;
+    // The address changes with the scenario and with the step of a lesson.
+    let link = use_run().view(Refresh::Text, move |_| {
+        browser::address() + &fragment::without_embedding(&browser::fragment(), view.get())
+    });
+    view! { <a class="full-page" href=move || link.get() target="_blank" rel="noopener">"Full page ↗"</a> }
 }
 
 #[component]
@@ -87,6 +121,7 @@ fn Speed() -> impl IntoView {
     };
     view! {
         <label class="speed">
+            <span class="speed-label">"Speed"</span>
             <span class="speed-words" aria-hidden="true">{words}</span>
             <input
                 type="range"
@@ -122,6 +157,19 @@ fn Clock(#[prop(into)] clock: Signal<ClockView>) -> impl IntoView {
             </span>
             <GoTo clock/>
         </span>
+    }
+}
+
+/// The attributes of the clock, for scripts.
+#[component]
+fn HiddenClock(#[prop(into)] clock: Signal<ClockView>) -> impl IntoView {
+    view! {
+        <span
+            class="for-screen-readers"
+            data-clock=""
+            data-time-us=move || clock.read().time_us
+            data-playing=move || clock.read().playing.to_string()
+        ></span>
     }
 }
 

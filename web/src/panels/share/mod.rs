@@ -10,7 +10,7 @@ use crate::model::RunSource;
 use crate::model::fragment::PANELS;
 use crate::msg::{FileFormat, Msg, ShareMsg};
 use crate::session::{PageSession, ShareView};
-use crate::state::{Refresh, use_dispatcher, use_preferences, use_run};
+use crate::state::{PageView, Preferences, Refresh, use_dispatcher, use_preferences, use_run};
 use crate::text;
 use crate::ui::{CopyField, Modal};
 
@@ -53,10 +53,15 @@ fn Contents() -> impl IntoView {
 #[component]
 fn Link(#[prop(into)] share: Signal<ShareView>) -> impl IntoView {
     let has_none = move || share.read().fragment.is_empty();
-    let projector = use_preferences().projector;
+    let Preferences { projector, view: page_view, .. } = use_preferences();
     let for_projector = RwSignal::new(projector.get_untracked());
     let link = Memo::new(move |_| {
-        let view = if for_projector.get() { "&projector" } else { "" };
+        let view = match page_view.get() {
+            _ if for_projector.get() => "&projector",
+            PageView::Laboratory => "",
+            // The link has the run, but not its lesson.
+            PageView::Play | PageView::Learn => "&view=play",
+        };
         if has_none() { String::new() } else { browser::address() + &share.read().fragment + view }
     });
     let opens_at = move || share.read().moment.clone();

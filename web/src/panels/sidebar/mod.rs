@@ -10,7 +10,7 @@ use web_sys::{KeyboardEvent, MouseEvent};
 use super::inspector::title;
 use super::state_machines::StateMachines;
 use crate::browser;
-use crate::state::{Preferences, Refresh, is_small_window, tab, use_preferences, use_run};
+use crate::state::{Refresh, is_small_window, tab, use_preferences, use_run};
 use crate::ui::{For, sentence, target_of};
 
 /// A panel that a tab opens.
@@ -41,7 +41,7 @@ const PANELS: &[Panel] = &[
 /// The tabs and the open panel.
 #[component]
 pub fn Sidebar() -> impl IntoView {
-    let Preferences { tab: open, projector, .. } = use_preferences();
+    let open = use_preferences().tab;
     let small = RwSignal::new(is_small_window());
     window_event_listener_untyped("resize", move |_| small.set(is_small_window()));
     // Most changes of the size do not change this.
@@ -52,13 +52,8 @@ pub fn Sidebar() -> impl IntoView {
             open.set(tab::INSPECTOR.to_owned());
         }
     });
-    // The diagram hides the state machines. On a projector, no panel is shown, so the state machines stay visible.
-    let shown = move || match open.get() {
-        name if name == tab::DIAGRAM && projector.get() => tab::INSPECTOR.to_owned(),
-        name => name,
-    };
     view! {
-        <aside class="side" aria-label="Panels" data-tab=shown>
+        <aside class="side" aria-label="Panels" data-tab=move || open.get()>
             <Tabs open narrow/>
             {PANELS
                 .iter()
@@ -75,7 +70,7 @@ pub fn Sidebar() -> impl IntoView {
                             aria-labelledby=tab_id(name)
                             hidden=move || !is_open()
                         >
-                            <Show when=move || is_open() && !projector.get()>{body()}</Show>
+                            <Show when=is_open>{body()}</Show>
                         </div>
                     }
                 })

@@ -36,10 +36,6 @@ use self::nodes::Nodes;
 use self::view::{links_view, message_view};
 use crate::model::StageView;
 use crate::msg::{ClusterMsg, Msg, Selection};
-use crate::panels::counterexample::Counterexample;
-use crate::panels::intro::Intro;
-use crate::panels::lesson::Lesson;
-use crate::panels::notice::Notice;
 use crate::session::PageSession;
 use crate::state::{Refresh, deduplicated, use_dispatcher, use_run, use_shared};
 use crate::ui::{is_press, target_of, watch_size};
@@ -69,10 +65,6 @@ pub fn Stage() -> impl IntoView {
     let resized = move |width, height| dispatcher.send(Msg::StageSize { width, height });
     view! {
         <main class="stage">
-            // Hints and notices have their own space, so that they never cover the drawing.
-            <div class="stage-head"><Intro/><Notice/></div>
-            <Lesson/>
-            <Counterexample/>
             <div class="ring" use:watch_size=resized>
                 <Drawing stage focus_menu draws/>
                 <canvas class="animation" id=CANVAS data-hue="0" aria-hidden="true"></canvas>

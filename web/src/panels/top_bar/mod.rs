@@ -1,18 +1,20 @@
-//! The top bar: name, scenario, source, seed, playback, checks, theme, help.
+//! The top bar: the name, the views, share and help. The laboratory adds the scenario, its seed, the checks and the theme.
 
 #[cfg(all(test, target_arch = "wasm32"))]
 mod tests;
 
 use leptos::html;
 use leptos::prelude::*;
-use web_sys::SubmitEvent;
+use mini_raft_course::parts::Part;
+use web_sys::{MouseEvent, SubmitEvent};
 
 use super::checks::Checks;
-use super::playback::Playback;
 use super::scenarios::ScenarioMenu;
 use super::source::Source;
-use crate::msg::LibraryMsg;
-use crate::state::{ColourTheme, use_dispatcher, use_preferences, use_shared};
+use crate::model::PageView;
+use crate::msg::{LibraryMsg, Msg};
+use crate::state::{ColourTheme, remember_view, use_dispatcher, use_preferences, use_shared};
+use crate::text;
 use crate::ui::{Glyph, Icon};
 
 /// The error message for an invalid seed.
@@ -21,41 +23,37 @@ const SEED_RULE: &str = "A seed is a whole number from 0 to 18446744073709551615
 /// The bar.
 #[component]
 pub fn TopBar() -> impl IntoView {
-    let prefs = use_preferences();
-    let projector = prefs.projector;
+    let (prefs, shared) = (use_preferences(), use_shared());
+    let has_all = move || shared.shows(Part::Laboratory);
+    // A lecturer goes from one scenario to the next.
+    let has_menu = move || has_all() || (prefs.projector.get() && prefs.view.get() == PageView::Play);
     view! {
         <header class="top">
             <h1 translate="no" class="brand">"Mini-Raft"</h1>
-            <button
-                class="opener learn"
-                type="button"
-                aria-haspopup="dialog"
-                aria-label="Lessons"
-                title="Lessons, and how far you are"
-                on:click=move |_| prefs.course_open.set(true)
-            >
-                <Icon glyph=Glyph::Lessons/>
-                <span>"Lessons"</span>
-            </button>
-            <ScenarioMenu/>
-            <DialogButton name="Library, script and files" glyph=Glyph::Library open=prefs.scenarios_open/>
-            <Source/>
-            <Seed/>
-            <Playback/>
+            <ViewSwitch/>
+            <div class="top-run">
+                <Show when=has_menu><ScenarioMenu/></Show>
+                <Show when=has_all>
+                    <DialogButton name="Library, script and files" glyph=Glyph::Library open=prefs.scenarios_open/>
+                    <DialogButton name="Lessons" glyph=Glyph::Lessons open=prefs.course_open/>
+                </Show>
+                <Source/>
+                <Show when=has_all><Seed/></Show>
+            </div>
             <div class="top-end">
-                <Checks/>
-                <DialogButton name="Share and save" glyph=Glyph::Share open=prefs.share_open/>
+                <Show when=has_all><Checks/></Show>
+                <Show when=move || has_all() || prefs.projector.get()><ProjectorButton/></Show>
+                <Show when=has_all><ThemeButton/></Show>
                 <button
-                    class="square projector"
+                    class="share-open"
                     type="button"
-                    aria-label="Projector"
-                    title="For a projector: large, with few panels (Z)"
-                    aria-pressed=move || projector.get().to_string()
-                    on:click=move |_| projector.update(|on| *on = !*on)
+                    aria-label="Share and save"
+                    aria-haspopup="dialog"
+                    on:click=move |_| prefs.share_open.set(true)
                 >
-                    <Icon glyph=Glyph::Projector/>
+                    <Icon glyph=Glyph::Share/>
+                    <span>"Share"</span>
                 </button>
-                <ThemeButton/>
                 <button
                     class="square"
                     type="button"
@@ -68,6 +66,53 @@ pub fn TopBar() -> impl IntoView {
                 </button>
             </div>
         </header>
+    }
+}
+
+/// The switch between the views. It has links, because scripts find the playback's Play as the button of that name.
+#[component]
+fn ViewSwitch() -> impl IntoView {
+    let (prefs, dispatcher) = (use_preferences(), use_dispatcher());
+    let link = move |view: PageView| {
+        let switch = move |event: MouseEvent| {
+            if event.ctrl_key() || event.meta_key() || event.shift_key() {
+                // The browser opens the link in another tab or window.
+                return;
+            }
+            event.prevent_default();
+            if view == PageView::Laboratory {
+                prefs.projector.set(false);
+            }
+            remember_view(view);
+            dispatcher.send(Msg::SwitchView(view));
+        };
+        view! {
+            <a
+                href=format!("#view={}", view.name())
+                aria-current=move || (prefs.view.get() == view).then_some("page")
+                on:click=switch
+            >
+                {text::capital(view.name().to_owned())}
+            </a>
+        }
+    };
+    view! { <nav class="views" aria-label="Views">{PageView::ALL.map(link)}</nav> }
+}
+
+#[component]
+fn ProjectorButton() -> impl IntoView {
+    let projector = use_preferences().projector;
+    view! {
+        <button
+            class="square projector"
+            type="button"
+            aria-label="Projector"
+            title="For a projector: large, with few panels (Z)"
+            aria-pressed=move || projector.get().to_string()
+            on:click=move |_| projector.update(|on| *on = !*on)
+        >
+            <Icon glyph=Glyph::Projector/>
+        </button>
     }
 }
 

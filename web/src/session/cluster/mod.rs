@@ -36,7 +36,6 @@ impl PageSession {
         }
         let advice = advice::on(msg, &commands, run.present());
         self.course.stop_demo();
-        self.tour = self.tour.after(msg, self.world());
         let began_branch = self.player.execute(&commands)?;
         self.after_playing();
         let news = self.branching.notice_after_commands(began_branch, &self.player);

@@ -65,6 +65,11 @@ impl Course {
         self.open().filter(|open| open.owns(run))
     }
 
+    /// The lesson that the student has left, if this is its run.
+    pub(super) fn left_lesson_of(&self, run: &ActiveRun) -> Option<Unit> {
+        self.open.as_ref().filter(|open| self.is_left && open.owns(run)).map(|open| open.unit)
+    }
+
     /// The link to the current step of the open lesson.
     pub fn link(&self) -> String {
         let link = |open: &OpenLesson| lesson_link(open.unit, &self.own_link, open.progress().at);

@@ -78,8 +78,6 @@ pub(super) struct Changes {
     pub(super) new_past: bool,
     /// The present moment may be another one.
     pub(super) moved: bool,
-    /// The user has gone back in time.
-    pub(super) went_back: bool,
     /// A break-point has paused the run at the event with this number.
     pub(super) stopped_at: Option<u64>,
 }
@@ -192,7 +190,6 @@ impl Player {
     /// Moves to this moment, at most to the end of the known part of the run, and pauses there.
     pub(super) fn seek(&mut self, at: Micros) {
         self.set_playing(false);
-        self.changes.went_back |= at < self.run.now();
         if self.notices.current().tone == Tone::Moment {
             // The notice was about the moment that the user leaves.
             self.notices.dismiss();
@@ -290,7 +287,6 @@ impl Player {
         self.set_playing(false);
         self.stage.clear_fading();
         self.run.edit(|branches, _| branches.timeline_mut().step_back());
-        self.changes.went_back = true;
         self.process_events();
         self.announce_last_event();
     }

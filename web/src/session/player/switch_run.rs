@@ -34,6 +34,11 @@ impl Player {
         self.previous.as_ref().map(|previous| previous.run.id)
     }
 
+    /// The scenario of that run.
+    pub(in crate::session) fn previous_scenario(&self) -> Option<&Scenario> {
+        self.previous.as_ref().map(|previous| &previous.run.scenario)
+    }
+
     /// Starts another scenario, with its own seed, speed and break-points.
     pub(in crate::session) fn load(&mut self, scenario: Scenario, library_index: Option<usize>) {
         let (seed, speed) = (scenario.setup.seed, self.playback.initial_speed(&scenario, library_index));

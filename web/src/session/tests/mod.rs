@@ -127,11 +127,9 @@ fn a_frame_ends_when_its_time_is_up() {
 }
 
 #[test]
-fn a_crashed_leader_is_replaced_and_the_hint_follows() {
+fn a_crashed_leader_is_replaced() {
     let (mut session, leader) = led();
-    assert_eq!(session.tour, Tour::Crash);
     session.update(ClusterMsg::Crash(leader));
-    assert_eq!(session.tour, Tour::Restart { node: leader, led: true });
     let machine = session.world().machine(NodeId(leader)).expect("it exists");
     assert_eq!(machine.status(), Status::Crashed);
     play_until(&mut session, "another leader", |session| {

@@ -1,0 +1,33 @@
+//! The three views of a run.
+
+use serde::{Deserialize, Serialize};
+
+/// One of the three views of a run.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum PageView {
+    /// What a first visitor and a lecture hall see.
+    Play,
+    /// The course.
+    Learn,
+    /// All panels and controls.
+    Laboratory,
+}
+
+impl PageView {
+    /// All views, in the order of the switch.
+    pub const ALL: [PageView; 3] = [PageView::Play, PageView::Learn, PageView::Laboratory];
+
+    /// Returns the name for links, for the storage and for `data-view`.
+    pub fn name(self) -> &'static str {
+        match self {
+            PageView::Play => "play",
+            PageView::Learn => "learn",
+            PageView::Laboratory => "laboratory",
+        }
+    }
+
+    /// Returns the view with this name.
+    pub fn named(name: &str) -> Option<PageView> {
+        PageView::ALL.into_iter().find(|view| view.name() == name)
+    }
+}

@@ -1,0 +1,55 @@
+//! The ways into the course: the button in Play, and the card of Learn while no lesson is open.
+
+use leptos::prelude::*;
+
+use super::use_open_lesson;
+use super::view::course_view;
+use crate::state::{Refresh, use_preferences, use_run};
+
+/// The button that opens the next lesson.
+#[component]
+pub fn LearnButton() -> impl IntoView {
+    let (run, open) = (use_run(), use_open_lesson());
+    // Nothing reads this before the click, so Play starts without reading the lessons.
+    let next = run.view(Refresh::Event, |session| course_view(session).next);
+    let is_begun = run.view(Refresh::Event, |session| session.course.is_begun());
+    view! {
+        <p class="learn-more">
+            <button class="primary" type="button" on:click=move |_| next.get_untracked().into_iter().for_each(open)>
+                "Learn how it works"
+            </button>
+            <span>{move || if is_begun.get() { "go on where you stopped" } else { "first lesson: 3 minutes" }}</span>
+        </p>
+    }
+}
+
+/// Offers the next lesson while none is open. It leaves the run alone, so a click on Learn loses nothing.
+#[component]
+pub fn CourseStart() -> impl IntoView {
+    let (run, open, course_open) = (use_run(), use_open_lesson(), use_preferences().course_open);
+    let is_shown = run.view(Refresh::Event, |session| session.course.open().is_none());
+    let view = run.view(Refresh::Event, course_view);
+    let next = move |_| view.read_untracked().next.into_iter().for_each(open);
+    let title = move || {
+        let view = view.read();
+        view.items.iter().find(|item| Some(item.unit) == view.next).map(|item| item.title.clone())
+    };
+    view! {
+        <Show when=move || is_shown.get()>
+            <section class="course-start" aria-labelledby="course-start-title">
+                <h2 id="course-start-title">"Learn Raft, one idea at a time"</h2>
+                <p>
+                    "Each lesson takes a few minutes. You watch the servers, guess what they will do, and then try it yourself."
+                </p>
+                <p class="course-next"><small>"Next"</small><b>{title}</b></p>
+                <button class="primary" type="button" on:click=next>{move || view.read().continue_label.clone()}</button>
+                <p class="course-all">
+                    <button class="link" type="button" aria-haspopup="dialog" on:click=move |_| course_open.set(true)>
+                        "All lessons"
+                    </button>
+                    <span>{move || view.read().summary.clone()}</span>
+                </p>
+            </section>
+        </Show>
+    }
+}

@@ -1,0 +1,67 @@
+//! The column beside the stage in Play and Learn: each server's log and data, the form for requests, and the verdict.
+
+use leptos::prelude::*;
+use mini_raft_course::parts::Part;
+
+use super::checks::Checks;
+use super::course::LearnButton;
+use super::inspector::Inspector;
+use super::replicas::Replicas;
+use super::state_machines::RequestForm;
+use crate::browser;
+use crate::model::PageView;
+use crate::msg::LibraryMsg;
+use crate::session::PageSession;
+use crate::state::{Refresh, use_dispatcher, use_preferences, use_run, use_shared};
+
+/// The parts that stand in the column.
+const PARTS: [Part; 5] = [Part::Logs, Part::Data, Part::Requests, Part::Checks, Part::Inspector];
+
+/// The column. Parts that a lesson has not introduced are hidden, but keep their `data-` attributes for scripts.
+#[component]
+pub fn Summary() -> impl IntoView {
+    let (shared, view) = (use_shared(), use_preferences().view);
+    let is_play = move || view.get() == PageView::Play;
+    let is_empty = move || !PARTS.iter().any(|part| shared.shows(*part));
+    view! {
+        <aside class="summary" aria-label="Logs and data" hidden=is_empty>
+            <Show when=is_play><Headline/></Show>
+            <Replicas/>
+            <div class="summary-request"><RequestForm/><Checks/></div>
+            <Show when=move || shared.shows(Part::Inspector)><Inspector/></Show>
+            <Show when=is_play><LearnButton/></Show>
+        </aside>
+    }
+}
+
+/// Says what Raft is for. If Play shows another run than its own, it names that run, and leads back.
+#[component]
+fn Headline() -> impl IntoView {
+    let (dispatcher, scenario) = (use_dispatcher(), use_shared().scenario);
+    let is_example = use_run().view(Refresh::Event, PageSession::shows_example);
+    let go_back = move |_| {
+        dispatcher.send(LibraryMsg::LoadExample);
+        // The focused button disappears.
+        browser::focus_once_drawn(".stage-svg");
+    };
+    let other = move || {
+        let name = move || scenario.with(|scenario| scenario.names[scenario.current].clone());
+        view! {
+            <h2>{name}</h2>
+            <p class="other-run">
+                "Raft keeps the same data on several servers, even when some of them fail. "
+                <button class="link" type="button" on:click=go_back>"Back to the first example"</button>
+            </p>
+        }
+    };
+    view! {
+        <header class="headline">
+            <Show when=move || is_example.get() fallback=other>
+                <h2>"Five servers keep the same data, even when some of them fail."</h2>
+                <p>
+                    "That is Raft. Switch a server off, click a line to cut it, and see whether you can make them disagree."
+                </p>
+            </Show>
+        </header>
+    }
+}

@@ -1,0 +1,46 @@
+//! Which view shows the run: Play, Learn or the laboratory.
+
+use super::{PageSession, example};
+use crate::model::PageView;
+use crate::msg::{CourseMsg, LibraryMsg};
+
+impl PageSession {
+    /// Opens the first scenario of this view. `speed` is that of the laboratory's free play.
+    pub fn in_view(view: PageView, speed: f64) -> PageSession {
+        let mut session = PageSession { chosen_view: view, ..PageSession::new(speed) };
+        if view != PageView::Laboratory {
+            session.update(LibraryMsg::LoadExample);
+        }
+        session
+    }
+
+    /// The view. An open lesson is shown in Learn; when the student leaves it, the view from before returns.
+    pub fn view(&self) -> PageView {
+        if self.course.open().is_some() { PageView::Learn } else { self.chosen_view }
+    }
+
+    /// Whether the run is the one with which Play opens.
+    pub fn shows_example(&self) -> bool {
+        example::is(&self.run().scenario)
+    }
+
+    /// Starts the scenario with which the chosen view opens.
+    pub fn load_first_scenario(&mut self) {
+        self.player.revision += 1;
+        match self.chosen_view {
+            PageView::Laboratory => self.library.load(0, &mut self.player),
+            PageView::Play | PageView::Learn => self.player.load(example::scenario(), None),
+        }
+        self.propagate();
+    }
+
+    /// Changes the view, and keeps the run. A lesson is left with Learn, and goes on there if its run is still shown.
+    pub(super) fn switch_view(&mut self, view: PageView) {
+        self.chosen_view = view;
+        if view != PageView::Learn {
+            self.course.leave();
+        } else if let Some(unit) = self.course.left_lesson_of(self.run()) {
+            self.course.update(CourseMsg::Open(unit), &mut self.player, &mut self.outbox);
+        }
+    }
+}
