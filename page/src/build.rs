@@ -134,14 +134,13 @@ fn follow(tag: &Tag, root: &Path, folder: &Path, program: &Path, effort: Effort)
             let name = write_named(folder, stem, "js", &read(&source)?)?;
             Ok(format!("<script src=\"./{name}\">"))
         }
-        Some("rust") => start_program(tag, folder, program, effort),
+        Some("rust") => add_wasm(tag, folder, program, effort).map(|()| String::new()),
         Some(other) => bail!("index.html asks trunk for \"{other}\", which is not known here: {}", tag.text),
     }
 }
 
-/// Generates the JavaScript of the program. Returns the script that starts it and then dispatches the same event as
-/// trunk's.
-fn start_program(tag: &Tag, folder: &Path, program: &Path, effort: Effort) -> Result<String> {
+/// Puts the program into the folder, with the JavaScript that wasm-bindgen generates for it.
+fn add_wasm(tag: &Tag, folder: &Path, program: &Path, effort: Effort) -> Result<()> {
     let optimises = effort == Effort::Full && has_wasm_opt();
     let mut bindgen = Bindgen::new();
     // wasm-opt sorts the functions by their names, and then removes these.
@@ -158,15 +157,7 @@ fn start_program(tag: &Tag, folder: &Path, program: &Path, effort: Effort) -> Re
     let name = format!("{PROGRAM}-{}", fingerprint(&fs::read(&wasm)?));
     fs::rename(script, folder.join(format!("{name}.js")))?;
     fs::rename(wasm, folder.join(format!("{name}_bg.wasm")))?;
-    Ok(format!(
-        "<link rel=\"modulepreload\" href=\"./{name}.js\" crossorigin />\n    \
-         <link rel=\"preload\" href=\"./{name}_bg.wasm\" as=\"fetch\" type=\"application/wasm\" crossorigin />\n    \
-         <script type=\"module\">\n      \
-         import init from \"./{name}.js\";\n      \
-         const wasm = await init({{ module_or_path: \"./{name}_bg.wasm\" }});\n      \
-         dispatchEvent(new CustomEvent(\"TrunkApplicationStarted\", {{ detail: {{ wasm }} }}));\n    \
-         </script>"
-    ))
+    Ok(())
 }
 
 /// Whether a usable wasm-opt is installed. Without it, the page works, but is larger.

@@ -1,5 +1,5 @@
-//! Prepares a page for publication: adds its style sheet, a strict Content-Security-Policy, and the worker that makes
-//! the page work offline.
+//! Prepares a page for publication: adds its scripts, its style sheet, a strict Content-Security-Policy, and the worker
+//! that makes the page work offline.
 
 use std::fs;
 use std::path::Path;
@@ -10,6 +10,7 @@ use sha2::{Digest, Sha256};
 
 use crate::files::{files_in, fingerprint, read, write, write_named};
 use crate::html::{tags, without_comments};
+use crate::program::add_program;
 use crate::style::add_style;
 
 /// The comment in `index.html` that marks the place of the policy. It comes early, so that the policy covers everything
@@ -18,6 +19,7 @@ const POLICY_PLACE: &str = "<!-- The Content-Security-Policy comes here";
 
 /// Finishes the page in `folder`, which trunk or [`crate::build`] has built.
 pub(crate) fn finish(root: &Path, folder: &Path) -> Result<()> {
+    add_program(root, folder)?;
     add_style(root, folder)?;
     let page = folder.join("index.html");
     let html = add_offline_script(&read(&page)?, root, folder)?;
@@ -96,6 +98,7 @@ mod tests {
     use crate::root;
 
     const BUILT: &str = "<html><head>\n<!-- The Content-Security-Policy comes here. -->\n\
+        <!-- The scripts that start the program come here. -->\n\
         <!-- The style sheet comes here. -->\n\
         <script type=\"module\">start()</script>\n</head></html>\n";
 
@@ -105,6 +108,7 @@ mod tests {
         let folder = folder.as_path();
         fs::create_dir(folder).unwrap();
         fs::write(folder.join("index.html"), BUILT).unwrap();
+        fs::write(folder.join("program_bg.wasm"), [0; 1000]).unwrap();
         finish(&root(), folder).unwrap();
 
         let mut names: Vec<String> = fs::read_dir(folder)
@@ -112,20 +116,21 @@ mod tests {
             .map(|entry| entry.unwrap().file_name().into_string().unwrap())
             .collect();
         names.sort();
-        let [_, offline, style, worker] = &names[..] else { panic!("{names:?}") };
+        let [_, offline, wasm, style, worker] = &names[..] else { panic!("{names:?}") };
         assert_eq!(worker, "sw.js");
 
         let html = read(&folder.join("index.html")).unwrap();
         assert!(html.contains(&format!("<link rel=\"stylesheet\" href=\"./{style}\" />")), "{html}");
         // The hash of `start()`, by `openssl dgst -sha256 -binary | base64`.
-        assert!(
-            html.contains("'wasm-unsafe-eval' 'sha256-DIm7WJS6ZKDYe5qFLPy+h4JFI9Bol5QmYC57mt3Fb00='"),
-            "{html}"
-        );
+        assert!(html.contains("'sha256-DIm7WJS6ZKDYe5qFLPy+h4JFI9Bol5QmYC57mt3Fb00='"), "{html}");
+        assert!(html.contains("data-program=\"./program_bg.wasm\" data-bytes=\"1000\""), "{html}");
         assert!(!html.contains("<!--"), "{html}");
 
         let worker = read(&folder.join(worker)).unwrap();
-        assert!(worker.contains(&format!("FILES = [\"./\",\"./{offline}\",\"./{style}\"]")), "{worker}");
+        assert!(
+            worker.contains(&format!("FILES = [\"./\",\"./{offline}\",\"./{wasm}\",\"./{style}\"]")),
+            "{worker}"
+        );
         assert!(!worker.contains("FINGERPRINT = \"\""), "{worker}");
         fs::remove_dir_all(folder).unwrap();
     }

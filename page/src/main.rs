@@ -11,6 +11,7 @@ mod build;
 mod files;
 mod finish;
 mod html;
+mod program;
 mod rustflags;
 #[cfg(feature = "build")]
 mod serve;

@@ -7,13 +7,14 @@ use anyhow::{Context, Result};
 
 use crate::files::{create_empty, files_in, read};
 use crate::finish::{finish, is_for_trunk_serve};
+use crate::program::add_program;
 use crate::rustflags;
 use crate::style::add_style;
 
 /// Where trunk puts the page, unless `--dist` names another folder.
 const DEFAULT_OUTPUT: &str = "target/trunk";
 
-/// Completes the page that trunk has built. A debug build gets only its style sheet.
+/// Completes the page that trunk has built. A debug build gets only its scripts and its style sheet.
 pub(crate) fn post_build(root: &Path) -> Result<()> {
     let variable =
         |name| env::var_os(name).with_context(|| format!("{name} is not set: only trunk runs this hook"));
@@ -24,6 +25,7 @@ pub(crate) fn post_build(root: &Path) -> Result<()> {
     }
     let page = PathBuf::from(variable("TRUNK_STAGING_DIR")?);
     if variable("TRUNK_PROFILE")? != "release" {
+        add_program(root, &page)?;
         return add_style(root, &page);
     }
     finish(root, &page)?;

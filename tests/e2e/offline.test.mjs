@@ -14,6 +14,8 @@ pageTest("After one visit, the page opens even if its server does not respond or
     const { active } = await navigator.serviceWorker.ready;
     return active.state === "activated";
   });
+  const downloads = site.requests.filter((path) => path.endsWith(".wasm"));
+  assert.equal(downloads.length, 1, "the page and its worker share one download of the program");
   site.stall();
   await openPage();
   // The page asks who serves it. The stalled server would never answer.

@@ -75,7 +75,7 @@ pageTest("The harness notices errors, exceptions and missing files", { allow: [/
 
 test("All links of the page are relative", async () => {
   const html = await readFile(join(DIST, "index.html"), "utf8");
-  const links = [...html.matchAll(/\b(?:href|src)="([^"]*)"/g)].map(([, link]) => link);
+  const links = [...html.matchAll(/\b(?:href|src|data-program)="([^"]*)"/g)].map(([, link]) => link);
   assert.ok(links.length > 0);
   assert.deepEqual(
     links.filter((link) => !link.startsWith("./") && !link.startsWith("#")),

@@ -4,6 +4,7 @@ import { createServer } from "node:http";
 import { readFile } from "node:fs/promises";
 import { extname, join, normalize, resolve, sep } from "node:path";
 import { fileURLToPath } from "node:url";
+import { gzipSync } from "node:zlib";
 
 /** The folder of the page that `make build` has built, or the one in `MINI_RAFT_PAGE`, such as `target/trunk`. */
 export const DIST = join(resolve(process.env.MINI_RAFT_PAGE ?? fileURLToPath(new URL("../../dist", import.meta.url))), sep);
@@ -21,21 +22,29 @@ const TYPES = {
 
 /**
  * Serves `folder` under `path`, on a free local port. All other paths are not found, as on a shared host.
- * Returns `{ url, stall, close }`. After a call of `stall`, the server no longer answers requests.
+ * It sends no cache headers. With `gzip`, it compresses every file.
+ *
+ * Returns `{ url, requests, stall, close }`. `requests` lists the paths of all GET requests. After a call of `stall`,
+ * the server no longer answers requests.
  */
-export async function serveSite({ folder = DIST, path = "/some/path/" } = {}) {
+export async function serveSite({ folder = DIST, path = "/some/path/", gzip = false } = {}) {
   let isStalled = false;
+  const requests = [];
+  const compressed = new Map();
   const server = createServer(async (request, response) => {
     if (isStalled) return;
     const { pathname } = new URL(request.url, "http://localhost");
+    if (request.method === "GET") requests.push(pathname);
     const file = fileFor(folder, path, decodeURIComponent(pathname));
     const body = file && (await readFile(file).catch(() => null));
     if (!body) {
       response.writeHead(404, { "content-type": "text/plain" }).end("not found");
       return;
     }
+    if (gzip && !compressed.has(file)) compressed.set(file, gzipSync(body));
+    if (gzip) response.setHeader("content-encoding", "gzip");
     response.writeHead(200, { "content-type": TYPES[extname(file)] ?? "application/octet-stream" });
-    response.end(body);
+    response.end(compressed.get(file) ?? body);
   });
   await new Promise((resolve, reject) => {
     server.once("error", reject);
@@ -43,6 +52,7 @@ export async function serveSite({ folder = DIST, path = "/some/path/" } = {}) {
   });
   return {
     url: `http://127.0.0.1:${server.address().port}${path}`,
+    requests,
     stall: () => (isStalled = true),
     close: () =>
       new Promise((resolve) => {

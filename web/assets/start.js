@@ -1,33 +1,20 @@
-// Shows a message if the page cannot start or has crashed. The script is separate from the wasm, because the wasm may
-// be what fails. It uses only syntax that old browsers understand. It also sends the one request that must not wait for
-// the wasm.
+// Downloads and starts the wasm program, shows the progress, and says why if the page cannot start or has crashed. The
+// script is separate from the wasm, because the wasm may be what fails. It uses only syntax that old browsers
+// understand. page/src/program.rs puts it into the head of the page.
 
 (function () {
   var started = false;
   var complaint = "";
+  /** The title and the advice of the message, if there is one. */
+  var problem = obstacle();
+  /** The part of the program that has arrived, from 0 to 1. */
+  var progress = 0;
 
-  // When the program panics, it writes the reason to the console, followed by a stack trace.
-  var write = console.error;
-  console.error = function () {
-    complaint = Array.prototype.join.call(arguments, " ").split("\n\nStack:")[0];
-    write.apply(console, arguments);
-  };
-
-  function say(title, detail) {
-    var place = document.getElementById("start");
-    if (!place) {
-      place = document.createElement("div");
-      place.id = "start";
-      place.className = "start stopped";
-      place.setAttribute("role", "alert");
-      document.body.appendChild(place);
-    }
-    var strong = document.createElement("strong");
-    strong.textContent = title;
-    place.textContent = "";
-    place.appendChild(strong);
-    place.appendChild(document.createTextNode(detail));
+  if (!problem) {
+    window.program = download(document.currentScript.dataset);
+    window.firstRequest = askWhoServes();
   }
+  anticipateLook();
 
   /** Returns why the page cannot start, as a title and advice. Returns nothing if it can. */
   function obstacle() {
@@ -45,41 +32,113 @@
       ];
     }
     if (typeof WebAssembly !== "object") {
-      return ["This browser does not run the page.", "The laboratory is a WebAssembly program: allow WebAssembly, and load the page again."];
+      return ["This browser does not run the page.", "The page is a WebAssembly program: allow WebAssembly, and load the page again."];
     }
   }
 
-  var reason = obstacle();
+  /**
+   * Begins the download. `start` takes wasm-bindgen's function, which compiles the program while it arrives. `running`
+   * resolves when the program runs, with a copy of the response for web/offline/register.js.
+   */
+  function download(file) {
+    var copy, onRunning;
+    var response = fetch(file.program).then(function (response) {
+      if (!response.ok) throw new Error(file.program + ": " + response.status);
+      copy = response.clone();
+      count(response.clone().body.getReader(), Number(file.bytes));
+      return response;
+    });
+    return {
+      url: new URL(file.program, location.href).href,
+      running: new Promise(function (resolve) {
+        onRunning = resolve;
+      }),
+      start: function (init) {
+        init({ module_or_path: response }).then(function (wasm) {
+          started = true;
+          onRunning(copy);
+          dispatchEvent(new CustomEvent("TrunkApplicationStarted", { detail: { wasm: wasm } }));
+        });
+      },
+    };
+  }
 
-  // The program needs to know whether a node of a cluster serves the page (web/src/browser/node/detect.rs). Without
-  // this request, it does not show the page.
-  if (!reason) {
+  /** The reader gets the bytes after decompression, so they add up to the size of the file. */
+  function count(reader, bytes) {
+    reader.read().then(function (chunk) {
+      if (chunk.done) return;
+      progress += chunk.value.length / bytes;
+      showProgress();
+      count(reader, bytes);
+    });
+  }
+
+  /** The program waits for this response, to know whether a node serves the page (web/src/browser/node/detect.rs). */
+  function askWhoServes() {
     // Without a network, only a node on this machine can respond.
     var mayRespond = navigator.onLine || /^(localhost|.+\.localhost|127\.[\d.]+|\[::1\])$/.test(location.hostname);
-    window.firstRequest = {
+    return {
       response: mayRespond ? fetch("./", { method: "HEAD" }).catch(function () {}) : Promise.resolve(),
       sentMs: performance.now(),
     };
   }
 
-  function failed(error) {
-    if (reason) return;
-    if (!started) {
-      say(
-        "The page could not start.",
-        "Its program did not load. Look at your connection and load the page again; if that does not help, use a current version of Firefox, Chrome, Edge or Safari."
-      );
-    } else if (error instanceof WebAssembly.RuntimeError) {
-      say(
-        "The page has stopped.",
-        "That is a mistake in it, not in what you did. Load it again to go on. If you report it, add this: " + complaint
-      );
+  /** Sets the attributes that the program will set, so that colours and layout do not jump when it starts. */
+  function anticipateLook() {
+    var root = document.documentElement;
+    if (/[#&]embed($|[&=])/.test(location.hash)) root.setAttribute("data-embed", "");
+    try {
+      root.setAttribute("data-theme", localStorage.getItem("mini-raft.theme") || "auto");
+    } catch (error) {
+      // The browser forbids storage, so no theme was stored.
     }
   }
 
-  addEventListener("TrunkApplicationStarted", function () {
-    started = true;
-  });
+  function showProgress() {
+    var bar = document.getElementById("start-progress");
+    if (bar) bar.value = progress;
+  }
+
+  /** Shows the problem in place of the progress, or on top of the page that has stopped. */
+  function showProblem() {
+    if (!problem || document.readyState === "loading") return;
+    var place = document.getElementById("start-status") || document.getElementById("start");
+    if (!place) {
+      place = document.createElement("div");
+      place.id = "start";
+      place.className = "start stopped";
+      place.setAttribute("role", "alert");
+      document.body.appendChild(place);
+    }
+    var strong = document.createElement("strong");
+    strong.textContent = problem[0];
+    place.textContent = "";
+    place.appendChild(strong);
+    place.appendChild(document.createTextNode(problem[1]));
+  }
+
+  function failed(error) {
+    if (!started) {
+      problem = problem || [
+        "The page could not start.",
+        "Check your connection, and load the page again. If that does not help, use a current version of Firefox, Chrome, Edge or Safari.",
+      ];
+    } else if (error instanceof WebAssembly.RuntimeError) {
+      problem = [
+        "The page has stopped.",
+        "That is a mistake in it, not in what you did. Load it again to go on. If you report it, add this: " + complaint,
+      ];
+    }
+    showProblem();
+  }
+
+  // When the program panics, it writes the reason to the console, followed by a stack trace.
+  var write = console.error;
+  console.error = function () {
+    complaint = Array.prototype.join.call(arguments, " ").split("\n\nStack:")[0];
+    write.apply(console, arguments);
+  };
+
   // If a script does not load, the event does not bubble. Only a listener that captures gets it.
   addEventListener(
     "error",
@@ -91,7 +150,9 @@
   addEventListener("unhandledrejection", function (event) {
     failed(event.reason);
   });
-  addEventListener("DOMContentLoaded", function () {
-    if (reason) say(reason[0], reason[1]);
+  // The download may advance or fail before the body is there.
+  document.addEventListener("readystatechange", function () {
+    showProgress();
+    showProblem();
   });
 })();

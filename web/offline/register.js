@@ -1,12 +1,32 @@
-// Registers the service worker sw.js after the page has loaded. In a browser without service workers, the page works
+// Registers the service worker sw.js, and hands it the program. In a browser without service workers, the page works
 // only online.
-if ("serviceWorker" in navigator) {
-  addEventListener("load", () => {
-    navigator.serviceWorker
-      .register("./sw.js")
-      // Looks for a new version at every visit. Otherwise, a browser may keep the old one for days. Offline, this
-      // fails, and the old version stays.
-      .then((registration) => registration.update().catch(() => {}))
-      .catch((error) => console.warn("The page will not work offline:", error.message));
-  });
+
+/** The name of the cache in which the page leaves the program for the worker, and of the lock on it. */
+const DOWNLOAD = `mini-raft download ${new URL("./", location.href)}`;
+
+/** Saves the worker a second download of the program. The HTTP cache would do that only with the right headers. */
+async function keepProgram({ url, running }) {
+  const response = await running;
+  if (await caches.match(url, { ignoreVary: true })) return;
+  await caches.delete(DOWNLOAD);
+  await (await caches.open(DOWNLOAD)).put(url, response);
+}
+
+/**
+ * A new program gives the worker a new address, so that the browser installs it at once. Chromium puts off an update at
+ * the same address for as long as the page plays.
+ */
+function register({ url }) {
+  return navigator.serviceWorker.register(`./sw.js?${url.split("-").at(-1).split("_")[0]}`);
+}
+
+if ("serviceWorker" in navigator && window.program) {
+  // The worker waits for this lock before it downloads anything, so it does not delay the program. The lock must not
+  // wait for the registration in turn: that may be queued behind a worker that waits for the lock.
+  const warn = (error) => console.warn("The page may not work offline:", error.message);
+  const whileLocked = () => {
+    register(window.program).catch(warn);
+    return keepProgram(window.program);
+  };
+  navigator.locks.request(DOWNLOAD, whileLocked).catch(warn);
 }

@@ -10,11 +10,11 @@ const FINGERPRINT = "";
 const prefix = `mini-raft ${registration.scope} `;
 const cacheName = prefix + FINGERPRINT;
 const kept = new Set(FILES.map((file) => new URL(file, registration.scope).href));
+/** The name of the cache in which register.js leaves the program, and of the lock that it holds until then. */
+const DOWNLOAD = `mini-raft download ${registration.scope}`;
 
 addEventListener("install", (event) => {
-  // Bypasses the browser's HTTP cache, which may have an older page that names other files.
-  const requests = [...kept].map((url) => new Request(url, { cache: "reload" }));
-  event.waitUntil(caches.open(cacheName).then((cache) => cache.addAll(requests)));
+  event.waitUntil(navigator.locks.request(DOWNLOAD, keepFiles));
 });
 
 // The new version takes over at once, even if a page of the previous version is open. That page still gets its files,
@@ -30,13 +30,30 @@ addEventListener("fetch", (event) => {
   url.hash = url.search = "";
   // The page has two URLs: the folder, and index.html in it.
   url.pathname = url.pathname.replace(/\/index\.html$/, "/");
-  const isPart = kept.has(url.href) || /-[0-9a-f]{16}(_bg)?\.\w+$/.test(url.pathname);
+  const isPart = kept.has(url.href) || isNamedByContent(url.href);
   // The page asks who serves it before it starts. It must not wait for a weak network a second time.
   const mayBeOld = event.request.method === "HEAD" && event.request.cache !== "no-store";
   if (mayBeOld && isPart && isNetworkLate) return event.respondWith(cachedHeaders(url));
   if (event.request.method !== "GET" || !isPart) return;
   event.respondWith(event.request.mode === "navigate" ? fromNetworkFirst(event.request, url) : fromCacheFirst(url));
 });
+
+function isNamedByContent(url) {
+  return /-[0-9a-f]{16}(_bg)?\.\w+$/.test(url);
+}
+
+/** Fills the cache of this version, and downloads only what no other cache has. */
+async function keepFiles() {
+  const cache = await caches.open(cacheName);
+  const keep = async (url) => {
+    // Bypasses the browser's HTTP cache, which may have an older page that names other files.
+    if (!isNamedByContent(url)) return cache.add(new Request(url, { cache: "reload" }));
+    const known = await caches.match(url, { ignoreVary: true });
+    return known ? cache.put(url, known) : cache.add(url);
+  };
+  await Promise.all([...kept].map(keep));
+  await caches.delete(DOWNLOAD);
+}
 
 /** Timeout for the network, in milliseconds. After it, the cached page is shown. */
 const PATIENCE_MS = 3_000;

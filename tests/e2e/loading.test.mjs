@@ -1,0 +1,84 @@
+// How the page arrives: what it shows until its program runs, and how a new version replaces the one in the cache.
+
+import assert from "node:assert/strict";
+import { once } from "node:events";
+import { cp, mkdtemp, readFile, readdir, rename, rm, writeFile } from "node:fs/promises";
+import { createServer } from "node:http";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { constants, createGzip } from "node:zlib";
+
+import { accessibilityFindings, eventually, eventuallyAsync, pageTest } from "./harness.mjs";
+import { DIST, serveSite } from "./static-server.mjs";
+
+const WASM = (await readdir(DIST)).find((name) => name.endsWith(".wasm"));
+/** These tests start servers of their own. */
+const OWN_SERVER = /^other host: http:\/\/127\.0\.0\.1:/;
+
+// The browser throws an exception without a text for each reader of a download that breaks off.
+const broken = { open: false, allow: [OWN_SERVER, /ERR_/, /^exception: $/] };
+
+pageTest("The page shows how much of a compressed program has arrived, and what to do if the rest does not", broken, async (given) => {
+  const { page, site } = given;
+  const wasm = await readFile(join(DIST, WASM));
+  // Sends the first quarter of the program, and no more.
+  const server = createServer(async (request, response) => {
+    if (request.url.endsWith(WASM)) {
+      response.writeHead(200, { "content-type": "application/wasm", "content-encoding": "gzip" });
+      const gzip = createGzip({ level: 1, flush: constants.Z_SYNC_FLUSH });
+      gzip.pipe(response);
+      gzip.write(wasm.subarray(0, wasm.length / 4));
+      return;
+    }
+    const file = await fetch(site.url + request.url.slice(1));
+    response.writeHead(file.status, { "content-type": file.headers.get("content-type") });
+    response.end(Buffer.from(await file.arrayBuffer()));
+  });
+  await once(server.listen(0, "127.0.0.1"), "listening");
+  try {
+    await page.goto(`http://127.0.0.1:${server.address().port}/`);
+    await page.getByRole("heading", { name: "Five servers keep the same data" }).waitFor();
+    await eventually(page, "a quarter has arrived", () => document.querySelector("progress").value.toFixed(2) === "0.25");
+    assert.deepEqual(await accessibilityFindings(page), []);
+  } finally {
+    server.close();
+    server.closeAllConnections();
+  }
+  await page.getByText(/could not start.*load the page again/).waitFor();
+});
+
+const update = { open: false, allow: [OWN_SERVER, /ERR_CONNECTION_(REFUSED|RESET)|ERR_EMPTY_RESPONSE/] };
+
+pageTest("A new version is downloaded once, and then works offline", update, async ({ page }) => {
+  const folder = await mkdtemp(join(tmpdir(), "mini-raft-update-"));
+  await cp(DIST, folder, { recursive: true });
+  const site = await serveSite({ folder });
+  const visit = async () => {
+    await page.goto(site.url);
+    await page.locator("[data-clock]").waitFor();
+  };
+  const next = WASM.replace(/[0-9a-f]{16}/, "0".repeat(16));
+  try {
+    await visit();
+    await page.evaluate(() => navigator.serviceWorker.ready);
+
+    await rename(join(folder, WASM), join(folder, next));
+    for (const file of ["index.html", "sw.js"].map((name) => join(folder, name))) {
+      const text = await readFile(file, "utf8");
+      await writeFile(file, text.replaceAll(WASM, next).replace(/FINGERPRINT = "\w+"/, 'FINGERPRINT = "next"'));
+    }
+    await visit();
+    await eventuallyAsync(page, "the new worker is active", async () => {
+      const hasBegun = (await caches.keys()).some((name) => name.endsWith(" next"));
+      const { installing, waiting, active } = await navigator.serviceWorker.getRegistration();
+      return hasBegun && !installing && !waiting && active.state === "activated";
+    });
+  } finally {
+    await site.close();
+    await rm(folder, { recursive: true });
+  }
+  const downloads = site.requests.filter((path) => path.endsWith(".wasm")).map((path) => path.split("/").at(-1));
+  assert.deepEqual(downloads, [WASM, next]);
+  await visit();
+  assert.ok((await page.content()).includes(next), "the old version is shown");
+});
