@@ -10,6 +10,7 @@ use crate::keyboard;
 use crate::model::{PageView, fragment};
 use crate::msg::Msg;
 use crate::panels::author::Author;
+use crate::panels::caption::Caption;
 use crate::panels::compare::Compare;
 use crate::panels::connecting::Connecting;
 use crate::panels::counterexample::Counterexample;
@@ -128,13 +129,14 @@ fn Cards() -> impl IntoView {
 /// The stage, and the panels around it.
 #[component]
 fn Run() -> impl IntoView {
-    let shared = use_shared();
+    let (shared, view) = (use_shared(), use_preferences().view);
     view! {
         <div class="run">
             <div class="scene">
                 <Show when=move || shared.shows(Part::Laboratory)><Intro/></Show>
                 <Notice/>
                 <Stage/>
+                <Show when=move || view.get() == PageView::Play><Caption/></Show>
             </div>
             <Show when=move || shared.shows(Part::Laboratory) fallback=Summary>
                 <div class="sheet"><Logs/><Sidebar/></div>

@@ -68,6 +68,15 @@ pub fn span(span: Micros) -> String {
     }
 }
 
+/// Compares the times of an election in a network that is too slow, as a clause.
+pub fn slow_votes(round_trip: Micros, timeout: Micros) -> String {
+    let (votes, timer) = (round_trip.as_millis_f64(), timeout.as_millis_f64());
+    format!("votes take about {votes:.0} ms to arrive, but a timer runs out after about {timer:.0} ms")
+}
+
+/// The remedy for a network that is too slow.
+pub const SPEED_UP: &str = "Lower the latency, or make the timers longer.";
+
 /// Formats a probability: `7 %`. A scenario file may have `-0`, whose sign is left out.
 pub fn percent(share: f64) -> String {
     format!("{:.0} %", share.abs() * 100.0)

@@ -58,6 +58,6 @@ fn delay(ms: i32) -> Promise {
 }
 
 /// Returns the milliseconds since the browser began to load the page.
-fn now_ms() -> f64 {
+pub fn now_ms() -> f64 {
     window().performance().map_or(0.0, |clock| clock.now())
 }

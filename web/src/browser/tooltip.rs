@@ -35,6 +35,12 @@ pub fn explain_terms() {
     for name in ["pointerup", "focusin"] {
         on(name, |event| around(event, TERM).map_or_else(close, |term| open(&term)));
     }
+    on("click", |event| {
+        // A label would pass the click on to its control.
+        if around(event, "label [data-glossary]").is_some() {
+            event.prevent_default();
+        }
+    });
     on("focusout", |event| {
         if around(event, OPEN_TERM).is_some() {
             close();

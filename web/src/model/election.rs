@@ -1,7 +1,10 @@
 //! Finds out whether a leader can be elected, and what prevents it.
 
-use mini_raft_core::raft::{Node, RoleName, Rule, Switchable, Term};
+use std::cmp::Reverse;
+
+use mini_raft_core::raft::{Node, NodeId, RoleName, Rule, Switchable, Term};
 use mini_raft_core::sim::{Machine, Status, World};
+use mini_raft_core::time::Micros;
 use mini_raft_course::what_if::ballot::{Ballot, Eligibility, ballot};
 
 /// Returns the ballot of the node that is most likely to be elected. `None` if no node can stand for election.
@@ -14,6 +17,58 @@ pub fn best_ballot(world: &World) -> Option<Ballot> {
 /// Whether some node can win an election, as long as nothing changes.
 pub fn can_elect(world: &World) -> bool {
     best_ballot(world).is_some_and(|ballot| ballot.could_win)
+}
+
+/// The times of an election in a network that is too slow for the timers.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct SlowNetwork {
+    /// The mean time until a candidate has the answers of a majority.
+    pub round_trip: Micros,
+    /// The candidate's mean election timeout, which is shorter.
+    pub timeout: Micros,
+}
+
+/// Returns the times of the best-placed node, if even its timer usually runs out before the votes arrive. The latencies
+/// and the timers of real nodes are unknown, so a recording is never too slow.
+pub fn slow_network(world: &World) -> Option<SlowNetwork> {
+    if world.record().is_some() {
+        return None;
+    }
+    let mean = |(least, most): (Micros, Micros)| (least.0 + most.0) / 2;
+    let times = |machine: &Machine| {
+        let node = voting_node(world, machine.id())?;
+        let one_way = |from, to| world.network().link(from, to).map_or(0, |link| mean(link.latency));
+        let round_trip = |voter| match voter {
+            _ if voter == node.id() => 0,
+            _ if reaches(world, node.id(), voter) => one_way(node.id(), voter) + one_way(voter, node.id()),
+            _ => u64::MAX,
+        };
+        let Reverse(round_trip) =
+            node.configuration().reached(0, |voter| Reverse(round_trip(voter)), Reverse(u64::MAX));
+        let timeout =
+            Micros((mean(world.setup().config.election_timeout) as f64 / machine.clock_rate()) as u64);
+        (round_trip < u64::MAX).then_some(SlowNetwork { round_trip: Micros(round_trip), timeout })
+    };
+    let spare_time = |times: &SlowNetwork| times.timeout.0 as i64 - times.round_trip.0 as i64;
+    world.machines().iter().filter_map(times).max_by_key(spare_time).filter(|best| spare_time(best) < 0)
+}
+
+/// Returns the node with this id, if it runs and has not lost its disk.
+pub fn voting_node(world: &World, id: NodeId) -> Option<&Node<Switchable>> {
+    let machine = world.machine(id).filter(|machine| machine.status() == Status::Running)?;
+    machine.node().filter(|node| node.forgets().is_none())
+}
+
+/// Whether a node can get an answer that counts from this voter, which may be the node itself.
+pub fn reaches(world: &World, node: NodeId, voter: NodeId) -> bool {
+    let works = |from, to| world.network().link(from, to).is_some_and(|link| !link.cut && link.loss < 1.0);
+    voting_node(world, voter).is_some() && (node == voter || (works(node, voter) && works(voter, node)))
+}
+
+/// Whether a node runs, and [`reaches`] a majority of its configuration.
+pub fn reaches_majority(world: &World, id: NodeId) -> bool {
+    voting_node(world, id)
+        .is_some_and(|node| node.configuration().decides(0, |voter| reaches(world, id, voter)))
 }
 
 /// Returns the running candidates and pre-candidates.

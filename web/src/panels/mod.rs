@@ -13,6 +13,7 @@
 #![allow(unreachable_pub, reason = "Leptos writes a public function beside each component")]
 
 pub mod author;
+pub mod caption;
 pub mod checks;
 pub mod compare;
 pub mod connecting;

@@ -15,7 +15,7 @@ pub fn sentence(text: impl AsRef<str>) -> AnyView {
 }
 
 /// Like [`sentence`], and the first use of each term of the glossary explains itself. The terms can have the focus, so
-/// the text must not be inside a button or a `<label>`.
+/// the text must not be inside a button.
 pub fn explained(text: impl AsRef<str>) -> AnyView {
     explained_with(text.as_ref(), &untranslated)
 }

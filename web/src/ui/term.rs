@@ -3,7 +3,7 @@
 use leptos::prelude::*;
 use mini_raft_course::glossary::{self, Definition};
 
-/// A label that is a term of the glossary. It can have the focus, so it must not be inside a button or a `<label>`.
+/// A label that is a term of the glossary. It can have the focus, so it must not be inside a button.
 #[component]
 pub fn Term(
     /// The id of the term in the glossary.

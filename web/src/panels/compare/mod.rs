@@ -13,7 +13,7 @@ use crate::model::hue;
 use crate::msg::{BranchMsg, Comparison};
 use crate::panels::playback::{Steps, clock_view};
 use crate::state::{Refresh, use_dispatcher, use_run};
-use crate::ui::{dialog_while, is_on_backdrop, sentence};
+use crate::ui::{dialog_while, explained, is_on_backdrop, sentence};
 
 /// The labels of the current branch and of the other one.
 const SIDES: [&str; 2] = ["A", "B"];
@@ -86,10 +86,10 @@ fn contents(view: &CompareView) -> impl IntoView + use<> {
             <dl class="compare-sides">
                 {view.sides.iter().zip(SIDES).map(|(of, sign)| side(of, sign)).collect_view()}
             </dl>
-            <p class="compare-first" data-first-difference=position>{sentence(about(first))}</p>
-            <h3>"Logs"</h3>
+            <p class="compare-first" data-first-difference=position>{explained(about(first))}</p>
+            <h3>{explained("Logs")}</h3>
             {logs(view)}
-            <h3>"State machines"</h3>
+            <h3>{explained("State machines")}</h3>
             {keys(view)}
         </div>
     }

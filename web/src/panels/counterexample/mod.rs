@@ -12,7 +12,7 @@ use crate::browser;
 use crate::msg::{CounterexampleMsg, Msg};
 use crate::state::{Refresh, use_dispatcher, use_preferences, use_run};
 use crate::text::count;
-use crate::ui::sentence;
+use crate::ui::{explained, sentence};
 
 /// Shows the counterexample, if there is one. The page's address is then the link to it.
 #[component]
@@ -63,7 +63,7 @@ fn Case(view: Signal<CounterexampleView>) -> impl IntoView {
                 <h2 id="case-title">{move || view.read().title.clone()}</h2>
             </header>
             <div class="lesson-now" tabindex="0" data-scrolls="" node_ref=text>
-                <p class="case-rule">{move || sentence(&view.read().rule)}</p>
+                <p class="case-rule">{move || explained(&view.read().rule)}</p>
                 <ol class="case-cards">
                     {move || cards.get().into_iter().map(|card| view! { <Card card/> }).collect_view()}
                 </ol>

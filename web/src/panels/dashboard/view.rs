@@ -5,7 +5,7 @@ use mini_raft_core::raft::{NodeId, RoleName};
 use mini_raft_core::sim::{Machine, Status, World};
 use mini_raft_core::time::Micros;
 
-use crate::model::election::can_elect;
+use crate::model::election::{SlowNetwork, can_elect, slow_network};
 use crate::model::fraction;
 use crate::model::stage::{NodeState, node_view};
 use crate::session::PageSession;
@@ -47,23 +47,29 @@ pub(super) enum HealthView {
     /// There is no leader with a majority, but a majority could elect one.
     #[default]
     NoLeader,
+    /// There is no leader with a majority, and votes take longer than the timers.
+    TooSlow(SlowNetwork),
     /// No leader has a majority, and no node could be elected with one, so nothing can be committed.
     NoMajority,
 }
 
 impl HealthView {
     /// Returns the value of `data-health`, the name and the description.
-    pub(super) fn words(self) -> (&'static str, &'static str, &'static str) {
-        match self {
+    pub(super) fn words(self) -> (&'static str, &'static str, String) {
+        let (value, name, about) = match self {
             HealthView::Healthy => ("healthy", "Healthy", "the leader reaches every voter"),
             HealthView::Degraded => {
                 ("degraded", "Degraded", "the leader can count on a majority, not on every voter")
             }
             HealthView::NoLeader => ("no-leader", "No leader", "an election is under way, or about to begin"),
+            HealthView::TooSlow(slow) => {
+                return ("no-leader", "Messages too slow", text::slow_votes(slow.round_trip, slow.timeout));
+            }
             HealthView::NoMajority => {
                 ("no-majority", "No majority", "nobody can be elected, and nothing committed")
             }
-        }
+        };
+        (value, name, about.to_owned())
     }
 }
 
@@ -228,14 +234,14 @@ fn health(world: &World) -> HealthView {
     match world.machines().iter().filter_map(support).max() {
         Some((true, true)) => HealthView::Healthy,
         Some((true, false)) => HealthView::Degraded,
-        _ if can_elect(world) => HealthView::NoLeader,
+        _ if can_elect(world) => slow_network(world).map_or(HealthView::NoLeader, HealthView::TooSlow),
         _ => HealthView::NoMajority,
     }
 }
 
 #[cfg(test)]
 mod tests {
-    use mini_raft_core::sim::{Command, Target};
+    use mini_raft_core::sim::{Command, Setup, Target};
 
     use super::*;
     use crate::model::test_run::TestRun;
@@ -261,6 +267,17 @@ mod tests {
             sample.command(Command::Cut { from: Target::Node(other), to: Target::Node(leader), both: false });
         }
         assert_eq!(overview(sample.world()).health, HealthView::NoLeader);
+    }
+
+    #[test]
+    fn an_election_is_not_under_way_while_votes_take_longer_than_the_timers() {
+        let health = |ms| {
+            let mut setup = Setup::default();
+            setup.network.latency = (Micros::from_millis(ms), Micros::from_millis(ms));
+            overview(TestRun::new(setup).world()).health.words().2
+        };
+        assert_eq!(health(50), "an election is under way, or about to begin");
+        assert_eq!(health(250), "votes take about 500 ms to arrive, but a timer runs out after about 225 ms");
     }
 
     /// A node without its disk looks like a follower, but does not count for a majority.

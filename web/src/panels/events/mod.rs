@@ -16,7 +16,7 @@ use crate::model::hue;
 use crate::msg::{EventFilter, EventsAbout, Selection, SelectionMsg, ViewMsg};
 use crate::state::{Refresh, use_dispatcher, use_inspect, use_run, use_shared};
 use crate::text::moment;
-use crate::ui::{For, sentence};
+use crate::ui::{For, explained, sentence};
 
 /// The panel.
 #[component]
@@ -88,6 +88,7 @@ fn Latest(#[prop(into)] lines: Signal<Vec<EventLine>>) -> impl IntoView {
     let key = |line: &EventLine| (line.event, line.at_us, line.text.clone());
     view! {
         <p class="note" hidden=move || !lines.read().is_empty()>"Nothing of this kind has happened lately."</p>
+        <Show when=move || !lines.read().is_empty()><p class="note">{explained("T2 means term 2.")}</p></Show>
         <ol class="events-list" reversed="">
             <For each=move || lines.get() key let:line><Line line/></For>
         </ol>

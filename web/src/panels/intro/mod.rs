@@ -7,7 +7,7 @@ use leptos::prelude::*;
 use self::links::{TextPart, parts};
 use crate::msg::PlaybackMsg;
 use crate::state::{Refresh, use_dispatcher, use_run, use_shared};
-use crate::ui::sentence;
+use crate::ui::explained;
 
 /// Shows the description of the scenario. Free play needs none, and a lesson has its card.
 #[component]
@@ -25,7 +25,7 @@ pub fn Intro() -> impl IntoView {
 fn WithMoments(text: String) -> impl IntoView {
     let dispatcher = use_dispatcher();
     let part = move |part| match part {
-        TextPart::Words(words) => sentence(words),
+        TextPart::Words(words) => explained(words),
         TextPart::Moment(written, at) => view! {
             <button
                 class="link moment"

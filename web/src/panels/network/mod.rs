@@ -14,7 +14,7 @@ use crate::msg::{ClusterMsg, MemberChange};
 use crate::session::PageSession;
 use crate::state::{Refresh, use_dispatcher, use_run};
 use crate::text::plural;
-use crate::ui::{LinkSliders, sentence};
+use crate::ui::{LinkSliders, Term, sentence};
 
 /// The panel.
 #[component]
@@ -41,7 +41,7 @@ pub fn Network() -> impl IntoView {
                 <section><AddNode next=Signal::derive(move || view.read().nodes)/></section>
             </Show>
             <p class="note">
-                "To partition the network, draw a line across the stage or around some nodes. To isolate one node, use \
+                "To " <Term id="partition"/> " the network, draw a line across the stage or around some nodes. To isolate one node, use \
                  its menu. To change one link, select it with a right click or the Menu key: the inspector shows its \
                  settings. A tap selects a link too, and also cuts or heals it."
             </p>

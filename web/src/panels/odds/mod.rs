@@ -14,7 +14,7 @@ use self::view::{OddsView, odds};
 use crate::msg::{Msg, OddsMsg};
 use crate::session::odds::FUTURES;
 use crate::state::{Refresh, use_dispatcher, use_preferences, use_run};
-use crate::ui::Modal;
+use crate::ui::{Modal, explained};
 
 /// The size of a chart, in units of the SVG.
 const WIDTH: f64 = 300.0;
@@ -51,7 +51,7 @@ fn Futures(#[prop(into)] view: Signal<OddsView>) -> impl IntoView {
     };
     view! {
         <div class="help-scroll" tabindex="0" data-scrolls="" data-odds="" data-count=count>
-            <p>{move || view.read().about.clone()}</p>
+            <p>{move || explained(&view.read().about)}</p>
             <p class="odds-progress">
                 <progress aria-label="Futures looked at" max=FUTURES value=count></progress>
                 <span>{move || strings::progress(count())}</span>
@@ -96,8 +96,8 @@ fn Chart(chart: ChartView) -> impl IntoView {
     });
     view! {
         <section data-chart=name>
-            <h3>{title}</h3>
-            <p>{summary}</p>
+            <h3>{explained(title)}</h3>
+            <p>{explained(summary)}</p>
             {drawing}
             {picks}
         </section>

@@ -10,7 +10,7 @@ use self::view::{RuleGroupView, RuleView, groups};
 use crate::browser;
 use crate::msg::CounterexampleMsg;
 use crate::state::{use_dispatcher, use_preferences};
-use crate::ui::Modal;
+use crate::ui::{Modal, explained};
 
 /// What the student does here.
 const ABOUT: &str = "Take a rule of Raft away, and see a small run that goes wrong without it.";
@@ -46,7 +46,7 @@ fn Group(group: RuleGroupView, ticked: RwSignal<Vec<&'static str>>) -> impl Into
     let RuleGroupView { title, items } = group;
     view! {
         <section>
-            <h3>{title}</h3>
+            <h3>{explained(title)}</h3>
             <ul class="rules" aria-label=title>
                 {items.into_iter().map(|item| view! { <Item item ticked/> }).collect_view()}
             </ul>

@@ -18,7 +18,7 @@ use self::view::{ScenarioCardView, ScenarioGroupView, groups};
 use crate::browser;
 use crate::msg::{LibraryMsg, ShareMsg};
 use crate::state::{Refresh, use_dispatcher, use_preferences, use_run};
-use crate::ui::{Modal, sentence};
+use crate::ui::{Modal, explained, sentence};
 
 /// The dialog, open while `prefs.scenarios_open` is true. It closes when a run begins.
 #[component]
@@ -116,7 +116,7 @@ fn Group(group: ScenarioGroupView) -> impl IntoView {
     let card = |card| view! { <Card card/> };
     view! {
         <li>
-            <h3>{question} " " {(!level.is_empty()).then(|| view! { <small>{level}</small> })}</h3>
+            <h3>{explained(question)} " " {(!level.is_empty()).then(|| view! { <small>{level}</small> })}</h3>
             <ul class="cards" aria-label=question>{cards.into_iter().map(card).collect_view()}</ul>
         </li>
     }

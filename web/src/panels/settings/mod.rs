@@ -12,6 +12,7 @@ use crate::session::SettingsView;
 use crate::state::{Refresh, use_dispatcher, use_run};
 use crate::text::settings::{SETTINGS, Setting};
 use crate::text::{plural, rules};
+use crate::ui::explained;
 
 /// The form.
 #[component]
@@ -124,7 +125,7 @@ fn Field(
     };
     view! {
         <label>
-            <span>{setting.name}</span>
+            <span>{explained(setting.name)}</span>
             {input}
             <small>{setting.limits}</small>
             <em>{move || field_error.get()}</em>

@@ -55,7 +55,8 @@ impl Playback {
         self.is_paused_for_message
     }
 
-    pub(in crate::session) fn speed(&self) -> f64 {
+    /// The speed.
+    pub fn speed(&self) -> f64 {
         self.speed
     }
 

@@ -5,7 +5,7 @@ use mini_raft_core::sim::{Machine, Status, World};
 use mini_raft_course::what_if::ballot::Ballot;
 
 use super::{InspectorView, Why, campaign};
-use crate::model::election::{best_ballot, candidates, has_lost_disk};
+use crate::model::election::{best_ballot, candidates, has_lost_disk, slow_network};
 use crate::text;
 
 const MAJORITY: Clause = Clause {
@@ -16,8 +16,14 @@ const MAJORITY: Clause = Clause {
 /// Returns the view while there is no leader.
 pub(super) fn view(world: &World) -> InspectorView {
     let asking: Vec<&Node<Switchable>> = candidates(world).collect();
+    let slow = slow_network(world);
     let starts = Fact::ElectionTimedOut { leader: None }.clause();
     let (heading, question, answer, rule) = match best_ballot(world) {
+        Some(ballot) if ballot.could_win && slow.is_some() => {
+            let times = slow.map(|slow| text::slow_votes(slow.round_trip, slow.timeout));
+            let answer = format!("{}. {}", text::capital(times.unwrap_or_default()), text::SPEED_UP);
+            ("Messages are too slow", "Why do elections fail?", answer, starts)
+        }
         Some(ballot) if ballot.could_win && asking.is_empty() => {
             ("Nobody leads at the moment", "What happens now?", who_will_ask(world), starts)
         }

@@ -1,0 +1,52 @@
+//! The caption under the stage: one true statement at a time about what happens, why, and what the cluster waits for.
+//!
+//! `states` and `news` read statements from the run, the `narrator` chooses one, and `strings` words it. The caption is
+//! no live region, because screen readers already hear the same events from the session's announcer.
+
+mod narrator;
+mod news;
+mod statement;
+mod states;
+mod strings;
+#[cfg(test)]
+mod truth_tests;
+mod view;
+
+use gloo_timers::callback::Timeout;
+use leptos::html;
+use leptos::prelude::*;
+
+use self::narrator::Narrator;
+use self::view::{CaptionView, caption_view};
+use crate::browser;
+use crate::state::{Refresh, use_run};
+use crate::ui::explained_with;
+
+/// How often the caption looks whether the user still reads about one of its terms, in milliseconds.
+const HELD_MS: f64 = 250.0;
+
+/// The panel.
+#[component]
+pub fn Caption() -> impl IntoView {
+    let element = NodeRef::<html::P>::new();
+    let narrator = StoredValue::new_local(Narrator::default());
+    // A line may be read while nothing happens in the run.
+    let (line_read, timer) = (Trigger::new(), StoredValue::new_local(None::<Timeout>));
+    let view = use_run().view(Refresh::Event, move |session| {
+        line_read.track();
+        let is_held = element.get_untracked().is_some_and(|caption| browser::is_term_in_use(&caption));
+        let (mut narrator, now_ms) = (narrator.write_value(), browser::now_ms());
+        let line = narrator.update(session, now_ms, is_held);
+        let wait_ms = narrator.unread_ms(now_ms).or(is_held.then_some(HELD_MS));
+        timer.set_value(wait_ms.map(|ms| Timeout::new(ms.ceil() as u32, move || line_read.notify())));
+        caption_view(&line, session.world())
+    });
+    view! { <div class="caption"><p node_ref=element>{move || words(&view.read())}</p></div> }
+}
+
+fn words(view: &CaptionView) -> AnyView {
+    explained_with(&view.text, &|literal| {
+        let hue = view.servers.iter().find(|(name, _)| *name == literal).and_then(|(_, hue)| *hue);
+        view! { <b translate="no" data-hue=hue>{literal}</b> }.into_any()
+    })
+}

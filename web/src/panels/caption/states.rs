@@ -1,0 +1,179 @@
+//! Reads the present states of the cluster from the world.
+
+use mini_raft_core::kv::{KvCommand, Op};
+use mini_raft_core::raft::{Entry, Fact, Node, NodeId, Payload, RoleName, RoleReason, Switchable};
+use mini_raft_core::sim::{EventKind, Machine, Status, World};
+
+use super::statement::{Quorum, State};
+use crate::model::election::{
+    can_elect, candidates, has_lost_disk, reaches, reaches_majority, slow_network, voting_node,
+};
+use crate::model::past_events::Past;
+
+type Server = Node<Switchable>;
+
+/// Returns the states that hold now, the most important first. There is at least one.
+pub(super) fn states(world: &World, past: Past) -> Vec<State> {
+    let leaders = servers(world).filter(|node| node.role() == RoleName::Leader);
+    let working = leaders.filter(|node| reaches_majority(world, node.id()));
+    match working.max_by_key(|node| node.current_term()) {
+        Some(leader) => with_leader(world, past, leader),
+        None => match deadlock(world).or_else(|| slow_network(world).map(State::TooSlow)) {
+            Some(obstacle) => vec![obstacle],
+            None => election(world, past, None).into_iter().chain([without_leader(world)]).collect(),
+        },
+    }
+}
+
+/// Returns the operation in an entry, if it has one.
+pub(super) fn op_of(entry: &Entry) -> Option<Op> {
+    let Payload::Command(bytes) = &entry.payload else { return None };
+    KvCommand::decode(bytes).ok().map(|command| command.op)
+}
+
+/// Returns the servers that run or are paused.
+fn servers(world: &World) -> impl Iterator<Item = &Server> {
+    world.machines().iter().filter_map(Machine::node)
+}
+
+fn runs(world: &World, id: NodeId) -> bool {
+    world.machine(id).is_some_and(|machine| machine.status() == Status::Running)
+}
+
+fn quorum(node: &Server) -> Quorum {
+    Quorum { needed: node.configuration().quorum(), voters: node.configuration().voters().len() }
+}
+
+/// Returns the states while this leader reaches a majority.
+fn with_leader(world: &World, past: Past, leader: &Server) -> Vec<State> {
+    let id = leader.id();
+    let mut states = Vec::from_iter(election(world, past, Some(leader)));
+    // Counting commits only entries of the leader's own term (§5.4.2). During a change of members, two majorities count.
+    let uncommitted = leader.log().iter_from(leader.commit_index().next());
+    let op = uncommitted.filter(|entry| entry.term == leader.current_term()).find_map(op_of);
+    let op = op.filter(|_| !leader.configuration().is_joint());
+    states.extend(op.map(|op| State::Copying { leader: id, op, quorum: quorum(leader) }));
+    let others = servers(world).filter(|node| node.id() != id && runs(world, node.id()));
+    states.extend(others.filter_map(|node| trouble(world, leader, node)));
+    let voters = leader.configuration().all_voters();
+    states.push(match voters.iter().filter(|voter| runs(world, **voter)).count() {
+        running if running < voters.len() => State::Degraded { leader: id, running, voters: voters.len() },
+        _ => State::Leading { leader: id },
+    });
+    states
+}
+
+/// Returns what keeps a running server from following the leader.
+fn trouble(world: &World, leader: &Server, server: &Server) -> Option<State> {
+    let (node, term) = (server.id(), server.current_term());
+    let is_cut_off = || !reaches_majority(world, node);
+    let is_behind = || {
+        let index = leader.commit_index();
+        server.commit_index() < index && server.log().last().index < index
+    };
+    match server.role() {
+        RoleName::Leader if term < leader.current_term() && is_cut_off() => {
+            Some(State::OldLeader { old: node, new: leader.id() })
+        }
+        RoleName::Candidate if is_cut_off() => Some(State::CandidateCutOff { node, term }),
+        RoleName::PreCandidate if is_cut_off() => Some(State::PreCandidate { node }),
+        RoleName::Follower if !leader.configuration().is_voter(node) => None,
+        RoleName::Follower if world.network().is_cut(leader.id(), node) => {
+            Some(State::FollowerCutOff { node, leader: leader.id() })
+        }
+        RoleName::Follower if reaches(world, leader.id(), node) && is_behind() => {
+            Some(State::Behind { node, leader: leader.id() })
+        }
+        _ => None,
+    }
+}
+
+/// Returns the state while no leader reaches a majority.
+fn without_leader(world: &World) -> State {
+    match world.leader() {
+        Some(leader) if runs(world, leader) => State::LeaderCutOff { leader },
+        Some(leader) => State::LeaderPaused { leader },
+        None => State::NoLeader,
+    }
+}
+
+/// Returns the latest election among the servers that reach a majority, unless this leader has won it or a later one.
+fn election(world: &World, past: Past, leader: Option<&Server>) -> Option<State> {
+    let connected = || candidates(world).filter(|node| reaches_majority(world, node.id()));
+    let is_open = |node: &&Server| {
+        node.role() == RoleName::Candidate
+            && leader.is_none_or(|leader| leader.current_term() < node.current_term())
+    };
+    let Some(term) = connected().filter(is_open).map(Server::current_term).max() else {
+        let asking = connected().find(|node| node.role() == RoleName::PreCandidate);
+        return asking.map(|node| State::PreCandidate { node: node.id() });
+    };
+    let rivals: Vec<&Server> =
+        connected().filter(is_open).filter(|node| node.current_term() == term).collect();
+    let nodes = rivals.iter().map(|node| node.id()).collect();
+    Some(match rivals[..] {
+        [only] => candidacy(past, only),
+        _ if rivals.iter().any(|rival| has_votes_left(world, rival)) => State::Rivals { nodes, term },
+        _ => State::SplitVote { nodes, term },
+    })
+}
+
+fn candidacy(past: Past, candidate: &Server) -> State {
+    let node = candidate.id();
+    if !candidate.configuration().decides(0, |voter| candidate.votes_denied().all(|denied| denied != voter)) {
+        return State::Refused { node };
+    }
+    let has_timed_out = past.important.last_of(node).is_some_and(|event| {
+        matches!(event.kind, EventKind::Fact(Fact::RoleChanged { why: RoleReason::ElectionTimeout, .. }))
+    });
+    // A candidate counts its own vote only once that is on its disk.
+    let votes = 1 + candidate.votes_granted().filter(|voter| *voter != node).count();
+    State::Candidate { node, votes, quorum: quorum(candidate), has_timed_out }
+}
+
+/// Whether a majority has voted for this candidate, or runs and has not voted in its term.
+fn has_votes_left(world: &World, candidate: &Server) -> bool {
+    let term = candidate.current_term();
+    candidate.configuration().decides(0, |voter| {
+        let Some(machine) = world.machine(voter) else { return false };
+        let on_disk = machine.disk().hard_state();
+        let (its_term, vote) = machine
+            .node()
+            .map_or((on_disk.current_term, on_disk.voted_for), |it| (it.current_term(), it.voted_for()));
+        let is_free = its_term < term || (its_term == term && vote.is_none());
+        (is_free && runs(world, voter))
+            || (its_term == term && vote == Some(candidate.id()))
+            || candidate.votes_granted().any(|granted| granted == voter)
+    })
+}
+
+/// Returns why no server can become the leader of a majority.
+fn deadlock(world: &World) -> Option<State> {
+    let is_connected = world.machines().iter().any(|machine| reaches_majority(world, machine.id()));
+    // With cut links, the only servers that reach a majority may have old logs.
+    let has_cuts = world.network().links().any(|(_, _, link)| link.cut);
+    if is_connected && (!has_cuts || can_elect(world)) {
+        return None;
+    }
+    let all: Vec<NodeId> = world.machines().iter().map(Machine::id).collect();
+    let counts = |voter| voting_node(world, voter).is_some();
+    let latest = servers(world).max_by_key(|node| node.log().last()).map(Server::configuration);
+    // A new server that waits to be added knows no voters.
+    let voters = latest.filter(|it| !it.voters().is_empty()).map_or(&all[..], |it| it.undecided(counts));
+    let machines = || voters.iter().filter_map(|voter| world.machine(*voter));
+    let running = voters.iter().filter(|voter| counts(**voter)).count();
+    if voters.is_empty() || running * 2 > voters.len() {
+        return Some(State::Disconnected);
+    }
+    let lost = machines().filter(|machine| has_lost_disk(world, machine)).count();
+    let missing = machines().find(|machine| !counts(machine.id()) && !has_lost_disk(world, machine));
+    Some(match missing.filter(|_| lost * 2 < voters.len()) {
+        Some(missing) => State::TooFewRunning {
+            running,
+            voters: voters.len(),
+            has_lost_disks: lost > 0,
+            missing: missing.status(),
+        },
+        None => State::DisksLost { lost, voters: voters.len() },
+    })
+}
