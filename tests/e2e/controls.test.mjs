@@ -4,13 +4,13 @@ import assert from "node:assert/strict";
 
 import {
   AFTER_ELECTION,
-  choose,
   frame,
   leader,
   menu,
   passes,
   pause,
   play,
+  showMore,
   speed,
   paused,
   step,
@@ -139,17 +139,19 @@ pageTest("A node can join, become a learner and leave, and a node's clock and di
   await speed(page, 40);
   const { name } = await leader(page);
   const other = name === "node-1" ? "node-2" : "node-1";
-  await choose(page, other, "Fast clock");
+  await showMore(page, other);
+  await menu(page, other).getByRole("button", { name: "Fast clock" }).click();
+  await frame(page);
   await page.locator(`[data-node="${other}"]`).press("o");
   await frame(page);
-  await page.locator(`[data-node="${other}"]`).click();
+  await showMore(page, other);
   for (const item of ["True clock", "Usual disk"]) {
     await menu(page, other).getByRole("button", { name: item }).waitFor();
   }
   // A letter closes the menu, like a click on its item.
   await page.keyboard.press("k");
   await frame(page);
-  await page.locator(`[data-node="${other}"]`).click();
+  await showMore(page, other);
   await menu(page, other).getByRole("button", { name: "Fast clock" }).waitFor();
   await page.keyboard.press("Escape");
 
@@ -163,10 +165,10 @@ pageTest("A node can join, become a learner and leave, and a node's clock and di
   await joined.focus();
   await page.keyboard.press("j");
   await passes(page, 1_000, await time(page));
-  await joined.click();
+  await showMore(page, "node-5");
   await menu(page, "node-5").getByRole("button", { name: "Make a voter" }).waitFor();
   await menu(page, "node-5").getByRole("button", { name: "Remove" }).click();
   await frame(page);
-  await joined.click();
+  await showMore(page, "node-5");
   await menu(page, "node-5").getByRole("button", { name: "Add as a voter" }).waitFor();
 });

@@ -20,6 +20,7 @@ import {
   pause,
   play,
   send,
+  showMore,
   speed,
   step,
 } from "./page-actions.mjs";
@@ -194,7 +195,7 @@ pageTest("A node's menu enables only the actions that are possible", async ({ pa
     (name) => Number(document.querySelector(`[data-node="${name}"]`).dataset.commit) > 0,
     name,
   );
-  await page.locator(`[data-node="${name}"]`).click();
+  await showMore(page, name);
   const item = (item) => menu(page, name).getByRole("button", { name: item, exact: true });
   for (const sensible of ["Crash", "Pause", "Take snapshot"]) assert.ok(await item(sensible).isEnabled(), sensible);
   for (const senseless of ["Restart", "Resume", "Time out", "Transfer leadership", "Wipe disk"]) {
@@ -202,7 +203,7 @@ pageTest("A node's menu enables only the actions that are possible", async ({ pa
   }
   await item("Crash").click();
   await becomes(page, name, { role: "down" });
-  await page.locator(`[data-node="${name}"]`).click();
+  await showMore(page, name);
   for (const sensible of ["Restart", "Wipe disk"]) assert.ok(await item(sensible).isEnabled(), sensible);
   assert.ok(await item("Pause").isDisabled());
   assert.equal((await nodes(page)).filter(({ role }) => role === "down").length, 1);

@@ -45,10 +45,17 @@ export function becomes(page, name, attributes) {
   return page.locator(`[data-node="${name}"]${selector.join("")}`).waitFor();
 }
 
-/** Opens a node's menu with the mouse and chooses an item. */
+/** Opens a node's menu with the mouse and chooses an item that it offers at once. */
 export async function choose(page, name, item) {
   await select(page, name);
   await menu(page, name).getByRole("button", { name: item, exact: true }).click();
+  await frame(page);
+}
+
+/** Opens a node's menu with the mouse, and shows all its items. */
+export async function showMore(page, name) {
+  await select(page, name);
+  await menu(page, name).getByRole("button", { name: "More" }).click();
   await frame(page);
 }
 
@@ -198,11 +205,11 @@ export function logsAgree(page, { names = NODES, least = 1 } = {}) {
   );
 }
 
-/** Cuts or heals one direction of a link with a click on its lane. */
+/** Cuts or heals one direction of a link with a click on its lane, while Shift is held. */
 export async function clickLane(page, from, to) {
   const lane = page.locator(`[data-link="${from}:${to}"]`);
   // A message may cover the middle of the lane, so the event goes directly to the lane.
-  await lane.dispatchEvent("click");
+  await lane.dispatchEvent("click", { shiftKey: true });
   await frame(page);
 }
 

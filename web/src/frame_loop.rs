@@ -13,7 +13,7 @@ use crate::browser::{self, Connection, WebWorker};
 use crate::navigation::Navigation;
 use crate::panels::stage::Animation;
 use crate::session::{Download, PageSession, WorkerTask};
-use crate::state::{Dispatcher, Preferences, Refresh, RunHandle};
+use crate::state::{Dispatcher, Preferences, Refresh, RunHandle, use_shared};
 
 /// Maximum time for the simulation in one frame, in milliseconds.
 const ADVANCE_MS_MAX: f64 = 8.0;
@@ -23,6 +23,8 @@ const FRAME_MS_MAX: f64 = 100.0;
 const TEXT_MS: f64 = 120.0;
 /// Delay before the next frame while nothing moves but something is due soon, in milliseconds.
 const SOON_MS: u32 = 100;
+/// Delay before the next frame while only the timers move, in milliseconds. They are too slow to need every frame.
+const CALM_MS: u32 = 40;
 /// Minimum time between two announcements for screen readers, in milliseconds.
 const ANNOUNCEMENTS_MS: f64 = 1_500.0;
 /// Minimum time after the last announcement before new commits are announced, in milliseconds.
@@ -62,22 +64,30 @@ pub fn start(
     let wake = frames.clone();
     window_event_listener_untyped("visibilitychange", move |_| wake.request());
     let wake = frames.clone();
-    on_colours(prefs, move || wake.request());
-    frames.request();
+    let shared = use_shared();
+    let restyle = move || {
+        let (parts, highlighted) = untrack(|| (shared.parts.get(), shared.highlight.read().parts));
+        wake.frame_loop.borrow_mut().animation.restyle(parts, highlighted);
+        wake.request();
+    };
+    restyle();
+    on_style(prefs, restyle);
 }
 
-/// Calls `changed` when the colours of the page change, because the animated elements must be drawn again.
-fn on_colours(prefs: Preferences, changed: impl Fn() + Clone + 'static) {
+/// Calls `changed` when the colours or the parts of the page change, because the animated elements must be drawn again.
+fn on_style(prefs: Preferences, changed: impl Fn() + Clone + 'static) {
     for query in ["(prefers-color-scheme: dark)", "(prefers-contrast: more)", "(forced-colors: active)"] {
         if let Ok(Some(media)) = window().match_media(query) {
             let listener = Closure::<dyn Fn()>::new(changed.clone()).into_js_value();
             media.set_onchange(Some(listener.unchecked_ref()));
         }
     }
-    Effect::new(move |_| {
-        prefs.theme.track();
-        changed();
-    });
+    let shared = use_shared();
+    Effect::watch(
+        move || (prefs.theme.get(), shared.parts.get(), shared.highlight.read().parts),
+        move |_, _, _| changed(),
+        true,
+    );
 }
 
 /// The time of the next frame.
@@ -85,8 +95,8 @@ fn on_colours(prefs: Preferences, changed: impl Fn() + Clone + 'static) {
 enum NextFrame {
     /// The next frame of the browser.
     Frame,
-    /// After [`SOON_MS`]. Nothing moves, but an announcement is due, or a notice disappears.
-    Soon,
+    /// After this many milliseconds.
+    After(u32),
     /// When a `Msg` is sent.
     Idle,
 }
@@ -119,7 +129,10 @@ impl FrameScheduler {
         }
         let frames = self.clone();
         // This drops an older timer, which stops it, so that there is never more than one.
-        self.timer.set((next == NextFrame::Soon).then(|| Timeout::new(SOON_MS, move || frames.request())));
+        self.timer.set(match next {
+            NextFrame::After(ms) => Some(Timeout::new(ms, move || frames.request())),
+            NextFrame::Frame | NextFrame::Idle => None,
+        });
     }
 }
 
@@ -191,11 +204,16 @@ impl FrameLoop {
         let plays = session.player.is_playing();
         // A pause has no length here, so that the run does not catch up with it.
         self.last_frame_ms = plays.then_some(now_ms);
+        let is_calm =
+            !self.animation.has_messages() && !due.contains(&Refresh::Event) && !session.loader.is_reading();
         let next = match plays || session.loader.is_reading() {
             _ if document().hidden() => NextFrame::Idle,
+            true if is_calm => NextFrame::After(CALM_MS),
             true => NextFrame::Frame,
-            false if session.player.has_expiring() || text_waits || announcements_wait => NextFrame::Soon,
-            false if session.player.needs_backfill() => NextFrame::Soon,
+            false if session.player.has_expiring() || text_waits || announcements_wait => {
+                NextFrame::After(SOON_MS)
+            }
+            false if session.player.needs_backfill() => NextFrame::After(SOON_MS),
             false => NextFrame::Idle,
         };
         (next, due)

@@ -3,14 +3,14 @@
 use std::f64::consts::TAU;
 use std::fmt;
 
-/// The radius of a node's circle in the units in which a node is drawn; see [`Geometry::scale`].
-pub const NODE_RADIUS: f64 = 44.0;
-/// The radius at which lanes begin, in the same units: outside the timer's ring.
-const LANE_START: f64 = 60.0;
-/// Half the distance between the two lanes of a link, in the same units.
-const LANE_OFFSET: f64 = 8.0;
-/// The radius of the space that a node needs for its ring, its badge and its halo, in the same units.
-const NODE_REACH: f64 = 62.0;
+/// The radius of a node with its timer, in the units in which a node is drawn; see [`Geometry::scale`].
+pub const NODE_RADIUS: f64 = 54.0;
+/// The radius of the space that a node needs with its power button and its halo, in the same units.
+const NODE_REACH: f64 = 63.0;
+/// The scale at which the words in a node can be read. A node is smaller only if the stage has no room.
+const SCALE_READABLE: f64 = 0.8;
+/// Minimum distance between the centres of two nodes, in units of the drawing. The rest is room for their link.
+const NODES_APART: f64 = 2.85 * NODE_RADIUS;
 /// The distance from a client's centre to the ends of its lanes, in the same units.
 const CLIENT_REACH: f64 = 24.0;
 /// Half the height of a client.
@@ -21,10 +21,14 @@ const CLIENT_ROW: f64 = 38.0;
 const CLIENT_EDGE: f64 = 7.0;
 /// A stage with a smaller width counts as narrow. Its clients are labelled without the word `client`.
 const NARROW: f64 = 560.0;
+/// The radius of a partition's boundary around a node, in the units of its drawing.
+const BOUNDARY_RADIUS: f64 = 60.0;
 /// Minimum distance between the boundaries of two groups.
 const BOUNDARY_GAP: f64 = 24.0;
-/// Maximum ratio between the width and the height of the ring.
-const RING_WIDTH_MAX: f64 = 1.45;
+/// The usual ratio between the width and the height of the ring.
+const RING_RATIO: f64 = 1.3;
+/// On a low stage, the ring is flatter: it keeps this horizontal radius, so that labels fit on its links.
+const RING_RADIUS_X_MIN: f64 = 220.0;
 
 /// A position on the stage.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
@@ -39,6 +43,11 @@ impl Point {
     /// Returns the point on the straight line to another point, at this part of the distance.
     pub fn towards(self, to: Point, part: f64) -> Point {
         Point { x: self.x + (to.x - self.x) * part, y: self.y + (to.y - self.y) * part }
+    }
+
+    /// Returns the point this many steps further.
+    pub fn moved(self, step: Point, steps: f64) -> Point {
+        Point { x: self.x + step.x * steps, y: self.y + step.y * steps }
     }
 
     /// Returns the point halfway to another one.
@@ -71,6 +80,32 @@ pub struct LineSegment {
     pub to: Point,
 }
 
+/// A rectangle on the stage.
+#[derive(Clone, Copy, Debug, Default, PartialEq)]
+pub struct Rectangle {
+    /// Its centre.
+    pub centre: Point,
+    /// Its width.
+    pub width: f64,
+    /// Its height.
+    pub height: f64,
+}
+
+impl Rectangle {
+    /// Returns the distance to a point; 0 if the point is inside.
+    pub fn distance(&self, to: Point) -> f64 {
+        let x = ((to.x - self.centre.x).abs() - self.width / 2.0).max(0.0);
+        let y = ((to.y - self.centre.y).abs() - self.height / 2.0).max(0.0);
+        x.hypot(y)
+    }
+
+    /// Whether the two have a point in common.
+    pub fn overlaps(&self, other: &Rectangle) -> bool {
+        2.0 * (self.centre.x - other.centre.x).abs() < self.width + other.width
+            && 2.0 * (self.centre.y - other.centre.y).abs() < self.height + other.height
+    }
+}
+
 /// An end of a message's way.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum RouteEnd {
@@ -97,27 +132,29 @@ pub struct Geometry {
 }
 
 impl Geometry {
-    /// Creates a ring of `nodes` that fills a stage of this size.
+    /// Creates a ring of `nodes` that fills a stage of this size. Its nodes are as large as their number allows.
     pub fn new(width: f64, height: f64, nodes: u32) -> Geometry {
-        let (width, height) = (width.max(200.0), height.max(200.0));
-        let crowd = match (nodes, width < NARROW) {
-            // On a narrow stage, the text in a node needs more of the room.
-            (..=6, true) => 1.12,
-            (..=6, false) => 1.0,
-            (_, true) => 0.8,
-            (_, false) => 0.92,
-        };
-        let radius = (width * 0.09).min(height * 0.083).clamp(26.0, 72.0) * crowd;
-        let scale = radius / NODE_RADIUS;
-        let margin = NODE_REACH * scale + 6.0;
+        let (width, height) = (width.max(160.0), height.max(160.0));
+        let share = if nodes <= 3 { 0.15 } else { 0.12 };
+        let mut scale = (share * height.min(1.1 * width) / NODE_RADIUS).max(SCALE_READABLE);
+        loop {
+            let ring = Geometry::with_scale(width, height, nodes, scale);
+            let distance = |a, b| ring.node(a).distance(ring.node(b));
+            if (0..nodes).all(|a| (0..a).all(|b| distance(a, b) >= NODES_APART * scale)) {
+                return ring;
+            }
+            scale *= 0.98;
+        }
+    }
 
+    fn with_scale(width: f64, height: f64, nodes: u32, scale: f64) -> Geometry {
+        let margin = NODE_REACH * scale + 4.0;
         // A pentagon extends further up than down from its centre, so the middle of its height is put in the middle of
         // the stage.
-        let sines = (0..nodes.max(1)).map(|node| direction(node, nodes).y);
+        let sines = (0..nodes).map(|node| direction(node, nodes).y);
         let (top, bottom) = sines.fold((0.0f64, 0.0f64), |(low, high), sine| (low.min(sine), high.max(sine)));
-        let free = (height - 2.0 * margin).max(0.0);
-        let radius_y = if nodes < 2 { 0.0 } else { free / (bottom - top) };
-        let radius_x = (radius_y * RING_WIDTH_MAX).min(width / 2.0 - margin).max(0.0);
+        let radius_y = (height - 2.0 * margin) / (bottom - top).max(1.5);
+        let radius_x = (radius_y * RING_RATIO).max(RING_RADIUS_X_MIN).min(width / 2.0 - margin);
         // On a narrow stage, the ring is round instead of tall.
         let radius_y = radius_y.min(radius_x * 1.12);
         let centre = Point { x: width / 2.0, y: height / 2.0 - radius_y * (top + bottom) / 2.0 };
@@ -170,34 +207,27 @@ impl Geometry {
     }
 
     fn is_clear_of(&self, nodes: &[Point], client: Point) -> bool {
-        nodes.iter().all(|node| {
-            let beside = ((node.x - client.x).abs() - self.client_half_width()).max(0.0);
-            let above = ((node.y - client.y).abs() - CLIENT_HALF_HEIGHT).max(0.0);
-            Point { x: beside, y: above }.distance(Point::default()) > self.boundary_radius()
-        })
+        let (width, height) = (2.0 * self.client_half_width(), 2.0 * CLIENT_HALF_HEIGHT);
+        let client = Rectangle { centre: client, width, height };
+        nodes.iter().all(|node| client.distance(*node) > self.boundary_radius())
     }
 
-    /// Returns the way of messages from one end to another. Each direction of a link has its own lane, on the
-    /// right-hand side.
+    /// Returns the way of messages from one end to another.
     pub fn lane(&self, from: RouteEnd, to: RouteEnd) -> LineSegment {
         let (start, end) = (self.place(from), self.place(to));
-        let (dx, dy) = (end.x - start.x, end.y - start.y);
         let length = start.distance(end).max(1.0);
-        let (ux, uy) = (dx / length, dy / length);
-        let offset = LANE_OFFSET * self.scale.max(0.8);
-        let (nx, ny) = (-uy * offset, ux * offset);
-        // Between nodes that are close together, the lane still has at least a third of the distance.
-        let reach = |end| self.reach(end).min(length / 3.0);
-        let (begin, finish) = (reach(from), reach(to));
-        LineSegment {
-            from: Point { x: start.x + ux * begin + nx, y: start.y + uy * begin + ny },
-            to: Point { x: end.x - ux * finish + nx, y: end.y - uy * finish + ny },
-        }
+        let part = |end| (self.reach(end) / length).min(0.45);
+        LineSegment { from: start.towards(end, part(from)), to: end.towards(start, part(to)) }
+    }
+
+    /// The radius of the space that a node needs with its power button and its halo.
+    pub fn node_reach(&self) -> f64 {
+        NODE_REACH * self.scale
     }
 
     /// The radius of a boundary around a group of nodes.
     pub fn boundary_radius(&self) -> f64 {
-        (NODE_REACH + 4.0) * self.scale
+        BOUNDARY_RADIUS * self.scale
     }
 
     /// Returns the number of steps from one node to another, clockwise around the ring.
@@ -228,7 +258,7 @@ impl Geometry {
 
     fn reach(&self, end: RouteEnd) -> f64 {
         match end {
-            RouteEnd::Node(_) => LANE_START * self.scale,
+            RouteEnd::Node(_) => NODE_RADIUS * self.scale,
             RouteEnd::Client(_) => CLIENT_REACH * self.scale,
         }
     }
@@ -246,6 +276,17 @@ impl LineSegment {
     pub fn at(&self, part: f64) -> Point {
         self.from.towards(self.to, part)
     }
+
+    /// Returns its length.
+    pub fn length(&self) -> f64 {
+        self.from.distance(self.to)
+    }
+
+    /// Returns its direction, as a step of one pixel.
+    pub fn heading(&self) -> Point {
+        let length = self.length().max(f64::EPSILON);
+        Point { x: (self.to.x - self.from.x) / length, y: (self.to.y - self.from.y) / length }
+    }
 }
 
 /// Returns a `transform` that moves an element to this point.
@@ -259,9 +300,12 @@ pub fn line(from: Point, to: Point) -> String {
 }
 
 /// Returns the direction of a node from the ring's centre. The first node is at the top, and the others follow
-/// clockwise.
+/// clockwise. A single node stands in the centre, and two stand side by side.
 fn direction(node: u32, nodes: u32) -> Point {
-    let (sine, cosine) = (TAU * f64::from(node) / f64::from(nodes.max(1))).sin_cos();
+    if nodes <= 2 {
+        return Point { x: 0.8 * (2.0 * f64::from(node) + 1.0 - f64::from(nodes)), y: 0.0 };
+    }
+    let (sine, cosine) = (TAU * f64::from(node) / f64::from(nodes)).sin_cos();
     Point { x: sine, y: -cosine }
 }
 
@@ -275,7 +319,7 @@ mod tests {
     /// Every node, with its ring and badge, is on the stage and touches no other, for every size of cluster.
     #[test]
     fn nodes_fit_and_stand_apart() {
-        for (width, height) in SIZES {
+        for (width, height) in SIZES.into_iter().chain([(700.0, 280.0), (460.0, 180.0)]) {
             for nodes in 1..=9 {
                 let geometry = Geometry::new(width, height, nodes);
                 let reach = NODE_REACH * geometry.scale;
@@ -285,7 +329,7 @@ mod tests {
                     assert!(at.y >= reach && at.y <= height - reach, "{nodes} on {width}: {at:?}");
                     for other in 0..node {
                         let apart = at.distance(geometry.node(other));
-                        assert!(apart > 2.0 * 52.0 * geometry.scale, "{nodes} on {width}: {apart}");
+                        assert!(apart > 2.0 * reach, "{nodes} on {width}: {apart}");
                     }
                 }
             }
@@ -302,20 +346,6 @@ mod tests {
         let geometry = Geometry::new(390.0, 420.0, 5);
         let spread = geometry.node(1).x - geometry.node(4).x;
         assert!(spread > 390.0 * 0.6, "{spread}");
-    }
-
-    #[test]
-    fn the_two_lanes_of_a_link_never_meet() {
-        for (width, height) in SIZES {
-            let geometry = Geometry::new(width, height, 5);
-            for (from, to) in [(0, 1), (1, 3), (2, 4)] {
-                let there = geometry.lane(RouteEnd::Node(from), RouteEnd::Node(to));
-                let back = geometry.lane(RouteEnd::Node(to), RouteEnd::Node(from));
-                for part in [0.0, 0.3, 1.0] {
-                    assert!(there.at(part).distance(back.at(1.0 - part)) >= 12.0);
-                }
-            }
-        }
     }
 
     #[test]
@@ -350,7 +380,7 @@ mod tests {
 
     #[test]
     fn nodes_stand_on_a_circle_in_equal_steps() {
-        for nodes in 1..=9 {
+        for nodes in 3..=9 {
             for node in 0..nodes {
                 let angle = TAU * f64::from(node) / f64::from(nodes);
                 let Point { x, y } = direction(node, nodes);

@@ -1,6 +1,7 @@
 //! The menus of a node and of a message: the possible actions, and which of them make sense now.
 
 use mini_raft_core::sim::{Flight, World};
+use mini_raft_course::parts::Part;
 
 use super::stage::{MemberKind, NodeState, NodeView, StageView};
 use crate::msg::{ClusterMsg, MemberChange};
@@ -32,9 +33,29 @@ pub struct MenuItem {
     /// The action.
     pub msg: ClusterMsg,
     /// Whether it makes sense now.
+    pub applies: bool,
+    /// Whether it makes sense now, and is allowed.
     pub enabled: bool,
     /// Why the action is impossible in this kind of run. Empty if it is possible.
     pub why_not: String,
+}
+
+impl MenuItem {
+    /// The part of the page that this action belongs to.
+    pub fn part(&self) -> Part {
+        match self.msg {
+            ClusterMsg::Crash(_) | ClusterMsg::Restart(_) => Part::Power,
+            ClusterMsg::Pause(_) | ClusterMsg::Resume(_) => Part::Pause,
+            ClusterMsg::TimeOut(_) => Part::Timeout,
+            ClusterMsg::TransferTo(_) => Part::Transfer,
+            ClusterMsg::TakeSnapshot(_) => Part::Snapshot,
+            ClusterMsg::WipeDisk(_) => Part::Wipe,
+            ClusterMsg::Isolate(_) | ClusterMsg::Rejoin(_) => Part::Cuts,
+            ClusterMsg::Clock { .. } | ClusterMsg::Disk { .. } => Part::Hardware,
+            ClusterMsg::Member { .. } => Part::Members,
+            _ => Part::MessageActions,
+        }
+    }
 }
 
 /// Builds the menu of this node.
@@ -60,9 +81,9 @@ fn items(stage: &StageView, view: &NodeView) -> Vec<MenuItem> {
     let mut own = stage.lanes.iter().filter(|lane| lane.from == node || lane.to == node);
     let any_cut = own.clone().any(|lane| lane.cut);
     let any_whole = own.any(|lane| !lane.cut);
-    let item = |name, key, msg, enabled| {
+    let item = |name, key, msg, applies| {
         let why_not = stage.source.forbids(&msg).to_owned();
-        MenuItem { name, key, msg, enabled: enabled && why_not.is_empty(), why_not }
+        MenuItem { name, key, msg, applies, enabled: applies && why_not.is_empty(), why_not }
     };
     let has_leader = leads || another_leads;
     let member = |name, key, change| item(name, key, ClusterMsg::Member { node, change }, has_leader);
@@ -114,9 +135,9 @@ pub fn message_items(world: &World, flight: &Flight, delay_ms: u32) -> Vec<MenuI
     let (id, held, under_way) = (flight.id, flight.held(), !flight.waiting);
     let hold = if held { ClusterMsg::Release(id) } else { ClusterMsg::Hold(id) };
     let why_not = if world.record().is_some() { text::live::NO_MESSAGES } else { "" };
-    let item = |name, key, msg, enabled| {
-        let enabled = enabled && why_not.is_empty();
-        MenuItem { name, key, msg, enabled, why_not: why_not.to_owned() }
+    let item = |name, key, msg, applies| {
+        let enabled = applies && why_not.is_empty();
+        MenuItem { name, key, msg, applies, enabled, why_not: why_not.to_owned() }
     };
     vec![
         item("Drop", 'D', ClusterMsg::Drop(id), under_way),

@@ -1,12 +1,11 @@
 //! The positions and the appearance of messages in flight.
 
-use mini_raft_core::kv::{Op, Outcome};
-use mini_raft_core::raft::{AppendOutcome, Body, Message};
-use mini_raft_core::sim::event::ClientAnswer;
-use mini_raft_core::sim::{Endpoint, NetworkPayload, World};
+use mini_raft_core::raft::{AppendOutcome, Body, Index, Message};
+use mini_raft_core::sim::{Endpoint, Machine, NetworkPayload, World};
 
 use super::geometry::{Geometry, LineSegment, Point, RouteEnd};
 use super::hue;
+use crate::text::labels::{paper_words, plain_words};
 use crate::text::message_name;
 
 /// Maximum number of boxes in the picture of an AppendEntries. If it has more entries, it shows their number.
@@ -19,6 +18,8 @@ pub struct PlacedFlight {
     pub id: u64,
     /// Its position on the stage.
     pub at: Point,
+    /// Its direction, as a step of one pixel.
+    pub heading: Point,
     /// Its motion.
     pub motion: Motion,
 }
@@ -43,12 +44,25 @@ pub struct MessageStyle {
     pub from: String,
     /// The receiver's name.
     pub to: String,
-    /// Its shape.
+    /// Its small mark, which is shown where there is no room for words.
     pub shape: MessageShape,
+    /// What it says. `None` for a heartbeat and its answer, which stay small.
+    pub words: Option<MessageWords>,
     /// The hue of its term; none for a client's message.
     pub hue: Option<u8>,
     /// The accessible name.
     pub label: String,
+}
+
+/// What a message says.
+#[derive(Clone, Debug, PartialEq)]
+pub struct MessageWords {
+    /// In everyday words: `vote for me?`.
+    pub plain: String,
+    /// In the words of the paper: `RequestVote`.
+    pub paper: String,
+    /// Whether it is a request, and not an answer.
+    pub request: bool,
 }
 
 /// The shape of a message, which depends on its kind.
@@ -66,8 +80,10 @@ pub enum MessageShape {
         /// Whether the vote is granted.
         granted: bool,
     },
-    /// AppendEntries without entries: a ring.
+    /// AppendEntries without entries: a dot.
     Heartbeat,
+    /// A reply to AppendEntries that tells the leader nothing new: a small ring.
+    HeartbeatReply,
     /// AppendEntries: a box for each entry in the hue of its term, or a number if they are many.
     Entries {
         /// The hues of the first entries.
@@ -86,7 +102,12 @@ pub enum MessageShape {
     SnapshotReply,
     /// TimeoutNow: a flash.
     TimeoutNow,
-    /// A client's request or its answer: a pill with words; dark for a request.
+    /// A client's message, or one about a read: a small pill; filled for a request.
+    Call {
+        /// Whether it is a request.
+        request: bool,
+    },
+    /// Any message with its words: a pill; filled for a request.
     Pill {
         /// The words.
         words: String,
@@ -116,7 +137,8 @@ pub fn place_flights(world: &World, geometry: &Geometry, placed: &mut Vec<Placed
             }
         };
         let motion = if flight.held() { Motion::Held } else { Motion::Flying };
-        placed.push(PlacedFlight { id: flight.id, at: lane.at(flight.progress(now)), motion });
+        let at = lane.at(flight.progress(now));
+        placed.push(PlacedFlight { id: flight.id, at, heading: lane.heading(), motion });
     }
 }
 
@@ -133,18 +155,38 @@ pub(crate) fn ends(world: &World, from: &Endpoint, to: &Endpoint) -> Option<(Rou
 }
 
 /// Returns the appearance of a message.
-pub fn message_style(from: &Endpoint, to: &Endpoint, payload: &NetworkPayload) -> MessageStyle {
+pub fn message_style(
+    world: &World,
+    from: &Endpoint,
+    to: &Endpoint,
+    payload: &NetworkPayload,
+) -> MessageStyle {
     let (from, to) = (from.to_string(), to.to_string());
-    let shape = shape(payload);
-    let mut label = format!("{} from {from} to {to}", message_name(payload));
-    // With voice control, users say the words that they see. The accessible name must contain them.
-    if let MessageShape::Pill { words, .. } = &shape
-        && !label.contains(words.as_str())
-    {
-        label += ": ";
-        label += words;
+    let shape = shape(world, payload);
+    let request = match &shape {
+        MessageShape::VoteReply { .. } | MessageShape::AppendReply { .. } | MessageShape::SnapshotReply => {
+            false
+        }
+        MessageShape::Call { request } => *request,
+        _ => true,
+    };
+    let words = || MessageWords { plain: plain_words(payload), paper: paper_words(payload), request };
+    MessageStyle {
+        kind: payload.kind().as_str(),
+        label: format!("{} from {from} to {to}", message_name(payload)),
+        words: (!shape.is_heartbeat()).then(words),
+        hue: hue_of(payload),
+        from,
+        to,
+        shape,
     }
-    MessageStyle { kind: payload.kind().as_str(), label, from, to, shape, hue: hue_of(payload) }
+}
+
+impl MessageShape {
+    /// Whether this is a heartbeat, or the answer to one.
+    pub fn is_heartbeat(&self) -> bool {
+        matches!(self, MessageShape::Heartbeat | MessageShape::HeartbeatReply)
+    }
 }
 
 /// The hue of a message's term; none for a client's message.
@@ -155,15 +197,9 @@ pub fn hue_of(payload: &NetworkPayload) -> Option<u8> {
     }
 }
 
-fn shape(payload: &NetworkPayload) -> MessageShape {
-    let message = match payload {
-        NetworkPayload::Peer(message) => message,
-        NetworkPayload::Request { op, .. } => {
-            return MessageShape::Pill { words: op_words(op), request: true };
-        }
-        NetworkPayload::Reply { answer, .. } => {
-            return MessageShape::Pill { words: answer_words(answer), request: false };
-        }
+fn shape(world: &World, payload: &NetworkPayload) -> MessageShape {
+    let NetworkPayload::Peer(message) = payload else {
+        return MessageShape::Call { request: matches!(payload, NetworkPayload::Request { .. }) };
     };
     match &message.body {
         Body::RequestVote(_) => MessageShape::VoteRequest { pre_vote: false },
@@ -177,18 +213,28 @@ fn shape(payload: &NetworkPayload) -> MessageShape {
             hues: append.entries.iter().take(BOXES_MAX).filter_map(|entry| hue(entry.term.0)).collect(),
             count: append.entries.len(),
         },
-        Body::AppendEntriesReply(reply) => {
-            MessageShape::AppendReply { accepted: matches!(reply.outcome, AppendOutcome::Success { .. }) }
-        }
+        Body::AppendEntriesReply(reply) => match reply.outcome {
+            AppendOutcome::Success { match_index } if !is_news(world, message, match_index) => {
+                MessageShape::HeartbeatReply
+            }
+            outcome => {
+                MessageShape::AppendReply { accepted: matches!(outcome, AppendOutcome::Success { .. }) }
+            }
+        },
         Body::InstallSnapshot(_) => MessageShape::Snapshot,
         Body::InstallSnapshotReply(_) => MessageShape::SnapshotReply,
         Body::TimeoutNow => MessageShape::TimeoutNow,
-        Body::ReadIndex(_) => MessageShape::Pill { words: "read at?".to_owned(), request: true },
-        Body::ReadIndexReply(reply) => {
-            let words = reply.read_index.map_or("not leader".to_owned(), |index| format!("read at {index}"));
-            MessageShape::Pill { words, request: false }
-        }
+        Body::ReadIndex(_) => MessageShape::Call { request: true },
+        Body::ReadIndexReply(_) => MessageShape::Call { request: false },
     }
+}
+
+/// Whether this reply confirms more entries than its leader knows of. A reply does not say which request it answers.
+fn is_news(world: &World, reply: &Message, match_index: Index) -> bool {
+    let leader = world.machine(reply.to).and_then(Machine::node);
+    leader.is_some_and(|leader| {
+        leader.progress().any(|(follower, known)| follower == reply.from && known.match_index < match_index)
+    })
 }
 
 /// Returns the term whose colour a message has. For an election, this is the term that the candidate wants to lead.
@@ -197,33 +243,6 @@ fn shown_term(message: &Message) -> u64 {
         Body::RequestVote(request) | Body::PreVote(request) => request.campaign_term.0,
         Body::RequestVoteReply(reply) | Body::PreVoteReply(reply) => reply.campaign_term.0,
         _ => message.term.0,
-    }
-}
-
-fn op_words(op: &Op) -> String {
-    match op {
-        Op::Get { key } => format!("get {key}"),
-        Op::Set { key, .. } => format!("set {key}"),
-        Op::Delete { key } => format!("delete {key}"),
-        Op::Cas { key, .. } => format!("cas {key}"),
-        Op::Append { key, .. } => format!("append {key}"),
-    }
-}
-
-fn answer_words(answer: &ClientAnswer) -> String {
-    match answer {
-        ClientAnswer::Done { outcome, .. } => match outcome {
-            Outcome::Value(Some(value)) => format!("= {value}"),
-            Outcome::Value(None) => "= nothing".to_owned(),
-            Outcome::Swapped(false) => "not swapped".to_owned(),
-            Outcome::Malformed => "malformed".to_owned(),
-            Outcome::Expired(_) => "session expired".to_owned(),
-            Outcome::TooLong => "too long".to_owned(),
-            Outcome::Done | Outcome::Swapped(true) | Outcome::Stale => "done".to_owned(),
-        },
-        ClientAnswer::NotLeader { leader: Some(leader) } => format!("ask {leader}"),
-        ClientAnswer::NotLeader { leader: None } => "no leader".to_owned(),
-        ClientAnswer::Unknown => "unknown".to_owned(),
     }
 }
 
@@ -277,12 +296,39 @@ mod tests {
         assert_eq!(of_it(&sample), Some(before));
     }
 
+    /// Returns the different things that the messages between nodes say during the next 200 ms.
+    fn said(sample: &mut TestRun) -> Vec<String> {
+        let mut said = Vec::new();
+        for _ in 0..200 {
+            let world = sample.world();
+            for flight in world.flights().filter(|flight| hue_of(&flight.payload).is_some()) {
+                let words = message_style(world, &flight.from, &flight.to, &flight.payload).words;
+                said.extend(words.map(|words| words.plain));
+            }
+            sample.run_for(1);
+        }
+        said.sort_unstable();
+        said.dedup();
+        said
+    }
+
+    #[test]
+    fn only_messages_with_news_have_words() {
+        let mut sample = TestRun::new(Setup::default());
+        sample.run_until(|world| world.leader().is_some());
+        let first = said(&mut sample);
+        assert!(first.contains(&"I am the leader".to_owned()), "{first:?}");
+        assert_eq!(said(&mut sample), [""; 0], "heartbeats and their answers stay small");
+        sample.set("city", "Oslo");
+        assert_eq!(said(&mut sample), ["city = Oslo", "got it"]);
+    }
+
     #[test]
     fn a_request_for_votes_has_the_colour_of_the_term_it_is_about() {
         let mut sample = TestRun::new(Setup::default());
         sample.run_until(|world| world.flights().next().is_some());
         let flight = sample.world().flights().next().expect("one is under way");
-        let face = message_style(&flight.from, &flight.to, &flight.payload);
+        let face = message_style(sample.world(), &flight.from, &flight.to, &flight.payload);
         assert_eq!((face.shape, face.hue), (MessageShape::VoteRequest { pre_vote: true }, hue(1)));
     }
 }

@@ -31,12 +31,12 @@ pub mod what_if;
 
 pub use causes::{CausesView, causes_view};
 pub use event_filter::is_listed;
-pub use geometry::{Geometry, LineSegment, Point, RouteEnd};
+pub use geometry::{Geometry, LineSegment, Point, Rectangle, RouteEnd};
 pub use important_events::{ImportantEvents, is_branch_milestone};
 pub use menu::{MenuItem, MenuView, menu_view, message_items, msg_of_key};
 pub(crate) use messages_in_flight::ends;
 pub use messages_in_flight::{
-    MessageShape, MessageStyle, Motion, PlacedFlight, message_style, place_flights,
+    MessageShape, MessageStyle, MessageWords, Motion, PlacedFlight, message_style, place_flights,
 };
 pub use page_view::PageView;
 pub use run_source::RunSource;

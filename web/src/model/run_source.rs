@@ -50,6 +50,8 @@ impl RunSource {
             | ClusterMsg::Rejoin(_)
             | ClusterMsg::Cut { .. }
             | ClusterMsg::Heal { .. }
+            | ClusterMsg::CutBoth(..)
+            | ClusterMsg::HealBoth(..)
             | ClusterMsg::HealAll
             | ClusterMsg::Partition(_) => without_chaos,
             ClusterMsg::Restart(_) => text::live::NO_RESTART,

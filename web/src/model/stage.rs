@@ -191,16 +191,7 @@ impl NodeView {
 
 /// Builds the view.
 pub fn stage_view(world: &World, geometry: Geometry, selection: Selection, source: RunSource) -> StageView {
-    let lanes: Vec<LaneView> = world
-        .network()
-        .links()
-        .map(|(from, to, link)| LaneView {
-            from: from.0,
-            to: to.0,
-            cut: link.cut,
-            selected: selection == Selection::Link { from: from.0, to: to.0 },
-        })
-        .collect();
+    let lanes = lanes(world, selection);
     StageView {
         nodes: world
             .machines()
@@ -218,6 +209,23 @@ pub fn stage_view(world: &World, geometry: Geometry, selection: Selection, sourc
         lanes,
         geometry,
     }
+}
+
+fn lanes(world: &World, selection: Selection) -> Vec<LaneView> {
+    let links = world.network().links().map(|(from, to, link)| (from.0, to.0, link.cut));
+    links
+        .map(|(from, to, cut)| LaneView {
+            from,
+            to,
+            cut,
+            selected: selection == Selection::Link { from, to },
+        })
+        .collect()
+}
+
+/// Returns the groups of nodes that can reach each other. Without a partition, there is only one.
+pub(crate) fn connected_groups(world: &World) -> Vec<Vec<u32>> {
+    groups(world.machines().len() as u32, &lanes(world, Selection::Nothing))
 }
 
 /// Returns the membership of a node, according to the leader's configuration.

@@ -40,6 +40,10 @@ pub enum ClusterMsg {
         /// The receiver.
         to: u32,
     },
+    /// Cuts both directions of the link between two nodes.
+    CutBoth(u32, u32),
+    /// Heals both directions of the link between two nodes.
+    HealBoth(u32, u32),
     /// Heals all links.
     HealAll,
     /// Moves the election timers apart.
@@ -66,7 +70,7 @@ pub enum ClusterMsg {
         /// The additional delay, in milliseconds.
         ms: u32,
     },
-    /// Cuts the links between these nodes and all others, and heals all other links.
+    /// Cuts the links between these nodes and all others. Groups that are already apart stay apart.
     Partition(Vec<u32>),
     /// Sets the clock rate of a node. A rate of 1 is true time.
     Clock {

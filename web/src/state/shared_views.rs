@@ -51,6 +51,7 @@ const PLAY: &[Part] = &[
     Part::Transfer,
     Part::Wipe,
     Part::Snapshot,
+    Part::Hardware,
     Part::Logs,
     Part::Data,
     Part::Requests,

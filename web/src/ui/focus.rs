@@ -3,26 +3,38 @@
 use leptos::prelude::document;
 use wasm_bindgen::JsCast;
 use wasm_bindgen::closure::Closure;
-use web_sys::{Element, Event, KeyboardEvent, PointerEvent};
+use web_sys::{Element, Event, KeyboardEvent, MouseEvent, PointerEvent};
 
 use crate::browser;
 
-/// Turns an SVG element into a button, as in `<g use:pressable=press>`. Calls `press(false)` after a click, and
-/// `press(true)` when a key activates the button.
-pub fn pressable(element: Element, press: impl Fn(bool) + Copy + 'static) {
+/// How a button was pressed.
+#[derive(Clone, Copy, Debug)]
+pub struct Press {
+    /// Whether a key pressed it, and not a click.
+    pub by_keyboard: bool,
+    /// Whether Shift was held.
+    pub with_shift: bool,
+}
+
+/// Turns an SVG element into a button, as in `<g use:pressable=press>`.
+pub fn pressable(element: Element, press: impl Fn(Press) + Copy + 'static) {
     let on = |name: &'static str, handle: Box<dyn Fn(Event)>| {
         let handle = Closure::wrap(handle).into_js_value();
         // This fails only if the listener is not a function.
         let _ = element.add_event_listener_with_callback(name, handle.unchecked_ref());
     };
-    on("click", Box::new(move |_| press(false)));
+    let with_shift = |click: &Event| click.dyn_ref().is_some_and(MouseEvent::shift_key);
+    on("click", Box::new(move |event| press(Press { by_keyboard: false, with_shift: with_shift(&event) })));
     on(
         "keydown",
         Box::new(move |event| {
             if presses(event.unchecked_ref()) {
                 event.prevent_default();
                 event.stop_propagation();
-                press(true);
+                press(Press {
+                    by_keyboard: true,
+                    with_shift: event.unchecked_ref::<KeyboardEvent>().shift_key(),
+                });
             }
         }),
     );

@@ -18,7 +18,9 @@ pub mod wheel;
 
 pub use close_button::CloseButton;
 pub use copy_field::CopyField;
-pub use focus::{catch_focus, focus_by_digit, focus_node, is_press, pressable, shows_focus, target_of};
+pub use focus::{
+    Press, catch_focus, focus_by_digit, focus_node, is_press, pressable, shows_focus, target_of,
+};
 pub use icon::{Glyph, Icon};
 pub use link_sliders::LinkSliders;
 pub use list::For;

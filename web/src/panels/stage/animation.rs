@@ -2,12 +2,15 @@
 //! without Leptos signals.
 
 use leptos::prelude::*;
+use mini_raft_course::parts::{Part, Parts};
 use web_sys::Element;
 
 use super::canvas::Canvas;
+use super::labels::{LABELS_MAX, Labels};
 use super::messages::{LAYER, MessageElement};
+use super::shapes::{PILL_HEIGHT, pill_width};
 use super::timers::timers;
-use crate::model::{Geometry, MessageShape, MessageStyle, Motion, PlacedFlight};
+use crate::model::{Geometry, MessageShape, MessageStyle, Motion, PlacedFlight, Point};
 use crate::msg::Selection;
 use crate::session::PageSession;
 
@@ -20,6 +23,11 @@ const FRAMES_BETWEEN_MOVES: u64 = 8;
 pub struct Animation {
     layer: Option<Element>,
     canvas: Option<Canvas>,
+    /// The parts that the page shows, and those that it highlights.
+    parts: Parts,
+    highlighted: Parts,
+    /// Whether a finger can touch the stage at any time.
+    has_touch: bool,
     /// The elements of the messages in flight, sorted by the messages' ids.
     shown: Vec<MessageElement>,
     /// Hidden elements, for reuse.
@@ -28,6 +36,20 @@ pub struct Animation {
 }
 
 impl Animation {
+    /// Sets the parts that are shown and highlighted, and reads the colours of the page again in the next frame.
+    pub fn restyle(&mut self, parts: Parts, highlighted: Parts) {
+        (self.parts, self.highlighted) = (parts, highlighted);
+        self.has_touch =
+            window().match_media("(any-pointer: coarse)").ok().flatten().is_some_and(|it| it.matches());
+        self.canvas = None;
+        self.free_all_but(u64::MAX);
+    }
+
+    /// Whether a message is on the stage. Otherwise only timers move, and they are slow.
+    pub fn has_messages(&self) -> bool {
+        !self.shown.is_empty()
+    }
+
     /// Shows everything at its present position.
     pub fn show(&mut self, session: &PageSession) {
         let selected = match session.selection.current() {
@@ -35,16 +57,16 @@ impl Animation {
             _ => None,
         };
         let (geometry, moves) = (&session.player.stage.geometry, session.player.is_playing());
+        self.begin_picture(geometry);
+        if let Some(canvas) = self.canvas.as_ref().filter(|_| self.parts.has(Part::Timers)) {
+            canvas.draw_timers(geometry, timers(session.world()));
+        }
         self.place(session.player.stage.placed(), geometry, moves, selected, |id| {
             session.player.stage.message_style(session.world(), id)
         });
-        if let Some(canvas) = &self.canvas {
-            canvas.end(geometry, timers(session.world()));
-        }
     }
 
-    /// Moves every message to its position. `face_of` returns the appearance of a message, and is called once for each
-    /// message.
+    /// Moves every message to its position. `face_of` returns the appearance of a message that has no element yet.
     pub(super) fn place(
         &mut self,
         flights: &[PlacedFlight],
@@ -54,52 +76,77 @@ impl Animation {
         face_of: impl Fn(u64) -> Option<MessageStyle>,
     ) {
         let Some(layer) = self.layer() else { return };
-        self.frame += 1;
-        let scale = geometry.scale.clamp(0.85, 1.6);
-        self.begin_picture(geometry, scale);
+        self.assign_elements(&layer, flights, face_of);
+        let all_follow = !moves
+            || self.frame.is_multiple_of(FRAMES_BETWEEN_MOVES)
+            || self.has_touch
+            || layer.matches(".stage-svg:hover *").unwrap_or(true);
+        let with_words = self.shown.iter().filter_map(|shown| shown.style.as_ref()?.words.as_ref()).count();
+        let mut labels = (with_words <= LABELS_MAX).then(|| Labels::new(geometry));
+        let scale = message_scale(geometry);
         for flight in flights {
-            if let Ok(place) = self.find(flight.id) {
-                self.shown[place].frame = self.frame;
-            }
-        }
-        // New messages reuse the elements of those that have gone.
-        self.free_all_but(self.frame);
-        let all_follow = !moves || self.frame.is_multiple_of(FRAMES_BETWEEN_MOVES) || is_pointed_at(&layer);
-        for flight in flights {
-            let (place, is_new) = match self.find(flight.id) {
-                Ok(place) => (place, false),
-                Err(place) => {
-                    let Some(face) = face_of(flight.id) else { continue };
-                    let mut shown = self.free_for(&face.shape).unwrap_or_else(|| MessageElement::new(&layer));
-                    shown.frame = self.frame;
-                    shown.show(flight.id, face);
-                    self.shown.insert(place, shown);
-                    (place, true)
-                }
-            };
+            let Ok(place) = self.find(flight.id) else { continue };
             let shown = &mut self.shown[place];
+            let Some(style) = &shown.style else { continue };
+            let label = labels.as_mut().and_then(|labels| label(labels, flight, style, self.parts, scale));
+            let (has_label, hue) = (label.is_some(), style.hue);
+            let (shape, at) = label.unwrap_or_else(|| (style.shape.clone(), flight.at));
             let is_selected = selected == Some(flight.id);
-            if shown.mark(flight.motion, is_selected) || all_follow || is_new || is_selected {
-                shown.place(flight, scale);
+            let changes =
+                [shown.sprite.is_none(), shown.reshape(shape), shown.mark(flight.motion, is_selected)];
+            if changes.contains(&true) || all_follow || is_selected {
+                shown.place(at, scale);
             }
             let Some(canvas) = self.canvas.as_mut().filter(|_| flight.motion != Motion::Lost) else {
                 continue;
             };
             if shown.sprite.is_none() {
                 shown.sprite =
-                    shown.shape.as_ref().and_then(|shape| canvas.sprite(&shown.element, shape, shown.hue));
+                    shown.shape.as_ref().and_then(|shape| canvas.sprite(&shown.element, shape, hue));
             }
-            if let Some(sprite) = &shown.sprite {
-                canvas.draw(sprite, flight);
+            let Some(sprite) = &shown.sprite else { continue };
+            if has_label {
+                canvas.draw_trail(sprite, at, flight.heading, hue);
             }
+            canvas.draw(sprite, at);
         }
     }
 
-    fn begin_picture(&mut self, geometry: &Geometry, scale: f64) {
+    /// Gives each visible message an element. New messages reuse the elements of those that have gone.
+    fn assign_elements(
+        &mut self,
+        layer: &Element,
+        flights: &[PlacedFlight],
+        face_of: impl Fn(u64) -> Option<MessageStyle>,
+    ) {
+        self.frame += 1;
+        for flight in flights {
+            if let Ok(place) = self.find(flight.id) {
+                self.shown[place].frame = self.frame;
+            }
+        }
+        self.free_all_but(self.frame);
+        for flight in flights {
+            let Err(place) = self.find(flight.id) else { continue };
+            let is_shown =
+                |face: &MessageStyle| self.parts.has(Part::Heartbeats) || !face.shape.is_heartbeat();
+            let Some(face) = face_of(flight.id).filter(is_shown) else { continue };
+            let mut shown = self.free_for(&face.shape).unwrap_or_else(|| MessageElement::new(layer));
+            shown.frame = self.frame;
+            shown.show(flight.id, face);
+            self.shown.insert(place, shown);
+        }
+    }
+
+    fn begin_picture(&mut self, geometry: &Geometry) {
         if !self.canvas.as_ref().is_some_and(Canvas::is_connected) {
             self.canvas = Canvas::find();
+            // This is no signal: the class must be there before the pictures of the messages are painted.
+            if let Some(layer) = self.layer() {
+                let _ = layer.class_list().toggle_with_force("glows", self.highlighted.has(Part::Heartbeats));
+            }
         }
-        if self.canvas.as_mut().is_some_and(|canvas| canvas.begin(geometry, scale)) {
+        if self.canvas.as_mut().is_some_and(|canvas| canvas.begin(geometry, message_scale(geometry))) {
             for shown in &mut self.shown {
                 shown.sprite = None;
             }
@@ -138,10 +185,21 @@ impl Animation {
     }
 }
 
-/// Returns whether a pointer is over the stage. On a touch screen this is always true, since a finger can touch at any
-/// time.
-fn is_pointed_at(layer: &Element) -> bool {
-    let has_touch =
-        || window().match_media("(any-pointer: coarse)").ok().flatten().is_some_and(|it| it.matches());
-    layer.matches(".stage-svg:hover *").unwrap_or(true) || has_touch()
+/// Returns the scale of messages. They shrink less than nodes, so that their words can be read.
+fn message_scale(geometry: &Geometry) -> f64 {
+    geometry.scale.clamp(0.88, 2.0)
+}
+
+/// Returns the pill with a message's words and its position, if the message has words and there is room for them.
+fn label(
+    labels: &mut Labels,
+    flight: &PlacedFlight,
+    style: &MessageStyle,
+    parts: Parts,
+    scale: f64,
+) -> Option<(MessageShape, Point)> {
+    let says = style.words.as_ref()?;
+    let words = if parts.has(Part::Laboratory) { &says.paper } else { &says.plain };
+    let at = labels.place(flight, pill_width(words) * scale, PILL_HEIGHT * scale)?;
+    Some((MessageShape::Pill { words: words.clone(), request: says.request }, at))
 }

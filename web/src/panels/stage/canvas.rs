@@ -5,20 +5,21 @@ use std::f64::consts::{FRAC_PI_2, TAU};
 use std::rc::Rc;
 
 use leptos::prelude::*;
-use web_sys::{Element, HtmlCanvasElement, Path2d};
+use web_sys::{Element, HtmlCanvasElement};
 
-use super::shapes::reach;
+use super::shapes::{PILL_HEIGHT, reach};
 use super::sprite::{Surface, paint};
 use super::timers::TimerRing;
-use crate::model::{Geometry, HUES, MessageShape, PlacedFlight};
+use crate::model::{Geometry, HUES, MessageShape, Point};
 
 /// The id of the canvas element.
 pub(super) const CANVAS: &str = "animation";
-/// The radius of a timer's ring, and the radius of the area that a node covers with its ring, both before scaling.
-const TIMER_RADIUS: f64 = 52.0;
-const COVERED_RADIUS: f64 = 54.0;
-/// The outline of the badge with a node's term, as an SVG path.
-const BADGE: &str = "M30.5 -46.5h11a10.5 10.5 0 0 1 0 21h-11a10.5 10.5 0 0 1 0 -21z";
+/// The radius and the width of a timer's ring, in the units of a node's drawing.
+const TIMER_RADIUS: f64 = 51.5;
+const TIMER_WIDTH: f64 = 5.0;
+/// The length and the width of the trail behind a label, before scaling.
+const TRAIL_LENGTH: f64 = 18.0;
+const TRAIL_WIDTH: f64 = 4.0;
 /// Maximum number of cached pictures of messages. The messages of clients contain text, so their pictures differ.
 const SPRITES_MAX: usize = 300;
 
@@ -29,7 +30,6 @@ pub(super) type Sprite = Rc<HtmlCanvasElement>;
 #[derive(Debug)]
 pub(super) struct Canvas {
     surface: Surface,
-    badge: Path2d,
     /// The number of device pixels per CSS pixel.
     density: f64,
     /// The scale of the messages.
@@ -44,7 +44,6 @@ impl Canvas {
     pub(super) fn find() -> Option<Canvas> {
         Some(Canvas {
             surface: Surface::of(document().get_element_by_id(CANVAS)?)?,
-            badge: Path2d::new_with_path_string(BADGE).ok()?,
             density: 0.0,
             scale: 0.0,
             colours: Vec::new(),
@@ -56,8 +55,8 @@ impl Canvas {
         self.surface.element.is_connected()
     }
 
-    /// Begins a frame. Returns whether the colours or sizes have changed since the last frame, so that earlier pictures
-    /// of messages are outdated.
+    /// Begins a frame. Returns whether the sizes have changed since the last frame, so that earlier pictures of
+    /// messages are outdated.
     pub(super) fn begin(&mut self, geometry: &Geometry, scale: f64) -> bool {
         let Surface { element, context } = &self.surface;
         let density = window().device_pixel_ratio();
@@ -67,14 +66,11 @@ impl Canvas {
             element.set_height(height);
         }
         context.clear_rect(0.0, 0.0, f64::from(width), f64::from(height));
-        // Each theme has different colours, so comparing one of them is enough.
-        let is_same = self.colours.first().is_some_and(|colour| *colour == colour_of(element));
-        if is_same && (density, scale) == (self.density, self.scale) {
+        if (density, scale) == (self.density, self.scale) {
             return false;
         }
         (self.density, self.scale) = (density, scale);
         self.colours = (0..=HUES).map(|hue| colour_of_hue(element, hue)).collect();
-        let _ = element.set_attribute("data-hue", "0");
         self.sprites.clear();
         true
     }
@@ -100,49 +96,49 @@ impl Canvas {
     }
 
     /// Draws a message. At whole pixels the browser merely copies the picture, which takes half the time.
-    pub(super) fn draw(&self, sprite: &Sprite, flight: &PlacedFlight) {
+    pub(super) fn draw(&self, sprite: &Sprite, at: Point) {
         let place = |middle: f64, size: u32| (middle * self.density - f64::from(size) / 2.0).round();
-        let (x, y) = (place(flight.at.x, sprite.width()), place(flight.at.y, sprite.height()));
+        let (x, y) = (place(at.x, sprite.width()), place(at.y, sprite.height()));
         let _ = self.surface.context.draw_image_with_html_canvas_element(sprite, x, y);
     }
 
-    /// Ends a frame: erases what lies over the nodes, and draws the rings of their timers.
-    pub(super) fn end(&self, geometry: &Geometry, timers: impl Iterator<Item = TimerRing>) {
+    /// Draws a short line behind a label, which shows its direction even in a paused run.
+    pub(super) fn draw_trail(&self, label: &Sprite, at: Point, heading: Point, hue: Option<u8>) {
+        let half_width = f64::from(label.width()) / self.density / 2.0;
+        let edge = (half_width / heading.x.abs()).min(PILL_HEIGHT * self.scale / 2.0 / heading.y.abs());
+        let end = at.moved(heading, -edge - TRAIL_LENGTH * self.scale);
         let context = &self.surface.context;
-        let covered = |draw: &dyn Fn()| {
-            let _ = context.set_global_composite_operation("destination-out");
-            draw();
-            let _ = context.set_global_composite_operation("source-over");
-        };
+        context.begin_path();
+        context.move_to(at.x * self.density, at.y * self.density);
+        context.line_to(end.x * self.density, end.y * self.density);
+        context.set_global_alpha(0.45);
+        self.stroke(hue.unwrap_or(HUES), TRAIL_WIDTH * self.scale);
+        context.set_global_alpha(1.0);
+    }
+
+    /// Draws the rings of the timers.
+    pub(super) fn draw_timers(&self, geometry: &Geometry, timers: impl Iterator<Item = TimerRing>) {
+        let context = &self.surface.context;
+        let radius = TIMER_RADIUS * geometry.scale * self.density;
         for timer in timers {
-            let at = geometry.node(timer.node);
-            context.save();
-            let _ = context.translate(at.x * self.density, at.y * self.density);
-            let _ = context.scale(geometry.scale * self.density, geometry.scale * self.density);
-            covered(&|| {
-                context.begin_path();
-                let _ = context.arc(0.0, 0.0, COVERED_RADIUS, 0.0, TAU);
-                context.fill();
-            });
-            if let Some(colour) = timer.hue.and_then(|hue| self.colours.get(usize::from(hue))) {
-                context.begin_path();
-                let _ = context.arc(0.0, 0.0, TIMER_RADIUS, -FRAC_PI_2, TAU * timer.left - FRAC_PI_2);
-                context.set_stroke_style_str(colour);
-                context.set_line_width(4.0);
-                context.stroke();
-            }
-            covered(&|| context.fill_with_path_2d(&self.badge));
-            context.restore();
+            let Some(hue) = timer.hue else { continue };
+            let (at, end) = (geometry.node(timer.node), TAU * timer.left - FRAC_PI_2);
+            context.begin_path();
+            let _ = context.arc(at.x * self.density, at.y * self.density, radius, -FRAC_PI_2, end);
+            self.stroke(hue, TIMER_WIDTH * geometry.scale);
         }
+    }
+
+    fn stroke(&self, hue: u8, width: f64) {
+        let context = &self.surface.context;
+        context.set_stroke_style_str(&self.colours[usize::from(hue)]);
+        context.set_line_width(width * self.density);
+        context.stroke();
     }
 }
 
 fn colour_of_hue(element: &Element, hue: u8) -> String {
     let _ = element.set_attribute("data-hue", &hue.to_string());
-    colour_of(element)
-}
-
-fn colour_of(element: &Element) -> String {
     let style = window().get_computed_style(element).ok().flatten();
     style.and_then(|style| style.get_property_value("color").ok()).unwrap_or_default()
 }

@@ -1,17 +1,20 @@
 //! The clients, which stand outside the ring.
 
 use leptos::prelude::*;
+use mini_raft_course::parts::Part;
 
 use crate::model::geometry::{line, translate};
 use crate::model::{RouteEnd, StageView};
+use crate::state::use_shared;
 use crate::text::YOU;
 use crate::ui::For;
 
 /// All clients, with a line from each to the node whose answer it awaits.
 #[component]
 pub(super) fn Clients(stage: Signal<StageView>) -> impl IntoView {
+    let shared = use_shared();
     view! {
-        <g class="clients">
+        <g class="clients" class:highlighted=move || shared.highlight.read().parts.has(Part::Clients)>
             <For each=move || 0..stage.read().clients.len() key=|position| *position let:position>
                 <Client stage position/>
             </For>

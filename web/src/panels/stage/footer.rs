@@ -1,13 +1,14 @@
 //! The footer of the stage: the legend of the shapes, and the actions on the whole cluster.
 
 use leptos::prelude::*;
+use mini_raft_course::parts::Part;
 
 use super::shapes::draw;
 use super::what_if::WhatIf;
 use crate::browser;
 use crate::model::{MessageShape, StageView};
 use crate::msg::ClusterMsg;
-use crate::state::{use_dispatcher, use_preferences};
+use crate::state::{use_dispatcher, use_preferences, use_shared};
 use crate::ui::CloseButton;
 
 /// The legend and the cluster's buttons. While `draws` is true, a finger draws the line of a partition.
@@ -15,6 +16,9 @@ use crate::ui::CloseButton;
 pub(super) fn Footer(stage: Signal<StageView>, draws: RwSignal<bool>) -> impl IntoView {
     let (dispatcher, rules_open) = (use_dispatcher(), use_preferences().rules_open);
     let forbids = move |msg: &ClusterMsg| !stage.read().source.forbids(msg).is_empty();
+    let shared = use_shared();
+    let is_simple = move || !shared.shows(Part::Laboratory);
+    let is_whole = Memo::new(move |_| !stage.read().lanes.iter().any(|lane| lane.cut));
     let heal = move |_| {
         dispatcher.send(ClusterMsg::HealAll);
         // The button is disabled when nothing is left to heal, and would lose the focus.
@@ -23,24 +27,32 @@ pub(super) fn Footer(stage: Signal<StageView>, draws: RwSignal<bool>) -> impl In
     let draw = move || if draws.get() { "Draw a line through the ring" } else { "Partition the network" };
     let timers = move |msg: ClusterMsg, name: &'static str, title: &'static str| {
         let sent = msg.clone();
+        let hidden = move || forbids(&msg) || !shared.shows(Part::Experiments);
         view! {
-            <button type="button" title=title hidden=move || forbids(&msg) on:click=move |_| dispatcher.send(sent.clone())>
+            <button type="button" title=title hidden=hidden on:click=move |_| dispatcher.send(sent.clone())>
                 {name}
             </button>
         }
     };
     view! {
-        <div class="stage-foot">
-            // On a small screen, the legend is hidden, and this button opens it.
-            <button class="legend-open" type="button" popovertarget="legend">"Legend"</button>
-            <Legend/>
-            <div class="stage-actions" role="group" aria-label="The whole cluster">
-                <WhatIf/>
+        <div class="stage-foot" data-simple=move || is_simple().to_string()>
+            <Show when=move || !is_simple()>
+                // On a small screen, the legend is hidden, and this button opens it.
+                <button class="legend-open" type="button" popovertarget="legend">"Legend"</button>
+                <Legend/>
+            </Show>
+            <div
+                class="stage-actions"
+                data-introduced=move || shared.highlight.read().parts.has(Part::Experiments).then_some("true")
+                role="group"
+                aria-label="The whole cluster"
+            >
+                <Show when=move || shared.shows(Part::Experiments)><WhatIf/></Show>
                 <button
                     class="draw"
                     type="button"
                     data-on=move || draws.get().to_string()
-                    hidden=move || forbids(&ClusterMsg::Partition(Vec::new()))
+                    hidden=move || forbids(&ClusterMsg::Partition(Vec::new())) || !shared.shows(Part::Cuts)
                     on:click=move |_| draws.update(|on| *on = !*on)
                 >
                     {draw}
@@ -48,8 +60,10 @@ pub(super) fn Footer(stage: Signal<StageView>, draws: RwSignal<bool>) -> impl In
                 <button
                     class="heal-all"
                     type="button"
-                    hidden=move || forbids(&ClusterMsg::HealAll)
-                    disabled=move || !stage.read().lanes.iter().any(|lane| lane.cut)
+                    hidden=move || {
+                        forbids(&ClusterMsg::HealAll) || !shared.shows(Part::Cuts) || (is_simple() && is_whole.get())
+                    }
+                    disabled=move || is_whole.get()
                     on:click=heal
                 >
                     "Heal all"
@@ -60,6 +74,7 @@ pub(super) fn Footer(stage: Signal<StageView>, draws: RwSignal<bool>) -> impl In
                     type="button"
                     title="See what happens without a rule of Raft (!)"
                     aria-haspopup="dialog"
+                    hidden=move || !shared.shows(Part::Experiments)
                     on:click=move |_| rules_open.set(true)
                 >
                     "Break it …"

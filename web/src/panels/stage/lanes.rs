@@ -1,24 +1,29 @@
-//! The lanes: one for each direction of each link. A click cuts or heals that direction. A right click shows its
-//! settings.
+//! The links between the nodes. A link is one line, and two arrows only if its directions differ. Each direction is a
+//! lane: the half of the link on its right-hand side.
 
 use leptos::prelude::*;
+use mini_raft_course::parts::Part;
 use web_sys::{KeyboardEvent, MouseEvent};
 
 use super::view::LinksView;
 use crate::browser;
-use crate::model::RouteEnd;
-use crate::model::geometry::{line, translate};
+use crate::model::geometry::translate;
+use crate::model::{LaneView, RouteEnd};
 use crate::msg::{ClusterMsg, Selection};
 use crate::state::{use_dispatcher, use_inspect, use_shared};
-use crate::ui::{For, pressable, shows_focus};
+use crate::ui::{For, Press, pressable, shows_focus};
 
-/// All lanes. Together they are one stop for the Tab key, and the arrow keys move between them.
+/// The width of the area beside the line in which a click hits a lane, in CSS pixels.
+const HIT_WIDTH: f64 = 12.0;
+
+/// All links. Together they are one stop for the Tab key, and the arrow keys move between them.
 #[component]
 pub(super) fn Lanes(view: Signal<LinksView>) -> impl IntoView {
+    let shared = use_shared();
     let links = Memo::new(move |_| -> Vec<(u32, u32)> {
-        view.read().lanes.iter().map(|lane| (lane.from, lane.to)).collect()
+        view.read().lanes.iter().map(|lane| (lane.from, lane.to)).filter(|(from, to)| from < to).collect()
     });
-    // The link that has the focus, or had it last.
+    // The lane that has the focus, or had it last.
     let focused = RwSignal::new((0, 1));
     let on_key = move |event: KeyboardEvent| {
         let step = match event.key().as_str() {
@@ -31,57 +36,103 @@ pub(super) fn Lanes(view: Signal<LinksView>) -> impl IntoView {
         }
         event.prevent_default();
         event.stop_propagation();
-        let links = links.read_untracked();
-        let here = links.iter().position(|link| *link == focused.get_untracked()).unwrap_or(0);
-        let there = (here as isize + step).rem_euclid(links.len().max(1) as isize) as usize;
-        if let Some((from, to)) = links.get(there) {
+        // Only the laboratory does something with a single direction.
+        let directions = if untrack(|| shared.shows(Part::Laboratory)) { 2 } else { 1 };
+        let of_link = |(a, b)| [(a, b), (b, a)].into_iter().take(directions);
+        let lanes: Vec<(u32, u32)> = links.get_untracked().into_iter().flat_map(of_link).collect();
+        let here = lanes.iter().position(|lane| *lane == focused.get_untracked()).unwrap_or(0);
+        let there = (here as isize + step).rem_euclid(lanes.len().max(1) as isize) as usize;
+        if let Some((from, to)) = lanes.get(there) {
             browser::focus(&format!("[data-link=\"{}\"]", name(*from, *to)));
         }
     };
     view! {
-        <g class="lanes" role="group" aria-label="Links" on:keydown=on_key>
-            <For each=move || links.get() key=|link| *link let((from, to))>
-                <Lane view focused from to/>
+        <g
+            class="lanes"
+            class:highlighted=move || shared.highlight.read().parts.has(Part::Cuts)
+            role="group"
+            aria-label="Links"
+            aria-hidden=move || (!shared.shows(Part::Cuts)).then_some("true")
+            style=("--scale", move || format!("{:.2}", view.read().geometry.scale.max(0.8)))
+            on:keydown=on_key
+        >
+            <For each=move || links.get() key=|link| *link let((a, b))>
+                <Link view focused a b/>
             </For>
         </g>
     }
 }
 
 #[component]
-fn Lane(view: Signal<LinksView>, focused: RwSignal<(u32, u32)>, from: u32, to: u32) -> impl IntoView {
-    let (dispatcher, inspect) = (use_dispatcher(), use_inspect());
-    let causes = use_shared().causes;
-    let lane =
-        Memo::new(move |_| view.read().lanes.iter().find(|lane| (lane.from, lane.to) == (from, to)).copied());
+fn Link(view: Signal<LinksView>, focused: RwSignal<(u32, u32)>, a: u32, b: u32) -> impl IntoView {
+    let is_cut = move |from, to| find(&view.read(), from, to).is_some_and(|lane| lane.cut);
+    let cuts = Memo::new(move |_| match (is_cut(a, b), is_cut(b, a)) {
+        (false, false) => "none",
+        (true, true) => "both",
+        _ => "one",
+    });
+    let is_idle = move || view.read().down.iter().any(|node| [a, b].contains(node)).then_some("true");
+    view! {
+        <g class="link-line" data-cuts=move || cuts.get() data-idle=is_idle>
+            <Lane view focused cuts from=a to=b/>
+            <Lane view focused cuts from=b to=a/>
+        </g>
+    }
+}
+
+/// A click cuts or heals the whole link; with Shift, only this direction. A right click shows its settings.
+#[component]
+fn Lane(
+    view: Signal<LinksView>,
+    focused: RwSignal<(u32, u32)>,
+    cuts: Memo<&'static str>,
+    from: u32,
+    to: u32,
+) -> impl IntoView {
+    let (dispatcher, inspect, shared) = (use_dispatcher(), use_inspect(), use_shared());
+    let lane = Memo::new(move |_| find(&view.read(), from, to));
     let is_cut = move || lane.get().is_some_and(|lane| lane.cut);
     let is_selected = move || lane.get().is_some_and(|lane| lane.selected);
     let way = Memo::new(move |_| view.read().geometry.lane(RouteEnd::Node(from), RouteEnd::Node(to)));
-    let path = move || line(way.read().from, way.read().to);
-    let arrow = move || {
-        let (from, to) = (way.read().from, way.read().to);
-        format!("{} rotate({:.0})", translate(to), (to.y - from.y).atan2(to.x - from.x).to_degrees())
+    // The lane is drawn from left to right, and then turned.
+    let transform = move || {
+        let (start, heading) = (way.read().from, way.read().heading());
+        format!("{} rotate({:.2})", translate(start), heading.y.atan2(heading.x).to_degrees())
+    };
+    let length = move || way.read().length();
+    // Each lane draws half of a single line. An arrow goes all the way.
+    let line = move || match cuts.get() {
+        "one" => format!("M4 0H{:.1}", length() - 12.0),
+        _ => format!("M{:.1} 0H0", length() / 2.0),
     };
     let label =
         move || format!("link from node-{from} to node-{to}, {}", if is_cut() { "cut" } else { "working" });
-    let is_cause = move || causes.read().links_used.contains(&(from, to)).then_some("true");
-    let toggle = move |_| {
-        dispatcher.send(if untrack(is_cut) {
-            ClusterMsg::Heal { from, to }
-        } else {
-            ClusterMsg::Cut { from, to }
+    let is_cause = move || shared.causes.read().links_used.contains(&(from, to)).then_some("true");
+    let has_inspector = move || untrack(|| shared.shows(Part::Inspector));
+    let toggle = move |press: Press| {
+        dispatcher.send(match (press.with_shift, untrack(is_cut)) {
+            (true, true) => ClusterMsg::Heal { from, to },
+            (true, false) => ClusterMsg::Cut { from, to },
+            (false, _) if cuts.get_untracked() == "none" => ClusterMsg::CutBoth(from, to),
+            (false, _) => ClusterMsg::HealBoth(from, to),
         });
-        dispatcher.select(Selection::Link { from, to });
+        dispatcher.select(if has_inspector() { Selection::Link { from, to } } else { Selection::Nothing });
     };
     let look = move |event: MouseEvent| {
-        event.prevent_default();
-        inspect(Selection::Link { from, to });
+        if has_inspector() {
+            event.prevent_default();
+            inspect(Selection::Link { from, to });
+        }
     };
+    let tab_index =
+        move || shared.shows(Part::Cuts).then(|| if focused.get() == (from, to) { "0" } else { "-1" });
     view! {
         <g
             class="lane"
             role="button"
             data-link=name(from, to)
-            tabindex=move || if focused.get() == (from, to) { "0" } else { "-1" }
+            transform=transform
+            tabindex=tab_index
             data-cut=move || is_cut().to_string()
             data-cause=is_cause
             data-selected=move || is_selected().to_string()
@@ -91,17 +142,16 @@ fn Lane(view: Signal<LinksView>, focused: RwSignal<(u32, u32)>, from: u32, to: u
             on:focus=move |_| focused.set((from, to))
             on:contextmenu=look
         >
-            <path class="lane-hit" d=path></path>
-            <path class="lane-inside" d=path></path>
-            <path class="lane-line" d=path></path>
-            <path class="lane-arrow" d="M0 0L-8 3.5V-3.5Z" transform=arrow></path>
-            <path
-                class="lane-cross"
-                d="M-5 -5L5 5M5 -5L-5 5"
-                transform=move || translate(way.read().at(0.5))
-            ></path>
+            <rect class="lane-hit" width=move || format!("{:.1}", length()) height=HIT_WIDTH rx="3"></rect>
+            <path class="lane-line" d=line></path>
+            <path class="lane-arrow" d=move || format!("M{:.1} 0l-12 4.5v-9z", length() - 3.0)></path>
+            <path class="lane-cross" d=move || format!("M{:.1} -6l12 12m0 -12l-12 12", length() / 2.0 - 6.0)></path>
         </g>
     }
+}
+
+fn find(view: &LinksView, from: u32, to: u32) -> Option<LaneView> {
+    view.lanes.iter().find(|lane| (lane.from, lane.to) == (from, to)).copied()
 }
 
 /// Returns the name of the link for `data-link`.

@@ -2,12 +2,13 @@
 
 use leptos::prelude::*;
 use leptos::task::spawn_local;
+use mini_raft_course::parts::Part;
 use web_sys::MouseEvent;
 
 use super::view::MessageView;
 use crate::model::{Geometry, MenuItem, Point, StageView};
 use crate::msg::{Direction, Msg, Selection, SelectionMsg, ViewMsg};
-use crate::state::{use_dispatcher, use_inspect};
+use crate::state::{use_dispatcher, use_inspect, use_shared};
 use crate::ui::{For, catch_focus};
 
 /// The size of the card in CSS pixels, as in `style/stage/menu.css`.
@@ -32,7 +33,7 @@ pub(super) fn MessageCard(message: Signal<Option<MessageView>>, stage: Signal<St
 
 #[component]
 fn Card(message: Signal<MessageView>, stage: Signal<StageView>) -> impl IntoView {
-    let (dispatcher, inspect) = (use_dispatcher(), use_inspect());
+    let (dispatcher, inspect, shared) = (use_dispatcher(), use_inspect(), use_shared());
     let position = Memo::new(move |_| beside(message.read().at, &stage.read().geometry));
     let title = move || message.read().title.clone();
     // The card disappears after this call, and the focused element with it. The stage then catches the focus.
@@ -71,6 +72,7 @@ fn Card(message: Signal<MessageView>, stage: Signal<StageView>) -> impl IntoView
                 // The style sheet hides this button while the inspector is open.
                 <button
                     class="read"
+                    hidden=move || !shared.shows(Part::Laboratory)
                     type="button"
                     on:click=move |_| inspect(Selection::Message(message.read_untracked().id))
                 >

@@ -2,13 +2,14 @@
 //! picture of a flying message is on the canvas.
 
 use leptos::prelude::*;
+use mini_raft_course::parts::Part;
 use web_sys::{Element, Event};
 
 use super::canvas::Sprite;
-use super::shapes::{draw, pill_text};
-use crate::model::{MessageShape, MessageStyle, Motion, PlacedFlight};
+use super::shapes::draw;
+use crate::model::{MessageShape, MessageStyle, Motion, Point};
 use crate::msg::Selection;
-use crate::state::use_dispatcher;
+use crate::state::{use_dispatcher, use_shared};
 use crate::ui::{is_press, target_of};
 
 /// The id of the group that holds the messages.
@@ -19,7 +20,7 @@ const SVG: &str = "http://www.w3.org/2000/svg";
 /// The group that contains the messages. A press on a message selects it.
 #[component]
 pub(super) fn Messages() -> impl IntoView {
-    let dispatcher = use_dispatcher();
+    let (dispatcher, shared) = (use_dispatcher(), use_shared());
     // The message under a finger. It may have arrived by the time the finger is lifted.
     let touched = StoredValue::new(None);
     let press = move |event: &Event| {
@@ -45,6 +46,7 @@ pub(super) fn Messages() -> impl IntoView {
             class="messages"
             id=LAYER
             translate="no"
+            data-inert=move || (!shared.shows(Part::MessageActions)).then_some("true")
             on:pointerdown=move |event| press(&event)
             on:pointerup=move |event| press(&event)
             on:click=move |event| press(&event)
@@ -56,8 +58,10 @@ pub(super) fn Messages() -> impl IntoView {
 pub(super) struct MessageElement {
     pub(super) id: u64,
     pub(super) element: Element,
+    /// The appearance of the message, or `None` before the first one.
+    pub(super) style: Option<MessageStyle>,
+    /// The shape in the element: the message's mark, or a pill with its words.
     pub(super) shape: Option<MessageShape>,
-    pub(super) hue: Option<u8>,
     /// The picture of the message for the canvas, or `None` until it is painted.
     pub(super) sprite: Option<Sprite>,
     /// The last frame in which the message was in flight.
@@ -80,7 +84,7 @@ impl MessageElement {
             id: 0,
             element,
             shape: None,
-            hue: None,
+            style: None,
             sprite: None,
             frame: 0,
             motion: Motion::Flying,
@@ -91,17 +95,7 @@ impl MessageElement {
 
     pub(super) fn show(&mut self, id: u64, face: MessageStyle) {
         self.id = id;
-        if self.shape.as_ref() != Some(&face.shape) {
-            self.element.set_inner_html(&draw(&face.shape));
-            if let (Some(words), Ok(Some(text))) =
-                (pill_text(&face.shape), self.element.query_selector("text"))
-            {
-                // The words come from a user, so they are set as text, never as markup.
-                text.set_text_content(Some(words));
-            }
-            self.shape = Some(face.shape);
-        }
-        (self.hue, self.sprite) = (face.hue, None);
+        self.sprite = None;
         set_attribute(&self.element, "data-hue", face.hue.map(|hue| hue.to_string()).as_deref());
         for (name, value) in [
             ("data-message", id.to_string().as_str()),
@@ -115,11 +109,37 @@ impl MessageElement {
         }
         self.motion = Motion::Flying;
         set_attribute(&self.element, "display", None);
+        self.set_text("title", &face.label);
+        self.style = Some(face);
+    }
+
+    /// Gives the element this shape. Returns whether it had another one.
+    pub(super) fn reshape(&mut self, shape: MessageShape) -> bool {
+        if self.shape.as_ref() == Some(&shape) {
+            return false;
+        }
+        self.element.set_inner_html(&draw(&shape));
+        if let MessageShape::Pill { words, .. } = &shape {
+            self.set_text("text", words);
+        }
+        if let Some(style) = &self.style {
+            // The tooltip has the name from the paper.
+            self.set_text("title", &style.label);
+        }
+        (self.shape, self.sprite) = (Some(shape), None);
+        true
+    }
+
+    /// Words may come from a user, so they are set as text, never as markup.
+    fn set_text(&self, selector: &str, words: &str) {
+        if let Ok(Some(element)) = self.element.query_selector(selector) {
+            element.set_text_content(Some(words));
+        }
     }
 
     /// Moves the element to the position of the message.
-    pub(super) fn place(&mut self, flight: &PlacedFlight, scale: f64) {
-        let transform = format!("translate({}) scale({scale:.2})", flight.at);
+    pub(super) fn place(&mut self, at: Point, scale: f64) {
+        let transform = format!("translate({at}) scale({scale:.2})");
         if self.transform != transform {
             set_attribute(&self.element, "transform", Some(&transform));
             self.transform = transform;

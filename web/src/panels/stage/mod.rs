@@ -1,12 +1,15 @@
 //! The stage: the ring of nodes, the lanes between them, messages in flight, and clients.
 
 mod animation;
+mod badges;
 mod boundaries;
 mod canvas;
 mod clients;
 mod footer;
+mod labels;
 mod lanes;
 mod lasso;
+mod menu_layout;
 mod message_card;
 mod messages;
 mod node_menu;
@@ -20,9 +23,11 @@ mod view;
 mod what_if;
 
 use leptos::prelude::*;
+use mini_raft_course::parts::Part;
 use web_sys::Event;
 
 pub use self::animation::Animation;
+use self::badges::Badges;
 use self::boundaries::Boundaries;
 use self::canvas::CANVAS;
 use self::clients::Clients;
@@ -68,6 +73,7 @@ pub fn Stage() -> impl IntoView {
             <div class="ring" use:watch_size=resized>
                 <Drawing stage focus_menu draws/>
                 <canvas class="animation" id=CANVAS data-hue="0" aria-hidden="true"></canvas>
+                <Badges stage/>
                 <p class="refusal" role="status">{move || refusal.get()}</p>
                 <NodeMenu menu=menu.into() stage focus_menu/>
                 <MessageCard message=message.into() stage/>
@@ -79,7 +85,7 @@ pub fn Stage() -> impl IntoView {
 
 #[component]
 fn Drawing(stage: Signal<StageView>, focus_menu: RwSignal<bool>, draws: RwSignal<bool>) -> impl IntoView {
-    let dispatcher = use_dispatcher();
+    let (dispatcher, shared) = (use_dispatcher(), use_shared());
     let lasso = Lasso::new(stage, draws);
     let links = deduplicated(move || links_view(&stage.read()));
     let clear = move |event: &Event| {
@@ -101,7 +107,9 @@ fn Drawing(stage: Signal<StageView>, focus_menu: RwSignal<bool>, draws: RwSignal
             data-draws=move || draws.get().to_string()
             on:pointerdown=move |event| {
                 clear(&event);
-                lasso.begin(&event);
+                if untrack(|| shared.shows(Part::Cuts)) {
+                    lasso.begin(&event);
+                }
             }
             on:pointermove=move |event| lasso.extend(&event)
             on:pointerup=move |event| {
@@ -125,9 +133,9 @@ fn Drawing(stage: Signal<StageView>, focus_menu: RwSignal<bool>, draws: RwSignal
                 </pattern>
             </defs>
             <Boundaries view=links/>
-            <Clients stage/>
+            <Show when=move || shared.shows(Part::Clients)><Clients stage/></Show>
             <Lanes view=links/>
-            // Messages are below the nodes: a client's request may pass over a node, whose text must stay readable.
+            // Messages are below the nodes, so that a click on a node never hits a message that passes over it.
             <Messages/>
             <Nodes stage focus_menu/>
             <path class="lasso" d=move || lasso.path()></path>

@@ -1,19 +1,17 @@
-//! The menu of a node, which opens beside the node.
+//! The menu of a node: the few actions that apply now, and *More*.
 
 use leptos::html;
 use leptos::prelude::*;
-use wasm_bindgen::JsCast;
+use mini_raft_course::parts::{Part, Parts};
 use web_sys::KeyboardEvent;
 
+use super::menu_layout::menu_layout;
+use super::nodes::{node_signal, state_word, term_words};
 use crate::browser;
-use crate::model::{MenuItem, MenuView, Point, StageView};
+use crate::model::{MenuItem, MenuView, StageView};
 use crate::msg::{Selection, SelectionMsg};
-use crate::state::use_dispatcher;
-use crate::ui::{For, focus_node, sentence};
-
-/// The width and height reserved for the menu, in CSS pixels: with one column, and with two on a small stage.
-const SIZE: (f64, f64) = (212.0, 496.0);
-const COMPACT_SIZE: (f64, f64) = (312.0, 326.0);
+use crate::state::{deduplicated, use_dispatcher, use_shared};
+use crate::ui::{For, explained, focus_node};
 
 /// The menu of the selected node, while it is open. It takes the focus if `focus_menu` says that the menu was opened by
 /// keyboard.
@@ -38,8 +36,40 @@ fn Menu(
     stage: Signal<StageView>,
     focus_menu: RwSignal<bool>,
 ) -> impl IntoView {
-    let dispatcher = use_dispatcher();
-    let position = Memo::new(move |_| beside(&stage.read(), node));
+    let (dispatcher, shared) = (use_dispatcher(), use_shared());
+    let shows_all = RwSignal::new(false);
+    let known = Memo::new(move |_| -> Vec<MenuItem> {
+        menu.get().items.into_iter().filter(|item| shared.shows(item.part())).collect()
+    });
+    // An item stays once it is shown. Otherwise, another could move under the pointer just before a click.
+    let shown = Memo::new(move |before: Option<&Vec<MenuItem>>| -> Vec<MenuItem> {
+        let was_shown =
+            |item: &MenuItem| before.is_some_and(|items| items.iter().any(|it| it.key == item.key));
+        let (all, introduced) = (shows_all.get(), shared.highlight.read().parts);
+        known.get().into_iter().filter(|item| all || is_common(item, introduced) || was_shown(item)).collect()
+    });
+    let has_more =
+        Memo::new(move |_| known.read().iter().any(|item| item.applies && !shown.read().contains(item)));
+    let count = Memo::new(move |_| shown.read().len() + usize::from(has_more.get()));
+    let geometry = deduplicated(move || stage.read().geometry);
+    let layout = Memo::new(move |_| menu_layout(&geometry.get(), node, count.get()));
+    let view = node_signal(stage, node);
+    let state = Memo::new(move |_| {
+        let (view, parts) = (view.read(), shared.parts.get());
+        let words = state_word(&view, parts).map(str::to_owned).into_iter().chain(term_words(&view, parts));
+        words.collect::<Vec<_>>().join(", ")
+    });
+    let list = NodeRef::<html::Div>::new();
+    let move_focus = move |step| {
+        if let Some(list) = list.get_untracked() {
+            browser::focus_beside(&list, step);
+        }
+    };
+    let show_all = move |_| {
+        // This button disappears, so the focus goes on to the first item.
+        move_focus(1);
+        shows_all.set(true);
+    };
     let on_key = move |event: KeyboardEvent| {
         let step = match event.key().as_str() {
             "ArrowDown" => 1,
@@ -53,15 +83,12 @@ fn Menu(
         };
         event.prevent_default();
         event.stop_propagation();
-        if let Some(menu) = event.current_target() {
-            browser::focus_beside(menu.unchecked_ref(), step);
-        }
+        move_focus(step);
     };
-    let element = NodeRef::<html::Div>::new();
-    element.on_load(move |menu| {
+    list.on_load(move |list| {
         if focus_menu.get_untracked() {
             focus_menu.set(false);
-            browser::focus_beside(&menu, 0);
+            browser::focus_beside(&list, 0);
         }
     });
     view! {
@@ -69,24 +96,35 @@ fn Menu(
             class="popover node-menu"
             role="group"
             aria-label=move || format!("What to do to {}", menu.read().title)
-            data-compact=move || is_compact(&stage.read()).to_string()
-            style:left=move || format!("{:.0}px", position.read().x)
-            style:top=move || format!("{:.0}px", position.read().y)
+            hidden=move || count.get() == 0
+            data-docked=move || layout.read().is_none().to_string()
+            style:left=move || layout.get().map(|it| format!("{:.0}px", it.area.centre.x - it.area.width / 2.0))
+            style:top=move || layout.get().map(|it| format!("{:.0}px", it.area.centre.y - it.area.height / 2.0))
+            style=("--columns", move || layout.get().map_or(1, |it| it.columns).to_string())
             on:keydown=on_key
-            node_ref=element
         >
-            <h2>{move || sentence(&menu.read().title)}</h2>
-            <For each=move || menu.get().items key=|item| (item.name, item.key) let:item>
-                <Item node menu item/>
-            </For>
+            <h2><b translate="no">{format!("node-{node}")}</b> <span>{move || explained(state.get())}</span></h2>
+            <div class="node-actions" node_ref=list>
+                <For each=move || shown.get() key=|item| (item.name, item.key) let:item>
+                    <Item node menu item/>
+                </For>
+                <Show when=move || has_more.get()>
+                    <button class="more" type="button" on:click=show_all>"More"</button>
+                </Show>
+            </div>
         </div>
     }
+}
+
+/// Whether the menu offers this item before *More*. A rare action is there only while a lesson introduces it.
+fn is_common(item: &MenuItem, introduced: Parts) -> bool {
+    item.applies && (!matches!(item.part(), Part::Hardware | Part::Members) || introduced.has(item.part()))
 }
 
 /// A menu item, with the name of its action and the key for the same action.
 #[component]
 fn Item(node: u32, menu: Signal<MenuView>, item: MenuItem) -> impl IntoView {
-    let dispatcher = use_dispatcher();
+    let (dispatcher, shared, part) = (use_dispatcher(), use_shared(), item.part());
     let MenuItem { name, key, msg, why_not, .. } = item;
     let enabled = move || menu.read().items.iter().any(|item| item.name == name && item.enabled);
     let choose = move |_| {
@@ -97,6 +135,7 @@ fn Item(node: u32, menu: Signal<MenuView>, item: MenuItem) -> impl IntoView {
     view! {
         <button
             type="button"
+            class:highlighted=move || shared.highlight.read().parts.has(part)
             aria-label=name
             title=Some(why_not).filter(|why| !why.is_empty())
             disabled=move || !enabled()
@@ -105,29 +144,7 @@ fn Item(node: u32, menu: Signal<MenuView>, item: MenuItem) -> impl IntoView {
             <span>{name}</span>
             // The style sheet writes the key. If it were text, it would have to be part of the button's accessible
             // name.
-            <kbd aria-hidden="true" data-key=key.to_string()></kbd>
+            <kbd aria-hidden="true" hidden=move || !shared.shows(Part::Laboratory) data-key=key.to_string()></kbd>
         </button>
     }
-}
-
-fn is_compact(stage: &StageView) -> bool {
-    stage.geometry.is_narrow() || stage.geometry.height < SIZE.1
-}
-
-/// Returns a position beside the node where the menu fits on the stage.
-fn beside(stage: &StageView, node: u32) -> Point {
-    let geometry = &stage.geometry;
-    let (width, height) = if is_compact(stage) { COMPACT_SIZE } else { SIZE };
-    let at = geometry.node(node);
-    let away = 74.0 * geometry.scale;
-    let (left, top) = if geometry.is_narrow() {
-        // Below the node if the menu fits there, otherwise above it.
-        let below = at.y + away;
-        (at.x - width / 2.0, if below + height <= geometry.height { below } else { at.y - away - height })
-    } else {
-        let right = at.x + away;
-        let left = if right + width <= geometry.width { right } else { at.x - away - width };
-        (left, (at.y - height / 3.0).min(geometry.height - height - 8.0))
-    };
-    Point { x: left.min(geometry.width - width - 8.0).max(8.0), y: top.max(8.0) }
 }

@@ -1,77 +1,103 @@
-//! The nodes of the ring. Shape and text show a node's role, colour and number its term.
+//! The nodes of the ring. Fill, shape and word show a node's role; colour and number show its term.
 
 use leptos::prelude::*;
+use mini_raft_course::glossary;
+use mini_raft_course::parts::{Part, Parts};
 
-use super::what_if::Notes;
 use crate::model::stage::MemberKind;
-use crate::model::what_if::{Chance, NodeNote};
+use crate::model::what_if::Chance;
 use crate::model::{CountedVote, NodeState, NodeView, StageView, hue};
 use crate::msg::Selection;
-use crate::state::{use_dispatcher, use_shared};
-use crate::ui::{For, pressable};
+use crate::state::{deduplicated, use_dispatcher, use_shared};
+use crate::ui::{For, Press, pressable};
 
-/// Minimum scale at which a node shows more than its name.
-const TINY: f64 = 0.58;
+/// Minimum scale at which a node has room for its term.
+const TINY: f64 = 0.56;
 
 /// All nodes. `focus_menu` is set to true when a menu is opened by keyboard.
 #[component]
 pub(super) fn Nodes(stage: Signal<StageView>, focus_menu: RwSignal<bool>) -> impl IntoView {
-    let scale = move || format!("{:.2}", stage.read().geometry.scale);
-    let is_tiny = move || stage.read().geometry.scale < TINY;
+    let shared = use_shared();
+    let geometry = deduplicated(move || stage.read().geometry);
+    let count = deduplicated(move || stage.read().nodes.len() as u32);
+    let transform = move |node| {
+        let geometry = geometry.get();
+        format!("translate({}) scale({:.3})", geometry.node(node), geometry.scale)
+    };
     view! {
-        <g class="nodes" style=("--scale", scale) data-tiny=move || is_tiny().to_string()>
-            <For each=move || 0..stage.read().nodes.len() as u32 key=|node| *node let:node>
-                <Node stage node focus_menu/>
+        <g
+            class="nodes"
+            style=("--scale", move || format!("{:.2}", geometry.read().scale))
+            data-tiny=move || (geometry.read().scale < TINY).to_string()
+            data-timers=move || shared.shows(Part::Timers).to_string()
+        >
+            <For each=move || 0..count.get() key=|node| *node let:node>
+                {
+                    let view = node_signal(stage, node);
+                    view! {
+                        <g transform=move || transform(node)>
+                            <Button view node focus_menu/>
+                            <Words view node/>
+                        </g>
+                    }
+                }
             </For>
         </g>
     }
 }
 
-#[component]
-fn Node(stage: Signal<StageView>, node: u32, focus_menu: RwSignal<bool>) -> impl IntoView {
-    let view = Memo::new(move |_| stage.read().nodes.get(node as usize).cloned().unwrap_or_default());
-    let what_if = use_shared().what_if;
-    let note = Memo::new(move |_| what_if.read().nodes.get(node as usize).cloned().unwrap_or_default());
-    let transform = move || {
-        let geometry = stage.read().geometry;
-        format!("translate({}) scale({:.3})", geometry.node(node), geometry.scale)
-    };
-    view! {
-        <g transform=transform>
-            <Button view note node focus_menu/>
-            <Labels view node/>
-            <Notes stage note/>
-        </g>
+/// Returns a signal of one node of the stage.
+pub(super) fn node_signal(stage: Signal<StageView>, node: u32) -> Signal<NodeView> {
+    deduplicated(move || stage.read().nodes.get(node as usize).cloned().unwrap_or_default())
+}
+
+/// Returns the word for a node's state, or `None` if that would be a role that has not been introduced.
+pub(super) fn state_word(view: &NodeView, parts: Parts) -> Option<&'static str> {
+    match view.state {
+        NodeState::Down | NodeState::Unheard | NodeState::Paused | NodeState::Silent => Some(view.word()),
+        _ if !parts.has(Part::Roles) => None,
+        NodeState::PreCandidate if !parts.has(Part::Laboratory) => Some(NodeState::Candidate.word()),
+        _ => Some(view.word()),
     }
 }
 
+/// Returns the words for a node's term, if it is known and terms have been introduced.
+pub(super) fn term_words(view: &NodeView, parts: Parts) -> Option<String> {
+    (parts.has(Part::Terms) && view.state != NodeState::Unheard).then(|| format!("term {}", view.term))
+}
+
 #[component]
-fn Button(
-    view: Memo<NodeView>,
-    note: Memo<NodeNote>,
-    node: u32,
-    focus_menu: RwSignal<bool>,
-) -> impl IntoView {
-    let dispatcher = use_dispatcher();
-    let causes = use_shared().causes;
-    let select = move |by_keyboard| {
-        focus_menu.set(by_keyboard);
+fn Button(view: Signal<NodeView>, node: u32, focus_menu: RwSignal<bool>) -> impl IntoView {
+    let (dispatcher, shared) = (use_dispatcher(), use_shared());
+    let note =
+        Memo::new(move |_| shared.what_if.read().nodes.get(node as usize).cloned().unwrap_or_default());
+    let select = move |press: Press| {
+        focus_menu.set(press.by_keyboard);
         dispatcher.select(Selection::Node(node));
     };
+    let word = Memo::new(move |_| state_word(&view.read(), shared.parts.get()));
+    let meaning = move || word.get().and_then(glossary::definition).map(|definition| definition.meaning);
     let would_lose = move || note.read().loss.as_ref().map(|loss| loss.any.to_string());
-    let is_cause = move || causes.read().spans.contains_key(&node).then_some("true");
+    let is_cause = move || shared.causes.read().spans.contains_key(&node).then_some("true");
+    let is_highlighted = move || {
+        let highlight = shared.highlight.read();
+        highlight.nodes.contains(&node)
+            || (highlight.nodes.is_empty() && highlight.parts.has(Part::Timers) && view.read().has_timer)
+    };
     view! {
         <g
             class="node"
+            class:highlighted=is_highlighted
             role="button"
             tabindex="0"
             data-node=format!("node-{node}")
             data-role=move || view.read().state.name()
+            data-shape=move || word.get().map(|_| view.read().state.name())
             data-term=move || view.read().term
             data-commit=move || view.read().commit_index
             data-last-index=move || view.read().last_index
             data-hue=move || hue(view.read().term)
-            data-disk=move || view.read().waits_for_disk.to_string()
+            data-disk=move || (view.read().waits_for_disk && shared.shows(Part::Laboratory)).to_string()
             data-timer=move || view.read().has_timer.to_string()
             data-votes=move || (view.read().member == MemberKind::Voter).to_string()
             aria-label=move || view.read().label() + &note.read().spoken()
@@ -81,17 +107,16 @@ fn Button(
             data-cause=is_cause
             use:pressable=select
         >
+            {leptos::svg::title().child(meaning)}
             // The braces keep Leptos from treating a circle as constant, which would put it into an additional group.
             <circle class="node-halo" r={59}></circle>
-            <circle class="node-track" r={52}></circle>
-            <circle class="node-crown-ring" r={52}></circle>
-            <circle class="node-body" r={44}></circle>
-            <circle class="node-hatch" r={44}></circle>
-            <circle class="node-disk" r={48}></circle>
-            <path class="node-crown" d={"M-13 -20l4 -10 5 6 4 -9 4 9 5 -6 4 10z"}></path>
-            <path class="node-cross" d={"M-6 -31l12 12m0 -12l-12 12"}></path>
-            <path class="node-bars" d={"M-4 -31v11M4 -31v11"}></path>
-            <path class="node-mute" d={"M-7 -25a7 7 0 1 0 14 0a7 7 0 1 0 -14 0M-5 -20L5 -30"}></path>
+            <circle class="node-track" r={51.5}></circle>
+            <circle class="node-body" r={46}></circle>
+            <circle class="node-hatch" r={46}></circle>
+            <circle class="node-disk" r={43}></circle>
+            <path class="node-crown" d={"M-14 -22l-3 -16 9 7 8 -12 8 12 9 -7 -3 16z"}></path>
+            <path class="node-bars" d={"M-4.5 -37v13M4.5 -37v13"}></path>
+            <path class="node-mute" d={"M-7 -30a7 7 0 1 0 14 0a7 7 0 1 0 -14 0M-5 -25L5 -35"}></path>
             <Votes view/>
         </g>
     }
@@ -99,66 +124,51 @@ fn Button(
 
 /// The votes of a candidate, one circle for each voter.
 #[component]
-fn Votes(view: Memo<NodeView>) -> impl IntoView {
-    let votes = Memo::new(move |_| view.read().votes.clone());
-    let pip = |position: usize, vote: CountedVote, first: f64| {
+fn Votes(view: Signal<NodeView>) -> impl IntoView {
+    let shared = use_shared();
+    let votes =
+        Memo::new(move |_| if shared.shows(Part::Roles) { view.read().votes.clone() } else { Vec::new() });
+    let pip = |position: usize, vote: CountedVote, voters: f64| {
+        // The circles follow the edge of the node, so that there is room for nine.
+        let angle = 17.0 * (position as f64 - (voters - 1.0) / 2.0);
         let name = match vote {
             CountedVote::Granted => "granted",
             CountedVote::Denied => "denied",
             CountedVote::Open => "open",
         };
         view! {
-            <g class="pip" data-vote=name transform=format!("translate({:.0} -25)", first + 8.0 * position as f64)>
-                <circle r={3}></circle>
+            <g class="pip" data-vote=name transform=format!("rotate({angle:.0}) translate(0 -35)")>
+                <circle r={3.8}></circle>
                 {(vote == CountedVote::Denied).then(|| view! { <path d={"M-2.6 -2.6l5.2 5.2m0 -5.2l-5.2 5.2"}></path> })}
             </g>
         }
     };
     move || {
         let votes = votes.read();
-        let first = -4.0 * (votes.len() as f64 - 1.0);
-        votes.iter().enumerate().map(|(position, vote)| pip(position, *vote, first)).collect_view()
+        let voters = votes.len() as f64;
+        votes.iter().enumerate().map(|(position, vote)| pip(position, *vote, voters)).collect_view()
     }
 }
 
 /// The text on a node. It stands beside the button, not in it: a button's text must be part of its accessible name,
 /// which says the same in other words.
 #[component]
-fn Labels(view: Memo<NodeView>, node: u32) -> impl IntoView {
-    let term = move || match view.read().state {
-        NodeState::Unheard => "?".to_owned(),
-        _ => view.read().term.to_string(),
-    };
+fn Words(view: Signal<NodeView>, node: u32) -> impl IntoView {
+    let shared = use_shared();
+    let word = Memo::new(move |_| state_word(&view.read(), shared.parts.get()));
+    let term = Memo::new(move |_| term_words(&view.read(), shared.parts.get()));
+    let is_highlighted = move |part| move || shared.highlight.read().parts.has(part);
     view! {
-        <g class="node-text" aria-hidden="true" data-hue=move || hue(view.read().term)>
-            <text translate="no" class="node-name" y="-3">{format!("node-{node}")}</text>
-            <text class="node-word" y="12">{move || view.read().word()}</text>
-            <text class="node-numbers" y="28">{move || numbers(&view.read())}</text>
-            <g class="node-badge" transform="translate(36 -36)">
-                <rect x={-16} y="-10.5" width="32" height="21" rx="10.5"></rect>
-                <text y="4.5">"T" {term}</text>
-            </g>
-            <Show when=move || view.read().clock.is_some()>
-                <g class="node-clock" transform="translate(-36 -36)">
-                    <rect x={-18} y="-10.5" width="36" height="21" rx="10.5"></rect>
-                    <text y="4.5">{move || view.read().clock.clone()}</text>
-                </g>
-            </Show>
+        <g
+            class="node-text"
+            aria-hidden="true"
+            data-hue=move || hue(view.read().term)
+            data-word=move || word.get()
+            data-has-term=move || term.read().is_some().then_some("true")
+        >
+            <text translate="no" class="node-name" y="-0.2em">{format!("node-{node}")}</text>
+            <text class="node-word" class:highlighted=is_highlighted(Part::Roles) y="0.95em">{move || word.get()}</text>
+            <text class="node-term" class:highlighted=is_highlighted(Part::Terms) y="2.25em">{move || term.get()}</text>
         </g>
-    }
-}
-
-/// Returns the commit index and the last index as text. A crashed node has lost its commit index.
-fn numbers(view: &NodeView) -> String {
-    match view.state {
-        NodeState::Down => format!("{} on disk", view.last_index),
-        NodeState::Unheard => String::new(),
-        // The node has room for nine characters.
-        _ if view.last_index >= 1_000 && view.commit_index == view.last_index => view.last_index.to_string(),
-        _ if view.last_index >= 10_000 => {
-            format!("{} +{}", view.commit_index, view.last_index.saturating_sub(view.commit_index))
-        }
-        _ if view.last_index >= 1_000 => format!("{}/{}", view.commit_index, view.last_index),
-        _ => format!("{} of {}", view.commit_index, view.last_index),
     }
 }

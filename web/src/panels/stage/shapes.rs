@@ -7,16 +7,25 @@ use crate::model::{MessageShape, Point};
 const TICK: &str = r#"<path class="mark" d="M-3.6 0.2l2.6 2.8 4.8 -5.8"/>"#;
 const CROSS: &str = r#"<path class="mark" d="M-3 -3l6 6m0 -6l-6 6"/>"#;
 const LOSS: &str = r#"<path class="loss" d="M-6 -6L6 6M6 -6L-6 6"/>"#;
-/// Maximum number of characters on a pill, the shape of clients' messages.
-const PILL_LETTERS_MAX: usize = 18;
+/// The height of a pill, the shape of a message with words.
+pub const PILL_HEIGHT: f64 = 24.0;
+/// The room on both sides of a pill's words.
+pub const PILL_PADDING: f64 = 8.0;
+/// The average width of a letter on a pill.
+const LETTER_WIDTH: f64 = 6.9;
 
-/// Returns the markup of a message. It contains no text from users: see [`pill_text`].
+/// Returns the markup of a message. It contains no text from users: the caller sets the words of a pill.
 pub fn draw(shape: &MessageShape) -> String {
     let (reach, body) = sprite(shape);
-    let hit = (reach + 4.0).max(13.0);
-    format!(
-        r#"<circle class="hit" r="{hit:.0}"/><circle class="hold" r="{hit:.0}"/><g class="figure">{body}</g>{LOSS}"#
-    )
+    let hit = (reach + 3.0).max(14.0);
+    let area = |class| block(class, [-hit, -14.0, 2.0 * hit, 28.0], 14.0);
+    format!(r#"<title></title>{}{}<g class="figure">{body}</g>{LOSS}"#, area("hit"), area("hold"))
+}
+
+/// Returns the width of a pill with these words. Letters beyond the European alphabets are about twice as wide.
+pub fn pill_width(words: &str) -> f64 {
+    let letters: f64 = words.chars().map(|letter| if letter < '\u{1100}' { 1.0 } else { 2.0 }).sum();
+    (LETTER_WIDTH * letters + 2.0 * PILL_PADDING + 4.0).round()
 }
 
 /// Returns how far a shape extends from its centre to both sides.
@@ -35,10 +44,11 @@ fn sprite(shape: &MessageShape) -> (f64, String) {
             let class = if *pre_vote { "hollow" } else { "plain" };
             (12.0, diamond(17.0, class) + mark(*granted))
         }
-        MessageShape::Heartbeat => (7.0, block("ring", [-5.0, -5.0, 10.0, 10.0], 5.0)),
+        MessageShape::Heartbeat => (11.0, circle("glow", 12.0) + &circle("solid", 5.5)),
+        MessageShape::HeartbeatReply => (11.0, circle("glow", 10.0) + &circle("plain", 3.8)),
         MessageShape::Entries { hues, count } => boxes(hues, *count),
         MessageShape::AppendReply { accepted } => {
-            (9.0, block("plain", [-8.5, -8.5, 17.0, 17.0], 8.5) + mark(*accepted))
+            (9.0, circle("plain", 8.5) + mark(*accepted))
         }
         MessageShape::Snapshot => (
             12.0,
@@ -50,20 +60,21 @@ fn sprite(shape: &MessageShape) -> (f64, String) {
             11.0,
             r#"<path class="wash" d="M2 -11l-9 13h6l-2 9 10 -13h-6l3 -9z"/>"#.to_owned(),
         ),
+        MessageShape::Call { request } => (9.0, block(pill_class(*request), [-9.0, -5.0, 18.0, 10.0], 5.0)),
         MessageShape::Pill { words, request } => {
-            let half = 3.2 * shorten(words).chars().count() as f64 + 9.0;
-            let class = if *request { "pill request" } else { "pill" };
-            (half, block(class, [-half, -9.5, 2.0 * half, 19.0], 9.5) + r#"<text y="3.7"></text>"#)
+            let (half, radius) = (pill_width(words) / 2.0, PILL_HEIGHT / 2.0);
+            let pill = block(pill_class(*request), [-half, -radius, 2.0 * half, PILL_HEIGHT], radius);
+            (half, pill + r#"<text y="4.4"></text>"#)
         }
     }
 }
 
-/// Returns the words of a pill. The caller sets them as text, not as markup.
-pub fn pill_text(shape: &MessageShape) -> Option<&str> {
-    match shape {
-        MessageShape::Pill { words, .. } => Some(shorten(words)),
-        _ => None,
-    }
+fn pill_class(request: bool) -> &'static str {
+    if request { "pill solid" } else { "pill plain" }
+}
+
+fn circle(class: &str, radius: f64) -> String {
+    block(class, [-radius, -radius, 2.0 * radius, 2.0 * radius], radius)
 }
 
 /// Returns a rectangle with round corners, from its left edge, top edge, width and height.
@@ -120,13 +131,6 @@ fn boxes(hues: &[u8], count: usize) -> (f64, String) {
     (half, body.collect())
 }
 
-fn shorten(words: &str) -> &str {
-    match words.char_indices().nth(PILL_LETTERS_MAX) {
-        Some((end, _)) => &words[..end],
-        None => words,
-    }
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -135,7 +139,6 @@ mod tests {
     fn words_never_become_markup() {
         let shape = MessageShape::Pill { words: "set <script>".to_owned(), request: true };
         assert!(!draw(&shape).contains("script"));
-        assert_eq!(pill_text(&shape), Some("set <script>"));
     }
 
     #[test]
@@ -155,6 +158,7 @@ mod tests {
     fn every_kind_has_a_shape_of_its_own() {
         let mut shapes = vec![
             draw(&MessageShape::Heartbeat),
+            draw(&MessageShape::HeartbeatReply),
             draw(&MessageShape::Snapshot),
             draw(&MessageShape::SnapshotReply),
             draw(&MessageShape::TimeoutNow),
@@ -163,6 +167,7 @@ mod tests {
         for flag in [true, false] {
             shapes.push(draw(&MessageShape::VoteRequest { pre_vote: flag }));
             shapes.push(draw(&MessageShape::AppendReply { accepted: flag }));
+            shapes.push(draw(&MessageShape::Call { request: flag }));
             for granted in [true, false] {
                 shapes.push(draw(&MessageShape::VoteReply { pre_vote: flag, granted }));
             }

@@ -5,6 +5,8 @@ use wasm_bindgen::{JsCast, JsValue};
 use web_sys::js_sys::{Array, parse_float};
 use web_sys::{CanvasRenderingContext2d, Element, HtmlCanvasElement, Path2d};
 
+use super::shapes::PILL_PADDING;
+
 /// Half the height of a picture, in units of the shapes.
 const HALF_HEIGHT: f64 = 18.0;
 /// Margin on both sides of the shape, for the width of its outline.
@@ -39,12 +41,12 @@ pub(super) fn paint(message: &Element, reach: f64, zoom: f64) -> Option<HtmlCanv
     context.set_text_align("center");
     let parts = message.query_selector_all(".figure :is(path, text)").ok()?;
     for position in 0..parts.length() {
-        paint_part(context, &parts.get(position)?.dyn_into().ok()?)?;
+        paint_part(context, &parts.get(position)?.dyn_into().ok()?, reach)?;
     }
     Some(surface.element)
 }
 
-fn paint_part(context: &CanvasRenderingContext2d, part: &Element) -> Option<()> {
+fn paint_part(context: &CanvasRenderingContext2d, part: &Element, reach: f64) -> Option<()> {
     let style = window().get_computed_style(part).ok()??;
     let value = |name| style.get_property_value(name).unwrap_or_default();
     let (fill, stroke) = (value("fill"), value("stroke"));
@@ -52,7 +54,9 @@ fn paint_part(context: &CanvasRenderingContext2d, part: &Element) -> Option<()> 
     if part.tag_name() == "text" {
         context.set_font(&[value("font-weight"), value("font-size"), value("font-family")].join(" "));
         let y = number(&part.get_attribute("y")?)?;
-        return context.fill_text(&part.text_content()?, 0.0, y).ok();
+        // A wide font is condensed, so that the words stay inside their shape.
+        let width = 2.0 * (reach - PILL_PADDING);
+        return context.fill_text_with_max_width(&part.text_content()?, 0.0, y, width).ok();
     }
     let path = Path2d::new_with_path_string(&part.get_attribute("d")?).ok()?;
     if fill != "none" {

@@ -8,6 +8,7 @@ use leptos::prelude::*;
 use wasm_bindgen_test::wasm_bindgen_test;
 
 use super::Animation;
+use super::badges::Badges;
 use super::lanes::Lanes;
 use super::message_card::MessageCard;
 use super::messages::Messages;
@@ -16,11 +17,11 @@ use super::nodes::Nodes;
 use super::view::{MessageView, links_view};
 use super::what_if::WhatIf;
 use crate::model::{
-    CountedVote, Geometry, LaneView, MenuItem, MessageShape, MessageStyle, Motion, NodeState, NodeView,
-    Overlays, PlacedFlight, Point, StageView, menu_view,
+    CountedVote, Geometry, LaneView, MenuItem, MessageShape, MessageStyle, MessageWords, Motion, NodeState,
+    NodeView, Overlays, PlacedFlight, Point, StageView, menu_view,
 };
 use crate::msg::{ClusterMsg, Msg, Selection, SelectionMsg};
-use crate::state::use_preferences;
+use crate::state::{PageView, use_preferences};
 use crate::test_support::{Mounted, attribute, settled};
 
 fn leader() -> NodeView {
@@ -41,7 +42,11 @@ fn stage() -> StageView {
 }
 
 fn ring(stage: RwSignal<StageView>) -> impl IntoView {
-    view! { <svg><Nodes stage=stage.into() focus_menu=RwSignal::new(false)/></svg> }
+    use_preferences().view.set(PageView::Laboratory);
+    view! {
+        <svg><Nodes stage=stage.into() focus_menu=RwSignal::new(false)/></svg>
+        <Badges stage=stage.into()/>
+    }
 }
 
 #[wasm_bindgen_test]
@@ -59,8 +64,8 @@ async fn a_node_says_what_it_is_by_attributes_and_words() {
     ] {
         assert_eq!(attribute(&node, name), value);
     }
-    let text = mounted.find(".node-text").text_content().unwrap_or_default();
-    for word in ["node-0", "leader", "11 of 13", "T3"] {
+    let text = mounted.root.text_content().unwrap_or_default();
+    for word in ["node-0", "leader", "11 of 13", "term 3"] {
         assert!(text.contains(word), "{word} in {text}");
     }
 
@@ -93,29 +98,46 @@ async fn a_click_on_a_node_selects_it() {
 }
 
 #[wasm_bindgen_test]
-async fn a_click_on_a_lane_cuts_that_direction_and_another_heals_it() {
+async fn the_power_button_crashes_and_restarts_a_node() {
+    let view = RwSignal::new(stage());
+    let mounted = Mounted::new(move || ring(view));
+    mounted.button("Crash node-1").click();
+    assert!(mounted.dispatcher.take().contains(&Msg::Cluster(ClusterMsg::Crash(1))));
+    view.update(|view| view.nodes[1].state = NodeState::Down);
+    settled().await;
+    mounted.button("Restart node-1").click();
+    assert!(mounted.dispatcher.take().contains(&Msg::Cluster(ClusterMsg::Restart(1))));
+}
+
+#[wasm_bindgen_test]
+async fn a_click_cuts_a_link_both_ways_and_heals_it_if_either_way_is_cut() {
     let view = RwSignal::new(stage());
     let links = Signal::derive(move || links_view(&view.read()));
     let mounted = Mounted::new(move || view! { <svg><Lanes view=links/></svg> });
     let lane = mounted.find("[data-link='node-0:node-1']");
     assert_eq!(attribute(&lane, "data-cut"), "false");
     mounted.click("[data-link='node-0:node-1'] .lane-hit");
-    assert!(mounted.dispatcher.take().contains(&Msg::Cluster(ClusterMsg::Cut { from: 0, to: 1 })));
+    assert!(mounted.dispatcher.take().contains(&Msg::Cluster(ClusterMsg::CutBoth(0, 1))));
 
     view.update(|view| view.lanes[0].cut = true);
     settled().await;
     assert_eq!(attribute(&lane, "data-cut"), "true");
     assert_eq!(attribute(&mounted.find("[data-link='node-1:node-0']"), "data-cut"), "false");
     mounted.click("[data-link='node-0:node-1'] .lane-hit");
-    assert!(mounted.dispatcher.take().contains(&Msg::Cluster(ClusterMsg::Heal { from: 0, to: 1 })));
+    assert!(mounted.dispatcher.take().contains(&Msg::Cluster(ClusterMsg::HealBoth(0, 1))));
 }
 
 #[wasm_bindgen_test]
-async fn the_menu_has_a_button_for_each_action_and_enables_what_makes_sense() {
+async fn the_menu_offers_what_applies_and_more_shows_the_rest() {
     let mounted = Mounted::new(|| {
+        use_preferences().view.set(PageView::Laboratory);
         let (menu, stage) = (Signal::stored(menu_view(&stage(), 0)), Signal::stored(stage()));
         view! { <NodeMenu menu stage focus_menu=RwSignal::new(false)/> }
     });
+    let names = mounted.all("button").iter().filter_map(|button| button.text_content()).collect::<Vec<_>>();
+    assert_eq!(names, ["Crash", "Pause", "Take snapshot", "Isolate", "More"]);
+    mounted.button("More").click();
+    settled().await;
     for name in [
         "Crash",
         "Restart",
@@ -154,7 +176,7 @@ async fn a_menu_that_the_keyboard_opens_has_the_focus_and_gives_it_back() {
     menu.set(menu_view(&stage(), 0));
     settled().await;
     assert_eq!(has_focus("aria-label"), "Crash");
-    for (key, name) in [("ArrowDown", "Pause"), ("ArrowUp", "Crash"), ("ArrowUp", "Make a learner")] {
+    for (key, name) in [("ArrowDown", "Pause"), ("ArrowUp", "Crash")] {
         mounted.press(".node-menu button:focus", key);
         settled().await;
         assert_eq!(has_focus("aria-label"), name);
@@ -166,7 +188,14 @@ async fn a_menu_that_the_keyboard_opens_has_the_focus_and_gives_it_back() {
 
 fn items(id: u64, hold: ClusterMsg, under_way: bool) -> Vec<MenuItem> {
     let name = if hold == ClusterMsg::Hold(id) { "Hold" } else { "Release" };
-    let item = |name, key, msg, enabled| MenuItem { name, key, msg, enabled, why_not: String::new() };
+    let item = |name, key, msg, enabled| MenuItem {
+        name,
+        key,
+        msg,
+        applies: enabled,
+        enabled,
+        why_not: String::new(),
+    };
     vec![item("Drop", 'D', ClusterMsg::Drop(id), under_way), item(name, 'H', hold, true)]
 }
 
@@ -218,13 +247,15 @@ async fn a_selected_message_is_read_and_dropped() {
 async fn messages_are_placed_on_elements_that_are_used_again() {
     let mounted = Mounted::new(|| view! { <svg><Messages/></svg> });
     let mut animation = Animation::default();
-    let at = |id: u64, x: f64| PlacedFlight { id, at: Point { x, y: 20.0 }, motion: Motion::Flying };
+    let heading = Point { x: 1.0, y: 0.0 };
+    let at = |id: u64, x: f64| PlacedFlight { id, at: Point { x, y: 20.0 }, heading, motion: Motion::Flying };
     let face = |_| {
         Some(MessageStyle {
             kind: "client-request",
             from: "c1".to_owned(),
             to: "node-2".to_owned(),
-            shape: MessageShape::Pill { words: "set <b>".to_owned(), request: true },
+            shape: MessageShape::Call { request: true },
+            words: Some(MessageWords { plain: "set <b>".to_owned(), paper: String::new(), request: true }),
             hue: None,
             label: "a request".to_owned(),
         })
@@ -234,7 +265,7 @@ async fn messages_are_placed_on_elements_that_are_used_again() {
     for (name, value) in [("data-kind", "client-request"), ("data-from", "c1"), ("data-to", "node-2")] {
         assert_eq!(attribute(&message, name), value);
     }
-    assert_eq!(message.text_content().as_deref(), Some("set <b>"));
+    assert_eq!(mounted.find("[data-message='1'] text").text_content().as_deref(), Some("set <b>"));
     assert_eq!(mounted.count("b"), 0);
     let before = attribute(&message, "transform");
     animation.place(&[at(1, 12.0), at(2, 30.0)], &Geometry::default(), true, Some(1), face);

@@ -4,7 +4,7 @@
 use mini_raft_core::sim::World;
 
 use crate::model::messages_in_flight::{ends, hue_of};
-use crate::model::{Geometry, LaneView, MenuItem, Point, StageView, message_items};
+use crate::model::{Geometry, LaneView, MenuItem, NodeState, Point, StageView, message_items};
 use crate::text::message_name;
 
 /// A message in flight.
@@ -55,9 +55,18 @@ pub(super) struct LinksView {
     pub(super) geometry: Geometry,
     pub(super) lanes: Vec<LaneView>,
     pub(super) boundaries: Vec<String>,
+    /// The nodes that have crashed.
+    pub(super) down: Vec<u32>,
 }
 
 /// Returns the links of a stage.
 pub(super) fn links_view(stage: &StageView) -> LinksView {
-    LinksView { geometry: stage.geometry, lanes: stage.lanes.clone(), boundaries: stage.boundaries.clone() }
+    let down =
+        stage.nodes.iter().filter(|view| view.state == NodeState::Down).map(|view| view.node).collect();
+    LinksView {
+        geometry: stage.geometry,
+        lanes: stage.lanes.clone(),
+        boundaries: stage.boundaries.clone(),
+        down,
+    }
 }

@@ -7,6 +7,7 @@ use mini_raft_core::sim::command::{LinkTargets, MessageFilter, NetworkChange, Ti
 use mini_raft_core::sim::{Command, Target, World};
 use mini_raft_core::time::Micros;
 
+use crate::model::stage::connected_groups;
 use crate::msg::{ClusterMsg, MemberChange, NetworkUpdate};
 use crate::text::{self, YOU};
 
@@ -30,6 +31,8 @@ pub(in crate::session) fn commands(msg: &ClusterMsg, world: &World) -> Vec<Comma
         }
         ClusterMsg::Cut { from, to } => one(Command::Cut { from: target(from), to: target(to), both: false }),
         ClusterMsg::Heal { from, to } => one(heal(target(from), target(to), false)),
+        ClusterMsg::CutBoth(a, b) => one(Command::Cut { from: target(a), to: target(b), both: true }),
+        ClusterMsg::HealBoth(a, b) => one(heal(target(a), target(b), true)),
         ClusterMsg::HealAll => one(Command::Heal { link: None }),
         ClusterMsg::SpreadTimers => one(Command::Timers { how: TimerMove::Spread }),
         ClusterMsg::AlignTimers => one(Command::Timers { how: TimerMove::Align }),
@@ -118,13 +121,14 @@ fn others(world: &World, node: u32) -> impl Iterator<Item = Target> {
     ids.filter(move |id| id.0 != node).map(Target::Node)
 }
 
-/// Returns the command that separates these nodes from all others.
-fn partition(group: &[u32], world: &World) -> Command {
-    let side = |of_them| {
-        let nodes = 0..world.machines().len() as u32;
-        nodes.filter(|node| group.contains(node) == of_them).map(target).collect()
-    };
-    Command::Partition { groups: vec![side(true), side(false)] }
+/// Returns the command that divides each group of connected nodes: into those on this side, and the others.
+fn partition(side: &[u32], world: &World) -> Command {
+    let parts = connected_groups(world).into_iter().flat_map(|group| {
+        let (these, others): (Vec<u32>, Vec<u32>) = group.into_iter().partition(|node| side.contains(node));
+        [these, others]
+    });
+    let groups = parts.filter(|part| !part.is_empty()).map(|part| part.into_iter().map(target).collect());
+    Command::Partition { groups: groups.collect() }
 }
 
 fn micros((least, most): (f64, f64)) -> (Micros, Micros) {

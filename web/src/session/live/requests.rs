@@ -62,12 +62,12 @@ impl Requests {
             ClusterMsg::Cut { from, to } => self.set_links(nodes, true, |a, b| (a, b) == (*from, *to)),
             ClusterMsg::Heal { from, to } => self.set_links(nodes, false, |a, b| (a, b) == (*from, *to)),
             ClusterMsg::HealAll => self.set_links(nodes, false, |_, _| true),
-            ClusterMsg::Partition(group) => {
-                // As in a simulation, this also heals the links within each side.
-                let mut requests =
-                    self.set_links(nodes, false, |a, b| group.contains(&a) == group.contains(&b));
-                requests.extend(self.set_links(nodes, true, |a, b| group.contains(&a) != group.contains(&b)));
-                requests
+            ClusterMsg::CutBoth(a, b) | ClusterMsg::HealBoth(a, b) => {
+                let cuts = matches!(msg, ClusterMsg::CutBoth(..));
+                self.set_links(nodes, cuts, |from, to| [(*a, *b), (*b, *a)].contains(&(from, to)))
+            }
+            ClusterMsg::Partition(side) => {
+                self.set_links(nodes, true, |a, b| side.contains(&a) != side.contains(&b))
             }
             ClusterMsg::TransferTo(node) => {
                 vec![self.post(to_leader("transfer"), json!({ "to": NodeId(*node) }).to_string(), Reported)]

@@ -106,13 +106,14 @@ impl FadingMessages {
                 true => (1.0 - left_ms / ARRIVAL_MS, Motion::Flying),
                 false => (message.part, Motion::Lost),
             };
-            let at = message.last_position.unwrap_or_else(|| geometry.lane(from, to).at(part));
-            placed.push(PlacedFlight { id: message.id, at, motion });
+            let lane = geometry.lane(from, to);
+            let at = message.last_position.unwrap_or_else(|| lane.at(part));
+            placed.push(PlacedFlight { id: message.id, at, heading: lane.heading(), motion });
         }
     }
 
-    pub(super) fn message_style(&self, id: u64) -> Option<MessageStyle> {
+    pub(super) fn message_style(&self, world: &World, id: u64) -> Option<MessageStyle> {
         let message = self.shown.iter().find(|message| message.id == id)?;
-        Some(message_style(&message.from, &message.to, &message.payload))
+        Some(message_style(world, &message.from, &message.to, &message.payload))
     }
 }

@@ -39,8 +39,8 @@ impl StageLayout {
     /// Returns the appearance of a message that is in flight or was just lost.
     pub fn message_style(&self, world: &World, id: u64) -> Option<MessageStyle> {
         match world.flight(id) {
-            Some(flight) => Some(message_style(&flight.from, &flight.to, &flight.payload)),
-            None => self.fading.message_style(id),
+            Some(flight) => Some(message_style(world, &flight.from, &flight.to, &flight.payload)),
+            None => self.fading.message_style(world, id),
         }
     }
 

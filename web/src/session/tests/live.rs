@@ -93,7 +93,7 @@ fn actions_become_requests_to_the_nodes() {
 }
 
 #[test]
-fn a_partition_also_heals_the_links_within_each_side() {
+fn a_partition_only_cuts_so_that_earlier_groups_stay_apart() {
     let mut session = watched(true);
     session.update(ClusterMsg::Partition(vec![0]));
     let requests: Vec<_> = std::mem::take(&mut session.outbox.requests)
@@ -105,8 +105,6 @@ fn a_partition_also_heals_the_links_within_each_side() {
         (format!("v1/cluster/node-{node}/chaos/{what}"), body)
     };
     let expected = [
-        request(1, "heal", r#""node-2""#),
-        request(2, "heal", r#""node-1""#),
         request(0, "cut", r#""node-1","node-2""#),
         request(1, "cut", r#""node-0""#),
         request(2, "cut", r#""node-0""#),

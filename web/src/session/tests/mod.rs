@@ -9,6 +9,7 @@ mod files_and_links;
 mod key_moments;
 mod live;
 mod odds;
+mod partitions;
 mod previous_run;
 mod recordings;
 mod released;

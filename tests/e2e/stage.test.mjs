@@ -1,0 +1,41 @@
+// The stage: what one click does, and where a menu opens.
+
+import assert from "node:assert/strict";
+
+import { NODES, becomes, cutIs, frame, menu, showMore } from "./page-actions.mjs";
+import { pageTest } from "./harness.mjs";
+
+/** Paused before the first message, which could lie over a link. */
+const AT_START = { fragment: "#s=default&t=1000" };
+
+pageTest("One click crashes or restarts a server, and one cuts or heals a link both ways", AT_START, async ({ page }) => {
+  for (const [action, role] of [["Crash", "down"], ["Restart", "follower"]]) {
+    await page.getByRole("button", { name: `${action} node-3` }).click();
+    await becomes(page, "node-3", { role });
+  }
+  for (const [link, cut] of [["node-1:node-4", true], ["node-4:node-1", false]]) {
+    await page.locator(`[data-link="${link}"]`).click();
+    await cutIs(page, "node-1", "node-4", cut);
+    await cutIs(page, "node-4", "node-1", cut);
+  }
+});
+
+pageTest("The menu of a server covers no server, in a large window or a small one", AT_START, async ({ page }) => {
+  const covered = (menu) => {
+    const { left, right, top, bottom } = menu.getBoundingClientRect();
+    const isCovered = (body) => {
+      const { x, y, width } = body.getBoundingClientRect();
+      const [middleX, middleY] = [x + width / 2, y + width / 2];
+      return Math.hypot(Math.max(left - middleX, middleX - right, 0), Math.max(top - middleY, middleY - bottom, 0)) < width / 2;
+    };
+    return [...document.querySelectorAll(".node-body")].filter(isCovered).map((body) => body.parentNode.dataset.node);
+  };
+  for (const [width, height] of [[1366, 650], [700, 450], [390, 844]]) {
+    await page.setViewportSize({ width, height });
+    await frame(page);
+    for (const name of NODES.slice(0, 3)) {
+      await showMore(page, name);
+      assert.deepEqual(await menu(page, name).evaluate(covered), [], `${name} at ${width}`);
+    }
+  }
+});

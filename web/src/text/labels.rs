@@ -1,0 +1,103 @@
+//! The few words that a message carries on the stage.
+
+use mini_raft_core::kv::{KvCommand, Op, Outcome};
+use mini_raft_core::raft::{AppendOutcome, Body, Entry, Payload};
+use mini_raft_core::sim::NetworkPayload;
+use mini_raft_core::sim::event::ClientAnswer;
+
+/// Maximum number of characters of an operation or a value.
+const LETTERS_MAX: usize = 18;
+
+/// Returns what a message says, for somebody who has not read the paper: `vote for me?`, `city = Oslo`, `got it`.
+pub fn plain_words(payload: &NetworkPayload) -> String {
+    let body = match payload {
+        NetworkPayload::Peer(message) => &message.body,
+        NetworkPayload::Request { op, .. } => return op_words(op),
+        NetworkPayload::Reply { answer, .. } => return answer_words(answer),
+    };
+    let words = match body {
+        Body::RequestVote(_) => "vote for me?",
+        Body::PreVote(_) => "would you vote?",
+        Body::RequestVoteReply(reply) if reply.vote_granted => "yes",
+        Body::PreVoteReply(reply) if reply.vote_granted => "I would",
+        Body::RequestVoteReply(_) | Body::PreVoteReply(_) => "no",
+        Body::AppendEntries(append) => return entries_words(&append.entries),
+        Body::AppendEntriesReply(reply) if matches!(reply.outcome, AppendOutcome::Failure { .. }) => {
+            "refused"
+        }
+        Body::AppendEntriesReply(_) | Body::InstallSnapshotReply(_) => "got it",
+        Body::InstallSnapshot(_) => "snapshot",
+        Body::TimeoutNow => "take over",
+        Body::ReadIndex(_) => "may I read?",
+        Body::ReadIndexReply(reply) if reply.read_index.is_some() => "you may",
+        Body::ReadIndexReply(_) => "not leader",
+    };
+    words.to_owned()
+}
+
+/// Returns what a message says in the words of the paper: `RequestVote`, `AppendEntries (2)`, `success`.
+pub fn paper_words(payload: &NetworkPayload) -> String {
+    let NetworkPayload::Peer(message) = payload else { return plain_words(payload) };
+    match &message.body {
+        Body::AppendEntries(append) => format!("AppendEntries ({})", append.entries.len()),
+        Body::AppendEntriesReply(reply) => match reply.outcome {
+            AppendOutcome::Success { .. } => "success".to_owned(),
+            AppendOutcome::Failure { .. } => "failure".to_owned(),
+        },
+        Body::InstallSnapshotReply(_) => "success".to_owned(),
+        Body::ReadIndexReply(reply) => {
+            reply.read_index.map_or("not leader".to_owned(), |index| format!("read at {index}"))
+        }
+        _ => super::message_name(payload),
+    }
+}
+
+/// Names the first change among these entries, and counts the others. A no-op changes nothing.
+fn entries_words(entries: &[Entry]) -> String {
+    let mut changes = entries.iter().filter(|entry| entry.payload != Payload::Noop);
+    let first = match changes.next().map(|entry| &entry.payload) {
+        Some(Payload::Command(bytes)) => {
+            KvCommand::decode(bytes).map_or("a change".to_owned(), |command| op_words(&command.op))
+        }
+        Some(_) => "the members".to_owned(),
+        None => "I am the leader".to_owned(),
+    };
+    match changes.count() {
+        0 => first,
+        more => format!("{first}, {more} more"),
+    }
+}
+
+fn op_words(op: &Op) -> String {
+    shorten(match op {
+        Op::Get { key } => format!("{key}?"),
+        Op::Set { key, value } => format!("{key} = {value}"),
+        Op::Delete { key } => format!("delete {key}"),
+        Op::Cas { key, value, .. } => format!("{key} = {value} if …"),
+        Op::Append { key, value } => format!("{key} += {value}"),
+    })
+}
+
+fn answer_words(answer: &ClientAnswer) -> String {
+    match answer {
+        ClientAnswer::Done { outcome, .. } => match outcome {
+            Outcome::Value(Some(value)) => shorten(format!("= {value}")),
+            Outcome::Value(None) => "= nothing".to_owned(),
+            Outcome::Swapped(false) => "not swapped".to_owned(),
+            Outcome::Malformed => "malformed".to_owned(),
+            Outcome::Expired(_) => "session expired".to_owned(),
+            Outcome::TooLong => "too long".to_owned(),
+            Outcome::Done | Outcome::Swapped(true) | Outcome::Stale => "done".to_owned(),
+        },
+        ClientAnswer::NotLeader { leader: Some(leader) } => format!("ask {leader}"),
+        ClientAnswer::NotLeader { leader: None } => "no leader".to_owned(),
+        ClientAnswer::Unknown => "unknown".to_owned(),
+    }
+}
+
+fn shorten(words: String) -> String {
+    if words.chars().count() <= LETTERS_MAX {
+        return words;
+    }
+    words.chars().take(LETTERS_MAX - 1).chain(['…']).collect()
+}
