@@ -1,13 +1,14 @@
-// Takes the screenshots for the documentation, from the built page in dist/.
+// Takes the animation and the screenshots for the documentation, from the built page in dist/.
 //
 //   scripts/with-tools.sh node scripts/screenshots.mjs [FOLDER]      default: docs/images
 //
 // The script uses a fixed seed and single steps, so the speed of the machine does not change the pictures.
 
-import { mkdir } from "node:fs/promises";
+import { mkdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 
+import { gifOf, holdFrames, record } from "../tests/e2e/animation.mjs";
 import { launchBrowser } from "../tests/e2e/browser.mjs";
 import { choose, frame, nodes, send, speed, step } from "../tests/e2e/page-actions.mjs";
 import { serveSite } from "../tests/e2e/static-server.mjs";
@@ -16,11 +17,8 @@ const WIDE = { viewport: { width: 1440, height: 900 } };
 const PHONE = { viewport: { width: 390, height: 844 }, hasTouch: true, isMobile: true };
 /** The default position of the speed slider. */
 const USUAL_SPEED = 27;
-/** Selects the slowest speed, so that almost no simulated time passes before the first pause. Disables the tour. */
-const SLOWEST = () => {
-  localStorage.setItem("mini-raft.speed", "0");
-  localStorage.setItem("mini-raft.tour", "off");
-};
+/** Selects the slowest speed, so that almost no simulated time passes before the first pause. */
+const SLOWEST = () => localStorage.setItem("mini-raft.speed", "0");
 /** Maximum number of steps for a picture. If a condition is not met by then, something is wrong. */
 const STEPS_MAX = 3_000;
 
@@ -35,11 +33,12 @@ await mkdir(folder, { recursive: true });
 const site = await serveSite();
 const browser = await launchBrowser();
 try {
+  await animatePlay(join(folder, "play.gif"));
   for (const { name, prepare, ...options } of PICTURES) {
     const context = await browser.newContext({ reducedMotion: "reduce", ...options });
     const page = await context.newPage();
     await page.addInitScript(SLOWEST);
-    await page.goto(site.url);
+    await page.goto(`${site.url}#view=laboratory`);
     await page.getByRole("button", { name: "Pause", exact: true }).click({ timeout: 60_000 });
     await speed(page, USUAL_SPEED);
     await prepare(page);
@@ -52,6 +51,25 @@ try {
 } finally {
   await browser.close();
   await site.close();
+}
+
+/** Shows Play: an election and a change, then the leader crashes, another takes over, and the old one catches up. */
+async function animatePlay(path) {
+  const context = await browser.newContext({ viewport: { width: 1100, height: 620 }, reducedMotion: "reduce", colorScheme: "light" });
+  const page = await context.newPage();
+  await page.addInitScript(holdFrames);
+  await page.goto(site.url);
+  await page.locator("[data-node]").first().waitFor({ timeout: 60_000 });
+  const power = (name) => page.getByRole("button", { name, exact: true }).dispatchEvent("click");
+  const pictures = await record(page, 9);
+  const { name } = (await nodes(page)).find(({ role }) => role === "leader");
+  await power(`Crash ${name}`);
+  pictures.push(...(await record(page, 11)));
+  await power(`Restart ${name}`);
+  pictures.push(...(await record(page, 7)));
+  await writeFile(path, gifOf(pictures));
+  console.log(path);
+  await context.close();
 }
 
 /** Shows a crashed leader and its successor, which sends entries and heartbeats and receives answers. */

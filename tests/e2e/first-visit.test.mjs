@@ -1,4 +1,4 @@
-// What a visitor sees before touching anything.
+// What the laboratory shows at the plain address, before the visitor touches anything. views.test.mjs has Play.
 
 import assert from "node:assert/strict";
 
@@ -66,15 +66,4 @@ pageTest("A client writes regularly, and its entries reach every log", async ({ 
   for (const { lastIndex } of await nodes(page)) assert.ok(lastIndex >= 2);
   for (const entry of await log(page, "node-0")) assert.ok(entry.term <= term);
   await assertSafe(page);
-});
-
-pageTest("One line offers the first lesson, until a visitor has decided", async ({ page, openPage }) => {
-  const begin = page.getByRole("button", { name: "Begin the first lesson" });
-  await begin.waitFor();
-  await openPage();
-  await page.getByRole("button", { name: "Not now" }).click();
-  await begin.waitFor({ state: "detached" });
-  await openPage();
-  await leader(page);
-  assert.equal(await begin.isVisible(), false);
 });

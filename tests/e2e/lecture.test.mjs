@@ -2,17 +2,18 @@
 
 import assert from "node:assert/strict";
 
-import { frame, leader, pause, paused, time } from "./page-actions.mjs";
+import { frame, leader, nodes, pause, paused, time } from "./page-actions.mjs";
 import { accessibilityFindings, eventually, pageTest } from "./harness.mjs";
 
 /** Waits until the logs have this many columns, all of them in view. */
 function logsAreSeen(page, columns) {
   return eventually(page, `${columns} columns are seen whole`, (columns) => {
-    const room = document.querySelector(".logs-scroll").getBoundingClientRect();
+    const room = document.querySelector(".replica-scroll").getBoundingClientRect();
     const cells = [...document.querySelectorAll("[data-log]")].map((cell) => cell.getBoundingClientRect());
     const isSeen = ({ left, right, top, bottom }) =>
       left >= room.left && right <= room.right && top >= room.top && bottom <= Math.min(room.bottom, innerHeight);
-    return document.querySelectorAll(".logs-index").length === columns && cells.length > 0 && cells.every(isSeen);
+    const last = Math.max(...[...document.querySelectorAll("[data-log]")].map(({ dataset }) => dataset.log.split(":")[1]));
+    return last === columns && cells.length > 0 && cells.every(isSeen);
   }, columns);
 }
 
@@ -67,21 +68,21 @@ pageTest("A click or a tap ends the black screen, and does nothing else", { hasT
   }
 });
 
-pageTest("The projector view shows the state machines and the request form, whichever panel was open", async ({ page }) => {
+pageTest("The projector view shows the data and the request form, whichever panel was open", async ({ page }) => {
   await page.getByRole("tab", { name: "Diagram" }).click();
   const send = page.getByRole("button", { name: "Send", exact: true });
   await send.waitFor({ state: "hidden" });
   await page.keyboard.press("z");
   await page.getByRole("tablist").waitFor({ state: "hidden" });
   await send.waitFor();
-  await page.getByRole("heading", { name: "State machines" }).waitFor();
+  await page.getByRole("heading", { name: "Data", exact: true }).waitFor();
 });
 
 pageTest("The embed code opens the run paused at the same moment, with the complete logs in view", async ({ page, openPage }) => {
   await leader(page);
   await pause(page);
   const at = await time(page);
-  const columns = await page.locator(".logs-index").count();
+  const columns = Math.max(...(await nodes(page)).map(({ lastIndex }) => lastIndex));
   await page.getByRole("button", { name: "Share and save" }).click();
   await eventually(page, "a link", () => document.querySelector("#share textarea")?.value.includes("#s="));
   const code = await page.getByRole("textbox", { name: "Embed code" }).inputValue();
@@ -89,7 +90,7 @@ pageTest("The embed code opens the run paused at the same moment, with the compl
   await page.setViewportSize({ width: Number(width), height: Number(height) });
   await openPage(new URL(source.replaceAll("&amp;", "&")).hash);
   await page.reload();
-  await page.locator(".logs").waitFor();
+  await page.locator(".replicas").waitFor();
   await paused(page);
   assert.equal(await time(page), at);
   await logsAreSeen(page, columns);

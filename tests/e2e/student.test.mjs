@@ -198,17 +198,13 @@ pageTest("Back and Forward go through the chosen scenarios and lessons, as they 
   assert.equal(await entries(), first + 2);
 });
 
-pageTest("Back returns to a changed run after a restart, another seed and the tour, also after a reload", async ({ page }) => {
+pageTest("Back returns to a changed run after a restart and another seed, also after a reload", async ({ page }) => {
   const entries = () => page.evaluate(() => history.length);
   const first = await entries();
   await restart(page);
   assert.equal(await entries(), first, "a run without changes needs no entry");
-  const startTour = async () => {
-    await page.keyboard.press("?");
-    await page.getByRole("button", { name: "Take the tour: five steps" }).click();
-  };
   await choose(page, "node-4", "Crash");
-  for (const replace of [() => restart(page), () => restart(page, 7), startTour]) {
+  for (const replace of [() => restart(page), () => restart(page, 7)]) {
     await replace();
     await page.getByText("The run that you changed is kept").first().waitFor();
     assert.equal(await entries(), first + 1);

@@ -22,7 +22,7 @@ use crate::panels::lesson::Lesson;
 use crate::panels::logs::Logs;
 use crate::panels::notice::Notice;
 use crate::panels::odds::Odds;
-use crate::panels::playback::Playback;
+use crate::panels::playback::{FullPage, Playback};
 use crate::panels::rules::Rules;
 use crate::panels::scenarios::Scenarios;
 use crate::panels::share::Share;
@@ -89,7 +89,7 @@ fn Page(news: RwSignal<String>) -> impl IntoView {
         is_known || before == Some(&true)
     });
     open_files(is_known);
-    let shared = use_shared();
+    let (shared, is_embedded) = (use_shared(), use_preferences().embedded);
     let panels = move || if shared.shows(Part::Laboratory) { "all" } else { "few" };
     view! {
         <Show when=move || is_known.get() fallback=Connecting>
@@ -97,7 +97,11 @@ fn Page(news: RwSignal<String>) -> impl IntoView {
                 <TopBar/>
                 <Cards/>
                 <Run/>
-                <div class="foot"><Playback/><Timeline/></div>
+                <div class="foot">
+                    <Playback/>
+                    <Timeline/>
+                    <Show when=move || is_embedded.get()><FullPage/></Show>
+                </div>
                 <Author/>
                 <Compare/>
                 <Course/>

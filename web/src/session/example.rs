@@ -17,8 +17,8 @@ const CHANGES: [(&str, &str); 8] = [
     ("city", "Bern"),
 ];
 
-/// When the first request is sent, in milliseconds. The first leader is elected shortly before.
-const FIRST_MS: usize = 190;
+/// When the first request is sent, in milliseconds. It reaches the first leader between two heartbeats.
+const FIRST_MS: usize = 210;
 /// The time between two requests, in milliseconds: ten seconds at the default speed.
 const EVERY_MS: usize = 200;
 /// The number of requests. They last a quarter of an hour at the default speed, and a link still holds them all.

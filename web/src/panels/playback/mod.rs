@@ -32,7 +32,6 @@ pub fn Playback() -> impl IntoView {
             <Show when=move || prefs.view.get() == PageView::Play><Restart/></Show>
             <Speed/>
             <Show when=has_all fallback=move || view! { <HiddenClock clock/> }><Clock clock/></Show>
-            <Show when=move || prefs.embedded.get()><FullPage/></Show>
         </div>
     }
 }
@@ -98,7 +97,7 @@ fn Restart() -> impl IntoView {
 
 /// The link from an embedded page to the same scenario or lesson on the whole page.
 #[component]
-fn FullPage() -> impl IntoView {
+pub fn FullPage() -> impl IntoView {
     let view = use_preferences().view;
     // The address changes with the scenario and with the step of a lesson.
     let link = use_run().view(Refresh::Text, move |_| {

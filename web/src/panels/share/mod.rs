@@ -18,7 +18,7 @@ use crate::ui::{CopyField, Modal};
 const CHAT_LETTERS_MAX: usize = 2_000;
 
 /// What the panels of an embedded page are called, in the order of [`PANELS`] behind the stage.
-const PANEL_NAMES: [&str; 3] = ["the logs", "the side panel", "the whole top strip"];
+const PANEL_NAMES: [&str; 3] = ["the logs", "the laboratory's side panel", "the laboratory's top bar"];
 
 /// The dialog, open while `prefs.share_open` is true.
 #[component]

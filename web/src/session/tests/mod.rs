@@ -14,6 +14,7 @@ mod previous_run;
 mod recordings;
 mod released;
 mod time_travel;
+mod views;
 
 use mini_raft_core::judge::Standing;
 use mini_raft_core::kv::Op;

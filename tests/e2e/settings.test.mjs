@@ -1,43 +1,9 @@
-// The tour for new visitors, projector mode, shortcuts that can be switched off, and the settings of a new run.
+// Projector mode, shortcuts that can be switched off, and the settings of a new run.
 
 import assert from "node:assert/strict";
 
-import { becomes, choose, clickLane, frame, leader, menu, play, playing, send, paused } from "./page-actions.mjs";
+import { becomes, choose, frame, leader, menu, play, playing, send, paused } from "./page-actions.mjs";
 import { accessibilityFindings, eventually, pageTest } from "./harness.mjs";
-
-const step = (page, number) => page.getByText(`${number} of 5`, { exact: true });
-
-async function takeTour(page) {
-  await page.getByRole("button", { name: "Help", exact: true }).click();
-  await page.getByRole("button", { name: /^Take the tour/ }).click();
-  await step(page, 1).waitFor();
-}
-
-pageTest("The tour goes on with what a visitor does", async ({ page }) => {
-  await takeTour(page);
-  const { name } = await leader(page);
-  assert.deepEqual(await accessibilityFindings(page), []);
-  await choose(page, name, "Crash");
-  await step(page, 2).waitFor();
-  await choose(page, name, "Restart");
-  await step(page, 3).waitFor();
-  await clickLane(page, "node-0", "node-1");
-  await step(page, 4).waitFor();
-  await send(page, "Set", { key: "city", value: "Oslo" });
-  await step(page, 5).waitFor();
-  await page.getByRole("button", { name: "Step back" }).click();
-  await page.getByText("That was the tour.").waitFor();
-});
-
-pageTest("The tour is skipped, and begins again from the start of the run", async ({ page }) => {
-  await takeTour(page);
-  await page.getByRole("button", { name: "Skip the tour" }).click();
-  await step(page, 1).waitFor({ state: "hidden" });
-  const { name } = await leader(page);
-  await choose(page, name, "Crash");
-  await takeTour(page);
-  await becomes(page, name, { role: "leader" });
-});
 
 pageTest("Projector mode enlarges the nodes and hides the panels, until it is switched off", async ({ page }) => {
   const { name } = await leader(page);

@@ -1,0 +1,59 @@
+// Records a playing page as a GIF. The page's frames come one by one, so the speed of the machine does not change it.
+
+import gifenc from "gifenc";
+import { PNG } from "pngjs";
+
+/** The real time that one frame of the page stands for, in milliseconds. The page catches up with no more. */
+const FRAME_MS = 100;
+/** The frames of the page in one picture. */
+const FRAMES_PER_PICTURE = 2;
+/** How long a picture is shown, in milliseconds. The animation is faster than the page. */
+const PICTURE_MS = 120;
+/** The number of colours. The next index stands for a pixel that has not changed. */
+const COLOURS = 63;
+
+/** An init script, after which the page gets a frame only by `window.nextFrame(ms)`. */
+export function holdFrames() {
+  const waiting = [];
+  let now = 0;
+  window.requestAnimationFrame = (callback) => waiting.push(callback);
+  window.nextFrame = (ms) => {
+    now += ms;
+    for (const callback of waiting.splice(0)) callback(now);
+  };
+}
+
+/** Plays a page that has `holdFrames` for this many of its seconds, and returns its pictures. */
+export async function record(page, seconds) {
+  const pictures = [];
+  for (let ms = 0; ms < seconds * 1_000; ms += FRAME_MS * FRAMES_PER_PICTURE) {
+    for (let frame = 0; frame < FRAMES_PER_PICTURE; frame++) await page.evaluate((ms) => window.nextFrame(ms), FRAME_MS);
+    pictures.push(await page.screenshot());
+  }
+  return pictures;
+}
+
+/** Returns the GIF of these PNG pictures. Each of its frames has only the pixels that differ from the one before. */
+export function gifOf(pictures) {
+  const pixels = (picture) => new Uint8Array(PNG.sync.read(picture).data);
+  const { width, height } = PNG.sync.read(pictures[0]);
+  const samples = pictures.filter((_, place) => place % 20 === 0).map(pixels);
+  const palette = gifenc.quantize(new Uint8Array(Buffer.concat(samples)), COLOURS);
+  const gif = gifenc.GIFEncoder();
+  let before;
+  for (const picture of pictures) {
+    const indexes = gifenc.applyPalette(pixels(picture), palette);
+    const changes = indexes.map((index, at) => (index === before?.[at] ? palette.length : index));
+    gif.writeFrame(changes, width, height, {
+      palette: before ? undefined : [...palette, [0, 0, 0]],
+      delay: PICTURE_MS,
+      transparent: true,
+      transparentIndex: palette.length,
+      // The frame before stays below this one.
+      dispose: 1,
+    });
+    before = indexes;
+  }
+  gif.finish();
+  return gif.bytes();
+}

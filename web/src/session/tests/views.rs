@@ -1,0 +1,126 @@
+//! Play, Learn and the laboratory show the same run, and each kind of link and file opens in its view.
+
+use mini_raft_core::scenario::link::to_link;
+
+use super::*;
+use crate::model::PageView::{Laboratory, Learn, Play};
+use crate::model::SPEED_DEFAULT;
+use crate::msg::{CourseMsg, Unit};
+
+fn first_visit() -> PageSession {
+    PageSession::in_view(Play, SPEED_DEFAULT)
+}
+
+fn moment(session: &PageSession) -> (u64, Micros) {
+    (session.run().id(), session.now())
+}
+
+#[test]
+fn switching_keeps_the_run_and_the_moment() {
+    let mut session = first_visit();
+    play_until(&mut session, "a leader", |session| session.world().leader().is_some());
+    session.update(ClusterMsg::Crash(0));
+    let before = moment(&session);
+    for view in [Learn, Laboratory, Learn, Play] {
+        session.update(Msg::SwitchView(view));
+        assert_eq!((session.view(), moment(&session)), (view, before));
+    }
+}
+
+#[test]
+fn a_lesson_waits_while_another_view_shows_its_run() {
+    let mut session = first_visit();
+    session.update(Msg::OpenLink("#lesson=3".to_owned()));
+    let before = (moment(&session), session.progress());
+    assert_eq!(session.view(), Learn);
+    session.update(Msg::SwitchView(Laboratory));
+    assert!(session.view() == Laboratory && !session.shows_lesson());
+    session.update(Msg::SwitchView(Learn));
+    assert!(session.shows_lesson());
+    assert_eq!((moment(&session), session.progress()), before);
+}
+
+#[test]
+fn the_changed_example_returns_after_a_lesson() {
+    let mut session = first_visit();
+    session.update(ClusterMsg::Crash(0));
+    let before = moment(&session);
+    session.update(CourseMsg::Open(Unit::Lesson(1)));
+    session.update(CourseMsg::Leave);
+    assert!(session.view() == Play && !session.shows_example());
+    session.update(LibraryMsg::LoadExample);
+    assert_eq!(moment(&session), before);
+}
+
+#[test]
+fn each_link_opens_in_its_view() {
+    for (link, expected) in [
+        ("#s=default", Laboratory),
+        ("#break=log-up-to-date", Laboratory),
+        ("#s=default&view=play", Play),
+        ("#s=default&embed=stage,logs", Play),
+        ("#break=log-up-to-date&embed", Play),
+        ("#s=default&embed=stage,side", Laboratory),
+        ("#s=default&embed=stage,top", Laboratory),
+        ("#view=learn", Learn),
+        ("#lesson=2", Learn),
+        ("#lesson=2&embed", Learn),
+        ("#lesson=2&projector", Learn),
+        ("#questions=1.1", Learn),
+        ("#practice=3", Learn),
+    ] {
+        for view in [Play, Laboratory] {
+            let mut session = PageSession::in_view(view, SPEED_DEFAULT);
+            session.update(Msg::OpenLink(link.to_owned()));
+            assert_eq!(session.view(), expected, "{link} in {view:?}");
+        }
+    }
+}
+
+#[test]
+fn a_scenario_file_opens_in_the_laboratory_and_a_wrong_one_changes_nothing() {
+    let mut session = first_visit();
+    let file = |text: &str| Msg::OpenFile { name: "a.json".to_owned(), text: text.to_owned() };
+    session.update(file(r#"{"version": 1}"#));
+    assert_eq!(session.view(), Play);
+    session.update(file(r#"{"version": 1, "nodes": 3, "until_ms": 100}"#));
+    assert_eq!(session.view(), Laboratory);
+}
+
+#[test]
+fn a_bookmark_keeps_the_view_and_an_older_one_opens_the_laboratory() {
+    let restored = |bookmark| {
+        let mut session = PageSession::in_view(Learn, SPEED_DEFAULT);
+        assert!(serde_json::from_value::<Bookmark>(bookmark).expect("it can be read").restore(&mut session));
+        session.view()
+    };
+    let mut bookmark = serde_json::to_value(Bookmark::of(&first_visit())).expect("it can be written");
+    assert_eq!(restored(bookmark.clone()), Play);
+    bookmark["Run"].as_object_mut().and_then(|run| run.remove("view")).expect("it has the view");
+    assert_eq!(restored(bookmark), Laboratory);
+}
+
+/// The seconds are those of a viewer at the speed at which Play opens, whichever speed the laboratory has.
+#[test]
+fn the_example_soon_has_a_leader_and_keeps_changing_its_data_for_ten_minutes() {
+    let mut session = PageSession::in_view(Play, 10.0);
+    let mut watch = |seconds: u32| {
+        (0..seconds * 10).for_each(|_| session.advance(100.0, || false));
+        let leader = session.world().leader().expect("a leader");
+        assert!(session.player.is_playing() && session.notice().title.is_empty());
+        (leader, session.world().machine(leader).and_then(|it| it.node()).expect("it runs").commit_index())
+    };
+    let mut before = watch(3);
+    for _ in 0..40 {
+        let now = watch(15);
+        assert!(now.0 == before.0 && now.1 > before.1, "{before:?}, and then {now:?}");
+        before = now;
+    }
+}
+
+/// Many chat programs refuse a link of more than 2,000 characters.
+#[test]
+fn the_link_to_the_example_leaves_room_for_an_address_and_for_changes() {
+    let link = to_link(&first_visit().run().scenario).expect("it has a link");
+    assert!(link.len() < 1_500, "{} characters", link.len());
+}
