@@ -3,11 +3,11 @@
 import assert from "node:assert/strict";
 
 import { accessibilityFindings, pageTest } from "./harness.mjs";
-import { choose, frame, leader } from "./page-actions.mjs";
+import { frame, leader } from "./page-actions.mjs";
 import { translatorOf } from "./translator.mjs";
 
 /** Play, paused while a leader has nothing to do. */
-const QUIET = { fragment: "#s=default&t=400000&view=play" };
+const QUIET = { fragment: "#s=initial_election&t=600000&view=play" };
 
 const says = (page, text) => page.locator(".caption", { hasText: text }).waitFor();
 const term = (page, id) => page.locator(`.caption [data-glossary="${id}"]`);
@@ -15,11 +15,11 @@ const term = (page, id) => page.locator(`.caption [data-glossary="${id}"]`);
 pageTest("The caption answers an action and its undoing, translated too, and keeps its height", QUIET, async ({ page }) => {
   const { name } = await leader(page);
   await says(page, `${name} is the leader`);
-  const box = await page.locator(".caption").boundingBox();
+  const { height } = await page.locator(".caption").boundingBox();
   await (await translatorOf(page, { method: "copies" }))();
-  await choose(page, name, "Crash");
+  await page.getByRole("button", { name: `Crash ${name}` }).click();
   await says(page, `The leader, ${name}, crashed`);
-  assert.deepEqual(await page.locator(".caption").boundingBox(), box);
+  assert.equal((await page.locator(".caption").boundingBox()).height, height);
   await page.keyboard.press("Control+z");
   await says(page, `${name} is the leader`);
 });

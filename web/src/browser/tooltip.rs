@@ -17,8 +17,12 @@ const OPEN: &str = "data-explaining";
 const OPEN_TERM: &str = "[data-explaining]";
 /// Selects the tooltip. It exists only while it is open.
 const TOOLTIP: &str = ".tooltip";
+/// Selects a text that the tooltips of its terms do not cover.
+const ANCHOR: &str = "[data-tooltip-anchor]";
 /// The least distance between the tooltip and the edges of the window, in pixels.
 const MARGIN: f64 = 8.0;
+/// The distance between the tooltip and its term, in pixels.
+const GAP: f64 = 4.0;
 
 /// Opens and closes the tooltip for as long as the page is open.
 pub fn explain_terms() {
@@ -28,7 +32,9 @@ pub fn explain_terms() {
         let is_mouse = event.dyn_ref().is_some_and(|event: &PointerEvent| event.pointer_type() != "touch");
         match around(event, TERM) {
             Some(term) if is_mouse => open(&term),
-            None if is_mouse && around(event, TOOLTIP).is_none() && !is_opened_by_keyboard() => close(),
+            // The pointer may be on its way to the tooltip.
+            None if around(event, TOOLTIP).or_else(|| around(event, ANCHOR)).is_some() => {}
+            None if is_mouse && !is_opened_by_keyboard() => close(),
             _ => {}
         }
     });
@@ -118,8 +124,9 @@ fn follow(term: Element, tooltip: HtmlElement, meaning: String) {
     let page_width = document().document_element().map_or(0, |page| page.client_width());
     let centred = word.left() + (word.width() - size.width()) / 2.0;
     let left = centred.min(f64::from(page_width) - size.width() - MARGIN).max(MARGIN);
-    let above = word.top() - size.height();
-    let top = if above >= MARGIN { above } else { word.bottom() };
+    let anchor = term.closest(ANCHOR).ok().flatten().map_or(word, |text| text.get_bounding_client_rect());
+    let above = anchor.top() - size.height() - GAP;
+    let top = if above >= MARGIN { above } else { anchor.bottom() + GAP };
     let _ = tooltip.style().set_property("translate", &format!("{left:.0}px {top:.0}px"));
     request_animation_frame(move || follow(term, tooltip, meaning));
 }

@@ -41,7 +41,7 @@ pub fn Caption() -> impl IntoView {
         timer.set_value(wait_ms.map(|ms| Timeout::new(ms.ceil() as u32, move || line_read.notify())));
         caption_view(&line, session.world())
     });
-    view! { <div class="caption"><p node_ref=element>{move || words(&view.read())}</p></div> }
+    view! { <div class="caption"><p node_ref=element data-tooltip-anchor="">{move || words(&view.read())}</p></div> }
 }
 
 fn words(view: &CaptionView) -> AnyView {

@@ -95,6 +95,7 @@ impl Narrator {
         if has_acted {
             (self.news_from, self.read_at_ms) = (before.events, now_ms);
         }
+        // Nobody needs to finish reading that nothing happened, once something does.
         let is_pointless = line.tense == Tense::Past
             && matches!(&line.statement, Statement::State(state) if state.is_background());
         if is_pointless || (now_ms >= self.read_at_ms && !is_held) {

@@ -57,7 +57,7 @@ pub(super) enum State {
     FollowerCutOff { node: NodeId, leader: NodeId },
     /// The latest leader is paused, and no other one reaches a majority.
     LeaderPaused { leader: NodeId },
-    /// No server is a leader.
+    /// No server is a leader, and none that reaches a majority asks for votes.
     NoLeader,
     /// The leader reaches a majority, although some voters do not run.
     Degraded { leader: NodeId, running: usize, voters: usize },

@@ -20,7 +20,11 @@ pub(super) fn states(world: &World, past: Past) -> Vec<State> {
         Some(leader) => with_leader(world, past, leader),
         None => match deadlock(world).or_else(|| slow_network(world).map(State::TooSlow)) {
             Some(obstacle) => vec![obstacle],
-            None => election(world, past, None).into_iter().chain([without_leader(world)]).collect(),
+            None => {
+                let states = [election(world, past, None), hindered_leader(world)];
+                let states: Vec<State> = states.into_iter().flatten().collect();
+                if states.is_empty() { vec![State::NoLeader] } else { states }
+            }
         },
     }
 }
@@ -88,13 +92,10 @@ fn trouble(world: &World, leader: &Server, server: &Server) -> Option<State> {
     }
 }
 
-/// Returns the state while no leader reaches a majority.
-fn without_leader(world: &World) -> State {
-    match world.leader() {
-        Some(leader) if runs(world, leader) => State::LeaderCutOff { leader },
-        Some(leader) => State::LeaderPaused { leader },
-        None => State::NoLeader,
-    }
+/// Returns the state of the latest leader, while no leader reaches a majority.
+fn hindered_leader(world: &World) -> Option<State> {
+    let leader = world.leader()?;
+    Some(if runs(world, leader) { State::LeaderCutOff { leader } } else { State::LeaderPaused { leader } })
 }
 
 /// Returns the latest election among the servers that reach a majority, unless this leader has won it or a later one.

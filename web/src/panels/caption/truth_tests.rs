@@ -474,6 +474,16 @@ fn a_state_that_ends_before_it_is_read_turns_into_the_past_tense() {
 }
 
 #[test]
+fn an_election_is_narrated_as_soon_as_it_begins() {
+    let mut page = Page::new(1, PAPER, 0.02);
+    // The run opens just before the first timer runs out.
+    assert_eq!(page.after(PlaybackMsg::Pause), Statement::State(State::NoLeader));
+    page.session.update(PlaybackMsg::Play);
+    let first = page.play_until(|statement| kind(statement) != "NoLeader");
+    assert!(matches!(&*kind(&first.statement), "Candidate" | "Rivals"), "{first:?}");
+}
+
+#[test]
 fn a_held_caption_changes_only_when_it_is_false() {
     let (mut page, leader) = Page::led(0.1);
     page.is_held = true;
