@@ -13,7 +13,7 @@ clean() {
 }
 trap clean EXIT
 
-# Starts the program's laboratory, and downloads the page and its wasm file.
+# Starts the program's laboratory, and downloads the page and its wasm file, also compressed.
 try() {
     local program=$1 address page wasm
     "$program" lab --port 0 --no-open >"$folder/said" &
@@ -27,6 +27,10 @@ try() {
     curl -fsS "$address/$wasm" -o "$folder/wasm"
     if [ "$(head -c 4 "$folder/wasm" | tail -c 3)" != asm ]; then
         echo "$program serves no page" >&2
+        exit 1
+    fi
+    if ! curl -fsS -H 'Accept-Encoding: gzip' "$address/$wasm" | gunzip | cmp - "$folder/wasm"; then
+        echo "$program does not compress the page" >&2
         exit 1
     fi
     kill "$lab"

@@ -12,6 +12,7 @@ use std::process::{Command, Stdio};
 use anyhow::{Context, Result, bail};
 use wasm_bindgen_cli_support::Bindgen;
 
+use crate::effort::Effort;
 use crate::files::{create_empty, fingerprint, read, write, write_named};
 use crate::finish::finish;
 use crate::html::{Tag, replace, tags};
@@ -22,15 +23,6 @@ const PROGRAM: &str = "mini-raft-web";
 const TARGET: &str = "wasm32-unknown-unknown";
 /// The version of wasm-opt in `scripts/tools/package.json`. Older ones may lack the options that `index.html` names.
 const WASM_OPT_VERSION_MIN: u32 = 132;
-
-/// How much time the build may take.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Effort {
-    /// Builds fast, for a page that is only used locally.
-    Quick,
-    /// Makes the page small and fast, for publication.
-    Full,
-}
 
 impl Effort {
     /// Cargo's profile for the program, which `Cargo.toml` defines.
@@ -57,7 +49,7 @@ pub(crate) fn build(root: &Path, folder: &Path, effort: Effort) -> Result<()> {
     }
     changes.sort_by_key(|(place, _)| place.start);
     write(&folder.join("index.html"), &replace(&html, changes))?;
-    finish(root, folder)
+    finish(root, folder, effort)
 }
 
 /// Asks Cargo for the folder of its output, which variables and configuration files can change.

@@ -8,6 +8,8 @@
 
 #[cfg(feature = "build")]
 mod build;
+mod compress;
+mod effort;
 mod files;
 mod finish;
 mod html;
@@ -22,7 +24,7 @@ use std::path::PathBuf;
 
 use anyhow::{Result, bail};
 #[cfg(feature = "build")]
-use build::Effort;
+use effort::Effort;
 
 fn main() -> Result<()> {
     let arguments: Vec<String> = std::env::args().skip(1).collect();

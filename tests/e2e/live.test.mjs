@@ -5,7 +5,7 @@ import { execFile } from "node:child_process";
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { after, before } from "node:test";
+import { after, before, test } from "node:test";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 
@@ -40,6 +40,18 @@ before(async () => {
 after(async () => {
   await miniRaft("stop");
   await rm(dir, { recursive: true });
+});
+
+test("A node sends the page's program with Brotli or gzip", async () => {
+  const url = urls[NODES[0]];
+  const [program] = (await (await fetch(url)).text()).match(/[\w-]+\.wasm/);
+  const contents = [];
+  for (const encoding of ["identity", "gzip", "br"]) {
+    const response = await fetch(`${url}/${program}`, { headers: { "accept-encoding": encoding } });
+    assert.equal(response.headers.get("content-encoding") ?? "identity", encoding);
+    contents.push(Buffer.from(await response.arrayBuffer()));
+  }
+  assert.ok(contents.every((content) => content.equals(contents[0])));
 });
 
 // The page comes from the cluster, not from the harness's server. Requests to crashed or isolated nodes fail.

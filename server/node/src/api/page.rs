@@ -23,6 +23,10 @@ pub struct PageFile {
     pub sha256: [u8; 32],
 }
 
+/// The encodings in which the build stores copies of the page's files, the smallest first: the name in HTTP, and the
+/// ending of the copy. Over plain HTTP, browsers accept Brotli only from localhost.
+const ENCODINGS: [(&str, &str); 2] = [("br", "br"), ("gzip", "gz")];
+
 /// The answer to `/` if this binary was built without the page.
 const WITHOUT_PAGE: &str = "<!doctype html><html lang=\"en\"><title>Mini-Raft</title><p>This binary was built without the \
      visualizer. Build the page first, with <code>make build</code>, then the server again. Meanwhile: \
@@ -67,10 +71,11 @@ fn file_of(page: PageFiles, request: &Request) -> Response {
         let problem = Problem::new(StatusCode::METHOD_NOT_ALLOWED, "method_not_allowed", detail);
         return ([(header::ALLOW, "GET, HEAD")], problem).into_response();
     }
-    let packed = accepts_brotli(request.headers()).then(|| page(&format!("{path}.br"))).flatten();
-    let encoding = packed.is_some().then_some("br");
-    match packed.or_else(|| page(path)) {
-        Some(file) => respond(request.headers(), path, file, encoding),
+    let mut accepted = ENCODINGS.into_iter().filter(|(name, _)| accepts(request.headers(), name));
+    let compressed =
+        accepted.find_map(|(name, ending)| Some((page(&format!("{path}.{ending}"))?, Some(name))));
+    match compressed.or_else(|| Some((page(path)?, None))) {
+        Some((file, encoding)) => respond(request.headers(), path, file, encoding),
         None if path == "index.html" => Html(WITHOUT_PAGE).into_response(),
         None => Problem::new(StatusCode::NOT_FOUND, "not_found", "there is nothing under this path")
             .into_response(),
@@ -111,10 +116,18 @@ fn is_named_by_content(path: &str) -> bool {
     path.split(['-', '_', '.']).any(is_hash)
 }
 
-fn accepts_brotli(headers: &HeaderMap) -> bool {
-    let accepted = headers.get(header::ACCEPT_ENCODING).and_then(|accepted| accepted.to_str().ok());
-    let mut names = accepted.unwrap_or_default().split(',').map(str::trim);
-    names.any(|name| name == "br" || (name.starts_with("br;") && !name.ends_with("q=0")))
+/// Whether `Accept-Encoding` names this encoding, or else `*`, with a weight other than 0 (RFC 9110, 12.5.3).
+fn accepts(headers: &HeaderMap, encoding: &str) -> bool {
+    let is_zero =
+        |weight: &str| weight.split_once('=').is_some_and(|(_, value)| value.trim().parse() == Ok(0.0));
+    let verdict_on = |wanted: &str| {
+        let lines = headers.get_all(header::ACCEPT_ENCODING).iter().filter_map(|line| line.to_str().ok());
+        lines.flat_map(|line| line.split(',')).find_map(|item| {
+            let (name, weight) = item.split_once(';').unwrap_or((item, ""));
+            name.trim().eq_ignore_ascii_case(wanted).then(|| !is_zero(weight))
+        })
+    };
+    verdict_on(encoding).or_else(|| verdict_on("*")).unwrap_or(false)
 }
 
 fn content_type(path: &str) -> String {
@@ -124,7 +137,66 @@ fn content_type(path: &str) -> String {
 
 #[cfg(test)]
 mod tests {
-    use super::{content_type, is_named_by_content};
+    use axum::body::Body;
+    use axum::extract::Request;
+    use axum::http::StatusCode;
+    use axum::response::Response;
+
+    use super::{PageFile, content_type, file_of, is_named_by_content};
+
+    /// Requests a file of a page in which only `index.html` has compressed copies.
+    fn get(path: &str, headers: &[(&str, &str)]) -> Response {
+        let page = |path: &str| {
+            let place = ["index.html", "index.html.br", "index.html.gz", "icon.png"]
+                .iter()
+                .position(|it| *it == path)?;
+            Some(PageFile { content: Vec::new().into(), sha256: [place as u8; 32] })
+        };
+        let request =
+            headers.iter().fold(Request::get(path), |request, (name, value)| request.header(*name, *value));
+        file_of(page, &request.body(Body::empty()).unwrap())
+    }
+
+    #[test]
+    fn a_file_is_sent_in_the_smallest_encoding_that_the_client_accepts() {
+        for (path, accepted, expected) in [
+            ("/", "gzip, deflate, br, zstd", Some("br")),
+            ("/", "gzip, deflate", Some("gzip")),
+            ("/", "br; q=0.0, GZIP;q=0.5", Some("gzip")),
+            ("/", "*, br;q=0", Some("gzip")),
+            ("/", "identity, *;q=0", None),
+            ("/", "", None),
+            ("/icon.png", "gzip, br", None),
+        ] {
+            let response = get(path, &[("accept-encoding", accepted)]);
+            let headers = response.headers();
+            assert_eq!(
+                headers.get("content-encoding").map(|it| it.to_str().unwrap()),
+                expected,
+                "{accepted}"
+            );
+            assert_eq!(headers["content-type"], get(path, &[]).headers()["content-type"]);
+            assert_eq!(headers["vary"], "accept-encoding");
+        }
+    }
+
+    #[test]
+    fn each_encoding_has_its_own_entity_tag() {
+        let encodings = ["br", "gzip", "identity"];
+        for stored in encodings {
+            let first = get("/", &[("accept-encoding", stored)]);
+            let tag = first.headers()["etag"].to_str().unwrap();
+            for accepted in encodings {
+                let again = get("/", &[("accept-encoding", accepted), ("if-none-match", tag)]);
+                assert_eq!(
+                    again.status() == StatusCode::NOT_MODIFIED,
+                    accepted == stored,
+                    "{stored}, {accepted}"
+                );
+                assert_eq!(again.headers()["vary"], "accept-encoding");
+            }
+        }
+    }
 
     /// With `nosniff`, a browser refuses these files under another type.
     #[test]

@@ -1,0 +1,78 @@
+//! Writes compressed copies of the page's files, so that a server need not compress while it answers.
+
+use std::fs;
+use std::io::Write;
+use std::path::Path;
+
+use anyhow::{Context, Result};
+use brotli::enc::BrotliEncoderParams;
+use flate2::Compression;
+use flate2::write::GzEncoder;
+
+use crate::effort::Effort;
+use crate::files::files_in;
+
+/// Writes `NAME.br` and `NAME.gz` beside each file in `folder`, unless they would be no smaller than the file.
+///
+/// Brotli is smaller, but browsers accept it only over HTTPS and from localhost.
+pub(crate) fn compress_all(folder: &Path, effort: Effort) -> Result<()> {
+    for file in files_in(folder)? {
+        let content = fs::read(&file).with_context(|| format!("{} cannot be read", file.display()))?;
+        for (ending, compressed) in [("br", brotli(&content, effort)?), ("gz", gzip(&content, effort)?)] {
+            if compressed.len() < content.len() {
+                let copy = file.with_added_extension(ending);
+                fs::write(&copy, compressed)
+                    .with_context(|| format!("{} cannot be written", copy.display()))?;
+            }
+        }
+    }
+    Ok(())
+}
+
+fn brotli(mut content: &[u8], effort: Effort) -> Result<Vec<u8>> {
+    // The highest quality, 11, takes more than twice as long.
+    let quality = match effort {
+        Effort::Quick => 4,
+        Effort::Full => 10,
+    };
+    let mut compressed = Vec::new();
+    let parameters = BrotliEncoderParams { quality, ..BrotliEncoderParams::default() };
+    brotli::BrotliCompress(&mut content, &mut compressed, &parameters)?;
+    Ok(compressed)
+}
+
+fn gzip(content: &[u8], effort: Effort) -> Result<Vec<u8>> {
+    let level = match effort {
+        Effort::Quick => Compression::default(),
+        Effort::Full => Compression::best(),
+    };
+    let mut encoder = GzEncoder::new(Vec::new(), level);
+    encoder.write_all(content)?;
+    Ok(encoder.finish()?)
+}
+
+#[cfg(test)]
+mod tests {
+    use std::io::read_to_string;
+    use std::{env, fs, process};
+
+    use super::{Effort, compress_all};
+
+    #[test]
+    fn a_file_gets_copies_with_the_same_content_if_they_are_smaller() {
+        let text = "Five servers keep the same data. ".repeat(100);
+        for effort in [Effort::Quick, Effort::Full] {
+            let folder = env::temp_dir().join(format!("mini-raft-compress-{}", process::id()));
+            fs::create_dir(&folder).unwrap();
+            fs::write(folder.join("long.js"), &text).unwrap();
+            fs::write(folder.join("short.js"), "1").unwrap();
+            compress_all(&folder, effort).unwrap();
+
+            let open = |name| fs::File::open(folder.join(name)).unwrap();
+            assert_eq!(read_to_string(brotli::Decompressor::new(open("long.js.br"), 4096)).unwrap(), text);
+            assert_eq!(read_to_string(flate2::read::GzDecoder::new(open("long.js.gz"))).unwrap(), text);
+            assert_eq!(fs::read_dir(&folder).unwrap().count(), 4);
+            fs::remove_dir_all(folder).unwrap();
+        }
+    }
+}
