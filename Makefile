@@ -251,9 +251,11 @@ bench-sim: ## Measure the simulator: events per second natively and as wasm, lon
 	$(RUN) scripts/bench-sim.sh
 
 .PHONY: bench-page
-bench-page: ## Measure the built page (dist/): its speed, frames, jumps, start, memory and size (BESIDE=FOLDER: compare another page)
-	@scripts/setup.sh browser e2e
-	$(RUN) node scripts/bench-page.mjs
+bench-page: ## Measure the built page (dist/): its arrival, load, speed, memory and size (ONLY="arrival busy": some parts; BESIDE=FOLDER: compare another page)
+	@scripts/setup.sh rust browser e2e
+	@# The part `arrival` starts real nodes.
+	$(if $(filter arrival,$(or $(ONLY),arrival)),scripts/build-server.sh)
+	$(RUN) node scripts/bench-page.mjs $(ONLY)
 
 .PHONY: bench-server
 bench-server: ## Measure five real nodes over HTTP with h2load, and compare them with five nodes of etcd if it is installed

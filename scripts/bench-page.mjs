@@ -1,20 +1,29 @@
 // Measures the performance of the built page in dist/ in headless Chromium, and prints the results with the goals.
 //
-//   scripts/with-tools.sh node scripts/bench-page.mjs [PART …]      rate, frames, jump, start, memory, weight (default: all)
+//   scripts/with-tools.sh node scripts/bench-page.mjs [PART …]
+//
+// The parts are arrival, busy, rate, frames, jump, start, memory and weight (default: all). `arrival` also starts a node
+// with target/debug/mini-raft, which must have been built after the page.
 //
 // With BESIDE=FOLDER, the script also measures the page in that folder, for example an older version, and prints the
-// ratio of the results. The two pages take turns, so the ratio is meaningful on a busy machine too.
+// ratio of the results. The two pages take turns, so the ratio is meaningful on a busy machine too. BESIDE_PROGRAM names
+// the mini-raft that contains that page.
 //
 // The work is the same in each run, but the times are meaningful only on an idle machine. This is a measurement, not a
 // test: missing a goal is not an error.
 
-import { readFile, readdir } from "node:fs/promises";
+import { execFile } from "node:child_process";
+import { mkdtemp, readFile, readdir, rm } from "node:fs/promises";
+import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
+import { fileURLToPath } from "node:url";
+import { promisify } from "node:util";
 import { gzipSync } from "node:zlib";
 
 import { launchBrowser } from "../tests/e2e/browser.mjs";
 import { frame, leader, passes, pause, play, speed } from "../tests/e2e/page-actions.mjs";
 import { DIST, serveSite } from "../tests/e2e/static-server.mjs";
+import { throughSlowNetwork } from "./slow-network.mjs";
 import { watchFrames } from "./watch-frames.mjs";
 
 /** The simulated time that one press of the key G skips. */
@@ -33,6 +42,12 @@ const JUMP_TURNS = 15;
 const JUMPS = 20;
 const RATE_TURNS = 9;
 const LOADS = 7;
+const SLOW_LOADS = 3;
+/** The number of turns in which the first scenario plays, and the length of each. */
+const BUSY_TURNS = 3;
+const BUSY_MS = 10_000;
+/** The window of a student's laptop. */
+const LAPTOP = { width: 1366, height: 650 };
 
 /** A scenario with the load of the default one, but without snapshots, so that logs are not compacted. */
 const UNCOMPACTED = {
@@ -45,9 +60,11 @@ const UNCOMPACTED = {
   until_ms: 3_600_000,
 };
 
-const PARTS = { rate, frames, jump, start, memory, weight };
+const PARTS = { arrival, busy, rate, frames, jump, start, memory, weight };
 const wanted = process.argv.slice(2);
 const folders = [DIST, process.env.BESIDE].filter(Boolean).map((folder) => join(resolve(folder), "/"));
+const target = process.env.CARGO_TARGET_DIR ?? fileURLToPath(new URL("../target", import.meta.url));
+const programs = [join(target, "debug/mini-raft"), process.env.BESIDE_PROGRAM];
 const browser = await launchBrowser();
 const sites = [];
 /** The results: the name of the measurement, the number for each page, the function that formats it, and the goal. */
@@ -72,8 +89,9 @@ const isBeside = sites.length > 1;
 print([
   ["", "reached", ...(isBeside ? ["beside", "ratio"] : []), "goal"],
   ...rows.map(({ what, numbers, write, goal }) => {
-    const ratio = (numbers[0] / numbers[1]).toFixed(2);
-    return [what, ...numbers.map(write), ...(isBeside ? [ratio] : []), goal];
+    const [own, other] = numbers;
+    const beside = other === undefined ? ["", ""] : [write(other), (own / other).toFixed(2)];
+    return [what, write(own), ...(isBeside ? beside : []), goal];
   }),
 ]);
 
@@ -90,6 +108,83 @@ function noteSpans(what, spans, goal) {
   const at = (part) => sorted[Math.floor(part * (sorted.length - 1))];
   note(`${what}: median`, at(0.5), milliseconds, goal);
   note(`${what}: 99 of 100 at most`, at(0.99), milliseconds);
+}
+
+/** Measures how long a first visitor on a slow network waits for the first moving picture. */
+async function* arrival() {
+  const site = await serveSite({ folder: folders[turn], gzip: true });
+  // The host compresses a file at its first request. A real one has done that before.
+  for (const file of await readdir(folders[turn])) await fetch(site.url + file, { method: "HEAD" });
+  const spans = { host: [], node: [] };
+  for (let load = 0; load < SLOW_LOADS; load += 1) {
+    yield;
+    spans.host.push(await firstMovingPicture(site.url));
+    if (programs[turn]) spans.node.push(await withCluster(programs[turn], firstMovingPicture));
+  }
+  await site.close();
+  note("first moving picture at 1.6 Mbit/s, from a static host with gzip", median(spans.host), seconds, "7 s");
+  if (programs[turn]) note("  from a node", median(spans.node), seconds, "7 s");
+}
+
+/** Returns the time from the request until the page shows the nodes and its clock has advanced, in milliseconds. */
+async function firstMovingPicture(url) {
+  const network = await throughSlowNetwork(url);
+  const page = await browser.newPage({ viewport: LAPTOP });
+  page.setDefaultTimeout(120_000);
+  await page.addInitScript(() => {
+    let first;
+    window.moved = new Promise((resolve) => {
+      new MutationObserver((_, observer) => {
+        const time = document.querySelector("[data-node]") && document.querySelector("[data-clock]")?.dataset.timeUs;
+        first ??= time;
+        if (!time || time === first) return;
+        observer.disconnect();
+        resolve(performance.now());
+      }).observe(document, { subtree: true, childList: true, attributeFilter: ["data-time-us"] });
+    });
+  });
+  try {
+    await page.goto(network.url, { waitUntil: "commit" });
+    return await (await page.waitForFunction(() => window.moved)).jsonValue();
+  } finally {
+    await page.close();
+    network.close();
+  }
+}
+
+/** Runs five real nodes while `use` gets the address of one. Returns what `use` returns. */
+async function withCluster(program, use) {
+  const dir = await mkdtemp(join(tmpdir(), "mini-raft-bench-"));
+  const run = (command, ...flags) =>
+    promisify(execFile)(program, [command, "--dir", join(dir, "cluster"), "--format", "json", ...flags]);
+  await run("start", "--base-port", "0");
+  try {
+    return await use(JSON.parse((await run("status")).stdout).nodes[0].url);
+  } finally {
+    await run("stop");
+    await rm(dir, { recursive: true });
+  }
+}
+
+/** Measures the part of the time in which the main thread works, while a first visitor watches. */
+async function* busy() {
+  const parts = [];
+  for (let time = 0; time < BUSY_TURNS; time += 1) {
+    yield;
+    const page = await browser.newPage({ viewport: LAPTOP });
+    await page.goto(sites[turn].url);
+    await leader(page);
+    const session = await page.context().newCDPSession(page);
+    await session.send("Performance.enable");
+    const metrics = async () =>
+      Object.fromEntries((await session.send("Performance.getMetrics")).metrics.map(({ name, value }) => [name, value]));
+    const before = await metrics();
+    await page.waitForTimeout(BUSY_MS);
+    const after = await metrics();
+    parts.push((after.TaskDuration - before.TaskDuration) / (after.Timestamp - before.Timestamp));
+    await page.close();
+  }
+  note("main thread busy while the first scenario plays", median(parts), percent, "13 %");
 }
 
 /** Measures how many simulated seconds pass per second, for logs of different lengths. The page records the history. */
@@ -174,8 +269,7 @@ async function* start() {
   const spans = { leader: [], wasm: [] };
   for (let load = 0; load < LOADS; load += 1) {
     yield;
-    const context = await browser.newContext({ viewport: { width: 1440, height: 900 } });
-    const page = await context.newPage();
+    const page = await laboratoryPage();
     await page.addInitScript(() => {
       addEventListener("TrunkApplicationStarted", () => (window.startedMs = performance.now()));
       const look = () => {
@@ -189,7 +283,7 @@ async function* start() {
     const { startedMs, leaderMs } = await page.evaluate(() => ({ startedMs: window.startedMs, leaderMs: window.leaderMs }));
     spans.wasm.push(startedMs);
     spans.leader.push(leaderMs);
-    await context.close();
+    await page.context().close();
   }
   note("from an empty browser to the first leader", median(spans.leader), milliseconds, "2,000 ms");
   note("  of which until the page stands", median(spans.wasm), milliseconds);
@@ -215,17 +309,23 @@ async function* memory() {
 async function* weight() {
   const entries = await readdir(folders[turn], { recursive: true, withFileTypes: true });
   const paths = entries.filter((entry) => entry.isFile()).map(({ parentPath, name }) => join(parentPath, name));
-  const files = await Promise.all(paths.map((path) => readFile(path)));
+  const files = await Promise.all(paths.filter((path) => !/\.(br|gz)$/.test(path)).map((path) => readFile(path)));
   const total = (buffers) => buffers.reduce((sum, { length }) => sum + length, 0);
   note("weight with gzip", total(files.map((file) => gzipSync(file))), kilobytes);
   note("  uncompressed", total(files), kilobytes);
 }
 
+/** Returns an empty page of a visitor who has chosen the laboratory before. */
+async function laboratoryPage() {
+  const origins = [{ origin: new URL(sites[turn].url).origin, localStorage: [{ name: "mini-raft.view", value: "laboratory" }] }];
+  const context = await browser.newContext({ viewport: { width: 1440, height: 900 }, storageState: { origins } });
+  context.setDefaultTimeout(600_000);
+  return context.newPage();
+}
+
 /** Opens a page that measures its frames, and pauses it when there is a leader. */
 async function pausedPage() {
-  const context = await browser.newContext({ viewport: { width: 1440, height: 900 } });
-  context.setDefaultTimeout(600_000);
-  const page = await context.newPage();
+  const page = await laboratoryPage();
   await page.addInitScript(watchFrames);
   await page.goto(sites[turn].url);
   await leader(page);
@@ -292,6 +392,14 @@ function whole(value) {
 
 function milliseconds(value) {
   return `${value.toFixed(1)} ms`;
+}
+
+function seconds(milliseconds) {
+  return `${(milliseconds / 1_000).toFixed(1)} s`;
+}
+
+function percent(part) {
+  return `${whole(part * 100)} %`;
 }
 
 function kilobytes(value) {
