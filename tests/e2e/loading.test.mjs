@@ -57,7 +57,8 @@ pageTest("A new version is downloaded once, and then works offline", update, asy
     await page.goto(site.url);
     await page.locator("[data-clock]").waitFor();
   };
-  const next = WASM.replace(/[0-9a-f]{16}/, "0".repeat(16));
+  // Trunk writes some hashes with fewer than 16 digits.
+  const next = WASM.replace(/[0-9a-f]+_bg/, `${"1".repeat(15)}_bg`);
   try {
     await visit();
     await page.evaluate(() => navigator.serviceWorker.ready);

@@ -86,7 +86,7 @@
   /** Sets the attributes that the program will set, so that colours and layout do not jump when it starts. */
   function anticipateLook() {
     var root = document.documentElement;
-    if (/[#&]embed($|[&=])/.test(location.hash)) root.setAttribute("data-embed", "");
+    if (/[#&]embed=\w/.test(location.hash)) root.setAttribute("data-embed", "");
     try {
       root.setAttribute("data-theme", localStorage.getItem("mini-raft.theme") || "auto");
     } catch (error) {

@@ -38,8 +38,9 @@ addEventListener("fetch", (event) => {
   event.respondWith(event.request.mode === "navigate" ? fromNetworkFirst(event.request, url) : fromCacheFirst(url));
 });
 
+/** Trunk leaves out the leading zeros of a hash. */
 function isNamedByContent(url) {
-  return /-[0-9a-f]{16}(_bg)?\.\w+$/.test(url);
+  return /-[0-9a-f]{12,16}(_bg)?\.\w+$/.test(url);
 }
 
 /** Fills the cache of this version, and downloads only what no other cache has. */
