@@ -21,9 +21,10 @@ export async function throughSlowNetwork(url) {
   /** Connections take turns, because each reserves the link for one packet at a time. */
   async function download(host, browser) {
     for await (const chunk of host) {
+      linkFreeAtMs = Math.max(linkFreeAtMs, performance.now() - LATENESS_MS);
       for (let at = 0; at < chunk.length && !browser.destroyed; at += PACKET_BYTES) {
         const packet = chunk.subarray(at, at + PACKET_BYTES);
-        linkFreeAtMs = Math.max(linkFreeAtMs, performance.now() - LATENESS_MS) + packet.length / BYTES_PER_MS;
+        linkFreeAtMs += packet.length / BYTES_PER_MS;
         await wait(Math.max(0, linkFreeAtMs - performance.now()));
         browser.write(packet);
       }
