@@ -19,6 +19,9 @@ use crate::state::{Dispatcher, Preferences, Refresh, RunHandle, use_shared};
 const ADVANCE_MS_MAX: f64 = 8.0;
 /// Maximum time between two frames that the run catches up with, in milliseconds.
 const FRAME_MS_MAX: f64 = 100.0;
+/// Minimum time between two updates of the clock and the timeline while nothing else happens, in milliseconds. They
+/// move a pixel or less in that time, and each update makes the browser lay out and paint the page.
+const CLOCK_MS: f64 = 90.0;
 /// Minimum time between two updates of text while the run plays, in milliseconds.
 const TEXT_MS: f64 = 120.0;
 /// Delay before the next frame while nothing moves but something is due soon, in milliseconds.
@@ -53,6 +56,7 @@ pub fn start(
         event_revision: None,
         text_revision: None,
         text_ms: 0.0,
+        clock_ms: 0.0,
         watches: false,
         announcements: Vec::new(),
         announced_ms: 0.0,
@@ -151,6 +155,8 @@ struct FrameLoop {
     /// The session's revision at the last update of [`Refresh::Text`] views, and the time of that update.
     text_revision: Option<u64>,
     text_ms: f64,
+    /// The time of the last update of [`Refresh::Frame`] views.
+    clock_ms: f64,
     /// Whether the page receives events of a real cluster.
     watches: bool,
     announcements: Vec<String>,
@@ -221,8 +227,15 @@ impl FrameLoop {
 
     /// Returns which views need an update now, and whether [`Refresh::Text`] views need one later.
     fn due(&mut self, session: &PageSession, now_ms: f64) -> (Vec<Refresh>, bool) {
-        let mut due = vec![Refresh::Frame];
+        let mut due = Vec::new();
         let revision = Some(session.player.revision);
+        if self.event_revision != revision
+            || !session.player.is_playing()
+            || now_ms - self.clock_ms >= CLOCK_MS
+        {
+            self.clock_ms = now_ms;
+            due.push(Refresh::Frame);
+        }
         if self.event_revision != revision {
             self.event_revision = revision;
             due.push(Refresh::Event);

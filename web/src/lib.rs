@@ -14,7 +14,7 @@
 //!
 //! - An hour has a million events, so after a long jump, the session replays the run to fill `past()`.
 //! - `RunHandle::view` makes a memo of a pure function of the session. The page computes it only while its panel is
-//!   visible: at each frame, at each event, or, for text, eight times a second. Logs, state machines and the timeline
+//!   visible: as time passes, at each event, or, for text, eight times a second. Logs, state machines and the timeline
 //!   are computed even while a style hides them, because scripts rely on their `data-` attributes.
 //! - A branch is a copy of the journal up to some moment, with other commands after it. Branches share checkpoints up to
 //!   the first difference. At most twelve are kept; a new one replaces the oldest without a name.

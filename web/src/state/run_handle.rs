@@ -7,7 +7,7 @@ use crate::session::PageSession;
 /// When a view is computed again.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Refresh {
-    /// In every frame, even if only time has passed.
+    /// In every frame with a new event, and ten times a second while only time passes.
     Frame,
     /// In every frame with a new event. For graphics.
     Event,

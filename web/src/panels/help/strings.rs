@@ -45,10 +45,11 @@ pub(super) const TRY: &[&str] = &[
 /// The further graphic elements of the laboratory.
 pub(super) const LEGEND: &[(&str, &str)] = &[
     ("Dashed circle and dots", "a candidate, and the votes that it has"),
-    ("Hollow and crossed; hatched", "crashed; paused"),
-    ("Two numbers in a node", "commit index, of last index"),
+    ("Grey; hatched", "crashed; paused"),
+    ("Two numbers below a node", "commit index, of last index"),
+    ("Two arrows", "a link that is cut one way; a click with Shift cuts or heals one direction"),
     ("Small boxes", "AppendEntries, a box for each entry"),
-    ("Small ring", "a heartbeat: AppendEntries without entries"),
+    ("Dot; small ring", "a heartbeat: AppendEntries without entries; its answer"),
     ("Diamond", "RequestVote; hollow: a pre-vote, which changes nothing"),
     ("Tick, cross", "granted or accepted; refused"),
     (

@@ -49,7 +49,7 @@ fn Power(stage: Signal<StageView>, view: Signal<NodeView>, node: u32) -> impl In
     view! {
         <button
             class="power"
-            class:highlighted=move || shared.highlight.read().parts.has(Part::Power)
+            class:highlighted=move || shared.highlights(Part::Power)
             type="button"
             hidden=move || !shared.shows(Part::Power) || !stage.read().source.forbids(&msg()).is_empty()
             data-off=move || is_off.get().to_string()

@@ -14,7 +14,7 @@ use crate::ui::For;
 pub(super) fn Clients(stage: Signal<StageView>) -> impl IntoView {
     let shared = use_shared();
     view! {
-        <g class="clients" class:highlighted=move || shared.highlight.read().parts.has(Part::Clients)>
+        <g class="clients" class:highlighted=move || shared.highlights(Part::Clients)>
             <For each=move || 0..stage.read().clients.len() key=|position| *position let:position>
                 <Client stage position/>
             </For>

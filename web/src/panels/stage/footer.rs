@@ -43,7 +43,7 @@ pub(super) fn Footer(stage: Signal<StageView>, draws: RwSignal<bool>) -> impl In
             </Show>
             <div
                 class="stage-actions"
-                data-introduced=move || shared.highlight.read().parts.has(Part::Experiments).then_some("true")
+                data-introduced=move || shared.highlights(Part::Experiments).then_some("true")
                 role="group"
                 aria-label="The whole cluster"
             >

@@ -49,7 +49,7 @@ pub(super) fn Lanes(view: Signal<LinksView>) -> impl IntoView {
     view! {
         <g
             class="lanes"
-            class:highlighted=move || shared.highlight.read().parts.has(Part::Cuts)
+            class:highlighted=move || shared.highlights(Part::Cuts)
             role="group"
             aria-label="Links"
             aria-hidden=move || (!shared.shows(Part::Cuts)).then_some("true")
@@ -95,11 +95,14 @@ fn Lane(
     let is_selected = move || lane.get().is_some_and(|lane| lane.selected);
     let way = Memo::new(move |_| view.read().geometry.lane(RouteEnd::Node(from), RouteEnd::Node(to)));
     // The lane is drawn from left to right, and then turned.
-    let transform = move || {
-        let (start, heading) = (way.read().from, way.read().heading());
-        format!("{} rotate({:.2})", translate(start), heading.y.atan2(heading.x).to_degrees())
+    let angle = move || {
+        let heading = way.read().heading();
+        heading.y.atan2(heading.x).to_degrees()
     };
+    let transform = move || format!("{} rotate({:.2})", translate(way.read().from), angle());
     let length = move || way.read().length();
+    // The cross is turned back, so that it never looks like a plus.
+    let upright = move || format!("translate({:.1} 0) rotate({:.2})", length() / 2.0, -angle());
     // Each lane draws half of a single line. An arrow goes all the way.
     let line = move || match cuts.get() {
         "one" => format!("M4 0H{:.1}", length() - 12.0),
@@ -145,7 +148,7 @@ fn Lane(
             <rect class="lane-hit" width=move || format!("{:.1}", length()) height=HIT_WIDTH rx="3"></rect>
             <path class="lane-line" d=line></path>
             <path class="lane-arrow" d=move || format!("M{:.1} 0l-12 4.5v-9z", length() - 3.0)></path>
-            <path class="lane-cross" d=move || format!("M{:.1} -6l12 12m0 -12l-12 12", length() / 2.0 - 6.0)></path>
+            <path class="lane-cross" d="M-6 -6l12 12m0 -12l-12 12" transform=upright></path>
         </g>
     }
 }

@@ -10,7 +10,7 @@ const PADDING: f64 = 6.0;
 /// The distance between two places that are tried, and from the edge of the stage.
 const STEP: f64 = 6.0;
 /// How far a menu may reach below the stage, over the caption or the logs.
-const OVERHANG: f64 = 72.0;
+const OVERHANG: f64 = 56.0;
 /// Another column is worth it if it brings the menu this much nearer to its node.
 const COLUMN_COST: f64 = 60.0;
 

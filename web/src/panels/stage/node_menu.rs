@@ -135,7 +135,7 @@ fn Item(node: u32, menu: Signal<MenuView>, item: MenuItem) -> impl IntoView {
     view! {
         <button
             type="button"
-            class:highlighted=move || shared.highlight.read().parts.has(part)
+            class:highlighted=move || shared.highlights(part)
             aria-label=name
             title=Some(why_not).filter(|why| !why.is_empty())
             disabled=move || !enabled()

@@ -157,7 +157,7 @@ fn Words(view: Signal<NodeView>, node: u32) -> impl IntoView {
     let shared = use_shared();
     let word = Memo::new(move |_| state_word(&view.read(), shared.parts.get()));
     let term = Memo::new(move |_| term_words(&view.read(), shared.parts.get()));
-    let is_highlighted = move |part| move || shared.highlight.read().parts.has(part);
+    let is_highlighted = move |part| move || shared.highlights(part);
     view! {
         <g
             class="node-text"
