@@ -87,6 +87,24 @@ impl Part {
         ("experiments", Part::Experiments),
         ("laboratory", Part::Laboratory),
     ];
+
+    /// Returns the part with which a student does this act, as `do` of a step names it.
+    pub fn of_act(act: &str) -> Part {
+        match act {
+            "crash" | "restart" => Part::Power,
+            "cut" | "heal" | "partition" => Part::Cuts,
+            "drop" | "hold" | "release" | "duplicate" | "delay" => Part::MessageActions,
+            "timeout" => Part::Timeout,
+            "pause" | "resume" => Part::Pause,
+            "transfer" => Part::Transfer,
+            "wipe" => Part::Wipe,
+            "snapshot" => Part::Snapshot,
+            "members" => Part::Members,
+            "disk" | "clock" => Part::Hardware,
+            "set" | "get" | "delete" | "cas" | "append" => Part::Requests,
+            _ => Part::Laboratory,
+        }
+    }
 }
 
 /// A set of parts.

@@ -5,6 +5,7 @@ use std::cell::OnceCell;
 use serde::{Deserialize, Serialize};
 
 use crate::lesson::{self, Lesson, Sheet};
+use crate::parts::{Part, Parts};
 use crate::practice;
 use crate::progress::{LessonProgress, Progress};
 
@@ -14,7 +15,7 @@ const MISSED_EVERY: u64 = 3;
 /// A lesson, or a question that stands alone.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Unit {
-    /// The lesson at this position of the course.
+    /// The lesson with this number. The first one has the number 0.
     Lesson(usize),
     /// A question between two lessons.
     Question {
@@ -54,10 +55,11 @@ pub struct Syllabus {
 }
 
 impl Syllabus {
-    /// The lessons with their names, in the order of the course.
+    /// The lessons with their names. The position of a lesson is its number.
     pub fn lessons(&self) -> &[(&'static str, Lesson)] {
         self.lessons.get_or_init(|| {
-            lesson::library().iter().map(|builtin| (builtin.stem, builtin.lesson())).collect()
+            let all = lesson::INTRODUCTION.iter().chain(lesson::library());
+            all.map(|builtin| (builtin.stem, builtin.lesson())).collect()
         })
     }
 
@@ -124,18 +126,38 @@ impl Syllabus {
         }
     }
 
+    /// The parts that a student knows at the beginning of this lesson or question, and that it needs.
+    pub fn parts_before(&self, unit: Unit, lesson: &Lesson) -> Parts {
+        let of_lessons = |count: usize| {
+            let earlier = self.lessons().iter().take(count);
+            earlier.fold(Parts::default(), |parts, (_, lesson)| parts.union(lesson.guide.introduced()))
+        };
+        let known = match unit {
+            Unit::Lesson(number) => of_lessons(number),
+            Unit::Question { sheet, .. } => {
+                of_lessons(self.sheets().get(sheet).map_or(0, |(_, sheet)| sheet.after + 1))
+            }
+            Unit::Own if lesson.guide.introduced() != Parts::default() => Parts::default(),
+            Unit::Own => Parts::ALL,
+            Unit::Practice(_) => {
+                Parts::ALL.without(Parts::of(&[Part::Requests, Part::RequestOptions, Part::Checks]))
+            }
+        };
+        known.without(lesson.guide.hides.with(Part::Laboratory))
+    }
+
     /// What comes after a unit.
     pub fn next(&self, unit: Unit) -> Option<Unit> {
         let lesson = |position| (position < self.lessons().len()).then_some(Unit::Lesson(position));
         match unit {
             Unit::Lesson(position) => {
-                let sheet = self.sheets().iter().position(|(_, sheet)| sheet.after == position + 1);
+                let sheet = self.sheets().iter().position(|(_, sheet)| sheet.after == position);
                 sheet.map(|sheet| Unit::Question { sheet, question: 0 }).or(lesson(position + 1))
             }
             Unit::Question { sheet, question } if question + 1 < self.questions(sheet).len() => {
                 Some(Unit::Question { sheet, question: question + 1 })
             }
-            Unit::Question { sheet, .. } => lesson(self.sheets().get(sheet)?.1.after),
+            Unit::Question { sheet, .. } => lesson(self.sheets().get(sheet)?.1.after + 1),
             Unit::Practice(number) => Some(Unit::Practice(self.practice_after(number))),
             Unit::Own => None,
         }
@@ -158,6 +180,23 @@ impl Syllabus {
             _ => newest.saturating_add(1),
         }
     }
+}
+
+/// Estimates how many minutes a student needs for a lesson.
+pub fn minutes(lesson: &Lesson) -> usize {
+    const WORDS_A_MINUTE: usize = 220;
+    const SECONDS_TO_WATCH_A_PAGE: usize = 3;
+    const SECONDS_FOR_A_STEP_OF_A_TASK: usize = 20;
+    let pages = &lesson.guide.cards;
+    let others = [&lesson.prediction.ask, &lesson.prediction.because, &lesson.idea];
+    let texts = pages.iter().map(|page| &page.say).chain(others);
+    let words: usize = texts.map(|text| text.split_whitespace().count()).sum();
+    let watched = pages.iter().filter(|page| page.when.is_some()).count();
+    let steps: usize = lesson.tasks.iter().map(|task| task.solution.len()).sum();
+    let seconds = words * 60 / WORDS_A_MINUTE
+        + watched * SECONDS_TO_WATCH_A_PAGE
+        + steps * SECONDS_FOR_A_STEP_OF_A_TASK;
+    ((seconds + 30) / 60).max(1)
 }
 
 /// Returns the name of a question in the progress.

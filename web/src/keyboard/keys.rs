@@ -1,5 +1,7 @@
 //! The actions of the keyboard shortcuts.
 
+use mini_raft_course::parts::Part;
+
 use crate::model::what_if::Overlay;
 use crate::msg::{Direction, Follow, Msg, PlaybackMsg, Selection, SelectionMsg};
 
@@ -27,6 +29,23 @@ pub(super) enum KeyAction {
     Toggle(Overlay),
     /// Moves the speed slider by this many steps.
     Faster(i32),
+}
+
+impl KeyAction {
+    /// The part that a lesson must have introduced for this key to work. The session checks the letters of the menus.
+    pub(super) fn needed_part(&self) -> Option<Part> {
+        match self {
+            KeyAction::Send(Msg::Selection(SelectionMsg::StepMessage(_))) => Some(Part::MessageActions),
+            KeyAction::Send(Msg::Selection(SelectionMsg::StepEvent(_) | SelectionMsg::Follow(_))) => {
+                Some(Part::Inspector)
+            }
+            KeyAction::Odds | KeyAction::Rules | KeyAction::Toggle(_) => Some(Part::Experiments),
+            KeyAction::Breakpoints | KeyAction::Send(Msg::Playback(PlaybackMsg::SkipAhead)) => {
+                Some(Part::Laboratory)
+            }
+            _ => None,
+        }
+    }
 }
 
 /// The letters of the menus of nodes and messages.

@@ -63,6 +63,10 @@ pub fn listen() {
         }
         let of_remote = prefs.projector.get_untracked().then(|| action_of_remote(&key)).flatten();
         let Some(msg) = of_remote.or_else(|| action_of_key(&key, nodes, focused)) else { return };
+        let is_hidden = msg.needed_part().is_some_and(|part| !parts.get_untracked().has(part));
+        if is_hidden && prefs.view.get_untracked() == PageView::Learn {
+            return;
+        }
         if key == "Escape" {
             dispatcher.send(Msg::DismissNotice);
         } else {

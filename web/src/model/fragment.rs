@@ -122,7 +122,9 @@ fn parts(text: &str) -> Result<Fragment<'_>, String> {
             }
             "lesson" | "questions" => {
                 let (first, second) = value.split_once('.').unwrap_or((value, "1"));
-                let both = position(first).zip(position(second));
+                // Lessons are numbered from 0, and sheets from 1.
+                let first = if name == "lesson" { first.parse().ok() } else { position(first) };
+                let both = first.zip(position(second));
                 let (first, second) =
                     both.ok_or_else(|| format!("{name}: expected a number, as in 3 or 3.2"))?;
                 fragment.lesson = Some(match name {
@@ -180,7 +182,7 @@ pub fn without_embedding(fragment: &str, view: PageView) -> String {
 /// empty, that lesson has no link.
 pub fn lesson_link(unit: Unit, packed: &str, step: usize) -> String {
     match unit {
-        Unit::Lesson(lesson) => format!("#lesson={}.{}", lesson + 1, step + 1),
+        Unit::Lesson(lesson) => format!("#lesson={lesson}.{}", step + 1),
         Unit::Question { sheet, question } => format!("#questions={}.{}", sheet + 1, question + 1),
         Unit::Practice(number) => format!("#practice={number}"),
         Unit::Own if packed.is_empty() => String::new(),
@@ -216,7 +218,7 @@ mod tests {
     #[test]
     fn a_lesson_and_its_steps_have_short_links() {
         let lesson = |fragment: &str| parse(fragment).and_then(Result::ok).and_then(|found| found.lesson);
-        let third = Unit::Lesson(2);
+        let third = Unit::Lesson(3);
         assert_eq!(lesson("#lesson=3"), Some(LessonLink { unit: third, step: None }));
         assert_eq!(lesson(&lesson_link(third, "", 1)), Some(LessonLink { unit: third, step: Some(1) }));
         for unit in [Unit::Question { sheet: 1, question: 4 }, Unit::Practice(17)] {
@@ -298,7 +300,7 @@ mod tests {
             ("#s=1.a&t=-1", "t: expected"),
             ("#s=1.a&t=3600000001", "t: expected"),
             ("#lesson=3&step=2", "step: only for own"),
-            ("#lesson=0", "lesson: expected a number"),
+            ("#lesson=0.0", "lesson: expected a number"),
             ("#lesson=2.x", "lesson: expected a number"),
             ("#questions=0.1", "questions: expected a number"),
             ("#own=1.a&step=0", "step: expected a number"),

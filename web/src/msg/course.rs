@@ -9,21 +9,23 @@ use super::Direction;
 pub enum CourseMsg {
     /// Opens a lesson where the student left it, or a question.
     Open(Unit),
-    /// Closes the card of the lesson. The run stays.
-    Leave,
     /// Shows the run of the lesson again, after another one.
     Return,
-    /// Shows this step.
+    /// Shows the page at this position, or this question of a sheet.
     GoTo(usize),
-    /// Shows the next or the previous step.
+    /// Does what the main button of the page does. A question is answered with [`CourseMsg::Answer`].
+    Proceed,
+    /// Shows the next or the previous page.
     Turn(Direction),
     /// Answers the question with these choices, or with a number.
     Answer(Vec<String>),
     /// Gives the next hint.
     Hint,
-    /// Begins the current step again.
+    /// Begins the current page again.
     StartOver,
-    /// Plays the solution.
+    /// Shows all parts of the page, or only those that the lessons have introduced.
+    ShowEverything(bool),
+    /// Plays the solution of a task, or the run that answers a question.
     Show,
     /// Plays what shows that this mark of the answer was wrong, or missing.
     ShowMark(usize),

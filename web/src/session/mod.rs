@@ -33,7 +33,9 @@ pub use self::bookmark::{Bookmark, Subject};
 use self::branches::Branching;
 use self::counterexample::Outcome;
 pub use self::counterexample::{Case, Counterexamples, Search};
-pub use self::course::{Course, OpenLesson, WrongMark, choices, lesson_draft, lesson_suggestions};
+pub use self::course::{
+    Course, Highlight, OpenLesson, WrongMark, choices, lesson_draft, lesson_suggestions, named_node,
+};
 pub use self::library::Library;
 pub use self::live::LiveCluster;
 use self::odds::OddsState;
@@ -137,12 +139,12 @@ impl PageSession {
         if !self.player.is_playing() {
             return;
         }
-        let demo_step = self.course.play_demo(&mut self.player);
+        let (demo_step, pace) = self.course.play_demo(&mut self.player).unzip();
         let pause = self.player.next_pause();
         self.live.keep_up(wall_ms, &mut self.player);
         self.after_playing();
         let now = self.run().now();
-        let span = self.player.playback.frame_span(wall_ms, pause.map(|at| at - now));
+        let span = self.player.playback.frame_span(wall_ms * pace.unwrap_or(1.0), pause.map(|at| at - now));
         let target = [pause, demo_step].into_iter().flatten().fold(now + span, Ord::min);
         while self.player.is_playing() && self.run().now() < target {
             let has_more = self.player.play_slice(target);
@@ -171,7 +173,8 @@ impl PageSession {
         match msg {
             // Some controls of playback mean something else in a lesson, without key moments, and on a live cluster.
             Msg::Playback(PlaybackMsg::StepKeyMoment(direction)) if shows_lesson => {
-                self.course.update(CourseMsg::Turn(direction), player, outbox);
+                let msg = self.course.msg_of_remote(direction, &player.run);
+                self.course.update(msg, player, outbox);
             }
             Msg::Library(LibraryMsg::Restart { seed }) if shows_lesson && seed == player.run.seed => {
                 self.course.update(CourseMsg::StartOver, player, outbox);
@@ -256,6 +259,10 @@ impl PageSession {
             self.course.on_move(&mut self.player);
         }
         self.selection.on_changes(&changes, &mut self.player);
+        if let Some(selection) = self.course.take_selection() {
+            self.selection.select(selection, &mut self.player);
+            self.selection.close_menu();
+        }
         self.player.breakpoints.ignores_violations = self.shows_lesson();
     }
 

@@ -17,6 +17,6 @@ pub use preferences::{
 };
 pub use progress::keep_progress;
 pub use run_handle::{Refresh, RunHandle, use_run};
-pub use shared_views::{Highlight, SharedViews, use_shared};
+pub use shared_views::{SharedViews, use_shared};
 
 pub use crate::model::PageView;

@@ -6,7 +6,7 @@ use mini_raft_course::parts::{Part, Parts};
 use super::{PageView, Preferences, Refresh, RunHandle, deduplicated};
 use crate::model::{CausesView, Overlays, StageView, WhatIfView, causes_view, what_if_view};
 use crate::msg::Selection;
-use crate::session::PageSession;
+use crate::session::{Highlight, PageSession};
 use crate::text::scenario_name;
 
 /// The shared views.
@@ -26,15 +26,6 @@ pub struct SharedViews {
     pub parts: Memo<Parts>,
     /// What the card of a lesson names.
     pub highlight: Memo<Highlight>,
-}
-
-/// What the card of a lesson names, and the page therefore highlights.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Highlight {
-    /// The numbers of the servers.
-    pub nodes: Vec<u32>,
-    /// The parts that the card introduces.
-    pub parts: Parts,
 }
 
 /// The parts that Play shows.
@@ -89,17 +80,19 @@ impl SharedViews {
             let branches = session.run().branches();
             (session.run().id(), branches.current().id, branches.timeline().journal().len())
         };
+        let of_lesson = run.view(Refresh::Event, |session| session.course.parts());
         SharedViews {
             scenario: run.view_of(steps, scenario_view),
             stage: run.view(Refresh::Event, PageSession::stage),
             causes: deduplicated(move || causes.get()),
             what_if: deduplicated(move || what_if.get()),
             is_asked: run.view(Refresh::Event, PageSession::has_open_question),
-            parts: Memo::new(move |_| match prefs.view.get() {
-                PageView::Play => Parts::of(PLAY),
-                PageView::Learn | PageView::Laboratory => Parts::ALL,
+            parts: Memo::new(move |_| match (of_lesson.get(), prefs.view.get()) {
+                (Some(parts), _) => parts,
+                (None, PageView::Play | PageView::Learn) => Parts::of(PLAY),
+                (None, PageView::Laboratory) => Parts::ALL,
             }),
-            highlight: Memo::new(|_| Highlight::default()),
+            highlight: run.view(Refresh::Event, |session| session.course.highlight(session.run())),
         }
     }
 

@@ -1,8 +1,7 @@
 //! Texts about lessons that several parts of the page show.
 
 /// Why the page explains and plays nothing yet.
-pub const ANSWER_FIRST: &str =
-    "First answer the question of the lesson, at its step “?”: what do you think will happen?";
+pub const ANSWER_FIRST: &str = "First answer the question of the lesson: what do you think will happen?";
 
 /// The notice after a file with the progress was opened.
 pub const PROGRESS_OPENED: &str = "Your progress in the lessons now includes that in the file.";

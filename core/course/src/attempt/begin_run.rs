@@ -1,14 +1,15 @@
-//! Begins the run that the current step needs.
+//! Begins the run that the current page needs, as if the pages before it had been done.
 
 use mini_raft_protocol::time::Micros;
-use mini_raft_sim::judge::Standing;
+use mini_raft_sim::judge::{Judge, Standing};
 use mini_raft_sim::run::Run;
-use mini_raft_sim::scenario::{Scenario, Step, limits};
+use mini_raft_sim::scenario::{Check, Scenario, Step, limits};
 use mini_raft_sim::sim::{Event, Setup};
 use mini_raft_sim::timeline::Timeline;
+use serde::{Deserialize, Serialize};
 
-use super::{Attempt, AttemptState, LessonPart, answer_card};
-use crate::lesson::Lesson;
+use super::{Attempt, AttemptState, Page};
+use crate::lesson::{Lesson, StartingPoint};
 
 /// A run that has just begun, at the moment at which it is handed to the student.
 pub struct NewRun {
@@ -18,133 +19,207 @@ pub struct NewRun {
     pub timeline: Timeline,
     /// Its events so far.
     pub events: Vec<Event>,
-    /// Whether it comes from another scenario of the lesson than the run before.
-    pub is_other_scenario: bool,
+    /// Whether it is another one of the lesson's runs than the one before.
+    pub is_other_run: bool,
+}
+
+/// One of the runs of a lesson.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub(super) enum RunOf {
+    /// That of the cards with this scene. It has a judge for each of [`judged_pages`].
+    Cards(Option<usize>),
+    /// That of this task, with its one judge.
+    Task(usize),
+}
+
+impl Default for RunOf {
+    fn default() -> RunOf {
+        RunOf::Cards(None)
+    }
+}
+
+/// Where a run begins, what the lesson does in it, and where it ends.
+pub(super) struct Script<'l> {
+    pub(super) start: &'l StartingPoint,
+    pub(super) steps: &'l [Step],
+    pub(super) until: Micros,
+    checks: Vec<Check>,
 }
 
 impl Attempt {
-    /// Begins the run anew, at the moment at which the student needs it for the current step.
-    pub fn begin_run(&mut self) -> Option<NewRun> {
-        self.begin_run_of(&self.lesson.clone(), self.part())
+    /// Begins the run anew, at the moment at which the student needs it for the current page.
+    pub fn begin_run(&mut self) -> NewRun {
+        let run = self.new_run(self.script().start, self.start_time());
+        (self.state.run_of, self.state.was_shown) = (self.run_of_page(), false);
+        run
     }
 
     /// Begins the current task anew with these settings, because other timers are one way to a goal. Returns `None` if
     /// more than the timers differs, or if the task begins after steps that need the original ones.
     pub fn begin_task_with(&mut self, setup: &Setup) -> Option<NewRun> {
-        let LessonPart::Task(task) = self.part() else { return None };
-        let mut lesson = self.lesson.clone();
-        let scenario = &mut lesson.tasks[task].start.as_mut().unwrap_or(&mut lesson.start).scenario;
-        scenario.setup.config.election_timeout = setup.config.election_timeout;
-        scenario.setup.config.heartbeat = setup.config.heartbeat;
-        let fits = scenario.setup == *setup && scenario.steps.is_empty();
-        fits.then(|| self.begin_run_of(&lesson, self.part()))?
+        let Page::Task(_) = self.page() else { return None };
+        let mut start = self.script().start.clone();
+        start.scenario.setup.config.election_timeout = setup.config.election_timeout;
+        start.scenario.setup.config.heartbeat = setup.config.heartbeat;
+        if start.scenario.setup != *setup || !start.scenario.steps.is_empty() {
+            return None;
+        }
+        self.state.was_shown = false;
+        Some(self.new_run(&start, start.at))
     }
 
-    /// Returns to a saved state. The new run is at its beginning, and has the same judges as the saved one.
-    pub fn resume(&mut self, mut state: AttemptState) -> Option<NewRun> {
-        let part = state.own_run_of.map_or(self.parts[0], LessonPart::Task);
-        let run = self.parts.contains(&part).then(|| self.begin_run_of(&self.lesson.clone(), part))??;
-        state.progress.at = state.progress.at.min(self.parts.len() - 1);
-        (self.state, self.met_at) = (state, None);
-        Some(run)
+    /// Returns to a saved state. The new run is at its beginning, and has the same judges as the saved one. Returns
+    /// `None` if the lesson has no such run.
+    pub fn resume(&mut self, state: AttemptState) -> Option<NewRun> {
+        let (saved, before) = (state.run_of, std::mem::replace(&mut self.state, state));
+        if self.run_of_page() != saved {
+            self.state = before;
+            return None;
+        }
+        self.met_at = None;
+        let start = self.script().start;
+        Some(self.new_run(start, start.at))
     }
 
-    /// Whether the current step needs another run than this one. `is_ours` says whether the run is the one that this
-    /// attempt has begun last.
-    pub fn needs_new_run(&self, run: &Run, is_ours: bool) -> bool {
-        let (lesson, state) = (&self.lesson, &self.state);
-        match self.part() {
-            // A task begins at the start of its run.
-            LessonPart::Task(task) => {
-                let has_failed = is_ours && matches!(self.standing(run), Some(Standing::Failed(_)));
-                (state.begun_for != Some(task) || has_failed) && !state.progress.solved.contains(&task)
+    /// Whether the current page needs another run than this one, which the attempt has begun last.
+    pub fn needs_new_run(&self, run: &Run) -> bool {
+        match (self.page(), self.state.run_of) {
+            (_, run_of) if run_of != self.run_of_page() => true,
+            (Page::Idea, _) => false,
+            (_, RunOf::Task(_)) => {
+                self.state.was_shown || matches!(run.standing(0), Some(Standing::Failed(_)))
             }
-            _ if state.own_run_of.is_some() => true,
-            LessonPart::Idea => false,
-            // The student has changed the timers for a task.
-            _ if is_ours && *run.world().setup() != lesson.start.scenario.setup => true,
-            part => {
-                let stands = |card| lesson.card(card, run);
-                let cards = cards_before(lesson, part);
-                let is_missing = (0..cards)
-                    .any(|card| matches!(stands(card), Some(Standing::Open(_) | Standing::Failed(_))));
-                // The question comes before the run shows the answer.
-                let is_seen = matches!(stands(cards), Some(Standing::Met(at)) if at > lesson.start.at);
-                is_missing || (is_seen && is_ours && self.waits_for_answer())
+            // What the earlier pages ask for must have happened, and what the student is about to watch must not.
+            (_, RunOf::Cards(scene)) => {
+                let (done, start) = (self.cards_before(), self.start_time());
+                judged_pages(&self.lesson, scene).zip(run.judges()).any(|((page, _), judge)| {
+                    let is_met = judge.met_at().is_some();
+                    self.card_times[page]
+                        .is_some_and(|at| if page < done { !is_met } else { is_met && at > start })
+                })
             }
         }
     }
 
     /// Returns the times from the start of the present run to the moments for which the student waits.
     pub fn waits(&self) -> Vec<Micros> {
-        let lesson = &self.lesson;
-        let (start, moments) = match self.state.own_run_of.map(|task| &lesson.tasks[task]) {
-            Some(task) => (task.start.as_ref().map_or(Micros::ZERO, |start| start.at), vec![task.until]),
-            None => (lesson.start.at, card_times(lesson).into_iter().flatten().collect()),
+        let script = self.script();
+        let moments: Vec<Micros> = match self.run_of_page() {
+            RunOf::Task(_) => script.times().into_iter().flatten().collect(),
+            RunOf::Cards(scene) => {
+                judged_pages(&self.lesson, scene).filter_map(|(page, _)| self.card_times[page]).collect()
+            }
         };
-        moments.into_iter().filter(|at| *at > start).map(|at| at - start).collect()
+        moments.into_iter().filter(|at| *at > script.start.at).map(|at| at - script.start.at).collect()
     }
 
-    fn begin_run_of(&mut self, lesson: &Lesson, part: LessonPart) -> Option<NewRun> {
+    /// The script of the current page's run.
+    pub(super) fn script(&self) -> Script<'_> {
+        Script::of(&self.lesson, self.run_of_page())
+    }
+
+    /// The moment at which the current page begins: when the pages before it are done.
+    pub(super) fn start_time(&self) -> Micros {
+        let start = self.script().start.at;
+        let RunOf::Cards(scene) = self.run_of_page() else { return start };
+        let done = self.cards_before();
+        let earlier = judged_pages(&self.lesson, scene).filter(|(page, _)| *page < done);
+        earlier.filter_map(|(page, _)| self.card_times[page]).fold(start, Ord::max)
+    }
+
+    fn run_of_page(&self) -> RunOf {
+        let cards = &self.lesson.guide.cards;
+        match (self.page(), self.state.run_of) {
+            (Page::Card(page), _) => RunOf::Cards(cards[page].scene),
+            (Page::Task(task), _) => RunOf::Task(task),
+            // The student's own solution stays on the screen.
+            (Page::Idea, RunOf::Task(task)) if task < self.lesson.tasks.len() => RunOf::Task(task),
+            _ => RunOf::Cards(None),
+        }
+    }
+
+    /// The number of pages of cards before the current page.
+    fn cards_before(&self) -> usize {
+        self.pages[..self.position()].iter().filter(|page| matches!(page, Page::Card(_))).count()
+    }
+
+    fn new_run(&self, start: &StartingPoint, at: Micros) -> NewRun {
         let mut events = Vec::new();
-        let (timeline, start, task) = match part {
-            LessonPart::Task(task) => {
-                (lesson.begin_task(task, &mut events)?, lesson.tasks[task].start.as_ref(), Some(task))
-            }
-            _ => (begin_before(lesson, part, &mut events), None, None),
-        };
+        let timeline = Script { start, ..self.script() }.play_to(at, &mut events);
         let scenario = Scenario {
-            name: lesson.title.clone(),
+            name: self.lesson.title.clone(),
             // The description of the scenario would give the answers away.
             about: String::new(),
             until: limits::SPAN,
-            ..start.unwrap_or(&lesson.start).scenario.clone()
+            ..start.scenario.clone()
         };
-        self.stop_demo();
-        let (state, own_run_of) = (&mut self.state, task.filter(|_| start.is_some()));
-        let is_other_scenario = state.own_run_of != own_run_of;
-        (state.own_run_of, state.begun_for, state.was_shown) = (own_run_of, task, false);
-        Some(NewRun { scenario, timeline, events, is_other_scenario })
+        NewRun { scenario, timeline, events, is_other_run: self.state.run_of != self.run_of_page() }
     }
 }
 
-/// Begins the run of a lesson at the moment at which the cards before this part are done.
-fn begin_before(lesson: &Lesson, part: LessonPart, events: &mut Vec<Event>) -> Timeline {
-    let done_at = card_times(lesson)[..cards_before(lesson, part)].iter().flatten().max().copied();
-    let mut timeline = lesson.begin(events);
-    if let Some(at) = done_at.filter(|at| *at > lesson.start.at) {
-        play(&mut timeline, &lesson.steps, at, events);
+impl<'l> Script<'l> {
+    fn of(lesson: &'l Lesson, run: RunOf) -> Script<'l> {
+        match run {
+            RunOf::Task(task) => {
+                let task = &lesson.tasks[task];
+                let start = task.start.as_ref().unwrap_or(&lesson.start);
+                Script { start, steps: &task.solution, until: task.until, checks: vec![task.when.clone()] }
+            }
+            RunOf::Cards(scene) => {
+                let checks = judged_pages(lesson, scene).map(|(_, check)| check.clone()).collect();
+                match scene.map(|scene| &lesson.guide.scenes[scene]) {
+                    Some(own) => Script { start: &own.start, steps: &own.steps, until: own.until, checks },
+                    None => {
+                        Script { start: &lesson.start, steps: &lesson.steps, until: lesson.until, checks }
+                    }
+                }
+            }
+        }
     }
-    timeline
+
+    /// Returns the steps that are done at this moment, and the later ones. None is done when the run is handed over.
+    pub(super) fn split_at(&self, at: Micros) -> (&'l [Step], &'l [Step]) {
+        let is_done = |step: &&Step| at > self.start.at && step.at <= at;
+        self.steps.split_at(self.steps.iter().take_while(is_done).count())
+    }
+
+    /// Returns when each check comes true.
+    pub(super) fn times(&self) -> Vec<Option<Micros>> {
+        // A student's command comes after everything else at its moment, unlike a step of a scenario.
+        let timeline = self.play_to(self.until, &mut Vec::new());
+        timeline.present().judges().iter().map(Judge::met_at).collect()
+    }
+
+    /// Does the steps up to this moment, as a student would.
+    fn play_to(&self, at: Micros, events: &mut Vec<Event>) -> Timeline {
+        let mut timeline = self.start.begin(self.checks.clone(), events);
+        for step in self.split_at(at).0 {
+            // A command may have moved the run a microsecond past its step.
+            timeline.seek(step.at.max(timeline.present().now()), events);
+            // A test of the lessons plays all their steps, so none is impossible.
+            let _ = timeline.command(step.command.clone(), events);
+        }
+        timeline.seek(at, events);
+        timeline
+    }
 }
 
-/// Returns how many cards come before this part.
-fn cards_before(lesson: &Lesson, part: LessonPart) -> usize {
-    match part {
-        LessonPart::Card(card) => card,
-        LessonPart::Question => answer_card(lesson),
-        LessonPart::Task(_) | LessonPart::Idea => lesson.cards.len(),
-    }
+/// Returns the pages of this scene that have a condition, in the order of their judges.
+pub(super) fn judged_pages(lesson: &Lesson, scene: Option<usize>) -> impl Iterator<Item = (usize, &Check)> {
+    let pages = lesson.guide.cards.iter().enumerate().filter(move |(_, page)| page.scene == scene);
+    pages.filter_map(|(position, page)| Some((position, page.when.as_ref()?)))
 }
 
-/// Returns when each card is done in the lesson's own run.
-fn card_times(lesson: &Lesson) -> Vec<Option<Micros>> {
-    let mut events = Vec::new();
-    let mut timeline = lesson.begin(&mut events);
-    play(&mut timeline, &lesson.steps, lesson.until, &mut events);
-    let met_at = |card| match lesson.card(card, timeline.present()) {
-        Some(Standing::Met(at)) => Some(at),
-        _ => None,
-    };
-    (0..lesson.cards.len()).map(met_at).collect()
-}
-
-/// Does these steps up to this moment, as a student would.
-pub(super) fn play(timeline: &mut Timeline, steps: &[Step], until: Micros, events: &mut Vec<Event>) {
-    for step in steps.iter().filter(|step| step.at <= until) {
-        timeline.seek(step.at, events);
-        // A test of the lessons plays all their steps, so none is impossible.
-        let _ = timeline.command(step.command.clone(), events);
+/// Returns when the condition of each page of a card comes true, if everything is done as the lesson says.
+pub(super) fn card_times(lesson: &Lesson) -> Vec<Option<Micros>> {
+    let mut times = vec![None; lesson.guide.cards.len()];
+    let scenes = (0..lesson.guide.scenes.len()).map(Some).chain([None]);
+    for scene in scenes.filter(|scene| judged_pages(lesson, *scene).next().is_some()) {
+        for ((page, _), at) in
+            judged_pages(lesson, scene).zip(Script::of(lesson, RunOf::Cards(scene)).times())
+        {
+            times[page] = at;
+        }
     }
-    timeline.seek(until, events);
+    times
 }

@@ -1,54 +1,82 @@
-//! Demonstrates a step: gives its commands at the times that the lesson has for them.
+//! Demonstrates a page: gives its commands at the times that the lesson has for them, and ends when the page is done.
+
+use std::collections::VecDeque;
 
 use mini_raft_protocol::time::Micros;
+use mini_raft_sim::run::Run;
 use mini_raft_sim::scenario::Step;
 use mini_raft_sim::sim::Command;
 
-use super::{Attempt, LessonPart};
+use super::pace::Pace;
+use super::{Attempt, Page};
+use crate::parts::Part;
+
+/// A demonstration in progress.
+pub struct Demo {
+    /// The steps that it still has to do.
+    steps: VecDeque<Step>,
+    until: Micros,
+    pace: Pace,
+}
 
 /// What a demonstration does next.
 #[derive(Clone, Debug, PartialEq)]
 pub enum DemoStep {
     /// It gives this command.
     Execute(Command),
+    /// It plays.
+    Play {
+        /// The moment up to which nothing changes for the demonstration.
+        until: Micros,
+        /// The speed, in simulated seconds for each real second.
+        speed: f64,
+    },
     /// It is over.
     End,
 }
 
 impl Attempt {
-    /// Starts to demonstrate what the current step asks for, in a run that has just begun and is at this moment.
-    pub fn demonstrate_solution(&mut self, now: Micros) {
-        self.demo_steps = match self.part() {
-            LessonPart::Task(task) => self.lesson.tasks[task].solution.clone(),
-            _ => self.lesson.steps.iter().filter(|step| step.at > now).cloned().collect(),
+    /// Starts to demonstrate the current page, in the run that [`Attempt::begin_run`] has just returned.
+    pub fn demonstrate(&mut self, run: &Run) -> Demo {
+        self.state.was_shown = matches!(self.page(), Page::Task(_));
+        let script = self.script();
+        let done_at = match self.page() {
+            Page::Card(page) => self.card_times[page],
+            Page::Task(_) => script.times().first().copied().flatten(),
+            Page::Question | Page::Answer | Page::Idea => None,
         };
-        self.state.was_shown = true;
-        // No judge says when the answer to a question has been shown.
-        self.demo_until = (self.part() == LessonPart::Question).then_some(self.lesson.until);
-    }
-
-    /// Starts to demonstrate these steps, up to this moment.
-    pub fn demonstrate(&mut self, steps: Vec<Step>, until: Micros) {
-        (self.demo_steps, self.demo_until) = (steps, Some(until));
-    }
-
-    /// Stops the demonstration, if there is one.
-    pub fn stop_demo(&mut self) {
-        (self.demo_steps, self.demo_until) = (Vec::new(), None);
-    }
-
-    /// The time of the next step of the demonstration, or of its end.
-    pub fn next_demo_at(&self) -> Option<Micros> {
-        self.demo_steps.first().map(|step| step.at).or(self.demo_until)
-    }
-
-    /// Takes the next step of the demonstration if it is due.
-    pub fn take_demo_step(&mut self, now: Micros) -> Option<DemoStep> {
-        self.next_demo_at().filter(|at| *at <= now)?;
-        if self.demo_steps.is_empty() {
-            self.demo_until = None;
-            return Some(DemoStep::End);
+        let until = done_at.unwrap_or(script.until);
+        let steps = script.split_at(run.now()).1.iter().filter(|step| step.at <= until).cloned().collect();
+        let mut demo = Demo::new(run, steps, until);
+        if self.introduced_by(self.page()).has(Part::Heartbeats) {
+            demo.pace = Pace::even(run.now(), until);
         }
-        Some(DemoStep::Execute(self.demo_steps.remove(0).command))
+        demo
+    }
+}
+
+impl Demo {
+    /// Prepares to do these steps in this run, and to play up to this moment.
+    pub fn new(run: &Run, steps: Vec<Step>, until: Micros) -> Demo {
+        Demo { pace: Pace::of(run, &steps, until), steps: steps.into(), until }
+    }
+
+    /// Whether the run has not passed a step that is still to do, nor the end.
+    pub fn can_go_on_at(&self, now: Micros) -> bool {
+        now <= self.next_at()
+    }
+
+    /// Takes what is to do at this moment.
+    pub fn take_step(&mut self, now: Micros) -> DemoStep {
+        let next = self.next_at();
+        if now < next {
+            let (speed, changes_at) = self.pace.at(now);
+            return DemoStep::Play { until: next.min(changes_at), speed };
+        }
+        self.steps.pop_front().map_or(DemoStep::End, |step| DemoStep::Execute(step.command))
+    }
+
+    fn next_at(&self) -> Micros {
+        self.steps.front().map_or(self.until, |step| step.at)
     }
 }

@@ -1,46 +1,42 @@
-//! A student's way through one lesson: the current step, the run that it needs, and whether its task is solved.
+//! A student's way through one lesson: the current page, what its button does, and what the lesson has introduced.
 
 mod begin_run;
 mod demo;
 mod judge_task;
+mod pace;
+mod pages;
+#[cfg(test)]
+mod tests;
 
 use mini_raft_protocol::time::Micros;
-use mini_raft_sim::scenario::Step;
+use mini_raft_sim::judge::Standing;
+use mini_raft_sim::run::Run;
 use serde::{Deserialize, Serialize};
 
 pub use self::begin_run::NewRun;
-pub use self::demo::DemoStep;
+use self::begin_run::{RunOf, card_times};
+pub use self::demo::{Demo, DemoStep};
+pub use self::pages::{Page, pages};
 use crate::lesson::Lesson;
+use crate::lesson::guide::{CardPage, Select};
+use crate::parts::Parts;
 use crate::progress::LessonProgress;
-
-/// A part of a lesson.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum LessonPart {
-    /// Something to do or to look at.
-    Card(usize),
-    /// The question before the run shows the answer.
-    Question,
-    /// Something to achieve.
-    Task(usize),
-    /// What the student knows now.
-    Idea,
-}
 
 /// A lesson that a student has opened. The caller owns the run: it gets one from [`Attempt::begin_run`], and shows it to
 /// [`Attempt::judge`] whenever it has moved.
 pub struct Attempt {
     /// The lesson.
     pub lesson: Lesson,
-    /// Its parts, in their order. The position of a part is the number of a step.
-    pub parts: Vec<LessonPart>,
+    /// Its pages, in their order.
+    pub pages: Vec<Page>,
     /// Where the student is.
     pub state: AttemptState,
+    /// The step to which each page belongs.
+    steps: Vec<usize>,
+    /// When the condition of each page of a card comes true, if everything is done as the lesson says.
+    card_times: Vec<Option<Micros>>,
     /// When the current card or task came true, if it has.
     met_at: Option<Micros>,
-    /// The steps that a demonstration still has to do.
-    demo_steps: Vec<Step>,
-    /// The end of a demonstration for which there is no judge.
-    demo_until: Option<Micros>,
 }
 
 /// Where a student is in a lesson, apart from the run.
@@ -49,75 +45,166 @@ pub struct Attempt {
 pub struct AttemptState {
     /// The step, the answer and the solved tasks.
     pub progress: LessonProgress,
-    /// The number of hints that were given for this step.
+    /// The number of hints that were given on this page.
     pub hints: usize,
-    /// Whether the solution of this step was demonstrated. The task then does not count as solved.
+    /// Whether this run shows the solution of a task. The task then does not count as solved.
     pub was_shown: bool,
-    /// Whether this step tells the answer of the prediction, because the student has skipped the card that shows it.
-    pub tells_late: bool,
-    /// The task to which the run belongs, if the task has a run of its own.
-    own_run_of: Option<usize>,
-    /// The task for which the run was begun.
-    begun_for: Option<usize>,
+    /// Whether the student wants to see more than the lesson has introduced.
+    pub shows_everything: bool,
+    /// The page within the step, counted from 0.
+    page: usize,
+    /// Whether the button of this page has selected what the page is about.
+    has_selected: bool,
+    run_of: RunOf,
+}
+
+/// What the main button of a page does.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Action {
+    /// It does what the page asks for, and plays until the page is done.
+    Demonstrate,
+    /// It selects this, so that the inspector explains it.
+    Select(Select),
+    /// It gives the student's answer.
+    Answer,
+    /// It only plays the run, because a task is the student's own work.
+    Play,
+    /// It begins the task again, which cannot be solved in this run.
+    StartOver,
+    /// It turns the page.
+    Next,
 }
 
 impl Attempt {
     /// Opens a lesson with the progress that the student has in it.
     pub fn new(lesson: Lesson, progress: LessonProgress) -> Attempt {
-        let mut parts: Vec<LessonPart> = (0..lesson.cards.len()).map(LessonPart::Card).collect();
-        parts.insert(answer_card(&lesson), LessonPart::Question);
-        parts.extend((0..lesson.tasks.len()).map(LessonPart::Task));
-        // A question that stands alone gives its reason with the answer.
-        parts.extend((!lesson.cards.is_empty()).then_some(LessonPart::Idea));
-        let state = AttemptState { progress, ..AttemptState::default() };
-        Attempt { lesson, parts, state, met_at: None, demo_steps: Vec::new(), demo_until: None }
+        let pages = pages(&lesson);
+        let (steps, card_times) = (pages::steps(&lesson, &pages), card_times(&lesson));
+        // An answered question that stands alone opens with its answer.
+        let page = usize::from(lesson.cards.is_empty() && progress.said.is_some());
+        let state = AttemptState { progress, page, ..AttemptState::default() };
+        Attempt { lesson, pages, state, steps, card_times, met_at: None }
     }
 
-    /// The current part. Stored progress may name a step that the lesson does not have; that counts as the last one.
-    pub fn part(&self) -> LessonPart {
-        self.parts[self.state.progress.at.min(self.parts.len() - 1)]
+    /// The position of the current page. Stored progress may name a step that the lesson does not have; that counts as
+    /// the last page.
+    pub fn position(&self) -> usize {
+        self.first_page_of(self.state.progress.at).saturating_add(self.state.page).min(self.pages.len() - 1)
     }
 
-    /// Goes to this step, or to the last one.
-    pub fn go_to(&mut self, step: usize) {
-        self.stop_demo();
-        let state = &mut self.state;
-        if std::mem::take(&mut state.was_shown) {
-            // A task that was demonstrated begins again for the student.
-            state.begun_for = None;
+    /// The position of the first page of this step, or else that of the last page.
+    pub fn first_page_of(&self, step: usize) -> usize {
+        self.steps.iter().position(|other| *other == step).unwrap_or(self.pages.len() - 1)
+    }
+
+    /// The current page.
+    pub fn page(&self) -> Page {
+        self.pages[self.position()]
+    }
+
+    /// The current page, if it is one of a card.
+    pub fn card(&self) -> Option<&CardPage> {
+        let Page::Card(page) = self.page() else { return None };
+        Some(&self.lesson.guide.cards[page])
+    }
+
+    /// The text of the current page. For the answer, this is only the reason.
+    pub fn text(&self) -> &str {
+        match self.page() {
+            Page::Card(page) => &self.lesson.guide.cards[page].say,
+            Page::Question => &self.lesson.prediction.ask,
+            Page::Answer => &self.lesson.prediction.because,
+            Page::Task(task) => &self.lesson.tasks[task].say,
+            Page::Idea => &self.lesson.idea,
         }
-        let progress = &mut state.progress;
-        progress.at = step.min(self.parts.len() - 1);
-        // The card that shows the answer is the step after the question.
-        state.tells_late =
-            progress.at > self.lesson.prediction.before && progress.said.is_some() && !progress.seen;
-        progress.seen |= state.tells_late;
-        state.hints = 0;
+    }
+
+    /// Goes to the page at this position, or to the last one.
+    pub fn go_to(&mut self, position: usize) {
+        let position = position.min(self.pages.len() - 1);
+        let step = self.steps[position];
+        let page = position - self.first_page_of(step);
+        let state = &mut self.state;
+        (state.progress.at, state.page, state.hints, state.has_selected) = (step, page, 0, false);
+        state.progress.seen |= self.pages[position] == Page::Answer && state.progress.said.is_some();
+    }
+
+    /// What the main button does now, in the lesson's run.
+    pub fn action(&self, run: &Run) -> Action {
+        let progress = &self.state.progress;
+        match self.page() {
+            Page::Card(page) => match &self.lesson.guide.cards[page] {
+                CardPage { when: Some(_), .. } if self.met_at.is_none() && !self.state.has_selected => {
+                    Action::Demonstrate
+                }
+                _ => self.selection().map_or(Action::Next, Action::Select),
+            },
+            Page::Question if progress.said.is_none() => Action::Answer,
+            Page::Question if self.question_shows_answer() => Action::Demonstrate,
+            Page::Task(task) if !progress.solved.contains(&task) => match self.standing(run) {
+                Some(Standing::Open(_)) => Action::Play,
+                _ => Action::StartOver,
+            },
+            _ => Action::Next,
+        }
+    }
+
+    /// Returns what the current page wants to be selected, but only once.
+    pub fn take_selection(&mut self) -> Option<Select> {
+        let selection = self.selection()?;
+        self.state.has_selected = true;
+        Some(selection)
+    }
+
+    /// Whether the current page is one of a card that has nothing to play or to select.
+    pub fn is_only_text(&self) -> bool {
+        let Page::Card(page) = self.page() else { return false };
+        let card = &self.lesson.guide.cards[page];
+        let is_true_at_once = self.card_times[page].is_some_and(|at| at <= self.start_time());
+        card.select.is_none() && (card.when.is_none() || is_true_at_once)
     }
 
     /// Whether the student has not answered the question yet, nor skipped it.
     pub fn is_unanswered(&self) -> bool {
-        let progress = &self.state.progress;
-        progress.said.is_none() && progress.at <= answer_card(&self.lesson)
+        self.state.progress.said.is_none() && self.pages[self.position()..].contains(&Page::Question)
     }
 
-    /// Whether the question is the current step, and has no answer. The run must wait for it.
+    /// Whether the question is the current page, and has no answer. The run must wait for it.
     pub fn waits_for_answer(&self) -> bool {
-        self.is_unanswered() && self.part() == LessonPart::Question
+        self.is_unanswered() && self.page() == Page::Question
     }
 
     /// Takes the student's answer. `right` is the right one, in the same words.
     pub fn answer(&mut self, said: String, right: &str) {
-        let card = self.lesson.cards.get(answer_card(&self.lesson));
         let progress = &mut self.state.progress;
-        // Without a card that shows the answer, it is told at once.
-        progress.seen = card.is_none_or(|card| card.when.is_none());
         progress.missed = said != right;
         progress.said = Some(said);
     }
-}
 
-/// Returns the position of the card that shows the answer of the prediction. The question is the step before it.
-fn answer_card(lesson: &Lesson) -> usize {
-    lesson.prediction.before - 1
+    /// The parts that this page introduces.
+    pub fn introduced_by(&self, page: Page) -> Parts {
+        let guide = &self.lesson.guide;
+        let introduced = match page {
+            Page::Card(page) => Some(&guide.cards[page].introduces),
+            Page::Task(task) => guide.tasks.get(task),
+            Page::Question | Page::Answer | Page::Idea => None,
+        };
+        introduced.map(|introduced| introduced.parts).unwrap_or_default()
+    }
+
+    /// The parts that the pages up to the current one introduce.
+    pub fn introduced(&self) -> Parts {
+        let seen = &self.pages[..=self.position()];
+        seen.iter().fold(Parts::default(), |parts, page| parts.union(self.introduced_by(*page)))
+    }
+
+    fn selection(&self) -> Option<Select> {
+        self.card()?.select.filter(|_| !self.state.has_selected)
+    }
+
+    /// Whether the question comes after the last card, so that its own button must play the run that answers it.
+    fn question_shows_answer(&self) -> bool {
+        let lesson = &self.lesson;
+        !lesson.cards.is_empty() && lesson.prediction.before > lesson.cards.len()
+    }
 }

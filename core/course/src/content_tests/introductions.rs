@@ -8,7 +8,7 @@ use mini_raft_sim::scenario::Step;
 use mini_raft_sim::sim::{Command, Target};
 
 use super::lessons;
-use crate::glossary::{definition, mentions};
+use crate::glossary::mentions;
 use crate::lesson::{Lesson, Question, sheets};
 use crate::parts::{Part, Parts};
 
@@ -18,7 +18,7 @@ const PAGE_WORDS: usize = 50;
 /// A student who reads the course from its beginning.
 #[derive(Default)]
 struct Reader {
-    known: BTreeSet<String>,
+    known: BTreeSet<&'static str>,
     /// The terms that came too early, each with its text.
     surprises: Vec<String>,
 }
@@ -43,13 +43,13 @@ impl Reader {
                 self.read_question(lesson);
                 asked = true;
             }
-            self.known.extend(page.introduces.terms.iter().cloned());
+            self.known.extend(page.introduces.terms.iter().copied());
             [&page.say].into_iter().chain(&page.button).for_each(|text| self.read(text));
         }
         self.read_question(lesson);
         self.read(&lesson.prediction.because);
         for (task, introduces) in lesson.tasks.iter().zip(&lesson.guide.tasks) {
-            self.known.extend(introduces.terms.iter().cloned());
+            self.known.extend(introduces.terms.iter().copied());
             let reasons = task.forbid.iter().map(|forbidden| &forbidden.why);
             [&task.say].into_iter().chain(&task.hints).chain(reasons).for_each(|text| self.read(text));
         }
@@ -80,9 +80,8 @@ fn a_page_that_introduces_a_term_uses_it() {
     for (stem, lesson) in lessons() {
         for page in &lesson.guide.cards {
             let used: Vec<_> = mentions(&page.say).iter().map(|it| it.definition.id).collect();
-            let terms = page.introduces.terms.iter().filter(|id| definition(id).is_some());
-            for id in terms {
-                assert!(used.contains(&id.as_str()), "{stem}: {id}: {}", page.say);
+            for id in &page.introduces.terms {
+                assert!(used.contains(id), "{stem}: {id}: {}", page.say);
             }
         }
     }
@@ -101,24 +100,10 @@ fn pages_are_short() {
 
 /// Returns the part of the page with which a student gives this command.
 fn part_for(command: &Command) -> Part {
-    match Action::of(command) {
-        Action::Crash | Action::Restart => Part::Power,
-        Action::Wipe => Part::Wipe,
-        Action::Pause | Action::Resume => Part::Pause,
-        Action::Cut | Action::Heal | Action::Partition => Part::Cuts,
-        Action::Disk | Action::Clock => Part::Hardware,
-        Action::Timeout => Part::Timeout,
-        Action::Transfer => Part::Transfer,
-        Action::Members => Part::Members,
-        Action::Snapshot => Part::Snapshot,
-        Action::Drop | Action::Hold | Action::Release | Action::Duplicate | Action::Delay => {
-            Part::MessageActions
-        }
-        Action::Set | Action::Get | Action::Delete | Action::Cas | Action::Append => match command {
-            Command::Request { to: Target::Leader, once: false, .. } => Part::Requests,
-            _ => Part::RequestOptions,
-        },
-        Action::Network | Action::Timers | Action::Chance => Part::Laboratory,
+    match command {
+        Command::Request { to: Target::Leader, once: false, .. } => Part::Requests,
+        Command::Request { .. } => Part::RequestOptions,
+        _ => Part::of_act(Action::of(command).as_str()),
     }
 }
 

@@ -6,13 +6,12 @@ mod tasks;
 
 use mini_raft_sim::scenario::{Scenario, Step};
 
-use crate::lesson::{Lesson, library};
+use crate::lesson::Lesson;
+use crate::syllabus::Syllabus;
 
 /// Returns all lessons with their names, in the order of the course.
 fn lessons() -> Vec<(&'static str, Lesson)> {
-    let first = Lesson::from_json(include_str!("../../../../lessons/00_why.json")).expect("no mistakes");
-    let others = library().iter().map(|builtin| (builtin.stem, builtin.lesson()));
-    [("00_why", first)].into_iter().chain(others).collect()
+    Syllabus::default().lessons().to_vec()
 }
 
 /// Returns the lesson with this number.

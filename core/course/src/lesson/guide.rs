@@ -58,7 +58,7 @@ pub struct Introduced {
     /// Panels, marks and actions.
     pub parts: Parts,
     /// Terms, by their ids in the glossary.
-    pub terms: Vec<String>,
+    pub terms: Vec<&'static str>,
 }
 
 /// Something that the inspector can explain.

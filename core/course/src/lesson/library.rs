@@ -29,7 +29,7 @@ pub fn sheets() -> Vec<(&'static str, Sheet)> {
     SHEETS.iter().map(sheet).collect()
 }
 
-/// Every lesson of the library, in the order of the course.
+/// The lessons from number 1 on, in the order of the course.
 pub fn library() -> &'static [BuiltinLesson] {
     LIBRARY
 }
@@ -44,6 +44,9 @@ macro_rules! library {
         &[$(BuiltinLesson { stem: $stem, json: include_str!(concat!("../../../../lessons/", $stem, ".json")) },)*]
     };
 }
+
+/// Lesson 0. It is not in [`library`], whose positions are released.
+pub(crate) const INTRODUCTION: &[BuiltinLesson] = library!["00_why",];
 
 const LIBRARY: &[BuiltinLesson] = library![
     "01_first_leader",

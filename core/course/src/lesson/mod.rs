@@ -18,6 +18,7 @@ mod simulate_answer;
 mod tests;
 mod verify;
 
+pub(crate) use library::INTRODUCTION;
 pub use library::{BuiltinLesson, builtin, library, sheets};
 pub use logs::Logs;
 pub use right_answer::RightAnswer;
@@ -132,7 +133,7 @@ pub struct Choice {
 pub struct Sheet {
     /// Its title.
     pub title: String,
-    /// The number of lessons that come before it.
+    /// The number of the lesson after which it comes.
     pub after: usize,
     /// The questions, each with a name that no other question has.
     pub questions: Vec<(String, Lesson)>,
@@ -243,7 +244,7 @@ impl StartingPoint {
         self.scenario.steps.iter().chain(steps).map(|step| (step.at, step.command.clone())).collect()
     }
 
-    fn begin(&self, checks: Vec<Check>, events: &mut Vec<Event>) -> Timeline {
+    pub(crate) fn begin(&self, checks: Vec<Check>, events: &mut Vec<Event>) -> Timeline {
         let mut timeline = Timeline::new(self.scenario.setup.clone(), self.scenario.moments(), events);
         timeline.watch_from(self.at, checks);
         timeline.seek(self.at, events);

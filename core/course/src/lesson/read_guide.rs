@@ -5,6 +5,7 @@ use mini_raft_sim::reader::{Bounds, Field, Object, condition, steps};
 
 use super::guide::{CardPage, Guide, Introduced, Scene, Select};
 use super::read::{bounds, node, sentence, start};
+use crate::glossary;
 use crate::parts::{Part, Parts};
 
 /// `cards`.
@@ -13,6 +14,8 @@ const CARDS: usize = 12;
 const FURTHER_PAGES: usize = 9;
 /// `introduces` and `hides`.
 const NAMES: usize = 32;
+/// One of these names, in bytes.
+const NAME_BYTES: usize = 64;
 /// `button`, in bytes.
 const BUTTON_BYTES: usize = 120;
 
@@ -37,15 +40,17 @@ pub(super) fn hidden(object: &Object<'_>) -> Parts {
 
 /// Reads `introduces` of a page or a task. A name may be both a part and a term.
 pub(super) fn introduced(object: &Object<'_>) -> Introduced {
-    let names = object.optional("introduces").one_or_more(NAMES, |field| field.text(1..=64));
-    let mut introduced = Introduced::default();
-    for name in names.unwrap_or_default() {
-        if let Some((_, part)) = Part::NAMES.iter().find(|(known, _)| *known == name) {
-            introduced.parts = introduced.parts.with(*part);
+    let names = object.optional("introduces").one_or_more(NAMES, |field| {
+        let name = field.text(1..=NAME_BYTES)?;
+        let part = Part::NAMES.iter().find(|(known, _)| *known == name).map(|(_, part)| *part);
+        match (part, glossary::definition(name)) {
+            (None, None) => field.wrong_type("a part of the page, or a term of the glossary"),
+            (part, term) => Some((part, term.map(|term| term.id))),
         }
-        introduced.terms.push(name.to_owned());
-    }
-    introduced
+    });
+    let (parts, terms): (Vec<_>, Vec<_>) = names.into_iter().flatten().unzip();
+    let parts = parts.into_iter().flatten().fold(Parts::default(), Parts::with);
+    Introduced { parts, terms: terms.into_iter().flatten().collect() }
 }
 
 /// The run of a card, if it has one of its own, and its pages.

@@ -102,10 +102,10 @@ fn Buttons(view: Signal<CounterexampleView>) -> impl IntoView {
     };
     let next = move || view.read().next.as_ref().map_or(strings::AGAIN, |(name, _)| *name);
     view! {
-        <div class="lesson-turn" hidden=move || !has_run()>
+        <div hidden=move || !has_run()>
             <button class="case-next primary" type="button" on:click=go_on>{next}</button>
         </div>
-        <div class="lesson-help" role="group" aria-label="More about this rule">
+        <div class="case-more" role="group" aria-label="More about this rule">
             <button
                 type="button"
                 title="The same steps with the rule, side by side"

@@ -45,7 +45,7 @@ fn Contents() -> impl IntoView {
                 <span class="note">{PRACTICE}</span>
             </p>
             <SaveReminder/>
-            <ol class="lessons" aria-label="Lessons">
+            <ol class="lessons" start="0" aria-label="Lessons">
                 {move || items.get().into_iter().map(|item| view! { <Item item/> }).collect_view()}
             </ol>
             <h3>"Your progress"</h3>
@@ -64,13 +64,13 @@ fn Contents() -> impl IntoView {
 #[component]
 fn Item(item: UnitView) -> impl IntoView {
     let open = use_open_lesson();
-    let UnitView { unit, title, line, state, is_open } = item;
+    let UnitView { unit, title, line, time, state, is_open } = item;
     let is_sheet = !matches!(unit, Unit::Lesson(_));
     view! {
         <li data-sheet=is_sheet.to_string()>
             <button type="button" aria-current=is_open.then_some("true") on:click=move |_| open(unit)>
                 <b>{title}</b>
-                <small data-state=state.name()>{state.words()}</small>
+                <small><span data-state=state.name()>{state.words()}</span>{time}</small>
                 <span class="note">{line}</span>
             </button>
         </li>

@@ -2,7 +2,7 @@
 
 use mini_raft_core::lesson::{Lesson, Sheet};
 use mini_raft_course::progress::LessonProgress;
-use mini_raft_course::syllabus::Syllabus;
+use mini_raft_course::syllabus::{Syllabus, minutes};
 
 use crate::msg::Unit;
 use crate::session::PageSession;
@@ -31,6 +31,8 @@ pub(super) struct UnitView {
     pub(super) title: String,
     /// Its question; after the lesson, what the student knows now.
     pub(super) line: String,
+    /// Its playing time, in words. Empty for a sheet.
+    pub(super) time: String,
     /// How far the student has come.
     pub(super) state: UnitState,
     /// Whether it is open now.
@@ -75,12 +77,14 @@ pub(super) fn course_view(session: &PageSession) -> CourseView {
     let mut items = Vec::new();
     for (at, (name, lesson)) in syllabus.lessons().iter().enumerate() {
         items.push(lesson_item(lesson, &syllabus.progress_in(name), Unit::Lesson(at), open));
-        let sheets = syllabus.sheets().iter().enumerate().filter(|(_, (_, sheet))| sheet.after == at + 1);
+        let sheets = syllabus.sheets().iter().enumerate().filter(|(_, (_, sheet))| sheet.after == at);
         items.extend(sheets.map(|(position, (_, sheet))| sheet_item(syllabus, position, sheet, open)));
     }
+    // A student who has begun with a later lesson goes on from there.
+    let first_begun = items.iter().position(|item| item.state != UnitState::New).unwrap_or_default();
     let is_next = |item: &&UnitView| item.state != UnitState::Done;
-    let next =
-        items.iter().find(|item| item.is_open).or_else(|| items.iter().find(is_next)).or(items.first());
+    let unfinished = items[first_begun..].iter().chain(&items[..first_begun]).find(is_next);
+    let next = items.iter().find(|item| item.is_open).or(unfinished).or(items.first());
     let lessons = || items.iter().filter(|item| matches!(item.unit, Unit::Lesson(_)));
     let done = lessons().filter(|item| item.state == UnitState::Done).count();
     CourseView {
@@ -103,6 +107,7 @@ fn lesson_item(lesson: &Lesson, progress: &LessonProgress, unit: Unit, open: Opt
         title: lesson.title.clone(),
         // A lesson that is not done shows its question, because its idea would give the answer away.
         line: if state == UnitState::Done { lesson.idea.clone() } else { lesson.prediction.ask.clone() },
+        time: format!("{} min", minutes(lesson)),
         state,
         is_open: open == Some(unit),
     }
@@ -127,6 +132,7 @@ fn sheet_item(syllabus: &Syllabus, sheet: usize, of: &Sheet, open: Option<Unit>)
     UnitView {
         unit: Unit::Question { sheet, question },
         title: of.title.clone(),
+        time: String::new(),
         line: match state {
             UnitState::New => {
                 format!("{} questions, without hints. What you miss comes back later.", answers.len())
@@ -141,7 +147,7 @@ fn sheet_item(syllabus: &Syllabus, sheet: usize, of: &Sheet, open: Option<Unit>)
 fn continue_label(item: &UnitView) -> String {
     let verb = if item.state == UnitState::New { "Begin" } else { "Go on with" };
     match item.unit {
-        Unit::Lesson(position) => format!("{verb} lesson {}", position + 1),
+        Unit::Lesson(number) => format!("{verb} lesson {number}"),
         _ => format!("{verb} the {}", item.title.to_ascii_lowercase()),
     }
 }

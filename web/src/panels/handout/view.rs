@@ -1,7 +1,7 @@
 //! What a handout says about a run.
 
 use mini_raft_core::lesson::Question;
-use mini_raft_course::attempt::LessonPart;
+use mini_raft_course::attempt::Page;
 
 use crate::model::hue;
 use crate::model::log::{LogRow, log_rows};
@@ -91,8 +91,9 @@ pub(super) fn handout(session: &PageSession) -> HandoutView {
         BlockView { rows: rows.iter().zip(&states).map(row).collect(), indexes }
     };
     let open = session.course.lesson_of(session.run());
-    let asking =
-        open.filter(|open| open.attempt.part() == LessonPart::Question).map(|open| &open.attempt.lesson);
+    let asking = open
+        .filter(|open| matches!(open.attempt.page(), Page::Question | Page::Answer))
+        .map(|open| &open.attempt.lesson);
     let question = asking.map(|lesson| {
         let logs = if let Question::Logs(logs) = &lesson.prediction.answer { Some(logs) } else { None };
         QuestionView {

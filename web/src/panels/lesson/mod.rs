@@ -1,25 +1,32 @@
-//! The card of a lesson, beside the ring: one sentence at a time, the question, the task, and help with it.
+//! The card of a lesson, beside the stage: one page at a time, and one button that does what the page asks for.
 
+mod answer;
 mod question;
 mod strings;
+mod text;
 mod view;
 
 use leptos::html;
 use leptos::prelude::*;
-use wasm_bindgen::JsCast;
+use mini_raft_course::parts::Part;
+use web_sys::MouseEvent;
 
-use self::question::{AnswerCard, Question};
-use self::view::{AnswerView, JudgementView, LessonView, StepView, lesson_view};
+use self::answer::{Reasons, Verdict};
+use self::question::Question;
+use self::view::{ButtonKind, JudgementView, LessonView, StepView, lesson_view};
 use crate::browser;
 use crate::msg::{CourseMsg, Direction, Msg};
-use crate::state::{Preferences, Refresh, tab, use_dispatcher, use_preferences, use_run};
-use crate::ui::{SaveReminder, sentence};
+use crate::state::{Refresh, tab, use_dispatcher, use_preferences, use_run, use_shared};
+use crate::ui::{Glyph, Icon, SaveReminder, explained, sentence};
+
+/// The main button. It stays in the page, so it takes the focus from controls that disappear.
+const MAIN_BUTTON: &str = ".lesson-next";
 
 /// Shows the open lesson, if there is one. The page's address is then the link to the current step.
 #[component]
 pub fn Lesson() -> impl IntoView {
     let view = use_run().view(Refresh::Event, lesson_view);
-    let shown = Signal::derive(move || view.get().unwrap_or_default());
+    let shown = Memo::new(move |_| view.get().unwrap_or_default());
     let link = Memo::new(move |_| shown.read().link.clone());
     Effect::new(move |before: Option<String>| {
         let link = link.get();
@@ -32,72 +39,62 @@ pub fn Lesson() -> impl IntoView {
 }
 
 #[component]
-fn Card(view: Signal<LessonView>) -> impl IntoView {
+fn Card(view: Memo<LessonView>) -> impl IntoView {
     let send = use_send();
     let course_open = use_preferences().course_open;
     let shows_other_run = Memo::new(move |_| view.read().shows_other_run);
-    let leave = move |_| {
-        send(CourseMsg::Leave);
-        // The focused button disappears with the card.
-        browser::focus_once_drawn(".stage-svg");
-    };
     let go_back = move |_| {
         send(CourseMsg::Return);
-        browser::focus_once_drawn(".lesson-next");
+        browser::focus_once_drawn(MAIN_BUTTON);
     };
     let back = move || {
         view! {
-            <p>"The page shows another run."</p>
-            <button class="primary" type="button" on:click=go_back>
-                "Back to the lesson"
-            </button>
+            <p class="lesson-now">"The page shows another run."</p>
+            <button class="lesson-return primary" type="button" on:click=go_back>"Back to the lesson"</button>
         }
     };
     view! {
-        <section class="lesson" aria-labelledby="lesson-title">
+        <section class="lesson" aria-labelledby="lesson-title" data-page=move || view.read().kind>
             <header>
-                <button class="link" type="button" aria-haspopup="dialog" on:click=move |_| course_open.set(true)>
-                    {move || view.read().unit_label.clone()}
-                </button>
                 <button
-                    class="square"
+                    class="lesson-place link"
                     type="button"
-                    aria-label="Leave the lesson"
-                    title="Leave the lesson. You can go on with it later."
-                    on:click=leave
+                    title="All lessons"
+                    aria-haspopup="dialog"
+                    on:click=move |_| course_open.set(true)
                 >
-                    "✕"
+                    {move || view.read().place.clone()}
                 </button>
                 <h2 id="lesson-title">{move || view.read().title.clone()}</h2>
             </header>
             <Show when=move || !shows_other_run.get() fallback=back>
                 <Steps view/>
                 <Current view/>
-                <Buttons view/>
+                <MainButton view/>
+                <Links view/>
             </Show>
         </section>
     }
 }
 
-/// The steps of the lesson. Each can be read at any time.
+/// The progress bar. A click on a segment leads to its page. The keyboard has Back and Skip for that, and need not pass
+/// every segment.
 #[component]
-fn Steps(view: Signal<LessonView>) -> impl IntoView {
+fn Steps(view: Memo<LessonView>) -> impl IntoView {
     let send = use_send();
     let steps = Memo::new(move |_| view.read().steps.clone());
-    let step = move |(unit_label, StepView { name, sign, done }): (usize, StepView)| {
-        let is_here = move || view.read().at == unit_label;
+    let step = move |(position, StepView { name, done }): (usize, StepView)| {
         view! {
             <li>
                 <button
                     type="button"
+                    tabindex="-1"
                     aria-label=name.clone()
                     title=name
-                    aria-current=move || is_here().then_some("step")
+                    aria-current=move || (view.read().at == position).then_some("step")
                     data-done=done
-                    on:click=move |_| send(CourseMsg::GoTo(unit_label))
-                >
-                    {sign}
-                </button>
+                    on:click=move |_| send(CourseMsg::GoTo(position))
+                ></button>
             </li>
         }
     };
@@ -108,112 +105,140 @@ fn Steps(view: Signal<LessonView>) -> impl IntoView {
     }
 }
 
-/// The sentence of the current step, the question, and what the run says.
+/// The text of the current page, its question or its answer, and what the run says.
 #[component]
-fn Current(view: Signal<LessonView>) -> impl IntoView {
+fn Current(view: Memo<LessonView>) -> impl IntoView {
+    let say = Memo::new(move |_| view.read().say.clone());
     let question = Memo::new(move |_| view.read().question.clone());
     let answer = Memo::new(move |_| view.read().answer.clone());
+    let rule = Memo::new(move |_| view.read().rule.clone());
+    let hint = Memo::new(move |_| view.read().hint.clone());
     let state = Memo::new(move |_| view.read().state.clone());
-    let rules = Memo::new(move |_| view.read().rules.clone());
-    let hints = Memo::new(move |_| view.read().hints.clone());
-    let lines =
-        |lines: Vec<String>| lines.into_iter().map(|line| view! { <li>{sentence(line)}</li> }).collect_view();
-    let link = Memo::new(move |_| view.read().link.clone());
-    let text = NodeRef::<html::Div>::new();
-    // A step begins with its first line, and so does an answer, which stands where the choices were. A verdict and a hint
-    // are the last lines. "Not yet" is no reason to hide the task.
-    Effect::new(move |before: Option<(String, Option<AnswerView>)>| {
-        let now = (link.get(), answer.get());
-        let (state, has_hints) = (state.read().name, !hints.read().is_empty());
-        let has_news = has_hints || !matches!(state, "" | "open");
-        let is_new = !has_news || before.as_ref() != Some(&now);
+    let ends_lesson = use_run().view(Refresh::Event, |session| session.course.is_at_end_of_lesson());
+    let scrolled = NodeRef::<html::Div>::new();
+    // On a small screen the text scrolls. A page begins with its first line, and a hint is its last.
+    Effect::new(move |_| {
+        say.track();
+        let has_hint = !hint.read().is_empty();
         // The new lines are drawn in the next frame.
         request_animation_frame(move || {
-            let top = |text: &web_sys::HtmlDivElement| if is_new { 0 } else { text.scroll_height() };
-            text.get_untracked().iter().for_each(|text| text.set_scroll_top(top(text)));
+            if let Some(Some(text)) = scrolled.try_get_untracked() {
+                text.set_scroll_top(if has_hint { text.scroll_height() } else { 0 });
+            }
         });
-        now
     });
+    let line = |class: &'static str, words: String| {
+        (!words.is_empty()).then(|| view! { <p class=class>{explained(words)}</p> })
+    };
+    let judgement = move || {
+        let JudgementView { name, words } = state.get();
+        (!words.is_empty()).then(|| view! { <p class="lesson-state" data-state=name>{sentence(words)}</p> })
+    };
     // A screen reader announces only changes inside an element that already exists.
     view! {
-        <div class="lesson-now" tabindex="0" data-scrolls="" node_ref=text>
-            <p class="lesson-say" role="status">{move || sentence(&view.read().say)}</p>
-            {move || question.get().map(|question| view! { <Question question/> })}
-            <ul class="lesson-rules">{move || lines(rules.get())}</ul>
-            <ol class="lesson-hints" aria-live="polite">{move || lines(hints.get())}</ol>
-            <div role="status">
-                {move || answer.get().map(|answer| view! { <AnswerCard answer/> })}
-                {move || view! { <State state=state.get()/> }}
+        <div class="lesson-now" tabindex="0" data-scrolls="" node_ref=scrolled>
+            <div class="lesson-say" role="status">
+                {move || answer.get().map(|answer| view! { <Verdict answer/> })}
+                {move || text::paragraphs(&say.read())}
             </div>
+            {move || question.get().map(|question| view! { <Question question/> })}
+            {move || answer.get().map(|answer| view! { <Reasons answer/> })}
+            {move || line("lesson-rule", rule.get())}
+            <div aria-live="polite">{move || line("lesson-hint", hint.get())}</div>
+            <Show when=move || ends_lesson.get()><SaveReminder/></Show>
+        </div>
+        <div class="lesson-status">
+            <div role="status">{judgement}</div>
+            <Show when=move || view.read().offers_help><Help/></Show>
         </div>
     }
 }
 
-/// Whether the step is done.
+/// The help with a task.
 #[component]
-fn State(state: JudgementView) -> impl IntoView {
-    (!state.words.is_empty())
-        .then(|| view! { <p class="lesson-state" data-state=state.name>{state.words}</p> })
-}
-
-/// The buttons that are always there.
-#[component]
-fn Buttons(view: Signal<LessonView>) -> impl IntoView {
+fn Help() -> impl IntoView {
     let send = use_send();
-    let Preferences { course_open, tab: open_tab, .. } = use_preferences();
-    let to_form = move |_| {
-        open_tab.set(tab::STATE.to_owned());
-        browser::focus_once_drawn(".request select");
-    };
-    let goes_on = move || {
-        let view = view.read();
-        view.question.is_none() && matches!(view.state.name, "" | "done")
-    };
-    let ends_lesson = use_run().view(Refresh::Event, |session| session.course.is_at_end_of_lesson());
-    let is_last = move || view.read().next == strings::ALL_LESSONS;
-    let next = move |_| {
-        // An answer that is chosen, but not given yet, must not get lost.
-        if let Ok(Some(give)) = document().query_selector(".lesson-question:has(:checked) button") {
-            return give.unchecked_into::<web_sys::HtmlElement>().click();
-        }
-        if untrack(is_last) { course_open.set(true) } else { send(CourseMsg::Turn(Direction::Next)) }
+    let show = move |_| {
+        send(CourseMsg::Show);
+        browser::focus_once_drawn(MAIN_BUTTON);
     };
     view! {
-        <div class="lesson-turn">
+        <button type="button" on:click=move |_| send(CourseMsg::Hint)>"Hint"</button>
+        <button type="button" title="Begin the task again, and see how it is done" on:click=show>"Show me"</button>
+    }
+}
+
+/// The button that does what the page asks for.
+#[component]
+fn MainButton(view: Memo<LessonView>) -> impl IntoView {
+    let (send, course_open) = (use_send(), use_preferences().course_open);
+    let kind = Memo::new(move |_| view.read().button.kind);
+    let name = Memo::new(move |_| view.read().button.name.clone());
+    let press = move |event: MouseEvent| match kind.get_untracked() {
+        // A double click on the page before must not answer the question with nothing.
+        ButtonKind::Answer if event.detail() > 1 => event.prevent_default(),
+        ButtonKind::Answer => {}
+        ButtonKind::List => course_open.set(true),
+        ButtonKind::Play | ButtonKind::Pause | ButtonKind::Other => send(CourseMsg::Proceed),
+    };
+    let icon = move || {
+        let glyph = match kind.get() {
+            ButtonKind::Play => Glyph::Play,
+            ButtonKind::Pause => Glyph::Pause,
+            ButtonKind::Answer | ButtonKind::List | ButtonKind::Other => return None,
+        };
+        Some(view! { <Icon glyph/> })
+    };
+    view! {
+        <button
+            class="lesson-next primary"
+            type=move || if kind.get() == ButtonKind::Answer { "submit" } else { "button" }
+            form=question::FORM
+            on:click=press
+        >
+            {icon}
+            {move || sentence(name.get())}
+        </button>
+    }
+}
+
+/// The quiet links below the main button.
+#[component]
+fn Links(view: Memo<LessonView>) -> impl IntoView {
+    let (send, shared, open_tab) = (use_send(), use_shared(), use_preferences().tab);
+    let turn = move |direction| {
+        send(CourseMsg::Turn(direction));
+        // The link may disappear or be disabled.
+        browser::catch_focus(MAIN_BUTTON);
+    };
+    let toggle = move |_| send(CourseMsg::ShowEverything(!view.read_untracked().shows_everything));
+    let to_form = move |_| {
+        open_tab.set(tab::STATE.to_owned());
+        browser::focus_once_drawn(".request :is(select, input)");
+    };
+    view! {
+        <div class="lesson-links">
             <button
+                class="link"
                 type="button"
                 disabled=move || !view.read().can_go_back
-                on:click=move |_| send(CourseMsg::Turn(Direction::Previous))
+                on:click=move |_| turn(Direction::Previous)
             >
                 "Back"
             </button>
-            <button class="lesson-next" type="button" class:primary=goes_on on:click=next>
-                {move || view.read().next}
-            </button>
-        </div>
-        <div class="lesson-help" role="group" aria-label="Help with this step">
-            <button
-                type="button"
-                title="Tasks have up to three hints"
-                disabled=move || !view.read().has_hint
-                on:click=move |_| send(CourseMsg::Hint)
-            >
-                "Hint"
-            </button>
-            <button type="button" title="Begin this step again" on:click=move |_| send(CourseMsg::StartOver)>
+            <button class="link" type="button" title="Begin this step again" on:click=move |_| send(CourseMsg::StartOver)>
                 "Start over"
             </button>
-            <button
-                type="button"
-                title="Begin this step again, and see how it is done"
-                disabled=move || !view.read().can_show
-                on:click=move |_| send(CourseMsg::Show)
-            >
-                "Show me"
+            <Show when=move || view.read().can_skip>
+                <button class="link" type="button" on:click=move |_| turn(Direction::Next)>"Skip"</button>
+            </Show>
+            <button class="lesson-everything link" type="button" on:click=toggle>
+                {move || if view.read().shows_everything { "Show less" } else { "Show everything" }}
             </button>
         </div>
-        <Show when=move || ends_lesson.get()><SaveReminder/></Show>
-        <button class="skip" type="button" on:click=to_form>"To the form for requests"</button>
+        <Show when=move || shared.shows(Part::Requests)>
+            <button class="skip" type="button" on:click=to_form>"To the form for requests"</button>
+        </Show>
     }
 }
 

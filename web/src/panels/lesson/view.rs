@@ -2,7 +2,8 @@
 
 use mini_raft_core::judge::Standing;
 use mini_raft_core::lesson::Question;
-use mini_raft_course::attempt::{Attempt, LessonPart};
+use mini_raft_course::attempt::{Action, Attempt, Page};
+use mini_raft_course::parts::Part;
 use mini_raft_course::progress::LessonProgress;
 use mini_raft_course::syllabus::Syllabus;
 
@@ -16,48 +17,75 @@ use crate::text::lesson::log;
 pub(super) struct LessonView {
     /// The link to the current step.
     pub(super) link: String,
-    /// The position of the lesson in the course, in words.
-    pub(super) unit_label: String,
+    /// The position in the course and in the lesson, in words.
+    pub(super) place: String,
     /// The title of the lesson.
     pub(super) title: String,
     /// Whether the page shows another run than that of the lesson.
     pub(super) shows_other_run: bool,
-    /// All steps.
+    /// The segments of the progress bar.
     pub(super) steps: Vec<StepView>,
-    /// The position of the current step.
+    /// The position of the current segment.
     pub(super) at: usize,
-    /// Whether there is a step before it.
-    pub(super) can_go_back: bool,
-    /// The sentence of the current step.
+    /// The value of `data-page`: the kind of the current page.
+    pub(super) kind: &'static str,
+    /// The text of the current page.
     pub(super) say: String,
-    /// What the judge says about the current step; empty if there is nothing to judge.
+    /// What the judge says about the current page; empty if there is nothing to say.
     pub(super) state: JudgementView,
     /// The question, until it is answered.
     pub(super) question: Option<QuestionView>,
-    /// The prediction, and what the run has shown.
+    /// The student's answer and the right one, on the page of the answer.
     pub(super) answer: Option<AnswerView>,
-    /// What the task does not allow, with the reasons.
-    pub(super) rules: Vec<String>,
-    /// The hints given so far.
-    pub(super) hints: Vec<String>,
-    /// Whether there is another hint.
-    pub(super) has_hint: bool,
-    /// Whether the page can show how the step is done.
-    pub(super) can_show: bool,
-    /// The name of the button that goes on.
-    pub(super) next: &'static str,
+    /// What a task does not allow; empty if it allows everything that the page shows.
+    pub(super) rule: String,
+    /// The latest hint; empty if there is none.
+    pub(super) hint: String,
+    /// The main button.
+    pub(super) button: ButtonView,
+    /// Whether there is a page before this one.
+    pub(super) can_go_back: bool,
+    /// Whether the page is a question or a task that the main button does not leave.
+    pub(super) can_skip: bool,
+    /// Whether the page is a task that needs work, so that it offers help.
+    pub(super) offers_help: bool,
+    /// Whether the student has asked to see everything.
+    pub(super) shows_everything: bool,
 }
 
-/// A step in the list of steps.
+/// A segment of the progress bar: a page, or a question of a sheet.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct StepView {
     /// What it is.
     pub(super) name: String,
-    /// The sign on its button.
-    pub(super) sign: String,
     /// The value of `data-done`: `true` for a question that is answered or a task that is solved, `missed` for a wrong
     /// answer on a sheet, else `false`.
     pub(super) done: &'static str,
+}
+
+/// The main button.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub(super) struct ButtonView {
+    /// Its name.
+    pub(super) name: String,
+    /// What it does.
+    pub(super) kind: ButtonKind,
+}
+
+/// What the main button does.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(super) enum ButtonKind {
+    /// It plays the run.
+    Play,
+    /// It pauses the run.
+    Pause,
+    /// It submits the answer.
+    Answer,
+    /// It opens the list of lessons, because nothing comes after this page.
+    List,
+    /// It does something at once.
+    #[default]
+    Other,
 }
 
 /// What the judge says.
@@ -66,12 +94,14 @@ pub(super) struct JudgementView {
     /// The value of `data-state`: `done`, `open`, `failed`, or empty.
     pub(super) name: &'static str,
     /// The state in words.
-    pub(super) words: &'static str,
+    pub(super) words: String,
 }
 
 /// A question.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(super) struct QuestionView {
+    /// Its link, so that a question with the same choices gets a form of its own.
+    pub(super) link: String,
     /// The possible answers; none if the answer is a number.
     pub(super) choices: Vec<String>,
     /// Whether several can be true.
@@ -80,107 +110,113 @@ pub(super) struct QuestionView {
     pub(super) are_logs: bool,
     /// The log beside which they must be possible.
     pub(super) beside: String,
-    /// The name of the button that gives the answer.
-    pub(super) submit: &'static str,
 }
 
-/// A prediction.
+/// The result of a question.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(super) struct AnswerView {
-    /// What the student has said.
-    pub(super) said: String,
-    /// Whether it was right, once the run has shown it.
+    /// Whether the student was right; `None` if the student has skipped the question.
     pub(super) is_right: Option<bool>,
-    /// What the run did, and why.
-    pub(super) explanation: String,
-    /// Each wrong or missing mark with the reason, and whether the page can show it.
-    pub(super) wrong: Vec<(String, bool)>,
+    /// What the student has said, if it was wrong.
+    pub(super) said: String,
+    /// The right answer.
+    pub(super) right: String,
+    /// Each wrong or missing mark.
+    pub(super) wrong: Vec<WrongView>,
+    /// Whether the question has a run that shows its answer.
+    pub(super) can_show: bool,
+}
+
+/// A mark that was wrong, or that is missing.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub(super) struct WrongView {
+    /// The mark.
+    pub(super) mark: String,
+    /// Why it is wrong or missing.
+    pub(super) why: String,
+    /// Whether the page can show that.
+    pub(super) can_show: bool,
 }
 
 /// Returns the card of the open lesson.
 pub(super) fn lesson_view(session: &PageSession) -> Option<LessonView> {
     let course = &session.course;
     let (open, syllabus) = (course.open()?, &course.syllabus);
-    let (progress, part) = (open.progress(), open.attempt.part());
-    let Attempt { lesson, parts, .. } = &open.attempt;
-    let task = match part {
-        LessonPart::Task(task) => Some(&lesson.tasks[task]),
-        _ => None,
-    };
-    let hints = task.map_or_else(Vec::new, |task| task.hints.clone());
-    let is_solved = matches!(part, LessonPart::Task(task) if progress.solved.contains(&task));
-    let is_open_question = part == LessonPart::Question && progress.said.is_none();
-    let question = &lesson.prediction.answer;
+    let (attempt, page) = (&open.attempt, open.attempt.page());
+    let action = attempt.action(session.run().present());
     let (steps, at) = match open.unit {
         Unit::Question { sheet, question } => (questions(syllabus, sheet), question),
         Unit::Practice(_) => (Vec::new(), 0),
-        _ => (parts.iter().map(|part| step(*part, progress)).collect(), progress.at),
+        _ => (pages(attempt), attempt.position()),
     };
-    let is_standalone = lesson.cards.is_empty();
+    let offers_help = matches!(action, Action::Play | Action::StartOver) && !attempt.state.was_shown;
+    let task = match page {
+        Page::Task(task) if offers_help => Some(&attempt.lesson.tasks[task]),
+        _ => None,
+    };
+    let is_shown = |act: &&str| course.parts().is_some_and(|parts| parts.has(Part::of_act(act)));
+    let forbidden = task.iter().flat_map(|task| &task.forbid).map(|forbidden| forbidden.act).filter(is_shown);
     Some(LessonView {
         link: course.link(),
-        unit_label: unit_label(syllabus, open.unit),
-        title: lesson.title.clone(),
+        place: strings::place(open.unit, at + 1, steps.len()),
+        title: attempt.lesson.title.clone(),
         shows_other_run: !session.shows_lesson(),
         steps,
         at,
-        can_go_back: progress.at > 0 || open.unit.previous().is_some(),
-        say: match part {
-            LessonPart::Card(card) => lesson.cards[card].say.clone(),
-            LessonPart::Question => lesson.prediction.ask.clone(),
-            LessonPart::Task(task) => lesson.tasks[task].say.clone(),
-            LessonPart::Idea => lesson.idea.clone(),
+        kind: match page {
+            Page::Card(_) => "card",
+            Page::Question => "question",
+            Page::Answer => "answer",
+            Page::Task(_) => "task",
+            Page::Idea => "idea",
         },
-        state: course
-            .lesson_of(session.run())
-            .and_then(|open| open.attempt.standing(session.run().present()))
-            // A solved task stays solved, whatever the present run shows.
-            .filter(|standing| matches!(standing, Standing::Met(_)) || !is_solved)
-            .map(|standing| state(&standing, task.is_some(), open, session))
-            .unwrap_or_default(),
-        question: is_open_question.then(|| QuestionView {
-            choices: choices(question, session.world()),
-            many: !matches!(question, Question::Choices(_) | Question::Number { .. }),
-            are_logs: matches!(question, Question::Logs(_)),
-            beside: match question {
-                Question::Logs(logs) => logs.beside.as_deref().map(log).unwrap_or_default(),
-                _ => String::new(),
-            },
-            submit: if is_standalone { strings::ANSWER } else { strings::PREDICTION },
-        }),
-        answer: answer(open, part, progress),
-        rules: task.map_or_else(Vec::new, |task| task.forbid.iter().map(strings::rule).collect()),
-        hints: hints.iter().take(open.attempt.state.hints).cloned().collect(),
-        has_hint: open.attempt.state.hints < hints.len(),
-        can_show: match part {
-            LessonPart::Task(task) => !lesson.tasks[task].solution.is_empty(),
-            LessonPart::Card(_) => true,
-            LessonPart::Question => is_standalone && progress.said.is_some() && !lesson.steps.is_empty(),
-            LessonPart::Idea => false,
+        say: match page {
+            Page::Task(_) => format!("**Your task:** {}", attempt.text()),
+            Page::Idea => format!("**The idea:** {}", attempt.text()),
+            _ => attempt.text().to_owned(),
         },
-        next: match (open.unit, syllabus.next(open.unit)) {
-            _ if progress.at + 1 < parts.len() => strings::NEXT,
-            (_, None) => strings::ALL_LESSONS,
-            (_, Some(Unit::Lesson(_))) => strings::NEXT_LESSON,
-            (Unit::Lesson(_), Some(_)) => strings::QUESTIONS,
-            _ => strings::NEXT_QUESTION,
-        },
+        state: state(attempt, session),
+        question: (action == Action::Answer).then(|| question(&attempt.lesson.prediction.answer, session)),
+        answer: (page == Page::Answer).then(|| answer(open)),
+        rule: strings::rule(&forbidden.collect::<Vec<_>>()),
+        hint: task.map(|task| strings::hint(&task.hints, attempt.state.hints)).unwrap_or_default(),
+        button: button(open, action, session),
+        can_go_back: attempt.position() > 0 || open.unit.previous().is_some(),
+        can_skip: matches!(action, Action::Answer | Action::Play | Action::StartOver),
+        offers_help,
+        shows_everything: attempt.state.shows_everything,
     })
 }
 
-/// Returns what the open lesson or question is.
-fn unit_label(syllabus: &Syllabus, unit: Unit) -> String {
-    match unit {
-        Unit::Lesson(position) => format!("Lesson {} of {}", position + 1, syllabus.lessons().len()),
-        Unit::Question { sheet, question } => {
-            format!("Question {} of {}", question + 1, syllabus.questions(sheet).len())
+fn button(open: &OpenLesson, action: Action, session: &PageSession) -> ButtonView {
+    let attempt = &open.attempt;
+    let own = attempt.card().and_then(|card| card.button.as_deref());
+    let (name, kind) = match action {
+        Action::Demonstrate | Action::Play if session.player.is_playing() => {
+            (strings::PAUSE, ButtonKind::Pause)
         }
-        Unit::Practice(number) => format!("Practice {number}"),
-        Unit::Own => "A lesson from elsewhere".to_owned(),
-    }
+        Action::Demonstrate if attempt.page() == Page::Question => (strings::SEE, ButtonKind::Play),
+        Action::Demonstrate => (own.unwrap_or(strings::DEMONSTRATE), ButtonKind::Play),
+        Action::Play => (strings::PLAY, ButtonKind::Play),
+        Action::Select(_) => (own.unwrap_or(strings::SHOW_WHY), ButtonKind::Other),
+        Action::Answer if attempt.lesson.cards.is_empty() => (strings::ANSWER, ButtonKind::Answer),
+        Action::Answer => (strings::PREDICTION, ButtonKind::Answer),
+        Action::StartOver if attempt.state.was_shown => (strings::TRY_YOURSELF, ButtonKind::Other),
+        Action::StartOver => (strings::TRY_AGAIN, ButtonKind::Other),
+        Action::Next if attempt.position() + 1 < attempt.pages.len() => {
+            (own.filter(|_| attempt.is_only_text()).unwrap_or(strings::NEXT), ButtonKind::Other)
+        }
+        Action::Next => match (open.unit, session.course.syllabus.next(open.unit)) {
+            (_, None) => (strings::ALL_LESSONS, ButtonKind::List),
+            (_, Some(Unit::Lesson(_))) => (strings::NEXT_LESSON, ButtonKind::Other),
+            (Unit::Lesson(_), Some(_)) => (strings::QUESTIONS, ButtonKind::Other),
+            _ => (strings::NEXT_QUESTION, ButtonKind::Other),
+        },
+    };
+    ButtonView { name: name.to_owned(), kind }
 }
 
-/// Returns the questions of a sheet as steps.
+/// Returns the questions of a sheet as segments.
 fn questions(syllabus: &Syllabus, sheet: usize) -> Vec<StepView> {
     let question = |(position, progress): (usize, LessonProgress)| {
         let (state, done) = match progress {
@@ -188,54 +224,85 @@ fn questions(syllabus: &Syllabus, sheet: usize) -> Vec<StepView> {
             LessonProgress { missed: true, .. } => (", missed", "missed"),
             _ => (", right", "true"),
         };
-        let number = (position + 1).to_string();
-        StepView { name: format!("{} {number}{state}", strings::QUESTION), sign: number, done }
+        StepView { name: format!("Question {}{state}", position + 1), done }
     };
     syllabus.answers(sheet).into_iter().enumerate().map(question).collect()
 }
 
-fn step(part: LessonPart, progress: &LessonProgress) -> StepView {
-    let (name, sign, is_done) = match part {
-        LessonPart::Card(card) => (format!("Sentence {}", card + 1), (card + 1).to_string(), false),
-        LessonPart::Question => (strings::QUESTION.to_owned(), "?".to_owned(), progress.said.is_some()),
-        LessonPart::Task(task) => (strings::TASK.to_owned(), "★".to_owned(), progress.solved.contains(&task)),
-        LessonPart::Idea => (strings::IDEA.to_owned(), "!".to_owned(), false),
+/// Returns the pages of a lesson as segments.
+fn pages(attempt: &Attempt) -> Vec<StepView> {
+    let progress = &attempt.state.progress;
+    let segment = |(position, page): (usize, &Page)| {
+        let (name, is_done) = match page {
+            Page::Card(_) => (format!("Step {}", position + 1), false),
+            Page::Question => ("Question".to_owned(), progress.said.is_some()),
+            Page::Answer => ("Answer".to_owned(), false),
+            Page::Task(task) => ("Task".to_owned(), progress.solved.contains(task)),
+            Page::Idea => ("The idea".to_owned(), false),
+        };
+        let (state, done) = if is_done { (", done", "true") } else { ("", "false") };
+        StepView { name: name + state, done }
     };
-    let (state, done) = if is_done { (", done", "true") } else { ("", "false") };
-    StepView { name: name + state, sign, done }
+    attempt.pages.iter().enumerate().map(segment).collect()
 }
 
-/// Returns the state of a card or a task, but not what is missing, because the student should find that out.
-fn state(standing: &Standing, is_task: bool, open: &OpenLesson, session: &PageSession) -> JudgementView {
-    let is_untouched = || session.run().timeline().present().last_deed().is_none();
-    let (name, words) = match standing {
-        // A card that is true from the start asks only to look. But a student may also act at that very moment.
-        Standing::Met(at) if !is_task && *at <= open.attempt.lesson.start.at && is_untouched() => {
-            return JudgementView::default();
+/// Returns the state of a page, but not what a task still lacks, because the student should find that out.
+fn state(attempt: &Attempt, session: &PageSession) -> JudgementView {
+    let progress = &attempt.state.progress;
+    let (name, words) = match (attempt.page(), attempt.standing(session.run().present())) {
+        (Page::Question, _) => {
+            let words = progress.said.as_deref().map(strings::said).unwrap_or_default();
+            return JudgementView { name: "", words };
         }
-        Standing::Met(_) if open.attempt.state.was_shown => ("done", strings::SHOWN),
-        Standing::Met(_) => ("done", if is_task { strings::SOLVED } else { strings::DONE }),
-        // A card says what to do.
-        _ if !is_task => return JudgementView::default(),
-        Standing::Open(_) => ("open", strings::OPEN),
-        Standing::Failed(_) => ("failed", strings::FAILED),
+        // The student has done by hand what the button would do.
+        (Page::Card(page), Some(Standing::Met(_)))
+            if !attempt.is_only_text()
+                && attempt.lesson.guide.cards[page].select.is_none()
+                && !session.player.is_playing() =>
+        {
+            ("done", strings::DONE)
+        }
+        (Page::Task(_), Some(Standing::Met(_))) if attempt.state.was_shown => ("done", strings::SHOWN),
+        (Page::Task(_), _) if attempt.state.was_shown => ("open", strings::SHOWING),
+        (Page::Task(_), Some(Standing::Met(_))) => ("done", strings::SOLVED),
+        (Page::Task(task), _) if progress.solved.contains(&task) => ("done", strings::SOLVED_BEFORE),
+        (Page::Task(_), Some(Standing::Open(_))) => ("open", strings::OPEN),
+        (Page::Task(_), Some(Standing::Failed(_))) => ("failed", strings::FAILED),
+        _ => ("", ""),
     };
-    JudgementView { name, words }
+    JudgementView { name, words: words.to_owned() }
 }
 
-/// Returns the prediction, on the question and on the card that shows the answer, or after it if that was skipped.
-fn answer(open: &OpenLesson, part: LessonPart, progress: &LessonProgress) -> Option<AnswerView> {
-    let prediction = &open.attempt.lesson.prediction;
-    let is_here = part == LessonPart::Question
-        || part == LessonPart::Card(prediction.before - 1)
-        || open.attempt.state.tells_late;
-    let said = progress.said.clone().filter(|_| is_here)?;
-    if !progress.seen {
-        return Some(AnswerView { said, explanation: strings::WATCH.to_owned(), ..AnswerView::default() });
+fn question(question: &Question, session: &PageSession) -> QuestionView {
+    QuestionView {
+        link: session.course.link(),
+        choices: choices(question, session.world()),
+        many: !matches!(question, Question::Choices(_) | Question::Number { .. }),
+        are_logs: matches!(question, Question::Logs(_)),
+        beside: match question {
+            Question::Logs(logs) => logs.beside.as_deref().map(log).unwrap_or_default(),
+            _ => String::new(),
+        },
     }
-    let is_right = said == open.right;
-    let is_standalone = open.attempt.lesson.cards.is_empty();
-    let explanation = strings::explanation(is_right, is_standalone, &open.right, &prediction.because);
-    let wrong = open.wrong.iter().map(|wrong| (strings::wrong(wrong), !wrong.steps.is_empty())).collect();
-    Some(AnswerView { said, is_right: Some(is_right), explanation, wrong })
+}
+
+fn answer(open: &OpenLesson) -> AnswerView {
+    let (lesson, said) = (&open.attempt.lesson, open.progress().said.as_deref());
+    let is_right = said.map(|said| said == open.right);
+    let wrong = open.wrong.iter().map(|wrong| WrongView {
+        mark: wrong.mark.clone(),
+        why: wrong.why.clone(),
+        can_show: !wrong.steps.is_empty(),
+    });
+    AnswerView {
+        is_right,
+        // A list of the wrong marks says more, in less room.
+        said: said
+            .filter(|_| is_right == Some(false) && open.wrong.is_empty())
+            .map(strings::said)
+            .unwrap_or_default(),
+        right: strings::right(is_right == Some(true), lesson.cards.is_empty(), &open.right),
+        wrong: wrong.collect(),
+        can_show: lesson.cards.is_empty() && !lesson.steps.is_empty() && open.wrong.is_empty(),
+    }
 }

@@ -55,7 +55,10 @@ impl PageSession {
             }
             _ => None,
         };
-        let Some(msg) = msg_of_key(&items.unwrap_or_default(), key) else { return };
+        let mut items = items.unwrap_or_default();
+        // A key does nothing that a lesson still hides.
+        items.retain(|item| self.course.parts().is_none_or(|parts| parts.has(item.part())));
+        let Some(msg) = msg_of_key(&items, key) else { return };
         let next = match msg {
             ClusterMsg::Drop(id) => {
                 message_beside(world, Some(id), Direction::Next).filter(|next| *next != id)

@@ -4,6 +4,7 @@
 pub(super) mod answers;
 mod author;
 mod open_lesson;
+mod shown_parts;
 #[cfg(test)]
 mod tests;
 
@@ -12,7 +13,8 @@ use mini_raft_core::scenario::Mistakes;
 use mini_raft_core::scenario::link::text_to_link;
 use mini_raft_core::sim::Setup;
 use mini_raft_core::time::Micros;
-use mini_raft_course::attempt::{Attempt, AttemptState, DemoStep, LessonPart};
+use mini_raft_course::attempt::{Action, Attempt, AttemptState, DemoStep, Page};
+use mini_raft_course::parts::Parts;
 use mini_raft_course::progress::{LessonProgress, Progress};
 use mini_raft_course::syllabus::Syllabus;
 use serde::{Deserialize, Serialize};
@@ -20,11 +22,12 @@ use serde::{Deserialize, Serialize};
 pub use self::answers::{WrongMark, choices};
 pub use self::author::{lesson_draft, lesson_suggestions};
 pub use self::open_lesson::OpenLesson;
+pub use self::shown_parts::{Highlight, named_node};
 use super::outbox::{Download, Outbox};
 use super::player::Player;
 use super::run::ActiveRun;
 use crate::model::fragment::{LessonLink, lesson_link};
-use crate::msg::{CourseMsg, Direction, Unit};
+use crate::msg::{CourseMsg, Direction, Selection, Unit};
 
 /// The lessons, the student's progress in each, and the open one.
 #[derive(Default)]
@@ -76,9 +79,9 @@ impl Course {
         self.open().map(link).unwrap_or_default()
     }
 
-    /// Whether the student is at the last step of a lesson of the course.
+    /// Whether the student is at the last page of a lesson of the course.
     pub fn is_at_end_of_lesson(&self) -> bool {
-        self.open().is_some_and(|open| open.attempt.part() == LessonPart::Idea && open.name.is_some())
+        self.open().is_some_and(|open| open.attempt.page() == Page::Idea && open.name.is_some())
     }
 
     /// Whether the student has opened a lesson or answered a question.
@@ -116,28 +119,30 @@ impl Course {
 
     pub(super) fn update(&mut self, msg: CourseMsg, player: &mut Player, outbox: &mut Outbox) {
         player.notices.clear_refusal();
-        let (unit, step) = self.open().map(|open| (open.unit, open.progress().at)).unzip();
-        let step = step.unwrap_or_default();
+        let (unit, position) = self.open().map(|open| (open.unit, open.attempt.position())).unzip();
+        let position = position.unwrap_or_default();
         match msg {
             CourseMsg::Open(unit) => self.open_unit(unit, None, player),
-            CourseMsg::Leave => self.leave(),
             CourseMsg::Return => self.change_open(|open| open.return_to_run(player)),
-            CourseMsg::GoTo(step) => match unit {
-                // The steps of a sheet are its questions.
+            CourseMsg::GoTo(position) => match unit {
                 Some(Unit::Question { sheet, .. }) => {
-                    self.open_unit(Unit::Question { sheet, question: step }, None, player)
+                    self.open_unit(Unit::Question { sheet, question: position }, None, player)
                 }
-                _ => self.go_to_step(step, player),
+                _ => self.change_open(|open| open.go_to(position, player)),
             },
-            CourseMsg::Turn(Direction::Next) => self.go_to_step(step + 1, player),
+            CourseMsg::Proceed => self.proceed(player),
+            CourseMsg::Turn(Direction::Next) => self.turn(player),
             CourseMsg::Turn(Direction::Previous) => match unit.and_then(Unit::previous) {
-                Some(unit) => self.open_unit(unit, None, player),
-                None => self.go_to_step(step.saturating_sub(1), player),
+                Some(unit) if position == 0 => self.open_unit(unit, None, player),
+                _ => self.change_open(|open| open.go_to(position.saturating_sub(1), player)),
             },
             CourseMsg::Answer(said) => self.answer(&said, player),
             CourseMsg::Hint => self.change_open(|open| open.attempt.state.hints += 1),
-            CourseMsg::StartOver => self.change_open(|open| open.begin_run(player)),
-            CourseMsg::Show => self.change_open(|open| open.show_solution(player)),
+            CourseMsg::StartOver => self.change_open(|open| open.start_over(player)),
+            CourseMsg::ShowEverything(is_on) => {
+                self.change_open(|open| open.attempt.state.shows_everything = is_on)
+            }
+            CourseMsg::Show => self.change_open(|open| open.demonstrate(player)),
             CourseMsg::ShowMark(position) => self.change_open(|open| open.show_mark(position, player)),
             CourseMsg::Save => outbox.download = Some(self.download()),
         }
@@ -153,32 +158,56 @@ impl Course {
         }
     }
 
-    /// If the current card or task has just come true while the run plays, stops at that moment and returns true.
-    pub(super) fn pause_if_just_met(&mut self, player: &mut Player) -> bool {
-        self.lesson_of_mut(&player.run).is_some_and(|open| open.pause_if_just_met(player))
+    /// The message of a presenter's remote. It does what the main button does, but passes a question and a task.
+    pub(super) fn msg_of_remote(&self, direction: Direction, run: &ActiveRun) -> CourseMsg {
+        match self.open().map(|open| open.attempt.action(run.present())) {
+            Some(Action::Demonstrate | Action::Select(_)) if direction == Direction::Next => {
+                CourseMsg::Proceed
+            }
+            _ => CourseMsg::Turn(direction),
+        }
     }
 
-    /// Executes the steps of a demonstration that are due. Returns the time of the next one.
-    pub(super) fn play_demo(&mut self, player: &mut Player) -> Option<Micros> {
+    /// If the current card or task has just come true while the student plays, stops at that moment, leads on from a
+    /// card, and returns true.
+    pub(super) fn pause_if_just_met(&mut self, player: &mut Player) -> bool {
+        let is_met = self.lesson_of_mut(&player.run).is_some_and(|open| open.pause_if_just_met(player));
+        if is_met {
+            self.change_open(|open| open.lead_on(player));
+        }
+        is_met
+    }
+
+    /// Executes the steps of a demonstration that are due, and leads on at its end. If it goes on, returns the moment
+    /// up to which the run may play, and the factor for the student's speed.
+    pub(super) fn play_demo(&mut self, player: &mut Player) -> Option<(Micros, f64)> {
         loop {
-            let attempt = &mut self.lesson_of_mut(&player.run)?.attempt;
-            match attempt.take_demo_step(player.run.now()) {
-                Some(DemoStep::Execute(command)) => {
+            let open = self.lesson_of_mut(&player.run)?;
+            match open.demo.as_mut()?.take_step(player.run.now()) {
+                DemoStep::Play { until, speed } => return Some((until, speed / open.usual_speed)),
+                DemoStep::Execute(command) => {
                     if let Err(why) = player.execute(&[command]) {
                         player.notices.refuse(why);
                     }
-                    self.on_move(player);
-                    self.pause_if_just_met(player);
                 }
-                Some(DemoStep::End) => player.set_playing(false),
-                None => return attempt.next_demo_at(),
+                DemoStep::End => {
+                    open.demo = None;
+                    player.set_playing(false);
+                    player.revision += 1;
+                    self.change_open(|open| open.lead_on(player));
+                }
             }
         }
     }
 
+    /// Takes what the lesson wants to be selected.
+    pub(super) fn take_selection(&mut self) -> Option<Selection> {
+        self.open.as_mut()?.selection.take()
+    }
+
     /// Stops a demonstration, because the student has taken over.
     pub(super) fn stop_demo(&mut self) {
-        self.open.iter_mut().for_each(|open| open.attempt.stop_demo());
+        self.open.iter_mut().for_each(|open| open.demo = None);
     }
 
     /// Begins the current task anew with these settings. Returns false if there is no task that allows them.
@@ -196,6 +225,7 @@ impl Course {
     }
 
     pub(super) fn leave(&mut self) {
+        self.stop_demo();
         self.is_left = true;
     }
 
@@ -203,7 +233,7 @@ impl Course {
     pub(super) fn open_link(&mut self, link: LessonLink, player: &mut Player) -> Result<(), String> {
         match link.unit {
             Unit::Lesson(lesson) if lesson >= self.syllabus.lessons().len() => {
-                return Err(format!("there are only {} lessons", self.syllabus.lessons().len()));
+                return Err(format!("there are only lessons 0 to {}", self.syllabus.lessons().len() - 1));
             }
             Unit::Question { sheet, question } if question >= self.syllabus.questions(sheet).len() => {
                 return Err("there is no such question".to_owned());
@@ -217,8 +247,7 @@ impl Course {
     pub(super) fn open_own(&mut self, file: &str, step: usize, player: &mut Player) -> Result<(), Mistakes> {
         self.enter_own(file)?;
         self.change_open(|open| {
-            open.attempt.go_to(step);
-            open.begin_run(player);
+            open.begin_at(open.attempt.first_page_of(step), player);
             open.set_speed(player);
         });
         Ok(())
@@ -269,12 +298,10 @@ impl Course {
     fn open_unit(&mut self, unit: Unit, step: Option<usize>, player: &mut Player) {
         let is_new = self.enter(unit);
         self.change_open(|open| {
-            open.attempt.go_to(step.unwrap_or(open.progress().at));
-            if is_new || step.is_some() {
-                open.begin_run(player);
-            } else {
-                open.return_to_run(player);
-                open.begin_run_if_needed(player);
+            match step {
+                Some(step) => open.begin_at(open.attempt.first_page_of(step), player),
+                None if is_new => open.begin_at(open.attempt.position(), player),
+                None => open.return_to_run(player),
             }
             if is_new {
                 open.set_speed(player);
@@ -282,15 +309,29 @@ impl Course {
         });
     }
 
-    fn go_to_step(&mut self, step: usize, player: &mut Player) {
-        let Some(open) = self.open() else { return };
-        if step < open.attempt.parts.len() {
-            self.change_open(|open| {
-                open.attempt.go_to(step);
-                open.begin_run_if_needed(player);
-                open.judge(player);
-            });
-        } else if let Some(next) = self.syllabus.next(open.unit) {
+    /// Does what the main button of the current page does.
+    fn proceed(&mut self, player: &mut Player) {
+        let Some(open) = self.lesson_of(&player.run) else { return };
+        match open.attempt.action(player.run.present()) {
+            Action::Demonstrate | Action::Play if player.is_playing() => player.set_playing(false),
+            Action::Demonstrate => self.change_open(|open| open.play_page(player)),
+            Action::Play => player.set_playing(true),
+            Action::Select(_) => self.change_open(|open| _ = open.select(player)),
+            Action::StartOver => self.change_open(|open| open.start_over(player)),
+            Action::Next => self.turn(player),
+            Action::Answer => {}
+        }
+    }
+
+    /// Shows the next page, or what comes after the last one.
+    fn turn(&mut self, player: &mut Player) {
+        let Some(OpenLesson { unit, attempt, .. }) = self.open() else { return };
+        let next = attempt.position() + 1;
+        // A question of a sheet that is skipped keeps its answer to itself.
+        let is_skipped = attempt.lesson.cards.is_empty() && attempt.waits_for_answer();
+        if next < attempt.pages.len() && !is_skipped {
+            self.change_open(|open| open.go_to(next, player));
+        } else if let Some(next) = self.syllabus.next(*unit) {
             self.open_unit(next, None, player);
         }
     }
@@ -303,10 +344,8 @@ impl Course {
         if let Unit::Practice(number) = unit {
             self.syllabus.record_practice(number, &progress);
         }
-        // If no card shows the answer, the page tells it beside the question.
-        if !progress.seen {
-            self.go_to_step(progress.at + 1, player);
-        }
+        // The button now turns the page, or plays the run that answers the question.
+        self.proceed(player);
     }
 
     /// Opens a lesson or a question. Returns false if it was open, so that its run exists, or if there is none.
@@ -334,10 +373,18 @@ impl Course {
     fn replace_lesson(&mut self, unit: Unit, lesson: Lesson) {
         let progress =
             if unit == Unit::Own { self.own_progress.clone() } else { self.syllabus.progress_of(unit) };
-        let attempt = Attempt::new(lesson, progress);
+        let mut attempt = Attempt::new(lesson, progress);
+        attempt.state.shows_everything = match unit {
+            // Nobody knows what a teacher's lesson needs, unless it says so.
+            Unit::Own => attempt.lesson.guide.introduced() == Parts::default(),
+            _ => self
+                .open
+                .as_ref()
+                .is_some_and(|open| open.unit != Unit::Own && open.attempt.state.shows_everything),
+        };
         // The run of the previous lesson now belongs to this one, so it is replaced and not kept.
         let run_id = self.open.as_ref().and_then(|open| open.run_id);
-        self.open = Some(OpenLesson::new(unit, self.syllabus.name(unit), attempt, run_id));
+        self.open = Some(OpenLesson::new(&self.syllabus, unit, attempt, run_id));
     }
 
     /// Changes the open lesson, and keeps its progress.

@@ -1,13 +1,17 @@
-//! The open lesson on the player: begins its runs, plays its demonstrations, and pauses when a step comes true.
+//! The open lesson on the player: begins its runs, plays its demonstrations, and pauses when a page comes true.
 
-use mini_raft_core::sim::Setup;
+use mini_raft_core::lesson::guide::Select;
+use mini_raft_core::sim::{Setup, World};
 use mini_raft_core::time::Micros;
-use mini_raft_course::attempt::{Attempt, AttemptState, NewRun};
+use mini_raft_core::timeline::Timeline;
+use mini_raft_course::attempt::{Attempt, AttemptState, Demo, NewRun, Page};
+use mini_raft_course::parts::Parts;
 use mini_raft_course::progress::LessonProgress;
+use mini_raft_course::syllabus::Syllabus;
 
 use super::answers::{WrongMark, in_words, wrong_marks};
 use crate::model::{SPEED_DEFAULT, speed_between};
-use crate::msg::Unit;
+use crate::msg::{Selection, Unit};
 use crate::session::player::{Handover, Player, SLICE};
 use crate::session::run::ActiveRun;
 use crate::text;
@@ -23,7 +27,7 @@ pub struct OpenLesson {
     pub unit: Unit,
     /// The lesson, and where the student is in it.
     pub attempt: Attempt,
-    /// The right answer of the prediction, in words, once the student has answered.
+    /// The right answer of the prediction, in words, once the student has answered or has come to the answer.
     pub right: String,
     /// What was wrong in the answer to a question that stands alone.
     pub wrong: Vec<WrongMark>,
@@ -31,19 +35,31 @@ pub struct OpenLesson {
     pub(super) name: Option<String>,
     /// The id of the run that belongs to the lesson.
     pub(super) run_id: Option<u64>,
+    /// The parts that earlier lessons have introduced.
+    pub(super) parts_before: Parts,
+    /// The demonstration that plays, or that the student has paused.
+    pub(super) demo: Option<Demo>,
+    /// The speed with which the present run began. A demonstration follows the student's changes of it.
+    pub(super) usual_speed: f64,
+    /// What the lesson wants to be selected, until the session has done so.
+    pub(super) selection: Option<Selection>,
     /// Whether the current card or task has only just come true, while the run plays.
     is_just_met: bool,
 }
 
 impl OpenLesson {
-    pub(super) fn new(unit: Unit, name: Option<String>, attempt: Attempt, run_id: Option<u64>) -> OpenLesson {
+    pub(super) fn new(syllabus: &Syllabus, unit: Unit, attempt: Attempt, run_id: Option<u64>) -> OpenLesson {
         let mut open = OpenLesson {
             unit,
+            parts_before: syllabus.parts_before(unit, &attempt.lesson),
             attempt,
             right: String::new(),
             wrong: Vec::new(),
-            name,
+            name: syllabus.name(unit),
             run_id,
+            demo: None,
+            usual_speed: SPEED_DEFAULT,
+            selection: None,
             is_just_met: false,
         };
         open.check_answer();
@@ -55,14 +71,55 @@ impl OpenLesson {
         &self.attempt.state.progress
     }
 
+    /// Shows the page at this position, and pauses. The run begins anew if the page needs another one.
+    pub(super) fn go_to(&mut self, position: usize, player: &mut Player) {
+        self.attempt.go_to(position);
+        (self.demo, self.selection) = (None, Some(Selection::Nothing));
+        if self.right.is_empty() {
+            self.check_answer();
+        }
+        if !self.owns(&player.run) || self.attempt.needs_new_run(player.run.present()) {
+            self.begin_run(player);
+        }
+        player.set_playing(false);
+        self.judge(player);
+    }
+
+    /// Shows the page at this position with a new run.
+    pub(super) fn begin_at(&mut self, position: usize, player: &mut Player) {
+        self.attempt.go_to(position);
+        self.begin_run(player);
+    }
+
+    /// Goes on after a page was played to its end: selects what it is about, or else turns it.
+    pub(super) fn lead_on(&mut self, player: &mut Player) {
+        if matches!(self.attempt.page(), Page::Card(_) | Page::Question) && !self.select(player) {
+            self.go_to(self.attempt.position() + 1, player);
+        }
+    }
+
+    /// Selects what the page is about. Returns false if there is nothing, or if that was done before.
+    pub(super) fn select(&mut self, player: &Player) -> bool {
+        let Some(select) = self.attempt.take_selection() else { return false };
+        self.selection = Some(selection(select, player.run.world()));
+        true
+    }
+
+    /// Begins the current page again. On the last page, that is the whole lesson.
+    pub(super) fn start_over(&mut self, player: &mut Player) {
+        let hints = self.attempt.state.hints;
+        self.begin_at(if self.attempt.page() == Page::Idea { 0 } else { self.attempt.position() }, player);
+        self.attempt.state.hints = hints;
+    }
+
     /// Begins the current task anew with these settings. Returns false if the task does not allow them.
     pub(super) fn begin_task_with(&mut self, setup: &Setup, player: &mut Player) -> bool {
         self.attempt.begin_task_with(setup).map(|run| self.show_run(run, player)).is_some()
     }
 
-    /// If the current card or task has just come true while the run plays, stops at that moment and returns true.
+    /// If the current card or task has just come true while the student plays, stops at that moment and returns true.
     pub(super) fn pause_if_just_met(&mut self, player: &mut Player) -> bool {
-        let is_just_met = std::mem::take(&mut self.is_just_met) && player.is_playing();
+        let is_just_met = std::mem::take(&mut self.is_just_met) && player.is_playing() && self.demo.is_none();
         let now = player.run.now();
         // Another step may have come true long ago.
         let Some(at) = self.attempt.met_at().filter(|at| is_just_met && now <= *at + SLICE) else {
@@ -93,7 +150,7 @@ impl OpenLesson {
 
     pub(super) fn answer(&mut self, said: &[String]) {
         let said = text::lesson::answer(said);
-        self.compare_with(&said);
+        self.compare_with(Some(&said));
         self.attempt.answer(said, &self.right);
     }
 
@@ -112,20 +169,14 @@ impl OpenLesson {
         let run = self.attempt.resume(state)?;
         self.check_answer();
         self.hand_over(run, player);
+        self.set_speed(player);
         Some(())
     }
 
-    /// Begins the run anew, at the moment at which the student needs it for the current step.
+    /// Begins the run anew, at the moment at which the student needs it for the current page.
     pub(super) fn begin_run(&mut self, player: &mut Player) {
-        if let Some(run) = self.attempt.begin_run() {
-            self.show_run(run, player);
-        }
-    }
-
-    pub(super) fn begin_run_if_needed(&mut self, player: &mut Player) {
-        if self.attempt.needs_new_run(player.run.present(), self.owns(&player.run)) {
-            self.begin_run(player);
-        }
+        let run = self.attempt.begin_run();
+        self.show_run(run, player);
     }
 
     /// Returns to the run of the lesson, as the student left it if that is still known.
@@ -135,14 +186,27 @@ impl OpenLesson {
             Some(id) if self.run_id == Some(id) => player.return_to_previous(),
             _ => self.begin_run(player),
         }
+        self.judge(player);
     }
 
-    /// Begins the current step again, and does what it asks for, at the times that the lesson gives.
-    pub(super) fn show_solution(&mut self, player: &mut Player) {
-        self.begin_run(player);
-        self.attempt.demonstrate_solution(player.run.now());
-        // The steps before this one may already have completed it.
-        player.set_playing(self.attempt.met_at().is_none());
+    /// Goes on with a demonstration that the student has paused, or else begins one.
+    pub(super) fn play_page(&mut self, player: &mut Player) {
+        if self.demo.as_ref().is_some_and(|demo| demo.can_go_on_at(player.run.now())) {
+            player.set_playing(true);
+        } else {
+            self.demonstrate(player);
+        }
+    }
+
+    /// Does what the current page asks for, at the times that the lesson gives. If the student has changed the run, or
+    /// has moved it, it first returns to the beginning of the page.
+    pub(super) fn demonstrate(&mut self, player: &mut Player) {
+        let run = self.attempt.begin_run();
+        if !self.owns(&player.run) || !is_same_moment(&run.timeline, player.run.timeline()) {
+            self.show_run(run, player);
+        }
+        self.demo = Some(self.attempt.demonstrate(player.run.present()));
+        player.set_playing(true);
     }
 
     /// Begins the run of a question again, and plays what shows that a mark was wrong or missing.
@@ -150,47 +214,68 @@ impl OpenLesson {
         let Some(steps) = self.wrong.get(position).map(|wrong| wrong.steps.clone()) else { return };
         let Some(until) = steps.last().map(|last| last.at + DEMO_TAIL) else { return };
         self.begin_run(player);
-        player.playback.set_speed(speed_for(vec![until - player.run.now()]));
-        self.attempt.demonstrate(steps, until);
+        self.demo = Some(Demo::new(player.run.present(), steps, until));
         player.set_playing(true);
     }
 
-    pub(super) fn set_speed(&self, player: &mut Player) {
-        player.playback.set_speed(speed_for(self.attempt.waits()));
+    /// Sets the speed at which the longest wait in the present run takes some seconds.
+    pub(super) fn set_speed(&mut self, player: &mut Player) {
+        self.usual_speed =
+            (SPEED_FACTOR * speed_between(self.attempt.waits().into_iter())).max(SPEED_DEFAULT);
+        player.playback.set_speed(self.usual_speed);
     }
 
     fn show_run(&mut self, run: NewRun, player: &mut Player) {
+        if run.is_other_run {
+            self.set_speed(player);
+        }
         self.hand_over(run, player);
         self.judge(player);
     }
 
     fn hand_over(&mut self, run: NewRun, player: &mut Player) {
-        let speed = run.is_other_scenario.then(|| speed_for(self.attempt.waits()));
-        let handover = Handover { drops_old_run: self.owns(&player.run), resets_breakpoints: true, speed };
+        let handover = Handover {
+            drops_old_run: self.owns(&player.run),
+            resets_breakpoints: true,
+            is_paused: true,
+            speed: None,
+        };
         player.begin(ActiveRun::new(run.scenario, run.timeline, run.events), handover);
-        player.set_playing(false);
-        self.run_id = Some(player.run.id());
+        (self.run_id, self.demo) = (Some(player.run.id()), None);
     }
 
     fn check_answer(&mut self) {
-        if let Some(said) = self.progress().said.clone() {
-            self.compare_with(&said);
+        let said = self.progress().said.clone();
+        if said.is_some() || self.attempt.page() == Page::Answer {
+            self.compare_with(said.as_deref());
         }
     }
 
-    /// Finds the right answer, in the lesson's own run, and what is wrong in this one.
-    fn compare_with(&mut self, said: &str) {
+    /// Finds the right answer, in the lesson's own run, and what is wrong in the student's.
+    fn compare_with(&mut self, said: Option<&str>) {
         let lesson = &self.attempt.lesson;
         let right =
             lesson.answer().map(|right| in_words(&lesson.prediction.answer, &right)).unwrap_or_default();
         self.right = text::lesson::answer(&right);
-        if lesson.cards.is_empty() && said != self.right {
+        if let Some(said) = said.filter(|said| lesson.cards.is_empty() && *said != self.right) {
             self.wrong = wrong_marks(lesson, said, &right);
         }
     }
 }
 
-/// Returns the speed at which the longest of these waits takes some seconds.
-fn speed_for(waits: Vec<Micros>) -> f64 {
-    (SPEED_FACTOR * speed_between(waits.into_iter())).max(SPEED_DEFAULT)
+/// Whether the run on the screen is exactly where a new one would be, and has no later moments.
+fn is_same_moment(new: &Timeline, shown: &Timeline) -> bool {
+    shown.is_at_end()
+        && shown.present().now() == new.present().now()
+        && shown.event_count() == new.event_count()
+        && shown.journal() == new.journal()
+        && shown.present().world().setup() == new.present().world().setup()
+}
+
+fn selection(select: Select, world: &World) -> Selection {
+    match select {
+        Select::Leader => world.leader().map_or(Selection::Nothing, |leader| Selection::Node(leader.0)),
+        Select::Node(node) => Selection::Node(node.0),
+        Select::Entry(node, index) => Selection::Entry { node: node.0, index: index.0 },
+    }
 }

@@ -28,32 +28,32 @@ fn sync(course: &mut Course, storage: &mut String) -> bool {
 #[test]
 fn a_second_tab_erases_nothing() {
     let mut storage = String::new();
-    let (mut first, mut second) = (tab("", Unit::Lesson(0)), tab("", Unit::Lesson(1)));
+    let (mut first, mut second) = (tab("", Unit::Lesson(1)), tab("", Unit::Lesson(2)));
     note(&mut first, |progress| progress.solved.push(0));
     sync(&mut first, &mut storage);
-    second.change_open(|open| open.attempt.go_to(1));
+    second.change_open(|open| open.attempt.go_to(open.attempt.first_page_of(1)));
     sync(&mut second, &mut storage);
-    assert_eq!(progress(&tab(&storage, Unit::Lesson(0))).solved, [0]);
-    assert_eq!(progress(&tab(&storage, Unit::Lesson(1))).at, 1);
+    assert_eq!(progress(&tab(&storage, Unit::Lesson(1))).solved, [0]);
+    assert_eq!(progress(&tab(&storage, Unit::Lesson(2))).at, 1);
 
     // Two tabs that write at the same moment overwrite each other. Each then hears of the other's write.
     let mut overwritten = storage.clone();
     note(&mut first, |progress| progress.solved.push(1));
     sync(&mut first, &mut overwritten);
-    second.change_open(|open| open.attempt.go_to(0));
+    second.change_open(|open| open.attempt.go_to(open.attempt.first_page_of(0)));
     sync(&mut second, &mut storage);
     assert!(sync(&mut first, &mut storage) && !sync(&mut second, &mut storage));
-    assert_eq!(progress(&tab(&storage, Unit::Lesson(0))).solved, [0, 1]);
-    assert_eq!(progress(&tab(&storage, Unit::Lesson(1))).at, 0, "a step back is stored");
+    assert_eq!(progress(&tab(&storage, Unit::Lesson(1))).solved, [0, 1]);
+    assert_eq!(progress(&tab(&storage, Unit::Lesson(2))).at, 0, "a step back is stored");
 }
 
 #[test]
 fn two_tabs_with_one_lesson_share_the_answer_and_stay_at_their_steps() {
     let mut storage = String::new();
-    let (mut first, mut second) = (tab("", Unit::Lesson(0)), tab("", Unit::Lesson(0)));
-    second.change_open(|open| open.attempt.go_to(3));
+    let (mut first, mut second) = (tab("", Unit::Lesson(1)), tab("", Unit::Lesson(1)));
+    second.change_open(|open| open.attempt.go_to(open.attempt.first_page_of(3)));
     sync(&mut second, &mut storage);
-    first.change_open(|open| open.attempt.go_to(1));
+    first.change_open(|open| open.attempt.go_to(open.attempt.first_page_of(1)));
     first.change_open(|open| open.answer(&["node-1".to_owned()]));
     sync(&mut first, &mut storage);
     assert!(!sync(&mut second, &mut storage) && !sync(&mut first, &mut storage), "the tabs come to rest");
@@ -64,7 +64,7 @@ fn two_tabs_with_one_lesson_share_the_answer_and_stay_at_their_steps() {
 
 #[test]
 fn an_older_file_adds_to_newer_progress() {
-    let mut course = tab("", Unit::Lesson(0));
+    let mut course = tab("", Unit::Lesson(1));
     note(&mut course, |progress| {
         (progress.at, progress.solved, progress.said) = (4, vec![1], Some("new".to_owned()))
     });

@@ -24,6 +24,8 @@ pub(in crate::session) struct Handover {
     pub(in crate::session) drops_old_run: bool,
     /// Whether the break-points become the default ones.
     pub(in crate::session) resets_breakpoints: bool,
+    /// Whether the run begins paused. What has happened in it so far then meets no break-point.
+    pub(in crate::session) is_paused: bool,
     /// The new speed.
     pub(in crate::session) speed: Option<f64>,
 }
@@ -66,7 +68,7 @@ impl Player {
         if let Some(speed) = handover.speed {
             self.playback.set_speed(speed);
         }
-        self.set_playing(true);
+        self.set_playing(!handover.is_paused);
         self.process_events();
         self.announcer = Announcer::default();
     }

@@ -33,7 +33,7 @@ fn assert_same(before: &PageSession, after: &PageSession) {
     };
     assert_eq!(state(before), state(after));
     assert_eq!(before.run().branch_milestones(), after.run().branch_milestones());
-    assert_eq!((before.part(), before.progress()), (after.part(), after.progress()));
+    assert_eq!((before.page(), before.progress()), (after.page(), after.progress()));
 }
 
 fn play_for(session: &mut PageSession, us: u64) {
@@ -96,8 +96,8 @@ fn every_task_continues_and_a_shown_solution_solves_nothing() {
     for lesson in 0..session().course.syllabus.lessons().len() {
         let mut before = session();
         before.update(CourseMsg::Open(Unit::Lesson(lesson)));
-        let parts = before.course.open().expect("it is open").attempt.parts.clone();
-        for step in (0..parts.len()).filter(|step| matches!(parts[*step], LessonPart::Task(_))) {
+        let pages = before.course.open().expect("it is open").attempt.pages.clone();
+        for step in (0..pages.len()).filter(|step| matches!(pages[*step], Page::Task(_))) {
             before.update(CourseMsg::GoTo(step));
             before.update(CourseMsg::Show);
             play_until(&mut before, "the solution", |session| !session.player.is_playing());

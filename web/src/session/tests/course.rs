@@ -2,10 +2,12 @@
 
 use mini_raft_core::judge::Standing;
 use mini_raft_core::lesson::{Lesson, RightAnswer};
+use mini_raft_course::attempt::Action;
 use mini_raft_course::authoring::{LessonForm, Suggestion, Suggestions};
+use mini_raft_course::parts::{Part, Parts};
 
 use super::*;
-use crate::msg::{ClusterMsg, CourseMsg, LibraryMsg, Msg, PlaybackMsg, Unit};
+use crate::msg::{ClusterMsg, CourseMsg, LibraryMsg, Msg, PlaybackMsg, Selection, Unit};
 use crate::session::course::answers::in_words;
 use crate::text::lesson::ANSWER_FIRST;
 
@@ -13,53 +15,86 @@ fn learn(session: &mut PageSession, msg: CourseMsg) {
     session.update(Msg::Course(msg));
 }
 
-/// Opens a lesson at a step.
-fn opened(lesson: usize, step: usize) -> PageSession {
+/// Opens a lesson at the page with this position.
+fn opened(lesson: usize, position: usize) -> PageSession {
     let mut session = session();
     learn(&mut session, CourseMsg::Open(Unit::Lesson(lesson)));
-    learn(&mut session, CourseMsg::GoTo(step));
+    learn(&mut session, CourseMsg::GoTo(position));
     session
 }
 
-fn step_of(session: &PageSession, wanted: LessonPart) -> usize {
+fn position_of(session: &PageSession, wanted: Page) -> usize {
     let open = session.course.open().expect("a lesson is open");
-    open.attempt.parts.iter().position(|part| *part == wanted).expect("the lesson has this part")
+    open.attempt.pages.iter().position(|page| *page == wanted).expect("the lesson has this page")
 }
 
 fn is_met(session: &PageSession) -> bool {
     matches!(session.standing(), Some(Standing::Met(_)))
 }
 
-/// The page can show each step of each lesson, and the run then stops.
+fn attempt(session: &PageSession) -> &mini_raft_course::attempt::Attempt {
+    &session.course.open().expect("a lesson is open").attempt
+}
+
+fn action(session: &PageSession) -> Action {
+    attempt(session).action(session.run().present())
+}
+
+/// Presses the main button, and waits for as long as the run plays.
+fn press(session: &mut PageSession) {
+    learn(session, CourseMsg::Proceed);
+    play_until(session, "the end of the page", |session| !session.player.is_playing());
+}
+
+/// The main button leads through every page before the first task, and never changes the run in a jump.
 #[test]
-fn every_step_is_shown_when_a_student_asks_for_it() {
-    let count = session().course.syllabus.lessons().len();
-    for lesson in 0..count {
-        let parts = opened(lesson, 0).course.open().expect("it is open").attempt.parts.clone();
-        let can_be_shown =
-            |(_, part): &(usize, LessonPart)| matches!(part, LessonPart::Card(_) | LessonPart::Task(_));
-        for (step, part) in parts.into_iter().enumerate().filter(can_be_shown) {
-            let mut session = opened(lesson, step);
-            learn(&mut session, CourseMsg::Answer(vec!["something".to_owned()]));
-            learn(&mut session, CourseMsg::GoTo(step));
-            if session.standing().is_none() || is_met(&session) {
-                continue;
+fn the_main_button_does_each_page_and_leads_to_the_next() {
+    for lesson in 0..session().course.syllabus.lessons().len() {
+        let mut session = opened(lesson, 0);
+        for position in 0..position_of(&session, Page::Task(0)) {
+            let name = format!("lesson {lesson}: {:?}", session.page());
+            assert_eq!((attempt(&session).position(), session.refusal()), (position, None), "{name}");
+            if action(&session) == Action::Demonstrate {
+                let before = (session.run().id(), session.now());
+                learn(&mut session, CourseMsg::Proceed);
+                assert_eq!((session.run().id(), session.now()), before, "{name}");
+                play_until(&mut session, &name, |session| !session.player.is_playing());
+            } else if action(&session) == Action::Answer {
+                learn(&mut session, CourseMsg::Answer(vec!["something".to_owned()]));
+                play_until(&mut session, &name, |session| !session.player.is_playing());
+            } else {
+                press(&mut session);
             }
-            learn(&mut session, CourseMsg::Show);
-            play_until(&mut session, &format!("lesson {lesson}: {part:?}"), is_met);
-            assert!(
-                !session.player.is_playing(),
-                "lesson {lesson}: {part:?}: the run stops where it is done"
-            );
-            assert!(session.progress().solved.is_empty(), "only the student solves a task");
+            if attempt(&session).position() == position {
+                assert_ne!(session.selection.current(), Selection::Nothing, "{name}");
+                assert!(!session.has_open_question() && session.menu().is_none(), "{name}");
+                press(&mut session);
+            }
         }
+        assert_eq!((action(&session), session.progress().seen), (Action::Play, true), "lesson {lesson}");
     }
 }
 
 #[test]
-fn the_run_waits_for_the_prediction_and_then_shows_the_answer() {
+fn the_main_button_works_in_a_wrecked_run_and_goes_on_after_a_pause() {
     let mut session = opened(0, 0);
-    let question = step_of(&session, LessonPart::Question);
+    session.update(ClusterMsg::Crash(0));
+    learn(&mut session, CourseMsg::Proceed);
+    let began = session.now();
+    play_until(&mut session, "it plays", |session| session.now() > began);
+    learn(&mut session, CourseMsg::Proceed);
+    let paused = (session.run().id(), session.now());
+    assert!(!session.player.is_playing());
+    learn(&mut session, CourseMsg::Proceed);
+    assert_eq!((session.run().id(), session.now()), paused);
+    play_until(&mut session, "the next page", |session| attempt(session).position() == 1);
+    assert!(!session.player.is_playing() && session.world().leader().is_some());
+}
+
+#[test]
+fn the_run_waits_for_the_prediction_and_the_answer_is_a_page_of_its_own() {
+    let mut session = opened(1, 0);
+    let question = position_of(&session, Page::Question);
     learn(&mut session, CourseMsg::GoTo(question));
     session.update(PlaybackMsg::Play);
     assert_eq!((session.player.is_playing(), session.refusal()), (false, Some(ANSWER_FIRST)));
@@ -67,32 +102,44 @@ fn the_run_waits_for_the_prediction_and_then_shows_the_answer() {
 
     learn(&mut session, CourseMsg::Answer(vec!["node-4".to_owned()]));
     assert!(!session.has_open_question() && !session.progress().seen);
-    session.update(PlaybackMsg::Play);
-    play_until(&mut session, "a leader", |session| !session.player.is_playing());
-    let progress = session.progress();
-    assert!(progress.seen && progress.at == question + 1);
+    // The student plays by hand.
+    while session.page() != Some(Page::Answer) {
+        if action(&session) == Action::Demonstrate {
+            session.update(PlaybackMsg::Play);
+            play_until(&mut session, "the end of the page", |session| !session.player.is_playing());
+        } else {
+            press(&mut session);
+        }
+    }
+    assert!(session.progress().seen);
     let leader = session.world().leader().expect("the run stops at the election");
     assert_eq!(session.course.open().map(|open| open.right.clone()), Some(leader.to_string()));
+    assert!(session.course.highlight(session.run()).nodes.contains(&leader.0));
 }
 
 #[test]
-fn the_step_after_a_skipped_card_tells_the_answer() {
-    let mut session = opened(0, 1);
-    learn(&mut session, CourseMsg::Answer(vec!["node-4".to_owned()]));
-    let told = |session: &PageSession| {
-        (session.progress().seen, session.course.open().is_some_and(|open| open.attempt.state.tells_late))
-    };
-    assert_eq!(told(&session), (false, false));
-    learn(&mut session, CourseMsg::Turn(Direction::Next));
-    assert_eq!(told(&session), (true, true));
-    learn(&mut session, CourseMsg::Turn(Direction::Next));
-    assert_eq!(told(&session), (true, false));
+fn a_lesson_shows_what_it_has_introduced_or_everything_on_request() {
+    let parts = |session: &PageSession| session.course.parts().expect("a lesson is open");
+    let mut session = opened(0, 0);
+    assert!(!parts(&session).has(Part::Logs));
+    session.update(Msg::MenuKey { key: 'P', focused: Some(0) });
+    assert!(!session.run().branches().can_undo(), "the key of a hidden action does nothing");
+    learn(&mut session, CourseMsg::ShowEverything(true));
+    assert_eq!(parts(&session), Parts::ALL);
+    learn(&mut session, CourseMsg::ShowEverything(false));
+    let task = position_of(&session, Page::Task(0));
+    learn(&mut session, CourseMsg::GoTo(task));
+    assert!(parts(&session).has(Part::Logs) && !parts(&session).has(Part::Snapshot));
+    for (sheet, knows_snapshots) in [(0, false), (2, true)] {
+        let parts = parts(&ask(Unit::Question { sheet, question: 0 }));
+        assert_eq!((parts.has(Part::Snapshot), parts.has(Part::Laboratory)), (knows_snapshots, false));
+    }
 }
 
 #[test]
 fn any_way_to_the_goal_solves_a_task_and_the_progress_is_kept() {
-    let mut session = opened(0, 0);
-    let task = step_of(&session, LessonPart::Task(0));
+    let mut session = opened(1, 0);
+    let task = position_of(&session, Page::Task(0));
     learn(&mut session, CourseMsg::GoTo(task));
     session.update(ClusterMsg::TimeOut(3));
     session.update(PlaybackMsg::Play);
@@ -100,16 +147,16 @@ fn any_way_to_the_goal_solves_a_task_and_the_progress_is_kept() {
     assert_eq!(session.progress().solved, [0]);
 
     let saved = session.course.download().text;
-    let mut other = opened(0, 0);
+    let mut other = opened(1, 0);
     assert_eq!((other.course.merge_file(&saved), other.course.merge_file("{}")), (Some(Ok(())), None));
     assert_eq!(other.course.download().text, saved);
-    learn(&mut other, CourseMsg::Open(Unit::Lesson(0)));
+    learn(&mut other, CourseMsg::Open(Unit::Lesson(1)));
     assert_eq!(other.progress(), session.progress());
 }
 
 #[test]
 fn a_student_returns_to_the_lesson_from_another_run() {
-    let mut session = opened(0, 0);
+    let mut session = opened(1, 0);
     session.update(ClusterMsg::Crash(1));
     let events = session.world().event_count();
     session.update(LibraryMsg::Load(2));
@@ -117,9 +164,9 @@ fn a_student_returns_to_the_lesson_from_another_run() {
     learn(&mut session, CourseMsg::Return);
     assert!(session.shows_lesson());
     assert_eq!(session.world().event_count(), events, "it is as it was left");
-    learn(&mut session, CourseMsg::Leave);
+    session.course.leave();
     assert!(session.course.open().is_none());
-    learn(&mut session, CourseMsg::Open(Unit::Lesson(0)));
+    learn(&mut session, CourseMsg::Open(Unit::Lesson(1)));
     assert_eq!(session.world().event_count(), events);
 }
 
@@ -161,7 +208,7 @@ fn a_missed_question_is_on_the_next_sheet_again_and_the_progress_has_all_answers
     assert_eq!(session.course.syllabus.questions(1).len(), count + 1);
 
     let saved = session.course.download().text;
-    let mut other = ask(Unit::Lesson(0));
+    let mut other = ask(Unit::Lesson(1));
     assert_eq!(other.course.merge_file(&saved), Some(Ok(())));
     assert_eq!(other.course.syllabus.questions(1).len(), count + 1);
     let old = r#"{"mini_raft_progress":1,"lessons":{"01_first_leader":{"at":2,"said":"node-1","seen":true,"solved":[0]}}}"#;
@@ -171,8 +218,8 @@ fn a_missed_question_is_on_the_next_sheet_again_and_the_progress_has_all_answers
 
 #[test]
 fn a_sheet_comes_after_its_lesson_and_leads_to_the_next() {
-    let mut session = ask(Unit::Lesson(4));
-    let last = session.course.open().expect("it is open").attempt.parts.len() - 1;
+    let mut session = ask(Unit::Lesson(5));
+    let last = session.course.open().expect("it is open").attempt.pages.len() - 1;
     learn(&mut session, CourseMsg::GoTo(last));
     let positions = |session: &PageSession| session.course.open().map(|open| open.unit);
     learn(&mut session, CourseMsg::Turn(Direction::Next));
@@ -183,7 +230,7 @@ fn a_sheet_comes_after_its_lesson_and_leads_to_the_next() {
     assert_eq!(positions(&session), Some(Unit::Question { sheet: 0, question: 3 }));
     learn(&mut session, CourseMsg::Turn(Direction::Next));
     learn(&mut session, CourseMsg::Turn(Direction::Next));
-    assert_eq!(positions(&session), Some(Unit::Lesson(5)));
+    assert_eq!(positions(&session), Some(Unit::Lesson(6)));
 }
 
 #[test]
@@ -269,7 +316,7 @@ fn what_was_done_by_hand_becomes_a_lesson() {
     session.update(Msg::OpenFile { name: text("lesson.json"), text: file.replace("\"say\"", "\"tell\"") });
     assert!(session.notice().lines.iter().any(|line| line.starts_with("cards[0]: missing field \"say\"")));
     session.update(Msg::OpenFile { name: text("lesson.json"), text: file });
-    let task = step_of(&session, LessonPart::Task(0));
+    let task = position_of(&session, Page::Task(0));
     learn(&mut session, CourseMsg::GoTo(task));
     assert!(!is_met(&session));
     learn(&mut session, CourseMsg::Show);
@@ -277,7 +324,7 @@ fn what_was_done_by_hand_becomes_a_lesson() {
 
     let link = session.course.link();
     other.update(Msg::OpenLink(link.clone()));
-    assert_eq!((other.part(), other.course.link()), (Some(LessonPart::Task(0)), link));
+    assert_eq!((other.page(), other.course.link()), (Some(Page::Task(0)), link));
 }
 
 /// A goal may be true only for a while, and the leader from before the lesson does not *become* the leader in it.
@@ -309,7 +356,7 @@ fn a_skip_in_a_lesson_passes_a_broken_law() {
         lessons.iter().position(|(_, lesson)| lesson.title == "Break it").expect("it is in the course");
     let mut session = opened(lesson, 0);
     learn(&mut session, CourseMsg::Answer(vec!["something".to_owned()]));
-    let task = step_of(&session, LessonPart::Task(0));
+    let task = position_of(&session, Page::Task(0));
     learn(&mut session, CourseMsg::GoTo(task));
     learn(&mut session, CourseMsg::Show);
     play_until(&mut session, "the last step of the solution", |session| session.world().leader().is_none());

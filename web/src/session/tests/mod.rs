@@ -22,7 +22,7 @@ use mini_raft_core::raft::NodeId;
 use mini_raft_core::scenario::Scenario;
 use mini_raft_core::sim::{Command, Status};
 use mini_raft_core::time::Micros;
-use mini_raft_course::attempt::LessonPart;
+use mini_raft_course::attempt::Page;
 use mini_raft_course::progress::LessonProgress;
 
 use super::player::SLICE;
@@ -51,8 +51,8 @@ impl PageSession {
         self.course.open().map(|open| open.progress().clone()).unwrap_or_default()
     }
 
-    fn part(&self) -> Option<LessonPart> {
-        Some(self.course.open()?.attempt.part())
+    fn page(&self) -> Option<Page> {
+        Some(self.course.open()?.attempt.page())
     }
 
     fn standing(&self) -> Option<Standing> {

@@ -41,8 +41,8 @@ fn lesson(session: &PageSession) -> &Lesson {
 
 /// Lets the page show the solution of the first task.
 fn solve(session: &mut PageSession) {
-    let parts = &session.course.open().expect("a lesson is open").attempt.parts;
-    let task = parts.iter().position(|part| *part == LessonPart::Task(0)).expect("a task");
+    let pages = &session.course.open().expect("a lesson is open").attempt.pages;
+    let task = pages.iter().position(|page| *page == Page::Task(0)).expect("a task");
     session.update(CourseMsg::GoTo(task));
     session.update(CourseMsg::Show);
     play_until(session, "the solution", |session| matches!(session.standing(), Some(Standing::Met(_))));
@@ -99,6 +99,12 @@ fn the_file_of_a_teachers_lesson_opens_with_all_its_parts_and_can_be_solved() {
         ("Will another server lead?", Some(RightAnswer::Choice(0)))
     );
     assert_eq!(read.tasks[0].hints, ["Click node-3."]);
+    assert_eq!(opened.course.parts(), Some(mini_raft_course::parts::Parts::ALL));
+    // Its cards have no conditions, so the question plays the run that answers it.
+    opened.update(CourseMsg::GoTo(2));
+    opened.update(CourseMsg::Answer(vec!["Yes.".to_owned()]));
+    play_until(&mut opened, "the answer", |session| session.page() == Some(Page::Answer));
+    assert_eq!(opened.now(), Micros::from_millis(2_500));
     solve(&mut opened);
 }
 

@@ -1,0 +1,49 @@
+//! The text of a page: paragraphs, bold words, terms that explain themselves, and the names of servers.
+
+use leptos::prelude::*;
+
+use crate::session::named_node;
+use crate::ui::explained_with;
+
+/// Shows a text in which an empty line begins a paragraph, and `**` stands around bold words.
+pub(super) fn paragraphs(text: &str) -> AnyView {
+    let paragraph = |text: &str| {
+        let piece = |(text, is_bold): (&str, bool)| {
+            let words = marked(text);
+            if is_bold { view! { <b>{words}</b> }.into_any() } else { words }
+        };
+        view! { <p>{pieces(text).into_iter().map(piece).collect_view()}</p> }
+    };
+    text.split("\n\n").map(paragraph).collect_view().into_any()
+}
+
+/// Shows a text whose servers are marked as they are on the stage.
+pub(super) fn marked(text: &str) -> AnyView {
+    explained_with(text, &|literal: String| match named_node(&literal) {
+        Some(_) => view! { <mark translate="no">{literal}</mark> }.into_any(),
+        None => view! { <span translate="no">{literal}</span> }.into_any(),
+    })
+}
+
+/// Splits a text into pieces, and says which are bold. Stars without a partner stay.
+fn pieces(mut text: &str) -> Vec<(&str, bool)> {
+    let mut pieces = Vec::new();
+    while let Some((before, rest)) = text.split_once("**")
+        && let Some((bold, after)) = rest.split_once("**")
+    {
+        pieces.extend([(before, false), (bold, true)]);
+        text = after;
+    }
+    pieces.push((text, false));
+    pieces
+}
+
+#[cfg(test)]
+mod tests {
+    use super::pieces;
+
+    #[test]
+    fn only_words_between_two_pairs_of_stars_are_bold() {
+        assert_eq!(pieces("A **log**, 2 ** 3"), [("A ", false), ("log", true), (", 2 ** 3", false)]);
+    }
+}

@@ -1,0 +1,47 @@
+//! What the page shows and highlights during a lesson.
+
+use mini_raft_core::raft::NodeId;
+use mini_raft_course::attempt::Page;
+use mini_raft_course::parts::{Part, Parts};
+
+use super::Course;
+use crate::session::run::ActiveRun;
+
+/// What the card of a lesson names, and the page therefore highlights.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Highlight {
+    /// The numbers of the servers.
+    pub nodes: Vec<u32>,
+    /// The parts that the card introduces.
+    pub parts: Parts,
+}
+
+impl Course {
+    /// The parts that the student has met so far, or all if the student wants that. `None` if no lesson is open.
+    pub fn parts(&self) -> Option<Parts> {
+        let open = self.open()?;
+        let known = open.parts_before.union(open.attempt.introduced());
+        let is_all = open.attempt.state.shows_everything || known.has(Part::Laboratory);
+        Some(if is_all { Parts::ALL } else { known })
+    }
+
+    /// What the current page names and introduces, if this is the lesson's run.
+    pub fn highlight(&self, run: &ActiveRun) -> Highlight {
+        let Some(open) = self.lesson_of(run) else { return Highlight::default() };
+        let page = open.attempt.page();
+        let text = match page {
+            Page::Answer => format!("{} {}", open.right, open.attempt.text()),
+            _ => open.attempt.text().to_owned(),
+        };
+        let words = text.split(|sign: char| !sign.is_ascii_alphanumeric() && sign != '-');
+        let mut nodes: Vec<u32> = words.filter_map(named_node).collect();
+        nodes.sort_unstable();
+        nodes.dedup();
+        Highlight { nodes, parts: open.attempt.introduced_by(page) }
+    }
+}
+
+/// Returns the number of the server, if this word is the name of one.
+pub fn named_node(word: &str) -> Option<u32> {
+    word.parse::<NodeId>().ok().filter(|_| word.starts_with("node-")).map(|id| id.0)
+}
