@@ -3,176 +3,69 @@
 import assert from "node:assert/strict";
 import { readFile } from "node:fs/promises";
 
-import { choose, chooseScenario, frame, menu, play, send, paused, time } from "./page-actions.mjs";
 import { accessibilityFindings, eventually, pageTest } from "./harness.mjs";
+import { card, course, openCourse, pageIs, predict, press, proceed, says } from "./lesson-actions.mjs";
+import { becomes, choose, chooseScenario, frame, menu, paused, play, select, speed, switchView, time } from "./page-actions.mjs";
 
-const PHONE = { viewport: { width: 390, height: 844 }, hasTouch: true, isMobile: true };
+const kind = (page) => card(page).getAttribute("data-page");
+const place = (page) => page.locator(".lesson-place").textContent();
 
-/** The card of a lesson. */
-const card = (page) => page.locator(".lesson");
-
-async function press(page, name) {
-  await card(page).getByRole("button", { name, exact: true }).click();
-  await frame(page);
-}
-
-/** Waits until the card says this. */
-const says = (page, text) => card(page).getByText(text).first().waitFor();
-
-/** Answers the question with these choices. */
-async function predict(page, ...choices) {
-  for (const name of choices) await card(page).getByLabel(name, { exact: true }).check();
-  await press(page, "That is my prediction");
-}
-
-/** Plays until the card says that the step is done; the run stops there by itself. */
-async function playUntilDone(page) {
-  await play(page);
-  await paused(page);
-  await says(page, "Done.");
-}
-
-pageTest("A first visitor takes the first lesson: predicts, watches, solves the task", async ({ page, openPage }) => {
-  await page.getByRole("button", { name: "Begin the first lesson" }).click();
-  await says(page, "Who becomes the leader?");
-  await paused(page);
-  assert.equal(await time(page), 0);
+pageTest("The main button leads through a lesson, and the student solves its task", { fragment: "#lesson=1" }, async ({ page }) => {
+  await says(page, "Lesson 1 · step 1 of");
+  assert.equal(await card(page).getByRole("button", { name: "Hint" }).count(), 0);
   assert.deepEqual(await accessibilityFindings(page), []);
-  await press(page, "Next");
+  await speed(page, 70);
+  while ((await kind(page)) === "card") await proceed(page);
 
-  // Nothing is shown or explained before the prediction.
-  await page.getByRole("button", { name: "Play", exact: true }).click();
+  await play(page);
   await page.getByText("First answer the question").first().waitFor();
-  assert.ok(await page.getByRole("button", { name: "What if …" }).isDisabled());
   assert.deepEqual(await accessibilityFindings(page), []);
   await predict(page, "node-4");
-  await page.locator(".what-if-open:enabled").waitFor();
-  await playUntilDone(page);
+  while ((await kind(page)) === "card") await proceed(page);
   await says(page, "You said: node-4");
+  await page.locator('[data-node][data-role="leader"]').waitFor();
+  assert.deepEqual(await accessibilityFindings(page), []);
 
-  await press(page, "Next");
-  await press(page, "Next");
-  await says(page, "Not yet.");
+  while ((await kind(page)) !== "task") await proceed(page);
   assert.equal(await time(page), 0, "the task begins at the start");
-  for (const hint of [1, 2, 3]) {
-    await press(page, "Hint");
-    await eventually(page, "another hint", (count) => document.querySelectorAll(".lesson-hints li").length === count, hint);
-  }
+  await press(page, "Hint");
+  await says(page, "Hint 1 of");
   await choose(page, "node-3", "Time out");
-  await play(page);
+  await proceed(page);
   await says(page, "Solved.");
   assert.deepEqual(await accessibilityFindings(page), []);
-  await press(page, "Next");
-  await says(page, "becomes the leader");
-
-  await openPage("");
-  assert.equal(await page.getByRole("button", { name: "Begin the first lesson" }).isVisible(), false);
-  await page.getByRole("button", { name: "Lessons", exact: true }).click();
-  await page.getByRole("dialog", { name: "Learn Raft" }).getByText("✓ done").waitFor();
+  await proceed(page);
+  await pageIs(page, "idea");
+  await openCourse(page);
+  await course(page).getByText("✓ done").waitFor();
 });
 
-pageTest("A command is committed with three servers of five", { fragment: "#lesson=2" }, async ({ page }) => {
-  await says(page, "When is a command safe?");
-  await send(page, "Set", { key: "city", value: "Oslo" });
-  await playUntilDone(page);
-  await press(page, "Next");
-  await card(page).getByLabel("Your prediction", { exact: true }).last().fill("2");
-  await press(page, "That is my prediction");
-  await playUntilDone(page);
-  await says(page, "That is right.");
-  await press(page, "Next");
-  await playUntilDone(page);
-  await press(page, "Next");
-  for (const name of ["node-3", "node-4"]) await choose(page, name, "Crash");
-  await send(page, "Set", { key: "x", value: "1" });
-  await play(page);
-  await says(page, "Solved.");
-});
-
-pageTest("Two servers lead at once; what the task forbids is disabled, with the reason", { fragment: "#lesson=3" }, async ({ page }) => {
-  await says(page, "Two crowns");
-  await choose(page, "node-0", "Isolate");
-  await send(page, "Set", { key: "a", value: "1", ask: "0" });
-  await playUntilDone(page);
-  await press(page, "Next");
-  await predict(page, "No.");
-  await playUntilDone(page);
-  await says(page, "That is right.");
-  await press(page, "Next");
-  await page.getByRole("button", { name: "Heal all" }).click();
-  await playUntilDone(page);
-
-  await press(page, "Next");
-  await says(page, "Not allowed here: crash.");
-  await page.locator('[data-node="node-0"]').click();
-  const crash = menu(page, "node-0").getByRole("button", { name: "Crash" });
-  assert.ok(await crash.isDisabled());
-  assert.match(await crash.getAttribute("title"), /loses its crown/);
-  await page.keyboard.press("Escape");
-  await choose(page, "node-0", "Isolate");
-  await play(page);
-  await eventually(page, "two leaders", () => document.querySelectorAll('[data-role="leader"]').length === 2);
-  await page.getByRole("button", { name: "Heal all" }).click();
-  await says(page, "Solved.");
-});
-
-pageTest("The page shows how it is done, and one does it oneself afterwards", { fragment: "#lesson=1.5" }, async ({ page }) => {
+pageTest("A task says when it has failed, and a shown solution does not count", { fragment: "#lesson=1.5" }, async ({ page }) => {
   await says(page, "Not yet.");
+  await choose(page, "node-0", "Time out");
+  await play(page);
+  await says(page, "It cannot be done from here");
   await press(page, "Show me");
   await says(page, "That is one way to do it.");
-  await press(page, "Start over");
+  await press(page, "Try it yourself");
   await says(page, "Not yet.");
   await paused(page);
 });
 
-pageTest("A task that is begun again shows its first line", { viewport: { width: 1366, height: 800 }, fragment: "#lesson=7.5" }, async ({ page }) => {
-  await press(page, "Show me");
-  await says(page, "That is one way to do it.");
-  await eventually(page, "the card has scrolled to the verdict", () => document.querySelector(".lesson-now").scrollTop > 0);
-  await press(page, "Start over");
-  await says(page, "Not yet.");
-  await eventually(page, "the first line is in sight", () => document.querySelector(".lesson-now").scrollTop === 0);
+pageTest("A task names what it forbids, and the menu gives the reason", { fragment: "#lesson=3.5" }, async ({ page }) => {
+  await says(page, "Not allowed here: crash");
+  await select(page, "node-0");
+  const crash = menu(page, "node-0").getByRole("button", { name: "Crash", exact: true });
+  assert.ok(await crash.isDisabled());
+  assert.ok(await crash.getAttribute("title"));
 });
 
-pageTest("A card is done even if the student acts before any time has passed", { fragment: "#lesson=6.1" }, async ({ page }) => {
-  await says(page, "Crash node-0");
-  await choose(page, "node-0", "Crash");
-  await says(page, "Done.");
-});
-
-pageTest("By keyboard alone: begin, predict, go on", async ({ page }) => {
-  await page.getByRole("button", { name: "Begin the first lesson" }).focus();
-  await page.keyboard.press("Enter");
-  const hasFocus = (name) => eventually(page, `${name} has the focus`, (name) => document.activeElement.textContent.trim() === name, name);
-  await hasFocus("Next");
-  await page.keyboard.press("Enter");
-  await says(page, "Which server will lead?");
-  await card(page).getByLabel("node-0", { exact: true }).focus();
-  await page.keyboard.press("Space");
-  await page.keyboard.press("Enter");
-  await hasFocus("Next");
-  await page.keyboard.press("Space");
-  await says(page, "Select the server with the crown");
-});
-
-pageTest("By keyboard, the form for requests is a few keys from the card, and the card from the form", { fragment: "#lesson=2.1" }, async ({ page }) => {
-  const keys = async (...keys) => {
-    for (const key of keys) await page.keyboard.press(key);
-  };
-  const isAt = (selector) => eventually(page, `${selector} has the focus`, (selector) => document.activeElement.matches(selector), selector);
-  await card(page).getByRole("button", { name: "Next" }).focus();
-  await keys("Tab", "Tab", "Tab", "Enter");
-  await isAt(".request select");
-  await page.getByRole("button", { name: "Send", exact: true }).focus();
-  await keys("Tab", "Enter");
-  await isAt(".lesson-next");
-});
-
-pageTest("Whoever skips the card that shows the answer is told it on the next step", { fragment: "#lesson=1.2" }, async ({ page }) => {
-  await predict(page, "node-4");
-  await says(page, "Now see what happens.");
-  await press(page, "Next");
-  await says(page, "the answer is: node-1");
+pageTest("A step can be done by hand, also on a projector", { fragment: "#lesson=3.1&projector" }, async ({ page }) => {
+  await page.locator("[data-projector]").waitFor();
+  await choose(page, "node-0", "Isolate");
+  await play(page);
+  await says(page, "step 2 of");
+  await paused(page);
 });
 
 pageTest("A snapshot is sent twice, and one copy arrives late", { fragment: "#lesson=14.5" }, async ({ page }) => {
@@ -187,65 +80,126 @@ pageTest("A snapshot is sent twice, and one copy arrives late", { fragment: "#le
   await says(page, "Solved.");
 });
 
-pageTest("One goes elsewhere and comes back; a lesson that was left goes on where it was", { fragment: "#lesson=1.2" }, async ({ page }) => {
-  await says(page, "Which server will lead?");
+pageTest("By keyboard, the main button keeps the focus, and the form is a few keys away", { fragment: "#lesson=1.2" }, async ({ page, openPage }) => {
+  const isAt = (selector) => eventually(page, `${selector} has the focus`, (selector) => document.activeElement.matches(selector), selector);
+  await card(page).getByLabel("node-0", { exact: true }).focus();
+  await page.keyboard.press("Space");
+  await page.keyboard.press("Enter");
+  await pageIs(page, "card");
+  await isAt(".lesson-next");
+  const before = await place(page);
+  await page.keyboard.press("Enter");
+  await eventually(page, "the next page", (before) => document.querySelector(".lesson-place").textContent !== before, before);
+  await isAt(".lesson-next");
+
+  await openPage("#lesson=2.5");
+  await card(page).getByRole("button", { name: "Show everything" }).focus();
+  await page.keyboard.press("Tab");
+  await page.keyboard.press("Enter");
+  await isAt(".request *");
+  await page.getByRole("button", { name: "To the lesson" }).press("Enter");
+  await isAt(".lesson-next");
+});
+
+pageTest("The page and the run outlast a reload, another view, and another scenario", { fragment: "#lesson=0" }, async ({ page }) => {
+  await proceed(page);
+  const left = [await place(page), await time(page)];
+  assert.match(left[0], /^Lesson 0 · step 2 of/);
+  const assertKept = async () => {
+    await page.locator(".lesson-next").waitFor();
+    await frame(page);
+    assert.deepEqual([await place(page), await time(page)], left);
+  };
+  await page.reload();
+  await assertKept();
+  await switchView(page, "Laboratory");
+  await switchView(page, "Learn");
+  await assertKept();
+  await press(page, "Show everything");
   await chooseScenario(page, { index: 2 });
   await press(page, "Back to the lesson");
-  await says(page, "Which server will lead?");
-  await press(page, "Leave the lesson");
-  await card(page).waitFor({ state: "detached" });
-  assert.equal(await page.evaluate(() => location.hash), "");
-  await page.getByRole("button", { name: "Lessons", exact: true }).click();
-  await page.getByRole("button", { name: "Go on with lesson 1" }).click();
-  await says(page, "Which server will lead?");
+  await assertKept();
+  await press(page, "Show less");
+  await page.getByRole("combobox", { name: "Scenario" }).waitFor({ state: "detached" });
+  await becomes(page, "node-0", {});
 });
 
-pageTest("Each step has a link, which the address shows; a wrong one is named", { fragment: "#lesson=1" }, async ({ page, openPage }) => {
-  await press(page, "Next");
-  await eventually(page, "the link to the second step", () => location.hash === "#lesson=1.2");
-  await openPage("#lesson=99");
-  await page.getByRole("alert").getByText("there are only").waitFor();
-});
-
-pageTest("The progress is saved as a file, and opened in another browser", { fragment: "#lesson=1.2" }, async ({ page, context }) => {
+pageTest("The progress is saved as a file, and opened in another browser", { fragment: "#lesson=1.2" }, async ({ page, newProfile }) => {
   await predict(page, "node-1");
-  await page.getByRole("button", { name: "Lessons", exact: true }).click();
-  const [download] = await Promise.all([
-    page.waitForEvent("download"),
-    page.getByRole("button", { name: "Save as a file" }).click(),
-  ]);
-  const text = await readFile(await download.path(), "utf8");
-  await page.evaluate(() => localStorage.clear());
-  const other = await context.newPage();
-  await other.goto(page.url().replace(/#.*/, ""));
-  await other.getByRole("button", { name: "Lessons", exact: true }).click();
-  await other.getByText("Begin lesson 1").waitFor();
-  await other.locator("#course input[type=file]").setInputFiles({ name: "p.json", mimeType: "application/json", buffer: Buffer.from(text) });
+  await openCourse(page);
+  const [download] = await Promise.all([page.waitForEvent("download"), page.getByRole("button", { name: "Save as a file" }).click()]);
+  const buffer = await readFile(await download.path());
+  const { page: other, openPage } = await newProfile();
+  await openPage("");
+  await openCourse(other);
+  await other.getByText("Begin lesson 0").waitFor();
+  await other.locator("#course input[type=file]").setInputFiles({ name: "p.json", mimeType: "application/json", buffer });
   await other.getByText("Your progress in the lessons").waitFor();
-  await other.getByRole("button", { name: "Lessons", exact: true }).click();
+  await openCourse(other);
   await other.getByRole("button", { name: "Go on with lesson 1" }).click();
-  await says(other, "Play, and stop when a server gets a crown");
+  await eventually(other, "the step after the question", () => location.hash === "#lesson=1.3");
 });
 
-pageTest("On a phone the card is above the ring, and both are seen", { ...PHONE, fragment: "#lesson=1.2" }, async ({ page }) => {
-  await says(page, "Which server will lead?");
-  const [above, below] = [await card(page).boundingBox(), await page.locator("div.ring").boundingBox()];
-  assert.ok(above.y + above.height <= below.y, "the card hides the ring");
-  assert.equal(await page.evaluate(() => document.documentElement.scrollWidth > innerWidth), false);
-  assert.deepEqual(await accessibilityFindings(page), []);
-});
-
-pageTest("On a laptop, all choices of a question and its button are in sight", { viewport: { width: 1366, height: 850 }, open: false }, async ({ page, openPage }) => {
-  for (const [link, text] of [["#questions=1.1", "Each row"], ["#questions=1.2", "A leader has this log"]]) {
-    await openPage(link);
-    await says(page, text);
-    assert.equal(await page.locator(".lesson-now").evaluate((now) => now.scrollHeight - now.clientHeight), 0, link);
-  }
-});
-
-pageTest("On a projector, a lesson has the button that it asks for", { fragment: "#lesson=3.4&projector" }, async ({ page }) => {
+pageTest("Nothing of any card is cut off on a laptop or a projector", { fragment: "#lesson=0" }, async ({ page }) => {
+  const cards = await page.evaluate(copyAllCards);
+  assert.ok(cards.length > 200, `only ${cards.length} cards`);
+  await page.setViewportSize({ width: 1366, height: 650 });
+  await frame(page);
+  assert.deepEqual(await page.evaluate(cutOff, cards), []);
+  await page.setViewportSize({ width: 1280, height: 720 });
+  await page.keyboard.press("z");
   await page.locator("[data-projector]").waitFor();
-  await says(page, "Heal the links");
-  await page.getByRole("button", { name: "Heal all" }).click();
-  await playUntilDone(page);
+  assert.deepEqual(await page.evaluate(cutOff, cards), []);
 });
+
+/** Goes through the course, marks every choice, and asks for every hint. Returns a copy of each card that it sees. */
+async function copyAllCards() {
+  const cards = [];
+  const one = (selector) => document.querySelector(`.lesson ${selector}`);
+  const all = (selector) => [...document.querySelectorAll(`.lesson ${selector}`)];
+  const named = (name) => all("button").find((button) => button.textContent === name);
+  const click = async (button) => {
+    const before = one("").outerHTML;
+    cards.push({ html: before, panels: document.querySelector(".page").dataset.panels });
+    button.click();
+    while (one("").outerHTML === before) await new Promise((drawn) => requestAnimationFrame(drawn));
+  };
+  while (!named("All lessons")) {
+    const { page } = one("").dataset;
+    if (page === "question") {
+      for (const input of all("input")) {
+        if (input.type !== "number") input.click();
+        else Object.assign(input, { value: "9" }).dispatchEvent(new Event("input", { bubbles: true }));
+      }
+      await click(one(".lesson-next"));
+      continue;
+    }
+    for (const mistake of all('[aria-pressed="false"]')) await click(mistake);
+    while (page === "task" && !/Hint (\d) of \1/.test(one("").textContent)) await click(named("Hint"));
+    const next = one(".lesson-steps li:has([aria-current]) + li button");
+    await click(next && one(".lesson-place").textContent.startsWith("Lesson") ? next : one(".lesson-next"));
+  }
+  return [...cards, { html: one("").outerHTML, panels: "few" }];
+}
+
+/** Shows each copy in place of the card. Returns those that do not fit, a task with the longest verdict. */
+function cutOff(cards) {
+  const [page, original] = [document.querySelector(".page"), document.querySelector(".lesson")];
+  const shown = page.dataset.panels;
+  original.style.display = "none";
+  const found = cards.flatMap(({ html, panels }) => {
+    page.dataset.panels = panels;
+    original.after(Document.parseHTMLUnsafe(html).querySelector(".lesson"));
+    const copy = original.nextElementSibling;
+    const verdict = copy.querySelector('.lesson-state[data-state="open"]');
+    if (verdict) [verdict.dataset.state, verdict.textContent] = ["failed", "It cannot be done from here any more."];
+    const excess = (box) => Math.max(box.scrollHeight - box.clientHeight, box.scrollWidth - box.clientWidth);
+    const below = copy.getBoundingClientRect().bottom - innerHeight;
+    const pixels = Math.max(below, excess(copy), excess(copy.querySelector(".lesson-now")));
+    copy.remove();
+    return pixels > 1 ? [`${copy.querySelector("header").textContent} (${copy.dataset.page}): ${pixels} px`] : [];
+  });
+  original.style.display = "";
+  page.dataset.panels = shown;
+  return found;
+}

@@ -2,34 +2,23 @@
 
 import assert from "node:assert/strict";
 
-import { choose, frame, passes, paused, time } from "./page-actions.mjs";
+import { choose, passes, paused, time } from "./page-actions.mjs";
 import { accessibilityFindings, eventually, pageTest } from "./harness.mjs";
-
-/** The card of a question. */
-const card = (page) => page.locator(".lesson");
-
-async function press(page, name) {
-  await card(page).getByRole("button", { name, exact: true }).click();
-  await frame(page);
-}
-
-const says = (page, text) => card(page).getByText(text).first().waitFor();
-
-const lessons = (page) => page.getByRole("button", { name: "Lessons", exact: true }).click();
+import { card, course, openCourse, press, says } from "./lesson-actions.mjs";
 
 pageTest("A sheet of questions is answered, and the course says how many were right", { fragment: "#questions=1.1" }, async ({ page }) => {
   await says(page, "Question 1 of 5");
   assert.deepEqual(await accessibilityFindings(page), []);
   for (const log of ["1 1 2 4", "2 2 2 2", "3 5 5 6"]) await card(page).getByLabel(log, { exact: true }).check();
   await press(page, "That is my answer");
-  await says(page, "That is right.");
+  await says(page, "That is right");
   await press(page, "Next question");
   await press(page, "That is my answer");
   await says(page, "The right answer is:");
   assert.equal(await card(page).locator('[data-done="missed"]').count(), 1);
   await eventually(page, "its link", () => location.hash === "#questions=1.2");
-  await lessons(page);
-  await page.getByRole("dialog", { name: "Learn Raft" }).getByText("1 of 2 answers right").waitFor();
+  await openCourse(page);
+  await course(page).getByText("1 of 2 answers right").waitFor();
 });
 
 pageTest("A wrong answer in practice is shown on the stage", { fragment: "#practice=3" }, async ({ page }) => {

@@ -37,7 +37,7 @@ for (const [name, storage] of Object.entries({ "as it was": STORAGE, "with other
     assert.deepEqual({ at, solved }, { at: 4, solved: [0] });
 
     await page.getByRole("button", { name: "Lessons", exact: true }).click();
-    const first = page.getByRole("list", { name: "Lessons" }).getByRole("listitem").first();
+    const first = page.getByRole("list", { name: "Lessons" }).getByRole("listitem").nth(1);
     await first.locator('[data-state="done"]').waitFor();
     await first.getByRole("button").click();
     await eventually(page, "the step at which the student left", () => location.hash === "#lesson=1.5");

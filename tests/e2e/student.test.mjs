@@ -5,17 +5,13 @@ import { mkdtemp, readFile, rm, truncate, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 
-import { becomes, choose, frame, play, paused, restart, speed, time } from "./page-actions.mjs";
+import { becomes, choose, frame, play, paused, restart, speed, switchView, time } from "./page-actions.mjs";
 import { accessibilityFindings, eventually, pageTest } from "./harness.mjs";
+import { card, course, openCourse, pageIs, predict, press, says } from "./lesson-actions.mjs";
 
 const START = { fragment: "#s=initial_election&t=0" };
 
-const card = (page) => page.locator(".lesson");
-const press = (page, name) => card(page).getByRole("button", { name, exact: true }).click();
-const says = (page, text) => card(page).getByText(text).first().waitFor();
-const course = (page) => page.getByRole("dialog", { name: "Learn Raft" });
 const author = (page) => page.getByRole("dialog", { name: "Make a lesson of this run" });
-const openCourse = (page) => page.getByRole("button", { name: "Lessons", exact: true }).click();
 const hashIs = (page, hash) => eventually(page, `the address ${hash}`, (hash) => location.hash === hash, hash);
 
 /** Solves the task of lesson 1, which is open. */
@@ -24,11 +20,6 @@ async function solve(page) {
   await choose(page, "node-3", "Time out");
   await play(page);
   await says(page, "Solved.");
-}
-
-async function predict(page, choice) {
-  await card(page).getByLabel(choice, { exact: true }).check();
-  await press(page, "That is my prediction");
 }
 
 /** Opens a file, given by its path or by its bytes. */
@@ -100,24 +91,24 @@ pageTest("A second tab and an older file erase no progress", { fragment: "#lesso
   const other = await context.newPage();
   await other.goto(`${url}#lesson=2`);
   await openCourse(other);
-  await course(other).getByText("0 of 15 done").waitFor();
+  await course(other).getByText("0 of 16 done").waitFor();
   await solve(page);
-  await course(other).getByText("1 of 15 done").waitFor();
+  await course(other).getByText("1 of 16 done").waitFor();
   await other.keyboard.press("Escape");
-  await press(other, "Next");
+  await press(other, "Question");
   await hashIs(other, "#lesson=2.2");
   await openFile(other, Buffer.from('{"mini_raft_progress":1,"lessons":{"01_first_leader":{"at":1}}}'));
   await other.getByText("now includes that in the file").waitFor();
   await page.close();
   await other.reload();
   await openCourse(other);
-  await course(other).getByText("1 of 15 done").waitFor();
+  await course(other).getByText("1 of 16 done").waitFor();
 });
 
 pageTest("Without persistent storage, the page reminds the student to save", { open: false, viewport: { width: 1366, height: 650 } }, async ({ page, openPage }) => {
   await answerPersist(page, false);
   await openPage("#lesson=1");
-  await says(page, "Who becomes the leader?");
+  await pageIs(page, "card");
   assert.equal(await page.evaluate(() => window.asked), undefined, "there is nothing to lose yet");
   await solve(page);
   await press(page, "Next");
@@ -144,7 +135,7 @@ pageTest("With persistent storage, there is no reminder", { open: false }, async
   await eventually(page, "the request for persistent storage", () => window.asked);
   const assertNoReminder = async () => {
     await openCourse(page);
-    await course(page).getByText("0 of 15 done").waitFor();
+    await course(page).getByText("0 of 16 done").waitFor();
     assert.equal(await page.getByText("This browser may delete your progress").count(), 0);
   };
   await assertNoReminder();
@@ -181,10 +172,10 @@ pageTest("Back and Forward go through the chosen scenarios and lessons, as they 
   await page.getByRole("combobox", { name: "Scenario" }).selectOption({ index: 2 });
   const scenario = await (await eventually(page, "its link", () => location.hash)).jsonValue();
   await openCourse(page);
-  await course(page).getByRole("button", { name: "Begin lesson 1" }).click();
-  await hashIs(page, "#lesson=1.1");
-  await press(page, "Next");
-  await hashIs(page, "#lesson=1.2");
+  await course(page).getByRole("button", { name: "Begin lesson 0" }).click();
+  await hashIs(page, "#lesson=0.1");
+  await press(page, "Question");
+  await hashIs(page, "#lesson=0.4");
   assert.equal(await entries(), first + 2, "a step is no entry");
 
   await page.goBack();
@@ -194,7 +185,7 @@ pageTest("Back and Forward go through the chosen scenarios and lessons, as they 
   await becomes(page, "node-4", { role: "down" });
   await page.goForward();
   await page.goForward();
-  await says(page, "Which server will lead?");
+  await pageIs(page, "question");
   assert.equal(await entries(), first + 2);
 });
 
@@ -226,7 +217,7 @@ pageTest("A teacher's lesson keeps its answer when the student leaves it, and op
   const answered = card(page).locator('[data-done="true"]');
   await answered.waitFor();
   const link = await page.evaluate(() => location.hash);
-  await press(page, "Leave the lesson");
+  await switchView(page, "Laboratory");
   await hashIs(page, "");
   await page.reload();
   await becomes(page, "node-2", {});
@@ -237,7 +228,7 @@ pageTest("A teacher's lesson keeps its answer when the student leaves it, and op
   await answered.waitFor();
 
   const reopen = async (file) => {
-    await press(page, "Leave the lesson");
+    await switchView(page, "Laboratory");
     await card(page).waitFor({ state: "detached" });
     await openFile(page, file);
     await press(page, "Next");
@@ -339,7 +330,7 @@ pageTest("A slider saves no bookmark in its frames, and a timer saves the last c
 });
 
 pageTest("Links open as chat programs deliver them, and a wrong one stays wrong", { fragment: "#lesson%3D1.2" }, async ({ page, openPage }) => {
-  await says(page, "Which server will lead?");
+  await pageIs(page, "question");
   await openPage("#questions=1.3。");
   await says(page, "Question 3 of");
   await openPage("#s=initial_election&t=1000&projector>.");

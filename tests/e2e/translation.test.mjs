@@ -1,7 +1,6 @@
 // A page that the browser translates shows the same as one that it does not, whatever a visitor does.
 
 import assert from "node:assert/strict";
-import { readdir } from "node:fs/promises";
 import { isDeepStrictEqual } from "node:util";
 
 import { AFTER_ELECTION, frame, send } from "./page-actions.mjs";
@@ -52,19 +51,18 @@ for (const [name, translator] of [
   });
 }
 
-pageTest("Every step of every lesson follows under a translator", OPTIONS, async (given) => {
+pageTest("Every kind of page of a lesson follows under a translator", OPTIONS, async (given) => {
   const { act, click } = await sideBySide(given, { method: "fonts" });
-  const files = await readdir(new URL("../../lessons/", import.meta.url));
-  const lessons = files.filter((name) => !name.endsWith("_questions.json"));
   const count = (selector) => given.page.locator(selector).count();
-  for (let lesson = 1; lesson <= lessons.length; lesson++) {
+  // These have bold words, names, choices, a number, hints and a rule.
+  for (const lesson of [0, 2, 3]) {
     await act(`lesson ${lesson}`, (page) => go(page, `#lesson=${lesson}`));
     const steps = await count(".lesson-steps li");
     assert.ok(steps > 1, `lesson ${lesson} has no steps`);
     for (let step = 2; step <= steps; step++) {
       await click(`.lesson-steps li:nth-child(${step}) button`);
-      if (await count(".lesson-question label")) await click(".lesson-question label input", ".lesson-question .primary");
-      if (await count(".lesson-help button:first-child:enabled")) await click(".lesson-help button");
+      if (await count(".lesson-question label")) await click(".lesson-question label input", ".lesson-next");
+      if (await count(".lesson-status button")) await click(".lesson-status button");
     }
   }
 });

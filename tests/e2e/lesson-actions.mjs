@@ -1,0 +1,40 @@
+// Functions that use the card of a lesson. They depend on no text of a lesson.
+
+import { frame, paused } from "./page-actions.mjs";
+
+/** The card of a lesson. */
+export const card = (page) => page.locator(".lesson");
+
+/** The dialog with all lessons. */
+export const course = (page) => page.getByRole("dialog", { name: "Learn Raft" });
+
+export async function press(page, name) {
+  await card(page).getByRole("button", { name, exact: true }).click();
+  await frame(page);
+}
+
+/** Waits until the card says this. */
+export const says = (page, text) => card(page).getByText(text).first().waitFor();
+
+/** Waits until the card shows this kind of page: "card", "question", "answer", "task" or "idea". */
+export const pageIs = (page, kind) => page.locator(`.lesson[data-page="${kind}"]`).waitFor();
+
+/** Presses the main button, and waits for as long as the run plays. */
+export async function proceed(page) {
+  await page.locator(".lesson-next").click();
+  await frame(page);
+  await paused(page);
+  await frame(page);
+}
+
+/** Answers the question with this choice. */
+export async function predict(page, choice) {
+  await card(page).getByLabel(choice, { exact: true }).check();
+  await press(page, "That is my prediction");
+}
+
+/** Opens the list of lessons, from the card or from the laboratory's top bar. */
+export async function openCourse(page) {
+  await page.locator(".lesson-place").or(page.getByRole("button", { name: "Lessons", exact: true })).first().click();
+  await course(page).waitFor();
+}
