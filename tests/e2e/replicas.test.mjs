@@ -1,0 +1,39 @@
+// The simple panels of Play and Learn: each server's log and data, and the form.
+
+import assert from "node:assert/strict";
+
+import { accessibilityFindings, eventually, pageTest } from "./harness.mjs";
+import { assertSafe, holds, log, play, send, speed } from "./page-actions.mjs";
+
+pageTest("In Play, a request reaches every log and all data, and is answered in words", { fragment: "#s=default&t=250000&view=play" }, async ({ page }) => {
+  await send(page, "Set", { key: "city", value: "Bergen" });
+  await page.getByText("no answer yet").waitFor();
+  assert.deepEqual(await accessibilityFindings(page), []);
+  await speed(page, 40);
+  await play(page);
+  await holds(page, "city", "Bergen");
+  await page.getByText("answers that it is done").waitFor();
+  assert.equal(await page.locator('[data-kv$=":city"]').count(), 5);
+  assert.equal(await page.locator("[data-log]").filter({ hasText: "city = Bergen" }).count(), 5);
+  await assertSafe(page);
+});
+
+pageTest("In Play, a long log shows its end in straight columns, and scrolls back to earlier entries", { fragment: "#s=default&t=12000000&view=play" }, async ({ page }) => {
+  await page.locator("[data-log]").first().waitFor();
+  const entries = await log(page, "node-0");
+  const [first, last] = [entries[0].index, entries.at(-1).index];
+  const logs = page.getByRole("grid", { name: "Logs of all servers" });
+  const room = await logs.boundingBox();
+  const end = await page.locator(`[data-log="node-0:${last}"]`).boundingBox();
+  assert.ok(first > 1 && end.x > room.x && end.x + end.width <= room.x + room.width);
+  const lefts = await page.locator(`[data-log$=":${last - 2}"]`).evaluateAll((cells) => cells.map((cell) => cell.getBoundingClientRect().x));
+  assert.deepEqual(lefts, Array(5).fill(lefts[0]));
+  await logs.evaluate((strip) => strip.scrollTo(-strip.scrollWidth, 0));
+  await eventually(page, "earlier entries", (index) => document.querySelector(`[data-log="node-0:${index}"]`), first - 1);
+});
+
+pageTest("An entry that could still be lost is hatched", { fragment: "#s=commit_figure8_old_term_not_counted&t=109000" }, async ({ page }) => {
+  await page.keyboard.press("f");
+  const entry = page.locator('[data-log="node-0:3"][data-safe="no"]');
+  assert.match(await entry.evaluate((cell) => getComputedStyle(cell).backgroundImage), /^repeating-linear-gradient/);
+});
