@@ -262,21 +262,6 @@ pub fn payload_label(payload: &Payload) -> String {
     }
 }
 
-/// Describes the content of a log entry for Play and Learn: `city = Oslo`. A no-op has no content.
-pub fn plain_label(payload: &Payload) -> String {
-    match payload {
-        Payload::Noop => String::new(),
-        Payload::Configuration(_) => "members".to_owned(),
-        Payload::Command(bytes) => match KvCommand::decode(bytes).map(|command| command.op) {
-            Ok(Op::Set { key, value }) => format!("{key} = {value}"),
-            Ok(Op::Append { key, value }) => format!("{key} += {value}"),
-            Ok(Op::Cas { key, value, .. }) => format!("{key} = {value}, if …"),
-            Ok(other) => op(&other),
-            Err(_) => payload_label(payload),
-        },
-    }
-}
-
 /// Describes the content of a log entry in words.
 pub fn payload(payload: &Payload) -> String {
     match payload {

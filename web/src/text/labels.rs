@@ -1,4 +1,4 @@
-//! The few words that a message carries on the stage.
+//! The few words that a message carries on the stage, and an entry in the logs of Play and Learn.
 
 use mini_raft_core::kv::{KvCommand, Op, Outcome};
 use mini_raft_core::raft::{AppendOutcome, Body, Entry, Payload};
@@ -12,7 +12,7 @@ const LETTERS_MAX: usize = 18;
 pub fn plain_words(payload: &NetworkPayload) -> String {
     let body = match payload {
         NetworkPayload::Peer(message) => &message.body,
-        NetworkPayload::Request { op, .. } => return op_words(op),
+        NetworkPayload::Request { op, .. } => return shorten(op_words(op)),
         NetworkPayload::Reply { answer, .. } => return answer_words(answer),
     };
     let words = match body {
@@ -52,16 +52,22 @@ pub fn paper_words(payload: &NetworkPayload) -> String {
     }
 }
 
+/// Returns what an entry changes: `city = Oslo`. A no-op changes nothing, and has no words.
+pub fn entry_words(payload: &Payload) -> String {
+    match payload {
+        Payload::Noop => String::new(),
+        Payload::Configuration(_) => "the members".to_owned(),
+        Payload::Command(bytes) => {
+            KvCommand::decode(bytes).map_or("a change".to_owned(), |command| op_words(&command.op))
+        }
+    }
+}
+
 /// Names the first change among these entries, and counts the others. A no-op changes nothing.
 fn entries_words(entries: &[Entry]) -> String {
     let mut changes = entries.iter().filter(|entry| entry.payload != Payload::Noop);
-    let first = match changes.next().map(|entry| &entry.payload) {
-        Some(Payload::Command(bytes)) => {
-            KvCommand::decode(bytes).map_or("a change".to_owned(), |command| op_words(&command.op))
-        }
-        Some(_) => "the members".to_owned(),
-        None => "I am the leader".to_owned(),
-    };
+    let first =
+        changes.next().map_or("I am the leader".to_owned(), |entry| shorten(entry_words(&entry.payload)));
     match changes.count() {
         0 => first,
         more => format!("{first}, {more} more"),
@@ -69,13 +75,13 @@ fn entries_words(entries: &[Entry]) -> String {
 }
 
 fn op_words(op: &Op) -> String {
-    shorten(match op {
+    match op {
         Op::Get { key } => format!("{key}?"),
         Op::Set { key, value } => format!("{key} = {value}"),
         Op::Delete { key } => format!("delete {key}"),
         Op::Cas { key, value, .. } => format!("{key} = {value} if …"),
         Op::Append { key, value } => format!("{key} += {value}"),
-    })
+    }
 }
 
 fn answer_words(answer: &ClientAnswer) -> String {

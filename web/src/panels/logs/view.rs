@@ -64,7 +64,7 @@ pub(super) fn simple_log_view(session: &PageSession, end: Option<u64>, columns: 
         let to = end.map_or(last, |end| end.min(last)) + 1;
         to.saturating_sub(columns)..to
     };
-    logs_in(session.world(), session.selection.current(), window, text::plain_label)
+    logs_in(session.world(), session.selection.current(), window, text::labels::entry_words)
 }
 
 /// Builds the log strip of a world: `columns` columns from `first` on, or the last ones.
