@@ -21,6 +21,10 @@ pub(super) const BASIC_LEGEND: &[(&str, &str)] = &[
         "Ring around a server",
         "its timer: if it runs out before the leader is heard, the server asks for votes",
     ),
+    ("Dots in a server", "the votes that a candidate has"),
+    ("Grey; hatched", "a server that has crashed; one that is paused"),
+    ("Red, dashed line", "a link that is cut: no message gets through"),
+    ("Small dot and ring", "a heartbeat, with which the leader says that it is still there, and the answer"),
     ("Colour", "the term: each election begins a new one, with the next number and another colour"),
     ("Log", "a server's list of changes; a change is filled in once it counts"),
     ("Bars of the timeline", "who led, and when"),
@@ -44,12 +48,9 @@ pub(super) const TRY: &[&str] = &[
 
 /// The further graphic elements of the laboratory.
 pub(super) const LEGEND: &[(&str, &str)] = &[
-    ("Dashed circle and dots", "a candidate, and the votes that it has"),
-    ("Grey; hatched", "crashed; paused"),
     ("Two numbers below a node", "commit index, of last index"),
     ("Two arrows", "a link that is cut one way; a click with Shift cuts or heals one direction"),
     ("Small boxes", "AppendEntries, a box for each entry"),
-    ("Dot; small ring", "a heartbeat: AppendEntries without entries; its answer"),
     ("Diamond", "RequestVote; hollow: a pre-vote, which changes nothing"),
     ("Tick, cross", "granted or accepted; refused"),
     (
