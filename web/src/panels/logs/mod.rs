@@ -253,7 +253,12 @@ impl LogScroll {
             }
             if follows {
                 // Scrolling makes the browser lay out the page, so it happens only once, after all other changes.
-                spawn_local(async move { self.show_end() });
+                spawn_local(async move {
+                    // Another view may have replaced the strip by then.
+                    if self.axis.try_get_untracked().is_some() {
+                        self.show_end();
+                    }
+                });
             } else if let Some(before) = before {
                 self.scroll_to(scrolled - axis.moved_px(before));
             }

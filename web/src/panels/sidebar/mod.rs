@@ -43,7 +43,8 @@ const PANELS: &[Panel] = &[
 pub fn Sidebar() -> impl IntoView {
     let open = use_preferences().tab;
     let small = RwSignal::new(is_small_window());
-    window_event_listener_untyped("resize", move |_| small.set(is_small_window()));
+    let resizes = window_event_listener_untyped("resize", move |_| small.set(is_small_window()));
+    on_cleanup(move || resizes.remove());
     // Most changes of the size do not change this.
     let narrow = Memo::new(move |_| small.get());
     // The open panel has no tab if the page was narrow before, or if an older version of the page had other panels.
