@@ -112,6 +112,8 @@ pageTest("A line drawn across the stage partitions the cluster, until it is heal
 
 pageTest("A loop that a finger draws around a node isolates it", PHONE, async ({ page, context }) => {
   await pause(page);
+  // The click on Pause may have scrolled the page.
+  await page.evaluate(() => scrollTo(0, 0));
   const node = await page.locator("[data-node='node-2'] circle").first().boundingBox();
   const stage = await page.locator(".stage-svg").boundingBox();
   const right = stage.x + stage.width - 3;
