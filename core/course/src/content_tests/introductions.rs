@@ -8,9 +8,11 @@ use mini_raft_sim::scenario::Step;
 use mini_raft_sim::sim::{Command, Target};
 
 use super::lessons;
+use crate::attempt::{Page, pages};
 use crate::glossary::mentions;
 use crate::lesson::{Lesson, Question, sheets};
-use crate::parts::{Part, Parts};
+use crate::parts::Part;
+use crate::syllabus::{Syllabus, Unit};
 
 /// The number of words that a page may have, so that it is read at a glance and fits on the card.
 const PAGE_WORDS: usize = 50;
@@ -37,23 +39,28 @@ impl Reader {
     }
 
     fn read_lesson(&mut self, lesson: &Lesson) {
-        let mut asked = false;
-        for page in &lesson.guide.cards {
-            if !asked && page.card + 1 == lesson.prediction.before {
-                self.read_question(lesson);
-                asked = true;
+        for page in pages(lesson) {
+            match page {
+                Page::Card(card) => {
+                    let page = &lesson.guide.cards[card];
+                    self.known.extend(page.introduces.terms.iter().copied());
+                    [&page.say].into_iter().chain(&page.button).for_each(|text| self.read(text));
+                }
+                Page::Question => self.read_question(lesson),
+                Page::Answer => self.read(&lesson.prediction.because),
+                Page::Task(task) => {
+                    self.known.extend(lesson.guide.tasks[task].terms.iter().copied());
+                    let task = &lesson.tasks[task];
+                    let reasons = task.forbid.iter().map(|forbidden| &forbidden.why);
+                    [&task.say]
+                        .into_iter()
+                        .chain(&task.hints)
+                        .chain(reasons)
+                        .for_each(|text| self.read(text));
+                }
+                Page::Idea => self.read(&lesson.idea),
             }
-            self.known.extend(page.introduces.terms.iter().copied());
-            [&page.say].into_iter().chain(&page.button).for_each(|text| self.read(text));
         }
-        self.read_question(lesson);
-        self.read(&lesson.prediction.because);
-        for (task, introduces) in lesson.tasks.iter().zip(&lesson.guide.tasks) {
-            self.known.extend(introduces.terms.iter().copied());
-            let reasons = task.forbid.iter().map(|forbidden| &forbidden.why);
-            [&task.say].into_iter().chain(&task.hints).chain(reasons).for_each(|text| self.read(text));
-        }
-        self.read(&lesson.idea);
     }
 }
 
@@ -127,12 +134,12 @@ fn steps_of_button(lesson: &Lesson, card: usize) -> Vec<&Step> {
 /// A button may send a request before the student has the form, but its client must be on the stage.
 #[test]
 fn buttons_and_solutions_use_only_actions_that_are_shown() {
-    let mut earlier = Parts::default();
-    for (stem, lesson) in lessons() {
-        let mut shown = earlier.without(lesson.guide.hides);
+    let syllabus = Syllabus::default();
+    for (number, (stem, lesson)) in syllabus.lessons().iter().enumerate() {
+        let mut shown = syllabus.parts_before(Unit::Lesson(number), lesson);
         for (card, page) in lesson.guide.cards.iter().enumerate() {
             shown = shown.union(page.introduces.parts);
-            for step in steps_of_button(&lesson, card) {
+            for step in steps_of_button(lesson, card) {
                 let is_request = matches!(step.command, Command::Request { .. });
                 let part = if is_request { Part::Clients } else { part_for(&step.command) };
                 assert!(shown.has(part), "{stem}: {part:?} is hidden: {}", page.say);
@@ -144,6 +151,5 @@ fn buttons_and_solutions_use_only_actions_that_are_shown() {
                 assert!(shown.has(part), "{stem}: {part:?} is hidden: {}", task.say);
             }
         }
-        earlier = earlier.union(lesson.guide.introduced());
     }
 }

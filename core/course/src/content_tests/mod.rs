@@ -16,8 +16,7 @@ fn lessons() -> Vec<(&'static str, Lesson)> {
 
 /// Returns the lesson with this number.
 fn lesson(number: usize) -> Lesson {
-    let found = lessons().into_iter().find(|(stem, _)| stem.starts_with(&format!("{number:02}")));
-    found.expect("the course has it").1
+    lessons().swap_remove(number).1
 }
 
 /// Reads steps. Unlike those in a lesson, they may name nodes that a student adds.

@@ -100,7 +100,7 @@ fn another_way_to_the_goal_achieves_a_task() {
             "a larger cluster",
             r#"{ "at_ms": 1500, "do": "members", "add": ["node-4"] },
                { "at_ms": 2500, "do": "crash", "node": "node-2" },
-               { "at_ms": 2500, "do": "crash", "node": "node-3" },
+               { "at_ms": 2500, "do": "crash", "node": "node-1" },
                { "at_ms": 2510, "do": "set", "client": "you", "key": "city", "value": "Rome" }"#,
         ),
     ] {
