@@ -48,7 +48,11 @@ impl Branching {
         let later = &run.timeline().journal()[run.later_steps()];
         let branch = run.branches().current().id;
         match later.first() {
-            Some(first) if self.told_of_later_steps.replace(branch) != Some(branch) => {
+            // The later steps of Play's example are only its client's requests.
+            Some(first)
+                if !super::example::is(&run.scenario)
+                    && self.told_of_later_steps.replace(branch) != Some(branch) =>
+            {
                 let notice =
                     NoticeView::new(Tone::Plain, title, vec![strings::steps_follow(later.len(), first)]);
                 let msgs = vec![BranchMsg::LeaveOutRest.into(), PlaybackMsg::Play.into()];

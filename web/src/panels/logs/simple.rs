@@ -32,8 +32,10 @@ pub fn SimpleLogs() -> impl IntoView {
     let built = Memo::new(move |_| view.read().built);
     let selected = Memo::new(move |_| view.read().selected.filter(|_| shared.shows(Part::Inspector)));
     let width_px = RwSignal::new(f64::INFINITY);
+    // A scenario of the library, such as Figure 7, is about its terms, also on a projector or in an embedded page.
+    let is_from_library = use_run().view(Refresh::Event, |session| session.run().library_index.is_some());
     let is_narrow = Memo::new(move |_| {
-        shared.shows(Part::Indexes)
+        (shared.shows(Part::Indexes) || is_from_library.get())
             && shared.shows(Part::Terms)
             && view.read().fits_only_as_terms(width_px.get())
     });

@@ -53,6 +53,13 @@ fn the_changed_example_returns_after_a_lesson() {
 }
 
 #[test]
+fn an_action_in_the_example_brings_no_notice_about_its_later_requests() {
+    let mut session = first_visit();
+    session.update(ClusterMsg::Crash(0));
+    assert_eq!(session.notice().title, "");
+}
+
+#[test]
 fn each_link_opens_in_its_view() {
     for (link, expected) in [
         ("#s=default", Laboratory),
