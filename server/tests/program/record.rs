@@ -170,8 +170,9 @@ async fn a_recording_in_which_a_leader_is_killed_passes_for_what_it_is_and_a_doc
         (&[r#""ev":"apply""#, r#""key":"n52""#], Some((r#""index":"#, r#""index":1"#)), "applies 1"),
         (&[r#""ev":"apply""#, r#""key":"n52""#], Some((r#""value":"x""#, r#""value":"z""#)), "another one"),
         (
-            &[r#""ev":"send""#, r#""match_index":"#],
-            Some((r#""match_index":"#, r#""match_index":9"#)),
+            &[r#""ev":"send""#, r#""kind":"append-entries-reply""#, r#""success":true"#],
+            // More than any log here holds, even if the index was 0.
+            Some((r#""match_index":"#, r#""match_index":9000"#)),
             "acknowledges more",
         ),
         (&[r#""ev":"role""#, r#""role":"leader""#], Some((r#""term":"#, r#""term":1"#)), "went back"),
