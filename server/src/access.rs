@@ -134,4 +134,22 @@ mod tests {
         let refused = login_in(&file).map(drop).expect_err("it is Windows-1252").to_string();
         assert!(refused.contains("Windows-1252") && !refused.contains("0xe9"), "{refused}");
     }
+
+    #[test]
+    fn authorities_are_read_in_any_encoding_and_a_false_space_is_named() {
+        let folder = tempfile::tempdir().expect("a folder");
+        let file = folder.path().join("authority.pem");
+        let pem = rcgen::generate_simple_self_signed(Vec::new()).expect("a certificate").cert.pem();
+        let token = TokenFile { client_token_file: None };
+        let access = Access { token, ca_file: Some(file.clone()), proxy_login_file: None };
+        let read = |bytes: Vec<u8>| {
+            fs::write(&file, bytes).expect("a file");
+            let proxy = "https://localhost".parse().expect("a URL");
+            access.authorities(&[proxy]).map(drop).map_err(|error| format!("{error:#}"))
+        };
+        assert_eq!(read(pem.encode_utf16().flat_map(u16::to_le_bytes).collect()), Ok(()));
+        assert_eq!(read([b"# Z\xfcrich\n", pem.as_bytes()].concat()), Ok(()));
+        let refused = read(pem.replace(' ', "\u{a0}").into_bytes()).expect_err("it has no-break spaces");
+        assert!(refused.contains("no-break space"), "{refused}");
+    }
 }

@@ -255,4 +255,20 @@ mod tests {
             assert!(error.to_string().contains(FILE), "{damaged}: {error}");
         }
     }
+
+    #[test]
+    fn a_file_that_an_editor_has_saved_is_read_or_the_cause_is_named() {
+        let dir = tempfile::tempdir().expect("a directory");
+        let manifest = Manifest::new("c".to_owned(), &[8000]);
+        let text = serde_json::to_string_pretty(&manifest).expect("JSON");
+        let load = |bytes: Vec<u8>| {
+            fs::write(dir.path().join(FILE), bytes).expect("it is written");
+            Manifest::load(dir.path()).map_err(|error| format!("{error:#}"))
+        };
+        assert_eq!(load(text.encode_utf16().flat_map(u16::to_le_bytes).collect()), Ok(manifest));
+        let refused = load(b"{\"cluster\": \"caf\xe9\"}".to_vec()).expect_err("it is Windows-1252");
+        assert!(refused.contains(FILE) && refused.contains("Windows-1252"), "{refused}");
+        let refused = load(text.replace(' ', "\u{a0}").into_bytes()).expect_err("it has no-break spaces");
+        assert!(refused.contains("line 2") && refused.contains("no-break space"), "{refused}");
+    }
 }

@@ -113,3 +113,32 @@ fn request_to(endpoint: &str) -> Builder {
     let request = Request::post(format!("/raft/v1/{endpoint}"));
     request.header(header::CONTENT_TYPE, "application/octet-stream")
 }
+
+#[cfg(test)]
+mod tests {
+    use tokio::io::{AsyncBufReadExt, AsyncWriteExt, BufReader};
+    use tokio::net::TcpListener;
+
+    use super::*;
+
+    #[tokio::test]
+    async fn a_peer_that_refuses_its_name_is_asked_as_localhost() {
+        let listener = TcpListener::bind("127.0.0.1:0").await.expect("a port");
+        let authority = listener.local_addr().expect("an address").to_string();
+        tokio::spawn(async move {
+            let mut lines = BufReader::new(listener.accept().await.expect("a connection").0).lines();
+            let mut status = 403;
+            while let Ok(Some(line)) = lines.next_line().await {
+                if line == "host: localhost" {
+                    status = 200;
+                } else if line.is_empty() {
+                    let answer = format!("HTTP/1.1 {status} \r\ncontent-length: 0\r\n\r\n");
+                    lines.get_mut().write_all(answer.as_bytes()).await.expect("it is sent");
+                }
+            }
+        });
+        let mut connection = PeerConnection::open(&authority).await.expect("it listens");
+        let (status, _) = connection.get("/v1/status", None).await.expect("an answer");
+        assert_eq!(status, StatusCode::OK);
+    }
+}
