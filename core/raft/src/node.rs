@@ -126,7 +126,7 @@ impl<R: Rules> Node<R> {
             Input::Message(message) => self.receive(message, out),
             Input::Propose(proposals) => self.propose(proposals, out),
             Input::Read(read) => self.read(Requester::Here(read), out),
-            Input::ReadHere(read) => self.read_here(read, out),
+            Input::ReadHere(read) => self.follower_read(read, out),
             Input::WriteDone(id) => self.write_done(id, out),
             Input::WriteFailed => self.write_failed(out),
             Input::SnapshotTaken { index, data } => self.snapshot_taken(index, data, out),

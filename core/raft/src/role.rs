@@ -7,11 +7,11 @@ use std::sync::Arc;
 use serde::{Deserialize, Serialize};
 
 use super::configuration::Configuration;
+use super::follower_read::FollowerReads;
 use super::ids::{Index, NodeId};
 use super::io::ProposalId;
 use super::progress::Progress;
 use super::read::Reads;
-use super::read_here::FollowerReads;
 use crate::time::Micros;
 
 /// The role of a node (Figure 4, and the pre-candidate of thesis 9.6).

@@ -6,7 +6,7 @@ use mini_raft_protocol::NodeId;
 use mini_raft_protocol::rng::Rng;
 use mini_raft_protocol::time::Micros;
 
-use super::theme::{RunTheme, pick};
+use super::fault_profile::{FaultProfile, pick};
 use crate::kv::{ClientId, Op};
 use crate::scenario::limits;
 use crate::sim::client::key_name;
@@ -97,12 +97,12 @@ pub(super) struct FaultPlan {
 }
 
 impl FaultPlan {
-    pub(super) fn draw(theme: RunTheme, setup: &Setup, rng: &mut Rng) -> FaultPlan {
-        let kinds = match theme.kinds() {
+    pub(super) fn draw(profile: FaultProfile, setup: &Setup, rng: &mut Rng) -> FaultPlan {
+        let kinds = match profile.kinds() {
             [] => FaultPlan::any_kinds(rng),
             base => FaultPlan::most_kinds(base, rng),
         };
-        let rhythm = theme.rhythm(rng);
+        let rhythm = profile.rhythm(rng);
         let changes_members = changes_members(&kinds);
         let disks = match rng.below(10) {
             0..=6 => Disks::Kept,

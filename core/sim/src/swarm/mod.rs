@@ -14,10 +14,10 @@
 
 mod coverage;
 mod examine;
+mod fault_profile;
 mod faults;
 mod minimize;
 mod mutant;
-mod theme;
 mod world;
 
 pub use coverage::Exercise;
@@ -25,11 +25,11 @@ pub use examine::{Finding, Wrong, examine};
 pub use minimize::{Minimized, minimize};
 pub use mutant::{draw_without, unmask};
 
+use fault_profile::FaultProfile;
 use faults::{Disks, FaultPlan};
 use mini_raft_protocol::NodeId;
 use mini_raft_protocol::rng::Rng;
 use mini_raft_protocol::time::Micros;
-use theme::RunTheme;
 
 use crate::kv::{ClientId, Op};
 use crate::scenario::{Check, Expect, LeaderIs, Scenario, Step};
@@ -66,11 +66,11 @@ const ALIVE: (&str, &str) = ("alive", "yes");
 /// Draws the scenario of this seed.
 pub fn draw(seed: u64) -> Scenario {
     let mut rng = Rng::stream(seed, STREAM);
-    let theme = RunTheme::draw(&mut rng);
+    let profile = FaultProfile::draw(&mut rng);
     let mut setup = world::draw(seed, &mut rng);
-    theme.shape(&mut setup, &mut rng);
+    profile.shape(&mut setup, &mut rng);
     let healed_at = FAULTS_END_AT[rng.below(FAULTS_END_AT.len() as u64) as usize];
-    let plan = FaultPlan::draw(theme, &setup, &mut rng);
+    let plan = FaultPlan::draw(profile, &setup, &mut rng);
     let mut moments = faults::draw(&setup, &plan, healed_at, &mut rng);
     moments.extend(heal(&setup, &plan).into_iter().map(|command| (healed_at, command)));
     for (number, after) in (1..).zip(PROBES_AFTER) {

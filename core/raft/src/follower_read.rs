@@ -33,7 +33,7 @@ impl FollowerReads {
 
 impl<R: Rules> Node<R> {
     /// Handles a read that this server answers itself, even if it is a follower.
-    pub(crate) fn read_here(&mut self, read: ReadId, out: &mut Output) {
+    pub(crate) fn follower_read(&mut self, read: ReadId, out: &mut Output) {
         let give_up_at = self.now + self.config.election_timeout_max;
         match &mut self.role {
             Role::Follower(Follower { leader: Some(leader), reads, .. }) => {

@@ -1,4 +1,4 @@
-//! The theme of a run: which faults it combines, how fast they follow each other, and in what kind of world.
+//! The profile of a run: which faults it combines, how fast they follow each other, and in what kind of world.
 
 use mini_raft_protocol::rng::Rng;
 use mini_raft_protocol::time::Micros;
@@ -8,7 +8,7 @@ use crate::sim::{Mix, Setup};
 
 /// The main subject of a run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum RunTheme {
+pub(super) enum FaultProfile {
     /// Any faults, with any weights.
     Anything,
     /// Constant elections, and late messages of old terms.
@@ -21,13 +21,13 @@ pub(super) enum RunTheme {
     Leases,
 }
 
-/// The themes with their weights, which add up to twelve.
-const THEMES: [(RunTheme, u64); 5] = [
-    (RunTheme::Anything, 3),
-    (RunTheme::Storm, 3),
-    (RunTheme::Churn, 3),
-    (RunTheme::Reads, 2),
-    (RunTheme::Leases, 1),
+/// The profiles with their weights, which add up to twelve.
+const PROFILES: [(FaultProfile, u64); 5] = [
+    (FaultProfile::Anything, 3),
+    (FaultProfile::Storm, 3),
+    (FaultProfile::Churn, 3),
+    (FaultProfile::Reads, 2),
+    (FaultProfile::Leases, 1),
 ];
 
 /// Ranges of the time between two steps, in milliseconds, from frantic to calm.
@@ -36,16 +36,16 @@ const RHYTHMS: [(u64, u64); 5] = [(1, 30), (2, 80), (5, 150), (10, 500), (50, 1_
 /// Possible drifts of clocks in runs about leases, in percent.
 const DRIFTS: [u32; 4] = [0, 20, 40, 50];
 
-impl RunTheme {
-    pub(super) fn draw(rng: &mut Rng) -> RunTheme {
-        pick(&THEMES, rng)
+impl FaultProfile {
+    pub(super) fn draw(rng: &mut Rng) -> FaultProfile {
+        pick(&PROFILES, rng)
     }
 
     /// The kinds of faults, each with its weight; empty for any.
     pub(super) fn kinds(self) -> &'static [(SwarmFaultKind, u64)] {
         match self {
-            RunTheme::Anything => &[],
-            RunTheme::Storm => &[
+            FaultProfile::Anything => &[],
+            FaultProfile::Storm => &[
                 (SwarmFaultKind::Crash, 1),
                 (SwarmFaultKind::CrashLeader, 1),
                 (SwarmFaultKind::Restart, 4),
@@ -60,7 +60,7 @@ impl RunTheme {
                 (SwarmFaultKind::Hold, 2),
                 (SwarmFaultKind::Release, 1),
             ],
-            RunTheme::Churn => &[
+            FaultProfile::Churn => &[
                 (SwarmFaultKind::Members, 3),
                 (SwarmFaultKind::Rift, 3),
                 (SwarmFaultKind::LeaderAway, 2),
@@ -71,7 +71,7 @@ impl RunTheme {
                 (SwarmFaultKind::Restart, 2),
                 (SwarmFaultKind::Timeout, 2),
             ],
-            RunTheme::Reads => &[
+            FaultProfile::Reads => &[
                 (SwarmFaultKind::Ask, 8),
                 (SwarmFaultKind::LeaderAway, 2),
                 (SwarmFaultKind::Coup, 2),
@@ -82,7 +82,7 @@ impl RunTheme {
                 (SwarmFaultKind::Release, 1),
                 (SwarmFaultKind::Timeout, 1),
             ],
-            RunTheme::Leases => &[
+            FaultProfile::Leases => &[
                 (SwarmFaultKind::Ask, 6),
                 (SwarmFaultKind::LeaderAway, 3),
                 (SwarmFaultKind::Coup, 1),
@@ -98,22 +98,22 @@ impl RunTheme {
     /// Draws the range of the time between two steps.
     pub(super) fn rhythm(self, rng: &mut Rng) -> (Micros, Micros) {
         let rhythms = match self {
-            RunTheme::Anything => &RHYTHMS[1..],
-            RunTheme::Storm => &RHYTHMS[..2],
-            RunTheme::Churn => &RHYTHMS[1..4],
-            RunTheme::Reads => &RHYTHMS[..3],
-            RunTheme::Leases => &RHYTHMS[1..4],
+            FaultProfile::Anything => &RHYTHMS[1..],
+            FaultProfile::Storm => &RHYTHMS[..2],
+            FaultProfile::Churn => &RHYTHMS[1..4],
+            FaultProfile::Reads => &RHYTHMS[..3],
+            FaultProfile::Leases => &RHYTHMS[1..4],
         };
         let (shortest, longest) = rhythms[rng.below(rhythms.len() as u64) as usize];
         (Micros::from_millis(shortest), Micros::from_millis(longest))
     }
 
-    /// Adapts a setup to the theme.
+    /// Adapts a setup to the profile.
     pub(super) fn shape(self, setup: &mut Setup, rng: &mut Rng) {
         let config = &mut setup.config;
         match self {
-            RunTheme::Anything => {}
-            RunTheme::Storm => {
+            FaultProfile::Anything => {}
+            FaultProfile::Storm => {
                 setup.nodes = [3, 4, 5, 5, 5, 7][rng.below(6) as usize];
                 config.max_entries_per_append = rng.between(1, 2) as u32;
                 config.max_inflight = rng.between(1, 3) as u32;
@@ -121,14 +121,14 @@ impl RunTheme {
                 config.pre_vote = rng.chance(0.2);
                 setup.clients.truncate(2);
             }
-            RunTheme::Churn => {
+            FaultProfile::Churn => {
                 setup.nodes = [1, 2, 3, 3, 3, 4][rng.below(6) as usize];
                 config.check_quorum = rng.chance(0.3);
                 config.pre_vote = rng.chance(0.3);
                 setup.network.latency.1 = setup.network.latency.1.min(Micros(30_000));
                 setup.clients.truncate(2);
             }
-            RunTheme::Reads => {
+            FaultProfile::Reads => {
                 setup.nodes = [2, 3, 3, 3, 5][rng.below(5) as usize];
                 config.check_quorum = rng.chance(0.5);
                 // The new leader comes soon, while the old one still answers reads.
@@ -137,7 +137,7 @@ impl RunTheme {
                 }
                 read_often(setup);
             }
-            RunTheme::Leases => {
+            FaultProfile::Leases => {
                 setup.nodes = [3, 3, 3, 5][rng.below(4) as usize];
                 config.check_quorum = true;
                 config.lease_drift_percent = Some(DRIFTS[rng.below(DRIFTS.len() as u64) as usize]);
