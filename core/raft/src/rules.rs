@@ -135,7 +135,7 @@ rules! {
     SnapshotNeverGoesBack, "snapshot-never-goes-back", Safety, "Figure 13, rule 5", "An older snapshot does not replace newer state.";
     SnapshotForLackingStart, "snapshot-for-lacking-start", Pace, "§7", "A follower that lacks the start of the log gets the snapshot, even while no entry follows it.";
     TransferSkipsPreVote, "transfer-skips-pre-vote", Liveness, "thesis 3.10", "A server told to take over starts a real election, and voters do not withhold their votes.";
-    JointNeedsBoth, "joint-needs-both-majorities", Safety, "§6", "In a joint configuration a decision needs a majority of the old voters and one of the new.";
+    JointNeedsBoth, "joint-needs-both-majorities", Safety, "§6", "In a joint configuration a decision needs a majority of the old voters and a majority of the new ones.";
     OneChangeAtATime, "one-change-at-a-time", Safety, "thesis 4.1", "A configuration is changed only when the one before it is committed.";
     ChangeAfterOwnTermCommit, "change-after-own-term-commit", Safety, "raft-dev 2015", "A leader changes the configuration only after committing an entry of its own term.";
     ChangeNeedsMajority, "change-needs-majority", Pace, "beyond the paper", "A leader refuses a change of members if a majority that the change needs does not answer.";
