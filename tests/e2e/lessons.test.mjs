@@ -5,7 +5,7 @@ import { readFile } from "node:fs/promises";
 
 import { accessibilityFindings, eventually, pageTest } from "./harness.mjs";
 import { card, course, openCourse, pageIs, predict, press, proceed, says } from "./lesson-actions.mjs";
-import { becomes, choose, chooseScenario, frame, menu, paused, play, select, speed, switchView, time } from "./page-actions.mjs";
+import { becomes, choose, chooseScenario, frame, menu, paused, play, select, send, speed, switchView, time } from "./page-actions.mjs";
 
 const kind = (page) => card(page).getAttribute("data-page");
 const place = (page) => page.locator(".lesson-place").textContent();
@@ -70,6 +70,7 @@ pageTest("A step can be done by hand, also on a projector", { fragment: "#lesson
 
 pageTest("A snapshot is sent twice, and one copy arrives late", { fragment: "#lesson=14.5" }, async ({ page }) => {
   await says(page, "Not yet.");
+  await send(page, "Set", { key: "city", value: "Lima" });
   const snapshots = page.locator('[data-kind="install-snapshot"][data-motion="flying"]');
   for (const [name, copies] of [["Duplicate", 1], ["Delay", 2]]) {
     await snapshots.nth(copies - 1).click();
