@@ -29,6 +29,7 @@ pub fn Summary() -> impl IntoView {
             <Replicas/>
             <div class="summary-request"><RequestForm/><Checks/></div>
             <Show when=move || shared.shows(Part::Inspector)><Inspector/></Show>
+            <button class="skip" type="button" on:click=|_| browser::focus(".lesson-next")>"To the lesson"</button>
             <Show when=is_play><LearnButton/></Show>
         </aside>
     }
