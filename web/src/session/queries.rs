@@ -65,11 +65,9 @@ impl PageSession {
     pub fn menu(&self) -> Option<MenuView> {
         let node = self.selection.node_with_menu()?;
         let mut menu = menu_view(&self.stage(), node)?;
-        if let Some(open) = self.course.lesson_of(self.run()) {
-            for item in &mut menu.items {
-                if let Some(why_not) = open.attempt.forbids(&commands(&item.msg, self.world())) {
-                    (item.enabled, item.why_not) = (false, why_not.to_owned());
-                }
+        for item in &mut menu.items {
+            if let Some(why_not) = self.course.forbids(self.run(), &commands(&item.msg, self.world())) {
+                (item.enabled, item.why_not) = (false, why_not.to_owned());
             }
         }
         Some(menu)

@@ -9,10 +9,17 @@ use super::begin_run::{RunOf, judged_pages};
 use super::{Attempt, Page};
 
 impl Attempt {
-    /// Why the current task does not allow these commands, if it does not.
+    /// Why these commands are not allowed, if the lesson's run belongs to a task that forbids them. That holds on every
+    /// page, because the student can return to the task with this run.
     pub fn forbids(&self, commands: &[Command]) -> Option<&str> {
-        let Page::Task(task) = self.page() else { return None };
+        let RunOf::Task(task) = self.state.run_of else { return None };
         commands.iter().find_map(|command| self.lesson.tasks[task].forbids(command))
+    }
+
+    /// The task to which the lesson's run belongs, if the student can still solve it there.
+    pub fn unfinished_task(&self, run: &Run) -> Option<usize> {
+        let RunOf::Task(task) = self.state.run_of else { return None };
+        (!self.state.was_shown && matches!(run.standing(0), Some(Standing::Open(_)))).then_some(task)
     }
 
     /// How the current card or task stands in the lesson's run; `None` if only the student knows.

@@ -30,7 +30,7 @@ impl PageSession {
         }
         let run = self.run();
         let commands = commands(msg, run.world());
-        let forbidden_in_task = || self.course.lesson_of(run)?.attempt.forbids(&commands);
+        let forbidden_in_task = || self.course.forbids(run, &commands);
         if let Some(why) = refused_change(&commands, run.world()).or_else(forbidden_in_task) {
             return Err(why.to_owned());
         }

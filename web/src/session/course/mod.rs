@@ -7,11 +7,12 @@ mod open_lesson;
 mod shown_parts;
 #[cfg(test)]
 mod tests;
+mod unfinished_tasks;
 
 use mini_raft_core::lesson::Lesson;
 use mini_raft_core::scenario::Mistakes;
 use mini_raft_core::scenario::link::text_to_link;
-use mini_raft_core::sim::Setup;
+use mini_raft_core::sim::{Command, Setup};
 use mini_raft_core::time::Micros;
 use mini_raft_course::attempt::{Action, Attempt, AttemptState, DemoStep, Page};
 use mini_raft_course::parts::Parts;
@@ -23,6 +24,7 @@ pub use self::answers::{WrongMark, choices};
 pub use self::author::{lesson_draft, lesson_suggestions};
 pub use self::open_lesson::OpenLesson;
 pub use self::shown_parts::{Highlight, named_node};
+use self::unfinished_tasks::UnfinishedTasks;
 use super::outbox::{Download, Outbox};
 use super::player::Player;
 use super::run::ActiveRun;
@@ -55,6 +57,11 @@ pub(super) struct LessonBookmark {
     own_file: Option<String>,
     /// For a teacher's lesson and for practice, this has the only copy of the answers.
     state: AttemptState,
+    /// Whether another view shows the lesson's run.
+    #[serde(default)]
+    is_left: bool,
+    #[serde(default)]
+    unfinished: UnfinishedTasks,
 }
 
 impl Course {
@@ -70,7 +77,13 @@ impl Course {
 
     /// The lesson that the student has left, if this is its run.
     pub(super) fn left_lesson_of(&self, run: &ActiveRun) -> Option<Unit> {
-        self.open.as_ref().filter(|open| self.is_left && open.owns(run)).map(|open| open.unit)
+        self.owner_of(run).filter(|_| self.is_left).map(|open| open.unit)
+    }
+
+    /// Why these commands are not allowed, if this is the run of a task that forbids them. That holds in every view,
+    /// because the student can return to the task with this run.
+    pub(super) fn forbids(&self, run: &ActiveRun, commands: &[Command]) -> Option<&str> {
+        self.owner_of(run)?.attempt.forbids(commands)
     }
 
     /// The link to the current step of the open lesson.
@@ -220,6 +233,11 @@ impl Course {
         has_begun
     }
 
+    /// The lesson to which this run belongs, even if the student has left it.
+    fn owner_of(&self, run: &ActiveRun) -> Option<&OpenLesson> {
+        self.open.as_ref().filter(|open| open.owns(run))
+    }
+
     fn lesson_of_mut(&mut self, run: &ActiveRun) -> Option<&mut OpenLesson> {
         self.open.as_mut().filter(|open| !self.is_left && open.owns(run))
     }
@@ -273,11 +291,17 @@ impl Course {
         }))
     }
 
-    /// Returns the bookmark of the open lesson, if this is its run.
+    /// Returns the bookmark of the lesson to which this run belongs.
     pub(super) fn bookmark(&self, run: &ActiveRun) -> Option<LessonBookmark> {
-        let open = self.lesson_of(run)?;
+        let open = self.owner_of(run)?;
         let own_file = (open.unit == Unit::Own).then(|| self.own_file.clone());
-        Some(LessonBookmark { unit: open.unit, own_file, state: open.attempt.state.clone() })
+        Some(LessonBookmark {
+            unit: open.unit,
+            own_file,
+            state: open.attempt.state.clone(),
+            is_left: self.is_left,
+            unfinished: open.unfinished.clone(),
+        })
     }
 
     /// Opens the lesson of a bookmark at its step, with a new run that has the same judges as the saved one.
@@ -286,10 +310,10 @@ impl Course {
             Some(file) => self.enter_own(file).ok()?,
             None => _ = self.enter(bookmark.unit),
         }
-        self.open
-            .as_mut()
-            .filter(|open| open.unit == bookmark.unit)?
-            .resume(bookmark.state.clone(), player)?;
+        self.is_left = bookmark.is_left;
+        let open = self.open.as_mut().filter(|open| open.unit == bookmark.unit)?;
+        open.resume(bookmark.state.clone(), player)?;
+        open.unfinished.clone_from(&bookmark.unfinished);
         self.store_progress();
         Some(())
     }

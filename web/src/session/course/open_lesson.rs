@@ -10,6 +10,7 @@ use mini_raft_course::progress::LessonProgress;
 use mini_raft_course::syllabus::Syllabus;
 
 use super::answers::{WrongMark, in_words, wrong_marks};
+use super::unfinished_tasks::UnfinishedTasks;
 use crate::model::{SPEED_DEFAULT, speed_between};
 use crate::msg::{Selection, Unit};
 use crate::session::player::{Handover, Player, SLICE};
@@ -43,6 +44,8 @@ pub struct OpenLesson {
     pub(super) usual_speed: f64,
     /// What the lesson wants to be selected, until the session has done so.
     pub(super) selection: Option<Selection>,
+    /// The tasks that go on where the student left them.
+    pub(super) unfinished: UnfinishedTasks,
     /// Whether the current card or task has only just come true, while the run plays.
     is_just_met: bool,
 }
@@ -60,6 +63,7 @@ impl OpenLesson {
             demo: None,
             usual_speed: SPEED_DEFAULT,
             selection: None,
+            unfinished: UnfinishedTasks::default(),
             is_just_met: false,
         };
         open.check_answer();
@@ -71,7 +75,7 @@ impl OpenLesson {
         &self.attempt.state.progress
     }
 
-    /// Shows the page at this position, and pauses. The run begins anew if the page needs another one.
+    /// Shows the page at this position, and pauses. The run is replaced if the page needs another one.
     pub(super) fn go_to(&mut self, position: usize, player: &mut Player) {
         self.attempt.go_to(position);
         (self.demo, self.selection) = (None, Some(Selection::Nothing));
@@ -79,7 +83,7 @@ impl OpenLesson {
             self.check_answer();
         }
         if !self.owns(&player.run) || self.attempt.needs_new_run(player.run.present()) {
-            self.begin_run(player);
+            self.replace_run(player);
         }
         player.set_playing(false);
         self.judge(player);
@@ -107,8 +111,11 @@ impl OpenLesson {
 
     /// Begins the current page again. On the last page, that is the whole lesson.
     pub(super) fn start_over(&mut self, player: &mut Player) {
-        let hints = self.attempt.state.hints;
-        self.begin_at(if self.attempt.page() == Page::Idea { 0 } else { self.attempt.position() }, player);
+        let (hints, mut position) = (self.attempt.state.hints, self.attempt.position());
+        if self.attempt.page() == Page::Idea {
+            (position, self.unfinished) = (0, UnfinishedTasks::default());
+        }
+        self.begin_at(position, player);
         self.attempt.state.hints = hints;
     }
 
@@ -149,9 +156,9 @@ impl OpenLesson {
     }
 
     pub(super) fn answer(&mut self, said: &[String]) {
-        let said = text::lesson::answer(said);
-        self.compare_with(Some(&said));
-        self.attempt.answer(said, &self.right);
+        let right = self.find_right_answer();
+        self.attempt.answer(text::lesson::answer(said), &self.right);
+        self.find_wrong_marks(&right);
     }
 
     pub(super) fn set_progress(&mut self, progress: LessonProgress) {
@@ -225,6 +232,19 @@ impl OpenLesson {
         player.playback.set_speed(self.usual_speed);
     }
 
+    /// Shows the run that the current page needs. An unfinished task is kept, and goes on when its page returns.
+    fn replace_run(&mut self, player: &mut Player) {
+        if self.owns(&player.run)
+            && let Some(task) = self.attempt.unfinished_task(player.run.present())
+        {
+            self.unfinished.keep(task, &player.run);
+        }
+        self.begin_run(player);
+        if let Page::Task(task) = self.attempt.page() {
+            self.unfinished.restore(task, player);
+        }
+    }
+
     fn show_run(&mut self, run: NewRun, player: &mut Player) {
         if run.is_other_run {
             self.set_speed(player);
@@ -245,20 +265,25 @@ impl OpenLesson {
     }
 
     fn check_answer(&mut self) {
-        let said = self.progress().said.clone();
-        if said.is_some() || self.attempt.page() == Page::Answer {
-            self.compare_with(said.as_deref());
+        if self.progress().said.is_some() || self.attempt.page() == Page::Answer {
+            let right = self.find_right_answer();
+            self.find_wrong_marks(&right);
         }
     }
 
-    /// Finds the right answer, in the lesson's own run, and what is wrong in the student's.
-    fn compare_with(&mut self, said: Option<&str>) {
+    /// Finds the right answer, in the lesson's own run, and returns its parts.
+    fn find_right_answer(&mut self) -> Vec<String> {
         let lesson = &self.attempt.lesson;
         let right =
             lesson.answer().map(|right| in_words(&lesson.prediction.answer, &right)).unwrap_or_default();
         self.right = text::lesson::answer(&right);
-        if let Some(said) = said.filter(|said| lesson.cards.is_empty() && *said != self.right) {
-            self.wrong = wrong_marks(lesson, said, &right);
+        right
+    }
+
+    fn find_wrong_marks(&mut self, right: &[String]) {
+        let (lesson, progress) = (&self.attempt.lesson, &self.attempt.state.progress);
+        if let Some(said) = progress.said.as_ref().filter(|_| lesson.cards.is_empty() && progress.missed) {
+            self.wrong = wrong_marks(lesson, said, right);
         }
     }
 }

@@ -10,7 +10,7 @@ use super::*;
 use crate::msg::{BranchMsg, ClusterMsg, CourseMsg, Msg, PlaybackMsg, Unit};
 
 /// Returns the session of a page that was loaded again.
-fn reloaded(before: &mut PageSession) -> PageSession {
+pub(super) fn reloaded(before: &mut PageSession) -> PageSession {
     let text = serde_json::to_string(&Bookmark::of(before)).expect("it can be written");
     let mut after = session();
     after.course.sync(&before.course.sync("").unwrap_or_default());

@@ -13,6 +13,7 @@ mod partitions;
 mod previous_run;
 mod recordings;
 mod released;
+mod tasks;
 mod time_travel;
 mod views;
 

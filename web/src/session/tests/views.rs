@@ -46,7 +46,7 @@ fn the_changed_example_returns_after_a_lesson() {
     session.update(ClusterMsg::Crash(0));
     let before = moment(&session);
     session.update(CourseMsg::Open(Unit::Lesson(1)));
-    session.update(CourseMsg::Leave);
+    session.update(Msg::SwitchView(Play));
     assert!(session.view() == Play && !session.shows_example());
     session.update(LibraryMsg::LoadExample);
     assert_eq!(moment(&session), before);

@@ -1,0 +1,94 @@
+//! The run of a task keeps its bans and the student's work, on other pages and in other views.
+
+use super::bookmarks::reloaded;
+use super::*;
+use crate::model::PageView::{Laboratory, Learn, Play};
+use crate::msg::{CourseMsg, Unit};
+
+fn go_to(session: &mut PageSession, wanted: Page) {
+    let pages = &session.course.open().expect("a lesson is open").attempt.pages;
+    let position = pages.iter().position(|page| *page == wanted).expect("the lesson has this page");
+    session.update(CourseMsg::GoTo(position));
+}
+
+fn at_task(lesson: usize, task: usize) -> PageSession {
+    let mut session = session();
+    session.update(CourseMsg::Open(Unit::Lesson(lesson)));
+    go_to(&mut session, Page::Task(task));
+    session
+}
+
+fn work(session: &PageSession) -> (Micros, String) {
+    (session.now(), session.run().branches().save())
+}
+
+/// Returns the task of lesson 1 just after the action that solves it.
+fn half_done() -> PageSession {
+    let mut session = at_task(1, 0);
+    session.update(ClusterMsg::TimeOut(3));
+    session
+}
+
+fn finish(session: &mut PageSession) {
+    session.update(PlaybackMsg::Play);
+    play_until(session, "it is solved", |session| session.progress().solved == [0]);
+}
+
+#[test]
+fn what_a_task_forbids_is_refused_wherever_its_run_is_shown() {
+    let is_refused = |session: &mut PageSession| {
+        session.update(ClusterMsg::Crash(1));
+        let before = work(session);
+        session.update(ClusterMsg::WipeDisk(1));
+        session.refusal().is_some_and(|why| why.contains("all disks stay whole")) && work(session) == before
+    };
+    for leave in [Msg::SwitchView(Laboratory), Msg::SwitchView(Play), CourseMsg::GoTo(usize::MAX).into()] {
+        let mut session = at_task(7, 0);
+        session.update(leave.clone());
+        assert!(is_refused(&mut reloaded(&mut session)) && is_refused(&mut session), "{leave:?}");
+        session.update(LibraryMsg::Load(0));
+        assert!(!is_refused(&mut session), "another run, after {leave:?}");
+    }
+}
+
+#[test]
+fn a_task_goes_on_after_another_view_and_a_reload() {
+    for view in [Play, Laboratory] {
+        let mut before = half_done();
+        before.update(Msg::SwitchView(view));
+        let mut after = reloaded(&mut before);
+        assert_eq!((after.view(), after.shows_lesson()), (view, false));
+        after.update(Msg::SwitchView(Learn));
+        assert_eq!((after.page(), work(&after)), (Some(Page::Task(0)), work(&before)));
+        finish(&mut after);
+    }
+}
+
+#[test]
+fn a_task_goes_on_after_other_pages_and_a_reload() {
+    let mut session = half_done();
+    let left = work(&session);
+    session.update(CourseMsg::Turn(Direction::Previous));
+    assert_ne!(work(&session), left);
+    session.update(CourseMsg::GoTo(0));
+    session.update(CourseMsg::StartOver);
+    for mut session in [reloaded(&mut session), session] {
+        go_to(&mut session, Page::Task(0));
+        assert_eq!((session.shows_lesson(), work(&session)), (true, left.clone()));
+        finish(&mut session);
+    }
+}
+
+#[test]
+fn a_task_begins_anew_after_start_over_and_after_its_solution_was_shown() {
+    let new = work(&at_task(1, 0));
+    let whole_lesson = vec![CourseMsg::GoTo(0), CourseMsg::GoTo(usize::MAX), CourseMsg::StartOver];
+    for msgs in [vec![CourseMsg::StartOver], vec![CourseMsg::Show], whole_lesson] {
+        let mut session = half_done();
+        msgs.iter().for_each(|msg| session.update(msg.clone()));
+        session.advance(FRAME_MS, || false);
+        session.update(CourseMsg::GoTo(0));
+        go_to(&mut session, Page::Task(0));
+        assert_eq!(work(&session), new, "{msgs:?}");
+    }
+}
