@@ -211,7 +211,8 @@ fn Links(view: Memo<LessonView>) -> impl IntoView {
         // The link may disappear or be disabled.
         browser::catch_focus(MAIN_BUTTON);
     };
-    let toggle = move |_| send(CourseMsg::ShowEverything(!view.read_untracked().shows_everything));
+    let shows_everything = move || view.read().shows_everything == Some(true);
+    let toggle = move |_| send(CourseMsg::ShowEverything(!untrack(shows_everything)));
     let to_form = move |_| {
         open_tab.set(tab::STATE.to_owned());
         browser::focus_once_drawn(".request :is(select, input)");
@@ -232,9 +233,11 @@ fn Links(view: Memo<LessonView>) -> impl IntoView {
             <Show when=move || view.read().can_skip>
                 <button class="link" type="button" on:click=move |_| turn(Direction::Next)>"Skip"</button>
             </Show>
-            <button class="lesson-everything link" type="button" on:click=toggle>
-                {move || if view.read().shows_everything { "Show less" } else { "Show everything" }}
-            </button>
+            <Show when=move || view.read().shows_everything.is_some()>
+                <button class="lesson-everything link" type="button" on:click=toggle>
+                    {move || if shows_everything() { "Show less" } else { "Show everything" }}
+                </button>
+            </Show>
         </div>
         <Show when=move || shared.shows(Part::Requests)>
             <button class="skip" type="button" on:click=to_form>"To the form for requests"</button>

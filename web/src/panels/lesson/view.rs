@@ -49,8 +49,8 @@ pub(super) struct LessonView {
     pub(super) can_skip: bool,
     /// Whether the page is a task that needs work, so that it offers help.
     pub(super) offers_help: bool,
-    /// Whether the student has asked to see everything.
-    pub(super) shows_everything: bool,
+    /// Whether the student has asked to see everything. `None` if the lesson itself shows everything.
+    pub(super) shows_everything: Option<bool>,
 }
 
 /// A segment of the progress bar: a page, or a question of a sheet.
@@ -184,7 +184,8 @@ pub(super) fn lesson_view(session: &PageSession) -> Option<LessonView> {
         can_go_back: attempt.position() > 0 || open.unit.previous().is_some(),
         can_skip: matches!(action, Action::Answer | Action::Play | Action::StartOver),
         offers_help,
-        shows_everything: attempt.state.shows_everything,
+        shows_everything: (!attempt.introduced().has(Part::Laboratory))
+            .then_some(attempt.state.shows_everything),
     })
 }
 
@@ -288,7 +289,8 @@ fn question(question: &Question, session: &PageSession) -> QuestionView {
 
 fn answer(open: &OpenLesson) -> AnswerView {
     let (lesson, said) = (&open.attempt.lesson, open.progress().said.as_deref());
-    let is_right = said.map(|said| said == open.right);
+    // The stored verdict counts, because the choices may have had other words when the student answered.
+    let is_right = said.map(|_| !open.progress().missed);
     let wrong = open.wrong.iter().map(|wrong| WrongView {
         mark: wrong.mark.clone(),
         why: wrong.why.clone(),
@@ -304,5 +306,49 @@ fn answer(open: &OpenLesson) -> AnswerView {
         right: strings::right(is_right == Some(true), lesson.cards.is_empty(), &open.right),
         wrong: wrong.collect(),
         can_show: lesson.cards.is_empty() && !lesson.steps.is_empty() && open.wrong.is_empty(),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::{Value, json};
+
+    use super::*;
+    use crate::msg::{CourseMsg, Msg};
+
+    fn opened(file: &Value) -> PageSession {
+        let mut session = PageSession::new(1.0);
+        session.update(Msg::OpenFile { name: "file.json".to_owned(), text: file.to_string() });
+        session
+    }
+
+    #[test]
+    fn a_stored_answer_keeps_its_verdict_when_the_choices_get_other_words() {
+        let right = "Two servers lead at the same time., node-0 removes the entry x = 2 from its log.";
+        for (said, missed) in [(right, false), ("The others lose x = 1.", true)] {
+            let answer = json!({"said": said, "seen": true, "missed": missed});
+            let mut session = opened(
+                &json!({"mini_raft_progress": 1, "lessons": {"08_questions.isolated-leader": answer}}),
+            );
+            let questions = session.course.syllabus.questions(1);
+            let question =
+                questions.iter().position(|(name, _)| name == "isolated-leader").expect("it is there");
+            session.update(CourseMsg::Open(Unit::Question { sheet: 1, question }));
+            let answer = lesson_view(&session).and_then(|view| view.answer).expect("it is answered");
+            assert_eq!((answer.is_right, answer.said.is_empty()), (Some(!missed), !missed));
+        }
+    }
+
+    #[test]
+    fn a_lesson_that_has_introduced_the_laboratory_does_not_offer_to_show_everything() {
+        let mut file: Value =
+            serde_json::from_str(include_str!("../../../../lessons/01_first_leader.json")).expect("JSON");
+        file["tasks"][0]["introduces"] = json!(["laboratory"]);
+        let mut session = opened(&file);
+        let card = |session: &PageSession| lesson_view(session).expect("the lesson is open");
+        assert_eq!(card(&session).shows_everything, Some(false));
+        let task = card(&session).steps.iter().position(|step| step.name == "Task").expect("it has one");
+        session.update(CourseMsg::GoTo(task));
+        assert_eq!(card(&session).shows_everything, None);
     }
 }
