@@ -18,6 +18,8 @@ pub struct SharedViews {
     pub stage: Memo<StageView>,
     /// The causes of the selected event.
     pub causes: Signal<CausesView>,
+    /// The "what if" overlays that the page shows: the chosen ones, where it has their switches and asks no question.
+    pub overlays: Memo<Overlays>,
     /// The content of the "what if" overlays.
     pub what_if: Signal<WhatIfView>,
     /// Whether a lesson has asked a question. Until the answer, the page explains nothing.
@@ -70,28 +72,28 @@ impl SharedViews {
             Selection::Event(event) => causes_view(session.past(), event),
             _ => CausesView::default(),
         });
-        let overlays = prefs.overlays;
-        let what_if = run.view(Refresh::Event, move |session| {
-            let shown = if session.has_open_question() { Overlays::default() } else { overlays.get() };
-            what_if_view(session.world(), shown)
+        let of_lesson = run.view(Refresh::Event, |session| session.course.parts());
+        let parts = Memo::new(move |_| match (of_lesson.get(), prefs.view.get()) {
+            (Some(parts), _) => parts,
+            (None, PageView::Play | PageView::Learn) => Parts::of(PLAY),
+            (None, PageView::Laboratory) => Parts::ALL,
         });
+        let is_asked = run.view(Refresh::Event, PageSession::has_open_question);
+        let overlays = Memo::new(move |_| shown_overlays(prefs.overlays.get(), parts.get(), is_asked.get()));
+        let what_if = run.view(Refresh::Event, move |session| what_if_view(session.world(), overlays.get()));
         // The description of a run depends on its steps.
         let steps = |session: &PageSession| {
             let branches = session.run().branches();
             (session.run().id(), branches.current().id, branches.timeline().journal().len())
         };
-        let of_lesson = run.view(Refresh::Event, |session| session.course.parts());
         SharedViews {
             scenario: run.view_of(steps, scenario_view),
             stage: run.view(Refresh::Event, PageSession::stage),
             causes: deduplicated(move || causes.get()),
+            overlays,
             what_if: deduplicated(move || what_if.get()),
-            is_asked: run.view(Refresh::Event, PageSession::has_open_question),
-            parts: Memo::new(move |_| match (of_lesson.get(), prefs.view.get()) {
-                (Some(parts), _) => parts,
-                (None, PageView::Play | PageView::Learn) => Parts::of(PLAY),
-                (None, PageView::Laboratory) => Parts::ALL,
-            }),
+            is_asked,
+            parts,
             highlight: run.view(Refresh::Event, |session| session.course.highlight(session.run())),
         }
     }
@@ -112,8 +114,30 @@ pub fn use_shared() -> SharedViews {
     expect_context::<SharedViews>()
 }
 
+fn shown_overlays(chosen: Overlays, parts: Parts, is_asked: bool) -> Overlays {
+    if parts.has(Part::Experiments) && !is_asked { chosen } else { Overlays::default() }
+}
+
 fn scenario_view(session: &PageSession) -> ScenarioView {
     let (scenarios, current) = session.library.menu(session.run());
     let names = scenarios.iter().map(|scenario| scenario_name(&scenario.name)).collect();
     ScenarioView { current, names, about: session.run().description(), seed: session.run().seed }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::msg::{CourseMsg, Unit};
+
+    #[test]
+    fn the_chosen_overlays_are_shown_only_beside_their_switches() {
+        let (chosen, none) = (Overlays::of_letters("VF"), Overlays::default());
+        let mut session = PageSession::new(1.0);
+        session.update(CourseMsg::Open(Unit::Lesson(1)));
+        for parts in [Parts::of(PLAY), session.course.parts().expect("a lesson is open")] {
+            assert_eq!(shown_overlays(chosen, parts, false), none);
+        }
+        assert_eq!(shown_overlays(chosen, Parts::ALL, false), chosen);
+        assert_eq!(shown_overlays(chosen, Parts::ALL, true), none, "a question is open");
+    }
 }

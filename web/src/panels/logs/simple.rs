@@ -13,7 +13,7 @@ use super::view::{LogView, next_entry, simple_log_view};
 use crate::model::Overlay;
 use crate::model::log::LogProgress;
 use crate::msg::Selection;
-use crate::state::{Refresh, use_inspect, use_preferences, use_run, use_shared};
+use crate::state::{Refresh, use_inspect, use_run, use_shared};
 use crate::ui::{For, Term, watch_size};
 
 /// Number of columns that are built at first, and that are added when the user scrolls near the first one.
@@ -116,8 +116,8 @@ pub fn SimpleLogs() -> impl IntoView {
 /// Says in plain words what the looks of an entry mean.
 #[component]
 pub fn SimpleLogsKey() -> impl IntoView {
-    let (shared, overlays) = (use_shared(), use_preferences().overlays);
-    let hides_safety = move || !overlays.get().shows(Overlay::Entries);
+    let shared = use_shared();
+    let hides_safety = move || !shared.overlays.get().shows(Overlay::Entries);
     view! {
         <ul class="replica-key" aria-label="How an entry is drawn" hidden=move || !shared.shows(Part::Logs)>
             <li><i class="entry" data-state="appended"></i>"not final yet"</li>
