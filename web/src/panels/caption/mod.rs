@@ -1,7 +1,8 @@
 //! The caption under the stage: one true statement at a time about what happens, why, and what the cluster waits for.
 //!
 //! `states` and `news` read statements from the run, the `narrator` chooses one, and `strings` words it. The caption is
-//! no live region, because screen readers already hear the same events from the session's announcer.
+//! no live region, because screen readers already hear the same events from the session's announcer. They hear
+//! from the caption only that the cluster is stuck, which is no event.
 
 mod narrator;
 mod news;
@@ -39,9 +40,15 @@ pub fn Caption() -> impl IntoView {
         let line = narrator.update(session, now_ms, is_held);
         let wait_ms = narrator.unread_ms(now_ms).or(is_held.then_some(HELD_MS));
         timer.set_value(wait_ms.map(|ms| Timeout::new(ms.ceil() as u32, move || line_read.notify())));
-        caption_view(&line, session.world())
+        caption_view(&line, narrator.announcement(), session.world())
     });
-    view! { <div class="caption"><p node_ref=element data-tooltip-anchor="">{move || words(&view.read())}</p></div> }
+    let announcement = Memo::new(move |_| view.read().announcement);
+    view! {
+        <div class="caption">
+            <p node_ref=element data-tooltip-anchor="">{move || words(&view.read())}</p>
+            <span class="for-screen-readers" aria-live="polite">{move || announcement.get()}</span>
+        </div>
+    }
 }
 
 fn words(view: &CaptionView) -> AnyView {

@@ -11,8 +11,9 @@ use mini_raft_core::timeline::BranchId;
 use super::news::{news, recent_events};
 use super::statement::{Importance, News, State, Statement};
 use super::states::states;
-use super::strings::{Tense, wording};
+use super::strings::{Tense, announcement, wording};
 use crate::model::RunSource;
+use crate::model::election::slow_network;
 use crate::session::PageSession;
 
 /// The time to notice a new sentence, and to read each of its characters, in real milliseconds.
@@ -45,6 +46,8 @@ pub(super) struct Narrator {
     news_from: u64,
     /// The states that were shown, and have held since.
     known: Vec<State>,
+    /// The state that stops the cluster.
+    obstacle: Option<State>,
 }
 
 /// A moment of a branch of a run.
@@ -81,6 +84,14 @@ impl Narrator {
     /// Returns the line to show at this real time. While it `is_held`, it changes only to stay true.
     pub(super) fn update(&mut self, session: &PageSession, now_ms: f64, is_held: bool) -> Line {
         let states = states(session.world(), session.past());
+        self.obstacle = match &states[0] {
+            state if state.is_deadlock() || matches!(state, State::TooSlow(_)) => Some(state.clone()),
+            // Leaders come and go while messages are too slow, and the obstacle is not new each time.
+            _ => self
+                .obstacle
+                .take()
+                .filter(|it| matches!(it, State::TooSlow(_)) && slow_network(session.world()).is_some()),
+        };
         self.known.retain(|known| states.iter().any(|state| state.is_like(known)));
         let (position, is_playing) = (Position::of(session), session.player.is_playing());
         let before = self.position.replace(position);
@@ -109,6 +120,11 @@ impl Narrator {
             self.news_from = news_from;
         }
         self.line.insert(line).clone()
+    }
+
+    /// Returns what stops the cluster, for screen readers. Empty if nothing does.
+    pub(super) fn announcement(&self) -> &'static str {
+        self.obstacle.as_ref().map_or("", announcement)
     }
 
     /// Returns the real time until the line has been read, unless it has been.

@@ -28,6 +28,17 @@ pub(super) fn wording(statement: &Statement, tense: Tense, world: &World) -> Str
     if lesson.is_empty() || !world.setup().without.is_empty() { fact } else { format!("{fact} {lesson}") }
 }
 
+/// Returns what a screen reader says about a state that stops the cluster. It has no counts, so it is said only once.
+pub(super) fn announcement(state: &State) -> &'static str {
+    match state {
+        State::TooFewRunning { .. } => "Too few servers are running to form a majority.",
+        State::DisksLost { .. } => "So many servers have lost their disks that the rest are no majority.",
+        State::Disconnected => "With these broken links, no server can get the votes of a majority.",
+        State::TooSlow(_) => "Messages are too slow for an election.",
+        _ => "",
+    }
+}
+
 fn of_state(state: &State, tense: Tense, world: &World) -> (String, String) {
     let verb =
         |present: &'static str, past: &'static str| if tense == Tense::Present { present } else { past };
@@ -102,7 +113,8 @@ fn of_state(state: &State, tense: Tense, world: &World) -> (String, String) {
         }
         State::Copying { leader, op, quorum: Quorum { needed, voters } } => {
             let fact = format!("{leader} {is} copying {} to the others.", change(op));
-            return (fact, format!("A change counts once a majority has it: {needed} of {voters}."));
+            let rule = "A change of the leader's own term counts once a majority has it";
+            return (fact, format!("{rule}: {needed} of {voters}."));
         }
         State::Behind { node, leader } => (
             format!("{node} {is} missing entries that the leader, {leader}, has committed."),
@@ -164,7 +176,7 @@ fn of_news(news: &News) -> (String, String) {
         }
         News::Requested { op } => (
             format!("You sent {}.", change(op)),
-            "A leader copies each change to the others, and it counts once a majority has it.",
+            "A leader copies each change to the others, and needs a majority to commit it.",
         ),
         News::Crashed { node, was_leader: true } => (
             format!("The leader, {node}, crashed."),
@@ -243,7 +255,7 @@ fn of_news(news: &News) -> (String, String) {
                 change(op),
                 plural(*holders as u64, "server", "servers")
             ),
-            "That is a majority, so no crash can undo it.",
+            "That is a majority, and no crash can undo what is committed.",
         ),
     };
     (fact, lesson.to_owned())

@@ -519,6 +519,26 @@ fn a_cluster_that_is_called_stuck_elects_nobody() {
 }
 
 #[test]
+fn a_screen_reader_hears_once_that_the_cluster_is_stuck() {
+    let heard = |actions: Vec<ClusterMsg>| {
+        let (mut page, mut heard) = (Page::new(1, PAPER, 1.0), Vec::new());
+        for action in actions {
+            page.session.update(action);
+            for _ in 0..200 {
+                page.frame();
+                heard.push(page.narrator.announcement());
+            }
+        }
+        heard.dedup();
+        heard.iter().map(|sentence| !sentence.is_empty()).collect::<Vec<_>>()
+    };
+    let crashes = (0..4).map(ClusterMsg::Crash).chain((0..2).map(ClusterMsg::Restart));
+    assert_eq!(heard(crashes.collect()), [false, true, false]);
+    // At this latency, a server sometimes wins.
+    assert_eq!(heard(vec![latency(100.0, 150.0), latency(5.0, 15.0)]), [true, false]);
+}
+
+#[test]
 fn a_long_key_with_spaces_is_quoted_and_shortened() {
     let (mut page, _) = Page::led(0.02);
     let line = Line { statement: page.after(set("the leader of all", "a”b")), tense: Tense::Present };

@@ -12,13 +12,15 @@ pub(super) struct CaptionView {
     pub(super) text: String,
     /// The name of each server in the text, and the hue of its present term. A crashed server has none.
     pub(super) servers: Vec<(String, Option<u8>)>,
+    /// What stops the cluster, for screen readers. Empty if nothing does.
+    pub(super) announcement: &'static str,
 }
 
-pub(super) fn caption_view(line: &Line, world: &World) -> CaptionView {
+pub(super) fn caption_view(line: &Line, announcement: &'static str, world: &World) -> CaptionView {
     let text = wording(&line.statement, line.tense, world);
     let server = |machine: &Machine| {
         (machine.id().to_string(), machine.node().and_then(|node| hue(node.current_term().0)))
     };
     let servers = world.machines().iter().map(server).filter(|(name, _)| text.contains(name)).collect();
-    CaptionView { text, servers }
+    CaptionView { text, servers, announcement }
 }
