@@ -167,7 +167,7 @@ async function copyAllCards() {
   };
   while (!named("All lessons")) {
     const { page } = one("").dataset;
-    if (page === "question") {
+    if (one("form")) {
       for (const input of all("input")) {
         if (input.type !== "number") input.click();
         else Object.assign(input, { value: "9" }).dispatchEvent(new Event("input", { bubbles: true }));
