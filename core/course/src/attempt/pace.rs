@@ -42,7 +42,7 @@ impl Pace {
             let was_busy = stretches.last().is_some_and(|(_, is_busy)| *is_busy);
             let is_busy = from < busy_until || to + MARGIN > until || has_news(run.world(), was_busy);
             let total = if is_busy { &mut watching } else { &mut waiting };
-            *total = *total + (to - from);
+            *total += to - from;
             stretches.pop_if(|(_, before)| *before == is_busy);
             stretches.push((to, is_busy));
         }
