@@ -230,6 +230,22 @@ mod tests {
         assert_eq!(states(row(&view, leader)), [CellState::Applied; 2]);
     }
 
+    #[test]
+    fn an_entry_stays_committed_when_all_others_have_compacted_it() {
+        let (mut sample, leader) = TestRun::with_entry();
+        let behind = NodeId((leader.0 + 1) % 5);
+        sample.crash(behind);
+        sample.set("city", "Bergen");
+        sample.run_for(300);
+        for node in (0..5).map(NodeId).filter(|node| *node != behind) {
+            sample.command(Command::Snapshot { node: Target::Node(node) });
+        }
+        sample.run_for(100);
+        let view = log_view_of(sample.world(), Selection::default(), None, 10);
+        assert_eq!(row(&view, leader).snapshot, 3);
+        assert_eq!(states(row(&view, behind)), [CellState::Committed; 2]);
+    }
+
     /// The client may already have its answer, so the entry must stay committed.
     #[test]
     fn an_entry_stays_committed_when_the_only_one_who_knew_it_goes_down() {
