@@ -7,6 +7,8 @@ pub enum Part {
     Roles,
     /// The ring around a server.
     Timers,
+    /// The fields for the election timeout, which begin a task again with other timers.
+    TimerSettings,
     /// The number of a term, on servers and on entries.
     Terms,
     /// The small messages of a leader that has nothing to copy, and their answers.
@@ -41,8 +43,14 @@ pub enum Part {
     ReplicationMarks,
     /// Each server's data.
     Data,
-    /// The form that sends a request.
+    /// The form that sends a request, with the operation Set.
     Requests,
+    /// The form's operation Get.
+    Reads,
+    /// The form's operation Append.
+    Appends,
+    /// The form's operations Delete and Compare-and-set.
+    OtherOperations,
     /// The form's choice of the server that gets a request, and of a request that is applied only once.
     RequestOptions,
     /// The leaders on the timeline.
@@ -59,9 +67,10 @@ pub enum Part {
 
 impl Part {
     /// Each part with its name in the file of a lesson.
-    pub(crate) const NAMES: [(&str, Part); 26] = [
+    pub(crate) const NAMES: [(&str, Part); 30] = [
         ("roles", Part::Roles),
         ("timers", Part::Timers),
+        ("timer-settings", Part::TimerSettings),
         ("terms", Part::Terms),
         ("heartbeats", Part::Heartbeats),
         ("clients", Part::Clients),
@@ -80,6 +89,9 @@ impl Part {
         ("replication-marks", Part::ReplicationMarks),
         ("data", Part::Data),
         ("requests", Part::Requests),
+        ("reads", Part::Reads),
+        ("appends", Part::Appends),
+        ("other-operations", Part::OtherOperations),
         ("request-options", Part::RequestOptions),
         ("leaders", Part::Leaders),
         ("checks", Part::Checks),
@@ -101,7 +113,10 @@ impl Part {
             "snapshot" => Part::Snapshot,
             "members" => Part::Members,
             "disk" | "clock" => Part::Hardware,
-            "set" | "get" | "delete" | "cas" | "append" => Part::Requests,
+            "set" => Part::Requests,
+            "get" => Part::Reads,
+            "append" => Part::Appends,
+            "delete" | "cas" => Part::OtherOperations,
             _ => Part::Laboratory,
         }
     }

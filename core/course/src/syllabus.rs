@@ -143,7 +143,7 @@ impl Syllabus {
                 Parts::ALL.without(Parts::of(&[Part::Requests, Part::RequestOptions, Part::Checks]))
             }
         };
-        known.without(lesson.guide.hides.with(Part::Laboratory))
+        known.without(lesson.guide.hides.with(Part::Laboratory).with(Part::TimerSettings))
     }
 
     /// What comes after a unit.

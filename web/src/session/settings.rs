@@ -90,6 +90,7 @@ fn refused(values: Vec<String>, mistakes: Mistakes) -> SettingsView {
 #[cfg(test)]
 mod tests {
     use mini_raft_core::raft::Rule;
+    use mini_raft_course::parts::Part;
 
     use super::*;
     use crate::msg::{Msg, PlaybackMsg};
@@ -113,6 +114,8 @@ mod tests {
     fn longer_timers_solve_the_task_with_slow_messages() {
         let mut session = session();
         session.update(Msg::OpenLink("#lesson=4.6".to_owned()));
+        let parts = session.course.parts().expect("a lesson is open");
+        assert!(parts.has(Part::TimerSettings) && !parts.has(Part::Laboratory));
         let mut values = session.settings.values.clone();
         for (value, setting) in values.iter_mut().zip(SETTINGS.iter()) {
             if setting.path.contains("election_timeout") {
@@ -122,6 +125,8 @@ mod tests {
         session.update(Msg::ApplySettings(values));
         session.update(PlaybackMsg::Play);
         play_until(&mut session, "it is solved", |session| session.progress().solved == [1]);
+        session.update(Msg::OpenLink("#lesson=5".to_owned()));
+        assert!(session.course.parts().is_some_and(|parts| !parts.has(Part::TimerSettings)));
     }
 
     #[test]

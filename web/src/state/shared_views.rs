@@ -48,6 +48,9 @@ const PLAY: &[Part] = &[
     Part::Logs,
     Part::Data,
     Part::Requests,
+    Part::Reads,
+    Part::Appends,
+    Part::OtherOperations,
     Part::Leaders,
     Part::Checks,
 ];

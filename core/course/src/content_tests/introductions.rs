@@ -105,12 +105,13 @@ fn pages_are_short() {
     }
 }
 
-/// Returns the part of the page with which a student gives this command.
-fn part_for(command: &Command) -> Part {
+/// Returns the parts of the page with which a student gives this command.
+fn parts_for(command: &Command) -> Vec<Part> {
+    let act = Part::of_act(Action::of(command).as_str());
     match command {
-        Command::Request { to: Target::Leader, once: false, .. } => Part::Requests,
-        Command::Request { .. } => Part::RequestOptions,
-        _ => Part::of_act(Action::of(command).as_str()),
+        Command::Request { to: Target::Leader, once: false, .. } => vec![act, Part::Requests],
+        Command::Request { .. } => vec![act, Part::Requests, Part::RequestOptions],
+        _ => vec![act],
     }
 }
 
@@ -141,13 +142,18 @@ fn buttons_and_solutions_use_only_actions_that_are_shown() {
             shown = shown.union(page.introduces.parts);
             for step in steps_of_button(lesson, card) {
                 let is_request = matches!(step.command, Command::Request { .. });
-                let part = if is_request { Part::Clients } else { part_for(&step.command) };
-                assert!(shown.has(part), "{stem}: {part:?} is hidden: {}", page.say);
+                for part in if is_request { vec![Part::Clients] } else { parts_for(&step.command) } {
+                    assert!(shown.has(part), "{stem}: {part:?} is hidden: {}", page.say);
+                }
             }
         }
         for (task, introduces) in lesson.tasks.iter().zip(&lesson.guide.tasks) {
             shown = shown.union(introduces.parts);
-            for part in task.solution.iter().map(|step| part_for(&step.command)) {
+            if introduces.parts.has(Part::TimerSettings) {
+                // No step can set the timers. The page's tests of the settings solve this task as a student does.
+                continue;
+            }
+            for part in task.solution.iter().flat_map(|step| parts_for(&step.command)) {
                 assert!(shown.has(part), "{stem}: {part:?} is hidden: {}", task.say);
             }
         }

@@ -12,7 +12,7 @@ use crate::session::SettingsView;
 use crate::state::{Refresh, use_dispatcher, use_run};
 use crate::text::settings::{SETTINGS, Setting};
 use crate::text::{plural, rules};
-use crate::ui::explained;
+use crate::ui::{explained, scroll_into_view};
 
 /// The form.
 #[component]
@@ -21,9 +21,19 @@ pub fn Settings() -> impl IntoView {
     view! { <SettingsForm view/> }
 }
 
+/// The fields for the election timeout alone, for a task that needs other timers.
+#[component]
+pub fn TimerSettings() -> impl IntoView {
+    let view = use_run().view(Refresh::Event, |session| session.settings.clone());
+    view! { <div class="timer-settings highlighted" use:scroll_into_view><SettingsForm view only_timers=true/></div> }
+}
+
 /// The form. Submitting it starts a new run. Until then, the current run does not change.
 #[component]
-fn SettingsForm(#[prop(into)] view: Signal<SettingsView>) -> impl IntoView {
+fn SettingsForm(
+    #[prop(into)] view: Signal<SettingsView>,
+    #[prop(optional)] only_timers: bool,
+) -> impl IntoView {
     let dispatcher = use_dispatcher();
     let typed = RwSignal::new(view.read_untracked().values.clone());
     Effect::new(move |_| {
@@ -38,15 +48,20 @@ fn SettingsForm(#[prop(into)] view: Signal<SettingsView>) -> impl IntoView {
         event.prevent_default();
         dispatcher.send(Msg::ApplySettings(typed.get_untracked()));
     };
-    let fields = SETTINGS.iter().enumerate().map(|(position, setting)| {
-        let field_error = move || view.read().field_errors.get(position).cloned().unwrap_or_default();
-        view! { <Field setting position typed field_error=Signal::derive(field_error)/> }
-    });
+    let is_shown =
+        move |setting: &Setting| !only_timers || setting.path.starts_with("config.election_timeout_ms");
+    let fields =
+        SETTINGS.iter().enumerate().filter(|(_, setting)| is_shown(setting)).map(|(position, setting)| {
+            let field_error = move || view.read().field_errors.get(position).cloned().unwrap_or_default();
+            let limits = if only_timers { "ms" } else { setting.limits };
+            view! { <Field setting limits position typed field_error=Signal::derive(field_error)/> }
+        });
+    let title = if only_timers { "The length of the timers" } else { "How the run begins" };
     view! {
-        <form class="settings" aria-label="How the run begins" on:submit=begin>
-            <h2>"How the run begins"</h2>
+        <form class="settings" aria-label=title on:submit=begin>
+            <h2>{title}</h2>
             {fields.collect_view()}
-            <Rules typed/>
+            {(!only_timers).then(|| view! { <Rules typed/> })}
             <p class="error" role="alert">{move || view.read().error.clone()}</p>
             <button type="submit">"Begin anew with these"</button>
         </form>
@@ -92,6 +107,7 @@ fn Rules(typed: RwSignal<Vec<String>>) -> impl IntoView {
 #[component]
 fn Field(
     setting: &'static Setting,
+    limits: &'static str,
     position: usize,
     typed: RwSignal<Vec<String>>,
     field_error: Signal<String>,
@@ -127,7 +143,7 @@ fn Field(
         <label>
             <span>{explained(setting.name)}</span>
             {input}
-            <small>{setting.limits}</small>
+            <small>{explained(limits)}</small>
             <em>{move || field_error.get()}</em>
         </label>
     }

@@ -13,6 +13,10 @@ use crate::msg::ClusterMsg;
 use crate::state::{use_dispatcher, use_shared};
 use crate::ui::For;
 
+/// The operations, each with its act and its label.
+const OPERATIONS: [(&str, &str); 5] =
+    [("set", "Set"), ("get", "Get"), ("delete", "Delete"), ("cas", "Compare-and-set"), ("append", "Append")];
+
 /// The form: the operation, its arguments, and the node to ask.
 #[component]
 pub(super) fn Form(#[prop(into)] view: Signal<MachinesView>) -> impl IntoView {
@@ -29,6 +33,15 @@ pub(super) fn Form(#[prop(into)] view: Signal<MachinesView>) -> impl IntoView {
         let node = to.read().parse::<u32>();
         if node.is_ok_and(|node| !nodes.read().contains(&node)) {
             to.set("leader".to_owned());
+        }
+    });
+    // A hidden form keeps Set, so that the list is never empty.
+    let is_offered = move |act: &str| act == "set" || shared.shows(Part::of_act(act));
+    let offered = move || OPERATIONS.into_iter().filter(|(act, _)| is_offered(act)).collect::<Vec<_>>();
+    Effect::new(move |_| {
+        // An earlier lesson may not offer the selected operation.
+        if !is_offered(&operation.get()) {
+            operation.set("set".to_owned());
         }
     });
     let send = move |event: SubmitEvent| {
@@ -53,14 +66,12 @@ pub(super) fn Form(#[prop(into)] view: Signal<MachinesView>) -> impl IntoView {
     let takes_expected = move || operation.read().as_str() == "cas";
     view! {
         <form class="request" aria-label="Send a request" on:submit=send>
-            <label class="request-operation">
+            <label class="request-operation" class:highlighted=move || shared.highlights(Part::Reads)>
                 <span>"Operation"</span>
                 <select aria-label="Operation" bind:value=operation>
-                    <option value="set">"Set"</option>
-                    <option value="get">"Get"</option>
-                    <option value="delete">"Delete"</option>
-                    <option value="cas">"Compare-and-set"</option>
-                    <option value="append">"Append"</option>
+                    <For each=offered key=|(act, _)| *act let((act, label))>
+                        <option value=act>{label}</option>
+                    </For>
                 </select>
             </label>
             <label class="request-key">

@@ -7,6 +7,7 @@ use super::checks::Checks;
 use super::course::LearnButton;
 use super::inspector::Inspector;
 use super::replicas::Replicas;
+use super::settings::TimerSettings;
 use super::state_machines::RequestForm;
 use crate::browser;
 use crate::model::PageView;
@@ -15,7 +16,8 @@ use crate::session::PageSession;
 use crate::state::{Refresh, use_dispatcher, use_preferences, use_run, use_shared};
 
 /// The parts that stand in the column.
-const PARTS: [Part; 5] = [Part::Logs, Part::Data, Part::Requests, Part::Checks, Part::Inspector];
+const PARTS: [Part; 6] =
+    [Part::TimerSettings, Part::Logs, Part::Data, Part::Requests, Part::Checks, Part::Inspector];
 
 /// The column. Parts that a lesson has not introduced are hidden, but keep their `data-` attributes for scripts.
 #[component]
@@ -26,6 +28,7 @@ pub fn Summary() -> impl IntoView {
     view! {
         <aside class="summary" aria-label="Logs and data" hidden=is_empty>
             <Show when=is_play><Headline/></Show>
+            <Show when=move || shared.shows(Part::TimerSettings)><TimerSettings/></Show>
             <Replicas/>
             <div class="summary-request"><RequestForm/><Checks/></div>
             <Show when=move || shared.shows(Part::Inspector)><Inspector/></Show>

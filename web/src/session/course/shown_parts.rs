@@ -20,7 +20,11 @@ impl Course {
     /// The parts that the student has met so far, or all if the student wants that. `None` if no lesson is open.
     pub fn parts(&self) -> Option<Parts> {
         let open = self.open()?;
-        let known = open.parts_before.union(open.attempt.introduced());
+        let mut known = open.parts_before.union(open.attempt.introduced());
+        if !matches!(open.attempt.page(), Page::Task(_)) {
+            // Only a task can begin again with other timers.
+            known = known.without(Parts::of(&[Part::TimerSettings]));
+        }
         let is_all = open.attempt.state.shows_everything || known.has(Part::Laboratory);
         Some(if is_all { Parts::ALL } else { known })
     }
