@@ -9,12 +9,12 @@ mod view;
 use leptos::prelude::*;
 
 use self::fields::{Fields, Peers};
-use self::view::{InspectorView, LEADER_STATE, Why, inspector_view};
+use self::view::{InspectorView, LEADER_STATE, LinkSettings, Why, inspector_view};
 use crate::model::hue;
 use crate::msg::{ClusterMsg, Selection, SelectionMsg};
 use crate::session::PageSession;
 use crate::state::{Refresh, use_dispatcher, use_inspect, use_run, use_shared};
-use crate::ui::{For, LinkSliders, explained, sentence};
+use crate::ui::{For, LinkSliders, explained, scroll_into_view, sentence};
 
 /// The panel.
 #[component]
@@ -41,6 +41,7 @@ fn Selected(#[prop(into)] view: Signal<InspectorView>) -> impl IntoView {
     };
     let heading = Memo::new(move |_| view.read().heading.clone());
     let link = Memo::new(move |_| view.read().link.map(|link| (link.from, link.to)));
+    let first_direction = Memo::new(move |_| view.read().directions.first().map(|link| (link.from, link.to)));
     view! {
         <div class="inspector" data-hue=move || view.read().term.and_then(hue)>
             <h2 class="inspector-heading" hidden=move || heading.read().is_empty()>{move || explained(heading.get())}</h2>
@@ -48,6 +49,7 @@ fn Selected(#[prop(into)] view: Signal<InspectorView>) -> impl IntoView {
                 <MainQuestion why=Signal::derive(move || view.read().why.clone().unwrap_or_default())/>
             </Show>
             {move || link.get().map(|(from, to)| view! { <Link view from to/> })}
+            {move || first_direction.get().map(|_| view! { <Directions view/> })}
             <Show when=move || view.read().chain.is_some()><Chain view/></Show>
             <Show when=move || !view.read().more.is_empty()>
                 <div class="why-more">
@@ -162,24 +164,52 @@ fn EventButton(event: u64, text: String) -> impl IntoView {
 /// One direction of a link: its sliders, and a button that cuts or heals it.
 #[component]
 fn Link(view: Signal<InspectorView>, from: u32, to: u32) -> impl IntoView {
+    let is_cut = Signal::derive(move || view.read().link.is_some_and(|link| link.cut));
+    let sliders = move || view.read().link.and_then(|link| link.sliders);
+    let values = Signal::derive(move || sliders().unwrap_or_default());
+    view! {
+        <section class="inspector-section sliders">
+            <CutButton from to is_cut/>
+            <Show when=move || sliders().is_some()><LinkSliders link=Some((from, to)) values/></Show>
+        </section>
+    }
+}
+
+/// Both directions of a link, each with its own button. A finger cannot aim at one half of a line.
+#[component]
+fn Directions(view: Signal<InspectorView>) -> impl IntoView {
+    let direction = move |(position, LinkSettings { from, to, .. }): (usize, LinkSettings)| {
+        let is_cut =
+            Signal::derive(move || view.read().directions.get(position).is_some_and(|link| link.cut));
+        let name = format!("node-{from} → node-{to}");
+        let words = sentence(&name);
+        view! {
+            <div role="group" aria-label=name>
+                <p><b>{words}</b>" "<span>{move || if is_cut.get() { "is cut" } else { "works" }}</span></p>
+                <CutButton from to is_cut/>
+            </div>
+        }
+    };
+    let directions =
+        view.read_untracked().directions.clone().into_iter().enumerate().map(direction).collect_view();
+    view! { <div class="directions" use:scroll_into_view>{directions}</div> }
+}
+
+/// A button that cuts or heals one direction of a link.
+#[component]
+fn CutButton(from: u32, to: u32, is_cut: Signal<bool>) -> impl IntoView {
     let dispatcher = use_dispatcher();
-    let is_cut = move || view.read().link.is_some_and(|link| link.cut);
     let toggle = move |_| {
-        dispatcher.send(if untrack(is_cut) {
+        dispatcher.send(if is_cut.get_untracked() {
             ClusterMsg::Heal { from, to }
         } else {
             ClusterMsg::Cut { from, to }
         })
     };
-    let sliders = move || view.read().link.and_then(|link| link.sliders);
-    let values = Signal::derive(move || sliders().unwrap_or_default());
     view! {
-        <section class="inspector-section sliders">
-            <button on:click=toggle>
-                {move || if is_cut() { "Heal this direction" } else { "Cut this direction" }}
-            </button>
-            <Show when=move || sliders().is_some()><LinkSliders link=Some((from, to)) values/></Show>
-        </section>
+        <button on:click=toggle>
+            {move || if is_cut.get() { "Heal this direction" } else { "Cut this direction" }}
+        </button>
     }
 }
 

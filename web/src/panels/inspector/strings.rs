@@ -39,20 +39,26 @@ pub enum LeaderSilence {
     CutOff,
 }
 
+impl LeaderSilence {
+    /// Returns the words that follow the leader's name.
+    pub fn words(self) -> &'static str {
+        match self {
+            LeaderSilence::Down => "is down",
+            LeaderSilence::Paused => "is paused",
+            LeaderSilence::SteppedDown => "has stepped down",
+            LeaderSilence::CutOff => "can no longer reach it",
+        }
+    }
+}
+
 /// Explains why a follower of this leader starts no election. `timeout` is the length of its election timer.
 pub fn follows(leader: NodeId, term: Term, silence: Option<LeaderSilence>, timeout: Micros) -> String {
     let timeout = text::span(timeout);
-    let state = match silence {
-        None => {
-            return format!(
-                "{leader} leads term {term}, and each of its messages resets the election timer. Only {timeout} without \
-                 a message would start the next election."
-            );
-        }
-        Some(LeaderSilence::Down) => "is down",
-        Some(LeaderSilence::Paused) => "is paused",
-        Some(LeaderSilence::SteppedDown) => "has stepped down",
-        Some(LeaderSilence::CutOff) => "can no longer reach it",
+    let Some(state) = silence.map(LeaderSilence::words) else {
+        return format!(
+            "{leader} leads term {term}, and each of its messages resets the election timer. Only {timeout} without \
+             a message would start the next election."
+        );
     };
     format!(
         "It still follows {leader}, but {leader} {state}. Its election timer is running out: after {timeout} without a \

@@ -9,6 +9,7 @@ mod link;
 mod message;
 mod message_fields;
 mod node;
+mod plain;
 mod what_if;
 
 use mini_raft_core::raft::{Clause, Index, NodeId, Term};
@@ -45,6 +46,8 @@ pub struct InspectorView {
     pub peers: Vec<PeerRow>,
     /// The settings of a link, unless the user can change none of them.
     pub link: Option<LinkSettings>,
+    /// In a lesson, both directions of a link take the place of its settings.
+    pub directions: Vec<LinkSettings>,
     /// Related events, such as causes and effects.
     pub related: Vec<RelatedView>,
     /// The chain of causes of an event.
@@ -172,8 +175,21 @@ impl InspectorView {
 
     /// Keeps only the main explanation, and what else these parts of a lesson need.
     fn for_lesson(self, world: &World, past: Past, parts: Parts) -> InspectorView {
-        let of_role = self.node().and_then(|id| node::why_in_role(world, past, NodeId(id)));
-        let why = of_role.or(self.why).map(|why| Why { rule: None, event: None, ..why });
+        let in_plain_words = match self.subject {
+            Subject::Nothing => {
+                let heading = "Click a server to see why it has its role.".to_owned();
+                return InspectorView { heading, ..InspectorView::default() };
+            }
+            Subject::Selected(Selection::Link { from, to }) if parts.has(Part::Cuts) => {
+                let directions = link::directions(world, NodeId(from), NodeId(to));
+                return InspectorView { subject: self.subject, directions, ..InspectorView::default() };
+            }
+            Subject::Selected(Selection::Entry { node, index }) => {
+                plain::why_old_entry_waits(world, NodeId(node), Index(index))
+            }
+            _ => self.node().and_then(|id| plain::why_in_role(world, past, NodeId(id))),
+        };
+        let why = in_plain_words.or(self.why).map(|why| Why { rule: None, event: None, ..why });
         let is_needed = |section: &Section| {
             parts.has(Part::ReplicationMarks) && [LEADER_STATE, MESSAGE_FIELDS].contains(&section.title)
         };
@@ -191,7 +207,8 @@ impl InspectorView {
     /// Removes all explanations, while a lesson waits for the student's own.
     fn without_reasons(self) -> InspectorView {
         let answer = text::lesson::ANSWER_FIRST.to_owned();
-        let why = Some(Why { question: "Why?".to_owned(), answer, ..Why::default() });
+        let is_asked_for = matches!(self.subject, Subject::Selected(_)) && self.directions.is_empty();
+        let why = is_asked_for.then(|| Why { question: "Why?".to_owned(), answer, ..Why::default() });
         InspectorView { why, more: Vec::new(), related: Vec::new(), chain: None, ..self }
     }
 }
@@ -233,8 +250,12 @@ pub(super) fn title(world: &World, selection: Selection) -> String {
 
 /// Builds the inspector of the session, for a page that shows these parts.
 pub fn inspector_view(session: &PageSession, parts: Parts) -> InspectorView {
+    let selection = session.selection.current();
+    if selection == Selection::Nothing && session.has_open_question() && !parts.has(Part::Laboratory) {
+        return InspectorView::default();
+    }
     let view = session.selection.with_known_events(&session.player, |past| {
-        let view = inspector_view_of(session.world(), past, session.selection.current());
+        let view = inspector_view_of(session.world(), past, selection);
         if parts.has(Part::Laboratory) { view } else { view.for_lesson(session.world(), past, parts) }
     });
     let link = view.link.and_then(|link| link::editable_settings(link, session.source()));

@@ -109,7 +109,7 @@ pub(super) fn why_follower(world: &World, node: &Node<Switchable>) -> Option<Why
 }
 
 /// Returns why no messages of its leader reach a follower, or `None` if they do.
-fn silence(world: &World, follower: &Node<Switchable>, leader: NodeId) -> Option<LeaderSilence> {
+pub(super) fn silence(world: &World, follower: &Node<Switchable>, leader: NodeId) -> Option<LeaderSilence> {
     // Whether a node is down is unknown if nothing was ever heard from it.
     let machine = world.machine(leader).filter(|machine| machine.boots() > 0)?;
     let Some(node) = machine.node() else { return Some(LeaderSilence::Down) };

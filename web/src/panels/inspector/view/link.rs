@@ -33,6 +33,18 @@ pub(super) fn view(world: &World, from: NodeId, to: NodeId) -> Option<InspectorV
     })
 }
 
+/// Returns both directions of a link, without their sliders. The one from the lower number comes first.
+pub(super) fn directions(world: &World, one: NodeId, other: NodeId) -> Vec<LinkSettings> {
+    let (low, high) = (one.min(other), one.max(other));
+    let direction = |(from, to): (NodeId, NodeId)| LinkSettings {
+        from: from.0,
+        to: to.0,
+        cut: world.network().is_cut(from, to),
+        sliders: None,
+    };
+    [(low, high), (high, low)].map(direction).to_vec()
+}
+
 /// Returns the settings that the user can change in this kind of run, or `None` if there are none.
 pub(super) fn editable_settings(link: LinkSettings, source: RunSource) -> Option<LinkSettings> {
     let allows = |msg: ClusterMsg| source.forbids(&msg).is_empty();

@@ -54,22 +54,6 @@ pub(super) fn view(world: &World, past: Past, id: NodeId) -> Option<InspectorVie
     Some(view)
 }
 
-/// Explains the role of a running node, which is what a lesson asks about when it selects one.
-pub(super) fn why_in_role(world: &World, past: Past, id: NodeId) -> Option<Why> {
-    let machine = world.machine(id)?;
-    let node =
-        machine.node().filter(|node| node.forgets().is_none() && machine.status() == Status::Running)?;
-    match node.role() {
-        RoleName::Leader => {
-            campaign::why_leads(world, past, node).or_else(|| why_leader(world, past, machine))
-        }
-        RoleName::Follower if node.leader().is_some() => campaign::why_follower(world, node),
-        RoleName::Follower | RoleName::PreCandidate | RoleName::Candidate => {
-            campaign::why_not_won(world, past, node)
-        }
-    }
-}
-
 fn heading(status: Status, node: &Node<Switchable>) -> String {
     let term = node.current_term();
     let role = match (node.role(), node.leader()) {

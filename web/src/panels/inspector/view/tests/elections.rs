@@ -107,3 +107,43 @@ fn a_lesson_shows_only_why_the_leader_leads() {
     let sections = in_lesson(&sample, leader, &[Part::ReplicationMarks]).sections;
     assert_eq!(sections.iter().map(|section| section.title).collect::<Vec<_>>(), [LEADER_STATE]);
 }
+
+#[test]
+fn a_lesson_explains_each_role_in_few_words_without_times() {
+    let (mut sample, leader) = TestRun::with_leader();
+    let (follower, cut) = (other_than(leader, 1), other_than(leader, 2));
+    let says = |sample: &TestRun, node, expected: &str| {
+        let view = in_lesson(sample, node, &[]);
+        let text = answer(&view);
+        assert!(text.contains(expected) && !text.contains(" ms") && text.split(' ').count() <= 35, "{text}");
+    };
+    says(&sample, follower, &format!("{leader} leads."));
+    sample.isolate(cut);
+    sample.run_for(1_000);
+    says(&sample, cut, "only its own");
+    sample.crash(leader);
+    says(&sample, leader, "It has crashed.");
+    says(&sample, follower, &format!("{leader} is down."));
+    says(&sample, cut, &format!("{leader} is down."));
+}
+
+#[test]
+fn a_lesson_offers_both_directions_of_a_link() {
+    let (mut sample, _) = TestRun::with_leader();
+    sample.command(Command::Cut { from: Target::Node(NodeId(3)), to: Target::Node(NodeId(1)), both: false });
+    let view = inspect(&sample, Selection::Link { from: 3, to: 1 });
+    let view = view.for_lesson(sample.world(), sample.past(), Parts::of(&[Part::Cuts]));
+    let directions: Vec<_> = view.directions.iter().map(|link| (link.from, link.to, link.cut)).collect();
+    assert_eq!(directions, [(1, 3, false), (3, 1, true)]);
+}
+
+#[test]
+fn an_open_question_withholds_a_reason_only_if_something_is_selected() {
+    let mut session = PageSession::new(1.0);
+    session.update(crate::msg::Msg::OpenLink("#lesson=6.2".to_owned()));
+    assert!(session.has_open_question());
+    let in_learn = Parts::of(&[Part::Inspector]);
+    assert_eq!([in_learn, Parts::ALL].map(|parts| inspector_view(&session, parts).why), [None, None]);
+    session.update(SelectionMsg::Select(Selection::Node(1)));
+    assert_eq!(answer(&inspector_view(&session, in_learn)), text::lesson::ANSWER_FIRST);
+}
