@@ -84,6 +84,7 @@ pub fn SimpleLogs() -> impl IntoView {
             hidden=move || !shared.shows(Part::Logs)
             data-terms=shows(Part::Terms)
             data-indexes=shows(Part::Indexes)
+            data-marks=shows(Part::ReplicationMarks)
             data-selectable=shows(Part::Inspector)
             data-narrow=move || is_narrow.get().then_some("")
         >
@@ -113,26 +114,28 @@ pub fn SimpleLogs() -> impl IntoView {
     }
 }
 
-/// Says in plain words what the looks of an entry mean.
+/// Says in plain words what the looks of an entry mean. The style sheet shows an item only while a log has its mark.
 #[component]
 pub fn SimpleLogsKey() -> impl IntoView {
     let shared = use_shared();
     let hides_safety = move || !shared.overlays.get().shows(Overlay::Entries);
     view! {
         <ul class="replica-key" aria-label="How an entry is drawn" hidden=move || !shared.shows(Part::Logs)>
-            <li><i class="entry" data-state="appended"></i>"not final yet"</li>
-            <li><i class="entry" data-state="applied"></i><Term id="commit">"final"</Term></li>
-            <li><i class="entry" data-state="applied" data-empty=""></i><Term id="no-op">"a new leader began"</Term></li>
-            <li hidden=move || !shared.shows(Part::Terms)><b aria-hidden="true">"2"</b><Term id="term"/></li>
-            <li hidden=hides_safety><i class="entry" data-safe="yes"></i>"safe"</li>
-            <li hidden=hides_safety><i class="entry" data-safe="no"></i>"could be lost"</li>
+            <li data-key="final"><i class="entry" data-state="applied"></i><Term id="commit">"final"</Term></li>
+            <li data-key="no-op">
+                <i class="entry" data-state="applied" data-empty=""></i><Term id="no-op">"a new leader began"</Term>
+            </li>
+            <li data-key="term" hidden=move || !shared.shows(Part::Terms)><b aria-hidden="true">"2"</b><Term id="term"/></li>
+            <li data-key="not-final"><i class="entry" data-state="appended"></i>"not final yet"</li>
+            <li data-key="safe" hidden=hides_safety><i class="entry" data-safe="yes"></i>"safe"</li>
+            <li data-key="unsafe" hidden=hides_safety><i class="entry" data-safe="no"></i>"could be lost"</li>
             <li
                 translate="no"
-                class="logs-legend-marks"
+                data-key="marks"
                 class:highlighted=move || shared.highlights(Part::ReplicationMarks)
                 hidden=move || !shared.shows(Part::ReplicationMarks)
             >
-                <b>"]"</b><Term id="match-index"/><b>"["</b><Term id="next-index"/>
+                <i class="replica-match"></i><Term id="match-index"/><i class="replica-next"></i><Term id="next-index"/>
             </li>
         </ul>
     }
@@ -154,22 +157,26 @@ fn Row(view: Memo<LogView>, node: u32, selected: Memo<Option<(u32, u64)>>) -> im
     let without_vote = Memo::new(move |_| without_vote(&row.read()));
     let is_leader = Memo::new(move |_| view.read().leader == Some(node) && shared.shows(Part::Roles));
     let progress = Memo::new(move |_| row.read().progress.filter(|_| shared.shows(Part::ReplicationMarks)));
-    let mark = move |name: &'static str, index: u64, before: u64| {
-        let (first, last) = built.get();
-        (first..=last + 1).contains(&before).then(|| {
-            view! {
-                <i
-                    class="logs-mark"
-                    role="presentation"
-                    data-mark=name
-                    title=format!("{name}_index of node-{node}: {index}")
-                    style:grid-column-start=line_before(before).to_string()
-                ></i>
-            }
-        })
+    let mark = move |name: &'static str, index: u64, from: u64, to: u64| {
+        view! {
+            <i
+                class=format!("replica-{name}")
+                role="presentation"
+                data-mark=name
+                title=format!("{name}_index of node-{node}: {index}")
+                style:grid-column=format!("{} / {}", line_before(from), line_before(to + 1))
+            ></i>
+        }
     };
+    // A bar runs under the entries up to match_index, and an arrow points at the place of next_index.
     let marks = move |LogProgress { next_index, match_index }| {
-        (mark("match", match_index, match_index + 1), mark("next", next_index, next_index))
+        let (first, last) = built.get();
+        (
+            (match_index >= first).then(|| mark("match", match_index, first, match_index.min(last))),
+            (first..=last + 1)
+                .contains(&next_index)
+                .then(|| mark("next", next_index, next_index, next_index)),
+        )
     };
     view! {
         <div class="replica-row" role="row" data-down=move || (!row.read().up).to_string()>
