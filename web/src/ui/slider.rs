@@ -2,6 +2,7 @@
 
 use leptos::prelude::*;
 
+use super::explained;
 use crate::text::percent;
 
 /// The scale of a slider, whose positions go from 0 to 100.
@@ -72,7 +73,7 @@ pub fn Slider(
     };
     view! {
         <label class="slider">
-            <span>{name}</span>
+            <span>{explained(name)}</span>
             <input
                 type="range"
                 min="0"

@@ -13,10 +13,14 @@ use crate::model::hue;
 use crate::msg::{BranchMsg, Comparison};
 use crate::panels::playback::{Steps, clock_view};
 use crate::state::{Refresh, use_dispatcher, use_run};
-use crate::ui::{dialog_while, explained, is_on_backdrop, sentence};
+use crate::ui::{Term, dialog_while, explained, is_on_backdrop, sentence};
 
 /// The labels of the current branch and of the other one.
 const SIDES: [&str; 2] = ["A", "B"];
+
+/// Says how to read the logs.
+const LEGEND: &str =
+    "Each node is a leader, a follower or a candidate. The small number of an entry is its term.";
 
 /// The dialog. It is open while the session compares two branches.
 #[component]
@@ -89,6 +93,7 @@ fn contents(view: &CompareView) -> impl IntoView + use<> {
             <p class="compare-first" data-first-difference=position>{explained(about(first))}</p>
             <h3>{explained("Logs")}</h3>
             {logs(view)}
+            <p class="note">{explained(LEGEND)}</p>
             <h3>{explained("State machines")}</h3>
             {keys(view)}
         </div>
@@ -111,7 +116,7 @@ fn side(SideView { name, at, leader, broken }: &SideView, sign: &'static str) ->
             <dt>{sign}</dt>
             <dd>
                 <b>{sentence(name)}</b>
-                {sentence(format!("{at}, {leader}"))}
+                {explained(format!("{at}, {leader}"))}
                 <span class="compare-broken">{broken.clone()}</span>
             </dd>
         </div>
@@ -124,7 +129,7 @@ fn logs(view: &CompareView) -> impl IntoView + use<> {
     view! {
         <div class="compare-wide" tabindex="0" data-scrolls="">
             <table class="compare-logs">
-                <thead><tr><th colspan="3" scope="col">"index"</th>{heads.collect_view()}</tr></thead>
+                <thead><tr><th colspan="3" scope="col"><Term id="index"/></th>{heads.collect_view()}</tr></thead>
                 <tbody>{rows.collect_view()}</tbody>
             </table>
         </div>

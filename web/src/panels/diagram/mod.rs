@@ -20,6 +20,7 @@ use self::input::PointerState;
 use self::layout::DiagramLayout;
 use self::view::{DiagramView, diagram, on_paper, paper_windows};
 use crate::state::{Dispatcher, Refresh, use_dispatcher, use_run, use_shared};
+use crate::ui::explained;
 
 /// The width and the height of the diagram on paper. `style/handout.css` has the same size, which fits A4 and Letter.
 const PAPER_PX: (f64, f64) = (680.0, 900.0);
@@ -42,16 +43,16 @@ fn Panel(#[prop(into)] view: Signal<DiagramView>) -> impl IntoView {
     let (hover, pointer, dispatcher) =
         (RwSignal::new(None), StoredValue::new(PointerState::default()), use_dispatcher());
     let state = DiagramState { view, layout, size, hover, pointer, dispatcher };
-    let text = move || {
+    let text = Memo::new(move |_| {
         let view = view.read();
         let found = hover.get().or_else(|| selected(&view, &layout.read()));
         found.map_or_else(|| strings::how_to_read(view.left_out), |hit| hit.text)
-    };
+    });
     view! {
         <div class="diagram">
             <Tools state/>
             <Drawing state/>
-            <p class="diagram-status" role="status">{text}</p>
+            <p class="diagram-status" role="status">{move || explained(text.get())}</p>
         </div>
     }
 }

@@ -93,6 +93,7 @@ pub(super) const NAME: &str = "Space-time diagram. Up and down move through time
 /// Explains how to read the diagram, and says how many messages are left out.
 pub(super) fn how_to_read(left_out: usize) -> String {
     let read = "Time runs downwards. An arrow is a message, a cross is a lost message, a bar is a client's request. \
+                A colour is a term, and a band in full colour is a leader. \
                 Drag or scroll to move. Zoom with Ctrl and the wheel, or with two fingers. Click anything to go there.";
     if left_out == 0 {
         return read.to_owned();

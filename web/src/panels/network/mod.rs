@@ -14,7 +14,7 @@ use crate::msg::{ClusterMsg, MemberChange};
 use crate::session::PageSession;
 use crate::state::{Refresh, use_dispatcher, use_run};
 use crate::text::plural;
-use crate::ui::{LinkSliders, Term, sentence};
+use crate::ui::{LinkSliders, Term, explained, sentence};
 
 /// The panel.
 #[component]
@@ -34,7 +34,7 @@ pub fn Network() -> impl IntoView {
                 </Show>
                 <p class="note">{move || exceptions(&view.read())}</p>
                 <p class="note" hidden=is_simulated>
-                    "The latencies, losses and timers of real nodes are not known here, and cannot be set."
+                    {explained("The latencies, losses and timers of real nodes are not known here, and cannot be set.")}
                 </p>
             </section>
             <Show when=move || source.get() != RunSource::Recording>
