@@ -14,18 +14,17 @@ const LOW_PHONE = { viewport: { width: 390, height: 480 }, hasTouch: true, isMob
 
 pageTest("An old browser gets a list of supported versions instead of the page", { open: false }, async ({ page, url }) => {
   await page.addInitScript(() => (CSS.supports = () => false));
+  const requests = [];
+  page.on("request", (request) => requests.push(request.url()));
   await page.goto(url);
   await page.getByText("Chrome or Edge 123, Firefox 125, or Safari 17.5").waitFor();
-  await eventually(page, "the program has started", () => window.started);
-  // The page would appear after the response to a request like this one.
-  await page.evaluate(() => fetch("./", { method: "HEAD" }));
-  await frame(page);
+  assert.deepEqual(requests.filter((request) => request.endsWith(".wasm")), [], "it does not download the program");
   assert.equal(await page.locator(".page").count(), 0);
 });
 
 test("The script that reports old browsers uses only syntax that they support", async () => {
   const script = await readFile(new URL("../../web/assets/start.js", import.meta.url), "utf8");
-  const code = script.replace(/\/\/.*|\/\*.*\*\/|"[^"]*"/g, "");
+  const code = script.replace(/\/\/.*|\/\*[^]*?\*\/|"[^"]*"/g, "");
   assert.doesNotMatch(code, /=>|`|\?\.|\?\?|\.\.\.|\b(const|let|class|async|of)\b/);
 });
 
