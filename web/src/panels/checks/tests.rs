@@ -63,7 +63,7 @@ async fn what_was_not_decided_is_said() {
     let mounted = Mounted::new(move || view! { <div><BadgeAndList view/></div> });
     settled().await;
     let text = || mounted.find("#checks-list").text_content().unwrap_or_default();
-    let in_doubt = mounted.find("#checks-list > p");
+    let in_doubt = mounted.find("#checks-list > p:not(.checks-about)");
     assert!(in_doubt.has_attribute("hidden") && !text().contains("Not judged"), "{}", text());
     view.set(doubtful);
     settled().await;
