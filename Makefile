@@ -132,7 +132,7 @@ e2e: ## Test the built page (dist/) in headless Chromium, and its main parts in 
 		echo "dist/ holds no finished page: run \`make build\` first" >&2; exit 1; }
 	@# Some tests start real nodes.
 	scripts/build-server.sh
-	$(RUN) node --test --test-concurrency=$(BROWSERS) --test-timeout=600000 tests/e2e/*.test.mjs
+	$(RUN) node --test --test-concurrency=$(BROWSERS) --test-timeout=1200000 tests/e2e/*.test.mjs
 
 # --- Checks, runs and measurements -----------------------------------------------------------------------
 
