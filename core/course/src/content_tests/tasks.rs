@@ -68,6 +68,12 @@ fn standing_after(number: usize, json: &str) -> Standing {
 fn another_way_to_the_goal_achieves_a_task() {
     for (number, way, json) in [
         (
+            0,
+            "the client asks the crashed leader first",
+            r#"{ "at_ms": 305, "do": "crash", "node": "node-0" },
+               { "at_ms": 310, "do": "set", "client": "you", "key": "city", "value": "Paris", "to": "node-0" }"#,
+        ),
+        (
             2,
             "a smaller cluster",
             r#"{ "at_ms": 300, "do": "members", "remove": ["node-3", "node-4"] },

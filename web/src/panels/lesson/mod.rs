@@ -83,7 +83,7 @@ fn Card(view: Memo<LessonView>) -> impl IntoView {
 fn Steps(view: Memo<LessonView>) -> impl IntoView {
     let send = use_send();
     let steps = Memo::new(move |_| view.read().steps.clone());
-    let step = move |(position, StepView { name, done }): (usize, StepView)| {
+    let step = move |(position, StepView { name, done, is_prediction }): (usize, StepView)| {
         view! {
             <li>
                 <button
@@ -93,6 +93,7 @@ fn Steps(view: Memo<LessonView>) -> impl IntoView {
                     title=name
                     aria-current=move || (view.read().at == position).then_some("step")
                     data-done=done
+                    class:lesson-prediction=is_prediction
                     on:click=move |_| send(CourseMsg::GoTo(position))
                 ></button>
             </li>
@@ -177,7 +178,7 @@ fn MainButton(view: Memo<LessonView>) -> impl IntoView {
     let press = move |event: MouseEvent| match kind.get_untracked() {
         // A double click on the page before must not answer the question with nothing.
         ButtonKind::Answer if event.detail() > 1 => event.prevent_default(),
-        ButtonKind::Answer => {}
+        ButtonKind::Answer | ButtonKind::Wait => {}
         ButtonKind::List => course_open.set(true),
         ButtonKind::Play | ButtonKind::Pause | ButtonKind::Other => send(CourseMsg::Proceed),
     };
@@ -185,7 +186,7 @@ fn MainButton(view: Memo<LessonView>) -> impl IntoView {
         let glyph = match kind.get() {
             ButtonKind::Play => Glyph::Play,
             ButtonKind::Pause => Glyph::Pause,
-            ButtonKind::Answer | ButtonKind::List | ButtonKind::Other => return None,
+            ButtonKind::Wait | ButtonKind::Answer | ButtonKind::List | ButtonKind::Other => return None,
         };
         Some(view! { <Icon glyph/> })
     };
@@ -193,6 +194,7 @@ fn MainButton(view: Memo<LessonView>) -> impl IntoView {
         <button
             class="lesson-next primary"
             type=move || if kind.get() == ButtonKind::Answer { "submit" } else { "button" }
+            data-waits=move || (kind.get() == ButtonKind::Wait).then_some("")
             form=question::FORM
             on:click=press
         >

@@ -53,7 +53,7 @@ pub(super) fn Question(question: QuestionView) -> impl IntoView {
             said.set(typed.iter().map(ToString::to_string).collect());
         };
         view! {
-            <input type="number" min="0" max="99" required autocomplete="off" aria-label="Your prediction" on:input=type_in/>
+            <input type="number" min="0" max="99" required autocomplete="off" aria-label="Your prediction" placeholder="A number" on:input=type_in/>
         }
     });
     view! {

@@ -5,6 +5,7 @@ use crate::msg::Unit;
 // Scripts find the playback's buttons by the names Play and Pause, so the main button has longer ones.
 pub(super) const PLAY: &str = "Play the run";
 pub(super) const PAUSE: &str = "Pause the run";
+pub(super) const PLAYING: &str = "Playing …";
 pub(super) const DEMONSTRATE: &str = "Play this step";
 pub(super) const SEE: &str = "See what happens";
 pub(super) const SHOW_WHY: &str = "Show why";

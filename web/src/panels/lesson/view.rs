@@ -61,6 +61,8 @@ pub(super) struct StepView {
     /// The value of `data-done`: `true` for a question that is answered or a task that is solved, `missed` for a wrong
     /// answer on a sheet, else `false`.
     pub(super) done: &'static str,
+    /// Whether it is the prediction of a lesson. That is done even if it was wrong, so it does not look like a success.
+    pub(super) is_prediction: bool,
 }
 
 /// The main button.
@@ -79,6 +81,8 @@ pub(super) enum ButtonKind {
     Play,
     /// It pauses the run.
     Pause,
+    /// It does nothing while a step plays. The next page comes by itself, and a late click to pause would skip it.
+    Wait,
     /// It submits the answer.
     Answer,
     /// It opens the list of lessons, because nothing comes after this page.
@@ -176,7 +180,7 @@ pub(super) fn lesson_view(session: &PageSession) -> Option<LessonView> {
             _ => attempt.text().to_owned(),
         },
         state: state(attempt, session),
-        question: (action == Action::Answer).then(|| question(&attempt.lesson.prediction.answer, session)),
+        question: (action == Action::Answer).then(|| question(open, session)),
         answer: (page == Page::Answer).then(|| answer(open)),
         rule: strings::rule(&forbidden.collect::<Vec<_>>()),
         hint: task.map(|task| strings::hint(&task.hints, attempt.state.hints)).unwrap_or_default(),
@@ -193,6 +197,9 @@ fn button(open: &OpenLesson, action: Action, session: &PageSession) -> ButtonVie
     let attempt = &open.attempt;
     let own = attempt.card().and_then(|card| card.button.as_deref());
     let (name, kind) = match action {
+        Action::Demonstrate if session.player.is_playing() && open.has_demo() => {
+            (strings::PLAYING, ButtonKind::Wait)
+        }
         Action::Demonstrate | Action::Play if session.player.is_playing() => {
             (strings::PAUSE, ButtonKind::Pause)
         }
@@ -225,7 +232,7 @@ fn questions(syllabus: &Syllabus, sheet: usize) -> Vec<StepView> {
             LessonProgress { missed: true, .. } => (", missed", "missed"),
             _ => (", right", "true"),
         };
-        StepView { name: format!("Question {}{state}", position + 1), done }
+        StepView { name: format!("Question {}{state}", position + 1), done, is_prediction: false }
     };
     syllabus.answers(sheet).into_iter().enumerate().map(question).collect()
 }
@@ -242,7 +249,7 @@ fn pages(attempt: &Attempt) -> Vec<StepView> {
             Page::Idea => ("The idea".to_owned(), false),
         };
         let (state, done) = if is_done { (", done", "true") } else { ("", "false") };
-        StepView { name: name + state, done }
+        StepView { name: name + state, done, is_prediction: *page == Page::Question }
     };
     attempt.pages.iter().enumerate().map(segment).collect()
 }
@@ -274,11 +281,12 @@ fn state(attempt: &Attempt, session: &PageSession) -> JudgementView {
     JudgementView { name, words: words.to_owned() }
 }
 
-fn question(question: &Question, session: &PageSession) -> QuestionView {
+fn question(open: &OpenLesson, session: &PageSession) -> QuestionView {
+    let question = &open.attempt.lesson.prediction.answer;
     QuestionView {
         link: session.course.link(),
         choices: choices(question, session.world()),
-        many: !matches!(question, Question::Choices(_) | Question::Number { .. }),
+        many: !open.asks_for_one_node && !matches!(question, Question::Choices(_) | Question::Number { .. }),
         are_logs: matches!(question, Question::Logs(_)),
         beside: match question {
             Question::Logs(logs) => logs.beside.as_deref().map(log).unwrap_or_default(),
@@ -337,6 +345,25 @@ mod tests {
             let answer = lesson_view(&session).and_then(|view| view.answer).expect("it is answered");
             assert_eq!((answer.is_right, answer.said.is_empty()), (Some(!missed), !missed));
         }
+    }
+
+    #[test]
+    fn the_main_button_waits_while_a_step_plays() {
+        let mut session = PageSession::new(1.0);
+        session.update(CourseMsg::Open(Unit::Lesson(0)));
+        let kind = |session: &PageSession| lesson_view(session).expect("the lesson is open").button.kind;
+        assert_eq!(kind(&session), ButtonKind::Play);
+        session.update(CourseMsg::Proceed);
+        assert_eq!(kind(&session), ButtonKind::Wait);
+    }
+
+    #[test]
+    fn the_student_chooses_exactly_one_first_leader() {
+        let mut session = PageSession::new(1.0);
+        session.update(CourseMsg::Open(Unit::Lesson(1)));
+        session.update(CourseMsg::GoTo(1));
+        let question = lesson_view(&session).and_then(|view| view.question).expect("the page asks");
+        assert_eq!((question.choices.len(), question.many), (5, false));
     }
 
     #[test]

@@ -1,6 +1,7 @@
 //! The open lesson on the player: begins its runs, plays its demonstrations, and pauses when a page comes true.
 
 use mini_raft_core::lesson::guide::Select;
+use mini_raft_core::lesson::{Question, RightAnswer};
 use mini_raft_core::sim::{Setup, World};
 use mini_raft_core::time::Micros;
 use mini_raft_core::timeline::Timeline;
@@ -30,6 +31,8 @@ pub struct OpenLesson {
     pub attempt: Attempt,
     /// The right answer of the prediction, in words, once the student has answered or has come to the answer.
     pub right: String,
+    /// Whether the prediction asks for servers and exactly one is right, so that the student must choose one.
+    pub asks_for_one_node: bool,
     /// What was wrong in the answer to a question that stands alone.
     pub wrong: Vec<WrongMark>,
     /// Its name in the progress. `None` if its progress is not kept.
@@ -52,8 +55,13 @@ pub struct OpenLesson {
 
 impl OpenLesson {
     pub(super) fn new(syllabus: &Syllabus, unit: Unit, attempt: Attempt, run_id: Option<u64>) -> OpenLesson {
+        let lesson = &attempt.lesson;
+        let asks_for_one_node = !lesson.cards.is_empty()
+            && matches!(lesson.prediction.answer, Question::Nodes(_))
+            && matches!(lesson.answer(), Some(RightAnswer::Nodes(nodes)) if nodes.len() == 1);
         let mut open = OpenLesson {
             unit,
+            asks_for_one_node,
             parts_before: syllabus.parts_before(unit, &attempt.lesson),
             attempt,
             right: String::new(),
@@ -68,6 +76,11 @@ impl OpenLesson {
         };
         open.check_answer();
         open
+    }
+
+    /// Whether a demonstration plays or is paused.
+    pub fn has_demo(&self) -> bool {
+        self.demo.is_some()
     }
 
     /// The student's progress in this lesson.
