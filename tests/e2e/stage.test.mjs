@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 
-import { NODES, becomes, cutIs, frame, menu, showMore } from "./page-actions.mjs";
+import { NODES, becomes, cutIs, frame, menu, play, showMore } from "./page-actions.mjs";
 import { pageTest } from "./harness.mjs";
 
 /** Paused before the first message, which could lie over a link. */
@@ -18,6 +18,19 @@ pageTest("One click crashes or restarts a server, and one cuts or heals a link b
     await cutIs(page, "node-1", "node-4", cut);
     await cutIs(page, "node-4", "node-1", cut);
   }
+});
+
+pageTest("In Play, the run goes on when the user acts while a message is selected", { fragment: "#s=default&t=250000&view=play" }, async ({ page }) => {
+  await play(page);
+  const card = page.locator(".message-card");
+  // The key does nothing while no message is in flight.
+  while (!(await card.isVisible())) {
+    await page.keyboard.press("m");
+    await frame(page);
+  }
+  await page.getByRole("button", { name: "Crash node-3" }).dispatchEvent("click");
+  await card.waitFor({ state: "detached" });
+  await page.getByRole("button", { name: "Pause", exact: true }).waitFor();
 });
 
 pageTest("The menu of a server covers no server, in a large window or a small one", AT_START, async ({ page }) => {

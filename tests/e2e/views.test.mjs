@@ -43,6 +43,8 @@ pageTest("The views show the same moment; a reload keeps the view, and a link do
   const at = await time(page);
   for (const view of ["Laboratory", "Play", "Laboratory"]) await switchView(page, view);
   assert.equal(await page.getByRole("combobox", { name: "Scenario" }).count(), 1, "a menu that was removed stays removed");
+  await page.goBack();
+  await viewIs(page, "play");
   await switchView(page, "Learn");
   await becomes(page, "node-2", { role: "down" });
   assert.equal(await time(page), at);

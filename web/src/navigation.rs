@@ -1,5 +1,6 @@
 //! Reload, Back and Forward. Each scenario or lesson that the user opens gets an entry in the browser's history, and
-//! so does each run that replaces a changed one. The tab's storage keeps a [`Bookmark`] for each entry.
+//! so does each switch of the view and each run that replaces a changed one. The tab's storage keeps a [`Bookmark`] for
+//! each entry.
 //!
 //! The entry itself holds only an id: when the page hears of Back, it can no longer write to the entry that was left.
 
@@ -43,6 +44,8 @@ struct Entry {
     has_changes: bool,
     /// Whether the storage has refused the last bookmark. The user is told only once.
     is_refused: bool,
+    /// Whether the user has switched to another view, which needs an entry of its own.
+    has_switched_view: bool,
 }
 
 impl Navigation {
@@ -109,12 +112,19 @@ impl Navigation {
             if !matches!(msg, Msg::WorkerOutput(_)) {
                 self.schedule_save();
             }
+            // Back could not restore a recording.
+            if matches!(msg, Msg::SwitchView(view) if view != session.view())
+                && !session.run().is_recording()
+                && let Some(entry) = self.entry.borrow_mut().as_mut()
+            {
+                entry.has_switched_view = !entry.is_pending;
+            }
             session.update(msg);
         }
     }
 
     /// Adds an entry if the session has begun to show another scenario or lesson, has left a lesson, or has replaced a run
-    /// that the user changed.
+    /// that the user changed, or if the user has switched the view.
     pub(crate) fn follow_session(&self, session: &PageSession) {
         let mut borrowed = self.entry.borrow_mut();
         let Some(entry) = borrowed.as_mut() else { return };
@@ -126,13 +136,13 @@ impl Navigation {
             Subject::Course(..) => !session.live.is_watched() && session.shows_lesson(),
             Subject::Scenario(_) => !session.live.is_watched() && !session.shows_lesson(),
         };
-        if old_run_id == entry.run_id && is_same_kind {
+        if old_run_id == entry.run_id && is_same_kind && !entry.has_switched_view {
             return;
         }
         // The run that a cluster replaces already has the entry before that of the cluster.
         let keeps_old_run =
             session.player.previous_run_id() == Some(old_run_id) && entry.subject != Subject::Cluster;
-        if keeps_old_run || Subject::of(session) != entry.subject {
+        if keeps_old_run || entry.has_switched_view || Subject::of(session) != entry.subject {
             let link = Subject::link(session);
             let id =
                 if entry.is_pending { browser::replace_entry(&link) } else { browser::push_entry(&link) };
@@ -187,6 +197,7 @@ impl Navigation {
             is_pending,
             has_changes: false,
             is_refused: false,
+            has_switched_view: false,
         }));
         self.save(session);
     }

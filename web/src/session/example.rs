@@ -7,7 +7,7 @@ const NAME: &str = "Five servers keep the same data";
 
 /// The changes that a client asks for, again and again.
 const CHANGES: [(&str, &str); 8] = [
-    ("name", "Al"),
+    ("name", "Ann"),
     ("city", "Oslo"),
     ("name", "Bo"),
     ("city", "Rome"),

@@ -188,7 +188,10 @@ impl PageSession {
 
             Msg::Playback(msg) => player.update(msg),
             Msg::Selection(msg) => self.selection.update(msg, player, self.view_options.event_filter),
-            Msg::Cluster(msg) => self.change_cluster(&msg),
+            Msg::Cluster(msg) => {
+                self.change_cluster(&msg);
+                self.deselect_message_in_play();
+            }
             Msg::Branch(msg) => self.branching.update(msg, player),
             Msg::Library(msg) => self.library.update(msg, player),
             Msg::View(msg) => self.view_options.update(msg),

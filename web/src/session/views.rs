@@ -2,7 +2,7 @@
 
 use super::{PageSession, example};
 use crate::model::PageView;
-use crate::msg::{CourseMsg, LibraryMsg};
+use crate::msg::{CourseMsg, LibraryMsg, Selection};
 
 impl PageSession {
     /// Opens the first scenario of this view. `speed` is that of the laboratory's free play.
@@ -32,6 +32,13 @@ impl PageSession {
             PageView::Play | PageView::Learn => self.player.load(example::scenario(), None),
         }
         self.propagate();
+    }
+
+    /// Closes the card of a message in Play. It has paused the run, so an action would seem to have no effect.
+    pub(super) fn deselect_message_in_play(&mut self) {
+        if self.view() == PageView::Play && matches!(self.selection.current(), Selection::Message(_)) {
+            self.selection.select(Selection::Nothing, &mut self.player);
+        }
     }
 
     /// Changes the view, and keeps the run. A lesson is left with Learn, and goes on there if its run is still shown.

@@ -88,7 +88,7 @@ pub fn SimpleLogs() -> impl IntoView {
             data-selectable=shows(Part::Inspector)
             data-narrow=move || is_narrow.get().then_some("")
         >
-            <h2><b><Term id="log">"Log"</Term></b>": the changes, in order"</h2>
+            <h2><b><Term id="log">"Log"</Term></b><span>": the changes, in order"</span></h2>
             <div
                 class="replica-scroll"
                 role="grid"
@@ -119,14 +119,20 @@ pub fn SimpleLogs() -> impl IntoView {
 pub fn SimpleLogsKey() -> impl IntoView {
     let shared = use_shared();
     let hides_safety = move || !shared.overlays.get().shows(Overlay::Entries);
+    // The first lesson, which has no terms yet, says "final". The later ones and the caption say "committed".
+    let word = move || if shared.shows(Part::Terms) { "committed" } else { "final" };
+    let last_term = use_run().view(Refresh::Event, |session| {
+        let logs = simple_log_view(session, None, 1);
+        logs.rows.iter().flat_map(|row| &row.cells).map(|cell| cell.term).max().unwrap_or(1)
+    });
     view! {
         <ul class="replica-key" aria-label="How an entry is drawn" hidden=move || !shared.shows(Part::Logs)>
-            <li data-key="final"><i class="entry" data-state="applied"></i><Term id="commit">"final"</Term></li>
+            <li data-key="final"><i class="entry" data-state="applied"></i><Term id="commit">{word}</Term></li>
             <li data-key="no-op">
                 <i class="entry" data-state="applied" data-empty=""></i><Term id="no-op">"a new leader began"</Term>
             </li>
-            <li data-key="term" hidden=move || !shared.shows(Part::Terms)><b aria-hidden="true">"2"</b><Term id="term"/></li>
-            <li data-key="not-final"><i class="entry" data-state="appended"></i>"not final yet"</li>
+            <li data-key="term" hidden=move || !shared.shows(Part::Terms)><b aria-hidden="true">{move || last_term.get()}</b><Term id="term"/></li>
+            <li data-key="not-final"><i class="entry" data-state="appended"></i><span>{move || format!("not {} yet", word())}</span></li>
             <li data-key="safe" hidden=hides_safety><i class="entry" data-safe="yes"></i>"safe"</li>
             <li data-key="unsafe" hidden=hides_safety><i class="entry" data-safe="no"></i>"could be lost"</li>
             <li

@@ -108,7 +108,7 @@ fn Legend() -> impl IntoView {
     view! {
         <ul class="legend" id="legend" popover="auto" aria-label="Legend">
             {shapes.map(item)}
-            <li>"colour = term"</li>
+            <li class="legend-colour">"colour = term"</li>
             <li class="legend-close"><CloseButton popover="legend"/></li>
         </ul>
     }
