@@ -68,9 +68,9 @@ pageTest("Every kind of page of a lesson follows under a translator", OPTIONS, a
 });
 
 pageTest("Names, keys, values and code are not translated", AFTER_ELECTION, async ({ page }) => {
-  await send(page, "Set", { key: "colour", value: "green" });
+  await send(page, "Set", { key: "pet", value: "green" });
   await page.getByRole("button", { name: "Step forward" }).focus();
-  while ((await page.locator('[data-kv$=":colour"]').count()) === 0) {
+  while ((await page.locator('[data-kv$=":pet"]').count()) === 0) {
     await page.keyboard.press("ArrowRight");
     await frame(page);
   }
@@ -87,7 +87,7 @@ pageTest("Names, keys, values and code are not translated", AFTER_ELECTION, asyn
   await frame(page);
   translated.push(...(await translate()));
   assert.ok(translated.includes("State machines"));
-  assert.deepEqual(translated.filter((text) => /node-\d|_index|colour(?! = term)|green|Oslo|Mini-Raft/.test(text)), []);
+  assert.deepEqual(translated.filter((text) => /node-\d|_index|\bpet\b|green|Oslo|Mini-Raft/.test(text)), []);
 });
 
 function go(page, fragment) {
