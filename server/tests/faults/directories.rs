@@ -85,7 +85,8 @@ async fn a_node_whose_directory_is_removed_ends() {
     let mut test = TestCluster::start(3, &[]).await;
     test.cluster.kill("node-2").await.expect("it ends");
     test.restart_by_hand("node-2", &[]).await;
-    fs::remove_dir_all(test.data("node-2")).expect("it is there");
+    // The removal fails if the node creates a file meanwhile.
+    eventually("the removal", async || fs::remove_dir_all(test.data("node-2")).ok()).await;
     let status = eventually("its end", async || test.ended_by_hand("node-2")).await;
     assert!(!status.success(), "{status}");
 }

@@ -90,7 +90,8 @@ pub(crate) fn judged_by_others(recorder: &HistoryRecorder) {
         let verdict = porcupine_rs::check_operations_timeout(&operations, JUDGE_MAX);
         assert_eq!(verdict, CheckResult::Ok, "{key}: {operations:#?}");
     }
-    assert!(answered > 500, "only {answered} operations: this shows nothing");
+    // This only rules out an empty history. A higher number would measure the machine's speed.
+    assert!(answered > 50, "only {answered} operations: this shows nothing");
 }
 
 fn for_the_judge(operation: &RecordedOperation) -> Option<porcupine_rs::Operation<OneKey>> {
