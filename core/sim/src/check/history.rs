@@ -13,7 +13,7 @@ use crate::kv::{ClientId, KvCommand, KvMachine, Op, Outcome};
 use crate::sim::event::{
     ClientAnswer, ClientError, Endpoint, Event, EventKind, NetworkPayload, SnapshotOrigin,
 };
-use crate::sim::setup::Setup;
+use crate::sim::{Initial, Setup};
 
 /// A run of three servers. Each method passes one event to the checks.
 ///
@@ -32,8 +32,12 @@ pub(super) type Id = (u64, u64);
 
 impl History {
     pub(super) fn new() -> History {
+        History::starting_with(Initial::default())
+    }
+
+    pub(super) fn starting_with(initial: Initial) -> History {
         History {
-            checks: Checks::new(&Setup { nodes: 3, ..Setup::default() }),
+            checks: Checks::new(&Setup { nodes: 3, initial, ..Setup::default() }),
             next_seq: 0,
             node_terms: [0; 3],
             machines: Default::default(),

@@ -7,7 +7,7 @@
 //!
 //! | property | file |
 //! |---|---|
-//! | election-safety, vote-once, term-monotonic | `election` |
+//! | election-safety, vote-once, term-monotonic | `election`; `initial` for the terms of given entries |
 //! | leader-append-only, log-matching | `log` |
 //! | leader-completeness, commit-monotonic | `commit` |
 //! | durability | `durability` |
@@ -17,6 +17,7 @@
 mod commit;
 mod durability;
 mod election;
+mod initial;
 mod linearizability;
 mod log;
 mod predecessors;
@@ -41,6 +42,7 @@ use mini_raft_protocol::{Configuration, Index};
 use commit::Commits;
 use durability::DurabilityCheck;
 use election::Elections;
+use initial::EarlierElections;
 use linearizability::Histories;
 use predecessors::Predecessors;
 use report::{EventViolations, Reports};
@@ -59,6 +61,7 @@ const ENTRIES_REMEMBERED: u64 = 2 * LOG_ENTRIES_MAX;
 pub struct Checks {
     servers: KnownServers,
     predecessors: Predecessors,
+    earlier_elections: EarlierElections,
     elections: Elections,
     commits: Commits,
     durability: DurabilityCheck,
@@ -68,19 +71,24 @@ pub struct Checks {
 }
 
 impl Checks {
-    /// Creates the checks for a world that has not started.
+    /// Creates the checks for a world that has not started. They know the entries and votes of [`Setup::initial`].
     pub fn new(setup: &Setup) -> Checks {
         let configuration = Configuration::of_size(setup.nodes);
-        Checks {
+        let mut checks = Checks {
             servers: KnownServers::new(&configuration),
             predecessors: Predecessors::default(),
+            earlier_elections: EarlierElections::new(setup),
             elections: Elections::default(),
             commits: Commits::new(configuration),
             durability: DurabilityCheck::default(),
             states: States::default(),
-            histories: Histories::default(),
+            histories: Histories::starting_with(initial::first_values(setup)),
             reports: Reports::default(),
+        };
+        for event in initial::events(&setup.initial) {
+            checks.observe(&event);
         }
+        checks
     }
 
     /// Creates the checks for a recording of real nodes, which begins in the middle of their work and may have gaps.
@@ -103,6 +111,7 @@ impl Checks {
         let judges_histories = self.judges(Property::Linearizability);
         let mut report = EventViolations::new(&mut self.reports, event.seq);
         // Each check sees the servers as they were before the event.
+        self.earlier_elections.observe(event, &mut report);
         self.elections.observe(event, &mut report);
         log::observe(event, &self.servers, &mut self.predecessors, &mut report);
         self.durability.observe(event, &self.servers, &self.predecessors, &self.commits, &mut report);

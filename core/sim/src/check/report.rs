@@ -30,6 +30,8 @@ impl PropertyStatus {
 pub(super) struct Reports {
     violations: Vec<(u64, Violation)>,
     statuses: [PropertyStatus; Property::ALL.len()],
+    /// Sentences that follow the evidence of each new violation.
+    remark: Option<String>,
 }
 
 impl Reports {
@@ -66,6 +68,10 @@ impl<'a> EventViolations<'a> {
         status.violations += 1;
         status.first.get_or_insert(self.event_seq);
         if status.violations <= PropertyStatus::REPORTED_MAX {
+            let detail = match &self.reports.remark {
+                Some(remark) => format!("{detail} {remark}"),
+                None => detail,
+            };
             let violation = Violation {
                 property: property.name(),
                 detail,
@@ -74,6 +80,11 @@ impl<'a> EventViolations<'a> {
             };
             self.reports.violations.push((self.event_seq, violation));
         }
+    }
+
+    /// Adds these sentences to the evidence of every violation from now on.
+    pub(super) fn add_to_details(&mut self, remark: String) {
+        self.reports.remark = Some(remark);
     }
 
     /// Returns the violations that this event showed.

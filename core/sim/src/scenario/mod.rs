@@ -12,6 +12,7 @@ mod library;
 pub mod link;
 pub(crate) mod read;
 pub(crate) mod read_expect;
+mod read_initial;
 pub(crate) mod read_step;
 mod values;
 

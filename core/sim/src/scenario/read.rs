@@ -1,4 +1,4 @@
-//! Reads scenarios from JSON, except for their steps and expectations.
+//! Reads scenarios from JSON, except for their steps, expectations and given disks.
 
 use mini_raft_protocol::NodeId;
 use mini_raft_protocol::rules::Rule;
@@ -6,7 +6,7 @@ use mini_raft_protocol::time::Micros;
 use serde_json::Value;
 
 use super::fields::{self, Field, Mistakes, Object, quote};
-use super::{Action, KeyMoment, Scenario, limits, read_expect, read_step};
+use super::{Action, KeyMoment, Scenario, limits, read_expect, read_initial, read_step};
 use crate::kv::ClientId;
 use crate::sim::{ClientSetup, DiskSetup, Mix, NetworkSetup, NodeSetup, Setup};
 
@@ -41,6 +41,7 @@ fn whole(object: &Object<'_>) -> Option<Scenario> {
     let bounds = Bounds { nodes: if grows(steps.value) { limits::NODES } else { nodes }, until };
     let setup = setup(object, nodes);
     let steps = read_step::steps(&steps, &bounds);
+    read_initial::refuse_namesake(&object.optional("initial"), &setup, &steps);
     let expect = read_expect::expectations(&object.optional("expect"), &bounds);
     let key_moments = key_moments(&object.optional("moments"), until);
     object.refuse_others();
@@ -83,6 +84,7 @@ fn setup(object: &Object<'_>, nodes: u32) -> Setup {
         disk: disk(&object.optional("disk")).unwrap_or_default(),
         clients: clients(&object.optional("clients")).unwrap_or_default(),
         without: without(&object.optional("without")).unwrap_or_default(),
+        initial: read_initial::initial(&object.optional("initial"), nodes).unwrap_or_default(),
     }
 }
 

@@ -171,6 +171,7 @@ pub(super) fn setup() -> impl Strategy<Value = Setup> {
             disk,
             clients,
             without,
+            ..Setup::default()
         },
     )
 }

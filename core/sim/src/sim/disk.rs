@@ -8,6 +8,7 @@ use mini_raft_protocol::{
     Entry, EntryId, HardState, Index, Log, NodeId, Persistent, Snapshot, Term, Write, WriteId,
 };
 
+use super::initial::Initial;
 use super::random_streams::{self, StreamPurpose};
 use super::setup::DiskSetup;
 
@@ -64,6 +65,15 @@ impl Disk {
             rng: random_streams::node(seed, StreamPurpose::Disk, id, 0),
             keep: setup.keep,
             survival: random_streams::node(seed, StreamPurpose::Survival, id, 0),
+        }
+    }
+
+    /// Fills a new disk with what server `id` is given at the start.
+    pub(super) fn fill(&mut self, initial: &Initial, id: NodeId) {
+        if let Some(given) = initial.disks.get(&id) {
+            self.hard_state =
+                HardState { current_term: given.term, voted_for: given.voted_for, forgetful: None };
+            initial.entries(id).into_iter().for_each(|entry| self.log.append(entry));
         }
     }
 

@@ -4,6 +4,7 @@ use mini_raft_protocol::rules::Rule;
 use mini_raft_protocol::time::Micros;
 use serde::Serialize;
 
+use super::initial::Initial;
 use crate::json::{millis, millis_range, some_millis};
 use crate::kv::ClientId;
 
@@ -28,6 +29,9 @@ pub struct Setup {
     pub clients: Vec<ClientSetup>,
     /// Rules of Raft that the servers of this run leave out.
     pub without: Vec<Rule>,
+    /// What the servers have on their disks at the start.
+    #[serde(skip_serializing_if = "Initial::is_empty")]
+    pub initial: Initial,
 }
 
 /// Settings of the nodes: `config` in the scenario format.
@@ -162,6 +166,7 @@ impl Default for Setup {
             disk: DiskSetup::default(),
             clients: Vec::new(),
             without: Vec::new(),
+            initial: Initial::default(),
         }
     }
 }

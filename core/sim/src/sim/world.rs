@@ -55,7 +55,8 @@ pub(super) struct EventOrigin {
 }
 
 impl World {
-    /// Creates a world at time 0: every server starts with an empty disk, and the clients begin.
+    /// Creates a world at time 0: every server starts with the disk that [`Setup::initial`] gives it, and the clients
+    /// begin.
     pub fn new(setup: &Setup, events: &mut Vec<Event>) -> World {
         let ids = (0..setup.nodes).map(NodeId);
         let mut world = World {
@@ -76,6 +77,7 @@ impl World {
             setup: Arc::new(setup.clone()),
         };
         for id in (0..setup.nodes).map(NodeId) {
+            world.machine_mut(id).disk.fill(&setup.initial, id);
             world.start(id, None, events);
         }
         for client in &setup.clients {

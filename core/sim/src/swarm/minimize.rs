@@ -10,7 +10,7 @@ use super::RECOVERY;
 use super::coverage::Exercise;
 use super::examine::{Finding, Wrong, examine};
 use crate::scenario::{Scenario, Step};
-use crate::sim::{ByteLimits, Command, DiskSetup, Mix, NetworkSetup, NodeSetup, Setup, Target};
+use crate::sim::{ByteLimits, Command, DiskSetup, Initial, Mix, NetworkSetup, NodeSetup, Setup, Target};
 
 /// The result of minimizing a scenario.
 #[derive(Clone, Debug)]
@@ -40,6 +40,7 @@ pub fn minimize(scenario: &Scenario, finding: &Finding, runs_max: u64) -> Minimi
         search.leave_out_steps();
         search.leave_out_clients();
         search.simplify_world();
+        search.shorten_given_logs();
         search.simplify_steps();
         if search.best.scenario == before || search.best.runs >= runs_max {
             return search.best;
@@ -59,6 +60,12 @@ impl Minimizer {
     /// Keeps a scenario if it still fails in the same way. Returns whether it does.
     fn try_one(&mut self, mut scenario: Scenario) -> bool {
         if self.best.runs >= self.runs_max || scenario == self.best.scenario {
+            return false;
+        }
+        // A given state that cannot exist breaks properties by itself, and would hide the real cause.
+        let cannot_exist =
+            |Setup { initial, nodes, .. }: &Setup| initial.term_without_election(*nodes).is_some();
+        if cannot_exist(&scenario.setup) && !cannot_exist(&self.best.scenario.setup) {
             return false;
         }
         self.best.runs += 1;
@@ -159,6 +166,22 @@ impl Minimizer {
         }
     }
 
+    /// Leaves out the given state, or else the last entries of its logs.
+    fn shorten_given_logs(&mut self) {
+        self.try_change(|scenario| scenario.setup.initial = Initial::default());
+        for id in (0..self.best.scenario.setup.nodes).map(NodeId) {
+            let mut count = self.best.scenario.setup.initial.disks.get(&id).map_or(0, |disk| disk.log.len());
+            while count > 0 {
+                let is_shorter = self.try_change(|scenario| {
+                    if let Some(disk) = scenario.setup.initial.disks.get_mut(&id) {
+                        disk.log.truncate(disk.log.len().saturating_sub(count));
+                    }
+                });
+                count = if is_shorter { count } else { count / 2 };
+            }
+        }
+    }
+
     fn simplify_steps(&mut self) {
         // Round the times, for the reader.
         for grain in [100_000, 10_000, 1_000] {
@@ -200,9 +223,13 @@ fn simplify(command: &mut Command) {
     }
 }
 
-/// Reduces the cluster to this many nodes, and leaves out the steps about others.
+/// Reduces the cluster to this many nodes, and leaves out the disks of others and the steps about them.
 fn leave_out_nodes(scenario: &mut Scenario, nodes: u32) {
     scenario.setup.nodes = nodes;
+    scenario.setup.initial.disks.retain(|id, disk| {
+        disk.voted_for.take_if(|candidate| candidate.0 >= nodes);
+        id.0 < nodes
+    });
     let is_there = |target: &Target| !matches!(target, Target::Node(NodeId(id)) if *id >= nodes);
     for step in &mut scenario.steps {
         if let Command::Partition { groups } = &mut step.command {

@@ -89,11 +89,17 @@ enum OperationEnd<'a> {
 
 impl Default for KeyHistory {
     fn default() -> KeyHistory {
-        KeyHistory { under_way: Vec::new(), possible: vec![Linearization::of(None)], ended: 0, blind: false }
+        KeyHistory::starting_with(vec![None])
     }
 }
 
 impl KeyHistory {
+    /// Creates the history of a key that begins with one of these values.
+    pub(super) fn starting_with(values: Vec<Option<Arc<str>>>) -> KeyHistory {
+        let possible = values.into_iter().map(Linearization::of).collect();
+        KeyHistory { under_way: Vec::new(), possible, ended: 0, blind: false }
+    }
+
     pub(super) fn begins(&mut self, operation: KeyOperation) -> Judgement {
         let place = self.under_way.iter().position(Option::is_none).unwrap_or(self.under_way.len());
         if self.blind || place == PENDING_MAX {

@@ -40,6 +40,15 @@ struct UnansweredWrite {
 }
 
 impl Histories {
+    /// Creates the histories of keys that begin with one of these values. All other keys are missing at first.
+    pub(super) fn starting_with(values: BTreeMap<Arc<str>, Vec<Option<Arc<str>>>>) -> Histories {
+        let mut histories = Histories::default();
+        for (key, values) in values {
+            histories.keys.insert(key, Arc::new(KeyHistory::starting_with(values)));
+        }
+        histories
+    }
+
     pub(super) fn observe(&mut self, event: &Event, report: &mut EventViolations<'_>) {
         match &event.kind {
             EventKind::Invoke { client, request, op } => {

@@ -5,6 +5,7 @@ mod clients;
 mod clocks;
 mod crashes;
 mod harness;
+mod initial;
 mod messages;
 mod pauses;
 mod sessions;
