@@ -20,7 +20,7 @@ SCENARIO ?= scenarios/reelection_after_leader_failure.json
 RUN := scripts/with-tools.sh
 PAGE := cargo run --locked --manifest-path page/Cargo.toml --target-dir "$${CARGO_TARGET_DIR:-target}/tool" --
 WASM := --target wasm32-unknown-unknown
-CORE := -p mini-raft-protocol -p mini-raft-map -p mini-raft-sim -p mini-raft-course
+CORE := -p mini-raft-protocol -p mini-raft-map -p mini-raft-sim -p mini-raft-course -p mini-raft-audit
 # RUSTFLAGS replaces the flag in .cargo/config.toml, so commands that compile the page get it back.
 WASM_ENV := env $${RUSTFLAGS+"RUSTFLAGS=$$RUSTFLAGS --cfg erase_components"}
 # The scripts look for Cargo's output in CARGO_TARGET_DIR, so the variable follows Cargo's setting build.target-dir.

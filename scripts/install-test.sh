@@ -56,11 +56,11 @@ GIT_AUTHOR_DATE=2000-01-01T00:00:00Z GIT_COMMITTER_DATE=2000-01-01T00:00:00Z \
 
 # Cargo does not look for changes in fetched sources, so it would install the program of an earlier test.
 cargo clean --quiet --manifest-path "$repository/Cargo.toml" --target-dir "$target" \
-    --package=mini-raft-{server,harness,node,core,course,sim,map,protocol}
+    --package=mini-raft-{server,harness,node,core,course,audit,sim,map,protocol}
 # With QUICK, the page's wasm file is that of `make build`, which saves minutes.
 [ -z "${QUICK:-}" ] || export MINI_RAFT_PAGE_TARGET=$target
 # The program simulates nothing here, so its core need not be optimised.
 CARGO_TARGET_DIR=$target cargo install --debug --locked --git "file://$source" --root "$folder" mini-raft-server \
-    --config=profile.dev.package.mini-raft-{protocol,sim,course}.opt-level=0
+    --config=profile.dev.package.mini-raft-{protocol,sim,course,audit}.opt-level=0
 try "$folder/bin/mini-raft"
 echo "both ways to install the program work, and it serves the page"

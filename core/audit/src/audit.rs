@@ -1,0 +1,319 @@
+//! Reads a log piece by piece, and passes each event to the judge.
+
+use std::collections::BTreeMap;
+
+use mini_raft_sim::text::from_utf8;
+
+use crate::history::{EventKind, History};
+use crate::message::Message;
+use crate::read::{
+    Answer, Decoded, Header, Json, Lines, Mapping, Operation, ReadError, Record, Send, decode, shown,
+};
+use crate::report::{Finding, Report};
+use crate::rules::{At, Gap, Judge, Route};
+
+/// The size of the largest log that an audit reads.
+pub const LOG_BYTES_MAX: u64 = 1 << 30;
+
+const LINE_BYTES_MAX: usize = 16 << 20;
+
+/// A chunk is read in pieces of this size, so that a whole file needs no second copy.
+const PIECE_BYTES: usize = 1 << 16;
+
+/// The audit of one log. Its time and memory grow no faster than the log.
+#[derive(Debug)]
+pub struct Audit {
+    mapping: Mapping,
+    unread: Lines,
+    bytes: u64,
+    /// The last line that was read, and the latest time.
+    now: At,
+    /// A judge of no servers until the header is read.
+    judge: Judge,
+    /// The place of each server and client in the judge's names, and that of each id in its messages.
+    places: BTreeMap<String, usize>,
+    ids: BTreeMap<i64, usize>,
+    /// The first message between servers that is of no known kind, with its type.
+    first_unknown: Option<(u64, String)>,
+    history: Option<History>,
+    failure: Option<ReadError>,
+}
+
+impl Audit {
+    /// Begins an audit.
+    pub fn new(mapping: Mapping) -> Audit {
+        Audit {
+            mapping,
+            unread: Lines::default(),
+            bytes: 0,
+            now: At::default(),
+            judge: Judge::new(0),
+            places: BTreeMap::new(),
+            ids: BTreeMap::new(),
+            first_unknown: None,
+            history: None,
+            failure: None,
+        }
+    }
+
+    /// Begins an audit that also keeps the [`History`], which takes about twice as much memory as the log has bytes.
+    pub fn with_history(mapping: Mapping) -> Audit {
+        Audit { history: Some(History::default()), ..Audit::new(mapping) }
+    }
+
+    /// Reads the next bytes of the log, and judges the lines that they complete.
+    ///
+    /// # Errors
+    /// Names the first line that cannot be read. Every later call returns the same error.
+    pub fn feed(&mut self, bytes: &[u8]) -> Result<(), ReadError> {
+        if self.failure.is_none() {
+            self.failure = bytes.chunks(PIECE_BYTES).try_for_each(|piece| self.read_piece(piece)).err();
+        }
+        self.failure.clone().map_or(Ok(()), Err)
+    }
+
+    /// Returns the findings so far, the earliest first. A later line that shows a change of members withdraws those
+    /// about majorities.
+    pub fn findings(&self) -> &[Finding] {
+        &self.judge.verdicts.findings
+    }
+
+    /// Returns the number of lines that were read.
+    pub fn lines(&self) -> u64 {
+        self.now.line
+    }
+
+    /// Ends the log. A last line that is cut off is left out.
+    ///
+    /// # Errors
+    /// The log cannot be read, is empty, or has no message of Raft that the judge recognises.
+    pub fn finish(self) -> Result<Report, ReadError> {
+        self.finish_with_history().map(|(report, _)| report)
+    }
+
+    /// Ends the log like [`Audit::finish`]. The history is empty unless the audit began [with one](Audit::with_history).
+    ///
+    /// # Errors
+    /// Those of [`Audit::finish`].
+    pub fn finish_with_history(mut self) -> Result<(Report, History), ReadError> {
+        self.feed(&[])?;
+        let rest = self.unread.rest().to_vec();
+        let is_cut = || serde_json::from_str::<Json<'_>>(&String::from_utf8_lossy(&rest)).is_err();
+        if !rest.trim_ascii().is_empty() {
+            match self.has_header() && is_cut() {
+                true => self.judge.verdicts.gap(Gap::CutLine, self.now.line + 1, ""),
+                false => self.read_line(&rest)?,
+            }
+        }
+        if !self.has_header() {
+            return Err(ReadError::at(1, "the log is empty"));
+        }
+        let is_raft =
+            |message| !matches!(message, Message::Other | Message::ClientRequest | Message::ClientReply);
+        if let Some((line, name)) = &self.first_unknown
+            && !self.judge.messages.iter().any(|sent| is_raft(sent.message))
+        {
+            let problem = format!(
+                "cannot read this or any other message as one of Raft. Say what each type means in a mapping file: \
+                 {{\"types\": {{\"{name}\": \"request_vote\"}}}}"
+            );
+            return Err(ReadError { line: *line, problem, needs_mapping: true });
+        }
+        let (unchecked, servers) = (self.judge.unchecked(), self.judge.servers());
+        let Judge { verdicts, messages, leader_logs, .. } = self.judge;
+        let report = Report {
+            findings: verdicts.findings,
+            hints: verdicts.hints,
+            unchecked,
+            nodes: verdicts.names[..servers].to_vec(),
+            lines: self.now.line,
+            messages: messages.len() as u64,
+            duration_us: self.now.t_us,
+        };
+        let history = self.history.map(|history| history.finish(verdicts.names, servers, leader_logs));
+        Ok((report, history.unwrap_or_default()))
+    }
+
+    fn has_header(&self) -> bool {
+        self.judge.servers() > 0
+    }
+
+    fn read_piece(&mut self, piece: &[u8]) -> Result<(), ReadError> {
+        self.bytes += piece.len() as u64;
+        if self.bytes > LOG_BYTES_MAX {
+            let problem = format!("the log is larger than {} MiB; cut off its end", LOG_BYTES_MAX >> 20);
+            return Err(ReadError::at(self.now.line + 1, problem));
+        }
+        let lines = self.unread.complete(piece);
+        lines.split_inclusive(|byte| *byte == b'\n').try_for_each(|line| self.read_line(line))?;
+        if self.unread.rest().len() > LINE_BYTES_MAX {
+            let problem = format!(
+                "this line is longer than {} MiB; write one event in each line",
+                LINE_BYTES_MAX >> 20
+            );
+            return Err(ReadError::at(self.now.line + 1, problem));
+        }
+        Ok(())
+    }
+
+    fn read_line(&mut self, bytes: &[u8]) -> Result<(), ReadError> {
+        self.now.line += 1;
+        let line = self.now.line;
+        let text = match str::from_utf8(bytes) {
+            Ok(text) => text.into(),
+            Err(_)
+                if !self.has_header()
+                    && let Err(problem) = from_utf8(bytes) =>
+            {
+                return Err(ReadError::at(line, problem));
+            }
+            // The commands of a program may be any bytes.
+            Err(_) => String::from_utf8_lossy(bytes),
+        };
+        let text = text.trim_start_matches('\u{feff}').trim_ascii();
+        if text.is_empty() {
+            return Ok(());
+        }
+        match serde_json::from_str(text) {
+            Ok(json) if self.has_header() => self.read_record(&json, text),
+            Ok(json) => self.read_header(&json).map_err(|problem| ReadError::at(line, problem)),
+            Err(_) if !self.has_header() => Err(ReadError::at(line, Header::MISSING)),
+            Err(error) => Err(ReadError::at(
+                line,
+                format!(
+                    "this is not JSON, at column {}; write one event in each line, and nothing else into the log",
+                    error.column()
+                ),
+            )),
+        }
+    }
+
+    fn read_header(&mut self, json: &Json<'_>) -> Result<(), String> {
+        let header = Header::read(json)?;
+        self.judge = Judge::new(header.nodes.len());
+        for name in header.nodes {
+            self.place(name);
+        }
+        if header.membership_changes {
+            self.judge.verdicts.gap(Gap::Membership, self.now.line, "membership_changes");
+        }
+        if header.began_earlier {
+            self.judge.verdicts.gap(Gap::LateStart, self.now.line, "");
+        }
+        Ok(())
+    }
+
+    fn read_record(&mut self, json: &Json<'_>, text: &str) -> Result<(), ReadError> {
+        let (t_us, record) = Record::read(json).map_err(|problem| ReadError::at(self.now.line, problem))?;
+        self.now.t_us = self.now.t_us.max(t_us);
+        let at = self.now;
+        let kind = match record {
+            Record::Send(send) => EventKind::Send(self.send(&send, text)?),
+            Record::Deliver { id } => EventKind::Deliver(self.message(id)?),
+            Record::Drop { id } => EventKind::Drop(self.message(id)?),
+            Record::Crash(node) => EventKind::Crash(self.server(node)?),
+            Record::Restart(node) => EventKind::Restart(self.server(node)?),
+            Record::Wipe(node) => EventKind::Wipe(self.server(node)?),
+            Record::Pause(node) => EventKind::Pause(self.server(node)?),
+            Record::Resume(node) => EventKind::Resume(self.server(node)?),
+            Record::Apply { node, index, command } => {
+                let node = self.server(node)?;
+                self.judge.apply(at, node, index, command);
+                EventKind::Apply { node, index }
+            }
+        };
+        match kind {
+            EventKind::Deliver(message) => self.judge.deliver(at, message),
+            EventKind::Crash(node) => self.judge.crash(at, node),
+            EventKind::Restart(node) => self.judge.restart(at, node),
+            EventKind::Wipe(node) => self.judge.wipe(at, node),
+            EventKind::Pause(node) => self.judge.pause(node),
+            EventKind::Resume(node) => self.judge.resume(node),
+            EventKind::Send(_) | EventKind::Drop(_) | EventKind::Apply { .. } => {}
+        }
+        if let Some(history) = &mut self.history {
+            history.add_event(at, kind, &self.judge);
+        }
+        Ok(())
+    }
+
+    /// Judges a message, and returns its place.
+    fn send(&mut self, send: &Send<'_>, text: &str) -> Result<usize, ReadError> {
+        let (at, place) = (self.now, self.judge.messages.len());
+        let reply_to = send.reply_to.map(|id| self.message(id)).transpose()?;
+        if let Some(first) = self.ids.insert(send.id, place) {
+            let first = self.judge.messages[first].at.line;
+            let problem =
+                format!("line {first} has sent id {} already; give each message its own id", send.id);
+            return Err(ReadError::at(at.line, problem));
+        }
+        let route =
+            Route { src: self.place(send.src), dest: self.place(send.dest), reply_to, ghost: send.ghost };
+        let decoded = self.decode(send, &route).map_err(|problem| ReadError {
+            line: at.line,
+            problem,
+            needs_mapping: true,
+        })?;
+        if decoded.message == Message::Other && self.first_unknown.is_none() {
+            self.first_unknown = Some((at.line, shown(send.name)));
+        }
+        self.judge.send(at, route, &decoded, send.body);
+        if let Some(history) = &mut self.history {
+            history.add_message(&self.judge.messages[place], send.name, &decoded.entries, text);
+        }
+        Ok(place)
+    }
+
+    fn decode<'a>(&self, send: &Send<'a>, route: &Route) -> Result<Decoded<'a>, String> {
+        let servers = self.judge.servers();
+        let request = self.judge.request_of(route).map(|request| request.message);
+        if route.src >= servers || route.dest >= servers {
+            let mut decoded =
+                Decoded::of(if route.src < servers { Message::ClientReply } else { Message::ClientRequest });
+            // Whoever exchanges messages of Raft is a member, although the header does not list it.
+            let term =
+                decode(&self.mapping, send.name, send.body, None).ok().and_then(|it| it.message.term());
+            if term.is_some() {
+                let name = shown(if route.src < servers { send.dest } else { send.src });
+                decoded.gaps = vec![(Gap::Membership, name.clone()), (Gap::HiddenLog, name)];
+            }
+            Ok(decoded)
+        } else if Operation::read(send.body).is_some() {
+            Ok(Decoded::of(Message::ClientRequest))
+        } else if request == Some(Message::ClientRequest)
+            || matches!(Answer::read(send.body), Some(Answer::Ok { .. }))
+        {
+            Ok(Decoded::of(Message::ClientReply))
+        } else {
+            decode(&self.mapping, send.name, send.body, request)
+        }
+    }
+
+    /// Returns the place of a server or a client, and adds a new client.
+    fn place(&mut self, name: &str) -> usize {
+        self.places.get(name).copied().unwrap_or_else(|| {
+            let names = &mut self.judge.verdicts.names;
+            self.places.insert(name.to_owned(), names.len());
+            names.push(shown(name));
+            names.len() - 1
+        })
+    }
+
+    fn server(&self, name: &str) -> Result<usize, ReadError> {
+        self.places.get(name).copied().filter(|place| *place < self.judge.servers()).ok_or_else(|| {
+            ReadError::at(
+                self.now.line,
+                format!("\"{}\" is not among the \"nodes\" of the first line", shown(name)),
+            )
+        })
+    }
+
+    fn message(&self, id: i64) -> Result<usize, ReadError> {
+        self.ids.get(&id).copied().ok_or_else(|| {
+            let problem = format!(
+                "no earlier line sends id {id}; a log must begin when the servers start, and lack no line"
+            );
+            ReadError::at(self.now.line, problem)
+        })
+    }
+}

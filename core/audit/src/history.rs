@@ -1,0 +1,352 @@
+//! A whole log for the page: its events, its messages, and what they show of each server after each line.
+
+use std::collections::BTreeMap;
+use std::ops::Range;
+
+use crate::audit::Audit;
+use crate::message::{Message, Position};
+use crate::read::{Entry, Mapping, ReadError, shown};
+use crate::report::Report;
+use crate::rules::{At, Envelope, Judge, LeaderLogs};
+
+/// A whole log.
+#[derive(Debug, Default)]
+pub struct History {
+    /// The names of the servers, and then those of the clients. All numbers of servers and clients are places here.
+    pub names: Vec<String>,
+    /// The number of servers.
+    pub servers: usize,
+    /// All events, in the order of their lines.
+    pub events: Vec<Event>,
+    /// All messages, in the order of their lines. All numbers of messages are places here.
+    pub messages: Vec<Sent>,
+    /// For each server, the lines that changed what is known of it.
+    changes: BTreeMap<usize, Vec<(u64, Shown)>>,
+    /// The first line that sends each entry, and its command.
+    entries: BTreeMap<Position, (u64, Option<String>)>,
+    logs: LeaderLogs,
+}
+
+/// A line of the log.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Event {
+    /// The number of the line, from 1.
+    pub line: u64,
+    /// Its time, which is never before that of an earlier line.
+    pub t_us: u64,
+    /// What happened.
+    pub kind: EventKind,
+}
+
+/// What happened to a message or to a server.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum EventKind {
+    /// The message was sent.
+    Send(usize),
+    /// The message arrived, or a copy of it.
+    Deliver(usize),
+    /// The message was lost.
+    Drop(usize),
+    /// The server crashed.
+    Crash(usize),
+    /// The server started again.
+    Restart(usize),
+    /// The server lost its disk.
+    Wipe(usize),
+    /// The server was paused.
+    Pause(usize),
+    /// The server went on.
+    Resume(usize),
+    /// A server applied a command.
+    Apply {
+        /// The server.
+        node: usize,
+        /// The index, as the program tells it to its state machine.
+        index: i64,
+    },
+}
+
+/// A message.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Sent {
+    /// The line that sends it.
+    pub line: u64,
+    /// The sender.
+    pub src: usize,
+    /// The receiver.
+    pub dest: usize,
+    /// The message that it answers.
+    pub reply_to: Option<usize>,
+    /// Whether the sender counted as crashed.
+    pub ghost: bool,
+    /// The program's name for its type; empty if it has none.
+    pub name: String,
+    /// What it says.
+    pub message: Message,
+    /// Its line, as the log has it.
+    pub json: String,
+}
+
+/// How well the messages show something.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Certainty {
+    /// The server said so, and has got nothing since that would change it.
+    Known,
+    /// It is likely from what the server said or got, but may be different by now.
+    Inferred,
+}
+
+/// The role of a server.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Role {
+    /// It answers leaders and candidates.
+    Follower,
+    /// It asks for votes.
+    Candidate,
+    /// It sends entries.
+    Leader,
+}
+
+/// A server, as far as the messages up to a line show it. `None` means that they do not.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct ServerState {
+    /// Whether it has not crashed, or has started again.
+    pub running: bool,
+    /// Whether it is paused.
+    pub paused: bool,
+    /// Its current term.
+    pub term: Option<(i64, Certainty)>,
+    /// Its role.
+    pub role: Option<(Role, Certainty)>,
+    /// The server that it voted for in that term.
+    pub voted_for: Option<usize>,
+    /// Its commit index. Only a leader tells it.
+    pub commit_index: Option<(i64, Certainty)>,
+    /// The index of the last entry that it has shown; see [`History::log`].
+    pub last_index: Option<i64>,
+}
+
+/// An entry in the log of a server.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct LogEntry {
+    /// Its index.
+    pub index: i64,
+    /// Its term, if a message shows it.
+    pub term: Option<i64>,
+    /// The beginning of its command as JSON, if a message shows it.
+    pub command: Option<String>,
+    /// The first line that sends it.
+    pub line: Option<u64>,
+    /// How certain it is that the server has it.
+    pub certainty: Certainty,
+}
+
+/// A [`ServerState`], with the last entry of its log.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+struct Shown {
+    is_down: bool,
+    paused: bool,
+    term: Option<(i64, Certainty)>,
+    role: Option<(Role, Certainty)>,
+    voted_for: Option<usize>,
+    commit_index: Option<(i64, Certainty)>,
+    last: Option<Position>,
+    /// The entries up to this index are known.
+    known: Option<i64>,
+}
+
+impl History {
+    /// Audits a whole log, and keeps it.
+    ///
+    /// # Errors
+    /// Names the first line that cannot be read.
+    pub fn read(log: &[u8], mapping: Mapping) -> Result<(Report, History), ReadError> {
+        let mut audit = Audit::with_history(mapping);
+        audit.feed(log)?;
+        audit.finish_with_history()
+    }
+
+    /// Returns what the lines up to and including `line` show of a server.
+    pub fn server(&self, node: usize, line: u64) -> ServerState {
+        let Shown { is_down, paused, term, role, voted_for, commit_index, last, .. } = self.shown(node, line);
+        let last_index = last.filter(|last| self.logs.is_entry(*last)).map(|last| last.index);
+        ServerState { running: !is_down, paused, term, role, voted_for, commit_index, last_index }
+    }
+
+    /// Returns the index of the first entry of every log: 0, 1 or 2.
+    pub fn first_index(&self) -> i64 {
+        self.logs.origin() + 1
+    }
+
+    /// Returns the entries with these indexes that the lines up to and including `line` show in the log of a server.
+    /// It may have more, and may have compacted the first.
+    pub fn log(&self, node: usize, line: u64, indexes: Range<i64>) -> Vec<LogEntry> {
+        let Shown { last: Some(last), known, .. } = self.shown(node, line) else { return Vec::new() };
+        let entry = |index| {
+            let entry = self.logs.entry_at(last, index);
+            let (line, command) = entry.and_then(|entry| self.entries.get(&entry).cloned()).unzip();
+            let certainty = if Some(index) <= known { Certainty::Known } else { Certainty::Inferred };
+            LogEntry {
+                index,
+                term: entry.map(|entry| entry.term),
+                command: command.flatten(),
+                line,
+                certainty,
+            }
+        };
+        (indexes.start.max(self.first_index())..indexes.end.min(last.index + 1)).map(entry).collect()
+    }
+
+    fn shown(&self, node: usize, line: u64) -> Shown {
+        let changes = self.changes.get(&node).map_or(&[][..], Vec::as_slice);
+        let past = &changes[..changes.partition_point(|(changed, _)| *changed <= line)];
+        past.last().map(|(_, shown)| *shown).unwrap_or_default()
+    }
+
+    pub(crate) fn add_message(&mut self, sent: &Envelope, name: &str, entries: &[Entry<'_>], json: &str) {
+        let Envelope { at, src, dest, reply_to, ghost, message, .. } = *sent;
+        let (name, json) = (shown(name), json.to_owned());
+        self.messages.push(Sent { line: at.line, src, dest, reply_to, ghost, name, message, json });
+        let Message::AppendEntries(append) = message else { return };
+        for (index, Entry { term, command }) in (append.prev_log.index + 1..).zip(entries) {
+            let first = || (at.line, command.map(|command| shown(&command.to_string())));
+            self.entries.entry(Position { term: *term, index }).or_insert_with(first);
+        }
+    }
+
+    pub(crate) fn add_event(&mut self, at: At, kind: EventKind, judge: &Judge) {
+        self.events.push(Event { line: at.line, t_us: at.t_us, kind });
+        let node = match kind {
+            EventKind::Send(message) => self.messages[message].src,
+            EventKind::Deliver(message) => self.messages[message].dest,
+            EventKind::Crash(node)
+            | EventKind::Restart(node)
+            | EventKind::Wipe(node)
+            | EventKind::Pause(node)
+            | EventKind::Resume(node) => node,
+            EventKind::Drop(_) | EventKind::Apply { .. } => return,
+        };
+        let before = self.shown(node, at.line);
+        let mut after = before;
+        match kind {
+            EventKind::Send(message) if !self.messages[message].ghost => {
+                let sent = &self.messages[message];
+                let request = sent.reply_to.map(|request| self.messages[request].message);
+                after.sent(sent, request, &judge.leader_logs);
+            }
+            EventKind::Deliver(message) if !after.is_down => {
+                after.got(self.messages[message].message, &judge.leader_logs)
+            }
+            EventKind::Crash(_) | EventKind::Restart(_) => {
+                let is_down = matches!(kind, EventKind::Crash(_));
+                let (term, role) = (after.term.map(|(term, _)| term), (!is_down).then_some(Role::Follower));
+                let (term, role) = (term.map(inferred), role.map(inferred));
+                after =
+                    Shown { is_down, paused: false, term, role, commit_index: None, known: None, ..after };
+            }
+            EventKind::Wipe(_) => after = Shown { is_down: after.is_down, ..Shown::default() },
+            EventKind::Pause(_) => after.paused = true,
+            EventKind::Resume(_) => after.paused = false,
+            _ => {}
+        }
+        if after != before {
+            self.changes.entry(node).or_default().push((at.line, after));
+        }
+    }
+
+    pub(crate) fn finish(self, names: Vec<String>, servers: usize, logs: LeaderLogs) -> History {
+        History { names, servers, logs, ..self }
+    }
+}
+
+impl Shown {
+    fn sent(&mut self, sent: &Sent, request: Option<Message>, logs: &LeaderLogs) {
+        let (own, asked) = (sent.message.term(), request.and_then(|request| request.term()));
+        let is_old = |term| self.term.is_some_and(|(current, _)| term < current);
+        let leads = |term| self.term == Some(known(term)) && self.role == Some(known(Role::Leader));
+        match (sent.message, request) {
+            // A request may have been built long ago.
+            (Message::RequestVote(vote), _) if !is_old(vote.term) && !leads(vote.term) => {
+                self.enter(known(vote.term));
+                (self.role, self.voted_for) = (Some(known(Role::Candidate)), Some(sent.src));
+                (self.last, self.known) = (Some(vote.last_log), Some(vote.last_log.index));
+            }
+            (Message::AppendEntries(append), _) if !is_old(append.term) => {
+                self.enter(known(append.term));
+                (self.role, self.commit_index) =
+                    (Some(known(Role::Leader)), Some(known(append.leader_commit)));
+                self.holds(append.last, logs);
+            }
+            (Message::RequestVoteReply { granted, .. }, _) => {
+                own.max(asked.filter(|_| granted)).into_iter().for_each(|term| self.enter(known(term)));
+                if granted && sent.src != sent.dest {
+                    (self.role, self.voted_for) = (Some(known(Role::Follower)), Some(sent.dest));
+                }
+            }
+            (Message::AppendEntriesReply { success, .. }, Some(Message::AppendEntries(append))) => {
+                own.or(asked.filter(|_| success)).into_iter().for_each(|term| self.enter(known(term)));
+                let is_held =
+                    self.last.is_some_and(|last| logs.shared(last, append.prev_log) == Some(append.prev_log));
+                if success {
+                    self.role = Some(known(Role::Follower));
+                    self.holds(append.last, logs);
+                    let commit = append.leader_commit.min(append.last.index);
+                    self.commit_index =
+                        Some(inferred(self.commit_index.map_or(commit, |(old, _)| old.max(commit))));
+                } else if own == asked && is_held {
+                    // The server says that it lacks an entry that it had.
+                    let index = append.prev_log.index - 1;
+                    (self.last, self.known) = (logs.entry_at(append.prev_log, index), None);
+                }
+            }
+            (Message::InstallSnapshotReply { .. }, Some(Message::InstallSnapshot(snapshot))) => {
+                own.into_iter().for_each(|term| self.enter(known(term)));
+                if own <= asked && self.last.is_none_or(|last| last < snapshot.last_included) {
+                    self.last = Some(snapshot.last_included);
+                }
+            }
+            _ => {}
+        }
+    }
+
+    fn got(&mut self, message: Message, logs: &LeaderLogs) {
+        let Some(term) = message.term() else { return };
+        let current = self.term.map(|(term, _)| term);
+        if current < Some(term) && !matches!(message, Message::PreVote(_) | Message::PreVoteReply { .. }) {
+            self.enter(inferred(term));
+        }
+        // The leader may replace the entries that it does not have.
+        if current <= Some(term) && matches!(message, Message::AppendEntries(_) | Message::InstallSnapshot(_))
+        {
+            let shared = self.last.zip(logs.last(term)).and_then(|(ours, theirs)| logs.shared(ours, theirs));
+            self.known = self.known.min(shared.map(|entry| entry.index));
+        }
+    }
+
+    fn enter(&mut self, term: (i64, Certainty)) {
+        if self.term.is_none_or(|(current, _)| current != term.0) {
+            (self.role, self.voted_for) = (Some(inferred(Role::Follower)), None);
+        }
+        self.term = Some(term);
+    }
+
+    /// Records that the server has this entry. Later entries of the same log stay.
+    fn holds(&mut self, entry: Position, logs: &LeaderLogs) {
+        if !logs.is_entry(entry) {
+            return;
+        }
+        if self.last.is_some_and(|last| logs.shared(last, entry) == Some(entry)) {
+            self.known = self.known.max(Some(entry.index));
+        } else {
+            (self.last, self.known) = (Some(entry), Some(entry.index));
+        }
+    }
+}
+
+fn known<T>(value: T) -> (T, Certainty) {
+    (value, Certainty::Known)
+}
+
+fn inferred<T>(value: T) -> (T, Certainty) {
+    (value, Certainty::Inferred)
+}

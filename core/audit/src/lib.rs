@@ -1,0 +1,39 @@
+//! Judges the messages of any Raft program by the rules of the paper.
+//!
+//! [`Audit`] reads a message log in pieces, and gives a [`Report`]. `docs/audit.md` describes the format.
+//!
+//! ```
+//! use mini_raft_audit::{Audit, Mapping};
+//!
+//! let log = r#"{"format":"raft-messages","version":1,"nodes":["a","b","c"]}
+//! {"t_us":5,"ev":"send","id":1,"src":"a","dest":"b","body":{"term":1,"last_log_index":0,"last_log_term":0}}
+//! {"t_us":9,"ev":"send","id":2,"src":"a","dest":"b","body":{"term":1,"prev_log_index":0,"prev_log_term":0,"leader_commit":0}}
+//! "#;
+//! let mut audit = Audit::new(Mapping::default());
+//! audit.feed(log.as_bytes())?;
+//! let report = audit.finish()?;
+//! assert_eq!((report.findings[0].rule, report.findings[0].line), ("election-majority", 3));
+//! # Ok::<(), mini_raft_audit::ReadError>(())
+//! ```
+//!
+//! - `read` turns bytes into lines, and the fields of a program into those of Figure 2.
+//! - `rules` judges them, with one file for each group of rules. It never accuses a run that may be correct.
+//! - [`History`] keeps what the page shows of a log.
+//! - [`MessageWriter`] writes a simulated run in the same format, with which the tests prove the judge.
+
+mod audit;
+mod history;
+mod message;
+mod read;
+mod report;
+mod rules;
+#[cfg(test)]
+mod tests;
+mod writer;
+
+pub use audit::{Audit, LOG_BYTES_MAX};
+pub use history::{Certainty, Event, EventKind, History, LogEntry, Role, Sent, ServerState};
+pub use message::{Append, Message, Position, Snapshot, VoteRequest};
+pub use read::{Mapping, ReadError};
+pub use report::{Evidence, Finding, Hint, Report};
+pub use writer::MessageWriter;

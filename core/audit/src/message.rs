@@ -1,0 +1,121 @@
+//! A message of any program, in the words of Figure 2.
+//!
+//! Terms and indexes are signed, and are those of the program: an empty log may end at index -1, 0 or 1.
+
+use std::fmt;
+
+/// The place of an entry. It also stands for the whole log up to that entry (Log Matching, §5.3).
+///
+/// The order is that of §5.4.1: the greater position is more up-to-date.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub struct Position {
+    /// The term of the entry.
+    pub term: i64,
+    /// The index of the entry.
+    pub index: i64,
+}
+
+impl fmt::Display for Position {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "entry {} of term {}", self.index, self.term)
+    }
+}
+
+/// What a message says. The `term` of an answer is `None` if the program leaves it out.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Message {
+    /// A candidate asks for a vote.
+    RequestVote(VoteRequest),
+    /// The answer to a `RequestVote`.
+    RequestVoteReply {
+        /// The term of the voter.
+        term: Option<i64>,
+        /// Whether the candidate has the vote.
+        granted: bool,
+    },
+    /// A server asks whether it could win an election (thesis 9.6), or sends a request that may mean this.
+    PreVote(VoteRequest),
+    /// The answer to a `PreVote`.
+    PreVoteReply {
+        /// The term of the voter, or that of the request.
+        term: Option<i64>,
+        /// Whether the server would vote.
+        granted: bool,
+    },
+    /// A leader sends entries, or a heartbeat.
+    AppendEntries(Append),
+    /// The answer to an `AppendEntries`.
+    AppendEntriesReply {
+        /// The term of the follower.
+        term: Option<i64>,
+        /// Whether the follower accepted the request.
+        success: bool,
+    },
+    /// A leader sends its snapshot, or a chunk of it.
+    InstallSnapshot(Snapshot),
+    /// The answer to an `InstallSnapshot`.
+    InstallSnapshotReply {
+        /// The term of the follower.
+        term: Option<i64>,
+    },
+    /// A request of a client, also one that a server passes on.
+    ClientRequest,
+    /// The answer to a `ClientRequest`.
+    ClientReply,
+    /// A message that Figures 2 and 13 do not have.
+    Other,
+}
+
+/// The arguments of RequestVote.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct VoteRequest {
+    /// The term that the candidate wants to lead.
+    pub term: i64,
+    /// The end of the candidate's log.
+    pub last_log: Position,
+}
+
+/// The arguments of AppendEntries.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Append {
+    /// The term of the leader.
+    pub term: i64,
+    /// The entry before the new ones.
+    pub prev_log: Position,
+    /// The last new entry; in a heartbeat, it is `prev_log`.
+    pub last: Position,
+    /// The commit index of the leader.
+    pub leader_commit: i64,
+}
+
+impl Append {
+    /// Returns the number of new entries.
+    pub fn entries(&self) -> i64 {
+        self.last.index - self.prev_log.index
+    }
+}
+
+/// The arguments of InstallSnapshot.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Snapshot {
+    /// The term of the leader; `None` if the program leaves it out.
+    pub term: Option<i64>,
+    /// The last entry that the snapshot replaces.
+    pub last_included: Position,
+}
+
+impl Message {
+    /// Returns the term that the message carries.
+    pub fn term(&self) -> Option<i64> {
+        match *self {
+            Message::RequestVote(request) | Message::PreVote(request) => Some(request.term),
+            Message::AppendEntries(request) => Some(request.term),
+            Message::InstallSnapshot(Snapshot { term, .. })
+            | Message::RequestVoteReply { term, .. }
+            | Message::PreVoteReply { term, .. }
+            | Message::AppendEntriesReply { term, .. }
+            | Message::InstallSnapshotReply { term } => term,
+            Message::ClientRequest | Message::ClientReply | Message::Other => None,
+        }
+    }
+}

@@ -1,0 +1,419 @@
+//! Finds the fields of Figures 2 and 13 in a message between servers.
+//!
+//! A request is recognised by its fields, and an answer by its request. Nothing is guessed: a missing field is an
+//! error, and a field that may change the meaning of the message is reported as a [`Gap`].
+
+use super::json::Json;
+use super::mapping::{Kind, Mapping};
+use super::names::{self, Field, mentions, plain};
+use super::shown;
+use crate::message::{Append, Message, Position, Snapshot, VoteRequest};
+use crate::rules::Gap;
+
+/// A message, with all that the rules need of it.
+pub(crate) struct Decoded<'a> {
+    pub(crate) message: Message,
+    pub(crate) details: Details,
+    pub(crate) entries: Vec<Entry<'a>>,
+    /// What the message keeps the rules from judging, and the name of the field or type that is the reason.
+    pub(crate) gaps: Vec<(Gap, String)>,
+}
+
+pub(crate) struct Entry<'a> {
+    pub(crate) term: i64,
+    pub(crate) command: Option<&'a Json<'a>>,
+}
+
+/// What a message may mean beyond Figure 2. Each of these makes the rules more lenient.
+#[derive(Clone, Copy, Debug, Default)]
+pub(crate) struct Details {
+    /// The message permits what its kind permits, but promises nothing. It is a request that may be a vote or a
+    /// pre-vote, a heartbeat of its own kind, or a success with a reservation.
+    pub(crate) is_vague: bool,
+    /// The highest commit index that the receiver may take from a field other than `leader_commit`.
+    pub(crate) commit: Option<i64>,
+    /// In an answer, the highest number that a leader may take for the end of the follower's log.
+    pub(crate) log_end: Option<i64>,
+    /// In a success, the index up to which it holds, if the follower says so.
+    pub(crate) match_index: Option<i64>,
+    /// In an unknown message, its term.
+    pub(crate) term: Option<i64>,
+}
+
+impl Decoded<'_> {
+    pub(crate) fn of(message: Message) -> Self {
+        Decoded { message, details: Details::default(), entries: Vec::new(), gaps: Vec::new() }
+    }
+}
+
+/// Decodes a message of the type `name`. `request` is the message that it answers.
+///
+/// # Errors
+/// Names the fields that are missing, and the mapping to write.
+pub(crate) fn decode<'a>(
+    mapping: &Mapping,
+    name: &str,
+    body: &'a Json<'a>,
+    request: Option<Message>,
+) -> Result<Decoded<'a>, String> {
+    let rest = body.fields().iter().filter(|(name, _)| !mapping.ignores(name));
+    let rest = rest.map(|(name, value)| Unread { name, plain: plain(name), value });
+    let rest = rest.filter(|field| !matches!(&*field.plain, "msgid" | "inreplyto")).collect();
+    let (plain, decoded) = (plain(name), Decoded::of(Message::Other));
+    let mut reader = Reader { mapping, name, plain, body, rest, missing: Vec::new(), decoded };
+    reader.decoded.message = match request {
+        Some(_) if reader.plain == "error" => Message::Other,
+        Some(Message::RequestVote(_)) => {
+            let (term, granted) = reader.vote_reply();
+            Message::RequestVoteReply { term, granted }
+        }
+        Some(Message::PreVote(_)) => {
+            let (term, granted) = reader.vote_reply();
+            Message::PreVoteReply { term, granted }
+        }
+        Some(Message::AppendEntries(_)) => reader.append_reply(),
+        Some(Message::InstallSnapshot(_)) => {
+            reader.decoded.details.log_end = reader.highest(INDEX_WORDS);
+            Message::InstallSnapshotReply { term: reader.optional_term(names::SNAPSHOT_REPLY_TERM) }
+        }
+        Some(Message::Other) if mapping.kind(name).is_none() && reader.is_answer() => reader.other(),
+        _ => reader.request()?,
+    };
+    let commit = reader.highest(&["commit"]);
+    reader.decoded.details.commit = reader.decoded.details.commit.max(commit);
+    if reader.missing.is_empty() { Ok(reader.decoded) } else { Err(reader.cannot_read(body)) }
+}
+
+/// Words in the names of fields that may hold an index.
+const INDEX_WORDS: &[&str] = &["index", "idx", "len", "match", "next", "ack", "last"];
+
+/// Words in the names of messages, fields and commands that change the members.
+const MEMBERSHIP_WORDS: &[&str] = &[
+    "config",
+    "confchange",
+    "member",
+    "joint",
+    "voters",
+    "learner",
+    "peers",
+    "addserver",
+    "removeserver",
+    "addnode",
+    "removenode",
+    "addpeer",
+    "removepeer",
+    "newservers",
+    "newnodes",
+];
+
+struct Reader<'a, 'm> {
+    mapping: &'m Mapping,
+    /// The type of the message, as it is and as a plain name.
+    name: &'m str,
+    plain: String,
+    body: &'a Json<'a>,
+    /// The fields that have no meaning yet.
+    rest: Vec<Unread<'a>>,
+    missing: Vec<&'static Field>,
+    decoded: Decoded<'a>,
+}
+
+struct Unread<'a> {
+    name: &'a str,
+    plain: String,
+    value: &'a Json<'a>,
+}
+
+impl<'a> Reader<'a, '_> {
+    fn request(&mut self) -> Result<Message, String> {
+        Ok(match self.mapping.kind(self.name) {
+            Some(Kind::Other) => self.other(),
+            None if self.is_answer() => {
+                if mentions(&self.plain, &["vote", "append", "snapshot"])
+                    || self.has(names::APPEND_REPLY_TERM)
+                {
+                    self.gap(Gap::UnlinkedAnswer, self.name);
+                }
+                self.other()
+            }
+            mapped => match mapped.unwrap_or_else(|| self.kind()) {
+                Kind::AppendEntries => Message::AppendEntries(self.append()?),
+                Kind::InstallSnapshot => Message::InstallSnapshot(self.snapshot()),
+                Kind::RequestVote | Kind::PreVote => self.vote(mapped),
+                Kind::Other => self.other(),
+            },
+        })
+    }
+
+    fn is_answer(&self) -> bool {
+        const ENDINGS: [&str; 8] = ["ok", "res", "resp", "response", "reply", "result", "results", "ack"];
+        let has_flag = |field| self.mapping.find(field, self.body).is_some_and(|(_, it)| it.flag().is_some());
+        ENDINGS.iter().any(|ending| self.plain.ends_with(ending))
+            || has_flag(names::SUCCESS)
+            || has_flag(names::VOTE_GRANTED)
+    }
+
+    fn kind(&self) -> Kind {
+        let is_named = |words| mentions(&self.plain, words);
+        let has_candidate = self.rest.iter().any(|field| field.plain.starts_with("candidate"));
+        let has_entries = self.has(names::ENTRIES) || self.rest.iter().any(|field| is_nested(field.value));
+        let has_prev_log = self.has(names::PREV_LOG_INDEX) || self.has(names::PREV_LOG_TERM);
+        if is_named(&["snapshot"]) {
+            Kind::InstallSnapshot
+        } else if has_prev_log && !is_named(&["vote"]) || is_named(&["appendentr"]) && has_entries {
+            Kind::AppendEntries
+        } else if is_named(&["vote"])
+            || self.has(names::LAST_LOG_INDEX) && (has_candidate || self.name.is_empty())
+        {
+            Kind::RequestVote
+        } else if self.has(names::LAST_INCLUDED_INDEX) {
+            Kind::InstallSnapshot
+        } else if is_named(&["appendentr"]) && self.mapping.omits_zero {
+            Kind::AppendEntries
+        } else {
+            Kind::Other
+        }
+    }
+
+    fn vote(&mut self, mapped: Option<Kind>) -> Message {
+        let term = self.number(names::VOTE_TERM);
+        let request =
+            VoteRequest { term, last_log: self.position(names::LAST_LOG_INDEX, names::LAST_LOG_TERM) };
+        let is_named_pre_vote =
+            mapped.is_none() && mentions(&self.plain, &["prevote", "preelect", "prerequest"]);
+        let is_flagged = self.take(names::PRE_VOTE).is_some_and(|flag| !flag.is_blank());
+        if mapped == Some(Kind::PreVote) || is_named_pre_vote || is_flagged {
+            return Message::PreVote(request);
+        }
+        // Two pre-votes in a term are allowed. So whatever could mark a pre-vote keeps this from counting as a vote.
+        let could_mark = |field: &&Unread<'_>| match &*field.plain {
+            "type" => field.value.text() != Some(self.name),
+            name if mentions(name, &["transfer", "force", "disrupt"]) => false,
+            name => {
+                field.value.flag().is_some()
+                    || mentions(name, &["pre", "type", "kind", "phase", "mode", "stage"])
+            }
+        };
+        let is_usual =
+            |name: &str| self.plain.strip_suffix(name).is_some_and(|before| !mentions(before, &["pre"]));
+        let usual = ["requestvote", "requestvotes", "voterequest", "reqvote", "votereq", "requestvoterpc"];
+        let has_usual_name = mapped.is_some()
+            || matches!(&*self.plain, "" | "vote" | "raftvote")
+            || usual.iter().any(|name| is_usual(name) || is_usual(&format!("{name}handler")));
+        let mark = self.rest.iter().find(could_mark).map(|field| field.name);
+        match mark.or((!has_usual_name).then_some(self.name)) {
+            None => Message::RequestVote(request),
+            Some(mark) => {
+                self.gap(Gap::VagueVote, mark);
+                self.decoded.details.is_vague = true;
+                Message::PreVote(request)
+            }
+        }
+    }
+
+    fn vote_reply(&mut self) -> (Option<i64>, bool) {
+        (self.optional_term(names::VOTE_REPLY_TERM), self.yes_or_no(names::VOTE_GRANTED))
+    }
+
+    fn append(&mut self) -> Result<Append, String> {
+        let term = self.number(names::APPEND_TERM);
+        let prev_log = self.position(names::PREV_LOG_INDEX, names::PREV_LOG_TERM);
+        let leader_commit = self.number(names::LEADER_COMMIT);
+        let entries = match self.take(names::ENTRIES) {
+            Some(Json::List(entries)) => &entries[..],
+            Some(entry @ Json::Object(_)) if !entry.is_blank() => std::slice::from_ref(entry),
+            Some(other) if other.is_blank() => &[],
+            None if !self.rest.iter().any(|field| is_nested(field.value)) => &[],
+            _ => {
+                self.missing.push(names::ENTRIES);
+                &[]
+            }
+        };
+        let mut last = prev_log;
+        if self.missing.is_empty() {
+            for entry in entries {
+                last.index += 1;
+                last.term = self.entry(entry, last.index)?;
+            }
+        }
+        self.note_hidden_log();
+        let is_heartbeat =
+            |field: &Unread<'_>| field.plain.contains("heartbeat") && field.value.flag() == Some(true);
+        self.decoded.details.is_vague =
+            entries.is_empty() && (self.plain.contains("heartbeat") || self.rest.iter().any(is_heartbeat));
+        Ok(Append { term, prev_log, last, leader_commit })
+    }
+
+    /// Reads the entry at this index, and returns its term.
+    fn entry(&mut self, entry: &'a Json<'a>, index: i64) -> Result<i64, String> {
+        let find = |field| self.mapping.find(field, entry);
+        let Some(term) = find(names::ENTRY_TERM).and_then(|(_, term)| term.number()) else {
+            self.missing.push(names::ENTRY_TERM);
+            return Err(self.cannot_read(entry));
+        };
+        let (own_index, command) = (find(names::ENTRY_INDEX), find(names::ENTRY_COMMAND));
+        let is_first = self.decoded.gaps.is_empty();
+        if let Some((name, own)) = own_index
+            && own.number().is_some_and(|own| own != index && own != 0)
+            && is_first
+        {
+            self.gap(Gap::MisnumberedEntry, name);
+        }
+        // Most entries have nothing but a term, an index and a number.
+        let is_plain = entry.fields().len() == 2 + usize::from(own_index.is_some())
+            && command.is_some_and(|(_, command)| matches!(command, Json::Integer(_)));
+        if !is_plain
+            && is_first
+            && let Some(name) = self.changes_members(entry)
+        {
+            self.gap(Gap::Membership, name);
+        }
+        let command = command.map(|(_, command)| command).filter(|command| !matches!(command, Json::Null));
+        self.decoded.entries.push(Entry { term, command });
+        Ok(term)
+    }
+
+    /// Returns the name or the type in an entry that suggests a change of members.
+    fn changes_members(&self, entry: &'a Json<'a>) -> Option<&'a str> {
+        let suggests = |name: &str| name.len() >= 5 && mentions(&plain(name), MEMBERSHIP_WORDS);
+        entry.fields().iter().filter(|(name, _)| !self.mapping.ignores(name)).find_map(|(name, value)| {
+            let is_type = ["type", "kind", "entrytype", "op"].iter().any(|known| names::is(name, known));
+            match value.text() {
+                _ if !value.is_blank() && suggests(name) => Some(&**name),
+                Some(text) if is_type && suggests(text) => Some(text),
+                _ => self.changes_members(value),
+            }
+        })
+    }
+
+    fn append_reply(&mut self) -> Message {
+        let (term, success) = (self.optional_term(names::APPEND_REPLY_TERM), self.yes_or_no(names::SUCCESS));
+        let match_index = self.take(names::MATCH_INDEX).and_then(Json::number);
+        self.decoded.details = Details {
+            is_vague: success && self.rest.iter().any(|field| field.value.flag() == Some(true)),
+            log_end: self.highest(INDEX_WORDS).max(match_index),
+            match_index: match_index.or(self.highest(&["nextindex", "nextidx"]).filter(|next| *next > 0)),
+            ..Details::default()
+        };
+        Message::AppendEntriesReply { term, success }
+    }
+
+    fn snapshot(&mut self) -> Snapshot {
+        if let Some((name, entries)) = self.mapping.find(names::ENTRIES, self.body)
+            && !entries.is_blank()
+        {
+            self.gap(Gap::HiddenLog, name);
+        }
+        let last_included = self.position(names::LAST_INCLUDED_INDEX, names::LAST_INCLUDED_TERM);
+        Snapshot { term: self.optional_term(names::SNAPSHOT_TERM), last_included }
+    }
+
+    /// Reads a message that Figures 2 and 13 do not have. Any of its numbers could be a commit index.
+    fn other(&mut self) -> Message {
+        self.decoded.details.term = self.optional_term(names::APPEND_TERM);
+        self.rest.retain(|field| !field.plain.ends_with("id") && field.plain != "code");
+        self.decoded.details.commit = self.highest(&[""]);
+        if mentions(&self.plain, MEMBERSHIP_WORDS) {
+            self.gap(Gap::Membership, self.name);
+        } else if self.mapping.kind(self.name).is_none() {
+            self.note_hidden_log();
+            self.gap(Gap::UnknownMessage, self.name);
+        }
+        Message::Other
+    }
+
+    /// Reports a field without a meaning that may bring entries or a snapshot.
+    fn note_hidden_log(&mut self) {
+        fn has_term(value: &Json<'_>) -> bool {
+            match value {
+                Json::List(items) => items.iter().any(has_term),
+                _ => {
+                    value.fields().iter().any(|(name, value)| plain(name).contains("term") || has_term(value))
+                }
+            }
+        }
+        let may_bring = |field: &&Unread<'_>| {
+            let is_data =
+                field.value.number().is_none() && mentions(&field.plain, &["entries", "log", "data"]);
+            let is_snapshot = mentions(&field.plain, &["snapshot", "include"]);
+            !field.value.is_blank() && (is_data || is_snapshot || has_term(field.value))
+        };
+        if let Some(field) = self.rest.iter().find(may_bring) {
+            self.gap(Gap::HiddenLog, field.name);
+        }
+    }
+
+    fn has(&self, field: &Field) -> bool {
+        self.mapping.find(field, self.body).is_some()
+    }
+
+    fn take(&mut self, field: &Field) -> Option<&'a Json<'a>> {
+        let (name, value) = self.mapping.find(field, self.body)?;
+        self.rest.retain(|field| field.name != name);
+        Some(value)
+    }
+
+    fn number(&mut self, field: &'static Field) -> i64 {
+        let number = match self.take(field) {
+            None if self.mapping.omits_zero => Some(0),
+            // An empty log has no last term.
+            Some(Json::Null) if field.name.ends_with("log_term") => Some(0),
+            value => value.and_then(Json::number),
+        };
+        self.missing.extend(number.is_none().then_some(field));
+        number.unwrap_or_default()
+    }
+
+    fn position(&mut self, index: &'static Field, term: &'static Field) -> Position {
+        Position { index: self.number(index), term: self.number(term) }
+    }
+
+    /// Returns a term that a program need not fill in.
+    fn optional_term(&mut self, field: &Field) -> Option<i64> {
+        self.take(field)?.number().filter(|term| *term > 0)
+    }
+
+    fn yes_or_no(&mut self, field: &'static Field) -> bool {
+        let flags: Vec<&Unread<'_>> = self.rest.iter().filter(|field| field.value.flag().is_some()).collect();
+        let answer = match (self.mapping.find(field, self.body), &flags[..]) {
+            (Some((name, value)), _) => value.flag().map(|flag| (name, flag)),
+            (None, [only]) if names::YES.contains(&&*only.plain) => {
+                only.value.flag().map(|flag| (only.name, flag))
+            }
+            (None, []) if self.mapping.omits_zero => Some(("", false)),
+            (None, _) => None,
+        };
+        self.missing.extend(answer.is_none().then_some(field));
+        let (name, flag) = answer.unwrap_or_default();
+        self.rest.retain(|field| field.name != name);
+        flag
+    }
+
+    /// Returns the highest number in the remaining fields whose names have one of the words.
+    fn highest(&self, words: &[&str]) -> Option<i64> {
+        let fields = self.rest.iter().filter(|field| mentions(&field.plain, words));
+        fields.filter(|field| !field.plain.contains("term")).filter_map(|field| field.value.number()).max()
+    }
+
+    fn gap(&mut self, gap: Gap, name: &str) {
+        self.decoded.gaps.push((gap, shown(name)));
+    }
+
+    fn cannot_read(&self, object: &Json<'_>) -> String {
+        const NAMES_MAX: usize = 20;
+        let list = |names: Vec<String>| if names.is_empty() { "none".to_owned() } else { names.join(", ") };
+        let section = self.missing.first().map_or("", |field| field.section);
+        format!(
+            "cannot read {} in this {section}. Its fields are: {}. Name the right ones in a mapping file: \
+             {{\"{section}\": {{{}}}}}",
+            list(self.missing.iter().map(|field| field.name.to_owned()).collect()),
+            list(object.fields().iter().take(NAMES_MAX).map(|(name, _)| shown(name)).collect()),
+            list(self.missing.iter().map(|field| format!("\"{}\": \"…\"", field.name)).collect()),
+        )
+    }
+}
+
+/// Returns whether the value is a list or an object with something in it.
+fn is_nested(value: &Json<'_>) -> bool {
+    matches!(value, Json::List(_) | Json::Object(_)) && !value.is_blank()
+}

@@ -1,0 +1,126 @@
+//! The mapping file, which names the fields of a program that does not use the usual names.
+
+use std::collections::BTreeMap;
+
+use super::json::Json;
+use super::names::{FIELDS, Field, is};
+use super::shown;
+
+/// What a program calls the fields of Figures 2 and 13. The default knows the usual names.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Mapping {
+    /// The program's name, by section and field. Dots lead into nested objects.
+    fields: BTreeMap<(&'static str, &'static str), String>,
+    /// The meaning of the program's types of message.
+    types: BTreeMap<String, Kind>,
+    /// Fields that mean nothing to Raft.
+    ignore: Vec<String>,
+    /// Whether a missing field is 0 or false, as with Go's `omitempty`.
+    pub(super) omits_zero: bool,
+}
+
+/// A kind of request between servers.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Kind {
+    RequestVote,
+    PreVote,
+    AppendEntries,
+    InstallSnapshot,
+    Other,
+}
+
+const KINDS: [(&str, Kind); 5] = [
+    ("request_vote", Kind::RequestVote),
+    ("pre_vote", Kind::PreVote),
+    ("append_entries", Kind::AppendEntries),
+    ("install_snapshot", Kind::InstallSnapshot),
+    ("other", Kind::Other),
+];
+
+impl Mapping {
+    /// Reads a mapping file, such as `{"append_entries": {"prev_log_index": "Before"}}`.
+    ///
+    /// # Errors
+    /// Says what is wrong, and what is allowed there.
+    pub fn from_json(text: &str) -> Result<Mapping, String> {
+        let json: Json<'_> = serde_json::from_str(text.trim_start_matches('\u{feff}'))
+            .map_err(|error| format!("it is not JSON: {error}"))?;
+        let Json::Object(sections) = &json else { return Err("it must be a JSON object".into()) };
+        let mut mapping = Mapping::default();
+        for (section, value) in sections {
+            match (&**section, value) {
+                ("omits_zero", _) => {
+                    mapping.omits_zero = value.flag().ok_or("\"omits_zero\" must be true or false")?;
+                }
+                ("ignore", _) => {
+                    let names = match value {
+                        Json::List(names) => {
+                            names.iter().map(|name| name.text().map(str::to_owned)).collect()
+                        }
+                        _ => None,
+                    };
+                    mapping.ignore = names.ok_or("\"ignore\" must be a list of names of fields")?;
+                }
+                ("types", Json::Object(types)) => {
+                    for (name, kind) in types {
+                        let Some((_, kind)) = KINDS.iter().find(|(known, _)| kind.text() == Some(known))
+                        else {
+                            let known = KINDS.map(|(known, _)| known).join(", ");
+                            return Err(format!("types.{} must be one of {known}", shown(name)));
+                        };
+                        mapping.types.insert(name.to_string(), *kind);
+                    }
+                }
+                _ => mapping.read_section(section, value)?,
+            }
+        }
+        Ok(mapping)
+    }
+
+    fn read_section(&mut self, section: &str, names: &Json<'_>) -> Result<(), String> {
+        let fields: Vec<&&Field> = FIELDS.iter().filter(|field| field.section == section).collect();
+        if fields.is_empty() && section != "types" {
+            let mut known: Vec<&str> = FIELDS.iter().map(|field| field.section).collect();
+            known.dedup();
+            let known = known.join(", ");
+            return Err(format!(
+                "\"{}\" is unknown; there are {known}, types, ignore, omits_zero",
+                shown(section)
+            ));
+        }
+        let Json::Object(names) = names else { return Err(format!("\"{section}\" must be an object")) };
+        for (name, theirs) in names {
+            let Some(field) = fields.iter().find(|field| field.name == name) else {
+                let known = fields.iter().map(|field| field.name).collect::<Vec<_>>().join(", ");
+                return Err(format!("{section}.{} is unknown; there are {known}", shown(name)));
+            };
+            let theirs =
+                theirs.text().ok_or_else(|| format!("{section}.{name} must be the name of a field"))?;
+            self.fields.insert((field.section, field.name), theirs.to_owned());
+        }
+        Ok(())
+    }
+
+    /// Returns the value of a field, with the name below which `object` holds it.
+    pub(super) fn find<'a>(&self, field: &Field, object: &'a Json<'a>) -> Option<(&'a str, &'a Json<'a>)> {
+        let named = |object: &'a Json<'a>, fits: &dyn Fn(&str) -> bool| {
+            object.fields().iter().find(|(name, _)| fits(name)).map(|(name, value)| (&**name, value))
+        };
+        let Some(path) = self.fields.get(&(field.section, field.name)) else {
+            return (field.known.iter())
+                .find_map(|known| named(object, &|name| is(name, known) && !self.ignores(name)));
+        };
+        let mut steps = path.split('.');
+        let first = steps.next()?;
+        let (name, value) = named(object, &|name| name == first)?;
+        Some((name, steps.try_fold(value, |value, step| Some(named(value, &|name| name == step)?.1))?))
+    }
+
+    pub(super) fn kind(&self, name: &str) -> Option<Kind> {
+        self.types.get(name).copied()
+    }
+
+    pub(super) fn ignores(&self, name: &str) -> bool {
+        self.ignore.iter().any(|ignored| ignored == name)
+    }
+}

@@ -1,0 +1,47 @@
+//! Reads a message log: bytes become `lines`, a line becomes `json` and then a `record`, and `decode` finds the fields of
+//! Figure 2 in a message by their `names`, or by a `mapping`.
+
+mod decode;
+mod json;
+mod lines;
+mod mapping;
+mod names;
+mod operation;
+mod record;
+
+pub(crate) use decode::{Decoded, Details, Entry, decode};
+pub(crate) use json::Json;
+pub(crate) use lines::Lines;
+pub use mapping::Mapping;
+pub(crate) use operation::{Answer, Operation};
+pub(crate) use record::{Header, Record, Send};
+
+use mini_raft_sim::text::steers;
+
+/// Why a log cannot be read.
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+#[error("line {line}: {problem}")]
+pub struct ReadError {
+    /// The line, from 1.
+    pub line: u64,
+    /// What is wrong, and how to mend it.
+    pub problem: String,
+    /// Whether a [`Mapping`] can mend it. The problem then shows what to write.
+    pub needs_mapping: bool,
+}
+
+impl ReadError {
+    pub(crate) fn at(line: u64, problem: impl Into<String>) -> ReadError {
+        ReadError { line, problem: problem.into(), needs_mapping: false }
+    }
+}
+
+/// Returns a text from the log as a report may show it: short, and without characters that control a terminal.
+pub(crate) fn shown(text: &str) -> String {
+    const CHARS_MAX: usize = 60;
+    let visible = |char| if steers(char) { char::REPLACEMENT_CHARACTER } else { char };
+    let mut chars = text.chars().map(visible);
+    let mut short: String = chars.by_ref().take(CHARS_MAX).collect();
+    short.extend(chars.next().map(|_| '…'));
+    short
+}

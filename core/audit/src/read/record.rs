@@ -1,0 +1,124 @@
+//! The lines of the format: a header, and then one record for each event.
+
+use super::json::Json;
+use super::shown;
+
+const SERVERS_MAX: usize = 64;
+
+/// The first line.
+pub(crate) struct Header<'a> {
+    pub(crate) nodes: Vec<&'a str>,
+    /// Whether the recorder says that the members change.
+    pub(crate) membership_changes: bool,
+    /// Whether the recorder says that the servers had a term or a log before the first event.
+    pub(crate) began_earlier: bool,
+}
+
+impl<'a> Header<'a> {
+    pub(crate) const MISSING: &'static str = "this is no message log; its first line must be like \
+        {\"format\":\"raft-messages\",\"version\":1,\"nodes\":[\"n0\",\"n1\",\"n2\"]}";
+
+    pub(crate) fn read(line: &'a Json<'a>) -> Result<Header<'a>, String> {
+        if line.get("format").and_then(Json::text) != Some("raft-messages") {
+            return Err(Header::MISSING.into());
+        }
+        if line.get("version").and_then(Json::number) != Some(1) {
+            return Err("\"version\" must be 1: this program reads no other".into());
+        }
+        let nodes: Option<Vec<&str>> = match line.get("nodes") {
+            Some(Json::List(nodes)) if (1..=SERVERS_MAX).contains(&nodes.len()) => {
+                nodes.iter().map(Json::text).collect()
+            }
+            _ => None,
+        };
+        let nodes =
+            nodes.ok_or_else(|| format!("\"nodes\" must list 1 to {SERVERS_MAX} names, as strings"))?;
+        if let Some(place) = (1..nodes.len()).find(|place| nodes[..*place].contains(&nodes[*place])) {
+            return Err(format!("\"nodes\" lists \"{}\" twice", shown(nodes[place])));
+        }
+        let (membership_changes, began_earlier) =
+            (is_set(line, "membership_changes"), is_set(line, "began_earlier"));
+        Ok(Header { nodes, membership_changes, began_earlier })
+    }
+}
+
+/// Any later line.
+pub(crate) enum Record<'a> {
+    Send(Send<'a>),
+    Deliver { id: i64 },
+    Drop { id: i64 },
+    Crash(&'a str),
+    Restart(&'a str),
+    Wipe(&'a str),
+    Pause(&'a str),
+    Resume(&'a str),
+    Apply { node: &'a str, index: i64, command: Option<&'a Json<'a>> },
+}
+
+pub(crate) struct Send<'a> {
+    pub(crate) id: i64,
+    pub(crate) src: &'a str,
+    pub(crate) dest: &'a str,
+    pub(crate) reply_to: Option<i64>,
+    pub(crate) ghost: bool,
+    /// The program's name for the kind of message; empty if it has none.
+    pub(crate) name: &'a str,
+    pub(crate) body: &'a Json<'a>,
+}
+
+impl<'a> Record<'a> {
+    /// Returns the time of the line, and its event.
+    pub(crate) fn read(line: &'a Json<'a>) -> Result<(u64, Record<'a>), String> {
+        if line.get("format").is_some() && line.get("ev").is_none() {
+            return Err("a second run begins here; put each run into a file of its own".into());
+        }
+        let text = |name| line.get(name).and_then(Json::text).ok_or_else(|| must_be(name, "a string"));
+        let number =
+            |name| line.get(name).and_then(Json::number).ok_or_else(|| must_be(name, "a whole number"));
+        let record = match text("ev")? {
+            "send" => {
+                // Go writes a struct without fields as {}, and a missing one as null.
+                let body = line.fields().iter().find(|(name, _)| name == "body").map(|(_, body)| body);
+                let body = body.ok_or_else(|| must_be("body", "the message"))?;
+                let name = [body.get("type"), line.get("type")].into_iter().flatten().find_map(Json::text);
+                Record::Send(Send {
+                    id: number("id")?,
+                    src: text("src")?,
+                    dest: text("dest")?,
+                    reply_to: line.get("reply_to").map(|_| number("reply_to")).transpose()?,
+                    ghost: is_set(line, "ghost"),
+                    name: name.unwrap_or_default(),
+                    body,
+                })
+            }
+            "deliver" => Record::Deliver { id: number("id")? },
+            "drop" => Record::Drop { id: number("id")? },
+            "crash" => Record::Crash(text("node")?),
+            "restart" => Record::Restart(text("node")?),
+            "wipe" => Record::Wipe(text("node")?),
+            "pause" => Record::Pause(text("node")?),
+            "resume" => Record::Resume(text("node")?),
+            "apply" => {
+                Record::Apply { node: text("node")?, index: number("index")?, command: line.get("command") }
+            }
+            other => {
+                let known = "send, deliver, drop, crash, restart, wipe, pause, resume or apply";
+                return Err(format!("\"ev\" is \"{}\", but must be {known}", shown(other)));
+            }
+        };
+        let t_us = match line.get("t_us") {
+            Some(Json::Integer(time)) => u64::try_from(*time).ok(),
+            Some(Json::Float(time)) if *time >= 0.0 => Some(*time as u64),
+            _ => None,
+        };
+        Ok((t_us.ok_or_else(|| must_be("t_us", "the time in microseconds, from 0"))?, record))
+    }
+}
+
+fn is_set(line: &Json<'_>, name: &str) -> bool {
+    line.get(name).and_then(Json::flag) == Some(true)
+}
+
+fn must_be(name: &str, what: &str) -> String {
+    format!("this line needs \"{name}\": {what}")
+}

@@ -1,0 +1,254 @@
+//! What clients see (§8). The simulator's check of linearizability judges their requests and answers.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use mini_raft_protocol::Term;
+use mini_raft_protocol::time::Micros;
+use mini_raft_sim::check::{Checks, Property};
+use mini_raft_sim::kv::{ClientId, Op, Outcome};
+use mini_raft_sim::sim::Setup;
+use mini_raft_sim::sim::event::{ClientError, Event, EventKind};
+
+use super::catalog::{ANSWER_OF_ANOTHER_REQUEST, NOT_LINEARIZABLE};
+use super::gap::Gap;
+use super::verdicts::Verdicts;
+use super::{At, Envelope};
+use crate::message::Message;
+use crate::read::{Answer, Json, Operation, shown};
+
+// Maelstrom's errors that certainly mean that the request had no effect.
+const UNAVAILABLE: i64 = 11;
+const NO_SUCH_KEY: i64 = 20;
+const PRECONDITION_FAILED: i64 = 22;
+
+#[derive(Debug)]
+pub(super) struct Clients {
+    checks: Checks,
+    requests: Vec<Request>,
+    /// The last request of each client, and its `msg_id`.
+    last: BTreeMap<usize, (usize, Option<i64>)>,
+    /// The message with each client and `msg_id`.
+    by_msg_id: BTreeMap<(usize, i64), usize>,
+    /// The request in each message of a client, and whether a server has refused that message.
+    attempts: BTreeMap<usize, (usize, bool)>,
+    /// The request in each message that a server passes on.
+    forwarded: BTreeMap<usize, Operation>,
+    /// The answers that are under way, each with the message that it answers.
+    answers: BTreeMap<usize, (usize, Answer)>,
+    /// The last change of each key that a client saw succeed.
+    last_changes: BTreeMap<Arc<str>, (usize, At)>,
+}
+
+#[derive(Debug)]
+struct Request {
+    client: usize,
+    at: At,
+    operation: Operation,
+    state: State,
+    /// The last change of the key that had ended before the request began.
+    after: Option<(usize, At)>,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum State {
+    /// So many attempts may still take effect.
+    Open(u32),
+    Refused,
+    /// The request has a result, or the client has given up.
+    Ended,
+}
+
+impl Clients {
+    pub(super) fn new() -> Clients {
+        Clients {
+            checks: Checks::new(&Setup::default()),
+            requests: Vec::new(),
+            last: BTreeMap::new(),
+            by_msg_id: BTreeMap::new(),
+            attempts: BTreeMap::new(),
+            forwarded: BTreeMap::new(),
+            answers: BTreeMap::new(),
+            last_changes: BTreeMap::new(),
+        }
+    }
+
+    pub(super) fn has_requests(&self) -> bool {
+        !self.requests.is_empty()
+    }
+
+    pub(super) fn sent(&mut self, message: &Envelope, body: &Json<'_>, servers: usize, out: &mut Verdicts) {
+        match message.message {
+            Message::ClientRequest if message.src >= servers => self.asked(message, body, out),
+            Message::ClientReply if message.dest >= servers => {
+                let msg_id = body.get("in_reply_to").and_then(Json::number);
+                let by_msg_id = msg_id.and_then(|id| self.by_msg_id.get(&(message.dest, id)).copied());
+                let attempt = message.reply_to.filter(|id| self.attempts.contains_key(id)).or(by_msg_id);
+                self.answers.extend(attempt.zip(Answer::read(body)).map(|answer| (message.id, answer)));
+            }
+            Message::ClientRequest | Message::Other => {
+                self.forwarded.extend(Operation::forwarded(body).map(|operation| (message.id, operation)));
+            }
+            _ => {}
+        }
+    }
+
+    pub(super) fn delivered(&mut self, message: &Envelope, at: At, servers: usize, out: &mut Verdicts) {
+        if message.dest >= servers {
+            if let Some((attempt, answer)) = self.answers.remove(&message.id) {
+                self.answered(attempt, &answer, message.src, at, out);
+            }
+        } else if message.is_delivered {
+            // The network has duplicated the request, and Raft alone does not keep it from taking effect again.
+            let own = self.attempts.get(&message.id).map(|(request, _)| &self.requests[*request].operation);
+            if let Some(operation) = own.or(self.forwarded.get(&message.id)).cloned() {
+                self.may_repeat(message.src, operation, at, out);
+            }
+        }
+    }
+
+    fn asked(&mut self, message: &Envelope, body: &Json<'_>, out: &mut Verdicts) {
+        let (client, at) = (message.src, message.at);
+        let Some(operation) = Operation::read(body) else {
+            let name = body.get("type").and_then(Json::text).unwrap_or("the request");
+            if name != "init" {
+                out.gap(Gap::UnknownOperation, at.line, &shown(name));
+            }
+            return;
+        };
+        let msg_id = body.get("msg_id").and_then(Json::number);
+        let last = self.last.get(&client).copied();
+        let retried = last.filter(|(last, id)| {
+            id.is_some() && *id == msg_id && self.requests[*last].operation == operation
+        });
+        let request = match retried.map(|(request, _)| (request, self.requests[request].state)) {
+            Some((request, State::Open(attempts))) => {
+                self.requests[request].state = State::Open(attempts.saturating_add(1));
+                request
+            }
+            Some((request, State::Ended)) => {
+                self.may_repeat(client, operation, at, out);
+                request
+            }
+            Some((_, State::Refused)) | None => {
+                // A client that asks anew has given up waiting.
+                if let Some((last, _)) = last {
+                    self.end(last, Err(ClientError::Unknown), at, out);
+                }
+                self.begin(client, operation, at, out)
+            }
+        };
+        self.last.insert(client, (request, msg_id));
+        self.by_msg_id.extend(msg_id.map(|id| ((client, id), message.id)));
+        self.attempts.insert(message.id, (request, false));
+    }
+
+    fn answered(&mut self, attempt: usize, answer: &Answer, server: usize, at: At, out: &mut Verdicts) {
+        let Some((id, is_refused)) = self.attempts.get_mut(&attempt) else { return };
+        let id = *id;
+        let request = &mut self.requests[id];
+        let (result, told) = match (answer, &request.operation.op) {
+            (Answer::Ok { name, .. }, _) if *name != request.operation.name => {
+                (None, format!("\"{name}_ok\""))
+            }
+            (Answer::Ok { value, text, .. }, Op::Get { .. }) => {
+                (Some(Ok(Outcome::Value(value.clone()))), text.clone())
+            }
+            (Answer::Ok { .. }, Op::Cas { .. }) => (Some(Ok(Outcome::Swapped(true))), "\"done\"".to_owned()),
+            (Answer::Ok { .. }, _) => (Some(Ok(Outcome::Done)), "\"done\"".to_owned()),
+            (Answer::Error { code: NO_SUCH_KEY }, Op::Get { .. }) => {
+                (Some(Ok(Outcome::Value(None))), "\"no such key\"".to_owned())
+            }
+            (Answer::Error { code: NO_SUCH_KEY | PRECONDITION_FAILED }, Op::Cas { .. }) => {
+                (Some(Ok(Outcome::Swapped(false))), "\"the key does not have that value\"".to_owned())
+            }
+            (
+                Answer::Error { code: code @ (NO_SUCH_KEY | PRECONDITION_FAILED) },
+                Op::Get { .. } | Op::Set { .. },
+            ) => (None, format!("error {code}, which that request cannot cause")),
+            (Answer::Error { code: UNAVAILABLE }, _) if !std::mem::replace(is_refused, true) => {
+                match &mut request.state {
+                    State::Open(attempts @ 2..) => return *attempts -= 1,
+                    _ => (
+                        Some(Err(ClientError::Rejected)),
+                        "error 11, which means that it had no effect".to_owned(),
+                    ),
+                }
+            }
+            (Answer::Error { .. }, _) => return,
+        };
+        let rule = match result {
+            None => ANSWER_OF_ANOTHER_REQUEST,
+            Some(result) if self.end(id, result.clone(), at, out) => return,
+            Some(_) => NOT_LINEARIZABLE,
+        };
+        let (request, is_mismatch) = (&self.requests[id], rule.name == ANSWER_OF_ANOTHER_REQUEST.name);
+        out.broken(rule, at, (is_mismatch.then_some(server), None), |names| {
+            let client = &names[request.client];
+            let no_order =
+                if is_mismatch { "" } else { "; no order of the requests for this key explains that" };
+            let mut proof = vec![
+                (request.at, format!("{client} asked to {}", request.operation.text)),
+                (at, format!("{client} got the answer of {}: {told}{no_order}", names[server])),
+            ];
+            if let Some((change, at)) = request.after.filter(|_| !is_mismatch) {
+                let Request { client, operation, .. } = &self.requests[change];
+                proof.push((
+                    at,
+                    format!("{} heard that its request to {} was done", names[*client], operation.text),
+                ));
+            }
+            proof
+        });
+    }
+
+    /// Adds a copy of a change that may take effect at any later time, or never.
+    fn may_repeat(&mut self, client: usize, operation: Operation, at: At, out: &mut Verdicts) {
+        if !matches!(operation.op, Op::Get { .. }) {
+            let copy = self.begin(client, operation, at, out);
+            self.end(copy, Err(ClientError::Unknown), at, out);
+        }
+    }
+
+    fn begin(&mut self, client: usize, operation: Operation, at: At, out: &mut Verdicts) -> usize {
+        let (id, op) = (self.requests.len(), operation.op.clone());
+        let after = self.last_changes.get(op.key()).copied();
+        self.requests.push(Request { client, at, operation, state: State::Open(1), after });
+        self.observe(EventKind::Invoke { client: own_client(id), request: 1, op }, at, out);
+        id
+    }
+
+    /// Ends a request that is still open. Returns whether some order explains its result.
+    fn end(&mut self, id: usize, result: Result<Outcome, ClientError>, at: At, out: &mut Verdicts) -> bool {
+        let request = &mut self.requests[id];
+        let State::Open(_) = request.state else { return true };
+        request.state = if result == Err(ClientError::Rejected) { State::Refused } else { State::Ended };
+        let op = request.operation.op.clone();
+        if matches!(result, Ok(Outcome::Done | Outcome::Swapped(true))) {
+            self.last_changes.insert(op.key().clone(), (id, at));
+        }
+        self.observe(
+            EventKind::Return { client: own_client(id), request: 1, op, result, served_by: None },
+            at,
+            out,
+        )
+    }
+
+    fn observe(&mut self, kind: EventKind, at: At, out: &mut Verdicts) -> bool {
+        let violations = |checks: &Checks| checks.status(Property::Linearizability).violations;
+        let before = violations(&self.checks);
+        let event =
+            Event { seq: at.line, at: Micros(at.t_us), cause: None, node: None, term: Term::ZERO, kind };
+        self.checks.observe(&event);
+        if self.checks.undecided() > 0 {
+            out.gap(Gap::Undecided, at.line, "");
+        }
+        violations(&self.checks) == before
+    }
+}
+
+/// Returns a client for one request alone. The check assumes sessions, in which a later request of a client ends its
+/// earlier ones, but these programs need not have them.
+fn own_client(request: usize) -> ClientId {
+    ClientId::new(&request.to_string())
+}

@@ -1,0 +1,129 @@
+//! The rules of elections (§5.2): one vote in a term, a majority for a leader, and one leader in a term.
+
+use std::collections::BTreeMap;
+
+use super::catalog::{ELECTION_MAJORITY, ELECTION_SAFETY, ONE_VOTE_PER_TERM, VOTE_IS_DURABLE};
+use super::gap::Gap;
+use super::verdicts::Verdicts;
+use super::{At, Envelope, Exchange, crashed};
+use crate::message::Message;
+
+#[derive(Debug)]
+pub(super) struct Elections {
+    /// The last vote of each server, by term.
+    votes: Vec<BTreeMap<i64, Vote>>,
+    /// The voters whose grants have reached a candidate, by term and candidate.
+    grants: BTreeMap<(i64, usize), BTreeMap<usize, At>>,
+    /// The first server that acted as the leader of each term.
+    leaders: BTreeMap<i64, (usize, At)>,
+}
+
+#[derive(Clone, Copy, Debug)]
+struct Vote {
+    voter: usize,
+    candidate: usize,
+    at: At,
+}
+
+impl Elections {
+    pub(super) fn new(servers: usize) -> Elections {
+        Elections { votes: vec![BTreeMap::new(); servers], grants: BTreeMap::new(), leaders: BTreeMap::new() }
+    }
+
+    pub(super) fn has_leader(&self) -> bool {
+        !self.leaders.is_empty()
+    }
+
+    pub(super) fn requested(&mut self, request: &Envelope, crash: Option<At>, out: &mut Verdicts) {
+        let (src, at) = (request.src, request.at);
+        match (request.message, request.message.term()) {
+            _ if request.ghost => {}
+            (Message::RequestVote(_), Some(term)) => {
+                self.voted(term, Vote { voter: src, candidate: src, at }, crash, out)
+            }
+            (Message::AppendEntries(_) | Message::InstallSnapshot(_), Some(term)) => {
+                self.leads(term, src, at, out)
+            }
+            _ => {}
+        }
+    }
+
+    pub(super) fn answered(&mut self, exchange: &Exchange<'_>, out: &mut Verdicts) {
+        let Exchange { request, answer, crash, .. } = exchange;
+        if let Message::RequestVote(asked) = request.message
+            && exchange.is_accepted()
+        {
+            self.voted(
+                asked.term,
+                Vote { voter: answer.src, candidate: request.src, at: answer.at },
+                *crash,
+                out,
+            );
+        }
+    }
+
+    pub(super) fn answer_delivered(&mut self, request: &Envelope, answer: &Envelope, at: At) {
+        let term = match (request.message, answer.message) {
+            (Message::RequestVote(asked), Message::RequestVoteReply { granted: true, .. }) => asked.term,
+            (Message::PreVote(asked), Message::PreVoteReply { granted: true, .. })
+                if request.details.is_vague =>
+            {
+                asked.term
+            }
+            _ => return,
+        };
+        // Some programs ask themselves too. The own vote counts anyway.
+        if answer.src != request.src {
+            self.grants.entry((term, request.src)).or_default().entry(answer.src).or_insert(at);
+        }
+    }
+
+    pub(super) fn wiped(&mut self, node: usize) {
+        self.votes[node].clear();
+    }
+
+    fn voted(&mut self, term: i64, vote: Vote, crash: Option<At>, out: &mut Verdicts) {
+        let Some(earlier) = self.votes[vote.voter].insert(term, vote) else { return };
+        let crash = crash.filter(|crash| crash.line > earlier.at.line);
+        if earlier.candidate == vote.candidate || crash.is_some() && earlier.candidate == vote.voter {
+            return;
+        }
+        let rule = if crash.is_some() { VOTE_IS_DURABLE } else { ONE_VOTE_PER_TERM };
+        out.broken(rule, vote.at, (Some(vote.voter), None), |names| {
+            let name = &names[vote.voter];
+            let told = |Vote { voter, candidate, at }| match candidate == voter {
+                true => (at, format!("{name} was a candidate in term {term}, and so voted for itself")),
+                false => (at, format!("{name} voted for {} in term {term}", names[candidate])),
+            };
+            [told(earlier), told(vote)].into_iter().chain(crash.map(|crash| crashed(crash, name))).collect()
+        });
+    }
+
+    fn leads(&mut self, term: i64, node: usize, at: At, out: &mut Verdicts) {
+        let (first, since) = *self.leaders.entry(term).or_insert((node, at));
+        if first == node && since != at {
+            return;
+        }
+        let servers = self.votes.len();
+        let grants = self.grants.entry((term, node)).or_default();
+        let (votes, needed) = (grants.len() + 1, servers / 2 + 1);
+        if votes < needed {
+            out.broken(ELECTION_MAJORITY, at, (Some(node), None), |names| {
+                let name = &names[node];
+                let got = |(voter, at): (&usize, &At)| (*at, format!("{name} got the vote of {}", names[*voter]));
+                let led = format!(
+                    "{name} acted as the leader of term {term} with {votes} of {servers} votes, its own included; it \
+                     needs {needed}"
+                );
+                grants.iter().map(got).chain([(at, led)]).collect()
+            });
+        }
+        if first != node {
+            out.broken(ELECTION_SAFETY, at, (None, None), |names| {
+                let led = |node: usize| format!("{} acted as the leader of term {term}", names[node]);
+                vec![(since, led(first)), (at, led(node))]
+            });
+            out.gap(Gap::Contradiction, at.line, "");
+        }
+    }
+}

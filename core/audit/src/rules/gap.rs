@@ -1,0 +1,99 @@
+//! What keeps the rules from judging a part of a log.
+
+use super::catalog::Basis;
+
+/// A reason why some rules cannot be judged.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Gap {
+    LateStart,
+    Membership,
+    UnlinkedAnswer,
+    VagueVote,
+    HiddenLog,
+    MisnumberedEntry,
+    VoteIndexes,
+    Contradiction,
+    Ghost,
+    Wipe,
+    UnknownMessage,
+    UnknownOperation,
+    Undecided,
+    CutLine,
+}
+
+impl Gap {
+    /// Returns whether this gap makes a proof on that basis unsound.
+    pub(super) fn hides(self, basis: Basis) -> bool {
+        use Basis::*;
+        match self {
+            Gap::LateStart => matches!(basis, Votes | Replicas | Received | Clients),
+            Gap::Membership | Gap::UnlinkedAnswer => matches!(basis, Votes | Replicas),
+            Gap::HiddenLog | Gap::Contradiction => matches!(basis, Replicas | Confirmed | Received),
+            Gap::MisnumberedEntry => matches!(basis, Replicas | Confirmed | Received | Cluster),
+            Gap::Ghost | Gap::Wipe => matches!(basis, Cluster | Clients),
+            Gap::UnknownOperation => basis == Clients,
+            Gap::VagueVote | Gap::VoteIndexes | Gap::UnknownMessage | Gap::Undecided | Gap::CutLine => false,
+        }
+    }
+
+    /// Returns whether the gap may have existed before a line showed it, so that earlier findings are in doubt.
+    pub(super) fn reaches_back(self) -> bool {
+        matches!(self, Gap::LateStart | Gap::Membership | Gap::MisnumberedEntry)
+    }
+
+    /// Says what was not checked, and why. `name` is the field, type or server that showed the gap.
+    pub(super) fn sentence(self, line: u64, name: &str) -> String {
+        match self {
+            Gap::LateStart => format!(
+                "Majorities, the origin of entries, and clients: the log does not begin with the first election of \
+                 empty servers (line {line})."
+            ),
+            Gap::Membership => format!(
+                "Majorities: the members seem to change (\"{name}\" in line {line}), and the judge cannot tell who \
+                 counts."
+            ),
+            Gap::UnlinkedAnswer => format!(
+                "Majorities, and answers such as \"{name}\" in line {line}: its \"reply_to\" does not name a request \
+                 that this server got."
+            ),
+            Gap::VagueVote => format!(
+                "Votes: \"{name}\" in line {line} could mark a pre-vote. A mapping file can say what it means, with \
+                 \"pre_vote\", \"ignore\" or \"types\"."
+            ),
+            Gap::HiddenLog => format!(
+                "Logs and commits from line {line} on: \"{name}\" may bring entries or a snapshot. If it does not, \
+                 list it under \"ignore\" in a mapping file."
+            ),
+            Gap::MisnumberedEntry => format!(
+                "Logs and commits: in line {line}, the \"{name}\" of an entry does not follow prevLogIndex. If it is \
+                 no index of the log, list it under \"ignore\" in a mapping file."
+            ),
+            Gap::VoteIndexes => format!(
+                "The logs of candidates and voters: RequestVote and AppendEntries count indexes differently (line \
+                 {line})."
+            ),
+            Gap::Contradiction => {
+                format!(
+                    "Logs and commits from line {line} on: the requests of leaders contradict each other."
+                )
+            }
+            Gap::Ghost => format!(
+                "The properties of Figure 3, and clients, from line {line} on: a message arrived that {name} sent \
+                 after its crash."
+            ),
+            Gap::Wipe => {
+                format!("The properties of Figure 3, and clients, from line {line} on: {name} lost its disk.")
+            }
+            Gap::UnknownMessage => {
+                format!("Messages that Figures 2 and 13 do not have, such as \"{name}\" in line {line}.")
+            }
+            Gap::UnknownOperation => format!(
+                "Clients from line {line} on: \"{name}\" is no read, write or cas of Maelstrom's key-value store."
+            ),
+            Gap::Undecided => format!(
+                "Some answers to clients, first at line {line}: too many requests for one key had no definite answer."
+            ),
+            Gap::CutLine => format!("Line {line}: it is cut off."),
+        }
+    }
+}

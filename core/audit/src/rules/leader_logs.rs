@@ -1,0 +1,325 @@
+//! The logs of all leaders, as their requests show them, and the properties of Figure 3 that concern logs.
+//!
+//! By Log Matching, all logs form one tree, and a [`Position`] stands for the path to it. The entries of a term follow
+//! each other, so the tree needs only the first entry of each term, and the entry before that.
+
+use std::collections::BTreeMap;
+
+use super::catalog::{LEADER_APPEND_ONLY, LEADER_COMPLETENESS, LOG_MATCHING, STATE_MACHINE_SAFETY};
+use super::gap::Gap;
+use super::verdicts::Verdicts;
+use super::{At, Envelope};
+use crate::message::{Message, Position};
+use crate::read::{Entry, Json, shown};
+
+/// A walk through the tree gives up after so many terms, which keeps the time of an audit linear.
+const TERMS_WALKED_MAX: usize = 256;
+
+#[derive(Debug, Default)]
+pub(crate) struct LeaderLogs {
+    /// The index at which an empty log ends, from the first election.
+    origin: Option<i64>,
+    terms: BTreeMap<i64, TermEntries>,
+    leaders: BTreeMap<i64, Leader>,
+    /// The digest of each entry's command.
+    commands: BTreeMap<Position, (u64, Source)>,
+    has_entries: bool,
+    /// The highest entry that the leader of each term called committed.
+    committed: BTreeMap<i64, (Position, Source)>,
+    /// The digest of the first command that was applied at each index, with the server and the command in words.
+    applied: BTreeMap<i64, (u64, usize, At, String)>,
+}
+
+/// The request that showed something.
+#[derive(Clone, Copy, Debug)]
+struct Source {
+    leader: usize,
+    term: i64,
+    at: At,
+}
+
+/// What is known of the entries of one term.
+#[derive(Clone, Copy, Debug)]
+struct TermEntries {
+    /// The lowest index at which a request showed the term.
+    lowest: (i64, Source),
+    /// The entry before the first one of the term.
+    before: Option<(Position, Source)>,
+}
+
+#[derive(Clone, Copy, Debug)]
+struct Leader {
+    node: usize,
+    /// The last entry that its requests showed.
+    last: Option<(Position, Source)>,
+}
+
+/// Two requests that cannot both be true: the earlier one, and what each of them shows.
+struct Contradiction(Source, String, String);
+
+impl LeaderLogs {
+    /// Returns the index at which an empty log ends. Without an election, it is the highest that programs use.
+    pub(crate) fn origin(&self) -> i64 {
+        self.origin.unwrap_or(1)
+    }
+
+    /// Returns whether the position names an entry, and not an empty log or a field that the program left unset.
+    pub(crate) fn is_entry(&self, position: Position) -> bool {
+        position.term > 0 && position.index > self.origin()
+    }
+
+    pub(super) fn leader(&self, term: i64) -> Option<usize> {
+        self.leaders.get(&term).map(|leader| leader.node)
+    }
+
+    /// Returns the last entry that the leader of this term has shown.
+    pub(crate) fn last(&self, term: i64) -> Option<Position> {
+        Some(self.leaders.get(&term)?.last?.0)
+    }
+
+    /// Returns the entry before the first one of this term.
+    pub(super) fn before(&self, term: i64) -> Option<Position> {
+        Some(self.terms.get(&term)?.before?.0)
+    }
+
+    /// Returns the entry at `index` in the log that ends with `last`, if the requests show it.
+    pub(crate) fn entry_at(&self, mut last: Position, index: i64) -> Option<Position> {
+        for _ in 0..TERMS_WALKED_MAX {
+            if index > last.index || !self.is_entry(last) {
+                return None;
+            }
+            if index == last.index || index >= self.terms.get(&last.term)?.lowest.0 {
+                return Some(Position { term: last.term, index });
+            }
+            last = self.before(last.term)?;
+        }
+        None
+    }
+
+    /// Returns the last entry that two logs certainly share.
+    pub(crate) fn shared(&self, mut one: Position, mut other: Position) -> Option<Position> {
+        for _ in 0..TERMS_WALKED_MAX {
+            if !self.is_entry(one) || !self.is_entry(other) {
+                return None;
+            }
+            if one.term == other.term {
+                return Some(one.min(other));
+            }
+            (one, other) = (one.min(other), self.before(one.max(other).term)?);
+        }
+        None
+    }
+
+    /// Returns whether no log can hold both entries.
+    pub(super) fn conflict(&self, one: Position, other: Position) -> bool {
+        let (low, high) = if one.index <= other.index { (one, other) } else { (other, one) };
+        high.term < low.term || self.entry_at(high, low.index).is_some_and(|entry| entry != low)
+    }
+
+    pub(super) fn lacks_commands(&self) -> bool {
+        self.has_entries && self.commands.is_empty()
+    }
+
+    pub(super) fn has_applies(&self) -> bool {
+        !self.applied.is_empty()
+    }
+
+    /// Learns where an empty log ends: programs count from -1, 0 or 1.
+    pub(super) fn learn_origin(&mut self, request: &Envelope, out: &mut Verdicts) {
+        match (request.message, self.origin) {
+            (Message::RequestVote(vote) | Message::PreVote(vote), None)
+                if vote.last_log.index <= 1 && vote.last_log.term <= 1 =>
+            {
+                self.origin = Some(vote.last_log.index);
+            }
+            (_, None) => {
+                self.origin = Some(self.origin());
+                out.gap(Gap::LateStart, request.at.line, "");
+            }
+            // A candidate may send the length of its log, where a leader sends an index.
+            (Message::AppendEntries(append), Some(origin)) => {
+                let Position { term, index } = append.prev_log;
+                if append.entries() > 0 && term <= 0 && index <= 1 && index != origin {
+                    self.origin = Some(origin.max(index));
+                    if !out.has(Gap::LateStart) {
+                        out.gap(Gap::VoteIndexes, request.at.line, "");
+                    }
+                }
+            }
+            _ => {}
+        }
+    }
+
+    pub(super) fn requested(&mut self, request: &Envelope, entries: &[Entry<'_>], out: &mut Verdicts) {
+        let (term, first, commit) = match request.message {
+            Message::AppendEntries(append) => {
+                (Some(append.term), append.prev_log, Some(append.leader_commit))
+            }
+            Message::InstallSnapshot(snapshot) => (snapshot.term, snapshot.last_included, None),
+            _ => return,
+        };
+        let Some(term) = term else { return };
+        let source = Source { leader: request.src, term, at: request.at };
+        self.leaders.entry(term).or_insert(Leader { node: request.src, last: None });
+        if request.details.is_vague {
+            return;
+        }
+        let learnt = self.learn(source, first, entries);
+        if out.has(Gap::Contradiction) {
+            return;
+        }
+        match learnt {
+            Ok(()) if request.ghost => {}
+            Ok(()) => self.check_completeness(source, commit, out),
+            Err(Contradiction(earlier, was, is)) => {
+                let is_own = (earlier.leader, earlier.term) == (source.leader, source.term);
+                let rule = if is_own { LEADER_APPEND_ONLY } else { LOG_MATCHING };
+                if !request.ghost {
+                    out.broken(rule, source.at, (is_own.then_some(source.leader), None), |names| {
+                        let mut proof = vec![earlier.told(names, &was), source.told(names, &is)];
+                        proof.dedup();
+                        proof
+                    });
+                }
+                out.gap(Gap::Contradiction, source.at.line, "");
+            }
+        }
+    }
+
+    /// Adds what a request shows: the entry `first`, and those that follow it.
+    fn learn(&mut self, source: Source, first: Position, entries: &[Entry<'_>]) -> Result<(), Contradiction> {
+        self.has_entries |= !entries.is_empty();
+        self.learn_entry(source, first)?;
+        let mut last = first;
+        for entry in entries {
+            let position = Position { term: entry.term, index: last.index + 1 };
+            if position.term != last.term || !self.is_entry(last) {
+                self.learn_entry(source, position)?;
+                self.learn_first_of_term(source, position, last)?;
+            }
+            if let Some(digest) = entry.command.map(Json::digest).filter(|_| self.is_entry(position)) {
+                let (known, earlier) = *self.commands.entry(position).or_insert((digest, source));
+                if known != digest {
+                    let is = format!("had {position} with another command");
+                    return Err(Contradiction(earlier, format!("had {position}"), is));
+                }
+            }
+            last = position;
+        }
+        if !self.is_entry(last) {
+            return Ok(());
+        }
+        let known = self.leaders.get(&source.term).and_then(|leader| leader.last);
+        if let Some((known, earlier)) = known
+            && self.conflict(known, last)
+        {
+            let is = format!("had {last}, which cannot be in one log with {known}");
+            return Err(Contradiction(earlier, format!("had {known}"), is));
+        }
+        if let Some(leader) = self.leaders.get_mut(&source.term)
+            && known.is_none_or(|(known, _)| known.index < last.index)
+        {
+            leader.last = Some((last, source));
+        }
+        Ok(())
+    }
+
+    fn learn_entry(&mut self, source: Source, entry: Position) -> Result<(), Contradiction> {
+        if !self.is_entry(entry) {
+            return Ok(());
+        }
+        if entry.term > source.term {
+            let is = format!("had {entry}, which only a later leader can have put into its log");
+            return Err(Contradiction(source, is.clone(), is));
+        }
+        let lowest = (entry.index, source);
+        let known = self.terms.entry(entry.term).or_insert(TermEntries { lowest, before: None });
+        if entry.index < known.lowest.0 {
+            if let Some((before, earlier)) = known.before {
+                return Err(Contradiction(earlier, begins(entry.term, before), format!("had {entry}")));
+            }
+            known.lowest = lowest;
+        }
+        Ok(())
+    }
+
+    fn learn_first_of_term(
+        &mut self,
+        source: Source,
+        first: Position,
+        before: Position,
+    ) -> Result<(), Contradiction> {
+        let is_empty = before.index <= self.origin();
+        if !self.is_entry(first) || !is_empty && !self.is_entry(before) {
+            return Ok(());
+        }
+        // Programs give an empty log any term.
+        let before = if is_empty { Position { term: 0, ..before } } else { before };
+        let Some(known) = self.terms.get_mut(&first.term) else { return Ok(()) };
+        let (earlier, was) = match known.before {
+            _ if before.term > first.term => (source, begins(first.term, before)),
+            Some((other, earlier)) if other != before => (earlier, begins(first.term, other)),
+            None if known.lowest.0 < first.index => {
+                (known.lowest.1, format!("had {}", Position { index: known.lowest.0, ..first }))
+            }
+            _ => {
+                known.before.get_or_insert((before, source));
+                return Ok(());
+            }
+        };
+        Err(Contradiction(earlier, was, begins(first.term, before)))
+    }
+
+    fn check_completeness(&mut self, source: Source, commit: Option<i64>, out: &mut Verdicts) {
+        let Some(last) = self.last(source.term) else { return };
+        if let Some((_, &(committed, earlier))) = self.committed.range(..source.term).next_back()
+            && (self.conflict(committed, last) || last.term == source.term && last.index < committed.index)
+        {
+            out.broken(LEADER_COMPLETENESS, source.at, (None, Some(committed.index)), |names| {
+                let lacks = format!("had a log that leads to {last} and lacks that entry");
+                vec![earlier.told(names, &format!("had committed {committed}")), source.told(names, &lacks)]
+            });
+        }
+        // Where logs begin at index 0, the commit index may be a count.
+        let commit = commit.map(|commit| commit - i64::from(self.origin() < 0 || out.has(Gap::VoteIndexes)));
+        if let Some(entry) = commit.and_then(|commit| self.entry_at(last, commit))
+            && self.committed.get(&source.term).is_none_or(|(known, _)| known.index < entry.index)
+        {
+            self.committed.insert(source.term, (entry, source));
+        }
+    }
+
+    pub(super) fn applied(
+        &mut self,
+        at: At,
+        node: usize,
+        index: i64,
+        command: &Json<'_>,
+        out: &mut Verdicts,
+    ) {
+        let (digest, text) = (command.digest(), || shown(&command.to_string()));
+        let (known, first, since, was) =
+            &*self.applied.entry(index).or_insert_with(|| (digest, node, at, text()));
+        if *known != digest {
+            out.broken(STATE_MACHINE_SAFETY, at, (None, Some(index)), |names| {
+                let told = |node: usize, command: &str| {
+                    format!("{} applied {command} at index {index}", names[node])
+                };
+                vec![(*since, told(*first, was)), (at, told(node, &text()))]
+            });
+        }
+    }
+}
+
+impl Source {
+    fn told(self, names: &[String], what: &str) -> (At, String) {
+        (self.at, format!("{}, the leader of term {}, {what}", names[self.leader], self.term))
+    }
+}
+
+fn begins(term: i64, before: Position) -> String {
+    match before.term {
+        0 => format!("had a log that begins with an entry of term {term}"),
+        _ => format!("had the first entry of term {term} right after {before}"),
+    }
+}

@@ -1,0 +1,329 @@
+//! Judges the events of a log, with one file for each group of rules.
+//!
+//! | File | Rules |
+//! |---|---|
+//! | `terms` | terms never decrease, higher ones are adopted, old ones are refused |
+//! | `elections` | one vote in a term; a leader needs a majority |
+//! | `leader_logs` | the properties of Figure 3 that concern logs |
+//! | `server_logs` | what a server must still hold, and what it cannot hold |
+//! | `commits` | a leader commits by a majority, in its own term |
+//! | `clients` | linearizability |
+//! | `hints` | what rests on time |
+//!
+//! A recorder sees a message some time after it was built, and a delivery some time before it is handled. So every
+//! rule assumes no more than this:
+//!
+//! - A server handles a request between its first delivery and its answer. Only what the server sent before that
+//!   delivery counts against the answer.
+//! - A request may have been built long before it was sent. Terms order requests; lines do not.
+//! - A server may ignore an answer. An answer permits things to its receiver, and obliges it to nothing.
+//! - Only answers are promises. A crash may undo a candidate's own term and vote, and the end of a leader's log.
+//! - An answer holds for the term and the entries of its request. Its own term may be older.
+//! - A *ghost* is a message from a server that counts as crashed. Its receiver may use it, but it promises nothing.
+
+pub(crate) mod catalog;
+mod clients;
+mod commits;
+mod elections;
+mod gap;
+mod hints;
+mod leader_logs;
+mod server_logs;
+mod terms;
+mod verdicts;
+
+pub(crate) use gap::Gap;
+pub(crate) use leader_logs::LeaderLogs;
+
+use clients::Clients;
+use commits::Commits;
+use elections::Elections;
+use hints::Hints;
+use server_logs::{Confirmed, ServerLogs};
+use terms::{TermFloor, Terms};
+use verdicts::Verdicts;
+
+use crate::message::Message;
+use crate::read::{Decoded, Details, Json};
+
+/// A line of the log, and its time.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(crate) struct At {
+    pub(crate) line: u64,
+    pub(crate) t_us: u64,
+}
+
+/// A message that was sent. It is kept to the end, because a copy of it may arrive at any time.
+#[derive(Debug)]
+pub(crate) struct Envelope {
+    /// The place of the message among all messages.
+    id: usize,
+    pub(crate) at: At,
+    pub(crate) src: usize,
+    pub(crate) dest: usize,
+    /// The message that this one answers.
+    pub(crate) reply_to: Option<usize>,
+    pub(crate) ghost: bool,
+    pub(crate) message: Message,
+    details: Details,
+    is_delivered: bool,
+    /// For a request, its first delivery since the receiver last started.
+    arrival: Option<Box<Arrival>>,
+}
+
+/// The delivery of a request, and what its receiver had said before.
+#[derive(Clone, Copy, Debug)]
+struct Arrival {
+    at: At,
+    term: Option<TermFloor>,
+    /// What the receiver had confirmed to the leader of the request's term.
+    confirmed: Option<Confirmed>,
+}
+
+/// An answer of a running server, with its request.
+struct Exchange<'a> {
+    request: &'a Envelope,
+    arrival: Arrival,
+    answer: &'a Envelope,
+    /// The last crash of the server that answers.
+    crash: Option<At>,
+}
+
+impl Exchange<'_> {
+    /// Returns whether the server granted its vote, or accepted the entries.
+    fn is_accepted(&self) -> bool {
+        matches!(
+            self.answer.message,
+            Message::RequestVoteReply { granted: true, .. }
+                | Message::AppendEntriesReply { success: true, .. }
+        )
+    }
+}
+
+/// Where a message comes from and goes to.
+pub(crate) struct Route {
+    pub(crate) src: usize,
+    pub(crate) dest: usize,
+    pub(crate) reply_to: Option<usize>,
+    pub(crate) ghost: bool,
+}
+
+#[derive(Clone, Copy, Debug, Default)]
+struct Process {
+    is_down: bool,
+    /// The last crash.
+    crash: Option<At>,
+}
+
+/// All rules, and what they know of a run.
+#[derive(Debug)]
+pub(crate) struct Judge {
+    pub(crate) verdicts: Verdicts,
+    pub(crate) messages: Vec<Envelope>,
+    pub(crate) leader_logs: LeaderLogs,
+    processes: Vec<Process>,
+    terms: Terms,
+    elections: Elections,
+    server_logs: ServerLogs,
+    commits: Commits,
+    clients: Clients,
+    hints: Hints,
+}
+
+impl Judge {
+    pub(crate) fn new(servers: usize) -> Judge {
+        Judge {
+            verdicts: Verdicts::default(),
+            messages: Vec::new(),
+            leader_logs: LeaderLogs::default(),
+            processes: vec![Process::default(); servers],
+            terms: Terms::new(servers),
+            elections: Elections::new(servers),
+            server_logs: ServerLogs::new(servers),
+            commits: Commits::new(servers),
+            clients: Clients::new(),
+            hints: Hints::new(servers),
+        }
+    }
+
+    pub(crate) fn servers(&self) -> usize {
+        self.processes.len()
+    }
+
+    /// Returns the request that a message answers, if its sender got that request from its receiver.
+    pub(crate) fn request_of(&self, route: &Route) -> Option<&Envelope> {
+        let request = &self.messages[route.reply_to?];
+        (request.is_delivered && (request.src, request.dest) == (route.dest, route.src)).then_some(request)
+    }
+
+    /// Judges a message. Between servers, `decoded` is an answer only if [`Judge::request_of`] finds its request.
+    pub(crate) fn send(&mut self, at: At, route: Route, decoded: &Decoded<'_>, body: &Json<'_>) {
+        for (gap, name) in &decoded.gaps {
+            self.verdicts.gap(*gap, at.line, name);
+        }
+        let Route { src, dest, reply_to, ghost } = route;
+        let process = self.processes.get(src).copied().unwrap_or_default();
+        let arrival = self.request_of(&route).and_then(|request| request.arrival.as_deref().copied());
+        let is_from_before_crash =
+            arrival.zip(process.crash).is_some_and(|(it, crash)| it.at.line < crash.line);
+        let sent = Envelope {
+            id: self.messages.len(),
+            at,
+            src,
+            dest,
+            reply_to,
+            ghost: ghost || process.is_down || is_from_before_crash,
+            message: decoded.message,
+            details: decoded.details,
+            is_delivered: false,
+            arrival: None,
+        };
+        self.clients.sent(&sent, body, self.processes.len(), &mut self.verdicts);
+        if src < self.servers() && !sent.ghost {
+            self.hints.sent(&sent, &self.commits, &mut self.verdicts);
+        }
+        match (sent.message, reply_to.zip(arrival)) {
+            (Message::ClientRequest | Message::ClientReply | Message::Other, _) => {}
+            (_, Some((request, arrival))) => self.answer(&sent, request, arrival),
+            (_, None) => self.request(&sent, decoded),
+        }
+        self.messages.push(sent);
+    }
+
+    fn request(&mut self, request: &Envelope, decoded: &Decoded<'_>) {
+        let (crash, out) = (self.processes[request.src].crash, &mut self.verdicts);
+        self.leader_logs.learn_origin(request, out);
+        self.elections.requested(request, crash, out);
+        self.leader_logs.requested(request, &decoded.entries, out);
+        if !request.ghost {
+            self.terms.requested(request);
+            self.server_logs.requested(request, crash, &self.leader_logs, out);
+            self.commits.requested(request, &self.leader_logs, out);
+        }
+    }
+
+    fn answer(&mut self, answer: &Envelope, request: usize, arrival: Arrival) {
+        let (request, logs, out) = (&self.messages[request], &self.leader_logs, &mut self.verdicts);
+        self.server_logs.close(request, answer, logs);
+        if !answer.ghost {
+            let exchange = Exchange { request, arrival, answer, crash: self.processes[answer.src].crash };
+            self.terms.answered(&exchange, out);
+            self.elections.answered(&exchange, out);
+            self.server_logs.answered(&exchange, self.commits.counted(answer.src), logs, out);
+            self.hints.answered(&exchange, out);
+        }
+    }
+
+    pub(crate) fn deliver(&mut self, at: At, id: usize) {
+        let (message, out) = (&self.messages[id], &mut self.verdicts);
+        let dest = message.dest;
+        if message.ghost {
+            let sender = out.names[message.src].clone();
+            out.gap(Gap::Ghost, at.line, &sender);
+        }
+        self.clients.delivered(message, at, self.processes.len(), out);
+        let mut arrival = None;
+        if let Some(process) = self.processes.get(dest) {
+            self.server_logs.delivered(message, at, &self.leader_logs);
+            self.commits.delivered(message);
+            match (message.message, message.reply_to) {
+                (Message::ClientRequest | Message::ClientReply | Message::Other, _) => {}
+                (
+                    Message::RequestVote(_)
+                    | Message::PreVote(_)
+                    | Message::AppendEntries(_)
+                    | Message::InstallSnapshot(_),
+                    _,
+                ) => {
+                    let is_outdated =
+                        |first: &Arrival| process.crash.is_some_and(|it| first.at.line < it.line);
+                    if message.arrival.as_deref().is_none_or(is_outdated) {
+                        let confirmed =
+                            message.message.term().and_then(|it| self.server_logs.confirmed(dest, it));
+                        arrival = Some(Box::new(Arrival { at, term: self.terms.floor(dest), confirmed }));
+                    }
+                    self.hints.delivered(message, at, out);
+                }
+                (_, request) => {
+                    if let Some(request) = request.map(|request| &self.messages[request]) {
+                        self.elections.answer_delivered(request, message, at);
+                        self.commits.answer_delivered(
+                            request,
+                            message,
+                            at,
+                            &self.server_logs,
+                            &self.leader_logs,
+                        );
+                    }
+                }
+            }
+        }
+        let message = &mut self.messages[id];
+        message.is_delivered = true;
+        message.arrival = arrival.or(message.arrival.take());
+    }
+
+    pub(crate) fn crash(&mut self, at: At, node: usize) {
+        self.processes[node] = Process { is_down: true, crash: Some(at) };
+        self.terms.crashed(node);
+        self.server_logs.crashed(node);
+        self.hints.stopped(node);
+    }
+
+    pub(crate) fn restart(&mut self, at: At, node: usize) {
+        if !self.processes[node].is_down {
+            self.crash(at, node);
+        }
+        self.processes[node].is_down = false;
+        self.hints.started(node);
+    }
+
+    /// Releases a server from all its promises, because it lost its disk.
+    pub(crate) fn wipe(&mut self, at: At, node: usize) {
+        let name = self.verdicts.names[node].clone();
+        self.verdicts.gap(Gap::Wipe, at.line, &name);
+        self.terms.wiped(node);
+        self.elections.wiped(node);
+        self.server_logs.wiped(node);
+    }
+
+    pub(crate) fn pause(&mut self, node: usize) {
+        self.hints.stopped(node);
+    }
+
+    pub(crate) fn resume(&mut self, node: usize) {
+        self.hints.started(node);
+    }
+
+    pub(crate) fn apply(&mut self, at: At, node: usize, index: i64, command: Option<&Json<'_>>) {
+        if let Some(command) = command.filter(|_| !self.processes[node].is_down) {
+            self.leader_logs.applied(at, node, index, command, &mut self.verdicts);
+        }
+    }
+
+    /// Returns what could not be checked.
+    pub(crate) fn unchecked(&self) -> Vec<String> {
+        let absent = [
+            (!self.elections.has_leader(), "Logs and commits: no leader sent a message."),
+            (
+                self.leader_logs.lacks_commands(),
+                "The commands of entries: no entry has one that the judge knows. A mapping file can name \
+                 \"command\" in \"entry\".",
+            ),
+            (self.processes.iter().all(|it| it.crash.is_none()), "What servers save: no server crashed."),
+            (!self.leader_logs.has_applies(), "What servers apply: the log has no \"apply\" with a command."),
+            (!self.clients.has_requests(), "What clients see: the log has no read, write or cas."),
+            (
+                true,
+                "What messages do not show: timers, the content of snapshots, and the commit index of followers.",
+            ),
+        ];
+        let absent = absent.into_iter().filter(|(is_absent, _)| *is_absent).map(|(_, text)| text.to_owned());
+        self.verdicts.gaps().into_iter().chain(absent).collect()
+    }
+}
+
+/// Returns the line of a crash for a proof.
+fn crashed(crash: At, name: &str) -> (At, String) {
+    (crash, format!("{name} crashed"))
+}

@@ -1,0 +1,371 @@
+//! The rules about the log of each server (§5.3, §5.4.1), which no message shows as a whole.
+//!
+//! So the judge keeps two bounds. A server *must* hold what it confirmed, as far as every later leader that it heard
+//! has that too. It *may* hold what was delivered to it and not refused, and the entries of its own terms.
+
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
+
+use super::catalog::{
+    ACK_AFTER_SYNC, ENTRIES_FROM_LEADER, LOG_UP_TO_DATE, MATCHING_KEPT, PREV_LOG_CHECKED,
+    SNAPSHOT_KEEPS_MATCHING,
+};
+use super::gap::Gap;
+use super::leader_logs::LeaderLogs;
+use super::verdicts::Verdicts;
+use super::{At, Envelope, Exchange, crashed};
+use crate::message::{Append, Message, Position, VoteRequest};
+
+// These limits keep the time of an audit linear. Beyond them, the judge assumes what speaks for the server.
+const UNANSWERED_MAX: usize = 64;
+const TERMS_COMPARED: usize = 4;
+const LATER_LEADERS_MAX: usize = 32;
+
+#[derive(Debug)]
+pub(super) struct ServerLogs {
+    servers: Vec<ServerLog>,
+}
+
+#[derive(Clone, Debug, Default)]
+struct ServerLog {
+    /// The highest entry that the server confirmed to the leader of each term.
+    confirmed: BTreeMap<i64, Confirmed>,
+    /// The highest entry that it sent as a leader, since its last crash.
+    sent: Option<Confirmed>,
+    /// The terms of the leaders whose messages it got.
+    leaders_heard: BTreeSet<i64>,
+    /// The highest term in any message that it sent or got.
+    highest_term: i64,
+    /// The highest index of each term that it accepted.
+    accepted: BTreeMap<i64, i64>,
+    /// One item for each delivery that it has not answered, with the id of the message.
+    unanswered: VecDeque<(usize, Append)>,
+    /// The id of the newest request that it got from the leader of each term.
+    newest: BTreeMap<i64, usize>,
+    /// The highest snapshot that it got, and the highest that came without a term.
+    snapshot_index: Option<i64>,
+    termless_snapshot: Option<Position>,
+    /// The last snapshot that it got.
+    last_snapshot: Option<(At, i64)>,
+    /// The highest commit index that it accepted. Entries up to there may be compacted.
+    commit: Option<i64>,
+}
+
+/// An entry that a server has shown to hold.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Confirmed {
+    entry: Position,
+    /// The term of the leader: the server itself, or the one that it answered.
+    term: i64,
+    at: At,
+    is_own: bool,
+    /// The shortest request that the server accepted since then: its delivery and its last index.
+    shorter: Option<(At, i64)>,
+}
+
+impl ServerLogs {
+    pub(super) fn new(servers: usize) -> ServerLogs {
+        ServerLogs { servers: vec![ServerLog::default(); servers] }
+    }
+
+    pub(super) fn confirmed(&self, node: usize, term: i64) -> Option<Confirmed> {
+        self.servers[node].confirmed.get(&term).copied()
+    }
+
+    /// Returns whether the server can have this entry.
+    pub(super) fn may_hold(&self, node: usize, entry: Position, logs: &LeaderLogs) -> bool {
+        let log = &self.servers[node];
+        let brings = |(_, append): &(usize, Append)| {
+            (append.prev_log.index + 1..=append.last.index).contains(&entry.index)
+                && !logs.conflict(entry, append.last)
+        };
+        // A server may win a term and append entries without sending anything.
+        !logs.is_entry(entry)
+            || logs.leader(entry.term).is_none_or(|leader| leader == node)
+            || log.accepted.get(&entry.term).copied().max(log.snapshot_index) >= Some(entry.index)
+            || log.unanswered.iter().any(brings)
+    }
+
+    pub(super) fn delivered(&mut self, message: &Envelope, at: At, logs: &LeaderLogs) {
+        let log = &mut self.servers[message.dest];
+        let term = message.message.term().or(message.details.term);
+        log.highest_term = log.highest_term.max(term.unwrap_or_default());
+        log.commit = log.commit.max(message.details.commit);
+        match message.message {
+            Message::AppendEntries(append) => {
+                log.leaders_heard.insert(append.term);
+                let newest = log.newest.entry(append.term).or_default();
+                *newest = message.id.max(*newest);
+                log.unanswered.push_back((message.id, append));
+                if log.unanswered.len() > UNANSWERED_MAX
+                    && let Some((_, oldest)) = log.unanswered.pop_front()
+                {
+                    log.accept(&oldest, logs);
+                }
+            }
+            Message::InstallSnapshot(snapshot) => {
+                let last = snapshot.last_included;
+                log.leaders_heard.extend(term);
+                log.snapshot_index = log.snapshot_index.max(Some(last.index));
+                log.termless_snapshot = log.termless_snapshot.max(term.is_none().then_some(last));
+                log.last_snapshot = Some((at, last.index));
+            }
+            Message::Other => log.leaders_heard.extend(term),
+            _ => {}
+        }
+    }
+
+    /// Ends one delivery of a request, because the server has answered it.
+    pub(super) fn close(&mut self, request: &Envelope, answer: &Envelope, logs: &LeaderLogs) {
+        let log = &mut self.servers[answer.src];
+        if let (Message::AppendEntries(append), Message::AppendEntriesReply { success, .. }) =
+            (request.message, answer.message)
+        {
+            if let Some(place) = log.unanswered.iter().position(|(id, _)| *id == request.id) {
+                log.unanswered.remove(place);
+            }
+            if success {
+                log.accept(&append, logs);
+            }
+        }
+    }
+
+    pub(super) fn requested(
+        &mut self,
+        request: &Envelope,
+        crash: Option<At>,
+        logs: &LeaderLogs,
+        out: &mut Verdicts,
+    ) {
+        let (node, at) = (request.src, request.at);
+        let log = &mut self.servers[node];
+        log.highest_term = log.highest_term.max(request.message.term().unwrap_or_default());
+        let shown = match request.message {
+            Message::RequestVote(vote) if is_comparable(vote, logs, out) => {
+                let last = vote.last_log;
+                let lacks =
+                    |(entry, _): &(Position, _)| last.index < entry.index || logs.conflict(*entry, last);
+                if let Some((entry, confirmed)) = log.must_hold(vote.term, logs).find(lacks) {
+                    let deed = format!(
+                        "asked for votes with {}, so it had lost entry {}",
+                        ending(last, logs),
+                        entry.index
+                    );
+                    log.lost(node, confirmed, crash, (at, entry.index, deed), out);
+                }
+                last
+            }
+            Message::AppendEntries(Append { term, prev_log, last, .. }) if !request.details.is_vague => {
+                if logs.is_entry(last)
+                    && log.sent.is_none_or(|it| (it.term, it.entry.index) < (term, last.index))
+                {
+                    log.sent = Some(Confirmed { entry: last, term, at, is_own: true, shorter: None });
+                }
+                prev_log
+            }
+            _ => return,
+        };
+        if !self.may_hold(node, shown, logs) {
+            out.broken(ENTRIES_FROM_LEADER, at, (Some(node), Some(shown.index)), |names| {
+                let name = &names[node];
+                vec![(
+                    at,
+                    format!(
+                        "{name} named {shown} as a part of its log, but it had never accepted that entry"
+                    ),
+                )]
+            });
+        }
+    }
+
+    /// Judges an answer. The server may have committed up to `counted` as a leader.
+    pub(super) fn answered(
+        &mut self,
+        exchange: &Exchange<'_>,
+        counted: i64,
+        logs: &LeaderLogs,
+        out: &mut Verdicts,
+    ) {
+        let Exchange { request, answer, .. } = exchange;
+        match request.message {
+            _ if request.details.is_vague || answer.details.is_vague => {}
+            Message::RequestVote(vote) if exchange.is_accepted() => self.granted(exchange, vote, logs, out),
+            Message::AppendEntries(append) if exchange.is_accepted() => {
+                self.accepted(exchange, append, logs, out)
+            }
+            Message::AppendEntries(append) => self.refused(exchange, append, counted, logs, out),
+            _ => {}
+        }
+    }
+
+    pub(super) fn crashed(&mut self, node: usize) {
+        self.servers[node].sent = None;
+    }
+
+    pub(super) fn wiped(&mut self, node: usize) {
+        self.servers[node].confirmed.clear();
+    }
+
+    fn granted(&self, exchange: &Exchange<'_>, vote: VoteRequest, logs: &LeaderLogs, out: &mut Verdicts) {
+        let Exchange { request, answer, crash, .. } = exchange;
+        let best = self.servers[answer.src].must_hold(vote.term, logs).max_by_key(|(entry, _)| *entry);
+        if let Some((entry, confirmed)) = best
+            && is_comparable(vote, logs, out)
+            && (vote.last_log < entry || !logs.is_entry(vote.last_log))
+        {
+            out.broken(LOG_UP_TO_DATE, answer.at, (Some(answer.src), Some(entry.index)), |names| {
+                let (name, candidate) = (&names[answer.src], &names[request.src]);
+                let mut proof = vec![
+                    confirmed.told(name),
+                    (request.at, format!("{candidate} asked for votes with {}", ending(vote.last_log, logs))),
+                    (
+                        answer.at,
+                        format!("{name} voted for {candidate}, although its own log reaches {entry}"),
+                    ),
+                ];
+                proof.extend(crash.filter(|it| it.line > confirmed.at.line).map(|it| crashed(it, name)));
+                proof
+            });
+        }
+    }
+
+    fn accepted(&mut self, exchange: &Exchange<'_>, append: Append, logs: &LeaderLogs, out: &mut Verdicts) {
+        let Exchange { request, answer, arrival, .. } = exchange;
+        let Append { term, prev_log, last, .. } = append;
+        let node = answer.src;
+        let index = answer.details.match_index.map_or(last.index, |index| index.min(last.index));
+        if index >= prev_log.index && !self.may_hold(node, prev_log, logs) {
+            out.broken(PREV_LOG_CHECKED, answer.at, (Some(node), Some(prev_log.index)), |names| {
+                let (name, leader) = (&names[node], &names[request.src]);
+                vec![
+                    (request.at, format!("{leader} sent {name} an AppendEntries that follows {prev_log}")),
+                    (answer.at, format!("{name} accepted it, although it had never accepted that entry")),
+                ]
+            });
+        }
+        let log = &mut self.servers[node];
+        for confirmed in log.confirmed.values_mut().rev().take(TERMS_COMPARED).chain(&mut log.sent) {
+            if last.index < confirmed.shorter.map_or(confirmed.entry.index, |(_, index)| index) {
+                confirmed.shorter = Some((arrival.at, last.index));
+            }
+        }
+        // A success from a later term says nothing about the log of this leader.
+        if let Some(entry) = logs.entry_at(last, index).filter(|_| answer.message.term() <= Some(term))
+            && log.confirmed.get(&term).is_none_or(|known| known.entry.index < index)
+        {
+            log.confirmed
+                .insert(term, Confirmed { entry, term, at: answer.at, is_own: false, shorter: None });
+        }
+    }
+
+    /// Judges a refusal. It shows a lost entry only if the server can have had no other reason for it.
+    fn refused(
+        &self,
+        exchange: &Exchange<'_>,
+        append: Append,
+        counted: i64,
+        logs: &LeaderLogs,
+        out: &mut Verdicts,
+    ) {
+        let Exchange { request, answer, arrival, crash } = exchange;
+        let Append { term, prev_log, last, .. } = append;
+        let (node, log) = (answer.src, &self.servers[answer.src]);
+        let Some(mut confirmed) = arrival.confirmed else { return };
+        let is_same_term = answer.message.term() == Some(term) && log.highest_term <= term;
+        let committed = log.unanswered.iter().map(|(_, append)| append.leader_commit);
+        let compacted = committed.chain(log.commit).chain(log.snapshot_index).fold(counted, i64::max);
+        // Some programs refuse a request that has been overtaken, or whose entries they have.
+        let is_news = match append.entries() {
+            0 => log.newest.get(&term) == Some(&request.id),
+            _ => !self.may_hold(node, last, logs),
+        };
+        if is_same_term
+            && is_news
+            && logs.is_entry(prev_log)
+            && (compacted + 1..=confirmed.entry.index).contains(&prev_log.index)
+        {
+            confirmed.shorter = log.confirmed.get(&term).and_then(|now| now.shorter).or(confirmed.shorter);
+            let deed = format!(
+                "refused an AppendEntries that follows entry {}, so it had lost that entry",
+                prev_log.index
+            );
+            log.lost(node, confirmed, *crash, (answer.at, prev_log.index, deed), out);
+        }
+    }
+}
+
+impl ServerLog {
+    fn accept(&mut self, append: &Append, logs: &LeaderLogs) {
+        self.commit = self.commit.max(Some(append.leader_commit));
+        let mut last = Some(append.last);
+        while let Some(entry) = last.filter(|entry| entry.index > append.prev_log.index) {
+            let highest = self.accepted.entry(entry.term).or_insert(entry.index);
+            *highest = entry.index.max(*highest);
+            last = logs.before(entry.term).filter(|before| before.index < entry.index);
+        }
+    }
+
+    /// Returns entries that the server must have held when it entered `term`, each with its proof.
+    fn must_hold(&self, term: i64, logs: &LeaderLogs) -> impl Iterator<Item = (Position, Confirmed)> {
+        let confirmed = self.confirmed.range(..term).rev().take(TERMS_COMPARED).map(|(_, it)| it);
+        confirmed.chain(self.sent.iter().filter(move |it| it.term < term)).filter_map(|confirmed| {
+            let mut entry = confirmed.entry;
+            for (count, later) in self.leaders_heard.range(confirmed.term + 1..).enumerate() {
+                entry = logs.shared(entry, logs.last(*later).filter(|_| count < LATER_LEADERS_MAX)?)?;
+            }
+            match self.termless_snapshot {
+                Some(snapshot) if logs.shared(entry, snapshot) != Some(snapshot) => {
+                    logs.shared(entry, snapshot)
+                }
+                _ => Some(entry),
+            }
+            .map(|entry| (entry, *confirmed))
+        })
+    }
+
+    /// Reports that the server lost an entry. What happened to the server in between names the rule.
+    fn lost(
+        &self,
+        node: usize,
+        confirmed: Confirmed,
+        crash: Option<At>,
+        (at, index, deed): (At, i64, String),
+        out: &mut Verdicts,
+    ) {
+        let crash = crash.filter(|crash| crash.line > confirmed.at.line);
+        let snapshot = (self.last_snapshot)
+            .filter(|(at, index)| at.line > confirmed.at.line && *index < confirmed.entry.index);
+        let (rule, between) = match (crash, confirmed.shorter, snapshot) {
+            (Some(crash), ..) => (ACK_AFTER_SYNC, Some((crash, "crashed".to_owned()))),
+            (None, Some((at, index)), _) => (
+                MATCHING_KEPT,
+                Some((at, format!("got a shorter AppendEntries, which ends at index {index}"))),
+            ),
+            (None, None, Some((at, index))) => {
+                (SNAPSHOT_KEEPS_MATCHING, Some((at, format!("got a snapshot that ends at index {index}"))))
+            }
+            (None, None, None) => (MATCHING_KEPT, None),
+        };
+        out.broken(rule, at, (Some(node), Some(index)), |names| {
+            let name = &names[node];
+            let deeds =
+                between.into_iter().chain([(at, deed)]).map(|(at, deed)| (at, format!("{name} {deed}")));
+            [confirmed.told(name)].into_iter().chain(deeds).collect()
+        });
+    }
+}
+
+impl Confirmed {
+    fn told(&self, name: &str) -> (At, String) {
+        let deed = if self.is_own { "led, and had" } else { "confirmed" };
+        (self.at, format!("{name} {deed} {}", self.entry))
+    }
+}
+
+/// Returns whether the end of a candidate's log can be compared with the entries of leaders.
+fn is_comparable(vote: VoteRequest, logs: &LeaderLogs, out: &Verdicts) -> bool {
+    !out.has(Gap::VoteIndexes) && (logs.is_entry(vote.last_log) || vote.last_log.index <= logs.origin())
+}
+
+fn ending(last: Position, logs: &LeaderLogs) -> String {
+    if logs.is_entry(last) { format!("a log that ends with {last}") } else { "an empty log".to_owned() }
+}

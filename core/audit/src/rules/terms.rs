@@ -1,0 +1,124 @@
+//! The rules about terms (§5.1): they never decrease, a higher one is adopted, and an old one is refused.
+
+use super::catalog::{HIGHER_TERM_ADOPTED, STALE_TERM_REJECTED, TERM_IS_DURABLE, TERM_NEVER_DECREASES};
+use super::verdicts::Verdicts;
+use super::{At, Envelope, Exchange, crashed};
+use crate::message::Message;
+
+/// A term that a server has reached.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct TermFloor {
+    term: i64,
+    at: At,
+    /// Whether the server sent this term. Otherwise it only answered a request that has it.
+    is_stated: bool,
+}
+
+#[derive(Clone, Copy, Debug, Default)]
+struct Floors {
+    /// By answers, which a crash must not undo.
+    promised: Option<TermFloor>,
+    /// By all messages since the last crash too.
+    current: Option<TermFloor>,
+}
+
+#[derive(Debug)]
+pub(super) struct Terms {
+    servers: Vec<Floors>,
+    /// Whether an answer had another term than its request. Until then, the program may just repeat that term.
+    answers_have_own_terms: bool,
+}
+
+impl Terms {
+    pub(super) fn new(servers: usize) -> Terms {
+        Terms { servers: vec![Floors::default(); servers], answers_have_own_terms: false }
+    }
+
+    pub(super) fn floor(&self, node: usize) -> Option<TermFloor> {
+        self.servers[node].current
+    }
+
+    pub(super) fn requested(&mut self, request: &Envelope) {
+        // The term of a pre-vote is not the sender's yet.
+        if let Some(term) = request.message.term().filter(|_| !matches!(request.message, Message::PreVote(_)))
+        {
+            raise(
+                &mut self.servers[request.src].current,
+                TermFloor { term, at: request.at, is_stated: true },
+            );
+        }
+    }
+
+    pub(super) fn answered(&mut self, exchange: &Exchange<'_>, out: &mut Verdicts) {
+        let Exchange { request, answer, .. } = exchange;
+        if matches!(request.message, Message::PreVote(_)) {
+            return;
+        }
+        let (asked, stated) = (request.message.term(), answer.message.term());
+        self.answers_have_own_terms |= asked.zip(stated).is_some_and(|(asked, stated)| asked != stated);
+        if let Some(floor) = exchange.arrival.term {
+            self.check(exchange, floor, out);
+        }
+        // A server may ignore a request for its vote (thesis 4.2.3). An answer with nothing in it may come from a server
+        // that is shutting down.
+        let is_from_leader = !matches!(request.message, Message::RequestVote(_));
+        let adopted = asked.filter(|_| exchange.is_accepted() || is_from_leader && stated.is_some());
+        let floors = &mut self.servers[answer.src];
+        for (term, is_stated) in [(stated, true), (adopted, false)] {
+            if let Some(term) = term {
+                raise(&mut floors.promised, TermFloor { term, at: answer.at, is_stated });
+                raise(&mut floors.current, TermFloor { term, at: answer.at, is_stated });
+            }
+        }
+    }
+
+    fn check(&self, exchange: &Exchange<'_>, floor: TermFloor, out: &mut Verdicts) {
+        let Exchange { request, answer, arrival, crash } = exchange;
+        let asked = request.message.term();
+        let stated = answer.message.term().filter(|_| self.answers_have_own_terms);
+        let lower = stated.filter(|term| *term < floor.term);
+        let accepted = asked.filter(|term| exchange.is_accepted() && *term < floor.term);
+        let crash = crash.filter(|crash| crash.line > floor.at.line);
+        let (rule, deed) = match (lower, accepted) {
+            (Some(term), _) if floor.is_stated => {
+                (TERM_NEVER_DECREASES, format!("answered it with term {term}"))
+            }
+            (Some(term), _) => (HIGHER_TERM_ADOPTED, format!("answered it with term {term}")),
+            (None, Some(term)) => {
+                (STALE_TERM_REJECTED, format!("accepted it, although it is of term {term}"))
+            }
+            (None, None) => return,
+        };
+        out.broken(
+            if crash.is_some() { TERM_IS_DURABLE } else { rule },
+            answer.at,
+            (Some(answer.src), None),
+            |names| {
+                let (name, sender) = (&names[answer.src], &names[request.src]);
+                let reached = if floor.is_stated { "was in" } else { "answered a request of" };
+                let mut proof = vec![
+                    (floor.at, format!("{name} {reached} term {}", floor.term)),
+                    (arrival.at, format!("{name} got a request from {sender}")),
+                    (answer.at, format!("{name} {deed}")),
+                ];
+                proof.extend(crash.map(|crash| crashed(crash, name)));
+                proof
+            },
+        );
+    }
+
+    pub(super) fn crashed(&mut self, node: usize) {
+        self.servers[node].current = self.servers[node].promised;
+    }
+
+    pub(super) fn wiped(&mut self, node: usize) {
+        self.servers[node] = Floors::default();
+    }
+}
+
+/// Keeps the better proof of the higher term. Of two equal proofs, the later is nearer to what it refutes.
+fn raise(floor: &mut Option<TermFloor>, new: TermFloor) {
+    if floor.is_none_or(|old| (new.term, new.is_stated) >= (old.term, old.is_stated)) {
+        *floor = Some(new);
+    }
+}

@@ -1,0 +1,95 @@
+//! Collects findings, hints and gaps. It drops a finding whose proof a gap makes unsound.
+
+use std::collections::BTreeMap;
+
+use super::At;
+use super::catalog::{RULES, Rule};
+use super::gap::Gap;
+use crate::report::{Evidence, Finding, Hint};
+
+#[derive(Debug, Default)]
+pub(crate) struct Verdicts {
+    /// The names of the servers and then of the clients, as a report shows them.
+    pub(crate) names: Vec<String>,
+    pub(crate) findings: Vec<Finding>,
+    pub(crate) hints: Vec<Hint>,
+    /// The first line that showed each gap, and the name that it is about.
+    gaps: BTreeMap<Gap, (u64, String)>,
+}
+
+/// The server that broke a rule, and the index of the entry at issue.
+type Subject = (Option<usize>, Option<i64>);
+
+/// The lines of a proof, each with what it shows.
+pub(super) type Proof = Vec<(At, String)>;
+
+impl Verdicts {
+    /// Reports that the line `at` completes the proof of a violation. `proof` gets the names.
+    pub(super) fn broken(
+        &mut self,
+        rule: &Rule,
+        at: At,
+        (node, index): Subject,
+        proof: impl FnOnce(&[String]) -> Proof,
+    ) {
+        if self.gaps.keys().any(|gap| gap.hides(rule.basis)) {
+            return;
+        }
+        if let Some(first) = self.findings.iter_mut().find(|finding| finding.rule == rule.name) {
+            first.times += 1;
+            return;
+        }
+        let mut proof = proof(&self.names);
+        proof.sort_by_key(|(at, _)| at.line);
+        self.findings.push(Finding {
+            rule: rule.name,
+            line: at.line,
+            t_us: at.t_us,
+            node: node.map(|node| self.names[node].clone()),
+            index,
+            statement: rule.statement,
+            section: rule.section,
+            evidence: proof
+                .into_iter()
+                .map(|(At { line, t_us }, text)| Evidence { line, t_us, text })
+                .collect(),
+            cause: rule.cause,
+            lesson: rule.lesson,
+            counterexample: rule.counterexample,
+            times: 1,
+        });
+    }
+
+    /// Adds a hint, unless there is one of its kind. `text` gets the name of the server.
+    pub(super) fn hint(
+        &mut self,
+        (rule, cause): (&'static str, &'static str),
+        at: At,
+        node: usize,
+        text: impl FnOnce(&str) -> String,
+    ) {
+        if !self.hints.iter().any(|hint| hint.rule == rule) {
+            let node = self.names[node].clone();
+            self.hints.push(Hint { rule, line: at.line, t_us: at.t_us, text: text(&node), node, cause });
+        }
+    }
+
+    pub(crate) fn gap(&mut self, gap: Gap, line: u64, name: &str) {
+        if self.has(gap) {
+            return;
+        }
+        self.gaps.insert(gap, (line, name.to_owned()));
+        if gap.reaches_back() {
+            let is_hidden = |name| RULES.iter().any(|rule| rule.name == name && gap.hides(rule.basis));
+            self.findings.retain(|finding| !is_hidden(finding.rule));
+        }
+    }
+
+    pub(super) fn has(&self, gap: Gap) -> bool {
+        self.gaps.contains_key(&gap)
+    }
+
+    pub(super) fn gaps(&self) -> Vec<String> {
+        self.gaps.iter().map(|(gap, (line, name))| gap.sentence(*line, name)).collect()
+    }
+}
