@@ -33,6 +33,8 @@ pub mod model;
 pub mod msg;
 mod navigation;
 pub mod panels;
+#[cfg(test)]
+mod random_runs;
 pub mod session;
 pub mod state;
 #[cfg(all(test, target_arch = "wasm32"))]

@@ -52,6 +52,10 @@ pub const NO_MAJORITY: &str = "the new members would have no majority: too many 
 /// The reason why a membership change has to wait.
 pub const CHANGE_UNDER_WAY: &str = "the leader changes the cluster one step at a time: wait until the last change, and its own first entry, are committed";
 
+/// The sentence after a count of votes in a joint configuration.
+pub const TWO_MAJORITIES: &str =
+    " But the cluster is changing, so it needs a majority of the old voters and a majority of the new ones.";
+
 /// Maximum number of nodes that a list names. A longer list names only the first node and counts the others.
 const NAMES_MAX: usize = 5;
 

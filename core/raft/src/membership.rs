@@ -62,7 +62,8 @@ impl<R: Rules> Node<R> {
     /// A server that is being removed is a voter until it knows that its removal is committed. Perhaps only this server
     /// has the entry that removes it. Then the others need its vote, but cannot get it because their logs are older
     /// (thesis 4.2.2).
-    pub(crate) fn may_campaign(&self) -> bool {
+    #[doc(hidden)] // Only for the explanations of the page, so not promised.
+    pub fn may_campaign(&self) -> bool {
         self.configurations.since(self.commit_index).any(|it| it.is_voter(self.config.id))
             && self.forgets().is_none()
     }

@@ -2,7 +2,7 @@
 
 use std::cmp::Reverse;
 
-use mini_raft_core::raft::{Node, NodeId, RoleName, Rule, Switchable, Term};
+use mini_raft_core::raft::{Configuration, Node, NodeId, Payload, RoleName, Rule, Switchable, Term};
 use mini_raft_core::sim::{Machine, Status, World};
 use mini_raft_core::time::Micros;
 use mini_raft_course::what_if::ballot::{Ballot, Eligibility, ballot};
@@ -59,10 +59,15 @@ pub fn voting_node(world: &World, id: NodeId) -> Option<&Node<Switchable>> {
     machine.node().filter(|node| node.forgets().is_none())
 }
 
+/// Whether the link from one node to another delivers any messages.
+pub fn works(world: &World, from: NodeId, to: NodeId) -> bool {
+    world.network().link(from, to).is_some_and(|link| !link.cut && link.loss < 1.0)
+}
+
 /// Whether a node can get an answer that counts from this voter, which may be the node itself.
 pub fn reaches(world: &World, node: NodeId, voter: NodeId) -> bool {
-    let works = |from, to| world.network().link(from, to).is_some_and(|link| !link.cut && link.loss < 1.0);
-    voting_node(world, voter).is_some() && (node == voter || (works(node, voter) && works(voter, node)))
+    voting_node(world, voter).is_some()
+        && (node == voter || (works(world, node, voter) && works(world, voter, node)))
 }
 
 /// Whether a node runs, and [`reaches`] a majority of its configuration.
@@ -88,4 +93,35 @@ pub fn has_lost_disk(world: &World, machine: &Machine) -> bool {
         return has_lost && !world.setup().without.contains(&Rule::ForgetfulNotCounted);
     };
     node.forgets().is_some()
+}
+
+/// Whether so many disks are lost that no node can ever get a majority again.
+pub fn lost_too_many_disks(world: &World) -> bool {
+    let has_disk = |id| world.machine(id).is_some_and(|machine| !has_lost_disk(world, machine));
+    let mut with_disks = world.machines().iter().filter(|machine| has_disk(machine.id()));
+    !with_disks.any(|machine| configuration_of(world, machine).decides(0, has_disk))
+}
+
+/// Returns the configuration that a node uses, or would use after a restart.
+pub fn configuration_of(world: &World, machine: &Machine) -> Configuration {
+    if let Some(node) = machine.node() {
+        return node.configuration().clone();
+    }
+    let log = machine.disk().log();
+    let in_entries = log.iter_from(log.first_index()).filter_map(|entry| match &entry.payload {
+        Payload::Configuration(configuration) => Some(configuration),
+        _ => None,
+    });
+    match in_entries.last().or(log.snapshot().map(|snapshot| &snapshot.configuration)) {
+        Some(configuration) => Configuration::clone(configuration),
+        None if machine.id().0 < world.setup().nodes => Configuration::of_size(world.setup().nodes),
+        // A server that joins later waits to be added.
+        None => Configuration::default(),
+    }
+}
+
+/// Whether Raft keeps its promises in this run: no rule is left out, and no term of a given entry can be won again.
+pub fn keeps_promises(world: &World) -> bool {
+    let setup = world.setup();
+    setup.without.is_empty() && setup.initial.term_without_election(setup.nodes).is_none()
 }

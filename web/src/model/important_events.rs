@@ -64,13 +64,21 @@ impl ImportantEvents {
         }
     }
 
-    /// Returns the last event that changed the role of this node, or whether it runs. The loss of a disk changes
-    /// neither.
+    /// Returns the event that gave this node its role, or the crash or pause since which it does not run. The loss of a
+    /// disk changes neither, nor does a pause that has ended.
     pub fn last_of(&self, node: NodeId) -> Option<&Event> {
-        self.state_changes
-            .iter()
-            .rev()
-            .find(|event| event.node == Some(node) && event.kind != EventKind::Wipe)
+        let mut has_resumed = false;
+        self.state_changes.iter().rev().filter(|event| event.node == Some(node)).find(|event| {
+            match event.kind {
+                EventKind::Resume => {
+                    has_resumed = true;
+                    false
+                }
+                EventKind::Pause => !has_resumed,
+                EventKind::Wipe => false,
+                _ => true,
+            }
+        })
     }
 
     /// Returns the changes of a node: first those of its log, its commit index and its knowledge of other nodes, then
@@ -123,6 +131,7 @@ pub fn is_milestone(kind: &EventKind) -> bool {
                 | Fact::OldTermNotCounted { .. }
                 | Fact::SnapshotSent { .. }
                 | Fact::SnapshotInstalled { .. }
+                | Fact::ChangeRefused { .. }
                 | Fact::TransferStarted { .. }
                 | Fact::TransferAborted { .. }
         ),

@@ -7,6 +7,7 @@ use std::sync::Arc;
 use mini_raft_core::sim::{Machine, World};
 
 pub mod causes;
+pub mod claims;
 pub mod client_calls;
 pub mod diagram_data;
 pub mod election;

@@ -18,8 +18,8 @@ pub struct Ballot {
     pub node: NodeId,
     /// Whether the node can stand for election.
     pub standing: Eligibility,
-    /// The answer of each voter in the node's configuration, by id, including the node itself. Empty if the node cannot
-    /// stand.
+    /// The answer of each voter in the node's configuration, by id, including the node itself unless it is being
+    /// removed. Empty if the node cannot stand.
     pub votes: Vec<(NodeId, LikelyVote)>,
     /// Number of votes needed to win.
     pub needed: usize,
@@ -41,7 +41,7 @@ pub enum Eligibility {
     Down,
     /// The node is paused.
     Paused,
-    /// The node has no vote in its configuration.
+    /// The node has no vote in any configuration that may be in force.
     NoVoter,
     /// The node lost its disk.
     LostDisk,
@@ -58,7 +58,7 @@ pub enum LikelyVote {
     Down,
     /// The voter is paused.
     Paused,
-    /// The link to the voter or from it is cut.
+    /// The link to the voter or from it is cut, or loses every message.
     Unreachable,
 }
 
@@ -127,7 +127,7 @@ fn eligibility(machine: &Machine) -> Eligibility {
         (Status::Paused, _) => Eligibility::Paused,
         (_, Some(node)) if node.role() == RoleName::Leader => Eligibility::Leads,
         (_, Some(node)) if node.forgets().is_some() => Eligibility::LostDisk,
-        (_, Some(node)) if !node.configuration().is_voter(node.id()) => Eligibility::NoVoter,
+        (_, Some(node)) if !node.may_campaign() => Eligibility::NoVoter,
         (_, Some(_)) => Eligibility::Stands,
     }
 }
@@ -144,12 +144,12 @@ fn next_term(world: &World) -> Term {
 fn vote(world: &World, candidate: &Node<Switchable>, voter: NodeId, term: Term) -> LikelyVote {
     let own = candidate.id();
     let Some(machine) = world.machine(voter) else { return LikelyVote::Down };
-    let network = world.network();
+    let fails = |from, to| world.network().link(from, to).is_some_and(|link| link.cut || link.loss >= 1.0);
     match machine.status() {
         _ if voter == own => return LikelyVote::Granted,
         Status::Crashed => return LikelyVote::Down,
         Status::Paused => return LikelyVote::Paused,
-        _ if network.is_cut(own, voter) || network.is_cut(voter, own) => return LikelyVote::Unreachable,
+        _ if fails(own, voter) || fails(voter, own) => return LikelyVote::Unreachable,
         Status::Running => {}
     }
     let request =

@@ -2,7 +2,7 @@
 //! each node would lose in a crash. All are pure functions of the present state of a world.
 
 pub mod crash;
-pub mod rival;
+pub mod risk;
 pub mod strings;
 
 use mini_raft_core::sim::World;

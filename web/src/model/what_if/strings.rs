@@ -4,9 +4,9 @@ use mini_raft_core::raft::{Node, NodeId, Switchable};
 use mini_raft_course::what_if::ballot::{Ballot, Eligibility, LikelyVote};
 
 use super::crash::CrashLoss;
-use super::rival::Rival;
+use super::risk::{Risk, Rival};
 use super::{Chance, Overlay};
-use crate::text::{entries, names, of_needed, refusal, subject};
+use crate::text::{TWO_MAJORITIES, entries, names, of_needed, refusal, subject};
 
 /// Returns the name of an overlay, for its switch.
 pub fn overlay(overlay: Overlay) -> &'static str {
@@ -82,7 +82,7 @@ pub fn ballot(ballot: &Ballot) -> String {
     let votes = of_needed(granted.len(), ballot.needed, "votes");
     let mut text = format!("{answer}: it would get {votes} ({}).", names(&granted));
     if !ballot.could_win && granted.len() >= ballot.needed {
-        text += " But the cluster is changing, so it needs a majority of the old voters and a majority of the new ones.";
+        text += TWO_MAJORITIES;
     }
     for (voter, why) in ballot.refused() {
         text += &format!(" {voter} would refuse: {}.", refusal(&why));
@@ -134,21 +134,26 @@ pub fn crash_loss(loss: &CrashLoss) -> String {
     text + "No other server relies on this: messages that depend on a write wait until it is on disk."
 }
 
-/// Answers whether an entry can still be lost. `without_rule` says that a rule is left out in this world.
-pub fn safe(is_safe: bool, without_rule: bool, rival: Option<&Rival>) -> String {
-    let answer = match (is_safe, without_rule) {
-        (true, false) => {
+/// Answers whether an entry can still be lost.
+pub fn risk(risk: &Risk) -> String {
+    let answer = match risk {
+        Risk::Safe => {
             "No, whatever crashes, as long as no disk is lost: every majority has a server with this entry, which \
              votes for no log without it. So whoever is elected has it."
         }
-        (true, true) => "By the rules of Raft, no. But this run leaves out a rule, so nothing is certain.",
-        (false, _) => match rival {
-            Some(rival) => return lost_to(rival),
-            None => {
-                "Yes: a node without it may yet be elected, since too few disks hold it, or a log without it is as \
-                 up-to-date as theirs."
-            }
-        },
+        Risk::NotGuaranteed => {
+            "By the rules of Raft, no. But this run leaves out a rule, has lost a disk, or began in a state that \
+             cannot exist. So nothing is certain."
+        }
+        Risk::Hidden => {
+            "That is already decided, but the logs no longer show how: only snapshots have the committed entry of this \
+             index."
+        }
+        Risk::Rival(rival) => return lost_to(rival),
+        Risk::Unproven => {
+            "Yes: a node without it may yet be elected, since too few disks hold it, or a log without it is as \
+             up-to-date as theirs."
+        }
     };
     answer.to_owned()
 }

@@ -1,7 +1,8 @@
 //! Decides which statement the caption shows, and for how long.
 //!
 //! A statement stays until it has been read. If a state ends before that, its sentence turns into the past tense. Then
-//! the most important thing that has happened meanwhile follows, and the rest is skipped.
+//! the most important thing that has happened meanwhile follows, and the rest is skipped. Nobody reads the same lesson
+//! again and again, so once it has been read, only the fact before it takes time. That lets the caption keep up.
 
 use mini_raft_core::raft::{Fact, RoleName};
 use mini_raft_core::sim::{Event, EventKind};
@@ -11,7 +12,7 @@ use mini_raft_core::timeline::BranchId;
 use super::news::{news, recent_events};
 use super::statement::{Importance, News, State, Statement};
 use super::states::states;
-use super::strings::{Tense, announcement, wording};
+use super::strings::{Tense, announcement, fact_and_lesson};
 use crate::model::RunSource;
 use crate::model::election::slow_network;
 use crate::session::PageSession;
@@ -40,6 +41,10 @@ pub(super) struct Narrator {
     line: Option<Line>,
     /// The real time at which the line has been read.
     read_at_ms: f64,
+    /// The lesson of the line, until it has been read.
+    unread_lesson: Option<String>,
+    /// The lessons that have been read.
+    lessons: Vec<String>,
     /// Where the run was at the last update.
     position: Option<Position>,
     /// The number of the first event that may still be news.
@@ -83,6 +88,7 @@ impl Position {
 impl Narrator {
     /// Returns the line to show at this real time. While it `is_held`, it changes only to stay true.
     pub(super) fn update(&mut self, session: &PageSession, now_ms: f64, is_held: bool) -> Line {
+        self.lessons.extend(self.unread_lesson.take_if(|_| now_ms >= self.read_at_ms));
         let states = states(session.world(), session.past());
         self.obstacle = match &states[0] {
             state if state.is_deadlock() || matches!(state, State::TooSlow(_)) => Some(state.clone()),
@@ -105,6 +111,7 @@ impl Narrator {
         let has_acted = has_acted(session, before);
         if has_acted {
             (self.news_from, self.read_at_ms) = (before.events, now_ms);
+            self.unread_lesson = None;
         }
         // Nobody needs to finish reading that nothing happened, once something does.
         let is_pointless = line.tense == Tense::Past
@@ -134,10 +141,14 @@ impl Narrator {
 
     fn show(&mut self, statement: Statement, news_from: u64, session: &PageSession, now_ms: f64) -> Line {
         let line = Line { statement, tense: Tense::Present };
-        let length = wording(&line.statement, line.tense, session.world()).chars().count();
+        let (fact, lesson) = fact_and_lesson(&line.statement, line.tense, session.world());
+        self.unread_lesson = Some(lesson).filter(|lesson| !self.lessons.contains(lesson));
+        let length = fact.chars().count() + self.unread_lesson.as_ref().map_or(0, String::len);
         self.read_at_ms = now_ms + NOTICE_MS + CHARACTER_MS * length as f64;
         match &line.statement {
-            Statement::State(state) if self.is_known(state) => self.read_at_ms = now_ms + REPEAT_MS,
+            Statement::State(state) if self.is_known(state) => {
+                (self.read_at_ms, self.unread_lesson) = (now_ms + REPEAT_MS, None);
+            }
             Statement::State(state) => self.known.push(state.clone()),
             Statement::News(_) => {}
         }

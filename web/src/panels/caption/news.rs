@@ -1,6 +1,6 @@
 //! Reads the news from the remembered events.
 
-use mini_raft_core::raft::{EntryId, Fact, NodeId, RoleName, RoleReason, Term};
+use mini_raft_core::raft::{EntryId, Fact, Index, NodeId, Payload, RoleName, RoleReason, Term};
 use mini_raft_core::sim::{Command, Event, EventKind, Machine, Target, World};
 
 use super::statement::News;
@@ -50,6 +50,7 @@ fn of_fact(fact: &Fact, node: NodeId, term: Term, world: &World) -> Option<News>
         Fact::RoleChanged { from: RoleName::Leader, why, .. } => match why {
             RoleReason::HigherTerm { from, term, .. } => News::Deposed { node, by: from, term },
             RoleReason::QuorumLost { .. } => News::Resigned { node },
+            RoleReason::Removed { .. } => News::Retired { node },
             _ => return None,
         },
         Fact::TransferStarted { to } => News::Transfer { from: node, to },
@@ -57,10 +58,23 @@ fn of_fact(fact: &Fact, node: NodeId, term: Term, world: &World) -> Option<News>
             News::Replaced { node, count: (last.0 + 1).saturating_sub(ours.index.0) }
         }
         Fact::SnapshotInstalled { .. } => News::SnapshotInstalled { node },
-        Fact::Committed { to, ref holders, .. } => {
-            let logs = world.machines().iter().filter_map(Machine::node).map(|server| server.log());
-            let entry = logs.filter_map(|log| log.get(to)).find(|entry| entry.term == term)?;
-            News::Committed { leader: node, op: op_of(entry)?, holders: holders.len() }
+        Fact::ChangeRefused { refusal } => News::ChangeRefused { leader: node, refusal },
+        Fact::Committed { from, to, ref holders, .. } => {
+            let mut logs = world.machines().iter().filter_map(Machine::node).map(|server| server.log());
+            let log = logs.find(|log| log.get(to).is_some_and(|entry| entry.term == term))?;
+            let committed = (from.0 + 1..=to.0).rev().map_while(|index| log.get(Index(index)));
+            let mut configurations = committed.filter_map(|entry| match &entry.payload {
+                // A new leader commits old entries again, and those are no news.
+                Payload::Configuration(configuration) if entry.term == term => Some(configuration),
+                _ => None,
+            });
+            match configurations.find(|configuration| !configuration.is_joint()) {
+                Some(members) => {
+                    let (voters, learners) = (members.voters().len(), members.learners().len());
+                    News::MembersCommitted { leader: node, voters, learners }
+                }
+                None => News::Committed { leader: node, op: op_of(log.get(to)?)?, holders: holders.len() },
+            }
         }
         _ => return None,
     })
@@ -87,6 +101,10 @@ fn of_command(command: &Command, event: &Event, world: &World, past: Past) -> Op
             News::Healed { link: None }
         }
         Command::Partition { .. } => News::Partitioned,
+        Command::Members { add, remove, learners } => {
+            let ids = |targets: &[Target]| targets.iter().filter_map(|it| world.find(*it).ok()).collect();
+            News::ChangeAsked { add: ids(add), remove: ids(remove), learners: ids(learners) }
+        }
         Command::Drop(filter) if filter.id.is_some() => News::Dropped,
         _ => return None,
     })

@@ -1,7 +1,7 @@
 //! What the caption can say, as values.
 
 use mini_raft_core::kv::Op;
-use mini_raft_core::raft::{NodeId, Term};
+use mini_raft_core::raft::{NodeId, Refusal, Term};
 use mini_raft_core::sim::Status;
 
 use crate::model::election::SlowNetwork;
@@ -33,8 +33,9 @@ pub(super) enum State {
     Disconnected,
     /// No leader reaches a majority, and votes take longer than the timers.
     TooSlow(SlowNetwork),
-    /// One candidate asks for votes, and can still win. `votes` includes its own.
-    Candidate { node: NodeId, votes: usize, quorum: Quorum, has_timed_out: bool },
+    /// One candidate asks for votes, and can still win. `votes` includes its own. In a joint configuration, there is no
+    /// single `quorum`.
+    Candidate { node: NodeId, votes: usize, quorum: Option<Quorum>, has_timed_out: bool },
     /// A pre-candidate asks whether it could win.
     PreCandidate { node: NodeId },
     /// Several candidates ask for votes in the same term, and one can still win.
@@ -45,6 +46,8 @@ pub(super) enum State {
     Refused { node: NodeId },
     /// This is the oldest command of the leader's own term that it has not committed.
     Copying { leader: NodeId, op: Op, quorum: Quorum },
+    /// The leader's configuration is joint, with so many old and new voters.
+    Joint { leader: NodeId, old: usize, new: usize },
     /// A server that the leader reaches lacks committed entries.
     Behind { node: NodeId, leader: NodeId },
     /// A leader reaches no majority, and has no successor.
@@ -139,6 +142,27 @@ pub(super) enum News {
         from: NodeId,
         to: NodeId,
     },
+    /// A leader was asked to make these servers voters, to remove these, and to make these learners.
+    ChangeAsked {
+        add: Vec<NodeId>,
+        remove: Vec<NodeId>,
+        learners: Vec<NodeId>,
+    },
+    /// A leader has refused a change of members, or given it up.
+    ChangeRefused {
+        leader: NodeId,
+        refusal: Refusal,
+    },
+    /// A leader has committed a configuration that is not joint, with so many voters and learners.
+    MembersCommitted {
+        leader: NodeId,
+        voters: usize,
+        learners: usize,
+    },
+    /// A leader has stepped down because it is no voter any more.
+    Retired {
+        node: NodeId,
+    },
     Won {
         node: NodeId,
         term: Term,
@@ -175,7 +199,7 @@ pub(super) enum News {
 pub(super) enum Importance {
     /// It happens all the time in a healthy cluster.
     Routine,
-    /// The leader has changed, or a log was repaired.
+    /// The leader or the members have changed, or a log was repaired.
     Change,
     /// The user or the scenario has done it.
     Action,
@@ -189,6 +213,8 @@ impl News {
             News::Won { .. }
             | News::Deposed { .. }
             | News::Resigned { .. }
+            | News::Retired { .. }
+            | News::MembersCommitted { .. }
             | News::Replaced { .. }
             | News::SnapshotInstalled { .. } => Importance::Change,
             News::Violation => Importance::Violation,

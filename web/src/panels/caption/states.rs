@@ -6,7 +6,8 @@ use mini_raft_core::sim::{EventKind, Machine, Status, World};
 
 use super::statement::{Quorum, State};
 use crate::model::election::{
-    can_elect, candidates, has_lost_disk, reaches, reaches_majority, slow_network, voting_node,
+    can_elect, candidates, has_lost_disk, lost_too_many_disks, reaches, reaches_majority, slow_network,
+    voting_node,
 };
 use crate::model::past_events::Past;
 
@@ -52,6 +53,8 @@ fn quorum(node: &Server) -> Quorum {
 fn with_leader(world: &World, past: Past, leader: &Server) -> Vec<State> {
     let id = leader.id();
     let mut states = Vec::from_iter(election(world, past, Some(leader)));
+    let (old, new) = (leader.configuration().outgoing().len(), leader.configuration().voters().len());
+    states.extend((old > 0).then_some(State::Joint { leader: id, old, new }));
     // Counting commits only entries of the leader's own term (§5.4.2). During a change of members, two majorities count.
     let uncommitted = leader.log().iter_from(leader.commit_index().next());
     let op = uncommitted.filter(|entry| entry.term == leader.current_term()).find_map(op_of);
@@ -127,9 +130,16 @@ fn candidacy(past: Past, candidate: &Server) -> State {
     let has_timed_out = past.important.last_of(node).is_some_and(|event| {
         matches!(event.kind, EventKind::Fact(Fact::RoleChanged { why: RoleReason::ElectionTimeout, .. }))
     });
-    // A candidate counts its own vote only once that is on its disk.
-    let votes = 1 + candidate.votes_granted().filter(|voter| *voter != node).count();
-    State::Candidate { node, votes, quorum: quorum(candidate), has_timed_out }
+    // A candidate counts its own vote only once that is on its disk. If it is being removed, that vote does not count.
+    let configuration = candidate.configuration();
+    let others = candidate.votes_granted().filter(|voter| *voter != node).count();
+    let votes = others + usize::from(configuration.is_voter(node));
+    State::Candidate {
+        node,
+        votes,
+        quorum: (!configuration.is_joint()).then(|| quorum(candidate)),
+        has_timed_out,
+    }
 }
 
 /// Whether a majority has voted for this candidate, or runs and has not voted in its term.
@@ -168,7 +178,7 @@ fn deadlock(world: &World) -> Option<State> {
     }
     let lost = machines().filter(|machine| has_lost_disk(world, machine)).count();
     let missing = machines().find(|machine| !counts(machine.id()) && !has_lost_disk(world, machine));
-    Some(match missing.filter(|_| lost * 2 < voters.len()) {
+    Some(match missing.filter(|_| !lost_too_many_disks(world)) {
         Some(missing) => State::TooFewRunning {
             running,
             voters: voters.len(),

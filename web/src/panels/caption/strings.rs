@@ -7,6 +7,7 @@ use mini_raft_core::kv::Op;
 use mini_raft_core::sim::{Status, World};
 
 use super::statement::{News, Quorum, State, Statement};
+use crate::model::election::keeps_promises;
 use crate::text::{self, literals, names, plural};
 
 /// Maximum number of characters of a key or a value.
@@ -19,13 +20,21 @@ pub(super) enum Tense {
     Past,
 }
 
-/// Returns the text of a statement. Where the servers leave out a rule of Raft, lessons may be false, and are left out.
+/// Returns the text of a statement.
 pub(super) fn wording(statement: &Statement, tense: Tense, world: &World) -> String {
+    match fact_and_lesson(statement, tense, world) {
+        (fact, lesson) if lesson.is_empty() => fact,
+        (fact, lesson) => format!("{fact} {lesson}"),
+    }
+}
+
+/// Returns the two parts of the text. Where Raft cannot keep its promises, lessons may be false, and are empty.
+pub(super) fn fact_and_lesson(statement: &Statement, tense: Tense, world: &World) -> (String, String) {
     let (fact, lesson) = match statement {
         Statement::State(state) => of_state(state, tense, world),
         Statement::News(news) => of_news(news),
     };
-    if lesson.is_empty() || !world.setup().without.is_empty() { fact } else { format!("{fact} {lesson}") }
+    (fact, if keeps_promises(world) { lesson } else { String::new() })
 }
 
 /// Returns what a screen reader says about a state that stops the cluster. It has no counts, so it is said only once.
@@ -77,16 +86,19 @@ fn of_state(state: &State, tense: Tense, world: &World) -> (String, String) {
             text::SPEED_UP,
         ),
         State::TooSlow(_) => ("Messages were too slow for an election.".to_owned(), ""),
-        State::Candidate { node, votes, quorum: Quorum { needed, voters }, has_timed_out } => {
+        State::Candidate { node, votes, quorum, has_timed_out } => {
             let start = match has_timed_out {
                 true => format!("The timer of {node} ran out, so it {asks} for votes"),
                 false => format!("{node} {asks} for votes"),
             };
             let count = if tense == Tense::Present { format!(", and has {votes}") } else { String::new() };
-            return (
-                format!("{start}{count}."),
-                format!("It takes a majority to lead: {needed} of {voters}."),
-            );
+            let rule = match quorum {
+                Some(Quorum { needed, voters }) => {
+                    format!("It takes a majority to lead: {needed} of {voters}.")
+                }
+                None => "It takes a majority of the old voters and a majority of the new ones.".to_owned(),
+            };
+            return (format!("{start}{count}."), rule);
         }
         State::PreCandidate { node } => (
             format!("The timer of {node} ran out, so it {asks} whether it could win an election."),
@@ -116,6 +128,10 @@ fn of_state(state: &State, tense: Tense, world: &World) -> (String, String) {
             let rule = "A change of the leader's own term counts once a majority has it";
             return (fact, format!("{rule}: {needed} of {voters}."));
         }
+        State::Joint { leader, old, new } => (
+            format!("{leader} {is} changing the voters, from {old} to {new}."),
+            "Meanwhile, each decision needs a majority of the old voters and a majority of the new ones.",
+        ),
         State::Behind { node, leader } => (
             format!("{node} {is} missing entries that the leader, {leader}, has committed."),
             "A leader sends each follower what it lacks.",
@@ -225,6 +241,37 @@ fn of_news(news: &News) -> (String, String) {
             "Raft expects that: a server that gets no answer tries again.",
         ),
         News::Transfer { from, to } => (format!("{from} began to hand its leadership to {to}."), ""),
+        News::ChangeAsked { add, remove, learners } => {
+            let changes =
+                [("add", add, ""), ("remove", remove, ""), ("let", learners, " only follow the log")];
+            let changes = changes.iter().filter(|(_, nodes, _)| !nodes.is_empty());
+            let changes: Vec<String> =
+                changes.map(|(verb, nodes, rest)| format!("{verb} {}{rest}", names(nodes))).collect();
+            (
+                format!("The leader was asked to {}.", changes.join(", and ")),
+                "The list of members is in the log too.",
+            )
+        }
+        News::ChangeRefused { leader, refusal } => {
+            (format!("{leader} did not change the members: {refusal}."), "")
+        }
+        News::MembersCommitted { leader, voters, learners } => {
+            let fact = format!(
+                "{leader} committed a list of members with {}",
+                plural(*voters as u64, "voter", "voters")
+            );
+            match learners {
+                0 => (format!("{fact}."), "A majority is more than half of the voters."),
+                _ => (
+                    format!("{fact}, and {learners} without a vote."),
+                    "A new server gets the log before its vote counts.",
+                ),
+            }
+        }
+        News::Retired { node } => (
+            format!("The leader, {node}, committed the end of its own vote, and stepped down."),
+            "The remaining voters elect a new one.",
+        ),
         News::Won { node, term, votes } => (
             format!(
                 "{node} got {}, and became the leader of term {term}.",

@@ -1,25 +1,22 @@
 //! The caption is true at every moment of random runs with faults. A `Witness` that sees only the events judges it.
 
-use std::collections::{BTreeMap, BTreeSet};
-
-use mini_raft_core::kv::Op;
-use mini_raft_core::raft::{Entry, Fact, NodeId, RoleName, RoleReason, Term};
-use mini_raft_core::rng::Rng;
+use mini_raft_core::raft::{Configuration, Fact, NodeId, Payload, RoleName, RoleReason, Term};
 use mini_raft_core::sim::{Command, Event, EventKind, Status, Target};
-use mini_raft_core::time::Micros;
 
 use super::narrator::{Line, Narrator};
 use super::statement::{News, Quorum, State, Statement};
 use super::states::{op_of, states};
 use super::strings::{Tense, wording};
-use crate::msg::{ClusterMsg, LibraryMsg, Msg, NetworkUpdate, PlaybackMsg};
+use crate::model::PageView;
+use crate::msg::{ClusterMsg, LibraryMsg, Msg, PlaybackMsg};
+use crate::random_runs::witness::{Server, Witness, is_majority};
+use crate::random_runs::{
+    FRAME_MS, FRAMES, PAPER, RandomRun, Verdicts, latency, playing, scenario, seeds, set,
+};
 use crate::session::PageSession;
 
-/// The time between two updates, in real milliseconds.
-const FRAME_MS: f64 = 100.0;
 /// The number of characters that fit into the caption.
 const LENGTH_MAX: usize = 150;
-const FIVE: Quorum = Quorum { needed: 3, voters: 5 };
 
 /// A page with its caption.
 struct Page {
@@ -30,22 +27,18 @@ struct Page {
 }
 
 impl Page {
-    /// Plays five servers with these fields of `config`, at this speed.
-    fn new(seed: u64, config: &str, speed: f64) -> Page {
-        let mut session = PageSession::new(speed);
-        let text = format!(
-            r#"{{"version": 1, "name": "test", "nodes": 5, "steps": [], "seed": {seed}, "config": {{{config}}}, "until_ms": 600000}}"#
-        );
-        session.update(Msg::OpenFile { name: "test.json".to_owned(), text });
-        assert!(!session.run().is_free_play(), "{:?}", session.player.notices.current());
-        session.update(PlaybackMsg::SetSpeed(speed));
-        session.update(PlaybackMsg::Play);
+    fn of(session: PageSession) -> Page {
         Page { session, narrator: Narrator::default(), now_ms: 0.0, is_held: false }
+    }
+
+    /// Plays the Raft of the paper with five servers, at this speed.
+    fn new(speed: f64) -> Page {
+        Page::of(playing(&scenario(1, 5, PAPER), speed))
     }
 
     /// Plays the Raft of the paper until the caption says that a server leads.
     fn led(speed: f64) -> (Page, NodeId) {
-        let mut page = Page::new(1, PAPER, speed);
+        let mut page = Page::new(speed);
         page.play_until(|statement| matches!(statement, Statement::State(State::Leading { .. })));
         let leader = page.session.world().leader().expect("the caption says so");
         (page, leader)
@@ -71,182 +64,55 @@ impl Page {
     }
 }
 
-const PAPER: &str = r#""pre_vote": false, "check_quorum": false, "snapshot_every": 4"#;
-
-fn set(key: &str, value: &str) -> ClusterMsg {
-    ClusterMsg::Request { op: Op::Set { key: key.into(), value: value.into() }, to: None, once: false }
-}
-
-fn latency(least: f64, most: f64) -> ClusterMsg {
-    ClusterMsg::Network(NetworkUpdate { latency_ms: Some((least, most)), ..NetworkUpdate::default() })
-}
-
-/// What the events say about a server.
-#[derive(Clone, Default)]
-struct Server {
-    is_down: bool,
-    is_paused: bool,
-    is_wiped: bool,
-    /// `None` for a follower.
-    role: Option<RoleName>,
-    term: Term,
-    has_timed_out: bool,
-    granted: BTreeSet<NodeId>,
-    denied: BTreeSet<NodeId>,
-    commit: u64,
-    last: u64,
-}
-
-/// What the events say about the cluster.
-#[derive(Default)]
-struct Witness {
-    events: Vec<Event>,
-    servers: [Server; 5],
-    cuts: BTreeSet<(NodeId, NodeId)>,
-    is_slow: bool,
-    /// The entries by their terms and indexes.
-    entries: BTreeMap<(Term, u64), Entry>,
-    /// The first candidate for which each server has voted in each term.
-    votes: BTreeMap<(NodeId, Term), NodeId>,
-    crashes: Vec<(NodeId, bool)>,
-}
-
-fn ids() -> impl Iterator<Item = NodeId> {
-    (0..5).map(NodeId)
-}
-
 impl Witness {
-    fn catch_up(&mut self, session: &PageSession) {
-        let count = session.run().event_count() as usize;
-        if count < self.events.len() {
-            let events = std::mem::take(self).events;
-            events[..count].iter().for_each(|event| self.see(event));
-        }
-        let past = session.past().events;
-        past.range(past.len() - (count - self.events.len())..).for_each(|event| self.see(event));
-    }
-
-    fn see(&mut self, event: &Event) {
-        self.events.push(event.clone());
-        if let EventKind::Fault(command) = &event.kind {
-            return self.see_command(command);
-        }
-        let Some(id) = event.node else { return };
-        let server = &mut self.servers[id.0 as usize];
-        match &event.kind {
-            EventKind::Crash { .. } => {
-                self.crashes.push((id, server.role == Some(RoleName::Leader)));
-                *server = Server { is_down: true, is_wiped: server.is_wiped, ..Server::default() };
-            }
-            EventKind::Restart { hard_state, last, .. } => {
-                (server.is_down, server.term, server.last) = (false, hard_state.current_term, last.index.0);
-            }
-            EventKind::Wipe => server.is_wiped = true,
-            EventKind::Pause => server.is_paused = true,
-            EventKind::Resume => server.is_paused = false,
-            EventKind::Commit { index } => server.commit = index.0,
-            EventKind::Truncate { from } => server.last = from.0 - 1,
-            EventKind::Append { entries } => {
-                self.entries.extend(entries.iter().map(|entry| ((entry.term, entry.index.0), entry.clone())));
-                server.last = entries.last().map_or(server.last, |entry| entry.index.0);
-            }
-            EventKind::Fact(Fact::SnapshotInstalled { last_included, kept }) => {
-                server.last = last_included.index.0 + kept;
-            }
-            EventKind::Fact(Fact::RoleChanged { to, term, why, .. }) => {
-                (server.role, server.term) = (Some(*to).filter(|to| *to != RoleName::Follower), *term);
-                server.has_timed_out = *why == RoleReason::ElectionTimeout;
-                (server.granted, server.denied) = (BTreeSet::from([id]), BTreeSet::new());
-                if *to == RoleName::Candidate {
-                    self.votes.insert((id, *term), id);
-                }
-            }
-            EventKind::Fact(Fact::VoteCounted { voter, .. }) => _ = server.granted.insert(*voter),
-            EventKind::Fact(Fact::VoteDenied { voter, .. }) => _ = server.denied.insert(*voter),
-            EventKind::Fact(Fact::VoteGranted { candidate, campaign_term, pre_vote: false, .. }) => {
-                self.votes.insert((id, *campaign_term), *candidate);
-            }
-            _ => {}
-        }
-    }
-
-    fn see_command(&mut self, command: &Command) {
-        let directions = |from, to, both| match (from, to) {
-            (Target::Node(from), Target::Node(to)) => {
-                [(from, to), if both { (to, from) } else { (from, to) }]
-            }
-            _ => panic!("an event names its nodes"),
-        };
-        match command {
-            Command::Cut { from, to, both } => self.cuts.extend(directions(*from, *to, *both)),
-            Command::Heal { link: Some(link) } => {
-                self.cuts.retain(|cut| !directions(link.from, link.to, link.both).contains(cut));
-            }
-            Command::Heal { link: None } => self.cuts.clear(),
-            Command::Partition { groups } => {
-                let group = |id| groups.iter().position(|group| group.contains(&Target::Node(id)));
-                let pairs = ids().flat_map(|from| ids().map(move |to| (from, to)));
-                self.cuts = pairs.filter(|(from, to)| group(*from) != group(*to)).collect();
-            }
-            Command::Network { change, .. } => {
-                self.is_slow = change.latency.is_some_and(|(least, _)| least > Micros::from_millis(200));
-            }
-            _ => {}
-        }
-    }
-
-    fn server(&self, id: NodeId) -> &Server {
-        &self.servers[id.0 as usize]
-    }
-
-    fn runs(&self, id: NodeId) -> bool {
-        !self.server(id).is_down && !self.server(id).is_paused
-    }
-
-    fn counts(&self, id: NodeId) -> bool {
-        self.runs(id) && !self.server(id).is_wiped
-    }
-
-    fn is(&self, id: NodeId, role: RoleName) -> bool {
-        self.runs(id) && self.server(id).role == Some(role)
-    }
-
-    fn has_majority(&self, id: NodeId) -> bool {
-        let is_linked = |other| !self.cuts.contains(&(id, other)) && !self.cuts.contains(&(other, id));
-        self.counts(id) && ids().filter(|other| self.counts(*other) && is_linked(*other)).count() >= 3
-    }
-
-    fn leads(&self, id: NodeId) -> bool {
-        self.is(id, RoleName::Leader) && self.has_majority(id)
-    }
-
     fn confirms_state(&self, state: &State) -> bool {
-        let count = |holds: &dyn Fn(NodeId) -> bool| ids().filter(|id| holds(*id)).count();
-        let nobody_leads = count(&|id| self.leads(id)) == 0;
+        let count =
+            |ids: &[NodeId], holds: &dyn Fn(NodeId) -> bool| ids.iter().filter(|id| holds(**id)).count();
+        let nobody_leads = !self.ids().any(|id| self.leads(id));
         let stands_in =
             |id: &NodeId, term| self.is(*id, RoleName::Candidate) && self.server(*id).term == term;
+        let quorum_of = |id| {
+            let configuration = self.configuration(id);
+            let voters = configuration.voters().len();
+            (!configuration.is_joint()).then_some(Quorum { needed: voters / 2 + 1, voters })
+        };
+        // Servers may differ about the voters.
+        let of_some_voters = |holds: &dyn Fn(&[NodeId]) -> bool| {
+            self.ids().map(|id| self.configuration(id)).any(|it| holds(it.voters()) || holds(it.outgoing()))
+        };
+        let is_wiped = |id| self.server(id).is_wiped;
         match *state {
             State::TooFewRunning { running, voters, has_lost_disks, missing } => {
                 let could_return = |it: &Server| {
                     !it.is_wiped && if missing == Status::Paused { it.is_paused } else { it.is_down }
                 };
-                (running, voters) == (count(&|id| self.counts(id)), 5)
-                    && running < 3
-                    && has_lost_disks == self.servers.iter().any(|it| it.is_wiped)
+                let has_counts = |ids: &[NodeId]| {
+                    (running, has_lost_disks)
+                        == (count(ids, &|id| self.counts(id)), count(ids, &is_wiped) > 0)
+                        && (running == 0 || voters == ids.len())
+                };
+                nobody_leads
+                    && 2 * running <= voters
+                    && of_some_voters(&has_counts)
                     && self.servers.iter().any(could_return)
             }
             State::DisksLost { lost, voters } => {
-                (lost, voters) == (count(&|id| self.server(id).is_wiped), 5) && lost >= 3
+                self.has_too_few_disks()
+                    && of_some_voters(&|ids| (lost, voters) == (count(ids, &is_wiped), ids.len()))
             }
-            State::Disconnected => nobody_leads && !self.cuts.is_empty() && count(&|id| self.counts(id)) >= 3,
-            State::TooSlow(slow) => {
-                nobody_leads && self.is_slow && slow.round_trip == Micros::from_millis(500)
+            State::Disconnected => {
+                nobody_leads
+                    && self.links.keys().any(|(from, to)| !self.works(*from, *to))
+                    && of_some_voters(&|ids| 2 * count(ids, &|id| self.counts(id)) > ids.len())
             }
+            State::TooSlow(slow) => nobody_leads && self.confirms_slow_network(slow),
             State::Candidate { node, votes, quorum, has_timed_out } => {
                 let server = self.server(node);
+                let voters = self.configuration(node).all_voters();
                 self.is(node, RoleName::Candidate)
-                    && (votes, quorum) == (server.granted.len(), FIVE)
-                    && (server.has_timed_out || !has_timed_out)
+                    && votes == count(&voters, &|id| id == node || server.granted.contains(&id))
+                    && quorum == quorum_of(node)
+                    && has_timed_out == server.has_timed_out
             }
             State::PreCandidate { node } => {
                 self.is(node, RoleName::PreCandidate) && self.server(node).has_timed_out
@@ -255,23 +121,34 @@ impl Witness {
                 nodes.len() > 1 && nodes.iter().all(|id| stands_in(id, term))
             }
             State::SplitVote { ref nodes, term } => {
-                let votes =
-                    |rival: &NodeId| count(&|id| self.runs(id) && self.votes.get(&(id, term)) == Some(rival));
-                nodes.len() > 1 && nodes.iter().all(|id| stands_in(id, term) && votes(id) < 3)
+                let has_won = |rival: NodeId| {
+                    let votes = |id| {
+                        self.runs(id)
+                            && (self.server(id).term, self.server(id).voted_for) == (term, Some(rival))
+                    };
+                    is_majority(&self.configuration(rival), votes)
+                };
+                nodes.len() > 1 && nodes.iter().all(|id| stands_in(id, term) && !has_won(*id))
             }
             State::Refused { node } => {
-                self.is(node, RoleName::Candidate) && self.server(node).denied.len() >= 3
+                self.is(node, RoleName::Candidate)
+                    && !is_majority(&self.configuration(node), |id| !self.server(node).denied.contains(&id))
             }
             State::Copying { leader, ref op, quorum } => {
                 let server = self.server(leader);
-                let mut uncommitted =
-                    self.entries.range((server.term, server.commit + 1)..(server.term.next(), 0));
+                let uncommitted = self.entries.range(..=server.last).rev().map(|(_, entry)| entry);
+                let mut own = uncommitted.take_while(|it| it.term == server.term && it.index > server.commit);
                 self.leads(leader)
-                    && quorum == FIVE
-                    && uncommitted.any(|(_, entry)| op_of(entry).as_ref() == Some(op))
+                    && Some(quorum) == quorum_of(leader)
+                    && own.any(|entry| op_of(entry).as_ref() == Some(op))
+            }
+            State::Joint { leader, old, new } => {
+                let configuration = self.configuration(leader);
+                self.leads(leader)
+                    && (old, new) == (configuration.outgoing().len(), configuration.voters().len())
             }
             State::Behind { node, leader } => {
-                self.leads(leader) && self.server(node).last < self.server(leader).commit
+                self.leads(leader) && self.server(node).last.index < self.server(leader).commit
             }
             State::LeaderCutOff { leader } => self.is(leader, RoleName::Leader) && !self.has_majority(leader),
             State::OldLeader { old, new } => {
@@ -288,9 +165,15 @@ impl Witness {
             }
             State::NoLeader => self.servers.iter().all(|it| it.role != Some(RoleName::Leader)),
             State::Degraded { leader, running, voters } => {
-                self.leads(leader) && (running, voters) == (count(&|id| self.runs(id)), 5) && running < 5
+                let all = self.configuration(leader).all_voters();
+                self.leads(leader)
+                    && (running, voters) == (count(&all, &|id| self.runs(id)), all.len())
+                    && running < voters
             }
-            State::Leading { leader } => self.leads(leader) && ids().all(|id| self.runs(id)),
+            State::Leading { leader } => {
+                self.leads(leader)
+                    && self.configuration(leader).all_voters().into_iter().all(|id| self.runs(id))
+            }
         }
     }
 
@@ -321,7 +204,7 @@ impl Witness {
                 node,
                 &|it| matches!(it.kind, EventKind::Restart { hard_state, .. } if is_empty == (hard_state.current_term == Term::ZERO)),
             ),
-            News::Wiped { node } => self.server(node).is_wiped,
+            News::Wiped { node } => self.server(node).was_ever_wiped,
             News::Paused { node } => on(node, &|it| it.kind == EventKind::Pause),
             News::Resumed { node } => on(node, &|it| it.kind == EventKind::Resume),
             News::Cut { from, to, .. } => {
@@ -333,9 +216,32 @@ impl Witness {
             }),
             News::Dropped => done(&|it| matches!(it, Command::Drop(_))),
             News::Transfer { from, to } => fact(from, &|it| *it == Fact::TransferStarted { to }),
+            News::ChangeAsked { ref add, ref remove, ref learners } => {
+                let targets = |ids: &[NodeId]| ids.iter().copied().map(Target::Node).collect();
+                let asked = Command::Members {
+                    add: targets(add),
+                    remove: targets(remove),
+                    learners: targets(learners),
+                };
+                done(&|it| *it == asked)
+            }
+            News::ChangeRefused { leader, refusal } => {
+                fact(leader, &|it| *it == Fact::ChangeRefused { refusal })
+            }
+            News::MembersCommitted { leader, voters, learners } => {
+                let has_counts = |it: &Configuration| {
+                    !it.is_joint() && (it.voters().len(), it.learners().len()) == (voters, learners)
+                };
+                self.entries.values().any(|entry| {
+                    matches!(&entry.payload, Payload::Configuration(it) if has_counts(it))
+                        && self.is_committed(entry.id())
+                        && self.leaders.get(&entry.term) == Some(&leader)
+                })
+            }
+            News::Retired { node } => stepped_down(node, &|why| matches!(why, RoleReason::Removed { .. })),
             News::Won { node, term, votes } => {
-                let voters = ids().filter(|id| self.votes.get(&(*id, term)) == Some(&node)).count();
-                votes == 3 && voters >= 3
+                let voters = self.ids().filter(|id| self.votes.contains(&(*id, term, node))).count();
+                self.leaders.get(&term) == Some(&node) && voters >= votes as usize
             }
             News::Deposed { node, by, term } => stepped_down(
                 node,
@@ -352,42 +258,14 @@ impl Witness {
             }
             News::Committed { leader, ref op, holders } => {
                 let applies = |it: &Event| matches!(&it.kind, EventKind::Apply { entry, .. } if op_of(entry).as_ref() == Some(op));
-                holders >= 3 && on(leader, &applies)
+                on(leader, &applies)
+                    && fact(
+                        leader,
+                        &|it| matches!(it, Fact::Committed { holders: ids, .. } if ids.len() == holders),
+                    )
             }
         }
     }
-}
-
-/// Returns something that a user may do now. The session refuses what is impossible.
-fn random_action(rng: &mut Rng, session: &PageSession, may_wipe: bool) -> Msg {
-    let world = session.world();
-    let (node, other) = (rng.below(5) as u32, rng.below(5) as u32);
-    let leader = world.leader().map_or(node, |leader| leader.0);
-    let first =
-        |status| world.machines().iter().find(|it| it.status() == status).map_or(node, |it| it.id().0);
-    Msg::Cluster(match rng.below(32) {
-        0 => ClusterMsg::Crash(node),
-        1 => ClusterMsg::Crash(leader),
-        20..=25 if may_wipe && world.machines()[node as usize].node().is_some() => ClusterMsg::Crash(node),
-        20..=31 if may_wipe => ClusterMsg::WipeDisk(node),
-        2..=6 => ClusterMsg::Restart(first(Status::Crashed)),
-        7 => ClusterMsg::Pause(leader),
-        8..=10 => ClusterMsg::Resume(first(Status::Paused)),
-        11 => ClusterMsg::Isolate(node),
-        12 => ClusterMsg::Isolate(leader),
-        13 => ClusterMsg::Cut { from: leader, to: other },
-        14 => ClusterMsg::Heal { from: leader, to: other },
-        15 => ClusterMsg::Partition(vec![node, (node + 1) % 5]),
-        16..=18 => ClusterMsg::HealAll,
-        19 => ClusterMsg::SplitVote { without: leader },
-        20 => ClusterMsg::TimeOut(node),
-        21 => ClusterMsg::TransferTo(node),
-        22 => ClusterMsg::Drop(world.flights().next().map_or(0, |flight| flight.id)),
-        23 if rng.chance(0.3) => latency(250.0, 250.0),
-        23..=25 => latency(5.0, 15.0),
-        26 => return PlaybackMsg::Seek { at_us: world.now().0.saturating_sub(rng.below(300_000)) }.into(),
-        _ => set("city", &rng.below(1_000_000).to_string()),
-    })
 }
 
 /// Returns the name of a statement's variant.
@@ -396,50 +274,65 @@ fn kind(statement: &Statement) -> String {
 }
 
 #[test]
-fn every_statement_is_reached_and_true_and_fits() {
-    let mut shown = BTreeSet::new();
-    for seed in 0..40 {
-        let mut rng = Rng::new(seed);
-        let config = if seed % 4 == 0 { r#""pre_vote": true, "check_quorum": true"# } else { PAPER };
-        let mut page = Page::new(seed, config, [0.02, 0.05, 0.1][seed as usize % 3]);
-        let (mut witness, mut last) = (Witness::default(), None);
-        for _ in 0..1_500 {
-            if rng.chance(if page.session.player.is_playing() { 0.03 } else { 0.0 }) {
-                page.session.update(random_action(&mut rng, &page.session, seed % 5 == 1));
-                witness.catch_up(&page.session);
-            } else if rng.chance(0.2) {
-                page.session.update(PlaybackMsg::Play);
+fn every_statement_is_reached_and_is_true_and_fits() {
+    let mut verdicts = Verdicts::default();
+    for seed in seeds() {
+        let (mut run, mut narrator, mut last) = (RandomRun::new(seed), Narrator::default(), None::<Line>);
+        for frame in 0..FRAMES {
+            run.frame();
+            let line = narrator.update(&run.session, frame as f64 * FRAME_MS, false);
+            for state in states(run.session.world(), run.session.past()) {
+                verdicts.judge(&run, "State", &state, run.witness.confirms_state(&state));
             }
-            let line = page.frame();
-            witness.catch_up(&page.session);
-            let place = || format!("seed {seed} at {}", page.session.world().now());
-            for state in states(page.session.world(), page.session.past()) {
-                assert!(witness.confirms_state(&state), "{state:?}, {}", place());
+            if last.as_ref() == Some(&line) && matches!(line.statement, Statement::News(_)) {
+                continue;
             }
-            let is_true = match (&line.statement, line.tense) {
-                (Statement::State(state), Tense::Present) => witness.confirms_state(state),
+            let fits =
+                || wording(&line.statement, line.tense, run.session.world()).chars().count() <= LENGTH_MAX;
+            match (&line.statement, line.tense) {
+                (Statement::News(news), _) => {
+                    verdicts.judge(&run, "News", news, run.witness.confirms_news(news) && fits())
+                }
+                (Statement::State(state), Tense::Present) => {
+                    verdicts.judge(&run, "Shown", state, run.witness.confirms_state(state) && fits());
+                }
                 // It was shown in the present tense before, and judged then.
-                (ended, Tense::Past) => last.as_ref().is_some_and(|last: &Line| last.statement == *ended),
-                (Statement::News(news), Tense::Present) => witness.confirms_news(news),
-            };
-            assert!(is_true, "{line:?}, {}", place());
-            if last.as_ref() != Some(&line) {
-                assert!(page.text(&line).chars().count() <= LENGTH_MAX, "{}", page.text(&line));
-                shown.insert(kind(&line.statement));
+                (Statement::State(state), Tense::Past) => {
+                    verdicts.judge(
+                        &run,
+                        "Ended",
+                        state,
+                        last.is_some_and(|it| it.statement == line.statement) && fits(),
+                    );
+                }
             }
             last = Some(line);
         }
     }
-    let all = "Behind Candidate CandidateCutOff Committed Copying Crashed Cut Degraded Deposed Disconnected DisksLost \
-               Dropped FollowerCutOff Healed LeaderCutOff LeaderPaused Leading NoLeader OldLeader Partitioned Paused \
-               PreCandidate Refused Replaced Requested Resigned Restarted Resumed Rivals SnapshotInstalled SplitVote \
-               TooFewRunning TooSlow Transfer Wiped Won";
-    assert_eq!(all.split(' ').filter(|kind| !shown.contains(*kind)).collect::<Vec<_>>(), [""; 0]);
+    let states = "Behind Candidate CandidateCutOff Copying Degraded Disconnected DisksLost FollowerCutOff \
+                  LeaderCutOff LeaderPaused Leading NoLeader OldLeader PreCandidate Refused Rivals SplitVote \
+                  TooFewRunning TooSlow";
+    let news = "ChangeAsked Committed Crashed Cut Deposed Dropped Healed MembersCommitted Partitioned \
+                Paused Replaced Requested Resigned Restarted Resumed Retired SnapshotInstalled Transfer Wiped Won";
+    verdicts.assert_true_and_reached(&[("Shown", states), ("State", "Joint"), ("News", news)]);
+}
+
+/// The first request comes with lessons to read. Those after it are told while they happen.
+#[test]
+fn once_its_lessons_are_read_the_caption_keeps_up_with_play() {
+    let mut page = Page::of(PageSession::in_view(PageView::Play, 0.02));
+    page.session.update(PlaybackMsg::Play);
+    let lines: Vec<Line> = (0..1_230).map(|_| page.frame()).skip(330).collect();
+    let commits =
+        lines.chunk_by(|one, other| one == other).filter(|it| kind(&it[0].statement) == "Committed");
+    let late = lines.iter().filter(|line| line.tense == Tense::Past).count();
+    assert_eq!(commits.count(), 9, "each request is told");
+    assert!(late * 20 < lines.len(), "{late} of {} frames are about the past", lines.len());
 }
 
 #[test]
 fn without_a_rule_the_caption_promises_nothing_and_reports_the_violation() {
-    let mut page = Page::new(1, PAPER, 0.1);
+    let mut page = Page::new(0.1);
     let position = page.session.library.scenarios().iter().position(|it| !it.setup.without.is_empty());
     page.session.update(LibraryMsg::Load(position.expect("the library has one")));
     let has_violation = (0..3_000).any(|_| {
@@ -463,7 +356,7 @@ fn an_action_is_answered_at_once_and_stays_to_be_read_even_at_high_speed() {
 
 #[test]
 fn a_state_that_ends_before_it_is_read_turns_into_the_past_tense() {
-    let mut page = Page::new(1, PAPER, 0.02);
+    let mut page = Page::new(0.02);
     let asking = page.play_until(|statement| matches!(statement, Statement::State(State::Candidate { .. })));
     assert!(page.text(&asking).contains("asks for votes"));
     while page.session.world().leader().is_none() {
@@ -475,7 +368,7 @@ fn a_state_that_ends_before_it_is_read_turns_into_the_past_tense() {
 
 #[test]
 fn an_election_is_narrated_as_soon_as_it_begins() {
-    let mut page = Page::new(1, PAPER, 0.02);
+    let mut page = Page::new(0.02);
     // The run opens just before the first timer runs out.
     assert_eq!(page.after(PlaybackMsg::Pause), Statement::State(State::NoLeader));
     page.session.update(PlaybackMsg::Play);
@@ -509,7 +402,7 @@ fn a_cluster_that_is_called_stuck_elects_nobody() {
     for (actions, expected) in
         [(crashes, "TooFewRunning"), (cuts, "Disconnected"), (vec![latency(250.0, 250.0)], "TooSlow")]
     {
-        let mut page = Page::new(1, PAPER, 0.5);
+        let mut page = Page::new(0.5);
         Vec::into_iter(actions).for_each(|action| page.session.update(action));
         for _ in 0..100 {
             assert_eq!(kind(&page.frame().statement), expected);
@@ -521,7 +414,7 @@ fn a_cluster_that_is_called_stuck_elects_nobody() {
 #[test]
 fn a_screen_reader_hears_once_that_the_cluster_is_stuck() {
     let heard = |actions: Vec<ClusterMsg>| {
-        let (mut page, mut heard) = (Page::new(1, PAPER, 1.0), Vec::new());
+        let (mut page, mut heard) = (Page::new(1.0), Vec::new());
         for action in actions {
             page.session.update(action);
             for _ in 0..200 {
@@ -547,7 +440,7 @@ fn a_long_key_with_spaces_is_quoted_and_shortened() {
 
 #[test]
 fn a_recording_is_narrated() {
-    let mut page = Page::new(1, PAPER, 0.02);
+    let mut page = Page::new(0.02);
     let text = include_str!("../../../../tests/data/recorded.jsonl").to_owned();
     page.session.update(Msg::OpenFile { name: "recorded.jsonl".to_owned(), text });
     page.session.read_recording(|| false);

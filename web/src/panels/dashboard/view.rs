@@ -2,10 +2,10 @@
 
 use mini_raft_core::metrics::{MetricsView, SecondView};
 use mini_raft_core::raft::{NodeId, RoleName};
-use mini_raft_core::sim::{Machine, Status, World};
+use mini_raft_core::sim::{Machine, World};
 use mini_raft_core::time::Micros;
 
-use crate::model::election::{SlowNetwork, can_elect, slow_network};
+use crate::model::election::{SlowNetwork, can_elect, reaches, slow_network, voting_node};
 use crate::model::fraction;
 use crate::model::stage::{NodeState, node_view};
 use crate::session::PageSession;
@@ -212,21 +212,10 @@ fn node_row(world: &World, machine: &Machine) -> NodeRow {
 }
 
 fn health(world: &World) -> HealthView {
-    let runs = |id: NodeId| world.machine(id).is_some_and(|machine| machine.status() == Status::Running);
-    let works = |from, to| world.network().link(from, to).is_some_and(|link| !link.cut);
-    let votes = |id: NodeId| {
-        let node = world.machine(id).and_then(Machine::node);
-        node.is_some_and(|node| node.forgets().is_none())
-    };
     // Whether the leader has a majority, and whether it has all voters.
     let support = |leader: &Machine| {
-        let (id, node) = (leader.id(), leader.node()?);
-        if !runs(id) || node.role() != RoleName::Leader {
-            return None;
-        }
-        let counts_on = |other: NodeId| {
-            votes(other) && (other == id || (runs(other) && works(id, other) && works(other, id)))
-        };
+        let node = voting_node(world, leader.id()).filter(|node| node.role() == RoleName::Leader)?;
+        let counts_on = |other: NodeId| reaches(world, node.id(), other);
         let configuration = node.configuration();
         let mut voters = configuration.voters().iter().chain(configuration.outgoing());
         Some((configuration.decides(0, counts_on), voters.all(|voter| counts_on(*voter))))

@@ -28,6 +28,17 @@ pub fn title(session: &PageSession) -> String {
     view::title(session.world(), session.selection.current())
 }
 
+/// Returns all answers that the laboratory gives about an item.
+#[cfg(test)]
+pub(crate) fn answers(
+    world: &mini_raft_core::sim::World,
+    past: crate::model::past_events::Past,
+    selection: Selection,
+) -> Vec<String> {
+    let view = view::inspector_view_of(world, past, selection);
+    view.why.into_iter().chain(view.more).map(|why| why.answer).collect()
+}
+
 #[component]
 fn Selected(#[prop(into)] view: Signal<InspectorView>) -> impl IntoView {
     // The keys contain the subject. So another subject gets new elements, and none of its values is marked as changed.

@@ -16,6 +16,7 @@ use mini_raft_core::raft::{Clause, Index, NodeId, Term};
 use mini_raft_core::sim::{Event, World};
 use mini_raft_course::parts::{Part, Parts};
 
+use crate::model::claims::leaderless::outlook;
 use crate::model::past_events::Past;
 use crate::model::related_events::{CAUSE, related};
 use crate::msg::{FieldName, NodeField, Selection};
@@ -270,7 +271,7 @@ pub fn inspector_view_of(world: &World, past: Past, selection: Selection) -> Ins
             let leader = world.leader().and_then(|leader| {
                 Some(InspectorView { subject: Subject::Leader(leader.0), ..node::view(world, past, leader)? })
             });
-            return leader.unwrap_or_else(|| leaderless::view(world));
+            return leader.unwrap_or_else(|| leaderless::view(&outlook(world, past)));
         }
         Selection::Node(id) => node::view(world, past, NodeId(id)),
         Selection::Message(id) => message::view(world, past, id),

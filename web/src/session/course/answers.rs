@@ -5,9 +5,8 @@ use mini_raft_core::raft::EntryId;
 use mini_raft_core::scenario::Step;
 use mini_raft_core::sim::World;
 use mini_raft_course::what_if::ballot::ballot;
-use mini_raft_course::what_if::safety::{is_durability_guaranteed, safe_up_to};
 
-use crate::model::what_if::rival::rival;
+use crate::model::what_if::risk::risk;
 use crate::model::what_if::strings;
 use crate::text::lesson as texts;
 
@@ -73,10 +72,7 @@ fn why(question: &Question, world: &World, mark: Mark) -> String {
         (_, Mark::Node(node)) => {
             world.machine(node).map(|machine| strings::ballot(&ballot(world, machine))).unwrap_or_default()
         }
-        (Question::CouldBeLost(node), Mark::Entry(entry)) => {
-            let is_safe = safe_up_to(world).get(node.0 as usize).is_some_and(|safe| entry.index <= *safe);
-            strings::safe(is_safe, !is_durability_guaranteed(world), rival(world, entry).as_ref())
-        }
+        (Question::CouldBeLost(node), Mark::Entry(entry)) => strings::risk(&risk(world, *node, entry)),
         (_, Mark::Entry(entry)) => {
             let Question::Forgotten(node) = question else { return String::new() };
             let unsynced = world.machine(*node).and_then(|machine| machine.disk().first_unsynced());

@@ -1,14 +1,14 @@
 //! The inspector of a log entry: its command, the nodes that hold it, and why it is committed or not.
 
 use mini_raft_core::kv::KvCommand;
-use mini_raft_core::raft::{
-    AppendOutcome, Body, Clause, Entry, EntryId, Index, Message, Node, NodeId, Payload, Rule, Switchable,
-};
-use mini_raft_core::sim::{self, Machine, Status, World};
-use mini_raft_course::what_if::logs::{is_committed, log_of, running};
+use mini_raft_core::raft::{Clause, Entry, EntryId, Index, Node, NodeId, Payload, Switchable};
+use mini_raft_core::sim::{Machine, World};
+use mini_raft_course::what_if::logs::log_of;
 use mini_raft_course::what_if::safety::is_durability_guaranteed;
 
 use super::{FieldView, InspectorView, Section, Why, what_if};
+use crate::model::claims::commit::{Commit, Count, NotCounted, Replica, commit_of, replica};
+use crate::model::election::keeps_promises;
 use crate::text;
 
 const MAJORITY: Clause = Clause {
@@ -44,13 +44,9 @@ pub(super) fn view(world: &World, node: NodeId, index: Index) -> Option<Inspecto
     Some(InspectorView {
         heading: format!("On {node}, made in term {}", entry.term),
         term: Some(entry.term.0),
-        why: Some(if is_committed(world, id) {
-            why_committed(world, id)
-        } else {
-            why_not_committed(world, id)
-        }),
+        why: Some(why(world, id, &commit_of(world, id))),
         sections: vec![about(entry), entry_on_nodes(world, index, Some(id))],
-        more: vec![what_if::can_be_lost(world, node, index)],
+        more: vec![what_if::can_be_lost(world, node, id)],
         ..InspectorView::default()
     })
 }
@@ -58,14 +54,13 @@ pub(super) fn view(world: &World, node: NodeId, index: Index) -> Option<Inspecto
 /// Explains why a leader does not yet count one of its entries as committed. Other nodes may already know that it is
 /// committed.
 pub(super) fn why_not_committed_by(world: &World, leader: &Node<Switchable>, id: EntryId) -> Why {
-    if !is_committed(world, id) {
-        return why_not_committed(world, id);
-    }
+    let commit = commit_of(world, id);
+    let Commit::Committed { known_by, .. } = &commit else { return why(world, id, &commit) };
     Why::new(
         format!("Why does {} not know yet that entry {} is committed?", leader.id(), id.index),
         format!(
             "It is: {}. {}",
-            known_by(world, id),
+            who_knows(known_by),
             if id.term == leader.current_term() {
                 "Another leader has committed it since, and this leader has not heard of that."
             } else {
@@ -76,134 +71,126 @@ pub(super) fn why_not_committed_by(world: &World, leader: &Node<Switchable>, id:
     )
 }
 
-/// Explains why an entry is not committed yet: which nodes hold it by the leader's count, and what delays the others.
-pub(super) fn why_not_committed(world: &World, id: EntryId) -> Why {
-    let has_another = |machine: &Machine| {
-        let term = log_of(machine).term_at(id.index).filter(|term| *term != id.term);
-        term.is_some_and(|term| is_committed(world, EntryId { term, ..id }))
-    };
-    if world.machines().iter().any(has_another) {
-        return Why::new(
-            format!("Why is entry {} of term {} not committed?", id.index, id.term),
-            "Another entry is committed at this index, so this one never will be. A leader removes it when it makes \
-             this log like its own.",
-            FORCED,
-        );
-    }
-    let question = format!("Why is entry {} not committed yet?", id.index);
-    let Some(leader) = world.leading() else {
-        return Why::new(
-            question,
-            "There is no leader at the moment, and only a leader can commit.",
-            MAJORITY,
-        );
-    };
-    if !leader.log().holds(id) {
-        return Why::new(
-            question,
-            format!(
-                "The leader of term {}, {}, does not have it: unless another one is elected, it will be removed.",
-                leader.current_term(),
-                leader.id(),
-            ),
-            FORCED,
-        );
-    }
-    if world.machine(leader.id()).map(Machine::status) == Some(Status::Paused) {
-        return Why::new(
-            question,
-            format!("Its leader, {}, is paused and counts no answers.", leader.id()),
-            MAJORITY,
-        );
-    }
-    let configuration = leader.configuration();
-    let voters = configuration.voters();
-    // For an entry of an earlier term, the number of its holders does not matter. What matters is how many nodes hold
-    // the first entry of the leader's own term.
-    let is_of_old_term =
-        id.term < leader.current_term() && !world.setup().without.contains(&Rule::CommitOnlyCurrentTerm);
-    let own = leader.log().iter_from(id.index).find(|entry| entry.term == leader.current_term());
-    let awaited = own.filter(|_| is_of_old_term).map_or(id, Entry::id);
-    let counted = |voter: &NodeId| counts(leader, *voter, awaited.index);
-    let holders: Vec<NodeId> = voters.iter().copied().filter(counted).collect();
-    let needed = configuration.quorum();
-    let (mut answer, rule) = if is_of_old_term {
-        let answer = format!(
-            "It is of term {}, and {} leads term {}. So it does not matter how many nodes hold it: it is committed \
-             together with the first entry of the leader's own term, entry {}. ",
-            id.term,
-            leader.id(),
-            leader.current_term(),
-            awaited.index,
-        );
-        (answer, OWN_TERM)
-    } else {
-        (String::new(), MAJORITY)
-    };
-    let counts_it = if awaited == id { "Its leader counts it" } else { "The leader counts that one" };
-    answer += &format!(
-        "{counts_it} on {} of {} nodes ({}); a majority is {needed}.",
-        holders.len(),
-        voters.len(),
-        text::names(&holders),
-    );
-    if configuration.is_joint() {
-        let outgoing = configuration.outgoing();
-        answer += &format!(
-            " The cluster is changing: a majority of the old voters ({}) is needed too, and {} of them hold it.",
-            text::names(outgoing),
-            outgoing.iter().filter(|voter| counted(voter)).count(),
-        );
-    }
-    let others = configuration.all_voters().into_iter().filter(|voter| !counted(voter));
-    let mut missing: Vec<_> =
-        others.map(|voter| (why_not_counted(world, leader, voter, awaited), voter)).collect();
-    // If enough reachable nodes will soon hold the entry, the unreachable ones are not the reason for the delay.
-    if holders.len() + missing.iter().filter(|(lack, _)| !lack.is_out_of_reach()).count() >= needed {
-        missing.retain(|(lack, _)| !lack.is_out_of_reach());
-    }
-    while let Some(first) = missing.iter().map(|(lack, _)| *lack).min() {
-        let nodes: Vec<_> =
-            missing.extract_if(.., |(lack, _)| *lack == first).map(|(_, node)| node).collect();
-        answer += &format!(" {}.", first.sentence(&nodes));
-    }
-    Why::new(question, answer, rule)
-}
-
-/// Returns which nodes know that this entry is committed, as a part of a sentence.
-fn known_by(world: &World, id: EntryId) -> String {
-    let know: Vec<NodeId> =
-        running(world).filter(|node| node.commit_index() >= id.index).map(Node::id).collect();
-    if know.is_empty() {
-        return "the nodes that knew it are down".to_owned();
-    }
-    format!("{} it", text::subject(&know, "knows", "know"))
-}
-
-fn why_committed(world: &World, id: EntryId) -> Why {
-    let holders = world
-        .machines()
-        .iter()
-        .filter(|machine| {
-            machine.disk().log().holds(id) || machine.disk().log().snapshot_id().index >= id.index
-        })
-        .count();
-    Why::new(
-        format!("Is entry {} safe?", id.index),
-        format!(
-            "It is committed: {}, and it is on the disk of {} of {} nodes. {}",
-            known_by(world, id),
-            holders,
-            world.machines().len(),
-            match is_durability_guaranteed(world) {
+/// Explains why an entry is committed, or why not.
+fn why(world: &World, id: EntryId, commit: &Commit) -> Why {
+    let EntryId { index, term } = id;
+    let (answer, rule) = match commit {
+        Commit::Committed { known_by, disks } => {
+            let promise = match is_durability_guaranteed(world) && keeps_promises(world) {
                 true => "Whoever leads next has it.",
                 false => {
-                    "By the rules of Raft, the next leader has it. But here, a rule is left out, or a disk was lost."
+                    "By the rules of Raft, the next leader has it. But here, a rule is left out, the first state \
+                     cannot exist, or a disk was lost."
                 }
-            },
+            };
+            let answer = format!(
+                "It is committed: {}, and it is on the disk of {disks} of {} nodes. {promise}",
+                who_knows(known_by),
+                world.machines().len(),
+            );
+            return Why::new(format!("Is entry {index} safe?"), answer, STAYS);
+        }
+        Commit::Superseded => {
+            return Why::new(
+                format!("Why is entry {index} of term {term} not committed?"),
+                "Another entry is committed at this index, so this one never will be. A leader removes it when it \
+                 makes this log like its own.",
+                FORCED,
+            );
+        }
+        Commit::Hidden => {
+            return Why::new(
+                format!("Is entry {index} of term {term} committed?"),
+                "An entry is committed at this index, but only snapshots have that one, and they do not show its \
+                 term. A leader's snapshot will take the place of this entry.",
+                COMPACTED,
+            );
+        }
+        Commit::NoLeader { outdated: None } => {
+            ("There is no leader at the moment, and only a leader can commit.".to_owned(), MAJORITY)
+        }
+        Commit::NoLeader { outdated: Some(leader) } => (
+            format!(
+                "{leader} still leads an earlier term than this entry's. Only a new leader can commit it."
+            ),
+            MAJORITY,
         ),
-        STAYS,
-    )
+        Commit::NotWithLeader { leader, term } => (
+            format!(
+                "The leader of term {term}, {leader}, does not have it: unless another one is elected, it will be removed."
+            ),
+            FORCED,
+        ),
+        Commit::LeaderPaused(leader) => {
+            (format!("Its leader, {leader}, is paused and counts no answers."), MAJORITY)
+        }
+        Commit::Counting(count) if count.awaited == id => {
+            (format!("Its leader counts it {}", holders(count)), MAJORITY)
+        }
+        Commit::Counting(count) => {
+            let answer = format!(
+                "It is of term {term}, and {} leads term {}. So it does not matter how many nodes hold it: it is \
+                 committed together with the first entry of the leader's own term, entry {}. The leader counts that \
+                 one {}",
+                count.leader,
+                count.awaited.term,
+                count.awaited.index,
+                holders(count),
+            );
+            (answer, OWN_TERM)
+        }
+    };
+    Why::new(format!("Why is entry {index} not committed yet?"), answer, rule)
+}
+
+/// Says on which nodes a leader counts an entry, and what delays the others.
+fn holders(count: &Count) -> String {
+    let Count { holders, voters, needed, old_voters, missing, .. } = count;
+    let mut text =
+        format!("on {} of {voters} nodes ({}); a majority is {needed}.", holders.len(), text::names(holders));
+    if let Some((old_voters, counted)) = old_voters {
+        text += &format!(
+            " The cluster is changing: a majority of the old voters ({}) is needed too, and it counts {counted} of them.",
+            text::names(old_voters),
+        );
+    }
+    let mut missing = missing.clone();
+    while let Some(first) = missing.iter().map(|(_, why)| *why).min() {
+        let nodes: Vec<_> = missing.extract_if(.., |(_, why)| *why == first).map(|(node, _)| node).collect();
+        text += &format!(" {}.", not_counted(first, &nodes));
+    }
+    text
+}
+
+/// Says why a leader does not count these nodes, as a sentence without its full stop.
+fn not_counted(why: NotCounted, nodes: &[NodeId]) -> String {
+    let names = text::names(nodes);
+    let one = nodes.len() == 1;
+    let (has, is) = if one { ("has", "is") } else { ("have", "are") };
+    match why {
+        NotCounted::Down => format!("{names} {is} down"),
+        NotCounted::Paused => format!("{names} {is} paused"),
+        NotCounted::LostDisk => format!("{names} {is} not counted since the loss of a disk"),
+        NotCounted::LinkCut if one => format!("The link to {names} is cut"),
+        NotCounted::LinkCut => format!("The links to {names} are cut"),
+        NotCounted::LaterTerm => format!("{names} {is} in a later term, and will refuse this leader"),
+        NotCounted::NotReached => format!("It has not reached {names} yet"),
+        NotCounted::InMemory => format!("{names} {has} it in memory, not yet on disk"),
+        NotCounted::LinkBackCut => format!("{names} {has} it, but the link back is cut"),
+        NotCounted::AnswerUnderWay => format!("{names} {has} it on disk, and the answer is on its way"),
+        NotCounted::Unheard => format!(
+            "{names} {has} it on disk; the leader learns this when {} its next message",
+            if one { "it answers" } else { "they answer" },
+        ),
+    }
+}
+
+/// Says which nodes know that an entry is committed, as a part of a sentence.
+fn who_knows(nodes: &[NodeId]) -> String {
+    match nodes {
+        [] => "the nodes that knew it have crashed since".to_owned(),
+        _ => format!("{} it", text::subject(nodes, "knows", "know")),
+    }
 }
 
 fn compacted(world: &World, node: NodeId, index: Index) -> InspectorView {
@@ -236,115 +223,26 @@ fn about(entry: &Entry) -> Section {
 
 /// Returns what each node has at this index. `id` is the entry there, unless it is in a snapshot.
 fn entry_on_nodes(world: &World, index: Index, id: Option<EntryId>) -> Section {
-    let is_safe = id.is_none_or(|id| is_committed(world, id));
-    let fields = world
-        .machines()
-        .iter()
-        .map(|machine| {
-            let (log, what) = match machine.node() {
-                None => (machine.disk().log(), "on disk, while it is down"),
-                Some(node) if index <= node.last_applied() => (node.log(), "applied"),
-                Some(node) if index <= node.durable_index() && is_safe => {
-                    (node.log(), "on disk; committed, but the node does not know that yet")
-                }
-                Some(node) if index <= node.durable_index() => (node.log(), "on disk"),
-                Some(node) => (node.log(), "in memory only"),
-            };
-            let value = if index <= log.snapshot_id().index {
-                "in its snapshot".to_owned()
-            } else {
-                match log.get(index) {
-                    None => "not there".to_owned(),
-                    Some(entry) if id.is_none_or(|id| id == entry.id()) => what.to_owned(),
-                    Some(entry) => format!("another entry, of term {}", entry.term),
-                }
-            };
-            FieldView::new(machine.id().to_string(), value)
-        })
-        .collect();
-    Section { title: "Where it is", note: "node by node", fields }
-}
-
-/// Returns whether the leader counts this voter as a holder.
-fn counts(leader: &Node<Switchable>, voter: NodeId, index: Index) -> bool {
-    if voter == leader.id() {
-        return leader.durable_index() >= index;
+    let field = |machine: &Machine| {
+        let value = match replica(world, machine, index, id) {
+            Replica::Missing => "not there",
+            Replica::Another(term) => &format!("another entry, of term {term}"),
+            Replica::Uncertain(term) => &format!("an entry of term {term}"),
+            Replica::InSnapshot => "in its snapshot",
+            Replica::Covered => "its snapshot covers this index",
+            Replica::Down => "on disk, while it is down",
+            Replica::Applied => "applied",
+            Replica::Unaware => "on disk; committed, but the node does not know that yet",
+            Replica::OnDisk => "on disk",
+            Replica::InMemory => "in memory only",
+        };
+        FieldView::new(machine.id().to_string(), value)
+    };
+    Section {
+        title: "Where it is",
+        note: "node by node",
+        fields: world.machines().iter().map(field).collect(),
     }
-    leader.progress().any(|(id, progress)| id == voter && progress.match_index >= index)
-}
-
-/// The reason why a leader does not count a voter as a holder.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-enum NotCounted {
-    Down,
-    Paused,
-    LinkCut,
-    NotReached,
-    InMemory,
-    LinkBackCut,
-    AnswerUnderWay,
-    Unheard,
-}
-
-impl NotCounted {
-    /// Returns whether a node must be restarted or resumed, or a link healed, before the leader can count this voter.
-    fn is_out_of_reach(self) -> bool {
-        matches!(self, NotCounted::Down | NotCounted::Paused | NotCounted::LinkCut | NotCounted::LinkBackCut)
-    }
-
-    /// Returns the reason as a sentence without its full stop.
-    fn sentence(self, nodes: &[NodeId]) -> String {
-        let names = text::names(nodes);
-        let one = nodes.len() == 1;
-        let (has, is) = if one { ("has", "is") } else { ("have", "are") };
-        match self {
-            NotCounted::Down => format!("{names} {is} down"),
-            NotCounted::Paused => format!("{names} {is} paused"),
-            NotCounted::LinkCut if one => format!("The link to {names} is cut"),
-            NotCounted::LinkCut => format!("The links to {names} are cut"),
-            NotCounted::NotReached => format!("It has not reached {names} yet"),
-            NotCounted::InMemory => format!("{names} {has} it in memory, not yet on disk"),
-            NotCounted::LinkBackCut => format!("{names} {has} it, but the link back is cut"),
-            NotCounted::AnswerUnderWay => format!("{names} {has} it on disk, and the answer is on its way"),
-            NotCounted::Unheard => format!(
-                "{names} {has} it on disk; the leader learns this when {} its AppendEntries",
-                if one { "it answers" } else { "they answer" },
-            ),
-        }
-    }
-}
-
-fn why_not_counted(world: &World, leader: &Node<Switchable>, voter: NodeId, id: EntryId) -> NotCounted {
-    if voter == leader.id() {
-        return NotCounted::InMemory;
-    }
-    let network = world.network();
-    let machine = world.machine(voter);
-    match machine.map_or(Status::Crashed, Machine::status) {
-        Status::Crashed => return NotCounted::Down,
-        Status::Paused => return NotCounted::Paused,
-        Status::Running => {}
-    }
-    let holds = machine.and_then(Machine::node).filter(|node| node.log().holds(id));
-    match holds {
-        _ if network.is_cut(leader.id(), voter) => NotCounted::LinkCut,
-        None => NotCounted::NotReached,
-        Some(node) if node.durable_index() < id.index => NotCounted::InMemory,
-        Some(_) if network.is_cut(voter, leader.id()) => NotCounted::LinkBackCut,
-        Some(_) if answers(world, voter, leader, id.index) => NotCounted::AnswerUnderWay,
-        Some(_) => NotCounted::Unheard,
-    }
-}
-
-/// Returns whether a reply is in flight in which `voter` tells the leader that it holds the entry at `index`.
-fn answers(world: &World, voter: NodeId, leader: &Node<Switchable>, index: Index) -> bool {
-    world.flights().any(|flight| match &*flight.payload {
-        sim::NetworkPayload::Peer(Message { from, to, term, body: Body::AppendEntriesReply(reply) }) => {
-            let ends = (*from, *to, *term) == (voter, leader.id(), leader.current_term());
-            ends && matches!(reply.outcome, AppendOutcome::Success { match_index } if match_index >= index)
-        }
-        _ => false,
-    })
 }
 
 #[cfg(test)]

@@ -63,6 +63,8 @@ fn state_of(flight: &Flight) -> String {
         "kept back by hand".to_owned()
     } else if flight.waiting {
         format!("waits at {}, which is paused", flight.to)
+    } else if let Some((_, why)) = flight.lost {
+        format!("will not arrive, {}", text::drop_reason(why))
     } else {
         format!("arrives at {}", text::moment(flight.arrives_at))
     }

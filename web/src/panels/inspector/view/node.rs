@@ -3,14 +3,15 @@
 use mini_raft_core::raft::{
     EntryId, HardState, Log, Node, NodeId, ProgressState, RoleName, Switchable, Term, VoteRefusal,
 };
-use mini_raft_core::sim::{Event, EventKind, Machine, Status, World};
+use mini_raft_core::sim::{Machine, Status, World};
 
 use super::{
     FieldView, InspectorView, LEADER_STATE, Past, PeerRow, Section, Why, campaign, entry, event, what_if,
 };
+use crate::model::claims::campaign::last_campaign;
+use crate::model::claims::role::{Origin, following, origin, tally};
 use crate::model::related_events::{first_open, reason};
 use crate::msg::FieldName;
-use crate::panels::inspector::strings;
 use crate::text;
 
 /// Maximum number of listed keys of the state machine. Any others are only counted.
@@ -44,8 +45,8 @@ pub(super) fn view(world: &World, past: Past, id: NodeId) -> Option<InspectorVie
             }
             view.sections.push(state_machine(machine));
             view.more.extend(why_leader(world, past, machine));
-            view.more.extend(campaign::why_not_won(world, past, node));
-            view.more.extend(campaign::why_follower(world, node));
+            view.more.extend(last_campaign(past, node).and_then(|last| campaign::why_not_won(&last)));
+            view.more.extend(following(world, machine).and_then(|it| campaign::why_follower(node, it)));
             view.more.push(what_if::could_win(world, machine));
             view.more.push(what_if::would_lose(machine));
         }
@@ -111,8 +112,7 @@ fn volatile(node: &Node<Switchable>) -> Section {
         let granted: Vec<NodeId> = node.votes_granted().collect();
         let denied: Vec<NodeId> = node.votes_denied().collect();
         let needed = node.configuration().quorum();
-        fields
-            .push(FieldView::new(votes, format!("{} of {needed}: {}", granted.len(), text::names(&granted))));
+        fields.push(FieldView::new(votes, format!("{} (a majority is {needed})", text::names(&granted))));
         fields.push(FieldView::new("refused by", text::names(&denied)));
     }
     if let Some(timer) = node.election_timer() {
@@ -202,48 +202,45 @@ fn log_range(log: &Log) -> String {
 }
 
 fn why(world: &World, past: Past, machine: &Machine) -> Option<Why> {
-    let last = reason(world, past, machine);
-    let event = last.map(|event| event.seq);
-    match machine.node() {
-        None if machine.boots() == 0 => return None,
-        None => {}
-        Some(node) => {
-            if let Some(open) = first_open(world, node) {
-                return Some(Why { event, ..entry::why_not_committed_by(world, node, open) });
-            }
-            if node.forgets().is_some() {
-                return Some(why_no_vote(node));
-            }
-            if let RoleName::Candidate | RoleName::PreCandidate = node.role() {
-                return Some(Why { event, ..why_not_leader(world, node) });
-            }
-        }
-    }
-    let Some(last) = last else {
-        return Some(Why::new(
-            format!("Why is {} a follower?", machine.id()),
-            "Every server starts as a follower, and waits for a leader to speak.",
-            event::STARTS,
-        ));
+    let Some(node) = machine.node() else {
+        return (machine.boots() > 0).then(|| why_in_state(past, machine));
     };
-    Some(why_in_state(past, machine, last))
+    let event = reason(world, past, machine).map(|event| event.seq);
+    Some(match (first_open(world, node), node.role()) {
+        (Some(open), _) => Why { event, ..entry::why_not_committed_by(world, node, open) },
+        _ if node.forgets().is_some() => why_no_vote(node),
+        (_, RoleName::Candidate | RoleName::PreCandidate) => {
+            Why { event, ..campaign::why_not_leader(&tally(world, past, node)) }
+        }
+        _ => why_in_state(past, machine),
+    })
 }
 
 /// Explains why a leader leads, while the first question about it is why an entry is not committed.
 fn why_leader(world: &World, past: Past, machine: &Machine) -> Option<Why> {
-    first_open(world, machine.node()?)?;
-    past.important.last_of(machine.id()).map(|last| why_in_state(past, machine, last))
+    first_open(world, machine.node()?).map(|_| why_in_state(past, machine))
 }
 
 /// Explains the state of a node by the event that led to it.
-fn why_in_state(past: Past, machine: &Machine, last: &Event) -> Why {
-    let question = match (&last.kind, machine.node()) {
-        (_, None) => format!("Why is {} down?", machine.id()),
-        (EventKind::Pause, _) => format!("Why is {} paused?", machine.id()),
-        (_, Some(node)) => format!("Why is {} {}?", machine.id(), text::role(node.role())),
-    };
-    let answer = format!("{} That was at {}.", text::event(last), text::moment(last.at));
-    Why { question, answer, rule: event::rule(past, last), event: Some(last.seq) }
+fn why_in_state(past: Past, machine: &Machine) -> Why {
+    let Origin { status, role, event } = origin(past, machine);
+    let state = if status == Status::Paused { "paused" } else { role.map_or("down", text::role) };
+    let question = format!("Why is {} {state}?", machine.id());
+    match event {
+        Some(event) => {
+            let answer = format!("{} That was at {}.", text::event(event), text::moment(event.at));
+            Why { question, answer, rule: event::rule(past, event), event: Some(event.seq) }
+        }
+        None if (status, role) == (Status::Running, Some(RoleName::Follower)) => Why::new(
+            question,
+            "Every server starts as a follower, and waits for a leader to speak.",
+            event::STARTS,
+        ),
+        None => {
+            let answer = "That began too long ago to be shown from here.".to_owned();
+            Why { question, answer, ..Why::default() }
+        }
+    }
 }
 
 fn why_no_vote(node: &Node<Switchable>) -> Why {
@@ -253,38 +250,4 @@ fn why_no_vote(node: &Node<Switchable>) -> Why {
          vote counts only after it was removed from the cluster and added again.",
         VoteRefusal::LostDisk.clause(),
     )
-}
-
-fn why_not_leader(world: &World, node: &Node<Switchable>) -> Why {
-    let granted: Vec<NodeId> = node.votes_granted().collect();
-    let denied: Vec<NodeId> = node.votes_denied().collect();
-    let voters = node.configuration().voters().iter().copied();
-    let silent =
-        voters.filter(|voter| *voter != node.id() && !granted.contains(voter) && !denied.contains(voter));
-    // Whether a node is down is unknown if nothing was ever heard from it.
-    let is_down = |voter: &NodeId| {
-        world.machine(*voter).is_some_and(|machine| machine.node().is_none() && machine.boots() > 0)
-    };
-    let (down, silent): (Vec<NodeId>, Vec<NodeId>) = silent.partition(is_down);
-    let needed = node.configuration().quorum();
-    let pre_vote = node.role() == RoleName::PreCandidate;
-    let mut answer = format!("It has {}, and a majority is {needed}.", strings::votes(&granted, pre_vote));
-    if !granted.contains(&node.id()) {
-        answer += " Its own vote is not on its disk yet.";
-    }
-    if !denied.is_empty() {
-        answer += &format!(" Refused by {}.", text::names(&denied));
-    }
-    if !silent.is_empty() {
-        answer += &format!(" No answer yet from {}.", text::names(&silent));
-    }
-    if !down.is_empty() {
-        answer += &format!(" {} down.", text::subject(&down, "is", "are"));
-    }
-    let question = if pre_vote {
-        format!("Why does {} not stand for election yet?", node.id())
-    } else {
-        format!("Why is {} not the leader yet?", node.id())
-    };
-    Why::new(question, answer, campaign::majority(pre_vote))
 }

@@ -182,6 +182,16 @@ fn a_message_is_described_in_flight_and_afterwards() {
 }
 
 #[test]
+fn a_message_on_a_cut_link_is_not_said_to_arrive() {
+    let (mut sample, leader) = TestRun::with_leader();
+    sample.isolate(leader);
+    let from_leader = |world: &World| world.flights().find(|it| it.from == leader.into()).map(|it| it.id);
+    sample.run_until(|world| from_leader(world).is_some());
+    let view = inspect(&sample, Selection::Message(from_leader(sample.world()).expect("it was just sent")));
+    assert_eq!(value(&view, "On its way", "now").as_deref(), Some("will not arrive, since the link is cut"));
+}
+
+#[test]
 fn a_link_shows_its_settings() {
     let (mut sample, _) = TestRun::with_leader();
     sample.command(Command::Cut { from: Target::Node(NodeId(1)), to: Target::Node(NodeId(3)), both: false });

@@ -1,16 +1,14 @@
 //! Questions about possible events: whether a node could win an election, what it would lose in a crash, and whether an
 //! entry can still be lost.
 
-use mini_raft_core::raft::{Clause, EntryId, Index, NodeId};
+use mini_raft_core::raft::{Clause, EntryId, NodeId};
 use mini_raft_core::sim::{Machine, World};
 use mini_raft_course::what_if::ballot::ballot;
-use mini_raft_course::what_if::logs::log_of;
-use mini_raft_course::what_if::safety::safe_up_to;
 
 use super::Why;
 use super::event::STABLE;
 use crate::model::what_if::crash::crash_loss;
-use crate::model::what_if::rival::rival;
+use crate::model::what_if::risk::risk;
 use crate::model::what_if::strings;
 
 const UP_TO_DATE: Clause = Clause {
@@ -34,10 +32,10 @@ pub(super) fn would_lose(machine: &Machine) -> Why {
 }
 
 /// Answers whether this entry of a node's log can still be lost.
-pub(super) fn can_be_lost(world: &World, node: NodeId, index: Index) -> Why {
-    let safe = safe_up_to(world).get(node.0 as usize).copied().unwrap_or(Index::ZERO);
-    let term = world.machine(node).and_then(|machine| log_of(machine).term_at(index));
-    let rival = term.and_then(|term| rival(world, EntryId { term, index }));
-    let answer = strings::safe(index <= safe, !world.setup().without.is_empty(), rival.as_ref());
-    Why::new(format!("Could entry {index} still be lost?"), answer, COMPLETE)
+pub(super) fn can_be_lost(world: &World, node: NodeId, id: EntryId) -> Why {
+    Why::new(
+        format!("Could entry {} still be lost?", id.index),
+        strings::risk(&risk(world, node, id)),
+        COMPLETE,
+    )
 }

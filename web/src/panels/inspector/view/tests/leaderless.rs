@@ -49,7 +49,7 @@ fn without_the_votes_of_lost_disks_nobody_can_be_elected() {
     sample.run_for(2_000);
     let view = inspect(&sample, Selection::Nothing);
     assert_eq!(view.heading, "Nobody can be elected");
-    assert!(answer(&view).contains("At least 1 more must come back: node-"), "{}", answer(&view));
+    assert!(answer(&view).contains("mend this: node-"), "{}", answer(&view));
     let says = format!("{lost} has no vote, since it lost its disk.");
     assert!(answer(&view).ends_with(&says), "{}", answer(&view));
 
@@ -75,8 +75,8 @@ fn without_a_majority_it_says_who_could_restore_it() {
     let view_of = |sample: &TestRun| inspect(sample, Selection::Nothing);
     let view = view_of(&sample);
     assert_eq!(view.heading, "Nobody can be elected");
-    assert!(answer(&view).starts_with("A candidate needs 3 of 5 votes, and no node can get more than 2"));
-    assert!(answer(&view).contains("At least 1 more must come back"), "{}", answer(&view));
+    assert!(answer(&view).starts_with("No node can get more than 2 votes"));
+    assert!(answer(&view).contains("needs 3."), "{}", answer(&view));
     for node in down {
         assert!(answer(&view).contains(&node.to_string()), "{}", answer(&view));
     }

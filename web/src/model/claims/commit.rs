@@ -1,0 +1,233 @@
+//! Whether an entry is committed, what it waits for, and where it is.
+
+use mini_raft_core::raft::{
+    AppendOutcome, Body, Entry, EntryId, Index, Message, Node, NodeId, Rule, Switchable, Term,
+};
+use mini_raft_core::sim::{Machine, NetworkPayload, Status, World};
+use mini_raft_course::what_if::logs::{is_committed, log_of, running};
+
+/// The state of an entry in the whole cluster.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Commit {
+    /// It is committed.
+    Committed {
+        /// The servers whose commit index has reached it.
+        known_by: Vec<NodeId>,
+        /// The number of disks that have it, perhaps in a snapshot.
+        disks: usize,
+    },
+    /// Another entry is committed at its index.
+    Superseded,
+    /// An entry is committed at its index, but only snapshots have that one. They do not show whether it is the same.
+    Hidden,
+    /// It is not committed, and no server leads its term or a later one.
+    NoLeader {
+        /// The latest leader, if one still leads an earlier term.
+        outdated: Option<NodeId>,
+    },
+    /// The latest leader does not have it.
+    NotWithLeader {
+        /// The leader.
+        leader: NodeId,
+        /// Its term.
+        term: Term,
+    },
+    /// The latest leader has it, and is paused.
+    LeaderPaused(NodeId),
+    /// The latest leader waits for a majority.
+    Counting(Count),
+}
+
+/// A leader's count of the servers that hold an entry.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Count {
+    /// The leader.
+    pub leader: NodeId,
+    /// The entry that it counts. For one of an earlier term, this is the first of its own term (§5.4.2).
+    pub awaited: EntryId,
+    /// The voters that it counts as holders; only the new voters, if the configuration is joint.
+    pub holders: Vec<NodeId>,
+    /// The number of these voters.
+    pub voters: usize,
+    /// The size of a majority of them.
+    pub needed: usize,
+    /// The old voters of a joint configuration, and how many of them it counts.
+    pub old_voters: Option<(Vec<NodeId>, usize)>,
+    /// The voters for which it waits. Those out of reach are left out if the others are enough.
+    pub missing: Vec<(NodeId, NotCounted)>,
+}
+
+/// Why a leader does not count a voter as a holder.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum NotCounted {
+    /// The voter is down.
+    Down,
+    /// It is paused.
+    Paused,
+    /// It has lost its disk, and counts towards no majority.
+    LostDisk,
+    /// The link to it is cut.
+    LinkCut,
+    /// It is in a later term than the leader.
+    LaterTerm,
+    /// It does not have the entry.
+    NotReached,
+    /// It has the entry, but not on its disk.
+    InMemory,
+    /// It has the entry on its disk, and the link to the leader is cut.
+    LinkBackCut,
+    /// Its acknowledgement is in flight.
+    AnswerUnderWay,
+    /// It has the entry on its disk, and no acknowledgement is in flight.
+    Unheard,
+}
+
+/// What one server has at the index of an entry.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Replica {
+    /// Nothing.
+    Missing,
+    /// Another entry, of this term.
+    Another(Term),
+    /// An entry of this term, which may or may not be the one in a snapshot.
+    Uncertain(Term),
+    /// A snapshot with the entry.
+    InSnapshot,
+    /// A snapshot, which is not known to have the entry.
+    Covered,
+    /// The entry, on the disk of a server that is down.
+    Down,
+    /// The entry, which it has applied.
+    Applied,
+    /// The entry on its disk. It is committed, but the server does not know that.
+    Unaware,
+    /// The entry on its disk.
+    OnDisk,
+    /// The entry, in memory only.
+    InMemory,
+}
+
+impl NotCounted {
+    /// Whether waiting is not enough for the leader to count this voter.
+    fn is_out_of_reach(self) -> bool {
+        use NotCounted::{Down, LaterTerm, LinkBackCut, LinkCut, LostDisk, Paused};
+        matches!(self, Down | Paused | LostDisk | LinkCut | LaterTerm | LinkBackCut)
+    }
+}
+
+/// Returns the state of an entry.
+pub fn commit_of(world: &World, id: EntryId) -> Commit {
+    let logs = || world.machines().iter().map(log_of);
+    if is_committed(world, id) {
+        let disks = world.machines().iter().map(|machine| machine.disk().log());
+        return Commit::Committed {
+            known_by: running(world).filter(|node| node.commit_index() >= id.index).map(Node::id).collect(),
+            disks: disks.filter(|log| log.holds(id) || log.snapshot_id().index >= id.index).count(),
+        };
+    }
+    let mut other_terms = logs().filter_map(|log| log.term_at(id.index)).filter(|term| *term != id.term);
+    let mut snapshots = logs().map(|log| log.snapshot_id()).filter(|last| last.index >= id.index).peekable();
+    let is_covered = snapshots.peek().is_some();
+    // Terms never decrease along a log.
+    if snapshots.any(|last| last.term < id.term)
+        || other_terms.any(|term| is_committed(world, EntryId { term, ..id }))
+    {
+        return Commit::Superseded;
+    }
+    match world.leading() {
+        _ if is_covered => Commit::Hidden,
+        None => Commit::NoLeader { outdated: None },
+        Some(leader) if leader.current_term() < id.term => Commit::NoLeader { outdated: Some(leader.id()) },
+        Some(leader) if !leader.log().holds(id) => {
+            Commit::NotWithLeader { leader: leader.id(), term: leader.current_term() }
+        }
+        Some(leader) if status(world, leader.id()) == Status::Paused => Commit::LeaderPaused(leader.id()),
+        Some(leader) => Commit::Counting(count(world, leader, id)),
+    }
+}
+
+/// Returns what a server has at this index. `id` is the entry in question; `None` stands for the one in a snapshot.
+pub fn replica(world: &World, machine: &Machine, index: Index, id: Option<EntryId>) -> Replica {
+    let log = log_of(machine);
+    let Some(entry) = log.get(index).map(Entry::id) else {
+        return match id {
+            _ if index > log.snapshot_id().index => Replica::Missing,
+            Some(id) if !is_committed(world, id) => Replica::Covered,
+            _ => Replica::InSnapshot,
+        };
+    };
+    let is_committed = is_committed(world, entry);
+    match machine.node() {
+        _ if id.is_some_and(|id| id != entry) => Replica::Another(entry.term),
+        _ if id.is_none() && !is_committed => Replica::Uncertain(entry.term),
+        None => Replica::Down,
+        Some(node) if index <= node.last_applied() => Replica::Applied,
+        // A paused server learns of a finished write only when it resumes.
+        Some(node) if index > node.durable_index() && !machine.disk().log().holds(entry) => Replica::InMemory,
+        Some(_) if is_committed => Replica::Unaware,
+        Some(_) => Replica::OnDisk,
+    }
+}
+
+fn status(world: &World, id: NodeId) -> Status {
+    world.machine(id).map_or(Status::Crashed, Machine::status)
+}
+
+fn count(world: &World, leader: &Node<Switchable>, id: EntryId) -> Count {
+    let counts_old_terms = world.setup().without.contains(&Rule::CommitOnlyCurrentTerm);
+    let own = leader.log().iter_from(id.index).find(|entry| entry.term == leader.current_term());
+    let awaited = own.filter(|_| !counts_old_terms).map_or(id, Entry::id);
+    let is_counted = |voter: NodeId| match leader.progress().find(|(follower, _)| *follower == voter) {
+        Some((_, progress)) => progress.match_index >= awaited.index && progress.forgetful.is_none(),
+        None => voter == leader.id() && leader.durable_index() >= awaited.index,
+    };
+    let counted =
+        |voters: &[NodeId]| voters.iter().copied().filter(|voter| is_counted(*voter)).collect::<Vec<_>>();
+    let configuration = leader.configuration();
+    let others = configuration.all_voters().into_iter().filter(|voter| !is_counted(*voter));
+    let mut missing: Vec<_> =
+        others.map(|voter| (voter, not_counted(world, leader, voter, awaited))).collect();
+    if configuration
+        .decides(0, |voter| !missing.iter().any(|(it, why)| *it == voter && why.is_out_of_reach()))
+    {
+        missing.retain(|(_, why)| !why.is_out_of_reach());
+    }
+    let old = configuration.outgoing();
+    Count {
+        leader: leader.id(),
+        awaited,
+        holders: counted(configuration.voters()),
+        voters: configuration.voters().len(),
+        needed: configuration.quorum(),
+        old_voters: configuration.is_joint().then(|| (old.to_vec(), counted(old).len())),
+        missing,
+    }
+}
+
+fn not_counted(world: &World, leader: &Node<Switchable>, voter: NodeId, id: EntryId) -> NotCounted {
+    let network = world.network();
+    match world.machine(voter).and_then(Machine::node) {
+        _ if voter == leader.id() => NotCounted::InMemory,
+        None => NotCounted::Down,
+        Some(_) if status(world, voter) == Status::Paused => NotCounted::Paused,
+        Some(node) if node.forgets().is_some() => NotCounted::LostDisk,
+        Some(_) if network.is_cut(leader.id(), voter) => NotCounted::LinkCut,
+        Some(node) if node.current_term() > leader.current_term() => NotCounted::LaterTerm,
+        Some(node) if !node.log().holds(id) => NotCounted::NotReached,
+        Some(node) if node.durable_index() < id.index => NotCounted::InMemory,
+        Some(_) if network.is_cut(voter, leader.id()) => NotCounted::LinkBackCut,
+        Some(_) if acknowledges(world, voter, leader, id.index) => NotCounted::AnswerUnderWay,
+        Some(_) => NotCounted::Unheard,
+    }
+}
+
+/// Whether a reply is in flight in which `voter` tells the leader that it holds the entry at `index`.
+fn acknowledges(world: &World, voter: NodeId, leader: &Node<Switchable>, index: Index) -> bool {
+    world.flights().any(|flight| match &*flight.payload {
+        NetworkPayload::Peer(Message { from, to, term, body: Body::AppendEntriesReply(reply) }) => {
+            let ends = (*from, *to, *term) == (voter, leader.id(), leader.current_term());
+            ends && matches!(reply.outcome, AppendOutcome::Success { match_index } if match_index >= index)
+        }
+        _ => false,
+    })
+}
