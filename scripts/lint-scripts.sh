@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
-# Checks the shell scripts with bash and shellcheck, the JavaScript with node, the Python with ruff, the YAML files with
-# yamllint, the workflows with actionlint, and the Dockerfile with hadolint. If a tool is not installed, its check is
-# skipped with a message, or fails with MINI_RAFT_NO_SKIPS=1.
+# Checks the shell scripts with bash and shellcheck, the JavaScript with node, the Python with ruff, the Go with gofmt and
+# go vet, the YAML files with yamllint, the workflows with actionlint, and the Dockerfile with hadolint. If a tool is not
+# installed, its check is skipped with a message, or fails with MINI_RAFT_NO_SKIPS=1.
 set -euo pipefail
 
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
@@ -21,8 +21,14 @@ if has node "the JavaScript is"; then
     for file in scripts/*.mjs tests/e2e/*.mjs web/assets/*.js web/offline/*.js; do node --check "$file"; done
 fi
 if has ruff "the Python scripts are"; then
-    ruff check --quiet --no-cache scripts
-    ruff format --quiet --no-cache --check scripts
+    ruff check --quiet --no-cache --config scripts/ruff.toml scripts server/tests
+    ruff format --quiet --no-cache --config scripts/ruff.toml --check scripts server/tests
+fi
+if has go "the Go files are"; then
+    changes=$(gofmt -d server)
+    [ -z "$changes" ] || { echo "$changes" >&2; exit 1; }
+    # hook.go compiles only inside a patched network, so a test of overlay.rs vets it.
+    (cd server/tests/program/audit/labs && go vet ./...)
 fi
 if has yamllint "the YAML files are"; then yamllint --strict .yamllint docker-compose.yml .github docs/deploy; fi
 # Set-up can install this one only with micromamba, so it is optional even in CI.

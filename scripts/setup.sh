@@ -38,14 +38,14 @@ main() {
     for part in "$@"; do
         case $part in
             rust) need_rust ;;
-            unit) need_rust; want_iproute2 ;;
+            unit) need_rust; want_iproute2; want_go; want_python ;;
             build) need_rust; need_node; need_wasm_opt ;;
             trunk) need_rust; need_wasm_bindgen; need_trunk ;;
             wasm-test) need_rust; need_wasm_bindgen ;;
             browser) need_browser; want_other_browsers ;;
             e2e) need_node; need_npm_packages "$root/tests/e2e" "$root/tests/e2e" "the end-to-end tests" 20 ;;
             api) need_rust; need_api_testers; want_proxies ;;
-            lint) need_rust; want_linters ;;
+            lint) need_rust; want_linters; want_go ;;
             cov) need_rust; need_llvm_tools; need_llvm_cov ;;
             mutation) need_rust; need_mutants ;;
             *) fail "unknown part \"$part\", one of rust unit build trunk wasm-test browser e2e api lint cov mutation" ;;
@@ -215,6 +215,16 @@ want_iproute2() {
     if [ "$(uname -s)" = Linux ] && ! has ip; then
         want_system_packages "iproute2, with which tests cut networks" 10 iproute2
     fi
+}
+
+# Go and Python run the stand-ins on which `mini-raft audit` is tested. They are optional: without them, only those tests
+# are skipped.
+want_go() {
+    has go || want_system_packages "Go, with which audit --go-test is tested" 20 golang-go
+}
+
+want_python() {
+    has python3 || want_system_packages "Python, with which audit --run is tested" 20 python3
 }
 
 # On Debian, servers are in a folder that is on the PATH of root only.

@@ -17,8 +17,8 @@ use std::process::ExitCode;
 use clap::{Parser, Subcommand, ValueEnum};
 
 use crate::commands::{
-    bench, chaos, check, completions, demo, inspect, kv, lab, members, mutants, node, record, rules, secret,
-    sim, start, status, watch,
+    audit, bench, chaos, check, completions, demo, inspect, kv, lab, members, mutants, node, record, rules,
+    secret, sim, start, status, watch,
 };
 use crate::output::error_output;
 
@@ -40,6 +40,7 @@ First steps:
   mini-raft demo            see how Raft works, step by step, on a real cluster
   mini-raft start           start your own cluster
   mini-raft watch           watch it while you kill one of its processes
+  mini-raft audit --help    find out which rule your own Raft breaks
   mini-raft help COMMAND    see what a command does, with examples and exit codes"
 )]
 struct Cli {
@@ -75,6 +76,7 @@ enum Subcommands {
     Check(check::Args),
     Mutants(mutants::Args),
     Rules(rules::Args),
+    Audit(audit::Args),
     Completions(completions::Args),
 }
 
@@ -119,6 +121,7 @@ pub fn run() -> ExitCode {
         Subcommands::Check(args) => check::run(&args),
         Subcommands::Mutants(args) => mutants::run(&args),
         Subcommands::Rules(args) => rules::run(&args),
+        Subcommands::Audit(args) => audit::run(&args),
         Subcommands::Completions(args) => completions::run(&args),
         Subcommands::Node(args) => node::run(&args),
     };

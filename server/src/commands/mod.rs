@@ -1,5 +1,6 @@
 //! The subcommands: a file or a folder for each.
 
+pub(crate) mod audit;
 pub(crate) mod bench;
 pub(crate) mod chaos;
 pub(crate) mod check;

@@ -69,6 +69,26 @@ pub(crate) fn of_keys(keys: u64) -> ProgressBar {
     bar(ProgressBar::new(keys)).with_style(style.expect("the template is right"))
 }
 
+/// A bar for reading a long file. Call it with the number of bytes read, and the size of the file if that is known.
+/// Dropping it removes the bar.
+pub(crate) fn of_reading() -> impl FnMut(u64, Option<u64>) {
+    let (started_at, mut shown) = (Instant::now(), None);
+    move |read, size| {
+        if started_at.elapsed() < SHOW_AFTER {
+            return;
+        }
+        let create = || {
+            let template =
+                if size.is_some() { "reading {wide_bar} {percent:>3} %, {eta} left" } else { "{bytes} read" };
+            let style = ProgressStyle::with_template(template).expect("the template is right");
+            bar(ProgressBar::new(size.unwrap_or(u64::MAX)))
+                .with_style(style)
+                .with_elapsed(started_at.elapsed())
+        };
+        shown.get_or_insert_with(create).set_position(read);
+    }
+}
+
 /// A spinner for work of unknown length.
 pub(crate) fn of_waiting(what: &'static str) -> ProgressBar {
     let style = ProgressStyle::with_template("{spinner} {msg}, {elapsed}");

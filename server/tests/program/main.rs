@@ -3,6 +3,7 @@
 //! One binary, so that the server is linked once and short tests run beside long ones.
 //! Windows runs the tests that need no real node.
 
+mod audit;
 #[cfg(unix)]
 mod backup;
 mod check;

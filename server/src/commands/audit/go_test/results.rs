@@ -1,0 +1,203 @@
+//! The judged tests: their files, and the report on all of them.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::fs;
+use std::path::{Path, PathBuf};
+
+use anyhow::Context;
+use mini_raft_audit::Report;
+use serde::Serialize;
+use serde_json::{Value, json};
+
+use super::round::FinishedTest;
+use crate::commands::audit::excerpt::last_lines;
+use crate::commands::audit::report;
+use crate::output::text::{Style, counted, harmless, thousands};
+
+/// All tests that have ended.
+pub(super) struct Results {
+    folder: PathBuf,
+    /// Each run that failed or broke a rule, and the last run of each test. A log may have 100 MB, so no more are kept.
+    kept: Vec<Run>,
+    /// How often each test has run.
+    counts: BTreeMap<String, u64>,
+}
+
+/// One run of one test.
+struct Run {
+    test: String,
+    passed: bool,
+    output: PathBuf,
+    logs: Vec<(PathBuf, Report)>,
+}
+
+impl Run {
+    fn rules(&self) -> impl Iterator<Item = &'static str> {
+        self.logs.iter().flat_map(|(_, report)| &report.findings).map(|finding| finding.rule)
+    }
+
+    fn is_broken(&self) -> bool {
+        !self.passed || self.rules().next().is_some()
+    }
+}
+
+impl Results {
+    pub(super) fn new(folder: &Path) -> Results {
+        Results { folder: folder.to_owned(), kept: Vec::new(), counts: BTreeMap::new() }
+    }
+
+    pub(super) fn is_empty(&self) -> bool {
+        self.kept.is_empty()
+    }
+
+    pub(super) fn is_broken(&self) -> bool {
+        self.kept.iter().any(Run::is_broken)
+    }
+
+    /// Names the files of a test after it, judges its logs, and returns a line with the result.
+    pub(super) fn add(
+        &mut self,
+        test: FinishedTest,
+        judge: impl Fn(&Path) -> anyhow::Result<Report>,
+    ) -> anyhow::Result<String> {
+        let number = self.counts.get(&test.name).map_or(1, |count| count + 1);
+        let stem = if number == 1 { test.name.clone() } else { format!("{}-{number}", test.name) };
+        let rename = |from: &Path, ending: &str| {
+            let to = self.folder.join(format!("{stem}{ending}"));
+            fs::rename(from, &to).with_context(|| format!("cannot write {}", to.display())).map(|()| to)
+        };
+        let output = rename(&test.output, ".txt")?;
+        let mut logs = Vec::new();
+        for (cluster, log) in (1..).zip(&test.logs) {
+            let log =
+                rename(log, &if cluster == 1 { ".jsonl".to_owned() } else { format!(".{cluster}.jsonl") })?;
+            let mut report = judge(&log)?;
+            if test.is_cut {
+                report.unchecked.push("The log reached its largest size before the test ended.".to_owned());
+            }
+            logs.push((log, report));
+        }
+        for earlier in self.kept.extract_if(.., |run| run.test == test.name && !run.is_broken()) {
+            for path in earlier.logs.iter().map(|(log, _)| log).chain([&earlier.output]) {
+                // A file that stays only takes room.
+                let _ = fs::remove_file(path);
+            }
+        }
+        self.counts.insert(test.name.clone(), number);
+        let run = Run { test: test.name, passed: test.passed, output, logs };
+        let line = line(&run, number);
+        self.kept.push(run);
+        Ok(line)
+    }
+
+    /// Explains each rule and each hint once, with the first test that shows it.
+    pub(super) fn as_text(&self) -> String {
+        let style = Style::of_stdout();
+        let (mut parts, mut told) = (vec![String::new()], BTreeSet::new());
+        let place = |run: &Run, log: &Path| format!("In {}, {}:\n", style.bold(&run.test), shown(log));
+        for (run, log, report) in self.reports() {
+            let new = report.findings.iter().filter(|finding| told.insert(finding.rule));
+            parts.extend(new.map(|finding| place(run, log) + &report::finding(finding)));
+        }
+        let rules = told.len() as u64;
+        let failed: Vec<&Run> = self.kept.iter().filter(|run| !run.passed).collect();
+        if let Some(run) = failed.first() {
+            let (test, output) = (style.bold(&run.test), shown(&run.output));
+            parts.push(format!(
+                "{test} failed. Its output, {output}, ends with:\n{}\n",
+                last_lines(&run.output)
+            ));
+        }
+        for (run, log, report) in self.reports() {
+            let new = report.hints.iter().filter(|hint| told.insert(hint.rule));
+            parts.extend(new.map(|hint| place(run, log) + &report::hint(hint)));
+        }
+        parts.extend(report::unchecked(&self.unchecked()));
+
+        let runs = counted(self.counts.values().sum(), "run", "runs");
+        let verdict = match (rules, failed.len() as u64) {
+            (0, 0) => style.good(&format!(
+                "The messages of {runs} show no broken rule. Another run may still break one."
+            )),
+            (0, failed) => style.bad(&format!(
+                "{} of {runs} failed, but the messages show no broken rule.",
+                thousands(failed)
+            )),
+            (1, _) => style.bad("The messages show 1 broken rule."),
+            _ => {
+                style.bad(&format!("The messages show {rules} broken rules. Mend the first of a test first."))
+            }
+        };
+        parts.push(format!(
+            "{verdict}\nThe logs and the output of the tests are in {}\n",
+            shown(&self.folder)
+        ));
+        parts.join("\n")
+    }
+
+    pub(super) fn as_json(&self) -> Value {
+        let (mut findings, mut hints) = (Vec::new(), Vec::new());
+        for (run, log, report) in self.reports() {
+            findings.extend(report.findings.iter().map(|finding| placed(finding, run, log)));
+            hints.extend(report.hints.iter().map(|hint| placed(hint, run, log)));
+        }
+        let test = |run: &Run| {
+            let logs: Vec<_> = run.logs.iter().map(|(log, _)| log.to_string_lossy()).collect();
+            let (runs, output) = (self.counts[&run.test], run.output.to_string_lossy());
+            json!({ "test": run.test, "passed": run.passed, "runs": runs, "logs": logs, "output": output })
+        };
+        let tests: Vec<Value> = self.kept.iter().map(test).collect();
+        json!({ "findings": findings, "hints": hints, "unchecked": self.unchecked(), "tests": tests })
+    }
+
+    fn reports(&self) -> impl Iterator<Item = (&Run, &Path, &Report)> {
+        self.kept
+            .iter()
+            .flat_map(|run| run.logs.iter().map(move |(log, report)| (run, log.as_path(), report)))
+    }
+
+    /// What could not be checked. A sentence that is not true of all tests names those of which it is.
+    fn unchecked(&self) -> Vec<String> {
+        let mut tests: BTreeMap<&str, BTreeSet<&str>> = BTreeMap::new();
+        for (run, _, report) in self.reports() {
+            for sentence in &report.unchecked {
+                tests.entry(sentence).or_default().insert(&run.test);
+            }
+        }
+        let qualified = |(sentence, tests): (&str, BTreeSet<&str>)| match (tests.len(), tests.first()) {
+            (count, _) if count == self.counts.len() => sentence.to_owned(),
+            (1, Some(test)) => format!("In {test}: {sentence}"),
+            (count, _) => format!("In {count} of {} tests: {sentence}", self.counts.len()),
+        };
+        tests.into_iter().map(qualified).collect()
+    }
+}
+
+/// The result of a run in one line.
+fn line(run: &Run, number: u64) -> String {
+    let style = Style::of_stdout();
+    let name = if number == 1 { run.test.clone() } else { format!("{}, run {number}", run.test) };
+    let result = if run.passed { "passed".to_owned() } else { style.bad("failed") };
+    let messages = counted(run.logs.iter().map(|(_, report)| report.messages).sum(), "message", "messages");
+    let rules: Vec<&str> = run.rules().collect();
+    let judged = if run.logs.is_empty() {
+        "it started no server".to_owned()
+    } else if rules.is_empty() {
+        format!("no broken rule in {messages}")
+    } else {
+        style.bad(&format!("broke {}", rules.join(", ")))
+    };
+    format!("{name:36} {result}; {judged}\n")
+}
+
+/// A finding or a hint, with its test and its log.
+fn placed(item: &impl Serialize, run: &Run, log: &Path) -> Value {
+    let mut item = json!(item);
+    item["test"] = json!(run.test);
+    item["log"] = json!(log.to_string_lossy());
+    item
+}
+
+fn shown(path: &Path) -> String {
+    harmless(&path.to_string_lossy())
+}

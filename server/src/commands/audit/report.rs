@@ -1,0 +1,70 @@
+//! Lays out the judge's sentences for a terminal.
+
+use mini_raft_audit::{Finding, Hint, Report};
+
+use crate::output::text::{Style, counted, hang, harmless, width_of_stdout};
+
+/// Longer lines are hard to read, however wide the terminal is.
+const WIDTH_MAX: usize = 100;
+
+/// The address at which `mini-raft lab` serves the page.
+const PAGE: &str = "http://127.0.0.1:8080/";
+
+/// The whole report on one log.
+pub(super) fn as_text(report: &Report) -> String {
+    let style = Style::of_stdout();
+    let mut parts: Vec<String> = report.findings.iter().map(finding).collect();
+    parts.extend(report.hints.iter().map(hint));
+    parts.extend(unchecked(&report.unchecked));
+    let verdict = report.verdict();
+    let verdict = if report.findings.is_empty() { style.good(&verdict) } else { style.bad(&verdict) };
+    parts.push(format!(
+        "Judged {} of {} in {:.1} s.\n{verdict}\n",
+        counted(report.messages, "message", "messages"),
+        counted(report.nodes.len() as u64, "server", "servers"),
+        report.duration_us as f64 / 1e6,
+    ));
+    parts.join("\n")
+}
+
+pub(super) fn finding(finding: &Finding) -> String {
+    let by = finding.node.as_ref().map(|node| format!(" by {}", harmless(node))).unwrap_or_default();
+    let again = match finding.times {
+        0 | 1 => String::new(),
+        times => format!(", and {} later", counted(times - 1, "more time", "more times")),
+    };
+    let title = Style::of_stdout().bad(&format!("Broken: {}", finding.rule));
+    let mut text = format!("{title},{by} at line {}{again}\n", finding.line);
+    text += &labelled("Rule", &format!("{} ({})", finding.statement, finding.section));
+    for (number, evidence) in finding.evidence.iter().enumerate() {
+        text += &labelled(if number == 0 { "Proof" } else { "" }, &evidence.sentence());
+    }
+    text += &labelled("Usual cause", finding.cause);
+    text += &labelled("Lesson", &format!("{PAGE}#lesson={} (start `mini-raft lab` first)", finding.lesson));
+    text + &labelled("Break it", &format!("{PAGE}#break={}", finding.counterexample))
+}
+
+pub(super) fn hint(hint: &Hint) -> String {
+    let title = Style::of_stdout().bold(&format!("Hint: {}", hint.rule));
+    let first = format!("{title}, at line {}. This rests on time, so it proves no mistake.\n", hint.line);
+    first + &labelled("Seen", &hint.text) + &labelled("Usual cause", hint.cause)
+}
+
+/// The list of what could not be checked, unless it is empty.
+pub(super) fn unchecked(sentences: &[String]) -> Option<String> {
+    let items: String = sentences.iter().map(|it| hang("  - ", 4, &harmless(it), width())).collect();
+    (!items.is_empty()).then(|| format!("{}\n{items}", Style::of_stdout().bold("Not checked")))
+}
+
+fn labelled(label: &str, text: &str) -> String {
+    let first = format!("  {label:13}");
+    hang(&first, first.len(), &harmless(text), width())
+}
+
+/// A program that reads the report gets each sentence in one line.
+fn width() -> usize {
+    match width_of_stdout() {
+        usize::MAX => usize::MAX,
+        columns => columns.min(WIDTH_MAX),
+    }
+}
