@@ -32,6 +32,7 @@ use crate::panels::stage::Stage;
 use crate::panels::summary::Summary;
 use crate::panels::timeline::Timeline;
 use crate::panels::top_bar::TopBar;
+use crate::panels::typed_logs::TypedLogs;
 use crate::session::PageSession;
 use crate::state::{
     Dispatcher, Preferences, Refresh, RunHandle, SharedViews, keep_progress, set_root_attribute,
@@ -111,6 +112,7 @@ fn Page(news: RwSignal<String>) -> impl IntoView {
                 <Scenarios/>
                 <Share/>
                 <SignIn/>
+                <TypedLogs/>
                 <Handout/>
                 <p class="for-screen-readers" aria-live="polite">{news}</p>
             </div>
@@ -186,7 +188,8 @@ fn view_of_address() -> Option<PageView> {
 
 /// Whether the page's URL names a run. The page of a node then shows that run instead of its cluster.
 fn address_names_a_run() -> bool {
-    fragment::parse(&browser::fragment()).is_some_and(|it| it.is_ok_and(|it| it.scenario.is_some()))
+    fragment::parse(&browser::fragment())
+        .is_some_and(|it| it.is_ok_and(|it| it.scenario.or(it.logs).is_some()))
 }
 
 /// Opens the files that the user chooses or drops while the panels are visible.

@@ -180,6 +180,12 @@ impl FrameLoop {
             Some(WorkerTask::Stop) => self.worker = None,
             None => {}
         }
+        if let Some(text) = session.outbox.typed_logs.take() {
+            if !text.is_empty() {
+                self.prefs.typed_logs.set(text);
+            }
+            self.prefs.typed_logs_open.set(true);
+        }
         for request in session.outbox.requests.drain(..) {
             self.connection.ask(request);
         }

@@ -9,6 +9,7 @@
 //! - [`authoring`]: makes a lesson of a run.
 //! - [`counterexample`]: for each rule of Raft, a run that goes wrong without it.
 //! - [`what_if`]: who could win an election, and which entries are safe.
+//! - [`typed_logs`]: reads logs as people write them, and finds out whether they can exist.
 //! - [`odds`]: how a run may go on from a moment, and how likely each outcome is.
 
 pub mod attempt;
@@ -23,4 +24,5 @@ pub mod parts;
 mod practice;
 pub mod progress;
 pub mod syllabus;
+pub mod typed_logs;
 pub mod what_if;

@@ -1,7 +1,8 @@
 //! The part of a link to a run after its `#`: `#s=1.…&t=2500000&embed=stage,logs&play`, `#s=default&projector`, or to a
 //! lesson: `#lesson=3`, `#lesson=3.2` for its second step, `#questions=1.3` for the third question of the first sheet,
 //! `#practice=17` for a random question, `#own=1.…` for a lesson that somebody has made, `#own=1.…&step=2` for
-//! its second step, `#break=log-up-to-date` for what happens without a rule.
+//! its second step, `#break=log-up-to-date` for what happens without a rule, `#logs=3/3,3,4/3,3,5` for
+//! typed logs.
 //!
 //! `s` is the scenario ([`mini_raft_core::scenario::link`]) or the name of one in the library, and `t` is the moment in
 //! microseconds. `view` names the view, and `projector` adapts the page to a projector. Two parts are for an embedded
@@ -30,6 +31,8 @@ pub struct Fragment<'f> {
     pub step: usize,
     /// The rules to leave out, separated by commas, or an encoded scenario without them.
     pub broken: Option<&'f str>,
+    /// The logs with which the run begins.
+    pub logs: Option<&'f str>,
     /// The moment at which the run opens.
     pub moment: Option<Micros>,
     /// The visible panels. `None` for all.
@@ -49,7 +52,7 @@ impl Fragment<'_> {
             // Only the laboratory has these panels.
             Some(panels) if panels.contains(&"side") || panels.contains(&"top") => Some(PageView::Laboratory),
             Some(_) => Some(PageView::Play),
-            None if self.scenario.is_some() || self.broken.is_some() => Some(PageView::Laboratory),
+            None if self.scenario.or(self.broken).or(self.logs).is_some() => Some(PageView::Laboratory),
             None => self.projector.then_some(PageView::Play),
         })
     }
@@ -65,7 +68,7 @@ pub struct LessonLink {
 }
 
 /// What a link to a run can begin with.
-const STARTS: [&str; 6] = ["s=", "lesson=", "questions=", "practice=", "own=", "break="];
+const STARTS: [&str; 7] = ["s=", "lesson=", "questions=", "practice=", "own=", "break=", "logs="];
 
 /// Returns the fragment that its sender meant. Chat and mail programs escape the signs of a link, put invisible
 /// characters into a long one, and take the punctuation or the words after it for a part of it.
@@ -74,7 +77,8 @@ pub fn as_meant(fragment: &str) -> String {
     let text = percent_decoded(&percent_decoded(fragment)).replace("&amp;", "&");
     let is_added = |letter| steers(letter) || matches!(letter, '\\' | '\u{ad}');
     let text = text.strip_prefix('#').unwrap_or(&text).replace(is_added, "");
-    let is_foreign = |letter: char| !letter.is_ascii_alphanumeric() && !"-_.,=&".contains(letter);
+    let signs = if text.contains("logs=") { "-_.,=&/" } else { "-_.,=&" };
+    let is_foreign = |letter: char| !letter.is_ascii_alphanumeric() && !signs.contains(letter);
     // A packed scenario may end with `-` or `_`.
     let link = text.split(is_foreign).next().unwrap_or_default().trim_end_matches(['.', ',', '&']);
     if link.is_empty() { String::new() } else { format!("#{link}") }
@@ -114,6 +118,7 @@ fn parts(text: &str) -> Result<Fragment<'_>, String> {
             "s" => fragment.scenario = Some(value),
             "own" => fragment.own = Some(value),
             "step" => fragment.step = position(value).ok_or("step: expected a number, as in 2")?,
+            "logs" => fragment.logs = Some(value),
             "break" => fragment.broken = Some(value),
             "t" => {
                 let moment = value.parse().ok().filter(|us| *us <= limits::SPAN.0);
@@ -152,8 +157,7 @@ fn parts(text: &str) -> Result<Fragment<'_>, String> {
             "play" => fragment.plays = true,
             "projector" => fragment.projector = true,
             _ => {
-                let known =
-                    "s, t, lesson, questions, practice, own, step, break, view, embed, play and projector";
+                let known = "s, t, lesson, questions, practice, own, step, break, logs, view, embed, play and projector";
                 return Err(format!("it has a part that this page does not know (it knows {known})"));
             }
         }
@@ -205,6 +209,7 @@ mod tests {
             own: None,
             step: 0,
             broken: None,
+            logs: None,
             moment: Some(Micros(2_500_000)),
             panels: Some(vec!["stage", "logs"]),
             plays: true,
@@ -240,6 +245,7 @@ mod tests {
             "#own=1.abc-&step=2",
             "#break=log-up-to-date,commit-majority",
             "#embed",
+            "#logs=3/a=3,3,4,down/-",
         ] {
             let ends = [
                 "",
@@ -259,7 +265,8 @@ mod tests {
                 "%20",
                 "](x)",
             ];
-            let escaped = link.replace('=', "%3D").replace('&', "%26").replace(',', "%2c");
+            let escaped =
+                link.replace('=', "%3D").replace('&', "%26").replace(',', "%2c").replace('/', "%2F");
             let forms = [
                 link.to_owned(),
                 escaped.replace('%', "%25"),

@@ -13,6 +13,7 @@ mod selection;
 mod share;
 mod view;
 
+use mini_raft_core::scenario::Scenario;
 pub use mini_raft_course::syllabus::Unit;
 
 pub use self::branch::{BranchMsg, Comparison};
@@ -82,6 +83,8 @@ pub enum Msg {
         /// The cause, and how to mend it.
         cause: String,
     },
+    /// Plays this scenario in the laboratory.
+    OpenScenario(Box<Scenario>),
     /// Opens the link with this URL fragment. A fragment without a run has no effect.
     OpenLink(String),
     /// Shows the run in this view, at the same moment.
@@ -109,6 +112,7 @@ impl Msg {
             | Msg::Course(_)
             | Msg::Counterexample(_)
             | Msg::OpenFile { .. }
+            | Msg::OpenScenario(_)
             | Msg::OpenLink(_)
             | Msg::SwitchView(_)
             | Msg::ApplySettings(_) => true,

@@ -45,3 +45,4 @@ pub mod state_machines;
 pub mod summary;
 pub mod timeline;
 pub mod top_bar;
+pub mod typed_logs;

@@ -217,6 +217,7 @@ impl PageSession {
             Msg::StageSize { width, height } => player.stage.resize((width, height), player.run.world()),
             Msg::OpenFile { name, text } => self.open_file(&name, &text),
             Msg::RefuseFile { name, cause } => player.notices.show_file_error(&name, vec![cause]),
+            Msg::OpenScenario(scenario) => self.open_scenario(*scenario),
             Msg::OpenLink(fragment) => self.open_link(&fragment),
             Msg::SwitchView(view) => self.switch_view(view),
             Msg::ApplySettings(typed) => self.settings.apply(typed, player, &mut self.course),

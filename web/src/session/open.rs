@@ -2,6 +2,7 @@
 
 use mini_raft_core::scenario::link::{LinkFault, from_link, text_from_link};
 use mini_raft_core::scenario::{self, Scenario};
+use mini_raft_course::typed_logs::TypedLogs;
 
 use super::{NoticeView, PageSession, Player, Tone};
 use crate::model::PageView;
@@ -38,16 +39,19 @@ impl PageSession {
         }
         let opened = match is_lesson(text) {
             true => self.course.open_own(text, 0, player),
-            false => Scenario::from_json(text).map(|scenario| {
-                self.player.load(scenario, None);
-                self.switch_view(PageView::Laboratory);
-            }),
+            false => Scenario::from_json(text).map(|scenario| self.open_scenario(scenario)),
         };
         let player = &mut self.player;
         match opened {
             Ok(()) => player.notices.show(NoticeView::short(Tone::Plain, text::share::file_opened(name))),
             Err(found) => player.notices.show_file_error(name, mistakes(&found)),
         }
+    }
+
+    /// Plays a scenario in the laboratory.
+    pub(super) fn open_scenario(&mut self, scenario: Scenario) {
+        self.player.load(scenario, None);
+        self.switch_view(PageView::Laboratory);
     }
 
     /// Opens the fragment of the page's URL, if it is a link to a run.
@@ -104,6 +108,9 @@ impl PageSession {
             }
             return Ok(());
         }
+        if let Some(link) = parsed.logs {
+            return Ok(self.open_logs(link, &parsed)?);
+        }
         let Some(linked) = parsed.scenario else {
             // An embedded page waits until the user starts playback.
             player.set_playing(parsed.plays || parsed.panels.is_none());
@@ -114,6 +121,24 @@ impl PageSession {
             None => player.load(scenario_of_link(linked)?, None),
         }
         go_to_linked_moment(&parsed, player);
+        Ok(())
+    }
+
+    /// Puts the logs of a link on the stage. Their dialog opens too, unless the link asks for their run.
+    fn open_logs(&mut self, logs: &str, link: &Fragment<'_>) -> Result<(), String> {
+        let logs = TypedLogs::from_link(logs)?;
+        let scenario = logs.scenario();
+        let asks_for_run = link.plays || link.moment.is_some() || link.panels.is_some();
+        if scenario.is_none() || !asks_for_run {
+            self.outbox.typed_logs = Some(logs.to_string());
+        }
+        match scenario {
+            Some(scenario) => {
+                self.player.load(scenario, None);
+                go_to_linked_moment(link, &mut self.player);
+            }
+            None => self.player.set_playing(false),
+        }
         Ok(())
     }
 }

@@ -9,6 +9,8 @@ pub struct Outbox {
     pub worker_task: Option<WorkerTask>,
     /// The requests to the live cluster, in order.
     pub requests: Vec<ClusterRequest>,
+    /// The logs of a link, as a text for their dialog. If it is empty, the dialog opens with the text that it has.
+    pub typed_logs: Option<String>,
 }
 
 /// A file that is to be saved.

@@ -6,6 +6,9 @@ use mini_raft_course::authoring::LessonForm;
 use crate::browser::{self, Storage};
 use crate::model::{Overlays, PageView, SPEED_DEFAULT, speed_at, step_of};
 
+/// The text with which the dialog for typed logs first opens.
+const FIRST_LOGS: &str = "S1: 3\nS2: 3 3 4\nS3: 3 3 5\n";
+
 /// The user's preferences, and which dialogs are open.
 #[derive(Clone, Copy)]
 pub struct Preferences {
@@ -52,6 +55,10 @@ pub struct Preferences {
     pub share_open: RwSignal<bool>,
     /// Whether the dialog for a node's token is open. Not stored.
     pub sign_in_open: RwSignal<bool>,
+    /// Whether the dialog for typed logs is open. Not stored.
+    pub typed_logs_open: RwSignal<bool>,
+    /// The text in that dialog. Stored for this tab only.
+    pub typed_logs: RwSignal<String>,
 }
 
 /// The colour theme of the page.
@@ -119,6 +126,8 @@ impl Default for Preferences {
             scenarios_open: RwSignal::default(),
             share_open: RwSignal::default(),
             sign_in_open: RwSignal::default(),
+            typed_logs_open: RwSignal::default(),
+            typed_logs: RwSignal::new(FIRST_LOGS.to_owned()),
         }
     }
 }
@@ -146,6 +155,9 @@ impl Preferences {
         }
         let author_form = Storage::Tab.get("author").and_then(|text| serde_json::from_str(&text).ok());
         prefs.author_form.set(author_form.unwrap_or_default());
+        if let Some(text) = Storage::Tab.get("logs") {
+            prefs.typed_logs.set(text);
+        }
         prefs.letters.set(!is_off("letters"));
         if let Some(step) = read_stored("speed").and_then(|step| step.parse().ok()) {
             prefs.speed.set(speed_at(step));
@@ -169,6 +181,10 @@ impl Preferences {
         Effect::new(move |_| {
             let text = serde_json::to_string(&*self.author_form.read()).unwrap_or_default();
             self.author_form_at_risk.set(!browser::store_in_tab("author", &text));
+        });
+        Effect::new(move |_| {
+            // If the storage is full, a reload loses these few lines.
+            Storage::Tab.set("logs", &self.typed_logs.read());
         });
         Effect::new(move |_| store("letters", if self.letters.get() { "on" } else { OFF }));
         Effect::new(move |_| {

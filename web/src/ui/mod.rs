@@ -15,6 +15,7 @@ pub mod sentence;
 pub mod size;
 pub mod slider;
 pub mod term;
+pub mod type_logs_button;
 pub mod wheel;
 
 pub use close_button::CloseButton;
@@ -34,4 +35,5 @@ pub use sentence::{explained, explained_with, sentence};
 pub use size::watch_size;
 pub use slider::{Slider, SliderScale};
 pub use term::Term;
+pub use type_logs_button::TypeLogsButton;
 pub use wheel::wheel_turn;

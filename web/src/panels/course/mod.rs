@@ -10,7 +10,7 @@ use self::view::{UnitView, course_view};
 use crate::browser;
 use crate::msg::{CourseMsg, Unit};
 use crate::state::{Refresh, use_dispatcher, use_preferences, use_run};
-use crate::ui::{Modal, SaveReminder};
+use crate::ui::{Modal, SaveReminder, TypeLogsButton};
 
 /// How long a lesson takes, and what happens in it.
 const ABOUT: &str = "Each lesson takes a few minutes. You try something, predict what will happen, watch it, and then solve a \
@@ -43,6 +43,10 @@ fn Contents() -> impl IntoView {
             <p class="files">
                 <button type="button" on:click=practice>{move || format!("Practice {}", view.read().practice)}</button>
                 <span class="note">{PRACTICE}</span>
+            </p>
+            <p class="files">
+                <TypeLogsButton/>
+                <span class="note">"For a question that begins with logs: can they exist, who could win, what is safe?"</span>
             </p>
             <SaveReminder/>
             <ol class="lessons" start="0" aria-label="Lessons">

@@ -5,6 +5,7 @@ use leptos::prelude::*;
 use super::use_open_lesson;
 use super::view::course_view;
 use crate::state::{Refresh, use_preferences, use_run};
+use crate::ui::TypeLogsButton;
 
 /// The button that opens the next lesson.
 #[component]
@@ -49,6 +50,7 @@ pub fn CourseStart() -> impl IntoView {
                     </button>
                     <span>{move || view.read().summary.clone()}</span>
                 </p>
+                <p class="course-all"><TypeLogsButton class="link"/><span>"for a question of your own"</span></p>
             </section>
         </Show>
     }

@@ -22,7 +22,7 @@ use self::view::{LogView, entry_of, log_view, next_entry};
 use crate::model::Overlay;
 use crate::msg::{Selection, ViewMsg};
 use crate::state::{Dispatcher, Refresh, use_dispatcher, use_inspect, use_preferences, use_run};
-use crate::ui::{For, Term, target_of, watch_size};
+use crate::ui::{For, Term, TypeLogsButton, target_of, watch_size};
 
 /// Minimum width of a column in which an entry shows its content. In a narrower one, it shows only its term.
 const WITH_LABEL_PX: u32 = 64;
@@ -62,6 +62,7 @@ fn LogStrip(#[prop(into)] view: Signal<LogView>) -> impl IntoView {
                 <button class="logs-follow" hidden=move || scroll.follows.get() on:click=show_end>
                     "Follow the end →"
                 </button>
+                <TypeLogsButton class="link logs-type"/>
             </div>
             <Grid view scroll/>
         </section>

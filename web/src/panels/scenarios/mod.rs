@@ -18,7 +18,7 @@ use self::view::{ScenarioCardView, ScenarioGroupView, groups};
 use crate::browser;
 use crate::msg::{LibraryMsg, ShareMsg};
 use crate::state::{Refresh, use_dispatcher, use_preferences, use_run};
-use crate::ui::{Modal, explained, sentence};
+use crate::ui::{Modal, TypeLogsButton, explained, sentence};
 
 /// The dialog, open while `prefs.scenarios_open` is true. It closes when a run begins.
 #[component]
@@ -52,6 +52,10 @@ fn Contents() -> impl IntoView {
                     />
                 </label>
                 <span class="note">"or drop one anywhere on the page"</span>
+            </p>
+            <p class="files">
+                <TypeLogsButton/>
+                <span class="note">"Begin with the logs of a question, such as S1: 3 3 4."</span>
             </p>
             <WatchLive/>
             <Library/>

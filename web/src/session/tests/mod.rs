@@ -15,6 +15,7 @@ mod recordings;
 mod released;
 mod tasks;
 mod time_travel;
+mod typed_logs;
 mod views;
 
 use mini_raft_core::judge::Standing;

@@ -1,0 +1,153 @@
+//! Logs that somebody has typed, and the answers to what is usually asked about them.
+//!
+//! - [`TypedLogs::read`] reads them from a text, and [`TypedLogs::from_link`] from a link.
+//! - [`TypedLogs::existence`] finds out whether they can exist, and [`History::scenario`] plays how.
+//! - [`TypedLogs::outlook`] tells who could win an election, and which entries are safe.
+//! - [`TypedLogs::scenario`] begins a run with them.
+
+mod existence;
+mod history;
+mod link;
+mod outlook;
+mod read;
+mod script;
+mod search;
+#[cfg(test)]
+mod tests;
+mod tokens;
+
+use std::fmt;
+
+use mini_raft_protocol::time::Micros;
+use mini_raft_protocol::{EntryId, NodeId, Term};
+use mini_raft_sim::scenario::{Scenario, Step, limits};
+use mini_raft_sim::sim::{Command, Initial, Setup};
+
+pub use self::existence::{BrokenRule, Existence};
+pub use self::history::{Election, History};
+pub use self::outlook::{Fate, Outlook, Threat};
+pub use self::read::{ReadError, Reading};
+pub use self::search::{LostElection, STEPS_MAX};
+
+/// The maximum number of servers.
+pub const SERVERS_MAX: usize = limits::NODES as usize;
+/// The maximum number of entries in a log. With it, the requests of every history fit into a scenario.
+pub const ENTRIES_MAX: usize = 20;
+/// The highest term.
+pub const TERM_MAX: u64 = 99;
+
+/// The logs of all servers of a cluster. In a run, the first server is node-0.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct TypedLogs {
+    /// The servers.
+    pub servers: Vec<Server>,
+}
+
+/// A server and its log.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Server {
+    /// Its name in the text, such as `S1` or `(a)`.
+    pub name: String,
+    /// The terms of its entries, from index 1 on. 0 stands for a missing entry.
+    pub log: Vec<u64>,
+    /// Its current term, if the text says.
+    pub term: Option<u64>,
+    /// Whether it is down.
+    pub is_down: bool,
+}
+
+impl TypedLogs {
+    /// Adds a server with an empty log and a name that no other has.
+    pub fn add_server(&mut self) {
+        let name = self.unused_name(self.servers.len());
+        self.servers.push(Server { name, ..Server::default() });
+    }
+
+    /// Returns the scenario that begins with these logs. `None` if they break a [plain rule](BrokenRule).
+    pub fn scenario(&self) -> Option<Scenario> {
+        let down = (0..).zip(&self.servers).filter(|(_, server)| server.is_down);
+        let crash = |(id, _)| Step { at: Micros::ZERO, command: Command::Crash { node: NodeId(id).into() } };
+        (!self.servers.is_empty() && self.broken_rules().is_empty()).then(|| Scenario {
+            name: "From typed logs".to_owned(),
+            about: format!(
+                "The servers begin as followers with the logs that you typed, and at least in the highest term of any \
+                 entry. {}",
+                self.node_names()
+            ),
+            setup: self.setup(),
+            steps: down.map(crash).collect(),
+            until: Micros::from_millis(3_000),
+            expect: Vec::new(),
+            key_moments: Vec::new(),
+        })
+    }
+
+    fn setup(&self) -> Setup {
+        let logs = self.logs();
+        let highest = logs.iter().flatten().copied().max().unwrap_or(0);
+        let mut initial = Initial::of_terms(&logs);
+        for (disk, server) in initial.disks.values_mut().zip(&self.servers) {
+            // The logs do not say who has voted. In a lower term, a server could elect a second leader for a term.
+            disk.term = Term(server.term.unwrap_or(0).max(highest));
+        }
+        Setup { nodes: logs.len() as u32, initial, ..Setup::default() }
+    }
+
+    fn logs(&self) -> Vec<Vec<u64>> {
+        self.servers.iter().map(|server| server.log.clone()).collect()
+    }
+
+    /// Says which node of a run each server is.
+    fn node_names(&self) -> String {
+        let pairs = (0..).zip(&self.servers).map(|(id, server)| format!("{} is {}", NodeId(id), server.name));
+        format!("Here, {}.", pairs.collect::<Vec<_>>().join(", "))
+    }
+
+    /// Returns the usual name of the server at this position, or the next one that is free.
+    fn unused_name(&self, position: usize) -> String {
+        let is_free = |name: &String| self.servers.iter().all(|other| !other.name.eq_ignore_ascii_case(name));
+        (position..).map(usual_name).find(is_free).unwrap_or_default()
+    }
+}
+
+impl fmt::Display for TypedLogs {
+    /// Writes a line for each server, from which [`TypedLogs::read`] reads the same logs.
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        for Server { name, log, term, is_down } in &self.servers {
+            write!(f, "{name}:")?;
+            match log[..] {
+                [] => f.write_str(" empty")?,
+                // Without brackets, `11` would be two entries.
+                [only] if only >= 10 => write!(f, " [{only}]")?,
+                _ => log.iter().try_for_each(|term| match term {
+                    0 => f.write_str(" _"),
+                    term => write!(f, " {term}"),
+                })?,
+            }
+            if let Some(term) = term {
+                write!(f, " (term {term})")?;
+            }
+            f.write_str(if *is_down { " (down)\n" } else { "\n" })?;
+        }
+        Ok(())
+    }
+}
+
+/// Returns the name that the paper has for the server at this position.
+fn usual_name(position: usize) -> String {
+    format!("S{}", position + 1)
+}
+
+/// Returns the last entry of a log. Of two logs, the one with the greater last entry is more up-to-date (§5.4.1).
+fn last(log: &[u64]) -> EntryId {
+    EntryId::new(log.last().copied().unwrap_or(0), log.len() as u64)
+}
+
+/// Returns the number of entries with which both logs begin.
+fn common_length(one: &[u64], other: &[u64]) -> usize {
+    one.iter().zip(other).take_while(|(ours, theirs)| ours == theirs).count()
+}
+
+fn majority(servers: usize) -> usize {
+    servers / 2 + 1
+}

@@ -1,0 +1,263 @@
+//! Searches for the elections that lead to given logs.
+//!
+//! A server never goes back to an earlier term, so every run can be ordered by terms: in each, at most one server wins,
+//! appends entries, and gives other servers a prefix of its log. The search undoes the terms, the last one first. Its
+//! state says how much of its final log each server must have at that point:
+//!
+//! - A server that needs a prefix of the leader's log can get it in this term. So it needs nothing before, and an empty
+//!   log is the best voter.
+//! - The leader needs its log without the entries of this term, and a majority whose logs are no more up-to-date.
+//!
+//! A term that has entries in the logs leaves no choice. In any other term, a server may have won, copied old entries,
+//! and left none of its own. It is enough to try those whose log no other log continues.
+//!
+//! That finds all histories in which no entry is ever overwritten. An entry that was overwritten can matter in one way
+//! only: it made its holder's log more up-to-date, so that the holder could win a later term and copy old entries. Before
+//! the answer is "no", a second search allows for such entries. That search is too generous, so it proves no history.
+//!
+//! Neither search assumes that a leader appends an entry, or keeps those that it has sent. So a "no" holds for the
+//! paper's Raft and for this one, as long as the members do not change and no disk is lost.
+
+use std::collections::BTreeMap;
+
+use mini_raft_protocol::{EntryId, NodeId, Term};
+
+use super::{last, majority};
+
+/// The maximum number of elections that one search tries. This keeps the answer fast enough for each key press.
+pub const STEPS_MAX: u32 = 20_000;
+
+/// An election that nobody could have won.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct LostElection {
+    /// Its term, which some entries have.
+    pub term: Term,
+    /// The log of its winner: the entries before the first one of this term.
+    pub log: Vec<u64>,
+    /// The number of votes that it needed.
+    pub needed: usize,
+    /// Servers that must have refused, each with the more up-to-date log that it had by then. Where several servers have
+    /// the same entries, these are one choice among them.
+    pub refusals: Vec<(NodeId, Vec<u64>)>,
+}
+
+/// A term with a leader.
+#[derive(Clone, Debug)]
+pub(super) struct Leadership {
+    pub(super) leader: usize,
+    /// `None` for a term of which no entry is left.
+    pub(super) term: Option<u64>,
+    /// The length of each server's log at the end of the term.
+    pub(super) lengths: Vec<usize>,
+}
+
+/// Why a search has found no history.
+pub(super) enum Failure {
+    Lost(LostElection),
+    OutOfSteps,
+}
+
+/// Whether a search allows for entries that were overwritten.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Overwritten {
+    Never,
+    Perhaps,
+}
+
+/// Returns the terms with a leader in their order, with as few as possible that leave no entry. The logs follow the
+/// plain rules.
+pub(super) fn search(logs: &[Vec<u64>], overwritten: Overwritten) -> Result<Vec<Leadership>, Failure> {
+    let mut terms: Vec<u64> = logs.iter().flatten().copied().chain([0]).collect();
+    terms.sort_unstable();
+    terms.dedup();
+    let start = State { lengths: logs.iter().map(Vec::len).collect(), owed: vec![None; logs.len()] };
+    let mut search = Search { logs, terms: &terms, overwritten, steps: 0, lost: None };
+    let mut states = States::from([(start.clone(), Vec::new())]);
+    for gap in (0..terms.len()).rev() {
+        states = search.undo_gap(states, gap)?;
+        if gap > 0 {
+            states = search.undo_term(states, terms[gap])?;
+        }
+    }
+    let Some(path) = states.into_values().min_by_key(Vec::len) else {
+        return Err(search.lost.map_or(Failure::OutOfSteps, Failure::Lost));
+    };
+    let (mut state, mut leaderships) = (start, Vec::new());
+    for (leader, term) in path {
+        leaderships.push(Leadership { leader, term, lengths: state.lengths.clone() });
+        state = search.before(&state, leader, term);
+    }
+    leaderships.reverse();
+    Ok(leaderships)
+}
+
+/// What the servers must have at some point.
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
+struct State {
+    /// For each server, a length of its final log.
+    lengths: Vec<usize>,
+    /// For each server whose log has won with the help of an overwritten entry: the gap with that entry's term. The log
+    /// must win there too.
+    owed: Vec<Option<usize>>,
+}
+
+/// The leaders that have been undone, each with its term if entries have it.
+type Path = Vec<(usize, Option<u64>)>;
+
+/// States, each with the shortest path to it.
+type States = BTreeMap<State, Path>;
+
+struct Search<'a> {
+    logs: &'a [Vec<u64>],
+    /// 0 and the terms of the entries, in order. Gap `n` consists of the terms between `terms[n]` and the next one.
+    terms: &'a [u64],
+    overwritten: Overwritten,
+    steps: u32,
+    /// The earliest election that failed in some state, with the fewest refusals.
+    lost: Option<LostElection>,
+}
+
+impl Search<'_> {
+    /// Undoes a term that has entries.
+    fn undo_term(&mut self, states: States, term: u64) -> Result<States, Failure> {
+        let mut earlier = States::new();
+        for (state, path) in states {
+            self.count_step()?;
+            // All later terms are undone, so the most up-to-date log has all entries of this one.
+            let Some(leader) = self.servers().rev().max_by_key(|server| self.last(&state, *server)) else {
+                continue;
+            };
+            let before = self.before(&state, leader, Some(term));
+            if self.wins(&before, self.last(&before, leader)) {
+                keep(&mut earlier, before, [&path[..], &[(leader, Some(term))]].concat());
+            } else {
+                self.note_loss(&before, leader, term);
+            }
+        }
+        Ok(earlier)
+    }
+
+    /// Undoes any number of elections that fit into a gap.
+    fn undo_gap(&mut self, mut states: States, gap: usize) -> Result<States, Failure> {
+        let mut newest = states.clone();
+        for _ in 0..self.gap_length(gap).min(self.logs.len() as u64) {
+            let mut found = States::new();
+            for (state, path) in &newest {
+                for leader in self.servers() {
+                    for before in self.elections_without_entries(state, leader, gap)? {
+                        let path = [&path[..], &[(leader, None)]].concat();
+                        if keep(&mut states, before.clone(), path.clone()) {
+                            found.insert(before, path);
+                        }
+                    }
+                }
+            }
+            newest = found;
+        }
+        states.retain(|state, _| !state.owed.contains(&Some(gap)));
+        Ok(states)
+    }
+
+    /// Returns the states from which this server can have won a term of the gap, if that is of any use.
+    fn elections_without_entries(
+        &mut self,
+        state: &State,
+        leader: usize,
+        gap: usize,
+    ) -> Result<Vec<State>, Failure> {
+        let log = self.log(state, leader);
+        // Of equal logs, only the first one is tried.
+        let is_continued = self.servers().any(|other| {
+            let theirs = self.log(state, other);
+            theirs.starts_with(log) && (theirs.len() > log.len() || other < leader)
+        });
+        if is_continued {
+            return Ok(Vec::new());
+        }
+        self.count_step()?;
+        let (mut before, end) = (self.before(state, leader, None), self.last(state, leader));
+        if before.lengths == state.lengths && state.owed[leader].is_none() {
+            return Ok(Vec::new());
+        }
+        before.owed[leader] = None;
+        if self.wins(&before, end) {
+            return Ok(vec![before]);
+        }
+        // The holder of an entry that will be overwritten needs nothing of its final log yet.
+        if self.overwritten == Overwritten::Never || !state.lengths.contains(&0) {
+            return Ok(Vec::new());
+        }
+        let helps = |earlier: &usize| {
+            let term = self.terms[*earlier];
+            self.gap_length(*earlier) > 0
+                && term >= end.term.0
+                && self.wins(&before, EntryId::new(term + 1, 0))
+        };
+        let owing = |earlier: usize| {
+            let mut state = before.clone();
+            state.owed[leader] = Some(earlier);
+            state
+        };
+        Ok((0..gap).filter(helps).map(owing).collect())
+    }
+
+    /// Returns the state before this server led. `term` is that of its entries, if any are left.
+    fn before(&self, state: &State, leader: usize, term: Option<u64>) -> State {
+        let log = self.log(state, leader);
+        let length = |server: usize| match server {
+            _ if server == leader => log.iter().take_while(|other| Some(**other) != term).count(),
+            _ if log.starts_with(self.log(state, server)) => 0,
+            _ => state.lengths[server],
+        };
+        State { lengths: self.servers().map(length).collect(), owed: state.owed.clone() }
+    }
+
+    /// Returns whether a majority would vote for a log with this last entry.
+    fn wins(&self, state: &State, end: EntryId) -> bool {
+        self.servers().filter(|voter| self.last(state, *voter) <= end).count() >= majority(self.logs.len())
+    }
+
+    fn note_loss(&mut self, state: &State, leader: usize, term: u64) {
+        let refusing = self.servers().filter(|voter| self.last(state, *voter) > self.last(state, leader));
+        let lost = LostElection {
+            term: Term(term),
+            log: self.log(state, leader).to_vec(),
+            needed: majority(self.logs.len()),
+            refusals: refusing.map(|voter| (NodeId(voter as u32), self.log(state, voter).to_vec())).collect(),
+        };
+        let rank = |lost: &LostElection| (lost.term, lost.refusals.len());
+        if self.lost.as_ref().is_none_or(|known| rank(&lost) < rank(known)) {
+            self.lost = Some(lost);
+        }
+    }
+
+    fn count_step(&mut self) -> Result<(), Failure> {
+        self.steps += 1;
+        if self.steps > STEPS_MAX { Err(Failure::OutOfSteps) } else { Ok(()) }
+    }
+
+    fn gap_length(&self, gap: usize) -> u64 {
+        self.terms.get(gap + 1).map_or(u64::MAX, |next| next - self.terms[gap] - 1)
+    }
+
+    fn servers(&self) -> std::ops::Range<usize> {
+        0..self.logs.len()
+    }
+
+    fn log(&self, state: &State, server: usize) -> &[u64] {
+        &self.logs[server][..state.lengths[server]]
+    }
+
+    fn last(&self, state: &State, server: usize) -> EntryId {
+        last(self.log(state, server))
+    }
+}
+
+/// Adds a state, or a shorter path to it. Returns whether it did.
+fn keep(states: &mut States, state: State, path: Path) -> bool {
+    let is_better = states.get(&state).is_none_or(|known| path.len() < known.len());
+    if is_better {
+        states.insert(state, path);
+    }
+    is_better
+}

@@ -1,0 +1,128 @@
+//! Texts and links are read as their writers mean them.
+
+use mini_raft_protocol::rng::Rng;
+
+use super::*;
+
+#[test]
+fn the_same_logs_can_be_written_in_many_ways() {
+    for text in [
+        "S1: 3\nS2: 3 3 4\nS3: 3 3 5",
+        "3\r\n334\r\n\r\n335\r\n",
+        "3 / 3,3,4 / 3,3,5",
+        "3; 3-3-4; 3-3-5",
+        "[[3], [3, 3, 4], [3, 3, 5]]",
+        "S1 = [3]  S2 = [3,3,4]  S3 = [3,3,5]",
+        "S1 [3]\nS2 [3][3][4]\nS3 [3][3][5]",
+        "\t1\t2\t3\nS1\t3\nS2\t3\t3\t4\nS3\t3\t3\t5",
+        "index 1 2 3\n3\n3 3 4\n3 3 5",
+        "| index | 1 | 2 | 3 |\n|---|---|---|---|\n| S1 | 3 | - | - |\n| S2 | 3 | 3 | 4 |\n| S3 | 3 | 3 | 5 |",
+        "- S1: 3\n- S2: 3 3 4\n- S3: 335",
+        "1: 3\n2: 3 3 4\n3: 3 3 5",
+        "S1:\n3\nS2:\n3 3 4\nS3:\n3 3 5",
+        "S1：3\nS2：3，3，4\nS3：3\u{a0}3\u{a0}5",
+        "S1 has 3, S2 has 3 3 4, S3 has 3 3 5. Can that happen? Who can win?",
+        "Question 7: There are three servers. The log of S1 is 3, S2 has terms 3, 3 and 4, and\nS3 has 3 3 5. Can S2 \
+         commit entry 2?",
+    ] {
+        assert_eq!(read(text), of_terms(&[vec![3], vec![3, 3, 4], vec![3, 3, 5]]), "{text}");
+    }
+}
+
+#[test]
+fn names_terms_empty_logs_and_crashes_are_understood() {
+    for (text, link) in [
+        ("(a) 1 1\n(b) 1", "a=1,1/b=1"),
+        ("a 1 1\nb. 1\nc) 2", "a=1,1/b=1/c=2"),
+        ("Server 1: 1 1\nnode-0 1\nalice: 2", "server-1=1,1/node-0=1/alice=2"),
+        ("leader for term 8  1 1 4\nfollower: 1", "leader=1,1,4,term8/follower=1"),
+        ("S1: 10 11\nS2: 10", "10,11/10"),
+        ("11\n12", "1,1/1,2"),
+        ("[11]\n[12]", "11/12"),
+        ("S1:\nS2: -\nS3: empty\nS4: []\nS5 has nothing", "-/-/-/-/-"),
+        ("1\n-\n[]\nempty", "1/-/-/-"),
+        ("S1 and S2 have 1 1, S3 has 1. S1 is down, but S2 is not down.", "1,1,down/1,1/1"),
+        ("S1 (crashed): 1 2\nS2: 1 (currentTerm=50)", "1,2,down/1,term50"),
+        ("In a cluster of 5 servers, S1 has 1 1 and S2 has 1", "1,1/1/down/down/down"),
+        ("index 1 2 3 4\nterm 1 1 _ 2", "1,1,0,2"),
+        ("1 2 3\n1 2", "1,2,3/1,2"),
+        (" \n", ""),
+    ] {
+        let logs = read(text);
+        assert_eq!(logs.to_link(), link, "{text}");
+        assert_eq!(TypedLogs::from_link(link).as_ref(), Ok(&logs));
+        assert_eq!(read(&logs.to_string()), logs);
+    }
+}
+
+#[test]
+fn a_row_of_indexes_may_begin_anywhere() {
+    let reading = TypedLogs::read("    10 11 12 13 <- slot\nS1:  3\nS2:  3  3  4").expect("it has logs");
+    assert_eq!((reading.first_index, reading.logs.to_link().as_str()), (Some(10), "3/3,3,4"));
+}
+
+#[test]
+fn a_mistake_is_named_with_its_place() {
+    for (text, place, cause) in [
+        ("S1: 1\nS2: 1 x 2", (2, 7), "“x” is no term"),
+        ("S1: 1.1 2.1", (1, 5), "“1.1” is no term"),
+        ("ä: 1 2b", (1, 6), "“2b” is no term"),
+        ("S1: 1 100", (1, 7), "term 100 is too high"),
+        ("S1: 1 (term 99999999999999999999999)", (1, 13), "term 9999999999999999… is too high"),
+        ("S1: 1\n\ns1: 2", (3, 1), "s1 has a log already"),
+        (&"1\n".repeat(10), (10, 1), "a cluster can have at most 9 servers"),
+        ("12 servers", (1, 1), "a cluster can have at most 9 servers"),
+        (&"1 ".repeat(21), (1, 41), "a log can have at most 20 entries"),
+        ("hello", (1, 1), "there is no log yet"),
+        (&" ".repeat(20_000), (1, 1), "this text is too long"),
+    ] {
+        let error = TypedLogs::read(text).expect_err(text);
+        assert!((error.line, error.column) == place && error.cause.starts_with(cause), "{text}: {error}");
+    }
+}
+
+#[test]
+fn a_wrong_link_names_its_log() {
+    for (link, cause) in [
+        ("1/1,x", "log 2 has “x”"),
+        ("100", "log 1 has “100”"),
+        ("1,termx", "log 1 has “termx”"),
+        ("a=1/A=1", "log 2 has the name (A)"),
+        ("=1", "log 1 has a name that"),
+        (&"1,".repeat(21), "log 1 has more than 20 entries"),
+        (&"1/".repeat(10), "expected at most 9 logs"),
+    ] {
+        let error = TypedLogs::from_link(link).expect_err(link);
+        assert!(error.starts_with(cause), "{link}: {error}");
+    }
+}
+
+/// A click on a cell writes the logs as a text, so nothing may change on that way.
+#[test]
+fn whatever_is_read_can_be_answered_and_written_again() {
+    let pieces = [
+        "S1", "S2", "a", "(b)", "leader", "bob", "é", "server", "term", "index", "down", "empty", "and",
+        "servers", "0", "1", "1", "2", "3", "12", "334", ":", "=", ",", ".", "-", "_", "/", "[", "]", "\n",
+        "\n",
+    ];
+    let (mut rng, mut understood) = (Rng::new(1), 0);
+    for _ in 0..3_000 {
+        let mut text = String::new();
+        for _ in 0..rng.between(1, 12) {
+            text += pieces[rng.below(pieces.len() as u64) as usize];
+            text += if rng.chance(0.7) { " " } else { "" };
+        }
+        let _ = TypedLogs::from_link(&text);
+        let Ok(Reading { logs, .. }) = TypedLogs::read(&text) else { continue };
+        understood += 1;
+        assert_eq!(read(&logs.to_string()), logs, "{text:?}");
+        assert_eq!(
+            TypedLogs::from_link(&logs.to_link()).map(|linked| linked.logs()),
+            Ok(logs.logs()),
+            "{text:?}"
+        );
+        let is_broken = matches!(logs.existence(), Existence::BreaksRules { .. });
+        assert_eq!(logs.outlook().is_none(), is_broken || logs.servers.is_empty(), "{text:?}");
+    }
+    assert!(understood > 1_000, "{understood}");
+}

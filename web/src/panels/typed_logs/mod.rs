@@ -1,0 +1,191 @@
+//! The dialog in which the user types logs, or clicks them together, and reads what follows from them.
+//!
+//! The text is the only state. A click changes the logs that were read from it, and writes them as a new text.
+
+mod edit;
+mod grid;
+mod strings;
+mod view;
+
+use leptos::prelude::*;
+
+use self::edit::Edit;
+use self::grid::Grid;
+use self::view::{Start, TypedView, scenario, typed_view};
+use crate::browser;
+use crate::msg::{Msg, PlaybackMsg};
+use crate::state::{is_small_window, use_dispatcher, use_preferences};
+use crate::ui::{CopyField, Modal};
+
+/// The dialog, open while `prefs.typed_logs_open` is true.
+#[component]
+pub fn TypedLogs() -> impl IntoView {
+    let open = use_preferences().typed_logs_open;
+    view! { <Modal name="typed-logs" title="Type logs" open><Contents/></Modal> }
+}
+
+/// The text, and what it was before each click that changed it.
+#[derive(Clone, Copy)]
+struct Editor {
+    text: RwSignal<String>,
+    earlier: RwSignal<Vec<String>>,
+}
+
+impl Editor {
+    fn replace(self, text: String) {
+        self.earlier.update(|earlier| earlier.push(self.text.get_untracked()));
+        self.text.set(text);
+    }
+
+    fn apply(self, edit: Edit) {
+        if let Some(text) = edit.applied_to(&self.text.get_untracked()) {
+            self.replace(text);
+        }
+    }
+
+    fn undo(self) {
+        if let Some(text) = self.earlier.try_update(Vec::pop).flatten() {
+            self.text.set(text);
+        }
+    }
+}
+
+#[component]
+fn Contents() -> impl IntoView {
+    use_dispatcher().send(Msg::Playback(PlaybackMsg::Pause));
+    let editor = Editor { text: use_preferences().typed_logs, earlier: RwSignal::default() };
+    // While the text has a mistake, the last answers stay, so that the dialog does not jump with each key.
+    let view = Memo::new(move |before: Option<&TypedView>| {
+        typed_view(&editor.text.read())
+            .unwrap_or_else(|error| TypedView { error, ..before.cloned().unwrap_or_default() })
+    });
+    let is_wrong = move || !view.read().error.is_empty();
+    let example = move |(name, text): (&'static str, &'static str)| {
+        view! { <button class="link" type="button" on:click=move |_| editor.replace(text.to_owned())>{name}</button> }
+    };
+    // On a phone, the keyboard would cover the answers.
+    if !is_small_window() {
+        browser::focus_once_drawn("#typed-text");
+    }
+    view! {
+        <div class="help-scroll typed" data-scrolls="">
+            <div class="typed-input">
+                <label for="typed-text">{strings::HOW}</label>
+                <textarea
+                    id="typed-text"
+                    rows=move || editor.text.read().split('\n').count().clamp(4, 10)
+                    spellcheck="false"
+                    autocapitalize="off"
+                    autocomplete="off"
+                    translate="no"
+                    placeholder="S1: 1 1 2"
+                    aria-describedby="typed-error"
+                    aria-invalid=move || is_wrong().then_some("true")
+                    prop:value=move || editor.text.get()
+                    on:input=move |event| editor.text.set(event_target_value(&event))
+                ></textarea>
+                <p class="error" id="typed-error" role="status">{move || view.read().error.clone()}</p>
+                <p class="typed-examples">
+                    <span class="note">"Examples:"</span>
+                    {strings::EXAMPLES.map(example)}
+                </p>
+                <div inert=is_wrong><Grid view editor/></div>
+            </div>
+            <div class="typed-answers" inert=is_wrong hidden=move || view.read().rows.is_empty()>
+                <Existence view editor/>
+                <Outlook view/>
+                <Link view/>
+            </div>
+        </div>
+    }
+}
+
+#[component]
+fn Existence(view: Memo<TypedView>, editor: Editor) -> impl IntoView {
+    let verdict = Memo::new(move |_| view.read().verdict.clone());
+    let lines = |lines: &[String]| lines.iter().map(|line| view! { <li>{line.clone()}</li> }).collect_view();
+    let enlarge = move || {
+        let size = verdict.read().possible_among?;
+        let grow = move |_| {
+            editor.apply(Edit::Servers(size));
+            // The button disappears.
+            browser::focus_once_drawn(".typed-play");
+        };
+        Some(view! { <button type="button" on:click=grow>{format!("Try it with {size} servers")}</button> })
+    };
+    view! {
+        <section data-exists=move || verdict.read().name>
+            <h3>"Can these logs exist?"</h3>
+            <p role="status"><b>{move || verdict.read().answer}</b>" "{move || verdict.read().reason.clone()}</p>
+            <ul class="typed-reasons">{move || lines(&verdict.read().details)}</ul>
+            <details hidden=move || verdict.read().history.is_empty()>
+                <summary>"The history, term by term"</summary>
+                <ul class="typed-reasons">{move || lines(&verdict.read().history)}</ul>
+            </details>
+            <p class="files" hidden=move || view.read().candidates.is_empty()>
+                <PlayButton start=Start::Logs editor/>
+                <Show when=move || !verdict.read().history.is_empty()><PlayButton start=Start::Empty editor/></Show>
+                {enlarge}
+                <span class="note">{move || view.read().first_node.clone()}</span>
+            </p>
+        </section>
+    }
+}
+
+#[component]
+fn PlayButton(start: Start, editor: Editor) -> impl IntoView {
+    let (dispatcher, open) = (use_dispatcher(), use_preferences().typed_logs_open);
+    let play = move |_| {
+        dispatcher.send(match scenario(&editor.text.read_untracked(), start) {
+            Some(scenario) => Msg::OpenScenario(Box::new(scenario)),
+            None => Msg::Warn(strings::NOT_PLAYABLE),
+        });
+        open.set(false);
+        // If the focus returned to the button that opened the dialog, the space bar would open it again.
+        browser::focus_once_drawn(".stage-svg");
+    };
+    let (class, name) = match start {
+        Start::Logs => ("primary typed-play", "Play from here"),
+        Start::Empty => ("", "Play the history"),
+    };
+    view! { <button class=class type="button" on:click=play>{name}</button> }
+}
+
+#[component]
+fn Outlook(view: Memo<TypedView>) -> impl IntoView {
+    let candidates = move || {
+        let row = |candidate: &view::CandidateView| {
+            view! {
+                <tr data-could-win=candidate.could_win.to_string()>
+                    <th scope="row" translate="no">{candidate.name.clone()}</th>
+                    <td>{candidate.answer}</td>
+                    <td>{candidate.votes.clone()}</td>
+                </tr>
+            }
+        };
+        view.read().candidates.iter().map(row).collect_view()
+    };
+    let is_hidden = move || view.read().candidates.is_empty();
+    view! {
+        <section hidden=is_hidden>
+            <h3>"Who could win an election?"</h3>
+            <p class="note">{move || view.read().election.clone()}</p>
+            <table class="typed-votes"><tbody>{candidates}</tbody></table>
+        </section>
+        <section hidden=is_hidden>
+            <h3>"Which entries are safe?"</h3>
+            <p>{move || view.read().safety.clone()}</p>
+        </section>
+    }
+}
+
+#[component]
+fn Link(view: Memo<TypedView>) -> impl IntoView {
+    let text = Signal::derive(move || format!("{}#logs={}", browser::address(), view.read().link));
+    view! {
+        <details>
+            <summary>"A link to these logs"</summary>
+            <CopyField name="Link to these logs" button="Copy link" rows=2 text/>
+        </details>
+    }
+}

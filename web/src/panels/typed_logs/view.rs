@@ -1,0 +1,211 @@
+//! What the dialog shows of a text.
+
+use mini_raft_core::scenario::Scenario;
+use mini_raft_course::typed_logs::{Existence, Fate, Outlook, Reading, TypedLogs};
+
+use super::strings::{self, Names};
+
+/// The logs of a text, and the answers.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub(super) struct TypedView {
+    /// The mistake in the text. If there is one, all else belongs to an earlier text.
+    pub(super) error: String,
+    /// What the user should know about the rows.
+    pub(super) note: String,
+    pub(super) rows: Vec<RowView>,
+    pub(super) verdict: VerdictView,
+    /// Which server is node-0 in a run.
+    pub(super) first_node: String,
+    /// How an election is decided.
+    pub(super) election: String,
+    /// Empty if the logs break a plain rule.
+    pub(super) candidates: Vec<CandidateView>,
+    /// Which entries are safe.
+    pub(super) safety: String,
+    /// The value of `logs` in the link.
+    pub(super) link: String,
+}
+
+/// A server.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub(super) struct RowView {
+    pub(super) name: String,
+    pub(super) cells: Vec<CellView>,
+    /// Its current term in words, if the text has it.
+    pub(super) term: String,
+    pub(super) is_down: bool,
+}
+
+/// An entry.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub(super) struct CellView {
+    /// 0 for a missing entry.
+    pub(super) term: u64,
+    /// The value of `data-fate`.
+    pub(super) fate: &'static str,
+    /// Its accessible name.
+    pub(super) label: String,
+}
+
+/// Whether the logs can exist.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub(super) struct VerdictView {
+    /// The value of `data-exists`.
+    pub(super) name: &'static str,
+    /// The answer in a word.
+    pub(super) answer: &'static str,
+    pub(super) reason: String,
+    pub(super) details: Vec<String>,
+    /// A line for each term with a leader.
+    pub(super) history: Vec<String>,
+    /// The size of a larger cluster in which they can exist.
+    pub(super) possible_among: Option<usize>,
+}
+
+/// Whether a server could win.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(super) struct CandidateView {
+    pub(super) name: String,
+    pub(super) could_win: bool,
+    pub(super) answer: &'static str,
+    pub(super) votes: String,
+}
+
+/// With what a run begins.
+#[derive(Clone, Copy, Debug)]
+pub(super) enum Start {
+    /// With the typed logs.
+    Logs,
+    /// With empty logs, from which it leads to the typed ones.
+    Empty,
+}
+
+/// Returns the view of a text, or its mistake.
+pub(super) fn typed_view(text: &str) -> Result<TypedView, String> {
+    let Reading { logs, first_index } = TypedLogs::read(text).map_err(|error| error.to_string())?;
+    let (existence, outlook, names) = (logs.existence(), logs.outlook(), Names(&logs));
+    let mut view = TypedView {
+        note: strings::grid_note(first_index),
+        rows: rows(&logs, &existence, outlook.as_ref()),
+        verdict: verdict(&existence, names),
+        link: logs.to_link(),
+        ..TypedView::default()
+    };
+    if let Some(outlook) = outlook {
+        view.election = strings::election(logs.servers.len());
+        view.first_node = names.first_node();
+        view.safety = names.safety(&outlook);
+        let candidates = outlook.ballots.iter().map(|ballot| CandidateView {
+            name: names.of(ballot.node).to_owned(),
+            could_win: ballot.could_win,
+            answer: if ballot.could_win { "✓ yes" } else { "✕ no" },
+            votes: names.votes(ballot),
+        });
+        view.candidates = candidates.collect();
+    }
+    Ok(view)
+}
+
+/// Returns the scenario for the logs of a text, if there is one.
+pub(super) fn scenario(text: &str, start: Start) -> Option<Scenario> {
+    let logs = TypedLogs::read(text).ok()?.logs;
+    match (start, logs.existence()) {
+        (Start::Logs, _) => logs.scenario(),
+        (Start::Empty, Existence::Yes(history)) => history.scenario(),
+        (Start::Empty, _) => None,
+    }
+}
+
+fn rows(logs: &TypedLogs, existence: &Existence, outlook: Option<&Outlook>) -> Vec<RowView> {
+    let is_wrong = |server: usize, index: u64| match existence {
+        Existence::BreaksRules { broken, .. } => broken
+            .iter()
+            .any(|rule| rule.node.0 as usize == server && rule.index.is_some_and(|at| at.0 == index)),
+        _ => false,
+    };
+    let cell = |server: usize, place: usize, term: u64| {
+        let (fate, words) = match outlook.map(|outlook| outlook.fates[server][place]) {
+            Some(Fate::Safe) => ("safe", ", safe"),
+            Some(Fate::Open) => ("open", ", not safe yet"),
+            Some(Fate::WithoutWinner) => ("without-winner", ", no possible winner has it"),
+            None if is_wrong(server, place as u64 + 1) => ("wrong", ", breaks a rule"),
+            None => ("open", ""),
+        };
+        CellView { term, fate, label: format!("entry {}, term {term}{words}", place + 1) }
+    };
+    let rows = logs.servers.iter().enumerate().map(|(position, server)| RowView {
+        name: server.name.clone(),
+        cells: server.log.iter().enumerate().map(|(place, term)| cell(position, place, *term)).collect(),
+        term: server.term.map(|term| format!("in term {term}")).unwrap_or_default(),
+        is_down: server.is_down,
+    });
+    rows.collect()
+}
+
+fn verdict(existence: &Existence, names: Names<'_>) -> VerdictView {
+    let no = VerdictView { name: "no", answer: "No.", ..VerdictView::default() };
+    match existence {
+        Existence::Yes(history) => VerdictView {
+            name: "yes",
+            answer: "Yes.",
+            reason: strings::yes(history.elections.len()),
+            history: history.elections.iter().map(|election| names.term(election)).collect(),
+            ..no
+        },
+        Existence::BreaksRules { broken, possible_others: others } => VerdictView {
+            reason: names.breakers(broken),
+            details: (broken.iter().map(|rule| names.broken_rule(rule)))
+                .chain(names.possible_others(others))
+                .collect(),
+            ..no
+        },
+        Existence::NoWinner { election, possible_among } => VerdictView {
+            reason: names.no_winner(election),
+            details: names
+                .refusals(election)
+                .into_iter()
+                .chain(possible_among.map(strings::larger_cluster))
+                .collect(),
+            possible_among: *possible_among,
+            ..no
+        },
+        Existence::Undecided => {
+            VerdictView { name: "undecided", answer: "Undecided.", reason: strings::undecided(), ..no }
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn view(text: &str) -> TypedView {
+        typed_view(text).expect("the text has logs")
+    }
+
+    #[test]
+    fn the_answers_use_the_names_of_the_text() {
+        let view = view("ann: 1 2 4\nbob: 1 2\ncid: 1 2\ndan: 1\neve: 1 3 (down)");
+        let votes: Vec<&str> = view.candidates.iter().map(|candidate| candidate.votes.as_str()).collect();
+        assert_eq!((votes[1], votes[4]), ("3 votes: bob, cid and dan", "it is down"));
+        assert!(view.safety.starts_with("Entry 1 is safe") && view.safety.contains("eve"), "{}", view.safety);
+        assert!(view.verdict.history[2].starts_with("Term 3: eve wins"), "{:?}", view.verdict.history);
+    }
+
+    #[test]
+    fn each_broken_rule_is_told_and_marked() {
+        let view = view("a: 1 1 3\nb: 1 2 3\nc: 2 1\nd: 1 _ 1\ne: 1 3\nf: 1 1 3 (term 2)\ng: 1");
+        let wrong = |row: &RowView| row.cells.iter().position(|cell| cell.fate == "wrong");
+        let marks: Vec<_> = view.rows.iter().map(wrong).collect();
+        assert_eq!(marks, [None, Some(2), Some(1), Some(1), Some(1), None, None]);
+        for (line, name) in view.verdict.details.iter().zip(["(b)", "(c)", "(d)", "(e)", "(f)"]) {
+            assert!(line.contains(name) && !line.contains("node-"), "{line}");
+        }
+        assert!(view.verdict.details[5].contains("(a) and (g)") && view.candidates.is_empty());
+    }
+
+    #[test]
+    fn the_examples_show_a_yes_and_a_no() {
+        assert_eq!(strings::EXAMPLES.map(|(_, text)| view(text).verdict.name), ["yes", "yes", "no"]);
+    }
+}
