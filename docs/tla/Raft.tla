@@ -123,20 +123,25 @@ IsDurable(i, n) ==
 VoteIsDurable(i) == disk[i].term = currentTerm[i] /\ disk[i].vote = votedFor[i]
 
 ---------------------------------------------------------------------------------
-Init ==
-    /\ currentTerm = [i \in Server |-> 0]
-    /\ votedFor = [i \in Server |-> Nil]
+\* All servers start as followers, with what is on their disks; none has a snapshot.
+InitWith(disks) ==
+    /\ currentTerm = [i \in Server |-> disks[i].term]
+    /\ votedFor = [i \in Server |-> disks[i].vote]
     /\ role = [i \in Server |-> "Follower"]
-    /\ log = [i \in Server |-> <<>>]
+    /\ log = [i \in Server |-> disks[i].log]
     /\ base = [i \in Server |-> 0]
     /\ commitIndex = [i \in Server |-> 0]
     /\ votesGranted = [i \in Server |-> {}]
     /\ matchIndex = [i \in Server |-> [j \in Server |-> 0]]
-    /\ disk = [i \in Server |-> [term |-> 0, vote |-> Nil, log |-> <<>>, base |-> 0]]
+    /\ disk = disks
     /\ writes = [i \in Server |-> <<>>]
     /\ messages = {}
     /\ elected = {}
     /\ committed = <<>>
+
+EmptyDisk == [term |-> 0, vote |-> Nil, log |-> <<>>, base |-> 0]
+
+Init == InitWith([i \in Server |-> EmptyDisk])
 
 ---------------------------------------------------------------------------------
 \* Terms and roles.

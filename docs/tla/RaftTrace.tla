@@ -67,7 +67,7 @@ AsSeen(e) ==
     /\ "promised" \in DOMAIN e => e.promised \subseteq messages'
 
 TraceInit ==
-    /\ Init
+    /\ InitWith(TraceDisks)
     /\ at = 1
 
 \* After the last step nothing happens for ever, which is no deadlock.

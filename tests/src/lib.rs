@@ -3,6 +3,7 @@
 pub mod client_history;
 pub mod damage;
 pub mod files;
+pub mod given_states;
 pub mod golden;
 pub mod memory;
 pub mod mutants;

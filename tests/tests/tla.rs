@@ -10,6 +10,7 @@ use mini_raft_core::scenario::{self, Scenario};
 use mini_raft_core::swarm;
 use mini_raft_core::time::Micros;
 use mini_raft_tests::files::root;
+use mini_raft_tests::given_states;
 use mini_raft_tests::tla::{Behaviour, Step, judged, loses_a_disk};
 use tla_checker::checker::{CheckResult, check};
 use tla_checker::load::prepare_from_path;
@@ -147,6 +148,16 @@ fn random_runs_are_accepted() {
         }
     }
     assert!(restarts > 0, "nobody crashed");
+}
+
+/// The same from random given disks.
+#[test]
+fn random_runs_from_given_disks_are_accepted() {
+    let scenarios = (0..).map(given_states::with_high_terms).filter(|scenario| !loses_a_disk(scenario));
+    for (number, mut scenario) in scenarios.take(3).enumerate() {
+        scenario.end_at(scenario.until.min(Micros::from_millis(800)));
+        assert_accepted(&format!("given-{number}"), &scenario, &["Timeout"]);
+    }
 }
 
 /// Without a rule of Raft, the core takes a step that the specification does not allow, and the checker finds it.

@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 
 use serde_json::Value;
 
+mod initial;
 mod view;
 
 use super::machine::Machine;
@@ -83,6 +84,7 @@ impl Run {
             }
         }
         match ev {
+            "start" => self.start(&line["scenario"]["initial"]),
             "role" => self.role(line, &mut wrong),
             "vote" => self.vote(line, &mut wrong),
             "send" => self.send(line, &mut wrong),

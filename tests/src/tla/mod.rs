@@ -19,6 +19,7 @@ use mini_raft_core::scenario::{self, Scenario};
 use mini_raft_core::sim::Command;
 use mini_raft_core::time::Micros;
 
+use message::Commands;
 pub use message::{Message, Server, list};
 use recording::Recording;
 pub use recording::{Kept, Seen};
@@ -27,6 +28,8 @@ pub use recording::{Kept, Seen};
 pub struct Behaviour {
     servers: u32,
     voters: u32,
+    /// The disk of each server `i` at the start, in TLA+.
+    disks: String,
     /// The steps, in order.
     pub steps: Vec<Step>,
 }
@@ -52,8 +55,16 @@ impl Behaviour {
     /// Plays a scenario to its end, and translates the run.
     pub fn of(scenario: &Scenario) -> Behaviour {
         let recording = Recording::of(scenario);
-        let steps = translate::steps(&recording);
-        Behaviour { servers: recording.servers, voters: recording.voters, steps }
+        let (mut commands, mut disks) = (Commands::default(), String::new());
+        for (id, Kept { term, vote, .. }, entries) in &recording.given {
+            let vote = vote.map_or("Nil".to_owned(), |id| Server(id).to_string());
+            let log = list(entries.iter().map(|entry| commands.entry(entry)));
+            let disk = format!("[term |-> {term}, vote |-> {vote}, log |-> <<{log}>>, base |-> 0]");
+            let _ = write!(disks, "IF i = {} THEN {disk} ELSE\n    ", Server(*id));
+        }
+        disks.push_str("EmptyDisk");
+        let steps = translate::steps(&recording, commands);
+        Behaviour { servers: recording.servers, voters: recording.voters, disks, steps }
     }
 
     /// Returns the text of the module `TraceData`.
@@ -62,6 +73,7 @@ impl Behaviour {
         let mut text = String::from("---- MODULE TraceData ----\nEXTENDS Raft\n\n");
         let _ = writeln!(text, "TraceServer == {{{}}}\n", servers(self.servers));
         let _ = writeln!(text, "TraceVoters == {{{}}}\n", servers(self.voters));
+        let _ = writeln!(text, "TraceDisks == [i \\in TraceServer |->\n    {}]\n", self.disks);
         text.push_str(KEPT);
         text.push_str("TraceSteps == <<\n");
         text.push_str(&self.steps.iter().map(Step::record).collect::<Vec<_>>().join(",\n"));

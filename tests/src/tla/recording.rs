@@ -17,6 +17,8 @@ pub(super) struct Recording {
     pub servers: u32,
     /// The number of initial voters.
     pub voters: u32,
+    /// The disks that are given at the start, each with its entries.
+    pub given: Vec<(NodeId, Kept, Vec<Entry>)>,
     /// For each server that runs at the end: the end of its snapshot, and the entries after it.
     pub logs: Vec<(NodeId, EntryId, Vec<Entry>)>,
 }
@@ -119,6 +121,12 @@ impl Recording {
     pub(super) fn of(scenario: &Scenario) -> Recording {
         let mut events = Vec::new();
         let mut run = Run::new(scenario.setup.clone(), scenario.moments(), &mut events);
+        let given =
+            scenario.setup.initial.disks.keys().filter_map(|id| run.world().machine(*id)).map(|machine| {
+                let log = machine.disk().log();
+                (machine.id(), Kept::on_disk(machine), log.iter_from(log.first_index()).cloned().collect())
+            });
+        let given = given.collect();
         let mut moments = Vec::new();
         let mut waiting: Vec<Vec<WriteId>> = Vec::new();
         loop {
@@ -134,7 +142,7 @@ impl Recording {
         });
         let logs = logs.collect();
         let (servers, voters) = (run.world().machines().len() as u32, scenario.setup.nodes);
-        Recording { moments, servers, voters, logs }
+        Recording { moments, servers, voters, given, logs }
     }
 }
 

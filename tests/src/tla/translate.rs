@@ -16,9 +16,8 @@ use super::recording::{Moment, Part, Recording, Seen};
 /// longer.
 const LOST_TOGETHER: usize = 12;
 
-/// Returns the steps of the specification for a run.
-pub(super) fn steps(recording: &Recording) -> Vec<Step> {
-    let mut commands = Commands::default();
+/// Returns the steps of the specification for a run. `commands` has numbered the commands of the given entries.
+pub(super) fn steps(recording: &Recording, mut commands: Commands) -> Vec<Step> {
     let needed = needed::messages(recording, &mut commands);
     let servers = (0..recording.servers).map(|number| (NodeId(number), Mirror::default())).collect();
     let mut translation = Translation {
@@ -34,6 +33,9 @@ pub(super) fn steps(recording: &Recording) -> Vec<Step> {
         at: Micros::ZERO,
         steps: Vec::new(),
     };
+    for (id, kept, _) in &recording.given {
+        translation.mirror(*id).restart(End::from(*kept));
+    }
     for moment in &recording.moments {
         translation.moment(moment);
     }

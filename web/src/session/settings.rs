@@ -79,7 +79,8 @@ fn refused(values: Vec<String>, mistakes: Mistakes) -> SettingsView {
         match SETTINGS.iter().position(|setting| of(setting.path)) {
             Some(field) => view.field_errors[field] = mistake.problem,
             None if view.error.is_empty() => {
-                view.error = format!("The scenario's steps are impossible with these settings: {mistake}");
+                let what = if mistake.place.starts_with("initial") { "given logs" } else { "steps" };
+                view.error = format!("The scenario's {what} are impossible with these settings: {mistake}");
             }
             None => {}
         }

@@ -43,9 +43,13 @@ pub fn safe_up_to(world: &World) -> Vec<Index> {
         .collect()
 }
 
-/// Returns whether committed entries are sure to stay: no rule is left out, and no disk was lost.
+/// Returns whether committed entries are sure to stay: no rule is left out, no term of a given entry can be won again,
+/// and no disk was lost.
 pub fn is_durability_guaranteed(world: &World) -> bool {
-    world.setup().without.is_empty() && world.machines().iter().all(|machine| machine.wipes() == 0)
+    let setup = world.setup();
+    setup.without.is_empty()
+        && setup.initial.term_without_election(setup.nodes).is_none()
+        && world.machines().iter().all(|machine| machine.wipes() == 0)
 }
 
 /// Returns, for each node, the last entry of its log that can be an anchor, or zero if there is none. This does not

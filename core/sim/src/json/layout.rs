@@ -1,10 +1,11 @@
 //! Formats JSON for people who read and edit it.
 
-/// Formats a compact JSON object: each of its fields gets a line. In a list of objects, each object gets one, too.
+/// Formats a compact JSON object: each of its fields gets a line. In a list of objects, each object gets one, too,
+/// and so does each server of `initial`.
 pub(crate) fn spread(json: &str) -> String {
     let mut out = String::with_capacity(json.len() * 2);
     let (mut depth, mut in_string, mut escaped) = (0, false, false);
-    // Whether each object of the open list at depth 2 gets a line.
+    // Whether each object of the open list or object at depth 2 gets a line.
     let mut has_lines = false;
     let mut chars = json.chars().peekable();
     while let Some(char) = chars.next() {
@@ -23,13 +24,13 @@ pub(crate) fn spread(json: &str) -> String {
             '{' | '[' => {
                 depth += 1;
                 out.push(char);
-                if char == '[' && depth == 2 {
-                    has_lines = next == Some('{');
+                if depth == 2 {
+                    has_lines = (char == '[' && next == Some('{')) || out.ends_with("\"initial\": {");
                 }
                 match depth {
                     _ if matches!(next, Some('}' | ']')) => {}
                     1 => out.push_str("\n  "),
-                    2 if has_lines && char == '[' => out.push_str("\n    "),
+                    2 if has_lines => out.push_str("\n    "),
                     _ if char == '{' => out.push(' '),
                     _ => {}
                 }
@@ -38,7 +39,7 @@ pub(crate) fn spread(json: &str) -> String {
                 match depth {
                     _ if out.ends_with(['{', '[']) => {}
                     1 => out.push('\n'),
-                    2 if has_lines && char == ']' => out.push_str("\n  "),
+                    2 if has_lines => out.push_str("\n  "),
                     _ if char == '}' => out.push(' '),
                     _ => {}
                 }

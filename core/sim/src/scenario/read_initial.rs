@@ -120,6 +120,7 @@ mod tests {
         let scenario = read(given).expect("it is right");
         let written = r#""initial":{"node-0":{"log":[1,{"term":2,"key":"k","value":""}],"term":2},"node-2":{"log":[],"term":3,"voted_for":"node-1"}}"#;
         assert!(scenario.to_json().contains(written), "{}", scenario.to_json());
+        assert_eq!(scenario.to_file().lines().filter(|line| line.starts_with("    \"node-")).count(), 2);
         assert_eq!(Scenario::from_json(&scenario.to_file()).as_ref(), Ok(&scenario));
         assert_eq!(link::from_link(&link::to_link(&scenario).expect("it is short")), Ok(scenario));
         assert!(!read("{}").expect("it is right").to_json().contains("initial"));
@@ -131,7 +132,7 @@ mod tests {
         let cases = [
             ("[]", "initial: expected an object, found a list"),
             (r#"{"S1":{}}"#, r#"initial.S1: unknown field "S1", one of node-0, node-1, node-2"#),
-            (r#"{"node-3":{}}"#, "initial.node-3: node-3 has a disk, but is not one of"),
+            (r#"{"node-3":{}}"#, "initial.node-3: node-3 is not in the cluster"),
             (r#"{"node-0":[1]}"#, r#"initial.node-0: expected an object such as {"log""#),
             (r#"{"node-0":{"vote":1}}"#, r#"initial.node-0.vote: unknown field "vote", one of log, term,"#),
             (&long, "initial.node-0.log: 201 items, at most 200"),

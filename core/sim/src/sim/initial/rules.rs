@@ -8,7 +8,7 @@ use super::{Initial, InitialDisk};
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum InitialError {
     /// The cluster does not have this server.
-    #[error("{node} has a disk, but is not one of the cluster's first servers: raise \"nodes\" to {}", u64::from(.node.0) + 1)]
+    #[error("{node} is not in the cluster: leave it out, or raise \"nodes\" to {}", u64::from(.node.0) + 1)]
     UnknownServer {
         /// The server.
         node: NodeId,

@@ -8,7 +8,6 @@ use mini_raft_course::what_if::safety::is_durability_guaranteed;
 
 use super::{FieldView, InspectorView, Section, Why, what_if};
 use crate::model::claims::commit::{Commit, Count, NotCounted, Replica, commit_of, replica};
-use crate::model::election::keeps_promises;
 use crate::text;
 
 const MAJORITY: Clause = Clause {
@@ -76,7 +75,7 @@ fn why(world: &World, id: EntryId, commit: &Commit) -> Why {
     let EntryId { index, term } = id;
     let (answer, rule) = match commit {
         Commit::Committed { known_by, disks } => {
-            let promise = match is_durability_guaranteed(world) && keeps_promises(world) {
+            let promise = match is_durability_guaranteed(world) {
                 true => "Whoever leads next has it.",
                 false => {
                     "By the rules of Raft, the next leader has it. But here, a rule is left out, the first state \
