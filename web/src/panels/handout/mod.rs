@@ -22,7 +22,7 @@ pub fn Handout() -> impl IntoView {
 #[component]
 fn Sheets() -> impl IntoView {
     let view = use_run().view(Refresh::Event, handout).get_untracked();
-    let (has_diagram, has_logs) = (view.question.is_none(), !view.blocks.is_empty());
+    let (has_diagram, has_logs) = (view.has_diagram, !view.blocks.is_empty());
     view! {
         <article class="handout">
             <header>

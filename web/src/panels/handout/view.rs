@@ -2,6 +2,7 @@
 
 use mini_raft_core::lesson::Question;
 use mini_raft_course::attempt::Page;
+use mini_raft_course::parts::Part;
 
 use crate::model::hue;
 use crate::model::log::{LogRow, log_rows};
@@ -10,6 +11,8 @@ use crate::text;
 
 /// The number of entries side by side, so that each is readable on a sheet in portrait.
 const COLUMNS: u64 = 8;
+/// Logs up to this length stay in one block, with narrower entries, so that they can be compared at a glance.
+const COLUMNS_MAX: u64 = 12;
 /// The number of such blocks, so that the logs fill at most a sheet or two.
 const BLOCKS_MAX: u64 = 8;
 
@@ -20,8 +23,11 @@ pub(super) struct HandoutView {
     pub(super) title: String,
     /// The moment, and the seed.
     pub(super) moment: String,
-    /// The question, if the page shows one. Then the handout has no diagram, which could give the answer away.
+    /// The question, if the page shows one.
     pub(super) question: Option<QuestionView>,
+    /// Whether the diagram follows. It does not if it could give an answer away, if the lesson does not show it, or if
+    /// nothing has happened yet.
+    pub(super) has_diagram: bool,
     /// Which entries are missing, if the logs are too long.
     pub(super) left_out: String,
     /// The logs, a block of indexes at a time.
@@ -81,8 +87,9 @@ pub(super) fn handout(session: &PageSession) -> HandoutView {
     let first = (last.saturating_sub(COLUMNS * BLOCKS_MAX) / COLUMNS) * COLUMNS + 1;
     let states: Vec<String> =
         session.stage().nodes.iter().map(|node| format!("{}, term {}", node.word(), node.term)).collect();
+    let columns = if last <= COLUMNS_MAX { COLUMNS_MAX } else { COLUMNS };
     let block = |first: u64| {
-        let indexes: Vec<u64> = (first..=last.min(first + COLUMNS - 1)).collect();
+        let indexes: Vec<u64> = (first..=last.min(first + columns - 1)).collect();
         let row = |(row, state): (&LogRow, &String)| RowView {
             name: format!("node-{}", row.node),
             state: state.clone(),
@@ -107,7 +114,9 @@ pub(super) fn handout(session: &PageSession) -> HandoutView {
         // Such a question brings its own logs, and is about no run.
         return HandoutView { title: lesson.title.clone(), question, ..HandoutView::default() };
     }
+    let is_hidden = open.and(session.course.parts()).is_some_and(|parts| !parts.has(Part::Laboratory));
     HandoutView {
+        has_diagram: question.is_none() && !is_hidden && session.world().event_count() > 0,
         title: asking
             .map_or_else(|| text::scenario_name(&session.run().scenario.name), |it| it.title.clone()),
         question,
@@ -117,7 +126,7 @@ pub(super) fn handout(session: &PageSession) -> HandoutView {
             session.run().seed
         ),
         left_out: if first > 1 { format!("Without the first {} entries", first - 1) } else { String::new() },
-        blocks: (first..=last).step_by(COLUMNS as usize).map(block).collect(),
+        blocks: (first..=last).step_by(columns as usize).map(block).collect(),
     }
 }
 
@@ -139,6 +148,16 @@ fn cell(row: &LogRow, index: u64) -> Option<CellView> {
 mod tests {
     use super::*;
     use crate::msg::PlaybackMsg;
+
+    #[test]
+    fn given_logs_are_one_block_without_a_diagram() {
+        for link in ["#s=replicate_figure7_logs_converge&t=309000", "#lesson=6", "#lesson=6.2", "#lesson=7"] {
+            let mut session = PageSession::new(1.0);
+            session.update(crate::msg::Msg::OpenLink(link.to_owned()));
+            let view = handout(&session);
+            assert_eq!((view.blocks.len(), view.has_diagram), (1, false), "{link}");
+        }
+    }
 
     #[test]
     fn a_handout_has_every_entry_of_every_log() {
