@@ -83,6 +83,15 @@ pageTest("The handout of a question is one sheet with the question and its logs"
   await page.locator(".handout").getByRole("listitem").filter({ hasText: "1 3 2 3" }).waitFor();
 });
 
+pageTest("The handout of Figure 7 is one sheet with all its entries", { fragment: "#s=replicate_figure7_logs_converge&t=309000" }, async ({ page }) => {
+  await page.getByText("t = 0.309 s").waitFor();
+  const pdf = (await page.pdf({ format: "A4" })).toString("latin1");
+  assert.equal(pdf.match(/\/Type ?\/Page\b/g).length, 1);
+  await page.evaluate(() => dispatchEvent(new Event("beforeprint")));
+  await page.locator(".handout").waitFor({ state: "attached" });
+  assert.equal(await page.locator(".handout td span").count(), 64);
+});
+
 pageTest("The quick messages of Figure 8 get several sheets, which end at the present", { fragment: "#s=commit_figure8_old_term_not_counted&t=132000" }, async ({ page }) => {
   await page.getByText("t = 0.132 s").waitFor();
   await page.evaluate(() => dispatchEvent(new Event("beforeprint")));

@@ -4,10 +4,13 @@
 use std::sync::Arc;
 
 use mini_raft_core::kv::Outcome;
+use mini_raft_core::play::fingerprint;
 use mini_raft_core::raft::{Body, EntryId, Fact, NodeId, Term};
+use mini_raft_core::scenario::Scenario;
 use mini_raft_core::sim::event::{MessageKind, SnapshotOrigin};
 use mini_raft_core::sim::{Endpoint, EventKind, NetworkPayload};
 use mini_raft_core::time::Micros;
+use mini_raft_tests::files::read;
 use mini_raft_tests::played::{Played, became_leader};
 
 /// Figure 7: the run begins with the six logs (a) to (f) and the leader's log, and ends with all logs equal to the
@@ -30,6 +33,22 @@ fn figure_7_starts_with_the_logs_of_the_paper() {
     played.go_to(Micros::from_millis(450));
     for id in 0..7 {
         assert_eq!(played.log_terms(id), [1, 1, 1, 4, 4, 5, 5, 6, 6, 6, 8], "node-{id}");
+    }
+}
+
+/// The given disks of Figure 7 can exist: crashes and partitions lead to the same terms, votes and logs.
+#[test]
+fn figure_7_has_a_history() {
+    let history = Scenario::from_json(&read("tests/scenarios/replicate_figure7_from_empty_disks.json"));
+    let history = history.expect("it is right");
+    assert_eq!(fingerprint(&history).hash_digits(), "ee3014307c700a59");
+    let (mut made, given) = (Played::of(history), Played::to("replicate_figure7_logs_converge", 309));
+    made.go_to(Micros::from_millis(309));
+    for id in 0..7 {
+        let disk = |played: &Played| {
+            (played.node(id).current_term(), played.node(id).voted_for(), played.log_terms(id))
+        };
+        assert_eq!(disk(&made), disk(&given), "node-{id}");
     }
 }
 

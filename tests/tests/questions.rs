@@ -4,9 +4,11 @@ use mini_raft_core::kv::{ClientId, Op};
 use mini_raft_core::lesson::{Lesson, Logs, Mark, Question, RightAnswer, builtin, library, sheets};
 use mini_raft_core::raft::{EntryId, Index, Log, NodeId};
 use mini_raft_core::run::Run;
+use mini_raft_core::scenario::Scenario;
 use mini_raft_core::sim::{Command, Machine, Setup, Target};
 use mini_raft_core::swarm;
 use mini_raft_core::time::Micros;
+use mini_raft_tests::files::read;
 use mini_raft_tests::played::Played;
 
 fn questions() -> Vec<(String, Lesson)> {
@@ -135,7 +137,9 @@ fn possible_logs_exist() {
         assert_eq!(made(&single.logs[place]), single.logs[place]);
     }
     let followers = logs_in_question("logs-beside-a-leader");
-    let figure_7 = Played::to("replicate_figure7_logs_converge", 309);
+    let history = Scenario::from_json(&read("tests/scenarios/replicate_figure7_from_empty_disks.json"));
+    let mut figure_7 = Played::of(history.expect("it is right"));
+    figure_7.go_to(Micros::from_millis(309));
     let found: Vec<Vec<u64>> = logs(&figure_7.run).map(terms).collect();
     assert_eq!(followers.beside.as_ref(), found.first());
     for place in (0..followers.logs.len()).filter(|place| followers.can_exist(*place)) {

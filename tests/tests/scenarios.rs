@@ -71,6 +71,7 @@ scenarios! { LAWS, "tests/scenarios":
     election_single_leader_stable,
     election_after_leader_isolated,
     election_churn_seven_nodes,
+    replicate_figure7_from_empty_disks,
     commit_figure8_unreliable,
     apply_total_order_once,
     snapshot_while_serving,

@@ -2,9 +2,11 @@
 //! problem in the library's runs, and finds the problem if a line is changed.
 
 use mini_raft_core::play::play;
+use mini_raft_core::replay;
 use mini_raft_core::scenario::{self, Check, Scenario};
 use mini_raft_core::time::Micros;
 use mini_raft_core::trace::TraceWriter;
+use mini_raft_tests::given_states;
 use mini_raft_tests::played::builtin;
 use mini_raft_tests::reference_checker;
 
@@ -169,4 +171,22 @@ fn a_missing_line_is_noticed() {
         let complaints = complaints_after(lines.clone(), place_of(&lines, parts), None);
         assert!(complaints.contains(expected), "{parts:?}: {complaints}");
     }
+}
+
+/// The first line has all that is needed to check a run from given disks, and to run it again.
+#[test]
+fn a_run_from_given_disks_is_checked_and_repeated() {
+    for seed in 0..12 {
+        let mut scenario = given_states::with_high_terms(seed);
+        scenario.end_at(scenario.until.min(Micros::from_millis(1_500)));
+        let trace = trace_of(&scenario);
+        assert_eq!(reference_checker::complaints(&trace), [""; 0], "seed {seed}");
+        let read = replay::simulated(&trace).expect("it is a trace").expect("its scenario is right");
+        assert!(trace_of(&read.scenario) == trace, "seed {seed}");
+    }
+    let lines: Vec<String> =
+        trace_of(&builtin("replicate_figure7_logs_converge")).lines().map(str::to_owned).collect();
+    let place = place_of(&lines, &[r#""ev":"append""#, r#""value":"6c""#]);
+    let forged = lines[place].replace(r#""value":"6c""#, r#""value":"other""#);
+    assert!(complaints_after(lines, place, Some(forged)).contains("entry 10 of term 6 differs"));
 }

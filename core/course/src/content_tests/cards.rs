@@ -82,7 +82,7 @@ fn the_pages_of_lessons_6_to_15_describe_the_run() {
     assert_eq!(world.leader(), None);
     assert_eq!((0..7).filter(|id| last(&world, *id).index > last(&world, 1).index).count(), 4);
 
-    assert!(node(&world_at(7, "still dashed"), 0).commit_index() < Index(3));
+    assert!(node(&world_at(7, "still dashed"), 0).commit_index() < Index(2));
     let world = world_at(7, "The links work again");
     assert_eq!([1, 2, 3].map(|id| last(&world, 4) > last(&world, id)), [false, true, true]);
 

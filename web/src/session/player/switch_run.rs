@@ -99,6 +99,10 @@ impl Player {
         seed: u64,
         branches: &str,
     ) -> Option<()> {
+        // Another version of a lesson may have saved a run from other logs, which the cards and tasks do not fit.
+        if scenario.setup.initial != self.run.scenario.setup.initial {
+            return None;
+        }
         let run = self.run.restored(scenario, seed, branches, SIMULATE_EVENTS_MAX)?;
         self.swap_run(run);
         self.set_playing(false);

@@ -109,6 +109,17 @@ fn every_task_continues_and_a_shown_solution_solves_nothing() {
 }
 
 #[test]
+fn the_run_of_a_lesson_that_begins_with_other_logs_now_is_not_restored() {
+    let mut before = session();
+    before.update(CourseMsg::Open(Unit::Lesson(6)));
+    let text = serde_json::to_string(&Bookmark::of(&before)).expect("it can be written");
+    let restores =
+        |text: &str| serde_json::from_str::<Bookmark>(text).expect("a bookmark").restore(&mut session());
+    assert!(restores(&text));
+    assert!(!restores(&text.replace("[1,1,1,4]", "[1,1,1]")));
+}
+
+#[test]
 fn the_answers_in_a_teachers_lesson_and_in_practice_stay() {
     let mut teacher = session();
     teacher.update(Msg::OpenLink("#s=initial_election&t=0".to_owned()));
