@@ -31,11 +31,11 @@ pub(super) fn finding(finding: &Finding) -> String {
     let by = finding.node.as_ref().map(|node| format!(" by {}", harmless(node))).unwrap_or_default();
     let again = match finding.times {
         0 | 1 => String::new(),
-        times => format!(", and {} later", counted(times - 1, "more time", "more times")),
+        times => format!(", and at {}", counted(times - 1, "later line", "later lines")),
     };
     let title = Style::of_stdout().bad(&format!("Broken: {}", finding.rule));
     let mut text = format!("{title},{by} at line {}{again}\n", finding.line);
-    text += &labelled("Rule", &format!("{} ({})", finding.statement, finding.section));
+    text += &labelled("Rule", &format!("{} See {}.", finding.statement, finding.section));
     for (number, evidence) in finding.evidence.iter().enumerate() {
         text += &labelled(if number == 0 { "Proof" } else { "" }, &evidence.sentence());
     }

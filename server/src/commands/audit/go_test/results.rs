@@ -125,7 +125,7 @@ impl Results {
             )),
             (1, _) => style.bad("The messages show 1 broken rule."),
             _ => {
-                style.bad(&format!("The messages show {rules} broken rules. Mend the first of a test first."))
+                style.bad(&format!("The messages show {rules} broken rules. Begin with the first: the others often follow from it."))
             }
         };
         parts.push(format!(
@@ -166,8 +166,8 @@ impl Results {
         }
         let qualified = |(sentence, tests): (&str, BTreeSet<&str>)| match (tests.len(), tests.first()) {
             (count, _) if count == self.counts.len() => sentence.to_owned(),
-            (1, Some(test)) => format!("In {test}: {sentence}"),
-            (count, _) => format!("In {count} of {} tests: {sentence}", self.counts.len()),
+            (1, Some(test)) => format!("{sentence} (Only in {test}.)"),
+            (count, _) => format!("{sentence} (In {count} of {} tests.)", self.counts.len()),
         };
         tests.into_iter().map(qualified).collect()
     }

@@ -13,7 +13,7 @@ pub(super) const CLIENTS: [&str; 5] = ["c1", "c2", "c3", "c4", "c5"];
 /// The clients take a new key after this many requests, so that each history is short enough to check.
 const KEY_REQUESTS_MAX: u32 = 60;
 /// The same for changes without an answer: each of them doubles the possible orders.
-const KEY_DOUBTS_MAX: u32 = 6;
+const KEY_DOUBTS_MAX: u32 = 4;
 
 /// A client waits this part of an election time between its requests, on average.
 const PAUSE: f64 = 0.08;

@@ -19,15 +19,18 @@ enum Fault {
     Straggler,
     /// Answers to the leader wait for [`Fault::ReleaseAnswers`], or for the next phase.
     HoldAnswers,
-    /// The leader is alone.
-    Isolate,
+    /// Both [`Fault::HoldAnswers`] and [`Fault::Minority`], so that the answers confirm entries that will be replaced.
+    HoldInMinority,
     /// The leader is alone, and the answers to its successor are slow.
     SlowAnswers,
     /// Clients wait, so that all logs become equal.
     Quiet,
     /// Clients wait, and the leader does not hear its successor, so that it becomes a candidate before any other.
     FavourLeader,
+    /// The held answers arrive. New answers of all but one server are slow, so only old ones could make a majority.
     ReleaseAnswers,
+    /// The leader is alone, and votes arrive in a later term. With five servers, those of one arrive at once, and twice.
+    LateVotes,
     /// The leader is on the smaller side of a partition.
     Minority,
     /// The leader hears nobody, and a few other links work in one direction only.
@@ -46,7 +49,7 @@ enum Until {
 use Until::{After, NewLeader};
 
 /// Each phase with its name and its steps. A calm step follows each.
-const PHASES: [(&str, &[(Fault, Until)]); 7] = [
+const PHASES: [(&str, &[(Fault, Until)]); 8] = [
     ("delays and reordering", &[(Fault::Reorder, After(1.5))]),
     (
         "slow answers to a new leader",
@@ -62,13 +65,14 @@ const PHASES: [(&str, &[(Fault, Until)]); 7] = [
         "answers held until a leader returns",
         &[
             (Fault::HoldAnswers, After(0.3)),
-            (Fault::Isolate, NewLeader),
-            (Fault::Isolate, After(0.3)),
+            (Fault::HoldInMinority, NewLeader),
+            (Fault::HoldInMinority, After(0.3)),
             (Fault::Quiet, After(0.7)),
             (Fault::FavourLeader, NewLeader),
-            (Fault::ReleaseAnswers, After(0.3)),
+            (Fault::ReleaseAnswers, After(0.6)),
         ],
     ),
+    ("late and duplicated votes", &[(Fault::LateVotes, After(4.0))]),
     ("one-way links", &[(Fault::OneWay, After(2.0))]),
     ("followers in a minority", &[(Fault::Majority, After(2.0))]),
 ];
@@ -188,11 +192,16 @@ impl Phases {
             Fault::Reorder if self.rng.chance(0.1) => (0.0..0.5, 0.1),
             Fault::Reorder => (0.0..0.1, 0.1),
             Fault::Straggler if receiver == 1 => (0.0..0.4, 0.5),
-            Fault::HoldAnswers if receiver == 0 && is_answer => return Fate::Held,
-            Fault::Isolate | Fault::SlowAnswers if sender == 0 || receiver == 0 => return Fate::Lost,
+            Fault::Minority | Fault::HoldInMinority if (sender < minority) != (receiver < minority) => {
+                return Fate::Lost;
+            }
+            Fault::HoldAnswers | Fault::HoldInMinority if receiver == 0 && is_answer => return Fate::Held,
+            Fault::SlowAnswers | Fault::LateVotes if sender == 0 || receiver == 0 => return Fate::Lost,
+            Fault::ReleaseAnswers if is_answer && sender != minority => (0.25..0.35, 0.0),
+            Fault::LateVotes if is_answer && !leads(to) && sender < minority => (0.0..0.002, 1.0),
+            Fault::LateVotes if is_answer && !leads(to) => (1.2..2.0, 0.0),
             Fault::SlowAnswers if leads(to) && is_answer => (0.25..0.35, 0.0),
             Fault::FavourLeader if receiver == 0 && leads(from) && !is_answer => return Fate::Lost,
-            Fault::Minority if (sender < minority) != (receiver < minority) => return Fate::Lost,
             Fault::Majority if (sender <= minority) != (receiver <= minority) => return Fate::Lost,
             Fault::OneWay if receiver == 0 || (sender > 1 && receiver == sender + 1) => return Fate::Lost,
             _ => (0.0..0.002, 0.0),
