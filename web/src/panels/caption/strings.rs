@@ -269,7 +269,7 @@ fn of_news(news: &News) -> (String, String) {
             }
         }
         News::Retired { node } => (
-            format!("The leader, {node}, committed the end of its own vote, and stepped down."),
+            format!("The leader, {node}, was removed from the voters, and stepped down."),
             "The remaining voters elect a new one.",
         ),
         News::Won { node, term, votes } => (
