@@ -7,7 +7,7 @@ import { accessibilityFindings, eventually, pageTest } from "./harness.mjs";
 import { card, course, openCourse, press, says } from "./lesson-actions.mjs";
 
 pageTest("A sheet of questions is answered, and the course says how many were right", { fragment: "#questions=1.1" }, async ({ page }) => {
-  await says(page, "Question 1 of 5");
+  await says(page, "Question 1 of 6");
   assert.deepEqual(await accessibilityFindings(page), []);
   for (const log of ["1 1 2 4", "2 2 2 2", "3 5 5 6"]) await card(page).getByLabel(log, { exact: true }).check();
   await press(page, "That is my answer");
@@ -32,6 +32,32 @@ pageTest("A wrong answer in practice is shown on the stage", { fragment: "#pract
   await paused(page);
   await press(page, "Next question");
   await eventually(page, "another question", () => location.hash === "#practice=4");
+});
+
+pageTest("A student is a follower by keyboard, and sees what the wrong answer causes", { fragment: "#questions=1.6", viewport: { width: 1366, height: 650 } }, async ({ page }) => {
+  const fits = () => page.locator(".lesson-now").evaluate((text) => text.scrollHeight <= text.clientHeight);
+  await says(page, "You are node-4");
+  for (const index of [5, 6]) await card(page).getByRole("checkbox", { name: `Remove entry ${index} of term 2` }).press("Space");
+  assert.ok(await card(page).getByLabel("Accept").isChecked());
+  assert.deepEqual(await accessibilityFindings(page), []);
+  assert.ok(await fits());
+  await page.keyboard.press("Enter");
+  await says(page, "The right answer is: accept and remove nothing.");
+  await says(page, "So you keep entries 5 to 6.");
+  await says(page, "the committed entry 6 (x = 4) is lost");
+  assert.deepEqual(await accessibilityFindings(page), []);
+  assert.ok(await fits());
+  const asked = await time(page);
+  await press(page, "Show it");
+  await passes(page, 1, asked);
+
+  await openCourse(page);
+  await course(page).getByRole("button", { name: "Be the server 1" }).click();
+  await card(page).getByLabel("Grant").check();
+  await press(page, "That is my answer");
+  await says(page, "Figure 2, RequestVote");
+  await press(page, "Next question");
+  await eventually(page, "another case", () => location.hash === "#decide=2");
 });
 
 const START = { fragment: "#s=initial_election&t=0" };

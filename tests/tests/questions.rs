@@ -1,7 +1,7 @@
 //! The sheets of questions between the lessons: each question has an answer, and the answer is what happens in runs.
 
 use mini_raft_core::kv::{ClientId, Op};
-use mini_raft_core::lesson::{Lesson, Logs, Mark, Question, RightAnswer, builtin, library, sheets};
+use mini_raft_core::lesson::{Decision, Lesson, Logs, Mark, Question, RightAnswer, builtin, library, sheets};
 use mini_raft_core::raft::{EntryId, Index, Log, NodeId};
 use mini_raft_core::run::Run;
 use mini_raft_core::scenario::Scenario;
@@ -28,6 +28,8 @@ fn every_question_has_an_answer_that_is_not_trivial() {
             (Some(RightAnswer::Choices(right)), Question::Logs(logs)) => (right.len(), logs.logs.len()),
             (Some(RightAnswer::Nodes(right)), _) => (right.len(), question.marks(run.world()).len()),
             (Some(RightAnswer::Marks(right)), _) => (right.len(), question.marks(run.world()).len()),
+            // The student chooses one of several decisions.
+            (Some(RightAnswer::Decision(_)), _) => continue,
             other => panic!("{name}: {other:?}"),
         };
         assert!(right > 0 && right < all, "{name}: {right} of {all}: {:?}", lesson.answer());
@@ -61,10 +63,13 @@ fn the_answers_are_those_that_the_sheets_explain() {
         ("two-of-five", RightAnswer::Choice(0)),
         ("entries-of-a-minority", RightAnswer::Marks(entries(&[(1, 4), (1, 5)]))),
         ("a-crashed-leaders-entry", RightAnswer::Choice(0)),
+        ("late-message", RightAnswer::Decision(Decision::AcceptEntries { removed: Vec::new() })),
         ("next-index", RightAnswer::Choice(0)),
         ("highest-term", nodes(&[1, 2])),
         ("safe-to-execute", RightAnswer::Marks(entries(&[(2, 2), (2, 3), (4, 4)]))),
         ("isolated-leader", RightAnswer::Choices(vec![0, 2])),
+        ("longer-but-older", RightAnswer::Decision(Decision::RefuseVote)),
+        ("old-entry-on-a-majority", RightAnswer::Decision(Decision::CommitIndex(Index(2)))),
         ("executed-again", RightAnswer::Choice(0)),
         ("after-a-crash", RightAnswer::Marks(after_a_crash)),
         ("stubborn-candidate", RightAnswer::Choice(0)),

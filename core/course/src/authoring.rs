@@ -1,5 +1,7 @@
 //! Makes a lesson of a run: what happened to it from the first step by hand on becomes the solution.
 
+use std::collections::BTreeMap;
+
 use mini_raft_protocol::NodeId;
 use mini_raft_protocol::time::Micros;
 use mini_raft_sim::kv::Op;
@@ -9,6 +11,8 @@ use mini_raft_sim::sim::{Command, Target};
 use mini_raft_sim::timeline::Timeline;
 use serde::{Deserialize, Serialize};
 
+use crate::decision::Case;
+use crate::decision::situation::Situation;
 use crate::lesson::{Lesson, Mark, RightAnswer, StartingPoint};
 
 /// How long a lesson goes on after the last step of its solution.
@@ -246,7 +250,34 @@ impl Outline {
             name: format!("the entries that {node} removes from its log"),
             json: format!(r#"{{ "removed": "{node}" }}"#),
         }));
+        answers.extend(self.decisions());
         answers
+    }
+
+    /// The first case of each situation in the run with the solution.
+    fn decisions(&self) -> Vec<Suggestion> {
+        let mut events = Vec::new();
+        let mut run =
+            Run::new(self.start.scenario.setup.clone(), self.start.moments(&self.solution), &mut events);
+        run.run_until(self.start.at, &mut events);
+        let (mut situations, mut suggestions) = (Vec::new(), Vec::new());
+        let mut last_at = BTreeMap::new();
+        while let Some(case) = Case::next(&mut run, self.until, &|_| true, &mut events) {
+            events.clear();
+            let node = case.server.id;
+            // A lesson can name only the first message that a node gets at a moment.
+            let is_first = last_at.insert(node, case.at) != Some(case.at);
+            let Some(situation) = Situation::of(&case).filter(|it| is_first && !situations.contains(it))
+            else {
+                continue;
+            };
+            situations.push(situation);
+            suggestions.push(Suggestion {
+                name: format!("be the server: at {} ms, {node} {}", case.at.0 / 1_000, situation.words()),
+                json: format!(r#"{{ "decides": "{node}", "from_ms": {} }}"#, case.at.as_millis_f64()),
+            });
+        }
+        suggestions
     }
 
     /// The file of the lesson.

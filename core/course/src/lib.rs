@@ -1,6 +1,7 @@
 //! A course on Raft, as far as it needs no page.
 //!
 //! - [`lesson`]: lessons, their tasks and their questions.
+//! - [`decision`]: what a server does with a message, as a question, and what a wrong answer would cause.
 //! - [`parts`]: the parts of the page that lessons introduce.
 //! - [`glossary`]: the terms that the page explains.
 //! - [`syllabus`]: the order of the lessons and the questions, and endless random ones.
@@ -17,12 +18,15 @@ pub mod authoring;
 #[cfg(test)]
 mod content_tests;
 pub mod counterexample;
+pub mod decision;
 pub mod glossary;
 pub mod lesson;
 pub mod odds;
 pub mod parts;
 mod practice;
+mod practice_decisions;
 pub mod progress;
 pub mod syllabus;
+mod trial;
 pub mod typed_logs;
 pub mod what_if;

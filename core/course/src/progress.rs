@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
-/// The progress, as a file has it. Files of earlier versions lack `practice`, `practice_missed` and `missed`.
+/// The progress, as a file has it. Files of earlier versions lack all fields but `lessons`, and `missed` there.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Progress {
     /// The progress in each lesson that was begun, by the name of the lesson. A question has the name of its sheet, a dot,
@@ -17,6 +17,25 @@ pub struct Progress {
     /// The numbers of the random questions whose last answer was wrong, the oldest first.
     #[serde(default)]
     pub practice_missed: Vec<u64>,
+    /// Like `practice`, for the cases of *Be the server*.
+    #[serde(default)]
+    pub decisions: u64,
+    /// Like `practice_missed`, for those cases.
+    #[serde(default)]
+    pub decisions_missed: Vec<u64>,
+}
+
+/// An endless series of random questions. Each has its own numbers.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Series {
+    /// Questions about the future of a run.
+    Practice,
+    /// The cases of *Be the server*.
+    Decisions,
+}
+
+impl Series {
+    const ALL: [Series; 2] = [Series::Practice, Series::Decisions];
 }
 
 /// How far a student has come in a lesson.
@@ -60,7 +79,22 @@ impl Progress {
     /// The number of answered questions and solved tasks. Random questions count up to the last answered one.
     pub fn result_count(&self) -> u64 {
         let count = |lesson: &LessonProgress| u64::from(lesson.said.is_some()) + lesson.solved.len() as u64;
-        self.lessons.values().map(count).fold(self.practice, u64::saturating_add)
+        self.lessons.values().map(count).chain([self.practice, self.decisions]).fold(0, u64::saturating_add)
+    }
+
+    /// The number of the last answered question of a series, and the numbers of the missed ones.
+    pub(crate) fn series(&self, series: Series) -> (u64, &[u64]) {
+        match series {
+            Series::Practice => (self.practice, &self.practice_missed),
+            Series::Decisions => (self.decisions, &self.decisions_missed),
+        }
+    }
+
+    pub(crate) fn series_mut(&mut self, series: Series) -> (&mut u64, &mut Vec<u64>) {
+        match series {
+            Series::Practice => (&mut self.practice, &mut self.practice_missed),
+            Series::Decisions => (&mut self.decisions, &mut self.decisions_missed),
+        }
     }
 
     /// Adds a file, which may be older or newer. Each lesson goes on at the later of the two steps.
@@ -80,13 +114,16 @@ impl Progress {
                 self.lessons.entry(name.clone()).and_modify(|ours| ours.at = changed.at);
             }
         }
-        let (was_missed, is_missed) = (&before.practice_missed, &now.practice_missed);
-        if self.practice_missed == *was_missed {
-            // This keeps the order, which changes when a question is missed again.
-            self.practice_missed.clone_from(is_missed);
+        for series in Series::ALL {
+            let (was_missed, is_missed) = (before.series(series).1, now.series(series).1);
+            let missed = self.series_mut(series).1;
+            if missed == was_missed {
+                // This keeps the order, which changes when a question is missed again.
+                is_missed.clone_into(missed);
+            }
+            missed.retain(|number| is_missed.contains(number) || !was_missed.contains(number));
+            add_new(missed, is_missed.iter().filter(|number| !was_missed.contains(number)));
         }
-        self.practice_missed.retain(|number| is_missed.contains(number) || !was_missed.contains(number));
-        add_new(&mut self.practice_missed, is_missed.iter().filter(|number| !was_missed.contains(number)));
     }
 
     /// Adds the answers and the solved tasks that this progress lacks.
@@ -99,10 +136,12 @@ impl Progress {
             ours.seen |= theirs.seen;
             add_new(&mut ours.solved, &theirs.solved);
         }
-        // Of the earlier questions, this progress knows better whether they were answered right in the end.
-        let known = self.practice;
-        add_new(&mut self.practice_missed, other.practice_missed.iter().filter(|number| **number > known));
-        self.practice = known.max(other.practice);
+        for series in Series::ALL {
+            let ((known, missed), (last, theirs)) = (self.series_mut(series), other.series(series));
+            // Of the earlier questions, this progress knows better whether they were answered right in the end.
+            add_new(missed, theirs.iter().filter(|number| **number > *known));
+            *known = last.max(*known);
+        }
     }
 }
 
@@ -124,6 +163,8 @@ mod tests {
         let practised = |practice, missed: &[u64]| Progress {
             practice,
             practice_missed: missed.to_vec(),
+            decisions: practice + 10,
+            decisions_missed: missed.iter().map(|number| number + 10).collect(),
             ..Progress::default()
         };
         let mut stored = practised(5, &[2, 5]);

@@ -6,8 +6,8 @@ use serde::{Deserialize, Serialize};
 
 use crate::lesson::{self, Lesson, Sheet};
 use crate::parts::{Part, Parts};
-use crate::practice;
-use crate::progress::{LessonProgress, Progress};
+use crate::progress::{LessonProgress, Progress, Series};
+use crate::{practice, practice_decisions};
 
 /// Number of new random questions after which one that was answered wrong comes again.
 const MISSED_EVERY: u64 = 3;
@@ -26,6 +26,8 @@ pub enum Unit {
     },
     /// The random question with this number.
     Practice(u64),
+    /// The random case of *Be the server* with this number.
+    Decision(u64),
     /// A lesson from a file or a link.
     Own,
 }
@@ -38,6 +40,7 @@ impl Unit {
                 Some(Unit::Question { sheet, question: question.checked_sub(1)? })
             }
             Unit::Practice(number) if number > 1 => Some(Unit::Practice(number - 1)),
+            Unit::Decision(number) if number > 1 => Some(Unit::Decision(number - 1)),
             _ => None,
         }
     }
@@ -88,9 +91,9 @@ impl Syllabus {
         self.questions(sheet).iter().map(|(name, _)| self.progress_in(&question_name(stem, name))).collect()
     }
 
-    /// The number of the next random question.
-    pub fn next_practice(&self) -> u64 {
-        self.practice_after(self.progress.practice)
+    /// The number of the next random question of a series.
+    pub fn next_practice(&self, series: Series) -> u64 {
+        self.practice_after(series, self.progress.series(series).0)
     }
 
     /// The progress in the lesson with this name.
@@ -110,7 +113,7 @@ impl Syllabus {
             Unit::Question { sheet, question } => {
                 Some(question_name(self.sheets().get(sheet)?.0, &self.questions(sheet).get(question)?.0))
             }
-            Unit::Practice(_) | Unit::Own => None,
+            Unit::Practice(_) | Unit::Decision(_) | Unit::Own => None,
         }
     }
 
@@ -122,6 +125,7 @@ impl Syllabus {
                 self.questions(sheet).get(question).map(|(_, lesson)| lesson.clone())
             }
             Unit::Practice(number) => Some(practice::question(number)),
+            Unit::Decision(number) => Some(practice_decisions::question(number)),
             Unit::Own => None,
         }
     }
@@ -139,7 +143,7 @@ impl Syllabus {
             }
             Unit::Own if lesson.guide.introduced() != Parts::default() => Parts::default(),
             Unit::Own => Parts::ALL,
-            Unit::Practice(_) => {
+            Unit::Practice(_) | Unit::Decision(_) => {
                 Parts::ALL.without(Parts::of(&[Part::Requests, Part::RequestOptions, Part::Checks]))
             }
         };
@@ -158,24 +162,30 @@ impl Syllabus {
                 Some(Unit::Question { sheet, question: question + 1 })
             }
             Unit::Question { sheet, .. } => lesson(self.sheets().get(sheet)?.1.after + 1),
-            Unit::Practice(number) => Some(Unit::Practice(self.practice_after(number))),
+            Unit::Practice(number) => Some(Unit::Practice(self.practice_after(Series::Practice, number))),
+            Unit::Decision(number) => Some(Unit::Decision(self.practice_after(Series::Decisions, number))),
             Unit::Own => None,
         }
     }
 
-    /// Records that the random question with this number was answered.
-    pub fn record_practice(&mut self, number: u64, answer: &LessonProgress) {
-        let progress = &mut self.progress;
-        progress.practice = progress.practice.max(number);
-        progress.practice_missed.retain(|missed| *missed != number);
-        progress.practice_missed.extend(answer.missed.then_some(number));
+    /// Records the answer, if the unit is a random question.
+    pub fn record_practice(&mut self, unit: Unit, answer: &LessonProgress) {
+        let (series, number) = match unit {
+            Unit::Practice(number) => (Series::Practice, number),
+            Unit::Decision(number) => (Series::Decisions, number),
+            Unit::Lesson(_) | Unit::Question { .. } | Unit::Own => return,
+        };
+        let (last, missed) = self.progress.series_mut(series);
+        *last = number.max(*last);
+        missed.retain(|missed| *missed != number);
+        missed.extend(answer.missed.then_some(number));
     }
 
     /// The number of the random question after this one. After some new ones comes one that was missed.
-    fn practice_after(&self, number: u64) -> u64 {
-        let newest = self.progress.practice.max(number);
-        let missed = self.progress.practice_missed.iter().find(|missed| **missed != number);
-        match missed {
+    fn practice_after(&self, series: Series, number: u64) -> u64 {
+        let (last, missed) = self.progress.series(series);
+        let newest = last.max(number);
+        match missed.iter().find(|missed| **missed != number) {
             Some(missed) if number == newest && newest.is_multiple_of(MISSED_EVERY) => *missed,
             _ => newest.saturating_add(1),
         }

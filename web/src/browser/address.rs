@@ -6,7 +6,7 @@ use leptos::prelude::window;
 use crate::model::fragment::as_meant;
 
 /// How the links to the parts of the course begin.
-const LESSON_LINKS: [&str; 4] = ["#lesson=", "#questions=", "#practice=", "#own="];
+const LESSON_LINKS: [&str; 5] = ["#lesson=", "#questions=", "#practice=", "#decide=", "#own="];
 
 /// Returns the page's URL without its fragment.
 pub fn address() -> String {

@@ -1,8 +1,8 @@
 //! The part of a link to a run after its `#`: `#s=1.…&t=2500000&embed=stage,logs&play`, `#s=default&projector`, or to a
 //! lesson: `#lesson=3`, `#lesson=3.2` for its second step, `#questions=1.3` for the third question of the first sheet,
-//! `#practice=17` for a random question, `#own=1.…` for a lesson that somebody has made, `#own=1.…&step=2` for
-//! its second step, `#break=log-up-to-date` for what happens without a rule, `#logs=3/3,3,4/3,3,5` for
-//! typed logs.
+//! `#practice=17` for a random question, `#decide=17` for a case of *Be the server*, `#own=1.…` for a lesson that somebody
+//! has made, `#own=1.…&step=2` for its second step, `#break=log-up-to-date` for what happens without a rule,
+//! `#logs=3/3,3,4/3,3,5` for typed logs.
 //!
 //! `s` is the scenario ([`mini_raft_core::scenario::link`]) or the name of one in the library, and `t` is the moment in
 //! microseconds. `view` names the view, and `projector` adapts the page to a projector. Two parts are for an embedded
@@ -68,7 +68,7 @@ pub struct LessonLink {
 }
 
 /// What a link to a run can begin with.
-const STARTS: [&str; 7] = ["s=", "lesson=", "questions=", "practice=", "own=", "break=", "logs="];
+const STARTS: [&str; 8] = ["s=", "lesson=", "questions=", "practice=", "decide=", "own=", "break=", "logs="];
 
 /// Returns the fragment that its sender meant. Chat and mail programs escape the signs of a link, put invisible
 /// characters into a long one, and take the punctuation or the words after it for a part of it.
@@ -139,9 +139,10 @@ fn parts(text: &str) -> Result<Fragment<'_>, String> {
                     _ => LessonLink { unit: Unit::Question { sheet: first, question: second }, step: None },
                 });
             }
-            "practice" => {
-                let number = value.parse().map_err(|_| "practice: expected a number, as in 17")?;
-                fragment.lesson = Some(LessonLink { unit: Unit::Practice(number), step: None });
+            "practice" | "decide" => {
+                let number = value.parse().map_err(|_| format!("{name}: expected a number, as in 17"))?;
+                let unit = if name == "decide" { Unit::Decision(number) } else { Unit::Practice(number) };
+                fragment.lesson = Some(LessonLink { unit, step: None });
             }
             "embed" => {
                 let panels: Vec<&str> = value.split(',').filter(|panel| !panel.is_empty()).collect();
@@ -157,7 +158,7 @@ fn parts(text: &str) -> Result<Fragment<'_>, String> {
             "play" => fragment.plays = true,
             "projector" => fragment.projector = true,
             _ => {
-                let known = "s, t, lesson, questions, practice, own, step, break, logs, view, embed, play and projector";
+                let known = "s, t, lesson, questions, practice, decide, own, step, break, logs, view, embed, play and projector";
                 return Err(format!("it has a part that this page does not know (it knows {known})"));
             }
         }
@@ -189,6 +190,7 @@ pub fn lesson_link(unit: Unit, packed: &str, step: usize) -> String {
         Unit::Lesson(lesson) => format!("#lesson={lesson}.{}", step + 1),
         Unit::Question { sheet, question } => format!("#questions={}.{}", sheet + 1, question + 1),
         Unit::Practice(number) => format!("#practice={number}"),
+        Unit::Decision(number) => format!("#decide={number}"),
         Unit::Own if packed.is_empty() => String::new(),
         Unit::Own => format!("#own={packed}&step={}", step + 1),
     }
@@ -226,7 +228,7 @@ mod tests {
         let third = Unit::Lesson(3);
         assert_eq!(lesson("#lesson=3"), Some(LessonLink { unit: third, step: None }));
         assert_eq!(lesson(&lesson_link(third, "", 1)), Some(LessonLink { unit: third, step: Some(1) }));
-        for unit in [Unit::Question { sheet: 1, question: 4 }, Unit::Practice(17)] {
+        for unit in [Unit::Question { sheet: 1, question: 4 }, Unit::Practice(17), Unit::Decision(17)] {
             assert_eq!(lesson(&lesson_link(unit, "", 0)), Some(LessonLink { unit, step: None }));
         }
         assert!(parse("#lesson=3.2&projector").and_then(Result::ok).is_some_and(|found| found.projector));

@@ -29,6 +29,8 @@ pub enum CourseMsg {
     Show,
     /// Plays what shows that this mark of the answer was wrong, or missing.
     ShowMark(usize),
+    /// Plays what follows if all servers decide as the student did.
+    ShowConsequence,
     /// Saves the progress as a file.
     Save,
 }

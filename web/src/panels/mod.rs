@@ -20,6 +20,7 @@ pub mod connecting;
 pub mod counterexample;
 pub mod course;
 pub mod dashboard;
+pub mod decision;
 pub mod diagram;
 pub mod events;
 pub mod handout;

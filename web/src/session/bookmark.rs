@@ -142,6 +142,7 @@ impl Subject {
             None => Subject::Scenario(Box::new(session.run().scenario.clone())),
             Some(Unit::Own) => Subject::Course(Unit::Own, session.course.own_file().to_owned()),
             Some(Unit::Practice(_)) => Subject::Course(Unit::Practice(0), String::new()),
+            Some(Unit::Decision(_)) => Subject::Course(Unit::Decision(0), String::new()),
             Some(Unit::Question { sheet, .. }) => {
                 Subject::Course(Unit::Question { sheet, question: 0 }, String::new())
             }

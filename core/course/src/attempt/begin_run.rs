@@ -9,7 +9,11 @@ use mini_raft_sim::timeline::Timeline;
 use serde::{Deserialize, Serialize};
 
 use super::{Attempt, AttemptState, Page};
+use crate::decision::Consequence;
 use crate::lesson::{Lesson, StartingPoint};
+
+/// How long the student sees a message travel before it is decided in the wrong way.
+const APPROACH: Micros = Micros::from_millis(5);
 
 /// A run that has just begun, at the moment at which it is handed to the student.
 pub struct NewRun {
@@ -51,7 +55,19 @@ impl Attempt {
     pub fn begin_run(&mut self) -> NewRun {
         let run = self.new_run(self.script().start, self.start_time());
         (self.state.run_of, self.state.was_shown) = (self.run_of_page(), false);
+        self.state.shows_consequence = false;
         run
+    }
+
+    /// Begins the run that shows what a wrong answer would cause, just before the message of the question arrives.
+    pub fn begin_consequence(&mut self, consequence: &Consequence) -> NewRun {
+        let start = StartingPoint { scenario: consequence.scenario.clone(), at: self.lesson.start.at };
+        let at = Micros(consequence.decided_at.0.saturating_sub(APPROACH.0)).max(start.at);
+        let mut events = Vec::new();
+        let mut timeline = start.begin(self.script().checks, &mut events);
+        timeline.seek(at, &mut events);
+        self.state.shows_consequence = true;
+        NewRun { scenario: self.shown_scenario(&start), timeline, events, is_other_run: false }
     }
 
     /// Begins the current task anew with these settings, because other timers are one way to a goal. Returns `None` if
@@ -85,6 +101,7 @@ impl Attempt {
     pub fn needs_new_run(&self, run: &Run) -> bool {
         match (self.page(), self.state.run_of) {
             (_, run_of) if run_of != self.run_of_page() => true,
+            _ if self.state.shows_consequence => true,
             (Page::Idea, _) => false,
             (_, RunOf::Task(_)) => {
                 self.state.was_shown || matches!(run.standing(0), Some(Standing::Failed(_)))
@@ -146,14 +163,18 @@ impl Attempt {
     fn new_run(&self, start: &StartingPoint, at: Micros) -> NewRun {
         let mut events = Vec::new();
         let timeline = Script { start, ..self.script() }.play_to(at, &mut events);
-        let scenario = Scenario {
+        let scenario = self.shown_scenario(start);
+        NewRun { scenario, timeline, events, is_other_run: self.state.run_of != self.run_of_page() }
+    }
+
+    fn shown_scenario(&self, start: &StartingPoint) -> Scenario {
+        Scenario {
             name: self.lesson.title.clone(),
             // The description of the scenario would give the answers away.
             about: String::new(),
             until: limits::SPAN,
             ..start.scenario.clone()
-        };
-        NewRun { scenario, timeline, events, is_other_run: self.state.run_of != self.run_of_page() }
+        }
     }
 }
 

@@ -51,6 +51,8 @@ pub struct AttemptState {
     pub was_shown: bool,
     /// Whether the student wants to see more than the lesson has introduced.
     pub shows_everything: bool,
+    /// Whether this run shows what a wrong answer would cause. No other page can go on with it.
+    shows_consequence: bool,
     /// The page within the step, counted from 0.
     page: usize,
     /// Whether the button of this page has selected what the page is about.

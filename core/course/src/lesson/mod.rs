@@ -6,6 +6,7 @@
 //!
 //! A [`Sheet`] has questions between two lessons. Each is a lesson that consists of nothing but its question.
 
+mod decides;
 #[doc(hidden)] // For the page only; not promised.
 pub mod guide;
 mod library;
@@ -23,6 +24,8 @@ pub use library::{BuiltinLesson, builtin, library, sheets};
 pub use logs::Logs;
 pub use right_answer::RightAnswer;
 pub use simulate_answer::Mark;
+
+pub use crate::decision::Decision;
 
 use mini_raft_protocol::NodeId;
 use mini_raft_protocol::time::Micros;
@@ -117,6 +120,13 @@ pub enum Question {
     Forgotten(NodeId),
     /// The student marks the logs that can exist.
     Logs(Logs),
+    /// The student is a node, and decides what to do with the next RequestVote, AppendEntries or acknowledgement.
+    Decides {
+        /// The node.
+        node: NodeId,
+        /// The message is the first that arrives from this moment on. `None` for the first one of the lesson.
+        from: Option<Micros>,
+    },
 }
 
 /// One possible answer.
@@ -240,7 +250,7 @@ impl Sheet {
 
 impl StartingPoint {
     /// The steps of the scenario, and then these.
-    fn moments(&self, steps: &[Step]) -> Vec<(Micros, Command)> {
+    pub(crate) fn moments(&self, steps: &[Step]) -> Vec<(Micros, Command)> {
         self.scenario.steps.iter().chain(steps).map(|step| (step.at, step.command.clone())).collect()
     }
 

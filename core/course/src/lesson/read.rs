@@ -160,9 +160,11 @@ fn question(field: &Field<'_>, bounds: &Bounds) -> Option<Question> {
     } else if let Some(field) = object.given("logs") {
         let (logs, beside) = (field.one_or_more(CHOICES, terms), terms(&object.optional("beside")));
         logs.map(|logs| Question::Logs(Logs { logs, beside }))
+    } else if let Some(field) = object.given("decides") {
+        let from = object.optional("from_ms").millis((Micros::ZERO, bounds.until));
+        node(field).map(|node| Question::Decides { node, from })
     } else {
-        let kinds =
-            "choices, count, nodes, removed, could_win_at_ms, several, could_be_lost, forgotten, logs";
+        let kinds = "choices, count, nodes, removed, could_win_at_ms, several, could_be_lost, forgotten, logs, decides";
         field.wrong(format!("give one of {kinds}"))
     };
     object.refuse_others();

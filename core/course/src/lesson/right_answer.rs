@@ -8,7 +8,7 @@ use mini_raft_sim::run::Run;
 use mini_raft_sim::sim::{Event, EventKind, Machine};
 
 use super::simulate_answer::could_win;
-use super::{Choice, Lesson, Mark, Question};
+use super::{Choice, Decision, Lesson, Mark, Question};
 
 /// The answer to a [`Question`].
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -25,6 +25,8 @@ pub enum RightAnswer {
     Choices(Vec<usize>),
     /// The marks.
     Marks(Vec<Mark>),
+    /// What the node does with the message.
+    Decision(Decision),
 }
 
 impl Lesson {
@@ -43,6 +45,7 @@ impl Lesson {
             )),
             question @ Question::CouldBeLost(_) => Some(RightAnswer::Marks(self.could_be_lost(question))),
             question @ Question::Forgotten(node) => Some(RightAnswer::Marks(self.forgotten(question, *node))),
+            Question::Decides { .. } => self.case().map(|case| RightAnswer::Decision(case.decision)),
             Question::Number { count, before } => {
                 let mut events = self.events();
                 let is_end = |event: &Event| before.as_ref().is_some_and(|before| is_like(before, event));

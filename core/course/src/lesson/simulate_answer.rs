@@ -1,23 +1,15 @@
 //! Short futures of a run that answer a question: an election, another leader, a crash. Their steps also show the
 //! student why an answer is right or wrong.
 
-use mini_raft_protocol::time::Micros;
-use mini_raft_protocol::{EntryId, Index, Log, NodeId, RoleName, Term};
+use mini_raft_protocol::{EntryId, Index, NodeId, Term};
 use mini_raft_sim::run::Run;
 use mini_raft_sim::scenario::Step;
-use mini_raft_sim::sim::command::MessageFilter;
-use mini_raft_sim::sim::event::MessageKind;
-use mini_raft_sim::sim::{Command, Machine, NetworkPayload, Status, Target, World};
+use mini_raft_sim::sim::{Command, Machine, Target, World};
 
 use super::{Lesson, Question};
+use crate::trial::Trial;
+use crate::what_if::logs::log_of;
 
-/// Number of times that a node asks for votes before it counts as one that cannot win. If its term is old, it loses the
-/// first time.
-const TRIES: u32 = 3;
-/// The time for one election.
-const ELECTION: Micros = Micros::from_millis(100);
-/// The time in which a new leader makes all logs like its own.
-const REPLICATION: Micros = Micros::from_millis(600);
 /// The number of entries that a student can mark: the last ones of a log.
 const ENTRIES_MAX: u64 = 6;
 
@@ -34,92 +26,11 @@ pub enum Mark {
     CommitIndex(Index),
 }
 
-/// A possible future of a run, and the steps that were carried out in it.
-struct Trial {
-    run: Run,
-    steps: Vec<Step>,
-}
-
-impl Trial {
-    fn new(run: Run) -> Trial {
-        Trial { run, steps: Vec::new() }
-    }
-
-    /// Does this, if it is possible.
-    fn try_command(&mut self, command: Command) -> bool {
-        let at = self.run.now();
-        let is_done = self.run.command(command.clone(), &mut Vec::new()).is_ok();
-        if is_done {
-            self.steps.push(Step { at, command });
-        }
-        is_done
-    }
-
-    fn advance(&mut self, span: Micros) {
-        self.run.run_until(self.run.now() + span, &mut Vec::new());
-    }
-
-    /// Lets a node ask for votes until it leads. Returns false if it does not win.
-    fn elects(&mut self, node: NodeId) -> bool {
-        (0..TRIES).any(|_| {
-            // A node that is down cannot.
-            let asks = self.try_command(Command::Timeout { node: Target::Node(node) });
-            self.advance(ELECTION);
-            let role = self.run.world().machine(node).and_then(Machine::node).map(|node| node.role());
-            asks && role == Some(RoleName::Leader)
-        })
-    }
-
-    /// Lets a node win an election with the votes of those nodes whose logs are no more up-to-date than its own. All
-    /// other nodes crash first, and restart afterwards. Returns false if the node does not win.
-    fn make_leader(&mut self, heir: NodeId) -> bool {
-        let world = self.run.world();
-        let Some(last) = world.machine(heir).map(|machine| log(machine).last()) else { return false };
-        let (helpers, others): (Vec<&Machine>, Vec<&Machine>) =
-            world.machines().iter().partition(|machine| log(machine).last() <= last);
-        if helpers.len() <= others.len() {
-            return false;
-        }
-        let node = |machine: &Machine| Target::Node(machine.id());
-        let is_append = |payload: &NetworkPayload| payload.kind() == MessageKind::AppendEntries;
-        let under_way = world.flights().filter(|flight| is_append(&flight.payload)).count() as u32;
-        let kind = Some(MessageKind::AppendEntries);
-        let lost = MessageFilter { kind, from: None, to: None, count: under_way, id: None };
-        let mut commands: Vec<Command> = Vec::new();
-        let up = others.iter().filter(|machine| machine.status() != Status::Crashed);
-        commands.extend(up.map(|machine| Command::Crash { node: node(machine) }));
-        commands.extend((under_way > 0).then_some(Command::Drop(lost)));
-        commands.push(Command::Heal { link: None });
-        commands.extend(helpers.iter().filter_map(|machine| match machine.status() {
-            Status::Running => None,
-            Status::Paused => Some(Command::Resume { node: node(machine) }),
-            Status::Crashed => Some(Command::Restart { node: node(machine) }),
-        }));
-        let others: Vec<Target> = others.into_iter().map(node).collect();
-        commands.into_iter().for_each(|command| {
-            self.try_command(command);
-        });
-        let leads = self.elects(heir);
-        for node in others {
-            self.try_command(Command::Restart { node });
-        }
-        self.advance(REPLICATION);
-        leads
-    }
-
-    fn is_lost(&self, entry: EntryId) -> bool {
-        !self.run.world().machines().iter().any(|machine| {
-            let log = log(machine);
-            log.holds(entry) || log.snapshot_id().index >= entry.index
-        })
-    }
-}
-
 impl Question {
     /// Everything that a student can mark in this world; nothing if the question has another kind of answer.
     pub fn marks(&self, world: &World) -> Vec<Mark> {
         let last_entries = |node: NodeId, count: u64| -> Vec<Mark> {
-            let Some(log) = world.machine(node).map(log) else { return Vec::new() };
+            let Some(log) = world.machine(node).map(log_of) else { return Vec::new() };
             let first = log.first_index().max(Index((log.last().index.0 + 1).saturating_sub(count)));
             log.iter_from(first).map(|entry| Mark::Entry(entry.id())).collect()
         };
@@ -138,9 +49,11 @@ impl Question {
                 }
                 marks
             }
-            Question::Choices(_) | Question::Number { .. } | Question::Several(_) | Question::Logs(_) => {
-                Vec::new()
-            }
+            Question::Choices(_)
+            | Question::Number { .. }
+            | Question::Several(_)
+            | Question::Logs(_)
+            | Question::Decides { .. } => Vec::new(),
         }
     }
 }
@@ -223,9 +136,4 @@ impl Lesson {
 /// Whether a node wins an election in this run if its timer ends now.
 pub(super) fn could_win(run: Run, node: NodeId) -> bool {
     Trial::new(run).elects(node)
-}
-
-/// The log of a machine; that on its disk if it is down.
-fn log(machine: &Machine) -> &Log {
-    machine.node().map_or(machine.disk().log(), |node| node.log())
 }

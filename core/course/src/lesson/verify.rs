@@ -4,7 +4,7 @@ use mini_raft_protocol::time::Micros;
 use mini_raft_sim::run::Run;
 use mini_raft_sim::scenario::{Check, Mistakes, Step};
 
-use super::{Lesson, StartingPoint};
+use super::{Lesson, Question, StartingPoint};
 
 /// Maximum number of events in a run of a lesson. The page plays such a run at once, and the lesson may come from anybody.
 const EVENTS_MAX: usize = 300_000;
@@ -20,7 +20,12 @@ impl Lesson {
         if self.start.play(&self.steps, Vec::new(), self.until).is_none() {
             mistakes.add("until_ms", &too_long);
         } else if self.answer().is_none() {
-            mistakes.add("prediction.answer.choices", "exactly one choice must be true at until_ms");
+            match self.prediction.answer {
+                Question::Decides { node, .. } => {
+                    mistakes.add("prediction.answer.decides", self.why_no_case(node))
+                }
+                _ => mistakes.add("prediction.answer.choices", "exactly one choice must be true at until_ms"),
+            }
         }
         for (number, scene) in self.guide.scenes.iter().enumerate() {
             if scene.start.play(&scene.steps, Vec::new(), scene.until).is_none() {

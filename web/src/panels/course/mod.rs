@@ -19,6 +19,9 @@ const ABOUT: &str = "Each lesson takes a few minutes. You try something, predict
 /// What practice is.
 const PRACTICE: &str = "Random runs that stop where it gets interesting. There is always another one.";
 
+/// What the other kind of practice is.
+const DECISIONS: &str = "Practice too: a message arrives, and you decide what to do with it.";
+
 /// The dialog. It is open while `prefs.course_open` is true.
 #[component]
 pub fn Course() -> impl IntoView {
@@ -33,6 +36,7 @@ fn Contents() -> impl IntoView {
     let open = use_open_lesson();
     let next = move |_| view.read_untracked().next.into_iter().for_each(open);
     let practice = move |_| open(Unit::Practice(view.read_untracked().practice));
+    let decide = move |_| open(Unit::Decision(view.read_untracked().decision));
     view! {
         <div class="help-scroll" tabindex="0" data-scrolls="">
             <p>{ABOUT}</p>
@@ -43,6 +47,10 @@ fn Contents() -> impl IntoView {
             <p class="files">
                 <button type="button" on:click=practice>{move || format!("Practice {}", view.read().practice)}</button>
                 <span class="note">{PRACTICE}</span>
+            </p>
+            <p class="files">
+                <button type="button" on:click=decide>{move || format!("Be the server {}", view.read().decision)}</button>
+                <span class="note">{DECISIONS}</span>
             </p>
             <p class="files">
                 <TypeLogsButton/>

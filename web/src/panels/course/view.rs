@@ -1,7 +1,7 @@
 //! What the list of lessons shows.
 
 use mini_raft_core::lesson::{Lesson, Sheet};
-use mini_raft_course::progress::LessonProgress;
+use mini_raft_course::progress::{LessonProgress, Series};
 use mini_raft_course::syllabus::{Syllabus, minutes};
 
 use crate::msg::Unit;
@@ -18,6 +18,8 @@ pub(super) struct CourseView {
     pub(super) continue_label: String,
     /// The number of the next random question.
     pub(super) practice: u64,
+    /// The number of the next case of *Be the server*.
+    pub(super) decision: u64,
     /// The progress, in words.
     pub(super) summary: String,
 }
@@ -90,7 +92,8 @@ pub(super) fn course_view(session: &PageSession) -> CourseView {
     CourseView {
         continue_label: next.map(continue_label).unwrap_or_default(),
         next: next.map(|item| item.unit),
-        practice: syllabus.next_practice(),
+        practice: syllabus.next_practice(Series::Practice),
+        decision: syllabus.next_practice(Series::Decisions),
         summary: format!("{done} of {} done", lessons().count()),
         items,
     }

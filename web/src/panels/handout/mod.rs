@@ -6,6 +6,7 @@ mod view;
 use leptos::prelude::*;
 
 use self::view::{BlockView, CellView, QuestionView, RowView, handout};
+use super::decision::Figure;
 use super::diagram::PrintedDiagram;
 use crate::model::hue;
 use crate::state::{Refresh, use_run};
@@ -54,10 +55,11 @@ fn Sheets() -> impl IntoView {
 /// A question, with a box to tick before each possible answer.
 #[component]
 fn Question(question: QuestionView) -> impl IntoView {
-    let QuestionView { ask, choices, are_logs, beside } = question;
+    let QuestionView { ask, choices, are_logs, beside, case } = question;
     let choice = |words: String| view! { <li>{if are_logs { log(&words) } else { words.into_any() }}</li> };
     view! {
         <section class="handout-question">
+            {case.map(|(words, case)| view! { <p>{words}</p><Figure case/> })}
             <p>{ask}</p>
             {beside.map(|terms| view! { <p>{log(&terms)}</p> })}
             <ul>{choices.into_iter().map(choice).collect_view()}</ul>

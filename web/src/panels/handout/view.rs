@@ -6,6 +6,7 @@ use mini_raft_course::parts::Part;
 
 use crate::model::hue;
 use crate::model::log::{LogRow, log_rows};
+use crate::panels::decision::CaseView;
 use crate::session::{PageSession, choices};
 use crate::text;
 
@@ -45,6 +46,8 @@ pub(super) struct QuestionView {
     pub(super) are_logs: bool,
     /// The log beside which they must be possible.
     pub(super) beside: Option<String>,
+    /// The case in words and as a figure, if the student is a server.
+    pub(super) case: Option<(String, CaseView)>,
 }
 
 /// A range of indexes in all logs.
@@ -103,14 +106,24 @@ pub(super) fn handout(session: &PageSession) -> HandoutView {
         .map(|open| &open.attempt.lesson);
     let question = asking.map(|lesson| {
         let logs = if let Question::Logs(logs) = &lesson.prediction.answer { Some(logs) } else { None };
+        let case = open.and_then(|open| open.case.as_ref()).map(|case| {
+            let words = format!("{}\n{}", text::decision::you(case), text::decision::message(case));
+            (words.replace("**", ""), CaseView::asked(case))
+        });
         QuestionView {
             ask: lesson.prediction.ask.replace("**", ""),
-            choices: choices(&lesson.prediction.answer, session.world()),
+            choices: match &case {
+                Some((_, case)) => case.printed_choices(),
+                None => choices(&lesson.prediction.answer, session.world()),
+            },
+            case,
             are_logs: logs.is_some(),
             beside: logs.and_then(|logs| logs.beside.as_deref()).map(text::lesson::log),
         }
     });
-    if let Some(lesson) = asking.filter(|_| question.as_ref().is_some_and(|question| question.are_logs)) {
+    if let Some(lesson) =
+        asking.filter(|_| question.as_ref().is_some_and(|it| it.are_logs || it.case.is_some()))
+    {
         // Such a question brings its own logs, and is about no run.
         return HandoutView { title: lesson.title.clone(), question, ..HandoutView::default() };
     }

@@ -2,10 +2,11 @@
 
 use leptos::prelude::*;
 
-use super::text::marked;
+use super::text::{marked, paragraphs};
 use super::use_send;
-use super::view::{AnswerView, WrongView};
+use super::view::{AnswerView, DecisionView, WrongView};
 use crate::msg::CourseMsg;
+use crate::panels::decision::Figure;
 use crate::ui::{explained, sentence};
 
 /// The student's answer and the right one.
@@ -51,5 +52,15 @@ pub(super) fn Reasons(answer: AnswerView) -> impl IntoView {
             </div>
         }
     });
-    view! { {answer.can_show.then(|| view! { <p>{show(CourseMsg::Show)}</p> })} {list} }
+    let decision = answer.decision.map(|DecisionView { case, clause, consequence, other_run }| {
+        let proof = match other_run {
+            Some(link) => view! { <a href=link>"Show such a run"</a> }.into_any(),
+            None => show(CourseMsg::ShowConsequence).into_any(),
+        };
+        let consequence = (!consequence.is_empty()).then(
+            || view! { <div class="decision-consequence">{paragraphs(&consequence)} " " {proof}</div> },
+        );
+        view! { <div class="decision-reason"><Figure case/>{paragraphs(&clause)}{consequence}</div> }
+    });
+    view! { {answer.can_show.then(|| view! { <p>{show(CourseMsg::Show)}</p> })} {list} {decision} }
 }

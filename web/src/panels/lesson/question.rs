@@ -3,28 +3,30 @@
 use leptos::prelude::*;
 use web_sys::SubmitEvent;
 
+use super::text::paragraphs;
 use super::view::QuestionView;
 use super::{MAIN_BUTTON, use_send};
 use crate::browser;
 use crate::model::hue;
 use crate::msg::CourseMsg;
+use crate::panels::decision::Decide;
 use crate::ui::sentence;
 
 /// The id of the form, which the main button submits.
 pub(super) const FORM: &str = "lesson-question";
 
-/// The possible answers, or a field for a number.
+/// The possible answers, a field for a number, or the case in which the student is a server.
 #[component]
 pub(super) fn Question(question: QuestionView) -> impl IntoView {
     let send = use_send();
-    let QuestionView { choices, many, are_logs, beside, .. } = question;
-    let is_number = choices.is_empty();
+    let QuestionView { choices, many, are_logs, beside, case, .. } = question;
+    let is_number = choices.is_empty() && case.is_none();
     let said = RwSignal::new(Vec::<String>::new());
     let names = choices.clone();
     let answer = move |event: SubmitEvent| {
         event.prevent_default();
         let mut said = said.get_untracked();
-        if !is_number {
+        if !names.is_empty() {
             // In the order of the choices, however they were marked.
             said = names.iter().filter(|name| said.contains(name)).cloned().collect();
         }
@@ -60,6 +62,7 @@ pub(super) fn Question(question: QuestionView) -> impl IntoView {
         <form id=FORM class="lesson-question" data-logs=are_logs.to_string() aria-label="Your prediction" on:submit=answer>
             {beside}
             {number}
+            {case.map(|(case, ask)| view! { <Decide case said>{paragraphs(&ask)}</Decide> })}
             {choices.into_iter().map(choice).collect_view()}
         </form>
     }

@@ -33,6 +33,7 @@ pub(super) fn place(unit: Unit, number: usize, count: usize) -> String {
         Unit::Lesson(lesson) => format!("Lesson {lesson} · step {number} of {count}"),
         Unit::Question { .. } => format!("Question {number} of {count}"),
         Unit::Practice(number) => format!("Practice {number}"),
+        Unit::Decision(number) => format!("Be the server {number}"),
         Unit::Own => format!("A lesson from elsewhere · step {number} of {count}"),
     }
 }

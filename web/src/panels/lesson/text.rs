@@ -14,7 +14,7 @@ pub(super) fn paragraphs(text: &str) -> AnyView {
         };
         view! { <p>{pieces(text).into_iter().map(piece).collect_view()}</p> }
     };
-    text.split("\n\n").map(paragraph).collect_view().into_any()
+    text.split("\n\n").filter(|text| !text.is_empty()).map(paragraph).collect_view().into_any()
 }
 
 /// Shows a text whose servers are marked as they are on the stage.

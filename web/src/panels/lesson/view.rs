@@ -9,7 +9,9 @@ use mini_raft_course::syllabus::Syllabus;
 
 use super::strings;
 use crate::msg::Unit;
+use crate::panels::decision::CaseView;
 use crate::session::{OpenLesson, PageSession, choices};
+use crate::text::decision;
 use crate::text::lesson::log;
 
 /// The card.
@@ -114,6 +116,8 @@ pub(super) struct QuestionView {
     pub(super) are_logs: bool,
     /// The log beside which they must be possible.
     pub(super) beside: String,
+    /// The case and the question about it, if the student is a server.
+    pub(super) case: Option<(CaseView, String)>,
 }
 
 /// The result of a question.
@@ -129,6 +133,21 @@ pub(super) struct AnswerView {
     pub(super) wrong: Vec<WrongView>,
     /// Whether the question has a run that shows its answer.
     pub(super) can_show: bool,
+    /// Why a server decides so, if the student was one.
+    pub(super) decision: Option<DecisionView>,
+}
+
+/// The reason for the decision of a server.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(super) struct DecisionView {
+    /// The case, as the server has decided it.
+    pub(super) case: CaseView,
+    /// The clause of Figure 2, with the values of the case.
+    pub(super) clause: String,
+    /// What the student's answer would cause; empty if no rule that can be left out matches it.
+    pub(super) consequence: String,
+    /// The link to another run without that rule, if this one shows no harm.
+    pub(super) other_run: Option<String>,
 }
 
 /// A mark that was wrong, or that is missing.
@@ -150,7 +169,7 @@ pub(super) fn lesson_view(session: &PageSession) -> Option<LessonView> {
     let action = attempt.action(session.run().present());
     let (steps, at) = match open.unit {
         Unit::Question { sheet, question } => (questions(syllabus, sheet), question),
-        Unit::Practice(_) => (Vec::new(), 0),
+        Unit::Practice(_) | Unit::Decision(_) => (Vec::new(), 0),
         _ => (pages(attempt), attempt.position()),
     };
     let offers_help = matches!(action, Action::Play | Action::StartOver) && !attempt.state.was_shown;
@@ -174,9 +193,12 @@ pub(super) fn lesson_view(session: &PageSession) -> Option<LessonView> {
             Page::Task(_) => "task",
             Page::Idea => "idea",
         },
-        say: match page {
-            Page::Task(_) => format!("**Your task:** {}", attempt.text()),
-            Page::Idea => format!("**The idea:** {}", attempt.text()),
+        say: match (page, &open.case) {
+            (Page::Question, Some(case)) if action == Action::Answer => {
+                format!("{}\n\n{}", decision::you(case), decision::message(case))
+            }
+            (Page::Task(_), _) => format!("**Your task:** {}", attempt.text()),
+            (Page::Idea, _) => format!("**The idea:** {}", attempt.text()),
             _ => attempt.text().to_owned(),
         },
         state: state(attempt, session),
@@ -292,6 +314,7 @@ fn question(open: &OpenLesson, session: &PageSession) -> QuestionView {
             Question::Logs(logs) => logs.beside.as_deref().map(log).unwrap_or_default(),
             _ => String::new(),
         },
+        case: open.case.as_ref().map(|case| (CaseView::asked(case), open.attempt.text().to_owned())),
     }
 }
 
@@ -304,6 +327,7 @@ fn answer(open: &OpenLesson) -> AnswerView {
         why: wrong.why.clone(),
         can_show: !wrong.steps.is_empty(),
     });
+    let consequence = open.consequence.as_ref();
     AnswerView {
         is_right,
         // A list of the wrong marks says more, in less room.
@@ -314,6 +338,12 @@ fn answer(open: &OpenLesson) -> AnswerView {
         right: strings::right(is_right == Some(true), lesson.cards.is_empty(), &open.right),
         wrong: wrong.collect(),
         can_show: lesson.cards.is_empty() && !lesson.steps.is_empty() && open.wrong.is_empty(),
+        decision: open.case.as_ref().map(|case| DecisionView {
+            case: CaseView::decided(case),
+            clause: decision::clause(case),
+            consequence: consequence.map(|it| decision::consequence(case, it)).unwrap_or_default(),
+            other_run: consequence.filter(|it| it.harm.is_none()).map(|it| format!("#break={}", it.rule)),
+        }),
     }
 }
 

@@ -8,7 +8,7 @@ use mini_raft_course::what_if::ballot::ballot;
 
 use crate::model::what_if::risk::risk;
 use crate::model::what_if::strings;
-use crate::text::lesson as texts;
+use crate::text::{self, lesson as texts};
 
 /// A mark that was wrong, or that is missing.
 #[derive(Clone, Debug, PartialEq)]
@@ -46,6 +46,7 @@ pub(in crate::session) fn in_words(question: &Question, answer: &RightAnswer) ->
         RightAnswer::Nodes(nodes) => nodes.iter().map(ToString::to_string).collect(),
         RightAnswer::Entries(_, entries) => entries.iter().map(entry_name).collect(),
         RightAnswer::Marks(marks) => marks.iter().map(name).collect(),
+        RightAnswer::Decision(decision) => vec![text::decision::answer(decision)],
     }
 }
 

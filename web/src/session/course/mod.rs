@@ -157,6 +157,7 @@ impl Course {
             }
             CourseMsg::Show => self.change_open(|open| open.demonstrate(player)),
             CourseMsg::ShowMark(position) => self.change_open(|open| open.show_mark(position, player)),
+            CourseMsg::ShowConsequence => self.change_open(|open| open.show_consequence(player)),
             CourseMsg::Save => outbox.download = Some(self.download()),
         }
         if self.lesson_of(&player.run).is_some_and(|open| open.attempt.waits_for_answer()) {
@@ -365,9 +366,7 @@ impl Course {
         let Some((unit, progress)) = self.open().map(|open| (open.unit, open.progress().clone())) else {
             return;
         };
-        if let Unit::Practice(number) = unit {
-            self.syllabus.record_practice(number, &progress);
-        }
+        self.syllabus.record_practice(unit, &progress);
         // The button now turns the page, or plays the run that answers the question.
         self.proceed(player);
     }

@@ -6,6 +6,7 @@ use mini_raft_core::sim::{Setup, World};
 use mini_raft_core::time::Micros;
 use mini_raft_core::timeline::Timeline;
 use mini_raft_course::attempt::{Attempt, AttemptState, Demo, NewRun, Page};
+use mini_raft_course::decision::{Case, Consequence};
 use mini_raft_course::parts::Parts;
 use mini_raft_course::progress::LessonProgress;
 use mini_raft_course::syllabus::Syllabus;
@@ -35,6 +36,10 @@ pub struct OpenLesson {
     pub asks_for_one_node: bool,
     /// What was wrong in the answer to a question that stands alone.
     pub wrong: Vec<WrongMark>,
+    /// The case, if the question lets the student be a server.
+    pub case: Option<Case>,
+    /// What a wrong answer to that question would cause.
+    pub consequence: Option<Consequence>,
     /// Its name in the progress. `None` if its progress is not kept.
     pub(super) name: Option<String>,
     /// The id of the run that belongs to the lesson.
@@ -63,6 +68,8 @@ impl OpenLesson {
             unit,
             asks_for_one_node,
             parts_before: syllabus.parts_before(unit, &attempt.lesson),
+            case: lesson.case(),
+            consequence: None,
             attempt,
             right: String::new(),
             wrong: Vec::new(),
@@ -238,6 +245,15 @@ impl OpenLesson {
         player.set_playing(true);
     }
 
+    /// Plays the run in which all servers decide as the student did, up to its harm.
+    pub(super) fn show_consequence(&mut self, player: &mut Player) {
+        let Some(consequence) = self.consequence.as_ref().filter(|it| it.harm.is_some()) else { return };
+        let (run, until) = (self.attempt.begin_consequence(consequence), consequence.scenario.until);
+        self.hand_over(run, player);
+        self.demo = Some(Demo::new(player.run.present(), Vec::new(), until));
+        player.set_playing(true);
+    }
+
     /// Sets the speed at which the longest wait in the present run takes some seconds.
     pub(super) fn set_speed(&mut self, player: &mut Player) {
         self.usual_speed =
@@ -295,7 +311,11 @@ impl OpenLesson {
 
     fn find_wrong_marks(&mut self, right: &[String]) {
         let (lesson, progress) = (&self.attempt.lesson, &self.attempt.state.progress);
-        if let Some(said) = progress.said.as_ref().filter(|_| lesson.cards.is_empty() && progress.missed) {
+        let Some(said) = progress.said.as_ref().filter(|_| progress.missed) else { return };
+        if let Some(case) = &self.case {
+            self.consequence =
+                lesson.consequence(case, &|decision| text::decision::answer(decision) == *said);
+        } else if lesson.cards.is_empty() {
             self.wrong = wrong_marks(lesson, said, right);
         }
     }

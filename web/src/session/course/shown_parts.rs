@@ -39,6 +39,8 @@ impl Course {
         };
         let words = text.split(|sign: char| !sign.is_ascii_alphanumeric() && sign != '-');
         let mut nodes: Vec<u32> = words.filter_map(named_node).collect();
+        let case = open.case.as_ref().filter(|_| matches!(page, Page::Question | Page::Answer));
+        nodes.extend(case.map(|case| case.server.id.0));
         nodes.sort_unstable();
         nodes.dedup();
         Highlight { nodes, parts: open.attempt.introduced_by(page) }

@@ -4,7 +4,9 @@ use mini_raft_core::judge::Standing;
 use mini_raft_core::lesson::{Lesson, RightAnswer};
 use mini_raft_course::attempt::Action;
 use mini_raft_course::authoring::{LessonForm, Suggestion, Suggestions};
+use mini_raft_course::decision::Harm;
 use mini_raft_course::parts::{Part, Parts};
+use mini_raft_course::progress::Series;
 
 use super::*;
 use crate::msg::{ClusterMsg, CourseMsg, LibraryMsg, Msg, PlaybackMsg, Selection, Unit};
@@ -224,10 +226,10 @@ fn a_sheet_comes_after_its_lesson_and_leads_to_the_next() {
     let positions = |session: &PageSession| session.course.open().map(|open| open.unit);
     learn(&mut session, CourseMsg::Turn(Direction::Next));
     assert_eq!(positions(&session), Some(Unit::Question { sheet: 0, question: 0 }));
-    learn(&mut session, CourseMsg::GoTo(4));
-    assert_eq!(positions(&session), Some(Unit::Question { sheet: 0, question: 4 }));
+    learn(&mut session, CourseMsg::GoTo(5));
+    assert_eq!(positions(&session), Some(Unit::Question { sheet: 0, question: 5 }));
     learn(&mut session, CourseMsg::Turn(Direction::Previous));
-    assert_eq!(positions(&session), Some(Unit::Question { sheet: 0, question: 3 }));
+    assert_eq!(positions(&session), Some(Unit::Question { sheet: 0, question: 4 }));
     learn(&mut session, CourseMsg::Turn(Direction::Next));
     learn(&mut session, CourseMsg::Turn(Direction::Next));
     assert_eq!(positions(&session), Some(Unit::Lesson(6)));
@@ -268,8 +270,68 @@ fn a_wrong_mark_is_answered_with_a_branch() {
         assert!(session.player.is_playing());
         play_until(&mut session, "it is shown", |session| !session.player.is_playing());
         assert!(session.refusal().is_none() && session.world().now() > began, "{number}");
-        assert_eq!(session.course.syllabus.next_practice(), number + 1);
+        assert_eq!(session.course.syllabus.next_practice(Series::Practice), number + 1);
     }
+}
+
+/// Opens the first case in which a mistake loses a committed entry, and makes that mistake.
+fn with_a_lost_entry() -> PageSession {
+    let mistaken = |number| {
+        let mut session = ask(Unit::Decision(number));
+        learn(&mut session, CourseMsg::Answer(vec!["grant the vote".to_owned()]));
+        let harm = session.course.open()?.consequence.clone()?.harm;
+        matches!(harm, Some(Harm::Lost { .. })).then_some(session)
+    };
+    (1..100).step_by(3).find_map(mistaken).expect("such cases are frequent")
+}
+
+#[test]
+fn the_run_of_a_wrong_decision_is_played_and_survives_a_reload_but_no_page_goes_on_with_it() {
+    let mut session = with_a_lost_entry();
+    let Some(Unit::Decision(number)) = session.course.open().map(|open| open.unit) else { panic!("a case") };
+    let progress = &session.course.syllabus.progress;
+    assert_eq!(
+        (progress.decisions, &progress.decisions_missed, progress.practice),
+        (number, &vec![number], 0)
+    );
+    let broken = |session: &PageSession| session.run().present().checks().broken();
+    learn(&mut session, CourseMsg::ShowConsequence);
+    play_until(&mut session, "it is shown", |session| !session.player.is_playing());
+    assert!(broken(&session).contains(&"leader-completeness") && session.refusal().is_none());
+
+    let mut reloaded = PageSession::new(1.0);
+    assert!(Bookmark::of(&session).restore(&mut reloaded));
+    assert_eq!(broken(&reloaded), broken(&session));
+    for mut session in [session, reloaded] {
+        assert!(session.course.open().is_some_and(|open| open.consequence.is_some()));
+        learn(&mut session, CourseMsg::Turn(Direction::Previous));
+        assert!(session.shows_lesson() && session.world().setup().without.is_empty());
+    }
+}
+
+#[test]
+fn a_teacher_can_ask_for_each_kind_of_decision() {
+    let mut session = session();
+    session.update(ClusterMsg::TimeOut(1));
+    play_until(&mut session, "a commit", |session| session.world().committed().index.0 > 0);
+    let suggestions = lesson_suggestions(session.run());
+    let mut kinds = Vec::new();
+    for answer in suggestions.answers.iter().filter(|answer| answer.name.starts_with("be the server")) {
+        let (goal, json) = (suggestions.goals[0].json.clone(), answer.json.clone());
+        let (text, _) =
+            lesson_draft(session.run(), &LessonForm { goal, answer: json, ..LessonForm::sample() });
+        let mut student = PageSession::new(1.0);
+        student.update(Msg::OpenFile { name: "lesson.json".to_owned(), text });
+        let case = student.course.open().and_then(|open| open.case.clone()).expect("the lesson opens");
+        assert!(answer.name.contains(&format!("at {} ms, {}", case.at.0 / 1_000, case.server.id)));
+        student.update(CourseMsg::GoTo(1));
+        student.update(CourseMsg::Answer(vec![crate::text::decision::answer(&case.decision)]));
+        assert!(student.progress().said.is_some() && !student.progress().missed);
+        if !kinds.contains(&std::mem::discriminant(&case.content)) {
+            kinds.push(std::mem::discriminant(&case.content));
+        }
+    }
+    assert_eq!(kinds.len(), 3, "{:?}", suggestions.answers);
 }
 
 #[test]

@@ -1,0 +1,229 @@
+//! Be the server: a message arrives, and the student decides what Figure 2 says to do with it.
+//!
+//! A [`Case`] is a moment of a run. Its decision is read from a copy of the node that gets the message, so no rule of
+//! Raft is stated here a second time. [`Consequence`] plays the same run without a rule.
+
+mod consequence;
+pub(crate) mod situation;
+
+use mini_raft_protocol::time::Micros;
+use mini_raft_protocol::{
+    AppendEntriesReply, AppendOutcome, Body, EntryId, Fact, Index, Input, Message, Node, NodeId, Output,
+    RoleName, Switchable, Term, VoteRefusal,
+};
+use mini_raft_sim::run::Run;
+use mini_raft_sim::sim::{Event, EventKind, Flight, NetworkPayload, World};
+
+pub use self::consequence::{Consequence, Harm};
+
+/// The highest index that a case may name, so that its logs fit on a card.
+pub(crate) const INDEX_MAX: Index = Index(12);
+
+/// What a server does with a message.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Decision {
+    /// It grants its vote.
+    GrantVote,
+    /// It refuses its vote.
+    RefuseVote,
+    /// It accepts the entries.
+    AcceptEntries {
+        /// The indexes of its own entries that are gone afterwards, in ascending order.
+        removed: Vec<Index>,
+    },
+    /// It refuses the entries.
+    RefuseEntries,
+    /// It leads, and has this commit index afterwards.
+    CommitIndex(Index),
+}
+
+/// A server, the message that it gets, and what it does.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Case {
+    /// When the message arrives.
+    pub at: Micros,
+    /// The server before that.
+    pub server: Server,
+    /// The sender of the message.
+    pub from: NodeId,
+    /// The term of the message.
+    pub term: Term,
+    /// Its content.
+    pub content: Content,
+    /// What the server does.
+    pub decision: Decision,
+    /// The rules that the server applies, with their values.
+    pub facts: Vec<Fact>,
+}
+
+/// What a server knows.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Server {
+    /// Its id.
+    pub id: NodeId,
+    /// Its role.
+    pub role: RoleName,
+    /// Its term.
+    pub term: Term,
+    /// Its vote in that term.
+    pub voted_for: Option<NodeId>,
+    /// Its log.
+    pub log: Vec<EntryId>,
+    /// Its commit index.
+    pub commit_index: Index,
+    /// The `match_index` of each follower, if it leads.
+    pub matches: Vec<(NodeId, Index)>,
+}
+
+/// The part of a message that the decision depends on.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Content {
+    /// A RequestVote.
+    Vote {
+        /// The candidate's last entry.
+        last: EntryId,
+    },
+    /// An AppendEntries.
+    Entries {
+        /// The entry before the new ones.
+        previous: EntryId,
+        /// The new entries.
+        entries: Vec<EntryId>,
+    },
+    /// The reply of a follower that has accepted entries.
+    Stored {
+        /// The index up to which it has the leader's log.
+        match_index: Index,
+    },
+}
+
+impl Server {
+    /// Its last entry.
+    pub fn last(&self) -> EntryId {
+        self.log.last().copied().unwrap_or_default()
+    }
+
+    fn of(node: &Node<Switchable>) -> Server {
+        Server {
+            id: node.id(),
+            role: node.role(),
+            term: node.current_term(),
+            voted_for: node.voted_for(),
+            log: node.log().iter_from(Index(1)).map(|entry| entry.id()).collect(),
+            commit_index: node.commit_index(),
+            matches: node.progress().map(|(id, progress)| (id, progress.match_index)).collect(),
+        }
+    }
+}
+
+impl Content {
+    /// The highest index that the message names.
+    pub fn last_index(&self) -> Index {
+        match self {
+            Content::Vote { last } => last.index,
+            Content::Entries { previous, entries } => entries.last().unwrap_or(previous).index,
+            Content::Stored { match_index } => *match_index,
+        }
+    }
+
+    fn of(body: &Body) -> Option<Content> {
+        Some(match body {
+            Body::RequestVote(request) => Content::Vote { last: request.last_log },
+            Body::AppendEntries(request) => Content::Entries {
+                previous: request.prev_log,
+                entries: request.entries.iter().map(|entry| entry.id()).collect(),
+            },
+            Body::AppendEntriesReply(AppendEntriesReply {
+                outcome: AppendOutcome::Success { match_index },
+                ..
+            }) => Content::Stored { match_index: *match_index },
+            _ => return None,
+        })
+    }
+}
+
+impl Case {
+    /// Plays the run until a message that is `wanted` has been decided, and returns that case. `None` if there is none
+    /// up to `until`.
+    pub(crate) fn next(
+        run: &mut Run,
+        until: Micros,
+        wanted: &dyn Fn(&Message) -> bool,
+        events: &mut Vec<Event>,
+    ) -> Option<Case> {
+        while let Some(at) = run.next_at().filter(|at| *at <= until) {
+            let world = run.world();
+            let case = |flight: &Flight| match &*flight.payload {
+                NetworkPayload::Peer(message) if flight.arrives_at == at && wanted(message) => {
+                    Some((flight.id, Case::of(world, at, message)?))
+                }
+                _ => None,
+            };
+            // Only the events tell which of the items of one moment is the next.
+            let due: Vec<(u64, Case)> = world.flights().filter_map(case).collect();
+            let first = events.len();
+            run.step(events);
+            if let Some(EventKind::Deliver { message, .. }) = events.get(first).map(|event| &event.kind)
+                && let Some((_, case)) = due.into_iter().find(|(id, _)| id == message)
+            {
+                return Some(case);
+            }
+        }
+        None
+    }
+
+    /// Lets a copy of the receiver decide. `None` if that takes more than Figure 2 and what a case shows.
+    fn of(world: &World, at: Micros, message: &Message) -> Option<Case> {
+        let content = Content::of(&message.body)?;
+        let machine = world.machine(message.to)?;
+        let before = machine.node()?;
+        let log = before.log();
+        if log.snapshot().is_some() || log.last().index.max(content.last_index()) > INDEX_MAX {
+            return None;
+        }
+        let (mut after, mut out) = (before.clone(), Output::default());
+        after.step(machine.to_local(at), Input::Message(message.clone()), &mut out);
+        let server = Server::of(before);
+        let decision = out.facts.iter().find_map(|fact| match fact {
+            Fact::VoteGranted { .. } => Some(Decision::GrantVote),
+            Fact::VoteRefused {
+                why:
+                    VoteRefusal::StaleTerm { .. }
+                    | VoteRefusal::AlreadyVoted { .. }
+                    | VoteRefusal::LogNotUpToDate { .. },
+                ..
+            } => Some(Decision::RefuseVote),
+            Fact::AppendAccepted { .. } => {
+                let gone = server.log.iter().filter(|entry| !after.log().holds(**entry));
+                Some(Decision::AcceptEntries { removed: gone.map(|entry| entry.index).collect() })
+            }
+            Fact::MatchAdvanced { .. } if counts_everybody(before) => {
+                Some(Decision::CommitIndex(after.commit_index()))
+            }
+            _ => None,
+        });
+        let is_refused =
+            |fact: &Fact| matches!(fact, Fact::AppendRefused { .. } | Fact::StaleTermIgnored { .. });
+        let refusal = matches!(content, Content::Entries { .. }) && out.facts.iter().any(is_refused);
+        let decision = decision.or(refusal.then_some(Decision::RefuseEntries))?;
+        Some(Case { at, server, from: message.from, term: message.term, content, decision, facts: out.facts })
+    }
+
+    /// The `match_index` of each follower, once the leader has read the message.
+    pub fn matches(&self) -> Vec<(NodeId, Index)> {
+        let updated = |(id, before): &(NodeId, Index)| match self.content {
+            Content::Stored { match_index } if *id == self.from => (*id, match_index),
+            _ => (*id, *before),
+        };
+        self.server.matches.iter().map(updated).collect()
+    }
+}
+
+/// Whether this leader counts its whole log and every follower alike, as in Figure 2.
+fn counts_everybody(leader: &Node<Switchable>) -> bool {
+    let configuration = leader.configuration();
+    leader.durable_index() == leader.log().last().index
+        && !configuration.is_joint()
+        && configuration.is_voter(leader.id())
+        && leader.progress().all(|(id, progress)| configuration.is_voter(id) && progress.forgetful.is_none())
+}

@@ -1,0 +1,42 @@
+//! Finds the case of a question in which the student is a server.
+
+use mini_raft_protocol::NodeId;
+use mini_raft_protocol::time::Micros;
+
+use super::{Lesson, Question};
+use crate::decision::{Case, Consequence, Decision, INDEX_MAX};
+
+impl Lesson {
+    /// The case that the prediction asks about. `None` for another kind of question, and if the run has none.
+    #[doc(hidden)] // For the page only; not promised.
+    pub fn case(&self) -> Option<Case> {
+        let Question::Decides { node, from } = self.prediction.answer else { return None };
+        // A node that lacks a rule cannot judge.
+        if !self.start.scenario.setup.without.is_empty() {
+            return None;
+        }
+        let (mut run, mut events) = (self.run(), Vec::new());
+        let before = from.map_or(Micros::ZERO, |from| Micros(from.0.saturating_sub(1)));
+        run.run_until(before.max(self.start.at), &mut events);
+        Case::next(&mut run, self.until, &|message| message.to == node, &mut events)
+    }
+
+    /// What follows if all servers decide as the student did. `None` if leaving out a rule does not lead to that answer.
+    #[doc(hidden)] // For the page only; not promised.
+    pub fn consequence(&self, case: &Case, is_answer: &dyn Fn(&Decision) -> bool) -> Option<Consequence> {
+        let mut scenario = self.start.scenario.clone();
+        scenario.steps.extend(self.steps.iter().filter(|step| step.at <= case.at).cloned());
+        Consequence::of(&scenario, case, is_answer)
+    }
+
+    /// Tells the author of a lesson why [`Lesson::case`] finds nothing.
+    pub(super) fn why_no_case(&self, node: NodeId) -> String {
+        if !self.start.scenario.setup.without.is_empty() {
+            return "this question needs a scenario that leaves out no rule".to_owned();
+        }
+        format!(
+            "before until_ms, {node} gets no RequestVote, AppendEntries or new acknowledgement that Figure 2 alone \
+             decides, with at most {INDEX_MAX} entries and no snapshot"
+        )
+    }
+}

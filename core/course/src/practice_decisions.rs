@@ -1,0 +1,360 @@
+//! Endless cases of *Be the server*.
+//!
+//! The number of a case chooses its situation. Then random runs are played from empty disks, with changing leaders and
+//! partitions, until one reaches that situation. So each case can really occur, and the stage can show how it did.
+
+use std::ops::ControlFlow;
+
+use mini_raft_protocol::rng::Rng;
+use mini_raft_protocol::time::Micros;
+use mini_raft_protocol::{Body, EntryId, Message, Node, NodeId, RoleName, Rule, Switchable};
+use mini_raft_sim::kv::{ClientId, Op};
+use mini_raft_sim::run::Run;
+use mini_raft_sim::scenario::{Scenario, Step};
+use mini_raft_sim::sim::command::MessageFilter;
+use mini_raft_sim::sim::event::MessageKind;
+use mini_raft_sim::sim::{Command, Event, Machine, Setup, Target};
+
+use crate::decision::situation::Situation;
+use crate::decision::{Case, Consequence, Content};
+use crate::lesson::guide::Guide;
+use crate::lesson::{Lesson, Prediction, Question, StartingPoint};
+use crate::parts::{Part, Parts};
+use crate::what_if::logs::log_of;
+
+const NODES: u32 = 5;
+/// The number of leaders after which a run is given up.
+const LEADERS_MAX: u32 = 5;
+/// The lengths of the student's log: long enough to be compared, and short enough to be read.
+const ENTRIES: std::ops::RangeInclusive<usize> = 3..=8;
+/// The time within which a candidate has all answers, in milliseconds.
+const ELECTION_MS: u64 = 27;
+/// How long before its arrival the stage shows the message, in milliseconds.
+const APPROACH_MS: u64 = 5;
+
+/// How often each situation comes, for each of the three decisions. Each answer is right about as often as the others,
+/// and each trap has a twin that looks alike and has another answer.
+const VOTES: &[(Situation, u64)] = &[
+    (Situation::LongerButOlder, 6),
+    (Situation::VotedForAnother, 2),
+    (Situation::Shorter, 1),
+    (Situation::OldCandidate, 1),
+    (Situation::ShorterButLater, 4),
+    (Situation::Longer, 4),
+    (Situation::EqualLogs, 1),
+    (Situation::AsksAgain, 1),
+];
+const APPENDS: &[(Situation, u64)] = &[
+    (Situation::LateAndShorter, 5),
+    (Situation::NewEntries, 1),
+    (Situation::Conflict, 6),
+    (Situation::OtherTermBefore, 3),
+    (Situation::Gap, 1),
+    (Situation::OldLeader, 2),
+];
+const COMMITS: &[(Situation, u64)] = &[
+    (Situation::OldEntryOnMajority, 7),
+    (Situation::Minority, 3),
+    (Situation::CommitsOldEntries, 5),
+    (Situation::CommitsLess, 3),
+    (Situation::CommitsOwnEntries, 2),
+];
+
+/// The situations that are asked only in a run in which their usual mistake does harm.
+const HARMFUL: [Situation; 9] = [
+    Situation::ShorterButLater,
+    Situation::Conflict,
+    Situation::LongerButOlder,
+    Situation::VotedForAnother,
+    Situation::Shorter,
+    Situation::LateAndShorter,
+    Situation::OtherTermBefore,
+    Situation::OldEntryOnMajority,
+    Situation::Minority,
+];
+
+/// Returns the case with this number: always the same.
+pub(crate) fn question(number: u64) -> Lesson {
+    let mut rng = Rng::new(number);
+    let (weights, kind) = match number % 3 {
+        1 => (VOTES, MessageKind::RequestVote),
+        2 => (APPENDS, MessageKind::AppendEntries),
+        _ => (COMMITS, MessageKind::AppendEntriesReply),
+    };
+    let lots: Vec<Situation> =
+        weights.iter().flat_map(|(situation, weight)| (0..*weight).map(|_| *situation)).collect();
+    let wanted = lots[rng.below(lots.len() as u64) as usize];
+    loop {
+        if let ControlFlow::Break(Some(lesson)) = Search::new(wanted, kind, rng.below(1 << 32)).play() {
+            return *lesson;
+        }
+    }
+}
+
+/// A search ends with a question, or with `None` if its run cannot have one any more.
+type Outcome<T = ()> = ControlFlow<Option<Box<Lesson>>, T>;
+
+/// A random run that is watched for a situation. Only its commands start elections.
+struct Search {
+    wanted: Situation,
+    /// The kind of message that leads to the situation.
+    kind: MessageKind,
+    rng: Rng,
+    run: Run,
+    events: Vec<Event>,
+    /// The number of requests so far.
+    requests: u64,
+}
+
+impl Search {
+    fn new(wanted: Situation, kind: MessageKind, seed: u64) -> Search {
+        let (mut rng, millis) = (Rng::new(seed), Micros::from_millis);
+        let mut setup = Setup { nodes: NODES, seed, ..Setup::default() };
+        // Figure 2 has neither PreVote nor CheckQuorum.
+        (setup.config.pre_vote, setup.config.check_quorum) = (false, false);
+        setup.config.election_timeout = (millis(2_000), millis(4_000));
+        // With short messages, followers get old entries before those of the new leader, as in Figure 8.
+        setup.config.max_entries_per_append = match wanted {
+            Situation::OldEntryOnMajority => rng.between(1, 2),
+            Situation::LateAndShorter => 3,
+            _ => rng.between(1, 3),
+        } as u32;
+        (setup.network.latency, setup.disk.sync) = ((millis(8), millis(12)), (millis(1), millis(1)));
+        let run = Run::new(setup, Vec::new(), &mut Vec::new());
+        Search { wanted, kind, rng, run, events: Vec::new(), requests: 0 }
+    }
+
+    fn play(&mut self) -> Outcome {
+        self.wait(10)?;
+        for round in 0..LEADERS_MAX {
+            if let Some((leader, voters)) = self.elect(round)? {
+                self.lead(leader, &voters, round)?;
+            }
+        }
+        ControlFlow::Continue(())
+    }
+
+    /// Lets a server ask some others for their votes. Returns it with these voters, if it wins.
+    fn elect(&mut self, round: u32) -> Outcome<Option<(NodeId, Vec<NodeId>)>> {
+        let (is_open, favourite) = match self.wanted {
+            Situation::LongerButOlder => {
+                let favourite = self.longer_but_older();
+                (favourite.is_some(), favourite)
+            }
+            _ => (round > 0 && self.kind == MessageKind::RequestVote && self.rng.chance(0.5), None),
+        };
+        let (candidate, voters) = loop {
+            let candidate = favourite.unwrap_or(NodeId(self.rng.below(NODES.into()) as u32));
+            // A leader is replaced by another server. Most elections have only voters whose logs are not ahead.
+            let end = |id: NodeId| self.run.world().machine(id).map(|machine| log_of(machine).last());
+            let may_vote = |id: &NodeId| *id != candidate && (is_open || end(*id) <= end(candidate));
+            let voters: Vec<NodeId> = (0..NODES).map(NodeId).filter(may_vote).collect();
+            if voters.len() >= 2 && self.run.world().leader() != Some(candidate) {
+                let count = if round == 0 { 4 } else { self.rng.between(2, 3) };
+                break (candidate, self.some_of(&voters, count));
+            }
+        };
+        let node = Target::Node(candidate);
+        for id in (0..NODES).map(NodeId) {
+            // A leader cannot be a candidate. And a server that knows of a commit would not let a wrong winner undo it.
+            if (id == candidate && self.leads(id)) || (is_open && self.knows_more(id, candidate)) {
+                self.give(Command::Crash { node: id.into() });
+                self.give(Command::Restart { node: id.into() });
+            }
+        }
+        if round > 0 {
+            self.connect(candidate, &voters);
+        }
+        // A candidate whose term is behind needs a second try.
+        for _ in 0..2 {
+            if self.wanted == Situation::AsksAgain {
+                self.give(Command::Duplicate(filter(MessageKind::RequestVote, candidate, None)));
+            }
+            self.give(Command::Timeout { node });
+            for _ in 0..ELECTION_MS {
+                self.wait(1)?;
+                if self.leads(candidate) {
+                    return ControlFlow::Continue(Some((candidate, voters)));
+                }
+            }
+        }
+        ControlFlow::Continue(None)
+    }
+
+    /// Lets a new leader reach more or fewer servers, and sends it some requests.
+    fn lead(&mut self, leader: NodeId, voters: &[NodeId], round: u32) -> Outcome {
+        let others: Vec<NodeId> = (0..NODES).map(NodeId).filter(|id| *id != leader).collect();
+        let mut followers = voters.to_vec();
+        if round > 0 && self.rng.chance(0.5) {
+            let count = self.rng.between(0, 1);
+            followers = self.some_of(voters, count);
+            self.connect(leader, &followers);
+        } else if self.rng.chance(0.6) {
+            let span = self.rng.between(25, 70);
+            self.wait(span)?;
+        }
+        // A leader that is cut off gets a long log.
+        let requests = if followers.len() < 2 { self.rng.between(0, 4) } else { self.rng.between(1, 3) };
+        for _ in 0..requests {
+            if self.rng.chance(0.3) {
+                let count = self.rng.between(0, 3);
+                followers = self.some_of(&others, count);
+                self.connect(leader, &followers);
+            }
+            if self.wanted == Situation::LateAndShorter && self.rng.chance(0.6) {
+                let to = self.some_of(&followers, 1).pop();
+                let by = Micros::from_millis(self.rng.between(40, 80));
+                self.give(Command::Delay { filter: filter(MessageKind::AppendEntries, leader, to), by });
+            }
+            self.requests += 1;
+            // A client whose leader is cut off waits, so each request has a client of its own.
+            let client = ClientId::new(&format!("c{}", self.requests));
+            let op = Op::Set { key: "x".into(), value: self.requests.to_string().into() };
+            self.give(Command::Request { client, op, to: leader.into(), once: true });
+            let span = self.rng.between(4, 16);
+            self.wait(span)?;
+        }
+        let span = self.rng.between(15, 70);
+        self.wait(span)
+    }
+
+    /// Plays for so many milliseconds, and looks at each case on the way.
+    fn wait(&mut self, millis: u64) -> Outcome {
+        let (until, kind) = (self.run.now() + Micros::from_millis(millis), self.kind);
+        let may_fit = |message: &Message| match &message.body {
+            Body::AppendEntries(request) if request.entries.is_empty() => false,
+            body => MessageKind::of(body) == kind,
+        };
+        while let Some(case) = Case::next(&mut self.run, until, &may_fit, &mut self.events) {
+            if case.server.log.len() > *ENTRIES.end() {
+                return ControlFlow::Break(None);
+            }
+            if Situation::of(&case) == Some(self.wanted)
+                && is_worth_asking(&case)
+                && let Some(lesson) = self.lesson(&case)
+            {
+                // Without its rule, the run would differ from here on, so a later case could show no harm.
+                return ControlFlow::Break(self.fits(&lesson, &case).then(|| Box::new(lesson)));
+            }
+        }
+        self.run.run_until(until, &mut self.events);
+        ControlFlow::Continue(())
+    }
+
+    /// Returns the question about the case that has just been decided. It begins while the message travels, and the
+    /// server is as the case has it. `None` if no whole millisecond is such a moment.
+    fn lesson(&self, case: &Case) -> Option<Lesson> {
+        let (node, journal) = (case.server.id, self.run.journal());
+        let earlier = self.events.iter().rfind(|event| event.node == Some(node) && event.at < case.at);
+        let changed_at = earlier.map(|event| event.at).max(journal.last().map(|(at, _)| *at))?;
+        let millis = changed_at.0.div_ceil(1_000).max((case.at.0 / 1_000).saturating_sub(APPROACH_MS));
+        let at = Some(Micros::from_millis(millis)).filter(|at| *at < case.at)?;
+        let until = at + Micros::from_millis(ELECTION_MS);
+        let scenario = Scenario {
+            name: String::new(),
+            about: String::new(),
+            setup: self.run.world().setup().clone(),
+            steps: journal.iter().map(|(at, command)| Step { at: *at, command: command.clone() }).collect(),
+            until,
+            expect: Vec::new(),
+            key_moments: Vec::new(),
+        };
+        let (title, ask) = match case.content {
+            Content::Vote { .. } => ("A candidate asks you", "Do you give it your vote?"),
+            Content::Entries { .. } => ("Entries arrive", "Do you accept this message?"),
+            Content::Stored { .. } => ("A follower answers you", "Up to which index do you commit?"),
+        };
+        let answer = Question::Decides { node, from: None };
+        Some(Lesson {
+            title: title.to_owned(),
+            idea: String::new(),
+            start: StartingPoint { scenario, at },
+            cards: Vec::new(),
+            // The page gives the reason, from the facts of the case.
+            prediction: Prediction { before: 1, ask: ask.to_owned(), answer, because: String::new() },
+            tasks: Vec::new(),
+            steps: Vec::new(),
+            until,
+            guide: Guide {
+                hides: Parts::of(&[Part::Clients, Part::ReplicationMarks, Part::Experiments]),
+                ..Guide::default()
+            },
+        })
+    }
+
+    /// Whether the lesson asks about this case, and its usual mistake does harm where that is demanded.
+    fn fits(&self, lesson: &Lesson, case: &Case) -> bool {
+        let is_plain = |Consequence { rule, harm, crashed, .. }| {
+            let is_usual =
+                self.wanted != Situation::OldEntryOnMajority || rule == Rule::CommitOnlyCurrentTerm;
+            is_usual && harm.is_some() && crashed.len() <= 2
+        };
+        let does_harm = || lesson.consequence(case, &|_| true).is_some_and(is_plain);
+        (!HARMFUL.contains(&self.wanted) || does_harm()) && lesson.case().as_ref() == Some(case)
+    }
+
+    /// Cuts the links between this group and the other servers, and no others.
+    fn connect(&mut self, server: NodeId, with: &[NodeId]) {
+        let (group, rest): (Vec<NodeId>, _) =
+            (0..NODES).map(NodeId).partition(|id| *id == server || with.contains(id));
+        let groups = [group, rest].map(|group| group.into_iter().map(Target::Node).collect());
+        self.give(Command::Partition { groups: groups.to_vec() });
+    }
+
+    fn give(&mut self, command: Command) {
+        // A command that is impossible is not in the journal, and the run goes on without it.
+        let _ = self.run.command(command, &mut self.events);
+    }
+
+    fn leads(&self, id: NodeId) -> bool {
+        let role = self.run.world().machine(id).and_then(Machine::node).map(Node::<Switchable>::role);
+        role == Some(RoleName::Leader)
+    }
+
+    /// Whether this server knows that an entry is committed which the other lacks.
+    fn knows_more(&self, id: NodeId, other: NodeId) -> bool {
+        let world = self.run.world();
+        let known =
+            world.machine(id).and_then(Machine::node).and_then(|node| node.log().get(node.commit_index()));
+        known.zip(world.machine(other)).is_some_and(|(entry, other)| !log_of(other).holds(entry.id()))
+    }
+
+    /// Returns a server whose log is longer than that of another, but has an older last term. It is not the newest leader.
+    fn longer_but_older(&self) -> Option<NodeId> {
+        let world = self.run.world();
+        let ends = || world.machines().iter().map(|machine| (machine.id(), log_of(machine).last()));
+        let fits = |(id, end): &(NodeId, EntryId)| {
+            world.leader() != Some(*id)
+                && ends().any(|(_, other)| end.index > other.index && end.term < other.term)
+        };
+        ends().find(fits).map(|(id, _)| id)
+    }
+
+    /// Returns so many of these servers, or all if there are fewer.
+    fn some_of(&mut self, servers: &[NodeId], count: u64) -> Vec<NodeId> {
+        let mut chosen = servers.to_vec();
+        while chosen.len() as u64 > count {
+            chosen.remove(self.rng.below(chosen.len() as u64) as usize);
+        }
+        chosen
+    }
+}
+
+/// Whether the logs are readable and have several terms, and a leader has several entries that it could commit.
+fn is_worth_asking(case: &Case) -> bool {
+    let server = &case.server;
+    let has_choice = match case.content {
+        Content::Stored { .. } => server.last().index >= server.commit_index.plus(2),
+        Content::Vote { .. } | Content::Entries { .. } => true,
+    };
+    has_choice
+        && ENTRIES.contains(&server.log.len())
+        && case.content.last_index().0 <= *ENTRIES.end() as u64
+        && server.log.iter().any(|entry| entry.term != case.term)
+        && server.term.0 > 1
+}
+
+/// Selects the next such message.
+fn filter(kind: MessageKind, from: NodeId, to: Option<NodeId>) -> MessageFilter {
+    MessageFilter { kind: Some(kind), from: Some(from.into()), to: to.map(Target::Node), count: 1, id: None }
+}

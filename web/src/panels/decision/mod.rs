@@ -1,0 +1,128 @@
+//! *Be the server*: the logs of a case as a figure, and the controls with which the student decides.
+
+mod view;
+
+use leptos::prelude::*;
+
+pub use self::view::CaseView;
+use self::view::{CellView, ChoiceView, FollowerView, RowView};
+use crate::ui::Term;
+
+/// How the student marks entries.
+const HOW_TO_MARK: &str = "If you accept, mark the entries you remove.";
+
+/// The figure, the question, and the possible answers.
+#[component]
+pub fn Decide(
+    /// The case before the decision.
+    case: CaseView,
+    /// Gets the present answer in words.
+    said: RwSignal<Vec<String>>,
+    /// The question.
+    children: Children,
+) -> impl IntoView {
+    let (chosen, marked) = (RwSignal::new(None), RwSignal::new(Vec::new()));
+    let with_marks = case.choice_with_marks();
+    let stored = StoredValue::new(case.clone());
+    let choose = move |position: usize| {
+        chosen.set(Some(position));
+        if Some(position) != with_marks {
+            marked.set(Vec::new());
+        }
+        said.set(stored.read_value().answer(position, &marked.read_untracked()).into_iter().collect());
+    };
+    let mark = Callback::new(move |(index, is_marked): (u64, bool)| {
+        marked.update(|marked| {
+            marked.retain(|other| *other != index);
+            marked.extend(is_marked.then_some(index));
+        });
+        with_marks.into_iter().for_each(choose);
+    });
+    let choice = move |(position, ChoiceView { label, .. }): (usize, ChoiceView)| {
+        view! {
+            <label>
+                <input
+                    type="radio"
+                    name="decision"
+                    required
+                    autocomplete="off"
+                    prop:checked=move || chosen.get() == Some(position)
+                    on:change=move |_| choose(position)
+                />
+                {label}
+            </label>
+        }
+    };
+    let choices = case.choices.iter().cloned().enumerate().map(choice).collect_view();
+    let group = if case.followers.is_empty() { "Your decision" } else { "Your new commit index" };
+    view! {
+        {figure(case, with_marks.map(|_| (marked, mark)))}
+        <div class="decision-ask">{children()} {with_marks.map(|_| view! { <p>{HOW_TO_MARK}</p> })}</div>
+        <div class="decision-choices" role="radiogroup" aria-label=group>{choices}</div>
+    }
+}
+
+/// The figure alone.
+#[component]
+pub fn Figure(
+    /// The case, before or after the decision.
+    case: CaseView,
+) -> impl IntoView {
+    figure(case, None)
+}
+
+/// The marked indexes, and what marks or unmarks one.
+type Marks = (RwSignal<Vec<u64>>, Callback<(u64, bool)>);
+
+fn figure(case: CaseView, marks: Option<Marks>) -> AnyView {
+    let follower = |FollowerView { name, match_index, is_sender }| {
+        view! {
+            <div class="decision-follower" role="img" aria-label=format!("{name}: match_index {match_index}") data-sender=is_sender>
+                <span translate="no">{name.clone()}</span>
+                <i data-empty=match_index == 0 style:grid-column=format!("2 / span {}", match_index.max(1))>{match_index}</i>
+            </div>
+        }
+    };
+    view! {
+        <div class="decision" style=format!("--columns: {}", case.columns)>
+            <div class="decision-indexes">
+                <Term id="index"/>
+                {(1..=case.columns).map(|index| view! { <span aria-hidden="true">{index}</span> }).collect_view()}
+            </div>
+            {row(case.log, marks)}
+            {case.message.map(|message| row(message, None))}
+            {case.followers.into_iter().map(follower).collect_view()}
+        </div>
+    }
+    .into_any()
+}
+
+fn row(RowView { name, label, cells }: RowView, marks: Option<Marks>) -> AnyView {
+    let cell = |CellView { index, term, hue, look }| {
+        let column = (index + 1).to_string();
+        let Some((marked, mark)) = marks else {
+            return view! { <b data-cell=look data-hue=hue style:grid-column=column>{term}</b> }.into_any();
+        };
+        let label = format!("Remove entry {index} of term {term}");
+        view! {
+            <label data-cell=look data-hue=hue style:grid-column=column>
+                <input
+                    type="checkbox"
+                    autocomplete="off"
+                    aria-label=label
+                    prop:checked=move || marked.read().contains(&index)
+                    on:change=move |event| mark.run((index, event_target_checked(&event)))
+                />
+                {term}
+            </label>
+        }
+        .into_any()
+    };
+    view! {
+        <div role=if marks.is_some() { "group" } else { "img" } aria-label=label>
+            <span translate=name.starts_with("node-").then_some("no")>{name.clone()}</span>
+            {cells.into_iter().map(cell).collect_view()}
+        </div>
+    }
+    .into_any()
+}
