@@ -5,6 +5,7 @@ use std::io::{BufWriter, Write};
 use std::process::ExitCode;
 
 use anyhow::{Context, bail};
+use mini_raft_audit::MessageWriter;
 use mini_raft_core::play::{Report, play};
 use mini_raft_core::scenario::{self, Scenario, limits};
 use mini_raft_core::sim::Event;
@@ -29,6 +30,7 @@ Examples:
   mini-raft sim default --seed 7 --until-ms 60000
   mini-raft sim default --trace run.jsonl
   mini-raft sim default --trace - | jq -c 'select(.ev == \"role\")'
+  mini-raft sim default --messages - | mini-raft audit -
   mini-raft sim --list
 
 Exit status:
@@ -53,6 +55,11 @@ pub(crate) struct Args {
     #[arg(long, value_name = "FILE")]
     trace: Option<String>,
 
+    /// Write the messages to this file, as a log that `mini-raft audit` reads. With -, the log goes to standard output,
+    /// and the report to standard error.
+    #[arg(long, value_name = "FILE")]
+    messages: Option<String>,
+
     /// How to print the report.
     #[arg(long, value_enum, default_value_t = OutputFormat::Text)]
     format: OutputFormat,
@@ -67,6 +74,9 @@ pub(crate) fn run(args: &Args) -> anyhow::Result<ExitCode> {
         pipe::to_stdout(&list(Style::of_stdout()))?;
         return Ok(ExitCode::SUCCESS);
     };
+    if args.trace.is_some() && args.trace == args.messages {
+        bail!("--trace and --messages name the same file; give each its own");
+    }
     let mut scenario = input::scenario(name)?;
     if let Some(seed) = args.seed {
         scenario.setup.seed = seed;
@@ -83,16 +93,16 @@ pub(crate) fn run(args: &Args) -> anyhow::Result<ExitCode> {
             pipe::to_stderr(&hang("note: ", 6, &note, width_of_stderr()))?;
         }
     }
-    let (report, summary) = simulate(&scenario, args.trace.as_deref())?;
-    let trace_on_stdout = args.trace.as_deref() == Some("-");
+    let (report, summary) = simulate(&scenario, args.trace.as_deref(), args.messages.as_deref())?;
+    let stdout_is_taken = [&args.trace, &args.messages].iter().any(|file| file.as_deref() == Some("-"));
     let text = match args.format {
         OutputFormat::Json => escaped_json(&(report.to_json(&scenario, summary) + "\n")),
-        OutputFormat::Text if trace_on_stdout => {
+        OutputFormat::Text if stdout_is_taken => {
             as_text(&scenario, &report, summary, Style::of_stderr(), width_of_stderr())
         }
         OutputFormat::Text => as_text(&scenario, &report, summary, Style::of_stdout(), width_of_stdout()),
     };
-    match trace_on_stdout {
+    match stdout_is_taken {
         true => pipe::to_stderr(&text)?,
         false => pipe::to_stdout(&text)?,
     }
@@ -113,40 +123,43 @@ fn until(text: &str) -> anyhow::Result<Micros> {
     Ok(Micros::from_millis_f64(millis))
 }
 
-/// Plays the scenario. Hashes every line of its trace, and writes the lines to `trace` if that is given.
-fn simulate(scenario: &Scenario, trace: Option<&str>) -> anyhow::Result<(Report, Summary)> {
-    let mut file = trace.map(Destination::open).transpose()?;
+/// Plays the scenario, and hashes every line of its trace. Writes the trace and the message log where they are wanted.
+fn simulate(
+    scenario: &Scenario,
+    trace: Option<&str>,
+    messages: Option<&str>,
+) -> anyhow::Result<(Report, Summary)> {
+    let mut trace = Destination::open("trace", trace)?;
+    let mut messages = Destination::open("message log", messages)?;
     let mut progress = RunProgress::new(scenario.until);
-    let mut lines = String::new();
-    let mut writer = TraceWriter::start(scenario, &mut lines);
-    let mut failure = None;
-    let mut pass_on = |lines: &mut String| {
-        if let (Some(file), None) = (&mut file, &failure) {
-            failure = file.write(lines).err();
-        }
-        lines.clear();
-    };
-    pass_on(&mut lines);
+    let mut trace_writer = TraceWriter::start(scenario, &mut trace.lines);
+    let mut message_writer =
+        messages.file.is_some().then(|| MessageWriter::start(scenario, &mut messages.lines));
     let report = play(scenario, |event: &Event| {
-        writer.event(event, &mut lines);
-        pass_on(&mut lines);
+        trace_writer.event(event, &mut trace.lines);
+        trace.pass_on();
+        if let Some(writer) = &mut message_writer {
+            writer.event(event, &mut messages.lines);
+            messages.pass_on();
+        }
         progress.reached(event.at);
     });
     progress.finish();
-    let summary = writer.end(scenario.until, &mut lines);
-    pass_on(&mut lines);
-    let ended = file.map(Destination::finish).transpose();
-    match failure {
-        Some(error) => Err(error),
-        None => ended.map(|_| (report, summary)),
-    }
+    let summary = trace_writer.end(scenario.until, &mut trace.lines);
+    trace.finish().and(messages.finish())?;
+    Ok((report, summary))
 }
 
-/// The file or stream that receives a trace.
+/// Where the lines of a trace or a message log go: to a file, to a stream, or nowhere.
 struct Destination {
-    name: String,
-    stream: BufWriter<Box<dyn Write>>,
+    what: &'static str,
+    /// The lines that are not passed on yet.
+    lines: String,
+    /// The name and the stream.
+    file: Option<(String, BufWriter<Box<dyn Write>>)>,
     size: Size,
+    /// The first error. Nothing is written after it.
+    result: anyhow::Result<()>,
 }
 
 /// The size of a trace. Where values grow, the trace of a minute can fill a disk.
@@ -169,30 +182,43 @@ impl Size {
 }
 
 impl Destination {
-    fn open(name: &str) -> anyhow::Result<Destination> {
-        let stream: Box<dyn Write> = match name {
-            "-" => pipe::trace_to_stdout(),
-            path => {
-                Box::new(File::create(path).with_context(|| format!("cannot write the trace to {path}"))?)
-            }
+    fn open(what: &'static str, name: Option<&str>) -> anyhow::Result<Destination> {
+        let open = |name: &str| {
+            let stream: Box<dyn Write> = match name {
+                "-" => pipe::trace_to_stdout(),
+                path => Box::new(
+                    File::create(path).with_context(|| format!("cannot write the {what} to {path}"))?,
+                ),
+            };
+            anyhow::Ok((name.to_owned(), BufWriter::new(stream)))
         };
-        Ok(Destination { name: name.to_owned(), stream: BufWriter::new(stream), size: Size::default() })
+        let file = name.map(open).transpose()?;
+        Ok(Destination { what, lines: String::new(), file, size: Size::default(), result: Ok(()) })
     }
 
-    fn write(&mut self, lines: &str) -> anyhow::Result<()> {
-        if self.size.grow(lines.len()) {
+    fn pass_on(&mut self) {
+        if self.result.is_ok() {
+            self.result = self.write();
+        }
+        self.lines.clear();
+    }
+
+    fn write(&mut self) -> anyhow::Result<()> {
+        let (what, Some((name, stream))) = (self.what, &mut self.file) else { return Ok(()) };
+        if self.size.grow(self.lines.len()) {
             let mib = self.size.bytes >> 20;
             pipe::to_stderr(&format!(
-                "note: the trace has {mib} MiB, and grows: --until-ms ends the run sooner\n"
+                "note: the {what} has {mib} MiB, and grows: --until-ms ends the run sooner\n"
             ))?;
         }
-        let result = self.stream.write_all(lines.as_bytes());
-        result.with_context(|| format!("cannot write the trace to {}", self.name))
+        stream.write_all(self.lines.as_bytes()).with_context(|| format!("cannot write the {what} to {name}"))
     }
 
     fn finish(mut self) -> anyhow::Result<()> {
-        let result = self.stream.flush();
-        result.with_context(|| format!("cannot write the trace to {}", self.name))
+        self.pass_on();
+        self.result?;
+        let Some((name, mut stream)) = self.file else { return Ok(()) };
+        stream.flush().with_context(|| format!("cannot write the {} to {name}", self.what))
     }
 }
 
@@ -300,7 +326,7 @@ mod tests {
                 "expect":[{"at_ms":900,"leader":false}]}"#,
         )
         .expect("a scenario");
-        let (report, summary) = simulate(&scenario, None).expect("it runs");
+        let (report, summary) = simulate(&scenario, None, None).expect("it runs");
         let text = |width| as_text(&scenario, &report, summary, Style::plain(), width);
         assert!(text(50).contains("was skipped") && text(50).contains("FAILED"), "{}", text(50));
         assert!(text(50).lines().all(|line| line.chars().count() <= 50), "{}", text(50));

@@ -101,6 +101,8 @@ fn whatever_is_wrong_outside_exits_2() {
         &["sim", "initial_election", "--until-ms", "3600001"],
         &["sim", "initial_election", "--format", "xml"],
         &["sim", "initial_election", "--trace", "no/such/folder/t.jsonl"],
+        &["sim", "initial_election", "--messages", "no/such/folder/m.jsonl"],
+        &["sim", "initial_election", "--trace", "-", "--messages", "-"],
         &["rules", "--format", "yaml"],
     ];
     for args in cases {
@@ -189,6 +191,17 @@ fn a_trace_goes_to_a_file_or_to_standard_output() {
     let end: Value = serde_json::from_str(trace.lines().last().expect("a line")).expect("JSON");
     let report: Value = serde_json::from_str(&stdout(&to_file)).expect("JSON");
     assert_eq!((&end["hash"], &end["events"]), (&report["hash"], &report["events"]));
+}
+
+#[test]
+fn the_messages_of_a_run_go_to_a_file_or_to_standard_output() {
+    let scratch = Scratch::new("the_messages_of_a_run.jsonl");
+    let to_file = run(&["sim", "initial_election", "--messages", scratch.path()]);
+    let to_stdout = run(&["sim", "initial_election", "--messages", "-"]);
+    assert_eq!(stdout(&to_stdout), std::fs::read_to_string(scratch.path()).expect("the log"));
+    assert_eq!(stderr(&to_stdout), stdout(&to_file), "the report goes where the log does not");
+    let (report, _) = mini_raft_audit::History::read(&to_stdout.stdout, Default::default()).expect("a log");
+    assert!(report.messages > 0 && report.findings.is_empty(), "{report:?}");
 }
 
 #[test]

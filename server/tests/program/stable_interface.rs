@@ -32,7 +32,7 @@ const FLAGS: &[(&str, &str)] = &[
     ("bench", "--work --clients --for --keys --value-bytes --dir --url --timeout --format"),
     ("chaos", "--dir --for --faults --seed --format"),
     ("record", "--dir --url --for --output --format"),
-    ("sim", "--seed --until-ms --trace --format --list"),
+    ("sim", "--seed --until-ms --trace --messages --format --list"),
     ("check", "--random --seeds --jobs --without --minimize --output --format"),
     ("mutants", "--rule --seeds --jobs --output --format"),
     ("rules", "--format"),

@@ -194,12 +194,10 @@ impl<'a> Reader<'a, '_> {
                     || mentions(name, &["pre", "type", "kind", "phase", "mode", "stage"])
             }
         };
-        let is_usual =
-            |name: &str| self.plain.strip_suffix(name).is_some_and(|before| !mentions(before, &["pre"]));
-        let usual = ["requestvote", "requestvotes", "voterequest", "reqvote", "votereq", "requestvoterpc"];
-        let has_usual_name = mapped.is_some()
-            || matches!(&*self.plain, "" | "vote" | "raftvote")
-            || usual.iter().any(|name| is_usual(name) || is_usual(&format!("{name}handler")));
+        let is_trial =
+            mentions(&self.plain, &["pre", "poll", "probe", "trial", "straw", "test", "dry", "check"]);
+        let has_usual_name =
+            mapped.is_some() || self.name.is_empty() || self.plain.contains("vote") && !is_trial;
         let mark = self.rest.iter().find(could_mark).map(|field| field.name);
         match mark.or((!has_usual_name).then_some(self.name)) {
             None => Message::RequestVote(request),

@@ -32,7 +32,7 @@ pub(super) struct Hints {
 #[derive(Clone, Debug, Default)]
 struct Server {
     is_stopped: bool,
-    /// The requests of leaders since the server last sent anything.
+    /// The requests since the server last sent anything.
     unanswered: Option<Wait>,
     /// The requests that it sent since it could have committed this index, in this term.
     uncommitted: Option<(i64, i64, Wait)>,
@@ -74,17 +74,17 @@ impl Hints {
 
     pub(super) fn delivered(&mut self, request: &Envelope, at: At, out: &mut Verdicts) {
         let server = &mut self.servers[request.dest];
-        if server.is_stopped
-            || !matches!(request.message, Message::AppendEntries(_) | Message::InstallSnapshot(_))
-        {
+        if server.is_stopped {
             return;
         }
-        server.refused.clear();
+        if matches!(request.message, Message::AppendEntries(_) | Message::InstallSnapshot(_)) {
+            server.refused.clear();
+        }
         let wait = server.unanswered.get_or_insert(Wait::since(at));
         if let Some(span) = wait.count(at) {
             out.hint(SILENCE, at, request.dest, |name| {
                 let (count, line) = (wait.count, wait.since.line);
-                format!("{name} got {count} requests from a leader in {span}, from line {line} on, and sent nothing.")
+                format!("{name} got {count} requests in {span}, from line {line} on, and sent nothing.")
             });
         }
     }

@@ -1,0 +1,86 @@
+//! What clients see.
+
+use serde_json::{Value, json};
+
+use super::script::*;
+
+fn write(value: i64) -> Value {
+    json!({"type": "write", "key": 0, "value": value, "msg_id": value})
+}
+
+fn error(code: i64) -> Value {
+    json!({"type": "error", "code": code})
+}
+
+/// Reads the key, and returns the line at which the answer arrives.
+fn read(script: &mut Script, value: i64) -> usize {
+    script.ask("reader", "b", json!({"type": "read", "key": 0}), json!({"type": "read_ok", "value": value}))
+        + 1
+}
+
+fn written(values: &[i64]) -> Script {
+    let mut script = Script::new();
+    for value in values {
+        script.ask("writer", "a", write(*value), json!({"type": "write_ok"}));
+    }
+    script
+}
+
+#[test]
+fn a_stale_read_is_found() {
+    let mut script = written(&[1, 2]);
+    read(&mut script, 2);
+    let line = read(&mut script, 1);
+    script.breaks("not-linearizable", line);
+}
+
+#[test]
+fn a_write_without_a_definite_answer_may_take_effect_after_later_ones() {
+    for (code, is_definite) in [(0, false), (13, false), (11, true)] {
+        let mut script = Script::new();
+        script.ask("writer", "a", write(1), error(code));
+        script.ask("writer", "a", write(2), json!({"type": "write_ok"}));
+        let line = read(&mut script, 1);
+        if is_definite { script.breaks("not-linearizable", line) } else { script.is_clean() }
+    }
+}
+
+#[test]
+fn a_refused_retry_does_not_undo_the_first_attempt() {
+    let mut script = Script::new();
+    script.tell("writer", "a", write(1));
+    script.ask("writer", "b", write(1), error(11));
+    read(&mut script, 1);
+    script.is_clean();
+}
+
+#[test]
+fn a_write_that_the_network_duplicates_may_take_effect_twice() {
+    for forwarded in [write(1), json!({"type": "forward", "request": write(1)})] {
+        let mut script = Script::replicated();
+        let request = script.tell("writer", "b", write(1));
+        let passed_on = script.tell("b", "a", forwarded);
+        script.answer(request, json!({"type": "write_ok"}));
+        script.ask("writer", "a", write(2), json!({"type": "write_ok"}));
+        script.deliver(passed_on);
+        read(&mut script, 1);
+        script.is_clean();
+    }
+}
+
+#[test]
+fn the_answer_of_another_request_is_found() {
+    for answer in [json!({"type": "read_ok", "value": 1}), error(22)] {
+        let mut script = Script::new();
+        let line = script.ask("writer", "a", write(1), answer) + 1;
+        script.breaks("answer-of-another-request", line);
+    }
+}
+
+#[test]
+fn an_unknown_operation_may_have_changed_any_key() {
+    let mut script = written(&[1]);
+    script.tell("writer", "a", json!({"type": "txn", "txn": [["w", 0, 7]]}));
+    read(&mut script, 7);
+    script.is_unchecked("\"txn\"");
+}

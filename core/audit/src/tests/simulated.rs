@@ -1,0 +1,105 @@
+//! The simulator proves the judge: correct Raft raises no alarm, and the manual says which left-out rules do.
+
+use std::collections::BTreeMap;
+
+use mini_raft_course::counterexample::{Aim, stored};
+use mini_raft_protocol::Rule;
+use mini_raft_protocol::rng::Rng;
+use mini_raft_sim::play::play;
+use mini_raft_sim::scenario::{self, Scenario};
+use mini_raft_sim::swarm::{draw, draw_without};
+
+use super::{MANUAL, audit};
+use crate::MessageWriter;
+
+/// Moves sends later and deliveries earlier, as a recorder may see them. Nothing passes a crash or a restart, and no
+/// message arrives before it is sent.
+fn shuffled(log: &str, seed: u64) -> String {
+    fn id(line: &str) -> Option<&str> {
+        line.split_once("\"id\":")?.1.split(',').next()
+    }
+    let mut rng = Rng::new(seed);
+    let reach = [3, 10, 100][rng.below(3) as usize];
+    let mut lines: Vec<(&str, Option<&str>)> = log.lines().map(|line| (line, id(line))).collect();
+    for _ in 0..lines.len() {
+        let mut place = rng.below(lines.len() as u64) as usize;
+        let (line, id) = lines[place];
+        let is_send = line.contains(r#""ev":"send""#);
+        // A client sees its own events when they happen.
+        let is_of_server = line.contains(if is_send { r#""src":"node-"# } else { r#""dest":"node-"# });
+        for _ in 0..if is_of_server { rng.below(reach) } else { 0 } {
+            let next = if is_send { place + 1 } else { place - 1 };
+            match lines.get(next) {
+                Some((other, other_id))
+                    if *other_id != id && (other_id.is_some() || other.contains("\"apply\"")) => {}
+                _ => break,
+            }
+            lines.swap(place, next);
+            place = next;
+        }
+    }
+    lines.iter().flat_map(|(line, _)| [line, "\n"]).collect()
+}
+
+fn raises_no_alarm(scenario: &Scenario) {
+    let log = MessageWriter::log_of(scenario);
+    for (how, log) in [("as it ran", &log), ("shuffled", &shuffled(&log, scenario.setup.seed))] {
+        let report = audit(log);
+        assert_eq!(report.findings, [], "{}, {how}", scenario.name);
+        // These would mean that the judge has stopped looking.
+        for reason in ["reply_to", "contradict", "may bring", "could mark", "after its crash", "differently"]
+        {
+            assert!(
+                !report.unchecked.concat().contains(reason),
+                "{}, {how}: {:?}",
+                scenario.name,
+                report.unchecked
+            );
+        }
+    }
+}
+
+/// `MINI_RAFT_AUDIT_RUNS=2000` raises the number of runs.
+#[test]
+fn random_runs_of_correct_raft_raise_no_alarm() {
+    let runs = std::env::var_os("MINI_RAFT_AUDIT_RUNS").and_then(|runs| runs.to_str()?.parse().ok());
+    (0..runs.unwrap_or(20)).for_each(|seed| raises_no_alarm(&draw(seed)));
+}
+
+#[test]
+fn the_library_raises_no_alarm_where_raft_keeps_its_promises() {
+    for scenario in scenario::library().iter().map(|builtin| builtin.scenario()) {
+        if scenario.setup.without.is_empty() && play(&scenario, |_| ()).violations.is_empty() {
+            raises_no_alarm(&scenario);
+        }
+    }
+}
+
+/// Random runs that reveal a rule better than its counterexamples.
+const SEEDS: &[(Rule, u64)] = &[
+    (Rule::PrevLogChecked, 0),
+    (Rule::MatchIsProven, 0),
+    (Rule::AckAfterSync, 10),
+    (Rule::ExpiredRequestRefused, 12),
+    (Rule::RequestAppliedOnce, 2),
+    (Rule::SnapshotCarriesSessions, 53),
+    (Rule::SessionsExpireByLog, 38),
+];
+
+#[test]
+fn the_manual_says_which_left_out_rules_the_messages_reveal() {
+    let mut rows: BTreeMap<&str, Vec<String>> = BTreeMap::new();
+    for rule in Rule::ALL {
+        let counterexamples = [Aim::Law, Aim::Harm].into_iter().filter_map(|aim| stored(*rule, aim));
+        let random = SEEDS.iter().filter(|(of, _)| of == rule).map(|(_, seed)| draw_without(*rule, *seed));
+        let first_finding = |scenario| Some(audit(&MessageWriter::log_of(&scenario)).findings.first()?.rule);
+        let finding = random.chain(counterexamples).find_map(first_finding);
+        rows.entry(finding.unwrap_or("~")).or_default().push(format!("`{rule}`"));
+    }
+    let row = |(finding, rules): (&&str, &Vec<String>)| match *finding {
+        "~" => format!("| none | {} |\n", rules.join(", ")),
+        finding => format!("| `{finding}` | {} |\n", rules.join(", ")),
+    };
+    let table: String = rows.iter().map(row).collect();
+    assert!(MANUAL.contains(&format!("|---|---|\n{table}")), "docs/audit.md needs these rows:\n{table}");
+}
