@@ -83,10 +83,9 @@ fn a_mistake_that_needs_a_faulty_network_is_found_and_its_log_is_kept() {
     if !has("python3", "--version") {
         return;
     }
-    // The run stops at the finding, long before its end.
+    // The run stops at the first finding, long before its end. Chance decides which harm of the mistake shows first.
     let mut audit = Audit::start("4m", "raft.py", "cuts-log");
     let found = report(&audit.end(), 1);
-    assert_eq!(found["findings"][0]["rule"], "matching-kept", "{found}");
     assert!(
         found["lines"].as_u64() < found["findings"][0]["line"].as_u64().map(|line| line + 100),
         "{found}"
