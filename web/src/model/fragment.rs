@@ -67,9 +67,6 @@ pub struct LessonLink {
     pub step: Option<usize>,
 }
 
-/// What a link to a run can begin with.
-const STARTS: [&str; 8] = ["s=", "lesson=", "questions=", "practice=", "decide=", "own=", "break=", "logs="];
-
 /// Returns the fragment that its sender meant. Chat and mail programs escape the signs of a link, put invisible
 /// characters into a long one, and take the punctuation or the words after it for a part of it.
 pub fn as_meant(fragment: &str) -> String {
@@ -102,11 +99,11 @@ fn percent_decoded(text: &str) -> String {
 /// link is invalid.
 pub fn parse(fragment: &str) -> Option<Result<Fragment<'_>, String>> {
     let text = fragment.strip_prefix('#').unwrap_or(fragment);
-    let is_view = |part: &str| {
-        matches!(part, "embed" | "projector") || part.starts_with("embed=") || part.starts_with("view=")
+    // A mistyped link, such as `leson=3` or `lesson3`, is meant for this page too, and gets an error.
+    let is_ours = |part: &str| {
+        part.contains('=') || ["embed", "projector", "lesson"].iter().any(|name| part.starts_with(name))
     };
-    let is_run = STARTS.iter().any(|name| text.starts_with(name));
-    (is_run || text.split('&').any(is_view)).then(|| parts(text))
+    text.split('&').any(is_ours).then(|| parts(text))
 }
 
 fn parts(text: &str) -> Result<Fragment<'_>, String> {
@@ -297,7 +294,7 @@ mod tests {
 
     #[test]
     fn other_fragments_are_left_alone() {
-        for other in ["", "#", "#help", "#/a/b", "#t=5"] {
+        for other in ["", "#", "#help", "#/a/b"] {
             assert_eq!(parse(other), None);
         }
     }
@@ -315,6 +312,9 @@ mod tests {
             ("#own=1.a&step=0", "step: expected a number"),
             ("#practice=x", "practice: expected a number"),
             ("#s=1.a&embed=all", "embed: expected some of stage, logs, side, top"),
+            ("#leson=3", "it has a part that this page does not know"),
+            ("#lesson3", "it has a part that this page does not know"),
+            ("#lesson", "lesson: expected a number"),
             ("#view=all", "view: expected play, learn or laboratory"),
             ("#s=1.a&script=x", "it has a part that this page does not know"),
         ] {
