@@ -13,7 +13,8 @@ pub use deduplicated::deduplicated;
 pub(crate) use dispatcher::use_inspect;
 pub use dispatcher::{Dispatcher, use_dispatcher};
 pub use preferences::{
-    ColourTheme, Preferences, is_small_window, remember_view, set_root_attribute, tab, use_preferences,
+    ColourTheme, Preferences, RequestFields, is_small_window, remember_view, set_root_attribute, tab,
+    use_preferences,
 };
 pub use progress::keep_progress;
 pub use run_handle::{Refresh, RunHandle, use_run};

@@ -35,6 +35,8 @@ pub struct Preferences {
     pub embedded: RwSignal<bool>,
     /// Whether the screen is black, so that everybody looks at the speaker. Not stored.
     pub blank: RwSignal<bool>,
+    /// What the form for requests holds, which all views share. Not stored.
+    pub request: RequestFields,
     /// Whether the help is open. Not stored.
     pub help_open: RwSignal<bool>,
     /// Whether the dialog that makes a lesson is open. Not stored.
@@ -59,6 +61,31 @@ pub struct Preferences {
     pub typed_logs_open: RwSignal<bool>,
     /// The text in that dialog. Stored for this tab only.
     pub typed_logs: RwSignal<String>,
+}
+
+/// The fields of the form for requests.
+#[derive(Clone, Copy)]
+pub struct RequestFields {
+    /// The operation, as `do` of a step names it.
+    pub operation: RwSignal<String>,
+    /// The key.
+    pub key: RwSignal<String>,
+    /// The value.
+    pub value: RwSignal<String>,
+    /// The value that a compare-and-set expects.
+    pub expected: RwSignal<String>,
+    /// The number of the node to ask, or `leader`.
+    pub to: RwSignal<String>,
+    /// Whether the client gives up after one attempt.
+    pub once: RwSignal<bool>,
+}
+
+impl Default for RequestFields {
+    fn default() -> RequestFields {
+        let [operation, key, value, expected, to] =
+            ["set", "city", "Oslo", "", "leader"].map(|first| RwSignal::new(first.to_owned()));
+        RequestFields { operation, key, value, expected, to, once: RwSignal::new(false) }
+    }
 }
 
 /// The colour theme of the page.
@@ -116,6 +143,7 @@ impl Default for Preferences {
             projector: RwSignal::default(),
             embedded: RwSignal::default(),
             blank: RwSignal::default(),
+            request: RequestFields::default(),
             help_open: RwSignal::default(),
             author_open: RwSignal::default(),
             author_form: RwSignal::default(),

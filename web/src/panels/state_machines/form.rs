@@ -10,7 +10,7 @@ use web_sys::SubmitEvent;
 use super::view::MachinesView;
 use crate::model::RunSource;
 use crate::msg::ClusterMsg;
-use crate::state::{use_dispatcher, use_shared};
+use crate::state::{RequestFields, use_dispatcher, use_preferences, use_shared};
 use crate::ui::For;
 
 /// The operations, each with its act and its label.
@@ -21,12 +21,9 @@ const OPERATIONS: [(&str, &str); 5] =
 #[component]
 pub(super) fn Form(#[prop(into)] view: Signal<MachinesView>) -> impl IntoView {
     let dispatcher = use_dispatcher();
-    let text = |first: &str| RwSignal::new(first.to_owned());
-    let (operation, to) = (text("set"), text("leader"));
-    let once = RwSignal::new(false);
+    let RequestFields { operation, key, value, expected, to, once } = use_preferences().request;
     let shared = use_shared();
     let has_options = move || shared.shows(Part::RequestOptions);
-    let (key, value, expected) = (text("city"), text("Oslo"), text(""));
     let nodes = Memo::new(move |_| view.read().nodes.iter().map(|column| column.node).collect::<Vec<_>>());
     Effect::new(move |_| {
         // Another run may not have the selected node.
@@ -70,7 +67,7 @@ pub(super) fn Form(#[prop(into)] view: Signal<MachinesView>) -> impl IntoView {
                 <span>"Operation"</span>
                 <select aria-label="Operation" bind:value=operation>
                     <For each=offered key=|(act, _)| *act let((act, label))>
-                        <option value=act>{label}</option>
+                        <option value=act selected=operation.get_untracked() == act>{label}</option>
                     </For>
                 </select>
             </label>
@@ -103,7 +100,9 @@ pub(super) fn Form(#[prop(into)] view: Signal<MachinesView>) -> impl IntoView {
                     <select aria-label="Ask" bind:value=to>
                         <option value="leader">"the leader"</option>
                         <For each=move || nodes.get() key=|node| *node let:node>
-                            <option translate="no" value=node>{format!("node-{node}")}</option>
+                            <option translate="no" value=node selected=to.get_untracked() == node.to_string()>
+                                {format!("node-{node}")}
+                            </option>
                         </For>
                     </select>
                 </label>
