@@ -5,6 +5,8 @@
 pub enum Part {
     /// A server's role: its word, its fill, and the leader's crown.
     Roles,
+    /// The word "pre-candidate". Without it, such a server is called a candidate.
+    PreCandidates,
     /// The ring around a server.
     Timers,
     /// The fields for the election timeout, which begin a task again with other timers.
@@ -67,8 +69,9 @@ pub enum Part {
 
 impl Part {
     /// Each part with its name in the file of a lesson.
-    pub(crate) const NAMES: [(&str, Part); 30] = [
+    pub(crate) const NAMES: [(&str, Part); 31] = [
         ("roles", Part::Roles),
+        ("pre-candidates", Part::PreCandidates),
         ("timers", Part::Timers),
         ("timer-settings", Part::TimerSettings),
         ("terms", Part::Terms),

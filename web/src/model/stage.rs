@@ -228,14 +228,15 @@ pub(crate) fn connected_groups(world: &World) -> Vec<Vec<u32>> {
     groups(world.machines().len() as u32, &lanes(world, Selection::Nothing))
 }
 
-/// Returns the membership of a node, according to the leader's configuration.
+/// Returns the membership of a node, according to the leader's configuration, or to its own while nobody leads.
 pub(crate) fn member(world: &World, id: NodeId) -> MemberKind {
     let node = world.machine(id).and_then(Machine::node);
     let voter = match node.and_then(Node::forgets) {
         Some(_) => MemberKind::Forgetful,
         None => MemberKind::Voter,
     };
-    let Some(configuration) = world.leading().map(Node::configuration) else { return voter };
+    let own = node.filter(|node| node.forgets().is_none() && world.record().is_none());
+    let Some(configuration) = world.leading().or(own).map(Node::configuration) else { return voter };
     if configuration.is_voter(id) {
         voter
     } else if configuration.learners().contains(&id) {

@@ -56,6 +56,7 @@ pub fn paper_words(payload: &NetworkPayload) -> String {
 pub fn entry_words(payload: &Payload) -> String {
     match payload {
         Payload::Noop => String::new(),
+        Payload::Configuration(members) if members.is_joint() => "old + new members".to_owned(),
         Payload::Configuration(_) => "the members".to_owned(),
         Payload::Command(bytes) => {
             KvCommand::decode(bytes).map_or("a change".to_owned(), |command| op_words(&command.op))

@@ -34,6 +34,6 @@ pub use scroll::scroll_into_view;
 pub use sentence::{explained, explained_with, sentence};
 pub use size::watch_size;
 pub use slider::{Slider, SliderScale};
-pub use term::Term;
+pub use term::{Term, meanings};
 pub use type_logs_button::TypeLogsButton;
 pub use wheel::wheel_turn;

@@ -16,6 +16,17 @@ pub fn Term(
     term(definition, children.map_or_else(|| definition.spellings[0].into_any(), |label| label()))
 }
 
+/// Returns the meanings of the terms in the name of a control, for its `title`. A control cannot contain a [`Term`].
+pub fn meanings(name: &str) -> Option<String> {
+    let mut meanings = Vec::new();
+    for glossary::Mention { definition, .. } in glossary::mentions(name) {
+        if !meanings.contains(&definition.meaning) {
+            meanings.push(definition.meaning);
+        }
+    }
+    (!meanings.is_empty()).then(|| meanings.join("\n"))
+}
+
 /// Marks these words as a term. [`explain_terms`](crate::browser::explain_terms) opens its tooltip.
 pub(super) fn term(definition: &'static Definition, words: AnyView) -> AnyView {
     view! { <span data-glossary=definition.id tabindex="0" aria-description=definition.meaning>{words}</span> }

@@ -52,9 +52,9 @@ fn the_pages_of_lessons_0_to_5_describe_the_run() {
     let world = world_at(1, "ran out first");
     assert!((0..5).all(|id| (node(&world, id).role() == RoleName::Candidate) == (id == 1)));
     assert_eq!(world_at(1, "While heartbeats arrive").leader(), Some(NodeId(1)));
-    assert_eq!(world_at(1, "This is term 2").leading().map(|leader| leader.current_term().0), Some(2));
+    assert_eq!(world_at(1, "this is term 2").leading().map(|leader| leader.current_term().0), Some(2));
 
-    let world = world_at(2, "has filled the entry");
+    let world = world_at(2, "drawn filled in every log");
     assert_eq!(indexes(&world, 0), (2, 2));
     assert!((1..5).all(|id| indexes(&world, id).0 == 1), "the followers do not know yet");
 

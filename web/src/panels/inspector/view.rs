@@ -25,8 +25,6 @@ use crate::text;
 
 /// The title of the section that shows [`InspectorView::peers`].
 pub const LEADER_STATE: &str = "Leader state";
-/// The title of the section with the fields of a selected message.
-const MESSAGE_FIELDS: &str = "Fields";
 
 /// The content of the inspector.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -174,10 +172,10 @@ impl InspectorView {
         }
     }
 
-    /// Keeps only the main explanation, and what else these parts of a lesson need.
+    /// Keeps only the main explanation of what the student has selected, or the directions of a link.
     fn for_lesson(self, world: &World, past: Past, parts: Parts) -> InspectorView {
         let in_plain_words = match self.subject {
-            Subject::Nothing => {
+            Subject::Nothing | Subject::Leader(_) => {
                 let heading = "Click a server to see why it has its role.".to_owned();
                 return InspectorView { heading, ..InspectorView::default() };
             }
@@ -188,19 +186,19 @@ impl InspectorView {
             Subject::Selected(Selection::Entry { node, index }) => {
                 plain::why_old_entry_waits(world, NodeId(node), Index(index))
             }
+            Subject::Selected(Selection::Message(_)) => self.why.clone().map(|why| Why {
+                question: "What does this message say?".to_owned(),
+                answer: why.question,
+                ..why
+            }),
             _ => self.node().and_then(|id| plain::why_in_role(world, past, NodeId(id))),
         };
         let why = in_plain_words.or(self.why).map(|why| Why { rule: None, event: None, ..why });
-        let is_needed = |section: &Section| {
-            parts.has(Part::ReplicationMarks) && [LEADER_STATE, MESSAGE_FIELDS].contains(&section.title)
-        };
         InspectorView {
             subject: self.subject,
             heading: if why.is_some() { String::new() } else { self.heading },
             term: self.term,
             why,
-            sections: self.sections.into_iter().filter(is_needed).collect(),
-            peers: self.peers,
             ..InspectorView::default()
         }
     }

@@ -17,7 +17,7 @@ use self::view::{ButtonKind, JudgementView, LessonView, StepView, lesson_view};
 use crate::browser;
 use crate::msg::{CourseMsg, Direction, Msg};
 use crate::state::{Refresh, tab, use_dispatcher, use_preferences, use_run, use_shared};
-use crate::ui::{Glyph, Icon, SaveReminder, explained, sentence};
+use crate::ui::{Glyph, Icon, SaveReminder, explained, meanings, sentence};
 
 /// The main button. It stays in the page, so it takes the focus from controls that disappear.
 const MAIN_BUTTON: &str = ".lesson-next";
@@ -195,6 +195,7 @@ fn MainButton(view: Memo<LessonView>) -> impl IntoView {
             class="lesson-next primary"
             type=move || if kind.get() == ButtonKind::Answer { "submit" } else { "button" }
             data-waits=move || (kind.get() == ButtonKind::Wait).then_some("")
+            title=move || meanings(&name.read())
             form=question::FORM
             on:click=press
         >

@@ -10,7 +10,7 @@ use crate::browser;
 use crate::model::hue;
 use crate::msg::CourseMsg;
 use crate::panels::decision::Decide;
-use crate::ui::sentence;
+use crate::ui::{meanings, sentence};
 
 /// The id of the form, which the main button submits.
 pub(super) const FORM: &str = "lesson-question";
@@ -35,7 +35,7 @@ pub(super) fn Question(question: QuestionView) -> impl IntoView {
         browser::focus_once_drawn(MAIN_BUTTON);
     };
     let choice = move |name: String| {
-        let label = name.clone();
+        let (label, title) = (name.clone(), meanings(&name));
         let choose = move |event| {
             said.update(|said| {
                 said.retain(|other| many && *other != name);
@@ -46,7 +46,7 @@ pub(super) fn Question(question: QuestionView) -> impl IntoView {
         };
         let kind = if many { "checkbox" } else { "radio" };
         let words = if are_logs { view! { <Log terms=label/> }.into_any() } else { sentence(label) };
-        view! { <label><input type=kind name="prediction" required=!many autocomplete="off" on:change=choose/> {words}</label> }
+        view! { <label title=title><input type=kind name="prediction" required=!many autocomplete="off" on:change=choose/> {words}</label> }
     };
     let beside = (!beside.is_empty()).then(|| view! { <p class="lesson-beside"><Log terms=beside/></p> });
     let number = is_number.then(|| {

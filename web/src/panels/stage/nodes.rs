@@ -56,7 +56,7 @@ pub(super) fn state_word(view: &NodeView, parts: Parts) -> Option<&'static str> 
     match view.state {
         NodeState::Down | NodeState::Unheard | NodeState::Paused | NodeState::Silent => Some(view.word()),
         _ if !parts.has(Part::Roles) => None,
-        NodeState::PreCandidate if !parts.has(Part::Laboratory) => Some(NodeState::Candidate.word()),
+        NodeState::PreCandidate if !parts.has(Part::PreCandidates) => Some(NodeState::Candidate.word()),
         _ => Some(view.word()),
     }
 }

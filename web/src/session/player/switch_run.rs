@@ -70,6 +70,8 @@ impl Player {
         }
         self.set_playing(!handover.is_paused);
         self.process_events();
+        // What was lost before the run's first shown moment does not fall now.
+        self.stage.clear_fading();
         self.announcer = Announcer::default();
     }
 

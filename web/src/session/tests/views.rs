@@ -41,6 +41,14 @@ fn a_lesson_waits_while_another_view_shows_its_run() {
 }
 
 #[test]
+fn a_step_shows_no_message_that_was_lost_before_it() {
+    let mut session = first_visit();
+    session.update(Msg::OpenLink("#lesson=0.2".to_owned()));
+    session.player.place_messages();
+    assert_eq!(session.player.stage.placed(), []);
+}
+
+#[test]
 fn the_changed_example_returns_after_a_lesson() {
     let mut session = first_visit();
     session.update(ClusterMsg::Crash(0));

@@ -50,7 +50,7 @@ pub(super) fn view(world: &World, past: Past, id: u64) -> Option<InspectorView> 
             event: sent.map(|event| event.seq),
         }),
         sections: vec![
-            Section { title: super::MESSAGE_FIELDS, note: "in the paper's words", fields },
+            Section { title: "Fields", note: "in the paper's words", fields },
             Section { title: "On its way", note: "", fields: way },
         ],
         ..InspectorView::default()

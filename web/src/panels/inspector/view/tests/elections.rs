@@ -104,8 +104,6 @@ fn a_lesson_shows_only_why_the_leader_leads() {
     assert!(
         why.rule.is_none() && view.heading.is_empty() && view.more.is_empty() && view.sections.is_empty()
     );
-    let sections = in_lesson(&sample, leader, &[Part::ReplicationMarks]).sections;
-    assert_eq!(sections.iter().map(|section| section.title).collect::<Vec<_>>(), [LEADER_STATE]);
 }
 
 #[test]
@@ -125,6 +123,20 @@ fn a_lesson_explains_each_role_in_few_words_without_times() {
     says(&sample, leader, "It has crashed.");
     says(&sample, follower, &format!("{leader} is down."));
     says(&sample, cut, &format!("{leader} is down."));
+}
+
+#[test]
+fn a_lesson_explains_only_what_is_selected_and_names_no_fields() {
+    let (mut sample, leader) = TestRun::with_leader();
+    sample.run_until(|world| world.flights().next().is_some());
+    let flight = sample.world().flights().next().expect("one is under way");
+    let parts = Parts::of(&[Part::Inspector, Part::ReplicationMarks]);
+    let [nothing, node, message] =
+        [Selection::Nothing, Selection::Node(leader.0), Selection::Message(flight.id)]
+            .map(|selection| inspect(&sample, selection).for_lesson(sample.world(), sample.past(), parts));
+    assert_eq!(nothing.why, None);
+    assert!(node.sections.is_empty() && message.sections.is_empty());
+    assert_eq!(answer(&message), text::message(&flight.payload));
 }
 
 #[test]
