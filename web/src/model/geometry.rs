@@ -20,7 +20,7 @@ const CLIENT_ROW: f64 = 38.0;
 /// The distance between a client and the edge of the stage.
 const CLIENT_EDGE: f64 = 7.0;
 /// A stage with a smaller width counts as narrow. Its clients are labelled without the word `client`.
-const NARROW: f64 = 560.0;
+const NARROW: f64 = 530.0;
 /// The radius of a partition's boundary around a node, in the units of its drawing.
 const BOUNDARY_RADIUS: f64 = 60.0;
 /// Minimum distance between the boundaries of two groups.
@@ -28,7 +28,9 @@ const BOUNDARY_GAP: f64 = 24.0;
 /// The usual ratio between the width and the height of the ring.
 const RING_RATIO: f64 = 1.3;
 /// On a low stage, the ring is flatter: it keeps this horizontal radius, so that labels fit on its links.
-const RING_RADIUS_X_MIN: f64 = 220.0;
+const RING_RADIUS_X_MIN: f64 = 250.0;
+/// The same for more than six nodes. On a flatter ring, the boundaries of their groups would touch.
+const CROWDED_RING_RADIUS_X_MIN: f64 = 220.0;
 
 /// A position on the stage.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
@@ -154,7 +156,8 @@ impl Geometry {
         let sines = (0..nodes).map(|node| direction(node, nodes).y);
         let (top, bottom) = sines.fold((0.0f64, 0.0f64), |(low, high), sine| (low.min(sine), high.max(sine)));
         let radius_y = (height - 2.0 * margin) / (bottom - top).max(1.5);
-        let radius_x = (radius_y * RING_RATIO).max(RING_RADIUS_X_MIN).min(width / 2.0 - margin);
+        let radius_x_min = if nodes <= 6 { RING_RADIUS_X_MIN } else { CROWDED_RING_RADIUS_X_MIN };
+        let radius_x = (radius_y * RING_RATIO).max(radius_x_min).min(width / 2.0 - margin);
         // On a narrow stage, the ring is round instead of tall.
         let radius_y = radius_y.min(radius_x * 1.12);
         let centre = Point { x: width / 2.0, y: height / 2.0 - radius_y * (top + bottom) / 2.0 };

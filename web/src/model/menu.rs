@@ -56,6 +56,30 @@ impl MenuItem {
             _ => Part::MessageActions,
         }
     }
+
+    /// What an action on a node does, in a few words that need no knowledge of Raft. Empty for an action on a message.
+    pub fn plain_words(&self) -> &'static str {
+        match self.msg {
+            ClusterMsg::Crash(_) => "switch it off",
+            ClusterMsg::Restart(_) => "switch it on",
+            ClusterMsg::Pause(_) => "freeze it",
+            ClusterMsg::Resume(_) => "let it go on",
+            ClusterMsg::TimeOut(_) => "make it ask to lead",
+            ClusterMsg::TransferTo(_) => "hand it the crown",
+            ClusterMsg::TakeSnapshot(_) => "save data, trim log",
+            ClusterMsg::WipeDisk(_) => "erase all it stored",
+            ClusterMsg::Isolate(_) => "cut all its links",
+            ClusterMsg::Rejoin(_) => "repair its links",
+            ClusterMsg::Clock { rate: FAST_CLOCK, .. } => "twice the speed",
+            ClusterMsg::Clock { .. } => "the right speed",
+            ClusterMsg::Disk { sync_ms: Some(_), .. } => "storing takes long",
+            ClusterMsg::Disk { .. } => "storing is quick",
+            ClusterMsg::Member { change: MemberChange::Add, .. } => "its vote counts",
+            ClusterMsg::Member { change: MemberChange::Learn, .. } => "gets the log, no vote",
+            ClusterMsg::Member { change: MemberChange::Remove, .. } => "from the members",
+            _ => "",
+        }
+    }
 }
 
 /// Builds the menu of this node.
@@ -149,6 +173,8 @@ pub fn message_items(world: &World, flight: &Flight, delay_ms: u32) -> Vec<MenuI
 
 #[cfg(test)]
 mod tests {
+    use std::collections::BTreeSet;
+
     use super::*;
     use crate::model::stage::LaneView;
 
@@ -239,6 +265,13 @@ mod tests {
         assert_eq!(msg_of_key(&leader.items, 'R'), None);
         let down = menu_view(&stage, 1).expect("node 1");
         assert_eq!(msg_of_key(&down.items, 'R'), Some(ClusterMsg::Restart(1)));
+    }
+
+    #[test]
+    fn each_action_on_a_node_has_its_own_plain_words() {
+        let menu = menu_view(&stage(&[NodeState::Leader]), 0).expect("node 0");
+        let words: BTreeSet<_> = menu.items.iter().map(MenuItem::plain_words).collect();
+        assert!(words.len() == menu.items.len() && !words.contains(""), "{words:?}");
     }
 
     #[test]

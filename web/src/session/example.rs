@@ -28,7 +28,7 @@ const REQUESTS: usize = 90;
 pub(super) fn scenario() -> Scenario {
     let request = |(number, (key, value)): (usize, (&str, &str))| {
         let at_ms = FIRST_MS + number * EVERY_MS;
-        json!({ "at_ms": at_ms, "do": "set", "client": "c1", "key": key, "value": value })
+        json!({ "at_ms": at_ms, "do": "set", "client": "app", "key": key, "value": value })
     };
     let steps: Vec<_> = CHANGES.into_iter().cycle().take(REQUESTS).enumerate().map(request).collect();
     let file = json!({

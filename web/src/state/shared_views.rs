@@ -36,6 +36,7 @@ const PLAY: &[Part] = &[
     Part::Timers,
     Part::Terms,
     Part::Heartbeats,
+    Part::Clients,
     Part::Power,
     Part::Cuts,
     Part::MessageActions,

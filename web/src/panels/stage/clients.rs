@@ -1,6 +1,7 @@
 //! The clients, which stand outside the ring.
 
 use leptos::prelude::*;
+use mini_raft_course::glossary;
 use mini_raft_course::parts::Part;
 
 use crate::model::geometry::{line, translate};
@@ -48,6 +49,7 @@ fn Client(stage: Signal<StageView>, position: usize) -> impl IntoView {
                 data-waits=move || waits_for.read().is_some().to_string()
                 transform=move || translate(geometry.read().client(number))
             >
+                {leptos::svg::title().child(glossary::definition("client").map(|client| client.meaning))}
                 <rect
                     x=move || -half_width()
                     y="-15"

@@ -9,7 +9,7 @@ use crate::browser;
 use crate::model::{MessageShape, StageView};
 use crate::msg::ClusterMsg;
 use crate::state::{use_dispatcher, use_preferences, use_shared};
-use crate::ui::CloseButton;
+use crate::ui::{CloseButton, explained, meanings};
 
 /// The legend and the cluster's buttons. While `draws` is true, a finger draws the line of a partition.
 #[component]
@@ -24,9 +24,14 @@ pub(super) fn Footer(stage: Signal<StageView>, draws: RwSignal<bool>) -> impl In
         // The button is disabled when nothing is left to heal, and would lose the focus.
         browser::focus(".stage-svg");
     };
-    let draw = move || if draws.get() { "Draw a line through the ring" } else { "Partition the network" };
+    let draw = move || match (draws.get(), is_simple()) {
+        (true, _) => "Draw a line through the ring",
+        (false, true) => "Split the network",
+        (false, false) => "Partition the network",
+    };
     let timers = move |msg: ClusterMsg, name: &'static str, title: &'static str| {
         let sent = msg.clone();
+        let title = format!("{title}.\n{}", meanings(name).unwrap_or_default());
         let hidden = move || forbids(&msg) || !shared.shows(Part::Experiments);
         view! {
             <button type="button" title=title hidden=hidden on:click=move |_| dispatcher.send(sent.clone())>
@@ -51,6 +56,7 @@ pub(super) fn Footer(stage: Signal<StageView>, draws: RwSignal<bool>) -> impl In
                 <button
                     class="draw"
                     type="button"
+                    title=move || meanings(draw())
                     data-on=move || draws.get().to_string()
                     hidden=move || forbids(&ClusterMsg::Partition(Vec::new())) || !shared.shows(Part::Cuts)
                     on:click=move |_| draws.update(|on| *on = !*on)
@@ -101,7 +107,7 @@ fn Legend() -> impl IntoView {
                 <svg class="legend-shape" viewBox="-14 -11 28 22" width="28" height="22" aria-hidden="true">
                     <g class="message" data-hue="1" inner_html=draw(&shape)></g>
                 </svg>
-                {meaning}
+                {explained(meaning)}
             </li>
         }
     };

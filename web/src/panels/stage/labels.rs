@@ -10,6 +10,15 @@ const WORDS_RADIUS: f64 = 34.0;
 /// The length of a step by which a label moves away from a node, in CSS pixels.
 const STEP: f64 = 1.0;
 
+/// The badges that lie above the labels, in the units of a node's drawing, as in `style/stage/badges.css`: the power
+/// button, and the note below the node.
+const BADGES: [Rectangle; 2] = [
+    Rectangle { centre: Point { x: 42.0, y: -40.0 }, width: 28.0, height: 28.0 },
+    Rectangle { centre: Point { x: 0.0, y: 53.0 }, width: 58.0, height: 20.0 },
+];
+/// Maximum number of steps by which a label avoids a badge.
+const DETOUR_STEPS_MAX: u32 = 36;
+
 /// The labels of one frame.
 pub(super) struct Labels {
     nodes: Vec<Point>,
@@ -24,7 +33,7 @@ impl Labels {
     }
 
     /// Returns the centre of this message's label, or `None` if it would cover an earlier label or a node's words. At
-    /// both ends of its way, a label waits at the edge of the node.
+    /// both ends of its way, a label waits at the edge of the node, beside its badges if it can.
     pub(super) fn place(&mut self, flight: &PlacedFlight, width: f64, height: f64) -> Option<Point> {
         let mut label = Rectangle { centre: flight.at, width, height };
         for step in [STEP, -STEP] {
@@ -36,11 +45,26 @@ impl Labels {
                 label = next;
             }
         }
-        if self.clearance(&label) < WORDS_RADIUS || self.taken.iter().any(|other| other.overlaps(&label)) {
+        let clearance = self.clearance(&label).min(NODE_RADIUS);
+        let label = (0..=DETOUR_STEPS_MAX)
+            .flat_map(|steps| [STEP, -STEP].map(|step| step * f64::from(steps)))
+            .map(|way| Rectangle { centre: label.centre.moved(flight.heading, way), ..label })
+            .find(|moved| !self.is_under_badge(moved) && self.clearance(moved) >= clearance)
+            .unwrap_or(label);
+        if clearance < WORDS_RADIUS || self.taken.iter().any(|other| other.overlaps(&label)) {
             return None;
         }
         self.taken.push(label);
         Some(label.centre)
+    }
+
+    fn is_under_badge(&self, label: &Rectangle) -> bool {
+        let on = |node: &Point, badge: Rectangle| Rectangle {
+            centre: node.moved(badge.centre, self.scale),
+            width: badge.width * self.scale,
+            height: badge.height * self.scale,
+        };
+        self.nodes.iter().any(|node| BADGES.into_iter().any(|badge| on(node, badge).overlaps(label)))
     }
 
     /// Returns the distance from a label to the centre of the nearest node, in the units of a node's drawing.
@@ -70,6 +94,14 @@ mod tests {
                 assert!((0..5).all(|node| label.distance(geometry.node(node)) > 50.0 * geometry.scale));
             }
         }
+    }
+
+    #[test]
+    fn a_label_waits_beside_the_power_button_of_its_receiver() {
+        let geometry = Geometry::new(830.0, 330.0, 5);
+        let mut labels = Labels::new(&geometry);
+        let centre = labels.place(&flight(&geometry, 2, 1.0), 60.0, 24.0).expect("it has room");
+        assert!(!labels.is_under_badge(&Rectangle { centre, width: 60.0, height: 24.0 }));
     }
 
     #[test]

@@ -4,7 +4,9 @@ use crate::model::{Geometry, Point, Rectangle};
 
 /// The sizes of the menu's parts in CSS pixels, as in `style/stage/menu.css`.
 const ITEM_WIDTH: f64 = 152.0;
-const ITEM_HEIGHT: f64 = 30.0;
+pub(super) const ITEM_HEIGHT: f64 = 30.0;
+/// The height of an item that explains its name in a second line.
+pub(super) const EXPLAINED_ITEM_HEIGHT: f64 = 38.0;
 const HEAD_HEIGHT: f64 = 30.0;
 const PADDING: f64 = 6.0;
 /// The distance between two places that are tried, and from the edge of the stage.
@@ -23,7 +25,12 @@ pub(super) struct MenuLayout {
 
 /// Returns the free place for a menu of so many items that is nearest to its node. Returns `None` if the stage has no
 /// such place. The menu then opens below the ring.
-pub(super) fn menu_layout(geometry: &Geometry, node: u32, items: usize) -> Option<MenuLayout> {
+pub(super) fn menu_layout(
+    geometry: &Geometry,
+    node: u32,
+    items: usize,
+    item_height: f64,
+) -> Option<MenuLayout> {
     let nodes: Vec<Point> = (0..geometry.nodes).map(|node| geometry.node(node)).collect();
     let (own, reach) = (geometry.node(node), geometry.node_reach() + STEP / 2.0);
     let centres = |size: f64, room: f64| {
@@ -32,7 +39,7 @@ pub(super) fn menu_layout(geometry: &Geometry, node: u32, items: usize) -> Optio
     };
     let places = (1..=3).flat_map(|columns: usize| {
         let width = columns as f64 * ITEM_WIDTH + 2.0 * PADDING;
-        let height = items.div_ceil(columns) as f64 * ITEM_HEIGHT + HEAD_HEIGHT + 2.0 * PADDING;
+        let height = items.div_ceil(columns) as f64 * item_height + HEAD_HEIGHT + 2.0 * PADDING;
         let row = move |y| centres(width, geometry.width).map(move |x| Point { x, y });
         let places = centres(height, geometry.height + OVERHANG).flat_map(row);
         places.map(move |centre| MenuLayout { area: Rectangle { centre, width, height }, columns })
@@ -55,7 +62,10 @@ mod tests {
             for (nodes, items) in [(1, 1), (2, 3), (3, 7), (5, 7), (5, 14), (9, 7), (9, 14)] {
                 let geometry = Geometry::new(width, height, nodes);
                 for node in 0..nodes {
-                    let Some(MenuLayout { area, .. }) = menu_layout(&geometry, node, items) else { continue };
+                    let Some(MenuLayout { area, .. }) = menu_layout(&geometry, node, items, ITEM_HEIGHT)
+                    else {
+                        continue;
+                    };
                     assert!(
                         (0..nodes).all(|other| area.distance(geometry.node(other)) > geometry.node_reach())
                     );
@@ -72,7 +82,7 @@ mod tests {
     fn on_a_laptop_the_menu_is_beside_its_node() {
         let geometry = Geometry::new(846.0, 520.0, 5);
         for node in 0..5 {
-            let layout = menu_layout(&geometry, node, 7).expect("there is room");
+            let layout = menu_layout(&geometry, node, 7, EXPLAINED_ITEM_HEIGHT).expect("there is room");
             assert!(layout.area.distance(geometry.node(node)) < 1.5 * geometry.node_reach(), "{node}");
         }
     }

@@ -6,10 +6,10 @@ use mini_raft_course::parts::Part;
 use web_sys::MouseEvent;
 
 use super::view::MessageView;
-use crate::model::{Geometry, MenuItem, Point, StageView};
+use crate::model::{Geometry, MenuItem, PageView, Point, StageView};
 use crate::msg::{Direction, Msg, Selection, SelectionMsg, ViewMsg};
-use crate::state::{use_dispatcher, use_inspect, use_shared};
-use crate::ui::{For, catch_focus};
+use crate::state::{use_dispatcher, use_inspect, use_preferences, use_shared};
+use crate::ui::{For, catch_focus, explained};
 
 /// The size of the card in CSS pixels, as in `style/stage/menu.css`.
 const WIDTH: f64 = 292.0;
@@ -35,7 +35,12 @@ pub(super) fn MessageCard(message: Signal<Option<MessageView>>, stage: Signal<St
 fn Card(message: Signal<MessageView>, stage: Signal<StageView>) -> impl IntoView {
     let (dispatcher, inspect, shared) = (use_dispatcher(), use_inspect(), use_shared());
     let position = Memo::new(move |_| beside(message.read().at, &stage.read().geometry));
-    let title = move || message.read().title.clone();
+    // Play names the message as the paper does. The lessons do not introduce those names.
+    let view = use_preferences().view;
+    let title = Memo::new(move |_| match view.get() == PageView::Learn && !shared.shows(Part::Laboratory) {
+        true => format!("“{}”", message.read().words),
+        false => message.read().title.clone(),
+    });
     // The card disappears after this call, and the focused element with it. The stage then catches the focus.
     on_cleanup(|| spawn_local(async { catch_focus(".stage-svg") }));
     view! {
@@ -48,10 +53,10 @@ fn Card(message: Signal<MessageView>, stage: Signal<StageView>) -> impl IntoView
             style:top=move || format!("{:.0}px", position.read().y)
         >
             <header>
-                <h2 title=title>{title}</h2>
+                <h2 title=move || message.read().title.clone()>{move || explained(title.get())}</h2>
                 <p translate="no">{move || message.read().from.clone()} " → " {move || message.read().to.clone()}</p>
                 <button class="next" type="button" on:click=move |_| dispatcher.send(SelectionMsg::StepMessage(Direction::Next))>
-                    "Next " <kbd translate="no" aria-hidden="true">"M"</kbd>
+                    "Next " <kbd translate="no" aria-hidden="true" hidden=move || !shared.shows(Part::Laboratory)>"M"</kbd>
                 </button>
                 <button
                     class="close"

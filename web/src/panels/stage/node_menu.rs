@@ -5,7 +5,7 @@ use leptos::prelude::*;
 use mini_raft_course::parts::{Part, Parts};
 use web_sys::KeyboardEvent;
 
-use super::menu_layout::menu_layout;
+use super::menu_layout::{EXPLAINED_ITEM_HEIGHT, ITEM_HEIGHT, menu_layout};
 use super::nodes::{node_signal, state_word, term_words};
 use crate::browser;
 use crate::model::{MenuItem, MenuView, StageView};
@@ -52,7 +52,15 @@ fn Menu(
         Memo::new(move |_| known.read().iter().any(|item| item.applies && !shown.read().contains(item)));
     let count = Memo::new(move |_| shown.read().len() + usize::from(has_more.get()));
     let geometry = deduplicated(move || stage.read().geometry);
-    let layout = Memo::new(move |_| menu_layout(&geometry.get(), node, count.get()));
+    // Outside the laboratory, an item explains itself in a second line, unless only the lower menu fits on the stage.
+    let place = Memo::new(move |_| {
+        let with = |item_height| menu_layout(&geometry.get(), node, count.get(), item_height);
+        let is_simple = !shared.shows(Part::Laboratory);
+        let explained = if is_simple { with(EXPLAINED_ITEM_HEIGHT) } else { None };
+        let layout = explained.or_else(|| with(ITEM_HEIGHT));
+        (layout, is_simple && layout == explained)
+    });
+    let layout = Memo::new(move |_| place.get().0);
     let view = node_signal(stage, node);
     let state = Memo::new(move |_| {
         let (view, parts) = (view.read(), shared.parts.get());
@@ -97,6 +105,7 @@ fn Menu(
             role="group"
             aria-label=move || format!("What to do to {}", menu.read().title)
             hidden=move || count.get() == 0
+            data-explained=move || place.get().1.then_some("")
             data-docked=move || layout.read().is_none().to_string()
             style:left=move || layout.get().map(|it| format!("{:.0}px", it.area.centre.x - it.area.width / 2.0))
             style:top=move || layout.get().map(|it| format!("{:.0}px", it.area.centre.y - it.area.height / 2.0))
@@ -121,10 +130,11 @@ fn is_common(item: &MenuItem, introduced: Parts) -> bool {
     item.applies && (!matches!(item.part(), Part::Hardware | Part::Members) || introduced.has(item.part()))
 }
 
-/// A menu item, with the name of its action and the key for the same action.
+/// A menu item: the name of its action, its plain words, and its key.
 #[component]
 fn Item(node: u32, menu: Signal<MenuView>, item: MenuItem) -> impl IntoView {
     let (dispatcher, shared, part) = (use_dispatcher(), use_shared(), item.part());
+    let plain_words = item.plain_words();
     let MenuItem { name, key, msg, why_not, .. } = item;
     let enabled = move || menu.read().items.iter().any(|item| item.name == name && item.enabled);
     let choose = move |_| {
@@ -137,13 +147,14 @@ fn Item(node: u32, menu: Signal<MenuView>, item: MenuItem) -> impl IntoView {
             type="button"
             class:highlighted=move || shared.highlights(part)
             aria-label=name
-            title=Some(why_not).filter(|why| !why.is_empty())
+            data-words=plain_words
+            title=if why_not.is_empty() { plain_words.to_owned() } else { why_not }
             disabled=move || !enabled()
             on:click=choose
         >
             <span>{name}</span>
-            // The style sheet writes the key. If it were text, it would have to be part of the button's accessible
-            // name.
+            // The style sheet writes the key and the plain words. As text, they would have to be part of the button's
+            // accessible name.
             <kbd aria-hidden="true" hidden=move || !shared.shows(Part::Laboratory) data-key=key.to_string()></kbd>
         </button>
     }

@@ -5,6 +5,7 @@ use mini_raft_core::sim::World;
 
 use crate::model::messages_in_flight::{ends, hue_of};
 use crate::model::{Geometry, LaneView, MenuItem, NodeState, Point, StageView, message_items};
+use crate::text::labels::plain_words;
 use crate::text::message_name;
 
 /// A message in flight.
@@ -14,6 +15,8 @@ pub(super) struct MessageView {
     pub(super) id: u64,
     /// The name of its kind.
     pub(super) title: String,
+    /// What it says on the stage of a lesson.
+    pub(super) words: String,
     /// The hue of its term; none for a client's message.
     pub(super) hue: Option<u8>,
     /// The sender's name.
@@ -40,6 +43,7 @@ pub(super) fn message_view(
     Some(MessageView {
         id,
         title: message_name(&flight.payload),
+        words: plain_words(&flight.payload),
         hue: hue_of(&flight.payload),
         from: flight.from.to_string(),
         to: flight.to.to_string(),
