@@ -23,7 +23,7 @@ export function testIn(browser, missing, start) {
     try {
       const page = userActions(engine);
       await page.open(`${site.url}#view=laboratory`);
-      const parts = { replacesLeader, goesBackInTime, closesLists, worksOffline };
+      const parts = { replacesLeader, goesBackInTime, closesLists, showsPlayAndLearn, worksOffline };
       for (const [name, part] of Object.entries(parts)) {
         await context.test(name, async () => {
           await part(page, site);
@@ -97,6 +97,23 @@ async function closesLists(page) {
     await page.click(`#${id} [aria-label="Close"]`);
     await page.until(`${id} is closed`, (id) => !document.querySelector(`#${id}:popover-open`), id);
   }
+}
+
+async function showsPlayAndLearn(page) {
+  const fits = () => document.documentElement.scrollWidth <= innerWidth && document.documentElement.scrollHeight <= innerHeight;
+  await page.click('nav a[href*="view=play"]');
+  await page.click('[aria-label^="Crash node-"]');
+  await page.until("the caption speaks", () => document.querySelector(".caption")?.textContent);
+  assert.ok(await page.run(fits), "Play fits the window");
+
+  await page.click(".learn-more .primary");
+  await page.until("the first lesson is open", () => /step 1 /.test(document.querySelector(".lesson-place")?.textContent));
+  await page.click(".lesson-next");
+  await page.until("its button has done the step", () => /step 2 /.test(document.querySelector(".lesson-place").textContent));
+  assert.equal(await page.run(() => document.querySelector('[data-kv="node-0:city"]').textContent.trim()), "Oslo");
+  const underline = await page.run(() => getComputedStyle(document.querySelector(".lesson [data-glossary]")).textDecorationLine);
+  assert.equal(underline, "underline", "a term shows that it explains itself");
+  assert.ok(await page.run(fits), "Learn fits the window");
 }
 
 async function worksOffline(page, site) {

@@ -2,7 +2,23 @@
 
 import assert from "node:assert/strict";
 
-import { assertSafe, becomes, choose, frame, holds, leader, pause, paused, send, speed, switchView, time, viewIs } from "./page-actions.mjs";
+import {
+  assertSafe,
+  becomes,
+  choose,
+  cutIs,
+  frame,
+  holds,
+  leader,
+  pause,
+  paused,
+  play,
+  send,
+  speed,
+  switchView,
+  time,
+  viewIs,
+} from "./page-actions.mjs";
 import { accessibilityFindings, pageTest } from "./harness.mjs";
 
 const FIRST_VISIT = { firstVisit: true, viewport: { width: 1366, height: 650 } };
@@ -36,12 +52,53 @@ pageTest("A first visitor gets Play, with at most 16 controls, and scripts find 
   assert.deepEqual(await accessibilityFindings(page), []);
 });
 
+pageTest("Links, messages, menus, marks and branches have their names and attributes in Play", FIRST_VISIT, async ({ page }) => {
+  const attached = (selector) => page.locator(selector).first().waitFor({ state: "attached" });
+  await attached('[data-message][data-kind="append-entries"][data-from^="node-"][data-to^="node-"][data-motion="flying"]');
+  await speed(page, 40);
+  await holds(page, "name", "Ann");
+  await pause(page);
+  await attached('[data-client="app"]');
+  const first = await leader(page);
+  const [one, other, third] = ["node-0", "node-1", "node-2", "node-3"].filter((name) => name !== first.name);
+  await page.getByRole("button", { name: `${first.name}, leader, term ${first.term}`, exact: true }).waitFor();
+
+  await choose(page, one, "Take snapshot");
+  await page.getByText(/^snapshot 1–/).waitFor();
+  for (const [action, role] of [["Pause", "paused"], ["Resume", "follower"], ["Crash", "down"], ["Wipe disk", "down"]]) {
+    await choose(page, other, action);
+    await becomes(page, other, { role });
+  }
+  await choose(page, other, "Restart");
+  await becomes(page, other, { role: "follower", "last-index": 0 });
+  await choose(page, one, "Transfer leadership");
+  await play(page);
+  await becomes(page, one, { role: "leader" });
+  await pause(page);
+  await page.locator(`[data-link="${one}:${third}"]`).dispatchEvent("click");
+  await cutIs(page, third, one, true);
+  await choose(page, third, "Time out");
+  await becomes(page, third, { role: "candidate" });
+  for (const mark of ["election", "pause", "crash", "wipe", "restart", "cut"]) await attached(`[data-timeline] [data-mark="${mark}"]`);
+
+  await page.getByRole("slider", { name: "Moment" }).press("Home");
+  await becomes(page, third, { term: 0 });
+  await page.getByRole("button", { name: `Crash ${one}` }).click();
+  await becomes(page, one, { role: "down" });
+  await page.locator("[data-branch][data-from-us][data-to-us]").click();
+  await page.locator(`[data-node="${one}"]:not([data-role="down"])`).waitFor();
+});
+
 pageTest("The views show the same moment; a reload keeps the view, and a link does not change the remembered one", FIRST_VISIT, async (given) => {
   const { page, openPage, url } = given;
   await pause(page);
   await choose(page, "node-2", "Crash");
   const at = await time(page);
+  const field = (name) => page.getByLabel(name, { exact: true });
+  await field("Operation").selectOption("cas");
+  await field("Expected").fill("Bergen");
   for (const view of ["Laboratory", "Play", "Laboratory"]) await switchView(page, view);
+  assert.deepEqual([await field("Operation").inputValue(), await field("Expected").inputValue()], ["cas", "Bergen"]);
   assert.equal(await page.getByRole("combobox", { name: "Scenario" }).count(), 1, "a menu that was removed stays removed");
   await page.goBack();
   await viewIs(page, "play");
