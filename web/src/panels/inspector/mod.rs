@@ -14,7 +14,7 @@ use crate::model::hue;
 use crate::msg::{ClusterMsg, Selection, SelectionMsg};
 use crate::session::PageSession;
 use crate::state::{Refresh, use_dispatcher, use_inspect, use_run, use_shared};
-use crate::ui::{For, LinkSliders, explained, scroll_into_view, sentence};
+use crate::ui::{For, LinkSliders, explained, meanings, scroll_into_view, sentence};
 
 /// The panel.
 #[component]
@@ -95,13 +95,13 @@ fn MainQuestion(why: Signal<Why>) -> impl IntoView {
 /// A further question. Its answer is hidden until the user opens it.
 #[component]
 fn Question(view: Signal<InspectorView>, question: String) -> impl IntoView {
-    let asked = question.clone();
+    let (asked, title) = (question.clone(), meanings(&question));
     let why = Signal::derive(move || {
         view.read().more.iter().find(|why| why.question == asked).cloned().unwrap_or_default()
     });
     view! {
         <details>
-            <summary>{sentence(question)}</summary>
+            <summary title=title>{sentence(question)}</summary>
             <Explanation why/>
         </details>
     }

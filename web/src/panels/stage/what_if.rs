@@ -6,7 +6,7 @@ use crate::model::what_if::Overlay;
 use crate::model::what_if::strings::{about, overlay as name};
 use crate::state::{use_preferences, use_shared};
 use crate::text::lesson::ANSWER_FIRST;
-use crate::ui::CloseButton;
+use crate::ui::{CloseButton, meanings};
 
 /// A button, and the list of switches that it opens.
 #[component]
@@ -44,7 +44,7 @@ pub(super) fn WhatIf() -> impl IntoView {
 fn Switch(overlay: Overlay) -> impl IntoView {
     let shown = use_preferences().overlays;
     view! {
-        <label>
+        <label title=meanings(about(overlay))>
             <input
                 type="checkbox"
                 aria-label=name(overlay)
