@@ -128,12 +128,16 @@ pub fn scenario_name(name: &str) -> String {
 pub fn names(nodes: &[NodeId]) -> String {
     match nodes {
         [] => "nobody".to_owned(),
-        [one] => one.to_string(),
         _ if nodes.len() > NAMES_MAX => format!("{} and {} others", nodes[0], nodes.len() - 1),
-        [most @ .., last] => {
-            let most: Vec<String> = most.iter().map(NodeId::to_string).collect();
-            format!("{} and {last}", most.join(", "))
-        }
+        _ => listed(nodes.iter().map(NodeId::to_string).collect()),
+    }
+}
+
+/// Lists items in a sentence: `a, b and c`.
+pub fn listed(items: Vec<String>) -> String {
+    match &items[..] {
+        [most @ .., last] if !most.is_empty() => format!("{} and {last}", most.join(", ")),
+        _ => items.concat(),
     }
 }
 

@@ -4,7 +4,7 @@ use mini_raft_protocol::{Index, NodeId, Term};
 use mini_raft_sim::sim::{Initial, InitialError};
 
 use super::search::{Failure, LostElection, Overwritten, search};
-use super::{History, SERVERS_MAX, TypedLogs};
+use super::{History, SERVERS_MAX, TypedLogs, majority};
 
 /// Whether logs can exist in a cluster whose members do not change, and that loses no disk.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -25,8 +25,17 @@ pub enum Existence {
         /// The smallest larger cluster in which some servers can have these logs, if one was found.
         possible_among: Option<usize>,
     },
+    /// They cannot, because too few servers have reached the term of an entry to have elected its leader.
+    NoVoters {
+        /// The term.
+        term: Term,
+        /// The servers whose current term is lower.
+        behind: Vec<NodeId>,
+    },
+    /// The logs can exist, but the history that was found takes a server beyond its current term.
+    UndecidedTerms,
     /// No history was found among those in which no entry is overwritten, and [`STEPS_MAX`](super::STEPS_MAX) tries have
-    /// not ruled out the others.
+    /// not ruled out the others. This needs six servers or more.
     Undecided,
 }
 
@@ -41,8 +50,20 @@ pub struct BrokenRule {
     pub error: InitialError,
 }
 
+impl BrokenRule {
+    /// Returns the other server, if the log is wrong only beside that server's log.
+    pub fn beside(&self) -> Option<NodeId> {
+        match self.error {
+            InitialError::LogMatching { nodes, .. } | InitialError::TermBeginsTwice { nodes, .. } => {
+                nodes.into_iter().find(|other| *other != self.node)
+            }
+            _ => None,
+        }
+    }
+}
+
 impl TypedLogs {
-    /// Finds out whether these logs can exist. The current terms only have to follow the plain rules.
+    /// Finds out whether these logs can exist, with the current terms that are given.
     pub fn existence(&self) -> Existence {
         let broken = self.broken_rules();
         let mut logs = self.logs();
@@ -54,14 +75,18 @@ impl TypedLogs {
             let possible_others = if is_possible { others.collect() } else { Vec::new() };
             return Existence::BreaksRules { broken, possible_others };
         }
-        let election = match search(&logs, Overwritten::Never) {
-            Ok(leaderships) => return Existence::Yes(History::new(self, leaderships)),
-            Err(Failure::Lost(election)) => election,
-            Err(Failure::OutOfSteps) => return Existence::Undecided,
-        };
-        if !matches!(search(&logs, Overwritten::Perhaps), Err(Failure::Lost(_))) {
-            return Existence::Undecided;
+        let latest = logs.iter().flatten().copied().max().unwrap_or(0);
+        let behind = (0..).zip(&self.servers).filter(|(_, server)| !server.may_have_reached(latest));
+        let behind: Vec<NodeId> = behind.map(|(id, _)| NodeId(id)).collect();
+        if !behind.is_empty() && logs.len() - behind.len() < majority(logs.len()) {
+            return Existence::NoVoters { term: Term(latest), behind };
         }
+        if let Ok(leaderships) = search(&logs, Overwritten::Never) {
+            return History::new(self, leaderships).map_or(Existence::UndecidedTerms, Existence::Yes);
+        }
+        let Err(Failure::Lost(election)) = search(&logs, Overwritten::Perhaps) else {
+            return Existence::Undecided;
+        };
         let is_possible = |size: &usize| {
             let mut more = logs.clone();
             more.resize(*size, Vec::new());
@@ -70,20 +95,22 @@ impl TypedLogs {
         Existence::NoWinner { election, possible_among: (logs.len() + 1..=SERVERS_MAX).find(is_possible) }
     }
 
-    /// Returns one broken rule for each wrong log. A wrong log is not held against later ones, so that each follower
-    /// below a leader gets its own verdict.
+    /// Returns one broken rule for each wrong log. A server named `leader` comes first, and a wrong log is not held
+    /// against later ones, so that each follower gets its own verdict.
     pub(super) fn broken_rules(&self) -> Vec<BrokenRule> {
-        let (mut logs, mut broken) = (Vec::new(), Vec::new());
-        for (id, server) in (0..).zip(&self.servers) {
-            let node = NodeId(id);
-            logs.push(server.log.clone());
-            let mut initial = Initial::of_terms(&logs);
-            if let Some((disk, term)) = initial.disks.get_mut(&node).zip(server.term) {
-                disk.term = Term(term);
-            }
-            if let Some(error) = initial.errors(id + 1).into_iter().next() {
+        let mut servers: Vec<_> = (0..).map(NodeId).zip(&self.servers).collect();
+        if let Some(leader) = servers.iter().position(|(_, it)| it.name.eq_ignore_ascii_case("leader")) {
+            servers[..=leader].rotate_right(1);
+        }
+        let (all, mut accepted, mut broken) =
+            (Initial::of_terms(&self.logs()), Initial::default(), Vec::new());
+        for (node, server) in servers {
+            let mut disk = all.disks[&node].clone();
+            disk.term = server.term.map_or(disk.term, Term);
+            accepted.disks.insert(node, disk);
+            if let Some(error) = accepted.errors(self.servers.len() as u32).into_iter().next() {
                 broken.push(BrokenRule { node, index: index_of(&error, node), error });
-                logs[id as usize].clear();
+                accepted.disks.remove(&node);
             }
         }
         broken

@@ -31,43 +31,51 @@ pub struct Election {
 }
 
 impl History {
-    pub(super) fn new(typed: &TypedLogs, mut leaderships: Vec<Leadership>) -> History {
-        let logs = typed.logs();
-        copy_early(&logs, &mut leaderships);
-        let (mut term, mut before, mut elections) = (0, vec![0; logs.len()], Vec::new());
-        for Leadership { leader, term: of_entries, lengths } in leaderships {
-            term = of_entries.unwrap_or(term + 1);
+    /// `None` if a server would take part in a term after the current one that is given for it.
+    pub(super) fn new(typed: &TypedLogs, mut leaderships: Vec<Leadership>) -> Option<History> {
+        copy_early(typed, &mut leaderships);
+        let servers = typed.servers.len();
+        let (mut before, mut elections) = (vec![0; servers], Vec::new());
+        for Leadership { leader, term, lengths } in leaderships {
+            let voters = voters(typed, &before, leader, term);
+            let receivers: Vec<usize> =
+                (0..servers).filter(|other| lengths[*other] > before[*other]).collect();
+            let takes_part = |server: &usize| typed.servers[*server].may_have_reached(term);
+            if voters.len() < majority(servers) || !receivers.iter().chain([&leader]).all(takes_part) {
+                return None;
+            }
             let others = |servers: Vec<usize>| {
                 servers.into_iter().filter(|server| *server != leader).map(|id| NodeId(id as u32)).collect()
             };
             elections.push(Election {
                 term: Term(term),
                 leader: NodeId(leader as u32),
-                voters: others(voters(&logs, &before, leader)),
+                voters: others(voters),
                 appends: lengths[leader] - before[leader],
-                receivers: others((0..logs.len()).filter(|other| lengths[*other] > before[*other]).collect()),
+                receivers: others(receivers),
                 lengths: lengths.clone(),
             });
             before = lengths;
         }
-        History { logs: typed.clone(), elections }
+        Some(History { logs: typed.clone(), elections })
     }
 }
 
 /// Gives each server its entries as early as the later elections allow. The search gives them as late as possible, so
 /// its leaders would hardly ever reach a follower.
-fn copy_early(logs: &[Vec<u64>], leaderships: &mut [Leadership]) {
+fn copy_early(typed: &TypedLogs, leaderships: &mut [Leadership]) {
+    let servers = &typed.servers;
     for now in 0..leaderships.len() {
-        for (server, log) in logs.iter().enumerate() {
+        for server in 0..servers.len() {
             let Leadership { leader, lengths, .. } = &leaderships[now];
-            let shared = common_length(log, &logs[*leader][..lengths[*leader]]);
+            let shared = common_length(&servers[server].log, &servers[*leader].log[..lengths[*leader]]);
             let is_harmless = |length: &usize| {
                 leaderships[now..].windows(2).all(|pair| {
-                    let (mut before, leader) = (pair[0].lengths.clone(), pair[1].leader);
+                    let (mut before, Leadership { leader, term, .. }) = (pair[0].lengths.clone(), &pair[1]);
                     let grows = *length > before[server];
                     before[server] = *length;
-                    !grows
-                        || (server != leader && voters(logs, &before, leader).len() >= majority(logs.len()))
+                    let wins = || voters(typed, &before, *leader, *term).len() >= majority(servers.len());
+                    !grows || (server != *leader && wins())
                 })
             };
             let length = (lengths[server] + 1..=shared).rev().find(is_harmless).unwrap_or(0);
@@ -78,8 +86,9 @@ fn copy_early(logs: &[Vec<u64>], leaderships: &mut [Leadership]) {
     }
 }
 
-/// Returns the servers that vote for a candidate, including itself, while the logs have these lengths.
-fn voters(logs: &[Vec<u64>], lengths: &[usize], candidate: usize) -> Vec<usize> {
-    let end = |server: usize| last(&logs[server][..lengths[server]]);
-    (0..logs.len()).filter(|voter| end(*voter) <= end(candidate)).collect()
+/// Returns the servers that vote for a candidate of this term, including itself, while the logs have these lengths.
+fn voters(typed: &TypedLogs, lengths: &[usize], candidate: usize, term: u64) -> Vec<usize> {
+    let end = |server: usize| last(&typed.servers[server].log[..lengths[server]]);
+    let votes = |voter: &usize| typed.servers[*voter].may_have_reached(term) && end(*voter) <= end(candidate);
+    (0..lengths.len()).filter(votes).collect()
 }

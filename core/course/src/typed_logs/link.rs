@@ -31,6 +31,7 @@ impl TypedLogs {
             let server = logs.server_of(part).map_err(|cause| format!("log {} {cause}", position + 1))?;
             logs.servers.push(server);
         }
+        logs.name_unnamed();
         Ok(logs)
     }
 
@@ -39,9 +40,9 @@ impl TypedLogs {
             Some((name, items)) => {
                 (name_of(name).ok_or("has a name that is no short word, such as S1")?, items)
             }
-            None => (self.unused_name(self.servers.len()), part),
+            None => (String::new(), part),
         };
-        if self.servers.iter().any(|other| other.name.eq_ignore_ascii_case(&name)) {
+        if !name.is_empty() && self.servers.iter().any(|other| other.name.eq_ignore_ascii_case(&name)) {
             return Err(format!("has the name {name}, as an earlier one does"));
         }
         let mut server = Server { name, ..Server::default() };

@@ -56,11 +56,18 @@ pub struct Server {
     pub is_down: bool,
 }
 
+impl Server {
+    /// Returns whether it can have voted, led or received entries in this term.
+    fn may_have_reached(&self, term: u64) -> bool {
+        self.term.is_none_or(|current| current >= term)
+    }
+}
+
 impl TypedLogs {
     /// Adds a server with an empty log and a name that no other has.
     pub fn add_server(&mut self) {
-        let name = self.unused_name(self.servers.len());
-        self.servers.push(Server { name, ..Server::default() });
+        self.servers.push(Server::default());
+        self.name_unnamed();
     }
 
     /// Returns the scenario that begins with these logs. `None` if they break a [plain rule](BrokenRule).
@@ -103,10 +110,15 @@ impl TypedLogs {
         format!("Here, {}.", pairs.collect::<Vec<_>>().join(", "))
     }
 
-    /// Returns the usual name of the server at this position, or the next one that is free.
-    fn unused_name(&self, position: usize) -> String {
-        let is_free = |name: &String| self.servers.iter().all(|other| !other.name.eq_ignore_ascii_case(name));
-        (position..).map(usual_name).find(is_free).unwrap_or_default()
+    /// Gives each server without a name the usual one for its position, or the next one that is free.
+    fn name_unnamed(&mut self) {
+        for position in 0..self.servers.len() {
+            let is_free =
+                |name: &String| self.servers.iter().all(|other| !other.name.eq_ignore_ascii_case(name));
+            if self.servers[position].name.is_empty() {
+                self.servers[position].name = (position..).map(usual_name).find(is_free).unwrap_or_default();
+            }
+        }
     }
 }
 

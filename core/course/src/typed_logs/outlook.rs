@@ -15,7 +15,7 @@ pub struct Outlook {
     pub ballots: Vec<Ballot>,
     /// The fate of each entry of each server. Servers that are down may return, so they count here.
     pub fates: Vec<Vec<Fate>>,
-    /// The first entry that a majority has, and that a possible winner lacks (Figure 8).
+    /// The first entry that a majority has, and that is not safe (Figure 8).
     pub threat: Option<Threat>,
 }
 
@@ -37,8 +37,10 @@ pub struct Threat {
     pub entry: EntryId,
     /// The number of servers that have it.
     pub holders: usize,
-    /// A server that could win without it.
+    /// The server with the most up-to-date log without it.
     pub rival: NodeId,
+    /// Whether the rival could win with these logs. Otherwise, a leader must first remove entries from other logs.
+    pub could_win_now: bool,
 }
 
 impl TypedLogs {
@@ -61,9 +63,15 @@ impl TypedLogs {
             _ => Fate::WithoutWinner,
         };
         let threat = logs.iter().flat_map(|log| prefixes(log)).find_map(|prefix| {
-            let holders = logs.iter().filter(|log| log.starts_with(prefix)).count();
-            let rival = *winners.iter().find(|winner| !holds(winner, prefix))?;
-            (holders >= majority(logs.len())).then_some(Threat { entry: last(prefix), holders, rival })
+            let lacking = || (0..logs.len() as u32).map(NodeId).filter(|node| !holds(node, prefix));
+            let rival = lacking().max_by_key(|node| last(&logs[node.0 as usize]))?;
+            let (holders, could_win_now) = (logs.len() - lacking().count(), winners.contains(&rival));
+            (holders >= majority(logs.len()) && !safe.starts_with(prefix)).then_some(Threat {
+                entry: last(prefix),
+                holders,
+                rival,
+                could_win_now,
+            })
         });
         let fates = logs.iter().map(|log| prefixes(log).map(fate).collect()).collect();
         for crash in &scenario.steps {

@@ -5,7 +5,7 @@
 
 use std::fmt;
 
-use super::tokens::{EMPTY_WORDS, INDEX_WORDS, Kind, Token, shortened, tokens};
+use super::tokens::{EMPTY_WORDS, FOLLOWER_WORDS, INDEX_WORDS, Kind, Token, shortened, tokens};
 use super::{ENTRIES_MAX, SERVERS_MAX, Server, TERM_MAX, TypedLogs};
 
 /// The maximum length of a text, in bytes.
@@ -167,7 +167,10 @@ impl<'t> Reader<'t> {
         if token.kind.is_any(&DOWN_WORDS) {
             let is_down = !before.last().is_some_and(|token| token.kind.is_any(&["not"]));
             self.subjects.iter().for_each(|subject| self.drafts[*subject].server.is_down = is_down);
-        } else if token.kind.is_any(&EMPTY_WORDS) && self.subjects.is_empty() && before.is_empty() {
+        } else if token.kind.is_any(&EMPTY_WORDS)
+            && self.subjects.is_empty()
+            && before.iter().all(is_follower)
+        {
             self.add_unnamed(token)?;
         } else if is_log_expected && word.starts_with(char::is_numeric) {
             return Err(no_term(token));
@@ -180,7 +183,7 @@ impl<'t> Reader<'t> {
     fn entry(&mut self, token: &'t Token, before: &[Token]) -> Result<(), ReadError> {
         let follows = |words: &[&str]| before.last().is_some_and(|token| token.kind.is_any(words));
         if self.subjects.is_empty() {
-            if self.has_names && before.iter().any(|token| matches!(token.kind, Kind::Word(_))) {
+            if self.has_names && before.iter().any(is_prose) {
                 // A number in a sentence, as in `Can entry 3 be lost?`
                 return Ok(());
             }
@@ -239,18 +242,19 @@ impl<'t> Reader<'t> {
         for Draft { server, entries } in self.drafts {
             logs.servers.push(Server { log: log_of(&entries, is_compact)?, ..server });
         }
-        for position in 0..logs.servers.len() {
-            if logs.servers[position].name.is_empty() {
-                logs.servers[position].name = logs.unused_name(position);
-            }
-        }
         // Nothing is known of the servers that the text only counts, so nobody can count on their votes.
-        for position in logs.servers.len()..self.size {
-            logs.add_server();
-            logs.servers[position].is_down = true;
-        }
+        logs.servers.resize(self.size.max(logs.servers.len()), Server { is_down: true, ..Server::default() });
+        logs.name_unnamed();
         Ok(logs)
     }
+}
+
+fn is_follower(token: &Token) -> bool {
+    token.kind.is_any(&FOLLOWER_WORDS)
+}
+
+fn is_prose(token: &Token) -> bool {
+    matches!(token.kind, Kind::Word(_)) && !is_follower(token)
 }
 
 /// Returns the terms of a log. `is_compact` says that no log of the text has spaces between its entries.

@@ -14,6 +14,8 @@
 //! That finds all histories in which no entry is ever overwritten. An entry that was overwritten can matter in one way
 //! only: it made its holder's log more up-to-date, so that the holder could win a later term and copy old entries. Before
 //! the answer is "no", a second search allows for such entries. That search is too generous, so it proves no history.
+//! It differs from the first only with six servers or more: it takes that holder, a server that keeps the old entries,
+//! one that gets them, and half of the cluster to refuse the log without the overwritten entry.
 //!
 //! Neither search assumes that a leader appends an entry, or keeps those that it has sent. So a "no" holds for the
 //! paper's Raft and for this one, as long as the members do not change and no disk is lost.
@@ -45,8 +47,7 @@ pub struct LostElection {
 #[derive(Clone, Debug)]
 pub(super) struct Leadership {
     pub(super) leader: usize,
-    /// `None` for a term of which no entry is left.
-    pub(super) term: Option<u64>,
+    pub(super) term: u64,
     /// The length of each server's log at the end of the term.
     pub(super) lengths: Vec<usize>,
 }
@@ -82,13 +83,17 @@ pub(super) fn search(logs: &[Vec<u64>], overwritten: Overwritten) -> Result<Vec<
     let Some(path) = states.into_values().min_by_key(Vec::len) else {
         return Err(search.lost.map_or(Failure::OutOfSteps, Failure::Lost));
     };
-    let (mut state, mut leaderships) = (start, Vec::new());
+    let (mut state, mut undone) = (start, Vec::new());
     for (leader, term) in path {
-        leaderships.push(Leadership { leader, term, lengths: state.lengths.clone() });
+        undone.push((leader, term, state.lengths.clone()));
         state = search.before(&state, leader, term);
     }
-    leaderships.reverse();
-    Ok(leaderships)
+    let mut term = 0;
+    let leadership = |(leader, of_entries, lengths): (usize, Option<u64>, Vec<usize>)| {
+        term = of_entries.unwrap_or(term + 1);
+        Leadership { leader, term, lengths }
+    };
+    Ok(undone.into_iter().rev().map(leadership).collect())
 }
 
 /// What the servers must have at some point.

@@ -7,6 +7,8 @@ const WORD_MAX: usize = 16;
 const SERVER_WORDS: [&str; 3] = ["server", "node", "peer"];
 /// Words that say what the numbers after them are. They are no names.
 const HEADINGS: [&str; 6] = ["log", "logs", "term", "terms", "entries", "currentterm"];
+/// Words that several logs may have before them. They are no names either.
+pub(super) const FOLLOWER_WORDS: [&str; 3] = ["follower", "followers", "replica"];
 /// Words after which a number is an index.
 pub(super) const INDEX_WORDS: [&str; 8] =
     ["index", "indexes", "indices", "idx", "slot", "slots", "entry", "position"];
@@ -77,7 +79,7 @@ pub(super) fn tokens(text: &str, line: usize) -> Vec<Token> {
 pub(super) fn name_of(word: &str) -> Option<String> {
     let is_one_word = matches!(&split(word, 1)[..], [Token { kind: Kind::Word(whole), .. }] if whole == word);
     let kind = Kind::Word(word.to_owned());
-    let is_free = !kind.is_any(&HEADINGS) && !kind.is_any(&INDEX_WORDS);
+    let is_free = ![&HEADINGS[..], &FOLLOWER_WORDS, &INDEX_WORDS].iter().any(|words| kind.is_any(words));
     // In a sentence, a single letter would read as a word.
     (is_one_word && is_free && word.chars().count() <= WORD_MAX)
         .then(|| if word.len() == 1 { format!("({word})") } else { word.to_owned() })
@@ -103,7 +105,7 @@ fn name(rest: &[&Kind]) -> Option<(Kind, usize)> {
         [Kind::Word(word), ..] if is_numbered(word) => (name_of(word)?, 1),
         [kind @ Kind::Word(word), Kind::Number(digits), after @ ..]
             if kind.is_any(&SERVER_WORDS)
-                || (kind.is_any(&["follower", "replica"]) && matches!(after, [Kind::Label, ..])) =>
+                || (kind.is_any(&FOLLOWER_WORDS) && matches!(after, [Kind::Label, ..])) =>
         {
             (name_of(&format!("{}-{digits}", word.to_lowercase()))?, 2)
         }
@@ -113,7 +115,8 @@ fn name(rest: &[&Kind]) -> Option<(Kind, usize)> {
     Some((Kind::Name(name), length))
 }
 
-/// Returns a name that only the start of a line or a sentence can have: `alice:`, `1:`, `a`, `leader`.
+/// Returns a name that only the start of a line or a sentence can have: `alice:`, `1:`, `a`, `leader`, or any word
+/// that only numbers follow.
 fn first_name(rest: &[&Kind], has_numbered_name: bool) -> Option<(Kind, usize)> {
     let is_log =
         |kind: &Kind| matches!(kind, Kind::Number(_) | Kind::Blank | Kind::Open) || kind.is_any(&EMPTY_WORDS);
@@ -123,9 +126,13 @@ fn first_name(rest: &[&Kind], has_numbered_name: bool) -> Option<(Kind, usize)> 
         [Kind::Word(word), Kind::Stop, next, ..] if word.len() == 1 && is_log(next) => (name_of(word)?, 2),
         [Kind::Word(word), next, ..] if word.len() == 1 && is_log(next) => (name_of(word)?, 1),
         [kind @ Kind::Word(word), after @ ..]
-            if kind.is_any(&["leader", "follower"])
-                && !has_numbered_name
-                && after.iter().any(|kind| is_log(kind)) =>
+            if kind.is_any(&["leader"]) && !has_numbered_name && after.iter().any(|kind| is_log(kind)) =>
+        {
+            (name_of(word)?, 1)
+        }
+        // One number is too little: `Question 7` is no log.
+        [Kind::Word(word), after @ ..]
+            if after.len() > 1 && after.iter().all(|kind| matches!(kind, Kind::Number(_))) =>
         {
             (name_of(word)?, 1)
         }

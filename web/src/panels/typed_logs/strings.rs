@@ -1,13 +1,15 @@
 //! The texts of the dialog for typed logs.
 
-use mini_raft_core::raft::{EntryId, Index, NodeId};
+use std::collections::BTreeMap;
+
+use mini_raft_core::raft::{EntryId, Index, NodeId, Term};
 use mini_raft_core::sim::InitialError;
 use mini_raft_course::typed_logs::{
     BrokenRule, Election, Fate, LostElection, Outlook, STEPS_MAX, Threat, TypedLogs,
 };
 use mini_raft_course::what_if::ballot::{Ballot, Eligibility};
 
-use crate::text::{capital, count, entries, plural};
+use crate::text::{capital, count, entries, listed, plural};
 
 /// The label of the field.
 pub(super) const HOW: &str =
@@ -49,6 +51,9 @@ pub(super) fn undecided() -> String {
     )
 }
 
+pub(super) const UNDECIDED_TERMS: &str = "The logs can exist, but the page found no history in which the servers stay \
+    within the current terms that you gave. Leave these out to see a history.";
+
 pub(super) fn larger_cluster(size: usize) -> String {
     format!("If these are only some of the servers: in a cluster of {size}, they can have these logs.")
 }
@@ -72,7 +77,7 @@ impl<'a> Names<'a> {
     }
 
     fn list(self, nodes: &[NodeId]) -> String {
-        listed(&nodes.iter().map(|node| self.of(*node)).collect::<Vec<_>>())
+        listed(nodes.iter().map(|node| self.of(*node).to_owned()).collect())
     }
 
     /// Tells what happens in a term of a history.
@@ -91,15 +96,22 @@ impl<'a> Names<'a> {
         let copies = if copies.is_empty() {
             String::new()
         } else {
-            format!(" It copies its log to {}.", listed(&copies))
+            format!(" It copies its log to {}.", listed(copies))
         };
         format!("Term {term}: {} wins{votes}, and appends {appended}.{copies}", self.of(*leader))
     }
 
+    /// Tells wrong logs from those that only do not fit another: a question may ask about each log alone.
     pub(super) fn breakers(self, broken: &[BrokenRule]) -> String {
-        let nodes: Vec<NodeId> = broken.iter().map(|rule| rule.node).collect();
-        let verb = if nodes.len() == 1 { "breaks" } else { "break" };
-        format!("{} {verb} a rule of Raft.", self.list(&nodes))
+        let mut by_other: BTreeMap<Option<NodeId>, Vec<NodeId>> = BTreeMap::new();
+        broken.iter().for_each(|rule| by_other.entry(rule.beside()).or_default().push(rule.node));
+        let sentence = |(other, nodes): (Option<NodeId>, Vec<NodeId>)| match other {
+            None => format!("{} cannot exist in any cluster.", self.list(&nodes)),
+            Some(other) => {
+                format!("{} could exist alone, but not beside {}.", self.list(&nodes), self.of(other))
+            }
+        };
+        by_other.into_iter().map(sentence).collect::<Vec<_>>().join(" ")
     }
 
     pub(super) fn possible_others(self, others: &[NodeId]) -> Option<String> {
@@ -149,6 +161,14 @@ impl<'a> Names<'a> {
         format!("Nobody could have won term {} among these {} servers.", election.term, self.0.servers.len())
     }
 
+    pub(super) fn no_voters(self, term: Term, behind: &[NodeId]) -> String {
+        format!(
+            "An entry has term {term}, so a majority has voted in that term. But {} {} in an earlier one.",
+            self.list(behind),
+            if behind.len() == 1 { "is" } else { "are" }
+        )
+    }
+
     pub(super) fn refusals(self, election: &LostElection) -> Vec<String> {
         let LostElection { term, log, needed, refusals } = election;
         let log = if log.is_empty() { "an empty log".to_owned() } else { format!("the log {}", terms(log)) };
@@ -158,7 +178,7 @@ impl<'a> Names<'a> {
             format!("The leader of term {term} had {log} when it was elected, and needed {needed} votes."),
             format!(
                 "Too many servers must have had a more up-to-date log by then, such as {}.",
-                listed(&refusing)
+                listed(refusing)
             ),
         ]
     }
@@ -172,8 +192,9 @@ impl<'a> Names<'a> {
     }
 
     pub(super) fn safety(self, outlook: &Outlook) -> String {
-        let safe = |fates: &Vec<Fate>| fates.iter().take_while(|fate| **fate == Fate::Safe).count() as u64;
-        let safe = outlook.fates.iter().map(safe).max().unwrap_or(0);
+        let count_safe =
+            |fates: &Vec<Fate>| fates.iter().take_while(|fate| **fate == Fate::Safe).count() as u64;
+        let safe = outlook.fates.iter().map(count_safe).max().unwrap_or(0);
         let mut text = match safe {
             0 => "No entry is safe, so no server may apply one yet.".to_owned(),
             1 => "Entry 1 is safe: every future leader has it.".to_owned(),
@@ -184,12 +205,22 @@ impl<'a> Names<'a> {
         if safe > 0 && outlook.fates.iter().flatten().any(|fate| *fate != Fate::Safe) {
             text += " No server may apply another entry yet.";
         }
-        if let Some(Threat { entry: EntryId { term, index }, holders, rival }) = outlook.threat {
-            let once = if self.0.servers[rival.0 as usize].is_down { " once it is back" } else { "" };
+        let servers = self.0.servers.len();
+        if safe > 0 && 2 * outlook.fates.iter().map(count_safe).filter(|own| *own == safe).count() <= servers
+        {
+            text +=
+                &format!(" Only half of the servers have entry {safe}, so no leader has committed it yet.");
+        }
+        if let Some(Threat { entry: EntryId { term, index }, holders, rival, could_win_now }) = outlook.threat
+        {
+            let once = match (could_win_now, self.0.servers[rival.0 as usize].is_down) {
+                (false, _) => " once another leader has removed newer entries from the logs",
+                (true, true) => " once it is back",
+                (true, false) => "",
+            };
             text += &format!(
-                " Entry {index} of term {term} is on {holders} of {} servers, but {} could win without it{once}, and \
+                " Entry {index} of term {term} is on {holders} of {servers} servers, but {} could win without it{once}, and \
                  replace it.",
-                self.0.servers.len(),
                 self.of(rival)
             );
         }
@@ -202,13 +233,4 @@ impl<'a> Names<'a> {
 
 fn terms(log: &[u64]) -> String {
     format!("[{}]", log.iter().map(u64::to_string).collect::<Vec<_>>().join(" "))
-}
-
-/// Lists items: `a, b and c`.
-fn listed(items: &[impl AsRef<str>]) -> String {
-    let items: Vec<&str> = items.iter().map(AsRef::as_ref).collect();
-    match &items[..] {
-        [most @ .., last] if !most.is_empty() => format!("{} and {last}", most.join(", ")),
-        _ => items.concat(),
-    }
 }

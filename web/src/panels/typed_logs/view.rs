@@ -144,6 +144,8 @@ fn rows(logs: &TypedLogs, existence: &Existence, outlook: Option<&Outlook>) -> V
 
 fn verdict(existence: &Existence, names: Names<'_>) -> VerdictView {
     let no = VerdictView { name: "no", answer: "No.", ..VerdictView::default() };
+    let undecided =
+        |reason| VerdictView { name: "undecided", answer: "Undecided.", reason, ..VerdictView::default() };
     match existence {
         Existence::Yes(history) => VerdictView {
             name: "yes",
@@ -169,9 +171,9 @@ fn verdict(existence: &Existence, names: Names<'_>) -> VerdictView {
             possible_among: *possible_among,
             ..no
         },
-        Existence::Undecided => {
-            VerdictView { name: "undecided", answer: "Undecided.", reason: strings::undecided(), ..no }
-        }
+        Existence::NoVoters { term, behind } => VerdictView { reason: names.no_voters(*term, behind), ..no },
+        Existence::UndecidedTerms => undecided(strings::UNDECIDED_TERMS.to_owned()),
+        Existence::Undecided => undecided(strings::undecided()),
     }
 }
 
@@ -202,6 +204,18 @@ mod tests {
             assert!(line.contains(name) && !line.contains("node-"), "{line}");
         }
         assert!(view.verdict.details[5].contains("(a) and (g)") && view.candidates.is_empty());
+    }
+
+    #[test]
+    fn a_log_that_could_exist_alone_is_not_called_wrong() {
+        let reason = view("a: 1 3 2\nb: 1 2 3\nc: 1 3").verdict.reason;
+        assert_eq!(reason, "(a) cannot exist in any cluster. (c) could exist alone, but not beside (b).");
+    }
+
+    #[test]
+    fn a_safe_entry_without_a_majority_is_not_called_committed() {
+        let is_noted = |text| view(text).safety.contains("no leader has committed");
+        assert_eq!(["11/11/1/1", "11/11/11/1", "11/11/1"].map(is_noted), [true, false, false]);
     }
 
     #[test]

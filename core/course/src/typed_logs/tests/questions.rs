@@ -1,5 +1,5 @@
-//! Known questions that begin with logs get their published answers. `docs/course.md` lists their sources. Except for the
-//! paper's figures, the logs are our own, with the same point as those of the question.
+//! Known questions that begin with logs get their published answers. `docs/course.md` lists their sources. The logs of the
+//! paper and of the study are the published ones. Those for MIT's exams are our own, with the same point.
 
 use mini_raft_protocol::Index;
 use mini_raft_sim::sim::InitialError;
@@ -47,36 +47,68 @@ fn two_leaders_can_write_at_the_same_index() {
 /// Study 1.
 #[test]
 fn a_single_log_exists_unless_its_terms_decrease_or_it_has_a_hole() {
-    assert_history(&read("1 1 2 2 3"));
-    assert_history(&read("2 2 5"));
-    assert!(matches!(broken("1 1 3 2")[0].error, InitialError::TermDecreases { index: Index(4), .. }));
-    assert_eq!(broken("1 1 _ 2")[0].index, Some(Index(3)));
+    let logs = ["(a) 1 1 3 2 2", "(b) 1 1 2 2 2 3", "(c) 1 1 3 3 5", "(d) 1 1 _ 2 2 2 2"];
+    assert!(matches!(broken(logs[0])[0].error, InitialError::TermDecreases { index: Index(4), .. }));
+    assert_history(&read(logs[1]));
+    assert_history(&read(logs[2]));
+    assert_eq!(broken(logs[3])[0].index, Some(Index(3)));
+    let together: Vec<_> = broken(&logs.join("\n")).iter().map(|rule| (rule.node.0, rule.beside())).collect();
+    assert_eq!(together, [(0, None), (2, Some(NodeId(1))), (3, None)]);
 }
 
-/// Study 2.
+/// Study 2, with the labels of its figure.
 #[test]
 fn entries_on_a_majority_are_not_safe_while_a_later_log_can_win() {
-    let text = "S1: 1 1 2 2 2 4\nS2: 1 1 3\nS3: 1 1 2 2 2\nS4: 1\nS5: 1 1 2 2 2 2";
+    let text = "log index         1 2 3 4 5 6 7 8
+                leader for term 4 1 1 2 2 2 2 4
+                                  1 1 1 3
+                followers         1 1 2 2 2
+                                  1
+                                  1 1 2 2 2 2";
     assert_history(&read(text));
     assert_eq!((safe(text), winners(text)), (2, vec![0, 1, 4]));
-    assert_eq!(
-        outlook(text).threat,
-        Some(Threat { entry: EntryId::new(2, 3), holders: 3, rival: NodeId(1) })
-    );
+    let threat = Threat { entry: EntryId::new(2, 3), holders: 3, rival: NodeId(1), could_win_now: true };
+    assert_eq!(outlook(text).threat, Some(threat));
 }
 
 /// Study 3.
 #[test]
-fn each_follower_below_a_leader_gets_its_own_verdict() {
-    let leader = "leader: 1 1 3 3 3 5";
-    let text = format!("{leader}\na: 1 1 2 3 3\nb: 1 1 3 3 4 5\nc: 1 1 6 6 6\nd: 1 1 3 3 2\ne: 1 1 1 1");
-    let wrong: Vec<u32> = broken(&text).iter().map(|rule| rule.node.0).collect();
-    assert_eq!(wrong, [1, 2, 4]);
-    let others = [0, 3, 5].map(NodeId);
-    assert!(
-        matches!(read(&text).existence(), Existence::BreaksRules { possible_others, .. } if possible_others == others)
-    );
-    assert_history(&read(&format!("6 servers\n{leader}\nc: 1 1 6 6 6\ne: 1 1 1 1")));
+fn each_follower_of_a_leader_gets_its_own_verdict() {
+    let leader = "leader for term 7: 1 1 3 3 3 5";
+    let followers =
+        ["(a) 1 1 2 2 3", "(b) 1 1 2 2 4 5", "(c) 1 1 6 6 6 6 6", "(d) 1 1 3 3 2 2", "(e) 1 1 1 1 1 1"];
+    let all = followers.join("\n");
+    for logs in [read(&format!("{leader}\n{all}")), read(&format!("{all}\n{leader}"))] {
+        let Existence::BreaksRules { broken, possible_others } = logs.existence() else { panic!("{logs}") };
+        let name = |node: &NodeId| logs.servers[node.0 as usize].name.as_str();
+        assert_eq!(broken.iter().map(|rule| name(&rule.node)).collect::<Vec<_>>(), ["(a)", "(b)", "(d)"]);
+        assert_eq!(possible_others.len(), 3);
+    }
+    let exists = |text: String| matches!(read(&text).existence(), Existence::Yes(_));
+    let alone = followers.map(|follower| exists(format!("6 servers\n{leader}\n{follower}")));
+    assert_eq!(alone, [false, false, true, false, true]);
+    let pair = read(&format!("{leader}\n{}", followers[2])).existence();
+    assert!(matches!(pair, Existence::NoWinner { possible_among: Some(3), .. }), "{pair:?}");
+}
+
+/// S3 can win, and cut the logs of S1 and S2 back to `1`. Then S4 can win.
+#[test]
+fn an_entry_that_every_possible_winner_has_may_still_be_lost() {
+    let text = "14/14/15/2/-";
+    assert_history(&read(text));
+    assert_eq!((winners(text), safe(text)), (vec![0, 1, 2], 0));
+    let threat = Threat { entry: EntryId::new(1, 1), holders: 3, rival: NodeId(3), could_win_now: false };
+    assert_eq!(outlook(text).threat, Some(threat));
+}
+
+#[test]
+fn no_server_takes_part_in_a_term_after_its_current_one() {
+    let existence = |text| read(text).existence();
+    let behind = vec![NodeId(0), NodeId(1)];
+    assert_eq!(existence("1 (term 1)/1 (term 4)/1 5"), Existence::NoVoters { term: Term(5), behind });
+    assert_eq!(assert_history(&read("1 (term 1)/1/1 5")).elections[1].voters, [NodeId(1)]);
+    // These logs need a leader of term 3.
+    assert_eq!(existence("1 1 (term 2)/1 1 (term 2)/1 2"), Existence::UndecidedTerms);
 }
 
 /// Lecture 5.

@@ -1,4 +1,4 @@
-//! No state that a random run reaches gets a "no", and each history ends in its logs.
+//! No state that a run reaches gets a "no", each history ends in its logs, and safe entries stay.
 //!
 //! `MINI_RAFT_RUNS=100` makes these tests a hundred times as long.
 
@@ -14,11 +14,11 @@ fn runs(usual: u64) -> u64 {
     usual * std::env::var("MINI_RAFT_RUNS").map_or(1, |factor| factor.parse().expect("a number"))
 }
 
-/// Checks that logs get no "no". Returns their history, unless they are undecided.
+/// Checks that logs get no "no". Returns their history, unless they are undecided, which takes six servers.
 fn assert_possible(logs: &[Vec<u64>], seed: u64) -> Option<History> {
     match of_terms(logs).existence() {
         Existence::Yes(history) => Some(history),
-        Existence::Undecided => None,
+        Existence::Undecided if logs.len() > 5 => None,
         no => panic!("seed {seed} reaches {logs:?}, but: {no:?}"),
     }
 }
@@ -50,10 +50,16 @@ fn no_state_of_the_simulator_gets_a_no() {
     assert!(seen.len() > 500 && undecided * 100 < seen.len(), "{undecided} of {} undecided", seen.len());
 }
 
+/// Returns the logs for which a majority would vote.
+fn winners(logs: &[Vec<u64>]) -> BTreeSet<&Vec<u64>> {
+    let votes = |own: &[u64]| logs.iter().filter(|log| last(log) <= last(own)).count();
+    logs.iter().filter(|own| votes(own) >= majority(logs.len())).collect()
+}
+
 /// Lets one term pass, with all that Raft allows in it. This reaches strange states much sooner than the simulator.
 fn pass_term(logs: &mut [Vec<u64>], term: u64, rng: &mut Rng) {
     let leader = rng.below(logs.len() as u64) as usize;
-    if logs.iter().filter(|log| last(log) <= last(&logs[leader])).count() < majority(logs.len()) {
+    if !winners(logs).contains(&logs[leader]) {
         return;
     }
     let whole = [logs[leader].clone(), vec![term; rng.below(3) as usize]].concat();
@@ -93,6 +99,63 @@ fn no_state_that_the_rules_allow_gets_a_no_and_each_history_ends_in_its_logs() {
     );
 }
 
+/// Returns all states that one more term can lead to, each with its logs sorted. No log grows beyond `length_max`.
+fn after_term(logs: &[Vec<u64>], term: u64, length_max: usize) -> BTreeSet<Vec<Vec<u64>>> {
+    let mut found = BTreeSet::from([logs.to_vec()]);
+    for own in winners(logs) {
+        let mut whole = own.clone();
+        whole.resize(length_max, term);
+        let mut states = BTreeSet::from([Vec::new()]);
+        for log in logs {
+            let copies = (common_length(log, &whole)..=length_max).map(|length| &whole[..length]);
+            let with = |new: &[u64]| {
+                let mut longer: Vec<Vec<Vec<u64>>> = states.iter().cloned().collect();
+                for state in &mut longer {
+                    state.insert(state.partition_point(|other| other[..] < *new), new.to_vec());
+                }
+                longer
+            };
+            states = copies.chain([&log[..]]).flat_map(with).collect();
+        }
+        found.extend(states);
+    }
+    found
+}
+
+/// Returns the logs of every run with this many terms.
+fn all_states(servers: usize, terms: u64, length_max: usize) -> BTreeSet<Vec<Vec<u64>>> {
+    (1..=terms).fold(BTreeSet::from([vec![Vec::new(); servers]]), |states, term| {
+        states.iter().flat_map(|logs| after_term(logs, term, length_max)).collect()
+    })
+}
+
+#[test]
+fn every_state_of_a_small_cluster_gets_a_yes() {
+    for (servers, terms, length_max) in [(3, 5, 3), (4, 5, 2), (5, 5, 2)] {
+        let states = all_states(servers, terms, length_max);
+        assert!(states.len() > 500, "{}", states.len());
+        for logs in states {
+            assert!(matches!(of_terms(&logs).existence(), Existence::Yes(_)), "{logs:?}");
+        }
+    }
+}
+
+/// One term is enough to clear the way for a leader without an entry.
+#[test]
+fn exactly_the_entries_that_no_later_leader_can_lack_are_safe() {
+    for logs in [all_states(3, 4, 2), all_states(4, 3, 2), all_states(5, 3, 2)].into_iter().flatten() {
+        let later = after_term(&logs, 9, 2);
+        let winners: BTreeSet<&Vec<u64>> = later.iter().flat_map(|logs| winners(logs)).collect();
+        let outlook = of_terms(&logs).outlook().expect("the logs follow the plain rules");
+        for (log, fates) in logs.iter().zip(outlook.fates) {
+            for (place, fate) in fates.into_iter().enumerate() {
+                let stays = winners.iter().all(|winner| winner.starts_with(&log[..=place]));
+                assert_eq!(fate == Fate::Safe, stays, "entry {} of {log:?} in {logs:?}", place + 1);
+            }
+        }
+    }
+}
+
 /// Logs that follow the plain rules, whether or not anybody could have been elected.
 #[test]
 fn almost_all_invented_logs_are_decided() {
@@ -119,8 +182,8 @@ fn almost_all_invented_logs_are_decided() {
                 assert!(logs.len() - election.refusals.len() < election.needed, "{logs:?}: {election:?}");
                 no += 1;
             }
-            Existence::Undecided => undecided += 1,
-            Existence::BreaksRules { broken, .. } => panic!("{logs:?}: {broken:?}"),
+            Existence::Undecided if logs.len() > 5 => undecided += 1,
+            other => panic!("{logs:?}: {other:?}"),
         }
     }
     assert!(yes > 50 && no > 5 && undecided * 50 < yes + no, "{yes} yes, {no} no, {undecided} undecided");

@@ -35,7 +35,12 @@ fn names_terms_empty_logs_and_crashes_are_understood() {
         ("(a) 1 1\n(b) 1", "a=1,1/b=1"),
         ("a 1 1\nb. 1\nc) 2", "a=1,1/b=1/c=2"),
         ("Server 1: 1 1\nnode-0 1\nalice: 2", "server-1=1,1/node-0=1/alice=2"),
-        ("leader for term 8  1 1 4\nfollower: 1", "leader=1,1,4,term8/follower=1"),
+        (
+            "leader for term 8  1 1 4\nfollower: 1\nfollower 1 1\nfollower: empty",
+            "leader=1,1,4,term8/1/1,1/-",
+        ),
+        ("Question 7\nS1: 1\nbob 1 2\nfollower 3: 1", "1/bob=1,2/follower-3=1"),
+        ("S2: 1\n2\nS3: 3", "S2=1/S4=2/3"),
         ("S1: 10 11\nS2: 10", "10,11/10"),
         ("11\n12", "1,1/1,2"),
         ("[11]\n[12]", "11/12"),
@@ -53,6 +58,12 @@ fn names_terms_empty_logs_and_crashes_are_understood() {
         assert_eq!(TypedLogs::from_link(link).as_ref(), Ok(&logs));
         assert_eq!(read(&logs.to_string()), logs);
     }
+}
+
+#[test]
+fn a_name_that_no_link_can_hold_does_not_take_the_name_of_another_server() {
+    let linked = TypedLogs::from_link(&read("Zoë: 1\nS1: 2").to_link());
+    assert_eq!(linked, Ok(read("S2: 1\nS1: 2")));
 }
 
 #[test]
@@ -101,9 +112,9 @@ fn a_wrong_link_names_its_log() {
 #[test]
 fn whatever_is_read_can_be_answered_and_written_again() {
     let pieces = [
-        "S1", "S2", "a", "(b)", "leader", "bob", "é", "server", "term", "index", "down", "empty", "and",
-        "servers", "0", "1", "1", "2", "3", "12", "334", ":", "=", ",", ".", "-", "_", "/", "[", "]", "\n",
-        "\n",
+        "S1", "S2", "a", "(b)", "leader", "follower", "bob", "é", "server", "term", "index", "down", "empty",
+        "and", "servers", "0", "1", "1", "2", "3", "12", "334", ":", "=", ",", ".", "-", "_", "/", "[", "]",
+        "\n", "\n",
     ];
     let (mut rng, mut understood) = (Rng::new(1), 0);
     for _ in 0..3_000 {
