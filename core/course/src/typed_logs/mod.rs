@@ -106,8 +106,8 @@ impl TypedLogs {
 
     /// Says which node of a run each server is.
     fn node_names(&self) -> String {
-        let pairs = (0..).zip(&self.servers).map(|(id, server)| format!("{} is {}", NodeId(id), server.name));
-        format!("Here, {}.", pairs.collect::<Vec<_>>().join(", "))
+        let pairs = (0..).zip(&self.servers).map(|(id, server)| format!("{} = {}", NodeId(id), server.name));
+        format!("Your names: {}.", pairs.collect::<Vec<_>>().join(", "))
     }
 
     /// Gives each server without a name the usual one for its position, or the next one that is free.

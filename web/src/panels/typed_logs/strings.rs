@@ -214,7 +214,7 @@ impl<'a> Names<'a> {
         if let Some(Threat { entry: EntryId { term, index }, holders, rival, could_win_now }) = outlook.threat
         {
             let once = match (could_win_now, self.0.servers[rival.0 as usize].is_down) {
-                (false, _) => " once another leader has removed newer entries from the logs",
+                (false, _) => " after another leader has cut back the newer logs",
                 (true, true) => " once it is back",
                 (true, false) => "",
             };
