@@ -20,10 +20,11 @@
 // | node | `data-node="node-0"`, `data-role` (`follower`, `pre-candidate`, `candidate`, `leader`, `down`, `paused`), `data-term`, `data-commit`, `data-last-index` |
 // | link | `data-link="node-0:node-1"`, `data-cut` |
 // | message | `data-message` (its id), `data-kind`, `data-from`, `data-to`, `data-motion`: `flying`, `held`, `lost` |
-// | log entry | `data-log="node-0:7"`, `data-term`, `data-state`: `unsynced`, `appended`, `committed`, `applied` |
+// | log entry | `data-log="node-0:7"`, `data-term`, `data-state`: `unsynced`, `appended`, `committed`, `applied`; in a message log `known`, `inferred`, `unknown` |
 // | key in a state machine | `data-kv="node-0:city"` |
 // | clock | `data-clock`, `data-time-us`, `data-playing` |
 // | the run on the screen | `data-source`: `simulation`, `recording` or `live`; `data-lost="true"` while the node that reports a live cluster is silent |
+// | in a message log (a `recording`) | `data-rule` on a finding; `data-line` on the line that is shown |
 // | timeline | `data-timeline`, `data-from-us`, `data-to-us` (the visible span), `data-end-us` (the end of what is known); in it a slider named *Moment* |
 // | marks on the timeline, one SVG path for each kind | `data-mark`: `election`, `crash`, `restart`, `wipe`, `pause`, `cut`, `heal`, `violation` |
 // | bar of another branch; a click returns to it | `data-branch` (its name), `data-from-us`, `data-to-us` |

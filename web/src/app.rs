@@ -20,6 +20,7 @@ use crate::panels::help::Help;
 use crate::panels::intro::Intro;
 use crate::panels::lesson::Lesson;
 use crate::panels::logs::Logs;
+use crate::panels::message_log::{Findings, MessageLogSide};
 use crate::panels::notice::Notice;
 use crate::panels::odds::Odds;
 use crate::panels::playback::{FullPage, Playback};
@@ -94,7 +95,7 @@ fn Page(news: RwSignal<String>) -> impl IntoView {
     let panels = move || if shared.shows(Part::Laboratory) { "all" } else { "few" };
     view! {
         <Show when=move || is_known.get() fallback=Connecting>
-            <div class="page" data-panels=panels>
+            <div class="page" data-panels=panels data-message-log=move || shared.shows_message_log().then_some("")>
                 <TopBar/>
                 <Cards/>
                 <Run/>
@@ -120,13 +121,14 @@ fn Page(news: RwSignal<String>) -> impl IntoView {
     }
 }
 
-/// The column with the card of a lesson or of a counterexample. It is empty if there is none.
+/// The column with the card of a lesson, of a counterexample or of a message log. It is empty if there is none.
 #[component]
 fn Cards() -> impl IntoView {
     let view = use_preferences().view;
     view! {
         <div class="card-column">
             <Lesson/>
+            <Findings/>
             <Show when=move || view.get() == PageView::Learn fallback=Counterexample><CourseStart/></Show>
         </div>
     }
@@ -145,7 +147,10 @@ fn Run() -> impl IntoView {
                 <Show when=move || view.get() == PageView::Play><Caption/></Show>
             </div>
             <Show when=move || shared.shows(Part::Laboratory) fallback=Summary>
-                <div class="sheet"><Logs/><Sidebar/></div>
+                <div class="sheet">
+                    <Logs/>
+                    <Show when=move || shared.shows_message_log() fallback=Sidebar><MessageLogSide/></Show>
+                </div>
             </Show>
         </div>
     }
@@ -153,10 +158,10 @@ fn Run() -> impl IntoView {
 
 /// Shows the view of the session. On a projector, Play takes the place of the laboratory.
 fn follow_view(run: RunHandle, prefs: Preferences) {
-    let of_session = run.view(Refresh::Event, PageSession::view);
+    let (of_session, shared) = (run.view(Refresh::Event, PageSession::view), use_shared());
     Effect::new(move |_| {
         let view = match of_session.get() {
-            PageView::Laboratory if prefs.projector.get() => PageView::Play,
+            PageView::Laboratory if prefs.projector.get() && !shared.shows_message_log() => PageView::Play,
             view => view,
         };
         if view != prefs.view.get_untracked() {
@@ -189,7 +194,7 @@ fn view_of_address() -> Option<PageView> {
 /// Whether the page's URL names a run. The page of a node then shows that run instead of its cluster.
 fn address_names_a_run() -> bool {
     fragment::parse(&browser::fragment())
-        .is_some_and(|it| it.is_ok_and(|it| it.scenario.or(it.logs).is_some()))
+        .is_some_and(|it| it.is_ok_and(|it| it.scenario.or(it.logs).or(it.messages).is_some()))
 }
 
 /// Opens the files that the user chooses or drops while the panels are visible.

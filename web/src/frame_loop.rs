@@ -186,6 +186,9 @@ impl FrameLoop {
             }
             self.prefs.typed_logs_open.set(true);
         }
+        if let Some(key) = session.outbox.message_log.take() {
+            browser::fetch_message_log(key, self.dispatcher);
+        }
         for request in session.outbox.requests.drain(..) {
             self.connection.ask(request);
         }
@@ -217,8 +220,8 @@ impl FrameLoop {
         // A pause has no length here, so that the run does not catch up with it.
         self.last_frame_ms = plays.then_some(now_ms);
         let is_calm =
-            !self.animation.has_messages() && !due.contains(&Refresh::Event) && !session.loader.is_reading();
-        let next = match plays || session.loader.is_reading() {
+            !self.animation.has_messages() && !due.contains(&Refresh::Event) && !session.is_reading();
+        let next = match plays || session.is_reading() {
             _ if document().hidden() => NextFrame::Idle,
             true if is_calm => NextFrame::After(CALM_MS),
             true => NextFrame::Frame,

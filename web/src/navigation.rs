@@ -37,7 +37,7 @@ struct Entry {
     subject: Subject,
     /// The session's run when `subject` was last compared.
     run_id: u64,
-    /// Whether the entry's link has not opened its run: it is wrong, or a search is running. A reload then tries the link
+    /// Whether the entry's link has not opened its run: it is wrong, or it needs more time. A reload then tries the link
     /// again, and the next run takes the entry over.
     is_pending: bool,
     /// Whether the session has had messages since the bookmark was saved.
@@ -87,8 +87,8 @@ impl Navigation {
                 session.load_first_scenario();
             }
             session.update(Msg::OpenLink(link));
-            let is_searching = session.counterexamples.is_searching();
-            is_pending = is_link && (is_searching || session.player.notices.current().tone == Tone::Bad);
+            let is_busy = session.counterexamples.is_searching() || session.is_reading();
+            is_pending = is_link && (is_busy || session.player.notices.current().tone == Tone::Bad);
             if was_visited && !is_pending && Storage::Tab.is_allowed() {
                 session.update(Msg::Warn(text::share::BOOKMARK_LOST));
             }
@@ -99,7 +99,7 @@ impl Navigation {
     /// Passes the messages of a frame to the session. Saves the run before it can be replaced, and other changes later.
     pub(crate) fn update_session(&self, session: &mut PageSession, msgs: Vec<Msg>) {
         // These replace the run whenever they are done.
-        if session.loader.is_reading() || session.counterexamples.is_searching() {
+        if session.is_reading() || session.counterexamples.is_searching() {
             self.save_changes(session);
         }
         let mut is_saved = false;

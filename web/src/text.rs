@@ -12,6 +12,7 @@ pub mod decision;
 pub mod labels;
 pub mod lesson;
 pub mod live;
+pub mod message_log;
 pub mod moments;
 pub mod record;
 pub mod rules;

@@ -175,7 +175,7 @@ impl Audit {
             return Ok(());
         }
         match serde_json::from_str(text) {
-            Ok(json) if self.has_header() => self.read_record(&json, text),
+            Ok(json) if self.has_header() => self.read_record(&json),
             Ok(json) => self.read_header(&json).map_err(|problem| ReadError::at(line, problem)),
             Err(_) if !self.has_header() => Err(ReadError::at(line, Header::MISSING)),
             Err(error) => Err(ReadError::at(
@@ -203,12 +203,12 @@ impl Audit {
         Ok(())
     }
 
-    fn read_record(&mut self, json: &Json<'_>, text: &str) -> Result<(), ReadError> {
+    fn read_record(&mut self, json: &Json<'_>) -> Result<(), ReadError> {
         let (t_us, record) = Record::read(json).map_err(|problem| ReadError::at(self.now.line, problem))?;
         self.now.t_us = self.now.t_us.max(t_us);
         let at = self.now;
         let kind = match record {
-            Record::Send(send) => EventKind::Send(self.send(&send, text)?),
+            Record::Send(send) => EventKind::Send(self.send(&send)?),
             Record::Deliver { id } => EventKind::Deliver(self.message(id)?),
             Record::Drop { id } => EventKind::Drop(self.message(id)?),
             Record::Crash(node) => EventKind::Crash(self.server(node)?),
@@ -238,7 +238,7 @@ impl Audit {
     }
 
     /// Judges a message, and returns its place.
-    fn send(&mut self, send: &Send<'_>, text: &str) -> Result<usize, ReadError> {
+    fn send(&mut self, send: &Send<'_>) -> Result<usize, ReadError> {
         let (at, place) = (self.now, self.judge.messages.len());
         let reply_to = send.reply_to.map(|id| self.message(id)).transpose()?;
         if let Some(first) = self.ids.insert(send.id, place) {
@@ -259,7 +259,7 @@ impl Audit {
         }
         self.judge.send(at, route, &decoded, send.body);
         if let Some(history) = &mut self.history {
-            history.add_message(&self.judge.messages[place], send.name, &decoded.entries, text);
+            history.add_message(&self.judge.messages[place], send.name, &decoded.entries);
         }
         Ok(place)
     }

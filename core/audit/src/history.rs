@@ -83,8 +83,6 @@ pub struct Sent {
     pub name: String,
     /// What it says.
     pub message: Message,
-    /// Its line, as the log has it.
-    pub json: String,
 }
 
 /// How well the messages show something.
@@ -203,10 +201,10 @@ impl History {
         past.last().map(|(_, shown)| *shown).unwrap_or_default()
     }
 
-    pub(crate) fn add_message(&mut self, sent: &Envelope, name: &str, entries: &[Entry<'_>], json: &str) {
+    pub(crate) fn add_message(&mut self, sent: &Envelope, name: &str, entries: &[Entry<'_>]) {
         let Envelope { at, src, dest, reply_to, ghost, message, .. } = *sent;
-        let (name, json) = (shown(name), json.to_owned());
-        self.messages.push(Sent { line: at.line, src, dest, reply_to, ghost, name, message, json });
+        let name = shown(name);
+        self.messages.push(Sent { line: at.line, src, dest, reply_to, ghost, name, message });
         let Message::AppendEntries(append) = message else { return };
         for (index, Entry { term, command }) in (append.prev_log.index + 1..).zip(entries) {
             let first = || (at.line, command.map(|command| shown(&command.to_string())));

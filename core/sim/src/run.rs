@@ -348,6 +348,9 @@ impl Run {
     /// Passes the events from `first` on to the checks, and adds the violations that they find. `step` is the step that
     /// caused the events, if one did.
     fn check(&mut self, first: usize, step: Option<usize>, events: &mut Vec<Event>) {
+        if self.world.record().is_some_and(|record| record.names().is_some()) {
+            return;
+        }
         for place in first..events.len() {
             let cause = events[place].seq;
             if let Some((step, why)) = self.pending.observe(&events[place], step) {

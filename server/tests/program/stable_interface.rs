@@ -36,7 +36,7 @@ const FLAGS: &[(&str, &str)] = &[
     ("check", "--random --seeds --jobs --without --minimize --output --format"),
     ("mutants", "--rule --seeds --jobs --output --format"),
     ("rules", "--format"),
-    ("audit", "--go-test --run --mapping --output --format --repeat --nodes --for"),
+    ("audit", "--go-test --run --mapping --output --open --format --repeat --nodes --for"),
 ];
 
 /// A command on a running cluster, its exit code, and the fields of its answer. `nodes:id` is the field `id` of the

@@ -10,6 +10,7 @@ use wasm_bindgen::{JsCast, JsValue};
 use web_sys::{Blob, BlobPropertyBag, DragEvent, File, HtmlAnchorElement, HtmlInputElement, Url};
 
 use super::{delay, listen};
+use crate::model::message_log::is_message_log;
 
 /// Maximum size of a file that is read. Scenarios and most recordings are smaller.
 const FILE_BYTES_MAX: u64 = 256 << 20;
@@ -66,6 +67,15 @@ fn check_size(bytes: u64) -> Result<(), String> {
 }
 
 fn text_of(bytes: &[u8]) -> Result<String, String> {
+    // PowerShell writes the output of a program in UTF-16.
+    if let [0xff, 0xfe, units @ ..] = bytes {
+        let units = units.as_chunks().0.iter().map(|unit| u16::from_le_bytes(*unit));
+        let text: String =
+            char::decode_utf16(units).map(|it| it.unwrap_or(char::REPLACEMENT_CHARACTER)).collect();
+        if is_message_log(&text) {
+            return Ok(text);
+        }
+    }
     // A trace that was cut short may end in the middle of a character.
     let cut = str::from_utf8(bytes).err().filter(|error| error.error_len().is_none());
     from_utf8(&bytes[..cut.map_or(bytes.len(), |error| error.valid_up_to())]).map(str::to_owned)
@@ -109,5 +119,15 @@ mod tests {
         );
         assert!(text_of(b"\"Caf\xe9\"").is_err_and(|cause| cause.contains("Windows-1252")));
         assert_eq!(text_of(b"\"Caf\xc3").as_deref(), Ok("\"Caf"));
+    }
+
+    #[test]
+    fn only_a_message_log_may_be_in_utf_16() {
+        let utf16 = |text: &str| {
+            format!("\u{feff}{text}").encode_utf16().flat_map(u16::to_le_bytes).collect::<Vec<_>>()
+        };
+        let header = r#"{"format":"raft-messages","version":1,"nodes":["é"]}"#;
+        assert_eq!(text_of(&utf16(header)).as_deref(), Ok(header));
+        assert!(text_of(&utf16("{}")).is_err_and(|cause| cause.contains("UTF-16")));
     }
 }

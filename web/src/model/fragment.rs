@@ -2,7 +2,7 @@
 //! lesson: `#lesson=3`, `#lesson=3.2` for its second step, `#questions=1.3` for the third question of the first sheet,
 //! `#practice=17` for a random question, `#decide=17` for a case of *Be the server*, `#own=1.…` for a lesson that somebody
 //! has made, `#own=1.…&step=2` for its second step, `#break=log-up-to-date` for what happens without a rule,
-//! `#logs=3/3,3,4/3,3,5` for typed logs.
+//! `#logs=3/3,3,4/3,3,5` for typed logs, `#messages=example` for a message log.
 //!
 //! `s` is the scenario ([`mini_raft_core::scenario::link`]) or the name of one in the library, and `t` is the moment in
 //! microseconds. `view` names the view, and `projector` adapts the page to a projector. Two parts are for an embedded
@@ -33,6 +33,8 @@ pub struct Fragment<'f> {
     pub broken: Option<&'f str>,
     /// The logs with which the run begins.
     pub logs: Option<&'f str>,
+    /// The message log to open: `example`, or the key under which `mini-raft audit --open` serves one.
+    pub messages: Option<&'f str>,
     /// The moment at which the run opens.
     pub moment: Option<Micros>,
     /// The visible panels. `None` for all.
@@ -117,6 +119,7 @@ fn parts(text: &str) -> Result<Fragment<'_>, String> {
             "step" => fragment.step = position(value).ok_or("step: expected a number, as in 2")?,
             "logs" => fragment.logs = Some(value),
             "break" => fragment.broken = Some(value),
+            "messages" => fragment.messages = Some(value),
             "t" => {
                 let moment = value.parse().ok().filter(|us| *us <= limits::SPAN.0);
                 let fault = || format!("t: expected whole microseconds, at most {}", limits::SPAN.0);
@@ -155,7 +158,7 @@ fn parts(text: &str) -> Result<Fragment<'_>, String> {
             "play" => fragment.plays = true,
             "projector" => fragment.projector = true,
             _ => {
-                let known = "s, t, lesson, questions, practice, decide, own, step, break, logs, view, embed, play and projector";
+                let known = "s, t, lesson, questions, practice, decide, own, step, break, logs, messages, view, embed, play and projector";
                 return Err(format!("it has a part that this page does not know (it knows {known})"));
             }
         }
@@ -209,6 +212,7 @@ mod tests {
             step: 0,
             broken: None,
             logs: None,
+            messages: None,
             moment: Some(Micros(2_500_000)),
             panels: Some(vec!["stage", "logs"]),
             plays: true,

@@ -28,6 +28,30 @@ pub struct LogRow {
     pub progress: Option<LogProgress>,
     /// The entries in view.
     pub cells: Vec<LogCell>,
+    /// In a message log, what the messages prove of each of `cells`. It takes the place of their state.
+    pub proofs: Vec<CellProof>,
+}
+
+/// What the messages of a log prove of an entry.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum CellProof {
+    /// The server has shown it, and has got nothing since that could remove it.
+    Known,
+    /// The server probably has it.
+    Inferred,
+    /// There is an entry, but no message shows which.
+    Unknown,
+}
+
+impl CellProof {
+    /// The name in `data-state`, and what a screen reader says.
+    pub fn name(self) -> &'static str {
+        match self {
+            CellProof::Known => "known",
+            CellProof::Inferred => "inferred",
+            CellProof::Unknown => "unknown",
+        }
+    }
 }
 
 /// The indexes that determine the states of a log's entries.
@@ -121,6 +145,7 @@ pub fn log_rows(world: &World, range: Range<u64>, label: fn(&Payload) -> String)
             },
             progress: None,
             cells: cells(log, range.clone(), label, &mut labels),
+            proofs: Vec::new(),
         }
     };
     world.machines().iter().map(row).collect()

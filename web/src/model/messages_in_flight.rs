@@ -4,7 +4,7 @@ use mini_raft_core::raft::{AppendOutcome, Body, Index, Message};
 use mini_raft_core::sim::{Endpoint, Machine, NetworkPayload, World};
 
 use super::geometry::{Geometry, LineSegment, Point, RouteEnd};
-use super::hue;
+use super::{Names, hue};
 use crate::text::labels::{paper_words, plain_words};
 use crate::text::message_name;
 
@@ -161,7 +161,8 @@ pub fn message_style(
     to: &Endpoint,
     payload: &NetworkPayload,
 ) -> MessageStyle {
-    let (from, to) = (from.to_string(), to.to_string());
+    let names = Names::of(world);
+    let (from, to) = (names.endpoint(from), names.endpoint(to));
     let shape = shape(world, payload);
     let request = match &shape {
         MessageShape::VoteReply { .. } | MessageShape::AppendReply { .. } | MessageShape::SnapshotReply => {
@@ -231,6 +232,10 @@ fn shape(world: &World, payload: &NetworkPayload) -> MessageShape {
 
 /// Whether this reply confirms more entries than its leader knows of. A reply does not say which request it answers.
 fn is_news(world: &World, reply: &Message, match_index: Index) -> bool {
+    if Names::of(world).are_of_log() {
+        // What the leader knows is unknown there. Only the reply to a request with entries has an index.
+        return match_index > Index::ZERO;
+    }
     let leader = world.machine(reply.to).and_then(Machine::node);
     leader.is_some_and(|leader| {
         leader.progress().any(|(follower, known)| follower == reply.from && known.match_index < match_index)

@@ -17,7 +17,9 @@ pub mod geometry;
 pub mod important_events;
 pub mod log;
 pub mod menu;
+pub mod message_log;
 pub mod messages_in_flight;
+pub mod names;
 pub mod page_view;
 pub mod past_events;
 pub mod related_events;
@@ -35,10 +37,12 @@ pub use event_filter::is_listed;
 pub use geometry::{Geometry, LineSegment, Point, Rectangle, RouteEnd};
 pub use important_events::{ImportantEvents, is_branch_milestone};
 pub use menu::{MenuItem, MenuView, menu_view, message_items, msg_of_key};
+pub use message_log::MessageLog;
 pub(crate) use messages_in_flight::ends;
 pub use messages_in_flight::{
     MessageShape, MessageStyle, MessageWords, Motion, PlacedFlight, message_style, place_flights,
 };
+pub use names::Names;
 pub use page_view::PageView;
 pub use run_source::RunSource;
 pub use speed::{SLIDER_STEPS, SPEED_DEFAULT, clamp_speed, speed_at, speed_before, speed_between, step_of};

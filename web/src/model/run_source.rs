@@ -1,4 +1,4 @@
-//! The kind of run that is shown: a simulation, a recording, or a live cluster.
+//! The kind of run that is shown: a simulation, a recording, a message log, or a live cluster.
 
 use crate::msg::ClusterMsg;
 use crate::text;
@@ -11,6 +11,8 @@ pub enum RunSource {
     Simulation,
     /// A recording of real nodes.
     Recording,
+    /// A recording of the messages of any Raft program.
+    MessageLog,
     /// A real cluster while it runs.
     Live {
         /// Whether the page can crash, pause and isolate the nodes.
@@ -25,7 +27,7 @@ impl RunSource {
     pub fn name(self) -> &'static str {
         match self {
             RunSource::Simulation => "simulation",
-            RunSource::Recording => "recording",
+            RunSource::Recording | RunSource::MessageLog => "recording",
             RunSource::Live { .. } => "live",
         }
     }
@@ -34,7 +36,7 @@ impl RunSource {
     pub fn forbids(self, msg: &ClusterMsg) -> &'static str {
         let without_chaos = match self {
             RunSource::Simulation => return "",
-            RunSource::Recording => return text::record::READ_ONLY,
+            RunSource::Recording | RunSource::MessageLog => return text::record::READ_ONLY,
             RunSource::Live { now: false, .. } => return text::live::PAST,
             RunSource::Live { chaos: true, .. } => "",
             RunSource::Live { chaos: false, .. } => text::live::NO_CHAOS,

@@ -4,6 +4,7 @@ use mini_raft_core::raft::{Node, NodeId, RoleName};
 use mini_raft_core::sim::{Machine, Status, World};
 
 use super::geometry::Geometry;
+use super::names::Names;
 use super::run_source::RunSource;
 use crate::msg::Selection;
 
@@ -52,6 +53,8 @@ pub enum NodeState {
 pub struct NodeView {
     /// Its number.
     pub node: u32,
+    /// The names of all nodes.
+    pub names: Names,
     /// Its state.
     pub state: NodeState,
     /// Its current term; of a crashed node, the term on its disk.
@@ -74,6 +77,10 @@ pub struct NodeView {
     pub clock: Option<String>,
     /// Whether its disk has another sync time than the default of this run.
     pub is_slow: bool,
+    /// In a message log: whether its role is only inferred.
+    pub is_role_inferred: bool,
+    /// The same for its term.
+    pub is_term_inferred: bool,
 }
 
 /// The membership of a node in the cluster.
@@ -176,7 +183,8 @@ impl NodeView {
         let why =
             if self.word() == MemberKind::Forgetful.follower() { " since it lost its disk" } else { "" };
         let clock = self.clock.iter().map(|rate| format!(", clock {rate}")).collect::<String>();
-        format!("node-{}, {}{why}, term {}{clock}", self.node, self.word(), self.term)
+        let inferred = if self.is_role_inferred || self.is_term_inferred { ", inferred" } else { "" };
+        format!("{}, {}{why}, term {}{clock}{inferred}", self.names.node(self.node), self.word(), self.term)
     }
 
     /// Returns the word for its state. A follower without a vote has a word of its own, because a candidate cannot win
@@ -200,7 +208,7 @@ pub fn stage_view(world: &World, geometry: Geometry, selection: Selection, sourc
                 selected: selection == Selection::Node(machine.id().0),
                 clock: (machine.clock_rate() != 1.0).then(|| format!("×{}", machine.clock_rate())),
                 is_slow: machine.disk().sync_range() != world.setup().disk.sync,
-                ..node_view(world, machine, source != RunSource::Simulation)
+                ..node_view(world, machine, !matches!(source, RunSource::Simulation | RunSource::MessageLog))
             })
             .collect(),
         clients: clients(world),
@@ -250,7 +258,7 @@ pub(crate) fn member(world: &World, id: NodeId) -> MemberKind {
 /// nodes.
 pub(crate) fn node_view(world: &World, machine: &Machine, is_record: bool) -> NodeView {
     let number = machine.id().0;
-    let member = member(world, machine.id());
+    let (member, names) = (member(world, machine.id()), Names::of(world));
     let Some(node) = machine.node() else {
         let disk = machine.disk();
         return NodeView {
@@ -259,6 +267,7 @@ pub(crate) fn node_view(world: &World, machine: &Machine, is_record: bool) -> No
             term: disk.hard_state().current_term.0,
             last_index: disk.log().last().index.0,
             member,
+            names,
             ..NodeView::default()
         };
     };
@@ -284,7 +293,8 @@ pub(crate) fn node_view(world: &World, machine: &Machine, is_record: bool) -> No
         term: node.current_term().0,
         commit_index: node.commit_index().0,
         last_index: node.log().last().index.0,
-        votes: if campaigns && !paused {
+        // Messages do not show which votes a candidate has counted.
+        votes: if campaigns && !paused && !names.are_of_log() {
             voters.iter().map(|voter| vote_of(*voter)).collect()
         } else {
             Vec::new()
@@ -292,6 +302,7 @@ pub(crate) fn node_view(world: &World, machine: &Machine, is_record: bool) -> No
         waits_for_disk: node.waits_for_disk(),
         has_timer: node.election_timer().is_some(),
         member,
+        names,
         ..NodeView::default()
     }
 }

@@ -7,6 +7,7 @@ mod counterexample;
 mod course;
 mod library;
 mod live;
+mod message_log;
 mod odds;
 mod playback;
 mod selection;
@@ -22,6 +23,7 @@ pub use self::counterexample::CounterexampleMsg;
 pub use self::course::CourseMsg;
 pub use self::library::LibraryMsg;
 pub use self::live::{ClusterReply, LiveMsg};
+pub use self::message_log::MessageLogMsg;
 pub use self::odds::OddsMsg;
 pub use self::playback::{BreakCondition, Breakpoint, PlaybackMsg};
 pub use self::selection::{FieldName, Follow, NodeField, Selection, SelectionMsg};
@@ -54,6 +56,8 @@ pub enum Msg {
     Share(ShareMsg),
     /// Comes from the connection to a real cluster.
     Live(LiveMsg),
+    /// Opens a message log, or moves in it.
+    MessageLog(MessageLogMsg),
     /// Performs the menu item with this letter. The menu is that of the node with the focus, or else that of the
     /// selected message or node.
     MenuKey {
@@ -69,7 +73,7 @@ pub enum Msg {
         /// The height.
         height: f64,
     },
-    /// Opens a file with a scenario, a trace or a recording.
+    /// Opens a file with a scenario, a trace, a recording or a message log.
     OpenFile {
         /// The file's name.
         name: String,
@@ -119,6 +123,7 @@ impl Msg {
             Msg::Selection(_)
             | Msg::Cluster(_)
             | Msg::View(_)
+            | Msg::MessageLog(_)
             | Msg::Odds(_)
             | Msg::MenuKey { .. }
             | Msg::StageSize { .. }
@@ -154,6 +159,7 @@ wrap_in_msg!(
     Odds(OddsMsg),
     Share(ShareMsg),
     Live(LiveMsg),
+    MessageLog(MessageLogMsg),
 );
 
 /// The direction of a step through a list.

@@ -29,6 +29,7 @@ pub mod inspector;
 pub mod intro;
 pub mod lesson;
 pub mod logs;
+pub mod message_log;
 pub mod network;
 pub mod notice;
 pub mod odds;

@@ -17,6 +17,8 @@ pub enum Bookmark {
     Cluster,
     /// The recording with this file name.
     Recording(String),
+    /// A message log that the address of the page opens.
+    LinkedLog,
     /// A simulation.
     Run(Box<RunBookmark>),
 }
@@ -55,6 +57,9 @@ impl Bookmark {
         if session.live.is_watched() {
             return Bookmark::Cluster;
         }
+        if session.message_log().is_some_and(|log| !log.file.link.is_empty()) {
+            return Bookmark::LinkedLog;
+        }
         if run.is_recording() {
             return Bookmark::Recording(run.scenario.name.clone());
         }
@@ -73,13 +78,19 @@ impl Bookmark {
         }))
     }
 
-    /// Shows this again. Returns false if the session cannot: for a cluster, and for a bookmark that another version has
-    /// written differently.
+    /// Shows this again. Returns false if the session cannot: for a cluster, for a link, and for a bookmark that another
+    /// version has written differently.
     pub fn restore(&self, session: &mut PageSession) -> bool {
         session.player.revision += 1;
         session.course.leave();
         let is_restored = match self {
-            Bookmark::Cluster => false,
+            Bookmark::Cluster | Bookmark::LinkedLog => false,
+            Bookmark::Recording(name)
+                if session.player.previous_log().is_some_and(|log| log.file.name == *name) =>
+            {
+                session.player.return_to_previous();
+                true
+            }
             Bookmark::Recording(name) => {
                 session.chosen_view = PageView::Laboratory;
                 session.load_first_scenario();
@@ -153,6 +164,9 @@ impl Subject {
     /// Returns the fragment that opens the session's subject in another browser. Empty for free play, a cluster, and
     /// what came from a file.
     pub fn link(session: &PageSession) -> String {
+        if let Some(log) = session.message_log().filter(|log| !log.file.link.is_empty()) {
+            return format!("#messages={}", log.file.link);
+        }
         match session.run().library_index {
             _ if session.live.is_watched() => String::new(),
             _ if session.shows_lesson() => session.course.link(),

@@ -47,7 +47,9 @@ impl Library {
 
     /// Starts the scenario at this position of the menu, with its own seed.
     pub(super) fn load(&self, position: usize, player: &mut Player) {
-        if position == self.position_of(&player.run) {
+        if position == self.position_of(&player.run) && player.run.is_recording() {
+            player.seek(Micros::ZERO);
+        } else if position == self.position_of(&player.run) {
             player.restart(player.run.scenario.setup.seed);
         } else if let Some(scenario) = self.scenarios.get(position) {
             player.load(scenario.clone(), Some(position));

@@ -14,6 +14,7 @@ mod course;
 mod example;
 mod library;
 mod live;
+mod message_log;
 pub mod odds;
 mod open;
 mod outbox;
@@ -38,6 +39,7 @@ pub use self::course::{
 };
 pub use self::library::Library;
 pub use self::live::LiveCluster;
+pub use self::message_log::{EXAMPLE as EXAMPLE_LOG, LogLoader};
 use self::odds::OddsState;
 pub use self::outbox::{ClusterRequest, Download, Outbox, WorkerTask};
 pub use self::player::{
@@ -78,6 +80,8 @@ pub struct PageSession {
     pub live: LiveCluster,
     /// The recording that is being read.
     pub loader: RecordingLoader,
+    /// The message log that is being read.
+    pub log_loader: LogLoader,
     /// The content of the share dialog, as of its last refresh.
     pub share: ShareView,
     /// The settings of the run. If the user has typed invalid ones, those and their errors.
@@ -105,6 +109,7 @@ impl PageSession {
             odds: OddsState::default(),
             live: LiveCluster::default(),
             loader: RecordingLoader::default(),
+            log_loader: LogLoader::default(),
             share: ShareView::default(),
             outbox: Outbox::default(),
             branching: Branching::default(),
@@ -126,7 +131,7 @@ impl PageSession {
         }
         if self.would_reveal_answer(&msg) {
             self.player.notices.refuse(text::lesson::ANSWER_FIRST);
-        } else {
+        } else if !self.steer_message_log(&msg) {
             self.route(msg);
         }
         self.propagate();
@@ -161,9 +166,20 @@ impl PageSession {
         }
     }
 
-    /// Continues to read a recording until `out_of_time` returns true. Shows the recording once it is complete.
-    pub fn read_recording(&mut self, out_of_time: impl FnMut() -> bool) {
-        self.loader.read(&mut self.player, out_of_time);
+    /// Whether a recording or a message log is being read.
+    pub fn is_reading(&self) -> bool {
+        self.loader.is_reading() || self.log_loader.is_loading()
+    }
+
+    /// Continues to read a recording or a message log until `out_of_time` returns true. Shows it once it is complete.
+    pub fn read_recording(&mut self, mut out_of_time: impl FnMut() -> bool) {
+        self.loader.read(&mut self.player, &mut out_of_time);
+        if self.log_loader.advance(&mut self.player, out_of_time) {
+            self.switch_view(PageView::Laboratory);
+            self.propagate();
+            self.show_first_finding();
+            self.player.announce_previous_run();
+        }
         self.propagate();
     }
 
@@ -213,6 +229,7 @@ impl PageSession {
                 self.switch_view(PageView::Laboratory);
             }
             Msg::Live(msg) => self.live.update(msg, player),
+            Msg::MessageLog(msg) => self.update_message_log(msg),
             Msg::MenuKey { key, focused } => self.press_menu_key(key, focused),
             Msg::StageSize { width, height } => player.stage.resize((width, height), player.run.world()),
             Msg::OpenFile { name, text } => self.open_file(&name, &text),
@@ -251,6 +268,7 @@ impl PageSession {
             self.view_options.on_new_run();
             self.live.on_new_run(&self.player.run);
             self.loader = RecordingLoader::default();
+            self.log_loader = LogLoader::default();
             self.branching = Branching::default();
             self.share = ShareView::default();
             self.settings = settings_view(&self.player.run.scenario);
@@ -262,12 +280,16 @@ impl PageSession {
         if changes.moved {
             self.course.on_move(&mut self.player);
         }
+        let is_log = self.message_log().is_some();
+        if changes.moved && is_log {
+            self.keep_present_in_diagram();
+        }
         self.selection.on_changes(&changes, &mut self.player);
         if let Some(selection) = self.course.take_selection() {
             self.selection.select(selection, &mut self.player);
             self.selection.close_menu();
         }
-        self.player.breakpoints.ignores_violations = self.shows_lesson();
+        self.player.breakpoints.ignores_violations = self.shows_lesson() || is_log;
     }
 
     /// Like `propagate`, but also pauses where a step of the lesson has come true.

@@ -4,7 +4,7 @@ use mini_raft_core::scenario::link::{LinkFault, from_link, text_from_link};
 use mini_raft_core::scenario::{self, Scenario};
 use mini_raft_course::typed_logs::TypedLogs;
 
-use super::{NoticeView, PageSession, Player, Tone};
+use super::{NoticeView, PageSession, Player, RecordingLoader, Tone};
 use crate::model::PageView;
 use crate::model::fragment::{self, Fragment};
 use crate::text;
@@ -23,10 +23,14 @@ impl From<String> for LinkError {
 }
 
 impl PageSession {
-    /// Opens a trace, a file with progress, a lesson or a scenario. If the file has mistakes, shows them, and the
+    /// Opens a message log, a trace, a file with progress, a lesson or a scenario. If the file has mistakes, shows them, and the
     /// present run continues.
     pub(super) fn open_file(&mut self, name: &str, text: &str) {
         let player = &mut self.player;
+        if self.log_loader.open_file(name, text, player) {
+            self.loader = RecordingLoader::default();
+            return;
+        }
         if self.loader.open(name, text, player) {
             return self.switch_view(PageView::Laboratory);
         }
@@ -93,6 +97,10 @@ impl PageSession {
             let wrong =
                 |found| LinkError { cause: "its lesson is wrong".to_owned(), details: mistakes(&found) };
             return self.course.open_own(&text, parsed.step, player).map_err(wrong);
+        }
+        if let Some(key) = parsed.messages {
+            self.log_loader.open_link(key, &mut self.outbox);
+            return Ok(());
         }
         if let Some(link) = parsed.broken {
             self.open_counterexample_link(link)?;

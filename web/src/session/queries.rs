@@ -25,9 +25,9 @@ impl PageSession {
         self.run().past()
     }
 
-    /// Whether the session shows a simulation, a recording or a live cluster.
+    /// Whether the session shows a simulation, a recording, a message log or a live cluster.
     pub fn source(&self) -> RunSource {
-        self.live.source(&self.player)
+        if self.message_log().is_some() { RunSource::MessageLog } else { self.live.source(&self.player) }
     }
 
     /// Whether the page shows the run of the open lesson.
@@ -58,12 +58,17 @@ impl PageSession {
 
     /// Returns the view of the stage, without the moving messages.
     pub fn stage(&self) -> StageView {
-        stage_view(self.world(), self.player.stage.geometry, self.selection.current(), self.source())
+        let mut view =
+            stage_view(self.world(), self.player.stage.geometry, self.selection.current(), self.source());
+        if let Some(log) = self.message_log() {
+            view.nodes.iter_mut().for_each(|node| log.complete(node, self.run().now()));
+        }
+        view
     }
 
     /// The menu of the selected node, while it is open.
     pub fn menu(&self) -> Option<MenuView> {
-        let node = self.selection.node_with_menu()?;
+        let node = self.selection.node_with_menu().filter(|_| self.message_log().is_none())?;
         let mut menu = menu_view(&self.stage(), node)?;
         for item in &mut menu.items {
             if let Some(why_not) = self.course.forbids(self.run(), &commands(&item.msg, self.world())) {

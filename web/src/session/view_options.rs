@@ -19,6 +19,8 @@ pub struct ViewOptions {
     pub event_filter: EventFilter,
     /// The delay for messages that the user delays, in milliseconds.
     pub delay_ms: u32,
+    /// The position of the finding that is shown, in the report of a message log.
+    pub finding: usize,
 }
 
 impl Default for ViewOptions {
@@ -29,6 +31,7 @@ impl Default for ViewOptions {
             timeline_window: None,
             event_filter: EventFilter::default(),
             delay_ms: DELAY_MS_DEFAULT,
+            finding: 0,
         }
     }
 }
@@ -49,5 +52,6 @@ impl ViewOptions {
         self.event_filter.node = None;
         self.diagram_window.end_us = None;
         self.timeline_window = None;
+        self.finding = 0;
     }
 }

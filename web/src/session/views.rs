@@ -14,9 +14,14 @@ impl PageSession {
         session
     }
 
-    /// The view. An open lesson is shown in Learn; when the student leaves it, the view from before returns.
+    /// The view. An open lesson is shown in Learn; when the student leaves it, the view from before returns. Only
+    /// the laboratory shows a message log.
     pub fn view(&self) -> PageView {
-        if self.course.open().is_some() { PageView::Learn } else { self.chosen_view }
+        match self.message_log() {
+            Some(_) => PageView::Laboratory,
+            None if self.course.open().is_some() => PageView::Learn,
+            None => self.chosen_view,
+        }
     }
 
     /// Whether the run is the one with which Play opens.
@@ -44,6 +49,10 @@ impl PageSession {
     /// Changes the view, and keeps the run. A lesson is left with Learn, and goes on there if its run is still shown.
     pub(super) fn switch_view(&mut self, view: PageView) {
         self.chosen_view = view;
+        if view != PageView::Laboratory && self.message_log().is_some() {
+            // These views explain what happens inside the servers, which messages do not show.
+            self.load_first_scenario();
+        }
         if view != PageView::Learn {
             self.course.leave();
         } else if let Some(unit) = self.course.left_lesson_of(self.run()) {

@@ -4,7 +4,7 @@ use leptos::prelude::*;
 use mini_raft_course::parts::{Part, Parts};
 
 use super::{PageView, Preferences, Refresh, RunHandle, deduplicated};
-use crate::model::{CausesView, Overlays, StageView, WhatIfView, causes_view, what_if_view};
+use crate::model::{CausesView, Names, Overlays, StageView, WhatIfView, causes_view, what_if_view};
 use crate::msg::Selection;
 use crate::session::{Highlight, PageSession};
 use crate::text::scenario_name;
@@ -16,7 +16,9 @@ pub struct SharedViews {
     pub scenario: Memo<ScenarioView>,
     /// The nodes, the links and the clients on the stage.
     pub stage: Memo<StageView>,
-    /// The causes of the selected event.
+    /// The names of the nodes.
+    pub names: Memo<Names>,
+    /// The causes of the selected event; in a message log, the proof of the finding.
     pub causes: Signal<CausesView>,
     /// The "what if" overlays that the page shows: the chosen ones, where it has their switches and asks no question.
     pub overlays: Memo<Overlays>,
@@ -56,6 +58,9 @@ const PLAY: &[Part] = &[
     Part::Checks,
 ];
 
+/// The parts of the laboratory that a message log lacks: they change the run, or show what messages do not prove.
+const NOT_OF_LOG: &[Part] = &[Part::Timers, Part::Power, Part::Cuts, Part::Checks, Part::Experiments];
+
 /// The current scenario, and the names of all scenarios.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct ScenarioView {
@@ -73,11 +78,14 @@ impl SharedViews {
     /// Creates the views from the run.
     pub fn new(run: RunHandle, prefs: Preferences) -> SharedViews {
         let causes = run.view(Refresh::Event, |session| match session.selection.current() {
+            _ if session.message_log().is_some() => proof_causes(session),
             Selection::Event(event) => causes_view(session.past(), event),
             _ => CausesView::default(),
         });
         let of_lesson = run.view(Refresh::Event, |session| session.course.parts());
+        let names = run.view(Refresh::Event, |session| Names::of(session.world()));
         let parts = Memo::new(move |_| match (of_lesson.get(), prefs.view.get()) {
+            _ if names.read().are_of_log() => Parts::ALL.without(Parts::of(NOT_OF_LOG)),
             (Some(parts), _) => parts,
             (None, PageView::Play | PageView::Learn) => Parts::of(PLAY),
             (None, PageView::Laboratory) => Parts::ALL,
@@ -93,6 +101,7 @@ impl SharedViews {
         SharedViews {
             scenario: run.view_of(steps, scenario_view),
             stage: run.view(Refresh::Event, PageSession::stage),
+            names,
             causes: deduplicated(move || causes.get()),
             overlays,
             what_if: deduplicated(move || what_if.get()),
@@ -107,6 +116,11 @@ impl SharedViews {
         self.parts.get().has(part)
     }
 
+    /// Whether the page shows a message log.
+    pub fn shows_message_log(self) -> bool {
+        self.names.read().are_of_log()
+    }
+
     /// Whether the card of a lesson introduces this part.
     pub fn highlights(self, part: Part) -> bool {
         self.highlight.read().parts.has(part)
@@ -116,6 +130,12 @@ impl SharedViews {
 /// Returns the shared views of this page.
 pub fn use_shared() -> SharedViews {
     expect_context::<SharedViews>()
+}
+
+/// Returns what stands out in a message log. The shown line counts as the selected event.
+fn proof_causes(session: &PageSession) -> CausesView {
+    let shown = session.shown_line().and_then(|line| session.message_log()?.event_time(line));
+    CausesView { event: shown.map(|time| time.event), ..session.proof().unwrap_or_default().causes }
 }
 
 fn shown_overlays(chosen: Overlays, parts: Parts, is_asked: bool) -> Overlays {

@@ -5,6 +5,7 @@ use mini_raft_core::time::Micros;
 use mini_raft_core::timeline::{Branch, BranchId, Branches, Origin};
 
 use super::{command, moment, plural};
+use crate::model::Names;
 use crate::msg::Direction;
 
 /// Notice after an action at a past moment, which starts a new branch.
@@ -85,10 +86,10 @@ pub fn names(branches: &Branches) -> Vec<(BranchId, String)> {
 }
 
 /// Describes a moment of the run for screen readers: the time and the leader.
-pub fn time_and_leader(at_us: u64, leader: Option<(u32, u64)>) -> String {
+pub fn time_and_leader(at_us: u64, leader: Option<(u32, u64)>, names: &Names) -> String {
     let moment = moment(Micros(at_us));
     match leader {
-        Some((node, term)) => format!("{moment}, node-{node} leads term {term}"),
+        Some((node, term)) => format!("{moment}, {} leads term {term}", names.node(node)),
         None => format!("{moment}, no leader"),
     }
 }

@@ -1,5 +1,7 @@
 //! A record of what happened to real nodes, event by event. A [`World`](super::World) can replay it.
 
+use std::sync::Arc;
+
 use mini_raft_map::SharedMap;
 use mini_raft_protocol::time::Micros;
 
@@ -11,6 +13,8 @@ use super::event::{Event, EventKind};
 #[derive(Clone, Debug)]
 pub struct Record {
     nodes: u32,
+    /// The names of the servers, in a record of messages.
+    names: Option<Arc<[String]>>,
     /// The events by their numbers, which have no gaps.
     events: SharedMap<u64, Event>,
     /// When messages arrived, by their ids.
@@ -23,7 +27,19 @@ impl Record {
     /// An empty record of this many nodes.
     pub fn new(nodes: u32) -> Record {
         let (events, arrivals) = (SharedMap::default(), SharedMap::default());
-        Record { nodes, events, arrivals, next: 0, until: Micros::ZERO }
+        Record { nodes, names: None, events, arrivals, next: 0, until: Micros::ZERO }
+    }
+
+    /// An empty record of another program, of which only the messages are known. Its servers have these names. No check
+    /// watches such a record, because the checks need to know what happens inside the servers.
+    pub fn of_messages(names: Arc<[String]>) -> Record {
+        let nodes = names.len() as u32;
+        Record { names: Some(names), ..Record::new(nodes) }
+    }
+
+    /// The names of the servers, if this is a record [of messages](Record::of_messages).
+    pub fn names(&self) -> Option<&Arc<[String]>> {
+        self.names.as_ref()
     }
 
     /// The number of nodes.
@@ -54,8 +70,14 @@ impl Record {
     /// Adds the next event. An event that claims to be earlier than the end of the record gets the time of that end.
     pub fn add(&mut self, event: Event) {
         let at = self.until.max(event.at);
-        if let EventKind::Deliver { message, .. } = &event.kind {
-            self.arrivals.insert(*message, at);
+        let ended = match &event.kind {
+            EventKind::Deliver { message, .. } => Some(*message),
+            // A record of messages knows when one was lost. Until then, it is on its way.
+            EventKind::Drop { message, .. } if self.names.is_some() => Some(*message),
+            _ => None,
+        };
+        if let Some(message) = ended {
+            self.arrivals.insert(message, at);
         }
         self.events.insert(self.next, Event { seq: self.next, at, ..event });
         (self.next, self.until) = (self.next + 1, at);

@@ -67,11 +67,13 @@ fn name(path: &Path) -> String {
 
 pub(super) fn read_mapping(path: Option<&Path>) -> anyhow::Result<Mapping> {
     let Some(path) = path else { return Ok(Mapping::default()) };
-    let read = || {
-        let mut bytes = Vec::new();
-        File::open(path)?.take(MAPPING_BYTES_MAX + 1).read_to_end(&mut bytes)?;
-        ensure!(bytes.len() as u64 <= MAPPING_BYTES_MAX, "it is longer than {} KiB", MAPPING_BYTES_MAX >> 10);
-        file_text::decode(&bytes).and_then(|text| Mapping::from_json(&text)).map_err(anyhow::Error::msg)
-    };
-    read().with_context(|| format!("cannot read the mapping file {}", path.display()))
+    let read = mapping_text(path).and_then(|text| Mapping::from_json(&text).map_err(anyhow::Error::msg));
+    read.with_context(|| format!("cannot read the mapping file {}", path.display()))
+}
+
+pub(super) fn mapping_text(path: &Path) -> anyhow::Result<String> {
+    let mut bytes = Vec::new();
+    File::open(path)?.take(MAPPING_BYTES_MAX + 1).read_to_end(&mut bytes)?;
+    ensure!(bytes.len() as u64 <= MAPPING_BYTES_MAX, "it is longer than {} KiB", MAPPING_BYTES_MAX >> 10);
+    Ok(file_text::decode(&bytes).map_err(anyhow::Error::msg)?.into_owned())
 }

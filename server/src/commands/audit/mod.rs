@@ -1,11 +1,12 @@
 //! `mini-raft audit`: judges the messages of somebody's Raft program with the crate `mini-raft-audit`.
 //!
 //! The log comes from a `file`, from the tests of MIT's labs (`go_test`), or from a `run` of the program on a faulty
-//! network.
+//! network. `open` shows it on the page.
 
 mod excerpt;
 mod file;
 mod go_test;
+mod open;
 mod processes;
 mod report;
 mod run;
@@ -38,7 +39,7 @@ use crate::{FAILED, OutputFormat};
         mini-raft audit [OPTIONS] --run -- <PROGRAM> [ARGUMENTS]...",
     after_help = "\
 Examples:
-  mini-raft audit messages.jsonl
+  mini-raft audit messages.jsonl --open
   mini-raft audit --go-test -- -run Figure8Unreliable     in src/raft or src/raft1 of the labs
   mini-raft audit --go-test --repeat -- -run 3C           until something breaks
   mini-raft audit --run -- python3 raft.py
@@ -74,6 +75,11 @@ pub(crate) struct Args {
     #[arg(long, value_name = "DIR", conflicts_with = "file")]
     output: Option<PathBuf>,
 
+    /// After the report, show the log in the browser, at its first finding. The page is served to this machine alone,
+    /// until you press Ctrl-C.
+    #[arg(long)]
+    open: bool,
+
     /// How to print the report.
     #[arg(long, value_enum, default_value_t = OutputFormat::Text)]
     format: OutputFormat,
@@ -103,22 +109,27 @@ struct Outcome {
     is_broken: bool,
     /// Why a recording ended early.
     stopped: Option<anyhow::Error>,
+    /// The log that `--open` shows.
+    log: Option<PathBuf>,
 }
 
 impl Outcome {
-    fn of_report(report: &Report, format: OutputFormat) -> Outcome {
+    fn of_report(log: &Path, report: &Report, format: OutputFormat) -> Outcome {
         let printed = match format {
             OutputFormat::Text => report::as_text(report),
             OutputFormat::Json => json_text(report),
         };
-        Outcome { printed, is_broken: !report.findings.is_empty(), stopped: None }
+        Outcome { printed, is_broken: !report.findings.is_empty(), stopped: None, log: Some(log.to_owned()) }
     }
 }
 
 pub(crate) fn run(args: &Args) -> anyhow::Result<ExitCode> {
     let mapping = file::read_mapping(args.mapping.as_deref())?;
+    let page = args.open.then(|| open::prepare(args.file.as_deref())).transpose()?;
     let outcome = match &args.file {
-        Some(path) => Outcome::of_report(&file::judge(path, &mapping, progress::of_reading())?, args.format),
+        Some(path) => {
+            Outcome::of_report(path, &file::judge(path, &mapping, progress::of_reading())?, args.format)
+        }
         None if args.go_test => go_test::audit(args, &mapping)?,
         None => run::audit(args, mapping)?,
     };
@@ -127,6 +138,13 @@ pub(crate) fn run(args: &Args) -> anyhow::Result<ExitCode> {
         Some(error) if !outcome.is_broken => return Err(error),
         Some(error) => pipe::to_stderr(&format!("note: {}\n", harmless_lines(&format!("{error:#}"))))?,
         None => {}
+    }
+    match (page, outcome.log) {
+        (Some(page), Some(log)) => open::show(page, &log, args.mapping.as_deref())?,
+        (Some(_), None) => {
+            pipe::to_stderr("note: no test has started a server, so there is no log to open\n")?
+        }
+        (None, _) => {}
     }
     Ok(if outcome.is_broken { ExitCode::from(FAILED) } else { ExitCode::SUCCESS })
 }

@@ -6,7 +6,7 @@ use super::{refusal, report};
 use crate::script::{Scratch, run, run_with_input, stderr, stdout};
 
 /// The server `b` votes for two candidates of one term, the second time in line 7.
-const TWO_VOTES: &str = r#"{"format":"raft-messages","version":1,"nodes":["a","b","c"]}
+pub(super) const TWO_VOTES: &str = r#"{"format":"raft-messages","version":1,"nodes":["a","b","c"]}
 {"t_us":1,"ev":"send","id":1,"src":"a","dest":"b","body":{"term":1,"last_log_index":0,"last_log_term":0}}
 {"t_us":2,"ev":"deliver","id":1,"src":"a","dest":"b"}
 {"t_us":3,"ev":"send","id":2,"src":"b","dest":"a","reply_to":1,"body":{"term":1,"vote_granted":true}}

@@ -3,6 +3,9 @@
 mod file;
 #[cfg(unix)]
 mod go_test;
+// Other systems do not look for the browser on the `PATH`, so the tests would open a real one.
+#[cfg(target_os = "linux")]
+mod open;
 #[cfg(unix)]
 mod run;
 

@@ -1,6 +1,6 @@
 //! A compare-and-set on a real cluster. Nodes compare ETags, not values, so it takes several requests.
 
-use super::http::HttpAnswer;
+use crate::browser::http::HttpAnswer;
 
 /// Maximum number of writes. Behind a proxy that changes ETags, none succeeds.
 const TRIES_MAX: u32 = 10;

@@ -7,7 +7,7 @@ use wasm_bindgen::prelude::wasm_bindgen;
 use wasm_bindgen::{JsCast, JsValue};
 use web_sys::{RequestCache, Response};
 
-use super::http::{header, options};
+use crate::browser::http::{header, options};
 use crate::browser::{delay, now_ms};
 
 /// Maximum time for which the page waits for the response before it starts, in milliseconds.

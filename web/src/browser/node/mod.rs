@@ -2,7 +2,6 @@
 
 mod compare_and_set;
 mod detect;
-mod http;
 mod lag;
 mod stream;
 
@@ -13,8 +12,8 @@ use web_sys::RequestRedirect;
 
 use self::compare_and_set::{CasStep, compare_and_set};
 pub use self::detect::{ServingNode, once_node_is_known};
-use self::http::{HttpAnswer, fetch, options};
 use self::stream::Stream;
+use super::http::{HttpAnswer, fetch, options};
 use super::now_ms;
 use crate::msg::{ClusterReply, LiveMsg, Msg};
 use crate::session::ClusterRequest;

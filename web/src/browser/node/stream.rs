@@ -6,9 +6,9 @@ use leptos::task::spawn_local;
 use wasm_bindgen::JsCast;
 use web_sys::{EventSource, MessageEvent};
 
-use super::http::{fetch, options};
 use super::lag::Lag;
 use super::{Connection, UNAUTHORIZED};
+use crate::browser::http::{fetch, options};
 use crate::browser::{delay, listen};
 use crate::msg::LiveMsg;
 

@@ -9,6 +9,7 @@ use super::bars::{bars, labels};
 use super::hit_test::{Hit, selected};
 use super::layout::DiagramLayout;
 use super::paths::{paths, stretches, symbols};
+use super::proof::numbers;
 use super::strings;
 use super::view::{Band, DiagramView};
 use crate::model::diagram_data::Lifeline;
@@ -90,6 +91,11 @@ pub(super) fn Drawing(state: DiagramState) -> impl IntoView {
                 <Layer class="diagram-calls" view=highlighted layout of=bars/>
                 <Layer class="diagram-marks" view=highlighted layout of=symbols/>
             </g>
+            <g class="diagram-steps">
+                <For each=move || steps(&view.read(), &layout.read()) key=Clone::clone let((transform, number))>
+                    <g transform=transform><circle r={8}></circle><text y="4">{number}</text></g>
+                </For>
+            </g>
             // The background of the names hides everything from before the span in view.
             <rect class="diagram-head" width="100%" height=move || layout.read().top()></rect>
             <g translate="no" class="diagram-names">
@@ -127,6 +133,11 @@ fn times(layout: &DiagramLayout) -> Vec<(String, String, String)> {
     let ticks = layout.ticks().into_iter().filter(|(_, y)| *y > layout.top() + 7.0);
     let across = |y| line(Point { x: 0.0, y }, Point { x: layout.width, y });
     ticks.map(|(at_us, y)| (across(y), format!("{:.1}", y + 3.5), moment(Micros(at_us)))).collect()
+}
+
+/// Returns the numbers of a proof's steps, each with its `transform`.
+fn steps(view: &DiagramView, layout: &DiagramLayout) -> Vec<(String, usize)> {
+    numbers(view, layout).into_iter().map(|(number, at)| (format!("translate({at})"), number)).collect()
 }
 
 /// Returns the lines of the nodes and clients.

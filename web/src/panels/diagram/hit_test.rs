@@ -28,7 +28,7 @@ pub(super) struct Hit {
 pub(super) fn hit(view: &DiagramView, layout: &DiagramLayout, at: Point) -> Option<Hit> {
     let marks = view.marks.iter().map(|mark| {
         let position = layout.point(Lifeline::Node(mark.node), mark.at.at_us);
-        let text = strings::mark(mark);
+        let text = strings::mark(mark, view.name(Lifeline::Node(mark.node)));
         (distance(at, position, position), Hit { moment: mark.at, text, line: None, at: position })
     });
     if let Some(mark) = nearest(marks) {

@@ -7,6 +7,7 @@ mod input;
 mod layout;
 mod paths;
 mod pinch;
+mod proof;
 mod strings;
 #[cfg(all(test, target_arch = "wasm32"))]
 mod tests;

@@ -75,7 +75,7 @@ fn should_have_seen(why: &str) -> Option<String> {
 }
 
 /// Describes a mark: what the node did, and when.
-pub(super) fn mark(mark: &DiagramMark) -> String {
+pub(super) fn mark(mark: &DiagramMark, node: &str) -> String {
     let did = match mark.what {
         MarkKind::TimedOut => "has heard from no leader when its election timer runs out",
         MarkKind::Committed => "commits, as the leader",
@@ -84,7 +84,7 @@ pub(super) fn mark(mark: &DiagramMark) -> String {
         MarkKind::Snapshot => "has a new snapshot",
         MarkKind::Broken => "breaks a law",
     };
-    format!("node-{} {did}, at {}.", mark.node, moment(Micros(mark.at.at_us)))
+    format!("{node} {did}, at {}.", moment(Micros(mark.at.at_us)))
 }
 
 /// The accessible name of the diagram, with its keys.

@@ -4,9 +4,12 @@
 use mini_raft_core::raft::Fact;
 use mini_raft_core::sim::{Event, EventKind, World};
 
+use super::proof::with_proof;
+use crate::model::Names;
 use crate::model::causes::{CausesView, chain};
 use crate::model::client_calls::Call;
 use crate::model::diagram_data::{DiagramData, DiagramMark, EventTime, Lifeline, SentMessage, StateChange};
+use crate::model::message_log::ProofStep;
 use crate::model::past_events::Past;
 use crate::model::stage::NodeState;
 use crate::msg::DiagramWindow;
@@ -48,6 +51,8 @@ pub(super) struct DiagramView {
     pub(super) left_out: usize,
     /// The causes of the selected event.
     pub(super) causes: CausesView,
+    /// In a message log, the lines that prove the finding.
+    pub(super) steps: Vec<ProofStep>,
 }
 
 /// The part of a node's line in which the node has one state and one term.
@@ -93,7 +98,8 @@ impl DiagramView {
     /// Returns whether causes of the selected event are in view. These then stand out, and the rest fades.
     pub(super) fn has_highlight(&self) -> bool {
         let in_view = |(first, last): &(u64, u64)| *first <= self.to_us && *last >= self.from_us;
-        !self.causes.events.is_empty() && self.causes.spans.values().any(in_view)
+        let proves = self.steps.iter().any(|step| in_view(&(step.at.at_us, step.at.at_us)));
+        proves || (!self.causes.events.is_empty() && self.causes.spans.values().any(in_view))
     }
 
     /// Returns the part of the view that stands out: the selected event and its causes.
@@ -121,7 +127,8 @@ impl DiagramView {
 
 /// Builds the diagram of the session, with the causes of the selected event.
 pub(super) fn diagram(session: &PageSession, causes: CausesView) -> DiagramView {
-    DiagramView { causes, ..diagram_of(session.world(), session.past(), session.view_options.diagram_window) }
+    let view = diagram_of(session.world(), session.past(), session.view_options.diagram_window);
+    with_proof(DiagramView { causes, ..view }, session.proof().unwrap_or_default())
 }
 
 /// Divides the times that the panel shows, up to the present, among sheets of paper.
@@ -162,12 +169,13 @@ pub(super) fn diagram_of(world: &World, past: Past, window: DiagramWindow) -> Di
         calls,
         left_out,
         causes: CausesView::default(),
+        steps: Vec::new(),
     }
 }
 
 fn lines(world: &World, diagram_data: &DiagramData) -> Vec<(Lifeline, String)> {
-    let nodes =
-        world.machines().iter().map(|machine| (Lifeline::Node(machine.id().0), machine.id().to_string()));
+    let names = Names::of(world);
+    let nodes = (0..world.machines().len() as u32).map(|node| (Lifeline::Node(node), names.node(node)));
     let known = diagram_data.calls().clients();
     let clients = world.clients().enumerate().map(|(position, client)| {
         // A client without operations gets a number that no other client has.

@@ -9,7 +9,7 @@ use self::view::{BlockView, CellView, QuestionView, RowView, handout};
 use super::decision::Figure;
 use super::diagram::PrintedDiagram;
 use crate::model::hue;
-use crate::state::{Refresh, use_run};
+use crate::state::{Refresh, use_run, use_shared};
 
 /// The handout, which the browser prints in place of the page.
 #[component]
@@ -17,7 +17,9 @@ pub fn Handout() -> impl IntoView {
     let prints = RwSignal::new(false);
     window_event_listener_untyped("beforeprint", move |_| prints.set(true));
     window_event_listener_untyped("afterprint", move |_| prints.set(false));
-    view! { <Show when=move || prints.get()><Sheets/></Show> }
+    // A handout shows the logs of the world, and that of a message log has none.
+    let shared = use_shared();
+    view! { <Show when=move || prints.get() && !shared.shows_message_log()><Sheets/></Show> }
 }
 
 #[component]

@@ -9,12 +9,13 @@ use crate::msg::PlaybackMsg;
 use crate::state::{Refresh, use_dispatcher, use_run, use_shared};
 use crate::ui::explained;
 
-/// Shows the description of the scenario. Free play needs none, and a lesson has its card.
+/// Shows the description of the scenario. Free play needs none, and a lesson and a message log have their cards.
 #[component]
 pub fn Intro() -> impl IntoView {
     let scenario = use_shared().scenario;
-    let is_silent =
-        use_run().view(Refresh::Event, |session| session.shows_lesson() || session.run().is_free_play());
+    let is_silent = use_run().view(Refresh::Event, |session| {
+        session.shows_lesson() || session.message_log().is_some() || session.run().is_free_play()
+    });
     let line =
         Memo::new(move |_| if is_silent.get() { String::new() } else { scenario.read().about.clone() });
     view! { <div class="hint"><span role="status">{move || view! { <WithMoments text=line.get()/> }}</span></div> }

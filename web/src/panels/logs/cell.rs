@@ -1,7 +1,7 @@
 //! The view model of a cell in the log strip, and the keys by which cells keep their elements.
 
-use crate::model::hue;
-use crate::model::log::{CellState, LogCell, LogRow};
+use crate::model::log::{CellProof, CellState, LogCell, LogRow};
+use crate::model::{Names, hue};
 
 /// What an entry without a label says about itself.
 const EMPTY: &str = "an empty entry, with which a new leader begins";
@@ -14,6 +14,8 @@ pub(super) struct LogCellView {
     pub(super) node: u32,
     pub(super) entry: LogCell,
     pub(super) state: CellState,
+    /// In a message log, this takes the place of the state.
+    pub(super) proof: Option<CellProof>,
     /// Whether the entry can no longer be lost; `None` unless the overlay shows that.
     pub(super) is_safe: Option<bool>,
     pub(super) is_selected: bool,
@@ -23,15 +25,19 @@ pub(super) struct LogCellView {
 pub(super) type CellAttributes = [(&'static str, Option<String>); 11];
 
 impl LogCellView {
-    pub(super) fn attributes(&self) -> CellAttributes {
-        let (node, state, LogCell { index, term, label }) = (self.node, self.state.name(), &self.entry);
+    pub(super) fn attributes(&self, names: &Names) -> CellAttributes {
+        let (node, LogCell { index, term, label }) = (self.node, &self.entry);
+        let state = self.proof.map_or(self.state.name(), CellProof::name);
         let (safe, safety) = match self.is_safe {
             None => (None, ""),
             Some(true) => (Some("yes"), ", safe"),
             Some(false) => (Some("no"), ", could be lost"),
         };
         let label = if label.is_empty() { EMPTY } else { &**label };
-        let name = format!("entry {index} of node-{node}, term {term}, {label}, {state}{safety}");
+        let name = match self.proof {
+            Some(CellProof::Unknown) => format!("entry {index} of {}, {state}", names.node(node)),
+            _ => format!("entry {index} of {}, term {term}, {label}, {state}{safety}", names.node(node)),
+        };
         [
             ("id", self.is_selected.then(|| cell_id(node, *index))),
             ("title", Some(label.to_string())),
@@ -56,15 +62,16 @@ pub(super) fn cell_views(
     selected: Option<(u32, u64)>,
     shift: u64,
 ) -> Vec<LogCellView> {
-    let cell = |entry: &LogCell| LogCellView {
+    let cell = |(position, entry): (usize, &LogCell)| LogCellView {
         key: entry.index.wrapping_sub(shift),
         node: row.node,
         entry: entry.clone(),
         state: row.reach.state_of(entry.index),
+        proof: row.proofs.get(position).copied(),
         is_safe: safe.map(|up_to| entry.index <= up_to),
         is_selected: selected == Some((row.node, entry.index)),
     };
-    row.cells.iter().map(cell).collect()
+    row.cells.iter().enumerate().map(cell).collect()
 }
 
 /// Returns the id of the selected cell, for `aria-activedescendant`.

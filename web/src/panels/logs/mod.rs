@@ -21,7 +21,7 @@ pub use self::simple::{SimpleLogs, SimpleLogsKey};
 use self::view::{LogView, entry_of, log_view, next_entry};
 use crate::model::Overlay;
 use crate::msg::{Selection, ViewMsg};
-use crate::state::{Dispatcher, Refresh, use_dispatcher, use_inspect, use_preferences, use_run};
+use crate::state::{Dispatcher, Refresh, use_dispatcher, use_inspect, use_preferences, use_run, use_shared};
 use crate::ui::{For, Term, TypeLogsButton, target_of, watch_size};
 
 /// Minimum width of a column in which an entry shows its content. In a narrower one, it shows only its term.
@@ -35,6 +35,7 @@ pub fn Logs() -> impl IntoView {
 
 #[component]
 fn LogStrip(#[prop(into)] view: Signal<LogView>) -> impl IntoView {
+    let shared = use_shared();
     let (prefs, visible_px) = (use_preferences(), RwSignal::new(0.0));
     // Nobody can scroll there, so all columns must be visible.
     let must_fit = move || prefs.projector.get() || prefs.embedded.get();
@@ -58,11 +59,11 @@ fn LogStrip(#[prop(into)] view: Signal<LogView>) -> impl IntoView {
         <section class="logs" id="panel-logs" aria-labelledby="logs-title">
             <div class="logs-head">
                 <h2 id="logs-title"><Term id="log">"Logs"</Term></h2>
-                <Legend/>
+                <Show when=move || shared.shows_message_log() fallback=Legend><ProofLegend/></Show>
                 <button class="logs-follow" hidden=move || scroll.follows.get() on:click=show_end>
                     "Follow the end →"
                 </button>
-                <TypeLogsButton class="link logs-type"/>
+                <Show when=move || !shared.shows_message_log()><TypeLogsButton class="link logs-type"/></Show>
             </div>
             <Grid view scroll/>
         </section>
@@ -90,6 +91,17 @@ fn Legend() -> impl IntoView {
     }
 }
 
+/// The legend for a message log: what the messages prove of an entry.
+#[component]
+fn ProofLegend() -> impl IntoView {
+    view! {
+        <ul class="logs-legend" aria-label="How an entry is drawn">
+            <li><i class="logs-sample" data-state="known"></i>"proven by its messages"</li>
+            <li><i class="logs-sample" data-state="inferred"></i><i>"inferred"</i></li>
+        </ul>
+    }
+}
+
 /// The scrolling grid of entries, in which a click or the arrow keys select an entry.
 #[component]
 fn Grid(view: Signal<LogView>, scroll: LogScroll) -> impl IntoView {
@@ -104,6 +116,7 @@ fn Grid(view: Signal<LogView>, scroll: LogScroll) -> impl IntoView {
     };
     let content = NodeRef::new();
     scroll.follow_view(content);
+    scroll.follow_finding(Memo::new(move |_| view.read().at_issue));
     let resized = move |_, _| {
         scroll.visible_px.set(scroll.scrolled().1);
         if scroll.follows.get_untracked() {
@@ -233,6 +246,21 @@ impl LogScroll {
     fn show_entry(self, index: u64) {
         let (scrolled, seen) = self.scrolled();
         self.scroll_to(self.axis.get_untracked().scroll_to(index, scrolled, seen));
+    }
+
+    /// Shows the entry that a finding is about, whenever the page goes to that finding.
+    fn follow_finding(self, at_issue: Memo<Option<u64>>) {
+        Effect::new(move |_| {
+            let Some(index) = at_issue.get() else { return };
+            self.follows.set(false);
+            // The content must have its new width first.
+            request_animation_frame(move || {
+                if let Some(axis) = self.axis.try_get_untracked() {
+                    self.scroll_to(axis.start.left_px(index) - self.scrolled().1 / 2.0);
+                    self.report();
+                }
+            });
+        });
     }
 
     /// Keeps the content as wide as the longest log, and the user at the same position in it. The width is not bound in

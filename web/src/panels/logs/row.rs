@@ -46,7 +46,7 @@ pub(super) fn Row(view: Signal<LogView>, node: u32, columns: Columns) -> impl In
     view! {
         <div class="logs-row" role="row" data-down=move || (!row.read().up).to_string()>
             <span translate="no" class="logs-name" role="rowheader" data-leader=is_leader>
-                {format!("node-{node}")}
+                {move || shared.names.read().node(node)}
                 {move || without_vote.get().map(|word| view! { " " <small translate="yes">{word}</small> })}
             </span>
             <Show when=move || { snapshot.get() > 0 }><Snapshot last=snapshot columns/></Show>
@@ -87,10 +87,10 @@ fn Snapshot(last: Memo<u64>, columns: Columns) -> impl IntoView {
 /// The cell of an entry, with the class `look`. It has no view once its entry has left the strip.
 #[component]
 pub(super) fn Cell(look: &'static str, view: Memo<Option<LogCellView>>) -> impl IntoView {
-    let element = NodeRef::<html::Div>::new();
+    let (element, names) = (NodeRef::<html::Div>::new(), use_shared().names);
     // A jump in time changes every cell. An effect for each attribute would take most of the time of the jump.
     Effect::new(move |before: Option<Option<CellAttributes>>| {
-        let (element, attributes) = (element.get()?, view.read().as_ref()?.attributes());
+        let (element, attributes) = (element.get()?, view.read().as_ref()?.attributes(&names.read()));
         let before = before.flatten();
         for (position, (name, value)) in attributes.iter().enumerate() {
             // These fail only for an invalid name.

@@ -34,6 +34,8 @@ pub(super) struct LogView {
     pub(super) selected: Option<(u32, u64)>,
     /// A row for each node.
     pub(super) rows: Vec<LogRow>,
+    /// In a message log, at the moment of a finding: the index that it is about.
+    pub(super) at_issue: Option<u64>,
 }
 
 impl LogView {
@@ -55,7 +57,21 @@ impl LogView {
 /// Builds the log strip of the session.
 pub(super) fn log_view(session: &PageSession) -> LogView {
     let (first, columns) = session.view_options.log_window;
-    log_view_of(session.world(), session.selection.current(), first, columns)
+    let view = log_view_of(session.world(), session.selection.current(), first, columns);
+    let Some(log) = session.message_log() else { return view };
+
+    // The world of a message log has no entries.
+    let now = session.run().now();
+    let (origin, last) = log.indexes(now);
+    let Range { start, end } = window(first, columns, last);
+    let finding = session.finding().filter(|finding| log.moment(finding.line) == now);
+    LogView {
+        axis: Axis { start: AxisStart { origin, ..view.axis.start }, last },
+        built: (start.max(origin), last.min(end.saturating_sub(1))),
+        rows: log.rows(now, start.max(origin)..end),
+        at_issue: finding.and_then(|finding| u64::try_from(finding.index?).ok()),
+        ..view
+    }
 }
 
 /// Builds the logs of Play and Learn: `columns` columns up to the index `end`, or the last ones.
@@ -69,11 +85,15 @@ pub(super) fn simple_log_view(session: &PageSession, end: Option<u64>, columns: 
 
 /// Builds the log strip of a world: `columns` columns from `first` on, or the last ones.
 fn log_view_of(world: &World, selection: Selection, first: Option<u64>, columns: u64) -> LogView {
-    let window = |last: u64| match first {
+    logs_in(world, selection, |last| window(first, columns, last), text::payload_label)
+}
+
+/// Returns the indexes that the strip builds, if the longest log ends at `last`.
+fn window(first: Option<u64>, columns: u64, last: u64) -> Range<u64> {
+    match first {
         Some(first) => first.saturating_sub(OVERSCAN)..first.saturating_add(columns).saturating_add(OVERSCAN),
         None => (last + 1).saturating_sub(columns)..last + 1,
-    };
-    logs_in(world, selection, window, text::payload_label)
+    }
 }
 
 /// Builds the logs of a world. `window` gets the last index of any log, and returns the indexes to build. The marks show
@@ -115,6 +135,7 @@ fn logs_in(
         leader: leader.map(|id| id.0),
         selected,
         rows,
+        at_issue: None,
     }
 }
 

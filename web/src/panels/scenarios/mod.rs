@@ -16,8 +16,10 @@ pub use self::menu::ScenarioMenu;
 use self::thumbnail::Thumbnail;
 use self::view::{ScenarioCardView, ScenarioGroupView, groups};
 use crate::browser;
-use crate::msg::{LibraryMsg, ShareMsg};
+use crate::msg::{LibraryMsg, Msg, ShareMsg};
+use crate::session::EXAMPLE_LOG;
 use crate::state::{Refresh, use_dispatcher, use_preferences, use_run};
+use crate::text;
 use crate::ui::{Modal, TypeLogsButton, explained, sentence};
 
 /// The dialog, open while `prefs.scenarios_open` is true. It closes when a run begins.
@@ -58,9 +60,26 @@ fn Contents() -> impl IntoView {
                 <span class="note">"Begin with the logs of a question, such as S1: 3 3 4."</span>
             </p>
             <WatchLive/>
+            <OwnRaft/>
             <Library/>
             <Script/>
         </div>
+    }
+}
+
+/// The example of a message log.
+#[component]
+fn OwnRaft() -> impl IntoView {
+    let dispatcher = use_dispatcher();
+    let open = move |_| dispatcher.send(Msg::OpenLink(format!("#messages={EXAMPLE_LOG}")));
+    view! {
+        <p class="files">
+            <button type="button" on:click=open>{text::message_log::EXAMPLE}</button>
+            <span class="note">
+                "Are you writing a Raft? " <span translate="no">"mini-raft audit"</span>
+                " records its messages, and this page shows which rule they break."
+            </span>
+        </p>
     }
 }
 

@@ -45,7 +45,7 @@ fn Contents() -> impl IntoView {
                 </div>
             </Show>
             <Pictures/>
-            <Print/>
+            <Show when=move || source.get() != RunSource::MessageLog><Print/></Show>
         </div>
     }
 }

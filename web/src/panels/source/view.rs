@@ -2,7 +2,7 @@
 
 use crate::model::RunSource;
 use crate::session::PageSession;
-use crate::text::{live, record};
+use crate::text::{live, message_log, record};
 
 /// The source of what the page shows, with its description.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -28,6 +28,7 @@ pub(super) fn source_view(session: &PageSession) -> SourceView {
             ("Simulation", "This cluster is simulated: everything happens in this page.".to_owned())
         }
         RunSource::Recording => ("Recording", record::READ_ONLY.to_owned()),
+        RunSource::MessageLog => ("Message log", message_log::ABOUT.to_owned()),
         RunSource::Live { .. } if is_lost => (
             "No connection",
             "The node that serves this page does not answer. The page keeps trying, and keeps what it has recorded."

@@ -93,6 +93,10 @@ fn Notes(view: Signal<NodeView>, node: u32) -> impl IntoView {
 /// Returns the commit index and the last index as text. A crashed node has lost its commit index.
 fn numbers(view: &NodeView) -> Option<String> {
     match view.state {
+        // Only the messages of a leader show its commit index.
+        _ if view.names.are_of_log() => {
+            (view.commit_index > 0).then(|| format!("commit {}", view.commit_index))
+        }
         NodeState::Down => Some(format!("{} on disk", view.last_index)),
         NodeState::Unheard => None,
         _ => Some(format!("{} of {}", view.commit_index, view.last_index)),

@@ -45,6 +45,9 @@ pub(super) fn Footer(stage: Signal<StageView>, draws: RwSignal<bool>) -> impl In
                 // On a small screen, the legend is hidden, and this button opens it.
                 <button class="legend-open" type="button" popovertarget="legend">"Legend"</button>
                 <Legend/>
+                <Show when=move || shared.shows_message_log()>
+                    <p class="inferred-note"><i>"follower?"</i>" = inferred, not proven"</p>
+                </Show>
             </Show>
             <div
                 class="stage-actions"

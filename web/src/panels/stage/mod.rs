@@ -54,7 +54,7 @@ pub fn Stage() -> impl IntoView {
         run.view(Refresh::Event, |session| session.player.notices.refusal().unwrap_or_default().to_owned());
     let menu = run.view(Refresh::Event, PageSession::menu);
     let message = run.view(Refresh::Event, |session| match session.selection.current() {
-        Selection::Message(id) => {
+        Selection::Message(id) if session.message_log().is_none() => {
             message_view(session.world(), &session.player.stage.geometry, id, session.view_options.delay_ms)
         }
         _ => None,

@@ -158,6 +158,10 @@ fn Words(view: Signal<NodeView>, node: u32) -> impl IntoView {
     let word = Memo::new(move |_| state_word(&view.read(), shared.parts.get()));
     let term = Memo::new(move |_| term_words(&view.read(), shared.parts.get()));
     let is_highlighted = move |part| move || shared.highlights(part);
+    let is_role_inferred = Memo::new(move |_| view.read().is_role_inferred);
+    let is_term_inferred = Memo::new(move |_| view.read().is_term_inferred);
+    let slant = |is_inferred: Memo<bool>| move || is_inferred.get().then_some("italic");
+    let mark = |is_inferred: Memo<bool>| move || is_inferred.get().then_some("?");
     view! {
         <g
             class="node-text"
@@ -166,9 +170,13 @@ fn Words(view: Signal<NodeView>, node: u32) -> impl IntoView {
             data-word=move || word.get()
             data-has-term=move || term.read().is_some().then_some("true")
         >
-            <text translate="no" class="node-name" y="-0.2em">{format!("node-{node}")}</text>
-            <text class="node-word" class:highlighted=is_highlighted(Part::Roles) y="0.95em">{move || word.get()}</text>
-            <text class="node-term" class:highlighted=is_highlighted(Part::Terms) y="2.25em">{move || term.get()}</text>
+            <text translate="no" class="node-name" y="-0.2em">{move || shared.names.read().node(node)}</text>
+            <text class="node-word" class:highlighted=is_highlighted(Part::Roles) y="0.95em" font-style=slant(is_role_inferred)>
+                {move || word.get()} {mark(is_role_inferred)}
+            </text>
+            <text class="node-term" class:highlighted=is_highlighted(Part::Terms) y="2.25em" font-style=slant(is_term_inferred)>
+                {move || term.get()} {mark(is_term_inferred)}
+            </text>
         </g>
     }
 }

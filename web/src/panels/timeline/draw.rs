@@ -89,14 +89,16 @@ pub(super) fn paths(view: &TimelineView, width: f64) -> Vec<PathView> {
 pub(super) fn labels(view: &TimelineView, width: f64) -> Vec<Label> {
     let axis = TimeAxis::new(view, width);
     let mut labels =
-        leadership_labels(view, axis, |node, term| [format!("T{term} node-{node}"), format!("T{term}")]);
+        leadership_labels(view, axis, |node, term| [format!("T{term} {node}"), format!("T{term}")]);
     let mut taken: Vec<(f64, f64)> = Vec::new();
     // The most serious kinds of marks get their labels first.
     for (kind, _, word) in KINDS.into_iter().rev() {
         for mark in view.marks.iter().filter(|mark| mark.kind == kind) {
             let text = match mark.node {
-                Some(node) if kind != TimelineMarkKind::Election => format!("{word} {node}"),
-                _ => word.to_owned(),
+                Some(_) if kind == TimelineMarkKind::Election => word.to_owned(),
+                Some(node) if view.names.are_of_log() => format!("{word} {}", view.names.node(node)),
+                Some(node) => format!("{word} {node}"),
+                None => word.to_owned(),
             };
             let x = axis.x(mark.at.0);
             let (from, to) = (x, x + text.len() as f64 * LETTER_PX + LABEL_GAP_PX);
@@ -112,9 +114,7 @@ pub(super) fn labels(view: &TimelineView, width: f64) -> Vec<Label> {
 
 /// Returns the labels of Play and Learn, which only say who leads.
 pub(super) fn leader_labels(view: &TimelineView, width: f64) -> Vec<Label> {
-    leadership_labels(view, TimeAxis::new(view, width), |node, _| {
-        [format!("node-{node} leads"), format!("node-{node}")]
-    })
+    leadership_labels(view, TimeAxis::new(view, width), |node, _| [format!("{node} leads"), node.to_owned()])
 }
 
 /// The kinds of marks, from the least to the most serious, each with its value of `data-mark` and its label.
@@ -178,12 +178,12 @@ fn tick(mark: &TimelineMark, axis: TimeAxis) -> String {
 }
 
 /// Labels each leadership with the first of its `words`, for its node and term, that fits.
-fn leadership_labels(view: &TimelineView, axis: TimeAxis, words: fn(u32, u64) -> [String; 2]) -> Vec<Label> {
+fn leadership_labels(view: &TimelineView, axis: TimeAxis, words: fn(&str, u64) -> [String; 2]) -> Vec<Label> {
     let label = |leadership: &LeadershipView| {
         let x = axis.x(leadership.from_us) + 7.0;
         let room = axis.x(leadership.to_us) - x - 4.0;
         let fits = |words: &String| words.len() as f64 * LETTER_PX <= room;
-        let text = words(leadership.node, leadership.term).into_iter().find(fits)?;
+        let text = words(&view.names.node(leadership.node), leadership.term).into_iter().find(fits)?;
         Some(Label { about: "reign", x, y: LEADERSHIP_LABEL_Y, hue: hue(leadership.term), text })
     };
     view.leaderships.iter().filter_map(label).collect()

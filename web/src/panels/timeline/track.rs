@@ -40,7 +40,7 @@ pub(super) fn Track(state: TimelineState) -> impl IntoView {
     };
     let position = move || {
         let now_us = now_us.get();
-        text::branches::time_and_leader(now_us, view.read().leader_at(now_us))
+        text::branches::time_and_leader(now_us, view.read().leader_at(now_us), &view.read().names)
     };
     view! {
         <div

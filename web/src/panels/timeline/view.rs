@@ -3,6 +3,7 @@
 use mini_raft_core::time::Micros;
 use mini_raft_core::timeline::{BranchId, Branches, parting};
 
+use crate::model::Names;
 use crate::model::first_round;
 use crate::model::timeline_summary::{TimelineMark, TimelineSummary};
 use crate::session::PageSession;
@@ -38,6 +39,8 @@ pub(super) struct TimelineView {
     pub(super) commits: Vec<u32>,
     /// All branches, including the present one.
     pub(super) branches: Vec<BranchView>,
+    /// The names of the nodes.
+    pub(super) names: Names,
     /// Whether there is something to undo.
     pub(super) can_undo: bool,
     /// Whether there is something to redo.
@@ -100,6 +103,7 @@ pub(super) fn timeline(session: &PageSession) -> TimelineView {
     TimelineView {
         is_whole: (from_us, to_us) == (0, whole_us),
         branches: branch_views(branches),
+        names: Names::of(session.world()),
         can_undo: branches.can_undo() || session.player.previous_run_id().is_some(),
         can_redo: branches.can_redo(),
         gaps: session.live.gaps().iter().map(|(from, to)| (from.0, to.0)).collect(),

@@ -41,7 +41,7 @@ pub fn TopBar() -> impl IntoView {
                 <Show when=has_all><Seed/></Show>
             </div>
             <div class="top-end">
-                <Show when=has_all><Checks/></Show>
+                <Show when=move || has_all() && shared.shows(Part::Checks)><Checks/></Show>
                 <Show when=move || has_all() || prefs.projector.get()><ProjectorButton/></Show>
                 <Show when=has_all><ThemeButton/></Show>
                 <button

@@ -26,6 +26,7 @@ pub use self::stage::StageLayout;
 pub(super) use self::switch_run::Handover;
 use self::switch_run::PreviousRun;
 use super::run::ActiveRun;
+use crate::model::Names;
 use crate::msg::{BreakCondition, Breakpoint, PlaybackMsg};
 use crate::text;
 
@@ -259,7 +260,11 @@ impl Player {
     /// Announces the present moment and the leader, after a jump in time.
     pub(super) fn announce_moment(&mut self) {
         let leader = self.run.world().leading().map(|leader| (leader.id().0, leader.current_term().0));
-        self.announcer.say(text::branches::time_and_leader(self.run.now().0, leader));
+        self.announcer.say(text::branches::time_and_leader(
+            self.run.now().0,
+            leader,
+            &Names::of(self.run.world()),
+        ));
     }
 
     /// Runs a search that moves through the run. If it passes the end of the scenario, the result is not shown yet.
@@ -346,13 +351,17 @@ impl Player {
     /// Shows and announces the new events. If playback is running, it pauses at the first one that meets a break-point.
     fn process_events(&mut self) {
         let (is_playing, is_recording) = (self.is_playing(), self.run.is_recording());
+        // The sentences about events say more than messages prove.
+        let announces = self.run.message_log.is_none();
         let mut hit = None;
         self.run.record_events(|event, checks| {
             self.stage.observe_loss(event);
             if is_recording {
                 self.stage.observe_arrival(event);
             }
-            self.announcer.observe(event);
+            if announces {
+                self.announcer.observe(event);
+            }
             if is_playing && hit.is_none() {
                 hit = self.breakpoints.hit(event, checks);
             }

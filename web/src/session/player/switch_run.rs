@@ -1,12 +1,14 @@
-//! Replaces the run on the screen. The previous run is kept if the user has changed it, so that a click on another
-//! scenario does not lose these changes.
+//! Replaces the run on the screen. The previous run is kept if the user has changed it, or if it is a message
+//! log, so that a click on another scenario loses nothing.
 
 use mini_raft_core::scenario::Scenario;
 
 use super::{Announcer, Breakpoints, Changes, KeyMoments, NoticeView, Player, SIMULATE_EVENTS_MAX, Tone};
+use crate::model::MessageLog;
 use crate::msg::{Breakpoint, LibraryMsg};
 use crate::session::run::ActiveRun;
 use crate::text::branches::{KEPT, RETURN};
+use crate::text::message_log;
 
 /// A run that another one has replaced, as the user left it.
 pub(super) struct PreviousRun {
@@ -39,6 +41,11 @@ impl Player {
     /// The scenario of that run.
     pub(in crate::session) fn previous_scenario(&self) -> Option<&Scenario> {
         self.previous.as_ref().map(|previous| &previous.run.scenario)
+    }
+
+    /// The message log that that run plays.
+    pub(in crate::session) fn previous_log(&self) -> Option<&MessageLog> {
+        self.previous.as_ref()?.run.message_log.as_deref()
     }
 
     /// Starts another scenario, with its own seed, speed and break-points.
@@ -117,7 +124,8 @@ impl Player {
     pub(in crate::session) fn announce_previous_run(&mut self) {
         let Some(previous) = self.previous.as_mut().filter(|previous| !previous.is_announced) else { return };
         previous.is_announced = true;
-        let notice = NoticeView::short(Tone::Plain, KEPT);
+        let kept = if previous.run.message_log.is_some() { message_log::KEPT } else { KEPT };
+        let notice = NoticeView::short(Tone::Plain, kept);
         self.notices.append(notice.offering(RETURN.to_owned(), vec![LibraryMsg::ReturnToPrevious.into()]));
     }
 
@@ -135,7 +143,9 @@ impl Player {
     }
 
     fn keep_if_changed(&mut self, run: ActiveRun) {
-        if !run.is_recording() && run.was_changed() {
+        // A student opens one log after another, and needs no way back to the last one.
+        let is_left_log = run.message_log.is_some() && self.run.message_log.is_none();
+        if is_left_log || (!run.is_recording() && run.was_changed()) {
             let (breakpoints, speed) = (self.breakpoints.list.clone(), self.playback.speed());
             self.previous = Some(PreviousRun { run, breakpoints, speed, is_announced: false });
         }

@@ -6,6 +6,7 @@ mod history;
 
 use std::collections::{BTreeMap, VecDeque};
 use std::ops::Range;
+use std::rc::Rc;
 
 use mini_raft_core::check::Checks;
 use mini_raft_core::run::Run;
@@ -17,8 +18,8 @@ use mini_raft_core::timeline::{BranchId, Branches, Timeline};
 pub(super) use self::as_scenario::scenario_of;
 use self::branch_summary::BranchSummary;
 use self::history::{EventHistory, first_wanted};
-use crate::model::TimelineSummary;
 use crate::model::past_events::Past;
+use crate::model::{MessageLog, TimelineSummary};
 
 /// Real time between the opening of a scenario and the first election timeout, in seconds.
 const LEAD_S: f64 = 0.05;
@@ -35,6 +36,8 @@ pub struct ActiveRun {
     pub library_index: Option<usize>,
     /// The seed of the random numbers.
     pub seed: u64,
+    /// The message log that this run plays, if it plays one.
+    pub(super) message_log: Option<Rc<MessageLog>>,
     branches: Branches,
     history: EventHistory,
     /// Events that are not in the history yet. The buffer is reused, to avoid allocations.
@@ -54,6 +57,7 @@ impl ActiveRun {
             seed: scenario.setup.seed,
             scenario,
             library_index: None,
+            message_log: None,
             branches: Branches::new(timeline),
             history: EventHistory::default(),
             pending: events,
@@ -99,7 +103,7 @@ impl ActiveRun {
         let observe = |branch, event: &Event| summaries.entry(branch).or_default().observe(event);
         let branches = self.branches.restore(&setup, saved, events_max, observe)?;
         let history = EventHistory::of_branches(summaries.into_iter().collect());
-        Some(ActiveRun { scenario, seed, branches, history, pending: Vec::new(), ..*self })
+        Some(ActiveRun { scenario, seed, branches, history, pending: Vec::new(), message_log: None, ..*self })
     }
 
     /// A number that no other run of the session has.

@@ -8,6 +8,7 @@ mod course;
 mod files_and_links;
 mod key_moments;
 mod live;
+mod message_logs;
 mod odds;
 mod partitions;
 mod previous_run;

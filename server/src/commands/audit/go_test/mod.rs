@@ -77,7 +77,7 @@ pub(super) fn audit(args: &Args, mapping: &Mapping) -> anyhow::Result<Outcome> {
         OutputFormat::Text => results.as_text(),
         OutputFormat::Json => json_text(&results.as_json()),
     };
-    Ok(Outcome { printed, is_broken: results.is_broken(), stopped })
+    Ok(Outcome { printed, is_broken: results.is_broken(), stopped, log: results.log_to_show() })
 }
 
 /// Whether this word, such as `./raft1`, names Raft's folder as seen from `here`. Go runs in that folder itself.

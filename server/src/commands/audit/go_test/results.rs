@@ -54,6 +54,13 @@ impl Results {
         self.kept.iter().any(Run::is_broken)
     }
 
+    /// The first log with a finding; without one, that of the first failed test, or else the last.
+    pub(super) fn log_to_show(&self) -> Option<PathBuf> {
+        let with_finding = self.reports().find(|(_, _, report)| !report.findings.is_empty());
+        let failed = || self.reports().find(|(run, ..)| !run.passed);
+        with_finding.or_else(failed).or_else(|| self.reports().last()).map(|(_, log, _)| log.to_owned())
+    }
+
     /// Names the files of a test after it, judges its logs, and returns a line with the result.
     pub(super) fn add(
         &mut self,

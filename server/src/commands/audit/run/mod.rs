@@ -70,7 +70,7 @@ pub(super) fn audit(args: &Args, mapping: Mapping) -> anyhow::Result<Outcome> {
         OutputFormat::Text => format!("{}{}\n", report::as_text(&report), kept(&path)),
         OutputFormat::Json => json_text(&RunReport { report: &report, log: &path.to_string_lossy() }),
     };
-    Ok(Outcome { printed, is_broken: !report.findings.is_empty(), stopped })
+    Ok(Outcome { printed, is_broken: !report.findings.is_empty(), stopped, log: Some(path) })
 }
 
 /// Runs until a rule is broken or the time is over.

@@ -5,7 +5,7 @@ use leptos::prelude::window;
 use wasm_bindgen::JsCast;
 use web_sys::{RequestInit, Response};
 
-/// What the page needs of a node's response.
+/// What the page needs of a response.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(super) struct HttpAnswer {
     pub(super) status: u16,

@@ -1,0 +1,56 @@
+//! The names of the nodes on the screen. The servers of a message log keep the names that the log gives them.
+
+use std::sync::Arc;
+
+use mini_raft_core::raft::NodeId;
+use mini_raft_core::sim::{Endpoint, World};
+
+/// Maximum number of characters of a name. A node on the stage has no room for more.
+const LETTERS_MAX: usize = 8;
+
+/// The names of the nodes. By default, they are `node-0`, `node-1`, and so on.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Names(Option<Arc<[String]>>);
+
+impl Names {
+    /// Returns the names of the nodes of this world.
+    pub fn of(world: &World) -> Names {
+        Names(world.record().and_then(|record| record.names()).cloned())
+    }
+
+    /// Whether the names are those of a message log.
+    pub fn are_of_log(&self) -> bool {
+        self.0.is_some()
+    }
+
+    /// Returns the name of a node. Of a long name, this is the end, in which names usually differ.
+    pub fn node(&self, node: u32) -> String {
+        let Some(name) = self.0.as_ref().and_then(|names| names.get(node as usize)) else {
+            return NodeId(node).to_string();
+        };
+        match name.chars().count() {
+            ..=LETTERS_MAX => name.clone(),
+            letters => ['…'].into_iter().chain(name.chars().skip(letters + 1 - LETTERS_MAX)).collect(),
+        }
+    }
+
+    /// Returns the name of a node or a client.
+    pub fn endpoint(&self, endpoint: &Endpoint) -> String {
+        match endpoint {
+            Endpoint::Node(id) => self.node(id.0),
+            Endpoint::Client(id) => id.to_string(),
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_server_of_a_log_keeps_its_name_or_the_end_of_it() {
+        let names = Names(Some(["ü1".to_owned(), "localhost:7002".to_owned()].into()));
+        assert_eq!([names.node(0), names.node(1)], ["ü1", "…st:7002"]);
+        assert_eq!(Names::default().node(1), "node-1");
+    }
+}

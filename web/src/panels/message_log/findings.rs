@@ -1,0 +1,118 @@
+//! The card with the findings of a message log, its hints, and what could not be checked.
+
+use leptos::prelude::*;
+use mini_raft_audit::{Finding, Hint};
+
+use super::view::{ReportView, report_view};
+use crate::msg::MessageLogMsg;
+use crate::state::{Refresh, use_dispatcher, use_run};
+use crate::text::{count, plural};
+use crate::ui::{explained, sentence};
+
+/// Shows the card, if a message log is on the screen.
+#[component]
+pub fn Findings() -> impl IntoView {
+    let report = use_run().view_of(|session| session.run().id(), report_view);
+    move || report.get().map(|report| view! { <Report report/> })
+}
+
+#[component]
+fn Report(report: ReportView) -> impl IntoView {
+    let ReportView { title, notes, size, findings, hints, unchecked } = report;
+    let is_clean = findings.is_empty();
+    let finding = |(position, finding)| view! { <FindingItem position finding/> };
+    let hints = (!hints.is_empty()).then(|| {
+        view! {
+            <details open=is_clean>
+                <summary>{plural(hints.len() as u64, "hint", "hints")}</summary>
+                <p class="note">"A hint rests on time, so a slow computer may explain it too."</p>
+                <ul>{hints.into_iter().map(|hint| view! { <HintItem hint/> }).collect_view()}</ul>
+            </details>
+        }
+    });
+    let unchecked = (!unchecked.is_empty()).then(|| {
+        view! {
+            <details open=is_clean>
+                <summary>"What could not be checked"</summary>
+                <ul>{unchecked.into_iter().map(|what| view! { <li>{sentence(what)}</li> }).collect_view()}</ul>
+            </details>
+        }
+    });
+    view! {
+        <section class="lesson findings" aria-labelledby="findings-title">
+            <header><h2 id="findings-title">{title}</h2></header>
+            <div class="lesson-now" tabindex="0" data-scrolls="">
+                {notes.into_iter().map(|note| view! { <p class="note">{sentence(note)}</p> }).collect_view()}
+                {findings.into_iter().enumerate().map(finding).collect_view()}
+                {hints}
+                {unchecked}
+                <p class="note">{size} ". Click a message or an entry to see its line."</p>
+            </div>
+        </section>
+    }
+}
+
+/// A broken rule. Only the one that is shown has its proof open.
+#[component]
+fn FindingItem(position: usize, finding: Finding) -> impl IntoView {
+    let Finding { rule, line, statement, section, evidence, cause, lesson, counterexample, times, .. } =
+        finding;
+    let dispatcher = use_dispatcher();
+    let is_open = use_run().view(Refresh::Event, move |session| session.view_options.finding == position);
+    let step = |evidence: mini_raft_audit::Evidence| {
+        view! { <li><LineButton line=evidence.line text=format!("{}.", evidence.text)/></li> }
+    };
+    let again = (times > 1).then(|| view! { <p class="note">{count(times)} " lines break this rule."</p> });
+    view! {
+        <article class="finding" data-rule=rule>
+            <h3>
+                <button
+                    type="button"
+                    aria-expanded=move || is_open.get().to_string()
+                    on:click=move |_| dispatcher.send(MessageLogMsg::ShowFinding(position))
+                >
+                    <span translate="no">{rule}</span>
+                    <small>"line " {line}</small>
+                </button>
+            </h3>
+            <div hidden=move || !is_open.get()>
+                <p>{explained(statement)} " " <span class="note">"(" {section} ")"</span></p>
+                <ol aria-label="Proof">{evidence.into_iter().map(step).collect_view()}</ol>
+                <p><b>"Usual cause: "</b> {sentence(cause)}</p>
+                {again}
+                // In another tab, so that the log stays on the screen.
+                <p class="finding-links">
+                    <a href=format!("#lesson={lesson}") target="_blank">"Lesson " {lesson} " ↗"</a>
+                    <a href=format!("#break={counterexample}") target="_blank">"Break it: see the harm ↗"</a>
+                </p>
+            </div>
+        </article>
+    }
+}
+
+#[component]
+fn HintItem(hint: Hint) -> impl IntoView {
+    view! {
+        <li>
+            <LineButton line=hint.line text=hint.text/>
+            <p><b>"Usual cause: "</b> {sentence(hint.cause)}</p>
+        </li>
+    }
+}
+
+/// A sentence about a line. A click leads there.
+#[component]
+fn LineButton(line: u64, text: String) -> impl IntoView {
+    let dispatcher = use_dispatcher();
+    let is_shown = use_run().view(Refresh::Text, move |session| session.shown_line() == Some(line));
+    view! {
+        <button
+            class="line-button"
+            type="button"
+            aria-current=move || is_shown.get().then_some("true")
+            on:click=move |_| dispatcher.send(MessageLogMsg::GoToLine(line))
+        >
+            <span>{sentence(text)} " " <small>"line " {line}</small></span>
+        </button>
+    }
+}

@@ -1,0 +1,35 @@
+//! One line of the message log: what it says, its original JSON, and links to the other lines of its message.
+
+use leptos::prelude::*;
+
+use super::view::line_view;
+use crate::browser;
+use crate::msg::MessageLogMsg;
+use crate::state::{Refresh, use_dispatcher, use_run};
+use crate::ui::sentence;
+
+#[component]
+pub(super) fn Line() -> impl IntoView {
+    let (view, dispatcher) = (use_run().view(Refresh::Text, line_view), use_dispatcher());
+    let link = move |(label, line): (&'static str, u64)| {
+        let go = move |_| {
+            dispatcher.send(MessageLogMsg::GoToLine(line));
+            // The other line has other links.
+            browser::focus(".log-line pre");
+        };
+        view! { <button class="link" type="button" on:click=go>{format!("{label}: {line}")}</button> }
+    };
+    view! {
+        <section class="log-line" aria-label="Line of the log" data-line=move || view.read().number>
+            <header>
+                <h2>"Line " {move || view.read().number}</h2>
+                <span class="note">{move || view.read().at.clone()}</span>
+                {move || view.read().related.iter().copied().map(link).collect_view()}
+            </header>
+            <p>{move || sentence(&view.read().sentence)}</p>
+            <pre translate="no" tabindex="0" role="group" aria-label="Original JSON" data-scrolls="">
+                {move || view.read().json.clone()}
+            </pre>
+        </section>
+    }
+}

@@ -1,0 +1,91 @@
+//! Texts about the message log of a Raft program.
+
+use mini_raft_audit::{EventKind, Finding, Message, Sent};
+
+use super::plural;
+use crate::model::MessageLog;
+
+/// Describes every message log.
+pub const ABOUT: &str = "The messages of a Raft program. What happened cannot be changed.";
+/// The name of the example.
+pub const EXAMPLE: &str = "Example of a message log";
+/// The reason why a log without events is refused.
+pub const EMPTY: &str = "It names its servers, but has no message.";
+/// Says what to do about a log whose fields are unknown.
+pub const OPEN_MAPPING: &str =
+    "Save the mapping as a file, and drop it on this page. The page then reads the log again.";
+/// The reason why a mapping file alone is refused.
+pub const LOG_FIRST: &str = "It is a mapping file. Open its message log first, and then this file.";
+/// The reason why the link to a log does not work.
+pub const NOT_SERVED: &str = "This link works only on your own computer, while mini-raft audit --open runs. \
+     Run that again, or drop the file of the log on this page.";
+/// Notice when another run replaces a message log.
+pub const KEPT: &str = "The message log is kept.";
+
+/// The reason why the log of a large cluster is refused.
+pub fn too_many_servers(servers: usize, most: usize) -> String {
+    format!(
+        "It has {servers} servers, and the page shows at most {most}. The command mini-raft audit judges it."
+    )
+}
+
+/// The notice when playback pauses at a finding.
+pub fn broken_here(finding: &Finding) -> String {
+    format!("Line {} breaks the rule {}.", finding.line, finding.rule)
+}
+
+/// Describes a line in a sentence.
+pub fn line(log: &MessageLog, line: u64) -> String {
+    let Some(event) = log.event(line) else {
+        return "The log begins with the names of its servers.".to_owned();
+    };
+    let (names, messages) = (&log.history.names, &log.history.messages);
+    let parts = |message: usize| {
+        let sent = &messages[message];
+        let ghost = if sent.ghost { " (crashed)" } else { "" };
+        (format!("{}{ghost}", names[sent.src]), &names[sent.dest], content(sent))
+    };
+    match event.kind {
+        EventKind::Send(message) => {
+            let (from, to, content) = parts(message);
+            format!("{from} sends to {to}: {content}.")
+        }
+        EventKind::Deliver(message) => {
+            let (from, to, content) = parts(message);
+            format!("{to} receives from {from}: {content}.")
+        }
+        EventKind::Drop(message) => {
+            let (from, to, content) = parts(message);
+            format!("A message from {from} to {to} is lost: {content}.")
+        }
+        EventKind::Crash(node) => format!("{} crashes.", names[node]),
+        EventKind::Restart(node) => format!("{} restarts.", names[node]),
+        EventKind::Wipe(node) => format!("{} loses its disk.", names[node]),
+        EventKind::Pause(node) => format!("{} is paused.", names[node]),
+        EventKind::Resume(node) => format!("{} goes on.", names[node]),
+        EventKind::Apply { node, index } => format!("{} applies entry {index}.", names[node]),
+    }
+}
+
+/// Describes a message in the words of the paper.
+fn content(sent: &Sent) -> String {
+    let granted = |granted| if granted { "granted" } else { "refused" };
+    match sent.message {
+        Message::RequestVote(request) => format!("RequestVote for term {}", request.term),
+        Message::PreVote(request) => format!("PreVote for term {}", request.term),
+        Message::RequestVoteReply { granted: is_granted, .. } => format!("vote {}", granted(is_granted)),
+        Message::PreVoteReply { granted: is_granted, .. } => format!("pre-vote {}", granted(is_granted)),
+        Message::AppendEntries(append) => {
+            let entries = plural(append.entries().unsigned_abs(), "entry", "entries");
+            format!("AppendEntries with {entries} after {}", append.prev_log)
+        }
+        Message::AppendEntriesReply { success: true, .. } => "AppendEntries accepted".to_owned(),
+        Message::AppendEntriesReply { success: false, .. } => "AppendEntries refused".to_owned(),
+        Message::InstallSnapshot(snapshot) => format!("InstallSnapshot up to {}", snapshot.last_included),
+        Message::InstallSnapshotReply { .. } => "InstallSnapshot answered".to_owned(),
+        _ if !sent.name.is_empty() => format!("“{}”", sent.name),
+        Message::ClientRequest => "a client's request".to_owned(),
+        Message::ClientReply => "the answer to a client's request".to_owned(),
+        Message::Other => "a message that is not in the paper".to_owned(),
+    }
+}
