@@ -10,28 +10,34 @@ use crate::msg::{ClusterMsg, SelectionMsg};
 use crate::state::{deduplicated, use_dispatcher, use_shared};
 use crate::ui::For;
 
+/// Below this scale, the numbers of a node would cover its neighbour.
+const SCALE_SMALL: f64 = 0.55;
+
 /// The badges of all nodes.
 #[component]
 pub(super) fn Badges(stage: Signal<StageView>) -> impl IntoView {
     let geometry = deduplicated(move || stage.read().geometry);
     let count = deduplicated(move || stage.read().nodes.len() as u32);
+    let percent = |part: f64, whole: f64| format!("{:.2}%", 100.0 * part / whole);
+    let badges = move |node: u32| {
+        let view = node_signal(stage, node);
+        view! {
+            <div
+                class="node-badges"
+                data-small=move || (geometry.read().scale < SCALE_SMALL).to_string()
+                style:left=move || geometry.with(|it| percent(it.node(node).x, it.width))
+                style:top=move || geometry.with(|it| percent(it.node(node).y, it.height))
+                style=("--scale", move || format!("{:.2}", geometry.read().scale))
+            >
+                <Power stage view node/>
+                <Notes view node/>
+            </div>
+        }
+    };
     view! {
-        <For each=move || 0..count.get() key=|node| *node let:node>
-            {
-                let view = node_signal(stage, node);
-                view! {
-                    <div
-                        class="node-badges"
-                        style:left=move || format!("{:.1}px", geometry.read().node(node).x)
-                        style:top=move || format!("{:.1}px", geometry.read().node(node).y)
-                        style=("--scale", move || format!("{:.2}", geometry.read().scale))
-                    >
-                        <Power stage view node/>
-                        <Notes view node/>
-                    </div>
-                }
-            }
-        </For>
+        <div class="badges" style:aspect-ratio=move || geometry.with(|it| format!("{} / {}", it.width, it.height))>
+            <For each=move || 0..count.get() key=|node| *node children=badges/>
+        </div>
     }
 }
 
