@@ -119,9 +119,3 @@ pub fn configuration_of(world: &World, machine: &Machine) -> Configuration {
         None => Configuration::default(),
     }
 }
-
-/// Whether Raft keeps its promises in this run: no rule is left out, and no term of a given entry can be won again.
-pub fn keeps_promises(world: &World) -> bool {
-    let setup = world.setup();
-    setup.without.is_empty() && setup.initial.term_without_election(setup.nodes).is_none()
-}

@@ -19,7 +19,9 @@ pub fn is_committed(world: &World, id: EntryId) -> bool {
     let is_before_the_last = |log: &Log| log.holds(last) && log.holds(id);
     // One leader made all entries of a term, so a snapshot that ends in this term covers the earlier ones too.
     let is_compacted = |log: &Log| log.snapshot_id().term == id.term && log.snapshot_id().index >= id.index;
-    running(world).any(|node| node.commit_index() >= id.index && node.log().holds(id))
+    // The first test is enough, except in a recording with gaps, and after two entries were committed at one index.
+    world.committed_term_at(id.index) == Some(id.term)
+        || running(world).any(|node| node.commit_index() >= id.index && node.log().holds(id))
         || world.machines().iter().map(log_of).any(is_compacted)
         || (last.index >= id.index && world.machines().iter().map(log_of).any(is_before_the_last))
 }

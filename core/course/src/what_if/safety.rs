@@ -31,25 +31,31 @@ use super::logs::{committed_up_to, log_of, running};
 
 /// Returns the last safe index in the log of each node, by id. For a crashed node, this is the log on its disk.
 pub fn safe_up_to(world: &World) -> Vec<Index> {
-    let is_promised = is_durability_guaranteed(world);
-    let proven = proven_safe(world);
-    let logs = world.machines().iter().map(log_of);
-    // Entries that are known to be committed are safe too, if Raft can keep its promises in this world.
-    logs.zip(proven)
-        .map(|(log, EntryId { index, .. })| match is_promised {
-            true => index.max(committed_up_to(world, log)),
-            false => index,
-        })
-        .collect()
+    let logs = || world.machines().iter().map(log_of);
+    let committed = || logs().map(|log| committed_up_to(world, log));
+    let proven: Vec<Index> = proven_safe(world).iter().map(|anchor| anchor.index).collect();
+    // A committed entry is safe in every log, even if snapshots hide that the other logs agree. After the loss of a disk,
+    // that holds only as far as it is proven for some log.
+    let limit = match (keeps_promises(world), is_durability_guaranteed(world)) {
+        (_, true) => world.committed().index,
+        (true, false) => {
+            committed().zip(&proven).map(|(it, proven)| it.min(*proven)).max().unwrap_or_default()
+        }
+        (false, _) => Index::ZERO,
+    };
+    committed().zip(&proven).map(|(committed, proven)| committed.min(limit).max(*proven)).collect()
 }
 
-/// Returns whether committed entries are sure to stay: no rule is left out, no term of a given entry can be won again,
-/// and no disk was lost.
-pub fn is_durability_guaranteed(world: &World) -> bool {
+/// Returns whether Raft keeps its promises in this run: no rule is left out, and no term of a given entry can be won
+/// again.
+pub fn keeps_promises(world: &World) -> bool {
     let setup = world.setup();
-    setup.without.is_empty()
-        && setup.initial.term_without_election(setup.nodes).is_none()
-        && world.machines().iter().all(|machine| machine.wipes() == 0)
+    setup.without.is_empty() && setup.initial.term_without_election(setup.nodes).is_none()
+}
+
+/// Returns whether committed entries are sure to stay: Raft keeps its promises, and no disk was lost.
+pub fn is_durability_guaranteed(world: &World) -> bool {
+    keeps_promises(world) && world.machines().iter().all(|machine| machine.wipes() == 0)
 }
 
 /// Returns, for each node, the last entry of its log that can be an anchor, or zero if there is none. This does not

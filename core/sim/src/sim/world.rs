@@ -1,11 +1,12 @@
 //! The world: its event queue, servers, network and clients, and the loop in which time passes.
 
+use std::ops::RangeInclusive;
 use std::sync::Arc;
 
 use mini_raft_map::SharedMap;
 use mini_raft_protocol::rng::Rng;
 use mini_raft_protocol::time::Micros;
-use mini_raft_protocol::{EntryId, Node, NodeId, Output, RoleName, Switchable, Term};
+use mini_raft_protocol::{EntryId, Index, Node, NodeId, Output, RoleName, Switchable, Term};
 
 use super::client::{Client, ClientIndex};
 use super::command::Command;
@@ -40,6 +41,8 @@ pub struct World {
     pub(super) next_event: u64,
     /// The last entry that any server has known to be committed.
     committed: EntryId,
+    /// The indexes of the committed entries of each term, in ascending order. A snapshot does not keep their terms.
+    committed_terms: Vec<(Term, RangeInclusive<Index>)>,
     /// The record that this world replays instead of processing its event queue, if there is one.
     pub(super) playback: Option<Playback>,
     /// A buffer that all steps reuse.
@@ -72,6 +75,7 @@ impl World {
             timers: random_streams::world(setup.seed, StreamPurpose::Timers),
             next_event: 0,
             committed: EntryId::ZERO,
+            committed_terms: Vec::new(),
             playback: None,
             output: Output::default(),
             setup: Arc::new(setup.clone()),
@@ -237,6 +241,15 @@ impl World {
         self.committed
     }
 
+    /// The term of the entry that was first committed at this index, even if only snapshots have it now. `None` if none
+    /// is committed there, or if a recording does not show it.
+    #[doc(hidden)] // For the page only; not promised.
+    pub fn committed_term_at(&self, index: Index) -> Option<Term> {
+        let position = self.committed_terms.partition_point(|(_, indexes)| *indexes.end() < index);
+        let (term, indexes) = self.committed_terms.get(position)?;
+        indexes.contains(&index).then_some(*term)
+    }
+
     /// Updates [`World::committed`] after a server's commit index may have advanced.
     pub(super) fn note_committed(&mut self, id: NodeId) {
         let Some(node) = self.machines[id.0 as usize].node() else { return };
@@ -244,6 +257,13 @@ impl World {
         if index > self.committed.index
             && let Some(term) = node.log().term_at(index)
         {
+            let entries = node.log().iter_from(self.committed.index.next());
+            for entry in entries.take_while(|entry| entry.index <= index) {
+                match self.committed_terms.last_mut() {
+                    Some((term, indexes)) if *term == entry.term => *indexes = *indexes.start()..=entry.index,
+                    _ => self.committed_terms.push((entry.term, entry.index..=entry.index)),
+                }
+            }
             self.committed = EntryId { term, index };
         }
     }

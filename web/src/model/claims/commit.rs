@@ -18,7 +18,7 @@ pub enum Commit {
     },
     /// Another entry is committed at its index.
     Superseded,
-    /// An entry is committed at its index, but only snapshots have that one. They do not show whether it is the same.
+    /// An entry is committed at its index, but only in snapshots, and a recording has missed which one it is.
     Hidden,
     /// It is not committed, and no server leads its term or a later one.
     NoLeader {
@@ -125,12 +125,10 @@ pub fn commit_of(world: &World, id: EntryId) -> Commit {
             disks: disks.filter(|log| log.holds(id) || log.snapshot_id().index >= id.index).count(),
         };
     }
-    let mut other_terms = logs().filter_map(|log| log.term_at(id.index)).filter(|term| *term != id.term);
-    let mut snapshots = logs().map(|log| log.snapshot_id()).filter(|last| last.index >= id.index).peekable();
-    let is_covered = snapshots.peek().is_some();
-    // Terms never decrease along a log.
-    if snapshots.any(|last| last.term < id.term)
-        || other_terms.any(|term| is_committed(world, EntryId { term, ..id }))
+    let is_covered = logs().any(|log| log.snapshot_id().index >= id.index);
+    // Without a rule, the entry that was committed here may have been lost.
+    if let Some(term) = world.committed_term_at(id.index)
+        && (is_covered || logs().any(|log| log.holds(EntryId { term, ..id })))
     {
         return Commit::Superseded;
     }

@@ -67,10 +67,10 @@ fn every_claim_is_reached_and_is_true() {
         ("Vote", "Counted NotOnDisk Refused Down Awaited"),
         ("Reply", "Counted Refused Unanswered RequestLost GrantMissing GrantLost GrantTooLate"),
         ("Outlook", "TooSlow Waiting Election Stuck"),
-        ("Commit", "Committed Superseded Hidden NoLeader NotWithLeader Counting"),
+        ("Commit", "Committed Superseded NoLeader NotWithLeader Counting"),
         ("NotCounted", "Down Paused LostDisk LinkCut LaterTerm NotReached InMemory AnswerUnderWay Unheard"),
         ("Replica", "Missing Another Uncertain InSnapshot Covered Down Applied Unaware OnDisk InMemory"),
-        ("Risk", "Safe NotGuaranteed Hidden Rival Unproven"),
+        ("Risk", "Safe NotGuaranteed Rival Unproven"),
         ("Prediction", "Stuck Safe"),
     ]);
 }

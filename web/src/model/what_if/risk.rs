@@ -3,10 +3,10 @@
 use mini_raft_core::raft::{EntryId, NodeId};
 use mini_raft_core::sim::{Machine, World};
 use mini_raft_course::what_if::logs::log_of;
-use mini_raft_course::what_if::safety::safe_up_to;
+use mini_raft_course::what_if::safety::{keeps_promises, safe_up_to};
 
 use crate::model::claims::commit::{Commit, commit_of};
-use crate::model::election::{configuration_of, has_lost_disk, keeps_promises};
+use crate::model::election::{configuration_of, has_lost_disk};
 
 /// Whether an entry can still be lost.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -15,7 +15,7 @@ pub enum Risk {
     Safe,
     /// It would be safe, but this run leaves out a rule, has lost a disk, or began in a state that cannot exist.
     NotGuaranteed,
-    /// Its index is decided, but only snapshots have the committed entry: see [`Commit::Hidden`].
+    /// Its index is decided, but a recording does not show how: see [`Commit::Hidden`].
     Hidden,
     /// This node could remove it.
     Rival(Rival),

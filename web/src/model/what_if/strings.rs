@@ -146,8 +146,7 @@ pub fn risk(risk: &Risk) -> String {
              cannot exist. So nothing is certain."
         }
         Risk::Hidden => {
-            "That is already decided, but the logs no longer show how: only snapshots have the committed entry of this \
-             index."
+            "An entry is already committed at this index, but the recording does not show which one."
         }
         Risk::Rival(rival) => return lost_to(rival),
         Risk::Unproven => {

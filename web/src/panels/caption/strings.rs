@@ -5,9 +5,9 @@
 
 use mini_raft_core::kv::Op;
 use mini_raft_core::sim::{Status, World};
+use mini_raft_course::what_if::safety::keeps_promises;
 
 use super::statement::{News, Quorum, State, Statement};
-use crate::model::election::keeps_promises;
 use crate::text::{self, literals, names, plural};
 
 /// Maximum number of characters of a key or a value.

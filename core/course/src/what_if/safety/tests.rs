@@ -129,6 +129,31 @@ fn set(run: &mut Run, events: &mut Vec<Event>) {
     );
 }
 
+/// node-4 sleeps through an election and the snapshots of all others, so no other log shows the term of its entries.
+#[test]
+fn committed_entries_stay_safe_when_snapshots_hide_them() {
+    for loses_a_disk in [false, true] {
+        let mut events = Vec::new();
+        let mut run = Run::new(Setup::default(), Vec::new(), &mut events);
+        let node = |id| Target::Node(NodeId(id));
+        let mut commands = vec![Command::Timeout { node: node(0) }];
+        commands.extend([4, 0].map(|id| Command::Crash { node: node(id) }));
+        commands.push(Command::Restart { node: node(0) });
+        commands.extend((0..4).map(|id| Command::Snapshot { node: node(id) }));
+        if loses_a_disk {
+            commands.extend([Command::Crash { node: node(3) }, Command::Wipe { node: node(3) }]);
+        }
+        for command in commands {
+            run.command(command, &mut events).expect("it is possible");
+            run.run_until(run.now() + Micros::from_millis(1_000), &mut events);
+        }
+        let world = run.world();
+        let last = log_of(&world.machines()[4]).last();
+        assert!(last.index > Index::ZERO && last.term < log_of(&world.machines()[0]).snapshot_id().term);
+        assert_eq!(safe_up_to(world)[4], last.index, "{loses_a_disk}");
+    }
+}
+
 /// Returns a run after random faults, with messages and writes under way.
 fn with_faults(seed: u64) -> Run {
     let mut rng = Rng::new(seed);

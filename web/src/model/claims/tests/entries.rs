@@ -26,7 +26,8 @@ pub(super) fn commit(witness: &Witness, id: EntryId, commit: &Commit) -> bool {
                 && disks == witness.those(|it| witness.holds(it.synced, id)).len()
         }
         Commit::Superseded => is_decided && !witness.is_committed(id),
-        Commit::Hidden => is_decided,
+        // A simulation misses no commit.
+        Commit::Hidden => false,
         _ if witness.is_committed(id) => false,
         Commit::NoLeader { outdated } => {
             outdated == latest && latest.is_none_or(|it| witness.server(it).term < id.term)
@@ -122,7 +123,7 @@ pub(super) fn risk(witness: &Witness, id: EntryId, risk: &Risk) -> bool {
     match risk {
         Risk::Safe => lost_a_disk(witness) || !all.iter().any(|node| wins(*node, &all)),
         Risk::NotGuaranteed => lost_a_disk(witness) && witness.is_committed(id),
-        Risk::Hidden => id.index <= witness.committed.index,
+        Risk::Hidden => false,
         Risk::Rival(Rival { node, is_down, voters }) => {
             wins(*node, voters) && *is_down == witness.server(*node).is_down && !witness.is_committed(id)
         }

@@ -100,8 +100,7 @@ fn why(world: &World, id: EntryId, commit: &Commit) -> Why {
         Commit::Hidden => {
             return Why::new(
                 format!("Is entry {index} of term {term} committed?"),
-                "An entry is committed at this index, but only snapshots have that one, and they do not show its \
-                 term. A leader's snapshot will take the place of this entry.",
+                "An entry is committed at this index, but the recording does not show which one.",
                 COMPACTED,
             );
         }
