@@ -102,7 +102,8 @@ fn why_no_vote(vote: Vote) -> Option<(&'static str, &'static str)> {
     Some(match vote {
         Vote::Counted | Vote::NotOnDisk => return None,
         Vote::Down => ("is down", "are down"),
-        Vote::Awaited => ("has not answered", "have not answered"),
+        // Its answer may be on its way, or lost.
+        Vote::Awaited => ("has not been heard from yet", "have not been heard from yet"),
         Vote::Refused(Some(VoteRefusal::LogNotUpToDate { .. })) => {
             ("refused: its log is more up-to-date", "refused: their logs are more up-to-date")
         }
