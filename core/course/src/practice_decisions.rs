@@ -136,7 +136,7 @@ impl Search {
 
     /// Lets a server ask some others for their votes. Returns it with these voters, if it wins.
     fn elect(&mut self, round: u32) -> Outcome<Option<(NodeId, Vec<NodeId>)>> {
-        let (is_open, favourite) = match self.wanted {
+        let (asks_anybody, favourite) = match self.wanted {
             Situation::LongerButOlder => {
                 let favourite = self.longer_but_older();
                 (favourite.is_some(), favourite)
@@ -147,7 +147,7 @@ impl Search {
             let candidate = favourite.unwrap_or(NodeId(self.rng.below(NODES.into()) as u32));
             // A leader is replaced by another server. Most elections have only voters whose logs are not ahead.
             let end = |id: NodeId| self.run.world().machine(id).map(|machine| log_of(machine).last());
-            let may_vote = |id: &NodeId| *id != candidate && (is_open || end(*id) <= end(candidate));
+            let may_vote = |id: &NodeId| *id != candidate && (asks_anybody || end(*id) <= end(candidate));
             let voters: Vec<NodeId> = (0..NODES).map(NodeId).filter(may_vote).collect();
             if voters.len() >= 2 && self.run.world().leader() != Some(candidate) {
                 let count = if round == 0 { 4 } else { self.rng.between(2, 3) };
@@ -157,7 +157,7 @@ impl Search {
         let node = Target::Node(candidate);
         for id in (0..NODES).map(NodeId) {
             // A leader cannot be a candidate. And a server that knows of a commit would not let a wrong winner undo it.
-            if (id == candidate && self.leads(id)) || (is_open && self.knows_more(id, candidate)) {
+            if (id == candidate && self.leads(id)) || (asks_anybody && self.knows_more(id, candidate)) {
                 self.give(Command::Crash { node: id.into() });
                 self.give(Command::Restart { node: id.into() });
             }

@@ -10,6 +10,8 @@ use mini_raft_sim::sim::{Command, Event, Machine, NetworkPayload, Status, Target
 
 use crate::what_if::logs::log_of;
 
+/// Maximum number of events in a run of a lesson. The page plays such a run at once, and the lesson may come from anybody.
+pub(crate) const EVENTS_MAX: usize = 300_000;
 /// Number of times that a node asks for votes before it counts as one that cannot win. If its term is old, it loses the
 /// first time.
 const TRIES: u32 = 3;
@@ -24,11 +26,20 @@ pub(crate) struct Trial {
     pub(crate) run: Run,
     pub(crate) steps: Vec<Step>,
     pub(crate) events: Vec<Event>,
+    /// The number of events beyond which no time passes.
+    events_max: usize,
 }
 
 impl Trial {
     pub(crate) fn new(run: Run) -> Trial {
-        Trial { run, steps: Vec::new(), events: Vec::new() }
+        Trial { run, steps: Vec::new(), events: Vec::new(), events_max: EVENTS_MAX }
+    }
+
+    /// Plays a copy. Returns `None` if that takes more than `events_max` further events.
+    pub(crate) fn future(&self, events_max: usize, play: &dyn Fn(&mut Trial)) -> Option<Trial> {
+        let mut future = Trial { events_max: self.events.len() + events_max, ..self.clone() };
+        play(&mut future);
+        (future.events.len() <= future.events_max).then_some(future)
     }
 
     /// Does this, if it is possible.
@@ -42,7 +53,14 @@ impl Trial {
     }
 
     pub(crate) fn advance(&mut self, span: Micros) {
-        self.run.run_until(self.run.now() + span, &mut self.events);
+        let until = self.run.now() + span;
+        while self.run.next_at().is_some_and(|at| at <= until) {
+            if self.events.len() > self.events_max {
+                return;
+            }
+            self.run.step(&mut self.events);
+        }
+        self.run.run_until(until, &mut self.events);
     }
 
     /// Lets a node ask for votes until it leads. Returns false if it does not win.
@@ -58,12 +76,12 @@ impl Trial {
 
     /// Lets a node win an election with the votes of those nodes whose logs are no more up-to-date than its own. All
     /// other nodes crash first, and restart afterwards. Returns false if the node does not win.
-    pub(crate) fn make_leader(&mut self, heir: NodeId) -> bool {
+    pub(crate) fn make_leader(&mut self, candidate: NodeId) -> bool {
         let world = self.run.world();
-        let Some(last) = world.machine(heir).map(|machine| log_of(machine).last()) else { return false };
-        let (helpers, others): (Vec<&Machine>, Vec<&Machine>) =
+        let Some(last) = world.machine(candidate).map(|machine| log_of(machine).last()) else { return false };
+        let (voters, others): (Vec<&Machine>, Vec<&Machine>) =
             world.machines().iter().partition(|machine| log_of(machine).last() <= last);
-        if helpers.len() <= others.len() {
+        if voters.len() <= others.len() {
             return false;
         }
         let node = |machine: &Machine| Target::Node(machine.id());
@@ -76,7 +94,7 @@ impl Trial {
         commands.extend(up.map(|machine| Command::Crash { node: node(machine) }));
         commands.extend((under_way > 0).then_some(Command::Drop(lost)));
         commands.push(Command::Heal { link: None });
-        commands.extend(helpers.iter().filter_map(|machine| match machine.status() {
+        commands.extend(voters.iter().filter_map(|machine| match machine.status() {
             Status::Running => None,
             Status::Paused => Some(Command::Resume { node: node(machine) }),
             Status::Crashed => Some(Command::Restart { node: node(machine) }),
@@ -85,7 +103,7 @@ impl Trial {
         commands.into_iter().for_each(|command| {
             self.try_command(command);
         });
-        let leads = self.elects(heir);
+        let leads = self.elects(candidate);
         for node in others {
             self.try_command(Command::Restart { node });
         }
@@ -98,5 +116,23 @@ impl Trial {
             let log = log_of(machine);
             log.holds(entry) || log.snapshot_id().index >= entry.index
         })
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use mini_raft_sim::sim::Setup;
+
+    use super::*;
+
+    #[test]
+    fn a_future_with_too_many_events_is_given_up() {
+        let trial = Trial::new(Run::new(Setup::default(), Vec::new(), &mut Vec::new()));
+        assert!(trial.future(1_000, &|trial| trial.advance(ELECTION)).is_some());
+        let without_end = |trial: &mut Trial| {
+            trial.advance(Micros::from_millis(600_000));
+            assert!(trial.events.len() < 1_100);
+        };
+        assert!(trial.future(1_000, &without_end).is_none());
     }
 }

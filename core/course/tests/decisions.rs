@@ -12,8 +12,8 @@ use mini_raft_course::what_if::logs::log_of;
 use mini_raft_protocol::time::Micros;
 use mini_raft_protocol::{Entry, EntryId, Fact, Index, NodeId, RoleName, Rule, Term};
 use mini_raft_sim::run::Run;
-use mini_raft_sim::scenario::Scenario;
-use mini_raft_sim::sim::{Event, EventKind, Machine};
+use mini_raft_sim::scenario::{Scenario, Step};
+use mini_raft_sim::sim::{Command, Event, EventKind, Machine};
 
 static CASES: LazyLock<Vec<(u64, Lesson, Case)>> = LazyLock::new(|| {
     #[allow(clippy::disallowed_methods, reason = "it changes how many cases are tested, and none of them")]
@@ -181,6 +181,11 @@ fn every_consequence_happens_after_the_wrong_decision_in_this_very_case() {
             if let Some(consequence) = lesson.consequence(case, &|other| *other == answer) {
                 assert_eq!(by_hand(case, Some(consequence.rule)), answer, "{number}");
                 assert_happens(*number, lesson, case, &consequence);
+                if let (Decision::CommitIndex(index), Some(Harm::Lost { entry, .. })) =
+                    (&answer, &consequence.harm)
+                {
+                    assert!(entry.index <= *index, "{number}: the student has committed the lost entry");
+                }
                 harms += usize::from(consequence.harm.is_some());
             }
             answers.push(answer);
@@ -249,6 +254,17 @@ fn each_trap_is_on_a_sheet_and_does_harm_there() {
         rules.push(consequence.rule);
     }
     assert_eq!(rules, [Rule::MatchingKept, Rule::LogUpToDateTerm, Rule::CommitOnlyCurrentTerm]);
+}
+
+#[test]
+fn what_a_scenario_does_after_the_case_is_no_consequence_of_the_answer() {
+    for (name, mut lesson) in sheets().into_iter().flat_map(|(_, sheet)| sheet.questions) {
+        let Some(case) = lesson.case() else { continue };
+        let expected = lesson.consequence(&case, &|_| true);
+        let command = Command::Crash { node: case.from.into() };
+        lesson.start.scenario.steps.push(Step { at: case.at + Micros(1), command });
+        assert_eq!(lesson.consequence(&case, &|_| true), expected, "{name}");
+    }
 }
 
 #[test]

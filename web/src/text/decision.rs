@@ -1,7 +1,5 @@
 //! Texts of *Be the server*: a case, its answers, the clause of Figure 2 that decides it, and what a mistake causes.
 
-use std::cmp::Ordering;
-
 use mini_raft_core::raft::{Entry, EntryId, Fact, Index, NodeId, Payload, VoteRefusal};
 use mini_raft_course::decision::{Case, Consequence, Content, Decision, Harm};
 
@@ -11,7 +9,6 @@ use super::{entries, log_end, names, plural, role};
 /// Describes the server, as far as the decision depends on it.
 pub fn you(case: &Case) -> String {
     let server = &case.server;
-
     let more = match (&case.content, server.voted_for) {
         (Content::Vote { .. }, Some(vote)) if vote == server.id => " You have voted for yourself.".to_owned(),
         (Content::Vote { .. }, Some(vote)) => format!(" You have voted for {vote}."),
@@ -139,23 +136,21 @@ fn of_fact(case: &Case, fact: &Fact) -> Option<(&'static str, String)> {
                 format!("{fits}, so you accept. Only a conflict removes entries, and there is none. {rest}."),
             )
         }
-        Fact::Committed { from: before, to, holders, .. } => (
+        Fact::Committed { from: before, to, .. } => (
             "Leaders",
             format!(
-                "Commit the last entry of your own term that is on a majority, and all before it. Entry {to} has your \
-                 term {}, and is on {}: you commit {}.",
-                server.term,
-                of_all(case, holders.len()),
+                "Commit the last entry of your own term that is on a majority, and all before it. {}, and it has \
+                 your term: you commit {}.",
+                copies(case, *to),
                 entries(before.next(), *to)
             ),
         ),
         Fact::OldTermNotCounted { entry, current_term } => (
             "Leaders",
             format!(
-                "A majority commits only an entry of your own term. Entry {} is on {}, but its term is {}, not \
-                 {current_term}. Your commit index stays {}.",
-                entry.index,
-                of_all(case, holders(case, entry.index)),
+                "Count copies only for entries of your own term. {}, but its term is {}, not {current_term}. Your \
+                 commit index stays {}.",
+                copies(case, entry.index),
                 entry.term,
                 server.commit_index
             ),
@@ -167,9 +162,11 @@ fn of_fact(case: &Case, fact: &Fact) -> Option<(&'static str, String)> {
 /// The clause for a leader that commits nothing, and has no fact about it: no further entry is on a majority.
 fn too_few(case: &Case) -> (&'static str, String) {
     let (index, next) = (case.server.commit_index, case.server.commit_index.next());
+    let servers = case.server.matches.len() + 1;
+    let majority = servers / 2 + 1;
     let why = match index == case.server.last().index {
         true => "All your entries are committed already".to_owned(),
-        false => format!("Entry {next} is on only {}, you included", of_all(case, holders(case, next))),
+        false => format!("{}, but a majority is {majority}", copies(case, next)),
     };
     ("Leaders", format!("Commit only what is on a majority. {why}. Your commit index stays {index}."))
 }
@@ -178,8 +175,10 @@ fn too_few(case: &Case) -> (&'static str, String) {
 fn logs(candidate: NodeId, ours: EntryId, theirs: EntryId) -> String {
     let rule = "Vote only for a log that is at least as up-to-date as yours.";
     let length = plural(theirs.index.0, "entry", "entries");
-    match theirs.term.cmp(&ours.term) {
-        Ordering::Equal => {
+    match (ours, theirs) {
+        (EntryId::ZERO, _) => format!("{rule} Yours is empty, so every log is."),
+        (_, EntryId::ZERO) => format!("{rule} That of {candidate} is empty, and yours is not."),
+        _ if ours.term == theirs.term => {
             format!(
                 "{rule} Both end in term {}, so the length decides: {candidate} has {length}, and you have {}.",
                 ours.term, ours.index
@@ -192,13 +191,12 @@ fn logs(candidate: NodeId, ours: EntryId, theirs: EntryId) -> String {
     }
 }
 
-/// The number of servers that the leader knows to have this entry.
-fn holders(case: &Case, index: Index) -> usize {
-    1 + case.matches().iter().filter(|(_, matched)| *matched >= index).count()
-}
-
-fn of_all(case: &Case, count: usize) -> String {
-    format!("{count} of {} servers", case.server.matches.len() + 1)
+/// Says how many copies of an entry the leader knows of. The stage may show more, whose acknowledgements have not arrived.
+fn copies(case: &Case, index: Index) -> String {
+    match case.matches().iter().filter(|(_, matched)| *matched >= index).count() {
+        0 => format!("You know only of your own copy of entry {index}"),
+        others => format!("You know of {} copies of entry {index}", others + 1),
+    }
 }
 
 /// Says what has happened in a run in which all servers decide as the student did.
@@ -213,7 +211,7 @@ pub fn consequence(case: &Case, consequence: &Consequence) -> String {
     };
     let harm = match &consequence.harm {
         None => {
-            return "Your answer leaves out a rule. The page finds no harm from that here, but other runs have it.".to_owned();
+            return "The page finds no harm from your answer in this case. In other runs, the same mistake breaks Raft.".to_owned();
         }
         Some(Harm::Lost { winner, entry }) => {
             let verb = if crash.is_empty() { "wins" } else { "leads" };
@@ -269,11 +267,24 @@ mod tests {
                 Decision::CommitIndex(index) if *index == case.server.commit_index => {
                     format!("stays {index}.")
                 }
-                Decision::CommitIndex(index) => format!("Entry {index} has your term"),
+                Decision::CommitIndex(index) => format!("entry {index}, and it has your term"),
             };
             let clause = clause(&case);
             assert!(clause.contains(&expected), "{number}: {clause}");
-            assert!(!clause.contains("only 3") && !clause.contains("only 4"), "{number}: {clause}");
+            if let Content::Stored { .. } = case.content {
+                let is_minority = clause.contains("own copy") || clause.contains("2 copies");
+                assert_eq!(clause.contains("but a majority is 3"), is_minority, "{number}: {clause}");
+            }
+        }
+    }
+
+    /// The first election of a teacher's run has such logs.
+    #[test]
+    fn an_empty_log_has_no_last_term() {
+        let (empty, other) = (EntryId::ZERO, EntryId::new(2, 3));
+        for (ours, theirs) in [(empty, empty), (empty, other), (other, empty)] {
+            let words = logs(NodeId(1), ours, theirs);
+            assert!(words.contains("empty") && !words.contains('0'), "{words}");
         }
     }
 }

@@ -22,6 +22,9 @@ const SETTLING: Micros = Micros::from_millis(400);
 /// How long the run goes on after the harm.
 const TAIL: Micros = Micros::from_millis(5);
 
+/// Maximum number of events in each future. A lesson with busy clients could otherwise block the page.
+const FUTURE_EVENTS_MAX: usize = 50_000;
+
 /// What follows if all servers decide as the student did.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Consequence {
@@ -84,13 +87,11 @@ impl Consequence {
             if !is_same_state(right.run.world(), wrong.run.world()) {
                 continue;
             }
-            let decision = decide(&mut wrong, case);
-            if !decision.is_some_and(|decision| decision != case.decision && is_answer(&decision)) {
-                continue;
-            }
+            let is_mistake = |decision: &Decision| *decision != case.decision && is_answer(decision);
+            let Some(mistake) = decide(&mut wrong, case).filter(is_mistake) else { continue };
             let mut consequence =
                 Consequence { rule: *rule, harm: None, crashed: Vec::new(), scenario, decided_at: case.at };
-            if let Some((future, harm, at)) = find_harm(&right, &wrong, case) {
+            if let Some((future, harm, at)) = find_harm(&right, &wrong, case, &mistake) {
                 consequence.record(&future.run, harm, at + TAIL);
                 return Some(consequence);
             }
@@ -148,12 +149,8 @@ fn decide(trial: &mut Trial, case: &Case) -> Option<Decision> {
 }
 
 /// Returns the first future of the `wrong` run that has a harm, with the harm and its moment.
-fn find_harm(right: &Trial, wrong: &Trial, case: &Case) -> Option<(Trial, Harm, Micros)> {
-    let future = |of: &Trial, play: &dyn Fn(&mut Trial)| {
-        let mut future = of.clone();
-        play(&mut future);
-        future
-    };
+fn find_harm(right: &Trial, wrong: &Trial, case: &Case, mistake: &Decision) -> Option<(Trial, Harm, Micros)> {
+    let future = |of: &Trial, play: &dyn Fn(&mut Trial)| of.future(FUTURE_EVENTS_MAX, play);
     let go_on = |trial: &mut Trial| trial.advance(SETTLING);
     if case.decision == Decision::GrantVote {
         // A refusal breaks nothing, but may cost an election.
@@ -161,36 +158,36 @@ fn find_harm(right: &Trial, wrong: &Trial, case: &Case) -> Option<(Trial, Harm, 
             let is_win = |(_, node, term): &(Micros, NodeId, Term)| (*node, *term) == (case.from, case.term);
             wins(&trial.events).find(is_win).map(|(at, ..)| at)
         };
-        let (at, wrong) = (won_at(&future(right, &go_on))?, future(wrong, &go_on));
+        let (at, wrong) = (won_at(&future(right, &go_on)?)?, future(wrong, &go_on)?);
         return won_at(&wrong).is_none().then_some((wrong, Harm::NotElected, at.max(case.at) + REPLIES));
     }
     let harmful = |play: &dyn Fn(&mut Trial)| {
-        let future = future(wrong, play);
-        harm(&future, case).map(|(harm, at)| (future, harm, at))
+        let future = future(wrong, play)?;
+        harm(&future, case, mistake).map(|(harm, at)| (future, harm, at))
     };
-    let found = harmful(&go_on).or_else(|| harmful(&reunite));
+    let found = harmful(&go_on).or_else(|| harmful(&reconnect_all));
     if found.is_some() || matches!(case.content, Content::Vote { .. }) {
         return found;
     }
-    let heirs = wrong.run.world().machines().iter().map(Machine::id);
-    heirs.flat_map(|heir| [(heir, Micros(1)), (heir, REPLIES)]).find_map(|(heir, wait)| {
+    let servers = wrong.run.world().machines().iter().map(Machine::id);
+    servers.flat_map(|id| [(id, Micros(1)), (id, REPLIES)]).find_map(|(next_leader, wait)| {
         harmful(&|trial: &mut Trial| {
             trial.advance(wait);
-            trial.make_leader(heir);
+            trial.make_leader(next_leader);
         })
     })
 }
 
 /// Lets an election end, and then lets the leader reach all servers.
-fn reunite(trial: &mut Trial) {
+fn reconnect_all(trial: &mut Trial) {
     trial.advance(REPLIES + REPLIES);
     let world = trial.run.world();
     // A server does not remove what it knows to be committed. It forgets that in a crash.
-    let holds_out = |node: &&Node<Switchable>| {
+    let would_refuse = |node: &&Node<Switchable>| {
         let known = node.log().get(node.commit_index());
         known.zip(world.leading()).is_some_and(|(entry, leader)| !leader.log().holds(entry.id()))
     };
-    let crashes = running(world).filter(holds_out).map(|node| Command::Crash { node: node.id().into() });
+    let crashes = running(world).filter(would_refuse).map(|node| Command::Crash { node: node.id().into() });
     let restarts = world.machines().iter().map(|machine| Command::Restart { node: machine.id().into() });
     let commands: Vec<Command> = crashes.chain(restarts).chain([Command::Heal { link: None }]).collect();
     for command in commands {
@@ -200,7 +197,7 @@ fn reunite(trial: &mut Trial) {
 }
 
 /// Returns what has gone wrong in this future, and when. After a vote, only what its candidate does counts.
-fn harm(future: &Trial, case: &Case) -> Option<(Harm, Micros)> {
+fn harm(future: &Trial, case: &Case, mistake: &Decision) -> Option<(Harm, Micros)> {
     let is_vote = matches!(case.content, Content::Vote { .. });
     let wins: Vec<(Micros, NodeId, Term)> = wins(&future.events).collect();
     let mut winners = wins.iter().filter(|(at, node, _)| *at >= case.at && (!is_vote || *node == case.from));
@@ -222,7 +219,11 @@ fn harm(future: &Trial, case: &Case) -> Option<(Harm, Micros)> {
         let mut logs = world.machines().iter().map(log_of);
         logs.any(|log| log.iter_from(log.first_index()).any(|other| other.payload == entry.payload))
     };
-    let is_lost = |entry: &&Entry| is_command(entry) && future.is_lost(entry.id()) && !is_anywhere(entry);
+    // The leader may repeat the mistake with later entries, but the student has not committed those.
+    let is_later = |entry: &Entry| matches!(mistake, Decision::CommitIndex(index) if entry.index > *index);
+    let is_lost = |entry: &&Entry| {
+        is_command(entry) && !is_later(entry) && future.is_lost(entry.id()) && !is_anywhere(entry)
+    };
     if let Some((_, winner, _)) = winners.next_back().filter(|win| world.leader() == Some(win.1))
         && let Some(entry) = applied().map(|(.., entry)| entry).find(is_lost)
     {

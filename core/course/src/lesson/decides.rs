@@ -25,7 +25,8 @@ impl Lesson {
     #[doc(hidden)] // For the page only; not promised.
     pub fn consequence(&self, case: &Case, is_answer: &dyn Fn(&Decision) -> bool) -> Option<Consequence> {
         let mut scenario = self.start.scenario.clone();
-        scenario.steps.extend(self.steps.iter().filter(|step| step.at <= case.at).cloned());
+        scenario.steps.extend(self.steps.iter().cloned());
+        scenario.steps.retain(|step| step.at <= case.at);
         Consequence::of(&scenario, case, is_answer)
     }
 

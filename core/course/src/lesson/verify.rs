@@ -5,9 +5,7 @@ use mini_raft_sim::run::Run;
 use mini_raft_sim::scenario::{Check, Mistakes, Step};
 
 use super::{Lesson, Question, StartingPoint};
-
-/// Maximum number of events in a run of a lesson. The page plays such a run at once, and the lesson may come from anybody.
-const EVENTS_MAX: usize = 300_000;
+use crate::trial::EVENTS_MAX;
 
 impl Lesson {
     /// Plays the lesson and the solutions of its tasks.
