@@ -266,7 +266,7 @@ impl<'a> Reader<'a, '_> {
         {
             self.gap(Gap::Membership, name);
         }
-        let command = command.map(|(_, command)| command).filter(|command| !matches!(command, Json::Null));
+        let command = command.map(|(_, command)| command);
         self.decoded.entries.push(Entry { term, command });
         Ok(term)
     }

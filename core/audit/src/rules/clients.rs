@@ -98,7 +98,7 @@ impl Clients {
             if let Some((attempt, answer)) = self.answers.remove(&message.id) {
                 self.answered(attempt, &answer, message.src, at, out);
             }
-        } else if message.is_delivered {
+        } else if message.delivered.is_some() {
             // The network has duplicated the request, and Raft alone does not keep it from taking effect again.
             let own = self.attempts.get(&message.id).map(|(request, _)| &self.requests[*request].operation);
             if let Some(operation) = own.or(self.forwarded.get(&message.id)).cloned() {

@@ -23,7 +23,8 @@ pub(crate) struct LeaderLogs {
     leaders: BTreeMap<i64, Leader>,
     /// The digest of each entry's command.
     commands: BTreeMap<Position, (u64, Source)>,
-    has_entries: bool,
+    /// Whether any entry had a field for its command; `None` before the first entry.
+    has_commands: Option<bool>,
     /// The highest entry that the leader of each term called committed.
     committed: BTreeMap<i64, (Position, Source)>,
     /// The digest of the first command that was applied at each index, with the server and the command in words.
@@ -117,7 +118,7 @@ impl LeaderLogs {
     }
 
     pub(super) fn lacks_commands(&self) -> bool {
-        self.has_entries && self.commands.is_empty()
+        self.has_commands == Some(false)
     }
 
     pub(super) fn has_applies(&self) -> bool {
@@ -188,7 +189,6 @@ impl LeaderLogs {
 
     /// Adds what a request shows: the entry `first`, and those that follow it.
     fn learn(&mut self, source: Source, first: Position, entries: &[Entry<'_>]) -> Result<(), Contradiction> {
-        self.has_entries |= !entries.is_empty();
         self.learn_entry(source, first)?;
         let mut last = first;
         for entry in entries {
@@ -197,7 +197,10 @@ impl LeaderLogs {
                 self.learn_entry(source, position)?;
                 self.learn_first_of_term(source, position, last)?;
             }
-            if let Some(digest) = entry.command.map(Json::digest).filter(|_| self.is_entry(position)) {
+            self.has_commands = self.has_commands.max(Some(entry.command.is_some()));
+            // A program may drop the command of an entry that it has compacted.
+            let command = entry.command.filter(|command| !matches!(command, Json::Null));
+            if let Some(digest) = command.map(Json::digest).filter(|_| self.is_entry(position)) {
                 let (known, earlier) = *self.commands.entry(position).or_insert((digest, source));
                 if known != digest {
                     let is = format!("had {position} with another command");

@@ -66,7 +66,8 @@ pub(crate) struct Envelope {
     pub(crate) ghost: bool,
     pub(crate) message: Message,
     details: Details,
-    is_delivered: bool,
+    /// Its latest delivery.
+    delivered: Option<At>,
     /// For a request, its first delivery since the receiver last started.
     arrival: Option<Box<Arrival>>,
 }
@@ -153,7 +154,8 @@ impl Judge {
     /// Returns the request that a message answers, if its sender got that request from its receiver.
     pub(crate) fn request_of(&self, route: &Route) -> Option<&Envelope> {
         let request = &self.messages[route.reply_to?];
-        (request.is_delivered && (request.src, request.dest) == (route.dest, route.src)).then_some(request)
+        (request.delivered.is_some() && (request.src, request.dest) == (route.dest, route.src))
+            .then_some(request)
     }
 
     /// Judges a message. Between servers, `decoded` is an answer only if [`Judge::request_of`] finds its request.
@@ -175,7 +177,7 @@ impl Judge {
             ghost: ghost || process.is_down || is_from_before_crash,
             message: decoded.message,
             details: decoded.details,
-            is_delivered: false,
+            delivered: None,
             arrival: None,
         };
         self.clients.sent(&sent, body, self.processes.len(), &mut self.verdicts);
@@ -259,7 +261,7 @@ impl Judge {
             }
         }
         let message = &mut self.messages[id];
-        message.is_delivered = true;
+        message.delivered = Some(at);
         message.arrival = arrival.or(message.arrival.take());
     }
 

@@ -229,7 +229,7 @@ impl ServerLogs {
     }
 
     fn accepted(&mut self, exchange: &Exchange<'_>, append: Append, logs: &LeaderLogs, out: &mut Verdicts) {
-        let Exchange { request, answer, arrival, .. } = exchange;
+        let Exchange { request, answer, .. } = exchange;
         let Append { term, prev_log, last, .. } = append;
         let node = answer.src;
         let index = answer.details.match_index.map_or(last.index, |index| index.min(last.index));
@@ -245,7 +245,7 @@ impl ServerLogs {
         let log = &mut self.servers[node];
         for confirmed in log.confirmed.values_mut().rev().take(TERMS_COMPARED).chain(&mut log.sent) {
             if last.index < confirmed.shorter.map_or(confirmed.entry.index, |(_, index)| index) {
-                confirmed.shorter = Some((arrival.at, last.index));
+                confirmed.shorter = request.delivered.map(|at| (at, last.index));
             }
         }
         // A success from a later term says nothing about the log of this leader.

@@ -136,6 +136,18 @@ fn what_the_judge_cannot_follow_is_listed_and_not_accused() {
 }
 
 #[test]
+fn commands_of_an_unknown_name_are_listed_but_no_ops_are_not() {
+    for (entry, is_listed) in
+        [(json!({"term": 1, "payload": 7}), true), (json!({"term": 1, "command": null}), false)]
+    {
+        let mut script = Script::new();
+        script.elect("a", "b", 1, (0, 0));
+        script.send("a", "b", with(append(1, (0, 0), &[], 0), "entries", json!([entry])));
+        assert_eq!(script.report().unchecked.concat().contains("The commands of entries"), is_listed);
+    }
+}
+
+#[test]
 fn answers_without_their_requests_leave_majorities_unjudged() {
     let mut script = Script::new();
     script.tell("a", "b", vote(1, (0, 0)));
