@@ -47,7 +47,7 @@ impl Audit {
             unread: Lines::default(),
             bytes: 0,
             now: At::default(),
-            judge: Judge::new(0),
+            judge: Judge::new(0, false),
             places: BTreeMap::new(),
             ids: BTreeMap::new(),
             first_unknown: None,
@@ -190,7 +190,7 @@ impl Audit {
 
     fn read_header(&mut self, json: &Json<'_>) -> Result<(), String> {
         let header = Header::read(json)?;
-        self.judge = Judge::new(header.nodes.len());
+        self.judge = Judge::new(header.nodes.len(), header.sessions);
         for name in header.nodes {
             self.place(name);
         }
@@ -281,7 +281,8 @@ impl Audit {
         } else if Operation::read(send.body).is_some() {
             Ok(Decoded::of(Message::ClientRequest))
         } else if request == Some(Message::ClientRequest)
-            || matches!(Answer::read(send.body), Some(Answer::Ok { .. }))
+            // `append_ok` may also answer an AppendEntries.
+            || matches!(Answer::read(send.body), Some(Answer::Ok { name, .. }) if name != "append")
         {
             Ok(Decoded::of(Message::ClientReply))
         } else {

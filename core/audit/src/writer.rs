@@ -60,7 +60,7 @@ impl MessageWriter {
         let nodes: Vec<String> = (0..servers).map(|id| format!("\"{}\"", NodeId(id))).collect();
         let _ = writeln!(
             out,
-            r#"{{"format":"raft-messages","version":1,"nodes":[{}]{members}{earlier}}}"#,
+            r#"{{"format":"raft-messages","version":1,"nodes":[{}],"sessions":true{members}{earlier}}}"#,
             nodes.join(",")
         );
         MessageWriter::default()

@@ -28,8 +28,10 @@ pub(crate) struct Entry<'a> {
 #[derive(Clone, Copy, Debug, Default)]
 pub(crate) struct Details {
     /// The message permits what its kind permits, but promises nothing. It is a request that may be a vote or a
-    /// pre-vote, a heartbeat of its own kind, or a success with a reservation.
+    /// pre-vote, a heartbeat of its own kind, a success with a reservation, or a refusal with a reason of its own.
     pub(crate) is_vague: bool,
+    /// Whether a request has a serial number or a time, by which its receiver can tell that it is late.
+    pub(crate) is_numbered: bool,
     /// The highest commit index that the receiver may take from a field other than `leader_commit`.
     pub(crate) commit: Option<i64>,
     /// In an answer, the highest number that a leader may take for the end of the follower's log.
@@ -87,6 +89,15 @@ pub(crate) fn decode<'a>(
 /// Words in the names of fields that may hold an index.
 const INDEX_WORDS: &[&str] = &["index", "idx", "len", "match", "next", "ack", "last"];
 
+/// The words in the usual names of RequestVote. A word comes before those that it contains.
+const VOTE_WORDS: &[&str] = &[
+    "request", "handler", "handle", "message", "receive", "process", "votes", "vote", "raft", "args", "recv",
+    "req", "rpc", "msg", "for", "ask", "on",
+];
+
+/// Words with which a follower refuses a request for another reason than its term or its log.
+const EXCUSE_WORDS: &[&str] = &["busy", "installing", "stale", "outdated", "duplicate"];
+
 /// Words in the names of messages, fields and commands that change the members.
 const MEMBERSHIP_WORDS: &[&str] = &[
     "config",
@@ -130,7 +141,9 @@ impl<'a> Reader<'a, '_> {
             Some(Kind::Other) => self.other(),
             None if self.is_answer() => {
                 if mentions(&self.plain, &["vote", "append", "snapshot"])
-                    || self.has(names::APPEND_REPLY_TERM)
+                    || [names::APPEND_REPLY_TERM, names::SUCCESS, names::VOTE_GRANTED]
+                        .iter()
+                        .any(|it| self.has(it))
                 {
                     self.gap(Gap::UnlinkedAnswer, self.name);
                 }
@@ -191,13 +204,14 @@ impl<'a> Reader<'a, '_> {
             name if mentions(name, &["transfer", "force", "disrupt"]) => false,
             name => {
                 field.value.flag().is_some()
-                    || mentions(name, &["pre", "type", "kind", "phase", "mode", "stage"])
+                    || field.value.text().is_some_and(|text| plain(text).starts_with("pre"))
+                    || mentions(name, &["pre", "type", "kind", "phase", "mode", "stage", "dry", "trial"])
             }
         };
-        let is_trial =
-            mentions(&self.plain, &["pre", "poll", "probe", "trial", "straw", "test", "dry", "check"]);
-        let has_usual_name =
-            mapped.is_some() || self.name.is_empty() || self.plain.contains("vote") && !is_trial;
+        let method = plain(self.name.rsplit(['.', '/', ':']).next().unwrap_or_default());
+        let is_usual = method.contains("vote")
+            && VOTE_WORDS.iter().fold(method, |rest, word| rest.replace(word, "")).is_empty();
+        let has_usual_name = mapped.is_some() || self.name.is_empty() || is_usual;
         let mark = self.rest.iter().find(could_mark).map(|field| field.name);
         match mark.or((!has_usual_name).then_some(self.name)) {
             None => Message::RequestVote(request),
@@ -215,8 +229,12 @@ impl<'a> Reader<'a, '_> {
 
     fn append(&mut self) -> Result<Append, String> {
         let term = self.number(names::APPEND_TERM);
-        let prev_log = self.position(names::PREV_LOG_INDEX, names::PREV_LOG_TERM);
         let leader_commit = self.number(names::LEADER_COMMIT);
+        let is_bare = self.is_bare_heartbeat();
+        let prev_log = match is_bare {
+            true => Position { term: 0, index: 0 },
+            false => self.position(names::PREV_LOG_INDEX, names::PREV_LOG_TERM),
+        };
         let entries = match self.take(names::ENTRIES) {
             Some(Json::List(entries)) => &entries[..],
             Some(entry @ Json::Object(_)) if !entry.is_blank() => std::slice::from_ref(entry),
@@ -237,9 +255,23 @@ impl<'a> Reader<'a, '_> {
         self.note_hidden_log();
         let is_heartbeat =
             |field: &Unread<'_>| field.plain.contains("heartbeat") && field.value.flag() == Some(true);
-        self.decoded.details.is_vague =
-            entries.is_empty() && (self.plain.contains("heartbeat") || self.rest.iter().any(is_heartbeat));
+        self.decoded.details.is_vague = entries.is_empty()
+            && (is_bare || self.plain.contains("heartbeat") || self.rest.iter().any(is_heartbeat));
+        self.decoded.details.is_numbered = self
+            .highest(&["seq", "serial", "time", "stamp", "round", "rpcid", "reqid", "requestid"])
+            .is_some();
         Ok(Append { term, prev_log, last, leader_commit })
+    }
+
+    /// Returns whether none of the remaining fields can hold entries, or name a previous one.
+    fn is_bare_heartbeat(&self) -> bool {
+        !self.mapping.omits_zero
+            && self.rest.iter().all(|field| match field.value {
+                Json::Integer(_) | Json::Float(_) => field.plain.ends_with("id") || field.plain == "leader",
+                Json::List(items) => items.is_empty(),
+                Json::Object(_) => false,
+                Json::Null | Json::Bool(_) | Json::Text(_) => true,
+            })
     }
 
     /// Reads the entry at this index, and returns its term.
@@ -273,10 +305,13 @@ impl<'a> Reader<'a, '_> {
 
     /// Returns the name or the type in an entry that suggests a change of members.
     fn changes_members(&self, entry: &'a Json<'a>) -> Option<&'a str> {
-        let suggests = |name: &str| name.len() >= 5 && mentions(&plain(name), MEMBERSHIP_WORDS);
+        let suggests = |name: &str| (5..80).contains(&name.len()) && mentions(&plain(name), MEMBERSHIP_WORDS);
         entry.fields().iter().filter(|(name, _)| !self.mapping.ignores(name)).find_map(|(name, value)| {
-            let is_type = ["type", "kind", "entrytype", "op"].iter().any(|known| names::is(name, known));
-            match value.text() {
+            let is_type = ["type", "kind", "entrytype", "op", "command", "cmd"]
+                .iter()
+                .any(|known| names::is(name, known));
+            let first = if let Json::List(items) = value { items.first() } else { Some(value) };
+            match first.and_then(Json::text) {
                 _ if !value.is_blank() && suggests(name) => Some(&**name),
                 Some(text) if is_type && suggests(text) => Some(text),
                 _ => self.changes_members(value),
@@ -287,10 +322,26 @@ impl<'a> Reader<'a, '_> {
     fn append_reply(&mut self) -> Message {
         let (term, success) = (self.optional_term(names::APPEND_REPLY_TERM), self.yes_or_no(names::SUCCESS));
         let match_index = self.take(names::MATCH_INDEX).and_then(Json::number);
+        let qualifies = |field: &Unread<'_>| match (success, field.value) {
+            (true, Json::Bool(true)) => true,
+            (true, Json::Bool(false)) => {
+                mentions(&field.plain, &["match", "consistent", "ok", "accept"])
+                    && !mentions(&field.plain, &["mis", "inconsistent", "no", "un"])
+            }
+            (false, Json::Bool(true)) => mentions(&field.plain, EXCUSE_WORDS),
+            (false, Json::Text(text)) => mentions(&plain(text), EXCUSE_WORDS),
+            _ => false,
+        };
+        // A follower may take only some of the entries, and say how far it got.
+        let ends = ["index", "ack", "ackindex", "lastindex", "lastlogindex"];
+        let end = self.rest.iter().filter(|field| {
+            ends.contains(&field.plain.as_str()) || mentions(&field.plain, &["nextindex", "nextidx"])
+        });
+        let end = end.filter_map(|field| field.value.number()).filter(|end| *end > 0).min();
         self.decoded.details = Details {
-            is_vague: success && self.rest.iter().any(|field| field.value.flag() == Some(true)),
+            is_vague: self.rest.iter().any(qualifies),
             log_end: self.highest(INDEX_WORDS).max(match_index),
-            match_index: match_index.or(self.highest(&["nextindex", "nextidx"]).filter(|next| *next > 0)),
+            match_index: match_index.or(end),
             ..Details::default()
         };
         Message::AppendEntriesReply { term, success }

@@ -12,6 +12,8 @@ pub(crate) struct Header<'a> {
     pub(crate) membership_changes: bool,
     /// Whether the recorder says that the servers had a term or a log before the first event.
     pub(crate) began_earlier: bool,
+    /// Whether the recorder says that the servers recognise a request that a client sends again.
+    pub(crate) sessions: bool,
 }
 
 impl<'a> Header<'a> {
@@ -38,7 +40,7 @@ impl<'a> Header<'a> {
         }
         let (membership_changes, began_earlier) =
             (is_set(line, "membership_changes"), is_set(line, "began_earlier"));
-        Ok(Header { nodes, membership_changes, began_earlier })
+        Ok(Header { nodes, membership_changes, began_earlier, sessions: is_set(line, "sessions") })
     }
 }
 

@@ -25,9 +25,11 @@ const PRECONDITION_FAILED: i64 = 22;
 #[derive(Debug)]
 pub(super) struct Clients {
     checks: Checks,
+    /// Whether the servers recognise a request that a client sends again. Otherwise each attempt may take effect.
+    has_sessions: bool,
     requests: Vec<Request>,
-    /// The last request of each client, and its `msg_id`.
-    last: BTreeMap<usize, (usize, Option<i64>)>,
+    /// The last request of each client.
+    last: BTreeMap<usize, usize>,
     /// The message with each client and `msg_id`.
     by_msg_id: BTreeMap<(usize, i64), usize>,
     /// The request in each message of a client, and whether a server has refused that message.
@@ -46,6 +48,8 @@ struct Request {
     at: At,
     operation: Operation,
     state: State,
+    /// Whether it may have taken effect before the attempt that gets an answer.
+    is_repeated: bool,
     /// The last change of the key that had ended before the request began.
     after: Option<(usize, At)>,
 }
@@ -60,8 +64,9 @@ enum State {
 }
 
 impl Clients {
-    pub(super) fn new() -> Clients {
+    pub(super) fn new(has_sessions: bool) -> Clients {
         Clients {
+            has_sessions,
             checks: Checks::new(&Setup::default()),
             requests: Vec::new(),
             last: BTreeMap::new(),
@@ -118,12 +123,16 @@ impl Clients {
         };
         let msg_id = body.get("msg_id").and_then(Json::number);
         let last = self.last.get(&client).copied();
-        let retried = last.filter(|(last, id)| {
-            id.is_some() && *id == msg_id && self.requests[*last].operation == operation
-        });
-        let request = match retried.map(|(request, _)| (request, self.requests[request].state)) {
+        let earlier = msg_id.and_then(|id| self.attempts.get(self.by_msg_id.get(&(client, id))?));
+        let retried =
+            earlier.map(|(request, _)| *request).filter(|it| self.requests[*it].operation == operation);
+        let request = match retried.map(|request| (request, self.requests[request].state)) {
             Some((request, State::Open(attempts))) => {
                 self.requests[request].state = State::Open(attempts.saturating_add(1));
+                if !self.has_sessions {
+                    self.requests[request].is_repeated = true;
+                    self.may_repeat(client, operation, at, out);
+                }
                 request
             }
             Some((request, State::Ended)) => {
@@ -132,13 +141,13 @@ impl Clients {
             }
             Some((_, State::Refused)) | None => {
                 // A client that asks anew has given up waiting.
-                if let Some((last, _)) = last {
+                if let Some(last) = last {
                     self.end(last, Err(ClientError::Unknown), at, out);
                 }
                 self.begin(client, operation, at, out)
             }
         };
-        self.last.insert(client, (request, msg_id));
+        self.last.insert(client, request);
         self.by_msg_id.extend(msg_id.map(|id| ((client, id), message.id)));
         self.attempts.insert(message.id, (request, false));
     }
@@ -213,7 +222,14 @@ impl Clients {
     fn begin(&mut self, client: usize, operation: Operation, at: At, out: &mut Verdicts) -> usize {
         let (id, op) = (self.requests.len(), operation.op.clone());
         let after = self.last_changes.get(op.key()).copied();
-        self.requests.push(Request { client, at, operation, state: State::Open(1), after });
+        self.requests.push(Request {
+            client,
+            at,
+            operation,
+            state: State::Open(1),
+            is_repeated: false,
+            after,
+        });
         self.observe(EventKind::Invoke { client: own_client(id), request: 1, op }, at, out);
         id
     }
@@ -222,6 +238,9 @@ impl Clients {
     fn end(&mut self, id: usize, result: Result<Outcome, ClientError>, at: At, out: &mut Verdicts) -> bool {
         let request = &mut self.requests[id];
         let State::Open(_) = request.state else { return true };
+        // The retry of a cas fails if its first attempt has succeeded.
+        let is_in_doubt = request.is_repeated && result == Ok(Outcome::Swapped(false));
+        let result = if is_in_doubt { Err(ClientError::Unknown) } else { result };
         request.state = if result == Err(ClientError::Rejected) { State::Refused } else { State::Ended };
         let op = request.operation.op.clone();
         if matches!(result, Ok(Outcome::Done | Outcome::Swapped(true))) {

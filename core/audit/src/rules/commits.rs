@@ -117,7 +117,7 @@ impl Commits {
         };
         self.has_entry_zero |= prev_log.index < 0 || logs.origin() < 0;
         let is_count = *self.starts_at_zero.get_or_insert(leader_commit == 0) && self.has_entry_zero;
-        let index = leader_commit - i64::from(is_count);
+        let index = leader_commit - i64::from(is_count || logs.commit_is_next());
         let (node, servers) = (request.src, self.servers.len());
         let server = &self.servers[node];
         if index <= logs.origin().max(server.counted) || leader_commit <= server.told || servers == 1 {

@@ -72,9 +72,20 @@ impl Elections {
             }
             _ => return,
         };
+        self.grant_delivered(term, answer, at);
+    }
+
+    /// A message of an unknown kind may be a vote in its term.
+    pub(super) fn unknown_delivered(&mut self, message: &Envelope, at: At) {
+        if let Some(term) = message.details.term {
+            self.grant_delivered(term, message, at);
+        }
+    }
+
+    fn grant_delivered(&mut self, term: i64, grant: &Envelope, at: At) {
         // Some programs ask themselves too. The own vote counts anyway.
-        if answer.src != request.src {
-            self.grants.entry((term, request.src)).or_default().entry(answer.src).or_insert(at);
+        if grant.src != grant.dest {
+            self.grants.entry((term, grant.dest)).or_default().entry(grant.src).or_insert(at);
         }
     }
 

@@ -11,6 +11,7 @@ pub(crate) enum Gap {
     VagueVote,
     HiddenLog,
     MisnumberedEntry,
+    DummyEntry,
     VoteIndexes,
     Contradiction,
     Ghost,
@@ -29,7 +30,9 @@ impl Gap {
             Gap::LateStart => matches!(basis, Votes | Replicas | Received | Clients),
             Gap::Membership | Gap::UnlinkedAnswer => matches!(basis, Votes | Replicas),
             Gap::HiddenLog | Gap::Contradiction => matches!(basis, Replicas | Confirmed | Received),
-            Gap::MisnumberedEntry => matches!(basis, Replicas | Confirmed | Received | Cluster),
+            Gap::MisnumberedEntry | Gap::DummyEntry => {
+                matches!(basis, Replicas | Confirmed | Received | Cluster)
+            }
             Gap::Ghost | Gap::Wipe => matches!(basis, Cluster | Clients),
             Gap::UnknownOperation => basis == Clients,
             Gap::VagueVote | Gap::VoteIndexes | Gap::UnknownMessage | Gap::Undecided | Gap::CutLine => false,
@@ -67,6 +70,10 @@ impl Gap {
             Gap::MisnumberedEntry => format!(
                 "Logs and commits: in line {line}, the \"{name}\" of an entry does not follow prevLogIndex. If it is \
                  no index of the log, list it under \"ignore\" in a mapping file."
+            ),
+            Gap::DummyEntry => format!(
+                "Logs and commits from line {line} on: a leader sends the dummy entry of its log, so its entries do \
+                 not follow prevLogIndex."
             ),
             Gap::VoteIndexes => format!(
                 "The logs of candidates and voters: RequestVote and AppendEntries count indexes differently (line \

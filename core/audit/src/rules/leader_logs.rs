@@ -19,6 +19,8 @@ const TERMS_WALKED_MAX: usize = 256;
 pub(crate) struct LeaderLogs {
     /// The index at which an empty log ends, from the first election.
     origin: Option<i64>,
+    /// Whether the first leader announced commit index 1 with an empty log, which ends at index 0.
+    commit_is_next: Option<bool>,
     terms: BTreeMap<i64, TermEntries>,
     leaders: BTreeMap<i64, Leader>,
     /// The digest of each entry's command.
@@ -67,6 +69,11 @@ impl LeaderLogs {
     /// Returns whether the position names an entry, and not an empty log or a field that the program left unset.
     pub(crate) fn is_entry(&self, position: Position) -> bool {
         position.term > 0 && position.index > self.origin()
+    }
+
+    /// Returns whether a commit index may name the first entry that is not committed.
+    pub(super) fn commit_is_next(&self) -> bool {
+        self.commit_is_next == Some(true)
     }
 
     pub(super) fn leader(&self, term: i64) -> Option<usize> {
@@ -140,7 +147,9 @@ impl LeaderLogs {
             // A candidate may send the length of its log, where a leader sends an index.
             (Message::AppendEntries(append), Some(origin)) => {
                 let Position { term, index } = append.prev_log;
-                if append.entries() > 0 && term <= 0 && index <= 1 && index != origin {
+                let is_next = origin == 0 && append.leader_commit == 1 && !self.is_entry(append.last);
+                self.commit_is_next.get_or_insert(is_next);
+                if append.entries() > 0 && (index < origin || term <= 0 && index <= 1 && index != origin) {
                     self.origin = Some(origin.max(index));
                     if !out.has(Gap::LateStart) {
                         out.gap(Gap::VoteIndexes, request.at.line, "");
@@ -164,6 +173,9 @@ impl LeaderLogs {
         self.leaders.entry(term).or_insert(Leader { node: request.src, last: None });
         if request.details.is_vague {
             return;
+        }
+        if first.index == self.origin() && entries.first().is_some_and(|entry| entry.term <= 0) {
+            out.gap(Gap::DummyEntry, request.at.line, "");
         }
         let learnt = self.learn(source, first, entries);
         if out.has(Gap::Contradiction) {
@@ -284,7 +296,8 @@ impl LeaderLogs {
             });
         }
         // Where logs begin at index 0, the commit index may be a count.
-        let commit = commit.map(|commit| commit - i64::from(self.origin() < 0 || out.has(Gap::VoteIndexes)));
+        let is_count = self.origin() < 0 || self.commit_is_next() || out.has(Gap::VoteIndexes);
+        let commit = commit.map(|commit| commit - i64::from(is_count));
         if let Some(entry) = commit.and_then(|commit| self.entry_at(last, commit))
             && self.committed.get(&source.term).is_none_or(|(known, _)| known.index < entry.index)
         {

@@ -132,7 +132,7 @@ pub(crate) struct Judge {
 }
 
 impl Judge {
-    pub(crate) fn new(servers: usize) -> Judge {
+    pub(crate) fn new(servers: usize, has_sessions: bool) -> Judge {
         Judge {
             verdicts: Verdicts::default(),
             messages: Vec::new(),
@@ -142,7 +142,7 @@ impl Judge {
             elections: Elections::new(servers),
             server_logs: ServerLogs::new(servers),
             commits: Commits::new(servers),
-            clients: Clients::new(),
+            clients: Clients::new(has_sessions),
             hints: Hints::new(servers),
         }
     }
@@ -229,7 +229,8 @@ impl Judge {
             self.server_logs.delivered(message, at, &self.leader_logs);
             self.commits.delivered(message);
             match (message.message, message.reply_to) {
-                (Message::ClientRequest | Message::ClientReply | Message::Other, _) => {}
+                (Message::ClientRequest | Message::ClientReply, _) => {}
+                (Message::Other, _) => self.elections.unknown_delivered(message, at),
                 (
                     Message::RequestVote(_)
                     | Message::PreVote(_)

@@ -23,6 +23,8 @@ const LATER_LEADERS_MAX: usize = 32;
 #[derive(Debug)]
 pub(super) struct ServerLogs {
     servers: Vec<ServerLog>,
+    /// Whether the program has refused a heartbeat that fits every log, and accepted none. It leaves `success` unset.
+    refuses_heartbeats: Option<bool>,
 }
 
 #[derive(Clone, Debug, Default)]
@@ -37,6 +39,8 @@ struct ServerLog {
     highest_term: i64,
     /// The highest index of each term that it accepted.
     accepted: BTreeMap<i64, i64>,
+    /// The accepted requests that span several terms, by their last entry and previous index. Each is counted once.
+    counted: BTreeSet<(Position, i64)>,
     /// One item for each delivery that it has not answered, with the id of the message.
     unanswered: VecDeque<(usize, Append)>,
     /// The id of the newest request that it got from the leader of each term.
@@ -46,6 +50,8 @@ struct ServerLog {
     termless_snapshot: Option<Position>,
     /// The last snapshot that it got.
     last_snapshot: Option<(At, i64)>,
+    /// The line of its last answer to a snapshot.
+    snapshot_answered: u64,
     /// The highest commit index that it accepted. Entries up to there may be compacted.
     commit: Option<i64>,
 }
@@ -64,7 +70,7 @@ pub(super) struct Confirmed {
 
 impl ServerLogs {
     pub(super) fn new(servers: usize) -> ServerLogs {
-        ServerLogs { servers: vec![ServerLog::default(); servers] }
+        ServerLogs { servers: vec![ServerLog::default(); servers], refuses_heartbeats: None }
     }
 
     pub(super) fn confirmed(&self, node: usize, term: i64) -> Option<Confirmed> {
@@ -123,9 +129,20 @@ impl ServerLogs {
             if let Some(place) = log.unanswered.iter().position(|(id, _)| *id == request.id) {
                 log.unanswered.remove(place);
             }
-            if success {
+            let is_heartbeat = append.entries() == 0;
+            if is_heartbeat && success {
+                self.refuses_heartbeats = Some(false);
+            } else if is_heartbeat
+                && append.last.index <= logs.origin()
+                && answer.message.term() == Some(append.term)
+            {
+                self.refuses_heartbeats.get_or_insert(true);
+            }
+            if success || is_heartbeat && self.refuses_heartbeats == Some(true) {
                 log.accept(&append, logs);
             }
+        } else if let Message::InstallSnapshot(_) = request.message {
+            log.snapshot_answered = answer.at.line;
         }
     }
 
@@ -203,6 +220,7 @@ impl ServerLogs {
 
     pub(super) fn wiped(&mut self, node: usize) {
         self.servers[node].confirmed.clear();
+        self.servers[node].sent = None;
     }
 
     fn granted(&self, exchange: &Exchange<'_>, vote: VoteRequest, logs: &LeaderLogs, out: &mut Verdicts) {
@@ -274,12 +292,18 @@ impl ServerLogs {
         let committed = log.unanswered.iter().map(|(_, append)| append.leader_commit);
         let compacted = committed.chain(log.commit).chain(log.snapshot_index).fold(counted, i64::max);
         // Some programs refuse a request that has been overtaken, or whose entries they have.
+        let is_newest = log.newest.get(&term) == Some(&request.id);
+        let shows_its_age = request.details.is_numbered || Some(append.leader_commit) < log.commit;
         let is_news = match append.entries() {
-            0 => log.newest.get(&term) == Some(&request.id),
-            _ => !self.may_hold(node, last, logs),
+            0 => is_newest && self.refuses_heartbeats != Some(true),
+            _ => (is_newest || !shows_its_age) && !self.may_hold(node, last, logs),
         };
+        // Others refuse everything while they install a snapshot.
+        let is_installing = log.snapshot_answered > arrival.at.line
+            || log.last_snapshot.is_some_and(|(at, _)| at.line > log.snapshot_answered);
         if is_same_term
             && is_news
+            && !is_installing
             && logs.is_entry(prev_log)
             && (compacted + 1..=confirmed.entry.index).contains(&prev_log.index)
         {
@@ -296,6 +320,11 @@ impl ServerLogs {
 impl ServerLog {
     fn accept(&mut self, append: &Append, logs: &LeaderLogs) {
         self.commit = self.commit.max(Some(append.leader_commit));
+        if append.prev_log.term != append.last.term
+            && !self.counted.insert((append.last, append.prev_log.index))
+        {
+            return;
+        }
         let mut last = Some(append.last);
         while let Some(entry) = last.filter(|entry| entry.index > append.prev_log.index) {
             let highest = self.accepted.entry(entry.term).or_insert(entry.index);

@@ -1,5 +1,7 @@
 //! The rules about terms (§5.1): they never decrease, a higher one is adopted, and an old one is refused.
 
+use std::mem::{Discriminant, discriminant};
+
 use super::catalog::{HIGHER_TERM_ADOPTED, STALE_TERM_REJECTED, TERM_IS_DURABLE, TERM_NEVER_DECREASES};
 use super::verdicts::Verdicts;
 use super::{At, Envelope, Exchange, crashed};
@@ -25,13 +27,13 @@ struct Floors {
 #[derive(Debug)]
 pub(super) struct Terms {
     servers: Vec<Floors>,
-    /// Whether an answer had another term than its request. Until then, the program may just repeat that term.
-    answers_have_own_terms: bool,
+    /// The kinds of answer that have had another term than their request. The others may just repeat that term.
+    with_own_terms: Vec<Discriminant<Message>>,
 }
 
 impl Terms {
     pub(super) fn new(servers: usize) -> Terms {
-        Terms { servers: vec![Floors::default(); servers], answers_have_own_terms: false }
+        Terms { servers: vec![Floors::default(); servers], with_own_terms: Vec::new() }
     }
 
     pub(super) fn floor(&self, node: usize) -> Option<TermFloor> {
@@ -55,7 +57,10 @@ impl Terms {
             return;
         }
         let (asked, stated) = (request.message.term(), answer.message.term());
-        self.answers_have_own_terms |= asked.zip(stated).is_some_and(|(asked, stated)| asked != stated);
+        let kind = discriminant(&answer.message);
+        if stated.is_some() && stated != asked && !self.with_own_terms.contains(&kind) {
+            self.with_own_terms.push(kind);
+        }
         if let Some(floor) = exchange.arrival.term {
             self.check(exchange, floor, out);
         }
@@ -75,7 +80,9 @@ impl Terms {
     fn check(&self, exchange: &Exchange<'_>, floor: TermFloor, out: &mut Verdicts) {
         let Exchange { request, answer, arrival, crash } = exchange;
         let asked = request.message.term();
-        let stated = answer.message.term().filter(|_| self.answers_have_own_terms);
+        let is_own =
+            |kind: &Discriminant<Message>| *kind == discriminant(&answer.message) || exchange.is_accepted();
+        let stated = answer.message.term().filter(|_| self.with_own_terms.iter().any(is_own));
         let lower = stated.filter(|term| *term < floor.term);
         let accepted = asked.filter(|term| exchange.is_accepted() && *term < floor.term);
         let crash = crash.filter(|crash| crash.line > floor.at.line);

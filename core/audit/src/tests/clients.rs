@@ -55,6 +55,36 @@ fn a_refused_retry_does_not_undo_the_first_attempt() {
 }
 
 #[test]
+fn a_retried_write_may_take_effect_twice_unless_the_servers_have_sessions() {
+    let mut script = Script::new();
+    let first = script.tell("writer", "a", write(1));
+    script.tell("writer", "b", write(1));
+    script.answer(first, json!({"type": "write_ok"}));
+    script.ask("writer", "a", write(2), json!({"type": "write_ok"}));
+    let line = read(&mut script, 1);
+    script.is_clean();
+    script.lines[0]["sessions"] = json!(true);
+    script.breaks("not-linearizable", line);
+}
+
+#[test]
+fn a_retried_cas_may_fail_because_its_first_attempt_succeeded() {
+    let cas = json!({"type": "cas", "key": 0, "from": 1, "to": 2, "msg_id": 9});
+    let mut script = written(&[1]);
+    script.tell("writer", "a", cas.clone());
+    read(&mut script, 2);
+    script.ask("writer", "b", cas, error(22));
+    script.is_clean();
+}
+
+#[test]
+fn a_retry_after_later_requests_may_get_the_stored_answer() {
+    let mut script = written(&[1, 2, 1]);
+    read(&mut script, 2);
+    script.is_clean();
+}
+
+#[test]
 fn a_write_that_the_network_duplicates_may_take_effect_twice() {
     for forwarded in [write(1), json!({"type": "forward", "request": write(1)})] {
         let mut script = Script::replicated();

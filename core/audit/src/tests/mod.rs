@@ -7,6 +7,7 @@ mod reading;
 mod rules;
 mod script;
 mod simulated;
+mod unusual;
 
 use crate::{Audit, Mapping, ReadError, Report};
 
