@@ -67,11 +67,15 @@ fn cell(entry: &LogEntry) -> LogCell {
     LogCell { index: unsigned(entry.index), term: entry.term.map_or(0, unsigned), label }
 }
 
-/// Returns a command in JSON as a label. Of an object, only the values are left, because a cell is narrow.
+/// Returns a command in JSON as a label. Of an object, only the values are left, because a cell is narrow. The key and
+/// the value of a store come first.
 fn label(command: &str) -> String {
-    let Some(fields) = command.strip_prefix('{') else { return command.trim_matches('"').to_owned() };
-    let values = fields.split(",\"").filter_map(|field| Some(field.rsplit_once("\":")?.1));
-    values.map(|value| value.trim_matches(['"', '}'])).collect::<Vec<_>>().join(" ")
+    let Some(fields) = command.strip_prefix("{\"") else { return command.trim_matches('"').to_owned() };
+    let fields = fields.split(",\"").filter_map(|field| field.rsplit_once("\":"));
+    let (store, rest): (Vec<_>, Vec<_>) =
+        fields.partition(|(name, _)| ["key", "value"].iter().any(|first| name.eq_ignore_ascii_case(first)));
+    let values = store.iter().chain(&rest).map(|(_, value)| value.trim_matches(['"', '}']));
+    values.collect::<Vec<_>>().join(" ")
 }
 
 fn proof(entry: &LogEntry) -> CellProof {

@@ -19,7 +19,7 @@ impl Log {
         log.call("b", &ask, &json!({"term": 1, "vote_granted": true}));
         log.append(
             0,
-            &json!([{"term": 1, "command": "x"}, {"term": 1, "command": {"key": "y", "value": 2}}]),
+            &json!([{"term": 1, "command": "x"}, {"term": 1, "command": {"id": 7, "key": "y", "value": 2}}]),
             true,
         );
         log
@@ -131,7 +131,7 @@ fn servers_have_their_own_names_and_only_the_state_that_messages_show() {
     let proofs =
         |session: &PageSession| log_of(session, 1).into_iter().map(|(_, proof)| proof).collect::<Vec<_>>();
     assert_eq!(proofs(&session), [CellProof::Known; 2]);
-    assert_eq!([&log_of(&session, 1)[0].0, &log_of(&session, 1)[1].0], ["x", "y 2"]);
+    assert_eq!([&log_of(&session, 1)[0].0, &log_of(&session, 1)[1].0], ["x", "y 2 7"]);
     session.update(MessageLogMsg::ShowFinding(0));
     assert_eq!(proofs(&session), [CellProof::Inferred], "b has refused entry 2");
     session.update(SelectionMsg::Select(Selection::Entry { node: 1, index: 1 }));
