@@ -24,19 +24,30 @@ fn raft_is_safe_and_live_from_any_logs() {
     });
 }
 
+/// Only node-2 has heard of term 5, so node-1 wins that term a second time.
+const TERM_WON_TWICE: &str = r#"{
+    "version": 1, "nodes": 3, "until_ms": 100, "config": { "pre_vote": false },
+    "initial": { "node-0": { "log": [3] }, "node-1": { "log": [3, 3, 4] }, "node-2": { "log": [3, 3, 5] } },
+    "steps": [{ "at_ms": 10, "do": "timeout", "node": "node-1" }]
+}"#;
+
 /// A state that cannot exist causes no panic, and is named as the cause of every violation.
 #[test]
 fn a_state_that_cannot_exist_is_blamed_for_what_breaks() {
-    let broken = for_each_seed(seeds(), |seed| {
-        let mut scenario = given_states::any(seed);
-        scenario.end_at(scenario.until.min(Micros::from_millis(3_000)));
-        let violations = play(&scenario, |_| {}).violations;
+    let blamed_violations = |scenario: &Scenario| {
+        let violations = play(scenario, |_| {}).violations;
         for (_, violation) in &violations {
+            let seed = scenario.setup.seed;
             assert!(violation.detail.contains("The given state cannot exist"), "seed {seed}: {violation:?}");
         }
-        !violations.is_empty()
+        violations.len()
+    };
+    assert_ne!(blamed_violations(&Scenario::from_json(TERM_WON_TWICE).unwrap()), 0);
+    for_each_seed(seeds(), |seed| {
+        let mut scenario = given_states::any(seed);
+        scenario.end_at(scenario.until.min(Micros::from_millis(3_000)));
+        blamed_violations(&scenario)
     });
-    assert!(broken.contains(&true) && broken.contains(&false));
 }
 
 /// All servers begin with `city = Oslo`. node-0 wins, and is asked for the city before it has committed anything.
