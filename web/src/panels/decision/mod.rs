@@ -84,7 +84,7 @@ fn figure(case: CaseView, marks: Option<Marks>) -> AnyView {
         }
     };
     view! {
-        <div class="decision" style=format!("--columns: {}", case.columns)>
+        <div class="decision" style=("--columns", case.columns.to_string())>
             <div class="decision-indexes">
                 <Term id="index"/>
                 {(1..=case.columns).map(|index| view! { <span aria-hidden="true">{index}</span> }).collect_view()}
