@@ -1,7 +1,7 @@
 //! Typed logs in a link: `3/3,3,4/3,3,5`, or with names, a term, a server that is down and an empty log:
 //! `a=1,1,term50/b=1,2,down/c=-`.
 
-use super::tokens::{name_of, shortened};
+use super::read::{name_of, shortened};
 use super::{ENTRIES_MAX, SERVERS_MAX, Server, TERM_MAX, TypedLogs, usual_name};
 
 impl TypedLogs {

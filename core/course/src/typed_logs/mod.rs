@@ -14,7 +14,6 @@ mod script;
 mod search;
 #[cfg(test)]
 mod tests;
-mod tokens;
 
 use std::fmt;
 

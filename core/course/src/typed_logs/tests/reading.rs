@@ -40,7 +40,7 @@ fn names_terms_empty_logs_and_crashes_are_understood() {
             "leader=1,1,4,term8/1/1,1/-",
         ),
         ("Question 7\nS1: 1\nbob 1 2\nfollower 3: 1", "1/bob=1,2/follower-3=1"),
-        ("S2: 1\n2\nS3: 3", "S2=1/S4=2/3"),
+        ("S2: 1\nfollower: 2\nS3: 3", "S2=1/S4=2/3"),
         ("S1: 10 11\nS2: 10", "10,11/10"),
         ("11\n12", "1,1/1,2"),
         ("[11]\n[12]", "11/12"),
@@ -114,10 +114,10 @@ fn whatever_is_read_can_be_answered_and_written_again() {
     let pieces = [
         "S1", "S2", "a", "(b)", "leader", "follower", "bob", "é", "server", "term", "index", "down", "empty",
         "and", "servers", "0", "1", "1", "2", "3", "12", "334", ":", "=", ",", ".", "-", "_", "/", "[", "]",
-        "\n", "\n",
+        "\n", "\n", "(", ")", "?", "T2", "Q1", "same as", "can",
     ];
     let (mut rng, mut understood) = (Rng::new(1), 0);
-    for _ in 0..3_000 {
+    for _ in 0..10_000 {
         let mut text = String::new();
         for _ in 0..rng.between(1, 12) {
             text += pieces[rng.below(pieces.len() as u64) as usize];

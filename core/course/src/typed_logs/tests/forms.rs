@@ -1,0 +1,89 @@
+//! Each form that people write or paste is read as they mean it, or refused with its place.
+
+use super::*;
+
+/// Texts, and the links of their logs.
+const UNDERSTOOD: &[(&str, &str)] = &[
+    ("S1: 1 1 2\nS2: 1 1\nS3: 1\n(a) Can S3 win? (b) Is entry 2 committed?", "1,1,2/1,1/1"),
+    ("(a) 1 1\n(b) 1\n(a) Can (b) win?\n(c) Explain why.", "a=1,1/b=1"),
+    ("S1: 1 2\nS2: 1\n1. Who wins? 2. Is entry 2 safe?\n3. Name the leader.", "1,2/1"),
+    ("S1: 1 2\nS2: 1\nQ1: If S1 crashes, can S2 win in term 3?", "1,2/1"),
+    ("S1: 1 2, S2: 1 (a) who wins?", "1,2/1"),
+    ("Can S1 have 1 2 while S2 has 1 3?", "1,2/1,3"),
+    ("Question 3 (10 points)\n1 1\n1", "1,1/1"),
+    ("1. 1 1 2\n2. 1 1\n3. 1 1 3", "1,1,2/1,1/1,1,3"),
+    ("1) 1 2\n2) 1", "1,2/1"),
+    ("(1) 1 2\n(2) 1", "1,2/1"),
+    ("1. S1: 1 2\n2. S2: 1", "1,2/1"),
+    ("- 1 1 2\n- 1 1", "1,1,2/1,1"),
+    ("S1 - 1 1 2\nS2 -> 1 -> 1", "1,1,2/1,1"),
+    ("* **S1**: `1 2`\n* **S2**: `1`", "1,2/1"),
+    ("S1-S3: 1 1 2\nS4, S5: 1 1", "1,1,2/1,1,2/1,1,2/1,1/1,1"),
+    ("S1–2: 1 2\nS3..S4: 1\nS5 to S6 are empty", "1,2/1,2/1/1/-/-"),
+    ("node-0 - node-1: 1", "node-0=1/node-1=1"),
+    ("S1: 1 1 2\nS2: same as S1\nS3: 1", "1,1,2/1,1,2/1"),
+    ("S1: 1 2\nS2 = S1\nS3 has the same log as S2 and is down", "1,2/1,2/1,2,down"),
+    ("(a) 1 2\n(b) same as (a)", "a=1,2/b=1,2"),
+    ("S1: T1 T1 T2\nS2: T1 T1\nS3: T1", "1,1,2/1,1/1"),
+    ("t12\nt1", "12/1"),
+    ("S1: (1,x=3) (1,y=1) (2,x=5)", "1,1,2"),
+    ("S1: (1, 1, 2)\nS2: ()", "1,1,2/-"),
+    ("S1: 1 2\nS2: 1\nS3: 1\nS1 crashed and then restarted.", "1,2/1/1"),
+    ("S1: 1 2\nS2: 1\nS1 crashed. S2 crashed. Then S1 came back.", "1,2/1,down"),
+    ("S1's log is 1 2. S2 has no entries. S1 is the leader.", "1,2/-"),
+    ("The leader has 1 2\nfollower: 1", "leader=1,2/1"),
+    ("S1 (leader, term 3): 1 2\nS2 term=2 log=[1]", "1,2,term3/1,term2"),
+    ("S1:\n  term: 3\n  log: [1, 2]\nS2:\n  log: [1]", "1,2,term3/1"),
+    (r#"{"S1": [1, 2], "S2": []}"#, "1,2/-"),
+    ("S1: 1 2\nS2: 1\ncommitIndex: 1", "1,2/1"),
+    ("Servers: 3\nS1: 1 2\nS2: 1", "1,2/1/down"),
+];
+
+/// Texts, and how their errors begin.
+const REFUSED: &[(&str, &str)] = &[
+    ("S1: 1\nS2: same as above", "Line 2, column 10: “as” is not understood"),
+    ("S1: same as S2\nS2: 1", "Line 1, column 13: S2 has no log yet"),
+    ("S1: 1\nS2: same as S1 plus 2", "Line 2, column 16: “plus” is no term"),
+    ("S1: 1\nS2: unknown", "Line 2, column 5: “unknown” is not understood"),
+    ("S1: 1\nS2: ?", "Line 2, column 5: “?” is not understood"),
+    ("(a) 1\n(b) lost its disk", "Line 2, column 5: “lost” is not understood"),
+    ("S1: 1\nS2 is the leader.", "Line 2, column 1: S2 has no log"),
+    ("S1: 1\nS1 then appends 2.", "Line 2, column 9: “appends” is no term"),
+    ("S1: 1\nS1 never crashed.", "Line 2, column 4: “never” is not understood"),
+    ("S1: 1\nAll except S1 are down.", "Line 2, column 5: “except” is not understood"),
+    ("S1: 1\nTwo servers are down.", "Line 2, column 17: it is not clear which server"),
+    ("S1: 1\nThe others have 1 1.", "Line 2, column 17: it is not clear whose log"),
+    ("S1: 1\nothers: 1", "Line 2, column 9: it is not clear whose log"),
+    ("S1: 1 1\n2 2\nS2: 1", "Line 2, column 1: it is not clear whose log"),
+    ("S1 S2 S3\n1 1 1\n2 2 3", "Line 1, column 1: S1 has no log"),
+    ("S1 has 3 entries", "Line 1, column 10: “entries” is not understood"),
+    ("S1: term 1, term 1, term 2", "Line 1, column 18: this may be an entry or the current term"),
+    ("S1: 1 1 (T3)", "Line 1, column 10: this entry differs"),
+    ("S1: (1,1) (2,1)", "Line 1, column 11: these entries have several numbers"),
+    ("S1: 1:1 2:1", "Line 1, column 6: “:” is no term"),
+    ("S1: 1 x=3 2 y=1", "Line 1, column 7: “x” is not understood"),
+    ("S1: 1(a) 2(b)", "Line 1, column 7: “(a)” is no term"),
+    ("S1: 1 1 ... 2", "Line 1, column 9: “…” is no term"),
+    ("S1: 1×3", "Line 1, column 6: “×” is no term"),
+    ("S1: 1*3", "Line 1, column 6: “*” is no term"),
+    ("S1: 1 - 1 - 2", "Line 1, column 7: this sign is no term"),
+    ("S1: 0 1 1", "Line 1, column 5: terms begin at 1"),
+    ("S3-S1: 1", "Line 1, column 3: “-” is not understood"),
+    ("S1-S99999999999: 1", "Line 1, column 1: a cluster can have at most 9"),
+];
+
+#[test]
+fn common_forms_are_read_as_meant() {
+    let link = |text| TypedLogs::read(text).map(|reading| reading.logs.to_link());
+    let results = UNDERSTOOD.iter().map(|(text, meant)| (text, meant, link(text)));
+    let wrong: Vec<_> = results.filter(|(_, meant, link)| link.as_deref() != Ok(**meant)).collect();
+    assert!(wrong.is_empty(), "{wrong:#?}");
+}
+
+#[test]
+fn an_unclear_form_is_refused_with_its_place() {
+    let shown = |text| TypedLogs::read(text).map_or_else(|error| error.to_string(), |it| it.logs.to_link());
+    let results = REFUSED.iter().map(|(text, start)| (text, start, shown(text)));
+    let wrong: Vec<_> = results.filter(|(_, start, shown)| !shown.starts_with(**start)).collect();
+    assert!(wrong.is_empty(), "{wrong:#?}");
+}
