@@ -59,7 +59,7 @@ fn by_hand(case: &Case, without: Option<Rule>) -> Decision {
                 && (is_up_to_date || !keeps(Rule::LogUpToDate));
             if grants { Decision::GrantVote } else { Decision::RefuseVote }
         }
-        Content::Entries { previous, entries } => {
+        Content::Entries { previous, entries, .. } => {
             let fits = previous.index == Index::ZERO
                 || term_at(previous.index)
                     .is_some_and(|term| term == previous.term || !keeps(Rule::PrevLogChecked));

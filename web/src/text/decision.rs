@@ -3,7 +3,7 @@
 use mini_raft_core::raft::{Entry, EntryId, Fact, Index, NodeId, Payload, VoteRefusal};
 use mini_raft_course::decision::{Case, Consequence, Content, Decision, Harm};
 
-use super::labels::entry_words;
+use super::labels::{NOOP_WORDS, entry_words};
 use super::{entries, log_end, names, plural, role};
 
 /// Describes the server, as far as the decision depends on it.
@@ -29,16 +29,21 @@ pub fn message(case: &Case) -> String {
         Content::Vote { last } => {
             format!("{from} asks for your vote in term {term}. Its log ends with {}.", log_end(*last))
         }
-        Content::Entries { previous, entries: new } => {
+        Content::Entries { previous, entries: new, are_noops } => {
             let what = match new.last() {
                 Some(last) => entries(previous.index.next(), last.index),
                 None => "no entries".to_owned(),
+            };
+            let label = match new.len() {
+                1 if *are_noops => format!(" (a no-op: “{NOOP_WORDS}”)"),
+                2.. if *are_noops => format!(" (no-ops: “{NOOP_WORDS}”)"),
+                _ => String::new(),
             };
             let place = match previous.index {
                 Index::ZERO => "for the start of the log".to_owned(),
                 _ => format!("to follow {}", log_end(*previous)),
             };
-            format!("{from}, as the leader of term {term}, sends {what}, {place}.")
+            format!("{from}, as the leader of term {term}, sends {what}{label}, {place}.")
         }
         Content::Stored { match_index } => {
             format!(
@@ -276,6 +281,12 @@ mod tests {
                 assert_eq!(clause.contains("but a majority is 3"), is_minority, "{number}: {clause}");
             }
         }
+    }
+
+    #[test]
+    fn a_card_names_a_no_op_as_the_stage_does() {
+        let case = Syllabus::default().lesson(Unit::Decision(17)).and_then(|it| it.case()).expect("a case");
+        assert!(message(&case).contains(NOOP_WORDS), "{}", message(&case));
     }
 
     /// The first election of a teacher's run has such logs.

@@ -64,11 +64,13 @@ pub fn entry_words(payload: &Payload) -> String {
     }
 }
 
+/// The label of a message whose entries are all no-ops.
+pub(super) const NOOP_WORDS: &str = "I am the leader";
+
 /// Names the first change among these entries, and counts the others. A no-op changes nothing.
 fn entries_words(entries: &[Entry]) -> String {
     let mut changes = entries.iter().filter(|entry| entry.payload != Payload::Noop);
-    let first =
-        changes.next().map_or("I am the leader".to_owned(), |entry| shorten(entry_words(&entry.payload)));
+    let first = changes.next().map_or(NOOP_WORDS.to_owned(), |entry| shorten(entry_words(&entry.payload)));
     match changes.count() {
         0 => first,
         more => format!("{first}, {more} more"),

@@ -9,7 +9,7 @@ pub(crate) mod situation;
 use mini_raft_protocol::time::Micros;
 use mini_raft_protocol::{
     AppendEntriesReply, AppendOutcome, Body, EntryId, Fact, Index, Input, Message, Node, NodeId, Output,
-    RoleName, Switchable, Term, VoteRefusal,
+    Payload, RoleName, Switchable, Term, VoteRefusal,
 };
 use mini_raft_sim::run::Run;
 use mini_raft_sim::sim::{Event, EventKind, Flight, NetworkPayload, World};
@@ -89,6 +89,8 @@ pub enum Content {
         previous: EntryId,
         /// The new entries.
         entries: Vec<EntryId>,
+        /// Whether none of them changes anything.
+        are_noops: bool,
     },
     /// The reply of a follower that has accepted entries.
     Stored {
@@ -121,7 +123,7 @@ impl Content {
     pub fn last_index(&self) -> Index {
         match self {
             Content::Vote { last } => last.index,
-            Content::Entries { previous, entries } => entries.last().unwrap_or(previous).index,
+            Content::Entries { previous, entries, .. } => entries.last().unwrap_or(previous).index,
             Content::Stored { match_index } => *match_index,
         }
     }
@@ -132,6 +134,7 @@ impl Content {
             Body::AppendEntries(request) => Content::Entries {
                 previous: request.prev_log,
                 entries: request.entries.iter().map(|entry| entry.id()).collect(),
+                are_noops: request.entries.iter().all(|entry| entry.payload == Payload::Noop),
             },
             Body::AppendEntriesReply(AppendEntriesReply {
                 outcome: AppendOutcome::Success { match_index },

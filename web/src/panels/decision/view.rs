@@ -110,7 +110,7 @@ impl CaseView {
             Content::Vote { last } => {
                 Some((1..last.index.0).map(unknown).chain([cell(*last, "sent")]).collect())
             }
-            Content::Entries { previous, entries } => {
+            Content::Entries { previous, entries, .. } => {
                 let new = entries.iter().map(|entry| cell(*entry, "sent"));
                 Some([cell(*previous, "previous")].into_iter().chain(new).collect())
             }
