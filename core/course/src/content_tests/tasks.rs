@@ -65,6 +65,17 @@ fn standing_after(number: usize, json: &str) -> Standing {
 }
 
 #[test]
+fn a_city_may_be_typed_in_small_letters() {
+    for (number, city) in [(0, "Paris"), (2, "Rome"), (9, "Bergen"), (11, "Rome"), (13, "Rome")] {
+        let solution = serde_json::to_string(&lesson(number).tasks[0].solution).expect("steps are JSON");
+        assert!(solution.contains(city), "lesson {number}");
+        let typed = solution[1..solution.len() - 1].replace(city, &city.to_lowercase());
+        let standing = standing_after(number, &typed);
+        assert!(matches!(standing, Standing::Met(_)), "lesson {number}: {standing:?}");
+    }
+}
+
+#[test]
 fn another_way_to_the_goal_achieves_a_task() {
     for (number, way, json) in [
         (
