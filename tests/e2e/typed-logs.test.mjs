@@ -57,4 +57,10 @@ pageTest("From Learn, logs are typed, mended with clicks and keys, kept over a r
   await viewIs(page, "laboratory");
   await becomes(page, "node-2", { role: "down" });
   await page.locator('[data-log="node-2:2"][data-term="4"]').waitFor();
+
+  await open();
+  await dialog.waitFor();
+  await page.evaluate(() => (location.hash = "#lesson=1"));
+  await viewIs(page, "learn");
+  await dialog.waitFor({ state: "hidden" });
 });

@@ -166,7 +166,12 @@ struct FrameLoop {
 impl FrameLoop {
     /// Processes one frame. Returns when the next one is needed, and which views need an update.
     fn frame(&mut self, session: &mut PageSession, now_ms: f64) -> (NextFrame, Vec<Refresh>) {
-        self.navigation.follow_browser(session);
+        if self.navigation.follow_browser(session) {
+            // These dialogs would cover what the link or Back has opened.
+            for dialog in [self.prefs.typed_logs_open, self.prefs.course_open, self.prefs.scenarios_open] {
+                dialog.set(false);
+            }
+        }
         let msgs = self.dispatcher.take();
         if msgs.is_empty() && session.player.needs_backfill() {
             session.player.backfill();

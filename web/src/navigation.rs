@@ -67,10 +67,11 @@ impl Navigation {
     }
 
     /// Shows what belongs to the browser's current entry, if that has changed: its bookmark, or else its link.
-    pub(crate) fn follow_browser(&self, session: &mut PageSession) {
+    /// Returns whether the page has left another entry for it.
+    pub(crate) fn follow_browser(&self, session: &mut PageSession) -> bool {
         let id = browser::entry_id();
         let is_first = match &*self.entry.borrow() {
-            Some(entry) if Some(&entry.id) == id.as_ref() => return,
+            Some(entry) if Some(&entry.id) == id.as_ref() => return false,
             entry => entry.is_none(),
         };
         self.save(session);
@@ -94,6 +95,7 @@ impl Navigation {
             }
         }
         self.enter(id, session, is_pending);
+        !is_first
     }
 
     /// Passes the messages of a frame to the session. Saves the run before it can be replaced, and other changes later.
