@@ -125,7 +125,7 @@ fn of_state(state: &State, tense: Tense, world: &World) -> (String, String) {
         }
         State::Copying { leader, op, quorum: Quorum { needed, voters } } => {
             let fact = format!("{leader} {is} copying {} to the others.", change(op));
-            let rule = "A change of the leader's own term counts once a majority has it";
+            let rule = "The leader's new entry counts once a majority has it";
             return (fact, format!("{rule}: {needed} of {voters}."));
         }
         State::Joint { leader, old, new } => (

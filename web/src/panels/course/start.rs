@@ -7,6 +7,9 @@ use super::view::course_view;
 use crate::state::{Refresh, use_preferences, use_run};
 use crate::ui::TypeLogsButton;
 
+/// Play says this without reading the lessons.
+const FIRST_LESSON: &str = "first lesson: 4 minutes";
+
 /// The button that opens the next lesson.
 #[component]
 pub fn LearnButton() -> impl IntoView {
@@ -19,7 +22,7 @@ pub fn LearnButton() -> impl IntoView {
             <button class="primary" type="button" on:click=move |_| next.get_untracked().into_iter().for_each(open)>
                 "Learn how it works"
             </button>
-            <span>{move || if is_begun.get() { "go on where you stopped" } else { "first lesson: 3 minutes" }}</span>
+            <span>{move || if is_begun.get() { "go on where you stopped" } else { FIRST_LESSON }}</span>
         </p>
     }
 }
@@ -53,5 +56,16 @@ pub fn CourseStart() -> impl IntoView {
                 <p class="course-all"><TypeLogsButton class="link"/><span>"for a question of your own"</span></p>
             </section>
         </Show>
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use mini_raft_course::syllabus::{Syllabus, minutes};
+
+    #[test]
+    fn the_first_lesson_takes_as_long_as_the_list_says() {
+        let minutes = minutes(&Syllabus::default().lessons()[0].1);
+        assert!(super::FIRST_LESSON.contains(&format!(" {minutes} ")), "{minutes}");
     }
 }
