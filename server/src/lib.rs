@@ -93,7 +93,7 @@ enum OutputFormat {
 pub fn run() -> ExitCode {
     let cli = match Cli::try_parse() {
         Ok(cli) => cli,
-        Err(error) => return ExitCode::from(error_output::tell_of_command_line(&error)),
+        Err(error) => return ExitCode::from(error_output::tell_of_command_line(&audit::with_tip(error))),
     };
     let result = match cli.command {
         Subcommands::Lab(args) => lab::run(&args),

@@ -44,6 +44,7 @@ pageTest("A dropped log opens at its finding, and each line is one click away", 
   await page.getByRole("button", { name: "Step back" }).click();
   await shows(3);
   assert.equal(await page.getByRole("group", { name: "Original JSON" }).textContent(), LINES[1]);
+  await page.getByText("Line 3 delivers the message of line 2").waitFor();
 
   await page.getByRole("link", { name: "Play", exact: true }).click();
   await page.getByRole("button", { name: "Return to it" }).click();

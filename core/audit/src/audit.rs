@@ -20,6 +20,9 @@ const LINE_BYTES_MAX: usize = 16 << 20;
 /// A chunk is read in pieces of this size, so that a whole file needs no second copy.
 const PIECE_BYTES: usize = 1 << 16;
 
+/// A log whose first event is later than this counts its time from that event. Its clock may be the date.
+const FIRST_US_MAX: u64 = 60_000_000;
+
 /// The audit of one log. Its time and memory grow no faster than the log.
 #[derive(Debug)]
 pub struct Audit {
@@ -28,6 +31,8 @@ pub struct Audit {
     bytes: u64,
     /// The last line that was read, and the latest time.
     now: At,
+    /// The `t_us` of the log from which all times count; `None` before the first event.
+    zero_us: Option<u64>,
     /// A judge of no servers until the header is read.
     judge: Judge,
     /// The place of each server and client in the judge's names, and that of each id in its messages.
@@ -47,6 +52,7 @@ impl Audit {
             unread: Lines::default(),
             bytes: 0,
             now: At::default(),
+            zero_us: None,
             judge: Judge::new(0, false),
             places: BTreeMap::new(),
             ids: BTreeMap::new(),
@@ -72,10 +78,10 @@ impl Audit {
         self.failure.clone().map_or(Ok(()), Err)
     }
 
-    /// Returns the findings so far, the earliest first. A later line that shows a change of members withdraws those
-    /// about majorities.
-    pub fn findings(&self) -> &[Finding] {
-        &self.judge.verdicts.findings
+    /// Returns the findings so far, the earliest first. Those about majorities appear only once the log has
+    /// delivered an answer between servers, and a later line that shows a change of members withdraws them.
+    pub fn findings(&self) -> impl Iterator<Item = &Finding> {
+        self.judge.findings()
     }
 
     /// Returns the number of lines that were read.
@@ -86,7 +92,8 @@ impl Audit {
     /// Ends the log. A last line that is cut off is left out.
     ///
     /// # Errors
-    /// The log cannot be read, is empty, or has no message of Raft that the judge recognises.
+    /// The log cannot be read, is empty, or has no message of Raft that the judge recognises. Or it has no finding,
+    /// and lacks what nearly all rules need: the names of its servers, `reply_to`, or deliveries.
     pub fn finish(self) -> Result<Report, ReadError> {
         self.finish_with_history().map(|(report, _)| report)
     }
@@ -108,17 +115,8 @@ impl Audit {
         if !self.has_header() {
             return Err(ReadError::at(1, "the log is empty"));
         }
-        let is_raft =
-            |message| !matches!(message, Message::Other | Message::ClientRequest | Message::ClientReply);
-        if let Some((line, name)) = &self.first_unknown
-            && !self.judge.messages.iter().any(|sent| is_raft(sent.message))
-        {
-            let problem = format!(
-                "cannot read this or any other message as one of Raft. Say what each type means in a mapping file: \
-                 {{\"types\": {{\"{name}\": \"request_vote\"}}}}"
-            );
-            return Err(ReadError { line: *line, problem, needs_mapping: true });
-        }
+        self.judge.end(self.now.line);
+        self.check_recording()?;
         let (unchecked, servers) = (self.judge.unchecked(), self.judge.servers());
         let Judge { verdicts, messages, leader_logs, .. } = self.judge;
         let report = Report {
@@ -132,6 +130,47 @@ impl Audit {
         };
         let history = self.history.map(|history| history.finish(verdicts.names, servers, leader_logs));
         Ok((report, history.unwrap_or_default()))
+    }
+
+    /// Refuses a log whose lines can all be read, but which is recorded so that next to nothing can be judged.
+    fn check_recording(&self) -> Result<(), ReadError> {
+        let (Judge { messages, verdicts, .. }, servers) = (&self.judge, self.judge.servers());
+        let is_raft =
+            |message| !matches!(message, Message::Other | Message::ClientRequest | Message::ClientReply);
+        if let Some((line, name)) = &self.first_unknown
+            && !messages.iter().any(|sent| is_raft(sent.message))
+        {
+            let problem = format!(
+                "cannot read this or any other message as one of Raft. Say what each type means in a mapping file: \
+                 {{\"types\": {{\"{name}\": \"request_vote\"}}}}"
+            );
+            return Err(ReadError { line: *line, problem, needs_mapping: true });
+        }
+        if !verdicts.findings.is_empty() {
+            return Ok(());
+        }
+        if let Some(first) = messages.first()
+            && messages.iter().all(|sent| sent.src.min(sent.dest) >= servers)
+        {
+            let problem = format!(
+                "this message goes from \"{}\" to \"{}\", and no message names one of the \"nodes\" of the first line, \
+                 such as \"{}\"; list the servers there as \"src\" and \"dest\" name them",
+                verdicts.names[first.src], verdicts.names[first.dest], verdicts.names[0],
+            );
+            return Err(ReadError::at(first.at.line, problem));
+        }
+        let Some(line) = verdicts.line_of(Gap::UnlinkedAnswer) else { return Ok(()) };
+        if messages.iter().all(|sent| sent.reply_to.is_none()) {
+            let problem = "this is an answer, but neither it nor any other has \"reply_to\"; \
+                 give each answer the \"id\" of its request as \"reply_to\", beside \"body\"";
+            return Err(ReadError::at(line, problem));
+        }
+        if messages.iter().all(|sent| sent.delivered.is_none()) {
+            let problem = "this is an answer, but the log delivers neither its request nor any other message; \
+                 write a \"deliver\" line before a receiver handles a message";
+            return Err(ReadError::at(line, problem));
+        }
+        Ok(())
     }
 
     fn has_header(&self) -> bool {
@@ -205,7 +244,8 @@ impl Audit {
 
     fn read_record(&mut self, json: &Json<'_>) -> Result<(), ReadError> {
         let (t_us, record) = Record::read(json).map_err(|problem| ReadError::at(self.now.line, problem))?;
-        self.now.t_us = self.now.t_us.max(t_us);
+        let zero_us = *self.zero_us.get_or_insert(if t_us > FIRST_US_MAX { t_us } else { 0 });
+        self.now.t_us = self.now.t_us.max(t_us.saturating_sub(zero_us));
         let at = self.now;
         let kind = match record {
             Record::Send(send) => EventKind::Send(self.send(&send)?),

@@ -7,12 +7,15 @@
 //!
 //! let log = r#"{"format":"raft-messages","version":1,"nodes":["a","b","c"]}
 //! {"t_us":5,"ev":"send","id":1,"src":"a","dest":"b","body":{"term":1,"last_log_index":0,"last_log_term":0}}
-//! {"t_us":9,"ev":"send","id":2,"src":"a","dest":"b","body":{"term":1,"prev_log_index":0,"prev_log_term":0,"leader_commit":0}}
+//! {"t_us":6,"ev":"deliver","id":1,"src":"a","dest":"b"}
+//! {"t_us":7,"ev":"send","id":2,"src":"b","dest":"a","reply_to":1,"body":{"term":1,"vote_granted":false}}
+//! {"t_us":8,"ev":"deliver","id":2,"src":"b","dest":"a"}
+//! {"t_us":9,"ev":"send","id":3,"src":"a","dest":"b","body":{"term":1,"prev_log_index":0,"prev_log_term":0,"leader_commit":0}}
 //! "#;
 //! let mut audit = Audit::new(Mapping::default());
 //! audit.feed(log.as_bytes())?;
 //! let report = audit.finish()?;
-//! assert_eq!((report.findings[0].rule, report.findings[0].line), ("election-majority", 3));
+//! assert_eq!((report.findings[0].rule, report.findings[0].line), ("election-majority", 6));
 //! # Ok::<(), mini_raft_audit::ReadError>(())
 //! ```
 //!

@@ -5,6 +5,8 @@
 use serde::Serialize;
 
 /// The result of an audit. As JSON, it is the output of `mini-raft audit --format json`.
+///
+/// Times are those of the log. If its first event is later than a minute, they count from that event.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Report {
     /// The first violation of each broken rule, the earliest first.
@@ -27,6 +29,7 @@ impl Report {
     /// Returns the result in one or two sentences. It never calls a program correct.
     pub fn verdict(&self) -> String {
         match self.findings.len() {
+            0 if self.messages == 0 => "There was nothing to judge. The log has no message.".to_owned(),
             0 => "The messages of this run show no broken rule. Another run may still break one.".to_owned(),
             1 => "This run broke 1 rule.".to_owned(),
             rules => {

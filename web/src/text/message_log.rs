@@ -67,6 +67,16 @@ pub fn line(log: &MessageLog, line: u64) -> String {
     }
 }
 
+/// Introduces the line that sent a message, if this line delivers or drops it.
+pub fn sent_in(log: &MessageLog, line: u64) -> Option<String> {
+    let (verb, message) = match log.event(line)?.kind {
+        EventKind::Deliver(message) => ("delivers", message),
+        EventKind::Drop(message) => ("drops", message),
+        _ => return None,
+    };
+    Some(format!("Line {line} {verb} the message of line {}:", log.history.messages[message].line))
+}
+
 /// Describes a message in the words of the paper.
 fn content(sent: &Sent) -> String {
     let granted = |granted| if granted { "granted" } else { "refused" };

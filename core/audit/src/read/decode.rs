@@ -140,14 +140,17 @@ impl<'a> Reader<'a, '_> {
         Ok(match self.mapping.kind(self.name) {
             Some(Kind::Other) => self.other(),
             None if self.is_answer() => {
-                if mentions(&self.plain, &["vote", "append", "snapshot"])
+                let is_of_raft = mentions(&self.plain, &["vote", "append", "snapshot"])
                     || [names::APPEND_REPLY_TERM, names::SUCCESS, names::VOTE_GRANTED]
                         .iter()
-                        .any(|it| self.has(it))
-                {
+                        .any(|it| self.has(it));
+                let message = self.other();
+                if is_of_raft {
+                    // The paper has this message; only its request is unknown.
+                    self.decoded.gaps.retain(|(gap, _)| *gap != Gap::UnknownMessage);
                     self.gap(Gap::UnlinkedAnswer, self.name);
                 }
-                self.other()
+                message
             }
             mapped => match mapped.unwrap_or_else(|| self.kind()) {
                 Kind::AppendEntries => Message::AppendEntries(self.append()?),

@@ -1,6 +1,7 @@
 //! What keeps the rules from judging a part of a log.
 
-use super::catalog::Basis;
+use super::catalog::{Basis, RULES};
+use crate::report::Finding;
 
 /// A reason why some rules cannot be judged.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -8,6 +9,7 @@ pub(crate) enum Gap {
     LateStart,
     Membership,
     UnlinkedAnswer,
+    NoAnswerArrives,
     VagueVote,
     HiddenLog,
     MisnumberedEntry,
@@ -28,7 +30,7 @@ impl Gap {
         use Basis::*;
         match self {
             Gap::LateStart => matches!(basis, Votes | Replicas | Received | Clients),
-            Gap::Membership | Gap::UnlinkedAnswer => matches!(basis, Votes | Replicas),
+            Gap::Membership | Gap::UnlinkedAnswer | Gap::NoAnswerArrives => matches!(basis, Votes | Replicas),
             Gap::HiddenLog | Gap::Contradiction => matches!(basis, Replicas | Confirmed | Received),
             Gap::MisnumberedEntry | Gap::DummyEntry => {
                 matches!(basis, Replicas | Confirmed | Received | Cluster)
@@ -39,9 +41,14 @@ impl Gap {
         }
     }
 
+    /// Returns whether this gap makes the proof of that finding unsound.
+    pub(super) fn hides_finding(self, finding: &Finding) -> bool {
+        RULES.iter().any(|rule| rule.name == finding.rule && self.hides(rule.basis))
+    }
+
     /// Returns whether the gap may have existed before a line showed it, so that earlier findings are in doubt.
     pub(super) fn reaches_back(self) -> bool {
-        matches!(self, Gap::LateStart | Gap::Membership | Gap::MisnumberedEntry)
+        matches!(self, Gap::LateStart | Gap::Membership | Gap::NoAnswerArrives | Gap::MisnumberedEntry)
     }
 
     /// Says what was not checked, and why. `name` is the field, type or server that showed the gap.
@@ -56,9 +63,14 @@ impl Gap {
                  counts."
             ),
             Gap::UnlinkedAnswer => format!(
-                "Majorities, and answers such as \"{name}\" in line {line}: its \"reply_to\" does not name a request \
-                 that this server got."
+                "Majorities, and answers such as \"{name}\" in line {line}: it has no \"reply_to\" that names a \
+                 request which this server got."
             ),
+            Gap::NoAnswerArrives => {
+                "Majorities: no answer of one server reaches another in this log. If answers did \
+                 arrive, write a \"deliver\" line for each."
+                    .to_owned()
+            }
             Gap::VagueVote => format!(
                 "Votes: \"{name}\" in line {line} could mark a pre-vote. A mapping file can say what it means, with \
                  \"pre_vote\", \"ignore\" or \"types\"."

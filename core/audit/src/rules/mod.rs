@@ -45,6 +45,7 @@ use verdicts::Verdicts;
 
 use crate::message::Message;
 use crate::read::{Decoded, Details, Json};
+use crate::report::Finding;
 
 /// A line of the log, and its time.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -67,7 +68,7 @@ pub(crate) struct Envelope {
     pub(crate) message: Message,
     details: Details,
     /// Its latest delivery.
-    delivered: Option<At>,
+    pub(crate) delivered: Option<At>,
     /// For a request, its first delivery since the receiver last started.
     arrival: Option<Box<Arrival>>,
 }
@@ -123,6 +124,9 @@ pub(crate) struct Judge {
     pub(crate) messages: Vec<Envelope>,
     pub(crate) leader_logs: LeaderLogs,
     processes: Vec<Process>,
+    /// Whether an answer of one server has reached another. Until then, the recorder may be one that leaves such
+    /// deliveries out, and every leader would seem to lack its majority.
+    has_delivered_answer: bool,
     terms: Terms,
     elections: Elections,
     server_logs: ServerLogs,
@@ -138,6 +142,7 @@ impl Judge {
             messages: Vec::new(),
             leader_logs: LeaderLogs::default(),
             processes: vec![Process::default(); servers],
+            has_delivered_answer: false,
             terms: Terms::new(servers),
             elections: Elections::new(servers),
             server_logs: ServerLogs::new(servers),
@@ -249,6 +254,7 @@ impl Judge {
                 }
                 (_, request) => {
                     if let Some(request) = request.map(|request| &self.messages[request]) {
+                        self.has_delivered_answer |= message.src != dest;
                         self.elections.answer_delivered(request, message, at);
                         self.commits.answer_delivered(
                             request,
@@ -301,6 +307,19 @@ impl Judge {
     pub(crate) fn apply(&mut self, at: At, node: usize, index: i64, command: Option<&Json<'_>>) {
         if let Some(command) = command.filter(|_| !self.processes[node].is_down) {
             self.leader_logs.applied(at, node, index, command, &mut self.verdicts);
+        }
+    }
+
+    /// Returns the findings so far. Those about majorities wait until the log has delivered an answer.
+    pub(crate) fn findings(&self) -> impl Iterator<Item = &Finding> {
+        let is_sound = |it: &&Finding| self.has_delivered_answer || !Gap::NoAnswerArrives.hides_finding(it);
+        self.verdicts.findings.iter().filter(is_sound)
+    }
+
+    /// Ends the log at this line, and drops the findings that still wait.
+    pub(crate) fn end(&mut self, line: u64) {
+        if !self.has_delivered_answer && self.elections.has_leader() {
+            self.verdicts.gap(Gap::NoAnswerArrives, line, "");
         }
     }
 

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use super::At;
-use super::catalog::{RULES, Rule};
+use super::catalog::Rule;
 use super::gap::Gap;
 use crate::report::{Evidence, Finding, Hint};
 
@@ -80,13 +80,17 @@ impl Verdicts {
         }
         self.gaps.insert(gap, (line, name.to_owned()));
         if gap.reaches_back() {
-            let is_hidden = |name| RULES.iter().any(|rule| rule.name == name && gap.hides(rule.basis));
-            self.findings.retain(|finding| !is_hidden(finding.rule));
+            self.findings.retain(|finding| !gap.hides_finding(finding));
         }
     }
 
     pub(super) fn has(&self, gap: Gap) -> bool {
         self.gaps.contains_key(&gap)
+    }
+
+    /// Returns the first line that showed the gap.
+    pub(crate) fn line_of(&self, gap: Gap) -> Option<u64> {
+        self.gaps.get(&gap).map(|(line, _)| *line)
     }
 
     pub(super) fn gaps(&self) -> Vec<String> {

@@ -152,8 +152,9 @@ fn answers_without_their_requests_leave_majorities_unjudged() {
     let mut script = Script::new();
     script.tell("a", "b", vote(1, (0, 0)));
     script.tell("b", "a", granted(1, true));
-    script.send("a", "b", append(1, (0, 0), &[], 0));
+    script.ask("a", "b", append(1, (0, 0), &[], 0), success(1, true));
     script.is_unchecked("reply_to");
+    assert!(!script.report().unchecked.concat().contains("do not have"), "the paper has this message");
 }
 
 #[test]

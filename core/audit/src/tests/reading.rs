@@ -42,7 +42,7 @@ fn a_log_is_read_as_windows_saves_it_in_chunks_of_any_size() {
         for size in [1, 7, file.len()] {
             let mut audit = Audit::new(Mapping::default());
             file.chunks(size).for_each(|chunk| audit.feed(chunk).expect("a log"));
-            assert_eq!(audit.findings(), expected.findings, "findings come before the end");
+            assert!(audit.findings().eq(&expected.findings), "findings come before the end");
             assert_eq!(audit.finish().as_ref(), Ok(&expected));
         }
     }
@@ -82,6 +82,71 @@ fn an_error_names_its_line() {
         let error = audit_with(file, "{}").expect_err(problem);
         assert!(error.line == 1 && error.problem.contains(problem), "{error}");
     }
+}
+
+#[test]
+fn majorities_are_judged_only_once_an_answer_arrives() {
+    let mut script = Script::new();
+    script.elect("a", "b", 1, (0, 0));
+    script.lines.pop();
+    script.ask("a", "a", vote(1, (0, 0)), granted(1, true));
+    script.ask("client", "a", json!({"type": "read", "key": 0}), json!({"type": "error", "code": 11}));
+    let line = script.tell("a", "b", append(1, (0, 0), &[1], 0));
+    script.send("a", "b", append(1, (1, 1), &[], 1));
+    let so_far = |script: &Script| {
+        let mut audit = Audit::new(Mapping::default());
+        audit.feed(script.text().as_bytes()).expect("a log");
+        audit.findings().map(|finding| finding.rule).collect::<Vec<_>>()
+    };
+    assert!(so_far(&script).is_empty());
+    script.is_unchecked("no answer of one server reaches another");
+
+    script.answer(line, success(1, true));
+    assert_eq!(so_far(&script), ["election-majority", "commit-majority"]);
+    script.breaks("election-majority", line);
+}
+
+#[test]
+fn a_log_that_lacks_what_nearly_all_rules_need_is_refused() {
+    let log = Script::replicated().text();
+    let sends = log.split_inclusive('\n').filter(|line| !line.contains("deliver"));
+    for (log, line, problem) in [
+        (log.replace("reply_to", "re"), 4, "\"reply_to\""),
+        (log.replace(r#"["a","b","c"]"#, r#"["x","y","z"]"#), 2, "\"nodes\""),
+        (sends.collect(), 3, "\"deliver\""),
+    ] {
+        let error = audit_with(log.as_bytes(), "{}").expect_err(problem);
+        assert!(error.line == line && error.problem.contains(problem) && !error.needs_mapping, "{error}");
+    }
+}
+
+#[test]
+fn a_log_without_reply_to_keeps_its_finding() {
+    let mut script = Script::replicated();
+    script.send("c", "b", append(1, (0, 0), &[], 0));
+    assert_eq!(audit(&script.text().replace("reply_to", "re")).findings[0].rule, "election-safety");
+}
+
+#[test]
+fn a_short_log_is_read_and_only_one_without_messages_has_nothing_to_judge() {
+    let lines = Script::replicated().lines;
+    for count in 1..=lines.len() {
+        let verdict = Script { lines: lines[..count].to_vec() }.report().verdict();
+        assert_eq!(verdict.contains("nothing to judge"), count == 1, "{verdict}");
+    }
+}
+
+#[test]
+fn times_count_from_the_first_event_if_the_clock_is_the_date() {
+    let later = |by: i64| {
+        let mut script = sample();
+        for line in &mut script.lines[1..] {
+            line["t_us"] = json!(line["t_us"].as_i64().expect("a time") + by);
+        }
+        script.report()
+    };
+    assert_eq!(later(1_790_000_000_000_000), later(-100_000));
+    assert_eq!(later(5_000_000).duration_us, later(0).duration_us + 5_000_000);
 }
 
 #[test]

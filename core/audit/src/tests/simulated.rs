@@ -77,6 +77,7 @@ fn the_library_raises_no_alarm_where_raft_keeps_its_promises() {
 
 /// Random runs that reveal a rule better than its counterexamples.
 const SEEDS: &[(Rule, u64)] = &[
+    (Rule::ElectionMajority, 0),
     (Rule::PrevLogChecked, 0),
     (Rule::MatchIsProven, 0),
     (Rule::AckAfterSync, 10),

@@ -32,7 +32,7 @@ fn a_vote_may_arrive_in_a_message_that_names_no_request() {
         let mut script = Script::new();
         script.tell("a", "b", vote(1, (0, 0)));
         script.tell("b", "a", vote_given);
-        script.send("a", "b", append(1, (0, 0), &[], 0));
+        script.ask("a", "b", append(1, (0, 0), &[], 0), success(1, true));
         script.is_clean();
     }
 }

@@ -19,6 +19,7 @@ use std::time::Duration;
 
 use anyhow::Context;
 use clap::builder::{PossibleValuesParser, TypedValueParser};
+use clap::error::{ContextKind, ContextValue, ErrorKind};
 use mini_raft_audit::Report;
 
 use crate::output::text::{harmless_lines, json_text};
@@ -147,6 +148,29 @@ pub(crate) fn run(args: &Args) -> anyhow::Result<ExitCode> {
         (None, _) => {}
     }
     Ok(if outcome.is_broken { ExitCode::from(FAILED) } else { ExitCode::SUCCESS })
+}
+
+/// Adds a tip to an error in the command line, if the words for `--run` or `--go-test` seem to lack their `--`.
+pub(crate) fn with_tip(mut error: clap::Error) -> clap::Error {
+    let arguments: Vec<OsString> = std::env::args_os().skip(1).collect();
+    let has = |word: &str| arguments.iter().any(|argument| argument == word);
+    // clap takes a single word for the file.
+    let is_file = |kind| error.get(kind).is_some_and(|name| name.to_string().contains("FILE"));
+    let has_stray_word = match error.kind() {
+        ErrorKind::ArgumentConflict => is_file(ContextKind::InvalidArg) || is_file(ContextKind::PriorArg),
+        kind => kind == ErrorKind::UnknownArgument,
+    };
+    let tip = if !has_stray_word || arguments.first().is_none_or(|first| first != "audit") || has("--") {
+        return error;
+    } else if has("--run") && !has("--go-test") {
+        "the program and its arguments go after '--': mini-raft audit --run -- python3 raft.py"
+    } else if has("--go-test") {
+        "the flags for `go test` go after '--': mini-raft audit --go-test -- -run 3A"
+    } else {
+        return error;
+    };
+    error.insert(ContextKind::Suggested, ContextValue::StyledStrs(vec![tip.into()]));
+    error
 }
 
 /// Creates a new folder for recordings, so that no earlier one is overwritten.

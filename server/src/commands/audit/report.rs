@@ -17,7 +17,11 @@ pub(super) fn as_text(report: &Report) -> String {
     parts.extend(report.hints.iter().map(hint));
     parts.extend(unchecked(&report.unchecked));
     let verdict = report.verdict();
-    let verdict = if report.findings.is_empty() { style.good(&verdict) } else { style.bad(&verdict) };
+    let verdict = match (report.findings.len(), report.messages) {
+        (0, 0) => style.bold(&verdict),
+        (0, _) => style.good(&verdict),
+        _ => style.bad(&verdict),
+    };
     parts.push(format!(
         "Judged {} of {} in {:.1} s.\n{verdict}\n",
         counted(report.messages, "message", "messages"),

@@ -103,3 +103,17 @@ fn a_wrong_command_line_or_file_exits_2() {
         assert!(!refusal(&output).is_empty() && stdout(&output).is_empty(), "{case:?}");
     }
 }
+
+#[test]
+fn words_without_their_dashes_get_a_tip() {
+    for (line, has_tip) in [
+        ("audit --run python3 raft.py", true),
+        ("audit --run ./raft", true),
+        ("audit --go-test -run 3A", true),
+        ("audit --go-test --nodes 3", false),
+        ("audit one two", false),
+    ] {
+        let refused = refusal(&run(&line.split(' ').collect::<Vec<_>>()));
+        assert_eq!(refused.contains("go after '--'"), has_tip, "{line}: {refused}");
+    }
+}

@@ -20,8 +20,6 @@ use mini_raft_core::time::Micros;
 use super::{LogFile, MessageLog, routes};
 use crate::model::diagram_data::EventTime;
 
-/// A log whose first event is later than this counts its time from that event. Its clock may be the date.
-const FIRST_US_MAX: u64 = 60_000_000;
 /// The latest moment: twelve days. The timeline could not label more.
 const MOMENT_US_MAX: u64 = 1 << 40;
 /// A message that never arrives counts as lost, unless it was sent less than this before the end of the log.
@@ -31,8 +29,6 @@ const LOST_AFTER_US: u64 = 1_000_000;
 pub struct Conversion {
     log: MessageLog,
     builder: Builder,
-    /// The time of the log that becomes the moment 0.
-    zero_us: u64,
 }
 
 impl Conversion {
@@ -49,11 +45,10 @@ impl Conversion {
             entries: BTreeMap::new(),
         };
         (0..servers).for_each(|node| builder.add_state(node));
-        let first_us = history.events.first().map_or(0, |event| event.t_us);
         let routes = routes(&history);
         let log =
             MessageLog { file, report, history, line_starts, times: Vec::new(), routes, flights: Vec::new() };
-        Conversion { log, builder, zero_us: if first_us > FIRST_US_MAX { first_us } else { 0 } }
+        Conversion { log, builder }
     }
 
     /// Whether all lines are converted.
@@ -63,9 +58,9 @@ impl Conversion {
 
     /// Converts at most this many further lines.
     pub fn advance(&mut self, lines: usize) {
-        let Conversion { log, builder, zero_us } = self;
+        let Conversion { log, builder } = self;
         for position in (log.times.len()..log.history.events.len()).take(lines) {
-            let t_us = log.history.events[position].t_us.saturating_sub(*zero_us).min(MOMENT_US_MAX);
+            let t_us = log.history.events[position].t_us.min(MOMENT_US_MAX);
             builder.at = Micros(t_us.max(builder.at.0 + 1));
             builder.add_line(log, position);
         }

@@ -27,6 +27,7 @@ pub(super) fn Line() -> impl IntoView {
                 {move || view.read().related.iter().copied().map(link).collect_view()}
             </header>
             <p>{move || sentence(&view.read().sentence)}</p>
+            {move || view.read().json_note.clone().map(|note| view! { <p class="note">{note}</p> })}
             <pre translate="no" tabindex="0" role="group" aria-label="Original JSON" data-scrolls="">
                 {move || view.read().json.clone()}
             </pre>

@@ -36,6 +36,8 @@ pub(super) struct LineView {
     pub(super) sentence: String,
     /// The line as it is in the file. For a delivery or a loss, this is the line that sent the message.
     pub(super) json: String,
+    /// Says which line `json` is, if it is another one.
+    pub(super) json_note: Option<String>,
     /// The other lines of this message and of its request or answer, each with its label.
     pub(super) related: Vec<(&'static str, u64)>,
 }
@@ -81,6 +83,7 @@ pub(super) fn line_view(session: &PageSession) -> LineView {
         at: moment(log.moment(number)),
         sentence: text::message_log::line(log, number),
         json: format!("{}{rest}", &json[..json.floor_char_boundary(JSON_BYTES_MAX)]),
+        json_note: text::message_log::sent_in(log, number),
         related,
     }
 }

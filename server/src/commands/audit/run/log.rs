@@ -93,7 +93,7 @@ impl Log {
     }
 
     pub(super) fn has_finding(&self) -> bool {
-        !self.audit.findings().is_empty()
+        self.audit.findings().next().is_some()
     }
 
     pub(super) fn is_full(&self) -> bool {
