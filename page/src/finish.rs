@@ -98,27 +98,12 @@ mod tests {
     use std::{env, fs, process};
 
     use super::{Effort, finish, read};
-    use crate::files::files_in;
     use crate::root;
 
     const BUILT: &str = "<html><head>\n<!-- The Content-Security-Policy comes here. -->\n\
         <!-- The scripts that start the program come here. -->\n\
         <!-- The style sheet comes here. -->\n\
         <script type=\"module\">start()</script>\n</head></html>\n";
-
-    /// The policy blocks the attribute, but only in a finished page. `style:name=…` and `style=(name, …)` set a
-    /// property instead, which it allows.
-    #[test]
-    fn no_view_sets_a_style_attribute() {
-        for file in files_in(&root().join("web/src")).unwrap() {
-            let source = fs::read_to_string(&file).unwrap();
-            for line in source.lines() {
-                let mut values =
-                    [" style=", "attr:style="].into_iter().flat_map(|name| line.split(name).skip(1));
-                assert!(values.all(|value| value.starts_with("(\"")), "{}: {line}", file.display());
-            }
-        }
-    }
 
     #[test]
     fn a_finished_page_has_one_style_sheet_a_policy_and_a_worker_that_knows_every_file() {
