@@ -33,8 +33,6 @@ pub mod model;
 pub mod msg;
 mod navigation;
 pub mod panels;
-#[cfg(all(test, not(target_arch = "wasm32")))]
-mod policy_test;
 #[cfg(test)]
 mod random_runs;
 pub mod session;
