@@ -197,8 +197,10 @@ function cutOff(cards) {
   original.style.display = "none";
   const found = cards.flatMap(({ html, panels }) => {
     page.dataset.panels = panels;
-    original.after(Document.parseHTMLUnsafe(html).querySelector(".lesson"));
+    // The page's policy ignores the attribute `style`, so the copy gets its styles as properties.
+    original.after(Document.parseHTMLUnsafe(html.replaceAll(' style="', ' data-style="')).querySelector(".lesson"));
     const copy = original.nextElementSibling;
+    for (const styled of copy.querySelectorAll("[data-style]")) styled.style.cssText = styled.dataset.style;
     const verdict = copy.querySelector('.lesson-state[data-state="open"]');
     if (verdict) [verdict.dataset.state, verdict.textContent] = ["failed", "It cannot be done from here any more."];
     const excess = (box) => Math.max(box.scrollHeight - box.clientHeight, box.scrollWidth - box.clientWidth);
