@@ -5,7 +5,7 @@ use std::ops::Range;
 
 use crate::audit::Audit;
 use crate::message::{Message, Position};
-use crate::read::{Entry, Mapping, ReadError, shown};
+use crate::read::{Entry, Mapping, ReadError, shown, shown_up_to};
 use crate::report::Report;
 use crate::rules::{At, Envelope, Judge, LeaderLogs};
 
@@ -207,7 +207,7 @@ impl History {
         self.messages.push(Sent { line: at.line, src, dest, reply_to, ghost, name, message });
         let Message::AppendEntries(append) = message else { return };
         for (index, Entry { term, command }) in (append.prev_log.index + 1..).zip(entries) {
-            let first = || (at.line, command.map(|command| shown(&command.to_string())));
+            let first = || (at.line, command.map(|command| shown_up_to(160, &command.to_string())));
             self.entries.entry(Position { term: *term, index }).or_insert_with(first);
         }
     }

@@ -38,10 +38,14 @@ impl ReadError {
 
 /// Returns a text from the log as a report may show it: short, and without characters that control a terminal.
 pub(crate) fn shown(text: &str) -> String {
-    const CHARS_MAX: usize = 60;
+    shown_up_to(60, text)
+}
+
+/// Like [`shown`], with at most so many characters of the text.
+pub(crate) fn shown_up_to(chars_max: usize, text: &str) -> String {
     let visible = |char| if steers(char) { char::REPLACEMENT_CHARACTER } else { char };
     let mut chars = text.chars().map(visible);
-    let mut short: String = chars.by_ref().take(CHARS_MAX).collect();
+    let mut short: String = chars.by_ref().take(chars_max).collect();
     short.extend(chars.next().map(|_| '…'));
     short
 }

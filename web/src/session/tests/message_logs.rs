@@ -17,11 +17,8 @@ impl Log {
         let mut log = Log(vec![r#"{"format":"raft-messages","version":1,"nodes":["a","b","c"]}"#.to_owned()]);
         let ask = json!({"term": 1, "last_log_index": 0, "last_log_term": 0});
         log.call("b", &ask, &json!({"term": 1, "vote_granted": true}));
-        log.append(
-            0,
-            &json!([{"term": 1, "command": "x"}, {"term": 1, "command": {"id": 7, "key": "y", "value": 2}}]),
-            true,
-        );
+        let write = json!({"client": "c2", "key": "y", "msg_id": 7, "type": "write", "value": "Oslo"});
+        log.append(0, &json!([{"term": 1, "command": "x"}, {"term": 1, "command": write}]), true);
         log
     }
 
@@ -131,7 +128,7 @@ fn servers_have_their_own_names_and_only_the_state_that_messages_show() {
     let proofs =
         |session: &PageSession| log_of(session, 1).into_iter().map(|(_, proof)| proof).collect::<Vec<_>>();
     assert_eq!(proofs(&session), [CellProof::Known; 2]);
-    assert_eq!([&log_of(&session, 1)[0].0, &log_of(&session, 1)[1].0], ["x", "y 2 7"]);
+    assert_eq!([&log_of(&session, 1)[0].0, &log_of(&session, 1)[1].0], ["x", "y Oslo c2 7 write"]);
     session.update(MessageLogMsg::ShowFinding(0));
     assert_eq!(proofs(&session), [CellProof::Inferred], "b has refused entry 2");
     session.update(SelectionMsg::Select(Selection::Entry { node: 1, index: 1 }));
