@@ -148,7 +148,7 @@ fn every_mistake_is_named_at_once_with_its_place() {
     let file = user.file(
         "raft.toml",
         "data = ''\n\nelection_timeout_ms = [400, 200]\nspeed = 9\nsnapshot_every = 1.5\nlog_filter = 'a=b=c'\n\
-         [peers]\nnode-0 = 'https://a:1'\nnode-2 = 'x'\n",
+         [peers]\nnode-0 = 'ftp://a:1'\nnode-2 = 'x'\n",
     );
     let found =
         user.mistakes(&["--config", text(&file), "--listen", "8000", "--lease-reads-drift-percent", "0"]);
@@ -156,9 +156,9 @@ fn every_mistake_is_named_at_once_with_its_place() {
         "~/raft.toml:4: speed: there is no such setting; remove it, or use one of id, listen,",
         "~/raft.toml:5: snapshot_every: a float is no value of a setting; give a text, a number,",
         "--id, MINI_RAFT_ID or id in the file: not given; say which node this is, as in --id node-0",
-        "~/raft.toml:7: peers: \"https://a:1\" is no address of a node: it does not begin with http://; write each node \
+        "~/raft.toml:7: peers: \"ftp://a:1\" is no address of a node: it does not begin with http:// or https://; write each node \
          as in node-0=http://127.0.0.1:8000",
-        "~/raft.toml:7: peers: \"x\" is no address of a node: it does not begin with http://; write each node",
+        "~/raft.toml:7: peers: \"x\" is no address of a node: it does not begin with http:// or https://; write each node",
         "--listen: \"8000\" is no address to listen on; give an IP address and a port, as in 127.0.0.1:8000",
         "~/raft.toml:1: data: it is empty; give a path",
         "~/raft.toml:3: election_timeout_ms: 400 is not below 200; give the least and the greatest",
