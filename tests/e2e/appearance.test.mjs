@@ -3,8 +3,7 @@
 import assert from "node:assert/strict";
 
 import { AFTER_ELECTION, NODES, becomes, choose, frame, holds, leader, pause, play, send, step } from "./page-actions.mjs";
-import { pageTest } from "./harness.mjs";
-import { eventuallyAsync } from "./wait.mjs";
+import { eventually, pageTest } from "./harness.mjs";
 
 const PHONE = { viewport: { width: 390, height: 844 }, hasTouch: true, isMobile: true };
 
@@ -110,9 +109,9 @@ pageTest("With reduced motion, the page runs no animations and no transitions", 
 
 /**
  * Finds a flying message that is not close to a node. Returns the colours that the canvas shows there, and whether a
- * click there would hit a message. Returns null if there is no such message.
+ * click there would hit a message. Returns null if there is no such message, or if it has one of `oldColours`.
  */
-function drawnMessage() {
+function drawnMessage(oldColours = []) {
   const middle = (element) => {
     const { x, y, width, height } = element.getBoundingClientRect();
     return { x: x + width / 2, y: y + height / 2 };
@@ -127,17 +126,19 @@ function drawnMessage() {
   const { data } = canvas.getContext("2d").getImageData(x - left - 8, y - top - 8, 16, 16);
   const colours = new Set();
   for (let at = 0; at < data.length; at += 4) if (data[at + 3] === 255) colours.add(data.slice(at, at + 3).join());
+  if (oldColours.some((colour) => colours.has(colour))) return null;
   return { colours: [...colours], isPointedAt: !!document.elementFromPoint(x, y).closest("[data-message]") };
 }
 
 pageTest("A message is drawn where it can be clicked, in the colours of the theme", { ...AFTER_ELECTION, colorScheme: "light" }, async ({ page }) => {
-  while (!(await page.evaluate(drawnMessage))) await step(page, "forward");
-  const { colours, isPointedAt } = await page.evaluate(drawnMessage);
-  assert.ok(isPointedAt, "something lies over the message");
-  assert.notEqual(colours.length, 0, "nothing is drawn there");
+  let drawn;
+  while (!(drawn = await page.evaluate(drawnMessage))) await step(page, "forward");
+  assert.ok(drawn.isPointedAt, "something lies over the message");
+  assert.notEqual(drawn.colours.length, 0, "nothing is drawn there");
   await page.emulateMedia({ colorScheme: "dark" });
-  const isOther = `!(${drawnMessage})().colours.some((colour) => ${JSON.stringify(colours)}.includes(colour))`;
-  await eventuallyAsync(page, "it has other colours", isOther);
+  // A change of the theme takes all messages off the stage until the page's next frame.
+  const other = await eventually(page, "it has other colours", drawnMessage, drawn.colours);
+  assert.notEqual((await other.jsonValue()).colours.length, 0, "nothing is drawn there in the dark theme");
 });
 
 pageTest("Entries that are not applied show the colour of their term", { fragment: "#s=commit_figure8_old_term_not_counted&t=109000" }, async ({ page }) => {
