@@ -14,6 +14,8 @@ mod cluster;
 mod fake_nodes;
 #[cfg(unix)]
 mod feed;
+#[cfg(unix)]
+mod jobs;
 mod kv_commands;
 #[cfg(unix)]
 mod proxy;
