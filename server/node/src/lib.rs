@@ -9,6 +9,7 @@
 //! - [`store`]: the state machine that applies the log.
 //! - [`api`]: the HTTP API.
 //! - [`settings`]: the configuration of a node.
+//! - [`limits`]: the sizes of its queues, batches and histories.
 //! - [`feed`]: the events of a node, for programs that show or record them.
 //! - [`recording`]: the feeds of all nodes as one trace.
 //! - [`client`]: a client of a cluster.
@@ -16,6 +17,7 @@
 pub mod api;
 pub mod client;
 pub mod feed;
+pub mod limits;
 pub mod node;
 pub mod platform;
 pub mod recording;

@@ -42,11 +42,7 @@ pub(super) fn settings_of(plan: &SimulationPlan, number: usize, start: u64) -> N
         election_timeout_max: Duration::from_millis(defaults::ELECTION_TIMEOUT_MAX_MS),
         heartbeat: Duration::from_millis(defaults::HEARTBEAT_MS),
         snapshot_every,
-        limits: Limits {
-            connections: defaults::MAX_CONNECTIONS,
-            proposals: defaults::MAX_PROPOSALS,
-            watchers: defaults::MAX_WATCHERS,
-        },
+        limits: Limits { segment_bytes: plan.segment_bytes, ..Limits::DEFAULT },
         lease_reads: plan.has_leases.then_some(ClockDrift { percent: 5 }),
         enable_chaos: false,
         new_cluster: is_first || plan.keeps_new_cluster,

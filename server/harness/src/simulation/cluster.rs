@@ -412,10 +412,7 @@ impl SimulatedCluster {
         let environment = Environment {
             page: |_| None,
             listener: Listener::Simulated(arriving),
-            directory: Directory::Simulated {
-                files: node.disk.files(),
-                segment_bytes: self.plan.segment_bytes,
-            },
+            directory: Directory::Simulated(node.disk.files()),
             stop: async move {
                 if stopped.await.is_err() {
                     std::future::pending().await

@@ -11,7 +11,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Once};
 use std::time::Duration;
 
-use mini_raft_node::platform::{self, Connecting, SimulatedMachine};
+use mini_raft_node::platform::{self, Connecting, SimulatedMachine, StoreStep};
 use mini_raft_protocol::rng::Rng;
 use tokio::runtime::{Builder, Runtime};
 use tokio::task::JoinHandle;
@@ -119,6 +119,8 @@ impl SimulatedMachine for Host {
         let (low, high) = self.disk_speed.get();
         self.draw_ms(low, high) / 2
     }
+
+    fn note_store(&self, _: StoreStep<'_>, _: u64) {}
 
     fn abort(&self, why: &str) -> ! {
         self.aborted.borrow_mut().get_or_insert_with(|| why.to_owned());

@@ -29,14 +29,13 @@ use super::request::{ActorRequest, CompletedWrite, Consistency, DiskStatus, Reje
 use super::snapshot_due::SnapshotDue;
 use super::transfers::{STALL_MAX, Transfers};
 use crate::feed::FeedRecorder;
+use crate::limits::Limits;
 use crate::storage::{Contradiction, Drafter};
 use crate::store::{ClusterClock, Store};
 
-/// Maximum number of arrivals handled in one turn, so that timers fire on time.
-const TURN_MAX: usize = 1024;
-
 pub(super) struct Actor {
     pub(super) node: Node<Paper>,
+    pub(super) limits: Limits,
     pub(super) store: Store,
     pub(super) committed: Committed,
     pub(super) disk: DiskHandle,
@@ -151,9 +150,9 @@ impl Actor {
         self.recorder.after(&self.node, &self.out);
     }
 
-    /// Handles waiting arrivals, fewer than `TURN_MAX`, so that timers fire on time.
+    /// Handles waiting arrivals, but not too many, so that timers fire on time.
     pub(super) fn handle_ready_inputs(&mut self) {
-        for _ in 1..TURN_MAX {
+        for _ in 1..self.limits.turn_arrivals {
             let Some(arrival) = self.arrivals.ready() else { break };
             self.take(arrival);
         }

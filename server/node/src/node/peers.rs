@@ -33,10 +33,9 @@ use super::priority_link::PriorityLink;
 use super::refusal_log::{RefusalLog, Refused};
 use super::request::DiskStatus;
 use crate::feed::FrameId;
+use crate::limits::Limits;
 use crate::platform::spawn_blocking;
 
-/// Size from which no more messages are added to a piece.
-const BATCH_BYTES_MAX: usize = 256 << 10;
 /// Delays before a task connects again: the first one, and the upper limit.
 const PAUSE_MIN: Duration = Duration::from_millis(20);
 const PAUSE_MAX: Duration = Duration::from_millis(500);
@@ -89,16 +88,17 @@ impl MessageTally {
 
 impl PeerQueues {
     /// Starts the tasks for all peers.
-    pub(super) fn start(peer_auth: &PeerAuth) -> PeerQueues {
+    pub(super) fn start(peer_auth: &PeerAuth, limits: &Limits) -> PeerQueues {
         let tally = Arc::<MessageTally>::default();
         let disk_report = watch::Sender::new(None);
         let first_hellos_open = Arc::new(AtomicUsize::new(peer_auth.others().count()));
         let link = |peer| {
-            let (outbox, messages) = outbox();
+            let (outbox, messages) = outbox(limits.outbox_messages);
             let link = PeerLink {
                 peer,
                 peer_auth: peer_auth.clone(),
                 messages,
+                batch_bytes_max: limits.frame_batch_bytes,
                 tally: tally.clone(),
                 refusals: RefusalLog::default(),
                 disk_report: disk_report.subscribe(),
@@ -166,6 +166,7 @@ struct PeerLink {
     peer: NodeId,
     peer_auth: PeerAuth,
     messages: Messages,
+    batch_bytes_max: usize,
     tally: Arc<MessageTally>,
     refusals: RefusalLog,
     disk_report: watch::Receiver<Option<DiskStatus>>,
@@ -288,7 +289,7 @@ impl PeerLink {
         let first = self.signed_frame(first).await?;
         let mut piece = BytesMut::from(first);
         let mut messages = 1;
-        while piece.len() < BATCH_BYTES_MAX
+        while piece.len() < self.batch_bytes_max
             && let Some(next) = self.messages.ready()
         {
             piece.extend_from_slice(&self.signed_frame(next).await?);
@@ -359,13 +360,14 @@ mod tests {
         };
         let settings = NodeSettings::load(&args).expect("settings");
         let (inbox, _events) = inbox();
-        PeerAuth::new(&settings, NodeHandle::new(inbox, 1), LinkFaults::default()).expect("an authenticator")
+        PeerAuth::new(&settings, NodeHandle::new(inbox, &settings.limits), LinkFaults::default())
+            .expect("an authenticator")
     }
 
     #[tokio::test]
     async fn no_vote_leaves_a_node_before_its_first_hellos_have_ended() {
         let listener = TcpListener::bind("127.0.0.1:0").await.expect("a port");
-        let peers = PeerQueues::start(&door_to(&listener));
+        let peers = PeerQueues::start(&door_to(&listener), &Limits::DEFAULT);
         let is_queued = |body| {
             let before = peers.messages_and_lost().1;
             peers.send(
@@ -398,7 +400,7 @@ mod tests {
             round: 1,
         });
         let question = Message { from: NodeId(0), to: NodeId(1), term: Term(1), body };
-        PeerQueues::start(&peer_auth).ask(question, |_, _| {});
+        PeerQueues::start(&peer_auth, &Limits::DEFAULT).ask(question, |_, _| {});
         let asked = async {
             loop {
                 let (mut stream, _) = listener.accept().await.expect("a connection");

@@ -5,17 +5,12 @@
 
 use mini_raft_protocol::NodeId;
 
-/// Minimum bytes of commands for which the log is compacted because of its size. With large values, the log may grow by
-/// this much in memory and on disk.
-const BYTES_MIN: u64 = 64 << 20;
-/// Additional entries or bytes for which the log is kept while a follower needs it. Without the log the follower would
-/// need a snapshot, and then the next one if clients write faster than the snapshot is sent.
-const ENTRIES_NEEDED_MAX: u64 = 1_000_000;
-const BYTES_NEEDED_MAX: u64 = 512 << 20;
+use crate::limits::Limits;
 
 /// Counts what was applied since the last snapshot.
 #[derive(Debug)]
 pub(super) struct SnapshotDue {
+    limits: Limits,
     entries_max: u64,
     /// Bytes of the commands that were applied since the last snapshot was begun.
     bytes: u64,
@@ -29,9 +24,15 @@ impl SnapshotDue {
     /// A snapshot is due after `every` entries, or up to 50 % more, depending on the node's number, so that the nodes
     /// do not all take their snapshots at the same entry. `snapshot_bytes` is the size of the snapshot that the node
     /// starts with.
-    pub(super) fn new(node: NodeId, every: u64, snapshot_bytes: u64) -> SnapshotDue {
+    pub(super) fn new(node: NodeId, every: u64, snapshot_bytes: u64, limits: &Limits) -> SnapshotDue {
         let more = every / 16 * u64::from(node.0 % 8);
-        SnapshotDue { entries_max: every.saturating_add(more), bytes: 0, snapshot_bytes, put_off_to: None }
+        SnapshotDue {
+            limits: *limits,
+            entries_max: every.saturating_add(more),
+            bytes: 0,
+            snapshot_bytes,
+            put_off_to: None,
+        }
     }
 
     /// Counts an applied entry, whose command has this many bytes.
@@ -58,10 +59,11 @@ impl SnapshotDue {
 
     /// Whether the log should be compacted, when `entries` were applied since its last snapshot.
     pub(super) fn is_due(&self, entries: u64, log_is_needed: bool) -> bool {
+        let Limits { log_bytes, needed_log_entries, needed_log_bytes, .. } = self.limits;
         let (entries_more, bytes_more) =
-            if log_is_needed { (ENTRIES_NEEDED_MAX, BYTES_NEEDED_MAX) } else { (0, 0) };
+            if log_is_needed { (needed_log_entries, needed_log_bytes) } else { (0, 0) };
         entries >= self.put_off_to.unwrap_or(self.entries_max).saturating_add(entries_more)
-            || self.bytes >= self.snapshot_bytes.max(BYTES_MIN).saturating_add(bytes_more)
+            || self.bytes >= self.snapshot_bytes.max(log_bytes).saturating_add(bytes_more)
     }
 }
 
@@ -69,9 +71,13 @@ impl SnapshotDue {
 mod tests {
     use super::*;
 
+    const BYTES_MIN: u64 = Limits::DEFAULT.log_bytes;
+    const ENTRIES_NEEDED_MAX: u64 = Limits::DEFAULT.needed_log_entries;
+    const BYTES_NEEDED_MAX: u64 = Limits::DEFAULT.needed_log_bytes;
+
     #[test]
     fn many_entries_or_many_bytes_are_enough() {
-        let mut due = SnapshotDue::new(NodeId(0), 100, 0);
+        let mut due = SnapshotDue::new(NodeId(0), 100, 0, &Limits::DEFAULT);
         assert!(!due.is_due(99, false) && due.is_due(100, false));
         due.applied(BYTES_MIN - 1);
         assert!(!due.is_due(3, false));
@@ -83,7 +89,7 @@ mod tests {
 
     #[test]
     fn a_log_that_a_follower_needs_is_kept_longer_but_not_for_ever() {
-        let mut due = SnapshotDue::new(NodeId(0), 100, 0);
+        let mut due = SnapshotDue::new(NodeId(0), 100, 0, &Limits::DEFAULT);
         assert!(
             !due.is_due(100 + ENTRIES_NEEDED_MAX - 1, true) && due.is_due(100 + ENTRIES_NEEDED_MAX, true)
         );
@@ -96,7 +102,7 @@ mod tests {
     /// Otherwise a node with a large store would spend most of its time on writing it again for a few changes.
     #[test]
     fn a_large_store_is_written_when_as_much_has_come_in() {
-        let mut due = SnapshotDue::new(NodeId(0), 1_000_000, 0);
+        let mut due = SnapshotDue::new(NodeId(0), 1_000_000, 0, &Limits::DEFAULT);
         due.taken(3 * BYTES_MIN);
         due.applied(2 * BYTES_MIN);
         assert!(!due.is_due(3, false));
@@ -106,7 +112,7 @@ mod tests {
 
     #[test]
     fn what_found_no_room_is_not_tried_again_at_once() {
-        let mut due = SnapshotDue::new(NodeId(0), 1_600, 0);
+        let mut due = SnapshotDue::new(NodeId(0), 1_600, 0, &Limits::DEFAULT);
         due.begun();
         due.postpone(1_700);
         assert!(!due.is_due(1_800, false) && due.is_due(1_801, false));
@@ -118,8 +124,9 @@ mod tests {
 
     #[test]
     fn five_nodes_take_turns() {
-        let mut at: Vec<u64> =
-            (0..5).map(|node| SnapshotDue::new(NodeId(node), 10_000, 0).entries_max).collect();
+        let mut at: Vec<u64> = (0..5)
+            .map(|node| SnapshotDue::new(NodeId(node), 10_000, 0, &Limits::DEFAULT).entries_max)
+            .collect();
         at.dedup();
         assert_eq!((at.len(), at[0], at[4]), (5, 10_000, 12_500));
     }

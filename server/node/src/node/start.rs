@@ -25,17 +25,9 @@ use super::peer_auth::{PeerAuth, random};
 use super::peers::PeerQueues;
 use super::snapshot_due::SnapshotDue;
 use crate::feed::{Feed, FeedRecorder};
+use crate::platform::{self, StoreStep};
 use crate::settings::NodeSettings;
 use crate::storage::{Presence, Recovered};
-
-/// Maximum number of entries in one message, so that the entries of one sync can go out together.
-const ENTRIES_PER_APPEND_MAX: u32 = 1024;
-
-/// Maximum bytes of commands in one message (a single larger command is allowed), and in all messages that are on their
-/// way to one follower. The next message to a follower waits behind those. So they must not take long, even on a slow
-/// link or when the follower waits for a processor.
-const BYTES_PER_APPEND_MAX: u64 = 256 << 10;
-const INFLIGHT_BYTES_MAX: u64 = 4 << 20;
 
 /// A node that has not read its disk yet. Its HTTP server gets these parts first, so that it can report the progress.
 pub(crate) struct StartingNode {
@@ -50,9 +42,9 @@ pub(crate) struct StartingNode {
 impl StartingNode {
     pub(crate) fn new(settings: &NodeSettings) -> Result<StartingNode> {
         let (inbox, arrivals) = inbox();
-        let handle = NodeHandle::new(inbox.clone(), settings.limits.proposals);
+        let handle = NodeHandle::new(inbox.clone(), &settings.limits);
         let peer_auth = PeerAuth::new(settings, handle.clone(), LinkFaults::default())?;
-        let feed = Feed::new(peer_auth.boot());
+        let feed = Feed::new(peer_auth.boot(), &settings.limits);
         Ok(StartingNode { handle, peer_auth, gauge: Arc::default(), feed, inbox, arrivals })
     }
 
@@ -102,7 +94,7 @@ impl StartingNode {
                 return Ok(());
             }
         };
-        let peers = PeerQueues::start(&peer_auth);
+        let peers = PeerQueues::start(&peer_auth, &settings.limits);
         let config = config_of(settings, &recovered, bootstrap)?;
         let (mut out, epoch, found) = (Output::default(), Instant::now(), recovered.persistent.hard_state);
         let snapshot_bytes = recovered.persistent.snapshot.as_ref().map_or(0, |it| it.data.len() as u64);
@@ -113,12 +105,14 @@ impl StartingNode {
         let changes = handle.changes();
         changes.reset_at(store.applied_index() + 1);
         let committed = Committed::after(node.last_applied(), node.log().last().index);
+        platform::report_store(StoreStep::Restored(node.last_applied()), || store.digest());
         let recorder = FeedRecorder::start(feed, epoch, found, &node, &out);
         let told = (node.role(), node.current_term(), node.leader());
         let leadership = handle.leadership_watch();
         leadership.tell(told.1, told.2);
         let actor = Actor {
             node,
+            limits: settings.limits,
             store,
             committed,
             disk,
@@ -132,7 +126,12 @@ impl StartingNode {
             heard: LeaderContact::default(),
             asked_at: Micros::ZERO,
             drafter,
-            snapshot_due: SnapshotDue::new(settings.id, settings.snapshot_every, snapshot_bytes),
+            snapshot_due: SnapshotDue::new(
+                settings.id,
+                settings.snapshot_every,
+                snapshot_bytes,
+                &settings.limits,
+            ),
             out,
             waiting: UnansweredRequests::default(),
             gathered: PendingBatch::default(),
@@ -197,9 +196,6 @@ fn config_of(settings: &NodeSettings, recovered: &Recovered, bootstrap: Bootstra
     Ok(Config {
         configuration: Configuration::new(first_voters),
         lost_disk,
-        max_entries_per_append: ENTRIES_PER_APPEND_MAX,
-        max_bytes_per_append: BYTES_PER_APPEND_MAX,
-        max_inflight_bytes: INFLIGHT_BYTES_MAX,
         // The process log says why leadership was lost, whether or not anybody reads the feed.
         facts: true,
         ..settings.raft_config(random()?)

@@ -32,6 +32,7 @@ use std::time::Duration;
 use mini_raft_protocol::time::Micros;
 use mini_raft_protocol::{ClockDrift, Config, Configuration, NodeId};
 
+pub use crate::limits::Limits;
 use crate::wire::{ClusterId, Secret};
 pub use args::NodeArgs;
 pub use client_token::ClientToken;
@@ -53,11 +54,11 @@ pub mod defaults {
     /// Minimum number of log entries between two snapshots. Nodes with higher numbers wait for up to 50 % more entries.
     pub const SNAPSHOT_EVERY: u64 = 10_000;
     /// Maximum number of open connections.
-    pub const MAX_CONNECTIONS: usize = 1024;
+    pub const MAX_CONNECTIONS: usize = super::Limits::DEFAULT.connections;
     /// Maximum number of proposals that wait for their outcome.
-    pub const MAX_PROPOSALS: usize = 1024;
+    pub const MAX_PROPOSALS: usize = super::Limits::DEFAULT.proposals;
     /// Maximum number of clients that watch for changes.
-    pub const MAX_WATCHERS: usize = 256;
+    pub const MAX_WATCHERS: usize = super::Limits::DEFAULT.watchers;
     /// The filter for log lines.
     pub const LOG_FILTER: &str = "info";
 }
@@ -89,7 +90,7 @@ pub struct NodeSettings {
     pub heartbeat: Duration,
     /// Minimum number of log entries between two snapshots. Nodes with higher numbers wait for up to 50 % more entries.
     pub snapshot_every: u64,
-    /// Limits for what the node does at the same time.
+    /// The limits of its connections, queues, batches and histories.
     pub limits: Limits,
     /// The clock drift for which the node answers lease reads; `None` if it answers none.
     pub lease_reads: Option<ClockDrift>,
@@ -107,17 +108,6 @@ pub struct NodeSettings {
     pub inject_disk_faults: Option<PathBuf>,
     /// Messages to log at the start, about settings that are valid but perhaps not intended.
     pub warnings: Vec<String>,
-}
-
-/// Limits for what a node does at the same time. Beyond them, clients are told to try again later.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Limits {
-    /// Maximum number of open connections.
-    pub connections: usize,
-    /// Maximum number of proposals that wait for their outcome.
-    pub proposals: usize,
-    /// Maximum number of clients that watch for changes.
-    pub watchers: usize,
 }
 
 impl NodeSettings {
@@ -162,6 +152,12 @@ impl NodeSettings {
             election_timeout_max: micros(self.election_timeout_max),
             heartbeat_interval: micros(self.heartbeat),
             lease_reads: self.lease_reads,
+            max_entries_per_append: self.limits.append_entries,
+            max_bytes_per_append: self.limits.append_bytes,
+            max_inflight: self.limits.inflight_appends,
+            max_inflight_bytes: self.limits.inflight_bytes,
+            max_uncommitted_bytes: self.limits.uncommitted_bytes,
+            snapshot_chunk_bytes: self.limits.snapshot_chunk_bytes,
             seed,
             ..Config::new(self.id, configuration)
         }

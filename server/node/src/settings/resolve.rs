@@ -63,6 +63,7 @@ fn settings(values: &mut Values, environment: Environment<'_>) -> Option<NodeSet
         connections: values.optional("max_connections", count).unwrap_or(defaults::MAX_CONNECTIONS),
         proposals: values.optional("max_proposals", count).unwrap_or(defaults::MAX_PROPOSALS),
         watchers: values.optional("max_watchers", count).unwrap_or(defaults::MAX_WATCHERS),
+        ..Limits::DEFAULT
     };
     let lease_reads = values.optional("lease_reads_drift_percent", drift).flatten();
     let enable_chaos = values.optional("enable_chaos", truth).unwrap_or(false);

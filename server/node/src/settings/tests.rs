@@ -131,7 +131,7 @@ fn a_file_says_everything_and_in_its_own_way() {
     assert_eq!(settings.peers.len(), 2);
     assert_eq!(settings.election_timeout_max, Duration::from_millis(400));
     assert_eq!(settings.snapshot_every, 5000);
-    assert_eq!(settings.limits, Limits { connections: 10, proposals: 20, watchers: 30 });
+    assert_eq!(settings.limits, Limits { connections: 10, proposals: 20, watchers: 30, ..Limits::DEFAULT });
     assert_eq!(settings.lease_reads, Some(ClockDrift { percent: 5 }));
     assert!(settings.enable_chaos && settings.new_cluster);
     assert_eq!((settings.log_format, settings.log_filter.as_str()), (LogFormat::Json, "warn"));

@@ -81,6 +81,7 @@ pub use lock::Presence;
 pub use snapshot_draft::{DraftPermit, Drafter, SnapshotDraft};
 pub use state::{Acknowledged, AcknowledgedByPeer};
 
+use crate::limits::Limits;
 use faults::FaultyFiles;
 use lock::Lock;
 use log_position::{Position, SnapshotName};
@@ -109,7 +110,11 @@ pub struct StorageOptions {
 
 impl Default for StorageOptions {
     fn default() -> StorageOptions {
-        StorageOptions { segment_bytes: 4 << 20, faults: None, bytes_read: Arc::default() }
+        StorageOptions {
+            segment_bytes: Limits::DEFAULT.segment_bytes,
+            faults: None,
+            bytes_read: Arc::default(),
+        }
     }
 }
 

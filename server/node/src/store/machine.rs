@@ -9,11 +9,9 @@ use serde::{Deserialize, Serialize};
 use super::command::{StoreCommand, StoreOp};
 use super::hash::StoreHasher;
 use super::history::{KeyChange, ValueChange};
-use super::requests::{REQUESTS_BYTES_MAX, REQUESTS_MAX, RememberedRequests};
+use super::requests::RememberedRequests;
 use super::snapshot::{BadSnapshot, Frozen};
-
-/// Maximum size of the values on one page of a list, in bytes. A single larger value still gets a page.
-pub const PAGE_BYTES_MAX: usize = 4 << 20;
+use crate::limits::{Limits, RequestLimits};
 
 /// The result of a command.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -130,8 +128,8 @@ impl StoreState {
 #[derive(Clone, Debug)]
 pub struct Store {
     state: StoreState,
-    requests_max: usize,
-    requests_bytes_max: usize,
+    request_limits: RequestLimits,
+    page_bytes: usize,
 }
 
 impl Default for Store {
@@ -147,12 +145,12 @@ impl Store {
     }
 
     pub(super) fn of(state: StoreState) -> Store {
-        Store { state, requests_max: REQUESTS_MAX, requests_bytes_max: REQUESTS_BYTES_MAX }
+        Store { state, request_limits: Limits::DEFAULT.requests, page_bytes: Limits::DEFAULT.page_bytes }
     }
 
-    #[cfg(test)]
-    pub(super) fn remembering(requests_max: usize, requests_bytes_max: usize) -> Store {
-        Store { requests_max, requests_bytes_max, ..Store::new() }
+    /// Returns this store with other limits than the default ones.
+    pub fn with_limits(self, limits: &Limits) -> Store {
+        Store { request_limits: limits.requests, page_bytes: limits.page_bytes, ..self }
     }
 
     /// Whether a leader must not propose this encoded command at this time of the cluster, because there is no room to
@@ -162,7 +160,7 @@ impl Store {
             let asked = StoreCommand::decode(command).ok().and_then(|command| command.request);
             asked.is_some_and(|asked| self.state.requests.get(asked.key).is_none())
         };
-        self.state.requests.are_full(now_ms, self.requests_bytes_max) && is_new()
+        self.state.requests.are_full(now_ms, &self.request_limits) && is_new()
     }
 
     /// Applies a committed command. The caller applies commands in the order of their indexes, and skips entries that
@@ -178,9 +176,9 @@ impl Store {
         };
         // The cluster's time never goes back, even if a new leader's clock is behind.
         self.state.time_ms = self.state.time_ms.max(command.at_ms);
-        self.state.requests.forget(self.state.time_ms, self.requests_max);
+        self.state.requests.forget(self.state.time_ms, &self.request_limits);
         let applied = self.once(index, &command);
-        self.state.requests.forget(self.state.time_ms, self.requests_max);
+        self.state.requests.forget(self.state.time_ms, &self.request_limits);
         applied
     }
 
@@ -248,7 +246,7 @@ impl Store {
         let (mut items, mut bytes) = (Vec::new(), 0);
         while let Some((key, record)) = matching.peek() {
             bytes += record.value.len();
-            if items.len() == limit || (bytes > PAGE_BYTES_MAX && !items.is_empty()) {
+            if items.len() == limit || (bytes > self.page_bytes && !items.is_empty()) {
                 let next = items.last().map(|(key, _): &(Arc<str>, KeyRecord)| Arc::clone(key));
                 return RecordPage { items, next };
             }

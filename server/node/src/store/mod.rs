@@ -9,7 +9,7 @@
 //! - [`clock`]: the cluster's own time, which decides when requests are forgotten.
 //!
 //! All replicas apply the same commands in the same order, and reach the same state. So nothing here reads a clock or a
-//! random number, and limits are constants, not settings. Equal states have equal [digests](Store::digest) and equal
+//! random number, and no flag changes a limit. Equal states have equal [digests](Store::digest) and equal
 //! snapshots, byte for byte.
 //!
 //! [`Store::freeze`] copies no keys and no values. They are in shared parts ([`mini_raft_map`]), and a frozen state keeps

@@ -16,20 +16,11 @@ use mini_raft_map::SharedMap;
 use super::command::{Fingerprint, RequestKey};
 use super::hash::StoreHasher;
 use super::machine::WriteResult;
-
-/// How long a request is remembered after its last use, in milliseconds of the cluster's time.
-pub const REQUEST_REMEMBERED_MS: u64 = 10 * 60 * 1000;
+use crate::limits::{Limits, RequestLimits};
 
 /// Minimum time for which a request is remembered after its last use, in milliseconds of the cluster's time. That time
 /// never runs faster than a client's clock, so clients can safely retry for this long.
-pub const REQUEST_KEPT_MS: u64 = 60 * 1000;
-
-/// Maximum number of requests that are remembered for longer than [`REQUEST_KEPT_MS`].
-pub const REQUESTS_MAX: usize = 100_000;
-
-/// Approximate memory limit for the requests of the last [`REQUEST_KEPT_MS`], in bytes. More than a million requests
-/// fit.
-pub const REQUESTS_BYTES_MAX: usize = 256 << 20;
+pub const REQUEST_KEPT_MS: u64 = Limits::DEFAULT.requests.kept_ms;
 
 /// Approximate memory that a request takes besides its key, in bytes: its entries in two maps, and its outcome.
 const REQUEST_BYTES: usize = 200;
@@ -105,15 +96,16 @@ impl RememberedRequests {
         }
     }
 
-    /// Whether the requests take at least `bytes_max` of memory, and none of them may be forgotten yet.
-    pub(super) fn are_full(&self, now_ms: u64, bytes_max: usize) -> bool {
-        self.bytes >= bytes_max && self.oldest().is_some_and(|(_, used_ms)| is_kept(used_ms, now_ms))
+    /// Whether the requests take all their memory, and none of them may be forgotten yet.
+    pub(super) fn are_full(&self, now_ms: u64, limits: &RequestLimits) -> bool {
+        self.bytes >= limits.bytes
+            && self.oldest().is_some_and(|(_, used_ms)| is_kept(used_ms, now_ms, limits))
     }
 
-    /// Forgets requests that were not used for a long time. If there are more than `most`, forgets the least recently
+    /// Forgets requests that were not used for a long time. If there are too many, forgets the least recently
     /// used ones.
-    pub(super) fn forget(&mut self, now_ms: u64, most: usize) {
-        while let Some(key) = self.first_to_forget(now_ms, most) {
+    pub(super) fn forget(&mut self, now_ms: u64, limits: &RequestLimits) {
+        while let Some(key) = self.first_to_forget(now_ms, limits) {
             if let Some(gone) = self.by_key.remove(&key) {
                 self.by_use.remove(&gone.used_index);
                 self.bytes -= REQUEST_BYTES + key.len();
@@ -122,10 +114,10 @@ impl RememberedRequests {
         }
     }
 
-    fn first_to_forget(&self, now_ms: u64, most: usize) -> Option<Arc<str>> {
+    fn first_to_forget(&self, now_ms: u64, limits: &RequestLimits) -> Option<Arc<str>> {
         let (key, used_ms) = self.oldest()?;
-        let expired = used_ms.saturating_add(REQUEST_REMEMBERED_MS) <= now_ms;
-        let is_one_too_many = self.by_key.len() > most && !is_kept(used_ms, now_ms);
+        let expired = used_ms.saturating_add(limits.remembered_ms) <= now_ms;
+        let is_one_too_many = self.by_key.len() > limits.count && !is_kept(used_ms, now_ms, limits);
         (expired || is_one_too_many).then(|| Arc::clone(key))
     }
 
@@ -136,6 +128,6 @@ impl RememberedRequests {
     }
 }
 
-fn is_kept(used_ms: u64, now_ms: u64) -> bool {
-    used_ms.saturating_add(REQUEST_KEPT_MS) > now_ms
+fn is_kept(used_ms: u64, now_ms: u64, limits: &RequestLimits) -> bool {
+    used_ms.saturating_add(limits.kept_ms) > now_ms
 }

@@ -5,8 +5,16 @@ use std::collections::BTreeMap;
 use proptest::prelude::*;
 
 use super::command::{BadCommand, KEY_MAX, REQUEST_KEY_MAX, TAGS_MAX, VALUE_MAX, stamp};
-use super::requests::{REQUEST_KEPT_MS, REQUEST_REMEMBERED_MS};
+use super::requests::REQUEST_KEPT_MS;
 use super::*;
+use crate::limits::{Limits, RequestLimits};
+
+const REQUEST_REMEMBERED_MS: u64 = Limits::DEFAULT.requests.remembered_ms;
+
+fn remembering(count: usize, bytes: usize) -> Store {
+    let requests = RequestLimits { count, bytes, ..Limits::DEFAULT.requests };
+    Store::new().with_limits(&Limits { requests, ..Limits::DEFAULT })
+}
 
 fn put<'a>(key: &'a str, value: &'a [u8], condition: Condition) -> StoreOp<'a> {
     StoreOp::Put { key, value, condition }
@@ -122,7 +130,7 @@ fn a_request_is_forgotten_ten_minutes_after_its_last_use() {
 
 #[test]
 fn of_too_many_requests_the_least_recently_used_are_forgotten() {
-    let mut store = Store::remembering(3, usize::MAX);
+    let mut store = remembering(3, usize::MAX);
     let request = |at_ms, key| asked(at_ms, key, delete("a", Condition::None));
     for (index, key) in (1..).zip(["r1", "r2", "r3", "r1"]) {
         store.apply(index, &request(0, key));
@@ -136,7 +144,7 @@ fn of_too_many_requests_the_least_recently_used_are_forgotten() {
 /// A retry within this time is not executed again, however many requests came since.
 #[test]
 fn no_request_is_forgotten_within_a_minute() {
-    let mut store = Store::remembering(3, usize::MAX);
+    let mut store = remembering(3, usize::MAX);
     let request = |at_ms, number: u64| asked(at_ms, &format!("r{number}"), delete("a", Condition::None));
     for number in 1..=1000 {
         store.apply(number, &request(number, number));
@@ -148,7 +156,7 @@ fn no_request_is_forgotten_within_a_minute() {
 
 #[test]
 fn a_request_that_could_not_be_remembered_is_not_proposed() {
-    let mut store = Store::remembering(3, 1000);
+    let mut store = remembering(3, 1000);
     let request = |at_ms, key: &str| asked(at_ms, key, delete("a", Condition::None));
     let mut count = 0;
     while !store.lacks_room_for(&request(0, "new"), 0) {
