@@ -86,6 +86,7 @@ pub async fn serve(
     );
     let server = api::serve(listener, app, settings.limits.connections);
     tracing::info!(id = %settings.id, listen = %settings.listen, cluster = %settings.cluster, "listening");
+    tracing::info!(bytes = settings.quota_bytes, "the quota of the store");
     if settings.client_token.is_none() {
         tracing::warn!(
             "there is no --client-token-file: whoever reaches {} can read, change and administer everything. Nothing is \

@@ -37,6 +37,7 @@ mod old_copies;
 mod partitions;
 mod pauses;
 mod peers;
+mod quota;
 mod raw;
 mod requests;
 mod shutdown;

@@ -119,6 +119,16 @@ impl Problem {
                 "the disk of this node is full: it accepts no writes until there is room",
             )
             .retry_after_ms(1000),
+            NodeFailure::Rejection(Rejection::QuotaExceeded { size, quota }) => Problem::new(
+                StatusCode::INSUFFICIENT_STORAGE,
+                "quota_exceeded",
+                format!(
+                    "this write would take the store beyond its quota of {} ({} are used). Delete keys, or restart \
+                     the nodes one by one with more memory or a larger --quota",
+                    size_in_words(quota),
+                    size_in_words(size)
+                ),
+            ),
             NodeFailure::Rejection(Rejection::TooManyRequests) => Problem::new(
                 StatusCode::TOO_MANY_REQUESTS,
                 "overloaded",
@@ -296,6 +306,11 @@ impl IntoResponse for Problem {
         response.extensions_mut().insert(self);
         response
     }
+}
+
+fn size_in_words(bytes: u64) -> String {
+    const MIB: u64 = 1 << 20;
+    if bytes < MIB { format!("{bytes} bytes") } else { format!("{:.1} MiB", bytes as f64 / MIB as f64) }
 }
 
 fn code_of<S: serde::Serializer>(status: &StatusCode, serializer: S) -> Result<S::Ok, S::Error> {

@@ -275,8 +275,9 @@ impl Attempts {
         // Another membership change is in progress, and will end.
         let is_in_the_way = problem.code == "change_under_way";
         // Retries do not help against a full disk. But if an earlier attempt may still wait there for room, a
-        // retry learns its outcome.
-        let is_full = reply.status == StatusCode::INSUFFICIENT_STORAGE && self.doubt_since.is_none();
+        // retry learns its outcome. A leader at its quota has looked for an earlier attempt already.
+        let is_full = reply.status == StatusCode::INSUFFICIENT_STORAGE
+            && (self.doubt_since.is_none() || problem.code == "quota_exceeded");
         // No node answers with this status, so another program does, and a retry would not help.
         let is_no_node = reply.status == StatusCode::NOT_IMPLEMENTED;
         let is_passing = reply.status.is_server_error() && !is_full && !is_no_node

@@ -25,6 +25,7 @@ use super::leadership_log::LeaderContact;
 use super::log_on_disk::LogOnDisk;
 use super::peer_acks::PeerAcks;
 use super::peers::PeerQueues;
+use super::quota::Quota;
 use super::request::{ActorRequest, CompletedWrite, Consistency, DiskStatus, Rejection, Responder};
 use super::snapshot_due::SnapshotDue;
 use super::transfers::{STALL_MAX, Transfers};
@@ -37,6 +38,7 @@ pub(super) struct Actor {
     pub(super) node: Node<Paper>,
     pub(super) limits: Limits,
     pub(super) store: Store,
+    pub(super) quota: Quota,
     pub(super) committed: Committed,
     pub(super) disk: DiskHandle,
     pub(super) log_on_disk: LogOnDisk,

@@ -21,7 +21,7 @@ pub(super) type WaitingRead = (Query, Responder<Result<CompletedRead, Rejection>
 /// Requests that were not passed to the core yet.
 #[derive(Default)]
 pub(super) struct PendingBatch {
-    proposals: Vec<Proposal>,
+    pub(super) proposals: Vec<Proposal>,
     readers: Vec<WaitingRead>,
 }
 
@@ -46,7 +46,7 @@ impl Actor {
 
     /// Passes the gathered requests to the core.
     pub(super) fn flush_batches(&mut self) {
-        let PendingBatch { proposals, readers } = std::mem::take(&mut self.gathered);
+        let (proposals, readers) = (self.take_admitted(), std::mem::take(&mut self.gathered.readers));
         if !proposals.is_empty() {
             self.step(Input::Propose(proposals));
         }

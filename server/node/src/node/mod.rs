@@ -21,6 +21,7 @@
 //! | `duplicate_requests` | | joins a repeated request to the first one while that is in progress |
 //! | `priority_link` | one task per peer | sends a leader's questions past the entries that are on their way to a peer |
 //! | `batching` | | passes client requests to the core in groups |
+//! | `quota` | | refuses writes that may grow the store beyond its quota |
 //! | `transfers` | | hands leadership over |
 //! | `shutdown` | | answers all requests and hands leadership over when the node is told to stop |
 //! | `bootstrap` | before the actor | decides whether a node with an empty disk founds a cluster, joins one, or has lost a disk |
@@ -59,6 +60,7 @@ mod peer_acks;
 mod peer_auth;
 mod peers;
 mod priority_link;
+mod quota;
 mod refusal_log;
 mod request;
 mod shutdown;

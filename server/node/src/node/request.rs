@@ -173,6 +173,13 @@ pub enum Rejection {
     Unknown,
     /// The disk is full, so the node accepts no writes.
     DiskFull,
+    /// The write may grow the store beyond its quota.
+    QuotaExceeded {
+        /// The size of the store, in bytes.
+        size: u64,
+        /// The quota, in bytes.
+        quota: u64,
+    },
     /// There is no room to remember one more idempotency key.
     TooManyRequests,
     /// Leases are not in use on this cluster.

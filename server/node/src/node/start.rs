@@ -23,6 +23,7 @@ use super::log_on_disk::LogOnDisk;
 use super::peer_acks::PeerAcks;
 use super::peer_auth::{PeerAuth, random};
 use super::peers::PeerQueues;
+use super::quota::Quota;
 use super::snapshot_due::SnapshotDue;
 use crate::feed::{Feed, FeedRecorder};
 use crate::platform::{self, StoreStep};
@@ -114,6 +115,7 @@ impl StartingNode {
             node,
             limits: settings.limits,
             store,
+            quota: Quota::new(settings.quota_bytes),
             committed,
             disk,
             log_on_disk,
@@ -128,7 +130,7 @@ impl StartingNode {
             drafter,
             snapshot_due: SnapshotDue::new(
                 settings.id,
-                settings.snapshot_every,
+                settings.snapshot_every.unwrap_or(10_000),
                 snapshot_bytes,
                 &settings.limits,
             ),

@@ -64,6 +64,15 @@ pub struct ActorStatus {
     pub messages_lost: u64,
     /// How many keys the store has.
     pub keys: u64,
+    /// The size of the store that counts towards the quota, in bytes.
+    #[serde(skip)]
+    pub store_bytes: u64,
+    /// This node's quota, in bytes.
+    #[serde(skip)]
+    pub quota_bytes: u64,
+    /// Number of writes that this node has refused because of its quota.
+    #[serde(skip)]
+    pub quota_refusals: u64,
     /// A hash of the store: equal on all nodes that have applied the same entries.
     pub digest: String,
     /// What a leader knows of the other servers; empty on other nodes.
@@ -111,6 +120,9 @@ impl ActorStatus {
             messages: 0,
             messages_lost: 0,
             keys: 0,
+            store_bytes: 0,
+            quota_bytes: 0,
+            quota_refusals: 0,
             digest: String::new(),
             progress: Vec::new(),
         }
@@ -172,6 +184,9 @@ impl Actor {
             messages,
             messages_lost,
             keys: self.store.len() as u64,
+            store_bytes: self.store.size(),
+            quota_bytes: self.quota.bytes,
+            quota_refusals: self.quota.refusals,
             digest: format!("{:016x}", self.store.digest()),
             progress: node
                 .progress()

@@ -7,6 +7,7 @@
 
 mod connections;
 mod connector;
+pub(crate) mod memory;
 pub mod os;
 pub mod stderr;
 mod threads;

@@ -48,10 +48,14 @@ pub struct NodeArgs {
     /// How often a leader sends heartbeats [default: 100].
     #[arg(long, value_name = "MS")]
     pub heartbeat_ms: Option<String>,
-    /// Take a snapshot after this many log entries, or after 64 MiB [default: 10000]. Nodes with higher numbers wait
-    /// for up to 50 % more entries, so that not all nodes are busy at the same time.
+    /// Take a snapshot after this many log entries, or after 64 MiB [default: when the log has half the size of the
+    /// last snapshot]. Nodes with higher numbers wait for up to 50 % more, so that not all are busy at the same time.
     #[arg(long, value_name = "ENTRIES")]
     pub snapshot_every: Option<String>,
+    /// Refuse writes that grow the store beyond this size, as in 512MiB [default: about a seventh of the memory that
+    /// this process may use]. The leader's quota counts, so give all nodes the same.
+    #[arg(long, value_name = "SIZE")]
+    pub quota: Option<String>,
     /// The maximum number of open connections [default: 1024].
     #[arg(long, value_name = "COUNT")]
     pub max_connections: Option<String>,
@@ -89,7 +93,7 @@ pub struct NodeArgs {
 
 impl NodeArgs {
     /// The key of each setting, as in the file, with the value of its flag.
-    pub(super) fn flags(&self) -> [(&'static str, Option<&str>); 21] {
+    pub(super) fn flags(&self) -> [(&'static str, Option<&str>); 22] {
         [
             ("id", self.id.as_deref()),
             ("listen", self.listen.as_deref()),
@@ -102,6 +106,7 @@ impl NodeArgs {
             ("election_timeout_ms", self.election_timeout_ms.as_deref()),
             ("heartbeat_ms", self.heartbeat_ms.as_deref()),
             ("snapshot_every", self.snapshot_every.as_deref()),
+            ("quota", self.quota.as_deref()),
             ("max_connections", self.max_connections.as_deref()),
             ("max_proposals", self.max_proposals.as_deref()),
             ("max_watchers", self.max_watchers.as_deref()),

@@ -22,6 +22,7 @@ pub mod sources;
 pub mod values;
 
 pub mod file_text;
+mod quota;
 mod resolve;
 mod secret_text;
 
@@ -51,8 +52,6 @@ pub mod defaults {
     pub const ELECTION_TIMEOUT_MAX_MS: u64 = 1000;
     /// Interval between the heartbeats of a leader, in milliseconds.
     pub const HEARTBEAT_MS: u64 = 100;
-    /// Minimum number of log entries between two snapshots. Nodes with higher numbers wait for up to 50 % more entries.
-    pub const SNAPSHOT_EVERY: u64 = 10_000;
     /// Maximum number of open connections.
     pub const MAX_CONNECTIONS: usize = super::Limits::DEFAULT.connections;
     /// Maximum number of proposals that wait for their outcome.
@@ -88,8 +87,10 @@ pub struct NodeSettings {
     pub election_timeout_max: Duration,
     /// Interval between the heartbeats that the node sends when it leads.
     pub heartbeat: Duration,
-    /// Minimum number of log entries between two snapshots. Nodes with higher numbers wait for up to 50 % more entries.
-    pub snapshot_every: u64,
+    /// Number of log entries between two snapshots; `None` takes them in proportion to their size.
+    pub snapshot_every: Option<u64>,
+    /// The size up to which this node lets writes grow the store when it leads, in bytes.
+    pub quota_bytes: u64,
     /// The limits of its connections, queues, batches and histories.
     pub limits: Limits,
     /// The clock drift for which the node answers lease reads; `None` if it answers none.

@@ -13,7 +13,8 @@ use super::sources::{Environment, Given, gather};
 use super::values::{
     SPAN_MS, address, count, drift, log_filter, log_format, number, parsed, path, range_ms, truth,
 };
-use super::{ClientToken, Limits, NodeSettings, PublicNames, defaults, public_names, secret_file};
+use super::{ClientToken, Limits, NodeSettings, PublicNames, defaults, public_names, quota, secret_file};
+use crate::platform::memory;
 use crate::wire::Secret;
 
 pub(super) fn resolve(
@@ -59,6 +60,7 @@ fn settings(values: &mut Values, environment: Environment<'_>) -> Option<NodeSet
     let heartbeat = values.optional("heartbeat_ms", number(SPAN_MS)).unwrap_or(defaults::HEARTBEAT_MS);
     values.heartbeats_fit(heartbeat, min);
     let snapshot_every = values.optional("snapshot_every", number(1..=1_000_000_000));
+    let quota_bytes = values.optional("quota", quota::size);
     let limits = Limits {
         connections: values.optional("max_connections", count).unwrap_or(defaults::MAX_CONNECTIONS),
         proposals: values.optional("max_proposals", count).unwrap_or(defaults::MAX_PROPOSALS),
@@ -88,7 +90,8 @@ fn settings(values: &mut Values, environment: Environment<'_>) -> Option<NodeSet
         election_timeout_min: Duration::from_millis(min),
         election_timeout_max: Duration::from_millis(max),
         heartbeat: Duration::from_millis(heartbeat),
-        snapshot_every: snapshot_every.unwrap_or(defaults::SNAPSHOT_EVERY),
+        snapshot_every,
+        quota_bytes: quota_bytes.unwrap_or_else(|| quota::default_for(memory::allowance())),
         limits,
         lease_reads,
         enable_chaos,

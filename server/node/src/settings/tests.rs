@@ -103,7 +103,7 @@ fn flags_count_more_than_variables_and_variables_more_than_the_file() {
         .file("raft.toml", "snapshot_every = 10\nheartbeat_ms = 40\nmax_watchers = 30\nid = \"node-0\"\n");
     let settings = user.settings(&node(&["--config", text(&file), "--heartbeat-ms", "60"]));
     assert_eq!(settings.heartbeat, Duration::from_millis(60), "the flag");
-    assert_eq!(settings.snapshot_every, 20, "the variable");
+    assert_eq!(settings.snapshot_every, Some(20), "the variable");
     assert_eq!(settings.limits.watchers, 30, "the file");
     assert_eq!(settings.limits.connections, defaults::MAX_CONNECTIONS, "the default");
 }
@@ -119,7 +119,7 @@ fn a_file_says_everything_and_in_its_own_way() {
              peer_secret_file = '{}'\nelection_timeout_ms = [200, 400]\nheartbeat_ms = 40\nsnapshot_every = 5_000\n\
              max_connections = 10\nmax_proposals = 20\nmax_watchers = 30\nlease_reads_drift_percent = 5\n\
              enable_chaos = true\nnew_cluster = true\nlog_format = 'json'\nlog_filter = 'warn'\n\
-             inject_disk_faults = 'faults.json'\n\
+             inject_disk_faults = 'faults.json'\nquota = '2GiB'\n\
              [peers]\nnode-0 = 'http://a:1'\nnode-1 = 'http://b:1'\n",
             text(&secret)
         ),
@@ -130,7 +130,7 @@ fn a_file_says_everything_and_in_its_own_way() {
     assert_eq!(settings.listen.to_string(), "0.0.0.0:9001");
     assert_eq!(settings.peers.len(), 2);
     assert_eq!(settings.election_timeout_max, Duration::from_millis(400));
-    assert_eq!(settings.snapshot_every, 5000);
+    assert_eq!((settings.snapshot_every, settings.quota_bytes), (Some(5000), 2 << 30));
     assert_eq!(settings.limits, Limits { connections: 10, proposals: 20, watchers: 30, ..Limits::DEFAULT });
     assert_eq!(settings.lease_reads, Some(ClockDrift { percent: 5 }));
     assert!(settings.enable_chaos && settings.new_cluster);

@@ -9,6 +9,7 @@ use serde::{Deserialize, Serialize};
 use super::command::{StoreCommand, StoreOp};
 use super::hash::StoreHasher;
 use super::history::{KeyChange, ValueChange};
+use super::quota::cost;
 use super::requests::RememberedRequests;
 use super::snapshot::{BadSnapshot, Frozen};
 use crate::limits::{Limits, RequestLimits};
@@ -102,6 +103,8 @@ pub(super) struct StoreState {
     pub(super) time_ms: u64,
     /// The sum of the hashes of all records.
     pub(super) records_digest: u64,
+    /// The sum of the costs of all records.
+    pub(super) size: u64,
 }
 
 impl StoreState {
@@ -112,13 +115,16 @@ impl StoreState {
 
     pub(super) fn put(&mut self, key: Arc<str>, record: KeyRecord) -> Option<KeyRecord> {
         self.records_digest = self.records_digest.wrapping_add(record.digest(&key));
+        self.size += cost(&key, record.value.len());
         let before = self.records.insert(Arc::clone(&key), record)?;
+        self.size -= cost(&key, before.value.len());
         self.records_digest = self.records_digest.wrapping_sub(before.digest(&key));
         Some(before)
     }
 
     fn delete(&mut self, key: &str) -> Option<KeyRecord> {
         let before = self.records.remove(key)?;
+        self.size -= cost(key, before.value.len());
         self.records_digest = self.records_digest.wrapping_sub(before.digest(key));
         Some(before)
     }
@@ -264,6 +270,16 @@ impl Store {
     /// Whether the store has no keys.
     pub fn is_empty(&self) -> bool {
         self.state.records.is_empty()
+    }
+
+    /// The size that counts towards a quota, in bytes: keys, values, and the memory that each key takes besides.
+    pub fn size(&self) -> u64 {
+        self.state.size
+    }
+
+    /// Whether the request with this `Idempotency-Key` was executed, and is still remembered.
+    pub(super) fn remembers(&self, request: &str) -> bool {
+        self.state.requests.get(request).is_some()
     }
 
     /// The number of remembered requests.

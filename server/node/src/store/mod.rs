@@ -4,6 +4,7 @@
 //! - [`command`]: commands, the operations that log entries ask for.
 //! - [`machine`]: [`Store`], which applies commands and answers reads.
 //! - [`requests`]: the requests with an `Idempotency-Key` that were executed, and their results.
+//! - `quota`: what keys cost, and which commands a leader may propose within its quota.
 //! - [`history`]: the latest changes, for clients that watch keys.
 //! - [`snapshot`]: the whole state as bytes, and back.
 //! - [`clock`]: the cluster's own time, which decides when requests are forgotten.
@@ -20,6 +21,7 @@ pub mod clock;
 pub mod command;
 pub mod history;
 pub mod machine;
+pub(crate) mod quota;
 pub mod requests;
 pub mod snapshot;
 

@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use proptest::prelude::*;
 
 use super::command::{BadCommand, KEY_MAX, REQUEST_KEY_MAX, TAGS_MAX, VALUE_MAX, stamp};
+use super::quota::{Forecast, cost};
 use super::requests::REQUEST_KEPT_MS;
 use super::*;
 use crate::limits::{Limits, RequestLimits};
@@ -174,6 +175,36 @@ fn a_request_that_could_not_be_remembered_is_not_proposed() {
     store.apply(count + 1, &request(REQUEST_KEPT_MS, "new"));
     assert_eq!(store.requests_len(), 3);
     assert!(!store.lacks_room_for(&request(REQUEST_KEPT_MS, "newer"), REQUEST_KEPT_MS));
+}
+
+/// A store at its quota refuses only what may grow it.
+#[test]
+fn a_full_store_admits_what_does_not_grow_it() {
+    let mut store = Store::new();
+    let done = asked(0, "done", put("gone", b"1", Condition::None));
+    store.apply(1, &done);
+    store.apply(2, &plain(delete("gone", Condition::None)));
+    store.apply(3, &plain(put("a", b"12", Condition::None)));
+    assert_eq!(store.size(), cost("a", 2));
+    let under_way = asked(0, "under way", put("b", b"1", Condition::None));
+    let cases = [
+        (plain(put("a", b"123", Condition::None)), false),
+        (plain(put("c", b"", Condition::None)), false),
+        (plain(put("b", b"12", Condition::IfMatchAny)), false),
+        (plain(put("a", b"xy", Condition::None)), true),
+        (plain(put("b", b"x", Condition::None)), true),
+        (plain(put("a", b"123", Condition::IfNoneMatchAny)), true),
+        (plain(delete("a", Condition::None)), true),
+        (done, true),
+        (under_way.clone(), true),
+    ];
+    for (command, fits) in &cases {
+        // The store may be larger than the quota, or reach it only with the command that is under way.
+        for quota in [1, cost("a", 2) + cost("b", 1)] {
+            let mut forecast = Forecast::of(&store, [&under_way[..]].into_iter());
+            assert_eq!(forecast.admit(command, quota), *fits, "{:?}", StoreCommand::decode(command));
+        }
+    }
 }
 
 #[test]
@@ -384,6 +415,22 @@ proptest! {
         let values = items.iter().map(|(key, record)| (key.to_string(), (record.value.to_vec(), record.mod_index)));
         prop_assert!(values.eq(model.values));
         prop_assert_eq!(store.requests_len(), model.requests.len());
+    }
+
+    /// However far the store lags behind the log, what was admitted never takes it beyond the quota.
+    #[test]
+    fn admitted_commands_keep_the_quota(steps in steps(120), lag in 0..12usize, quota in 0..400u64) {
+        let steps: Vec<_> = steps.into_iter().map(|step| Step { passed_ms: 0, ..step }).collect();
+        let (mut store, mut unapplied) = (Store::new(), std::collections::VecDeque::<Vec<u8>>::new());
+        for (index, command) in (1..).zip(log(&steps)) {
+            if Forecast::of(&store, unapplied.iter().map(Vec::as_slice)).admit(&command, quota) {
+                unapplied.push_back(command);
+            }
+            if unapplied.len() > lag {
+                store.apply(index, &unapplied.pop_front().expect("it is not empty"));
+                prop_assert!(store.size() <= quota);
+            }
+        }
     }
 
     /// A replica that starts from a snapshot reaches the same state, byte for byte, as one that applied all entries. A
