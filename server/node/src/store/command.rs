@@ -171,10 +171,12 @@ impl<'a> StoreCommand<'a> {
     }
 }
 
-/// Replaces the time in an encoded command. The leader does this last, when it proposes the command.
+/// Replaces the time in an encoded command. The leader does this last, when it proposes the command. An
+/// [address book](super::AddressBook) has no time.
 pub fn stamp(command: &mut [u8], at_ms: u64) {
-    assert_eq!(command.first(), Some(&VERSION), "these bytes are not an encoded command");
-    command[TIME].copy_from_slice(&at_ms.to_be_bytes());
+    if command.first() == Some(&VERSION) {
+        command[TIME].copy_from_slice(&at_ms.to_be_bytes());
+    }
 }
 
 fn encoded<T: Serialize>(value: &T, bytes: Vec<u8>) -> Vec<u8> {

@@ -6,6 +6,7 @@ use bytes::Bytes;
 use mini_raft_map::SharedMap;
 use serde::{Deserialize, Serialize};
 
+use super::addresses::AddressBook;
 use super::command::{StoreCommand, StoreOp};
 use super::hash::StoreHasher;
 use super::history::{KeyChange, ValueChange};
@@ -105,11 +106,13 @@ pub(super) struct StoreState {
     pub(super) records_digest: u64,
     /// The sum of the costs of all records.
     pub(super) size: u64,
+    pub(super) addresses: AddressBook,
 }
 
 impl StoreState {
     pub(super) fn digest(&self) -> u64 {
         let hash = StoreHasher::new(3).number(self.records_digest).number(self.requests.digest());
+        let hash = if self.addresses.exists() { hash.bytes(&self.addresses.encode()) } else { hash };
         hash.number(self.applied_index).number(self.time_ms).finish()
     }
 
@@ -178,7 +181,11 @@ impl Store {
         assert!(index > self.state.applied_index, "entry {index} is applied out of order");
         self.state.applied_index = index;
         let Ok(command) = StoreCommand::decode(command) else {
-            return ApplyEffect { outcome: WriteResult::Malformed, repeated: false, change: None };
+            return ApplyEffect {
+                outcome: self.set_addresses(index, command),
+                repeated: false,
+                change: None,
+            };
         };
         // The cluster's time never goes back, even if a new leader's clock is behind.
         self.state.time_ms = self.state.time_ms.max(command.at_ms);
@@ -186,6 +193,28 @@ impl Store {
         let applied = self.once(index, &command);
         self.state.requests.forget(self.state.time_ms, &self.request_limits);
         applied
+    }
+
+    /// Executes a command that is not for a key.
+    fn set_addresses(&mut self, index: u64, command: &[u8]) -> WriteResult {
+        match AddressBook::decode(command) {
+            Some(book) if book.version > self.state.addresses.version => {
+                self.state.addresses = book;
+                WriteResult::Replaced { mod_index: index }
+            }
+            Some(_) => WriteResult::PreconditionFailed { current: None },
+            None => WriteResult::Malformed,
+        }
+    }
+
+    /// The address book of the cluster.
+    pub fn addresses(&self) -> &AddressBook {
+        &self.state.addresses
+    }
+
+    /// Drops the address book, for a store with which another cluster begins.
+    pub fn forget_addresses(&mut self) {
+        self.state.addresses = AddressBook::default();
     }
 
     /// Executes the command, unless its request was executed before.

@@ -7,6 +7,7 @@
 //! - `quota`: what keys cost, and which commands a leader may propose within its quota.
 //! - [`history`]: the latest changes, for clients that watch keys.
 //! - [`snapshot`]: the whole state as bytes, and back.
+//! - [`addresses`]: the addresses of the nodes, once one has joined or moved.
 //! - [`clock`]: the cluster's own time, which decides when requests are forgotten.
 //!
 //! All replicas apply the same commands in the same order, and reach the same state. So nothing here reads a clock or a
@@ -17,6 +18,7 @@
 //! the parts that were current. This takes one pointer for about fifty keys. So another thread can encode a snapshot
 //! while the store applies further commands.
 
+pub mod addresses;
 pub mod clock;
 pub mod command;
 pub mod history;
@@ -27,6 +29,7 @@ pub mod snapshot;
 
 mod hash;
 
+pub use addresses::{Address, AddressBook};
 pub use clock::ClusterClock;
 pub use command::{Condition, Fingerprint, RequestKey, StoreCommand, StoreOp};
 pub use history::{ChangeBatch, ChangeHistory, Compacted, KeyChange, ValueChange};

@@ -4,6 +4,7 @@
 //! "MRKV" version | applied index, time, number of records, of requests | records … | requests … | digest
 //!    4      1    |                      postcard                       |  by key   |   by use   |   8
 //! ```
+//! In version 2, the address book follows the requests; a state without a book has version 1.
 //! Equal states give equal bytes: the order is fixed, and nothing is random. The digest of the state is big-endian.
 //! Bytes that decode to a state with another digest are refused.
 
@@ -18,6 +19,7 @@ use super::requests::RememberedRequest;
 
 const MAGIC: &[u8; 4] = b"MRKV";
 const VERSION: u8 = 1;
+const VERSION_WITH_ADDRESSES: u8 = 2;
 const DIGEST_LENGTH: usize = 8;
 
 /// The state of a store at one moment.
@@ -28,7 +30,7 @@ pub struct Frozen(StoreState);
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum BadSnapshot {
     /// The snapshot has another version of the format.
-    #[error("snapshot version {found}, this binary reads {VERSION}")]
+    #[error("snapshot version {found}, this binary reads up to {VERSION_WITH_ADDRESSES}")]
     Version {
         /// The version found.
         found: u8,
@@ -95,13 +97,17 @@ impl Frozen {
             records: state.records.len() as u64,
             requests: state.requests.len() as u64,
         };
-        let mut bytes = append([&MAGIC[..], &[VERSION]].concat(), &head);
+        let version = if state.addresses.exists() { VERSION_WITH_ADDRESSES } else { VERSION };
+        let mut bytes = append([&MAGIC[..], &[version]].concat(), &head);
         for (key, KeyRecord { value, mod_index }) in state.records.iter() {
             bytes = append(bytes, &RecordForm { key, mod_index: *mod_index, value });
         }
         for (key, request) in state.requests.by_use() {
             let RememberedRequest { fingerprint, outcome, used_index, used_ms } = request.clone();
             bytes = append(bytes, &RequestForm { key, fingerprint, outcome, used_index, used_ms });
+        }
+        if state.addresses.exists() {
+            bytes = append(bytes, &state.addresses);
         }
         bytes.extend_from_slice(&state.digest().to_be_bytes());
         bytes
@@ -115,7 +121,7 @@ pub(super) fn decode(bytes: &[u8]) -> Result<StoreState, BadSnapshot> {
         return Err(BadSnapshot::Form { what: "it does not begin as one".to_owned(), at: 0 });
     }
     let [version] = reader.array()?;
-    if version != VERSION {
+    if version != VERSION && version != VERSION_WITH_ADDRESSES {
         return Err(BadSnapshot::Version { found: version });
     }
     let head: SnapshotHead = reader.next()?;
@@ -143,6 +149,10 @@ pub(super) fn decode(bytes: &[u8]) -> Result<StoreState, BadSnapshot> {
         let RequestForm { key, fingerprint, outcome, used_index, used_ms } = form;
         state.requests.put(Arc::from(key), RememberedRequest { fingerprint, outcome, used_index, used_ms });
         reader.demand(state.requests.len() as u64 == count + 1, "a request stands there twice")?;
+    }
+    if version == VERSION_WITH_ADDRESSES {
+        state.addresses = reader.next()?;
+        reader.demand(state.addresses.exists(), "the address book has no version")?;
     }
     let expected = u64::from_be_bytes(reader.array::<DIGEST_LENGTH>()?);
     reader.demand(reader.rest.is_empty(), "bytes follow its end")?;
