@@ -21,6 +21,7 @@ mod busy;
 mod chaos_command;
 mod clients;
 mod connections;
+mod deployment;
 mod directories;
 mod disks;
 mod full_disks;

@@ -176,42 +176,6 @@ mod tests {
         }
     }
 
-    /// Returns the value of `MINI_RAFT_PUBLIC_NAMES` in a deployment file. The value may span several lines.
-    fn names_in(file: &str) -> String {
-        let path = concat!(env!("CARGO_MANIFEST_DIR"), "/../../").to_owned() + file;
-        let text = std::fs::read_to_string(path).expect("a file");
-        let (_, after) = text.split_once("MINI_RAFT_PUBLIC_NAMES").expect("the names are set");
-        let after = after.trim_start_matches([':', ' ', '\n']);
-        let after = after.strip_prefix("value: >-\n").unwrap_or(after);
-        let mut names = String::new();
-        for line in after.lines() {
-            names.push_str(line.trim());
-            if !line.ends_with(',') {
-                break;
-            }
-        }
-        names
-    }
-
-    /// The node must know these names: a client that uses one cannot follow a redirect to a node's internal name.
-    #[test]
-    fn what_is_deployed_knows_the_names_under_which_it_is_reached() {
-        let compose = PublicNames::of(&names_in("docker-compose.yml"));
-        assert!(["localhost", "127.0.0.1"].iter().all(|host| compose.has_host(host)), "{compose:?}");
-        let names = names_in("docs/deploy/statefulset.yaml");
-        let names = names.replace("$(NAMESPACE)", "ns").replace("$(MINI_RAFT_ID)", "node-0");
-        let node = ApiIdentity {
-            hosts: vec!["node-0.mini-raft".to_owned()],
-            public: PublicNames::of(&names),
-            ..node()
-        };
-        for service in ["mini-raft", "node-0.mini-raft"] {
-            for domain in ["", ".ns", ".ns.svc", ".ns.svc.cluster.local", ".ns.svc.cluster.local."] {
-                assert!(is_own_host(&format!("{service}{domain}:8000"), &node), "{service}{domain}");
-            }
-        }
-    }
-
     #[test]
     fn only_own_pages_are_allowed() {
         let with = |host, origin| is_refused("PUT /v1/kv/a", &[("host", host), ("origin", origin)]);
