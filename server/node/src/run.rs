@@ -71,6 +71,10 @@ pub async fn serve(
     environment: Environment<impl Future<Output = ()>>,
 ) -> Result<ExitCode> {
     let Environment { listener, directory, page, stop } = environment;
+    let limits = match listener {
+        Listener::Simulated(_) => api::ConnectionLimits::of(settings.limits.connections),
+        _ => api::ConnectionLimits::claim_files(settings.limits.connections)?,
+    };
     let node = StartingNode::new(&settings)?;
     let (streams_end, stopping) = watch::channel(false);
     let app = api::App::new(
@@ -84,7 +88,7 @@ pub async fn serve(
             page,
         },
     );
-    let server = api::serve(listener, app, settings.limits.connections);
+    let server = api::serve(listener, app, limits);
     tracing::info!(id = %settings.id, listen = %settings.listen, cluster = %settings.cluster, "listening");
     tracing::info!(bytes = settings.quota_bytes, "the quota of the store");
     if settings.client_token.is_none() {

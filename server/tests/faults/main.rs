@@ -35,6 +35,7 @@ mod mounted_secrets;
 mod namespaces;
 mod networks;
 mod old_copies;
+mod open_files;
 mod partitions;
 mod pauses;
 mod peers;
@@ -42,5 +43,7 @@ mod quota;
 mod raw;
 mod requests;
 mod shutdown;
+#[cfg(target_os = "linux")]
+mod slow_readers;
 mod snapshots;
 mod storms;

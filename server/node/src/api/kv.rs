@@ -1,18 +1,18 @@
 //! `/v1/kv`: keys and raw values.
 
-use axum::Json;
 use axum::body::Body;
 use axum::extract::{Request, State};
 use axum::http::request::Parts;
 use axum::http::{HeaderMap, HeaderName, HeaderValue, StatusCode, Uri, header};
 use axum::response::{IntoResponse, Response};
 use mini_raft_protocol::{Index, Term};
-use serde::{Deserialize, Serialize};
+use serde::Deserialize;
 use tokio::time::Instant;
 
 use super::App;
 use super::etag::{self, ConditionalRead, condition_of};
 use super::idempotency;
+use super::list_body;
 use super::problem::Problem;
 use super::request::{self, ForwardOnly, options_of, read_body, without_body};
 use crate::node::{CompletedRead, Consistency, NodeFailure, Query, ReadResult};
@@ -196,11 +196,13 @@ pub(super) async fn list(State(app): State<App>, request: Request) -> Result<Res
     let query = Query::Prefix { prefix: options.prefix, after, limit };
     let CompletedRead { applied, term, found } =
         read(&app, &head.uri, query, options.consistency.as_deref()).await?;
-    let page = match found {
-        ReadResult::Page(page) => PageView::of(&page),
-        ReadResult::Key(_) => PageView::default(),
+    let body = match found {
+        ReadResult::Page(RecordPage { items, next }) => {
+            list_body::of(items, next.as_deref().map(cursor::write).as_deref())
+        }
+        ReadResult::Key(_) => list_body::of(Vec::new(), None),
     };
-    let mut response = Json(page).into_response();
+    let mut response = ([(header::CONTENT_TYPE, "application/json")], body).into_response();
     describe(&app, response.headers_mut(), applied, term);
     Ok(response)
 }
@@ -227,40 +229,6 @@ async fn read(
             Ok(read)
         }
         Err(failure) => Err(app.timeout_problem(failure, uri).await),
-    }
-}
-
-/// A page of keys as JSON.
-#[derive(Debug, Default, Serialize)]
-struct PageView {
-    items: Vec<KeyItemView>,
-    next_cursor: Option<String>,
-}
-
-/// A key and its value as JSON. The value is a text if it is valid UTF-8, else base64.
-#[derive(Debug, Serialize)]
-struct KeyItemView {
-    key: String,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    value: Option<String>,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    value_base64: Option<String>,
-    mod_index: u64,
-}
-
-impl PageView {
-    fn of(page: &RecordPage) -> PageView {
-        let items = page.items.iter().map(|(key, record)| {
-            let text = std::str::from_utf8(&record.value).ok().map(str::to_owned);
-            let base64 = text.is_none().then(|| data_encoding::BASE64.encode(&record.value));
-            KeyItemView {
-                key: key.to_string(),
-                value: text,
-                value_base64: base64,
-                mod_index: record.mod_index,
-            }
-        });
-        PageView { items: items.collect(), next_cursor: page.next.as_deref().map(cursor::write) }
     }
 }
 

@@ -13,8 +13,6 @@ use tokio::sync::Semaphore;
 
 use crate::platform::Socket;
 
-/// How many connections may linger at once; further ones close immediately.
-pub(super) const LINGERING_MAX: usize = 128;
 /// Maximum number of bytes to drain.
 const DRAIN_BYTES_MAX: usize = 64 << 20;
 /// Maximum time for draining.
@@ -25,8 +23,9 @@ const DRAIN_TIMEOUT: Duration = Duration::from_secs(5);
 pub(super) struct LingeringClose(Arc<Semaphore>);
 
 impl LingeringClose {
-    pub(super) fn new() -> LingeringClose {
-        LingeringClose(Arc::new(Semaphore::new(LINGERING_MAX)))
+    /// At most this many connections linger at once; further ones close immediately.
+    pub(super) fn new(lingering_max: usize) -> LingeringClose {
+        LingeringClose(Arc::new(Semaphore::new(lingering_max)))
     }
 
     /// Ends the sending side, then drains what the client still sends, within limits, until the client closes too.

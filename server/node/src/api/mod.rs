@@ -4,6 +4,7 @@
 //! `fast_path` receives their requests. Every error is a `problem::Problem`.
 
 mod admin;
+mod change_events;
 mod chaos;
 mod client_auth;
 mod cluster;
@@ -18,6 +19,7 @@ mod idempotency;
 mod idle_timeout;
 mod kv;
 mod lingering_close;
+mod list_body;
 mod metrics;
 mod metrics_format;
 mod newcomers;
@@ -25,6 +27,7 @@ mod open_files;
 mod openapi;
 mod page;
 mod peer;
+mod pieces;
 mod problem;
 mod request;
 mod serve;
@@ -58,8 +61,9 @@ use crate::node::{DiskGauge, NodeFailure, NodeHandle, PeerAuth};
 use crate::platform::Connector;
 use crate::settings::{ClientToken, NodeSettings, PublicNames};
 
+pub(crate) use open_files::ConnectionLimits;
 pub use page::{PageFile, PageFiles, lab_router};
-pub use serve::{HttpServer, serve};
+pub(crate) use serve::serve;
 
 /// Maximum time to find out why a request timed out. Its client has already waited for the whole timeout.
 const DIAGNOSIS_TIMEOUT: Duration = Duration::from_millis(50);
@@ -87,6 +91,7 @@ pub struct AppState {
     requests: metrics::RequestMetrics,
     rejected_frames: metrics::RejectedFrames,
     watchers: Arc<Semaphore>,
+    change_events: change_events::ChangeEvents,
     followers: Arc<Semaphore>,
     unproven: Semaphore,
     feed: Arc<Feed>,
@@ -153,6 +158,7 @@ impl App {
             requests: metrics::RequestMetrics::default(),
             rejected_frames: metrics::RejectedFrames::default(),
             watchers: Arc::new(Semaphore::new(settings.limits.watchers)),
+            change_events: change_events::ChangeEvents::default(),
             followers: Arc::new(Semaphore::new(cluster::FOLLOWERS_MAX)),
             unproven: Semaphore::new(peer::UNPROVEN_MAX),
             feed,

@@ -14,6 +14,7 @@ use tower_service::Service;
 
 use super::connections::Socket;
 use super::machine;
+use super::outgoing::{self, OutgoingSocket};
 
 /// How long the system tries to reach a machine that acknowledges nothing: about what Linux does.
 const SILENCE_MAX: Duration = Duration::from_secs(900);
@@ -39,7 +40,7 @@ impl Connector {
 }
 
 impl Service<Uri> for Connector {
-    type Response = TokioIo<Socket>;
+    type Response = TokioIo<OutgoingSocket>;
     type Error = Box<dyn Error + Send + Sync>;
     type Future = Pin<Box<dyn Future<Output = Result<Self::Response, Self::Error>> + Send>>;
 
@@ -53,10 +54,13 @@ impl Service<Uri> for Connector {
             let connecting = timeout(self.connect_max, machine.connect(authority, SILENCE_MAX));
             return Box::pin(async move {
                 let pipe = connecting.await.map_err(|_| io::Error::from(io::ErrorKind::TimedOut))??;
-                Ok(TokioIo::new(Socket::Simulated(pipe)))
+                Ok(TokioIo::new(OutgoingSocket { socket: Socket::Simulated(pipe), _permit: None }))
             });
         }
-        let connecting = self.system.call(url);
-        Box::pin(async move { Ok(TokioIo::new(Socket::Tcp(connecting.await?.into_inner()))) })
+        let (permit, connecting) = (outgoing::permit(self.connect_max), self.system.call(url));
+        Box::pin(async move {
+            let _permit = permit.await?;
+            Ok(TokioIo::new(OutgoingSocket { socket: Socket::Tcp(connecting.await?.into_inner()), _permit }))
+        })
     }
 }

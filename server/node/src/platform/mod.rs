@@ -9,6 +9,7 @@ mod connections;
 mod connector;
 pub(crate) mod memory;
 pub mod os;
+mod outgoing;
 pub mod stderr;
 mod threads;
 
@@ -21,6 +22,7 @@ use mini_raft_protocol::{Entry, Index};
 
 pub use connections::{Connecting, Listener, Pipe, Socket, connect};
 pub use connector::Connector;
+pub(crate) use outgoing::limit_outgoing_connections;
 pub use threads::{
     JobQueue, Jobs, Worker, pause_thread, spawn_blocking, spawn_thread, start_worker, work_of_disk,
 };

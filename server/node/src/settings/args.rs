@@ -56,7 +56,7 @@ pub struct NodeArgs {
     /// this process may use]. The leader's quota counts, so give all nodes the same.
     #[arg(long, value_name = "SIZE")]
     pub quota: Option<String>,
-    /// The maximum number of open connections [default: 1024].
+    /// The maximum number of open connections [default: 1024]. A low limit of open files (ulimit -n) lowers it.
     #[arg(long, value_name = "COUNT")]
     pub max_connections: Option<String>,
     /// The maximum number of writes that wait to be committed [default: 1024].

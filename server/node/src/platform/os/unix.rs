@@ -160,6 +160,19 @@ pub(crate) fn detect_dead_clients(
     Ok(sockopt::set_socket_keepalive(listener, true)?)
 }
 
+/// Limits how many bytes wait to be sent on each connection of this listener. Those on their way do not count, so a
+/// distant client is as fast as without the limit.
+#[cfg(target_os = "linux")]
+pub(crate) fn limit_unsent_bytes(listener: &TcpListener, bytes_max: u32) -> io::Result<()> {
+    socket2::SockRef::from(listener).set_tcp_notsent_lowat(bytes_max)
+}
+
+/// Other systems keep their own limit.
+#[cfg(not(target_os = "linux"))]
+pub(crate) fn limit_unsent_bytes(_listener: &TcpListener, _bytes_max: u32) -> io::Result<()> {
+    Ok(())
+}
+
 #[cfg(target_os = "linux")]
 fn set_user_timeout(socket: impl std::os::fd::AsFd, timeout: Duration) -> io::Result<()> {
     Ok(sockopt::set_tcp_user_timeout(socket, timeout.as_millis().try_into().unwrap_or(u32::MAX))?)

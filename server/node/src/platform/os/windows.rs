@@ -85,6 +85,10 @@ pub(crate) fn limit_silence(_stream: &TcpStream, _silence_max: Duration) -> io::
     Ok(())
 }
 
+pub(crate) fn limit_unsent_bytes(_listener: &TcpListener, _bytes_max: u32) -> io::Result<()> {
+    Ok(())
+}
+
 pub(crate) fn detect_dead_clients(
     _: &TcpListener,
     _silence_max: Duration,
