@@ -27,6 +27,7 @@ pub mod storage;
 pub mod store;
 pub mod wire;
 
+mod reload;
 mod run;
 
 pub use run::{Environment, run, serve};

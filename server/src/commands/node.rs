@@ -20,7 +20,7 @@ Each flag has a variable, such as MINI_RAFT_LISTEN for --listen, and a key in th
 Flags take precedence over variables, and variables over the file.
 
 On SIGTERM or Ctrl-C, the node transfers its leadership, answers the requests in progress, and ends with exit code 0.
-It logs SIGHUP and continues.
+On SIGHUP, it reads the files of its client token, certificate, key and authorities again.
 Exit codes: 0 stopped; 1 it could not start, or a peer refused it; 2 bad settings, all of them named.")]
 pub(crate) struct Args {
     #[command(flatten)]

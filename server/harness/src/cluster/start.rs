@@ -164,8 +164,8 @@ impl LocalCluster {
             let reply = http.ask(&member.url(), &status, ANSWER_TIMEOUT).await;
             if reply.is_ok_and(|reply| reply.status == StatusCode::UNAUTHORIZED) {
                 bail!(
-                    "{} runs, and requires another token than the one that is now in the token's file: stop the nodes \
-                     with {}, then start them again",
+                    "{} runs, and requires another token than the one that is now in the token's file: send the nodes \
+                     SIGHUP, or stop them with {} and start them again",
                     member.id,
                     stop_command(&self.dir)
                 );

@@ -37,6 +37,7 @@ pub(super) fn settings_of(plan: &SimulationPlan, number: usize, start: u64) -> N
         cluster: "simulated".parse().expect("a name"),
         secret: Secret::new(b"the secret of a simulated cluster").expect("it is long enough"),
         client_token: None,
+        tls: None,
         public_names: PublicNames::default(),
         election_timeout_min: Duration::from_millis(defaults::ELECTION_TIMEOUT_MIN_MS),
         election_timeout_max: Duration::from_millis(defaults::ELECTION_TIMEOUT_MAX_MS),

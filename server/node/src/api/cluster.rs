@@ -57,7 +57,7 @@ pub(super) async fn events(
         let after = after.iter().find(|(of, _)| *of == node.id).map(|(_, event)| (*event).to_owned());
         Some((node, after))
     });
-    let parts = recording::live(&app.client(), nodes.collect()).map_err(|error| {
+    let parts = recording::live(&app.client_for(&headers), nodes.collect()).map_err(|error| {
         tracing::warn!(%error, "the cluster cannot be followed");
         Problem::new(StatusCode::TOO_MANY_REQUESTS, "overloaded", "the system has no thread for it now")
     })?;

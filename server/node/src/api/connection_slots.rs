@@ -8,8 +8,10 @@ use hyper::StatusCode;
 use hyper::header::{CONNECTION, HeaderValue};
 use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 
+use super::handshake::handshake;
 use super::open_files::ConnectionLimits;
 use crate::platform::Socket;
+use crate::settings::NodeTls;
 
 /// Maximum number of reserved slots. A connection gets one if its first bytes request a peer's path or a health check.
 const RESERVED_MAX: usize = 64;
@@ -125,10 +127,11 @@ pub(super) struct Slots {
     unidentified: Arc<Semaphore>,
     peers: Arc<Semaphore>,
     health_checks: Arc<Semaphore>,
+    tls: Option<NodeTls>,
 }
 
 impl Slots {
-    pub(super) fn new(limits: ConnectionLimits) -> Slots {
+    pub(super) fn new(limits: ConnectionLimits, tls: Option<NodeTls>) -> Slots {
         let Shares { clients, peers, health_checks } = Shares::of(limits.served);
         let slots = |count| Arc::new(Semaphore::new(count));
         Slots {
@@ -136,6 +139,7 @@ impl Slots {
             unidentified: slots(limits.unidentified),
             peers: slots(peers),
             health_checks: slots(health_checks),
+            tls,
         }
     }
 
@@ -149,23 +153,34 @@ impl Slots {
     }
 
     /// Takes a slot for this connection, if one is free. When only reserved slots are left, the connection's first
-    /// bytes decide whether it may use one.
-    pub(super) async fn take(&self, admission: Admission, stream: &Socket) -> Option<ConnectionSlot> {
+    /// bytes decide whether it may use one. A TLS handshake happens here, so that it counts against the limits too.
+    pub(super) async fn take(
+        &self,
+        admission: Admission,
+        stream: Socket,
+    ) -> Option<(ConnectionSlot, Socket)> {
+        let stream = handshake(stream, self.tls.as_ref());
         let _unidentified = match admission {
             Admission::Client(permit) => {
-                return Some(ConnectionSlot { purpose: SlotPurpose::Any, _permit: permit });
+                return Some((ConnectionSlot { purpose: SlotPurpose::Any, _permit: permit }, stream.await?));
             }
             Admission::Unidentified(permit) => permit,
         };
         let mut first = [0; 16];
-        let count = tokio::select! {
+        let peeked = async {
+            let mut stream = stream.await?;
+            Some((stream.peek(&mut first).await.ok()?, stream))
+        };
+        // With TLS, the client sends up to three times until the first bytes of its request are here.
+        let timeout = FIRST_BYTES_TIMEOUT * if self.tls.is_some() { 3 } else { 1 };
+        let (count, stream) = tokio::select! {
             biased;
-            peeked = stream.peek(&mut first) => peeked.ok()?,
-            _ = tokio::time::timeout(FIRST_BYTES_TIMEOUT, self.crowded()) => return None,
+            peeked = peeked => peeked?,
+            _ = tokio::time::timeout(timeout, self.crowded()) => return None,
         };
         let purpose = SlotPurpose::of(&first[..count])?;
         let reserved = if purpose == SlotPurpose::Peer { &self.peers } else { &self.health_checks };
-        Some(ConnectionSlot { purpose, _permit: reserved.clone().try_acquire_owned().ok()? })
+        Some((ConnectionSlot { purpose, _permit: reserved.clone().try_acquire_owned().ok()? }, stream))
     }
 
     async fn crowded(&self) {

@@ -67,7 +67,7 @@ fn refusal(node: &ApiIdentity, request: &Request) -> Option<String> {
         return Some(format!("the Host {host:?} is not a name of this node: add it with --public-names"));
     }
     if let Some(origin) = headers.get(header::ORIGIN) {
-        let own = format!("http://{}", host.unwrap_or_default());
+        let own = format!("{}://{}", node.scheme, host.unwrap_or_default());
         let is_own = |origin: &str| origin.eq_ignore_ascii_case(&own) || node.public.has_origin(origin);
         return match origin.to_str() {
             Ok(origin) if is_own(origin) => is_from(request, "cross-site").then(cross_site),
@@ -136,6 +136,7 @@ mod tests {
             hosts: vec!["raft-0.raft".to_owned()],
             public: PublicNames::of("kv_nodes,https://raft.example.com"),
             chaos: false,
+            scheme: "http",
         }
     }
 
@@ -186,6 +187,11 @@ mod tests {
         for origin in ["http://evil.example", "null", "https://127.0.0.1:8000", "https://kv_nodes"] {
             assert!(with("127.0.0.1:8000", origin), "{origin}");
         }
+        let with_tls = |origin| {
+            let request = request("PUT /v1/kv/a", &[("host", "127.0.0.1:8000"), ("origin", origin)]);
+            refusal(&ApiIdentity { scheme: "https", ..node() }, &request).is_some()
+        };
+        assert!(!with_tls("https://127.0.0.1:8000") && with_tls("http://127.0.0.1:8000"));
     }
 
     #[test]

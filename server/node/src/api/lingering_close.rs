@@ -31,16 +31,19 @@ impl LingeringClose {
     /// Ends the sending side, then drains what the client still sends, within limits, until the client closes too.
     pub(super) async fn close(&self, mut stream: Socket) {
         let Ok(_permit) = self.0.try_acquire() else { return };
-        // This fails if the connection has ended already.
-        if poll_fn(|context| Pin::new(&mut stream).poll_shutdown(context)).await.is_err() {
-            return;
-        }
+        let closing = async {
+            // This fails if the connection has ended already. With TLS, it waits for a client that reads nothing.
+            if poll_fn(|context| Pin::new(&mut stream).poll_shutdown(context)).await.is_ok() {
+                drain(&mut stream).await;
+            }
+        };
         // After the timeout the connection closes all the same.
-        let _ = tokio::time::timeout(DRAIN_TIMEOUT, drain(&mut stream)).await;
+        let _ = tokio::time::timeout(DRAIN_TIMEOUT, closing).await;
     }
 }
 
-async fn drain(stream: &mut Socket) {
+/// Reads and discards what the client still sends, until it closes the connection or has sent too much.
+pub(super) async fn drain(stream: &mut Socket) {
     let (mut left, mut discarded) = (DRAIN_BYTES_MAX, vec![0; 16 << 10]);
     while left > 0 {
         let mut buffer = ReadBuf::new(&mut discarded);

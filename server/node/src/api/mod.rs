@@ -15,6 +15,7 @@ mod etag;
 mod events;
 mod fast_path;
 mod forward;
+mod handshake;
 mod idempotency;
 mod idle_timeout;
 mod kv;
@@ -55,11 +56,11 @@ use tokio::time::Instant;
 
 use self::counters::{ApiCounters, CountersView};
 use self::problem::Problem;
-use crate::client::connections;
+use crate::client::{Authorities, connections};
 use crate::feed::Feed;
 use crate::node::{DiskGauge, NodeFailure, NodeHandle, PeerAuth};
 use crate::platform::Connector;
-use crate::settings::{ClientToken, NodeSettings, PublicNames};
+use crate::settings::{ClientToken, NodeSettings, NodeTls, PublicNames};
 
 pub(crate) use open_files::ConnectionLimits;
 pub use page::{PageFile, PageFiles, lab_router};
@@ -98,6 +99,11 @@ pub struct AppState {
     stopping: watch_channel::Receiver<bool>,
     http: Client<Connector, Full<Bytes>>,
     client_token: Option<ClientToken>,
+    tls: Option<NodeTls>,
+    /// Who signs the certificates of the peers; nobody without TLS.
+    authorities: Authorities,
+    /// This node's own URL, if it speaks TLS.
+    tls_url: Option<HeaderValue>,
     election_timeout: Duration,
     started: Instant,
     page: PageFiles,
@@ -134,12 +140,17 @@ struct ApiIdentity {
     public: PublicNames,
     /// Whether `/v1/chaos` exists.
     chaos: bool,
+    /// `https` if this node speaks TLS, and otherwise `http`.
+    scheme: &'static str,
 }
 
 impl App {
     /// The state of a node with these settings.
     pub fn new(settings: &NodeSettings, parts: ApiParts) -> App {
         let ApiParts { node, peer_auth, gauge, feed, stopping, page } = parts;
+        let authorities =
+            settings.tls.as_ref().map_or_else(Authorities::none, |tls| tls.authorities().clone());
+        let tls_url = settings.url_of(settings.id).filter(|url| url.is_tls());
         App(Arc::new(AppState {
             identity: ApiIdentity {
                 id: settings.id,
@@ -148,6 +159,7 @@ impl App {
                 hosts: settings.peers.iter().map(|peer| peer.url.host().to_owned()).collect(),
                 public: settings.public_names.clone(),
                 chaos: settings.enable_chaos,
+                scheme: if settings.tls.is_some() { "https" } else { "http" },
             },
             served_by: HeaderValue::try_from(settings.id.to_string())
                 .expect("a node's name is a header's value"),
@@ -163,8 +175,11 @@ impl App {
             unproven: Semaphore::new(peer::UNPROVEN_MAX),
             feed,
             stopping,
-            http: connections(),
+            http: connections(authorities.clone()),
             client_token: settings.client_token.clone(),
+            tls: settings.tls.clone(),
+            authorities,
+            tls_url: tls_url.and_then(|url| HeaderValue::try_from(url.to_string()).ok()),
             election_timeout: settings.election_timeout_min,
             started: Instant::now(),
             page,

@@ -22,7 +22,7 @@ use super::write_timeout::WriteTimeout;
 use crate::platform::{Listener, os};
 
 /// Maximum size of a request's headers, in bytes.
-const HEADER_BYTES_MAX: usize = 16 << 10;
+pub(super) const HEADER_BYTES_MAX: usize = 16 << 10;
 /// A connection closes when its client reads nothing of an answer for this time.
 const WRITE_TIMEOUT: Duration = Duration::from_secs(10);
 /// A connection closes when the client's machine acknowledges nothing for this time: the machine is considered dead.
@@ -63,18 +63,25 @@ pub(crate) fn serve(listener: Listener, app: App, limits: ConnectionLimits) -> H
         tracing::warn!(%error, "clients that read slowly may take much memory of the system");
     }
     let (stop, stopped) = watch::channel(false);
-    let task = tokio::spawn(accept(listener, Front::new(app), limits, stopped));
+    let slots = Slots::new(limits, app.tls.clone());
+    let task = tokio::spawn(accept(
+        listener,
+        Front::new(app),
+        slots,
+        LingeringClose::new(limits.lingering),
+        stopped,
+    ));
     HttpServer { stop, task }
 }
 
 async fn accept(
     mut listener: Listener,
     front: Front,
-    limits: ConnectionLimits,
+    slots: Slots,
+    lingering_close: LingeringClose,
     mut stopped: watch::Receiver<bool>,
 ) {
     let graceful = GracefulShutdown::new();
-    let (slots, lingering_close) = (Slots::new(limits), LingeringClose::new(limits.lingering));
     loop {
         let stream = tokio::select! {
             biased;
@@ -94,7 +101,7 @@ async fn accept(
         let (slots, lingering_close) = (slots.clone(), lingering_close.clone());
         let (front, watcher) = (front.clone(), graceful.watcher());
         tokio::spawn(async move {
-            let Some(slot) = slots.take(admission, &stream).await else { return };
+            let Some((slot, stream)) = slots.take(admission, stream).await else { return };
             let timer = HeadersTimer { reads: SharedReadState::default(), slots: slots.clients };
             let reads = timer.reads.clone();
             let (stream, returned_stream) = WriteTimeout::new(stream, WRITE_TIMEOUT, reads.clone());

@@ -228,7 +228,7 @@ pub async fn nodes_known_to(
 ) -> Result<Vec<ReportedPeer>, String> {
     let status = status_of(http, url, within).await?;
     let mut nodes = status.peers;
-    if url.is_proxy() {
+    if http.is_proxy(url) {
         nodes.iter_mut().for_each(|node| node.url = url.behind_proxy(&node.id));
     } else if !nodes.iter().any(|node| node.id == status.id) {
         nodes.push(ReportedPeer { id: status.id, url: url.clone() });

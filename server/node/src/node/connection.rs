@@ -16,7 +16,7 @@ use hyper_util::rt::TokioIo;
 use tokio::time::timeout;
 
 use crate::platform::connect;
-use crate::settings::ClientToken;
+use crate::settings::{ClientToken, NodeTls};
 use crate::wire::MAX_FRAME;
 
 /// How long a peer may take to accept a connection, or to answer.
@@ -31,12 +31,16 @@ pub(super) struct PeerConnection {
 }
 
 impl PeerConnection {
-    pub(super) async fn open(authority: &str) -> Result<PeerConnection> {
+    /// Connects to `host:port`, with TLS if this node speaks it.
+    pub(super) async fn open(authority: &str, tls: Option<&NodeTls>) -> Result<PeerConnection> {
         // A peer that is cut off acknowledges nothing. Without the second timeout, TCP would keep the connection for
         // minutes, with ever longer intervals between retransmissions. After the network heals, data would wait for the
         // next one.
         let connecting = connect(authority, SEND_TIMEOUT);
-        let stream = timeout(ANSWER_TIMEOUT, connecting).await.context("no connection")??;
+        let mut stream = timeout(ANSWER_TIMEOUT, connecting).await.context("no connection")??;
+        if let Some(tls) = tls {
+            stream = tls.authorities().connect(stream, authority, ANSWER_TIMEOUT).await?;
+        }
         let (sender, connection) = handshake(TokioIo::new(stream)).await?;
         // If the connection breaks, the requests on it fail and report that.
         tokio::spawn(async move { drop(connection.await) });
@@ -137,7 +141,7 @@ mod tests {
                 }
             }
         });
-        let mut connection = PeerConnection::open(&authority).await.expect("it listens");
+        let mut connection = PeerConnection::open(&authority, None).await.expect("it listens");
         let (status, _) = connection.get("/v1/status", None).await.expect("an answer");
         assert_eq!(status, StatusCode::OK);
     }

@@ -22,7 +22,7 @@ use super::refusal_log::{Refused, RejectionLog};
 use super::request::DiskStatus;
 use crate::feed::FrameId;
 use crate::platform::{self, spawn_blocking};
-use crate::settings::NodeSettings;
+use crate::settings::{NodeSettings, NodeTls};
 use crate::storage::Recovered;
 use crate::wire::{
     BootId, FrameContent, Hello, HelloAnswer, HelloReply, Nonce, PeerIdentity, Rejected, SignedFrame, Signer,
@@ -43,6 +43,7 @@ struct AuthState {
     peers: BTreeMap<NodeId, PeerAddress>,
     node: NodeHandle,
     links: LinkFaults,
+    tls: Option<NodeTls>,
     /// Empty while the data directory is being read.
     own_disk: OnceLock<OwnDisk>,
     refused: watch::Sender<Option<String>>,
@@ -122,6 +123,7 @@ impl PeerAuth {
             peers,
             node,
             links,
+            tls: settings.tls.clone(),
             own_disk: OnceLock::new(),
             refused: watch::channel(None).0,
             rejections: RejectionLog::default(),
@@ -342,7 +344,7 @@ impl PeerAuth {
     /// Opens a connection to a peer. The current session goes on.
     pub(super) async fn open_connection(&self, peer: NodeId) -> Result<PeerConnection> {
         let address = self.0.peers.get(&peer).context("no such peer")?;
-        PeerConnection::open(&address.authority).await
+        PeerConnection::open(&address.authority, self.0.tls.as_ref()).await
     }
 
     /// Handles a peer's answer that says which disk of this node it knows.

@@ -195,6 +195,9 @@ impl PeerLink {
                     if let Some(refused) = error.downcast_ref() {
                         self.refusals.handle(Instant::now(), refused);
                     }
+                    if let Some(failed) = error.downcast_ref() {
+                        self.refusals.handle_handshake(Instant::now(), self.peer, failed);
+                    }
                     if lasted || !told {
                         tracing::info!(peer = %self.peer, "no connection: {error:#}");
                     }

@@ -12,6 +12,7 @@ pub mod os;
 mod outgoing;
 pub mod stderr;
 mod threads;
+pub(crate) mod tls;
 
 use std::cell::RefCell;
 use std::io;

@@ -34,10 +34,20 @@ pub struct NodeArgs {
     #[arg(long, value_name = "FILE")]
     pub peer_secret_file: Option<String>,
     /// A file with the token that clients must send, at least 16 visible characters, the same on all nodes [default:
-    /// none: anybody who can reach the port has full access]. Nothing is encrypted: use a proxy with TLS on networks
-    /// that you do not trust.
+    /// none: anybody who can reach the port has full access]. A second line may hold a second token, which the node
+    /// accepts too. Without TLS, tokens travel as plain text.
     #[arg(long, value_name = "FILE")]
     pub client_token_file: Option<String>,
+    /// Speak only TLS, to clients and peers, with the certificate in this PEM file [default: nothing is encrypted]. It
+    /// must hold the host of this node's URL; intermediate certificates follow it. All URLs then begin with https://.
+    #[arg(long, value_name = "FILE")]
+    pub tls_cert_file: Option<String>,
+    /// A PEM file with the private key of --tls-cert-file, without a password.
+    #[arg(long, value_name = "FILE")]
+    pub tls_key_file: Option<String>,
+    /// A PEM file with the authorities that sign the certificates of all nodes.
+    #[arg(long, value_name = "FILE")]
+    pub tls_ca_file: Option<String>,
     /// Further host names and origins under which clients reach this node through a proxy or a service:
     /// `kv,https://raft.example.com`. Requests to names that are neither here nor in --peers are refused.
     #[arg(long, value_name = "NAME-OR-URL,…")]
@@ -93,7 +103,7 @@ pub struct NodeArgs {
 
 impl NodeArgs {
     /// The key of each setting, as in the file, with the value of its flag.
-    pub(super) fn flags(&self) -> [(&'static str, Option<&str>); 22] {
+    pub(super) fn flags(&self) -> [(&'static str, Option<&str>); 25] {
         [
             ("id", self.id.as_deref()),
             ("listen", self.listen.as_deref()),
@@ -102,6 +112,9 @@ impl NodeArgs {
             ("cluster", self.cluster.as_deref()),
             ("peer_secret_file", self.peer_secret_file.as_deref()),
             ("client_token_file", self.client_token_file.as_deref()),
+            ("tls_cert_file", self.tls_cert_file.as_deref()),
+            ("tls_key_file", self.tls_key_file.as_deref()),
+            ("tls_ca_file", self.tls_ca_file.as_deref()),
             ("public_names", self.public_names.as_deref()),
             ("election_timeout_ms", self.election_timeout_ms.as_deref()),
             ("heartbeat_ms", self.heartbeat_ms.as_deref()),

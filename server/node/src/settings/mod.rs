@@ -10,6 +10,7 @@
 //! - [`peers`]: the nodes of the cluster and their addresses.
 //! - [`public_names`]: further names under which clients reach a node.
 //! - [`secret_file`], [`client_token`]: read the secret of the cluster and the token of its clients from files.
+//! - [`tls_files`]: reads the certificate, the key and the authorities.
 //! - [`mistakes`]: describe what is wrong, where, and how to mend it.
 
 pub mod args;
@@ -19,6 +20,7 @@ pub mod peers;
 pub mod public_names;
 pub mod secret_file;
 pub mod sources;
+pub mod tls_files;
 pub mod values;
 
 pub mod file_text;
@@ -36,11 +38,13 @@ use mini_raft_protocol::{ClockDrift, Config, Configuration, NodeId};
 pub use crate::limits::Limits;
 use crate::wire::{ClusterId, Secret};
 pub use args::NodeArgs;
+pub(crate) use client_token::AcceptedToken;
 pub use client_token::ClientToken;
 pub use mistakes::{SettingOrigin, SettingsMistake, SettingsMistakes};
 pub use peers::{Peer, PeerUrl};
 pub use public_names::PublicNames;
 use sources::Environment;
+pub use tls_files::NodeTls;
 pub use values::LogFormat;
 
 /// The default values.
@@ -79,6 +83,8 @@ pub struct NodeSettings {
     pub secret: Secret,
     /// The token that clients must send; `None` gives everybody access.
     pub client_token: Option<ClientToken>,
+    /// The certificate, key and authorities with which the node speaks TLS to clients and peers; `None` if it does not.
+    pub tls: Option<NodeTls>,
     /// Further names under which clients reach the node.
     pub public_names: PublicNames,
     /// Minimum election timeout.

@@ -7,9 +7,10 @@ use std::time::Duration;
 use mini_raft_protocol::NodeId;
 
 use super::args::NodeArgs;
-use super::mistakes::{BadValue, SettingOrigin, SettingsMistake, SettingsMistakes};
+use super::mistakes::{BadValue, SettingOrigin, SettingsMistake, SettingsMistakes, flag};
 use super::peers::{self, Peer};
 use super::sources::{Environment, Given, gather};
+use super::tls_files::{CA, CERT, KEY, NodeTls, TlsFiles};
 use super::values::{
     SPAN_MS, address, count, drift, log_filter, log_format, number, parsed, path, range_ms, truth,
 };
@@ -76,6 +77,8 @@ fn settings(values: &mut Values, environment: Environment<'_>) -> Option<NodeSet
     let inject_disk_faults = values.optional("inject_disk_faults", path);
     let public_names = values.public_names();
     let client_token = values.client_token();
+    let tls = values.tls(own.as_ref());
+    values.schemes_fit(peers.as_deref().unwrap_or_default());
     let secret = values.secret(listen, peers.as_deref(), environment);
     let (id, listen, peers, data, secret) = (id?, listen?, peers?, data?, secret?);
     Some(NodeSettings {
@@ -86,6 +89,7 @@ fn settings(values: &mut Values, environment: Environment<'_>) -> Option<NodeSet
         data,
         secret,
         client_token,
+        tls,
         public_names,
         election_timeout_min: Duration::from_millis(min),
         election_timeout_max: Duration::from_millis(max),
@@ -225,6 +229,40 @@ impl Values {
                 None
             }
         }
+    }
+
+    /// Whether one of the three settings of TLS is given.
+    fn asks_for_tls(&self) -> bool {
+        [CERT, KEY, CA].iter().any(|key| self.given.contains_key(key))
+    }
+
+    /// Returns `None` without TLS, or if it has noted a mistake.
+    fn tls(&mut self, own: Option<&Peer>) -> Option<NodeTls> {
+        if !self.asks_for_tls() {
+            return None;
+        }
+        let mend = format!("TLS needs all of {}, {} and {}", flag(CERT), flag(KEY), flag(CA));
+        let [cert, key, ca] = [CERT, KEY, CA].map(|key| self.required(key, &mend, path));
+        let files = TlsFiles { cert: cert?, key: key?, ca: ca?, own_url: own.map(|own| own.url.clone()) };
+        let read = NodeTls::read(files);
+        let (tls, warnings) = read
+            .map_err(|all| all.into_iter().for_each(|(key, wrong)| self.note(self.place(key), wrong)))
+            .ok()?;
+        self.warnings.extend(warnings);
+        Some(tls)
+    }
+
+    /// Makes sure that the URLs of the nodes begin with `https://` if and only if this node speaks TLS.
+    fn schemes_fit(&mut self, peers: &[Peer]) {
+        let is_tls = self.asks_for_tls();
+        let Some(Peer { id, url }) = peers.iter().find(|peer| peer.url.is_tls() != is_tls) else { return };
+        let (why, mend) = if is_tls {
+            ("speaks only TLS", "begin all URLs with https://".to_owned())
+        } else {
+            let files = format!("{}, {} and {}", flag(CERT), flag(KEY), flag(CA));
+            ("has no certificate", format!("give it {files}, or begin all URLs with http://"))
+        };
+        self.note(self.place("peers"), BadValue::new(format!("{id} is at {url}, but this node {why}"), mend));
     }
 
     fn secret(

@@ -335,7 +335,8 @@ fn clients_have_a_token_where_a_file_with_one_is_named() {
     let settings = user.settings(&node(&["--config", text(&settings)]));
     let token = settings.client_token.expect("a token");
     assert_eq!(token.authorization(), "Bearer correct-horse-battery");
-    assert_eq!(Ok(token), ClientToken::of_file(&file), "a client reads the same");
+    let of_client = ClientToken::of_file(&file).expect("a token");
+    assert_eq!(token.authorization(), of_client.authorization(), "a client reads the same");
     assert!(settings.public_names.has_host("kv") && settings.public_names.has_origin("https://a"));
     assert!(User::new().settings(&node(&[])).client_token.is_none());
     let two_words = user.secret("two-words", 0o600);
