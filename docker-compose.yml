@@ -13,7 +13,7 @@
 #
 #   docker compose exec node-0 /mini-raft status --url http://node-0:8000
 #
-# Nodes never encrypt their traffic. Without a client token, anybody who reaches
+# These nodes do not use TLS. Without a client token, anybody who reaches
 # a port has full access: see docs/operations.md. So the ports are open on this
 # machine alone. To require a token, write 32 random characters into a
 # file client-token that the user 10001 may read, and remove the "#" from the

@@ -244,7 +244,7 @@ fn started_as_text(cluster: &LocalCluster, started: &Started, dir: &Path, style:
     if let (Some(_), Some(node)) = (cluster.ca_file(), cluster.urls().first()) {
         // This path needs no token.
         let url = leader.leader_url.as_ref().unwrap_or(node);
-        text.push_str(&style.dim(&format!("curl --cacert {} {url}/readyz\n", shell_word(&ca_file(dir)))));
+        text.push_str(&style.dim(&format!("curl --cacert {} {url}/readyz\n", shell_word(ca_file(dir)))));
     }
     text.push_str(&style.dim(&format!("mini-raft watch{dir_argument}  to look at it\n")));
     text.push_str(&style.dim(&format!("mini-raft stop{dir_argument}   to end it\n")));

@@ -31,6 +31,8 @@ mod stable_interface;
 #[cfg(unix)]
 mod systemd;
 #[cfg(unix)]
+mod tls;
+#[cfg(unix)]
 mod token;
 #[cfg(unix)]
 mod watch_cluster;

@@ -82,7 +82,6 @@ fn authority(cluster: &str) -> anyhow::Result<CertificateParams> {
 fn valid_for(days: u32, name: &str, hosts: &[&str]) -> anyhow::Result<CertificateParams> {
     let mut params = CertificateParams::new(hosts.iter().map(|&host| host.to_owned()).collect::<Vec<_>>())?;
     params.distinguished_name.push(DnType::CommonName, name);
-    #[expect(clippy::disallowed_methods, reason = "a certificate names times of the wall clock")]
     let now = date_time_ymd(1970, 1, 1) + SystemTime::now().duration_since(UNIX_EPOCH)?;
     (params.not_before, params.not_after) = (now - DAY, now + DAY * days);
     Ok(params)

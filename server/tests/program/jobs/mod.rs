@@ -3,9 +3,11 @@
 //! [`manual`] reads the commands of a section, a [`Site`] runs them, and a [`Writer`] checks that no acknowledged write
 //! is lost meanwhile. Each job has a file beside these.
 
+mod encrypt;
 mod manual;
 mod site;
 mod start;
+mod token;
 mod writer;
 
 use std::time::{Duration, Instant};

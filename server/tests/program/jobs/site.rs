@@ -7,6 +7,7 @@
 //! | `10.0.0.1:8000`, and every other machine `10.0.X.Y` | `127.0.0.1`, with a free port for each machine |
 //! | `0.0.0.0:8000` | the address of the machine that runs the command |
 //! | `/var/lib/` | a folder of the machine that runs the command |
+//! | `systemctl reload mini-raft` | what `docs/deploy/mini-raft.service` does for it, to the node of that machine |
 //!
 //! All machines share the working directory, as if the operator had copied its files to each.
 
@@ -18,6 +19,7 @@ use std::process::{Child, Command, Output, Stdio};
 
 use mini_raft_node::client::view::status_of;
 use mini_raft_node::client::{Authorities, ClusterClient, Http, NodeStatus, NodeUrl, Token};
+use mini_raft_node::settings::tls_files::authorities_in;
 use tempfile::TempDir;
 
 use super::{TIMEOUT, block_on, eventually, manual};
@@ -25,6 +27,8 @@ use crate::script::{stderr, stdout};
 
 /// The machines of the cluster that the manual starts: those of `node-0`, `node-1` and `node-2`.
 pub(super) const MACHINES: [&str; 3] = ["10.0.0.1", "10.0.0.2", "10.0.0.3"];
+/// The file for systemd.
+const UNIT: &str = include_str!("../../../../docs/deploy/mini-raft.service");
 /// Number of lines that are shown of each log when a test fails.
 const LOG_LINES: usize = 25;
 
@@ -36,12 +40,20 @@ pub(super) struct Site {
     /// What the operator has exported. Nodes do not get it: they run in other shells.
     exported: BTreeMap<String, String>,
     nodes: BTreeMap<String, Child>,
+    /// Who has signed the certificates of the nodes, once they speak TLS.
+    authorities: Option<Authorities>,
 }
 
 impl Site {
     pub(super) fn new() -> Site {
         let dir = tempfile::tempdir().expect("a directory");
-        Site { dir, ports: BTreeMap::new(), exported: BTreeMap::new(), nodes: BTreeMap::new() }
+        Site {
+            dir,
+            ports: BTreeMap::new(),
+            exported: BTreeMap::new(),
+            nodes: BTreeMap::new(),
+            authorities: None,
+        }
     }
 
     /// Follows "Start a cluster" on [`MACHINES`], with these further flags, and waits until all nodes are ready.
@@ -123,6 +135,16 @@ impl Site {
         })
     }
 
+    /// Waits until the node of a machine has logged these words.
+    pub(super) fn until_logged(&self, machine: &str, words: &str) {
+        eventually(&format!("{words:?} on {machine}"), || self.log(machine).contains(words).then_some(()));
+    }
+
+    /// Makes clients use TLS from now on, and trust the authority in this file.
+    pub(super) fn trust(&mut self, ca_file: &str) {
+        self.authorities = Some(authorities_in(&self.dir.path().join(ca_file)).expect("an authority"));
+    }
+
     /// Everything that the nodes of a machine have logged.
     pub(super) fn log(&self, machine: &str) -> String {
         fs::read_to_string(self.log_file(machine)).unwrap_or_default()
@@ -135,7 +157,8 @@ impl Site {
     }
 
     pub(super) fn url(&mut self, machine: &str) -> NodeUrl {
-        NodeUrl::local(self.port(machine))
+        let url = NodeUrl::local(self.port(machine));
+        if self.authorities.is_some() { url.with_tls() } else { url }
     }
 
     /// A client of the nodes on these machines, with the token of "Start a cluster" and new connections.
@@ -148,7 +171,7 @@ impl Site {
         let token = fs::read_to_string(self.dir.path().join("client-token")).ok();
         let first = token.as_deref().and_then(|text| text.lines().next());
         let token = first.map(|it| Token::of_authorization(&format!("Bearer {it}")).expect("a token"));
-        Http::with(token, Authorities::none())
+        Http::with(token, self.authorities.clone().unwrap_or_else(Authorities::none))
     }
 
     fn log_file(&self, machine: &str) -> PathBuf {
@@ -167,7 +190,13 @@ impl Site {
 
     /// Replaces the addresses and paths of the examples.
     fn localized(&mut self, machine: &str, text: &str) -> String {
-        let text = text.replace("0.0.0.0:", &format!("{machine}:"));
+        let mut text = text.replace("0.0.0.0:", &format!("{machine}:"));
+        if let Some(node) = self.nodes.get(machine) {
+            let reload =
+                UNIT.lines().find_map(|line| line.strip_prefix("ExecReload=")).expect("the unit can reload");
+            text = text
+                .replace("systemctl reload mini-raft", &reload.replace("$MAINPID", &node.id().to_string()));
+        }
         let (mut local, mut rest) = (String::new(), text.as_str());
         while let Some(at) = rest.find("10.0.") {
             let (before, from) = rest.split_at(at);

@@ -6,8 +6,8 @@ use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
 use bytes::Bytes;
-use mini_raft_node::client::ClusterClient;
 use mini_raft_node::client::kv::WriteCondition;
+use mini_raft_node::client::{CallFailure, ClusterClient};
 
 use super::{block_on, eventually};
 
@@ -22,6 +22,8 @@ pub(super) struct Writer(Arc<Shared>);
 #[derive(Default)]
 struct Shared {
     acknowledged: Mutex<Vec<u64>>,
+    /// Why the cluster has refused writes for good.
+    refusals: Mutex<Vec<String>>,
     should_stop: AtomicBool,
 }
 
@@ -37,8 +39,12 @@ impl Writer {
             block_on(async {
                 for number in (0_u64..).take_while(|_| !shared.should_stop.load(Ordering::Relaxed)) {
                     let (key, value) = (format!("{PREFIX}{number}"), Bytes::from(number.to_string()));
-                    if client.set(&key, value, &WriteCondition::Always).await.is_ok() {
-                        shared.acknowledged.lock().expect("no panic").push(number);
+                    match client.set(&key, value, &WriteCondition::Always).await {
+                        Ok(_) => shared.acknowledged.lock().expect("no panic").push(number),
+                        Err(CallFailure::Refused(why)) => {
+                            shared.refusals.lock().expect("no panic").push(why.text())
+                        }
+                        Err(_) => {}
                     }
                     tokio::time::sleep(PAUSE).await;
                 }
@@ -57,6 +63,11 @@ impl Writer {
     /// The writes that were acknowledged until now.
     pub(super) fn acknowledged(&self) -> Acknowledged {
         Acknowledged(self.0.acknowledged.lock().expect("no panic").clone())
+    }
+
+    /// Checks that the cluster has refused no write.
+    pub(super) fn assert_none_refused(&self) {
+        assert_eq!(*self.0.refusals.lock().expect("no panic"), [""; 0]);
     }
 
     /// Checks that the cluster still takes writes, stops, and reads all acknowledged writes back with this client.
