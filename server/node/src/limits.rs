@@ -1,6 +1,7 @@
 //! The limits of a node's queues, batches and histories.
 //!
-//! Flags set the first three. Real nodes have the defaults of all others. Simulated clusters draw them small, so that a
+//! Flags set the first three. Real nodes have the defaults of all others, or less if they have little memory.
+//! Simulated clusters draw them small, so that a
 //! short run reaches the code for a full queue, batch or history.
 
 /// The limits of a node. Each is at least 1.
@@ -40,8 +41,8 @@ pub struct Limits {
 
     /// Size of a segment of the log on disk. A segment is larger if a single record needs more space.
     pub segment_bytes: u64,
-    /// Minimum bytes of commands for which the log is compacted because of its size. With large values, the log may
-    /// grow by this much in memory and on disk.
+    /// With `--snapshot-every`, the minimum bytes of commands for which the log is compacted because of its size.
+    /// Without that flag, a quarter of it is the minimum.
     pub log_bytes: u64,
     /// Additional entries for which the log is kept while a follower needs it. Without the log the follower would need
     /// a snapshot, and then the next one if clients write faster than the snapshot is sent.
@@ -68,7 +69,7 @@ pub struct Limits {
     /// line about an entry takes ten times as long as applying it.
     pub feed_backlog: usize,
 
-    /// When the store forgets requests. All nodes of a cluster must have the same limits here.
+    /// When the store forgets requests. All nodes of a cluster must have the same times and count here.
     pub requests: RequestLimits,
 }
 
@@ -123,4 +124,16 @@ impl Limits {
 
         requests: RequestLimits { kept_ms: 60_000, remembered_ms: 600_000, count: 100_000, bytes: 256 << 20 },
     };
+
+    /// The defaults, with less of what a node may lack the memory for, if it has enough for a store of this size.
+    pub(crate) fn for_store_of(bytes: u64) -> Limits {
+        let (limits, half) = (Limits::DEFAULT, (bytes / 2).max(8 << 20));
+        let requests_bytes = half.min(limits.requests.bytes as u64) as usize;
+        Limits {
+            uncommitted_bytes: half.min(limits.uncommitted_bytes),
+            needed_log_bytes: half.min(limits.needed_log_bytes),
+            requests: RequestLimits { bytes: requests_bytes, ..limits.requests },
+            ..limits
+        }
+    }
 }

@@ -129,6 +129,12 @@ impl Problem {
                     size_in_words(size)
                 ),
             ),
+            NodeFailure::Rejection(Rejection::SnapshotOverdue) => Problem::new(
+                StatusCode::TOO_MANY_REQUESTS,
+                "overloaded",
+                "the log has no more room in memory until this node has written its snapshot",
+            )
+            .retry_after_ms(200),
             NodeFailure::Rejection(Rejection::TooManyRequests) => Problem::new(
                 StatusCode::TOO_MANY_REQUESTS,
                 "overloaded",

@@ -135,13 +135,13 @@ impl Actor {
 
     /// Applies one entry, and returns whether it changed a key.
     fn apply(&mut self, entry: &Entry) -> bool {
-        self.snapshot_due.applied(entry.command_bytes());
+        self.snapshot_due.applied(entry);
         self.committed.applied = entry.index;
         let Payload::Command(command) = &entry.payload else {
             self.recorder.applied(&self.node, entry, None, &self.store);
             return false;
         };
-        let applied = self.store.apply(entry.index.0, command);
+        let applied = self.store.apply_shared(entry.index.0, command);
         self.recorder.applied(&self.node, entry, Some(&applied), &self.store);
         let writer = self.committed.writers.pop_front_if(|(index, _)| *index == entry.index);
         if let Some(waiter) = writer.and_then(|(_, proposal)| self.waiting.writes.remove(&proposal)) {
@@ -184,7 +184,7 @@ impl Actor {
         platform::spawn_blocking(move || drop(before));
         self.committed.restoring = None;
         self.committed.applied = index;
-        self.snapshot_due.begun();
+        self.snapshot_due.begun(self.store.size());
         self.snapshot_due.taken(bytes);
         self.changes.reset_at(self.store.applied_index() + 1);
         self.changes.tell();

@@ -70,6 +70,10 @@ impl Actor {
             answer.tell(Err(Rejection::DiskFull));
             return;
         }
+        if self.snapshot_due.is_overdue(self.quota.bytes) && self.node.role() == RoleName::Leader {
+            answer.tell(Err(Rejection::SnapshotOverdue));
+            return;
+        }
         let now_ms = self.cluster_time_ms();
         if self.node.role() == RoleName::Leader && self.store.lacks_room_for(&command, now_ms) {
             answer.tell(Err(Rejection::TooManyRequests));
@@ -116,7 +120,7 @@ impl Actor {
     /// Answers a query from the store as it is now.
     pub(super) fn look(&self, query: &Query) -> CompletedRead {
         let found = match query {
-            Query::Key(key) => ReadResult::Key(self.store.get(key).cloned()),
+            Query::Key(key) => ReadResult::Key(self.store.get(key)),
             Query::Prefix { prefix, after, limit } => {
                 ReadResult::Page(self.store.list(prefix, after.as_deref(), *limit))
             }

@@ -180,6 +180,8 @@ pub enum Rejection {
         /// The quota, in bytes.
         quota: u64,
     },
+    /// The log has no more room in memory until the snapshot under way is written.
+    SnapshotOverdue,
     /// There is no room to remember one more idempotency key.
     TooManyRequests,
     /// Leases are not in use on this cluster.

@@ -111,6 +111,13 @@ impl StartingNode {
         let told = (node.role(), node.current_term(), node.leader());
         let leadership = handle.leadership_watch();
         leadership.tell(told.1, told.2);
+        let snapshot_due = SnapshotDue::new(
+            settings.id,
+            settings.snapshot_every,
+            snapshot_bytes,
+            store.size(),
+            &settings.limits,
+        );
         let actor = Actor {
             node,
             limits: settings.limits,
@@ -128,12 +135,7 @@ impl StartingNode {
             heard: LeaderContact::default(),
             asked_at: Micros::ZERO,
             drafter,
-            snapshot_due: SnapshotDue::new(
-                settings.id,
-                settings.snapshot_every.unwrap_or(10_000),
-                snapshot_bytes,
-                &settings.limits,
-            ),
+            snapshot_due,
             out,
             waiting: UnansweredRequests::default(),
             gathered: PendingBatch::default(),

@@ -61,12 +61,13 @@ fn settings(values: &mut Values, environment: Environment<'_>) -> Option<NodeSet
     let heartbeat = values.optional("heartbeat_ms", number(SPAN_MS)).unwrap_or(defaults::HEARTBEAT_MS);
     values.heartbeats_fit(heartbeat, min);
     let snapshot_every = values.optional("snapshot_every", number(1..=1_000_000_000));
-    let quota_bytes = values.optional("quota", quota::size);
+    let default_quota = quota::default_for(memory::allowance());
+    let quota_bytes = values.optional("quota", quota::size).unwrap_or(default_quota);
     let limits = Limits {
         connections: values.optional("max_connections", count).unwrap_or(defaults::MAX_CONNECTIONS),
         proposals: values.optional("max_proposals", count).unwrap_or(defaults::MAX_PROPOSALS),
         watchers: values.optional("max_watchers", count).unwrap_or(defaults::MAX_WATCHERS),
-        ..Limits::DEFAULT
+        ..Limits::for_store_of(quota_bytes.max(default_quota))
     };
     let lease_reads = values.optional("lease_reads_drift_percent", drift).flatten();
     let enable_chaos = values.optional("enable_chaos", truth).unwrap_or(false);
@@ -95,7 +96,7 @@ fn settings(values: &mut Values, environment: Environment<'_>) -> Option<NodeSet
         election_timeout_max: Duration::from_millis(max),
         heartbeat: Duration::from_millis(heartbeat),
         snapshot_every,
-        quota_bytes: quota_bytes.unwrap_or_else(|| quota::default_for(memory::allowance())),
+        quota_bytes,
         limits,
         lease_reads,
         enable_chaos,

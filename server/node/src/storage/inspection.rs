@@ -164,7 +164,7 @@ fn summary(file: &SnapshotFile, choice: SnapshotChoice) -> SnapshotSummary {
     SnapshotSummary {
         name: file.name.to_owned(),
         file_bytes: file.bytes,
-        content: content.map(|(_, snapshot)| (snapshot.last_included, snapshot.data.len() as u64)),
+        content: content.map(|(_, snapshot)| (snapshot.last_included, file.data_bytes)),
         is_used: choice == SnapshotChoice::Named(file.name)
             || choice == SnapshotChoice::Fallback(Some(file.name)),
     }

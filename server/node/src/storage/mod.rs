@@ -60,6 +60,7 @@ mod record;
 mod replay;
 mod segment;
 mod snapshot;
+mod snapshot_data;
 mod snapshot_draft;
 mod state;
 mod wal;
@@ -75,7 +76,7 @@ use mini_raft_protocol::{Index, NodeId, Persistent, Snapshot, Write};
 pub use contradiction::Contradiction;
 pub use error::{ProblemKind, StorageProblem, UnusableDirectory, WriteError};
 pub use faults::{DiskFault, Faults, FileOperation, InjectedError};
-pub use files::{FileHandle, Files, RealFiles};
+pub use files::{FileHandle, FileReader, Files, RealFiles};
 pub use inspection::{Inspection, SegmentSummary, SnapshotSummary, has_lost_an_earlier_disk};
 pub use lock::Presence;
 pub use snapshot_draft::{DraftPermit, Drafter, SnapshotDraft};
@@ -253,8 +254,8 @@ impl Storage {
         if let Some(draft) = self.draft.as_ref().filter(|draft| draft.is_of(snapshot)) {
             return Ok((snapshot_draft::OWN_DRAFT, draft.checksum));
         }
-        let (bytes, checksum) = snapshot::encode(snapshot, &self.state.cluster);
-        state::write_draft(&*self.files, snapshot::SNAPSHOT_DRAFT, &bytes)?;
+        let checksum =
+            snapshot::write(&*self.files, snapshot::SNAPSHOT_DRAFT, snapshot, &self.state.cluster)?;
         Ok((snapshot::SNAPSHOT_DRAFT, checksum))
     }
 

@@ -15,6 +15,7 @@ use super::log_position::SnapshotName;
 use super::replay::{Replay, entries_after, newer, replay};
 use super::segment::FORMAT;
 use super::snapshot::{PREVIOUS, SNAPSHOT, SNAPSHOT_DRAFT, decode};
+use super::snapshot_data::{self, DataUse};
 use super::snapshot_draft::OWN_DRAFT;
 use super::state::{STATE, STATE_DRAFT, StateFile};
 
@@ -65,6 +66,8 @@ pub(super) struct Reading {
 pub(super) struct SnapshotFile {
     pub(super) name: &'static str,
     pub(super) bytes: u64,
+    /// The size of the state machine's data. `content` lacks the data if no node would start from this file.
+    pub(super) data_bytes: u64,
     pub(super) content: Result<(SnapshotName, Arc<Snapshot>), StorageProblem>,
 }
 
@@ -197,18 +200,20 @@ impl Reading {
 
     fn read_snapshots(&mut self, files: &dyn Files) -> Result<(), FileError> {
         for name in [SNAPSHOT, PREVIOUS] {
-            let Some(bytes) = files.read(name).map_err(FileError::with(files, name, "reading"))? else {
-                continue;
-            };
-            let content = read_snapshot(files, name, &bytes, self.state.as_ref());
-            if let Err(problem) = &content {
+            // The previous snapshot is only checked, if the first one is that which the log names.
+            let is_named = |(found, _): &(SnapshotName, _)| Some(*found) == self.log.position.snapshot;
+            let is_spare = self.whole(SNAPSHOT).is_some_and(is_named);
+            let use_of_data = if is_spare { DataUse::Check } else { DataUse::Keep };
+            let read = SnapshotFile::read(files, name, use_of_data, self.state.as_ref());
+            let Some(file) = read.map_err(FileError::with(files, name, "reading"))? else { continue };
+            if let Err(problem) = &file.content {
                 let list = match problem.kind {
                     ProblemKind::Newer => &mut self.problems,
                     _ => &mut self.survivable,
                 };
                 list.push(problem.clone());
             }
-            self.snapshots.push(SnapshotFile { name, bytes: bytes.len() as u64, content });
+            self.snapshots.push(file);
         }
         Ok(())
     }
@@ -249,6 +254,30 @@ impl Reading {
             self.problems.append(&mut self.survivable);
             self.problems.push(lost);
         }
+    }
+}
+
+impl SnapshotFile {
+    /// Reads and checks the file with this name; `None` if there is none.
+    fn read(
+        files: &dyn Files,
+        name: &'static str,
+        use_of_data: DataUse,
+        state: Option<&StateFile>,
+    ) -> std::io::Result<Option<SnapshotFile>> {
+        let Some((bytes, mut reader)) = files.reader(name)? else { return Ok(None) };
+        if let Some(split) = snapshot_data::read(&mut *reader, bytes, use_of_data)?
+            && let Ok((found, outline)) = read_snapshot(files, name, &split.outline, state)
+        {
+            let snapshot = Arc::new(Snapshot { data: split.data, ..Arc::unwrap_or_clone(outline) });
+            let content = Ok((SnapshotName { checksum: split.checksum, ..found }, snapshot));
+            return Ok(Some(SnapshotFile { name, bytes, data_bytes: split.data_bytes, content }));
+        }
+        // Something is unusual. Only the whole file tells what and where.
+        let Some(whole) = files.read(name)? else { return Ok(None) };
+        let content = read_snapshot(files, name, &whole, state);
+        let data_bytes = content.as_ref().map_or(0, |(_, snapshot)| snapshot.data.len() as u64);
+        Ok(Some(SnapshotFile { name, bytes: whole.len() as u64, data_bytes, content }))
     }
 }
 

@@ -171,6 +171,11 @@ impl<'a> StoreCommand<'a> {
     }
 }
 
+/// Whether an encoded command has an `Idempotency-Key`.
+pub(crate) fn has_request(command: &[u8]) -> bool {
+    command.first() == Some(&VERSION) && command.get(TIME.end) == Some(&1)
+}
+
 /// Replaces the time in an encoded command. The leader does this last, when it proposes the command. An
 /// [address book](super::AddressBook) has no time.
 pub fn stamp(command: &mut [u8], at_ms: u64) {

@@ -3,15 +3,15 @@
 use std::sync::Arc;
 
 use bytes::Bytes;
-use mini_raft_map::SharedMap;
 use serde::{Deserialize, Serialize};
 
 use super::addresses::AddressBook;
 use super::command::{StoreCommand, StoreOp};
 use super::hash::StoreHasher;
 use super::history::{KeyChange, ValueChange};
-use super::quota::cost;
+use super::records::{Record, Records, part_of};
 use super::requests::RememberedRequests;
+use super::saved::SavedState;
 use super::snapshot::{BadSnapshot, Frozen};
 use crate::limits::{Limits, RequestLimits};
 
@@ -78,12 +78,6 @@ pub struct KeyRecord {
     pub mod_index: u64,
 }
 
-impl KeyRecord {
-    pub(super) fn digest(&self, key: &str) -> u64 {
-        StoreHasher::new(1).bytes(key.as_bytes()).number(self.mod_index).bytes(&self.value).finish()
-    }
-}
-
 /// One page of a list of keys.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct RecordPage {
@@ -96,40 +90,20 @@ pub struct RecordPage {
 /// The state that results from all commands up to some index. Clones share their data.
 #[derive(Clone, Debug, Default)]
 pub(super) struct StoreState {
-    pub(super) records: SharedMap<Arc<str>, KeyRecord>,
+    pub(super) records: Records,
     pub(super) requests: RememberedRequests,
     /// The index of the last command.
     pub(super) applied_index: u64,
     /// The latest time stamp of all commands.
     pub(super) time_ms: u64,
-    /// The sum of the hashes of all records.
-    pub(super) records_digest: u64,
-    /// The sum of the costs of all records.
-    pub(super) size: u64,
     pub(super) addresses: AddressBook,
 }
 
 impl StoreState {
     pub(super) fn digest(&self) -> u64 {
-        let hash = StoreHasher::new(3).number(self.records_digest).number(self.requests.digest());
+        let hash = StoreHasher::new(3).number(self.records.totals().digest).number(self.requests.digest());
         let hash = if self.addresses.exists() { hash.bytes(&self.addresses.encode()) } else { hash };
         hash.number(self.applied_index).number(self.time_ms).finish()
-    }
-
-    pub(super) fn put(&mut self, key: Arc<str>, record: KeyRecord) -> Option<KeyRecord> {
-        self.records_digest = self.records_digest.wrapping_add(record.digest(&key));
-        self.size += cost(&key, record.value.len());
-        let before = self.records.insert(Arc::clone(&key), record)?;
-        self.size -= cost(&key, before.value.len());
-        self.records_digest = self.records_digest.wrapping_sub(before.digest(&key));
-        Some(before)
-    }
-
-    fn delete(&mut self, key: &str) -> Option<KeyRecord> {
-        let before = self.records.remove(key)?;
-        self.size -= cost(key, before.value.len());
-        self.records_digest = self.records_digest.wrapping_sub(before.digest(key));
-        Some(before)
     }
 }
 
@@ -178,19 +152,20 @@ impl Store {
     /// # Panics
     /// If the index is not greater than that of the last command.
     pub fn apply(&mut self, index: u64, command: &[u8]) -> ApplyEffect {
+        self.apply_shared(index, &command.into())
+    }
+
+    /// Like [`apply`](Self::apply), but shares the command with the log instead of copying it.
+    pub(crate) fn apply_shared(&mut self, index: u64, bytes: &Arc<[u8]>) -> ApplyEffect {
         assert!(index > self.state.applied_index, "entry {index} is applied out of order");
         self.state.applied_index = index;
-        let Ok(command) = StoreCommand::decode(command) else {
-            return ApplyEffect {
-                outcome: self.set_addresses(index, command),
-                repeated: false,
-                change: None,
-            };
+        let Ok(command) = StoreCommand::decode(bytes) else {
+            return ApplyEffect { outcome: self.set_addresses(index, bytes), repeated: false, change: None };
         };
         // The cluster's time never goes back, even if a new leader's clock is behind.
         self.state.time_ms = self.state.time_ms.max(command.at_ms);
         self.state.requests.forget(self.state.time_ms, &self.request_limits);
-        let applied = self.once(index, &command);
+        let applied = self.once(index, &command, bytes);
         self.state.requests.forget(self.state.time_ms, &self.request_limits);
         applied
     }
@@ -217,10 +192,10 @@ impl Store {
         self.state.addresses = AddressBook::default();
     }
 
-    /// Executes the command, unless its request was executed before.
-    fn once(&mut self, index: u64, command: &StoreCommand<'_>) -> ApplyEffect {
+    /// Executes the command, which was decoded from `bytes`, unless its request was executed before.
+    fn once(&mut self, index: u64, command: &StoreCommand<'_>, bytes: &Arc<[u8]>) -> ApplyEffect {
         let Some(asked) = command.request else {
-            return self.run(index, &command.op);
+            return self.run(index, &command.op, bytes);
         };
         let applied = match self.state.requests.get(asked.key) {
             Some(done) if done.fingerprint != asked.fingerprint => {
@@ -230,15 +205,15 @@ impl Store {
                     change: None,
                 };
             }
-            Some(done) => ApplyEffect { outcome: done.outcome.clone(), repeated: true, change: None },
-            None => self.run(index, &command.op),
+            Some(done) => ApplyEffect { outcome: done.outcome, repeated: true, change: None },
+            None => self.run(index, &command.op, bytes),
         };
         self.state.requests.remember(asked, applied.outcome.clone(), index, self.state.time_ms);
         applied
     }
 
-    fn run(&mut self, index: u64, op: &StoreOp<'_>) -> ApplyEffect {
-        let current = self.get(op.key()).map(|record| record.mod_index);
+    fn run(&mut self, index: u64, op: &StoreOp<'_>, bytes: &Arc<[u8]>) -> ApplyEffect {
+        let current = self.record(op.key()).map(|record| record.mod_index);
         if !op.condition().holds(current) {
             let outcome = WriteResult::PreconditionFailed { current };
             return ApplyEffect { outcome, repeated: false, change: None };
@@ -246,16 +221,14 @@ impl Store {
         let key: Arc<str> = op.key().into();
         let (outcome, value) = match op {
             StoreOp::Put { value, .. } => {
-                let value = Bytes::copy_from_slice(value);
-                let record = KeyRecord { value: value.clone(), mod_index: index };
-                let outcome = match self.state.put(Arc::clone(&key), record) {
-                    None => WriteResult::Created { mod_index: index },
-                    Some(_) => WriteResult::Replaced { mod_index: index },
+                let outcome = match self.state.records.put(&key, index, bytes, value) {
+                    false => WriteResult::Created { mod_index: index },
+                    true => WriteResult::Replaced { mod_index: index },
                 };
-                (outcome, Some(ValueChange::Put(value)))
+                (outcome, Some(ValueChange::Put(part_of(bytes, value))))
             }
             StoreOp::Delete { .. } => {
-                let existed = self.state.delete(&key).is_some();
+                let existed = self.state.records.delete(&key, index);
                 (WriteResult::Deleted { existed }, existed.then_some(ValueChange::Deleted))
             }
         };
@@ -264,46 +237,53 @@ impl Store {
     }
 
     /// Returns the value of a key.
-    pub fn get(&self, key: &str) -> Option<&KeyRecord> {
+    pub fn get(&self, key: &str) -> Option<KeyRecord> {
+        self.record(key).map(|record| self.share(record))
+    }
+
+    /// Like [`get`](Self::get), without a copy.
+    pub(super) fn record<'a>(&'a self, key: &'a str) -> Option<Record<'a>> {
         self.state.records.get(key)
+    }
+
+    fn share(&self, record: Record<'_>) -> KeyRecord {
+        KeyRecord { value: self.state.records.share(record), mod_index: record.mod_index }
     }
 
     /// Returns up to `limit` keys that have this prefix and come after `after`.
     pub fn list(&self, prefix: &str, after: Option<&str>, limit: usize) -> RecordPage {
         let start = after.filter(|after| *after > prefix).unwrap_or(prefix);
-        let mut matching = self
+        let matching = self
             .state
             .records
             .from(start)
-            .skip_while(|(key, _)| after.is_some_and(|after| &***key <= after))
-            .take_while(|(key, _)| key.starts_with(prefix))
-            .peekable();
+            .skip_while(|record| after.is_some_and(|after| record.key <= after))
+            .take_while(|record| record.key.starts_with(prefix));
         let (mut items, mut bytes) = (Vec::new(), 0);
-        while let Some((key, record)) = matching.peek() {
+        for record in matching {
             bytes += record.value.len();
             if items.len() == limit || (bytes > self.page_bytes && !items.is_empty()) {
                 let next = items.last().map(|(key, _): &(Arc<str>, KeyRecord)| Arc::clone(key));
                 return RecordPage { items, next };
             }
-            items.push((Arc::clone(key), (*record).clone()));
-            matching.next();
+            items.push((record.key.into(), self.share(record)));
         }
         RecordPage { items, next: None }
     }
 
     /// The number of keys.
     pub fn len(&self) -> usize {
-        self.state.records.len()
+        self.state.records.totals().count
     }
 
     /// Whether the store has no keys.
     pub fn is_empty(&self) -> bool {
-        self.state.records.is_empty()
+        self.len() == 0
     }
 
     /// The size that counts towards a quota, in bytes: keys, values, and the memory that each key takes besides.
     pub fn size(&self) -> u64 {
-        self.state.size
+        self.state.records.totals().size
     }
 
     /// Whether the request with this `Idempotency-Key` was executed, and is still remembered.
@@ -336,8 +316,16 @@ impl Store {
         Frozen::of(self.state.clone())
     }
 
-    /// Restores a store from a snapshot.
-    pub fn restore(snapshot: &[u8]) -> Result<Store, BadSnapshot> {
+    /// Lets go of the older snapshot, and of the commands that this newer snapshot of the store replaces. Returns them,
+    /// because freeing them takes a while.
+    pub(crate) fn rebase(&mut self, saved: SavedState) -> impl Send + use<> {
+        let (saved, StoreState { records, requests, .. }) = (Arc::new(saved), &mut self.state);
+        let rebased = (records.based_on(&saved), requests.based_on(&saved));
+        (std::mem::replace(records, rebased.0), std::mem::replace(requests, rebased.1))
+    }
+
+    /// Restores a store from a snapshot, whose bytes it shares.
+    pub fn restore(snapshot: &Arc<[u8]>) -> Result<Store, BadSnapshot> {
         super::snapshot::decode(snapshot).map(Store::of)
     }
 }

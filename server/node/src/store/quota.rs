@@ -51,9 +51,9 @@ impl<'a> Forecast<'a> {
         if request.is_some_and(|key| self.requests.contains(key) || self.store.remembers(key)) {
             return true;
         }
-        let (key, stored) = (op.key(), self.store.get(op.key()));
+        let (key, stored) = (op.key(), self.store.record(op.key()));
         let pending = self.costs.get(key).copied();
-        let before = pending.or(stored.as_ref().map(|record| cost(key, record.value.len()))).unwrap_or(0);
+        let before = pending.or(stored.map(|record| cost(key, record.value.len()))).unwrap_or(0);
         let will_fail = pending.is_none() && !op.condition().holds(stored.map(|record| record.mod_index));
         let growth = match op {
             StoreOp::Put { value, .. } if !will_fail => cost(key, value.len()).saturating_sub(before),

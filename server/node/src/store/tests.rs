@@ -1,6 +1,7 @@
 //! Tests of what the state machine guarantees for any log.
 
 use std::collections::BTreeMap;
+use std::sync::Arc;
 
 use proptest::prelude::*;
 
@@ -59,12 +60,12 @@ fn a_condition_that_does_not_hold_changes_nothing_and_names_what_is() {
         (delete("a", Condition::IfMatch(vec![])), failed(Some(1))),
         (delete("b", Condition::IfMatchAny), failed(None)),
     ];
-    let before = store.get("a").cloned();
+    let before = store.get("a");
     for (index, (op, expected)) in (2..).zip(cases) {
         let applied = store.apply(index, &plain(op.clone()));
         assert_eq!((applied.outcome, applied.change), (expected, None), "{op:?}");
     }
-    assert_eq!((store.get("a").cloned(), store.len()), (before, 1));
+    assert_eq!((store.get("a"), store.len()), (before, 1));
     let applied = store.apply(10, &plain(put("a", b"2", Condition::IfMatch(vec![9, 1]))));
     assert_eq!(applied.outcome, WriteResult::Replaced { mod_index: 10 });
     let applied = store.apply(11, &plain(delete("a", Condition::IfMatchAny)));
@@ -207,6 +208,23 @@ fn a_full_store_admits_what_does_not_grow_it() {
     }
 }
 
+/// A value is in memory once: in its command, or in the last snapshot. Readers keep no snapshot alive.
+#[test]
+fn a_store_shares_its_values_and_lets_go_of_what_a_snapshot_replaces() {
+    let mut store = Store::new();
+    let command: Arc<[u8]> = plain(put("a", &[7; 100_000], Condition::None)).into();
+    store.apply_shared(1, &command);
+    assert!(command.as_ptr_range().contains(&store.get("a").expect("it is there").value.as_ptr()));
+    let saved = store.freeze().save();
+    let snapshot = Arc::clone(saved.bytes());
+    store.rebase(saved);
+    assert_eq!((Arc::strong_count(&command), Arc::strong_count(&snapshot)), (1, 2));
+    let [first, second] = ["a"; 2].map(|key| store.get(key).expect("it is there").value);
+    assert_eq!(first.as_ptr(), second.as_ptr(), "readers share a copy");
+    store.rebase(store.freeze().save());
+    assert_eq!((Arc::strong_count(&snapshot), &first[..]), (1, &[7; 100_000][..]));
+}
+
 #[test]
 fn a_list_comes_in_pages() {
     let mut store = Store::new();
@@ -298,6 +316,7 @@ fn limits_are_kept_to_the_byte() {
 fn golden_bytes_of_a_command_and_of_a_snapshot() {
     let command = asked(258, "r1", put("a", b"xy", Condition::IfMatch(vec![3])));
     assert_eq!(hex(&command), GOLDEN_COMMAND);
+    assert!(command::has_request(&command) && !command::has_request(&plain(delete("a", Condition::None))));
     let mut store = Store::new();
     store.apply(3, &plain(put("a", b"1", Condition::None)));
     store.apply(4, &command);
@@ -455,6 +474,25 @@ proptest! {
         prop_assert_eq!(frozen.encode(), bytes);
     }
 
+    /// A store that moves to its snapshots, each some commands after it was begun, stays equal to one that never does.
+    #[test]
+    fn a_store_stays_the_same_when_it_moves_to_a_snapshot(steps in steps(120), every in 1..30u64) {
+        let (mut store, mut plain) = (remembering(5, usize::MAX), remembering(5, usize::MAX));
+        let mut frozen = store.freeze();
+        for (index, command) in (1..).zip(log(&steps)) {
+            prop_assert_eq!(store.apply(index, &command), plain.apply(index, &command));
+            if index % every == 0 {
+                store.rebase(frozen.save());
+                frozen = store.freeze();
+            }
+            prop_assert_eq!(store.freeze().encode(), plain.freeze().encode());
+            prop_assert_eq!(store.list("key/1", Some("key/12"), 4), plain.list("key/1", Some("key/12"), 4));
+        }
+        let restored = Store::restore(&store.freeze().encode()).expect("a snapshot");
+        prop_assert_eq!(restored.freeze().encode(), plain.freeze().encode());
+        prop_assert_eq!((restored.len(), restored.size()), (store.len(), store.size()));
+    }
+
     /// Any changed byte of a snapshot is detected, and so is a missing end.
     #[test]
     fn a_damaged_snapshot_is_refused(
@@ -468,11 +506,11 @@ proptest! {
         }
         let bytes = store.freeze().encode();
         let at = at.index(bytes.len());
-        let mut damaged = bytes.clone();
+        let mut damaged = bytes.to_vec();
         damaged[at] ^= flip;
-        prop_assert!(Store::restore(&damaged).is_err(), "byte {}", at);
-        prop_assert!(Store::restore(&bytes[..at]).is_err(), "cut at {}", at);
-        prop_assert!(Store::restore(&[bytes, vec![0]].concat()).is_err());
+        prop_assert!(Store::restore(&damaged.into()).is_err(), "byte {}", at);
+        prop_assert!(Store::restore(&bytes[..at].into()).is_err(), "cut at {}", at);
+        prop_assert!(Store::restore(&[&bytes[..], &[0]].concat().into()).is_err());
     }
 
     /// Any bytes are either a command or `Malformed`, and never cause a panic. A decoded command can be encoded again.
