@@ -67,7 +67,7 @@ pub(super) async fn events(
         let event = Event::of(if id.is_empty() { &fields[..1] } else { &fields });
         Some((event, (parts, place)))
     });
-    Ok(sse::response_of(events.take_until(app.stopped())))
+    Ok(sse::response_of(events.take_until(app.stopped()), &app.turns))
 }
 
 /// `/v1/cluster/NODE/…`: relays the request to `/v1/…` of that node.

@@ -91,7 +91,7 @@ pub(super) async fn events(
         Some(next) => follower.send_position(next),
         None => follower.take_view().await.map_err(|failure| app.problem(failure, &uri))?,
     }
-    Ok(sse::response_of(follower.events()))
+    Ok(sse::response_of(follower.events(), &app.turns))
 }
 
 /// The state of one client's event stream.

@@ -198,9 +198,9 @@ pub(super) async fn list(State(app): State<App>, request: Request) -> Result<Res
         read(&app, &head.uri, query, options.consistency.as_deref()).await?;
     let body = match found {
         ReadResult::Page(RecordPage { items, next }) => {
-            list_body::of(items, next.as_deref().map(cursor::write).as_deref())
+            list_body::of(items, next.as_deref().map(cursor::write).as_deref(), &app.turns)
         }
-        ReadResult::Key(_) => list_body::of(Vec::new(), None),
+        ReadResult::Key(_) => list_body::of(Vec::new(), None, &app.turns),
     };
     let mut response = ([(header::CONTENT_TYPE, "application/json")], body).into_response();
     describe(&app, response.headers_mut(), applied, term);

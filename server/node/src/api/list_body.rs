@@ -7,23 +7,24 @@ use axum::body::Body;
 use bytes::Bytes;
 use futures_util::stream;
 
-use super::pieces::{self, PIECE_BYTES, ValueRest, json_text, push_value};
+use super::pieces::{PIECE_BYTES, Turns, ValueRest, json_text, push_value};
 use crate::store::KeyRecord;
 
 /// The body with these keys. A short one has a `Content-Length`.
-pub(super) fn of(items: Vec<(Arc<str>, KeyRecord)>, next_cursor: Option<&str>) -> Body {
+pub(super) fn of(items: Vec<(Arc<str>, KeyRecord)>, next_cursor: Option<&str>, turns: &Turns) -> Body {
+    let bytes: usize = items.iter().map(|(key, record)| key.len() + record.value.len()).sum();
     let end = format!(r#"],"next_cursor":{}}}"#, next_cursor.map_or_else(|| "null".to_owned(), json_text));
-    let mut unsent = UnsentItems { items: items.into(), rest: None, end: Some(end) };
-    let first = unsent.piece_after(br#"{"items":["#.to_vec());
-    if unsent.end.is_none() {
-        return Body::from(first);
+    let pieces = UnsentItems { start: r#"{"items":["#, items: items.into(), rest: None, end: Some(end) };
+    if bytes <= PIECE_BYTES {
+        return Body::from(pieces.collect::<Vec<_>>().concat());
     }
-    let others = std::iter::from_fn(move || unsent.end.is_some().then(|| unsent.piece_after(Vec::new())));
-    pieces::body_of(stream::iter(std::iter::once(first).chain(others)))
+    turns.body_of(stream::iter(pieces))
 }
 
 /// What is left of a page. Its values are those of the store, not copies.
 struct UnsentItems {
+    /// What comes before the items; empty when that is sent.
+    start: &'static str,
     items: VecDeque<(Arc<str>, KeyRecord)>,
     /// What is left of the first item's value, if that item is begun.
     rest: Option<ValueRest>,
@@ -31,11 +32,14 @@ struct UnsentItems {
     end: Option<String>,
 }
 
-impl UnsentItems {
-    fn piece_after(&mut self, mut out: Vec<u8>) -> Bytes {
+impl Iterator for UnsentItems {
+    type Item = Bytes;
+
+    fn next(&mut self) -> Option<Bytes> {
+        let mut out = Vec::from(std::mem::take(&mut self.start));
         while out.len() < PIECE_BYTES {
             let Some((key, record)) = self.items.front() else {
-                out.extend_from_slice(self.end.take().unwrap_or_default().as_bytes());
+                out.extend_from_slice(self.end.take()?.as_bytes());
                 break;
             };
             if self.rest.is_none() {
@@ -49,7 +53,7 @@ impl UnsentItems {
                 self.items.pop_front();
             }
         }
-        out.into()
+        Some(out.into())
     }
 }
 
@@ -66,7 +70,10 @@ mod tests {
 
     #[tokio::test]
     async fn a_page_is_the_same_json_in_one_piece_and_in_many() {
-        assert_eq!(json_of(of(Vec::new(), None)).await, json!({ "items": [], "next_cursor": null }));
+        assert_eq!(
+            json_of(of(Vec::new(), None, &Turns::new())).await,
+            json!({ "items": [], "next_cursor": null })
+        );
         for length in [0, PIECE_BYTES - 60, PIECE_BYTES, 3 * PIECE_BYTES] {
             let text = "v".repeat(length);
             let record = |value: &[u8], mod_index| KeyRecord { value: value.to_vec().into(), mod_index };
@@ -76,7 +83,7 @@ mod tests {
                 { "key": "b", "value_base64": "/w==", "mod_index": 2 },
             ]);
             assert_eq!(
-                json_of(of(items, Some("Yg"))).await,
+                json_of(of(items, Some("Yg"), &Turns::new())).await,
                 json!({ "items": expected, "next_cursor": "Yg" })
             );
         }

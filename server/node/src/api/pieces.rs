@@ -4,27 +4,54 @@
 //! the last one. So a slow reader costs the memory of one piece, and no answer blocks the thread of the actor for long.
 
 use std::convert::Infallible;
+use std::sync::Arc;
 
 use axum::body::Body;
 use bytes::Bytes;
-use futures_util::{Stream, StreamExt};
+use futures_util::{Stream, StreamExt, stream};
+use tokio::sync::Semaphore;
 
 /// The usual size of a piece, in bytes. It is a multiple of three, so that pieces in base64 need no padding.
 pub(super) const PIECE_BYTES: usize = 24 << 10;
+/// How many long answers go on before the runtime looks at its sockets and timers again.
+const TURNS_AT_ONCE: usize = 8;
 
-/// A body of these pieces. Other tasks run between them, also if the client reads fast.
-pub(super) fn body_of(pieces: impl Stream<Item = Bytes> + Send + 'static) -> Body {
-    let mut sent = 0;
-    Body::from_stream(pieces.then(move |piece| {
-        let gives_way = sent >= PIECE_BYTES;
-        sent = if gives_way { 0 } else { sent } + piece.len();
-        async move {
-            if gives_way {
-                tokio::task::yield_now().await;
+/// Lets long answers take turns. However many there are, the actor and the peers wait only for a few pieces. Clones
+/// share the turns.
+#[derive(Clone, Debug)]
+pub(super) struct Turns(Arc<Semaphore>);
+
+impl Turns {
+    pub(super) fn new() -> Turns {
+        Turns(Arc::new(Semaphore::new(TURNS_AT_ONCE)))
+    }
+
+    /// A body of these pieces. It waits for its turn at the start and after each long piece.
+    pub(super) fn body_of(&self, pieces: impl Stream<Item = Bytes> + Send + 'static) -> Body {
+        let start = (Box::pin(pieces), Arc::clone(&self.0), PIECE_BYTES, 0);
+        Body::from_stream(stream::unfold(start, |(mut pieces, turns, last_bytes, mut in_a_row)| async move {
+            let is_long = last_bytes > PIECE_BYTES / 2;
+            if is_long || in_a_row > PIECE_BYTES {
+                // Short events need no turn: watchers would fall behind a busy node.
+                let turns = is_long.then(|| Arc::clone(&turns));
+                // This needs its own task: hyper polls a body twice in a row, which would end the yield at once.
+                let _ = tokio::spawn(give_way(turns)).await;
+                in_a_row = 0;
             }
-            Ok::<_, Infallible>(piece)
-        }
-    }))
+            let piece = pieces.next().await?;
+            let bytes = piece.len();
+            Some((Ok::<_, Infallible>(piece), (pieces, turns, bytes, in_a_row + bytes)))
+        }))
+    }
+}
+
+/// Lets the runtime look at its sockets and timers. Holds one of these turns meanwhile.
+async fn give_way(turns: Option<Arc<Semaphore>>) {
+    let _turn = match &turns {
+        Some(turns) => turns.acquire().await.ok(),
+        None => None,
+    };
+    tokio::task::yield_now().await;
 }
 
 /// Where the next piece of a value begins.
@@ -67,6 +94,9 @@ pub(super) fn json_text(text: &str) -> String {
 
 #[cfg(test)]
 mod tests {
+    use std::sync::atomic::{AtomicUsize, Ordering};
+    use std::task::Poll;
+
     use serde_json::{Value, json};
 
     use super::*;
@@ -81,6 +111,34 @@ mod tests {
                 out.push(b'}');
                 return serde_json::from_slice(&out).expect("JSON");
             }
+        }
+    }
+
+    /// This is how the actor gets to send its heartbeats.
+    #[tokio::test]
+    async fn other_tasks_wait_only_for_a_few_pieces_however_many_answers_there_are() {
+        let (turns, made) = (Turns::new(), Arc::new(AtomicUsize::new(0)));
+        let (answers, pieces_each) = (200, 3);
+        for _ in 0..answers {
+            let made = Arc::clone(&made);
+            let piece = move || {
+                made.fetch_add(1, Ordering::Relaxed);
+                Bytes::from_static(&[0; PIECE_BYTES])
+            };
+            let body = turns.body_of(stream::repeat_with(piece).take(pieces_each));
+            let mut read = Box::pin(axum::body::to_bytes(body, usize::MAX));
+            // As hyper does, this polls twice.
+            tokio::spawn(std::future::poll_fn(move |context| match read.as_mut().poll(context) {
+                Poll::Pending => read.as_mut().poll(context),
+                ready => ready,
+            }));
+        }
+        let mut before = 0;
+        while before < answers * pieces_each {
+            tokio::task::yield_now().await;
+            let now = made.load(Ordering::Relaxed);
+            assert!(now - before <= 2 * TURNS_AT_ONCE, "{} pieces in a row", now - before);
+            before = now;
         }
     }
 

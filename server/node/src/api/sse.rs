@@ -8,7 +8,7 @@ use axum::response::{IntoResponse, Response};
 use bytes::Bytes;
 use futures_util::stream::{self, Stream, StreamExt};
 
-use super::pieces::{self, PIECE_BYTES};
+use super::pieces::{PIECE_BYTES, Turns};
 use super::problem::Problem;
 
 /// Interval between the [`position`] events of a stream without other events. They keep the connection alive, too.
@@ -46,10 +46,10 @@ impl Event {
 }
 
 /// An answer that lasts for as long as there are events.
-pub(super) fn response_of(events: impl Stream<Item = Event> + Send + 'static) -> Response {
+pub(super) fn response_of(events: impl Stream<Item = Event> + Send + 'static, turns: &Turns) -> Response {
     let headers =
         [(header::CONTENT_TYPE, "text/event-stream"), (header::CACHE_CONTROL, "no-store"), (BUFFERING, "no")];
-    (headers, pieces::body_of(events.flat_map(|event| stream::iter(event.0)))).into_response()
+    (headers, turns.body_of(events.flat_map(|event| stream::iter(event.0)))).into_response()
 }
 
 /// The id of the last event that a reconnecting client has received. The stream continues after it.

@@ -62,7 +62,7 @@ pub(super) async fn watch(State(app): State<App>, uri: Uri, headers: HeaderMap) 
     let first = first.unwrap_or_else(|| position_of(&watcher));
     let events =
         stream::once(async { first }).chain(events(app.clone(), watcher, place, sse::POSITION_INTERVAL));
-    Ok(sse::response_of(events.take_until(Box::pin(app.stopped()))))
+    Ok(sse::response_of(events.take_until(Box::pin(app.stopped())), &app.turns))
 }
 
 /// Sends the changes in parts. Each part is read after the previous one is sent, so that a slow client keeps

@@ -30,6 +30,8 @@ const CONNECT_MAX: Duration = Duration::from_secs(1);
 /// An unused connection is closed after this time. Nodes close theirs later (after 620 s, and those of the first
 /// release after 3 s), so no request is sent on a connection that a node is closing.
 const IDLE_MAX: Duration = Duration::from_secs(2);
+/// Maximum size of one read. A node that forwards an answer to a slow client keeps a few of them.
+const READ_BUFFER_MAX: usize = 64 << 10;
 /// Maximum size of an answer, in bytes. Even a page full of large values is smaller.
 const BODY_BYTES_MAX: usize = 64 << 20;
 
@@ -96,6 +98,7 @@ pub(crate) fn connections(authorities: Authorities) -> Client<Connector, Full<By
     Client::builder(TokioExecutor::new())
         .pool_timer(TokioTimer::new())
         .pool_idle_timeout(IDLE_MAX)
+        .http1_max_buf_size(READ_BUFFER_MAX)
         .build(Connector::new(system, CONNECT_MAX, authorities))
 }
 
