@@ -115,6 +115,11 @@ torture: ## Kill, pause and partition the processes of two clusters for half an 
 	@scripts/setup.sh rust
 	MINI_RAFT_TORTURE=1 cargo test --release --locked -p mini-raft-server --test faults -- --nocapture storms
 
+.PHONY: update-test
+update-test: ## Build the release 09daaf4, and update a cluster of it node by node while it serves (OLD=FILE: use that program)
+	@scripts/setup.sh rust
+	scripts/update-test.sh $(if $(OLD),"$(OLD)")
+
 .PHONY: golden
 golden: ## Update the output in tests/golden/; review the difference before you commit it
 	@scripts/setup.sh rust

@@ -8,6 +8,7 @@ mod manual;
 mod site;
 mod start;
 mod token;
+mod update;
 mod writer;
 
 use std::time::{Duration, Instant};

@@ -150,6 +150,19 @@ impl Site {
         fs::read_to_string(self.log_file(machine)).unwrap_or_default()
     }
 
+    /// The process id of the node of a machine.
+    pub(super) fn pid(&self, machine: &str) -> u32 {
+        self.nodes[machine].id()
+    }
+
+    /// Waits until the node of a machine has ended.
+    pub(super) fn until_ended(&mut self, machine: &str) -> std::process::ExitStatus {
+        let node = self.nodes.get_mut(machine).expect("a node was started there");
+        let ended = eventually("the end of the node", || node.try_wait().expect("it is this test's child"));
+        self.nodes.remove(machine);
+        ended
+    }
+
     /// The place of a file that a command on this machine names so.
     pub(super) fn path(&mut self, machine: &str, path: &str) -> PathBuf {
         let path = self.localized(machine, path);

@@ -25,6 +25,7 @@ struct Shared {
     /// Why the cluster has refused writes for good.
     refusals: Mutex<Vec<String>>,
     should_stop: AtomicBool,
+    is_paused: AtomicBool,
 }
 
 /// The numbers of acknowledged writes.
@@ -38,6 +39,11 @@ impl Writer {
         std::thread::spawn(move || {
             block_on(async {
                 for number in (0_u64..).take_while(|_| !shared.should_stop.load(Ordering::Relaxed)) {
+                    while shared.is_paused.load(Ordering::Relaxed)
+                        && !shared.should_stop.load(Ordering::Relaxed)
+                    {
+                        tokio::time::sleep(PAUSE).await;
+                    }
                     let (key, value) = (format!("{PREFIX}{number}"), Bytes::from(number.to_string()));
                     match client.set(&key, value, &WriteCondition::Always).await {
                         Ok(_) => shared.acknowledged.lock().expect("no panic").push(number),
@@ -58,6 +64,13 @@ impl Writer {
     pub(super) fn until_more(&self) {
         let before = self.acknowledged().0.len();
         eventually("more acknowledged writes", || (self.acknowledged().0.len() >= before + 5).then_some(()));
+    }
+
+    /// Begins no write while this runs.
+    pub(super) fn paused(&self, work: impl FnOnce()) {
+        self.0.is_paused.store(true, Ordering::Relaxed);
+        work();
+        self.0.is_paused.store(false, Ordering::Relaxed);
     }
 
     /// The writes that were acknowledged until now.
