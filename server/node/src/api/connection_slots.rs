@@ -7,6 +7,7 @@ use axum::response::Response;
 use hyper::StatusCode;
 use hyper::header::{CONNECTION, HeaderValue};
 use tokio::sync::{OwnedSemaphorePermit, Semaphore};
+use tokio::time::timeout;
 
 use super::handshake::handshake;
 use super::open_files::ConnectionLimits;
@@ -143,8 +144,8 @@ impl Slots {
         }
     }
 
-    /// Waits until a new connection may stay open, which takes about [`CROWDED_TIMEOUT`] at most. Closing it unseen
-    /// would let a crowd of silent clients keep peers out.
+    /// Waits until a new connection may stay open, for which silent ones must give way. Closing it unseen would
+    /// let a crowd of clients keep peers out.
     pub(super) async fn admit(&self) -> Admission {
         if let Some(permit) = self.clients.take() {
             return Admission::Client(permit);
@@ -157,27 +158,27 @@ impl Slots {
     pub(super) async fn take(
         &self,
         admission: Admission,
-        stream: Socket,
+        mut stream: Socket,
     ) -> Option<(ConnectionSlot, Socket)> {
-        let stream = handshake(stream, self.tls.as_ref());
         let _unidentified = match admission {
             Admission::Client(permit) => {
-                return Some((ConnectionSlot { purpose: SlotPurpose::Any, _permit: permit }, stream.await?));
+                let stream = handshake(stream, self.tls.as_ref()).await?;
+                return Some((ConnectionSlot { purpose: SlotPurpose::Any, _permit: permit }, stream));
             }
             Admission::Unidentified(permit) => permit,
         };
         let mut first = [0; 16];
+        tokio::select! {
+            biased;
+            peeked = stream.peek(&mut first) => peeked.ok()?,
+            _ = timeout(FIRST_BYTES_TIMEOUT, self.crowded()) => return None,
+        };
+        // Only silent connections give way to a crowd: the handshake of a distant peer takes longer than that.
         let peeked = async {
-            let mut stream = stream.await?;
+            let mut stream = handshake(stream, self.tls.as_ref()).await?;
             Some((stream.peek(&mut first).await.ok()?, stream))
         };
-        // With TLS, the client sends up to three times until the first bytes of its request are here.
-        let timeout = FIRST_BYTES_TIMEOUT * if self.tls.is_some() { 3 } else { 1 };
-        let (count, stream) = tokio::select! {
-            biased;
-            peeked = peeked => peeked?,
-            _ = tokio::time::timeout(timeout, self.crowded()) => return None,
-        };
+        let (count, stream) = timeout(2 * FIRST_BYTES_TIMEOUT, peeked).await.ok()??;
         let purpose = SlotPurpose::of(&first[..count])?;
         let reserved = if purpose == SlotPurpose::Peer { &self.peers } else { &self.health_checks };
         Some((ConnectionSlot { purpose, _permit: reserved.clone().try_acquire_owned().ok()? }, stream))

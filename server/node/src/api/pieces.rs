@@ -14,7 +14,7 @@ use tokio::sync::Semaphore;
 /// The usual size of a piece, in bytes. It is a multiple of three, so that pieces in base64 need no padding.
 pub(super) const PIECE_BYTES: usize = 24 << 10;
 /// How many long answers go on before the runtime looks at its sockets and timers again.
-const TURNS_AT_ONCE: usize = 8;
+const TURNS_AT_ONCE: usize = 4;
 
 /// Lets long answers take turns. However many there are, the actor and the peers wait only for a few pieces. Clones
 /// share the turns.
