@@ -38,11 +38,12 @@ has_version() {
     esac
 }
 
-# Sets CHROMIUM, CHROMEDRIVER, FIREFOX and WEBKIT (the small browser that comes with WebKitGTK) to the paths of these
-# programs. The variable of a missing program is empty.
+# Sets CHROMIUM, CHROMIUM_SHELL (Chromium without windows), CHROMEDRIVER, FIREFOX and WEBKIT (the small browser that
+# comes with WebKitGTK) to the paths of these programs. The variable of a missing program is empty.
 find_browsers() {
     CHROMIUM=${MINI_RAFT_CHROMIUM:-$(first_of chromium chromium-browser google-chrome google-chrome-stable \
         "/Applications/Google Chrome.app/Contents/MacOS/Google Chrome" /Applications/Chromium.app/Contents/MacOS/Chromium)}
+    CHROMIUM_SHELL=${MINI_RAFT_CHROMIUM:-$(first_of chromium-headless-shell)}
     CHROMEDRIVER=${CHROMEDRIVER:-$(first_of chromedriver "${CHROMEWEBDRIVER:-/usr/lib/chromium}/chromedriver")}
     FIREFOX=${MINI_RAFT_FIREFOX:-$(first_of firefox-esr firefox /Applications/Firefox.app/Contents/MacOS/firefox)}
     # On Ubuntu, Firefox is a snap, which cannot read a profile in /tmp.
@@ -52,7 +53,7 @@ find_browsers() {
     if [ -n "$(first_of WebKitWebDriver)" ] && [ -n "$(first_of Xvfb)" ]; then
         WEBKIT=$(compgen -G "/usr/lib/*/webkit*gtk-*/MiniBrowser" | head -n 1 || true)
     fi
-    export CHROMIUM CHROMEDRIVER FIREFOX WEBKIT
+    export CHROMIUM CHROMIUM_SHELL CHROMEDRIVER FIREFOX WEBKIT
 }
 
 first_of() {

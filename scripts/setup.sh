@@ -42,7 +42,7 @@ main() {
             build) need_rust; need_node; need_wasm_opt ;;
             trunk) need_rust; need_wasm_bindgen; need_trunk ;;
             wasm-test) need_rust; need_wasm_bindgen ;;
-            browser) need_browser; want_other_browsers ;;
+            browser) need_browser; want_headless_shell; want_other_browsers ;;
             e2e) need_node; need_npm_packages "$root/tests/e2e" "$root/tests/e2e" "the end-to-end tests" 20 ;;
             api) need_rust; need_api_testers; want_proxies ;;
             lint) need_rust; want_linters; want_go ;;
@@ -315,6 +315,13 @@ need_browser() {
     fi
     [ -n "$CHROMIUM" ] || fail "no Chromium or Chrome found; name one in MINI_RAFT_CHROMIUM"
     [ -n "$CHROMEDRIVER" ] || fail "no chromedriver found; name one in CHROMEDRIVER"
+}
+
+# Installs the program that goes with Debian's Chromium and has no windows. It is optional: it only makes the tests faster.
+want_headless_shell() {
+    if [ -z "$CHROMIUM_SHELL" ] && [ "$CHROMIUM" = /usr/bin/chromium ]; then
+        want_system_packages "Chromium's headless shell, in which the tests run faster" 10 chromium-headless-shell
+    fi
 }
 
 # Installs Firefox, and WebKit in place of Safari, with a virtual screen. They are optional: without them, the page is

@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 
-import { becomes, choose, leader, menu, pause, send, step } from "./page-actions.mjs";
+import { AFTER_COMMIT, FAST, becomes, choose, frame, leader, menu, send, step, stepUntil } from "./page-actions.mjs";
 import { accessibilityFindings, eventually, pageTest } from "./harness.mjs";
 
 const PHONE = { viewport: { width: 390, height: 844 }, hasTouch: true, isMobile: true };
@@ -12,12 +12,12 @@ async function assertAccessible(page, state) {
 }
 
 for (const colorScheme of ["light", "dark"]) {
-  pageTest(`Every view passes the accessibility checks in the ${colorScheme} theme`, { colorScheme }, async ({ page }) => {
+  pageTest(`Every view passes the accessibility checks in the ${colorScheme} theme`, { ...AFTER_COMMIT, colorScheme }, async ({ page }) => {
     const { name } = await leader(page);
-    await pause(page);
     await assertAccessible(page, "a leader is elected");
     for (const tab of ["Diagram", "Dashboard", "Network", "Events"]) {
       await page.getByRole("tab", { name: tab, exact: true }).click();
+      await frame(page);
       for (const closed of await page.locator('[role="tabpanel"]:not([hidden]) summary').all()) await closed.click();
       await assertAccessible(page, tab);
     }
@@ -28,7 +28,7 @@ for (const colorScheme of ["light", "dark"]) {
     await becomes(page, name, { role: "down" });
     await send(page, "Set", { key: "city", value: "Oslo" });
     await assertAccessible(page, "after a crash");
-    while ((await page.locator("[data-message]").count()) === 0) await step(page, "forward");
+    await stepUntil(page, "a message flies", () => !!document.querySelector('[data-message][data-motion="flying"]'));
     await page.keyboard.press("m");
     await page.getByRole("region", { name: "Selected message" }).waitFor();
     await assertAccessible(page, "a message is selected");
@@ -49,16 +49,14 @@ for (const colorScheme of ["light", "dark"]) {
   });
 }
 
-pageTest("Every tab passes the accessibility checks on a phone", PHONE, async ({ page }) => {
-  await leader(page);
-  await pause(page);
+pageTest("Every tab passes the accessibility checks on a phone", { ...PHONE, ...AFTER_COMMIT }, async ({ page }) => {
   for (const tab of ["Logs", "State", "Dashboard", "Network", "Events", "Diagram"]) {
     await page.getByRole("tab", { name: tab, exact: true }).tap();
     await assertAccessible(page, tab);
   }
 });
 
-pageTest("Screen readers announce crashes and elections", async ({ page }) => {
+pageTest("Screen readers announce crashes and elections", FAST, async ({ page }) => {
   await page.evaluate(() => {
     window.heard = [];
     const listen = new MutationObserver((changes) => {

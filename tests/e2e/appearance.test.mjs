@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 
-import { AFTER_ELECTION, NODES, becomes, choose, frame, holds, leader, pause, play, send, step } from "./page-actions.mjs";
+import { AFTER_ELECTION, FAST, NODES, becomes, choose, frame, holds, leader, pause, play, send, step, stepUntil } from "./page-actions.mjs";
 import { eventually, pageTest } from "./harness.mjs";
 
 const PHONE = { viewport: { width: 390, height: 844 }, hasTouch: true, isMobile: true };
@@ -39,8 +39,7 @@ pageTest("A chosen theme is remembered", { colorScheme: "light" }, async ({ page
   assert.ok((await lightness(page)) < 60, "it is light again after a reload");
 });
 
-pageTest("On a phone the ring fills the width and nothing scrolls sideways", PHONE, async ({ page }) => {
-  await leader(page);
+pageTest("On a phone the ring fills the width and nothing scrolls sideways", { ...PHONE, ...AFTER_ELECTION }, async ({ page }) => {
   const boxes = await Promise.all(NODES.map((name) => page.locator(`[data-node="${name}"]`).boundingBox()));
   const left = Math.min(...boxes.map(({ x }) => x));
   const right = Math.max(...boxes.map(({ x, width }) => x + width));
@@ -58,7 +57,7 @@ pageTest("On a phone the ring fills the width and nothing scrolls sideways", PHO
   }
 });
 
-pageTest("The top bar fits into a window of any width", async ({ page }) => {
+pageTest("The top bar fits into a window of any width", AFTER_ELECTION, async ({ page }) => {
   for (let width = 1440; width >= 640; width -= 40) {
     await page.setViewportSize({ width, height: 768 });
     const right = await page.evaluate(() =>
@@ -68,7 +67,7 @@ pageTest("The top bar fits into a window of any width", async ({ page }) => {
   }
 });
 
-pageTest("A leader can be crashed and restarted, and a request sent, by touch", PHONE, async ({ page }) => {
+pageTest("A leader can be crashed and restarted, and a request sent, by touch", { ...PHONE, ...FAST }, async ({ page }) => {
   const first = await leader(page);
   await page.locator(`[data-node="${first.name}"]`).tap();
   const crash = page.getByRole("button", { name: "Crash", exact: true });
@@ -86,7 +85,7 @@ pageTest("A leader can be crashed and restarted, and a request sent, by touch", 
   await page.locator("[data-log]").filter({ hasText: "by" }).first().waitFor();
 });
 
-pageTest("With reduced motion, the page runs no animations and no transitions", { reducedMotion: "reduce" }, async ({ page }) => {
+pageTest("With reduced motion, the page runs no animations and no transitions", { ...FAST, reducedMotion: "reduce" }, async ({ page }) => {
   const { name } = await leader(page);
   // Record the duration of each animation and transition from now on.
   await page.evaluate(() => {
@@ -131,8 +130,7 @@ function drawnMessage(oldColours = []) {
 }
 
 pageTest("A message is drawn where it can be clicked, in the colours of the theme", { ...AFTER_ELECTION, colorScheme: "light" }, async ({ page }) => {
-  let drawn;
-  while (!(drawn = await page.evaluate(drawnMessage))) await step(page, "forward");
+  const drawn = await stepUntil(page, "a message is clear of the nodes", drawnMessage);
   assert.ok(drawn.isPointedAt, "something lies over the message");
   assert.notEqual(drawn.colours.length, 0, "nothing is drawn there");
   await page.emulateMedia({ colorScheme: "dark" });
@@ -153,6 +151,7 @@ pageTest("The top bar fits beside the buttons of a real node", { open: false }, 
   await page.getByRole("button", { name: "Watch the cluster" }).waitFor();
   for (const width of [1536, 1440, 1280]) {
     await page.setViewportSize({ width, height: 768 });
+    await frame(page);
     assert.equal(await page.evaluate(() => document.documentElement.scrollWidth), width);
   }
 });

@@ -2,10 +2,10 @@
 
 import { chromium } from "playwright-core";
 
-/** Starts a headless Chromium: the one that scripts/env.sh found, or Debian's. */
-export function launchBrowser() {
+/** Starts a headless Chromium: this program, or the one that scripts/env.sh found, or Debian's. */
+export function launchBrowser(program) {
   return chromium.launch({
-    executablePath: process.env.CHROMIUM || "/usr/bin/chromium",
+    executablePath: program || process.env.CHROMIUM || "/usr/bin/chromium",
     args: [
       "--headless=new",
       "--no-sandbox",

@@ -19,6 +19,8 @@ import {
 import { eventually, pageTest } from "./harness.mjs";
 
 const PHONE = { viewport: { width: 390, height: 844 }, hasTouch: true, isMobile: true };
+/** Paused before the first message, which could lie over a link. */
+const AT_START = { fragment: "#s=default&t=1000" };
 
 pageTest("A break-point pauses the run at its event, names the event, and can be switched off", { fragment: "#s=default&t=0" }, async ({ page }) => {
   await page.keyboard.press("b");
@@ -84,16 +86,14 @@ function cuts(page) {
   );
 }
 
-pageTest("A right click on a link shows the settings of this link, and does not cut it", async ({ page }) => {
-  await pause(page);
+pageTest("A right click on a link shows the settings of this link, and does not cut it", AT_START, async ({ page }) => {
   await page.locator('[data-link="node-1:node-2"]').click({ button: "right" });
   await page.getByRole("heading", { name: "node-1 → node-2: works" }).waitFor();
   await page.locator(".inspector").getByRole("slider", { name: "Loss" }).waitFor();
   assert.equal(await cuts(page), "");
 });
 
-pageTest("A line drawn across the stage partitions the cluster, until it is healed", async ({ page }) => {
-  await pause(page);
+pageTest("A line drawn across the stage partitions the cluster, until it is healed", AT_START, async ({ page }) => {
   const stage = await page.locator(".stage-svg").boundingBox();
   const at = (x, y) => [stage.x + stage.width * x, stage.y + stage.height * y];
   await page.mouse.move(...at(0.62, 0.03));
@@ -128,6 +128,7 @@ pageTest("A loop that a finger draws around a node isolates it", PHONE, async ({
   // Before a tap on "Partition the network", a finger scrolls the page and draws nothing.
   await swipe();
   await page.getByRole("button", { name: "Partition the network" }).tap();
+  await frame(page);
   assert.equal(await cuts(page), "");
   await page.evaluate(() => scrollTo(0, 0));
   await swipe();
@@ -157,6 +158,7 @@ pageTest("A node can join, become a learner and leave, and a node's clock and di
   await menu(page, other).getByRole("button", { name: "Fast clock" }).waitFor();
   await page.keyboard.press("Escape");
 
+  await speed(page, 65);
   await page.getByRole("tab", { name: "Network" }).click();
   await page.getByRole("button", { name: "Add node-5" }).click();
   await eventually(page, "six nodes", () => document.querySelectorAll("[data-node]").length === 6);

@@ -140,7 +140,15 @@ function userActions(engine) {
       const { x, y, width, height } = document.querySelector(selector)?.getBoundingClientRect() ?? {};
       return width > 0 && { x, y, width, height };
     }, selector);
-  const mouse = (actions) => engine.act([{ type: "pointer", id: "mouse", actions }]);
+  const mouse = async (actions) => {
+    await engine.act([{ type: "pointer", id: "mouse", actions }]);
+    // The page acts in its next frame, and may then move what the test clicks next.
+    await run(() => {
+      window.isDrawn = false;
+      requestAnimationFrame(() => requestAnimationFrame(() => (window.isDrawn = true)));
+    });
+    await until("the page has drawn", () => window.isDrawn);
+  };
   const to = ({ x, y, width, height }, part = 0.5) => {
     return { type: "pointerMove", x: Math.round(x + width * part), y: Math.round(y + height / 2) };
   };

@@ -53,9 +53,8 @@ pageTest("A trackpad zooms the timeline in small steps, and scrolls it", AFTER_E
   assert.ok(earlier < from && until - earlier === to - from, `${from} to ${to}, and then ${earlier} to ${until}`);
 });
 
-pageTest("Letter shortcuts work on a Cyrillic keyboard", async ({ page }) => {
+pageTest("Letter shortcuts work on a Cyrillic keyboard", AFTER_ELECTION, async ({ page }) => {
   const { name } = await leader(page);
-  await pause(page);
   const press = (key, code, more = {}) =>
     page.locator(`[data-node="${name}"]`).dispatchEvent("keydown", { key, code, bubbles: true, cancelable: true, ...more });
   await page.locator(`[data-node="${name}"]`).focus();
@@ -80,6 +79,7 @@ pageTest("The link can be copied on a page without HTTPS", { open: false }, asyn
   await openPage();
   await page.getByRole("button", { name: "Share and save" }).click();
   const dialog = page.getByRole("dialog", { name: "Share and save" });
+  await eventually(page, "a link", () => document.querySelector("#share textarea").value.includes("#s="));
   await dialog.getByRole("button", { name: "Copy link" }).click();
   await dialog.getByText("Copied.").waitFor();
   const link = await dialog.getByRole("textbox", { name: "Link" }).inputValue();

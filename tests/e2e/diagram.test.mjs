@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 
-import { AFTER_ELECTION, chooseScenario, frame, play, send, speed, paused, step, time } from "./page-actions.mjs";
+import { AFTER_ELECTION, chooseScenario, frame, paused, play, send, speed, stepUntil, time } from "./page-actions.mjs";
 import { accessibilityFindings, eventually, pageTest } from "./harness.mjs";
 
 /** Opens the diagram of a run that has a leader, and returns it. */
@@ -59,7 +59,7 @@ pageTest("A click on an arrow goes back to the moment when its message arrived",
   await frame(page);
   const [x1, y1, x2, y2] = (await (await chosen(page)).getAttribute("d")).match(/-?[\d.]+/g).map(Number);
   const then = await time(page);
-  while ((await time(page)) < then + 20_000) await step(page, "forward");
+  await stepUntil(page, "20 ms have passed", (us) => document.querySelector("[data-clock]").dataset.timeUs >= us, then + 20_000);
   const box = await diagram.boundingBox();
   await page.mouse.move(box.x + (x1 + x2) / 2, box.y + (y1 + y2) / 2);
   await page.locator('.diagram-hover[d^="M"]').waitFor({ state: "attached" });
@@ -89,7 +89,7 @@ pageTest("The diagram marks a stale lease read, and shows the value that it shou
 
 pageTest("The causes of the selected event are highlighted in the diagram, the logs and the timeline", AFTER_ELECTION, async ({ page }) => {
   await send(page, "Set", { key: "city", value: "Oslo" });
-  while ((await page.locator('[data-kv$=":city"]').count()) < 5) await step(page, "forward");
+  await stepUntil(page, "it is applied everywhere", () => document.querySelectorAll('[data-kv$=":city"]').length === 5);
   const diagram = await openDiagram(page);
   assert.equal(await diagram.getAttribute("data-lit"), "false");
   // Goes back from the latest message until the causes of the selected event include the write.

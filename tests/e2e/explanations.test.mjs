@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 
-import { AFTER_COMMIT, AFTER_ELECTION, choose, frame, leader, pause, select, send, step } from "./page-actions.mjs";
+import { AFTER_COMMIT, AFTER_ELECTION, FAST, choose, frame, leader, pause, select, send, step, stepUntil } from "./page-actions.mjs";
 import { accessibilityFindings, eventually, pageTest } from "./harness.mjs";
 
 const PHONE = { viewport: { width: 390, height: 844 }, hasTouch: true, isMobile: true };
@@ -62,11 +62,10 @@ pageTest("Keys lead from a leader back to the timeout that started its election,
   }
 });
 
-pageTest("A node's field leads to the event that changed it, and the causes of this event are highlighted", async ({ page }) => {
+pageTest("A node's field leads to the event that changed it, and the causes of this event are highlighted", AFTER_COMMIT, async ({ page }) => {
   const { name } = await leader(page);
   await send(page, "Set", { key: "why", value: "not" });
-  await eventually(page, "it is applied everywhere", () => document.querySelectorAll('[data-kv$=":why"]').length === 5);
-  await pause(page);
+  await stepUntil(page, "it is applied everywhere", () => document.querySelectorAll('[data-kv$=":why"]').length === 5);
   await select(page, name);
   await page.keyboard.press("Escape");
   await inspector(page).getByRole("button", { name: "commit_index" }).click();
@@ -96,7 +95,7 @@ pageTest("The inspector says why a message was lost, and what cut its link", AFT
   await inspector(page).getByText("It began by hand, or with a step of the scenario.").waitFor();
 });
 
-pageTest("The inspector says which nodes the vote requests of an isolated node did not reach", async ({ page }) => {
+pageTest("The inspector says which nodes the vote requests of an isolated node did not reach", FAST, async ({ page }) => {
   const { name } = await leader(page);
   await choose(page, name, "Isolate");
   await leader(page, { not: [name] });
@@ -109,8 +108,7 @@ pageTest("The inspector says which nodes the vote requests of an isolated node d
   await page.locator(`[data-node="${name}"]`).click();
   const question = inspector(page).locator("summary").filter({ hasText: `Why does ${name} not stand for election` });
   await question.click();
-  const lost = inspector(page).getByText("The request did not reach node-");
-  while (!(await lost.isVisible())) await step(page, "forward");
+  await stepUntil(page, "the request is lost", () => document.querySelector(".inspector").innerText.includes("The request did not reach node-"));
 });
 
 pageTest("On a phone, a tap on a cause selects its event", { ...PHONE, ...AFTER_ELECTION }, async ({ page }) => {
@@ -130,12 +128,12 @@ async function overlay(page, name) {
   await page.locator("#what-if").waitFor({ state: "hidden" });
 }
 
-pageTest("An overlay shows which nodes could win an election, and stays on after a reload", async ({ page, openPage }) => {
+pageTest("An overlay shows which nodes could win an election, and stays on after a reload", AFTER_COMMIT, async ({ page }) => {
   const { name } = await leader(page);
   assert.equal(await page.locator("[data-could-win]").count(), 0, "it is off at first");
   await overlay(page, "Who could win an election");
   await page.locator(`[data-node="${name}"][data-could-win="leads"]`).waitFor();
-  await eventually(page, "all have caught up", () => document.querySelectorAll('[data-could-win="yes"]').length === 4);
+  await stepUntil(page, "all have caught up", () => document.querySelectorAll('[data-could-win="yes"]').length === 4);
   await choose(page, name, "Crash");
   await page.locator(`[data-node="${name}"][data-could-win="no"]`).waitFor();
   assert.match(await page.locator(`[data-node="${name}"]`).getAttribute("aria-label"), /could not win/);
@@ -147,7 +145,7 @@ pageTest("An overlay shows which nodes could win an election, and stays on after
   await inspector(page).locator("summary").filter({ hasText: `Could ${other} win an election now?` }).click();
   await inspector(page).getByText(/it would get \d .*that it needs/).first().waitFor();
   assert.deepEqual(await accessibilityFindings(page), []);
-  await openPage();
+  await page.reload();
   await page.locator("[data-could-win]").first().waitFor();
 });
 
@@ -178,8 +176,7 @@ pageTest("Keys switch on the overlays for safe entries and for entries that a cr
   assert.equal(await page.locator("[data-safe]:not(i), [data-would-lose]").count(), 0);
 });
 
-pageTest("On a phone, the overlays can be switched on, and fit", { ...PHONE, colorScheme: "dark" }, async ({ page }) => {
-  await leader(page);
+pageTest("On a phone, the overlays can be switched on, and fit", { ...PHONE, ...AFTER_COMMIT, colorScheme: "dark" }, async ({ page }) => {
   await page.getByRole("button", { name: "What if …" }).tap();
   for (const name of ["Who could win an election", "Which entries are safe", "What a crash would lose"]) {
     await page.getByRole("checkbox", { name }).tap();

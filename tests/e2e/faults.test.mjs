@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 
 import {
+  AFTER_COMMIT,
   AFTER_ELECTION,
   NODES,
   assertSafe,
@@ -23,6 +24,7 @@ import {
   showMore,
   speed,
   step,
+  stepUntil,
 } from "./page-actions.mjs";
 import { eventually, pageTest } from "./harness.mjs";
 
@@ -114,7 +116,7 @@ pageTest("A leader in a minority commits nothing, and its entries are replaced w
   await send(page, "Set", { key: "lost", value: "in the minority", ask: old.name });
   const taken = (name) =>
     [...document.querySelectorAll(`[data-log^="${name}:"]`)].some((cell) => /lost/.test(cell.textContent));
-  while (!(await page.evaluate(taken, old.name))) await step(page, "forward");
+  await stepUntil(page, "the old leader has the entry", taken, old.name);
   const entry = (await log(page, old.name)).find(({ text }) => /lost/.test(text));
 
   await play(page);
@@ -186,15 +188,8 @@ pageTest("A node with a wiped disk starts empty, and gets all data again", async
   await assertSafe(page);
 });
 
-pageTest("A node's menu enables only the actions that are possible", async ({ page }) => {
+pageTest("A node's menu enables only the actions that are possible", AFTER_COMMIT, async ({ page }) => {
   const { name } = await leader(page);
-  // A snapshot is possible only after the first commit.
-  await eventually(
-    page,
-    "the leader has committed",
-    (name) => Number(document.querySelector(`[data-node="${name}"]`).dataset.commit) > 0,
-    name,
-  );
   await showMore(page, name);
   const item = (item) => menu(page, name).getByRole("button", { name: item, exact: true });
   for (const sensible of ["Crash", "Pause", "Take snapshot"]) assert.ok(await item(sensible).isEnabled(), sensible);

@@ -11,6 +11,8 @@
 // A test runs once, so it must pass on a machine of any speed:
 // - The page acts on input in its next frame. Wait for the result, or for `frame`, before you read or press more.
 // - A playing run goes on while the test is delayed. If the moment matters, open a link to it, such as `AFTER_ELECTION`.
+//   A paused run also takes much less processor time.
+// - Notices and lost messages disappear by themselves, but only while the run plays: see `paceFrames`.
 //
 // Tests and scripts may rely on these attributes of the page:
 //
@@ -50,15 +52,15 @@ export { eventually, eventuallyAsync, focusReaches } from "./wait.mjs";
 const FRAME_MS = 40;
 
 let site;
-let browser;
+/** The browsers that are started, by their programs. */
+const browsers = new Map();
 
 before(async () => {
   site = await serveSite();
-  browser = await launchBrowser();
 });
 
 after(async () => {
-  await browser?.close();
+  for (const browser of browsers.values()) await browser.close();
   await site?.close();
 });
 
@@ -68,7 +70,9 @@ after(async () => {
  * `options` are Playwright's options for a browser context (viewport, colorScheme, reducedMotion, hasTouch, …) and
  * - `fragment`: opens the page at this fragment, such as "#help";
  * - `firstVisit`: if true, the browser remembers no view, so the plain address opens Play and not the laboratory;
+ * - `speed`: the remembered position of the speed slider, from 0 to 100;
  * - `open`: if false, the test opens the page itself, with `openPage`;
+ * - `wholeBrowser`: if true, the test does not use Chromium's headless shell, which is faster but installs no apps;
  * - `allow`: patterns of errors that the test causes on purpose.
  *
  * `body` gets `{ page, context, site, url, openPage, complaints, newProfile }`. `newProfile()` returns
@@ -76,8 +80,11 @@ after(async () => {
  */
 export function pageTest(name, options, body) {
   if (typeof options === "function") [options, body] = [{}, options];
-  const { fragment = "", firstVisit = false, open = true, allow = [], ...contextOptions } = options;
+  const { fragment = "", firstVisit = false, speed, open = true, wholeBrowser = false, allow = [], ...contextOptions } = options;
   test(name, async (report) => {
+    const program = (!wholeBrowser && process.env.CHROMIUM_SHELL) || process.env.CHROMIUM;
+    if (!browsers.has(program)) browsers.set(program, await launchBrowser(program));
+    const browser = browsers.get(program);
     const contexts = [];
     const complaints = [];
     const unexpected = () => complaints.filter((complaint) => !allow.some((pattern) => pattern.test(complaint)));
@@ -86,12 +93,10 @@ export function pageTest(name, options, body) {
       contexts.push(context);
       context.setDefaultTimeout(TIMEOUT_MS);
       watch(context, new URL(site.url).origin, complaints);
-      await context.addInitScript((ms) => {
-        addEventListener("TrunkApplicationStarted", () => (window.started = true));
-        const ask = window.requestAnimationFrame.bind(window);
-        window.requestAnimationFrame = (callback) => setTimeout(() => ask(callback), ms);
-      }, FRAME_MS);
-      if (!firstVisit) await context.addInitScript(preferLaboratory);
+      await context.addInitScript(() => addEventListener("TrunkApplicationStarted", () => (window.started = true)));
+      await context.addInitScript(paceFrames, FRAME_MS);
+      if (!firstVisit) await context.addInitScript(prefer, ["view", "laboratory"]);
+      if (speed !== undefined) await context.addInitScript(prefer, ["speed", speed]);
       const page = await context.newPage();
       const openPage = async (at = fragment) => {
         await page.goto(site.url + at);
@@ -117,10 +122,28 @@ export function pageTest(name, options, body) {
   });
 }
 
-/** Runs in the page. Makes the visitor one who has chosen the laboratory before. */
-function preferLaboratory() {
+/**
+ * Runs in the page. Delays each frame by `ms`, and for as long as `window.holdsFrames` is true. The time of the frames
+ * stands still while the run is paused, so a paused page keeps what it shows, however slow the test is.
+ */
+function paceFrames(ms) {
+  const ask = window.requestAnimationFrame.bind(window);
+  let lastMs;
+  let pausedMs = 0;
+  const request = (callback) => setTimeout(() => ask((nowMs) => draw(callback, nowMs)), ms);
+  const draw = (callback, nowMs) => {
+    if (window.holdsFrames) return request(callback);
+    if (document.querySelector('[data-clock][data-playing="false"]')) pausedMs += nowMs - (lastMs ?? nowMs);
+    lastMs = nowMs;
+    callback(nowMs - pausedMs);
+  };
+  window.requestAnimationFrame = request;
+}
+
+/** Runs in the page. Makes the visitor one who has chosen this preference before. */
+function prefer([name, value]) {
   try {
-    localStorage["mini-raft.view"] ??= "laboratory";
+    localStorage[`mini-raft.${name}`] ??= value;
   } catch {
     // A blank page has no storage.
   }
@@ -128,11 +151,20 @@ function preferLaboratory() {
 
 /** Returns the serious and critical findings of an axe-core scan, each as a line: rule, element, explanation. */
 export async function accessibilityFindings(page) {
-  const axe = await readFile(createRequire(import.meta.url).resolve("axe-core/axe.min.js"), "utf8");
+  if (await page.evaluate(() => !window.axe)) {
+    // The page's Content-Security-Policy would block a script element.
+    await page.evaluate(await readFile(createRequire(import.meta.url).resolve("axe-core/axe.min.js"), "utf8"));
+  }
   await frame(page);
-  // The page's Content-Security-Policy would block a script element.
-  await page.evaluate(axe);
-  const { violations } = await page.evaluate(() => window.axe.run(document));
+  const violations = await page.evaluate(async () => {
+    // The scan takes many frames. It must see one state, and no colour in the middle of a fade.
+    window.holdsFrames = true;
+    for (const animation of document.getAnimations()) animation.finish();
+    // All rules run. But to describe every element that passes would take longer than the scan.
+    const { violations } = await window.axe.run(document, { resultTypes: ["violations"] });
+    window.holdsFrames = false;
+    return violations;
+  });
   return violations
     .filter(({ impact }) => impact === "serious" || impact === "critical")
     .flatMap(({ id, help, nodes }) => nodes.map(({ target }) => `${id} at ${target.join(" ")}: ${help}`));

@@ -2,19 +2,7 @@
 
 import assert from "node:assert/strict";
 
-import {
-  AFTER_ELECTION,
-  NODES,
-  becomes,
-  frame,
-  holds,
-  leader,
-  menu,
-  pause,
-  playing,
-  paused,
-  time,
-} from "./page-actions.mjs";
+import { AFTER_ELECTION, FAST, NODES, becomes, frame, holds, leader, menu, pause, paused, playing, time } from "./page-actions.mjs";
 import { eventually, focusReaches, pageTest } from "./harness.mjs";
 
 /** Presses `key` until the focused element matches the selector. */
@@ -43,7 +31,7 @@ function focusIsVisible(page) {
   });
 }
 
-pageTest("A leader can be crashed and restarted, and a request sent, by keyboard alone", async ({ page }) => {
+pageTest("A leader can be crashed and restarted, and a request sent, by keyboard alone", FAST, async ({ page }) => {
   const { name, term } = await leader(page);
   await tabTo(page, `[data-node="${name}"]`);
   assert.ok(await focusIsVisible(page));
@@ -79,21 +67,20 @@ pageTest("A leader can be crashed and restarted, and a request sent, by keyboard
   assert.ok(await send.isVisible());
 });
 
-pageTest("Escape closes a menu and returns the focus to the node", async ({ page }) => {
+pageTest("Escape closes a menu and returns the focus to the node", AFTER_ELECTION, async ({ page }) => {
   const { name } = await leader(page);
   await tabTo(page, `[data-node="${name}"]`);
   await page.keyboard.press("Enter");
   await menu(page, name).waitFor();
   await eventually(page, "the menu has the focus", () => document.activeElement.getAttribute("aria-label") === "Crash");
   await page.keyboard.press("ArrowDown");
-  assert.equal(await page.evaluate(() => document.activeElement.getAttribute("aria-label")), "Pause");
+  await focusReaches(page, '.node-menu [aria-label="Pause"]');
   await page.keyboard.press("Escape");
   await menu(page, name).waitFor({ state: "detached" });
   await focusReaches(page, `[data-node="${name}"]`);
 });
 
-pageTest("A link can be cut and healed by keyboard", async ({ page }) => {
-  await leader(page);
+pageTest("A link can be cut and healed by keyboard", AFTER_ELECTION, async ({ page }) => {
   await tabTo(page, "[data-link]");
   assert.ok(await focusIsVisible(page));
   const before = await page.evaluate(() => document.activeElement.dataset.link);
@@ -143,8 +130,7 @@ pageTest("Messages can be selected, held, duplicated and dropped by keyboard", A
   await focusReaches(page, ".stage-svg");
 });
 
-pageTest("Keys select a node and act on it", async ({ page }) => {
-  await leader(page);
+pageTest("Keys select a node and act on it", AFTER_ELECTION, async ({ page }) => {
   await page.keyboard.press("3");
   await menu(page, NODES[3]).waitFor();
   await page.keyboard.press("c");
@@ -153,8 +139,7 @@ pageTest("Keys select a node and act on it", async ({ page }) => {
   await becomes(page, NODES[3], { role: "follower" });
 });
 
-pageTest("Keys act on the node that has the focus, selected or not", async ({ page }) => {
-  await leader(page);
+pageTest("Keys act on the node that has the focus, selected or not", AFTER_ELECTION, async ({ page }) => {
   await tabTo(page, "[data-node]");
   const name = await focused(page);
   await page.keyboard.press("Enter");
@@ -206,7 +191,7 @@ pageTest("A presenter's remote plays, pauses and steps", async ({ page }) => {
   await paused(page);
 });
 
-pageTest("The help opens with ?, shows the keys, and closes with Escape", async ({ page }) => {
+pageTest("The help opens with ?, shows the keys, and closes with Escape", AFTER_ELECTION, async ({ page }) => {
   const button = page.getByRole("button", { name: "Help", exact: true });
   await button.focus();
   await page.keyboard.press("Enter");
@@ -225,6 +210,7 @@ pageTest("Letters typed into a field are text, not commands", async ({ page }) =
   await page.locator(`[data-node="${name}"]`).click();
   await page.getByLabel("Key", { exact: true }).fill("");
   await page.getByLabel("Key", { exact: true }).pressSequentially("crash.");
+  await frame(page);
   await playing(page);
   assert.equal(await page.getByLabel("Key", { exact: true }).inputValue(), "crash.");
   assert.notEqual(await page.locator(`[data-node="${name}"]`).getAttribute("data-role"), "down");

@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 
-import { frame, leader, nodes, pause, paused, time } from "./page-actions.mjs";
+import { AFTER_ELECTION, frame, goTo, nodes, paused, time } from "./page-actions.mjs";
 import { accessibilityFindings, eventually, pageTest } from "./harness.mjs";
 
 /** Waits until the logs have this many columns, all of them in view. */
@@ -45,13 +45,13 @@ pageTest("A presenter's remote goes to the next key moment, and turns the screen
   const at = await time(page);
   await page.keyboard.press("PageUp");
   await blank.waitFor({ state: "detached" });
+  await frame(page);
   assert.equal(await time(page), at, "the key only brings the page back");
   await page.keyboard.press("PageUp");
   await title.filter({ hasText: "are not those of the others" }).waitFor();
 });
 
-pageTest("A click or a tap ends the black screen, and does nothing else", { hasTouch: true }, async ({ page }) => {
-  await leader(page);
+pageTest("A click or a tap ends the black screen, and does nothing else", { ...AFTER_ELECTION, hasTouch: true }, async ({ page }) => {
   await page.keyboard.press("z");
   await page.getByRole("tablist").waitFor({ state: "hidden" });
   await frame(page);
@@ -68,7 +68,7 @@ pageTest("A click or a tap ends the black screen, and does nothing else", { hasT
   }
 });
 
-pageTest("The projector view shows the data and the request form, whichever panel was open", async ({ page }) => {
+pageTest("The projector view shows the data and the request form, whichever panel was open", AFTER_ELECTION, async ({ page }) => {
   await page.getByRole("tab", { name: "Diagram" }).click();
   const send = page.getByRole("button", { name: "Send", exact: true });
   await send.waitFor({ state: "hidden" });
@@ -78,9 +78,8 @@ pageTest("The projector view shows the data and the request form, whichever pane
   await page.getByRole("heading", { name: "Data", exact: true }).waitFor();
 });
 
-pageTest("The embed code opens the run paused at the same moment, with the complete logs in view", async ({ page, openPage }) => {
-  await leader(page);
-  await pause(page);
+pageTest("The embed code opens the run paused at the same moment, with the complete logs in view", AFTER_ELECTION, async ({ page, openPage }) => {
+  await goTo(page, 320);
   const at = await time(page);
   const columns = Math.max(...(await nodes(page)).map(({ lastIndex }) => lastIndex));
   await page.getByRole("button", { name: "Share and save" }).click();

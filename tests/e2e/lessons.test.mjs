@@ -157,6 +157,7 @@ pageTest("Nothing of any card is cut off on a laptop or a projector", { fragment
   await page.setViewportSize({ width: 1280, height: 720 });
   await page.keyboard.press("z");
   await page.locator("[data-projector]").waitFor();
+  await frame(page);
   assert.deepEqual(await page.evaluate(cutOff, cards), []);
 });
 

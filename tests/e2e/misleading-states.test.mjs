@@ -6,6 +6,7 @@ import assert from "node:assert/strict";
 import {
   AFTER_COMMIT,
   AFTER_ELECTION,
+  FAST,
   NODES,
   becomes,
   choose,
@@ -15,11 +16,11 @@ import {
   node,
   passes,
   pause,
+  paused,
   play,
   playing,
   send,
   speed,
-  paused,
   time,
 } from "./page-actions.mjs";
 import { eventually, pageTest } from "./harness.mjs";
@@ -28,7 +29,7 @@ const EARLY_IN_FIGURE_8 = { fragment: "#s=commit_figure8_old_term_not_counted&t=
 
 const notice = (page) => page.locator(".notice");
 
-pageTest("After a click on a button, the space bar pauses the run, and does not press the button again", async ({ page }) => {
+pageTest("After a click on a button, the space bar pauses the run, and does not press the button again", FAST, async ({ page }) => {
   await leader(page);
   await send(page, "Set", { key: "space", value: "once" });
   await eventually(page, "it is applied everywhere", () => document.querySelectorAll('[data-kv$=":space"]').length === 5);
@@ -74,7 +75,7 @@ pageTest("A server that lost its disk has no vote, and with two others down nobo
   await page.locator('[data-health="no-majority"]').waitFor();
 });
 
-pageTest("A notice says why a candidate cannot win, and offers to transfer the leadership", AFTER_COMMIT, async ({ page }) => {
+pageTest("A notice says why a candidate cannot win, and offers to transfer the leadership", { ...AFTER_COMMIT, ...FAST }, async ({ page }) => {
   const { name: led, term } = await leader(page);
   const name = NODES.find((other) => other !== led);
   await choose(page, name, "Time out");

@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 
-import { AFTER_ELECTION, choose, leader, pause, time } from "./page-actions.mjs";
+import { AFTER_ELECTION, FAST, choose, leader } from "./page-actions.mjs";
 import { accessibilityFindings, eventually, pageTest } from "./harness.mjs";
 
 /** Crashes the leader, and opens the odds. Returns their dialog. */
@@ -14,11 +14,17 @@ async function ask(page) {
   return page.getByRole("dialog", { name: "Odds" });
 }
 
-const count = async (page) => Number(await page.locator("[data-odds]").getAttribute("data-count"));
+/** Waits until all futures are simulated. On a busy machine that takes long, so the time limit is for each hundred. */
+async function allFutures(page) {
+  for (let count = 100; count <= 1000; count += 100) {
+    await eventually(page, `${count} futures`, (count) => Number(document.querySelector("[data-odds]").dataset.count) >= count, count);
+  }
+  assert.equal(await page.locator("[data-odds]").getAttribute("data-count"), "1000");
+}
 
-pageTest("After a crash, the odds say how soon a leader is elected, and a future can be opened as a branch", AFTER_ELECTION, async ({ page }) => {
+pageTest("After a crash, the odds say how soon a leader is elected, and a future can be opened as a branch", { ...AFTER_ELECTION, ...FAST }, async ({ page }) => {
   const dialog = await ask(page);
-  await eventually(page, "all futures are looked at", () => document.querySelector("[data-odds]").dataset.count === "1000");
+  await allFutures(page);
   const leaders = dialog.locator('[data-chart="leader"]');
   await leaders.getByText(/^Half of the futures have a leader within \d.* ms, nine of ten within/).waitFor();
   assert.ok((await leaders.locator("rect").count()) > 1, "futures differ");
@@ -32,9 +38,10 @@ pageTest("After a crash, the odds say how soon a leader is elected, and a future
   await page.locator("[data-branch]").waitFor();
   const began = Number(await page.locator("[data-branch]").getAttribute("data-from-us"));
   // The branch starts to play at once.
-  await leader(page, { term: 2 });
-  await pause(page);
-  const took = (await time(page)) - began;
+  const elected = await eventually(page, "the next leader", () => {
+    return document.querySelector('[data-node][data-role="leader"]') && document.querySelector("[data-clock]").dataset.timeUs;
+  });
+  const took = (await elected.jsonValue()) - began;
   assert.ok(took > after * 0.9, `${took} µs, and ${after} were foretold`);
 });
 
@@ -48,6 +55,5 @@ pageTest("The odds can be stopped, and computed again", AFTER_ELECTION, async ({
   await dialog.waitFor({ state: "hidden" });
   await page.keyboard.press("y");
   await dialog.waitFor();
-  await eventually(page, "all futures", () => document.querySelector("[data-odds]").dataset.count === "1000");
-  assert.equal(await count(page), 1000);
+  await allFutures(page);
 });

@@ -11,32 +11,37 @@ export const NODES = ["node-0", "node-1", "node-2", "node-3", "node-4"];
 export const AFTER_ELECTION = { fragment: "#s=default&t=250000" };
 /** The same a little later, when all nodes know the leader, and it has committed its first entry. */
 export const AFTER_COMMIT = { fragment: "#s=default&t=320000" };
+/** The options of a test that waits for a playing run, but for no short moment of it. An election takes seconds. */
+export const FAST = { speed: 45 };
 
 /** Returns the state of a node, from its attributes on the stage. */
 export async function node(page, name) {
-  const { role, term, commit, lastIndex } = await page
-    .locator(`[data-node="${name}"]`)
-    .evaluate((element) => ({ ...element.dataset }));
-  return { name, role, term: Number(term), commit: Number(commit), lastIndex: Number(lastIndex) };
+  return stateOf(await page.locator(`[data-node="${name}"]`).evaluate(({ dataset }) => ({ ...dataset })));
 }
 
-export function nodes(page) {
-  return Promise.all(NODES.map((name) => node(page, name)));
+/** Returns the states of all nodes, as one frame shows them. */
+export async function nodes(page) {
+  const all = await page.locator("[data-node]").evaluateAll((all) => all.map(({ dataset }) => ({ ...dataset })));
+  assert.notEqual(all.length, 0, "the stage has no nodes");
+  return all.map(stateOf);
 }
 
-/** Waits for a leader of at least this term that is not in `not`. Returns its state. */
+function stateOf({ node, role, term, commit, lastIndex }) {
+  return { name: node, role, term: Number(term), commit: Number(commit), lastIndex: Number(lastIndex) };
+}
+
+/** Waits for a leader of at least this term that is not in `not`. Returns its state at that moment. */
 export async function leader(page, { term = 1, not = [] } = {}) {
   const found = await eventually(
     page,
     `a leader of term ${term} or later${not.length ? `, not ${not}` : ""}`,
     ({ term, not }) => {
-      const leaders = [...document.querySelectorAll('[data-node][data-role="leader"]')];
-      const fits = ({ dataset }) => Number(dataset.term) >= term && !not.includes(dataset.node);
-      return leaders.find(fits)?.dataset.node;
+      const leaders = [...document.querySelectorAll('[data-node][data-role="leader"]')].map(({ dataset }) => ({ ...dataset }));
+      return leaders.find((leader) => Number(leader.term) >= term && !not.includes(leader.node));
     },
     { term, not },
   );
-  return node(page, await found.jsonValue());
+  return stateOf(await found.jsonValue());
 }
 
 /** Waits until the node has these attributes: `becomes(page, "node-0", { role: "down" })`. */
@@ -131,6 +136,34 @@ export async function play(page) {
 export async function step(page, direction) {
   await page.getByRole("button", { name: `Step ${direction}` }).click();
   await frame(page);
+}
+
+/**
+ * Steps forward until `probe(argument)` returns a true value in the page, and returns that value. The loop runs in the
+ * page, where a step takes a fraction of the time of a click with the mouse.
+ */
+export async function stepUntil(page, what, probe, argument) {
+  const loop = async (button, probe, argument) => {
+    for (let steps = 0; steps < 400 && !probe(argument); steps++) {
+      button.click();
+      await new Promise(requestAnimationFrame);
+    }
+    return probe(argument);
+  };
+  await frame(page);
+  const inPage = new Function("button", "argument", `return (${loop})(button, ${probe}, argument)`);
+  const found = await page.getByRole("button", { name: "Step forward" }).evaluate(inPage, argument);
+  assert.ok(found, `400 steps did not show that ${what}`);
+  await frame(page);
+  return found;
+}
+
+/** Types a moment into the clock of a paused run, and waits until the page shows that moment. */
+export async function goTo(page, ms) {
+  const clock = page.getByRole("textbox", { name: "Go to this time" });
+  await clock.fill(`${ms} ms`);
+  await clock.press("Enter");
+  await page.locator(`[data-clock][data-playing="false"][data-time-us="${ms * 1000}"]`).waitFor();
 }
 
 /** Waits until the page has drawn all changes so far. */

@@ -62,6 +62,7 @@ pageTest("The dashboard counts the nodes by state, and shows a crash", async ({ 
   await panel.getByRole("row").filter({ hasText: name }).filter({ hasText: /down|crashed|unreachable/i }).waitFor();
   const next = await leader(page, { term: term + 1, not: [name] });
   await shows("Current term", next.term);
+  await speed(page, 70);
   await passes(page, 1_000);
   for (const metric of ["Operations/sec", "Avg latency", "Leader elections", "Entries committed", "RPC success rate"]) {
     await panel.getByRole("listitem").filter({ hasText: metric }).filter({ hasText: /\d/ }).waitFor();

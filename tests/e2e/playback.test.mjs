@@ -2,20 +2,7 @@
 
 import assert from "node:assert/strict";
 
-import {
-  AFTER_ELECTION,
-  frame,
-  leader,
-  nodes,
-  passes,
-  pause,
-  play,
-  restart,
-  speed,
-  paused,
-  step,
-  time,
-} from "./page-actions.mjs";
+import { AFTER_ELECTION, frame, leader, passes, pause, paused, play, restart, speed, step, stepUntil, time } from "./page-actions.mjs";
 import { eventually, pageTest } from "./harness.mjs";
 
 /** Returns the data of everything that the stage, the logs and the state machines show. */
@@ -92,12 +79,8 @@ pageTest("The same seed gives the same run, and another seed gives another run",
     await speed(page, 0);
     await restart(page, seed);
     await pause(page);
-    for (let steps = 0; steps < 300; steps++) {
-      await step(page, "forward");
-      const found = (await nodes(page)).find(({ role }) => role === "leader");
-      if (found) return { at: await time(page), picture: await picture(page) };
-    }
-    return assert.fail("no leader in 300 steps");
+    await stepUntil(page, "a leader is elected", () => !!document.querySelector('[data-node][data-role="leader"]'));
+    return { at: await time(page), picture: await picture(page) };
   };
   const once = await firstLeader(7);
   const again = await firstLeader(7);

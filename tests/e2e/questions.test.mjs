@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 
-import { choose, passes, paused, time } from "./page-actions.mjs";
+import { choose, frame, passes, paused, time } from "./page-actions.mjs";
 import { accessibilityFindings, eventually, pageTest } from "./harness.mjs";
 import { card, course, openCourse, press, says } from "./lesson-actions.mjs";
 
@@ -73,6 +73,7 @@ pageTest("A teacher makes a lesson of a run, and sends it as a link", START, asy
   assert.deepEqual(await accessibilityFindings(page), []);
   for (const field of await dialog.locator(".author-fields textarea").all()) await field.fill("Let node-2 lead.");
   await dialog.getByLabel("It is solved when").selectOption({ label: "node-2 leads" });
+  await frame(page);
   const link = await dialog.getByLabel("Link to the lesson").inputValue();
   await dialog.getByRole("button", { name: "Try it" }).click();
   await says(page, "Let node-2 lead.");

@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 
 import {
   AFTER_ELECTION,
+  FAST,
   NODES,
   assertSafe,
   frame,
@@ -15,20 +16,11 @@ import {
   play,
   send,
   speed,
-  step,
+  stepUntil,
 } from "./page-actions.mjs";
 import { eventually, pageTest } from "./harness.mjs";
 
-/** Steps through the run, one event at a time, until `shows` returns true in the page. */
-async function stepUntil(page, what, shows, argument) {
-  for (let steps = 0; steps < 400; steps++) {
-    if (await page.evaluate(shows, argument)) return;
-    await step(page, "forward");
-  }
-  assert.fail(`400 steps did not show that ${what}`);
-}
-
-pageTest("SET city Oslo is appended, committed and applied everywhere", AFTER_ELECTION, async ({ page }) => {
+pageTest("SET city Oslo is appended, committed and applied everywhere", { ...AFTER_ELECTION, ...FAST }, async ({ page }) => {
   const { name } = await leader(page);
   await send(page, "Set", { key: "city", value: "Oslo" });
 
@@ -80,7 +72,7 @@ pageTest("Append, compare-and-set, get and delete change or return the value", a
   await assertSafe(page);
 });
 
-pageTest("A request to a follower is carried out by the leader", async ({ page }) => {
+pageTest("A request to a follower is carried out by the leader", FAST, async ({ page }) => {
   const { name } = await leader(page);
   const follower = NODES.find((other) => other !== name);
   await send(page, "Set", { key: "asked", value: "follower", ask: follower });
@@ -88,7 +80,7 @@ pageTest("A request to a follower is carried out by the leader", async ({ page }
   await page.getByText(new RegExp(`done by ${name}`)).first().waitFor();
 });
 
-pageTest("What a person types is shown as text, never as markup", async ({ page }) => {
+pageTest("What a person types is shown as text, never as markup", FAST, async ({ page }) => {
   await leader(page);
   const value = '<img src=x onerror="window.injected=1">';
   await send(page, "Set", { key: "mark", value });

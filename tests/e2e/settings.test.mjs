@@ -2,10 +2,10 @@
 
 import assert from "node:assert/strict";
 
-import { becomes, choose, frame, leader, menu, play, playing, send, paused } from "./page-actions.mjs";
+import { AFTER_ELECTION, becomes, choose, frame, leader, menu, paused, play, playing, send } from "./page-actions.mjs";
 import { accessibilityFindings, eventually, pageTest } from "./harness.mjs";
 
-pageTest("Projector mode enlarges the nodes and hides the panels, until it is switched off", async ({ page }) => {
+pageTest("Projector mode enlarges the nodes and hides the panels, until it is switched off", AFTER_ELECTION, async ({ page }) => {
   const { name } = await leader(page);
   const width = async () => (await page.locator(`[data-node="${name}"]`).boundingBox()).width;
   const before = await width();
@@ -43,8 +43,7 @@ pageTest("Shortcuts of a single character can be switched off", async ({ page, o
   }
 });
 
-pageTest("A run can start again with other settings; an error is shown beside its field", async ({ page }) => {
-  await leader(page);
+pageTest("A run can start again with other settings; an error is shown beside its field", AFTER_ELECTION, async ({ page }) => {
   await page.getByRole("tab", { name: "Network", exact: true }).click();
   const form = page.getByRole("form", { name: "How the run begins" });
   const nodes = form.getByLabel("Nodes");

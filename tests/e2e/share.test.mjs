@@ -4,7 +4,22 @@
 import assert from "node:assert/strict";
 import { readFile } from "node:fs/promises";
 
-import { choose, chooseScenario, frame, leader, passes, pause, play, speed, paused, time } from "./page-actions.mjs";
+import {
+  AFTER_COMMIT,
+  AFTER_ELECTION,
+  FAST,
+  choose,
+  chooseScenario,
+  frame,
+  goTo,
+  leader,
+  passes,
+  pause,
+  paused,
+  play,
+  speed,
+  time,
+} from "./page-actions.mjs";
 import { accessibilityFindings, eventually, focusReaches, pageTest } from "./harness.mjs";
 
 /** Returns the state of all nodes, from their attributes on the stage. */
@@ -16,6 +31,8 @@ function nodes(page) {
 
 async function openShare(page) {
   await page.getByRole("button", { name: "Share and save" }).click();
+  // The dialog gets its link in the next frame.
+  await frame(page);
   return page.getByRole("dialog", { name: "Share and save this run" });
 }
 
@@ -36,15 +53,12 @@ async function linkOf(page) {
   return link;
 }
 
-/** Plays a run in which the leader crashes, and pauses it after the next election. */
+/** Crashes the leader of a paused run, and goes to a moment after the next election. */
 async function someRun(page) {
-  await speed(page, 80);
   const { name } = await leader(page);
-  await passes(page, 300);
   await choose(page, name, "Crash");
+  await goTo(page, 1_200);
   await leader(page, { term: 2 });
-  await passes(page, 200);
-  await pause(page);
 }
 
 async function saved(page, button) {
@@ -58,7 +72,7 @@ async function saved(page, button) {
   return { name: download.suggestedFilename(), text };
 }
 
-pageTest("A link opens the same moment of the same run, paused", async ({ page, context }) => {
+pageTest("A link opens the same moment of the same run, paused", AFTER_COMMIT, async ({ page, context }) => {
   await someRun(page);
   const link = await linkOf(page);
   assert.ok(link.length < 1_000, `${link.length} letters`);
@@ -95,7 +109,7 @@ for (const [fragment, fault] of [
   [`#s=1.${"A".repeat(9_000)}`, "no link is longer than 8192"],
   ["#s=1.AAAA&t=-5", "t: expected whole microseconds"],
 ]) {
-  pageTest(`The page says what is wrong with a link: ${fault}`, { fragment }, async ({ page }) => {
+  pageTest(`The page says what is wrong with a link: ${fault}`, { ...FAST, fragment }, async ({ page }) => {
     await page.getByRole("alert").getByText(fault).waitFor();
     assert.equal(await page.locator("[data-clock]").getAttribute("data-playing"), "false");
     await play(page);
@@ -104,7 +118,7 @@ for (const [fragment, fault] of [
   });
 }
 
-pageTest("A link that is opened in the same page replaces the run", async ({ page }) => {
+pageTest("A link that is opened in the same page replaces the run", AFTER_COMMIT, async ({ page }) => {
   await someRun(page);
   const link = await linkOf(page);
   const at = await time(page);
@@ -116,7 +130,7 @@ pageTest("A link that is opened in the same page replaces the run", async ({ pag
   await page.getByRole("alert").getByText("The link cannot be opened").waitFor();
 });
 
-pageTest("A saved run opens as the same run", async ({ page }) => {
+pageTest("A saved run opens as the same run", AFTER_COMMIT, async ({ page }) => {
   await someRun(page);
   const before = [await time(page), await nodes(page)];
   const file = await saved(page, "Scenario");
@@ -126,17 +140,12 @@ pageTest("A saved run opens as the same run", async ({ page }) => {
   const dialog = await openScenarios(page);
   await dialog.locator("input[type=file]").setInputFiles({ name: "run.json", mimeType: "application/json", buffer: file.text });
   await page.getByText("Opened run.json.").waitFor();
-  const clock = page.getByRole("textbox", { name: "Go to this time" });
-  await clock.fill(`${Math.floor(before[0] / 1_000)} ms`);
-  await clock.press("Enter");
-  await frame(page);
-  await paused(page);
+  await goTo(page, before[0] / 1_000);
   const roles = (list) => list.map(([node, role, term]) => [node, role, term]);
   assert.deepEqual(roles(await nodes(page)), roles(before[1]));
 });
 
-pageTest("A file can be dropped on the page; the page says where an invalid one has its error, and keeps the run", async ({ page }) => {
-  await leader(page);
+pageTest("A file can be dropped on the page; the page says where an invalid one has its error, and keeps the run", AFTER_ELECTION, async ({ page }) => {
   const drop = (name, text) =>
     page.evaluate(
       ([name, text]) => {
@@ -154,8 +163,7 @@ pageTest("A file can be dropped on the page; the page says where an invalid one 
   assert.equal(await page.getByRole("combobox", { name: "Scenario" }).locator("option:checked").textContent(), "Seven");
 });
 
-pageTest("The script can be edited by keyboard alone; after an error, the text is kept", async ({ page }) => {
-  await leader(page);
+pageTest("The script can be edited by keyboard alone; after an error, the text is kept", AFTER_ELECTION, async ({ page }) => {
   await page.getByRole("button", { name: "Library, script and files" }).focus();
   await page.keyboard.press("Enter");
   const dialog = page.getByRole("dialog", { name: "Scenarios" });
@@ -175,7 +183,7 @@ pageTest("The script can be edited by keyboard alone; after an error, the text i
   await eventually(page, "four nodes", () => document.querySelectorAll("[data-node]").length === 4);
 });
 
-pageTest("The library shows each scenario with a picture, and opens it", async ({ page }) => {
+pageTest("The library shows each scenario with a picture, and opens it", AFTER_ELECTION, async ({ page }) => {
   const dialog = await openScenarios(page);
   const cards = dialog.getByRole("list", { name: "Library" }).getByRole("button");
   assert.equal(await cards.count(), await page.getByRole("combobox", { name: "Scenario" }).locator("option").count());
@@ -206,7 +214,7 @@ pageTest("At the end of a scenario, the page lists the expectations that did not
   assert.equal(await page.getByText("at 0.700 s").count(), 0, "what came true is the scenario's own test");
 });
 
-pageTest("A run can be exported as a trace, a Rust test and a ShiViz log", async ({ page }) => {
+pageTest("A run can be exported as a trace, a Rust test and a ShiViz log", AFTER_COMMIT, async ({ page }) => {
   await someRun(page);
   const trace = await saved(page, "Trace");
   const lines = trace.text.toString().trim().split("\n").map((line) => JSON.parse(line));
@@ -218,7 +226,7 @@ pageTest("A run can be exported as a trace, a Rust test and a ShiViz log", async
 });
 
 for (const drawing of ["Stage", "Diagram"]) {
-  pageTest(`The ${drawing.toLowerCase()} is saved as SVG and as PNG`, async ({ page }) => {
+  pageTest(`The ${drawing.toLowerCase()} is saved as SVG and as PNG`, AFTER_COMMIT, async ({ page }) => {
     await someRun(page);
     const svg = (await saved(page, `${drawing} as SVG`)).text.toString();
     assert.match(svg, /^<svg[^>]*xmlns="http:\/\/www\.w3\.org\/2000\/svg"/);
@@ -231,7 +239,7 @@ for (const drawing of ["Stage", "Diagram"]) {
   });
 }
 
-pageTest("An embedded page shows only the chosen panels, and plays at once", async ({ page, openPage }) => {
+pageTest("An embedded page shows only the chosen panels, and plays at once", AFTER_COMMIT, async ({ page, openPage }) => {
   await someRun(page);
   const dialog = await openShare(page);
   await dialog.getByRole("checkbox", { name: "play at once" }).check();

@@ -36,15 +36,16 @@ pageTest("The Content-Security-Policy blocks inline scripts that are not part of
 });
 
 pageTest("The Content-Security-Policy blocks requests to other hosts", refused, async ({ page }) => {
-  const directive = await page.evaluate(() => {
+  const other = await serveSite();
+  const directive = await page.evaluate((url) => {
     const refusal = new Promise((resolve) => {
       document.addEventListener("securitypolicyviolation", (event) => resolve(event.effectiveDirective));
     });
-    return fetch("https://example.com/").then(
+    return fetch(url, { mode: "no-cors" }).then(
       () => "reached",
       () => refusal,
     );
-  });
+  }, other.url).finally(other.close);
   assert.equal(directive, "connect-src");
 });
 

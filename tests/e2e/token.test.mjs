@@ -27,7 +27,9 @@ async function miniRaft(command, ...flags) {
 before(async () => {
   dir = await mkdtemp(join(tmpdir(), "mini-raft-token-"));
   await writeFile(join(dir, "token"), `${TOKEN}\n`, { mode: 0o600 });
-  await miniRaft("start", "--nodes", "3", "--base-port", "0", "--", `--client-token-file=${join(dir, "token")}`);
+  // The long timeout keeps a busy machine from causing elections.
+  const flags = [`--client-token-file=${join(dir, "token")}`, "--election-timeout-ms", "2000,4000"];
+  await miniRaft("start", "--nodes", "3", "--base-port", "0", "--", ...flags);
   url = (await miniRaft("status")).nodes[0].url;
 });
 

@@ -3,9 +3,10 @@
 import assert from "node:assert/strict";
 import { isDeepStrictEqual } from "node:util";
 
-import { AFTER_ELECTION, frame, send } from "./page-actions.mjs";
+import { AFTER_ELECTION, frame, send, stepUntil } from "./page-actions.mjs";
 import { pageTest } from "./harness.mjs";
 import { translatorOf } from "./translator.mjs";
+import { TIMEOUT_MS } from "./wait.mjs";
 
 /** Requests can be intercepted only without the service worker. */
 const OPTIONS = { ...AFTER_ELECTION, serviceWorkers: "block" };
@@ -69,11 +70,7 @@ pageTest("Every kind of page of a lesson follows under a translator", OPTIONS, a
 
 pageTest("Names, keys, values and code are not translated", AFTER_ELECTION, async ({ page }) => {
   await send(page, "Set", { key: "pet", value: "green" });
-  await page.getByRole("button", { name: "Step forward" }).focus();
-  while ((await page.locator('[data-kv$=":pet"]').count()) === 0) {
-    await page.keyboard.press("ArrowRight");
-    await frame(page);
-  }
+  await stepUntil(page, "it is applied", () => !!document.querySelector('[data-kv$=":pet"]'));
   // What a screen reader says is one plain text, in which nothing can be marked.
   await page.locator("p.for-screen-readers").evaluateAll((all) => all.forEach((spoken) => (spoken.translate = false)));
   const translate = await translatorOf(page, { method: "fonts" });
@@ -109,13 +106,15 @@ async function sideBySide({ page, newProfile }, translator) {
   const translate = await translatorOf(page, translator);
   const translated = await translate();
   const act = async (what, action) => {
-    const [actual, expected] = await Promise.all(
-      [page, plain.page].map(async (page) => {
-        await action(page);
-        await frame(page);
-        return page.evaluate(lines);
-      }),
-    );
+    const onBoth = (action) => Promise.all([page, plain.page].map(action));
+    await onBoth(action);
+    // After a jump, each page completes its past in a later frame, so one may be ahead of the other.
+    const until = Date.now() + TIMEOUT_MS;
+    let actual, expected;
+    do {
+      await onBoth(frame);
+      [actual, expected] = await onBoth((page) => page.evaluate(lines));
+    } while (!isDeepStrictEqual(actual, expected) && Date.now() < until);
     const differs = actual.findIndex((line, place) => line !== expected[place]);
     assert.ok(isDeepStrictEqual(actual, expected), `after ${what}: "${actual[differs]}" instead of "${expected[differs]}"`);
     translated.push(...(await translate()));
