@@ -77,7 +77,13 @@ pub async fn serve(
         Listener::Simulated(_) => api::ConnectionLimits::of(settings.limits.connections),
         _ => api::ConnectionLimits::claim_files(settings.limits.connections)?,
     };
-    let node = StartingNode::new(&settings)?;
+    tokio::pin!(stop);
+    let remembered = directory.remembered(&settings.data)?;
+    let node = tokio::select! {
+        biased;
+        node = StartingNode::new(&settings, remembered) => node?,
+        () = &mut stop => return Ok(ExitCode::SUCCESS),
+    };
     let (streams_end, stopping) = watch::channel(false);
     let app = api::App::new(
         &settings,
@@ -92,7 +98,8 @@ pub async fn serve(
     );
     let server = api::serve(listener, app, limits);
     let tls = settings.tls.is_some();
-    tracing::info!(id = %settings.id, listen = %settings.listen, cluster = %settings.cluster, tls, "listening");
+    let cluster = node.peer_auth.cluster();
+    tracing::info!(id = %settings.id, listen = %settings.listen, %cluster, tls, "listening");
     tracing::info!(bytes = settings.quota_bytes, "the quota of the store");
     if settings.client_token.is_none() {
         tracing::warn!(

@@ -14,6 +14,8 @@ use crate::output::logging;
 Examples:
   mini-raft node --id node-0 --listen 127.0.0.1:8000 --data data/0 \\
       --peers node-0=http://127.0.0.1:8000,node-1=http://127.0.0.1:8001,node-2=http://127.0.0.1:8002
+  mini-raft node --id node-3 --data data/3 --advertise-url http://127.0.0.1:8003 --join http://127.0.0.1:8000
+  mini-raft node --id node-3 --data data/3
   mini-raft node --config node-0.toml
 
 Each flag has a variable, such as MINI_RAFT_LISTEN for --listen, and a key in the file of --config, such as listen.

@@ -77,7 +77,7 @@ pub(crate) fn run(args: &Args) -> anyhow::Result<ExitCode> {
     let view = runtime::block_on(async {
         let http = args.target.http()?;
         let nodes = args.target.nodes(&http).await?;
-        Ok(ClusterView::of(&http, &nodes, STATUS_MAX).await)
+        Ok(ClusterView::of(&http, &nodes, STATUS_MAX).await.with_other_members(&http, STATUS_MAX).await)
     })?;
     pipe::to_stdout(&match args.format {
         OutputFormat::Json => json_text(&as_json(&view, &args.target)),

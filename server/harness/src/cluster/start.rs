@@ -193,6 +193,7 @@ impl LocalCluster {
             let mut view = ClusterView::of(&http, &nodes, ANSWER_TIMEOUT).await;
             let silent = |node| NodeAnswer { node, status: Err("it is left out".to_owned()) };
             view.nodes.extend(left_out.into_iter().map(silent));
+            let view = view.with_other_members(&http, ANSWER_TIMEOUT).await;
             let is_down = view.health() == ClusterHealth::Down;
             let late = late(&view, &attempt.failed);
             if !is_down && late.is_empty() {

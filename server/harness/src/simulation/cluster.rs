@@ -270,7 +270,7 @@ impl SimulatedCluster {
 
     /// Whether the log on the node's disk has grown since the copy was made.
     fn is_ahead_of_its_copy(&self, node: usize) -> bool {
-        let cluster = settings_of(&self.plan, node, 1).cluster.to_string();
+        let cluster = settings_of(&self.plan, node, 1).cluster.expect("it is given").to_string();
         let owner = DirectoryOwner { cluster, node: NodeId(node as u32) };
         let options = StorageOptions { segment_bytes: self.plan.segment_bytes, ..StorageOptions::default() };
         let log_end = |disk: &MemoryDisk| -> Option<EntryId> {

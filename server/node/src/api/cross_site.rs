@@ -105,7 +105,7 @@ fn is_own_host(host: &str, node: &ApiIdentity) -> bool {
     let bare = name.trim_start_matches('[').trim_end_matches(']');
     bare.parse::<IpAddr>().is_ok()
         || bare.eq_ignore_ascii_case("localhost")
-        || node.hosts.iter().any(|own| without_dot(own).eq_ignore_ascii_case(&name))
+        || node.addresses.has_host(|own| without_dot(own).eq_ignore_ascii_case(&name))
         || node.public.has_host(&name)
 }
 
@@ -120,20 +120,24 @@ fn without_dot(name: &str) -> &str {
 
 #[cfg(test)]
 mod tests {
-    use std::collections::BTreeMap;
-
     use axum::body::Body;
     use mini_raft_protocol::NodeId;
 
     use super::*;
+    use crate::node::Addresses;
     use crate::settings::PublicNames;
+    use crate::storage::KnownAddresses;
+
+    fn at(authority: &str) -> Addresses {
+        let known = KnownAddresses { advertised: Some(authority.to_owned()), ..KnownAddresses::default() };
+        Addresses::of(NodeId(0), false, known)
+    }
 
     fn node() -> ApiIdentity {
         ApiIdentity {
             id: NodeId(0),
             cluster: "c".to_owned(),
-            urls: BTreeMap::new(),
-            hosts: vec!["raft-0.raft".to_owned()],
+            addresses: at("raft-0.raft:8000"),
             public: PublicNames::of("kv_nodes,https://raft.example.com"),
             chaos: false,
             scheme: "http",

@@ -4,6 +4,7 @@
 //! `fast_path` receives their requests. Every error is a `problem::Problem`.
 
 mod admin;
+mod applicants;
 mod change_events;
 mod chaos;
 mod client_auth;
@@ -37,7 +38,6 @@ mod status;
 mod watch;
 mod write_timeout;
 
-use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -51,14 +51,14 @@ use bytes::Bytes;
 use http_body_util::Full;
 use hyper_util::client::legacy::Client;
 use mini_raft_protocol::NodeId;
-use tokio::sync::{Semaphore, watch as watch_channel};
+use tokio::sync::{Mutex, Semaphore, watch as watch_channel};
 use tokio::time::Instant;
 
 use self::counters::{ApiCounters, CountersView};
 use self::problem::Problem;
 use crate::client::{Authorities, connections};
 use crate::feed::Feed;
-use crate::node::{DiskGauge, NodeFailure, NodeHandle, PeerAuth};
+use crate::node::{Addresses, DiskGauge, NodeFailure, NodeHandle, PeerAuth};
 use crate::platform::Connector;
 use crate::settings::{ClientToken, NodeSettings, NodeTls, PublicNames};
 
@@ -96,6 +96,8 @@ pub struct AppState {
     turns: pieces::Turns,
     followers: Arc<Semaphore>,
     unproven: Semaphore,
+    /// Keeps the steps of a join from mixing with a removal.
+    changing_members: Mutex<()>,
     feed: Arc<Feed>,
     stopping: watch_channel::Receiver<bool>,
     http: Client<Connector, Full<Bytes>>,
@@ -133,10 +135,8 @@ struct ApiIdentity {
     id: NodeId,
     /// The cluster's name.
     cluster: String,
-    /// The configured URL of every node, without a slash at the end.
-    urls: BTreeMap<NodeId, String>,
-    /// The hosts of those URLs.
-    hosts: Vec<String>,
+    /// The addresses of all nodes.
+    addresses: Addresses,
     /// Further names under which clients reach this node.
     public: PublicNames,
     /// Whether `/v1/chaos` exists.
@@ -151,13 +151,13 @@ impl App {
         let ApiParts { node, peer_auth, gauge, feed, stopping, page } = parts;
         let authorities =
             settings.tls.as_ref().map_or_else(Authorities::none, |tls| tls.authorities().clone());
-        let tls_url = settings.url_of(settings.id).filter(|url| url.is_tls());
+        let own = peer_auth.addresses().authority_of(settings.id).filter(|_| settings.tls.is_some());
+        let tls_url = own.map(|authority| peer_auth.addresses().url(&authority));
         App(Arc::new(AppState {
             identity: ApiIdentity {
                 id: settings.id,
-                cluster: settings.cluster.to_string(),
-                urls: settings.peers.iter().map(|peer| (peer.id, peer.url.to_string())).collect(),
-                hosts: settings.peers.iter().map(|peer| peer.url.host().to_owned()).collect(),
+                cluster: peer_auth.cluster().to_string(),
+                addresses: peer_auth.addresses().clone(),
                 public: settings.public_names.clone(),
                 chaos: settings.enable_chaos,
                 scheme: if settings.tls.is_some() { "https" } else { "http" },
@@ -175,13 +175,14 @@ impl App {
             turns: pieces::Turns::new(),
             followers: Arc::new(Semaphore::new(cluster::FOLLOWERS_MAX)),
             unproven: Semaphore::new(peer::UNPROVEN_MAX),
+            changing_members: Mutex::default(),
             feed,
             stopping,
             http: connections(authorities.clone()),
             client_token: settings.client_token.clone(),
             tls: settings.tls.clone(),
             authorities,
-            tls_url: tls_url.and_then(|url| HeaderValue::try_from(url.to_string()).ok()),
+            tls_url: tls_url.and_then(|url| HeaderValue::try_from(url).ok()),
             election_timeout: settings.election_timeout_min,
             started: Instant::now(),
             page,
@@ -196,12 +197,18 @@ impl App {
         &self.identity.cluster
     }
 
-    fn peers(&self) -> impl Iterator<Item = (NodeId, &str)> {
-        self.identity.urls.iter().map(|(id, url)| (*id, url.as_str()))
+    fn addresses(&self) -> &Addresses {
+        &self.identity.addresses
     }
 
-    fn url_of(&self, id: NodeId) -> Option<&str> {
-        self.identity.urls.get(&id).map(String::as_str)
+    /// All known nodes with their URLs.
+    fn peers(&self) -> impl Iterator<Item = (NodeId, String)> {
+        self.addresses().all().into_iter().map(|(id, authority)| (id, self.addresses().url(&authority)))
+    }
+
+    /// The URL of a node, without a slash at the end.
+    fn url_of(&self, id: NodeId) -> Option<String> {
+        self.addresses().authority_of(id).map(|authority| self.addresses().url(&authority))
     }
 
     fn uptime(&self) -> Duration {

@@ -77,6 +77,16 @@ impl Problem {
         Problem::new(StatusCode::BAD_REQUEST, "bad_request", detail)
     }
 
+    /// The code for programs.
+    pub(super) fn code(&self) -> &'static str {
+        self.0.code
+    }
+
+    /// The cause, in words.
+    pub(super) fn detail(&self) -> &str {
+        &self.0.detail
+    }
+
     /// Says that the request may have taken effect.
     pub(super) fn unknown(mut self) -> Problem {
         self.0.outcome = Effect::Unknown;
@@ -216,8 +226,8 @@ impl Problem {
                     let detail = format!("{leader} is the leader: ask it, or add ?forward=true");
                     let mut problem = Problem::new(StatusCode::TEMPORARY_REDIRECT, "not_leader", detail);
                     problem.0.leader = Some(leader);
-                    problem.0.leader_url = Some(url.to_owned());
                     problem.0.location = Some(format!("{url}{path}"));
+                    problem.0.leader_url = Some(url);
                     problem
                 }
                 None => Problem::no_leader(format!("{leader} is the leader, and its address is not known here")),
@@ -278,7 +288,7 @@ impl Problem {
         // Term 0 means that this node does not take part in the cluster yet.
         self.0.term = Some(term).filter(|term| *term > Term::ZERO);
         self.0.leader = self.0.leader.or(leader);
-        self.0.leader_url = self.0.leader.and_then(|leader| app.url_of(leader)).map(str::to_owned);
+        self.0.leader_url = self.0.leader.and_then(|leader| app.url_of(leader));
         self
     }
 }

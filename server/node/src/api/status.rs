@@ -22,6 +22,8 @@ struct StatusView {
     cluster: String,
     leader_url: Option<String>,
     peers: Vec<PeerView>,
+    /// Whether this node has joined, and is to become a voter by itself.
+    joining: bool,
     /// Whether `/v1/chaos` exists.
     chaos: bool,
     uptime_ms: u64,
@@ -38,11 +40,12 @@ struct PeerView {
 pub(super) async fn status(State(app): State<App>, uri: Uri) -> Result<Response, Problem> {
     let status = current_status(&app, &uri).await?;
     let view = StatusView {
-        leader_url: status.leader.and_then(|leader| app.url_of(leader)).map(str::to_owned),
+        leader_url: status.leader.and_then(|leader| app.url_of(leader)),
         counters: app.counters.view(&status, app.gauge.syncs()),
         status,
         cluster: app.cluster().to_owned(),
-        peers: app.peers().map(|(id, url)| PeerView { id, url: url.to_owned() }).collect(),
+        peers: app.peers().map(|(id, url)| PeerView { id, url }).collect(),
+        joining: app.peer_auth.is_joining(),
         chaos: app.identity.chaos,
         uptime_ms: app.uptime().as_millis() as u64,
         version: env!("CARGO_PKG_VERSION"),

@@ -175,7 +175,7 @@ impl Actor {
                 }
                 self.peer_acks.heard(&message);
                 self.recorder.delivered(&self.node, &message, frame);
-                self.step(Input::Message(message));
+                self.step_and_hand_over(message);
             }
             ActorInput::WriteDone(id) => {
                 self.log_on_disk.done(id);
@@ -270,6 +270,7 @@ impl Actor {
             self.restore(snapshot);
         }
         self.take_committed(&mut out.apply, &mut out.answers);
+        self.peers.follow(self.store.addresses(), self.node.configuration());
         out.clear();
         self.out = out;
         self.recorder.output_handled();

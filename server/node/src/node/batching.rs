@@ -47,7 +47,9 @@ impl Actor {
     /// Passes the gathered requests to the core.
     pub(super) fn flush_batches(&mut self) {
         let (proposals, readers) = (self.take_admitted(), std::mem::take(&mut self.gathered.readers));
-        if !proposals.is_empty() {
+        if let Some(refusal) = self.refusal_while_leaving() {
+            proposals.iter().for_each(|proposal| self.decline(proposal.id, Rejection::Refused(refusal)));
+        } else if !proposals.is_empty() {
             self.step(Input::Propose(proposals));
         }
         if !readers.is_empty() {

@@ -13,8 +13,12 @@ use tokio::time::Instant;
 use crate::limits::Limits;
 use crate::platform::spawn_thread;
 use crate::settings::NodeSettings;
-use crate::storage::{DirectoryOwner, Faults, Files, Recovered, Storage, StorageOptions, UnusableDirectory};
+use crate::storage::{
+    DirectoryOwner, Faults, Files, RealFiles, Recovered, Remembered, Storage, StorageOptions,
+    UnusableDirectory,
+};
 use crate::store::Store;
+use crate::wire::ClusterId;
 
 /// A node's progress with the log that it starts with.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
@@ -72,6 +76,14 @@ pub enum Directory {
 }
 
 impl Directory {
+    /// What the data directory at this path says about its cluster.
+    pub(crate) fn remembered(&self, dir: &Path) -> Result<Remembered, UnusableDirectory> {
+        match self {
+            Directory::Real(_) => Remembered::read(&RealFiles::at(dir)),
+            Directory::Simulated(files) => Remembered::read(&**files),
+        }
+    }
+
     fn open(
         self,
         dir: &Path,
@@ -102,11 +114,12 @@ pub(super) struct Loaded {
 /// Ending the thread at any moment does no harm, just as a crash does none.
 pub(super) async fn load(
     settings: &NodeSettings,
+    cluster: &ClusterId,
     directory: Directory,
     gauge: &ReadingGauge,
 ) -> Result<Loaded> {
     let (dir, gauge, limits) = (settings.data.clone(), gauge.clone(), settings.limits);
-    let identity = DirectoryOwner { cluster: settings.cluster.to_string(), node: settings.id };
+    let identity = DirectoryOwner { cluster: cluster.to_string(), node: settings.id };
     let (done, loaded) = oneshot::channel();
     let read = move || {
         // This fails if the node was told to stop meanwhile, and nothing waits for the result.

@@ -43,6 +43,10 @@ impl Actor {
     /// Freezes the store, which is cheap, and lets another thread do the rest. Does nothing if another snapshot is in
     /// progress.
     fn take_snapshot(&mut self) {
+        // A node that joins knows no voters before it has applied a configuration, and a snapshot must name them.
+        if self.node.applied_configuration().voters().is_empty() {
+            return;
+        }
         let Some(permit) = self.drafter.try_acquire() else { return };
         let index = self.node.last_applied();
         let term =

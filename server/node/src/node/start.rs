@@ -20,6 +20,7 @@ use super::leadership_log::LeaderContact;
 use super::link_faults::LinkFaults;
 use super::loading::{Directory, Loaded, load};
 use super::log_on_disk::LogOnDisk;
+use super::membership::{Addresses, Application, cluster_name};
 use super::peer_acks::PeerAcks;
 use super::peer_auth::{PeerAuth, random};
 use super::peers::PeerQueues;
@@ -28,7 +29,7 @@ use super::snapshot_due::SnapshotDue;
 use crate::feed::{Feed, FeedRecorder};
 use crate::platform::{self, StoreStep};
 use crate::settings::NodeSettings;
-use crate::storage::{Presence, Recovered};
+use crate::storage::{KnownAddresses, Presence, Recovered, Remembered};
 
 /// A node that has not read its disk yet. Its HTTP server gets these parts first, so that it can report the progress.
 pub(crate) struct StartingNode {
@@ -38,15 +39,31 @@ pub(crate) struct StartingNode {
     pub(crate) feed: Arc<Feed>,
     inbox: Inbox,
     arrivals: InboxReceiver,
+    /// The addresses in the data directory.
+    saved_addresses: KnownAddresses,
 }
 
 impl StartingNode {
-    pub(crate) fn new(settings: &NodeSettings) -> Result<StartingNode> {
+    /// Finds out to which cluster the node belongs. A new node that joins waits here until a member answers.
+    pub(crate) async fn new(settings: &NodeSettings, remembered: Remembered) -> Result<StartingNode> {
+        if let Some(damage) = &remembered.damage {
+            tracing::warn!("not needed for this start: {}", damage.finding());
+        }
+        let cluster = cluster_name(settings, remembered.cluster.as_deref()).await?;
+        let addresses = Addresses::new(settings, remembered.addresses.clone());
         let (inbox, arrivals) = inbox();
         let handle = NodeHandle::new(inbox.clone(), &settings.limits);
-        let peer_auth = PeerAuth::new(settings, handle.clone(), LinkFaults::default())?;
+        let peer_auth = PeerAuth::new(settings, cluster, addresses, handle.clone(), LinkFaults::default())?;
         let feed = Feed::new(peer_auth.boot(), &settings.limits);
-        Ok(StartingNode { handle, peer_auth, gauge: Arc::default(), feed, inbox, arrivals })
+        Ok(StartingNode {
+            handle,
+            peer_auth,
+            gauge: Arc::default(),
+            feed,
+            inbox,
+            arrivals,
+            saved_addresses: remembered.addresses,
+        })
     }
 
     /// Runs the node until `stop` completes. It awaits `stop_api` after the actor has answered its last request.
@@ -57,12 +74,12 @@ impl StartingNode {
         stop: impl Future<Output = ()>,
         stop_api: impl Future<Output = ()>,
     ) -> Result<()> {
-        let StartingNode { handle, peer_auth, gauge, feed, inbox, arrivals } = self;
+        let StartingNode { handle, peer_auth, gauge, feed, inbox, arrivals, saved_addresses } = self;
         tokio::pin!(stop);
         let is_real = matches!(directory, Directory::Real(_));
         let loaded = tokio::select! {
             biased;
-            loaded = load(settings, directory, handle.reading()) => loaded?,
+            loaded = load(settings, peer_auth.cluster(), directory, handle.reading()) => loaded?,
             () = &mut stop => {
                 tracing::info!("stopping before the data directory is read");
                 stop_api.await;
@@ -83,6 +100,9 @@ impl StartingNode {
         let (drafter, peer_acks) = (storage.drafter(), PeerAcks::of(storage.peer_acks()));
         let (disk, disk_thread) =
             DiskHandle::start(storage, gauge, done).context("no thread for the disk")?;
+        peer_auth.addresses().adopt(store.addresses());
+        tokio::spawn(save_addresses(peer_auth.addresses().clone(), saved_addresses, disk.clone()));
+        let application = Application::new(settings, &recovered, peer_auth.clone());
         peer_auth.open(&recovered, disk.clone(), peer_acks.clone());
         handle.reading().finish();
 
@@ -100,6 +120,7 @@ impl StartingNode {
         let (mut out, epoch, found) = (Output::default(), Instant::now(), recovered.persistent.hard_state);
         let snapshot_bytes = recovered.persistent.snapshot.as_ref().map_or(0, |it| it.data.len() as u64);
         let node = Node::new(config, Paper, recovered.persistent, Micros::ZERO, &mut out);
+        warn_of_unlisted_voters(settings, peer_auth.addresses(), node.configuration());
         // The store was already restored from this snapshot.
         out.restore = None;
         let log_on_disk = LogOnDisk::ending_at(node.log().last());
@@ -160,6 +181,7 @@ impl StartingNode {
                  majority of the nodes is refused, first export the keys of a node that still runs (docs/operations.md)"
             ),
             error = &mut removed => return Err(error),
+            Err(error) = application.run() => return Err(error),
         }
         tracing::info!("stopping");
         handle.stop();
@@ -169,6 +191,32 @@ impl StartingNode {
         disk_thread.ended().await;
         tracing::info!("stopped");
         Ok(())
+    }
+}
+
+/// Gives each change of the addresses to the disk, which has `saved` now.
+async fn save_addresses(addresses: Addresses, saved: KnownAddresses, disk: DiskHandle) {
+    let mut known = addresses.subscribe();
+    if *known.borrow() != saved {
+        known.mark_changed();
+    }
+    while known.changed().await.is_ok() {
+        disk.save_addresses(known.borrow_and_update().clone());
+    }
+}
+
+fn warn_of_unlisted_voters(settings: &NodeSettings, addresses: &Addresses, configuration: &Configuration) {
+    for voter in configuration.all_voters() {
+        if addresses.authority_of(voter).is_none() {
+            tracing::warn!(
+                "the address of {voter} is not known here: if this node finds no leader, list all nodes in --peers"
+            );
+        } else if !settings.peers.is_empty() && !settings.join && !addresses.is_listed(voter) {
+            tracing::warn!(
+                "--peers leaves out {voter}: remove the flag, because this node could found a second cluster with it if it \
+                 lost its disk"
+            );
+        }
     }
 }
 
@@ -193,6 +241,7 @@ async fn removed(presence: Option<Presence>, data: &Path) -> anyhow::Error {
 fn config_of(settings: &NodeSettings, recovered: &Recovered, bootstrap: Bootstrap) -> Result<Config> {
     let (first_voters, lost_disk) = match bootstrap {
         Bootstrap::FirstDisk { first_voters } => (first_voters, None),
+        Bootstrap::WithoutVote => (Vec::new(), Some(Incarnation(recovered.disk_id))),
         // The core has already written the loss to disk, or the node was admitted since. The core continues from there.
         Bootstrap::LostDisk if !recovered.fresh => (settings.first_voters(), None),
         Bootstrap::LostDisk => (settings.first_voters(), Some(Incarnation(recovered.disk_id))),

@@ -1,5 +1,7 @@
 //! The status of a node, as `/v1/status` reports it.
 
+use std::collections::BTreeSet;
+
 use mini_raft_protocol::{Index, NodeId, RoleName, Term};
 use serde::Serialize;
 
@@ -93,6 +95,11 @@ pub struct PeerProgress {
 }
 
 impl ActorStatus {
+    /// All servers that get the log, by id.
+    pub(crate) fn members(&self) -> BTreeSet<NodeId> {
+        [&self.voters, &self.outgoing, &self.learners].into_iter().flatten().copied().collect()
+    }
+
     /// The status of a node that is still reading its data directory, and does not know its contents yet.
     pub fn while_loading(id: NodeId, loading: Loading) -> ActorStatus {
         ActorStatus {

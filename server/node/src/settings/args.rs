@@ -14,19 +14,24 @@ pub struct NodeArgs {
     /// A TOML file with settings.
     #[arg(long, value_name = "FILE")]
     pub config: Option<PathBuf>,
-    /// Which node this is: node-0, node-1, …
+    /// Which node this is: one of node-0 to node-8.
     #[arg(long, value_name = "NODE")]
     pub id: Option<String>,
-    /// The address to listen on [default: this node's address in --peers, if that is a loopback address].
+    /// The address to listen on [default: this node's own URL, if that is a loopback address].
     #[arg(long, value_name = "HOST:PORT")]
     pub listen: Option<String>,
-    /// All nodes of the cluster, this one too: node-0=http://127.0.0.1:8000,node-1=http://127.0.0.1:8001,…
+    /// The URL at which the other nodes and the clients reach this node [default: that in --peers, or the last one]. A
+    /// node that joins needs it. Another URL than the last one moves the node.
+    #[arg(long, value_name = "URL")]
+    pub advertise_url: Option<String>,
+    /// For the first start of a cluster: all its nodes, this one too:
+    /// node-0=http://127.0.0.1:8000,node-1=http://127.0.0.1:8001,…
     #[arg(long, value_name = "NODE=URL,…")]
     pub peers: Option<String>,
     /// The data directory. Each node needs its own.
     #[arg(long, value_name = "DIR")]
     pub data: Option<String>,
-    /// The cluster's name [default: derived from --peers]. Set it if the addresses may change later.
+    /// The cluster's name [default: that of the data directory, or derived from --peers].
     #[arg(long, value_name = "NAME")]
     pub cluster: Option<String>,
     /// A file with the secret that all nodes share, at least 16 bytes [default, on 127.0.0.1 only: a secret of this
@@ -49,7 +54,7 @@ pub struct NodeArgs {
     #[arg(long, value_name = "FILE")]
     pub tls_ca_file: Option<String>,
     /// Further host names and origins under which clients reach this node through a proxy or a service:
-    /// `kv,https://raft.example.com`. Requests to names that are neither here nor in --peers are refused.
+    /// `kv,https://raft.example.com`. Requests to names that are neither here nor a node's are refused.
     #[arg(long, value_name = "NAME-OR-URL,…")]
     pub public_names: Option<String>,
     /// The range of the election timeout [default: 500,1000].
@@ -87,8 +92,9 @@ pub struct NodeArgs {
     /// it, empty nodes can found a second cluster while all nodes with data are down.
     #[arg(long, value_name = "true|false", num_args = 0..=1, default_missing_value = "true", require_equals = true)]
     pub new_cluster: Option<String>,
-    /// Join a running cluster: wait until this node is added with `mini-raft members --add`.
-    #[arg(long, value_name = "true|false", num_args = 0..=1, default_missing_value = "true", require_equals = true)]
+    /// Join the cluster of the member at this URL: catch up, and become a voter. Without a URL: wait until this node is
+    /// added with `mini-raft members --add`.
+    #[arg(long, value_name = "URL,…", num_args = 0..=1, default_missing_value = "true")]
     pub join: Option<String>,
     /// The form of log lines [default: text].
     #[arg(long, value_name = "text|json")]
@@ -103,10 +109,11 @@ pub struct NodeArgs {
 
 impl NodeArgs {
     /// The key of each setting, as in the file, with the value of its flag.
-    pub(super) fn flags(&self) -> [(&'static str, Option<&str>); 25] {
+    pub(super) fn flags(&self) -> [(&'static str, Option<&str>); 26] {
         [
             ("id", self.id.as_deref()),
             ("listen", self.listen.as_deref()),
+            ("advertise_url", self.advertise_url.as_deref()),
             ("peers", self.peers.as_deref()),
             ("data", self.data.as_deref()),
             ("cluster", self.cluster.as_deref()),

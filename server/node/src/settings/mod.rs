@@ -23,6 +23,7 @@ pub mod sources;
 pub mod tls_files;
 pub mod values;
 
+mod addresses;
 pub mod file_text;
 mod quota;
 mod resolve;
@@ -73,12 +74,14 @@ pub struct NodeSettings {
     pub id: NodeId,
     /// The address on which the node listens.
     pub listen: SocketAddr,
-    /// All nodes of the cluster, sorted by id, including this one.
+    /// The URL at which others reach the node, if `--advertise-url` gives it.
+    pub advertise_url: Option<PeerUrl>,
+    /// The nodes in `--peers`, sorted by id, including this one; none without that flag.
     pub peers: Vec<Peer>,
     /// The data directory of the node.
     pub data: PathBuf,
-    /// The name of the cluster.
-    pub cluster: ClusterId,
+    /// The name of the cluster, if `--cluster` gives it.
+    pub cluster: Option<ClusterId>,
     /// The secret that the nodes share.
     pub secret: Secret,
     /// The token that clients must send; `None` gives everybody access.
@@ -107,6 +110,8 @@ pub struct NodeSettings {
     pub new_cluster: bool,
     /// Whether the node joins a running cluster. It does not vote before it is added.
     pub join: bool,
+    /// The members that a joining node asks to add it; none if it waits for an operator.
+    pub join_urls: Vec<PeerUrl>,
     /// The form of log lines.
     pub log_format: LogFormat,
     /// Which lines are logged, in the form of `tracing`: `info,mini_raft_node::node=debug`.
@@ -134,19 +139,15 @@ impl NodeSettings {
         resolve::client_token(args, environment)
     }
 
-    /// The other nodes of the cluster.
-    pub fn others(&self) -> impl Iterator<Item = &Peer> {
-        self.peers.iter().filter(|peer| peer.id != self.id)
-    }
-
     /// The voters of a cluster that begins with these settings; none if the node joins a running cluster.
     pub fn first_voters(&self) -> Vec<NodeId> {
         if self.join { Vec::new() } else { self.peers.iter().map(|peer| peer.id).collect() }
     }
 
-    /// The URL of a node of the cluster.
-    pub fn url_of(&self, id: NodeId) -> Option<&PeerUrl> {
-        self.peers.iter().find(|peer| peer.id == id).map(|peer| &peer.url)
+    /// The URL of this node, if its flags give it.
+    pub fn own_url(&self) -> Option<&PeerUrl> {
+        let listed = self.peers.iter().find(|peer| peer.id == self.id);
+        self.advertise_url.as_ref().or(listed.map(|peer| &peer.url))
     }
 
     /// The configuration of the Raft core. Each start of the node needs another seed.

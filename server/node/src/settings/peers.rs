@@ -146,8 +146,7 @@ fn one(part: &str) -> Result<Peer, Vec<BadValue>> {
     }
 }
 
-/// Finds mistakes in the list as a whole, in the order of the ids. A missing id is reported only if nothing else is
-/// wrong, because another mistake may be the reason for it.
+/// Finds mistakes in the list as a whole, in the order of the ids.
 fn about_all(peers: &[Peer], wrong: &mut Vec<BadValue>) {
     if peers.len() > PEERS_MAX {
         let what = format!("there are {} nodes", peers.len());
@@ -163,21 +162,33 @@ fn about_all(peers: &[Peer], wrong: &mut Vec<BadValue>) {
             wrong.push(BadValue::new(what, "give each node an address of its own"));
         }
     }
-    let expected = (0..).map(NodeId).take(peers.len());
-    let gap = expected.zip(peers).find(|(expected, peer)| *expected < peer.id);
-    if let (true, Some((expected, _))) = (wrong.is_empty(), gap) {
-        let mend = format!("call the {} nodes node-0 to node-{}", peers.len(), peers.len() - 1);
-        wrong.push(BadValue::new(format!("{expected} is missing"), mend));
+    if wrong.is_empty() {
+        wrong.extend(peers.iter().filter_map(|peer| within_range(peer.id).err()));
     }
+}
+
+/// Makes sure that a node may have this id.
+pub(super) fn within_range(id: NodeId) -> Result<NodeId, BadValue> {
+    let mend = format!(
+        "a cluster has at most {PEERS_MAX} nodes: give one of node-0 to node-{}, also that of a removed node",
+        PEERS_MAX - 1
+    );
+    if (id.0 as usize) < PEERS_MAX { Ok(id) } else { Err(BadValue::new(format!("there is no {id}"), mend)) }
 }
 
 /// The default name of a cluster. It is derived from the nodes' addresses, so that two clusters have different names.
 /// The scheme does not count: a cluster keeps its name when it begins to use TLS.
-pub(super) fn derived_name(peers: &[Peer]) -> ClusterId {
+pub(crate) fn derived_name(peers: &[Peer]) -> ClusterId {
     let line = |peer: &Peer| format!("{}=http://{}\n", peer.id, peer.url.authority());
     let listed: String = peers.iter().map(line).collect();
     let digest = HEXLOWER.encode(&Sha256::digest(listed)[..6]);
     format!("mini-raft-{digest}").parse().expect("letters, digits and dashes")
+}
+
+/// Whether a name has the form of a [derived](derived_name) one.
+pub(crate) fn is_derived(name: &str) -> bool {
+    name.strip_prefix("mini-raft-")
+        .is_some_and(|digest| digest.len() == 12 && HEXLOWER.decode(digest.as_bytes()).is_ok())
 }
 
 #[cfg(test)]
@@ -229,11 +240,11 @@ mod tests {
     }
 
     #[test]
-    fn a_list_is_sorted_and_whole() {
+    fn a_list_is_sorted_and_names_each_node_once() {
         let peers = list("node-1=http://a:2, node-0=http://a:1").expect("two nodes");
         assert_eq!(peers.iter().map(|peer| peer.id.0).collect::<Vec<_>>(), [0, 1]);
-        assert_eq!(complaints("node-0=http://a:1,node-2=http://a:3"), ["node-1 is missing"]);
-        assert_eq!(complaints("node-1=http://a:1"), ["node-0 is missing"]);
+        assert!(list("node-1=http://a:1,node-8=http://a:3").is_ok(), "gaps are allowed");
+        assert_eq!(complaints("node-9=http://a:1"), ["there is no node-9"]);
         assert_eq!(
             complaints("node-0=http://a:1,node-0=http://a:2,node-1=http://a:2"),
             ["node-0 is there twice", "node-0 and node-1 have one address, http://a:2"]

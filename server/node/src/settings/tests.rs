@@ -81,8 +81,8 @@ fn node<'a>(more: &[&'a str]) -> Vec<&'a str> {
 fn the_line_of_the_contract_is_enough() {
     let settings = User::new().settings(&node(&["--listen", "127.0.0.1:8001"]));
     assert_eq!((settings.id, settings.listen.to_string()), (NodeId(1), "127.0.0.1:8001".to_owned()));
-    assert_eq!(settings.others().map(|peer| peer.id.0).collect::<Vec<_>>(), [0, 2]);
-    assert_eq!(settings.url_of(NodeId(2)).expect("a peer").to_string(), "http://127.0.0.1:8002");
+    assert_eq!(settings.peers.iter().map(|peer| peer.id.0).collect::<Vec<_>>(), [0, 1, 2]);
+    assert_eq!(settings.peers[2].url.to_string(), "http://127.0.0.1:8002");
     assert!(!settings.enable_chaos && !settings.new_cluster && settings.lease_reads.is_none());
     assert_eq!(settings.warnings, [""; 0]);
     let config = settings.raft_config(7);
@@ -126,7 +126,7 @@ fn a_file_says_everything_and_in_its_own_way() {
     );
     let user = user.with("MINI_RAFT_CONFIG", text(&file));
     let settings = user.settings(&[]);
-    assert_eq!(settings.cluster.as_str(), "shop");
+    assert_eq!(settings.cluster, "shop".parse().ok());
     assert_eq!(settings.listen.to_string(), "0.0.0.0:9001");
     assert_eq!(settings.peers.len(), 2);
     assert_eq!(settings.election_timeout_max, Duration::from_millis(400));

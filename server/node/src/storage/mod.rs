@@ -8,6 +8,7 @@
 //! | `snapshot.json`, `snapshot.previous.json` | the two newest snapshots (`snapshot.rs`) |
 //! | `snapshot.damaged.json` | a damaged snapshot that the node did not need, kept for examination |
 //! | `contradiction.json` | exists only if a leader contradicted committed entries (`contradiction.rs`) |
+//! | `addresses.json` | the addresses of the nodes (`addresses.rs`) |
 //! | `LOCK` | the process that uses the directory (`lock.rs`) |
 //!
 //! # What makes a write durable
@@ -46,6 +47,7 @@
 //! Two more faults go unnoticed: a failed sync of a directory above this one while it is created, and one in four
 //! billion random changes, because the checksums have 32 bits.
 
+mod addresses;
 mod checksummed_json;
 mod contradiction;
 mod create;
@@ -73,6 +75,7 @@ use std::sync::{Arc, PoisonError};
 
 use mini_raft_protocol::{Index, NodeId, Persistent, Snapshot, Write};
 
+pub use addresses::{KnownAddresses, Remembered};
 pub use contradiction::Contradiction;
 pub use error::{ProblemKind, StorageProblem, UnusableDirectory, WriteError};
 pub use faults::{DiskFault, Faults, FileOperation, InjectedError};
@@ -347,6 +350,11 @@ impl Storage {
                 state.peer_disks.insert(peer, Hex(disk_id));
             })
         })
+    }
+
+    /// Records the addresses of the nodes, durably, for [`Remembered::read`].
+    pub fn save_addresses(&mut self, addresses: &KnownAddresses) -> Result<(), WriteError> {
+        self.unless_failed(|storage| addresses.write(&*storage.files))
     }
 
     /// Records, durably, that a leader contradicted committed entries. Every later start finds the record.

@@ -313,7 +313,7 @@ pub(super) fn segment_name(dir: &str, number: u64) -> String {
     format!("{dir}/{number:016}.log")
 }
 
-fn read_sealed<T: DeserializeOwned>(
+pub(super) fn read_sealed<T: DeserializeOwned>(
     files: &dyn Files,
     name: &str,
 ) -> Result<Result<T, StorageProblem>, FileError> {
@@ -365,7 +365,7 @@ fn damage<'a>(files: &'a dyn Files, name: &'a str) -> impl FnOnce(Corruption) ->
 /// Advice if only the cluster's name differs. Without `--cluster`, the name is derived from the nodes of the cluster,
 /// so it changes when a node is added.
 const RENAMED: &str = "Give each cluster its own directories. If this is the same cluster with other nodes, keep its \
-     old name: start all nodes with that name as --cluster";
+     old name: leave out --peers, or start all nodes with that name as --cluster";
 
 fn foreign(files: &dyn Files, state: &StateFile, identity: &DirectoryOwner) -> Option<StorageProblem> {
     let described = |cluster: &str, node| format!("the directory of {node} of cluster \"{cluster}\"");

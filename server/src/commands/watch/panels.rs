@@ -169,7 +169,7 @@ fn cell(column: usize, text: String) -> Cell<'static> {
 
 /// Whether the node has lost its disk. Such a node does not vote until it is admitted anew.
 fn has_lost_disk(node: &NodeAnswer) -> bool {
-    node.status.as_ref().is_ok_and(|status| status.forgetful)
+    node.status.as_ref().is_ok_and(|status| status.forgetful && !status.joining)
 }
 
 /// The state of a node. A node without a vote is named by its membership, not by its role: a removed node, for example,

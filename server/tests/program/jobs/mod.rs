@@ -5,6 +5,7 @@
 
 mod encrypt;
 mod manual;
+mod members;
 mod site;
 mod start;
 mod token;

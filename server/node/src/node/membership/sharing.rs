@@ -1,0 +1,41 @@
+//! Exchanges address books with a connected peer.
+
+use std::time::Duration;
+
+use mini_raft_protocol::NodeId;
+use tokio::time::sleep;
+
+use super::CallError;
+use crate::node::peer_auth::PeerAuth;
+use crate::wire::MemberRequest;
+
+/// Delay before a failed exchange is repeated.
+const PAUSE: Duration = Duration::from_millis(500);
+
+/// Passes each new book to a peer that has answered a hello at this `HOST:PORT`, and takes the peer's if that is later.
+/// Returns when the peer has another address.
+pub(in crate::node) async fn share_books(peer_auth: PeerAuth, peer: NodeId, authority: Option<String>) {
+    let Some(authority) = authority else { return };
+    let addresses = peer_auth.addresses();
+    let (mut changes, mut shared) = (addresses.subscribe(), 0);
+    while addresses.authority_of(peer).as_ref() == Some(&authority) {
+        let book = addresses.book();
+        let version = book.version;
+        if version <= shared {
+            // This does not fail: `addresses` holds the sender.
+            let _ = changes.changed().await;
+            continue;
+        }
+        match peer_auth.caller().call(&authority, &MemberRequest::Share(book)).await {
+            Ok(theirs) => {
+                addresses.adopt(&theirs);
+                shared = theirs.version;
+            }
+            Err(CallError::OldVersion) => {
+                tracing::warn!(%peer, "{peer} runs an older version, which cannot follow joins and moves: update it");
+                shared = version;
+            }
+            Err(_) => sleep(PAUSE).await,
+        }
+    }
+}
