@@ -202,6 +202,9 @@ fn key_in(file: &Path) -> Result<(PrivateKeyDer<'static>, Option<String>), BadVa
 fn instead(text: &str) -> String {
     let label = text.lines().find_map(|line| line.trim().strip_prefix("-----BEGIN ")?.strip_suffix("-----"));
     match (first_false_space(text), label) {
+        (_, None) if text.contains(char::REPLACEMENT_CHARACTER) => {
+            " (it is no text, but perhaps DER or PKCS #12)".to_owned()
+        }
         (Some(cause), _) => format!(" ({cause})"),
         (None, Some(label)) => format!(" (it begins with {:?})", label.to_lowercase()),
         (None, None) => String::new(),

@@ -98,7 +98,8 @@ fn explain_certificate(error: &CertificateError, truster: Truster) -> (String, S
         // `openssl req -x509` makes such a certificate without further options.
         CertificateError::Other(why) if format!("{why:?}").contains("CaUsedAsEndEntity") => (
             "is that of an authority".to_owned(),
-            "make one for the server, with the openssl option -addext basicConstraints=critical,CA:FALSE"
+            "put the server's own certificate first in its file, or make one with the openssl option -addext \
+             basicConstraints=critical,CA:FALSE"
                 .to_owned(),
         ),
         other => (

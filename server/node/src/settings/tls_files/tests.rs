@@ -83,7 +83,9 @@ fn wrong_flags_and_files_are_named_at_the_start() {
     folder.issue("other", &folder.authority("stranger", "Stranger"), |_| {});
     folder.authority("namesake", "Test");
     folder.write("locked.key", "-----BEGIN ENCRYPTED PRIVATE KEY-----\n");
+    fs::write(folder.path("node.der"), b"\x30\x82\x01\xc2\x9a").expect("it is written");
     for (files, words) in [
+        (["node.der", "node.key", "ca.pem"], "perhaps DER"),
         (["node.pem", "", "ca.pem"], "tls_key_file in the file: not given; TLS needs all of"),
         (["", "", "ca.pem"], "2 settings are wrong"),
         (["none.pem", "node.key", "ca.pem"], "--tls-cert-file: none.pem cannot be read"),
