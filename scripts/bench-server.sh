@@ -13,8 +13,11 @@ set -euo pipefail
 
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 other=etcd
+warm_up=0
 if [[ ${1:-} == --tls ]]; then
     other=tls
+    # The handshakes are not measured. And h2load never ends if one is still under way when the time is over.
+    warm_up=2
     shift
 fi
 seconds=${1:-6}
@@ -52,7 +55,7 @@ printf '\0\0\0\0\x05\x0a\x03key' >"$work/Range"
 # Runs h2load with these arguments. Prints "rate p50 p99 failures".
 measure() {
     rm -f "$work/requests"
-    h2load --duration "$seconds" --log-file "$work/requests" "$@" >/dev/null
+    h2load --warm-up-time "$warm_up" --duration "$seconds" --log-file "$work/requests" "$@" >/dev/null
     # Each line has a request's start, its status, and its microseconds.
     sort -k3,3n "$work/requests" | awk -v seconds="$seconds" '
         $2 ~ /^2/ { ms[++done] = $3 / 1000; next }

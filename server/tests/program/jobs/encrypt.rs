@@ -5,6 +5,9 @@ use std::fs;
 use super::site::MACHINES;
 use super::{Site, Writer, manual};
 
+/// The machine of the node that "Add a node" adds.
+const NEW: &str = "10.0.0.4";
+
 /// The manual's command for `node-0`, changed for the node with this number.
 fn for_node(number: usize, command: &str) -> String {
     let command = command.replace("IP:10.0.0.1", &format!("IP:{}", MACHINES[number]));
@@ -58,6 +61,13 @@ fn a_cluster_gets_tls_and_new_certificates_and_loses_no_write() {
     site.kill(MACHINES[0]);
     site.start(MACHINES[0], &start);
     site.until(MACHINES[0], "a ready node", |status| status.ready);
+
+    let [join] = manual::job("Add a node");
+    site.done(NEW, &certificate.replace("node-0", "node-3").replace(MACHINES[0], NEW));
+    let flags = &start[start.find("--tls-").expect("the flags of TLS come last")..];
+    site.start(NEW, &format!("{} {}", join.replace("http:", "https:"), flags.replace("node-0", "node-3")));
+    let status = site.until(NEW, "a new voter", |status| status.voters.contains(&status.id));
+    assert!(status.peers.iter().all(|peer| peer.url.is_tls()), "{:?}", status.peers);
     writer.assert_none_refused();
     writer.finish(site.client(&MACHINES));
 }
