@@ -12,9 +12,11 @@
 //! - [`limits`]: the sizes of its queues, batches and histories.
 //! - [`feed`]: the events of a node, for programs that show or record them.
 //! - [`recording`]: the feeds of all nodes as one trace.
+//! - [`backup`]: backups, and the recovery of a cluster.
 //! - [`client`]: a client of a cluster.
 
 pub mod api;
+pub mod backup;
 pub mod client;
 pub mod feed;
 pub mod limits;
@@ -27,6 +29,7 @@ pub mod storage;
 pub mod store;
 pub mod wire;
 
+mod recovered_name;
 mod reload;
 mod run;
 

@@ -202,10 +202,10 @@ fn with_damage_warning(error: anyhow::Error, cluster: &LocalCluster) -> anyhow::
     }
     anyhow::anyhow!(
         "{error:#}\nThe data of {damaged} of {} nodes is damaged. Do not empty their directories: a node with an empty \
-         directory does not vote until a majority admits it, and the remaining nodes are no majority. Do not stop \
-         nodes that still run: their keys can be copied, as docs/operations.md says under \"If a majority of the disks \
-         is lost\". Keep copies of the damaged directories, and run `mini-raft inspect` to see what is wrong. If the \
-         data cannot be repaired, start a new cluster and restore a backup.",
+         directory does not vote until a majority admits it, and the remaining nodes are no majority. Keep copies of \
+         the damaged directories, and run `mini-raft inspect` to see what is wrong. If the data cannot be repaired, \
+         `mini-raft recover` makes a new cluster from an undamaged directory or from a backup, as docs/operations.md \
+         says under \"If a majority of the disks is lost\".",
         nodes.len()
     )
 }

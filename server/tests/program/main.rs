@@ -4,8 +4,6 @@
 //! Windows runs the tests that need no real node.
 
 mod audit;
-#[cfg(unix)]
-mod backup;
 mod check;
 mod cli;
 mod client;
@@ -25,6 +23,8 @@ mod quickstart;
 mod record;
 #[cfg(unix)]
 mod released;
+#[cfg(unix)]
+mod restore;
 mod script;
 #[cfg(unix)]
 mod stable_interface;

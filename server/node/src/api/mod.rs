@@ -5,6 +5,7 @@
 
 mod admin;
 mod applicants;
+mod backup;
 mod change_events;
 mod chaos;
 mod client_auth;
@@ -95,6 +96,7 @@ pub struct AppState {
     change_events: change_events::ChangeEvents,
     turns: pieces::Turns,
     followers: Arc<Semaphore>,
+    backups: Arc<Semaphore>,
     unproven: Semaphore,
     /// Keeps the steps of a join from mixing with a removal.
     changing_members: Mutex<()>,
@@ -174,6 +176,7 @@ impl App {
             change_events: change_events::ChangeEvents::default(),
             turns: pieces::Turns::new(),
             followers: Arc::new(Semaphore::new(cluster::FOLLOWERS_MAX)),
+            backups: Arc::new(Semaphore::new(backup::BACKUPS_MAX)),
             unproven: Semaphore::new(peer::UNPROVEN_MAX),
             changing_members: Mutex::default(),
             feed,
@@ -252,6 +255,7 @@ fn router(app: App) -> Router {
         .route("/v1/kv/", get(kv::list))
         .route(kv::ROUTE_OF_A_KEY, get(kv::get).put(kv::put).delete(kv::delete))
         .route("/v1/members", post(admin::members))
+        .route("/v1/backup", get(backup::backup))
         .route("/v1/transfer", post(admin::transfer))
         .route("/v1/snapshot", post(admin::snapshot))
         .route(

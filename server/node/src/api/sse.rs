@@ -14,7 +14,7 @@ use super::problem::Problem;
 /// Interval between the [`position`] events of a stream without other events. They keep the connection alive, too.
 pub(super) const POSITION_INTERVAL: Duration = Duration::from_secs(5);
 /// Tells nginx, and other proxies that know this header, to pass on each event at once.
-const BUFFERING: HeaderName = HeaderName::from_static("x-accel-buffering");
+pub(super) const BUFFERING: HeaderName = HeaderName::from_static("x-accel-buffering");
 
 /// An encoded event, in pieces that other streams may share.
 pub(super) struct Event(Box<dyn Iterator<Item = Bytes> + Send>);

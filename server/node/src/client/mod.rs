@@ -15,6 +15,7 @@ pub mod feed;
 pub mod kv;
 pub mod view;
 
+mod backup;
 mod http;
 mod node_errors;
 mod problem;
@@ -27,6 +28,7 @@ mod url;
 use std::time::Duration;
 
 pub use crate::platform::tls::Authorities;
+pub use backup::BackupFailure;
 pub use http::{Http, Reply};
 pub(crate) use http::{NODE_URL, connections, innermost};
 pub use problem::{ReportedEffect, ReportedProblem};

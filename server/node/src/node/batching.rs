@@ -126,6 +126,7 @@ impl Actor {
             Query::Prefix { prefix, after, limit } => {
                 ReadResult::Page(self.store.list(prefix, after.as_deref(), *limit))
             }
+            Query::Store => ReadResult::Store(Box::new(self.store.clone())),
         };
         CompletedRead { applied: self.committed.applied(), term: self.node.current_term(), found }
     }

@@ -71,7 +71,7 @@ fn advice(code: &str) -> Option<&'static str> {
              machine has a secret of their own)"
         }
         "other_cluster" => {
-            "they belong to different clusters: start all nodes with the same --cluster, or without it with the same \
+            "they belong to different clusters: unless one has replaced the other by a recovery, start all nodes with the same --cluster, or without it with the same \
              --peers"
         }
         "tls_required" => "start all nodes with --tls-cert-file, --tls-key-file and --tls-ca-file, or none",

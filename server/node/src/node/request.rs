@@ -8,7 +8,7 @@ use tokio::sync::{OwnedSemaphorePermit, oneshot};
 use super::duplicate_requests::InProgressGuard;
 use super::status::ActorStatus;
 use crate::feed::FeedView;
-use crate::store::{KeyRecord, RecordPage, WriteResult};
+use crate::store::{KeyRecord, RecordPage, Store, WriteResult};
 
 /// Answers one request and frees its slot. The slot stays taken after the client disconnects, because the request is
 /// still being processed.
@@ -120,6 +120,8 @@ pub enum Query {
         /// Maximum number of keys.
         limit: usize,
     },
+    /// The whole store, for a backup.
+    Store,
 }
 
 /// The result of a read.
@@ -140,6 +142,8 @@ pub enum ReadResult {
     Key(Option<KeyRecord>),
     /// A page of keys.
     Page(RecordPage),
+    /// A clone of the store, which shares its keys and values.
+    Store(Box<Store>),
 }
 
 /// How fresh a read must be.

@@ -178,7 +178,7 @@ impl StartingNode {
             () = &mut stop => {}
             why = peer_auth.refused() => anyhow::bail!(
                 "{why}. Move the data directory aside, and restore no copy: the node then comes back as a learner. If a \
-                 majority of the nodes is refused, first export the keys of a node that still runs (docs/operations.md)"
+                 majority of the nodes is refused, run `mini-raft recover` on the directory of another node instead (docs/operations.md)"
             ),
             error = &mut removed => return Err(error),
             Err(error) = application.run() => return Err(error),

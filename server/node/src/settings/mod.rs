@@ -42,7 +42,7 @@ pub use args::NodeArgs;
 pub(crate) use client_token::AcceptedToken;
 pub use client_token::ClientToken;
 pub use mistakes::{SettingOrigin, SettingsMistake, SettingsMistakes};
-pub use peers::{Peer, PeerUrl};
+pub use peers::{PEERS_MAX, Peer, PeerUrl};
 pub use public_names::PublicNames;
 use sources::Environment;
 pub use tls_files::NodeTls;

@@ -12,6 +12,7 @@ use super::DirectoryOwner;
 use super::error::{StorageProblem, UnusableDirectory, place};
 use super::files::{Files, RealFiles};
 use super::read_directory::{LOCK, Reading, SPARE, SnapshotChoice, SnapshotFile, blank};
+use super::recovery::refuse_unfinished;
 use super::replay::SegmentView;
 use super::state::{Hex, STATE};
 
@@ -113,6 +114,7 @@ impl Inspection {
     }
 
     fn read(files: &dyn Files) -> Result<Inspection, UnusableDirectory> {
+        refuse_unfinished(files)?;
         let mut reading = Reading::of(files, None)?;
         if reading.is_blank {
             return Err(blank(files).into());

@@ -9,6 +9,7 @@
 //! | `snapshot.damaged.json` | a damaged snapshot that the node did not need, kept for examination |
 //! | `contradiction.json` | exists only if a leader contradicted committed entries (`contradiction.rs`) |
 //! | `addresses.json` | the addresses of the nodes (`addresses.rs`) |
+//! | `RECOVERING` | exists only until `mini-raft recover` has made the directory (`recovery.rs`) |
 //! | `LOCK` | the process that uses the directory (`lock.rs`) |
 //!
 //! # What makes a write durable
@@ -59,6 +60,7 @@ mod lock;
 mod log_position;
 mod read_directory;
 mod record;
+mod recovery;
 mod replay;
 mod segment;
 mod snapshot;
@@ -82,6 +84,9 @@ pub use faults::{DiskFault, Faults, FileOperation, InjectedError};
 pub use files::{FileHandle, FileReader, Files, RealFiles};
 pub use inspection::{Inspection, SegmentSummary, SnapshotSummary, has_lost_an_earlier_disk};
 pub use lock::Presence;
+pub(crate) use lock::ReadLock;
+pub use recovery::refuse_occupied;
+pub(crate) use recovery::{Remains, make_recovered, make_recovered_at, read_remains};
 pub use snapshot_draft::{DraftPermit, Drafter, SnapshotDraft};
 pub use state::{Acknowledged, AcknowledgedByPeer};
 
@@ -195,6 +200,7 @@ impl Storage {
         identity: &DirectoryOwner,
         options: StorageOptions,
     ) -> Result<(Storage, Recovered), UnusableDirectory> {
+        recovery::refuse_unfinished(&*files)?;
         create::open(files, identity, &options)
     }
 

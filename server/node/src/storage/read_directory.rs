@@ -12,12 +12,14 @@ use super::contradiction::{CONTRADICTION, Contradiction};
 use super::error::{FileError, ProblemKind, StorageProblem, place};
 use super::files::Files;
 use super::log_position::SnapshotName;
+use super::recovery::RECOVERING;
 use super::replay::{Replay, entries_after, newer, replay};
 use super::segment::FORMAT;
 use super::snapshot::{PREVIOUS, SNAPSHOT, SNAPSHOT_DRAFT, decode};
 use super::snapshot_data::{self, DataUse};
 use super::snapshot_draft::OWN_DRAFT;
 use super::state::{STATE, STATE_DRAFT, StateFile};
+use crate::recovered_name;
 
 /// The directory of the log.
 pub(super) const LOG: &str = "log";
@@ -30,7 +32,7 @@ pub(super) const LOCK: &str = "LOCK";
 /// A snapshot that failed its checks, kept for an investigation.
 pub(super) const DAMAGED: &str = "snapshot.damaged.json";
 /// Names that may exist in a directory before it becomes a data directory.
-const ALLOWED_WHEN_NEW: [&str; 4] = [LOCK, LOG_DRAFT, STATE_DRAFT, "lost+found"];
+const ALLOWED_WHEN_NEW: [&str; 5] = [LOCK, LOG_DRAFT, STATE_DRAFT, RECOVERING, "lost+found"];
 
 const EXPECTED_DIRECTORY: &str = "a data directory of mini-raft";
 
@@ -367,13 +369,23 @@ fn damage<'a>(files: &'a dyn Files, name: &'a str) -> impl FnOnce(Corruption) ->
 const RENAMED: &str = "Give each cluster its own directories. If this is the same cluster with other nodes, keep its \
      old name: leave out --peers, or start all nodes with that name as --cluster";
 
+/// Advice for the flags of an old cluster with the directory of a recovered one.
+const RECOVERED: &str = "`mini-raft recover` made this directory for a new cluster: start the node without the old \
+     --cluster and --peers";
+
 fn foreign(files: &dyn Files, state: &StateFile, identity: &DirectoryOwner) -> Option<StorageProblem> {
     let described = |cluster: &str, node| format!("the directory of {node} of cluster \"{cluster}\"");
     let (expected, found) =
         (described(&identity.cluster, identity.node), described(&state.cluster, state.node));
     let problem =
         || StorageProblem::new(ProblemKind::Foreign, place(files, STATE), expected.clone(), found.clone());
+    let is_recovered = |cluster: &str| recovered_name::digits_in(cluster).is_some();
+    let is_renamed = state.cluster != identity.cluster;
     (expected != found).then(|| match state.node == identity.node {
+        _ if is_renamed && is_recovered(&identity.cluster) => {
+            StorageProblem { advice: recovered_name::ADVICE, ..problem() }
+        }
+        _ if is_renamed && is_recovered(&state.cluster) => StorageProblem { advice: RECOVERED, ..problem() },
         true => StorageProblem { advice: RENAMED, ..problem() },
         false => problem(),
     })

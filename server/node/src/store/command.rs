@@ -189,6 +189,6 @@ fn encoded<T: Serialize>(value: &T, bytes: Vec<u8>) -> Vec<u8> {
 }
 
 /// Writes the bytes as one piece. By default, a slice of numbers is written number by number.
-pub(super) fn as_bytes<S: Serializer>(bytes: &[u8], serializer: S) -> Result<S::Ok, S::Error> {
+pub(crate) fn as_bytes<S: Serializer>(bytes: &[u8], serializer: S) -> Result<S::Ok, S::Error> {
     serializer.serialize_bytes(bytes)
 }

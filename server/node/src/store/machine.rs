@@ -110,7 +110,7 @@ impl StoreState {
 /// The state machine of a server.
 #[derive(Clone, Debug)]
 pub struct Store {
-    state: StoreState,
+    pub(super) state: StoreState,
     request_limits: RequestLimits,
     page_bytes: usize,
 }

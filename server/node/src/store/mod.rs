@@ -32,6 +32,7 @@ pub mod snapshot;
 mod hash;
 mod records;
 mod saved;
+mod saved_requests;
 
 pub use addresses::{Address, AddressBook};
 pub use clock::ClusterClock;
@@ -40,6 +41,7 @@ pub use history::{ChangeBatch, ChangeHistory, Compacted, KeyChange, ValueChange}
 pub use machine::{ApplyEffect, KeyRecord, RecordPage, Store, WriteResult};
 pub use requests::REQUEST_KEPT_MS;
 pub(crate) use saved::SavedState;
+pub(crate) use saved_requests::SavedRequest;
 pub use snapshot::{BadSnapshot, Frozen};
 
 #[cfg(test)]

@@ -3,6 +3,7 @@
 //! [`manual`] reads the commands of a section, a [`Site`] runs them, and a [`Writer`] checks that no acknowledged write
 //! is lost meanwhile. Each job has a file beside these.
 
+mod backup;
 mod encrypt;
 mod manual;
 mod members;
@@ -30,6 +31,10 @@ fn eventually<T>(what: &str, mut look: impl FnMut() -> Option<T>) -> T {
             return found;
         }
         assert!(began.elapsed() < TIMEOUT, "{what} did not come within {} s", TIMEOUT.as_secs());
+        #[expect(
+            clippy::disallowed_methods,
+            reason = "it waits for a state, and leaves the processor to the nodes"
+        )]
         std::thread::sleep(POLL_INTERVAL);
     }
 }
