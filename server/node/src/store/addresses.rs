@@ -82,10 +82,8 @@ mod tests {
         with.apply(1, &book(1, "a").encode());
         without.apply(1, b"");
         assert_ne!(with.digest(), without.digest());
-        let mut restored = Store::restore(&with.freeze().encode()).expect("a snapshot");
+        let restored = Store::restore(&with.freeze().encode()).expect("a snapshot");
         assert_eq!((restored.addresses(), restored.digest()), (&book(1, "a"), with.digest()));
-        restored.forget_addresses();
-        assert_eq!(restored.freeze().encode(), without.freeze().encode());
         assert!(without.freeze().encode().starts_with(b"MRKV\x01"));
     }
 }

@@ -187,11 +187,6 @@ impl Store {
         &self.state.addresses
     }
 
-    /// Drops the address book, for a store with which another cluster begins.
-    pub fn forget_addresses(&mut self) {
-        self.state.addresses = AddressBook::default();
-    }
-
     /// Executes the command, which was decoded from `bytes`, unless its request was executed before.
     fn once(&mut self, index: u64, command: &StoreCommand<'_>, bytes: &Arc<[u8]>) -> ApplyEffect {
         let Some(asked) = command.request else {
