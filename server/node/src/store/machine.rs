@@ -281,9 +281,16 @@ impl Store {
         self.state.records.totals().size
     }
 
-    /// Whether the request with this `Idempotency-Key` was executed, and is still remembered.
-    pub(super) fn remembers(&self, request: &str) -> bool {
-        self.state.requests.get(request).is_some()
+    /// The cluster's time at the last use of this `Idempotency-Key`, if the store remembers it.
+    pub(super) fn last_use_ms(&self, request: &str) -> Option<u64> {
+        Some(self.state.requests.get(request)?.used_ms)
+    }
+
+    /// Whether a request that was used at `used_ms` is certainly remembered at `now_ms`, after `more` new ones.
+    pub(super) fn will_remember(&self, used_ms: u64, now_ms: u64, more: usize) -> bool {
+        let RequestLimits { kept_ms, remembered_ms, count, .. } = self.request_limits;
+        let span_ms = if self.requests_len() + more > count { kept_ms } else { remembered_ms };
+        now_ms < used_ms.saturating_add(span_ms)
     }
 
     /// The number of remembered requests.

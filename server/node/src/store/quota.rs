@@ -2,7 +2,7 @@
 //!
 //! The state machine itself knows no quota, so replicas with different quotas stay equal.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 use super::command::{StoreCommand, StoreOp};
 use super::machine::Store;
@@ -28,15 +28,22 @@ pub(crate) struct Forecast<'a> {
     size: u64,
     /// The greatest cost of each key that the commands name.
     costs: BTreeMap<&'a str, u64>,
-    /// The `Idempotency-Key`s of the commands.
-    requests: BTreeSet<&'a str>,
+    /// The new `Idempotency-Key`s of the commands, each with the time of its first use.
+    requests: BTreeMap<&'a str, u64>,
+    /// The cluster's time after the commands, in milliseconds.
+    time_ms: u64,
 }
 
 impl<'a> Forecast<'a> {
     /// Begins with the store, and the encoded commands that it will apply next.
     pub(crate) fn of(store: &'a Store, commands: impl Iterator<Item = &'a [u8]>) -> Forecast<'a> {
-        let mut forecast =
-            Forecast { store, size: store.size(), costs: BTreeMap::new(), requests: BTreeSet::new() };
+        let mut forecast = Forecast {
+            store,
+            size: store.size(),
+            costs: BTreeMap::new(),
+            requests: BTreeMap::new(),
+            time_ms: store.time_ms(),
+        };
         for command in commands {
             forecast.admit(command, u64::MAX);
         }
@@ -45,10 +52,14 @@ impl<'a> Forecast<'a> {
 
     /// Adds this encoded command, and returns `true`, unless it may grow the store beyond the quota.
     pub(crate) fn admit(&mut self, command: &'a [u8], quota: u64) -> bool {
-        let Ok(StoreCommand { request, op, .. }) = StoreCommand::decode(command) else { return true };
+        let Ok(StoreCommand { at_ms, request, op }) = StoreCommand::decode(command) else { return true };
         let request = request.map(|request| request.key);
-        // Its client must learn what became of the first attempt.
-        if request.is_some_and(|key| self.requests.contains(key) || self.store.remembers(key)) {
+        self.time_ms = self.time_ms.max(at_ms);
+        let used_ms =
+            request.and_then(|key| self.requests.get(key).copied().or_else(|| self.store.last_use_ms(key)));
+        // Its client must learn what became of the first attempt. But a request that is forgotten by then is a new one.
+        if used_ms.is_some_and(|used_ms| self.store.will_remember(used_ms, self.time_ms, self.requests.len()))
+        {
             return true;
         }
         let (key, stored) = (op.key(), self.store.record(op.key()));
@@ -66,7 +77,7 @@ impl<'a> Forecast<'a> {
         if !will_fail {
             self.costs.insert(key, before + growth);
         }
-        self.requests.extend(request);
+        self.requests.extend(request.filter(|_| used_ms.is_none()).map(|key| (key, self.time_ms)));
         true
     }
 }

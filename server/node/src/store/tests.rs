@@ -208,6 +208,21 @@ fn a_full_store_admits_what_does_not_grow_it() {
     }
 }
 
+/// A store forgets only when it applies a command. So after a quiet time it still has requests that the next command
+/// makes it forget.
+#[test]
+fn a_request_that_is_about_to_be_forgotten_needs_room_in_the_quota() {
+    for (count, forgotten_ms) in [(9, REQUEST_REMEMBERED_MS), (0, REQUEST_KEPT_MS)] {
+        let mut store = remembering(count, usize::MAX);
+        store.apply(1, &asked(0, "r", delete("a", Condition::None)));
+        let fits = |at_ms| {
+            let command = asked(at_ms, "r", put("a", b"too much", Condition::None));
+            Forecast::of(&store, std::iter::empty()).admit(&command, 1)
+        };
+        assert!(fits(forgotten_ms - 1) && !fits(forgotten_ms));
+    }
+}
+
 /// A value is in memory once: in its command, or in the last snapshot. Readers keep no snapshot alive.
 #[test]
 fn a_store_shares_its_values_and_lets_go_of_what_a_snapshot_replaces() {
@@ -439,7 +454,6 @@ proptest! {
     /// However far the store lags behind the log, what was admitted never takes it beyond the quota.
     #[test]
     fn admitted_commands_keep_the_quota(steps in steps(120), lag in 0..12usize, quota in 0..400u64) {
-        let steps: Vec<_> = steps.into_iter().map(|step| Step { passed_ms: 0, ..step }).collect();
         let (mut store, mut unapplied) = (Store::new(), std::collections::VecDeque::<Vec<u8>>::new());
         for (index, command) in (1..).zip(log(&steps)) {
             if Forecast::of(&store, unapplied.iter().map(Vec::as_slice)).admit(&command, quota) {
