@@ -15,7 +15,9 @@ use crate::storage::{
     Storage, StorageOptions, UnusableDirectory,
 };
 use crate::store::command::VALUE_MAX;
-use crate::store::{Condition, Fingerprint, RequestKey, Store, StoreCommand, StoreOp, WriteResult};
+use crate::store::{
+    AddressBook, Condition, Fingerprint, RequestKey, Store, StoreCommand, StoreOp, WriteResult,
+};
 
 /// A backup of [`sample`] in format 1. Every later version must read it.
 const BACKUP_1: &[u8] = include_bytes!("../../../../tests/data/backup-1.bin");
@@ -124,6 +126,14 @@ fn no_two_recoveries_share_a_name_or_an_index() {
     let again: Vec<u8> = Encoder::new("demo", first.applied_index(), first.clone()).flatten().collect();
     assert!(tag(&store_of(of(&again))) > tag(&first) + (1 << 40));
     assert!(store_of(of(&backup_of(Store::new()))).applied_index() > 300, "also without a key");
+}
+
+#[test]
+fn the_addresses_of_the_old_cluster_stay_behind() {
+    let mut store = sample();
+    store.apply(4, &AddressBook { version: 1, ..AddressBook::default() }.encode());
+    assert!(store.addresses().exists());
+    assert!(!Recovery::of_backup(&backup_of(store)[..]).expect("a backup").store.addresses().exists());
 }
 
 #[test]
