@@ -60,6 +60,33 @@ async fn slow_readers_of_changes_lists_and_values_take_little_memory() {
     assert!(page["items"][0]["value"] == value, "a client that reads gets all of it");
 }
 
+/// A page has its own copies of the short values in a snapshot. Full pages would take 160 MiB here.
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn pages_get_shorter_while_slow_readers_hold_many() {
+    const KEYS: usize = 130;
+    let test = TestCluster::start(1, &[]).await;
+    for number in 0..KEYS {
+        test.put(&format!("k{number}"), &"~".repeat(16_000)).await;
+    }
+    test.client().snapshot(&test.url("node-0")).await.expect("a snapshot");
+    let before = peak_mib(&test);
+    let readers: Vec<_> = (0..80).map(|_| stalled_reader(&test, "/v1/kv", b'~')).collect();
+    let grown = peak_mib(&test).saturating_sub(before);
+    assert!(grown < 80, "the readers took {grown} MiB");
+
+    let (mut client, mut listed, mut cursor) = (test.client(), 0, None);
+    while listed == 0 || cursor.is_some() {
+        let page = client.list("", 1000, cursor.as_deref()).await.expect("a page");
+        (listed, cursor) = (listed + page.items.len(), page.next_cursor);
+    }
+    assert_eq!(listed, KEYS);
+    drop(readers);
+    eventually("a full page", async || {
+        (client.list("", 1000, None).await.ok()?.items.len() == KEYS).then_some(())
+    })
+    .await;
+}
+
 /// Each reader of the feed begins with a view of its own, which has the first keys.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_view_leaves_out_keys_that_would_make_it_long() {

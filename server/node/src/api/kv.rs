@@ -177,7 +177,7 @@ pub(super) async fn get(State(app): State<App>, request: Request) -> Result<Resp
             }
             ConditionalRead::PreconditionFailed => another_version(record.mod_index),
         },
-        ReadResult::Key(None) | ReadResult::Page(_) | ReadResult::Store(_) => not_found().into_response(),
+        ReadResult::Key(None) | ReadResult::Page(..) | ReadResult::Store(_) => not_found().into_response(),
     };
     describe(&app, response.headers_mut(), applied, term);
     Ok(response)
@@ -193,15 +193,15 @@ pub(super) async fn list(State(app): State<App>, request: Request) -> Result<Res
         return Err(Problem::bad_request(format!("limit is {limit}, and must be from 1 to {PAGE_MAX}")));
     }
     let after = options.cursor.as_deref().map(|cursor| cursor::read(cursor, app.cluster())).transpose()?;
-    let query = Query::Prefix { prefix: options.prefix, after, limit };
+    let query = Query::Prefix { prefix: options.prefix, after, limit, memory: app.page_memory.clone() };
     let CompletedRead { applied, term, found } =
         read(&app, &head.uri, query, options.consistency.as_deref()).await?;
     let body = match found {
-        ReadResult::Page(RecordPage { items, next }) => {
+        ReadResult::Page(RecordPage { items, next }, reservation) => {
             let next = next.map(|last| cursor::write(&last, app.cluster()));
-            list_body::of(items, next.as_deref(), &app.turns)
+            list_body::of(items, next.as_deref(), reservation, &app.turns)
         }
-        ReadResult::Key(_) | ReadResult::Store(_) => list_body::of(Vec::new(), None, &app.turns),
+        ReadResult::Key(_) | ReadResult::Store(_) => list_body::of(Vec::new(), None, None, &app.turns),
     };
     let mut response = ([(header::CONTENT_TYPE, "application/json")], body).into_response();
     describe(&app, response.headers_mut(), applied, term);

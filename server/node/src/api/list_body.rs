@@ -8,20 +8,32 @@ use bytes::Bytes;
 use futures_util::stream;
 
 use super::pieces::{PIECE_BYTES, Turns, ValueRest, json_text, push_value};
+use crate::node::PageReservation;
 use crate::store::KeyRecord;
 
 /// The body with these keys. A short one has a `Content-Length`.
-pub(super) fn of(items: Vec<(Arc<str>, KeyRecord)>, next_cursor: Option<&str>, turns: &Turns) -> Body {
+pub(super) fn of(
+    items: Vec<(Arc<str>, KeyRecord)>,
+    next_cursor: Option<&str>,
+    reservation: PageReservation,
+    turns: &Turns,
+) -> Body {
     let bytes: usize = items.iter().map(|(key, record)| key.len() + record.value.len()).sum();
     let end = format!(r#"],"next_cursor":{}}}"#, next_cursor.map_or_else(|| "null".to_owned(), json_text));
-    let pieces = UnsentItems { start: r#"{"items":["#, items: items.into(), rest: None, end: Some(end) };
+    let pieces = UnsentItems {
+        start: r#"{"items":["#,
+        items: items.into(),
+        rest: None,
+        end: Some(end),
+        _reservation: reservation,
+    };
     if bytes <= PIECE_BYTES {
         return Body::from(pieces.collect::<Vec<_>>().concat());
     }
     turns.body_of(stream::iter(pieces))
 }
 
-/// What is left of a page. Its values are those of the store, not copies.
+/// What is left of a page.
 struct UnsentItems {
     /// What comes before the items; empty when that is sent.
     start: &'static str,
@@ -30,6 +42,7 @@ struct UnsentItems {
     rest: Option<ValueRest>,
     /// What follows the items; `None` when all is sent.
     end: Option<String>,
+    _reservation: PageReservation,
 }
 
 impl Iterator for UnsentItems {
@@ -71,7 +84,7 @@ mod tests {
     #[tokio::test]
     async fn a_page_is_the_same_json_in_one_piece_and_in_many() {
         assert_eq!(
-            json_of(of(Vec::new(), None, &Turns::new())).await,
+            json_of(of(Vec::new(), None, None, &Turns::new())).await,
             json!({ "items": [], "next_cursor": null })
         );
         for length in [0, PIECE_BYTES - 60, PIECE_BYTES, 3 * PIECE_BYTES] {
@@ -83,7 +96,7 @@ mod tests {
                 { "key": "b", "value_base64": "/w==", "mod_index": 2 },
             ]);
             assert_eq!(
-                json_of(of(items, Some("Yg"), &Turns::new())).await,
+                json_of(of(items, Some("Yg"), None, &Turns::new())).await,
                 json!({ "items": expected, "next_cursor": "Yg" })
             );
         }

@@ -59,7 +59,7 @@ use self::counters::{ApiCounters, CountersView};
 use self::problem::Problem;
 use crate::client::{Authorities, connections};
 use crate::feed::Feed;
-use crate::node::{Addresses, DiskGauge, NodeFailure, NodeHandle, PeerAuth};
+use crate::node::{Addresses, DiskGauge, NodeFailure, NodeHandle, PageMemory, PeerAuth};
 use crate::platform::Connector;
 use crate::settings::{ClientToken, NodeSettings, NodeTls, PublicNames};
 
@@ -95,6 +95,7 @@ pub struct AppState {
     watchers: Arc<Semaphore>,
     change_events: change_events::ChangeEvents,
     turns: pieces::Turns,
+    page_memory: PageMemory,
     followers: Arc<Semaphore>,
     backups: Arc<Semaphore>,
     unproven: Semaphore,
@@ -175,6 +176,7 @@ impl App {
             watchers: Arc::new(Semaphore::new(settings.limits.watchers)),
             change_events: change_events::ChangeEvents::default(),
             turns: pieces::Turns::new(),
+            page_memory: PageMemory::new(),
             followers: Arc::new(Semaphore::new(cluster::FOLLOWERS_MAX)),
             backups: Arc::new(Semaphore::new(backup::BACKUPS_MAX)),
             unproven: Semaphore::new(peer::UNPROVEN_MAX),

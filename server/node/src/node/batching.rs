@@ -123,8 +123,10 @@ impl Actor {
     pub(super) fn look(&self, query: &Query) -> CompletedRead {
         let found = match query {
             Query::Key(key) => ReadResult::Key(self.store.get(key)),
-            Query::Prefix { prefix, after, limit } => {
-                ReadResult::Page(self.store.list(prefix, after.as_deref(), *limit))
+            Query::Prefix { prefix, after, limit, memory } => {
+                let list = |size_max| self.store.list_within(prefix, after.as_deref(), *limit, size_max);
+                let (page, reservation) = memory.fill(list);
+                ReadResult::Page(page, reservation)
             }
             Query::Store => ReadResult::Store(Box::new(self.store.clone())),
         };

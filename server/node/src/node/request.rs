@@ -6,6 +6,7 @@ use mini_raft_protocol::{EntryId, Index, MembershipChange, NodeId, Refusal, Term
 use tokio::sync::{OwnedSemaphorePermit, oneshot};
 
 use super::duplicate_requests::InProgressGuard;
+use super::page_memory::{PageMemory, PageReservation};
 use super::status::ActorStatus;
 use crate::feed::FeedView;
 use crate::store::{KeyRecord, RecordPage, Store, WriteResult};
@@ -119,6 +120,8 @@ pub enum Query {
         after: Option<String>,
         /// Maximum number of keys.
         limit: usize,
+        /// The memory that the page may take.
+        memory: PageMemory,
     },
     /// The whole store, for a backup.
     Store,
@@ -140,8 +143,8 @@ pub struct CompletedRead {
 pub enum ReadResult {
     /// The value of a key.
     Key(Option<KeyRecord>),
-    /// A page of keys.
-    Page(RecordPage),
+    /// A page of keys, and its memory.
+    Page(RecordPage, PageReservation),
     /// A clone of the store, which shares its keys and values.
     Store(Box<Store>),
 }

@@ -87,6 +87,17 @@ pub struct RecordPage {
     pub next: Option<Arc<str>>,
 }
 
+impl RecordPage {
+    /// About how much memory the page holds, in bytes.
+    pub(crate) fn size(&self) -> usize {
+        self.items.iter().map(|(key, record)| item_size(key, &record.value)).sum()
+    }
+}
+
+fn item_size(key: &str, value: &[u8]) -> usize {
+    size_of::<(Arc<str>, KeyRecord)>() + key.len() + value.len()
+}
+
 /// The state that results from all commands up to some index. Clones share their data.
 #[derive(Clone, Debug, Default)]
 pub(super) struct StoreState {
@@ -247,6 +258,17 @@ impl Store {
 
     /// Returns up to `limit` keys that have this prefix and come after `after`.
     pub fn list(&self, prefix: &str, after: Option<&str>, limit: usize) -> RecordPage {
+        self.list_within(prefix, after, limit, usize::MAX)
+    }
+
+    /// Like [`list`](Self::list), for a page of at most this [size](RecordPage::size), or of one key.
+    pub(crate) fn list_within(
+        &self,
+        prefix: &str,
+        after: Option<&str>,
+        limit: usize,
+        size_max: usize,
+    ) -> RecordPage {
         let start = after.filter(|after| *after > prefix).unwrap_or(prefix);
         let matching = self
             .state
@@ -254,10 +276,12 @@ impl Store {
             .from(start)
             .skip_while(|record| after.is_some_and(|after| record.key <= after))
             .take_while(|record| record.key.starts_with(prefix));
-        let (mut items, mut bytes) = (Vec::new(), 0);
+        let (mut items, mut bytes, mut size) = (Vec::new(), 0, 0);
         for record in matching {
             bytes += record.value.len();
-            if items.len() == limit || (bytes > self.page_bytes && !items.is_empty()) {
+            size += item_size(record.key, record.value);
+            let is_full = bytes > self.page_bytes || size > size_max;
+            if items.len() == limit || (is_full && !items.is_empty()) {
                 let next = items.last().map(|(key, _): &(Arc<str>, KeyRecord)| Arc::clone(key));
                 return RecordPage { items, next };
             }
