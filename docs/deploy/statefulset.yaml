@@ -5,6 +5,13 @@
 #   kubectl create secret generic mini-raft --from-file=peer-secret
 #   kubectl apply -f statefulset.yaml
 #
+# When all pods are ready, replace MINI_RAFT_PEERS by MINI_RAFT_JOIN below, and apply the file again. From then on, a pod
+# with an empty volume joins the cluster by itself, be it a new one or one that has lost its disk. To grow and to shrink:
+#
+#   kubectl scale statefulset node --replicas 6
+#   kubectl exec node-0 -- /mini-raft members --remove node-5 --url http://node-0.mini-raft:8000
+#   kubectl scale statefulset node --replicas 5     # then delete the claim data-node-5
+#
 # Pods in the same namespace with the label mini-raft-client: "true" reach the nodes at http://mini-raft-client:8000.
 # From your own machine, use http://localhost:8000 after
 #
@@ -118,9 +125,13 @@ spec:
                 $(MINI_RAFT_ID).mini-raft.$(NAMESPACE),
                 $(MINI_RAFT_ID).mini-raft.$(NAMESPACE).svc,
                 $(MINI_RAFT_ID).mini-raft.$(NAMESPACE).svc.cluster.local
+            - { name: MINI_RAFT_ADVERTISE_URL, value: "http://$(MINI_RAFT_ID).mini-raft:8000" }
+            # - { name: MINI_RAFT_JOIN, value: "http://mini-raft-client:8000" }
             - name: MINI_RAFT_PEERS
               value: "node-0=http://node-0.mini-raft:8000,node-1=http://node-1.mini-raft:8000,node-2=http://node-2.mini-raft:8000,node-3=http://node-3.mini-raft:8000,node-4=http://node-4.mini-raft:8000"
           ports: [{ name: http, containerPort: 8000 }]
+          # The quota of the store follows this limit: 1 GiB allows 128 MiB of keys and values.
+          resources: { limits: { memory: 1Gi } }
           # A node with a long log needs time to read it. The other probes start after this one succeeds.
           startupProbe: { httpGet: { path: /livez, port: http }, periodSeconds: 1, failureThreshold: 300 }
           livenessProbe: { httpGet: { path: /livez, port: http }, periodSeconds: 5 }

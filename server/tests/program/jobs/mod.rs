@@ -7,6 +7,7 @@ mod backup;
 mod encrypt;
 mod manual;
 mod members;
+mod pods;
 mod recover;
 mod site;
 mod start;
