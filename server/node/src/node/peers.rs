@@ -31,7 +31,7 @@ use tokio::time::{Instant, sleep, timeout};
 
 use super::connection::{SEND_TIMEOUT, answer_in};
 use super::link_faults::Delivery;
-use super::membership::share_books;
+use super::membership::{look_at_former_address, share_books};
 use super::outbox::{Messages, Numbered, Outbox, outbox};
 use super::peer_auth::{LARGE, PeerAuth};
 use super::priority_link::PriorityLink;
@@ -243,6 +243,7 @@ impl PeerLink {
                 self.tally.lose(1);
             }
             self.until_needed().await;
+            look_at_former_address(&self.peer_auth, self.peer).await;
         }
     }
 

@@ -5,6 +5,7 @@ use std::io::{Read, Write};
 use std::net::TcpListener;
 
 use mini_raft_core::replay::Reader;
+use mini_raft_node::storage::{RealFiles, Remembered};
 
 use super::site::MACHINES;
 use super::{Site, Writer, eventually, manual};
@@ -91,6 +92,7 @@ fn a_cluster_grows_to_five_and_shrinks_without_restarts() {
     site.kill(FIFTH);
     site.start(FIFTH, &restart("node-4"));
     until_voters(&mut site, FIFTH, &[1, 2, 4]);
+    site.until(FIFTH, "a status without the removed nodes", |status| status.peers.len() == 3);
     writer.finish(site.client(&[FIFTH]));
 }
 
@@ -134,7 +136,16 @@ fn a_node_moves_while_the_cluster_needs_it_and_one_that_was_off_finds_it() {
     site.kill(MACHINES[0]);
     site.start(MACHINES[2], &Site::first_start(2));
     let url = site.url(FIFTH);
-    site.until(MACHINES[2], "the new address", |status| status.ready && status.peers[1].url == url);
+    let status =
+        site.until(MACHINES[2], "the new address", |status| status.ready && status.peers[1].url == url);
+
+    // An address at which the node never arrives does not cut it off.
+    let data = RealFiles::at(&site.path(MACHINES[2], "/var/lib/mini-raft"));
+    eventually("the book on disk", || Remembered::read(&data).ok()?.addresses.book.exists().then_some(()));
+    site.kill(MACHINES[2]);
+    let wrong = Site::first_start(2).replace(MACHINES[1], FOURTH);
+    site.start(MACHINES[2], &format!("{wrong} --cluster {}", status.cluster));
+    site.until_logged(MACHINES[2], "uses that address again");
     writer.finish(site.client(&[MACHINES[2]]));
 }
 

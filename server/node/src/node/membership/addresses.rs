@@ -84,6 +84,14 @@ impl Addresses {
         self.known.send_modify(|known| drop(known.local.insert(id, authority)));
     }
 
+    /// The address of a node in the book, or else in `--peers`, if this node uses another one.
+    pub(crate) fn replaced_authority_of(&self, id: NodeId) -> Option<String> {
+        let known = self.known.borrow();
+        let published =
+            known.book.nodes.get(&id).map(|address| &address.authority).or(known.listed.get(&id))?;
+        known.local.get(&id).is_some_and(|local| local != published).then(|| published.clone())
+    }
+
     /// Follows the changes.
     pub(crate) fn subscribe(&self) -> watch::Receiver<KnownAddresses> {
         self.known.subscribe()

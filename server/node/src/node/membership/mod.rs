@@ -32,4 +32,4 @@ pub use addresses::Addresses;
 pub(super) use application::Application;
 pub(crate) use calls::{CallError, Caller};
 pub(super) use cluster_name::cluster_name;
-pub(super) use sharing::share_books;
+pub(super) use sharing::{look_at_former_address, share_books};

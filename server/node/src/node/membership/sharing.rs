@@ -1,4 +1,4 @@
-//! Exchanges address books with a connected peer.
+//! Keeps up with the address of one peer: exchanges address books with it, and notices a move that it has given up.
 
 use std::time::Duration;
 
@@ -7,7 +7,7 @@ use tokio::time::sleep;
 
 use super::CallError;
 use crate::node::peer_auth::PeerAuth;
-use crate::wire::MemberRequest;
+use crate::wire::{Applicant, MemberRequest};
 
 /// Delay before a failed exchange is repeated.
 const PAUSE: Duration = Duration::from_millis(500);
@@ -37,5 +37,17 @@ pub(in crate::node) async fn share_books(peer_auth: PeerAuth, peer: NodeId, auth
             }
             Err(_) => sleep(PAUSE).await,
         }
+    }
+}
+
+/// Goes back to the former address of a peer that cannot be reached at its new one, if the peer runs there.
+pub(in crate::node) async fn look_at_former_address(peer_auth: &PeerAuth, peer: NodeId) {
+    let addresses = peer_auth.addresses();
+    let Some(former) = addresses.replaced_authority_of(peer) else { return };
+    let found = peer_auth.caller().call::<Applicant>(&former, &MemberRequest::Identify).await;
+    let is_there = found.is_ok_and(|found| found.id == peer && found.authority == former);
+    if is_there && addresses.replaced_authority_of(peer).as_ref() == Some(&former) {
+        tracing::info!(%peer, "{peer} runs at {former}, so this node uses that address again");
+        addresses.redirect(peer, former);
     }
 }
