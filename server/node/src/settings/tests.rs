@@ -184,7 +184,7 @@ fn mistakes_between_settings_are_named_too() {
     assert_eq!(
         found,
         [
-            "--id: node-7 is not among the peers; give one of node-0 to node-2, or add it to --peers",
+            "--id: node-7 is not among the peers; give one of node-0, node-1, node-2, or add it to --peers",
             "--heartbeat-ms: heartbeats every 300 ms are too rare for timeouts from 500 ms; \
              let two heartbeats fit into the least election timeout",
         ]
