@@ -270,12 +270,8 @@ impl Store {
         size_max: usize,
     ) -> RecordPage {
         let start = after.filter(|after| *after > prefix).unwrap_or(prefix);
-        let matching = self
-            .state
-            .records
-            .from(start)
-            .skip_while(|record| after.is_some_and(|after| record.key <= after))
-            .take_while(|record| record.key.starts_with(prefix));
+        let records = self.state.records.with_prefix(prefix, start);
+        let matching = records.skip_while(|record| after.is_some_and(|after| record.key <= after));
         let (mut items, mut bytes, mut size) = (Vec::new(), 0, 0);
         for record in matching {
             bytes += record.value.len();

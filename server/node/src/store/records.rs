@@ -65,10 +65,16 @@ impl Records {
         }
     }
 
-    /// All records from this key on, in order.
-    pub(super) fn from<'a>(&'a self, key: &str) -> impl Iterator<Item = Record<'a>> + use<'a> {
-        let (mut saved, mut changes) =
-            (self.saved.records_from(key).peekable(), self.changes.from(key).peekable());
+    /// The records with this prefix, in order, from `start` on, which is not before the prefix.
+    pub(super) fn with_prefix<'a>(
+        &'a self,
+        prefix: &'a str,
+        start: &str,
+    ) -> impl Iterator<Item = Record<'a>> + use<'a> {
+        let saved = self.saved.records_from(start).take_while(move |record| record.key.starts_with(prefix));
+        // The changes end with the prefix too, or every list would pass over the deleted keys that follow it.
+        let changes = self.changes.from(start).take_while(move |(key, _)| key.starts_with(prefix));
+        let (mut saved, mut changes) = (saved.peekable(), changes.peekable());
         std::iter::from_fn(move || {
             loop {
                 let next_saved = saved.peek().map(|record| record.key);

@@ -105,7 +105,7 @@ impl Frozen {
         let version = if state.addresses.exists() { VERSION_WITH_ADDRESSES } else { VERSION };
         out.put(&(MAGIC, version, &head));
         let mut offsets = Offsets::with_room_for(&head, usize::MAX);
-        offsets.records.extend(state.records.from("").map(|record| out.put(&record)));
+        offsets.records.extend(state.records.with_prefix("", "").map(|record| out.put(&record)));
         offsets.requests.extend(state.requests.used_from(0).map(|request| out.put(&request)));
         if state.addresses.exists() {
             out.put(&state.addresses);

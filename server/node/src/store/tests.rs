@@ -263,6 +263,34 @@ fn a_list_comes_in_pages() {
 }
 
 #[test]
+fn a_list_joins_the_snapshot_with_the_changes_since() {
+    let (mut store, mut index) = (Store::new(), 0);
+    let mut apply = |store: &mut Store, op| {
+        index += 1;
+        store.apply(index, &plain(op));
+    };
+    for key in ["a", "b/1", "b/3", "b/5", "b/7", "c"] {
+        apply(&mut store, put(key, b"old", Condition::None));
+    }
+    store.rebase(store.freeze().save());
+    for key in ["b/2", "b/3", "b/4", "b0", "d"] {
+        apply(&mut store, put(key, b"new", Condition::None));
+    }
+    for key in ["b/1", "b/4", "b/7", "b0"] {
+        apply(&mut store, delete(key, Condition::None));
+    }
+    let list = |after, limit| {
+        let RecordPage { items, next } = store.list("b/", after, limit);
+        let items = items.iter().map(|(key, record)| format!("{key}={}", record.value.escape_ascii()));
+        (items.collect::<Vec<_>>().join(" "), next.is_some())
+    };
+    assert_eq!(list(None, 3), ("b/2=new b/3=new b/5=old".to_owned(), false));
+    assert_eq!(list(Some("b/1"), 2), ("b/2=new b/3=new".to_owned(), true));
+    assert_eq!(list(Some("b/4"), 1), ("b/5=old".to_owned(), false));
+    assert_eq!(list(Some("b/5"), 1), (String::new(), false));
+}
+
+#[test]
 fn a_page_ends_before_its_values_are_too_much() {
     let mut store = Store::new();
     let value = vec![7; VALUE_MAX];
