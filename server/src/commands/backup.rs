@@ -1,6 +1,5 @@
 //! `mini-raft backup`: saves the store of one moment in a file.
 
-use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 use std::time::Duration;
@@ -80,8 +79,9 @@ pub(crate) fn run(args: &Args) -> anyhow::Result<ExitCode> {
 /// The file to replace. A link stays a link, and a device such as `/dev/null` must never be replaced.
 fn place_of(file: &Path) -> anyhow::Result<PathBuf> {
     ensure!(file.as_os_str() != "-", "a backup cannot go to standard output: name a file");
-    let Ok(found) = fs::metadata(file) else { return Ok(file.to_owned()) };
-    ensure!(found.is_file(), "{} is no regular file: name a file for the backup", file.display());
+    let is_possible = !file.exists() || file.is_file();
+    ensure!(is_possible, "{} is no regular file: name a file for the backup", file.display());
+    // A link that leads nowhere may lead to a disk that is not mounted.
     if file.is_symlink() {
         return file.canonicalize().with_context(|| format!("cannot follow the link {}", file.display()));
     }

@@ -28,6 +28,7 @@ fn a_backup_is_private_needs_the_token_and_replaces_the_old_one_only_when_whole(
         (format!("trap '' XFSZ; ulimit -f 8; {backup}"), "kv.backup was not written"),
         ("mini-raft backup .".to_owned(), "no regular file"),
         ("mini-raft backup nowhere/kv.backup".to_owned(), "cannot create a file in nowhere"),
+        ("ln -s nowhere/kv.backup away && mini-raft backup away".to_owned(), "cannot follow the link away"),
         ("mini-raft restore kv.backup".to_owned(), "mini-raft recover"),
     ] {
         let output = site.run(here, &command);
