@@ -50,8 +50,10 @@ fn grow(site: &mut Site, join: &str, recovered: &Acknowledged) {
     recovered.assert_kept(site.client(&[A]));
     let writer = Writer::start(site.client(&[A]));
     site.start(B, join);
-    let joined = site.until(B, "a second voter", |it| it.ready && it.voters == ["node-0", "node-1"]);
-    assert!(joined.peers.len() == 2 && joined.cluster.starts_with("recovered-"), "{joined:?}");
+    let joined = site.until(B, "a second voter", |it| {
+        it.ready && it.voters == ["node-0", "node-1"] && it.peers.len() == 2
+    });
+    assert!(joined.cluster.starts_with("recovered-"), "{joined:?}");
     writer.finish(site.client(&[B]));
 }
 
@@ -168,6 +170,9 @@ fn the_history_of_a_contradicted_node_can_be_compared_and_kept() {
     site.done(A, &of_node);
     site.until_done(A, &of_cluster);
     site.done(A, "grep -q writer/ node.json && ! grep -q writer/ cluster.json");
+    // The status shows a contradiction before the disk has it.
+    let record = site.path(A, "/var/lib/mini-raft/contradiction.json");
+    eventually("the record of the contradiction", || record.exists().then_some(()));
     MACHINES.iter().for_each(|machine| site.kill(machine));
     assert!(site.done(A, &recover).contains("contradicted"));
     site.start(A, &start);
