@@ -47,9 +47,6 @@ pub struct ManifestNode {
     pub id: String,
     /// The port on 127.0.0.1 where the node listens.
     pub port: u16,
-    /// Whether the node speaks TLS. Earlier versions refuse a file with this field, so it is there only if it is true.
-    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-    pub tls: bool,
     /// The last process that was started for the node, whether or not it still runs.
     pub process: Option<OsProcess>,
 }
@@ -57,8 +54,7 @@ pub struct ManifestNode {
 impl ManifestNode {
     /// The URL of the node.
     pub fn url(&self) -> NodeUrl {
-        let url = NodeUrl::local(self.port);
-        if self.tls { url.with_tls() } else { url }
+        NodeUrl::local(self.port)
     }
 
     /// Whether the node's process runs.
@@ -80,8 +76,7 @@ impl ManifestNode {
 impl Manifest {
     /// Describes a new cluster with one node for each of these ports.
     pub(super) fn new(cluster: String, ports: &[u16]) -> Manifest {
-        let member =
-            |(number, &port)| ManifestNode { id: format!("node-{number}"), port, tls: false, process: None };
+        let member = |(number, &port)| ManifestNode { id: format!("node-{number}"), port, process: None };
         let nodes = ports.iter().enumerate().map(member).collect();
         Manifest { version: VERSION, cluster, formed: false, flags: Vec::new(), nodes }
     }
@@ -202,11 +197,6 @@ impl Manifest {
             bail!("the configuration file of the nodes names a token: remove it there");
         }
         Ok(())
-    }
-
-    /// Whether the nodes speak TLS.
-    pub fn is_tls(&self) -> bool {
-        self.nodes.iter().any(|node| node.tls)
     }
 
     /// The nodes with their URLs.

@@ -28,6 +28,8 @@ pub struct FeedSubscription {
     /// The length of the part of `waiting` that is known to contain no line break.
     searched: usize,
     event: StreamEvent,
+    /// The id of the last complete event.
+    position: String,
 }
 
 /// One item of a feed.
@@ -104,6 +106,11 @@ impl FeedSubscription {
         FeedSubscription::send(http, node, request).await
     }
 
+    /// The id of the last complete event, with or without data. A stream that is opened again continues after it.
+    pub fn position(&self) -> &str {
+        &self.position
+    }
+
     async fn open_at(
         http: &Http,
         node: &NodeUrl,
@@ -137,7 +144,13 @@ impl FeedSubscription {
             }
         }
         let body = response.into_body();
-        Ok(FeedSubscription { body, waiting: BytesMut::new(), searched: 0, event: StreamEvent::default() })
+        Ok(FeedSubscription {
+            body,
+            waiting: BytesMut::new(),
+            searched: 0,
+            event: StreamEvent::default(),
+            position: String::new(),
+        })
     }
 
     /// Returns the next item. The future may be dropped before it completes: nothing is lost.
@@ -147,6 +160,9 @@ impl FeedSubscription {
     pub async fn next(&mut self) -> Result<FeedItem, String> {
         loop {
             while let Some(line) = self.line()? {
+                if line.is_empty() && !self.event.id.is_empty() {
+                    self.position.clone_from(&self.event.id);
+                }
                 if let Some(told) = self.event.add(&line) {
                     return Ok(told);
                 }

@@ -1,16 +1,15 @@
-//! Connections: TCP, or those of a simulated network, with or without TLS.
+//! Connections: TCP, or those of a simulated network.
 
 use std::fmt;
 use std::io;
 use std::pin::Pin;
-use std::task::{Context, Poll, ready};
+use std::task::{Context, Poll};
 use std::time::Duration;
 
 use hyper_util::client::legacy::connect::{Connected, Connection};
-use tokio::io::{AsyncBufRead, AsyncRead, AsyncWrite, ReadBuf};
+use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
 use tokio::net::{TcpListener, TcpStream};
 use tokio::sync::mpsc::UnboundedReceiver;
-use tokio_rustls::TlsStream;
 
 use super::machine;
 
@@ -30,8 +29,6 @@ pub enum Socket {
     Tcp(TcpStream),
     /// A simulated one.
     Simulated(Box<dyn Pipe>),
-    /// One of those, after a TLS handshake.
-    Tls(Box<TlsStream<Socket>>),
 }
 
 /// Accepts connections.
@@ -84,18 +81,11 @@ impl Socket {
     ///
     /// # Errors
     /// When the connection is broken.
-    pub async fn peek(&mut self, bytes: &mut [u8]) -> io::Result<usize> {
+    pub async fn peek(&self, bytes: &mut [u8]) -> io::Result<usize> {
         match self {
             Socket::Tcp(stream) => stream.peek(bytes).await,
             Socket::Simulated(pipe) => {
                 std::future::poll_fn(|context| pipe.poll_peek(context, &mut ReadBuf::new(bytes))).await
-            }
-            Socket::Tls(stream) => {
-                std::future::poll_fn(|context| {
-                    let mut waiting = ready!(Pin::new(&mut **stream).poll_fill_buf(context))?;
-                    Poll::Ready(io::Read::read(&mut waiting, bytes))
-                })
-                .await
             }
         }
     }
@@ -110,7 +100,6 @@ impl AsyncRead for Socket {
         match self.get_mut() {
             Socket::Tcp(stream) => Pin::new(stream).poll_read(context, buffer),
             Socket::Simulated(pipe) => Pin::new(pipe).poll_read(context, buffer),
-            Socket::Tls(stream) => Pin::new(stream).poll_read(context, buffer),
         }
     }
 }
@@ -120,7 +109,6 @@ impl AsyncWrite for Socket {
         match self.get_mut() {
             Socket::Tcp(stream) => Pin::new(stream).poll_write(context, bytes),
             Socket::Simulated(pipe) => Pin::new(pipe).poll_write(context, bytes),
-            Socket::Tls(stream) => Pin::new(stream).poll_write(context, bytes),
         }
     }
 
@@ -132,7 +120,6 @@ impl AsyncWrite for Socket {
         match self.get_mut() {
             Socket::Tcp(stream) => Pin::new(stream).poll_write_vectored(context, parts),
             Socket::Simulated(pipe) => Pin::new(pipe).poll_write_vectored(context, parts),
-            Socket::Tls(stream) => Pin::new(stream).poll_write_vectored(context, parts),
         }
     }
 
@@ -140,7 +127,6 @@ impl AsyncWrite for Socket {
         match self {
             Socket::Tcp(stream) => stream.is_write_vectored(),
             Socket::Simulated(pipe) => pipe.is_write_vectored(),
-            Socket::Tls(stream) => stream.is_write_vectored(),
         }
     }
 
@@ -148,7 +134,6 @@ impl AsyncWrite for Socket {
         match self.get_mut() {
             Socket::Tcp(stream) => Pin::new(stream).poll_flush(context),
             Socket::Simulated(pipe) => Pin::new(pipe).poll_flush(context),
-            Socket::Tls(stream) => Pin::new(stream).poll_flush(context),
         }
     }
 
@@ -156,7 +141,6 @@ impl AsyncWrite for Socket {
         match self.get_mut() {
             Socket::Tcp(stream) => Pin::new(stream).poll_shutdown(context),
             Socket::Simulated(pipe) => Pin::new(pipe).poll_shutdown(context),
-            Socket::Tls(stream) => Pin::new(stream).poll_shutdown(context),
         }
     }
 }
@@ -166,7 +150,6 @@ impl Connection for Socket {
         match self {
             Socket::Tcp(stream) => stream.connected(),
             Socket::Simulated(_) => Connected::new(),
-            Socket::Tls(stream) => stream.get_ref().0.connected(),
         }
     }
 }
