@@ -115,6 +115,11 @@ torture: ## Kill, pause and partition the processes of two clusters for half an 
 	@scripts/setup.sh rust
 	MINI_RAFT_TORTURE=1 cargo test --release --locked -p mini-raft-server --test faults -- --nocapture storms
 
+.PHONY: update-test
+update-test: ## Build the release 09daaf4, and update a cluster of it node by node while it serves (OLD=FILE: use that program)
+	@scripts/setup.sh rust
+	scripts/update-test.sh $(if $(OLD),"$(OLD)")
+
 .PHONY: golden
 golden: ## Update the output in tests/golden/; review the difference before you commit it
 	@scripts/setup.sh rust
@@ -146,7 +151,8 @@ lint: ## Check format, clippy (natively and for wasm), documentation, scripts, Y
 	@# The benchmark has a separate lock file, which must contain the core's dependencies.
 	cargo metadata --manifest-path tests/bench/Cargo.toml --locked --format-version 1 >/dev/null
 	cargo clippy --workspace --exclude mini-raft-web --all-targets --locked -- -D warnings
-	RUSTDOCFLAGS="-D warnings" cargo doc --workspace --exclude mini-raft-web --no-deps --locked
+	@# There are no examples. But with them, the dependencies have the features that clippy has just checked them with.
+	RUSTDOCFLAGS="-D warnings" cargo doc --workspace --exclude mini-raft-web --lib --bins --examples --no-deps --locked --quiet
 	@# As wasm, the page has all its code, the native tests too. So Leptos is checked only once.
 	$(WASM_ENV) cargo clippy -p mini-raft-web --all-targets $(WASM) --locked -- -D warnings
 	RUSTDOCFLAGS="-D warnings" $(WASM_ENV) cargo doc -p mini-raft-web $(WASM) --no-deps --locked

@@ -13,7 +13,11 @@
 #
 #   docker compose exec node-0 /mini-raft status --url http://node-0:8000
 #
-# Nodes never encrypt their traffic. Without a client token, anybody who reaches
+# To add a node, copy node-4 and its volume, and give the copy these settings:
+# MINI_RAFT_ID: node-5, MINI_RAFT_ADVERTISE_URL: http://node-5:8000,
+# MINI_RAFT_JOIN: http://node-0:8000 and MINI_RAFT_PEERS: null.
+#
+# These nodes do not use TLS. Without a client token, anybody who reaches
 # a port has full access: see docs/operations.md. So the ports are open on this
 # machine alone. To require a token, write 32 random characters into a
 # file client-token that the user 10001 may read, and remove the "#" from the
@@ -40,6 +44,8 @@ x-environment: &environment
   # Clients on this machine cannot follow a redirect to http://node-2:8000. So
   # nodes forward requests that use these names to the leader.
   MINI_RAFT_PUBLIC_NAMES: localhost,127.0.0.1
+  # The default quota assumes that a node has its machine to itself.
+  MINI_RAFT_QUOTA: 128MiB
   # MINI_RAFT_CLIENT_TOKEN_FILE: /run/secrets/client-token
   MINI_RAFT_PEERS: >-
     node-0=http://node-0:8000,

@@ -2,13 +2,24 @@
 # Measures the throughput and latency of five real nodes over HTTP, with disk syncs enabled. If etcd is installed,
 # measures five nodes of etcd in the same run, over gRPC, which is its own protocol.
 #
-#   scripts/bench-server.sh [SECONDS]     duration of each measurement (default 6)
+#   scripts/bench-server.sh [--tls] [SECONDS]     duration of each measurement (default 6)
+#
+# With --tls, five nodes with TLS take the place of etcd, so the ratio says how much faster the server is without it.
+# MINI_RAFT_BENCH_PROGRAM names a program to measure instead of a new build.
 #
 # Needs h2load. On Debian, the packages are `nghttp2-client` and `etcd-server`. All requests go to the leader. The nodes
 # and h2load share the machine, so only the ratios between the two systems are comparable with other machines.
 set -euo pipefail
 
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
+other=etcd
+warm_up=0
+if [[ ${1:-} == --tls ]]; then
+    other=tls
+    # The handshakes are not measured. And h2load never ends if one is still under way when the time is over.
+    warm_up=2
+    shift
+fi
 seconds=${1:-6}
 at_a_time=(1 16 64 256)
 base=${MINI_RAFT_BENCH_PORT:-18000}
@@ -17,16 +28,17 @@ if ! command -v h2load >/dev/null 2>&1; then
     echo "bench-server: h2load is not installed (Debian: apt-get install nghttp2-client)" >&2
     exit 1
 fi
-cargo build --release --locked -p mini-raft-server
+[[ -n ${MINI_RAFT_BENCH_PROGRAM:-} ]] || cargo build --release --locked -p mini-raft-server
 binary=$PWD/${CARGO_TARGET_DIR:-target}/release/mini-raft
 [[ ${CARGO_TARGET_DIR:-} == /* ]] && binary=$CARGO_TARGET_DIR/release/mini-raft
+binary=${MINI_RAFT_BENCH_PROGRAM:-$binary}
 # The data must be on a real disk, so that syncs take their real time. The system's temporary folder may be in memory.
 mkdir -p target
 work=$(mktemp -d "$PWD/target/bench-server.XXXXXX")
 pids=()
 
 tidy_up() {
-    "$binary" stop --dir "$work/ours" >/dev/null 2>&1 || true
+    for dir in ours tls; do "$binary" stop --dir "$work/$dir" >/dev/null 2>&1 || true; done
     for pid in "${pids[@]}"; do kill "$pid" 2>/dev/null || true; done
     for pid in "${pids[@]}"; do wait "$pid" 2>/dev/null || true; done
     rm -rf "$work"
@@ -43,7 +55,7 @@ printf '\0\0\0\0\x05\x0a\x03key' >"$work/Range"
 # Runs h2load with these arguments. Prints "rate p50 p99 failures".
 measure() {
     rm -f "$work/requests"
-    h2load --duration "$seconds" --log-file "$work/requests" "$@" >/dev/null
+    h2load --warm-up-time "$warm_up" --duration "$seconds" --log-file "$work/requests" "$@" >/dev/null
     # Each line has a request's start, its status, and its microseconds.
     sort -k3,3n "$work/requests" | awk -v seconds="$seconds" '
         $2 ~ /^2/ { ms[++done] = $3 / 1000; next }
@@ -51,11 +63,15 @@ measure() {
         END { printf "%.0f %.2f %.2f %d\n", done / seconds, ms[int(done * 0.5) + 1], ms[int(done * 0.99) + 1], failed }'
 }
 
-# These two take the work (write or read) and the number of requests at a time.
+# These take the work (write or read) and the number of requests at a time.
 measure_ours() {
-    local request=("$our_url/v1/kv/key")
+    local request=("${3:-$our_url}/v1/kv/key")
     [[ $1 == read ]] || request+=(--header ':method: PUT' --data "$work/value")
     measure --h1 --clients "$2" "${request[@]}"
+}
+
+measure_tls() {
+    measure_ours "$1" "$2" "$tls_url"
 }
 
 # The clients of etcd send all their requests over one connection.
@@ -66,10 +82,15 @@ measure_etcd() {
         --data "$work/$method" "$etcd_url/etcdserverpb.KV/$method"
 }
 
+# Takes the name of the cluster's folder, its first port, and further flags. Prints the address of the leader.
 start_ours() {
-    "$binary" start --nodes 5 --base-port "$base" --dir "$work/ours" >&2
-    leader=$("$binary" status --dir "$work/ours" --format json | sed -n 's/.*"leader": *"\(node-[0-9]*\)".*/\1/p' | head -1)
-    echo "http://127.0.0.1:$((base + ${leader#node-}))"
+    "$binary" start --nodes 5 --dir "$work/$1" --base-port "${@:2}" >&2
+    leader=$("$binary" status --dir "$work/$1" --format json | sed -n 's/.*"leader": *"\(node-[0-9]*\)".*/\1/p' | head -1)
+    echo "127.0.0.1:$(($2 + ${leader#node-}))"
+}
+
+start_tls() {
+    tls_url=https://$(start_ours tls $((base + 100)) --tls)
 }
 
 start_etcd() {
@@ -101,37 +122,37 @@ start_etcd() {
     exit 1
 }
 
-have_etcd=
-if command -v etcd >/dev/null 2>&1; then
-    have_etcd=1
+have_other=
+if [[ $other == tls ]] || command -v etcd >/dev/null 2>&1; then
+    have_other=1
 else
     echo "bench-server: etcd is not installed (Debian: apt-get install etcd-server), so there is no comparison" >&2
 fi
 
 # Both systems run all the time and are measured in turn, so that other load on the machine affects both.
-our_url=$(start_ours)
-[[ -z $have_etcd ]] || start_etcd
+our_url=http://$(start_ours ours "$base")
+[[ -z $have_other ]] || "start_$other"
 declare -A results
 echo "measuring: requests a second, p50 ms, p99 ms, failures" >&2
 for work_kind in write read; do
     for count in "${at_a_time[@]}"; do
         results[ours-$work_kind-$count]=$(measure_ours "$work_kind" "$count")
         echo "  ours $work_kind $count: ${results[ours-$work_kind-$count]}" >&2
-        [[ -n $have_etcd ]] || continue
-        results[etcd-$work_kind-$count]=$(measure_etcd "$work_kind" "$count")
-        echo "  etcd $work_kind $count: ${results[etcd-$work_kind-$count]}" >&2
+        [[ -n $have_other ]] || continue
+        results[$other-$work_kind-$count]=$("measure_$other" "$work_kind" "$count")
+        echo "  $other $work_kind $count: ${results[$other-$work_kind-$count]}" >&2
     done
 done
 
-printf '\n%-6s %5s | %9s %8s %8s | %9s %8s %8s | %6s\n' work load "ours/s" "p50 ms" "p99 ms" "etcd/s" "p50 ms" "p99 ms" ratio
+printf '\n%-6s %5s | %9s %8s %8s | %9s %8s %8s | %6s\n' work load "ours/s" "p50 ms" "p99 ms" "$other/s" "p50 ms" "p99 ms" ratio
 for work_kind in write read; do
     for count in "${at_a_time[@]}"; do
         read -r rate p50 p99 failures <<<"${results[ours-$work_kind-$count]}"
-        read -r their_rate their_p50 their_p99 their_failures <<<"${results[etcd-$work_kind-$count]:-- - - 0}"
+        read -r their_rate their_p50 their_p99 their_failures <<<"${results[$other-$work_kind-$count]:-- - - 0}"
         ratio=-
         [[ $their_rate == - ]] || ratio=$(awk "BEGIN { printf \"%.1f\", $rate / $their_rate }")
         printf '%-6s %5s | %9s %8s %8s | %9s %8s %8s | %6s\n' "$work_kind" "$count" "$rate" "$p50" "$p99" \
             "$their_rate" "$their_p50" "$their_p99" "$ratio"
-        [[ $failures == 0 && $their_failures == 0 ]] || echo "       failures: ours $failures, etcd $their_failures"
+        [[ $failures == 0 && $their_failures == 0 ]] || echo "       failures: ours $failures, $other $their_failures"
     done
 done

@@ -16,5 +16,5 @@ options=()
 for target in "$@"; do
     options+=(--target "$target" --config "target.$target.$ring.rustc-link-lib=[]")
 done
-# The other crates have no code for a particular system.
-exec cargo clippy --package=mini-raft-{node,harness,server} --all-targets --locked --keep-going "${options[@]}" -- -D warnings
+# The other crates have no code for a particular system, so `make lint` has already found what clippy would find in them.
+exec cargo clippy --package=mini-raft-{node,harness,server} --no-deps --all-targets --locked --keep-going "${options[@]}" -- -D warnings

@@ -2,8 +2,8 @@
 # Plants faults in a copy of the server, one at a time, and checks that simulated clusters find them.
 #
 #   scripts/planted.sh [NAME...]              play the seed of each fault (default: all) in tests/data/planted.txt
-#   SEARCH=500 scripts/planted.sh [NAME...]   look for each fault among the seeds 0 to 499, and write its seed into that
-#                                             list; needed whenever simulated runs change
+#   SEARCH=500 scripts/planted.sh [NAME...]   where that seed finds nothing any more, look among the seeds 0 to 499,
+#                                             and write the first that finds the fault into the list
 #
 # Each patch in tests/planted/ puts one fault into the code, behind a switch. So all of them are compiled together, and
 # MINI_RAFT_PLANTED chooses the one that takes effect. The program that users get has neither the faults nor the switch.
@@ -16,8 +16,8 @@ list=$root/tests/data/planted.txt
 # A search plays hundreds of seeds, which is worth an optimised build.
 profile=${SEARCH:+release}
 program=$target/${profile:-debug}/mini-raft-planted
-# Seeds that are played before the result is looked at.
-step=4
+# Maximum number of seeds that are played before the result is looked at.
+step_max=16
 
 # Changes files with a script of sed. The option -i differs between Linux and macOS.
 edit() {
@@ -56,12 +56,14 @@ first_failure() {
     sed -n 's/^ *"seed": \([0-9]*\).*/\1/p' "$copy/$1.json" | sed -n 1p
 }
 
-# Prints the first seed up to $SEARCH that finds this fault, or nothing.
+# Prints the first seed up to $SEARCH that finds this fault, or nothing. Most faults need one or two seeds, so the steps
+# begin with one, and grow.
 search() {
-    local from seed=
-    for ((from = 0; from < SEARCH; from += step)); do
+    local from=0 step seed=
+    while [ -z "$seed" ] && ((from < SEARCH)); do
+        step=$((from / 4 < step_max ? from / 4 + 1 : step_max))
         seed=$(first_failure "$1" "$from..$((from + step))") || return
-        [ -z "$seed" ] || break
+        from=$((from + step))
     done
     echo "$seed"
 }
@@ -73,6 +75,12 @@ replay() {
     [ -z "$seed" ] || first_failure "$1" "$seed"
 }
 
+# Without a fault, the run with this seed must pass, or its failure would say nothing. Many faults share a seed.
+passes() {
+    [ -e "$copy/$1.passed" ] || { "$program" check --server --seeds "$1" >"$copy/$1.txt" && touch "$copy/$1.passed"; } ||
+        { echo "seed $1 fails without any planted fault:" >&2 && cat "$copy/$1.txt" >&2 && return 1; }
+}
+
 main() {
     build
     local names=("$@") name seed missed=0
@@ -80,18 +88,14 @@ main() {
         for name in "$root"/tests/planted/[!_]*.patch; do names+=("$(basename "$name" .patch)"); done
     fi
     for name in "${names[@]}"; do
-        if [ -n "${SEARCH:-}" ]; then
+        seed=$(replay "$name")
+        if [ -z "$seed" ] && [ -n "${SEARCH:-}" ]; then
             seed=$(search "$name")
-            # A rare fault keeps its seed while that finds it.
-            [ -n "$seed" ] || seed=$(replay "$name")
             edit "/^$name /d" "$list"
             [ -z "$seed" ] || echo "$name $seed" >>"$list"
             sort -o "$list" "$list"
-        else
-            seed=$(replay "$name")
         fi
-        # Without the fault, the same run must pass, or its failure would say nothing.
-        if [ -n "$seed" ] && "$program" check --server --seeds "$seed" >/dev/null; then
+        if [ -n "$seed" ] && passes "$seed"; then
             echo "found with seed $seed: $name"
         else
             echo "not found: $name" >&2

@@ -5,11 +5,38 @@
 #   kubectl create secret generic mini-raft --from-file=peer-secret
 #   kubectl apply -f statefulset.yaml
 #
-# Pods in the same namespace with the label mini-raft-client: "true" reach the nodes at http://mini-raft:8000. Nodes never
-# encrypt their traffic. Without a client token, these pods have full access: see docs/operations.md. To require a token,
-# add --from-file=client-token=FILE to the secret, and remove the "#" before MINI_RAFT_CLIENT_TOKEN_FILE.
+# When all pods are ready, replace MINI_RAFT_PEERS by MINI_RAFT_JOIN below, and apply the file again. From then on, a pod
+# with an empty volume joins the cluster by itself, be it a new one or one that has lost its disk. To grow and to shrink:
+#
+#   kubectl scale statefulset node --replicas 6
+#   kubectl exec node-0 -- /mini-raft members --remove node-5 --url http://node-0.mini-raft:8000
+#   kubectl scale statefulset node --replicas 5     # then delete the claim data-node-5
+#
+# Pods in the same namespace with the label mini-raft-client: "true" reach the nodes at http://mini-raft-client:8000.
+# From your own machine, use http://localhost:8000 after
+#
+#   kubectl port-forward service/mini-raft-client 8000
+#
+# A command that asks all nodes needs their names, which exist only in Kubernetes, so run it in a pod:
+#
+#   kubectl exec node-0 -- /mini-raft status --url http://node-0.mini-raft:8000
+#
+# These nodes do not encrypt their traffic. Without a client token, the pods with that label have full access: see
+# docs/operations.md. To require a token, add --from-file=client-token=FILE to the secret, and remove the "#" before
+# MINI_RAFT_CLIENT_TOKEN_FILE.
 # The peer secret protects only the messages between nodes.
 
+# For clients. It sends them only to pods that are ready.
+apiVersion: v1
+kind: Service
+metadata:
+  name: mini-raft-client
+spec:
+  selector: { app: mini-raft }
+  ports:
+    - { name: http, port: 8000 }
+---
+# For the nodes. It gives each pod its name, such as node-0.mini-raft.
 apiVersion: v1
 kind: Service
 metadata:
@@ -62,6 +89,8 @@ spec:
       labels: { app: mini-raft }
     spec:
       terminationGracePeriodSeconds: 15
+      # Otherwise Kubernetes would add variables such as MINI_RAFT_CLIENT_PORT, which look like settings.
+      enableServiceLinks: false
       securityContext: { runAsNonRoot: true, runAsUser: 10001, fsGroup: 10001 }
       containers:
         - name: mini-raft
@@ -78,9 +107,17 @@ spec:
             # - { name: MINI_RAFT_CLIENT_TOKEN_FILE, value: /secret/client-token }
             - name: NAMESPACE
               valueFrom: { fieldRef: { fieldPath: metadata.namespace } }
-            # The names of the Service and of the pod, as other pods may write them; a final dot is allowed.
+            # The names that `kubectl port-forward` and other pods use; a final dot is allowed. A node forwards requests
+            # to these names to the leader, instead of redirecting them.
             - name: MINI_RAFT_PUBLIC_NAMES
               value: >-
+                localhost,
+                127.0.0.1,
+                ::1,
+                mini-raft-client,
+                mini-raft-client.$(NAMESPACE),
+                mini-raft-client.$(NAMESPACE).svc,
+                mini-raft-client.$(NAMESPACE).svc.cluster.local,
                 mini-raft,
                 mini-raft.$(NAMESPACE),
                 mini-raft.$(NAMESPACE).svc,
@@ -88,9 +125,13 @@ spec:
                 $(MINI_RAFT_ID).mini-raft.$(NAMESPACE),
                 $(MINI_RAFT_ID).mini-raft.$(NAMESPACE).svc,
                 $(MINI_RAFT_ID).mini-raft.$(NAMESPACE).svc.cluster.local
+            - { name: MINI_RAFT_ADVERTISE_URL, value: "http://$(MINI_RAFT_ID).mini-raft:8000" }
+            # - { name: MINI_RAFT_JOIN, value: "http://mini-raft-client:8000" }
             - name: MINI_RAFT_PEERS
               value: "node-0=http://node-0.mini-raft:8000,node-1=http://node-1.mini-raft:8000,node-2=http://node-2.mini-raft:8000,node-3=http://node-3.mini-raft:8000,node-4=http://node-4.mini-raft:8000"
           ports: [{ name: http, containerPort: 8000 }]
+          # The quota of the store follows this limit: 1 GiB allows 128 MiB of keys and values.
+          resources: { limits: { memory: 1Gi } }
           # A node with a long log needs time to read it. The other probes start after this one succeeds.
           startupProbe: { httpGet: { path: /livez, port: http }, periodSeconds: 1, failureThreshold: 300 }
           livenessProbe: { httpGet: { path: /livez, port: http }, periodSeconds: 5 }

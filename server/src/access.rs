@@ -1,19 +1,21 @@
-//! How a command authenticates to nodes and proxies, and which proxies it trusts.
+//! How a command authenticates to nodes and proxies, and which certificates it trusts.
 
 use std::fs;
 use std::path::{Path, PathBuf};
 
 use anyhow::{Context, bail, ensure};
 use data_encoding::BASE64;
-use mini_raft_harness::cluster::{token_flag, token_in};
+use mini_raft_harness::cluster::manifest::Manifest;
+use mini_raft_harness::cluster::{ca_file, token_flag, token_in};
 use mini_raft_node::client::{Authorities, Http, NodeUrl, Token};
-use mini_raft_node::settings::file_text::{decode, first_false_space};
+use mini_raft_node::settings::file_text::decode;
+use mini_raft_node::settings::tls_files::authorities_in;
 use mini_raft_node::shell::shell_word;
 
 /// The flag for the token of the clients.
 #[derive(Clone, Debug, clap::Args)]
 pub(crate) struct TokenFile {
-    /// The file with the token that the nodes ask for.
+    /// The file with the token that the nodes ask for. Of two tokens, the first is sent.
     #[arg(long, value_name = "FILE", env = "MINI_RAFT_CLIENT_TOKEN_FILE")]
     client_token_file: Option<PathBuf>,
 }
@@ -24,8 +26,8 @@ pub(crate) struct Access {
     #[command(flatten)]
     token: TokenFile,
 
-    /// Trust a proxy at https://… whose certificate is signed by an authority in this PEM file [default: the authorities
-    /// that this machine trusts].
+    /// Trust a node or proxy at https://… whose certificate is signed by an authority in this PEM file [default: the
+    /// authorities that this machine trusts]. A cluster of `mini-raft start --tls` needs none: its directory has it.
     #[arg(long, value_name = "FILE", env = "MINI_RAFT_CA_FILE")]
     ca_file: Option<PathBuf>,
 
@@ -66,41 +68,43 @@ impl Access {
         flags.into_iter().filter_map(argument).collect()
     }
 
-    /// Creates connections to these nodes. If no file with a token is named, `usual` returns the token.
+    /// Creates connections to these nodes, or without any, to those of the cluster in `dir`. If no file with a token is
+    /// named, `usual` returns the token.
     pub(crate) fn http(
         &self,
         nodes: &[NodeUrl],
+        dir: &Path,
         usual: impl FnOnce() -> anyhow::Result<Option<Token>>,
     ) -> anyhow::Result<Http> {
         let token = match (&self.proxy_login_file, &self.token.client_token_file) {
             (Some(file), _) => {
-                let is_encrypted = !nodes.is_empty() && nodes.iter().all(NodeUrl::is_proxy);
+                let is_encrypted = !nodes.is_empty() && nodes.iter().all(NodeUrl::is_tls);
                 ensure!(is_encrypted, "--proxy-login-file needs a --url that begins with https://");
                 Some(login_in(file)?)
             }
             (None, Some(file)) => Some(token_in(file)?),
             (None, None) => usual()?,
         };
-        Ok(Http::with(token, self.authorities(nodes)?))
+        Ok(Http::with(token, self.authorities(nodes, dir)?))
     }
 
     /// The authorities to trust. Reads those of this machine only if a URL needs them, because that
     /// takes some milliseconds.
-    fn authorities(&self, nodes: &[NodeUrl]) -> anyhow::Result<Authorities> {
-        if !nodes.iter().any(NodeUrl::is_proxy) {
+    fn authorities(&self, nodes: &[NodeUrl], dir: &Path) -> anyhow::Result<Authorities> {
+        if !nodes.is_empty() && !nodes.iter().any(NodeUrl::is_tls) {
             return Ok(Authorities::none());
         }
-        let Some(file) = &self.ca_file else {
-            return Authorities::of_system()
-                .context("name a file with the certificate of the proxy's authority with --ca-file");
-        };
-        let bytes = fs::read(file).with_context(|| format!("cannot read {}", file.display()))?;
-        // Only the certificates must be ASCII. The comments between them may have any encoding.
-        let text = decode(&bytes).unwrap_or_else(|_| String::from_utf8_lossy(&bytes));
-        Authorities::in_pem(text.as_bytes()).with_context(|| match first_false_space(&text) {
-            Some(cause) => format!("cannot use {} ({cause})", file.display()),
-            None => format!("cannot use {}", file.display()),
-        })
+        let is_local = Manifest::load(dir).is_ok_and(|local| {
+            local.is_tls() && nodes.iter().all(|url| local.nodes.iter().any(|node| node.url() == *url))
+        });
+        match &self.ca_file {
+            Some(file) if !nodes.is_empty() => authorities_in(file),
+            _ if is_local => authorities_in(&ca_file(dir)),
+            _ if nodes.is_empty() => Ok(Authorities::none()),
+            _ => Authorities::of_system().context(
+                "cannot read the certificate authorities that this machine trusts: name a file with one with --ca-file",
+            ),
+        }
     }
 }
 
@@ -145,7 +149,7 @@ mod tests {
         let read = |bytes: Vec<u8>| {
             fs::write(&file, bytes).expect("a file");
             let proxy = "https://localhost".parse().expect("a URL");
-            access.authorities(&[proxy]).map(drop).map_err(|error| format!("{error:#}"))
+            access.authorities(&[proxy], folder.path()).map(drop).map_err(|error| format!("{error:#}"))
         };
         assert_eq!(read(pem.encode_utf16().flat_map(u16::to_le_bytes).collect()), Ok(()));
         assert_eq!(read([b"# Z\xfcrich\n", pem.as_bytes()].concat()), Ok(()));

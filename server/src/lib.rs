@@ -17,8 +17,8 @@ use std::process::ExitCode;
 use clap::{Parser, Subcommand, ValueEnum};
 
 use crate::commands::{
-    audit, bench, chaos, check, completions, demo, inspect, kv, lab, members, mutants, node, record, rules,
-    secret, sim, start, status, watch,
+    audit, backup, bench, chaos, check, completions, demo, inspect, kv, lab, members, mutants, node, record,
+    recover, rules, secret, sim, start, status, watch,
 };
 use crate::output::error_output;
 
@@ -63,6 +63,8 @@ enum Subcommands {
     Cas(kv::cas::Args),
     List(kv::list::Args),
     Restore(kv::restore::Args),
+    Backup(backup::Args),
+    Recover(recover::Args),
     Members(members::Args),
     Transfer(members::TransferArgs),
     Snapshot(members::SnapshotArgs),
@@ -108,6 +110,8 @@ pub fn run() -> ExitCode {
         Subcommands::Cas(args) => kv::cas::run(&args),
         Subcommands::List(args) => kv::list::run(&args),
         Subcommands::Restore(args) => kv::restore::run(&args),
+        Subcommands::Backup(args) => backup::run(&args),
+        Subcommands::Recover(args) => recover::run(&args),
         Subcommands::Members(args) => members::run(&args),
         Subcommands::Transfer(args) => members::transfer(&args),
         Subcommands::Snapshot(args) => members::snapshot(&args),

@@ -32,7 +32,7 @@ pub(crate) struct TargetArgs {
     dir: PathBuf,
 
     /// Use the cluster of the node at this URL, not the one in --dir. Separate several URLs with commas, in case one
-    /// node is down. The URL of a proxy in front of the nodes begins with https://.
+    /// node is down. The URL of a node with TLS, or of a proxy in front of the nodes, begins with https://.
     #[arg(long, value_name = "URL", value_delimiter = ',', env = "MINI_RAFT_URL")]
     url: Vec<NodeUrl>,
 
@@ -109,7 +109,7 @@ impl ClusterTarget {
 
     /// Creates connections to the cluster, with the token that its nodes require.
     pub(crate) fn http(&self) -> anyhow::Result<Http> {
-        self.access.http(&self.url, || match self.url.is_empty() {
+        self.access.http(&self.url, &self.dir, || match self.url.is_empty() {
             true => self.manifest()?.client_token(),
             false => Ok(None),
         })

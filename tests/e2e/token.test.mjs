@@ -19,8 +19,10 @@ const target = process.env.CARGO_TARGET_DIR ?? fileURLToPath(new URL("../../targ
 let dir;
 let url;
 
-async function miniRaft(command, ...flags) {
-  const all = [command, "--dir", join(dir, "cluster"), "--format", "json", ...flags];
+const miniRaft = (...args) => miniRaftIn("cluster", ...args);
+
+async function miniRaftIn(cluster, command, ...flags) {
+  const all = [command, "--dir", join(dir, cluster), "--format", "json", ...flags];
   return JSON.parse((await promisify(execFile)(join(target, "debug/mini-raft"), all)).stdout);
 }
 
@@ -87,4 +89,41 @@ pageTest("Without a token, the page shows the simulation, and a sign-in is possi
   await field.fill(TOKEN);
   await dialog.getByRole("button", { name: "Sign in" }).click();
   await page.locator('[data-source="live"]').waitFor();
+});
+
+// The browser does not know the cluster's authority, so it refuses the service worker.
+const allow = [...options.allow, /^other host: https:\/\/127\.0\.0\.1:/, /SSL certificate error/];
+const withTls = { ...options, allow, ignoreHTTPSErrors: true };
+
+pageTest("A second cluster, with TLS, has a sign-in of its own, which ends with its token", withTls, async ({ page, context }) => {
+  const file = join(dir, "second-token");
+  const second = (command, ...flags) => miniRaftIn("second", command, ...flags);
+  const signIn = async (tab, token) => {
+    const { dialog, field } = await asked(tab);
+    await field.fill(token);
+    await field.press("Enter");
+    await dialog.waitFor({ state: "hidden" });
+    await leader(tab);
+  };
+  await writeFile(file, "the-token-of-the-second", { mode: 0o600 });
+  try {
+    const { nodes } = await second("start", "--tls", "--nodes", "1", "--base-port", "0", "--client-token-file", file);
+    await page.goto(url);
+    await signIn(page, TOKEN);
+    await page.goto(nodes[0].url);
+    await signIn(page, "the-token-of-the-second");
+    await send(page, "set", { key: "city", value: "Bergen", ask: "node-0" });
+    await holds(page, "city", "Bergen", ["node-0"]);
+    assert.deepEqual((await context.cookies()).map((cookie) => cookie.secure).sort(), [false, true]);
+
+    const { pid } = (await second("status")).nodes[0];
+    await writeFile(file, "the-next-token-of-the-second");
+    process.kill(pid, "SIGHUP");
+    await signIn(page, "the-next-token-of-the-second");
+
+    await page.goto(url);
+    await page.locator('[data-source="live"]').waitFor();
+  } finally {
+    await second("stop");
+  }
 });

@@ -9,13 +9,17 @@
 //! - [`store`]: the state machine that applies the log.
 //! - [`api`]: the HTTP API.
 //! - [`settings`]: the configuration of a node.
+//! - [`limits`]: the sizes of its queues, batches and histories.
 //! - [`feed`]: the events of a node, for programs that show or record them.
 //! - [`recording`]: the feeds of all nodes as one trace.
+//! - [`backup`]: backups, and the recovery of a cluster.
 //! - [`client`]: a client of a cluster.
 
 pub mod api;
+pub mod backup;
 pub mod client;
 pub mod feed;
+pub mod limits;
 pub mod node;
 pub mod platform;
 pub mod recording;
@@ -25,6 +29,8 @@ pub mod storage;
 pub mod store;
 pub mod wire;
 
+mod recovered_name;
+mod reload;
 mod run;
 
 pub use run::{Environment, run, serve};

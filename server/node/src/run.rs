@@ -13,7 +13,8 @@ use tokio::sync::watch;
 use crate::api;
 use crate::node::{Directory, StartingNode};
 use crate::platform::os::{self, EndSignal, SignalListener};
-use crate::platform::{Listener, stderr};
+use crate::platform::{Listener, spawn_blocking, stderr};
+use crate::reload::reload;
 use crate::settings::NodeSettings;
 use crate::storage::Faults;
 
@@ -41,6 +42,7 @@ async fn run_process(
     faults: Option<Arc<Faults>>,
 ) -> Result<ExitCode> {
     let stop = shutdown_signal()?;
+    reload_on_hangup(&settings)?;
     for warning in &settings.warnings {
         tracing::warn!("{warning}");
     }
@@ -71,7 +73,17 @@ pub async fn serve(
     environment: Environment<impl Future<Output = ()>>,
 ) -> Result<ExitCode> {
     let Environment { listener, directory, page, stop } = environment;
-    let node = StartingNode::new(&settings)?;
+    let limits = match listener {
+        Listener::Simulated(_) => api::ConnectionLimits::of(settings.limits.connections),
+        _ => api::ConnectionLimits::claim_files(settings.limits.connections)?,
+    };
+    tokio::pin!(stop);
+    let remembered = directory.remembered(&settings.data)?;
+    let node = tokio::select! {
+        biased;
+        node = StartingNode::new(&settings, remembered) => node?,
+        () = &mut stop => return Ok(ExitCode::SUCCESS),
+    };
     let (streams_end, stopping) = watch::channel(false);
     let app = api::App::new(
         &settings,
@@ -84,13 +96,17 @@ pub async fn serve(
             page,
         },
     );
-    let server = api::serve(listener, app, settings.limits.connections);
-    tracing::info!(id = %settings.id, listen = %settings.listen, cluster = %settings.cluster, "listening");
+    let server = api::serve(listener, app, limits);
+    let tls = settings.tls.is_some();
+    let cluster = node.peer_auth.cluster();
+    tracing::info!(id = %settings.id, listen = %settings.listen, %cluster, tls, "listening");
+    tracing::info!(bytes = settings.quota_bytes, "the quota of the store");
     if settings.client_token.is_none() {
         tracing::warn!(
-            "there is no --client-token-file: whoever reaches {} can read, change and administer everything. Nothing is \
-             encrypted, and the peer secret protects only what nodes say to each other",
-            settings.listen
+            "there is no --client-token-file: whoever reaches {} can read, change and administer everything. {}, and the \
+             peer secret protects only what nodes say to each other",
+            settings.listen,
+            if tls { "TLS keeps no client out" } else { "Nothing is encrypted without --tls-cert-file" }
         );
     }
 
@@ -114,15 +130,6 @@ fn cannot_listen(address: SocketAddr, error: io::Error) -> anyhow::Error {
 fn shutdown_signal() -> Result<impl Future<Output = ()>> {
     let mut terminate = SignalListener::new(EndSignal::Terminate).context("SIGTERM cannot be waited for")?;
     let mut interrupt = SignalListener::new(EndSignal::Interrupt).context("SIGINT cannot be waited for")?;
-    // Tools that rotate logs send SIGHUP, and `nohup` promises that a closed terminal ends nothing.
-    let mut hangup = SignalListener::new(EndSignal::Hangup).context("SIGHUP cannot be waited for")?;
-    tokio::spawn(async move {
-        while hangup.recv().await.is_some() {
-            tracing::warn!(
-                "SIGHUP is ignored: restart the node to change its settings, or stop it with SIGTERM"
-            );
-        }
-    });
     os::survive_file_size_limit().context("SIGXFSZ cannot be handled")?;
     Ok(async move {
         tokio::select! {
@@ -130,6 +137,21 @@ fn shutdown_signal() -> Result<impl Future<Output = ()>> {
             _ = interrupt.recv() => {}
         }
     })
+}
+
+/// Handles SIGHUP from now on. It never ends the node: tools that rotate logs send it, and `nohup` promises that a
+/// closed terminal ends nothing.
+fn reload_on_hangup(settings: &NodeSettings) -> Result<()> {
+    let mut hangup = SignalListener::new(EndSignal::Hangup).context("SIGHUP cannot be waited for")?;
+    let settings = Arc::new(settings.clone());
+    tokio::spawn(async move {
+        while hangup.recv().await.is_some() {
+            let settings = settings.clone();
+            // On another thread, because a file may be slow. This fails only when the process ends.
+            let _ = spawn_blocking(move || reload(&settings)).await;
+        }
+    });
+    Ok(())
 }
 
 /// Makes a panic in any thread end the process, not the thread alone: it means that an assumption of this program is

@@ -9,7 +9,7 @@ use mini_raft_core::raft::{Configuration, Entry, EntryId, NodeId, Payload};
 use mini_raft_harness::cluster::manifest::Manifest;
 use mini_raft_node::shell::shell_word;
 use mini_raft_node::storage::{Inspection, StorageProblem};
-use mini_raft_node::store::{Condition, StoreCommand, StoreOp};
+use mini_raft_node::store::{AddressBook, Condition, StoreCommand, StoreOp};
 use serde_json::{Value, json};
 
 use crate::commands::kv::insert_value;
@@ -173,6 +173,13 @@ fn payload_in_words(payload: &Payload) -> String {
             }
             Ok(StoreCommand { op: StoreOp::Delete { key, condition }, .. }) => {
                 format!("delete {}{}", harmless(key), condition_in_words(&condition))
+            }
+            Err(_) if let Some(book) = AddressBook::decode(command) => {
+                let nodes = book
+                    .nodes
+                    .iter()
+                    .map(|(id, address)| format!("{id} at {}", harmless(&address.authority)));
+                format!("addresses: {}", nodes.collect::<Vec<_>>().join(", "))
             }
             // A later version may have written it.
             Err(_) => bytes_in_words(command),

@@ -16,7 +16,7 @@ use crate::{OutputFormat, exit, runtime};
 /// Show the members of a cluster, or change them.
 ///
 /// One command makes all its changes together, by joint consensus, so the old and the new members can never decide
-/// differently. Use --add also for a voter that has lost its disk: it first receives the log, and then votes again.
+/// differently. A new node adds itself: see --join in `mini-raft node --help`. Use --add also for a voter that has lost its disk: it first receives the log, and then votes again.
 #[derive(Debug, clap::Args)]
 #[command(after_help = format!("\
 Examples:
@@ -162,7 +162,7 @@ async fn current_members(target: &ClusterTarget) -> anyhow::Result<(Vec<String>,
 async fn look(target: &ClusterTarget) -> anyhow::Result<ClusterView> {
     let http = target.http()?;
     let nodes = target.nodes(&http).await?;
-    Ok(ClusterView::of(&http, &nodes, STATUS_MAX).await)
+    Ok(ClusterView::of(&http, &nodes, STATUS_MAX).await.with_other_members(&http, STATUS_MAX).await)
 }
 
 fn print_members(

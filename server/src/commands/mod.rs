@@ -1,6 +1,7 @@
 //! The subcommands: a file or a folder for each.
 
 pub(crate) mod audit;
+pub(crate) mod backup;
 pub(crate) mod bench;
 pub(crate) mod chaos;
 pub(crate) mod check;
@@ -13,6 +14,7 @@ pub(crate) mod members;
 pub(crate) mod mutants;
 pub(crate) mod node;
 pub(crate) mod record;
+pub(crate) mod recover;
 pub(crate) mod rules;
 pub(crate) mod secret;
 pub(crate) mod sim;

@@ -11,6 +11,7 @@ use std::time::Duration;
 use anyhow::Context;
 use mini_raft_harness::cluster::private;
 use mini_raft_node::client::CallFailure;
+use mini_raft_node::client::view::ClusterView;
 use mini_raft_node::recording::{Count, Gathering, gather, write};
 use serde_json::json;
 use tokio::sync::watch;
@@ -18,7 +19,7 @@ use tokio::sync::watch;
 use crate::interrupt::interrupted;
 use crate::output::text::{counted, harmless, json_line};
 use crate::output::{pipe, progress};
-use crate::target::{ClusterTarget, duration};
+use crate::target::{ClusterTarget, STATUS_MAX, duration};
 use crate::{OutputFormat, runtime};
 
 /// Record what happens on all nodes of a cluster.
@@ -95,7 +96,13 @@ pub(crate) fn run(args: &Args) -> anyhow::Result<ExitCode> {
 
 async fn record(args: &Args) -> anyhow::Result<Gathering> {
     let http = args.target.http()?;
-    let nodes = args.target.nodes(&http).await?;
+    let mut nodes = args.target.nodes(&http).await?;
+    if args.target.dir_argument().is_some() {
+        // The directory does not list the nodes that have joined.
+        let view =
+            ClusterView::of(&http, &nodes, STATUS_MAX).await.with_other_members(&http, STATUS_MAX).await;
+        nodes = view.nodes.into_iter().map(|answer| answer.node).collect();
+    }
     let interrupted = interrupted()?;
     let (end, stop) = watch::channel(false);
     let (all, count) = (nodes.len() as u64, Arc::new(Count::default()));

@@ -6,10 +6,11 @@ use std::time::Duration;
 
 use anyhow::{Context, ensure};
 use mini_raft_harness::cluster::{
-    ClusterShape, LocalCluster, Started, TOKEN_FLAG, flags_must_be_right, token_flag,
+    ClusterShape, LocalCluster, Started, TOKEN_FLAG, ca_file, flags_must_be_right, token_flag,
 };
 use mini_raft_node::client::ReportedPeer;
 use mini_raft_node::platform::os;
+use mini_raft_node::shell::shell_word;
 use mini_raft_node::storage::{Inspection, ProblemKind, StorageProblem};
 use serde_json::json;
 
@@ -31,6 +32,7 @@ use crate::{FAILED, OutputFormat, runtime};
 Examples:
   mini-raft start
   mini-raft start --nodes 3 --base-port 9000 --dir /tmp/three
+  mini-raft start --tls
   mini-raft start -- --election-timeout-ms 300,600 --log-format json
 
 Exit status:
@@ -59,6 +61,11 @@ pub(crate) struct StartArgs {
     /// Stop requiring a token from clients, whatever --client-token-file or its variable says.
     #[arg(long)]
     no_client_token: bool,
+
+    /// Encrypt all traffic, with certificates that this command makes in DIR/tls. Later starts keep this, until you give
+    /// --tls=false. Commands that use this cluster's directory find its authority by themselves.
+    #[arg(long, value_name = "true|false", num_args = 0..=1, default_missing_value = "true", require_equals = true, hide_possible_values = true)]
+    tls: Option<bool>,
 
     /// Give up after this time, for example 30 (seconds), 500ms or 2m. The time starts again whenever a node has loaded
     /// more of its data.
@@ -136,6 +143,9 @@ fn try_to_start(args: &StartArgs) -> anyhow::Result<()> {
     );
     let shape = ClusterShape { nodes: args.nodes, base_port: args.base_port, flags: args.flags.clone() };
     let mut cluster = LocalCluster::open_or_create(&args.dir, &shape, &this_program()?)?;
+    if let Some(tls) = args.tls {
+        cluster.set_tls(tls)?;
+    }
     if args.no_client_token {
         cluster.ask_for_no_token()?;
     }
@@ -192,10 +202,10 @@ fn with_damage_warning(error: anyhow::Error, cluster: &LocalCluster) -> anyhow::
     }
     anyhow::anyhow!(
         "{error:#}\nThe data of {damaged} of {} nodes is damaged. Do not empty their directories: a node with an empty \
-         directory does not vote until a majority admits it, and the remaining nodes are no majority. Do not stop \
-         nodes that still run: their keys can be copied, as docs/operations.md says under \"If a majority of the disks \
-         is lost\". Keep copies of the damaged directories, and run `mini-raft inspect` to see what is wrong. If the \
-         data cannot be repaired, start a new cluster and restore a backup.",
+         directory does not vote until a majority admits it, and the remaining nodes are no majority. Keep copies of \
+         the damaged directories, and run `mini-raft inspect` to see what is wrong. If the data cannot be repaired, \
+         `mini-raft recover` makes a new cluster from an undamaged directory or from a backup, as docs/operations.md \
+         says under \"If a majority of the disks is lost\".",
         nodes.len()
     )
 }
@@ -208,6 +218,7 @@ fn started_as_json(cluster: &LocalCluster, started: &Started) -> String {
         "started": started.started,
         "failed": started.failed,
         "nodes": cluster.nodes(),
+        "ca_file": cluster.ca_file(),
     }))
 }
 
@@ -230,6 +241,11 @@ fn started_as_text(cluster: &LocalCluster, started: &Started, dir: &Path, style:
     };
     text.push_str(&format!("{} leads in term {}{after}\n", harmless(&leader.id), leader.term));
     let dir_argument = dir_argument(dir);
+    if let (Some(_), Some(node)) = (cluster.ca_file(), cluster.urls().first()) {
+        // This path needs no token.
+        let url = leader.leader_url.as_ref().unwrap_or(node);
+        text.push_str(&style.dim(&format!("curl --cacert {} {url}/readyz\n", shell_word(ca_file(dir)))));
+    }
     text.push_str(&style.dim(&format!("mini-raft watch{dir_argument}  to look at it\n")));
     text.push_str(&style.dim(&format!("mini-raft stop{dir_argument}   to end it\n")));
     text

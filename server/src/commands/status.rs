@@ -13,7 +13,7 @@ use serde_json::{Value, json};
 use crate::access::Access;
 use crate::output::pipe;
 use crate::output::text::{Style, harmless, json_text, width_of_stdout};
-use crate::target::{ClusterTarget, STATUS_MAX, duration};
+use crate::target::{ClusterTarget, DIR, STATUS_MAX, duration};
 use crate::{FAILED, OutputFormat, runtime};
 
 /// Show the state of every node of a cluster.
@@ -77,7 +77,7 @@ pub(crate) fn run(args: &Args) -> anyhow::Result<ExitCode> {
     let view = runtime::block_on(async {
         let http = args.target.http()?;
         let nodes = args.target.nodes(&http).await?;
-        Ok(ClusterView::of(&http, &nodes, STATUS_MAX).await)
+        Ok(ClusterView::of(&http, &nodes, STATUS_MAX).await.with_other_members(&http, STATUS_MAX).await)
     })?;
     pipe::to_stdout(&match args.format {
         OutputFormat::Json => json_text(&as_json(&view, &args.target)),
@@ -89,7 +89,8 @@ pub(crate) fn run(args: &Args) -> anyhow::Result<ExitCode> {
 pub(crate) fn health(args: &HealthArgs) -> anyhow::Result<ExitCode> {
     let path = if args.ready { "/readyz" } else { "/livez" };
     let answer = runtime::block_on(async {
-        let http = args.access.http(std::slice::from_ref(&args.url), || Ok(None))?;
+        let dir = std::env::var_os("MINI_RAFT_DIR").unwrap_or_else(|| DIR.into());
+        let http = args.access.http(std::slice::from_ref(&args.url), dir.as_ref(), || Ok(None))?;
         Ok(http.ask(&args.url, &ApiRequest::get(path.to_owned()), args.timeout).await)
     })?;
     let trouble = match answer {
@@ -114,7 +115,8 @@ pub(crate) fn health(args: &HealthArgs) -> anyhow::Result<ExitCode> {
 }
 
 fn first_line(body: &[u8]) -> String {
-    let text = String::from_utf8_lossy(body);
+    let problem = serde_json::from_slice::<Value>(body).unwrap_or_default();
+    let text = problem["detail"].as_str().map_or_else(|| String::from_utf8_lossy(body), Into::into);
     text.lines().next().unwrap_or_default().chars().take(200).collect()
 }
 

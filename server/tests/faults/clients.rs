@@ -225,7 +225,8 @@ async fn without_the_token_a_client_learns_and_changes_nothing() {
     }
     let refusal = ask(url, "GET /v1/kv/a", "X: y");
     assert!(
-        refusal.contains("www-authenticate: Bearer\r\n") && refusal.contains("\"unauthorized\""),
+        refusal.contains("www-authenticate: Bearer realm=\"mini-raft\"\r\n")
+            && refusal.contains("\"unauthorized\""),
         "{refusal}"
     );
     let page = ask(url, "GET /", "X: y");

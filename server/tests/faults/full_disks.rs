@@ -207,7 +207,7 @@ async fn fill_a_real_file_system() {
         if test.client().set(&key, value.clone().into(), &WriteCondition::Always).await.is_ok() {
             acknowledged.insert(key, value);
         }
-        test.log(&id).contains("the disk is full").then_some(())
+        test.log(&id).contains("the disk is full: no writes").then_some(())
     })
     .await;
     test.leader_of(&without(&test.ids(), &id)).await;

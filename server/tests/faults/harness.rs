@@ -113,6 +113,12 @@ impl TestCluster {
         self.by_hand.push((id.to_owned(), command.spawn().expect("it starts")));
     }
 
+    /// Like [`spawn_by_hand`](Self::spawn_by_hand), but with this whole command.
+    pub(crate) fn spawn_command(&mut self, id: &str, mut command: Command) {
+        let log = OpenOptions::new().append(true).open(self.cluster.log_file(id)).expect("a log");
+        self.by_hand.push((id.to_owned(), command.stderr(log).spawn().expect("it starts")));
+    }
+
     /// Returns how a node that was started by hand has ended, or `None` while it runs.
     pub(crate) fn ended_by_hand(&mut self, id: &str) -> Option<ExitStatus> {
         let (_, child) =

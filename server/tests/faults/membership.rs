@@ -1,7 +1,8 @@
-//! Changes of the members while a node is dead.
+//! Changes of the members while a node is dead, and the removal of the leader.
 
 use std::process::{Command, Output, Stdio};
 
+use mini_raft_node::client::admin::MembersChange;
 use serde_json::Value;
 
 use super::harness::{PROGRAM, TestCluster, eventually, problem, put_once, without};
@@ -55,6 +56,22 @@ async fn a_node_that_died_a_moment_ago_does_not_count_for_a_majority() {
     let why = String::from_utf8_lossy(&refused.stderr).into_owned();
     assert!(!refused.status.success() && why.contains("no majority would be left"), "{refused:?}");
     test.put("color", "green").await;
+}
+
+/// The other nodes would stand for election only after a minute.
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_removed_leader_hands_leadership_over() {
+    let mut test = TestCluster::start(3, &[]).await;
+    for id in test.ids() {
+        test.cluster.kill(&id).await.expect("it ends");
+        let timeout = if id == "node-0" { "1500,1600" } else { "59000,60000" };
+        test.spawn_by_hand(&id, &["--election-timeout-ms", timeout]);
+    }
+    let before = test.leader().await;
+    let change = MembersChange { remove: vec![before.id], ..MembersChange::default() };
+    test.client().change_members(&change).await.expect("node-0 is removed");
+    let after = test.leader_of(&without(&test.ids(), "node-0")).await;
+    assert!(after.term == before.term + 1 && after.uptime_ms < 59_000, "{after:?}");
 }
 
 /// The leader sends a node no more once it is removed. A learner stands for no election either, so it hears of no later

@@ -5,6 +5,7 @@ use std::sync::Arc;
 use mini_raft_core::replay::Reader;
 use mini_raft_core::run::Run;
 use mini_raft_core::time::Micros;
+use mini_raft_harness::simulation::plan::SimulationPlan;
 use mini_raft_tests::reference_checker;
 use serde_json::Value;
 
@@ -38,12 +39,24 @@ fn clusters_of_real_nodes_are_played() {
     assert_eq!(run(&["check", "--server", "--random"]).status.code(), Some(2));
 }
 
+/// The seed of a short run whose faults are all of this kind. It follows from the plans, whatever the nodes do. The
+/// feeds of that run have their full size, so its recording has no gaps.
+fn seed_with_only(fault: &str) -> String {
+    let is_such = |plan: &SimulationPlan| {
+        let is_cheap = plan.faulty_ms < 12_000 && plan.value_bytes < 10_000 && plan.nodes == 3;
+        let has_it = !plan.strikes.is_empty() && !plan.has_fault(|other| other.name() != fault);
+        is_cheap && has_it && !plan.is_recorded
+    };
+    (0..).map(SimulationPlan::draw).find(is_such).expect("seeds never end").seed.to_string()
+}
+
 /// The page opens the recording as that of a real cluster, and its checks raise no false alarm. A checker that knows
 /// only the format accepts it too, unless a disk is lost: no line says so.
 #[test]
 fn a_simulated_run_is_recorded() {
     let scratch = Scratch::new("simulated.jsonl");
-    let record = |seed, shows: &str| {
+    let record = |shows: &str| {
+        let seed = &seed_with_only(shows);
         let (code, report) = json(&["check", "--server", "--seeds", seed, "--record", scratch.path()]);
         assert_eq!((code, &report["ok"]), (Some(0), &true.into()), "{report}");
         assert!(report["faults"][shows].as_u64() > Some(0), "seed {seed} has no {shows}: {report}");
@@ -58,13 +71,13 @@ fn a_simulated_run_is_recorded() {
         assert_eq!(run.checks().violations(), [], "seed {seed}");
         recording
     };
-    assert_eq!(reference_checker::complaints(&record("19", "slow disk")), [""; 0]);
-    record("5", "lost disk");
+    assert_eq!(reference_checker::complaints(&record("slow disk")), [""; 0]);
+    record("lost disk");
 }
 
 #[test]
 fn everything_that_happens_in_a_simulated_run_is_told() {
-    let told = stdout(&run(&["check", "--server", "--seeds", "1", "--events"]));
+    let told = stdout(&run(&["check", "--server", "--seeds", &seed_with_only("kill"), "--events"]));
     assert!(told.starts_with("0 ms: node-0 starts\n") && told.ends_with("passed\n"), "{told:.200}");
     assert!(
         told.contains(" ms: fault: ") && told.contains(" ms: clients > node-0, connection "),

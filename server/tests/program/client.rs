@@ -176,6 +176,14 @@ async fn a_full_disk_after_an_attempt_without_an_answer_is_asked_again() {
     assert!(written.expect("there is room").is_some());
 }
 
+/// Only deletes make room in a full store, so the client says at once what it knows.
+#[tokio::test]
+async fn a_full_store_is_not_asked_again() {
+    let (node, _) = fake(vec![Act::Hang, problem(507, "quota_exceeded", "not_applied"), ok("")]).await;
+    let written = client(&[&node], 2_000).set("a", Bytes::new(), &WriteCondition::Always).await;
+    assert!(matches!(written, Err(CallFailure::Unknown(_))), "{written:?}");
+}
+
 /// A web server, or that of `mini-raft lab`, answers 200 or 404 to everything.
 #[tokio::test]
 async fn what_something_else_than_a_node_answers_is_no_result() {

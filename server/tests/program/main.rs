@@ -4,8 +4,6 @@
 //! Windows runs the tests that need no real node.
 
 mod audit;
-#[cfg(unix)]
-mod backup;
 mod check;
 mod cli;
 mod client;
@@ -14,6 +12,8 @@ mod cluster;
 mod fake_nodes;
 #[cfg(unix)]
 mod feed;
+#[cfg(unix)]
+mod jobs;
 mod kv_commands;
 #[cfg(unix)]
 mod proxy;
@@ -23,11 +23,15 @@ mod quickstart;
 mod record;
 #[cfg(unix)]
 mod released;
+#[cfg(unix)]
+mod restore;
 mod script;
 #[cfg(unix)]
 mod stable_interface;
 #[cfg(unix)]
 mod systemd;
+#[cfg(unix)]
+mod tls;
 #[cfg(unix)]
 mod token;
 #[cfg(unix)]

@@ -25,6 +25,8 @@ const FLAGS: &[(&str, &str)] = &[
     ("delete", "--dir --url --timeout --format"),
     ("cas", "--expect --expect-absent --dir --url --timeout --format"),
     ("list", "--limit --dir --url --timeout --format"),
+    ("backup", "--dir --url --timeout --format"),
+    ("recover", "--data --id --format"),
     ("members", "--add --remove --learner --dir --url --timeout --format"),
     ("transfer", "--dir --url --timeout --format"),
     ("snapshot", "--dir --url --timeout --format"),

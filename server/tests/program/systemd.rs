@@ -32,7 +32,8 @@ fn the_node_of_the_systemd_unit_requires_its_token_and_does_not_start_without_it
         .replace("${CREDENTIALS_DIRECTORY}", root)
         .replace("${STATE_DIRECTORY}", &format!("{root}/data"));
     let values = |key: &'static str| unit.lines().filter_map(move |line| line.strip_prefix(key));
-    for (name, _) in values("LoadCredential=").filter_map(|value| value.split_once(':')) {
+    let credentials = values("LoadCredential=").filter_map(|value| Some(value.split_once(':')?.0));
+    for name in credentials.chain(["client-token"]) {
         assert!(run(&["secret", &format!("{root}/{name}")]).status.success());
     }
     let address = TcpListener::bind((Ipv4Addr::LOCALHOST, 0)).and_then(|it| it.local_addr()).expect("a port");

@@ -1,5 +1,6 @@
 //! The logs of a world, row by row, as the log strip and the comparison of branches draw them.
 
+use std::collections::BTreeMap;
 use std::ops::Range;
 use std::sync::Arc;
 
@@ -128,7 +129,7 @@ impl LogIndexes {
 
 /// Returns the logs of a world, with the entries in this range of indexes. `label` words their content.
 pub fn log_rows(world: &World, range: Range<u64>, label: fn(&Payload) -> String) -> Vec<LogRow> {
-    let mut labels = Vec::new();
+    let mut labels = BTreeMap::new();
     let row = |machine| {
         let log = log_of(machine);
         let (last, node) = (log.last().index.0, machine.node());
@@ -157,19 +158,41 @@ fn cells<'a>(
     log: &'a Log,
     range: Range<u64>,
     label: fn(&Payload) -> String,
-    labels: &mut Vec<Option<(&'a Payload, Arc<str>)>>,
+    labels: &mut BTreeMap<Index, (&'a Payload, Arc<str>)>,
 ) -> Vec<LogCell> {
     let entries = log.iter_from(Index(range.start)).take_while(|entry| entry.index.0 < range.end);
     entries
         .map(|entry| {
-            let column = (entry.index.0 - range.start) as usize;
-            labels.resize(labels.len().max(column + 1), None);
-            let label = match &labels[column] {
+            let label = match labels.get(&entry.index) {
                 Some((payload, label)) if **payload == entry.payload => label.clone(),
                 _ => label(&entry.payload).into(),
             };
-            labels[column] = Some((&entry.payload, label.clone()));
+            labels.insert(entry.index, (&entry.payload, label.clone()));
             LogCell { index: entry.index.0, term: entry.term.0, label }
         })
         .collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use mini_raft_core::raft::{
+        Config, Configuration, Entry, EntryId, Node, NodeId, Output, Paper, Persistent, Snapshot, Term,
+    };
+    use mini_raft_core::time::Micros;
+
+    use super::*;
+
+    /// The handout asks for all entries, also of a recovered cluster.
+    #[test]
+    fn a_log_may_begin_at_a_huge_index() {
+        let (last_included, configuration) = (EntryId::new(1, 1 << 50), Configuration::of_size(3));
+        let snapshot =
+            Snapshot { last_included, configuration: Arc::new(configuration.clone()), data: Arc::from([]) };
+        let entries =
+            vec![Entry { term: Term(1), index: last_included.index.next(), payload: Payload::Noop }];
+        let persistent = Persistent { snapshot: Some(Arc::new(snapshot)), entries, ..Persistent::default() };
+        let config = Config::new(NodeId(0), configuration);
+        let node = Node::new(config, Paper, persistent, Micros::ZERO, &mut Output::default());
+        assert_eq!(cells(node.log(), 1..u64::MAX, |_| String::new(), &mut BTreeMap::new()).len(), 1);
+    }
 }

@@ -3,7 +3,7 @@
 
 use std::path::{Path, absolute};
 
-use anyhow::{Context, anyhow};
+use anyhow::{Context, anyhow, bail};
 use clap::{Args, Command, FromArgMatches};
 use mini_raft_node::client::Token;
 use mini_raft_node::settings::{ClientToken, NodeArgs, NodeSettings};
@@ -25,6 +25,11 @@ const OF_FILES: [&str; 3] = ["--config", TOKEN, "--inject-disk-faults"];
 pub fn must_be_right(flags: &[String]) -> anyhow::Result<()> {
     if flags.is_empty() {
         return Ok(());
+    }
+    if flags.iter().any(|flag| flag.starts_with("--tls")) {
+        bail!(
+            "a cluster on this machine makes its own certificates: give --tls to `mini-raft start`, before any --"
+        );
     }
     let dir = tempfile::tempdir().context("cannot create a temporary directory")?;
     let secret = dir.path().join("secret");

@@ -47,6 +47,9 @@ pub struct ManifestNode {
     pub id: String,
     /// The port on 127.0.0.1 where the node listens.
     pub port: u16,
+    /// Whether the node speaks TLS. Earlier versions refuse a file with this field, so it is there only if it is true.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub tls: bool,
     /// The last process that was started for the node, whether or not it still runs.
     pub process: Option<OsProcess>,
 }
@@ -54,7 +57,8 @@ pub struct ManifestNode {
 impl ManifestNode {
     /// The URL of the node.
     pub fn url(&self) -> NodeUrl {
-        NodeUrl::local(self.port)
+        let url = NodeUrl::local(self.port);
+        if self.tls { url.with_tls() } else { url }
     }
 
     /// Whether the node's process runs.
@@ -76,7 +80,8 @@ impl ManifestNode {
 impl Manifest {
     /// Describes a new cluster with one node for each of these ports.
     pub(super) fn new(cluster: String, ports: &[u16]) -> Manifest {
-        let member = |(number, &port)| ManifestNode { id: format!("node-{number}"), port, process: None };
+        let member =
+            |(number, &port)| ManifestNode { id: format!("node-{number}"), port, tls: false, process: None };
         let nodes = ports.iter().enumerate().map(member).collect();
         Manifest { version: VERSION, cluster, formed: false, flags: Vec::new(), nodes }
     }
@@ -197,6 +202,11 @@ impl Manifest {
             bail!("the configuration file of the nodes names a token: remove it there");
         }
         Ok(())
+    }
+
+    /// Whether the nodes speak TLS.
+    pub fn is_tls(&self) -> bool {
+        self.nodes.iter().any(|node| node.tls)
     }
 
     /// The nodes with their URLs.

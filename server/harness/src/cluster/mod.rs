@@ -1,8 +1,9 @@
 //! Starts and stops clusters of processes on this machine, and finds them again later.
 //!
 //! A cluster lives in a directory. `cluster.json` lists its nodes and their processes ([`manifest`]), `secret` is the
-//! secret by which its nodes recognize each other, and each node has a data directory and a log file. Nothing of the
-//! cluster outlives the directory, and clusters in different directories do not know of each other.
+//! secret by which its nodes recognize each other, and each node has a data directory and a log file. With TLS,
+//! `tls` has the certificates. Nothing of the cluster
+//! outlives the directory, and clusters in different directories do not know of each other.
 //!
 //! A process is identified by its pid and its start time ([`process`]), so that another program which got the same pid
 //! later is never signalled. Only one command at a time works in a directory; the others fail with a message.
@@ -11,6 +12,7 @@ pub mod manifest;
 pub mod private;
 pub mod process;
 
+mod certificates;
 mod flags;
 mod start;
 mod stop;
@@ -30,12 +32,14 @@ use manifest::{Manifest, ManifestNode};
 use mini_raft_node::client::{Authorities, ClusterClient, Http, NodeUrl, ReportedPeer};
 use mini_raft_node::platform::os;
 use mini_raft_node::settings::secret_file;
+use mini_raft_node::settings::tls_files::authorities_in;
 use mini_raft_node::shell::shell_word;
 use process::{OsProcess, Signal};
 
 /// The variable that names the file with a client's token. A node without a flag for its token reads the variable, too.
 const TOKEN_VARIABLE: &str = "MINI_RAFT_CLIENT_TOKEN_FILE";
 
+pub use certificates::ca_file;
 pub use flags::{TOKEN as TOKEN_FLAG, must_be_right as flags_must_be_right, token_flag, token_in};
 pub use start::{ClusterShape, Failed, Started};
 pub use stop::Stopped;
@@ -143,6 +147,30 @@ impl LocalCluster {
         self.manifest.save(&self.dir)
     }
 
+    /// Makes nodes speak TLS, or plain HTTP, from their next start on, whichever command starts them.
+    ///
+    /// # Errors
+    /// If the change cannot be saved, or if nodes run that speak the other one.
+    pub fn set_tls(&mut self, tls: bool) -> anyhow::Result<()> {
+        if tls != self.manifest.is_tls() && self.manifest.nodes.iter().any(ManifestNode::is_running) {
+            bail!(
+                "nodes with and without TLS cannot work together: stop the running ones with {}, then run this command \
+                 again. The data stays",
+                stop_command(&self.dir)
+            );
+        }
+        if tls {
+            certificates::make_authority(&self.dir, &self.manifest.cluster)?;
+        }
+        self.manifest.nodes.iter_mut().for_each(|node| node.tls = tls);
+        self.manifest.save(&self.dir)
+    }
+
+    /// The file with the authority that signs the certificates of the nodes, if they speak TLS.
+    pub fn ca_file(&self) -> Option<PathBuf> {
+        self.manifest.is_tls().then(|| ca_file(&self.dir))
+    }
+
     /// Enables `/v1/chaos`, by which anyone can harm a node, on the nodes that this program starts from now on. To be
     /// called if the running nodes have it enabled, too.
     pub fn enable_chaos(&mut self) {
@@ -172,12 +200,14 @@ impl LocalCluster {
         Ok(ClusterClient::over(self.http()?, self.urls(), timeout))
     }
 
-    /// Returns connections to the nodes that send this token.
+    /// Returns connections to the nodes that send this token, and trust the cluster's authority.
     ///
     /// # Errors
-    /// If the token cannot be read.
+    /// If the token or the authority cannot be read.
     pub fn http(&self) -> anyhow::Result<Http> {
-        Ok(Http::with(self.manifest.client_token()?, Authorities::none()))
+        let authorities =
+            self.ca_file().map_or_else(|| Ok(Authorities::none()), |file| authorities_in(&file))?;
+        Ok(Http::with(self.manifest.client_token()?, authorities))
     }
 
     /// Whether the node's process runs.
@@ -248,6 +278,8 @@ impl LocalCluster {
         }
         must_be_free(&member)?;
         let data = self.data_of(&member.id);
+        let tls =
+            member.tls.then(|| certificates::issue(&self.dir, &self.manifest.cluster, id)).transpose()?;
         let log = private::options()
             .append(true)
             .open(self.log_file(&member.id))
@@ -267,6 +299,7 @@ impl LocalCluster {
             .arg("--peer-secret-file")
             .arg(self.dir.join("secret"))
             .args(if self.is_first_start { &["--new-cluster"][..] } else { &[] })
+            .args(tls.iter().flatten())
             .args(self.manifest.flags.iter().chain(&self.flags))
             // The cluster's flags name the token of its nodes. This variable may name the token of another cluster.
             .env_remove(TOKEN_VARIABLE)

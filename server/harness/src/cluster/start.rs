@@ -164,8 +164,8 @@ impl LocalCluster {
             let reply = http.ask(&member.url(), &status, ANSWER_TIMEOUT).await;
             if reply.is_ok_and(|reply| reply.status == StatusCode::UNAUTHORIZED) {
                 bail!(
-                    "{} runs, and requires another token than the one that is now in the token's file: stop the nodes \
-                     with {}, then start them again",
+                    "{} runs, and requires another token than the one that is now in the token's file: send the nodes \
+                     SIGHUP, or stop them with {} and start them again",
                     member.id,
                     stop_command(&self.dir)
                 );
@@ -193,6 +193,7 @@ impl LocalCluster {
             let mut view = ClusterView::of(&http, &nodes, ANSWER_TIMEOUT).await;
             let silent = |node| NodeAnswer { node, status: Err("it is left out".to_owned()) };
             view.nodes.extend(left_out.into_iter().map(silent));
+            let view = view.with_other_members(&http, ANSWER_TIMEOUT).await;
             let is_down = view.health() == ClusterHealth::Down;
             let late = late(&view, &attempt.failed);
             if !is_down && late.is_empty() {

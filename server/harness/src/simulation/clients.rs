@@ -1,22 +1,22 @@
-//! The clients of a simulated cluster: what they do while faults strike, and what they check afterwards.
+//! The clients of a simulated cluster: who they are while faults strike, and what they check afterwards.
 
-use std::collections::BTreeMap;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
-use anyhow::{Context, bail, ensure};
-use mini_raft_node::client::kv::{WriteCondition, WriteReceipt};
+use anyhow::{Context, anyhow, ensure};
 use mini_raft_node::client::{ClusterClient, NodeUrl, ReportedPeer};
 use mini_raft_protocol::rng::Rng;
 use tokio::sync::watch::Receiver;
 use tokio::task::JoinSet;
-use tokio::time::{Instant, sleep};
+use tokio::time::{Instant, sleep, timeout};
 
 use super::addresses::url_of;
+use super::feed_reader::read_feed;
 use super::operator::{admit_all, operate};
-use super::plan::SimulationPlan;
-use super::raw_clients::{PlainClient, PlainKey};
-use super::watchers::{self, Watched, watch};
+use super::plain::PlainClient;
+use super::plan::{SimulationPlan, pick};
+use super::reference::SharedReference;
+use super::watchers::{SharedPosition, Watcher};
 use crate::chaos::history::HistoryRecorder;
 use crate::chaos::run::{equal_in_the_end, read_back};
 use crate::chaos::workload::{Workload, WorkloadPace};
@@ -36,11 +36,11 @@ const WATCHERS: u64 = 3;
 /// What the clients saw.
 #[derive(Debug, Default)]
 pub(super) struct Seen {
-    /// What must not happen, but did.
-    pub(super) problems: Vec<String>,
-    /// All operations.
+    /// What the last checks have found.
+    pub(super) problem: Option<String>,
+    /// All operations of the project's clients.
     pub(super) recorder: Arc<HistoryRecorder>,
-    /// How many operations were answered.
+    /// How many of them were answered.
     pub(super) answered: u64,
     /// How many writes were read back in the end.
     pub(super) acknowledged: u64,
@@ -56,123 +56,104 @@ pub(super) fn peers_of(plan: &SimulationPlan) -> Vec<ReportedPeer> {
 }
 
 /// Uses the cluster until `healed` says that the last fault has ended, and then checks what it holds.
-pub(super) async fn use_cluster(plan: SimulationPlan, mut healed: Receiver<bool>, seen: Arc<Mutex<Seen>>) {
-    let seed = plan.seed;
-    let peers = peers_of(&plan);
-    let urls: Vec<NodeUrl> = peers.iter().map(|peer| peer.url.clone()).collect();
-    let client = ClusterClient::new(urls.clone(), RECOVERY_MAX);
-    let pace = WorkloadPace { clients_max: CLIENTS_MAX, pause_ms: plan.pause_ms };
-    let mut load = Workload::start(&client, PREFIX, seed, pace);
-    let watchers: Vec<_> = (0..WATCHERS).map(|_| Arc::<Mutex<Watched>>::default()).collect();
-    for (number, watched) in (0..).zip(&watchers) {
-        let rng = Rng::stream(seed, 100 + number);
-        tokio::spawn(watch(client.http().with_new_connections(), urls.clone(), PREFIX, rng, watched.clone()));
-    }
-    let turn = Arc::<PlainKey>::default();
-    let mut plain_clients = JoinSet::new();
-    for number in 0..PLAIN_CLIENTS {
-        let client = PlainClient {
-            nodes: urls.clone(),
-            prefix: PREFIX,
-            pause_ms: plan.pause_ms,
-            turn: turn.clone(),
-            recorder: load.recorder.clone(),
-            rng: Rng::stream(seed, 300 + number),
-        };
-        plain_clients.spawn(client.run());
-    }
+pub(super) async fn use_cluster(
+    plan: SimulationPlan,
+    reference: SharedReference,
+    mut healed: Receiver<bool>,
+    result: Arc<Mutex<Seen>>,
+) {
+    let mut clients = Clients::start(&plan, reference);
     let operator = plan.is_operated.then(|| {
-        let client = ClusterClient::over(client.http().with_new_connections(), urls.clone(), OPERATOR_MAX);
-        tokio::spawn(operate(client, peers.clone(), Rng::stream(seed, 200)))
+        let (http, urls) = (clients.client.http().with_new_connections(), clients.client.nodes().to_vec());
+        let client = ClusterClient::over(http, urls, OPERATOR_MAX);
+        tokio::spawn(operate(client, clients.peers.clone(), Rng::stream(plan.seed, 200)))
     });
     // This ends only with the run.
     drop(healed.wait_for(|healed| *healed).await);
     if let Some(operator) = operator {
         operator.abort();
     }
-    let began = Instant::now();
-    let writes = load.tally.writes();
-    let mut problems = Vec::new();
-    while load.tally.writes() < writes + 5 && began.elapsed() < RECOVERY_MAX {
+    let mut seen = Seen { recorder: clients.load.recorder.clone(), ..Seen::default() };
+    seen.problem = clients.check(&mut seen).await.err().map(|why| format!("{why:#}"));
+    let tally = &clients.load.tally;
+    seen.answered = tally.writes() + tally.unmet() + tally.reads();
+    *result.lock().unwrap_or_else(PoisonError::into_inner) = seen;
+}
+
+/// All clients of a run.
+struct Clients {
+    peers: Vec<ReportedPeer>,
+    reference: SharedReference,
+    /// The project's client and a plain one, for the last checks.
+    client: ClusterClient,
+    plain: PlainClient,
+    /// Those that use the project's client.
+    load: Workload,
+    /// The plain clients, and the reader of a feed.
+    others: JoinSet<()>,
+    watchers: Vec<SharedPosition>,
+}
+
+impl Clients {
+    fn start(plan: &SimulationPlan, reference: SharedReference) -> Clients {
+        let (seed, peers) = (plan.seed, peers_of(plan));
+        let urls: Vec<NodeUrl> = peers.iter().map(|peer| peer.url.clone()).collect();
+        let client = ClusterClient::new(urls.clone(), RECOVERY_MAX);
+        let pace = WorkloadPace { clients_max: CLIENTS_MAX, pause_ms: plan.pause_ms };
+        let load = Workload::start(&client, PREFIX, seed, pace);
+        let watch = |number| {
+            let (position, rng) = (SharedPosition::default(), Rng::stream(seed, 100 + number));
+            let (plan, reference) = (plan.clone(), reference.clone());
+            tokio::spawn(Watcher { plan, reference, position: position.clone(), rng }.run());
+            position
+        };
+        let watchers = (0..WATCHERS).map(watch).collect();
+        let mut plain = PlainClient::new(plan.clone(), reference.clone(), Rng::stream(seed, 300));
+        let mut others = JoinSet::new();
+        for _ in 0..PLAIN_CLIENTS {
+            others.spawn(plain.another().run());
+        }
+        others.spawn(plain.another().send_crowds());
+        if plan.is_recorded {
+            let mut rng = Rng::stream(seed, 400);
+            let node = pick(&mut rng, &urls).clone();
+            others.spawn(read_feed(client.http().with_new_connections(), node, reference.clone(), rng));
+        }
+        Clients { peers, reference, client, plain, load, others, watchers }
+    }
+
+    /// Checks a cluster whose faults have ended.
+    async fn check(&mut self, seen: &mut Seen) -> anyhow::Result<()> {
+        let (began, writes) = (Instant::now(), self.load.tally.writes());
+        let served = until(|| self.load.tally.writes() >= writes + 5);
+        in_time(served, "no client is served").await?;
+        seen.served_after_ms = began.elapsed().as_millis() as u64;
+        self.others.shutdown().await;
+        self.load.stop().await;
+        admit_all(self.client.clone(), &self.peers, RECOVERY_MAX).await.map_err(|why| anyhow!(why))?;
+        let are_equal = equal_in_the_end(self.client.http(), &self.peers).await;
+        ensure!(are_equal, "the nodes do not hold the same data in the end");
+        let found = read_back(self.client.clone(), PREFIX).await.context("the data cannot be read back")?;
+        let account = self.load.ledger.compare(&found);
+        seen.acknowledged = account.acknowledged;
+        ensure!(account.lost.is_empty(), "acknowledged writes are lost: {}", account.lost.join(", "));
+        ensure!(account.invented.is_empty(), "refused writes are there: {}", account.invented.join(", "));
+        in_time(self.plain.list_all(), "the keys cannot be listed").await?;
+        for watcher in &self.watchers {
+            let has_seen_all = until(|| watcher.is_at_end(&self.reference.lock()));
+            in_time(has_seen_all, "a watcher does not see the last change").await?;
+        }
+        in_time(self.plain.fill_quota(), "a write that fits into the quota is not done").await
+    }
+}
+
+async fn until(holds: impl Fn() -> bool) {
+    while !holds() {
         sleep(Duration::from_millis(20)).await;
     }
-    let served_after_ms = began.elapsed().as_millis() as u64;
-    if load.tally.writes() < writes + 5 {
-        problems
-            .push(format!("no client was served within {} s after the last fault", RECOVERY_MAX.as_secs()));
-    }
-    load.stop().await;
-    plain_clients.shutdown().await;
-    let mut acknowledged = 0;
-    if problems.is_empty() {
-        if let Err(why) = admit_all(client.clone(), &peers, RECOVERY_MAX).await {
-            problems.push(why);
-        }
-        if !equal_in_the_end(client.http(), &peers).await {
-            problems.push("the nodes do not hold the same data in the end".to_owned());
-        }
-        match read_back(client.clone(), PREFIX).await {
-            Err(why) => problems.push(format!("the data cannot be read back: {why:#}")),
-            Ok(found) => {
-                let account = load.ledger.compare(&found);
-                acknowledged = account.acknowledged;
-                if !account.lost.is_empty() {
-                    problems.push(format!("acknowledged writes are lost: {}", account.lost.join(", ")));
-                }
-                if !account.invented.is_empty() {
-                    problems.push(format!("refused writes are there: {}", account.invented.join(", ")));
-                }
-            }
-        }
-    }
-    if problems.is_empty() {
-        problems = watched_to_the_end(client, &watchers).await.unwrap_or_else(|why| vec![format!("{why:#}")]);
-    }
-    let tally = &load.tally;
-    *seen.lock().unwrap_or_else(PoisonError::into_inner) = Seen {
-        problems,
-        recorder: load.recorder.clone(),
-        answered: tally.writes() + tally.unmet() + tally.reads(),
-        acknowledged,
-        served_after_ms,
-    };
 }
 
-fn look(watched: &Mutex<Watched>) -> MutexGuard<'_, Watched> {
-    watched.lock().unwrap_or_else(PoisonError::into_inner)
-}
-
-/// Lists all keys between two last changes, and waits until all watchers have seen these. Returns what went wrong with
-/// the watchers.
-async fn watched_to_the_end(
-    mut client: ClusterClient,
-    watchers: &[Arc<Mutex<Watched>>],
-) -> anyhow::Result<Vec<String>> {
-    let before = mark(&mut client, "before the list").await?;
-    let (mut keys, mut cursor) = (BTreeMap::new(), None);
-    loop {
-        let page = client.list(PREFIX, 1000, cursor.as_deref()).await.context("the keys cannot be listed")?;
-        keys.extend(page.items.into_iter().map(|item| (item.key, item.mod_index)));
-        cursor = page.next_cursor;
-        if cursor.is_none() {
-            break;
-        }
-    }
-    let last = mark(&mut client, "after the list").await?;
-    let deadline = Instant::now() + RECOVERY_MAX;
-    while !watchers.iter().all(|watched| look(watched).knows_of(last)) {
-        ensure!(Instant::now() < deadline, "a watcher does not see the last change");
-        sleep(Duration::from_millis(20)).await;
-    }
-    let watchers: Vec<_> = watchers.iter().map(|watched| look(watched).clone()).collect();
-    let differences = watchers.iter().flat_map(|watched| watched.differences(&keys, before));
-    Ok(watchers::problems(&watchers).into_iter().chain(differences).collect())
-}
-
-/// Makes a change, and returns its index.
-async fn mark(client: &mut ClusterClient, value: &'static str) -> anyhow::Result<u64> {
-    match client.set(&format!("{PREFIX}end"), value.into(), &WriteCondition::Always).await {
-        Ok(Some(WriteReceipt { mod_index: Some(index), .. })) => Ok(index),
-        other => bail!("a last change is not made: {other:?}"),
-    }
+async fn in_time(work: impl Future<Output = ()>, otherwise: &str) -> anyhow::Result<()> {
+    let late = |_| anyhow!("{otherwise} within {} s, although all faults have ended", RECOVERY_MAX.as_secs());
+    timeout(RECOVERY_MAX, work).await.map_err(late)
 }

@@ -3,10 +3,10 @@
 //! Time goes on in slices of one millisecond. In each, every process runs on its own; then the network delivers what has
 //! arrived. Nothing arrives in the slice in which it was sent, so the order of the processes does not matter.
 
+mod ends;
 mod inject;
 
 use std::collections::BTreeMap;
-use std::io::ErrorKind;
 use std::process::ExitCode;
 use std::sync::Arc;
 
@@ -19,20 +19,18 @@ use mini_raft_protocol::{EntryId, NodeId};
 use tokio::sync::{mpsc, oneshot};
 
 use super::addresses::{place_of, settings_of};
-use super::disk::{Loss, MemoryDisk};
+use super::disk::{DiskMoment, Loss, MemoryDisk};
 use super::event_log::EventLog;
-use super::fault::{CLIENTS, DISK_ERROR, OLD_DISK, POWER, SimulatedFault};
-use super::machine::{DiskSpeed, Hardware, ProcessEnd, Processor, SimulatedProcess};
+use super::fault::{CLIENTS, OLD_DISK, SimulatedFault};
+use super::machine::{DiskSpeed, Hardware, Processor, SimulatedProcess};
 use super::network::{Disturbance, Listening, MachineId, MemoryNetwork, RECORDER};
 use super::plan::SimulationPlan;
+use super::reference::SharedReference;
 
 /// Parts of the last words of a node whose disk the others refuse: an old copy, or an empty disk that took itself for
 /// the node's first.
 const OLD_COPY: &str = "its data directory is an old copy";
 const NOT_THE_FIRST: &str = "knows another disk of this node";
-
-/// How long an operator takes to start a node again that could not run.
-const RETRY_MS: u64 = 100;
 
 /// How long a leader takes at most to tell its followers of a write that its disk has completed.
 const DISK_REPORT_MS: u64 = 500;
@@ -46,6 +44,8 @@ pub(super) struct SimulatedCluster {
     pub(super) now_ms: u64,
     network: MemoryNetwork,
     event_log: EventLog,
+    /// What the nodes have committed.
+    pub(super) reference: SharedReference,
     nodes: Vec<SimulatedNode>,
     /// What happens later: by time, in the order in which it was decided.
     agenda: BTreeMap<(u64, u64), Later>,
@@ -99,6 +99,8 @@ impl SimulatedNode {
 enum ScheduledAction {
     /// The power of these nodes fails.
     Power { nodes: Vec<usize>, loss: Loss, breaks_disk: bool, for_ms: u64 },
+    /// The process dies, and the power fails at this moment of the next one.
+    Crash { power_moment: DiskMoment, loss: Loss, for_ms: u64 },
     /// This operation of the disk fails.
     DiskError(usize),
 }
@@ -106,7 +108,8 @@ enum ScheduledAction {
 #[derive(Clone, Debug, PartialEq, Eq)]
 enum Later {
     ScheduledFault(usize),
-    CutPower(usize),
+    /// A power failure or a crash strikes, although its moment has not come.
+    EndWaiting(usize),
     Start(usize),
     Resume(usize),
     Mend(Vec<(usize, usize)>, Disturbance),
@@ -152,6 +155,7 @@ impl SimulatedCluster {
             now_ms: 0,
             network,
             event_log,
+            reference: SharedReference::new(&plan),
             nodes,
             agenda: BTreeMap::new(),
             decided: 0,
@@ -163,6 +167,8 @@ impl SimulatedCluster {
             cluster.decide(cluster.plan.strikes[number].at_ms, Later::ScheduledFault(number));
         }
         (0..cluster.nodes.len()).for_each(|node| cluster.start_node(node));
+        let SimulationPlan { quota_bytes, limits, .. } = &cluster.plan;
+        cluster.event_log.remark(0, format_args!("they have a quota of {quota_bytes} bytes, and {limits:?}"));
         cluster
     }
 
@@ -209,11 +215,7 @@ impl SimulatedCluster {
     fn carry_out(&mut self, later: Later) {
         match later {
             Later::ScheduledFault(number) => self.strike(self.plan.strikes[number].fault.clone()),
-            Later::CutPower(node) => {
-                if let Some(ScheduledAction::Power { .. }) = self.nodes[node].fate {
-                    self.cut_power(node);
-                }
-            }
+            Later::EndWaiting(node) => self.end_waiting(node),
             Later::Start(node) => self.start_node(node),
             Later::Resume(node) => self.nodes[node].is_paused = false,
             Later::Mend(links, fault) => {
@@ -270,9 +272,10 @@ impl SimulatedCluster {
 
     /// Whether the log on the node's disk has grown since the copy was made.
     fn is_ahead_of_its_copy(&self, node: usize) -> bool {
-        let cluster = settings_of(&self.plan, node, 1).cluster.to_string();
+        let cluster = settings_of(&self.plan, node, 1).cluster.expect("it is given").to_string();
         let owner = DirectoryOwner { cluster, node: NodeId(node as u32) };
-        let options = StorageOptions { segment_bytes: self.plan.segment_bytes, ..StorageOptions::default() };
+        let options =
+            StorageOptions { segment_bytes: self.plan.limits.segment_bytes, ..StorageOptions::default() };
         let log_end = |disk: &MemoryDisk| -> Option<EntryId> {
             let (_, found) = Storage::open_in(disk.after_kill().files(), &owner, options.clone()).ok()?;
             let covered = found.persistent.snapshot.map(|snapshot| snapshot.last_included);
@@ -304,97 +307,6 @@ impl SimulatedCluster {
         }
     }
 
-    /// Ends a process at once. Its machine goes on, and closes its connections.
-    fn end_process(&mut self, number: usize) {
-        self.end_fate(number);
-        let node = &mut self.nodes[number];
-        node.disk.freeze();
-        (node.process, node.stop, node.is_paused) = (None, None, false);
-        self.network.stop_listening(number as MachineId);
-    }
-
-    /// Forgets what was to end the process of this node. A fault that has not struck by now does not count.
-    fn end_fate(&mut self, number: usize) {
-        let has_struck = self.nodes[number].has_had_disk_error();
-        let name = match self.nodes[number].fate.take() {
-            Some(ScheduledAction::Power { .. }) => POWER,
-            Some(ScheduledAction::DiskError(_)) if !has_struck => DISK_ERROR,
-            _ => return,
-        };
-        self.struck.entry(name).and_modify(|count| *count -= 1);
-        self.struck.retain(|_, count| *count > 0);
-    }
-
-    /// Cuts the power of the nodes that share the fate of this one.
-    fn cut_power(&mut self, first: usize) {
-        let Some(ScheduledAction::Power { nodes, loss, breaks_disk, for_ms }) = self.nodes[first].fate.take()
-        else {
-            return;
-        };
-        for (number, node) in (0..).zip(nodes) {
-            self.event_log.remark(self.now_ms, format_args!("node-{node} loses its power"));
-            if self.nodes[node].process.is_none() {
-                // It has ended by itself, and starts when its time has come. Its disk loses what was not synced now.
-                self.nodes[node].disk = self.nodes[node].disk.after_power_failure(loss);
-                continue;
-            }
-            self.network.cut_power(node as MachineId);
-            self.end_process(node);
-            self.nodes[node].disk = self.nodes[node].disk.after_power_failure(loss);
-            if breaks_disk && node == first {
-                self.nodes[node].lose_disk();
-            }
-            // Machines do not start at the same moment.
-            let later_ms = Rng::stream(self.plan.seed ^ self.now_ms, node as u64).below(400) * number.min(1);
-            self.decide_in(for_ms + later_ms, Later::Start(node));
-        }
-    }
-
-    /// Handles the end of a process.
-    fn after(&mut self, number: usize, end: ProcessEnd<anyhow::Result<ExitCode>>) {
-        let node = &mut self.nodes[number];
-        if matches!(node.fate, Some(ScheduledAction::Power { .. })) && node.disk.is_dead() {
-            return self.cut_power(number);
-        }
-        let was_told_to = node.stop.is_none();
-        let mut away_ms = std::mem::take(&mut node.away_ms);
-        match end {
-            ProcessEnd::Panicked(message) => {
-                self.problems.push(format!("node-{number} panicked: {message}"));
-                return self.end_process(number);
-            }
-            ProcessEnd::Aborted(_) | ProcessEnd::Returned(Err(_)) if node.has_had_disk_error() => {}
-            ProcessEnd::Returned(Ok(_)) if was_told_to => {}
-            // There is no room for what a start has to write.
-            ProcessEnd::Returned(Err(why))
-                if format!("{why:#}").contains(&ErrorKind::StorageFull.to_string()) =>
-            {
-                away_ms += RETRY_MS;
-            }
-            ProcessEnd::Returned(Err(why))
-                if node.refusals.iter().any(|reason| why.to_string().contains(reason)) =>
-            {
-                // An operator reads the message, and follows it.
-                self.event_log.tell(
-                    self.now_ms,
-                    number as MachineId,
-                    "disk refused",
-                    [why.to_string().len() as u64, 0, 0],
-                    format_args!("the disk of node-{number} is refused: {why}"),
-                );
-                self.end_process(number);
-                self.nodes[number].lose_disk();
-                return self.decide_in(away_ms + RETRY_MS, Later::Start(number));
-            }
-            ProcessEnd::Aborted(why) => self.problems.push(format!("node-{number} gave up: {why}")),
-            ProcessEnd::Returned(Err(why)) => self.problems.push(format!("node-{number} ended: {why:#}")),
-            ProcessEnd::Returned(Ok(_)) => self.problems.push(format!("node-{number} ended by itself")),
-        }
-        self.end_process(number);
-        self.nodes[number].disk = self.nodes[number].disk.after_kill();
-        self.decide_in(away_ms, Later::Start(number));
-    }
-
     fn start_node(&mut self, number: usize) {
         if self.nodes[number].process.is_some() {
             return;
@@ -412,10 +324,7 @@ impl SimulatedCluster {
         let environment = Environment {
             page: |_| None,
             listener: Listener::Simulated(arriving),
-            directory: Directory::Simulated {
-                files: node.disk.files(),
-                segment_bytes: self.plan.segment_bytes,
-            },
+            directory: Directory::Simulated(node.disk.files()),
             stop: async move {
                 if stopped.await.is_err() {
                     std::future::pending().await
@@ -431,6 +340,7 @@ impl SimulatedCluster {
             processor: node.processor,
             seed: Rng::stream(self.plan.seed, (place + 1) << 32 | node.starts).next_u64(),
             event_log: self.event_log.clone(),
+            reference: self.reference.clone(),
         };
         self.event_log.tell(
             self.now_ms,
@@ -489,6 +399,7 @@ impl SimulatedCluster {
             processor: Processor::IDLE,
             seed: Rng::stream(self.plan.seed, place).next_u64(),
             event_log: self.event_log.clone(),
+            reference: self.reference.clone(),
         }
     }
 }

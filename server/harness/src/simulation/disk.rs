@@ -4,15 +4,15 @@
 //! 2020): readers still see what was written, later syncs succeed without writing it, and a power failure takes it
 //! away.
 
+mod files;
 mod sectors;
 
 use std::collections::BTreeMap;
 use std::fmt::Arguments;
 use std::io::{self, ErrorKind};
-use std::path::Path;
 use std::sync::{Arc, Mutex, MutexGuard};
 
-use mini_raft_node::storage::{FileHandle, Files};
+use mini_raft_node::storage::Files;
 use mini_raft_protocol::rng::Rng;
 
 use self::sectors::{coin, put, put_some_sectors};
@@ -32,6 +32,16 @@ pub enum Loss {
     TailOfLastWrite(usize),
     /// Random sectors and names, with this seed.
     Some(u64),
+}
+
+/// A moment in the work of a disk.
+#[derive(Clone, Copy, Debug)]
+pub enum DiskMoment {
+    /// After this many further operations.
+    Operations(usize),
+    /// Just before a directory is synced, after this many further syncs of directories. Names of files are not durable
+    /// then, and the order of changes matters most. Such moments are too rare to hit them by counting operations.
+    DirectorySync(usize),
 }
 
 /// A disk. All clones share it.
@@ -58,6 +68,8 @@ struct DiskState {
     nodes: Vec<Inode>,
     operations: usize,
     failure: Option<(usize, Failure)>,
+    /// How many syncs of directories are still done before the process dies.
+    directory_syncs_left: Option<usize>,
     dead: bool,
     full: bool,
     /// Whether bytes need new space when they are overwritten.
@@ -123,6 +135,15 @@ impl MemoryDisk {
         self.state().failure = Some((operation, failure));
     }
 
+    /// Lets the process die at this moment.
+    pub fn die_at(&self, moment: DiskMoment) {
+        let mut state = self.state();
+        (state.failure, state.directory_syncs_left) = match moment {
+            DiskMoment::Operations(count) => (Some((state.operations + count, Failure::Death)), None),
+            DiskMoment::DirectorySync(count) => (None, Some(count)),
+        };
+    }
+
     /// Lets all further operations fail: the process that uses the disk has ended.
     pub fn freeze(&self) {
         self.state().dead = true;
@@ -168,7 +189,7 @@ impl MemoryDisk {
     pub fn after_kill(&self) -> MemoryDisk {
         let disk = self.copy();
         let mut state = disk.state();
-        (state.dead, state.full, state.failure) = (false, false, None);
+        (state.dead, state.full, state.failure, state.directory_syncs_left) = (false, false, None, None);
         drop(state);
         disk
     }
@@ -299,6 +320,11 @@ impl DiskState {
         Ok(failure)
     }
 
+    fn count_directory_sync(&mut self) {
+        self.dead |= self.directory_syncs_left == Some(0);
+        self.directory_syncs_left = self.directory_syncs_left.and_then(|left| left.checked_sub(1));
+    }
+
     /// Begins to sync the file or directory with this number. If that fails, later syncs do not write what this one
     /// left out.
     fn begin_sync(&mut self, what: Arguments<'_>, id: usize) -> io::Result<()> {
@@ -359,128 +385,6 @@ impl NameChange {
                 names.insert(to.clone(), *id);
             }
         }
-    }
-}
-
-impl Files for MemoryDisk {
-    fn root(&self) -> &Path {
-        Path::new("/disk")
-    }
-
-    fn list(&self, dir: &str) -> io::Result<Option<Vec<String>>> {
-        let state = self.state();
-        Ok(state.find(dir).and_then(|id| match &state.nodes[id] {
-            Inode::Dir { now, .. } => Some(now.keys().cloned().collect()),
-            Inode::File { .. } => None,
-        }))
-    }
-
-    fn read(&self, name: &str) -> io::Result<Option<Vec<u8>>> {
-        let state = self.state();
-        Ok(state.find(name).and_then(|id| match &state.nodes[id] {
-            Inode::File { now, .. } => Some(now.clone()),
-            Inode::Dir { .. } => None,
-        }))
-    }
-
-    fn create(&self, name: &str) -> io::Result<Box<dyn FileHandle>> {
-        let mut state = self.state();
-        state.begin(format_args!("create {name}"), true)?;
-        // An emptied file is modelled as a new one. Its old bytes never come back after a crash, but no test needs
-        // that.
-        let id = state.add(name, Inode::File { durable: vec![], now: vec![], pending: vec![] })?;
-        Ok(Box::new(Handle { disk: self.clone(), id, name: name.to_owned() }))
-    }
-
-    fn open(&self, name: &str) -> io::Result<Box<dyn FileHandle>> {
-        let id = self.state().find(name).ok_or(ErrorKind::NotFound)?;
-        Ok(Box::new(Handle { disk: self.clone(), id, name: name.to_owned() }))
-    }
-
-    fn make_dir(&self, dir: &str) -> io::Result<()> {
-        let mut state = self.state();
-        state.begin(format_args!("make {dir}"), true)?;
-        if state.find(dir).is_none() {
-            state.add(dir, Inode::empty_dir())?;
-        }
-        Ok(())
-    }
-
-    fn rename(&self, from: &str, to: &str) -> io::Result<()> {
-        let mut state = self.state();
-        state.begin(format_args!("rename {from} {to}"), false)?;
-        let id = state.find(from).ok_or(ErrorKind::NotFound)?;
-        let ((dir, from), (to_dir, to)) = (split(from), split(to));
-        assert_eq!(dir, to_dir, "a file moves to another directory");
-        state.change_name(dir, NameChange::Rename(from.to_owned(), to.to_owned(), id))
-    }
-
-    fn remove(&self, name: &str) -> io::Result<()> {
-        let mut state = self.state();
-        state.begin(format_args!("remove {name}"), false)?;
-        state.find(name).ok_or(ErrorKind::NotFound)?;
-        let (dir, name) = split(name);
-        state.change_name(dir, NameChange::Unset(name.to_owned()))
-    }
-
-    fn sync_dir(&self, dir: &str) -> io::Result<()> {
-        let mut state = self.state();
-        let id = state.find(dir).ok_or(ErrorKind::NotFound)?;
-        state.begin_sync(format_args!("sync directory {dir:?}"), id)?;
-        let Inode::Dir { durable, pending, .. } = &mut state.nodes[id] else {
-            return Err(ErrorKind::NotADirectory.into());
-        };
-        pending.drain(..).for_each(|change| change.apply(durable));
-        Ok(())
-    }
-}
-
-struct Handle {
-    disk: MemoryDisk,
-    id: usize,
-    name: String,
-}
-
-impl FileHandle for Handle {
-    fn reserve(&mut self, _bytes: u64) -> io::Result<()> {
-        Ok(())
-    }
-
-    fn write_at(&mut self, bytes: &[u8], offset: u64) -> io::Result<usize> {
-        let mut state = self.disk.state();
-        let (at, offset) = (offset, offset as usize);
-        let Inode::File { now, pending, .. } = &state.nodes[self.id] else {
-            unreachable!("a handle is of a file")
-        };
-        // Bytes that wait to be written have their space already.
-        let waits =
-            |(at, waiting): &(usize, Vec<u8>)| *at <= offset && offset + bytes.len() <= at + waiting.len();
-        let needs_room = match state.writes_elsewhere {
-            true => !pending.iter().any(waits),
-            false => offset + bytes.len() > now.len(),
-        };
-        let count = match state
-            .begin(format_args!("write {} bytes at {at} of {}", bytes.len(), self.name), needs_room)?
-        {
-            Some(Failure::Short | Failure::HalfThenFull) => bytes.len().div_ceil(2),
-            _ => bytes.len(),
-        };
-        let Inode::File { now, pending, .. } = &mut state.nodes[self.id] else {
-            unreachable!("a handle is of a file")
-        };
-        put(now, offset, &bytes[..count]);
-        pending.push((offset, bytes[..count].to_vec()));
-        Ok(count)
-    }
-
-    fn sync(&mut self) -> io::Result<()> {
-        let mut state = self.disk.state();
-        state.begin_sync(format_args!("sync {}", self.name), self.id)?;
-        let Inode::File { durable, pending, .. } = &mut state.nodes[self.id] else {
-            unreachable!("a handle is of a file")
-        };
-        pending.drain(..).for_each(|(offset, bytes)| put(durable, offset, &bytes));
-        Ok(())
     }
 }
 

@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use super::disk::Loss;
+use super::disk::{DiskMoment, Loss};
 use super::machine::DiskSpeed;
 
 /// The machine of all clients, among the numbers of the nodes.
@@ -12,23 +12,39 @@ pub const CLIENTS: usize = 1000;
 pub(super) const OLD_DISK: &str = "old disk";
 /// The name of [`SimulatedFault::Power`] in reports.
 pub(super) const POWER: &str = "power failure";
+/// The name of [`SimulatedFault::Crash`] in reports.
+pub(super) const CRASH: &str = "crash";
 /// The name of [`SimulatedFault::DiskError`] in reports.
 pub(super) const DISK_ERROR: &str = "failed disk operation";
 
 /// A fault. Each ends by itself after `for_ms`; nodes are numbers.
 #[derive(Clone, Debug)]
 pub enum SimulatedFault {
-    /// The power of these nodes fails, after the disk of the first one has done `operations` more.
+    /// The power of these nodes fails, at a moment in the work of the first one's disk.
     Power {
         /// The nodes.
         nodes: Vec<usize>,
-        /// How many operations the disk still does.
-        operations: usize,
+        /// The moment.
+        moment: DiskMoment,
         /// What happens to data that was not synced.
         loss: Loss,
         /// Whether the disk of the first node does not survive.
         breaks_disk: bool,
         /// How long there is no power.
+        for_ms: u64,
+    },
+    /// The process dies at a moment in the work of its disk, and its machine goes on. Then the power fails while the next
+    /// process starts, and repairs what the first one has left.
+    Crash {
+        /// The node.
+        node: usize,
+        /// The moment at which the process dies.
+        moment: DiskMoment,
+        /// The moment at which the power fails.
+        power_moment: DiskMoment,
+        /// What happens to data that was not synced.
+        loss: Loss,
+        /// How long it does not run, each time.
         for_ms: u64,
     },
     /// The process is killed. Its machine goes on.
@@ -153,6 +169,7 @@ impl SimulatedFault {
     pub fn name(&self) -> &'static str {
         match self {
             SimulatedFault::Power { .. } => POWER,
+            SimulatedFault::Crash { .. } => CRASH,
             SimulatedFault::Kill { .. } => "kill",
             SimulatedFault::Restart { .. } => "restart",
             SimulatedFault::Pause { .. } => "pause",
@@ -190,15 +207,21 @@ impl SimulatedFault {
 impl fmt::Display for SimulatedFault {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            SimulatedFault::Power { nodes, operations, loss, breaks_disk, for_ms } => {
+            SimulatedFault::Power { nodes, moment, loss, breaks_disk, for_ms } => {
                 let names =
                     nodes.iter().map(|node| name_of(*node).to_string()).collect::<Vec<_>>().join(", ");
-                write!(
-                    f,
-                    "the power of {names} fails for {for_ms} ms, after {operations} disk operations; "
-                )?;
+                write!(f, "the power of {names} fails for {for_ms} ms, {}; ", when(*moment))?;
                 write!(f, "of the unsynced data, {}", lost(*loss))?;
                 f.write_str(if *breaks_disk { "; the first node loses its disk" } else { "" })
+            }
+            SimulatedFault::Crash { node, moment, power_moment, loss, for_ms } => {
+                write!(f, "node-{node} dies {}, and starts {for_ms} ms later; ", when(*moment))?;
+                write!(
+                    f,
+                    "then its power fails {}; of the unsynced data, {}",
+                    when(*power_moment),
+                    lost(*loss)
+                )
             }
             SimulatedFault::Kill { node, for_ms } => {
                 write!(f, "node-{node} is killed, and starts {for_ms} ms later")
@@ -254,6 +277,13 @@ pub(super) fn name_of(machine: usize) -> impl fmt::Display {
     fmt::from_fn(
         move |f| if machine == CLIENTS { f.write_str("clients") } else { write!(f, "node-{machine}") },
     )
+}
+
+fn when(moment: DiskMoment) -> String {
+    match moment {
+        DiskMoment::Operations(count) => format!("after {count} disk operations"),
+        DiskMoment::DirectorySync(count) => format!("before sync {} of a directory", count + 1),
+    }
 }
 
 fn lost(loss: Loss) -> &'static str {

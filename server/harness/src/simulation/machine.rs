@@ -11,7 +11,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Once};
 use std::time::Duration;
 
-use mini_raft_node::platform::{self, Connecting, SimulatedMachine};
+use mini_raft_node::platform::{self, Connecting, SimulatedMachine, StoreStep};
 use mini_raft_protocol::rng::Rng;
 use tokio::runtime::{Builder, Runtime};
 use tokio::task::JoinHandle;
@@ -20,6 +20,7 @@ use tokio::time::{advance, sleep};
 use super::disk::MemoryDisk;
 use super::event_log::EventLog;
 use super::network::{MachineId, MemoryNetwork};
+use super::reference::SharedReference;
 
 /// The speed of a disk: the least and the greatest time of a write, in milliseconds.
 pub(super) type DiskSpeed = (u64, u64);
@@ -60,6 +61,7 @@ pub(super) struct Host {
     aborted: RefCell<Option<String>>,
     muted: Arc<AtomicBool>,
     event_log: EventLog,
+    reference: SharedReference,
 }
 
 thread_local! {
@@ -120,6 +122,10 @@ impl SimulatedMachine for Host {
         self.draw_ms(low, high) / 2
     }
 
+    fn note_store(&self, step: StoreStep<'_>, digest: u64) {
+        self.reference.lock().note(self.place, self.network.now_ms(), step, digest);
+    }
+
     fn abort(&self, why: &str) -> ! {
         self.aborted.borrow_mut().get_or_insert_with(|| why.to_owned());
         self.muted.store(true, Ordering::Relaxed);
@@ -170,6 +176,7 @@ pub(super) struct Hardware {
     /// Determines all random numbers of this process.
     pub(super) seed: u64,
     pub(super) event_log: EventLog,
+    pub(super) reference: SharedReference,
 }
 
 impl<T: Send + 'static> SimulatedProcess<T> {
@@ -179,7 +186,8 @@ impl<T: Send + 'static> SimulatedProcess<T> {
         F: Future<Output = T> + Send + 'static,
     {
         keep_panics();
-        let Hardware { place, network, find, disk, disk_speed, processor, seed, event_log } = parts;
+        let Hardware { place, network, find, disk, disk_speed, processor, seed, event_log, reference } =
+            parts;
         let host = Rc::new(Host {
             place,
             network,
@@ -191,6 +199,7 @@ impl<T: Send + 'static> SimulatedProcess<T> {
             aborted: RefCell::default(),
             muted,
             event_log,
+            reference,
         });
         let mut builder = Builder::new_current_thread();
         // In which order tasks run must not depend on how many ran before: a run is the same if somebody records it.

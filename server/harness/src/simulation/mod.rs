@@ -11,10 +11,14 @@
 //! | `machine` | a machine, and the process that runs on it |
 //! | `network` | connections between machines |
 //! | [`disk`] | a disk that forgets, fails and fills |
-//! | `clients` | what clients do, and check in the end |
-//! | `raw_clients` | clients that share no code with ours |
+//! | `limits` | draws small queues, batches and histories |
+//! | `reference` | the committed log, and a model of the store that applies it |
+//! | `clients` | starts all clients, and checks the cluster in the end |
+//! | `plain` | clients that send every kind of request, and judge each answer by the reference |
+//! | `http` | their connections |
 //! | `operator` | hands leadership over, takes snapshots, changes the members |
 //! | `watchers` | clients that watch for changes, and what they must see |
+//! | `feed_reader` | a client that reads the feed of a node |
 //! | [`event_log`] | the hash of all events |
 //!
 //! # Design
@@ -37,8 +41,12 @@ pub mod run;
 mod addresses;
 mod clients;
 mod cluster;
+mod feed_reader;
+mod http;
+mod limits;
 mod machine;
 mod network;
 mod operator;
-mod raw_clients;
+mod plain;
+mod reference;
 mod watchers;

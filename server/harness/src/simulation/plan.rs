@@ -1,9 +1,13 @@
 //! What happens in a run: the cluster, and the faults that strike it, all drawn from a seed.
 
+mod faults;
+
+use mini_raft_node::limits::Limits;
+use mini_raft_node::store::command::VALUE_MAX;
 use mini_raft_protocol::rng::Rng;
 
-use super::disk::Loss;
-use super::fault::{CLIENTS, SimulatedFault};
+use super::fault::SimulatedFault;
+use super::limits;
 use super::machine::{DiskSpeed, Processor};
 
 /// A run.
@@ -19,10 +23,14 @@ pub struct SimulationPlan {
     pub disk_speed: DiskSpeed,
     /// How busy the processors of the nodes are.
     pub processor: Processor,
-    /// Size of a segment of the log, in bytes.
-    pub segment_bytes: u64,
-    /// Number of log entries between two snapshots.
-    pub snapshot_every: u64,
+    /// The limits of all nodes.
+    pub limits: Limits,
+    /// The quota of the store, in bytes.
+    pub quota_bytes: u64,
+    /// Number of log entries between two snapshots; `None` lets the size of the log decide.
+    pub snapshot_every: Option<u64>,
+    /// Length of the longest values that clients write, in bytes.
+    pub value_bytes: usize,
     /// How long clients wait between two operations: at least, and at most, in milliseconds.
     pub pause_ms: (u64, u64),
     /// Whether nodes keep the flag `--new-cluster` after their first start. Many clusters keep it for ever.
@@ -33,6 +41,8 @@ pub struct SimulationPlan {
     pub is_operated: bool,
     /// Whether a leader answers reads without asking the others while it has a lease.
     pub has_leases: bool,
+    /// Whether clients read the feeds of the nodes. One of them records the run.
+    pub is_recorded: bool,
     /// How long faults strike, in milliseconds.
     pub faulty_ms: u64,
     /// The faults, in the order of time.
@@ -48,68 +58,6 @@ pub struct ScheduledFault {
     pub fault: SimulatedFault,
 }
 
-/// The kinds of faults from which a run chooses.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum SimulatedFaultKind {
-    Power,
-    Kill,
-    Restart,
-    RollingRestart,
-    Pause,
-    Cut,
-    Delay,
-    Reset,
-    DiskError,
-    FullDisk,
-    SlowDisk,
-    Overload,
-    Clock,
-    ClockJump,
-    Wipe,
-    Restore,
-}
-
-impl SimulatedFaultKind {
-    const ALL: [SimulatedFaultKind; 16] = [
-        Self::Power,
-        Self::Kill,
-        Self::Restart,
-        Self::RollingRestart,
-        Self::Pause,
-        Self::Cut,
-        Self::Delay,
-        Self::Reset,
-        Self::DiskError,
-        Self::FullDisk,
-        Self::SlowDisk,
-        Self::Overload,
-        Self::Clock,
-        Self::ClockJump,
-        Self::Wipe,
-        Self::Restore,
-    ];
-
-    /// An old copy of a disk is refused for certain only while all nodes that know more run and hear its node
-    /// (docs/operations.md, Old copies). These faults end no other process and disturb no link.
-    const BESIDE_RESTORE: [SimulatedFaultKind; 4] =
-        [Self::FullDisk, Self::SlowDisk, Self::Clock, Self::Restore];
-
-    /// Draws a few kinds, so that some combinations become frequent in a run.
-    fn draw_some(rng: &mut Rng) -> Vec<SimulatedFaultKind> {
-        let chance = |kind: &SimulatedFaultKind| match kind {
-            Self::Restore => 0.1,
-            // Only a power failure shows what is really on a disk.
-            Self::Power => 0.6,
-            _ => 0.3,
-        };
-        let mut kinds: Vec<_> = Self::ALL.into_iter().filter(|kind| rng.chance(chance(kind))).collect();
-        if kinds.contains(&Self::Restore) {
-            kinds.retain(|kind| Self::BESIDE_RESTORE.contains(kind));
-        }
-        kinds
-    }
-}
-
 impl SimulationPlan {
     /// Draws a run.
     pub fn draw(seed: u64) -> SimulationPlan {
@@ -117,221 +65,64 @@ impl SimulationPlan {
         let nodes = if rng.chance(0.7) { 3 } else { 5 };
         let disk_speed = *pick(&mut rng, &[(0, 0), (0, 2), (2, 12)]);
         let faulty_ms = rng.between(8_000, 20_000);
+        let value_bytes = match rng.below(100) {
+            0..30 => 300,
+            30..90 => 6000,
+            90..98 => 100_000,
+            _ => VALUE_MAX,
+        };
         let mut plan = SimulationPlan {
             seed,
             nodes,
             travel_ms: (0, *pick(&mut rng, &[0, 1, 5, 20])),
             disk_speed,
             processor: *pick(&mut rng, &[Processor::IDLE, Processor::BUSY]),
-            segment_bytes: 4096 << rng.below(6),
-            snapshot_every: *pick(&mut rng, &[10, 50, 300, 10_000]),
+            limits: limits::draw(nodes, value_bytes, &mut Rng::stream(seed, 3)),
+            quota_bytes: if rng.chance(0.3) {
+                rng.between(4000, 30_000) + value_bytes as u64
+            } else {
+                1 << 30
+            },
+            snapshot_every: *pick(&mut rng, &[Some(10), Some(50), Some(300), None]),
+            value_bytes,
             pause_ms: *pick(&mut rng, &[(10, 150), (10, 150), (1, 40)]),
             keeps_new_cluster: rng.chance(0.7),
             changes_flags: rng.chance(0.3),
             is_operated: false,
             has_leases: false,
+            is_recorded: rng.chance(0.1),
             faulty_ms,
             strikes: Vec::new(),
         };
-        // A cluster needs a moment to begin. Some runs see a fault in that moment, too.
-        let mut at_ms = if rng.chance(0.2) { rng.between(0, 1500) } else { rng.between(1500, 4000) };
-        let mut may_lose_a_disk = true;
-        let kinds = SimulatedFaultKind::draw_some(&mut rng);
-        let gap_max_ms = *pick(&mut rng, &[1000, 3000]);
-        let mut node = rng.below(nodes as u64) as usize;
-        while at_ms < faulty_ms && !kinds.is_empty() {
-            let kind = *pick(&mut rng, &kinds);
-            // Many faults show only when another one strikes the same node afterwards.
-            if rng.chance(0.6) {
-                node = rng.below(nodes as u64) as usize;
-            }
-            let fault = draw_fault(kind, node, nodes, &mut rng);
-            let strike = ScheduledFault { at_ms, fault };
-            plan.strikes.extend(draw_sequel(kind, &strike, nodes, &mut rng));
-            // Data is safe only while a majority keeps its disks.
-            if !strike.fault.loses_a_disk() || std::mem::take(&mut may_lose_a_disk) {
-                plan.strikes.push(strike);
-            }
-            at_ms += if rng.chance(0.3) { rng.between(0, 100) } else { rng.between(200, gap_max_ms) };
+        if plan.is_recorded {
+            limits::draw_for_recorded_run(&mut plan.limits, &mut rng);
         }
-        let mut storm = Rng::stream(seed, 2);
-        if storm.chance(0.2) {
-            plan.strikes = draw_disk_storm(faulty_ms, nodes, &mut storm);
-        }
+        let draw_faults = match rng.below(100) {
+            0..70 => faults::draw_mixed,
+            70..88 => faults::draw_disk_storm,
+            _ => {
+                // The crashes should meet every kind of work on files, so none may be rare.
+                (plan.limits.segment_bytes, plan.snapshot_every) = (1024 << rng.below(3), Some(10));
+                faults::draw_crash_storm
+            }
+        };
+        plan.strikes = draw_faults(faulty_ms, nodes, &mut Rng::stream(seed, 2));
         plan.strikes.retain(|strike| strike.at_ms < faulty_ms);
         plan.strikes.sort_by_key(|strike| strike.at_ms);
         // While a node is removed, no other one may lose its disk: two of three could not be replaced.
-        plan.is_operated = !plan.strikes.iter().any(|strike| strike.fault.loses_a_disk()) && rng.chance(0.4);
+        plan.is_operated = !plan.has_fault(SimulatedFault::loses_a_disk) && rng.chance(0.4);
         // A lease is safe only while all clocks keep time.
-        plan.has_leases = !plan.strikes.iter().any(|strike| strike.fault.upsets_a_clock()) && rng.chance(0.3);
+        plan.has_leases = !plan.has_fault(SimulatedFault::upsets_a_clock) && rng.chance(0.3);
         plan
     }
 
-    /// The same run without faults.
-    pub fn without_faults(self) -> SimulationPlan {
-        SimulationPlan { strikes: Vec::new(), ..self }
+    /// Whether such a fault may strike.
+    pub fn has_fault(&self, is_such: impl Fn(&SimulatedFault) -> bool) -> bool {
+        self.strikes.iter().any(|strike| is_such(&strike.fault))
     }
 }
 
-/// Draws short power failures and disk errors, several a second. A missing sync shows only if one of them hits the right
-/// operation, and other runs have too few for that.
-fn draw_disk_storm(faulty_ms: u64, nodes: usize, rng: &mut Rng) -> Vec<ScheduledFault> {
-    let (mut strikes, mut at_ms, mut node) = (Vec::new(), 1500, 0);
-    while at_ms < faulty_ms {
-        // The others keep the cluster writing.
-        if rng.chance(0.15) {
-            node = rng.below(nodes as u64) as usize;
-        }
-        let (operations, for_ms) = (rng.below(40) as usize, rng.between(1, 30));
-        let fault = match rng.chance(0.3) {
-            true => SimulatedFault::DiskError { node, operations, for_ms },
-            false => SimulatedFault::Power {
-                nodes: vec![node],
-                operations,
-                loss: draw_loss(rng),
-                breaks_disk: false,
-                for_ms,
-            },
-        };
-        strikes.push(ScheduledFault { at_ms, fault });
-        at_ms += rng.between(20, 300);
-    }
-    strikes
-}
-
-/// Draws the faults that follow this one.
-fn draw_sequel(
-    kind: SimulatedFaultKind,
-    first: &ScheduledFault,
-    nodes: usize,
-    rng: &mut Rng,
-) -> Vec<ScheduledFault> {
-    let (node, later_ms) = match first.fault {
-        SimulatedFault::Restart { node, for_ms } if kind == SimulatedFaultKind::RollingRestart => {
-            let step_ms = for_ms + rng.between(100, 1500);
-            let restart = |turn| ScheduledFault {
-                at_ms: first.at_ms + turn as u64 * step_ms,
-                fault: SimulatedFault::Restart { node: (node + turn) % nodes, for_ms },
-            };
-            return (1..nodes).map(restart).collect();
-        }
-        // A store that is behind matters when its node gets a snapshot, or is elected. The pause causes one or the other.
-        SimulatedFault::Overload { node, entry_ms, for_ms } if rng.chance(0.7) => {
-            let (paused, others) = match rng.chance(0.3) {
-                true => (node, 0..0),
-                false => ((node + 1) % nodes, 2..nodes),
-            };
-            let others = others.map(|distance| (node + distance) % nodes);
-            let overload = |node| ScheduledFault {
-                at_ms: first.at_ms,
-                fault: SimulatedFault::Overload { node, entry_ms, for_ms },
-            };
-            let fault = SimulatedFault::Pause { node: paused, for_ms: rng.between(300, 3000) };
-            let pause = ScheduledFault { at_ms: first.at_ms + rng.between(0, for_ms / 2), fault };
-            return others.map(overload).chain([pause]).collect();
-        }
-        // What the failed operation left out shows only after a power failure.
-        SimulatedFault::DiskError { node, for_ms, .. } if rng.chance(0.6) => {
-            (node, for_ms + rng.between(20, 2000))
-        }
-        // A second power failure strikes while the node repairs what the first one left.
-        SimulatedFault::Power { ref nodes, for_ms, .. } if rng.chance(0.4) => {
-            (nodes[0], rng.between(0, for_ms + 500))
-        }
-        _ => return Vec::new(),
-    };
-    let (operations, loss) = (rng.below(24) as usize, draw_loss(rng));
-    let fault =
-        SimulatedFault::Power { nodes: vec![node], operations, loss, breaks_disk: false, for_ms: 200 };
-    vec![ScheduledFault { at_ms: first.at_ms + later_ms, fault }]
-}
-
-fn draw_loss(rng: &mut Rng) -> Loss {
-    match rng.below(8) {
-        0 => Loss::Nothing,
-        1 => Loss::All,
-        2 => Loss::Names,
-        3 => Loss::Bytes,
-        4 | 5 => Loss::TailOfLastWrite(rng.below(16) as usize),
-        _ => Loss::Some(rng.next_u64()),
-    }
-}
-
-fn draw_fault(kind: SimulatedFaultKind, node: usize, nodes: usize, rng: &mut Rng) -> SimulatedFault {
-    let for_ms = if rng.chance(0.5) { rng.between(1, 300) } else { rng.between(300, 5000) };
-    let operations_max = if rng.chance(0.5) { 12 } else { 200 };
-    let operations = rng.below(operations_max) as usize;
-    match kind {
-        SimulatedFaultKind::Power => {
-            let mut others: Vec<usize> = (0..nodes).filter(|other| *other != node).collect();
-            let count = *pick(rng, &[0, 0, nodes / 2, nodes - 1, nodes - 1]);
-            while others.len() > count {
-                let place = rng.below(others.len() as u64) as usize;
-                others.remove(place);
-            }
-            let loss = draw_loss(rng);
-            // Disks that have run for years may not start again.
-            let breaks_disk = others.len() == nodes - 1 && rng.chance(0.3);
-            SimulatedFault::Power {
-                nodes: [vec![node], others].concat(),
-                operations,
-                loss,
-                breaks_disk,
-                for_ms,
-            }
-        }
-        SimulatedFaultKind::Kill => SimulatedFault::Kill { node, for_ms },
-        SimulatedFaultKind::Restart | SimulatedFaultKind::RollingRestart => {
-            SimulatedFault::Restart { node, for_ms }
-        }
-        SimulatedFaultKind::Pause => SimulatedFault::Pause { node, for_ms },
-        SimulatedFaultKind::Cut => SimulatedFault::Cut { links: draw_links(node, nodes, rng), for_ms },
-        SimulatedFaultKind::Delay => SimulatedFault::Delay { node, delay_ms: rng.between(5, 400), for_ms },
-        SimulatedFaultKind::DiskError => SimulatedFault::DiskError { node, operations, for_ms },
-        SimulatedFaultKind::FullDisk => SimulatedFault::FullDisk { node, for_ms },
-        SimulatedFaultKind::SlowDisk => {
-            SimulatedFault::SlowDisk { node, speed: (rng.between(20, 100), rng.between(100, 2500)), for_ms }
-        }
-        SimulatedFaultKind::Overload => {
-            SimulatedFault::Overload { node, entry_ms: rng.between(20, 120), for_ms: rng.between(1000, 8000) }
-        }
-        SimulatedFaultKind::Clock => {
-            SimulatedFault::Clock { node, rate: *pick(rng, &[500, 900, 990, 1010, 1100, 2000]), for_ms }
-        }
-        SimulatedFaultKind::ClockJump => SimulatedFault::ClockJump { node, by_ms: for_ms * 4 },
-        SimulatedFaultKind::Wipe => SimulatedFault::Wipe { node, for_ms },
-        SimulatedFaultKind::Restore => {
-            SimulatedFault::Restore { node, age_ms: rng.between(500, 6000), for_ms }
-        }
-        SimulatedFaultKind::Reset => {
-            SimulatedFault::Reset { node, is_half: rng.chance(0.4), pause_ms: rng.between(10, 500), for_ms }
-        }
-    }
-}
-
-/// Draws links to cut: those of one machine, those between two groups, or a single one, in both directions or in one.
-/// Half of these faults strike the clients' machine, too.
-fn draw_links(node: usize, nodes: usize, rng: &mut Rng) -> Vec<(usize, usize)> {
-    let places: Vec<usize> = (0..nodes).chain(rng.chance(0.5).then_some(CLIENTS)).collect();
-    let group: Vec<usize> = match rng.below(3) {
-        0 => vec![node],
-        1 => places.iter().copied().filter(|_| rng.chance(0.5)).collect(),
-        _ => {
-            let others: Vec<usize> = places.into_iter().filter(|other| *other != node).collect();
-            let other = *pick(rng, &others);
-            return vec![if rng.chance(0.5) { (node, other) } else { (other, node) }];
-        }
-    };
-    let (out, back) = *pick(rng, &[(true, true), (true, true), (true, false), (false, true)]);
-    let pairs = places.iter().flat_map(|from| places.iter().map(move |to| (*from, *to)));
-    pairs
-        .filter(|(from, to)| {
-            let (from_inside, to_inside) = (group.contains(from), group.contains(to));
-            (out && from_inside && !to_inside) || (back && !from_inside && to_inside)
-        })
-        .collect()
-}
-
-fn pick<'a, T>(rng: &mut Rng, from: &'a [T]) -> &'a T {
+/// Draws one of these.
+pub(super) fn pick<'a, T>(rng: &mut Rng, from: &'a [T]) -> &'a T {
     &from[rng.below(from.len() as u64) as usize]
 }

@@ -13,7 +13,6 @@ use super::cluster::SimulatedCluster;
 use super::event_log::EventLog;
 use super::machine::{ProcessEnd, SimulatedProcess};
 use super::plan::SimulationPlan;
-use super::raw_clients::without_filling;
 use crate::chaos::run::judged;
 
 /// How long the clients may take to check everything after the last fault.
@@ -42,7 +41,7 @@ pub struct RunReport {
 
 /// Plays a run.
 pub fn play(plan: &SimulationPlan, event_log: &EventLog) -> RunReport {
-    play_before(plan, event_log, &mut None)
+    play_before(plan, event_log, &mut plan.is_recorded.then(RecorderProcess::default))
 }
 
 /// Plays a run, and records what its nodes report.
@@ -94,7 +93,7 @@ fn play_before(
     let mut cluster = SimulatedCluster::start(plan.clone(), event_log.clone());
     let seen = Arc::new(Mutex::new(Seen::default()));
     let (heal, healed) = watch::channel(false);
-    let script = use_cluster(plan.clone(), healed, seen.clone());
+    let script = use_cluster(plan.clone(), cluster.reference.clone(), healed, seen.clone());
     let mut clients = SimulatedProcess::start(cluster.client_machine(), Arc::default(), script);
     if let Some(witness) = witness {
         witness.begin(&cluster, peers_of(plan));
@@ -118,6 +117,7 @@ fn play_before(
             Some(ProcessEnd::Returned(())) => ended = true,
             Some(end) => cluster.problems.push(format!("the clients failed: {end:?}")),
         }
+        cluster.problems.append(&mut cluster.reference.lock().problems);
         if ended || !cluster.problems.is_empty() {
             break;
         }
@@ -129,18 +129,21 @@ fn play_before(
     drop(clients);
     let seen = std::mem::take(&mut *seen.lock().unwrap_or_else(PoisonError::into_inner));
     let mut problems = std::mem::take(&mut cluster.problems);
-    problems.extend(seen.problems);
-    let mut undecided = 0;
+    problems.extend(seen.problem);
+    let (reference, mut undecided) = (cluster.reference.lock(), 0);
     if ended {
-        let judged = judged(seen.recorder.by_key());
+        // Small limits let the cluster forget a request that its client still repeats. The reference has judged those.
+        let mut histories = seen.recorder.by_key();
+        histories.retain(|key, _| !reference.repeated_too_late.contains(&**key));
+        let judged = judged(histories);
         undecided = judged.undecided.len() as u64;
         problems.extend(judged.broken.iter().map(|(key, what)| format!("{key} is not linearizable. {what}")));
     }
     RunReport {
-        problems: problems.iter().map(|problem| without_filling(problem)).collect(),
+        problems,
         struck: std::mem::take(&mut cluster.struck),
         simulated_ms: cluster.now_ms,
-        answered: seen.answered,
+        answered: seen.answered + reference.judged,
         acknowledged: seen.acknowledged,
         undecided,
         served_after_ms: seen.served_after_ms,
@@ -175,8 +178,10 @@ pub fn smallest(plan: &SimulationPlan, fails: impl Fn(&SimulationPlan) -> bool) 
 
 #[cfg(test)]
 mod tests {
+    use mini_raft_node::limits::Limits;
+
     use super::*;
-    use crate::simulation::disk::Loss;
+    use crate::simulation::disk::{DiskMoment, Loss};
     use crate::simulation::fault::SimulatedFault;
     use crate::simulation::machine::Processor;
     use crate::simulation::plan::ScheduledFault;
@@ -186,9 +191,27 @@ mod tests {
         SimulationPlan { faulty_ms: 5000, ..SimulationPlan::draw(seed) }
     }
 
+    /// A short run of three ordinary nodes with these faults. Nothing that matters to a test is left to the seed.
+    fn with_faults(strikes: Vec<ScheduledFault>) -> SimulationPlan {
+        SimulationPlan {
+            nodes: 3,
+            travel_ms: (0, 1),
+            disk_speed: (0, 2),
+            processor: Processor::IDLE,
+            limits: Limits { segment_bytes: 16 << 10, ..Limits::DEFAULT },
+            quota_bytes: 1 << 30,
+            value_bytes: 300,
+            pause_ms: (10, 150),
+            is_operated: false,
+            is_recorded: false,
+            strikes,
+            ..short(1)
+        }
+    }
+
     #[test]
     fn a_cluster_without_faults_serves_its_clients() {
-        let report = play(&short(1).without_faults(), &EventLog::default());
+        let report = play(&with_faults(Vec::new()), &EventLog::default());
         assert_eq!(report.problems, [""; 0]);
         assert!(report.acknowledged > 10, "{report:?}");
     }
@@ -197,8 +220,7 @@ mod tests {
     fn is_copy_refused(node: usize, at_ms: u64) -> bool {
         let fault = SimulatedFault::Restore { node, age_ms: 1500, for_ms: 50 };
         let strikes = vec![ScheduledFault { at_ms, fault }];
-        let plan =
-            SimulationPlan { nodes: 3, strikes, processor: Processor::IDLE, is_operated: false, ..short(1) };
+        let plan = with_faults(strikes);
         let event_log = EventLog::in_words();
         assert_eq!(play(&plan, &event_log).problems, [""; 0]);
         event_log
@@ -226,12 +248,18 @@ mod tests {
         for node in 0..3 {
             let slow = SimulatedFault::SlowDisk { node, speed: (800, 900), for_ms: 1000 };
             let (nodes, loss) = (vec![node], Loss::All);
-            let power = SimulatedFault::Power { nodes, operations: 0, loss, breaks_disk: false, for_ms: 20 };
+            let power = SimulatedFault::Power {
+                nodes,
+                moment: DiskMoment::Operations(0),
+                loss,
+                breaks_disk: false,
+                for_ms: 20,
+            };
             let strikes = vec![
                 ScheduledFault { at_ms: 2000, fault: slow },
                 ScheduledFault { at_ms: 2700, fault: power },
             ];
-            let plan = SimulationPlan { nodes: 3, strikes, is_operated: false, ..short(1) };
+            let plan = with_faults(strikes);
             assert_eq!(play(&plan, &EventLog::default()).problems, [""; 0], "node-{node}");
         }
     }
@@ -250,7 +278,7 @@ mod tests {
     fn a_recorded_run_is_the_same_and_follows_nodes_that_lose_their_power() {
         let power = SimulatedFault::Power {
             nodes: vec![0, 1],
-            operations: 0,
+            moment: DiskMoment::Operations(0),
             loss: Loss::All,
             breaks_disk: false,
             for_ms: 500,
@@ -260,7 +288,7 @@ mod tests {
             ScheduledFault { at_ms: 1500, fault: overload },
             ScheduledFault { at_ms: 2000, fault: power },
         ];
-        let plan = SimulationPlan { strikes, ..short(2) };
+        let plan = with_faults(strikes);
         let (report, gathering) = record(&plan).expect("a recording");
         assert_eq!(report.hash, play(&plan, &EventLog::default()).hash);
         assert_eq!(gathering.silent().count(), 0);

@@ -1,217 +1,254 @@
-//! Clients that watch for changes, connect again and again, and must see every change once and in order.
+//! Clients that watch for changes, and move from node to node. Each must see exactly the changes of the reference, unless
+//! its node may lack them and says so.
 
-use std::collections::BTreeMap;
-use std::ops::Bound;
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
-use mini_raft_node::client::feed::{FeedItem, FeedSubscription};
-use mini_raft_node::client::{Http, NodeUrl};
+use anyhow::{Context, bail, ensure};
+use http_body_util::BodyExt;
+use hyper::Method;
+use mini_raft_node::limits::Limits;
 use mini_raft_protocol::rng::Rng;
 use serde_json::Value;
-use tokio::time::{Instant, sleep, timeout_at};
+use tokio::time::{sleep, timeout};
 
-/// What a watcher has seen between two gaps.
+use super::http::{HttpRequest, OpenAnswer, json_of};
+use super::network::MachineId;
+use super::plain::PREFIXES;
+use super::plan::{SimulationPlan, pick};
+use super::reference::{Change, Reference, SharedReference};
+
+/// What a watcher wants to see next. Clones are the same one.
 #[derive(Clone, Debug, Default)]
-struct Span {
-    /// It has seen all changes after this index,
-    after: u64,
-    /// up to this one.
-    until: u64,
-    /// The changes, by index.
-    changes: BTreeMap<u64, Value>,
-}
+pub(super) struct SharedPosition(Arc<Mutex<Position>>);
 
-/// What a watcher has seen.
-#[derive(Clone, Debug, Default)]
-pub(super) struct Watched {
-    spans: Vec<Span>,
-    /// What must not happen, but did.
-    problems: Vec<String>,
-}
-
-impl Watched {
-    /// Notes that the stream has come this far.
-    fn reach(&mut self, position: &str) {
-        let Ok(position) = position.parse::<u64>() else { return };
-        match self.spans.last_mut() {
-            Some(span) => span.until = span.until.max(position),
-            None => self.begin_after(position),
-        }
-    }
-
-    /// Notes that the stream goes on after this index, and that what was before is missing.
-    fn begin_after(&mut self, index: u64) {
-        self.spans.push(Span { after: index, until: index, changes: BTreeMap::new() });
-    }
-
-    /// Notes that the server can no longer tell the changes up to this position.
-    fn skip_to(&mut self, position: &str) {
-        let until = self.spans.last().map_or(0, |span| span.until);
-        match position.parse() {
-            Ok(index) if index >= until => self.begin_after(index),
-            _ => self.problems.push(format!("a watch skips from index {until} to {position:?}")),
-        }
-    }
-
-    fn see(&mut self, change: Value) {
-        let Some(index) = change["index"].as_u64() else {
-            return self.problems.push(format!("a change has no index: {change}"));
-        };
-        if self.spans.is_empty() {
-            self.begin_after(index - 1);
-        }
-        let span = self.spans.last_mut().expect("there is one now");
-        if index <= span.until {
-            self.problems.push(format!("the change {change} came after index {}", span.until));
-        }
-        span.until = span.until.max(index);
-        span.changes.insert(index, change);
-    }
-
-    /// Whether it has seen the change with this index, or was told that it missed it.
-    pub(super) fn knows_of(&self, index: u64) -> bool {
-        self.spans.iter().any(|span| span.after >= index || span.changes.contains_key(&index))
-    }
-
-    /// Compares what it has seen with the keys of the store, each with the index of its last change. So a change is
-    /// missed even if no node tells it. The keys were listed after the change with the index `before`, and the watcher
-    /// has come further than that list.
-    pub(super) fn differences(&self, keys: &BTreeMap<String, u64>, before: u64) -> Vec<String> {
-        let mut problems = Vec::new();
-        for (key, index) in keys {
-            let span = self.spans.iter().find(|span| span.after < *index && *index <= span.until);
-            if span.is_some_and(|span| span.changes.get(index).is_none_or(|change| change["key"] != **key)) {
-                problems.push(format!("a watcher has missed that {key} was written at index {index}"));
-            }
-        }
-        let changes = self.spans.last().into_iter().flat_map(|span| &span.changes);
-        let last_changes: BTreeMap<_, _> =
-            changes.filter_map(|(index, change)| Some((change["key"].as_str()?, (index, change)))).collect();
-        for (key, (index, change)) in last_changes {
-            if *index < before && change["deleted"] != true && !keys.contains_key(key) {
-                problems.push(format!("a watcher has missed that {key} was deleted after index {index}"));
-            }
-        }
-        problems
-    }
-}
-
-/// Watches until it is dropped, on one node after the other.
-pub(super) async fn watch(
-    http: Http,
-    nodes: Vec<NodeUrl>,
+#[derive(Clone, Copy, Debug, Default)]
+struct Position {
     prefix: &'static str,
-    mut rng: Rng,
-    watched: Arc<Mutex<Watched>>,
-) {
-    let note = || watched.lock().unwrap_or_else(PoisonError::into_inner);
-    let mut position: Option<String> = None;
-    loop {
-        let node = &nodes[rng.below(nodes.len() as u64) as usize];
-        let until = Instant::now() + Duration::from_millis(rng.between(100, 8000));
-        if let Ok(mut feed) = FeedSubscription::watch(&http, node, prefix, position.as_deref()).await {
-            while let Ok(Ok(item)) = timeout_at(until, feed.next()).await {
-                match item {
-                    FeedItem::Lagged => note().skip_to(feed.position()),
-                    FeedItem::End => {}
-                    FeedItem::Line { line, .. } => {
-                        note().see(serde_json::from_str(&line).unwrap_or_default())
-                    }
+    /// The watcher wants the changes after this index. With `None`, the node says where they begin.
+    after: Option<u64>,
+    /// The index from which the node has all changes, if it has just said that it lacks earlier ones.
+    oldest: Option<u64>,
+}
+
+/// A watcher.
+pub(super) struct Watcher {
+    pub(super) plan: SimulationPlan,
+    pub(super) reference: SharedReference,
+    pub(super) position: SharedPosition,
+    pub(super) rng: Rng,
+}
+
+/// A stream from one node.
+#[derive(Clone, Copy, Debug)]
+struct Stream {
+    node: MachineId,
+    /// Whether the watcher has named an index that the log did not have, or an id that is no index.
+    is_foreign: bool,
+}
+
+impl SharedPosition {
+    /// Whether the watcher has seen all changes that it wants.
+    pub(super) fn is_at_end(&self, reference: &Reference) -> bool {
+        self.lock().next_change(reference).is_none()
+    }
+
+    fn lock(&self) -> MutexGuard<'_, Position> {
+        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+}
+
+impl Watcher {
+    /// Watches until it is dropped.
+    pub(super) async fn run(mut self) {
+        let mut node = 0;
+        loop {
+            let position = *self.position.lock();
+            if let Some(oldest) = position.oldest {
+                // The node must have what it has just claimed to have.
+                *self.position.lock() = Position { prefix: "", after: oldest.checked_sub(1), oldest: None };
+            } else {
+                sleep(Duration::from_millis(self.rng.between(1, 200))).await;
+                node = self.rng.below(self.plan.nodes as u64);
+                if position.after.is_none() || self.rng.chance(0.3) {
+                    *self.position.lock() = self.draw_position();
                 }
             }
-            if !feed.position().is_empty() {
-                note().reach(feed.position());
-                position = Some(feed.position().to_owned());
+            let stay_max_ms = *pick(&mut self.rng, &[500, 500, 8000]);
+            let stay = Duration::from_millis(self.rng.between(100, stay_max_ms));
+            if let Ok(Err(why)) = timeout(stay, self.watch(node)).await {
+                let Position { prefix, after, .. } = *self.position.lock();
+                let after = after.map_or_else(String::new, |index| format!(", after index {index}"));
+                self.reference
+                    .lock()
+                    .problems
+                    .push(format!("a watch of {prefix:?} on node-{node}{after}: {why}"));
             }
         }
-        sleep(Duration::from_millis(rng.between(1, 200))).await;
+    }
+
+    fn draw_position(&mut self) -> Position {
+        let last = self.reference.lock().last_index();
+        let after = match self.rng.below(10) {
+            0..3 => None,
+            3 => Some(0),
+            4..8 => Some(last.saturating_sub(self.rng.below(30))),
+            8 => Some(last + self.rng.below(30)),
+            // As after another cluster.
+            _ => Some(last + 1_000_000),
+        };
+        let prefix = if self.rng.chance(0.4) { "" } else { *pick(&mut self.rng, &PREFIXES) };
+        Position { prefix, after, oldest: None }
+    }
+
+    /// Watches on this node until the stream ends. An error says what the node has done wrong.
+    async fn watch(&mut self, node: MachineId) -> anyhow::Result<()> {
+        let Position { prefix, after, .. } = *self.position.lock();
+        let mut request = HttpRequest::new(Method::GET, "/v1/watch").with_option("prefix", Some(prefix));
+        let mut is_foreign = after.is_some_and(|index| index > self.reference.lock().last_index());
+        match (after, self.rng.below(4)) {
+            (None, 0) => (request, is_foreign) = (request.with_header("last-event-id", "x"), true),
+            (None, _) => {}
+            // A browser that connects again keeps the query of its first request.
+            (Some(index), 0) => {
+                request =
+                    request.with_option("from", Some(1)).with_header("last-event-id", index.to_string());
+            }
+            (Some(index), 1) => request = request.with_header("last-event-id", index.to_string()),
+            (Some(index), _) => request = request.with_option("from", Some(index + 1)),
+        }
+        if self.rng.chance(0.3) {
+            request = request.with_header("accept", "text/event-stream");
+        }
+        let Ok(answer) = request.open(node).await else { return Ok(()) };
+        if answer.response.status() == 200 {
+            return self.read(Stream { node, is_foreign }, answer).await;
+        }
+        let Ok(answer) = answer.whole().await else { return Ok(()) };
+        match (answer.status().as_u16(), json_of(&answer)["code"].as_str().unwrap_or_default()) {
+            (503, "starting") => {}
+            (429, "overloaded") if self.plan.limits.watchers < Limits::DEFAULT.watchers => {}
+            // An `EventSource`, which sends one of these headers, would give up.
+            (410, "compacted") if request.headers.is_empty() => {
+                let may_lack = |index| self.reference.lock().may_lack_changes_after(node, index);
+                ensure!(after.is_some_and(may_lack), "the node answers 410, but must have the changes");
+                self.position.lock().after = None;
+            }
+            (status, code) => bail!("the node answers {status} {code}"),
+        }
+        Ok(())
+    }
+
+    async fn read(&mut self, stream: Stream, mut answer: OpenAnswer) -> anyhow::Result<()> {
+        let is_slow = self.rng.chance(0.2);
+        let mut waiting = Vec::new();
+        while let Some(Ok(frame)) = answer.response.body_mut().frame().await {
+            let mut searched = waiting.len().saturating_sub(1);
+            waiting.extend_from_slice(frame.data_ref().map_or(&[], |data| data));
+            while let Some(found) = waiting[searched..].windows(2).position(|pair| pair == b"\n\n") {
+                let event: Vec<u8> = waiting.drain(..searched + found + 2).collect();
+                searched = 0;
+                let reference = self.reference.lock();
+                self.position.lock().advance(&reference, stream, str::from_utf8(&event)?)?;
+            }
+            if self.position.lock().oldest.is_some() && self.rng.chance(0.5) {
+                break;
+            }
+            if is_slow && self.rng.chance(0.1) {
+                sleep(Duration::from_millis(self.rng.between(1, 2000))).await;
+            }
+        }
+        Ok(())
     }
 }
 
-/// Compares what all watchers have seen. Each must have every change that another one has seen, unless it was told that
-/// some are missing there. No client writes a value twice, so no value may come twice.
-pub(super) fn problems(watchers: &[Watched]) -> Vec<String> {
-    let mut problems: Vec<String> = watchers.iter().flat_map(|watched| watched.problems.clone()).collect();
-    let mut all: BTreeMap<u64, &Value> = BTreeMap::new();
-    for (index, change) in watchers.iter().flat_map(|it| &it.spans).flat_map(|span| &span.changes) {
-        let known = all.entry(*index).or_insert(change);
-        if *known != change {
-            problems.push(format!("one watcher has seen {known}, and another one {change}"));
-        }
+impl Position {
+    fn next_change<'a>(&self, reference: &'a Reference) -> Option<&'a Change> {
+        reference.store.changes_after(self.after?).iter().find(|change| change.key.starts_with(self.prefix))
     }
-    let mut values: BTreeMap<(&str, &str), &Value> = BTreeMap::new();
-    for change in all.values() {
-        let (Some(key), Some(value)) = (change["key"].as_str(), change["value"].as_str()) else { continue };
-        if let Some(before) = values.insert((key, value), change) {
-            problems.push(format!("a write was done twice: {before} and {change}"));
+
+    /// Judges the next event of a stream, and goes on after it.
+    fn advance(&mut self, reference: &Reference, stream: Stream, event: &str) -> anyhow::Result<()> {
+        let field = |name| event.lines().find_map(|line| Some(line.strip_prefix(name)?.trim_start()));
+        let id: u64 = match (field("id:"), field("data:")) {
+            // A comment keeps the connection alive.
+            (None, None) => return Ok(()),
+            (id, _) => id.and_then(|id| id.parse().ok()).context("an event has no index as its id")?,
+        };
+        let next = self.next_change(reference);
+        let data: Value = serde_json::from_str(field("data:").unwrap_or("null"))?;
+        match (field("event:"), self.after) {
+            (Some("lagged"), _) if stream.is_foreign => {}
+            (Some("lagged"), Some(after)) => {
+                ensure!(reference.may_lack_changes_after(stream.node, after), "it lags without a reason");
+                ensure!(after < id && id <= reference.last_index(), "it lags, and goes on after index {id}");
+            }
+            (Some("change"), Some(_)) => {
+                let change = Change::of_json(&data, "index").context("a change has the wrong form")?;
+                let next =
+                    next.with_context(|| format!("it shows {change}, but there is no further change"))?;
+                ensure!(
+                    change == *next && id == next.index,
+                    "it shows {change} with the id {id}, and not {next}"
+                );
+            }
+            (None, Some(after)) => {
+                ensure!(
+                    (after..=after.max(reference.last_index())).contains(&id),
+                    "it goes on after index {id}"
+                );
+                if let Some(next) = next.filter(|next| next.index <= id) {
+                    bail!("it leaves out {next}");
+                }
+            }
+            (None, None) if !stream.is_foreign => {
+                ensure!(
+                    id <= reference.last_index(),
+                    "it begins after index {id}, which no node has applied"
+                );
+            }
+            (name, _) => bail!("it sends the event {:?} with the id {id}", name.unwrap_or_default()),
         }
+        (self.after, self.oldest) = (Some(id), data["oldest"].as_u64());
+        Ok(())
     }
-    for (number, span) in
-        (0..).zip(watchers).flat_map(|(number, it): (u32, _)| it.spans.iter().map(move |span| (number, span)))
-    {
-        let missed = all
-            .range((Bound::Excluded(span.after), Bound::Unbounded))
-            .take_while(|(index, _)| **index <= span.until)
-            .find(|(index, _)| !span.changes.contains_key(index));
-        if let Some((_, change)) = missed {
-            problems.push(format!(
-                "watcher {number} has missed {change}, between the indexes {} and {}",
-                span.after, span.until
-            ));
-        }
-    }
-    problems
 }
 
 #[cfg(test)]
 mod tests {
-    use serde_json::json;
-
     use super::*;
 
-    fn watched(after: &str, changes: &[u64]) -> Watched {
-        let mut watched = Watched::default();
-        watched.reach(after);
-        for index in changes {
-            watched.see(json!({ "index": index, "key": "k", "value": format!("v{index}") }));
+    /// Whether a watcher of `a` after index 1 accepts these events, if `a` was written at the indexes 1, 2 and 4.
+    fn accepts(history_changes: usize, events: &[&str]) -> bool {
+        let limits = Limits { history_changes, ..Limits::DEFAULT };
+        let reference = SharedReference::new(&SimulationPlan { limits, ..SimulationPlan::draw(0) });
+        let mut reference = reference.lock();
+        for (key, value) in [("a", "1"), ("a", "2"), ("b", "3"), ("a", "4")] {
+            reference.commit_put(key, value);
         }
-        watched
+        let (mut position, stream) =
+            (Position { prefix: "a", after: Some(1), oldest: None }, Stream { node: 0, is_foreign: false });
+        events.iter().all(|event| position.advance(&reference, stream, event).is_ok())
     }
 
     #[test]
-    fn a_change_that_comes_twice_late_or_never_is_a_problem() {
-        let all = watched("3", &[5, 6, 9]);
-        assert_eq!(problems(&[all.clone(), watched("5", &[6, 9])]), [""; 0]);
-        assert_eq!(problems(&[all.clone(), watched("3", &[5, 9])]).len(), 1, "it has missed one");
-        assert_eq!(problems(&[all.clone(), watched("3", &[5, 6, 6, 9])]).len(), 1);
-        assert_eq!(problems(&[all.clone(), watched("3", &[6, 5, 9])]).len(), 1);
-        let mut told = watched("3", &[5]);
-        told.begin_after(8);
-        told.see(json!({ "index": 9, "key": "k", "value": "v9" }));
-        assert_eq!(problems(&[all.clone(), told]), [""; 0], "it was told that some are missing");
-        let mut twice = all;
-        twice.see(json!({ "index": 10, "key": "k", "value": "v9" }));
-        assert_eq!(problems(&[twice]).len(), 1, "a write was done twice");
-    }
-
-    #[test]
-    fn a_change_that_no_watcher_has_seen_is_a_problem() {
-        let seen = watched("3", &[5, 9]);
-        let differences = |keys: &[(&str, u64)]| {
-            seen.differences(&keys.iter().map(|(key, index)| ((*key).to_owned(), *index)).collect(), 10).len()
+    fn a_change_that_comes_twice_never_or_altered_is_a_problem() {
+        let change = |index: u64, value: &str| {
+            format!(
+                "id: {index}\nevent: change\ndata: {{\"index\":{index},\"key\":\"a\",\"value\":\"{value}\"}}"
+            )
         };
-        assert_eq!(differences(&[("k", 9), ("older", 3)]), 0);
-        assert_eq!(differences(&[("k", 9), ("untold", 7)]), 1);
-        assert_eq!(differences(&[]), 1, "k was deleted");
+        let (second, fourth) = (change(2, "2"), change(4, "4"));
+        assert!(accepts(9, &["id: 1", &second, ":", "id: 3", &fourth]));
+        for wrong in [&[&*fourth][..], &[&second, &second], &[&change(2, "x")], &["id: 2"], &["id: 0"]] {
+            assert!(!accepts(9, wrong), "{wrong:?}");
+        }
     }
 
     #[test]
-    fn a_watch_may_skip_only_forwards() {
-        for (position, count) in [("8", 0), ("4", 1), ("", 1)] {
-            let mut seen = watched("3", &[5]);
-            seen.skip_to(position);
-            assert_eq!(problems(&[seen]).len(), count, "{position:?}");
-        }
+    fn a_watch_may_skip_only_forwards_and_only_beyond_its_history() {
+        let lagged = |id| format!("id: {id}\nevent: lagged\ndata: {{}}");
+        assert!(accepts(2, &[&lagged(2)]));
+        assert!(!accepts(3, &[&lagged(2)]) && !accepts(2, &[&lagged(0)]));
     }
 }

@@ -10,7 +10,7 @@ use serde::{Deserialize, Serialize};
 
 use super::problem::Problem;
 use super::request::{ForwardOnly, json_of, options_of};
-use super::{App, newcomers};
+use super::{App, applicants, newcomers};
 use crate::node::{ActorStatus, NodeFailure, Rejection};
 
 /// Maximum delay on the network of the last message from a node that has died.
@@ -41,17 +41,28 @@ pub(super) async fn members(State(app): State<App>, request: Request) -> Result<
     options_of::<ForwardOnly>(&uri)?;
     let MembersWanted { add, remove, learners } = json_of(request).await?;
     if let Some(stranger) = add.iter().chain(&learners).find(|id| app.url_of(**id).is_none()) {
-        let cluster = &app.identity.cluster;
-        let mend = format!(
-            "restart all nodes with it in --peers and with --cluster {cluster}, and start it with --join"
-        );
-        return Err(unknown_node(*stranger, &mend));
+        let mend = "start it with --join and the URL of a member, and it adds itself";
+        return Err(unknown_node(*stranger, mend));
     }
-    let declined = |failure| app.problem(failure, &uri);
+    // A node that is taken out while it joins must not add itself again.
+    let leaving = [&remove[..], &learners].concat();
+    let _no_join_meanwhile = match app.addresses().book().exists() && !leaving.is_empty() {
+        true => {
+            let lock = app.changing_members.lock().await;
+            applicants::cancel_joins(&app, &leaving, &uri).await?;
+            Some(lock)
+        }
+        false => None,
+    };
+    change(&app, MembershipChange { add, remove, learners }, &uri).await.map(Json)
+}
+
+/// Changes the members. `uri` is that of the request.
+pub(super) async fn change(app: &App, change: MembershipChange, uri: &Uri) -> Result<MembersView, Problem> {
+    let declined = |failure| app.problem(failure, uri);
     let before = app.node.status().await.map_err(declined)?;
-    let is_member =
-        |id: &NodeId| [&before.voters, &before.outgoing, &before.learners].iter().any(|set| set.contains(id));
-    if let Some(stranger) = remove.iter().find(|id| app.url_of(**id).is_none() && !is_member(id)) {
+    let is_known = |id: &NodeId| app.url_of(*id).is_some() || before.members().contains(id);
+    if let Some(stranger) = change.remove.iter().find(|id| !is_known(id)) {
         return Err(unknown_node(*stranger, "no member has this name, so it cannot be removed"));
     }
     if before.role == RoleName::Leader {
@@ -59,16 +70,15 @@ pub(super) async fn members(State(app): State<App>, request: Request) -> Result<
         // died just before this request has been silent for longer.
         tokio::time::sleep(app.election_timeout + NETWORK_DELAY_MAX).await;
     }
-    let lost = newcomers::voters_without_disk(&app, &add).await?;
-    let change = MembershipChange { add, remove, learners };
+    let lost = newcomers::voters_without_disk(app, &change.add).await?;
     let entry = if lost.is_empty() {
         app.node.change_members(change.clone()).await.map_err(|failure| match failure {
             NodeFailure::Rejection(Rejection::Refused(Refusal::BadChange)) => bad_change(&before, &change),
             failure => declined(failure),
         })?
     } else {
-        newcomers::take_votes_away(&app, &lost).await.map_err(declined)?;
-        newcomers::change_after_another(&app, &change).await.map_err(|failure| {
+        newcomers::take_votes_away(app, &lost).await.map_err(declined)?;
+        newcomers::change_after_another(app, &change).await.map_err(|failure| {
             let done = format!("only the first step is done, which took the vote of {} away", list(&lost));
             declined(failure).after(&done)
         })?
@@ -76,7 +86,7 @@ pub(super) async fn members(State(app): State<App>, request: Request) -> Result<
     let status = app.node.status().await.map_err(|failure| {
         declined(failure).after(&format!("the change is committed by entry {}", entry.index))
     })?;
-    Ok(Json(MembersView { voters: status.voters, learners: status.learners, index: entry.index }))
+    Ok(MembersView { voters: status.voters, learners: status.learners, index: entry.index })
 }
 
 /// Explains why the core refuses a change that can never succeed.
@@ -96,12 +106,12 @@ fn bad_change(before: &ActorStatus, change: &MembershipChange) -> Problem {
     Problem::new(StatusCode::CONFLICT, "bad_change", format!("{why}: nothing was changed"))
 }
 
-fn unknown_node(id: NodeId, mend: &str) -> Problem {
+pub(super) fn unknown_node(id: NodeId, mend: &str) -> Problem {
     let detail = format!("no node {id} is known here, it has no address: {mend}");
     Problem::new(StatusCode::BAD_REQUEST, "unknown_node", detail)
 }
 
-fn list(ids: &[NodeId]) -> String {
+pub(super) fn list(ids: &[NodeId]) -> String {
     ids.iter().map(NodeId::to_string).collect::<Vec<_>>().join(", ")
 }
 

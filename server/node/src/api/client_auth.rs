@@ -1,27 +1,32 @@
-//! Client authentication: with `--client-token-file`, a node serves only requests with its token.
+//! Client authentication: with `--client-token-file`, a node serves only requests with a token of that file.
 //!
 //! The event streams of a browser cannot send an `Authorization` header, so a browser exchanges the token for a session
 //! cookie.
 
+use axum::body::Body;
 use axum::extract::{Request, State};
 use axum::http::{HeaderMap, HeaderValue, StatusCode, header};
 use axum::middleware::Next;
 use axum::response::{IntoResponse, Response};
+use futures_util::StreamExt;
 
 use super::problem::Problem;
 use super::{App, problem};
-use crate::client::{Authorities, Http, Token};
-use crate::settings::ClientToken;
+use crate::client::{Http, Token};
+use crate::settings::{AcceptedToken, ClientToken};
 
-/// The name of the cookie that holds a session.
+/// The beginning of the name of a cookie that holds a session.
 const COOKIE: &str = "mini-raft-session";
 
-/// Serves only requests with the token or a session.
+/// Serves only requests with a token or a session. A stream of events ends when its token is removed.
 pub(super) async fn check(State(app): State<App>, request: Request, next: Next) -> Response {
-    match refused(&app, request.headers()) {
-        None => problem::completed(&app, next.run(request).await),
-        Some(refusal) => refusal,
+    let Some(tokens) = &app.client_token else { return problem::completed(&app, next.run(request).await) };
+    let Some(token) = shown(tokens, request.headers()) else { return refusal(request.headers()) };
+    let answer = problem::completed(&app, next.run(request).await);
+    if answer.headers().get(header::CONTENT_TYPE).is_none_or(|kind| kind != "text/event-stream") {
+        return answer;
     }
+    answer.map(|events| Body::from_stream(events.into_data_stream().take_until(tokens.removal_of(token))))
 }
 
 /// Completes an answer to a client that may have no token. If this cluster requires one, the answer stays as it is:
@@ -32,41 +37,47 @@ pub(super) fn add_public_details(app: &App, answer: Response) -> Response {
 
 /// The answer to a request without a valid token or session; `None` if it may be served.
 pub(super) fn refused(app: &App, headers: &HeaderMap) -> Option<Response> {
-    let token = app.client_token.as_ref()?;
-    if has_token(token, headers) || has_session(token, headers) {
-        return None;
-    }
-    let detail = if headers.contains_key(header::AUTHORIZATION) {
-        "the token in the header Authorization is not the token of this cluster"
+    shown(app.client_token.as_ref()?, headers).is_none().then(|| refusal(headers))
+}
+
+fn refusal(headers: &HeaderMap) -> Response {
+    // RFC 6750, 3.1: a request without a token gets no error code.
+    let (detail, challenge) = if headers.contains_key(header::AUTHORIZATION) {
+        let detail = "the token in the header Authorization is not the token of this cluster";
+        (detail, r#"Bearer realm="mini-raft", error="invalid_token""#)
     } else {
-        "this cluster requires a token: send the header Authorization: Bearer TOKEN"
+        let detail = "this cluster requires a token: send the header Authorization: Bearer TOKEN";
+        (detail, r#"Bearer realm="mini-raft""#)
     };
     let mut response = Problem::new(StatusCode::UNAUTHORIZED, "unauthorized", detail).into_response();
-    response.headers_mut().insert(header::WWW_AUTHENTICATE, HeaderValue::from_static("Bearer"));
-    Some(response)
+    response.headers_mut().insert(header::WWW_AUTHENTICATE, HeaderValue::from_static(challenge));
+    response
 }
 
-fn has_token(token: &ClientToken, headers: &HeaderMap) -> bool {
+/// The valid token that a request shows, itself or as a session.
+fn shown(tokens: &ClientToken, headers: &HeaderMap) -> Option<AcceptedToken> {
     let sent = headers.get(header::AUTHORIZATION).and_then(|value| value.to_str().ok()?.split_once(' '));
-    sent.is_some_and(|(scheme, sent)| {
-        scheme.eq_ignore_ascii_case("bearer") && token.is(sent.trim().as_bytes())
+    let sent = sent.filter(|(scheme, _)| scheme.eq_ignore_ascii_case("bearer"));
+    sent.and_then(|(_, sent)| tokens.find(|token| token.is(sent.trim().as_bytes()))).or_else(|| {
+        let cookies = headers.get_all(header::COOKIE).iter().filter_map(|cookies| cookies.to_str().ok());
+        let cookies = cookies.flat_map(|cookies| cookies.split(';')).filter_map(|it| it.split_once('='));
+        let mut sessions = cookies.filter(|(name, _)| name.trim().starts_with(COOKIE));
+        sessions.find_map(|(_, session)| tokens.find(|token| token.is_session(session.trim().as_bytes())))
     })
-}
-
-fn has_session(token: &ClientToken, headers: &HeaderMap) -> bool {
-    let cookies = headers.get_all(header::COOKIE).iter().filter_map(|cookies| cookies.to_str().ok());
-    let mut cookies = cookies.flat_map(|cookies| cookies.split(';')).filter_map(|it| it.split_once('='));
-    cookies.any(|(name, value)| name.trim() == COOKIE && token.is_session(value.trim().as_bytes()))
 }
 
 /// `POST /v1/session`: sets a session cookie. [`check`] has verified the token.
 pub(super) async fn session(State(app): State<App>, headers: HeaderMap) -> Response {
     let mut response = StatusCode::NO_CONTENT.into_response();
-    if let Some(token) = &app.client_token {
-        // Browsers send the origin of the page with each POST. With https, a proxy in front of this node speaks TLS.
-        let origin = headers.get(header::ORIGIN).map_or(&b""[..], HeaderValue::as_bytes);
-        let secure = if origin.starts_with(b"https://") { "; Secure" } else { "" };
-        let cookie = format!("{COOKIE}={}; Path=/; HttpOnly; SameSite=Strict{secure}", token.session());
+    // Not the first token in place of one that was removed just now: its session would outlast the removal.
+    if let Some(token) = app.client_token.as_ref().and_then(|tokens| shown(tokens, &headers)) {
+        // Browsers send the origin of the page with each POST. Behind a proxy, its scheme is not that of this node.
+        let origin = headers.get(header::ORIGIN);
+        let is_https = origin.map_or(app.tls.is_some(), |origin| origin.as_bytes().starts_with(b"https://"));
+        let (session, secure) = (token.session(), if is_https { "; Secure" } else { "" });
+        // A browser keeps one cookie of each name for all ports of a host, so each token needs a name of its own.
+        let name = format!("{COOKIE}-{}", &session[..8]);
+        let cookie = format!("{name}={session}; Path=/; HttpOnly; SameSite=Strict{secure}");
         let cookie = HeaderValue::try_from(cookie).expect("a session is hexadecimal");
         response.headers_mut().insert(header::SET_COOKIE, cookie);
     }
@@ -74,21 +85,33 @@ pub(super) async fn session(State(app): State<App>, headers: HeaderMap) -> Respo
 }
 
 impl App {
-    /// Creates a client that sends this node's own token to the other nodes.
+    /// Creates a client that sends this node's first token to the other nodes.
     pub(super) fn client(&self) -> Http {
-        let token = self.client_token.as_ref();
-        let token = token.map(|token| Token::of_authorization(&token.authorization()));
-        Http::with(token.map(|token| token.expect("a token is visible ASCII")), Authorities::none())
+        self.client_for(&HeaderMap::new())
     }
 
-    /// Puts this node's own token on a request to another node, in place of the client's credentials.
+    /// Creates a client that asks the other nodes on behalf of a request with these headers.
+    pub(super) fn client_for(&self, headers: &HeaderMap) -> Http {
+        let token = self.token_for(headers).map(|token| Token::of_authorization(&token.authorization()));
+        Http::with(token.map(|token| token.expect("a token is visible ASCII")), self.authorities.clone())
+    }
+
+    /// Puts a token on a request to another node, in place of the client's credentials.
     pub(super) fn authorize(&self, headers: &mut HeaderMap) {
+        let token = self.token_for(headers);
         headers.remove(header::COOKIE);
         headers.remove(header::AUTHORIZATION);
-        if let Some(token) = &self.client_token {
+        if let Some(token) = token {
             let mut value = HeaderValue::try_from(token.authorization()).expect("a token is visible ASCII");
             value.set_sensitive(true);
             headers.insert(header::AUTHORIZATION, value);
         }
+    }
+
+    /// The token for a request to another node: the one that the client has shown, or else the first. While the token is
+    /// being changed, the nodes have different files, and only the clients' token is in all of them.
+    fn token_for(&self, headers: &HeaderMap) -> Option<AcceptedToken> {
+        let tokens = self.client_token.as_ref()?;
+        Some(shown(tokens, headers).unwrap_or_else(|| tokens.first()))
     }
 }

@@ -6,13 +6,11 @@
 //! itself, and `/v1/cluster` never, so that relays cannot be chained. `cross_site` has already checked whether the
 //! client may use this node at all.
 
-use std::convert::Infallible;
 use std::sync::Arc;
 
 use axum::body::Body;
 use axum::extract::{Path, Request, State};
 use axum::http::{HeaderMap, StatusCode, Uri};
-use axum::response::sse::Event;
 use axum::response::{IntoResponse, Response};
 use futures_util::stream::{self, StreamExt};
 use mini_raft_protocol::NodeId;
@@ -20,6 +18,7 @@ use serde::Deserialize;
 
 use super::problem::Problem;
 use super::request::{options_of, read_body};
+use super::sse::Event;
 use super::{App, forward, sse};
 use crate::client::ReportedPeer;
 use crate::recording;
@@ -58,17 +57,17 @@ pub(super) async fn events(
         let after = after.iter().find(|(of, _)| *of == node.id).map(|(_, event)| (*event).to_owned());
         Some((node, after))
     });
-    let parts = recording::live(&app.client(), nodes.collect()).map_err(|error| {
+    let parts = recording::live(&app.client_for(&headers), nodes.collect()).map_err(|error| {
         tracing::warn!(%error, "the cluster cannot be followed");
         Problem::new(StatusCode::TOO_MANY_REQUESTS, "overloaded", "the system has no thread for it now")
     })?;
     let events = stream::unfold((parts, place), |(mut parts, place)| async {
         let recording::LineBatch { id, lines } = parts.recv().await?;
-        let event = Event::default().data(lines);
-        let event = if id.is_empty() { event } else { event.id(id) };
-        Some((Ok::<_, Infallible>(event), (parts, place)))
+        let fields = [("data", &*lines), ("id", &*id)];
+        let event = Event::of(if id.is_empty() { &fields[..1] } else { &fields });
+        Some((event, (parts, place)))
     });
-    Ok(sse::response_of(events.take_until(app.stopped())))
+    Ok(sse::response_of(events.take_until(app.stopped()), &app.turns))
 }
 
 /// `/v1/cluster/NODE/…`: relays the request to `/v1/…` of that node.

@@ -7,16 +7,19 @@ use axum::response::Response;
 use hyper::StatusCode;
 use hyper::header::{CONNECTION, HeaderValue};
 use tokio::sync::{OwnedSemaphorePermit, Semaphore};
+use tokio::time::timeout;
 
+use super::handshake::handshake;
+use super::open_files::ConnectionLimits;
 use crate::platform::Socket;
+use crate::settings::NodeTls;
 
 /// Maximum number of reserved slots. A connection gets one if its first bytes request a peer's path or a health check.
 const RESERVED_MAX: usize = 64;
-/// Maximum number of connections that may wait for their first bytes when only reserved slots are left. It is high
-/// enough that silent connections of clients that reconnect after each refusal do not fill it.
-pub(super) const UNIDENTIFIED_MAX: usize = 1024;
 /// Timeout for these first bytes.
 const FIRST_BYTES_TIMEOUT: Duration = Duration::from_millis(500);
+/// The same timeout while no further connection can wait for its first bytes.
+const CROWDED_TIMEOUT: Duration = Duration::from_millis(50);
 
 /// What a connection may use its slot for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -110,6 +113,14 @@ impl Shares {
     }
 }
 
+/// The right of a new connection to stay open for now.
+pub(super) enum Admission {
+    /// It has a slot for clients.
+    Client(OwnedSemaphorePermit),
+    /// It may wait for its first bytes.
+    Unidentified(OwnedSemaphorePermit),
+}
+
 /// All connection slots of a node.
 #[derive(Clone, Debug)]
 pub(super) struct Slots {
@@ -117,33 +128,69 @@ pub(super) struct Slots {
     unidentified: Arc<Semaphore>,
     peers: Arc<Semaphore>,
     health_checks: Arc<Semaphore>,
+    tls: Option<NodeTls>,
 }
 
 impl Slots {
-    pub(super) fn new(connections_max: usize) -> Slots {
-        let Shares { clients, peers, health_checks } = Shares::of(connections_max);
+    pub(super) fn new(limits: ConnectionLimits, tls: Option<NodeTls>) -> Slots {
+        let Shares { clients, peers, health_checks } = Shares::of(limits.served);
         let slots = |count| Arc::new(Semaphore::new(count));
         Slots {
             clients: ClientSlots::new(clients),
-            unidentified: slots(UNIDENTIFIED_MAX),
+            unidentified: slots(limits.unidentified),
             peers: slots(peers),
             health_checks: slots(health_checks),
+            tls,
         }
     }
 
-    /// Takes a slot for this connection, if one is free. When only reserved slots are left, the connection's first
-    /// bytes decide whether it may use one.
-    pub(super) async fn take(&self, stream: &Socket) -> Option<ConnectionSlot> {
+    /// Waits until a new connection may stay open, for which silent ones must give way. Closing it unseen would
+    /// let a crowd of clients keep peers out.
+    pub(super) async fn admit(&self) -> Admission {
         if let Some(permit) = self.clients.take() {
-            return Some(ConnectionSlot { purpose: SlotPurpose::Any, _permit: permit });
+            return Admission::Client(permit);
         }
-        let _unidentified = self.unidentified.clone().try_acquire_owned().ok()?;
+        Admission::Unidentified(self.unidentified.clone().acquire_owned().await.expect("nothing closes it"))
+    }
+
+    /// Takes a slot for this connection, if one is free. When only reserved slots are left, the connection's first
+    /// bytes decide whether it may use one. A TLS handshake happens here, so that it counts against the limits too.
+    pub(super) async fn take(
+        &self,
+        admission: Admission,
+        mut stream: Socket,
+    ) -> Option<(ConnectionSlot, Socket)> {
+        let _unidentified = match admission {
+            Admission::Client(permit) => {
+                let stream = handshake(stream, self.tls.as_ref()).await?;
+                return Some((ConnectionSlot { purpose: SlotPurpose::Any, _permit: permit }, stream));
+            }
+            Admission::Unidentified(permit) => permit,
+        };
         let mut first = [0; 16];
-        let peeked = tokio::time::timeout(FIRST_BYTES_TIMEOUT, stream.peek(&mut first)).await;
-        let count = peeked.ok()?.ok()?;
+        tokio::select! {
+            biased;
+            peeked = stream.peek(&mut first) => peeked.ok()?,
+            _ = timeout(FIRST_BYTES_TIMEOUT, self.crowded()) => return None,
+        };
+        // Only silent connections give way to a crowd: the handshake of a distant peer takes longer than that.
+        let peeked = async {
+            let mut stream = handshake(stream, self.tls.as_ref()).await?;
+            Some((stream.peek(&mut first).await.ok()?, stream))
+        };
+        let (count, stream) = timeout(2 * FIRST_BYTES_TIMEOUT, peeked).await.ok()??;
         let purpose = SlotPurpose::of(&first[..count])?;
         let reserved = if purpose == SlotPurpose::Peer { &self.peers } else { &self.health_checks };
-        Some(ConnectionSlot { purpose, _permit: reserved.clone().try_acquire_owned().ok()? })
+        Some((ConnectionSlot { purpose, _permit: reserved.clone().try_acquire_owned().ok()? }, stream))
+    }
+
+    async fn crowded(&self) {
+        loop {
+            tokio::time::sleep(CROWDED_TIMEOUT).await;
+            if self.unidentified.available_permits() == 0 {
+                return;
+            }
+        }
     }
 }
 

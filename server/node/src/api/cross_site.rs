@@ -67,7 +67,7 @@ fn refusal(node: &ApiIdentity, request: &Request) -> Option<String> {
         return Some(format!("the Host {host:?} is not a name of this node: add it with --public-names"));
     }
     if let Some(origin) = headers.get(header::ORIGIN) {
-        let own = format!("http://{}", host.unwrap_or_default());
+        let own = format!("{}://{}", node.scheme, host.unwrap_or_default());
         let is_own = |origin: &str| origin.eq_ignore_ascii_case(&own) || node.public.has_origin(origin);
         return match origin.to_str() {
             Ok(origin) if is_own(origin) => is_from(request, "cross-site").then(cross_site),
@@ -105,7 +105,7 @@ fn is_own_host(host: &str, node: &ApiIdentity) -> bool {
     let bare = name.trim_start_matches('[').trim_end_matches(']');
     bare.parse::<IpAddr>().is_ok()
         || bare.eq_ignore_ascii_case("localhost")
-        || node.hosts.iter().any(|own| without_dot(own).eq_ignore_ascii_case(&name))
+        || node.addresses.has_host(|own| without_dot(own).eq_ignore_ascii_case(&name))
         || node.public.has_host(&name)
 }
 
@@ -120,22 +120,27 @@ fn without_dot(name: &str) -> &str {
 
 #[cfg(test)]
 mod tests {
-    use std::collections::BTreeMap;
-
     use axum::body::Body;
     use mini_raft_protocol::NodeId;
 
     use super::*;
+    use crate::node::Addresses;
     use crate::settings::PublicNames;
+    use crate::storage::KnownAddresses;
+
+    fn at(authority: &str) -> Addresses {
+        let known = KnownAddresses { advertised: Some(authority.to_owned()), ..KnownAddresses::default() };
+        Addresses::of(NodeId(0), false, known)
+    }
 
     fn node() -> ApiIdentity {
         ApiIdentity {
             id: NodeId(0),
             cluster: "c".to_owned(),
-            urls: BTreeMap::new(),
-            hosts: vec!["raft-0.raft".to_owned()],
+            addresses: at("raft-0.raft:8000"),
             public: PublicNames::of("kv_nodes,https://raft.example.com"),
             chaos: false,
+            scheme: "http",
         }
     }
 
@@ -176,42 +181,6 @@ mod tests {
         }
     }
 
-    /// Returns the value of `MINI_RAFT_PUBLIC_NAMES` in a deployment file. The value may span several lines.
-    fn names_in(file: &str) -> String {
-        let path = concat!(env!("CARGO_MANIFEST_DIR"), "/../../").to_owned() + file;
-        let text = std::fs::read_to_string(path).expect("a file");
-        let (_, after) = text.split_once("MINI_RAFT_PUBLIC_NAMES").expect("the names are set");
-        let after = after.trim_start_matches([':', ' ', '\n']);
-        let after = after.strip_prefix("value: >-\n").unwrap_or(after);
-        let mut names = String::new();
-        for line in after.lines() {
-            names.push_str(line.trim());
-            if !line.ends_with(',') {
-                break;
-            }
-        }
-        names
-    }
-
-    /// The node must know these names: a client that uses one cannot follow a redirect to a node's internal name.
-    #[test]
-    fn what_is_deployed_knows_the_names_under_which_it_is_reached() {
-        let compose = PublicNames::of(&names_in("docker-compose.yml"));
-        assert!(["localhost", "127.0.0.1"].iter().all(|host| compose.has_host(host)), "{compose:?}");
-        let names = names_in("docs/deploy/statefulset.yaml");
-        let names = names.replace("$(NAMESPACE)", "ns").replace("$(MINI_RAFT_ID)", "node-0");
-        let node = ApiIdentity {
-            hosts: vec!["node-0.mini-raft".to_owned()],
-            public: PublicNames::of(&names),
-            ..node()
-        };
-        for service in ["mini-raft", "node-0.mini-raft"] {
-            for domain in ["", ".ns", ".ns.svc", ".ns.svc.cluster.local", ".ns.svc.cluster.local."] {
-                assert!(is_own_host(&format!("{service}{domain}:8000"), &node), "{service}{domain}");
-            }
-        }
-    }
-
     #[test]
     fn only_own_pages_are_allowed() {
         let with = |host, origin| is_refused("PUT /v1/kv/a", &[("host", host), ("origin", origin)]);
@@ -222,6 +191,11 @@ mod tests {
         for origin in ["http://evil.example", "null", "https://127.0.0.1:8000", "https://kv_nodes"] {
             assert!(with("127.0.0.1:8000", origin), "{origin}");
         }
+        let with_tls = |origin| {
+            let request = request("PUT /v1/kv/a", &[("host", "127.0.0.1:8000"), ("origin", origin)]);
+            refusal(&ApiIdentity { scheme: "https", ..node() }, &request).is_some()
+        };
+        assert!(!with_tls("https://127.0.0.1:8000") && with_tls("http://127.0.0.1:8000"));
     }
 
     #[test]

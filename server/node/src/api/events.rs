@@ -1,18 +1,20 @@
 //! `GET /v1/events`: the feed of this node, as server-sent events.
 
 use std::collections::VecDeque;
-use std::convert::Infallible;
+use std::sync::Arc;
 
 use axum::extract::State;
 use axum::http::{HeaderMap, Uri};
 use axum::response::Response;
-use axum::response::sse::Event;
+use bytes::Bytes;
 use futures_util::stream::{self, Stream};
 use serde::Deserialize;
 use tokio::sync::watch;
 
+use super::pieces::PIECE_BYTES;
 use super::problem::Problem;
 use super::request::options_of;
+use super::sse::Event;
 use super::{App, sse};
 use crate::feed::{FeedReader, Missed};
 use crate::node::NodeHandle;
@@ -89,7 +91,7 @@ pub(super) async fn events(
         Some(next) => follower.send_position(next),
         None => follower.take_view().await.map_err(|failure| app.problem(failure, &uri))?,
     }
-    Ok(sse::response_of(follower.events()))
+    Ok(sse::response_of(follower.events(), &app.turns))
 }
 
 /// The state of one client's event stream.
@@ -104,7 +106,7 @@ struct EventStream {
 }
 
 impl EventStream {
-    fn events(self) -> impl Stream<Item = Result<Event, Infallible>> {
+    fn events(self) -> impl Stream<Item = Event> {
         stream::unfold(self, |mut follower| async {
             while follower.ready.is_empty() {
                 if follower.ended {
@@ -113,7 +115,7 @@ impl EventStream {
                 follower.go_on().await;
             }
             let event = follower.ready.pop_front()?;
-            Some((Ok(event), follower))
+            Some((event, follower))
         })
     }
 
@@ -133,22 +135,27 @@ impl EventStream {
                     () = tokio::time::sleep(sse::POSITION_INTERVAL) => self.send_position(next),
                     () = stopped => {
                         let end = format!(r#"{{"last_seq":{}}}"#, next - 1);
-                        self.ready.push_back(Event::default().event("end").data(end));
+                        self.ready.push_back(Event::of(&[("event", "end"), ("data", &end)]));
                         self.ended = true;
                     }
                 }
             }
             Ok(lines) => {
+                let mut bytes = 0;
                 for (seq, line) in lines {
-                    self.ready.push_back(self.event(seq, &line));
-                    self.next = Some(seq + 1);
+                    bytes += line.len();
+                    self.push_line(seq, Bytes::from_owner(Arc::<[u8]>::from(line)));
+                    // A slow client must not keep many long lines alive.
+                    if bytes >= PIECE_BYTES {
+                        break;
+                    }
                 }
             }
             // The client reads too slowly, or reconnects too late, and has missed lines. It is told
             // so, and gets a new view.
             Err(Missed { first }) => {
                 let lagged = format!(r#"{{"from_seq":{next},"first_seq":{first}}}"#);
-                self.ready.push_back(Event::default().event("lagged").data(lagged));
+                self.ready.push_back(Event::of(&[("event", "lagged"), ("data", &lagged)]));
                 self.next = None;
             }
         }
@@ -156,22 +163,22 @@ impl EventStream {
 
     async fn take_view(&mut self) -> Result<(), crate::node::NodeFailure> {
         let view = self.node.view().await?;
-        self.ready.push_back(self.event(view.seq, &view.line));
-        self.next = Some(view.seq + 1);
+        self.push_line(view.seq, view.line.into());
         Ok(())
     }
 
     /// Sends the position before line `next`, so that a client that loses its connection now continues with that line.
     fn send_position(&mut self, next: u64) {
-        self.ready.push_back(self.position(next - 1));
+        self.ready.push_back(sse::position(self.id_of(next - 1)));
     }
 
-    fn event(&self, seq: u64, line: &str) -> Event {
-        self.position(seq).data(line)
+    fn push_line(&mut self, seq: u64, line: Bytes) {
+        self.ready.push_back(Event::of_line(&self.id_of(seq), line));
+        self.next = Some(seq + 1);
     }
 
-    fn position(&self, seq: u64) -> Event {
-        sse::position(format_args!("{:016x}.{seq}", self.reader.feed().boot().0))
+    fn id_of(&self, seq: u64) -> String {
+        format!("{:016x}.{seq}", self.reader.feed().boot().0)
     }
 }
 

@@ -15,6 +15,7 @@ use hyper::service::Service;
 use hyper_util::service::TowerToHyperService;
 
 use super::{App, client_auth, cross_site, forward, kv, problem};
+use crate::client::NODE_URL;
 
 /// Serves all requests. Clones are cheap.
 #[derive(Clone)]
@@ -32,13 +33,17 @@ impl Front {
     /// Answers a request.
     pub(super) async fn serve(self, request: hyper::Request<Incoming>) -> Result<Response, Infallible> {
         let request = request.map(Body::new);
-        let answer = if let Some(problem) = cross_site::without_host(&request) {
+        let tls_url = self.app.tls_url.clone();
+        let mut answer = if let Some(problem) = cross_site::without_host(&request) {
             client_auth::add_public_details(&self.app, problem.into_response())
         } else if is_for_one_key(&request) {
             serve_key(self.app, request).await
         } else {
             self.router.call(request).await?
         };
+        if let Some(url) = tls_url {
+            answer.headers_mut().insert(NODE_URL, url);
+        }
         Ok(protected(answer))
     }
 }

@@ -1,18 +1,18 @@
 //! `/v1/kv`: keys and raw values.
 
-use axum::Json;
 use axum::body::Body;
 use axum::extract::{Request, State};
 use axum::http::request::Parts;
 use axum::http::{HeaderMap, HeaderName, HeaderValue, StatusCode, Uri, header};
 use axum::response::{IntoResponse, Response};
 use mini_raft_protocol::{Index, Term};
-use serde::{Deserialize, Serialize};
+use serde::Deserialize;
 use tokio::time::Instant;
 
 use super::App;
 use super::etag::{self, ConditionalRead, condition_of};
 use super::idempotency;
+use super::list_body;
 use super::problem::Problem;
 use super::request::{self, ForwardOnly, options_of, read_body, without_body};
 use crate::node::{CompletedRead, Consistency, NodeFailure, Query, ReadResult};
@@ -177,7 +177,7 @@ pub(super) async fn get(State(app): State<App>, request: Request) -> Result<Resp
             }
             ConditionalRead::PreconditionFailed => another_version(record.mod_index),
         },
-        ReadResult::Key(None) | ReadResult::Page(_) => not_found().into_response(),
+        ReadResult::Key(None) | ReadResult::Page(..) | ReadResult::Store(_) => not_found().into_response(),
     };
     describe(&app, response.headers_mut(), applied, term);
     Ok(response)
@@ -192,20 +192,23 @@ pub(super) async fn list(State(app): State<App>, request: Request) -> Result<Res
     if !(1..=PAGE_MAX).contains(&limit) {
         return Err(Problem::bad_request(format!("limit is {limit}, and must be from 1 to {PAGE_MAX}")));
     }
-    let after = options.cursor.as_deref().map(cursor::read).transpose()?;
-    let query = Query::Prefix { prefix: options.prefix, after, limit };
+    let after = options.cursor.as_deref().map(|cursor| cursor::read(cursor, app.cluster())).transpose()?;
+    let query = Query::Prefix { prefix: options.prefix, after, limit, memory: app.page_memory.clone() };
     let CompletedRead { applied, term, found } =
         read(&app, &head.uri, query, options.consistency.as_deref()).await?;
-    let page = match found {
-        ReadResult::Page(page) => PageView::of(&page),
-        ReadResult::Key(_) => PageView::default(),
+    let body = match found {
+        ReadResult::Page(RecordPage { items, next }, reservation) => {
+            let next = next.map(|last| cursor::write(&last, app.cluster()));
+            list_body::of(items, next.as_deref(), reservation, &app.turns)
+        }
+        ReadResult::Key(_) | ReadResult::Store(_) => list_body::of(Vec::new(), None, None, &app.turns),
     };
-    let mut response = Json(page).into_response();
+    let mut response = ([(header::CONTENT_TYPE, "application/json")], body).into_response();
     describe(&app, response.headers_mut(), applied, term);
     Ok(response)
 }
 
-async fn read(
+pub(super) async fn read(
     app: &App,
     uri: &Uri,
     query: Query,
@@ -230,57 +233,37 @@ async fn read(
     }
 }
 
-/// A page of keys as JSON.
-#[derive(Debug, Default, Serialize)]
-struct PageView {
-    items: Vec<KeyItemView>,
-    next_cursor: Option<String>,
-}
-
-/// A key and its value as JSON. The value is a text if it is valid UTF-8, else base64.
-#[derive(Debug, Serialize)]
-struct KeyItemView {
-    key: String,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    value: Option<String>,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    value_base64: Option<String>,
-    mod_index: u64,
-}
-
-impl PageView {
-    fn of(page: &RecordPage) -> PageView {
-        let items = page.items.iter().map(|(key, record)| {
-            let text = std::str::from_utf8(&record.value).ok().map(str::to_owned);
-            let base64 = text.is_none().then(|| data_encoding::BASE64.encode(&record.value));
-            KeyItemView {
-                key: key.to_string(),
-                value: text,
-                value_base64: base64,
-                mod_index: record.mod_index,
-            }
-        });
-        PageView { items: items.collect(), next_cursor: page.next.as_deref().map(cursor::write) }
-    }
-}
-
 /// The position after a page of a list. It is the last key of that page, so that changes between two pages do not make
-/// the list skip other keys.
+/// the list skip other keys. A recovered cluster adds the digits of its name, so that no list mixes its keys with those
+/// of another cluster.
 mod cursor {
+    use axum::http::StatusCode;
     use data_encoding::BASE64URL_NOPAD;
 
     use super::Problem;
+    use crate::recovered_name::digits_in;
 
-    pub(super) fn write(last: &str) -> String {
-        BASE64URL_NOPAD.encode(last.as_bytes())
+    pub(super) fn write(last: &str, cluster: &str) -> String {
+        let key = BASE64URL_NOPAD.encode(last.as_bytes());
+        match digits_in(cluster) {
+            Some(digits) => format!("{key}.{digits}"),
+            None => key,
+        }
     }
 
     /// Decodes a cursor. The API never issues one that is not UTF-8. Such a cursor is accepted all the same, because
     /// any text is a valid position among the keys.
-    pub(super) fn read(cursor: &str) -> Result<String, Problem> {
-        let bytes = BASE64URL_NOPAD.decode(cursor.as_bytes()).map_err(|_| {
+    pub(super) fn read(cursor: &str, cluster: &str) -> Result<String, Problem> {
+        let split = cursor.split_once('.').filter(|(_, digits)| digits.len() == 16);
+        let (key, digits) = split.map_or((cursor, None), |(key, digits)| (key, Some(digits)));
+        let bytes = BASE64URL_NOPAD.decode(key.as_bytes()).map_err(|_| {
             Problem::bad_request("this API never issues such a cursor: leave it out to start anew")
         })?;
+        if !cursor.is_empty() && digits != digits_in(cluster) {
+            let detail =
+                "this cursor is from before a recovery, or of another cluster: leave it out to start anew";
+            return Err(Problem::new(StatusCode::GONE, "compacted", detail));
+        }
         Ok(String::from_utf8_lossy(&bytes).into_owned())
     }
 }
@@ -328,7 +311,7 @@ fn another_version(mod_index: u64) -> Response {
     etag::add_header(problem.into_response(), mod_index)
 }
 
-fn describe(app: &App, headers: &mut HeaderMap, index: Index, term: Term) {
+pub(super) fn describe(app: &App, headers: &mut HeaderMap, index: Index, term: Term) {
     headers.insert(RAFT_INDEX, HeaderValue::from(index.0));
     headers.insert(RAFT_TERM, HeaderValue::from(term.0));
     headers.insert(SERVED_BY, app.served_by());
@@ -342,13 +325,23 @@ mod tests {
     #[test]
     fn a_cursor_is_a_key_in_base64url_and_every_other_text_in_it_is_a_place_too() {
         for key in ["a", "a/b c", "ä", "\u{10ffff}"] {
-            assert_eq!(cursor::read(&cursor::write(key)).ok().as_deref(), Some(key));
+            assert_eq!(cursor::read(&cursor::write(key, "c"), "c").ok().as_deref(), Some(key));
         }
         for no_text in ["_w", "gICA"] {
-            assert!(cursor::read(no_text).is_ok(), "{no_text}");
+            assert!(cursor::read(no_text, "c").is_ok(), "{no_text}");
         }
         for wrong in ["!!", "a", "_x", "YQ=="] {
-            assert!(cursor::read(wrong).is_err(), "{wrong}");
+            assert!(cursor::read(wrong, "c").is_err(), "{wrong}");
+        }
+    }
+
+    #[test]
+    fn a_cursor_does_not_cross_a_recovery() {
+        let clusters = ["c".to_owned(), crate::recovered_name::of(1), crate::recovered_name::of(2)];
+        for from in &clusters {
+            for to in &clusters {
+                assert_eq!(cursor::read(&cursor::write("a", from), to).is_ok(), from == to, "{from}, {to}");
+            }
         }
     }
 }

@@ -13,8 +13,6 @@ use tokio::sync::Semaphore;
 
 use crate::platform::Socket;
 
-/// How many connections may linger at once; further ones close immediately.
-pub(super) const LINGERING_MAX: usize = 128;
 /// Maximum number of bytes to drain.
 const DRAIN_BYTES_MAX: usize = 64 << 20;
 /// Maximum time for draining.
@@ -25,23 +23,27 @@ const DRAIN_TIMEOUT: Duration = Duration::from_secs(5);
 pub(super) struct LingeringClose(Arc<Semaphore>);
 
 impl LingeringClose {
-    pub(super) fn new() -> LingeringClose {
-        LingeringClose(Arc::new(Semaphore::new(LINGERING_MAX)))
+    /// At most this many connections linger at once; further ones close immediately.
+    pub(super) fn new(lingering_max: usize) -> LingeringClose {
+        LingeringClose(Arc::new(Semaphore::new(lingering_max)))
     }
 
     /// Ends the sending side, then drains what the client still sends, within limits, until the client closes too.
     pub(super) async fn close(&self, mut stream: Socket) {
         let Ok(_permit) = self.0.try_acquire() else { return };
-        // This fails if the connection has ended already.
-        if poll_fn(|context| Pin::new(&mut stream).poll_shutdown(context)).await.is_err() {
-            return;
-        }
+        let closing = async {
+            // This fails if the connection has ended already. With TLS, it waits for a client that reads nothing.
+            if poll_fn(|context| Pin::new(&mut stream).poll_shutdown(context)).await.is_ok() {
+                drain(&mut stream).await;
+            }
+        };
         // After the timeout the connection closes all the same.
-        let _ = tokio::time::timeout(DRAIN_TIMEOUT, drain(&mut stream)).await;
+        let _ = tokio::time::timeout(DRAIN_TIMEOUT, closing).await;
     }
 }
 
-async fn drain(stream: &mut Socket) {
+/// Reads and discards what the client still sends, until it closes the connection or has sent too much.
+pub(super) async fn drain(stream: &mut Socket) {
     let (mut left, mut discarded) = (DRAIN_BYTES_MAX, vec![0; 16 << 10]);
     while left > 0 {
         let mut buffer = ReadBuf::new(&mut discarded);

@@ -139,6 +139,13 @@ pub(super) async fn metrics(State(app): State<App>, headers: HeaderMap) -> Respo
         raft.register("learners", "Servers that only get the log", gauge(status.learners.len() as u64));
         raft.register("disk_full", "1 while a write waits for room", gauge(u64::from(status.disk_full)));
         raft.register("keys", "Keys in the store", gauge(status.keys));
+        raft.register(
+            "store_bytes",
+            "The size of the store that counts towards the quota",
+            gauge(status.store_bytes),
+        );
+        raft.register("quota_bytes", "The quota of the store, if this node leads", gauge(status.quota_bytes));
+        raft.register("quota_refusals", "Writes refused because of the quota", count(status.quota_refusals));
     }
     let mut text = String::new();
     encode(&mut text, &registry).expect("a text takes whatever is written into it");

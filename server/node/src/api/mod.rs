@@ -4,6 +4,9 @@
 //! `fast_path` receives their requests. Every error is a `problem::Problem`.
 
 mod admin;
+mod applicants;
+mod backup;
+mod change_events;
 mod chaos;
 mod client_auth;
 mod cluster;
@@ -14,10 +17,12 @@ mod etag;
 mod events;
 mod fast_path;
 mod forward;
+mod handshake;
 mod idempotency;
 mod idle_timeout;
 mod kv;
 mod lingering_close;
+mod list_body;
 mod metrics;
 mod metrics_format;
 mod newcomers;
@@ -25,6 +30,7 @@ mod open_files;
 mod openapi;
 mod page;
 mod peer;
+mod pieces;
 mod problem;
 mod request;
 mod serve;
@@ -33,7 +39,6 @@ mod status;
 mod watch;
 mod write_timeout;
 
-use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -47,19 +52,20 @@ use bytes::Bytes;
 use http_body_util::Full;
 use hyper_util::client::legacy::Client;
 use mini_raft_protocol::NodeId;
-use tokio::sync::{Semaphore, watch as watch_channel};
+use tokio::sync::{Mutex, Semaphore, watch as watch_channel};
 use tokio::time::Instant;
 
 use self::counters::{ApiCounters, CountersView};
 use self::problem::Problem;
-use crate::client::connections;
+use crate::client::{Authorities, connections};
 use crate::feed::Feed;
-use crate::node::{DiskGauge, NodeFailure, NodeHandle, PeerAuth};
+use crate::node::{Addresses, DiskGauge, NodeFailure, NodeHandle, PageMemory, PeerAuth};
 use crate::platform::Connector;
-use crate::settings::{ClientToken, NodeSettings, PublicNames};
+use crate::settings::{ClientToken, NodeSettings, NodeTls, PublicNames};
 
+pub(crate) use open_files::ConnectionLimits;
 pub use page::{PageFile, PageFiles, lab_router};
-pub use serve::{HttpServer, serve};
+pub(crate) use serve::serve;
 
 /// Maximum time to find out why a request timed out. Its client has already waited for the whole timeout.
 const DIAGNOSIS_TIMEOUT: Duration = Duration::from_millis(50);
@@ -87,12 +93,23 @@ pub struct AppState {
     requests: metrics::RequestMetrics,
     rejected_frames: metrics::RejectedFrames,
     watchers: Arc<Semaphore>,
+    change_events: change_events::ChangeEvents,
+    turns: pieces::Turns,
+    page_memory: PageMemory,
     followers: Arc<Semaphore>,
+    backups: Arc<Semaphore>,
     unproven: Semaphore,
+    /// Keeps the steps of a join from mixing with a removal.
+    changing_members: Mutex<()>,
     feed: Arc<Feed>,
     stopping: watch_channel::Receiver<bool>,
     http: Client<Connector, Full<Bytes>>,
     client_token: Option<ClientToken>,
+    tls: Option<NodeTls>,
+    /// Who signs the certificates of the peers; nobody without TLS.
+    authorities: Authorities,
+    /// This node's own URL, if it speaks TLS.
+    tls_url: Option<HeaderValue>,
     election_timeout: Duration,
     started: Instant,
     page: PageFiles,
@@ -121,28 +138,32 @@ struct ApiIdentity {
     id: NodeId,
     /// The cluster's name.
     cluster: String,
-    /// The configured URL of every node, without a slash at the end.
-    urls: BTreeMap<NodeId, String>,
-    /// The hosts of those URLs.
-    hosts: Vec<String>,
+    /// The addresses of all nodes.
+    addresses: Addresses,
     /// Further names under which clients reach this node.
     public: PublicNames,
     /// Whether `/v1/chaos` exists.
     chaos: bool,
+    /// `https` if this node speaks TLS, and otherwise `http`.
+    scheme: &'static str,
 }
 
 impl App {
     /// The state of a node with these settings.
     pub fn new(settings: &NodeSettings, parts: ApiParts) -> App {
         let ApiParts { node, peer_auth, gauge, feed, stopping, page } = parts;
+        let authorities =
+            settings.tls.as_ref().map_or_else(Authorities::none, |tls| tls.authorities().clone());
+        let own = peer_auth.addresses().authority_of(settings.id).filter(|_| settings.tls.is_some());
+        let tls_url = own.map(|authority| peer_auth.addresses().url(&authority));
         App(Arc::new(AppState {
             identity: ApiIdentity {
                 id: settings.id,
-                cluster: settings.cluster.to_string(),
-                urls: settings.peers.iter().map(|peer| (peer.id, peer.url.to_string())).collect(),
-                hosts: settings.peers.iter().map(|peer| peer.url.host().to_owned()).collect(),
+                cluster: peer_auth.cluster().to_string(),
+                addresses: peer_auth.addresses().clone(),
                 public: settings.public_names.clone(),
                 chaos: settings.enable_chaos,
+                scheme: if settings.tls.is_some() { "https" } else { "http" },
             },
             served_by: HeaderValue::try_from(settings.id.to_string())
                 .expect("a node's name is a header's value"),
@@ -153,12 +174,20 @@ impl App {
             requests: metrics::RequestMetrics::default(),
             rejected_frames: metrics::RejectedFrames::default(),
             watchers: Arc::new(Semaphore::new(settings.limits.watchers)),
+            change_events: change_events::ChangeEvents::default(),
+            turns: pieces::Turns::new(),
+            page_memory: PageMemory::new(),
             followers: Arc::new(Semaphore::new(cluster::FOLLOWERS_MAX)),
+            backups: Arc::new(Semaphore::new(backup::BACKUPS_MAX)),
             unproven: Semaphore::new(peer::UNPROVEN_MAX),
+            changing_members: Mutex::default(),
             feed,
             stopping,
-            http: connections(),
+            http: connections(authorities.clone()),
             client_token: settings.client_token.clone(),
+            tls: settings.tls.clone(),
+            authorities,
+            tls_url: tls_url.and_then(|url| HeaderValue::try_from(url).ok()),
             election_timeout: settings.election_timeout_min,
             started: Instant::now(),
             page,
@@ -173,12 +202,18 @@ impl App {
         &self.identity.cluster
     }
 
-    fn peers(&self) -> impl Iterator<Item = (NodeId, &str)> {
-        self.identity.urls.iter().map(|(id, url)| (*id, url.as_str()))
+    fn addresses(&self) -> &Addresses {
+        &self.identity.addresses
     }
 
-    fn url_of(&self, id: NodeId) -> Option<&str> {
-        self.identity.urls.get(&id).map(String::as_str)
+    /// All known nodes with their URLs.
+    fn peers(&self) -> impl Iterator<Item = (NodeId, String)> {
+        self.addresses().all().into_iter().map(|(id, authority)| (id, self.addresses().url(&authority)))
+    }
+
+    /// The URL of a node, without a slash at the end.
+    fn url_of(&self, id: NodeId) -> Option<String> {
+        self.addresses().authority_of(id).map(|authority| self.addresses().url(&authority))
     }
 
     fn uptime(&self) -> Duration {
@@ -222,6 +257,7 @@ fn router(app: App) -> Router {
         .route("/v1/kv/", get(kv::list))
         .route(kv::ROUTE_OF_A_KEY, get(kv::get).put(kv::put).delete(kv::delete))
         .route("/v1/members", post(admin::members))
+        .route("/v1/backup", get(backup::backup))
         .route("/v1/transfer", post(admin::transfer))
         .route("/v1/snapshot", post(admin::snapshot))
         .route(

@@ -108,7 +108,7 @@ async fn is_known_to_forget(app: &App, id: NodeId) -> bool {
 
 /// Asks the node for its status until it has started.
 async fn fetch_status(app: &App, id: NodeId, deadline: Instant) -> Result<NewcomerStatus, Problem> {
-    let url = app.url_of(id).unwrap_or_default().to_owned();
+    let url = app.url_of(id).unwrap_or_default();
     loop {
         let why = match timeout(ANSWER_TIMEOUT, ask(app, &url)).await {
             Ok(Ok(Some(portrait))) => return Ok(portrait),

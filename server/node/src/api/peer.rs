@@ -11,9 +11,9 @@ use axum::routing::post;
 use bytes::Bytes;
 use http_body_util::BodyExt;
 
-use super::App;
 use super::problem::Problem;
 use super::request::{read_body, read_body_within};
+use super::{App, applicants};
 use crate::node::{NodeFailure, Received, Rejection};
 use crate::wire::{Deframer, MAX_FRAME, Rejected};
 
@@ -30,6 +30,7 @@ pub(super) const UNPROVEN_MAX: usize = 8;
 pub(super) fn router() -> Router<App> {
     Router::new()
         .route("/raft/v1/hello", post(hello))
+        .route("/raft/v1/members", post(applicants::serve))
         .route("/raft/v1/stream", post(stream))
         .route("/raft/v1/request-vote", post(one))
         .route("/raft/v1/append-entries", post(one))
@@ -114,7 +115,7 @@ fn signature_of(headers: &HeaderMap) -> &str {
     headers.get("raft-seal").and_then(|signature| signature.to_str().ok()).unwrap_or_default()
 }
 
-fn refused(app: &App, rejected: &Rejected) -> Problem {
+pub(super) fn refused(app: &App, rejected: &Rejected) -> Problem {
     let status = StatusCode::from_u16(rejected.status()).unwrap_or(StatusCode::BAD_REQUEST);
     tracing::debug!(code = rejected.code(), "a frame was rejected: {rejected}");
     app.peer_auth.note_rejected(rejected);

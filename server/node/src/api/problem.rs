@@ -77,6 +77,16 @@ impl Problem {
         Problem::new(StatusCode::BAD_REQUEST, "bad_request", detail)
     }
 
+    /// The code for programs.
+    pub(super) fn code(&self) -> &'static str {
+        self.0.code
+    }
+
+    /// The cause, in words.
+    pub(super) fn detail(&self) -> &str {
+        &self.0.detail
+    }
+
     /// Says that the request may have taken effect.
     pub(super) fn unknown(mut self) -> Problem {
         self.0.outcome = Effect::Unknown;
@@ -119,6 +129,22 @@ impl Problem {
                 "the disk of this node is full: it accepts no writes until there is room",
             )
             .retry_after_ms(1000),
+            NodeFailure::Rejection(Rejection::QuotaExceeded { size, quota }) => Problem::new(
+                StatusCode::INSUFFICIENT_STORAGE,
+                "quota_exceeded",
+                format!(
+                    "this write would take the store beyond its quota of {} ({} are used). Delete keys, or restart \
+                     the nodes one by one with more memory or a larger --quota",
+                    size_in_words(quota),
+                    size_in_words(size)
+                ),
+            ),
+            NodeFailure::Rejection(Rejection::SnapshotOverdue) => Problem::new(
+                StatusCode::TOO_MANY_REQUESTS,
+                "overloaded",
+                "the log has no more room in memory until this node has written its snapshot",
+            )
+            .retry_after_ms(200),
             NodeFailure::Rejection(Rejection::TooManyRequests) => Problem::new(
                 StatusCode::TOO_MANY_REQUESTS,
                 "overloaded",
@@ -200,8 +226,8 @@ impl Problem {
                     let detail = format!("{leader} is the leader: ask it, or add ?forward=true");
                     let mut problem = Problem::new(StatusCode::TEMPORARY_REDIRECT, "not_leader", detail);
                     problem.0.leader = Some(leader);
-                    problem.0.leader_url = Some(url.to_owned());
                     problem.0.location = Some(format!("{url}{path}"));
+                    problem.0.leader_url = Some(url);
                     problem
                 }
                 None => Problem::no_leader(format!("{leader} is the leader, and its address is not known here")),
@@ -262,7 +288,7 @@ impl Problem {
         // Term 0 means that this node does not take part in the cluster yet.
         self.0.term = Some(term).filter(|term| *term > Term::ZERO);
         self.0.leader = self.0.leader.or(leader);
-        self.0.leader_url = self.0.leader.and_then(|leader| app.url_of(leader)).map(str::to_owned);
+        self.0.leader_url = self.0.leader.and_then(|leader| app.url_of(leader));
         self
     }
 }
@@ -296,6 +322,11 @@ impl IntoResponse for Problem {
         response.extensions_mut().insert(self);
         response
     }
+}
+
+fn size_in_words(bytes: u64) -> String {
+    const MIB: u64 = 1 << 20;
+    if bytes < MIB { format!("{bytes} bytes") } else { format!("{:.1} MiB", bytes as f64 / MIB as f64) }
 }
 
 fn code_of<S: serde::Serializer>(status: &StatusCode, serializer: S) -> Result<S::Ok, S::Error> {

@@ -17,53 +17,71 @@ use super::connection_slots::Slots;
 use super::fast_path::Front;
 use super::idle_timeout::{HeadersTimer, IDLE_TIMEOUT, SharedReadState};
 use super::lingering_close::LingeringClose;
-use super::open_files;
+use super::open_files::ConnectionLimits;
 use super::write_timeout::WriteTimeout;
 use crate::platform::{Listener, os};
 
 /// Maximum size of a request's headers, in bytes.
-const HEADER_BYTES_MAX: usize = 16 << 10;
+pub(super) const HEADER_BYTES_MAX: usize = 16 << 10;
 /// A connection closes when its client reads nothing of an answer for this time.
 const WRITE_TIMEOUT: Duration = Duration::from_secs(10);
 /// A connection closes when the client's machine acknowledges nothing for this time: the machine is considered dead.
 const TCP_USER_TIMEOUT: Duration = Duration::from_secs(30);
 /// How often to probe the client's machine while nothing is sent.
 const KEEPALIVE_INTERVAL: Duration = Duration::from_secs(10);
+/// How much of an answer the system keeps for a client that reads slowly. Linux would keep 4 MiB for each.
+const UNSENT_BYTES_MAX: u32 = 128 << 10;
 /// How long open requests may take when the node stops.
 const SHUTDOWN_TIMEOUT: Duration = Duration::from_secs(3);
 
 /// A server that accepts connections.
 #[derive(Debug)]
-pub struct HttpServer {
+pub(crate) struct HttpServer {
     stop: watch::Sender<bool>,
     task: tokio::task::JoinHandle<()>,
 }
 
 impl HttpServer {
     /// Stops accepting connections, answers the open requests, and ends.
-    pub async fn stop(self) {
+    pub(crate) async fn stop(self) {
         // The task holds the other end until it ends.
         let _ = self.stop.send(true);
         let _ = self.task.await;
     }
 }
 
-/// Serves all endpoints on this listener until [`HttpServer::stop`], on at most `connections_max` connections at once.
-pub fn serve(listener: Listener, app: App, connections_max: usize) -> HttpServer {
-    open_files::make_room(connections_max);
+/// Serves all endpoints on this listener until [`HttpServer::stop`], within these limits.
+pub(crate) fn serve(listener: Listener, app: App, limits: ConnectionLimits) -> HttpServer {
     if let Listener::Tcp(listener) = &listener
         && let Err(error) = os::detect_dead_clients(listener, TCP_USER_TIMEOUT, KEEPALIVE_INTERVAL)
     {
         tracing::warn!(%error, "connections of clients whose machine is gone may stay open for long");
     }
+    if let Listener::Tcp(listener) = &listener
+        && let Err(error) = os::limit_unsent_bytes(listener, UNSENT_BYTES_MAX)
+    {
+        tracing::warn!(%error, "clients that read slowly may take much memory of the system");
+    }
     let (stop, stopped) = watch::channel(false);
-    let task = tokio::spawn(accept(listener, Front::new(app), Slots::new(connections_max), stopped));
+    let slots = Slots::new(limits, app.tls.clone());
+    let task = tokio::spawn(accept(
+        listener,
+        Front::new(app),
+        slots,
+        LingeringClose::new(limits.lingering),
+        stopped,
+    ));
     HttpServer { stop, task }
 }
 
-async fn accept(mut listener: Listener, front: Front, slots: Slots, mut stopped: watch::Receiver<bool>) {
+async fn accept(
+    mut listener: Listener,
+    front: Front,
+    slots: Slots,
+    lingering_close: LingeringClose,
+    mut stopped: watch::Receiver<bool>,
+) {
     let graceful = GracefulShutdown::new();
-    let lingering_close = LingeringClose::new();
     loop {
         let stream = tokio::select! {
             biased;
@@ -78,10 +96,12 @@ async fn accept(mut listener: Listener, front: Front, slots: Slots, mut stopped:
                 }
             },
         };
+        // The next connection stays with the system until this one is counted.
+        let admission = slots.admit().await;
         let (slots, lingering_close) = (slots.clone(), lingering_close.clone());
         let (front, watcher) = (front.clone(), graceful.watcher());
         tokio::spawn(async move {
-            let Some(slot) = slots.take(&stream).await else { return };
+            let Some((slot, stream)) = slots.take(admission, stream).await else { return };
             let timer = HeadersTimer { reads: SharedReadState::default(), slots: slots.clients };
             let reads = timer.reads.clone();
             let (stream, returned_stream) = WriteTimeout::new(stream, WRITE_TIMEOUT, reads.clone());

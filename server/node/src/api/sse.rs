@@ -1,32 +1,55 @@
 //! Server-sent events: the parts that all event streams share.
 
-use std::convert::Infallible;
+use std::fmt::Display;
 use std::time::Duration;
 
-use axum::http::{HeaderMap, HeaderName, HeaderValue, StatusCode, header};
-use axum::response::sse::{Event, KeepAlive, Sse};
+use axum::http::{HeaderMap, HeaderName, StatusCode, header};
 use axum::response::{IntoResponse, Response};
-use futures_util::stream::Stream;
+use bytes::Bytes;
+use futures_util::stream::{self, Stream, StreamExt};
 
+use super::pieces::{PIECE_BYTES, Turns};
 use super::problem::Problem;
 
-/// Interval between the keep-alive comments of a stream without events.
-const KEEPALIVE_INTERVAL: Duration = Duration::from_secs(10);
 /// Interval between the [`position`] events of a stream without other events. They keep the connection alive, too.
 pub(super) const POSITION_INTERVAL: Duration = Duration::from_secs(5);
 /// Tells nginx, and other proxies that know this header, to pass on each event at once.
-const BUFFERING: HeaderName = HeaderName::from_static("x-accel-buffering");
+pub(super) const BUFFERING: HeaderName = HeaderName::from_static("x-accel-buffering");
+
+/// An encoded event, in pieces that other streams may share.
+pub(super) struct Event(Box<dyn Iterator<Item = Bytes> + Send>);
+
+impl Event {
+    /// An event with these fields, such as `[("id", "7"), ("data", "{}")]`. Only `data` may have several lines.
+    pub(super) fn of(fields: &[(&str, &str)]) -> Event {
+        let mut text = String::new();
+        for (name, value) in fields {
+            text.extend(value.split('\n').flat_map(|line| [name, ": ", line, "\n"]));
+        }
+        text.push('\n');
+        Event::of_pieces(std::iter::once(text.into()))
+    }
+
+    /// An event whose data is this one line. A long line is not copied.
+    pub(super) fn of_line(id: &str, line: Bytes) -> Event {
+        let head = format!("id: {id}\ndata: ");
+        if line.len() <= PIECE_BYTES {
+            return Event::of_pieces(std::iter::once([head.as_bytes(), &line, b"\n\n"].concat().into()));
+        }
+        Event::of_pieces([head.into(), line, Bytes::from_static(b"\n\n")].into_iter())
+    }
+
+    /// The event that these pieces are together.
+    pub(super) fn of_pieces(pieces: impl Iterator<Item = Bytes> + Send + 'static) -> Event {
+        Event(Box::new(pieces))
+    }
+}
 
 /// An answer that lasts for as long as there are events.
-pub(super) fn response_of(
-    events: impl Stream<Item = Result<Event, Infallible>> + Send + 'static,
-) -> Response {
-    let sse = Sse::new(events).keep_alive(KeepAlive::new().interval(KEEPALIVE_INTERVAL));
-    let mut response = sse.into_response();
-    let headers = response.headers_mut();
-    headers.insert(header::CACHE_CONTROL, HeaderValue::from_static("no-store"));
-    headers.insert(BUFFERING, HeaderValue::from_static("no"));
-    response
+pub(super) fn response_of(events: impl Stream<Item = Event> + Send + 'static, turns: &Turns) -> Response {
+    let headers =
+        [(header::CONTENT_TYPE, "text/event-stream"), (header::CACHE_CONTROL, "no-store"), (BUFFERING, "no")];
+    (headers, turns.body_of(events.flat_map(|event| stream::iter(event.0)))).into_response()
 }
 
 /// The id of the last event that a reconnecting client has received. The stream continues after it.
@@ -41,8 +64,8 @@ pub(super) fn accepts_only_events(headers: &HeaderMap) -> bool {
 
 /// An event with an id only: the current position in the stream. A browser does not show an event without data to the
 /// page, but remembers the id. When it reconnects, the stream continues after that position.
-pub(super) fn position(id: impl ToString) -> Event {
-    Event::default().id(id.to_string())
+pub(super) fn position(id: impl Display) -> Event {
+    Event::of(&[("id", &id.to_string())])
 }
 
 /// The error when there are too many streams of one kind. `readers` names their clients, such as `watchers`.

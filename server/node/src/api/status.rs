@@ -22,6 +22,8 @@ struct StatusView {
     cluster: String,
     leader_url: Option<String>,
     peers: Vec<PeerView>,
+    /// Whether this node has joined, and is to become a voter by itself.
+    joining: bool,
     /// Whether `/v1/chaos` exists.
     chaos: bool,
     uptime_ms: u64,
@@ -37,12 +39,22 @@ struct PeerView {
 
 pub(super) async fn status(State(app): State<App>, uri: Uri) -> Result<Response, Problem> {
     let status = current_status(&app, &uri).await?;
+    let (book, members) = (app.addresses().book(), status.members());
+    // The book keeps the addresses of removed nodes, which nobody can take out of it as out of `--peers`.
+    let is_removed = |id: NodeId| {
+        let takes_part =
+            members.is_empty() || members.contains(&id) || id == app.id() || Some(id) == status.leader;
+        !takes_part && book.nodes.get(&id).is_some_and(|address| !address.joining)
+    };
+    let peers =
+        app.peers().filter(|(id, _)| !is_removed(*id)).map(|(id, url)| PeerView { id, url }).collect();
     let view = StatusView {
-        leader_url: status.leader.and_then(|leader| app.url_of(leader)).map(str::to_owned),
+        leader_url: status.leader.and_then(|leader| app.url_of(leader)),
         counters: app.counters.view(&status, app.gauge.syncs()),
         status,
         cluster: app.cluster().to_owned(),
-        peers: app.peers().map(|(id, url)| PeerView { id, url: url.to_owned() }).collect(),
+        peers,
+        joining: app.peer_auth.is_joining(),
         chaos: app.identity.chaos,
         uptime_ms: app.uptime().as_millis() as u64,
         version: env!("CARGO_PKG_VERSION"),

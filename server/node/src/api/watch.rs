@@ -1,25 +1,23 @@
 //! `GET /v1/watch`: changes of keys as they are applied, as server-sent events.
 
-use std::convert::Infallible;
-use std::sync::Arc;
 use std::time::Duration;
 
 use axum::extract::State;
 use axum::http::{HeaderMap, StatusCode, Uri};
 use axum::response::Response;
-use axum::response::sse::Event;
 use futures_util::stream::{self, Stream, StreamExt};
 use mini_raft_protocol::RoleName;
-use serde::{Deserialize, Serialize};
+use serde::Deserialize;
 use tokio::sync::OwnedSemaphorePermit;
 use tokio::time::timeout;
 
 use super::problem::Problem;
 use super::request::options_of;
+use super::sse::Event;
 use super::{App, sse};
 use crate::client::view::status_of;
 use crate::node::Watcher;
-use crate::store::{Compacted, KeyChange, ValueChange};
+use crate::store::Compacted;
 
 /// Timeout for asking the leader for its status.
 const LEADER_TIMEOUT: Duration = Duration::from_secs(2);
@@ -32,18 +30,6 @@ struct WatchOptions {
     /// The index from which the client wants changes.
     #[serde(default)]
     from: Option<u64>,
-}
-
-/// A change as JSON.
-#[derive(Debug, Serialize)]
-struct ChangeView<'a> {
-    index: u64,
-    key: &'a str,
-    deleted: bool,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    value: Option<&'a str>,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    value_base64: Option<String>,
 }
 
 pub(super) async fn watch(State(app): State<App>, uri: Uri, headers: HeaderMap) -> Result<Response, Problem> {
@@ -75,22 +61,25 @@ pub(super) async fn watch(State(app): State<App>, uri: Uri, headers: HeaderMap) 
     })?;
     let first = first.unwrap_or_else(|| position_of(&watcher));
     let events =
-        stream::once(async { Ok(first) }).chain(events(app.clone(), watcher, place, sse::POSITION_INTERVAL));
-    Ok(sse::response_of(events.take_until(Box::pin(app.stopped()))))
+        stream::once(async { first }).chain(events(app.clone(), watcher, place, sse::POSITION_INTERVAL));
+    Ok(sse::response_of(events.take_until(Box::pin(app.stopped())), &app.turns))
 }
 
-/// Sends the changes in parts. Each part is read after the previous one is sent, so that a slow client takes the memory
-/// of one part at most. While there are no changes, the stream sends its position every `quiet_span`.
+/// Sends the changes in parts. Each part is read after the previous one is sent, so that a slow client keeps
+/// only one part alive. While there are no changes, the stream sends its position every `quiet_span`.
 fn events(
     app: App,
     watcher: Watcher,
     place: OwnedSemaphorePermit,
     quiet_span: Duration,
-) -> impl Stream<Item = Result<Event, Infallible>> {
+) -> impl Stream<Item = Event> {
     let parts = stream::unfold(Some((app, watcher, place)), move |following| async move {
         let (app, mut watcher, place) = following?;
         let part = match timeout(quiet_span, watcher.next()).await {
-            Ok(Ok(changes)) => changes.iter().map(event_of).collect(),
+            Ok(Ok(changes)) => {
+                let event_of = |change| Event::of_pieces(app.change_events.pieces_of(change));
+                changes.into_iter().map(event_of).collect()
+            }
             Err(_) if watcher.is_ahead() => match next_index_of_cluster(&app, watcher.position()).await {
                 Some(next) => {
                     watcher.resume_from(next);
@@ -106,7 +95,7 @@ fn events(
         };
         Some((part, Some((app, watcher, place))))
     });
-    parts.flat_map(|part| stream::iter(part.into_iter().map(Ok)))
+    parts.flat_map(stream::iter)
 }
 
 /// Returns where a watcher must continue if it waits for an index beyond the end of the log. The last change that its
@@ -136,22 +125,5 @@ fn position_of(watcher: &Watcher) -> Event {
 /// A client that loses its connection after this event continues with `next`.
 fn lagged(from: u64, oldest: u64, next: u64) -> Event {
     let data = format!(r#"{{"from":{from},"oldest":{oldest}}}"#);
-    sse::position(next.saturating_sub(1)).event("lagged").data(data)
-}
-
-fn event_of(change: &Arc<KeyChange>) -> Event {
-    let value = match &change.value {
-        ValueChange::Put(value) => Some(value),
-        ValueChange::Deleted => None,
-    };
-    let text = value.and_then(|value| std::str::from_utf8(value).ok());
-    let view = ChangeView {
-        index: change.index,
-        key: &change.key,
-        deleted: value.is_none(),
-        value: text,
-        value_base64: value.filter(|_| text.is_none()).map(|value| data_encoding::BASE64.encode(value)),
-    };
-    let json = serde_json::to_string(&view).expect("a change has texts and numbers alone");
-    Event::default().event("change").id(change.index.to_string()).data(json)
+    Event::of(&[("id", &next.saturating_sub(1).to_string()), ("event", "lagged"), ("data", &data)])
 }

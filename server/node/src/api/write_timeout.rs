@@ -48,11 +48,7 @@ impl<S> WriteTimeout<S> {
     }
 
     /// The result of a write, or an error if it has waited for too long.
-    fn check(
-        &mut self,
-        written: Poll<io::Result<usize>>,
-        context: &mut Context<'_>,
-    ) -> Poll<io::Result<usize>> {
+    fn check<T>(&mut self, written: Poll<io::Result<T>>, context: &mut Context<'_>) -> Poll<io::Result<T>> {
         if written.is_ready() {
             self.timer = None;
             return written;
@@ -112,11 +108,14 @@ impl<S: AsyncWrite + Unpin> AsyncWrite for WriteTimeout<S> {
     }
 
     fn poll_flush(mut self: Pin<&mut Self>, context: &mut Context<'_>) -> Poll<io::Result<()>> {
-        self.stream().poll_flush(context)
+        // TLS has a buffer of its own, so the end of an answer waits here.
+        let flushed = self.stream().poll_flush(context);
+        self.check(flushed, context)
     }
 
     fn poll_shutdown(mut self: Pin<&mut Self>, context: &mut Context<'_>) -> Poll<io::Result<()>> {
-        self.stream().poll_shutdown(context)
+        let ended = self.stream().poll_shutdown(context);
+        self.check(ended, context)
     }
 }
 

@@ -28,8 +28,6 @@ pub struct FeedSubscription {
     /// The length of the part of `waiting` that is known to contain no line break.
     searched: usize,
     event: StreamEvent,
-    /// The id of the last complete event.
-    position: String,
 }
 
 /// One item of a feed.
@@ -106,11 +104,6 @@ impl FeedSubscription {
         FeedSubscription::send(http, node, request).await
     }
 
-    /// The id of the last complete event, with or without data. A stream that is opened again continues after it.
-    pub fn position(&self) -> &str {
-        &self.position
-    }
-
     async fn open_at(
         http: &Http,
         node: &NodeUrl,
@@ -144,13 +137,7 @@ impl FeedSubscription {
             }
         }
         let body = response.into_body();
-        Ok(FeedSubscription {
-            body,
-            waiting: BytesMut::new(),
-            searched: 0,
-            event: StreamEvent::default(),
-            position: String::new(),
-        })
+        Ok(FeedSubscription { body, waiting: BytesMut::new(), searched: 0, event: StreamEvent::default() })
     }
 
     /// Returns the next item. The future may be dropped before it completes: nothing is lost.
@@ -160,9 +147,6 @@ impl FeedSubscription {
     pub async fn next(&mut self) -> Result<FeedItem, String> {
         loop {
             while let Some(line) = self.line()? {
-                if line.is_empty() && !self.event.id.is_empty() {
-                    self.position.clone_from(&self.event.id);
-                }
                 if let Some(told) = self.event.add(&line) {
                     return Ok(told);
                 }

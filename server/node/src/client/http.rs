@@ -1,23 +1,28 @@
 //! One request to one node, over connections that stay open.
 
+use std::collections::HashSet;
 use std::error::Error;
 use std::io;
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 use bytes::Bytes;
 use http_body_util::{BodyExt, Full, Limited};
 use hyper::body::Incoming;
+use hyper::header::HeaderName;
 use hyper::{HeaderMap, Method, Response, StatusCode};
-use hyper_rustls::HttpsConnector;
-use hyper_util::client::legacy::connect::{Connect, HttpConnector};
+use hyper_util::client::legacy::connect::HttpConnector;
 use hyper_util::client::legacy::{self, Client};
 use hyper_util::rt::{TokioExecutor, TokioTimer};
 
 use super::request::ApiRequest;
-use super::tls::{self, Authorities};
 use super::token::Token;
 use super::url::NodeUrl;
 use crate::platform::Connector;
+use crate::platform::tls::{Authorities, HandshakeFailed};
+
+/// The header in which a node that speaks TLS names its own URL. By it, a client tells such a node from a proxy.
+pub(crate) const NODE_URL: HeaderName = HeaderName::from_static("raft-node-url");
 
 const REFUSED: io::ErrorKind = io::ErrorKind::ConnectionRefused;
 /// Timeout for connecting. A node on the same network answers faster, unless its machine is down.
@@ -25,15 +30,19 @@ const CONNECT_MAX: Duration = Duration::from_secs(1);
 /// An unused connection is closed after this time. Nodes close theirs later (after 620 s, and those of the first
 /// release after 3 s), so no request is sent on a connection that a node is closing.
 const IDLE_MAX: Duration = Duration::from_secs(2);
+/// Maximum size of one read. A node that forwards an answer to a slow client keeps a few of them.
+const READ_BUFFER_MAX: usize = 64 << 10;
 /// Maximum size of an answer, in bytes. Even a page full of large values is smaller.
 const BODY_BYTES_MAX: usize = 64 << 20;
 
 /// The connections of one client, with its token and the authorities that it trusts. Clones share the connections.
 #[derive(Clone, Debug)]
 pub struct Http {
-    inner: Client<HttpsConnector<Connector>, Full<Bytes>>,
+    inner: Client<Connector, Full<Bytes>>,
     authorities: Authorities,
     token: Option<Token>,
+    /// The `https://` URLs at which a node itself has answered.
+    tls_nodes: Arc<Mutex<HashSet<NodeUrl>>>,
 }
 
 /// The answer of a node, with any status.
@@ -82,22 +91,15 @@ impl NoResponse {
 }
 
 /// Creates an empty pool of connections to nodes. A connection stays open for further requests.
-pub(crate) fn connections() -> Client<Connector, Full<Bytes>> {
-    pool_of(connector())
-}
-
-fn connector() -> Connector {
-    let mut connector = HttpConnector::new();
-    connector.set_nodelay(true);
-    connector.set_connect_timeout(Some(CONNECT_MAX));
-    Connector::new(connector, CONNECT_MAX)
-}
-
-fn pool_of<C: Connect + Clone>(connector: C) -> Client<C, Full<Bytes>> {
+pub(crate) fn connections(authorities: Authorities) -> Client<Connector, Full<Bytes>> {
+    let mut system = HttpConnector::new();
+    system.set_nodelay(true);
+    system.set_connect_timeout(Some(CONNECT_MAX));
     Client::builder(TokioExecutor::new())
         .pool_timer(TokioTimer::new())
         .pool_idle_timeout(IDLE_MAX)
-        .build(connector)
+        .http1_max_buf_size(READ_BUFFER_MAX)
+        .build(Connector::new(system, CONNECT_MAX, authorities))
 }
 
 impl Http {
@@ -106,15 +108,25 @@ impl Http {
         Http::with(None, Authorities::none())
     }
 
-    /// Creates a client for nodes that require this token, or that are behind a proxy with a
-    /// certificate from these authorities.
+    /// Creates a client for nodes that require this token. With TLS, they or their proxy need a certificate from these
+    /// authorities.
     pub fn with(token: Option<Token>, authorities: Authorities) -> Http {
-        Http { inner: pool_of(authorities.over(connector())), authorities, token }
+        Http { inner: connections(authorities.clone()), authorities, token, tls_nodes: Arc::default() }
     }
 
     /// Returns a client with the same settings that opens its own connections.
     pub fn with_new_connections(&self) -> Http {
-        Http::with(self.token.clone(), self.authorities.clone())
+        Http { inner: connections(self.authorities.clone()), ..self.clone() }
+    }
+
+    /// Whether this URL may be that of a proxy: it begins with `https://`, and no node has called it its own yet. What a
+    /// client asks of a proxy, a node can serve too.
+    pub(super) fn is_proxy(&self, url: &NodeUrl) -> bool {
+        url.is_tls() && !self.tls_nodes().contains(url)
+    }
+
+    fn tls_nodes(&self) -> MutexGuard<'_, HashSet<NodeUrl>> {
+        self.tls_nodes.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     /// Sends the request to this node once, and follows no redirect.
@@ -168,13 +180,17 @@ impl Http {
         if let Some(token) = &self.token {
             token.add_header(message.headers_mut());
         }
-        self.inner.request(message).await.map_err(|error| silence(node, &error))
+        let response = self.inner.request(message).await.map_err(|error| silence(node, &error))?;
+        if self.is_proxy(node) && response.headers().get(NODE_URL).is_some_and(|own| own == node.as_str()) {
+            self.tls_nodes().insert(node.clone());
+        }
+        Ok(response)
     }
 
     /// Advice for the user when a node rejects this client as unauthorized.
     pub(super) fn unauthorized(&self, node: &NodeUrl) -> &'static str {
         match self.token {
-            _ if node.is_proxy() => {
+            _ if self.is_proxy(node) => {
                 "the proxy or the nodes behind it require authentication: with --client-token-file, name a file with \
                  the token of the nodes, or with --proxy-login-file, one with the name and password for the proxy"
             }
@@ -200,8 +216,8 @@ fn silence(node: &NodeUrl, error: &legacy::Error) -> NoResponse {
     let cause = innermost(error);
     if error.is_connect() {
         let why = format!("cannot connect to {node}: {cause}");
-        if let Some(advice) = tls::advice(cause) {
-            return NoResponse::Mistrusted(format!("{why}; {advice}"));
+        if let Some(HandshakeFailed::Mistake { .. }) = cause.downcast_ref() {
+            return NoResponse::Mistrusted(why);
         }
         let is_refused = cause.downcast_ref().is_some_and(|error: &io::Error| error.kind() == REFUSED);
         if is_refused { NoResponse::NobodyThere(why) } else { NoResponse::NotSent(why) }

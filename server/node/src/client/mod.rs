@@ -7,7 +7,7 @@
 //! gives up, [`CallFailure`] says whether the request certainly had no effect, or may have had one.
 //!
 //! [`Http`] sends every request of this program's clients, adds the cluster's token to it, and checks the certificate
-//! of a proxy. [`kv`] has the operations on keys, [`admin`] those on the cluster, [`view`] asks all nodes for their
+//! of a node or a proxy. [`kv`] has the operations on keys, [`admin`] those on the cluster, [`view`] asks all nodes for their
 //! status, [`feed`] follows the events of one node.
 
 pub mod admin;
@@ -15,25 +15,26 @@ pub mod feed;
 pub mod kv;
 pub mod view;
 
+mod backup;
 mod http;
 mod node_errors;
 mod problem;
 mod request;
 mod retry;
 mod status;
-mod tls;
 mod token;
 mod url;
 
 use std::time::Duration;
 
+pub use crate::platform::tls::Authorities;
+pub use backup::BackupFailure;
 pub use http::{Http, Reply};
-pub(crate) use http::{connections, innermost};
+pub(crate) use http::{NODE_URL, connections, innermost};
 pub use problem::{ReportedEffect, ReportedProblem};
 pub use request::{ApiRequest, Repeat};
 pub use retry::{CallFailure, REPEAT_SPAN};
 pub use status::{NodeStatus, ReportedCounters, ReportedLoading, ReportedPeer, ReportedProgress};
-pub use tls::{Authorities, NoAuthorities};
 pub use token::{NotAToken, Token};
 pub use url::{NodeUrl, NotAUrl};
 

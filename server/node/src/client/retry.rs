@@ -8,7 +8,7 @@ use hyper::header::LOCATION;
 use tokio::time::Instant;
 
 use super::ClusterClient;
-use super::http::{NoResponse, Reply};
+use super::http::{Http, NoResponse, Reply};
 use super::node_errors::NodeErrors;
 use super::problem::{ReportedEffect, ReportedProblem};
 use super::request::{ApiRequest, Repeat};
@@ -126,7 +126,7 @@ impl ClusterClient {
                 Ok(reply) if request.is_about_keys() && !reply.is_about_keys() => {
                     attempts.after_foreign_response(&node, reply.status, request.repeat, self.nodes.len())
                 }
-                Ok(reply) => attempts.after_reply(&node, reply, request.repeat),
+                Ok(reply) => attempts.after_reply(&self.http, &node, reply, request.repeat),
                 Err(NoResponse::Mistrusted(why)) if self.nodes.len() == 1 => {
                     AfterAttempt::Fail(attempts.unavailable(why))
                 }
@@ -161,7 +161,7 @@ impl ClusterClient {
     /// If the client knows only this node, asks it for the others. A node that was removed names no leader, but still knows
     /// them.
     async fn learn_nodes_from(&mut self, node: &NodeUrl, within: Duration) {
-        if self.nodes.len() > 1 || node.is_proxy() {
+        if self.nodes.len() > 1 || self.http.is_proxy(node) {
             return;
         }
         if let Ok(known) = nodes_known_to(&self.http, node, within.min(PROBE_TIMEOUT)).await {
@@ -190,7 +190,7 @@ impl ClusterClient {
         let may_be_sent_again = request.repeat != Repeat::IfNotApplied;
         let request = match request.clone() {
             // The leader's own address may be unreachable from here.
-            request if node.is_proxy() => request.forwarded(),
+            request if self.http.is_proxy(node) => request.forwarded(),
             // After a redirect, this client sends its next requests to the leader directly. An answer that a follower
             // has forwarded does not say who leads.
             request if request.is_about_keys() || !request.body.is_empty() => request.not_forwarded(),
@@ -262,21 +262,22 @@ impl Attempts {
         }
     }
 
-    fn after_reply(&mut self, node: &NodeUrl, reply: Reply, repeat: Repeat) -> AfterAttempt {
+    fn after_reply(&mut self, http: &Http, node: &NodeUrl, reply: Reply, repeat: Repeat) -> AfterAttempt {
         if reply.status.is_success() {
             return AfterAttempt::Done(reply);
         }
         let problem = ReportedProblem::of(&reply).at_address(node);
         if reply.status.is_redirection() {
-            return self.after_redirect(node, &reply, problem);
+            return self.after_redirect(http, node, &reply, problem);
         }
         let pause = problem.retry_after_ms.map(Duration::from_millis);
         let is_under_way = problem.code == "request_under_way";
         // Another membership change is in progress, and will end.
         let is_in_the_way = problem.code == "change_under_way";
         // Retries do not help against a full disk. But if an earlier attempt may still wait there for room, a
-        // retry learns its outcome.
-        let is_full = reply.status == StatusCode::INSUFFICIENT_STORAGE && self.doubt_since.is_none();
+        // retry learns its outcome. A leader at its quota has looked for an earlier attempt already.
+        let is_full = reply.status == StatusCode::INSUFFICIENT_STORAGE
+            && (self.doubt_since.is_none() || problem.code == "quota_exceeded");
         // No node answers with this status, so another program does, and a retry would not help.
         let is_no_node = reply.status == StatusCode::NOT_IMPLEMENTED;
         let is_passing = reply.status.is_server_error() && !is_full && !is_no_node
@@ -291,7 +292,7 @@ impl Attempts {
             }
             self.mark_outcome_unknown(repeat);
         }
-        match problem.leader_url.filter(|_| !node.is_proxy()) {
+        match problem.leader_url.filter(|_| !http.is_proxy(node)) {
             Some(leader) if leader == *node => AfterAttempt::Wait(pause),
             Some(leader) => AfterAttempt::Ask(leader),
             None if is_under_way || is_in_the_way => AfterAttempt::Wait(pause),
@@ -325,16 +326,22 @@ impl Attempts {
     }
 
     /// Handles a redirect: the request had no effect yet.
-    fn after_redirect(&mut self, node: &NodeUrl, reply: &Reply, problem: ReportedProblem) -> AfterAttempt {
+    fn after_redirect(
+        &mut self,
+        http: &Http,
+        node: &NodeUrl,
+        reply: &Reply,
+        problem: ReportedProblem,
+    ) -> AfterAttempt {
         let location = reply.headers.get(LOCATION).and_then(|value| value.to_str().ok());
         match location.map(NodeUrl::of_location) {
             // A node behind the proxy was unable to forward the request to the leader.
-            Some(_) if node.is_proxy() && !problem.code.is_empty() => {
+            Some(_) if http.is_proxy(node) && !problem.code.is_empty() => {
                 self.node_errors.said(node, problem.text());
                 AfterAttempt::GoOn(None)
             }
             // The proxy itself redirects, perhaps to a login page, which must not receive the token.
-            Some(_) if node.is_proxy() => AfterAttempt::Fail(self.refused(problem)),
+            Some(_) if http.is_proxy(node) => AfterAttempt::Fail(self.refused(problem)),
             Some(Ok(leader)) => {
                 self.node_errors.said(node, format!("the leader is said to be at {leader}"));
                 AfterAttempt::Ask(leader)

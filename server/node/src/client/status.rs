@@ -61,6 +61,9 @@ pub struct NodeStatus {
     /// Whether it lost its disk and does not count until the leader has admitted it anew.
     #[serde(default)]
     pub forgetful: bool,
+    /// Whether it has joined, and becomes a voter by itself when it has caught up.
+    #[serde(default)]
+    pub joining: bool,
     /// Why it takes no part: a leader contradicted entries that it has committed. `None` if none did.
     #[serde(default)]
     pub contradiction: Option<String>,

@@ -8,8 +8,8 @@ use serde::{Deserialize, Serialize};
 
 use super::request::percent_encoded;
 
-/// The URL of a node: `http://host:port`, or `https://host` for a proxy in front of the nodes, which uses TLS. Such a
-/// proxy sends a request to any node, and that node can relay it to a particular one.
+/// The URL of a node: `http://host:port`, or `https://host:port` with TLS. With `https://`, it may also be the URL of a
+/// proxy in front of the nodes. Such a proxy sends a request to any node, and that node can relay it to a particular one.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(try_from = "String", into = "String")]
 pub struct NodeUrl(String);
@@ -31,6 +31,12 @@ impl NodeUrl {
         NodeUrl(format!("http://127.0.0.1:{port}"))
     }
 
+    /// The same URL with `https://`.
+    #[must_use]
+    pub fn with_tls(self) -> NodeUrl {
+        NodeUrl(self.0.replacen("http://", "https://", 1))
+    }
+
     /// The URL as text, without a slash at its end.
     pub fn as_str(&self) -> &str {
         &self.0
@@ -42,8 +48,8 @@ impl NodeUrl {
         rest.split_once('/').map_or(rest, |(authority, _)| authority)
     }
 
-    /// Whether this is the URL of a proxy: nodes themselves do not use TLS.
-    pub fn is_proxy(&self) -> bool {
+    /// Whether it begins with `https://`.
+    pub fn is_tls(&self) -> bool {
         self.0.starts_with("https://")
     }
 
@@ -158,7 +164,7 @@ mod tests {
     fn a_proxy_speaks_tls_and_leads_to_each_node() {
         let proxy: NodeUrl = "https://raft.example/".parse().expect("a URL");
         assert_eq!((proxy.as_str(), proxy.authority()), ("https://raft.example", "raft.example"));
-        assert!(proxy.is_proxy() && !NodeUrl::local(1).is_proxy());
+        assert!(proxy.is_tls() && !NodeUrl::local(1).is_tls());
         assert_eq!(proxy.at("/v1/kv/a"), "https://raft.example/v1/kv/a");
         let node = proxy.behind_proxy("node-1");
         assert_eq!(node.authority(), "raft.example");

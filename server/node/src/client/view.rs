@@ -92,6 +92,23 @@ impl ClusterView {
         ClusterView { nodes: nodes.await }
     }
 
+    /// Also asks the members that the caller did not name, because they have joined later.
+    #[must_use]
+    pub async fn with_other_members(mut self, http: &Http, within: Duration) -> ClusterView {
+        let source = self.leader().or_else(|| self.answers().max_by_key(|status| status.last_index));
+        let is_missing = |peer: &&ReportedPeer| {
+            let is_member =
+                matches!(self.membership(&peer.id), Some(Membership::Voter | Membership::Learner));
+            is_member && self.node(&peer.id).is_none()
+        };
+        let mut others: Vec<ReportedPeer> =
+            source.iter().flat_map(|it| &it.peers).filter(is_missing).cloned().collect();
+        // The address of a node may not be reachable from behind a proxy.
+        others.retain(|_| !self.nodes.iter().any(|it| http.is_proxy(&it.node.url)));
+        self.nodes.extend(ClusterView::of(http, &others, within).await.nodes);
+        self
+    }
+
     /// The leader. If several nodes consider themselves the leader, it is the one with the highest term. The others
     /// have been deposed, and do not know it yet (§5.2: at most one leader per term).
     pub fn leader(&self) -> Option<&NodeStatus> {
@@ -228,7 +245,7 @@ pub async fn nodes_known_to(
 ) -> Result<Vec<ReportedPeer>, String> {
     let status = status_of(http, url, within).await?;
     let mut nodes = status.peers;
-    if url.is_proxy() {
+    if http.is_proxy(url) {
         nodes.iter_mut().for_each(|node| node.url = url.behind_proxy(&node.id));
     } else if !nodes.iter().any(|node| node.id == status.id) {
         nodes.push(ReportedPeer { id: status.id, url: url.clone() });

@@ -5,13 +5,11 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use tokio::sync::{OwnedSemaphorePermit, Semaphore, watch};
 
+use crate::limits::Limits;
 use crate::wire::BootId;
 
 /// Maximum number of readers at the same time.
 const READERS_MAX: usize = 16;
-/// Maximum number of lines that are kept, and of their bytes. The newest line is kept whatever its length.
-const LINES_MAX: usize = 1 << 16;
-const BYTES_MAX: usize = 32 << 20;
 
 /// The feed of a node.
 #[derive(Debug)]
@@ -44,18 +42,16 @@ struct LineRing {
     lines: VecDeque<Arc<str>>,
     bytes: usize,
     lines_max: usize,
+    bytes_max: usize,
 }
 
 impl Feed {
     /// Creates a feed without lines.
-    pub fn new(boot: BootId) -> Arc<Feed> {
-        Feed::keeping(boot, LINES_MAX)
-    }
-
-    fn keeping(boot: BootId, lines_max: usize) -> Arc<Feed> {
+    pub fn new(boot: BootId, limits: &Limits) -> Arc<Feed> {
+        let (lines_max, bytes_max) = (limits.feed_lines, limits.feed_bytes);
         Arc::new(Feed {
             boot,
-            ring: Mutex::new(LineRing { first: 1, lines: VecDeque::new(), bytes: 0, lines_max }),
+            ring: Mutex::new(LineRing { first: 1, lines: VecDeque::new(), bytes: 0, lines_max, bytes_max }),
             last: watch::Sender::new(0),
             places: Arc::new(Semaphore::new(READERS_MAX)),
         })
@@ -136,7 +132,7 @@ impl LineRing {
     fn push(&mut self, line: Arc<str>) {
         self.bytes += line.len();
         self.lines.push_back(line);
-        while self.lines.len() > self.lines_max || (self.bytes > BYTES_MAX && self.lines.len() > 1) {
+        while self.lines.len() > self.lines_max || (self.bytes > self.bytes_max && self.lines.len() > 1) {
             let Some(oldest) = self.lines.pop_front() else { return };
             self.bytes -= oldest.len();
             self.first += 1;
@@ -149,7 +145,7 @@ mod tests {
     use super::*;
 
     fn feed_of_three() -> (Arc<Feed>, FeedReader) {
-        let feed = Feed::keeping(BootId(7), 3);
+        let feed = Feed::new(BootId(7), &Limits { feed_lines: 3, ..Limits::DEFAULT });
         let reader = feed.reader().expect("a place");
         feed.push((1..=5).map(|number| format!("line {number}")));
         (feed, reader)
@@ -181,7 +177,7 @@ mod tests {
 
     #[test]
     fn there_are_places_for_so_many_readers_and_a_reader_that_leaves_gives_its_own_back() {
-        let feed = Feed::new(BootId(7));
+        let feed = Feed::new(BootId(7), &Limits::DEFAULT);
         assert!(!feed.is_read());
         let mut readers: Vec<FeedReader> = std::iter::from_fn(|| feed.reader()).collect();
         assert_eq!(readers.len(), READERS_MAX);
@@ -192,9 +188,9 @@ mod tests {
 
     #[test]
     fn long_lines_push_out_others_and_the_newest_stays() {
-        let feed = Feed::new(BootId(7));
+        let feed = Feed::new(BootId(7), &Limits::DEFAULT);
         let reader = feed.reader().expect("a place");
-        feed.push(["short".to_owned(), "x".repeat(BYTES_MAX + 1)].into_iter());
+        feed.push(["short".to_owned(), "x".repeat(Limits::DEFAULT.feed_bytes + 1)].into_iter());
         assert_eq!(numbers(&reader, 2, 9), Ok(vec![2]));
         assert_eq!(numbers(&reader, 1, 9), Err(Missed { first: 2 }));
     }

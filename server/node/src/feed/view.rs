@@ -20,6 +20,8 @@ const ENTRIES_MAX: u64 = 256;
 const ENTRIES_BYTES_MAX: u64 = 4 << 20;
 /// Maximum number of keys from the store.
 const KEYS_MAX: usize = 1000;
+/// Maximum size of those keys and their values as JSON. Each reader gets a view of its own.
+const KEYS_BYTES_MAX: usize = 1 << 20;
 
 #[derive(Serialize)]
 struct Vote {
@@ -83,10 +85,15 @@ pub(super) fn describe(
         })
         .collect();
     let page = store.list("", None, KEYS_MAX);
+    let mut keys_bytes = 0;
     let keys: Vec<FeedKey<'_>> = page
         .items
         .iter()
         .map(|(key, record)| FeedKey { key, value: FeedValue(&record.value), mod_index: record.mod_index })
+        .take_while(|key| {
+            keys_bytes += serde_json::to_vec(key).map_or(0, |json| json.len());
+            keys_bytes <= KEYS_BYTES_MAX
+        })
         .collect();
     line.with("boot", format!("{:016x}", boot.0))
         .with("role", node.role())

@@ -25,19 +25,20 @@ use super::leadership_log::LeaderContact;
 use super::log_on_disk::LogOnDisk;
 use super::peer_acks::PeerAcks;
 use super::peers::PeerQueues;
+use super::quota::Quota;
 use super::request::{ActorRequest, CompletedWrite, Consistency, DiskStatus, Rejection, Responder};
 use super::snapshot_due::SnapshotDue;
 use super::transfers::{STALL_MAX, Transfers};
 use crate::feed::FeedRecorder;
+use crate::limits::Limits;
 use crate::storage::{Contradiction, Drafter};
 use crate::store::{ClusterClock, Store};
 
-/// Maximum number of arrivals handled in one turn, so that timers fire on time.
-const TURN_MAX: usize = 1024;
-
 pub(super) struct Actor {
     pub(super) node: Node<Paper>,
+    pub(super) limits: Limits,
     pub(super) store: Store,
+    pub(super) quota: Quota,
     pub(super) committed: Committed,
     pub(super) disk: DiskHandle,
     pub(super) log_on_disk: LogOnDisk,
@@ -151,9 +152,9 @@ impl Actor {
         self.recorder.after(&self.node, &self.out);
     }
 
-    /// Handles waiting arrivals, fewer than `TURN_MAX`, so that timers fire on time.
+    /// Handles waiting arrivals, but not too many, so that timers fire on time.
     pub(super) fn handle_ready_inputs(&mut self) {
-        for _ in 1..TURN_MAX {
+        for _ in 1..self.limits.turn_arrivals {
             let Some(arrival) = self.arrivals.ready() else { break };
             self.take(arrival);
         }
@@ -174,7 +175,7 @@ impl Actor {
                 }
                 self.peer_acks.heard(&message);
                 self.recorder.delivered(&self.node, &message, frame);
-                self.step(Input::Message(message));
+                self.step_and_hand_over(message);
             }
             ActorInput::WriteDone(id) => {
                 self.log_on_disk.done(id);
@@ -269,6 +270,7 @@ impl Actor {
             self.restore(snapshot);
         }
         self.take_committed(&mut out.apply, &mut out.answers);
+        self.peers.follow(self.store.addresses(), self.node.configuration());
         out.clear();
         self.out = out;
         self.recorder.output_handled();

@@ -16,15 +16,11 @@ use super::actor::Actor;
 use super::inbox::ActorInput;
 use super::loading::{Loading, LoadingPhase};
 use super::request::{CompletedWrite, Rejection};
-use crate::platform;
+use crate::platform::{self, StoreStep};
 use crate::store::Store;
 
 /// Maximum time for applying entries in one turn of the actor: much shorter than a heartbeat interval.
 const APPLY_TIME_MAX: Duration = Duration::from_millis(5);
-
-/// Number of waiting entries above which the feed stops recording if nobody reads it: writing a line about an entry
-/// takes ten times as long as applying it.
-const FEED_BACKLOG_MAX: usize = 4096;
 
 /// Capacity, in entries, that the emptied queue keeps.
 const QUEUE_CAPACITY: usize = 4096;
@@ -96,7 +92,7 @@ impl Actor {
                 | Answer::ReadRefused { .. } => self.answer(answer),
             }
         }
-        if self.committed.entries.len() > FEED_BACKLOG_MAX {
+        if self.committed.entries.len() > self.limits.feed_backlog {
             self.recorder.pause_without_readers();
         }
         self.apply_batch();
@@ -111,6 +107,7 @@ impl Actor {
             && let Some(entry) = self.committed.entries.pop_front()
         {
             changed |= self.apply(&entry);
+            platform::report_store(StoreStep::Applied(&entry), || self.store.digest());
             if began.elapsed() > APPLY_TIME_MAX {
                 break;
             }
@@ -138,13 +135,13 @@ impl Actor {
 
     /// Applies one entry, and returns whether it changed a key.
     fn apply(&mut self, entry: &Entry) -> bool {
-        self.snapshot_due.applied(entry.command_bytes());
+        self.snapshot_due.applied(entry);
         self.committed.applied = entry.index;
         let Payload::Command(command) = &entry.payload else {
             self.recorder.applied(&self.node, entry, None, &self.store);
             return false;
         };
-        let applied = self.store.apply(entry.index.0, command);
+        let applied = self.store.apply_shared(entry.index.0, command);
         self.recorder.applied(&self.node, entry, Some(&applied), &self.store);
         let writer = self.committed.writers.pop_front_if(|(index, _)| *index == entry.index);
         if let Some(waiter) = writer.and_then(|(_, proposal)| self.waiting.writes.remove(&proposal)) {
@@ -181,12 +178,13 @@ impl Actor {
         if self.committed.restoring != Some(index) {
             return;
         }
-        let before = std::mem::replace(&mut self.store, store);
+        let before = std::mem::replace(&mut self.store, store.with_limits(&self.limits));
+        platform::report_store(StoreStep::Restored(index), || self.store.digest());
         // Freeing a store takes as long as restoring it, so another thread does that.
         platform::spawn_blocking(move || drop(before));
         self.committed.restoring = None;
         self.committed.applied = index;
-        self.snapshot_due.begun();
+        self.snapshot_due.begun(self.store.size());
         self.snapshot_due.taken(bytes);
         self.changes.reset_at(self.store.applied_index() + 1);
         self.changes.tell();

@@ -21,7 +21,7 @@ pub(super) type WaitingRead = (Query, Responder<Result<CompletedRead, Rejection>
 /// Requests that were not passed to the core yet.
 #[derive(Default)]
 pub(super) struct PendingBatch {
-    proposals: Vec<Proposal>,
+    pub(super) proposals: Vec<Proposal>,
     readers: Vec<WaitingRead>,
 }
 
@@ -46,8 +46,10 @@ impl Actor {
 
     /// Passes the gathered requests to the core.
     pub(super) fn flush_batches(&mut self) {
-        let PendingBatch { proposals, readers } = std::mem::take(&mut self.gathered);
-        if !proposals.is_empty() {
+        let (proposals, readers) = (self.take_admitted(), std::mem::take(&mut self.gathered.readers));
+        if let Some(refusal) = self.refusal_while_leaving() {
+            proposals.iter().for_each(|proposal| self.decline(proposal.id, Rejection::Refused(refusal)));
+        } else if !proposals.is_empty() {
             self.step(Input::Propose(proposals));
         }
         if !readers.is_empty() {
@@ -68,6 +70,10 @@ impl Actor {
         }
         if self.disk.gauge().is_full() && self.node.role() == RoleName::Leader {
             answer.tell(Err(Rejection::DiskFull));
+            return;
+        }
+        if self.snapshot_due.is_overdue(self.quota.bytes) && self.node.role() == RoleName::Leader {
+            answer.tell(Err(Rejection::SnapshotOverdue));
             return;
         }
         let now_ms = self.cluster_time_ms();
@@ -116,10 +122,13 @@ impl Actor {
     /// Answers a query from the store as it is now.
     pub(super) fn look(&self, query: &Query) -> CompletedRead {
         let found = match query {
-            Query::Key(key) => ReadResult::Key(self.store.get(key).cloned()),
-            Query::Prefix { prefix, after, limit } => {
-                ReadResult::Page(self.store.list(prefix, after.as_deref(), *limit))
+            Query::Key(key) => ReadResult::Key(self.store.get(key)),
+            Query::Prefix { prefix, after, limit, memory } => {
+                let list = |size_max| self.store.list_within(prefix, after.as_deref(), *limit, size_max);
+                let (page, reservation) = memory.fill(list);
+                ReadResult::Page(page, reservation)
             }
+            Query::Store => ReadResult::Store(Box::new(self.store.clone())),
         };
         CompletedRead { applied: self.committed.applied(), term: self.node.current_term(), found }
     }

@@ -5,6 +5,7 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use tokio::sync::watch;
 
+use crate::limits::Limits;
 use crate::store::{ChangeHistory, Compacted, KeyChange};
 
 /// The latest changes, shared by the actor and all watchers. Clones share the same history.
@@ -26,9 +27,9 @@ pub struct Watcher {
 
 impl SharedChanges {
     /// Starts an empty history. Changes before `oldest` are unknown.
-    pub(super) fn beginning_at(oldest: u64) -> SharedChanges {
+    pub(super) fn beginning_at(oldest: u64, limits: &Limits) -> SharedChanges {
         SharedChanges {
-            history: Arc::new(Mutex::new(ChangeHistory::beginning_at(oldest))),
+            history: Arc::new(Mutex::new(ChangeHistory::beginning_at(oldest, limits))),
             more: watch::Sender::new(()),
         }
     }
@@ -40,7 +41,7 @@ impl SharedChanges {
     /// Starts a new history after a snapshot has replaced the store. The changes that led to the snapshot are unknown,
     /// and a watcher that still needs them gets an error.
     pub(super) fn reset_at(&self, oldest: u64) {
-        *self.history() = ChangeHistory::beginning_at(oldest);
+        self.history().reset_at(oldest);
     }
 
     /// Wakes the watchers after new changes.
@@ -113,7 +114,7 @@ mod tests {
 
     #[tokio::test]
     async fn who_watches_sees_each_change_once_and_waits_for_more() {
-        let changes = SharedChanges::beginning_at(1);
+        let changes = SharedChanges::beginning_at(1, &Limits::DEFAULT);
         changes.push(change(1));
         let (mut now, mut before) = (
             changes.watch(String::new(), None).expect("known"),
@@ -132,7 +133,7 @@ mod tests {
     /// A reader that has seen changes on another node does not get them again from a node that is behind.
     #[tokio::test]
     async fn an_index_that_is_not_applied_yet_is_waited_for() {
-        let changes = SharedChanges::beginning_at(1);
+        let changes = SharedChanges::beginning_at(1, &Limits::DEFAULT);
         let mut ahead = changes.watch(String::new(), Some(5)).expect("known");
         for index in 1..=6 {
             changes.push(change(index));
@@ -143,7 +144,7 @@ mod tests {
     /// The changes that led to a snapshot are unknown. To a watcher it must not look as if there had been none.
     #[tokio::test]
     async fn who_watches_while_a_snapshot_comes_hears_that_changes_are_missing() {
-        let changes = SharedChanges::beginning_at(1);
+        let changes = SharedChanges::beginning_at(1, &Limits::DEFAULT);
         let mut watcher = changes.watch(String::new(), None).expect("known");
         changes.push(change(1));
         assert_eq!(seen(&mut watcher).await, [1]);

@@ -16,11 +16,11 @@ use hyper_util::rt::TokioIo;
 use tokio::time::timeout;
 
 use crate::platform::connect;
-use crate::settings::ClientToken;
+use crate::settings::{ClientToken, NodeTls};
 use crate::wire::MAX_FRAME;
 
 /// How long a peer may take to accept a connection, or to answer.
-const ANSWER_TIMEOUT: Duration = Duration::from_secs(1);
+pub(super) const ANSWER_TIMEOUT: Duration = Duration::from_secs(1);
 /// How long data may wait for room on a connection, or for the peer's TCP acknowledgement, before the connection is
 /// given up.
 pub(super) const SEND_TIMEOUT: Duration = Duration::from_secs(2);
@@ -31,12 +31,16 @@ pub(super) struct PeerConnection {
 }
 
 impl PeerConnection {
-    pub(super) async fn open(authority: &str) -> Result<PeerConnection> {
+    /// Connects to `host:port`, with TLS if this node speaks it.
+    pub(super) async fn open(authority: &str, tls: Option<&NodeTls>) -> Result<PeerConnection> {
         // A peer that is cut off acknowledges nothing. Without the second timeout, TCP would keep the connection for
         // minutes, with ever longer intervals between retransmissions. After the network heals, data would wait for the
         // next one.
         let connecting = connect(authority, SEND_TIMEOUT);
-        let stream = timeout(ANSWER_TIMEOUT, connecting).await.context("no connection")??;
+        let mut stream = timeout(ANSWER_TIMEOUT, connecting).await.context("no connection")??;
+        if let Some(tls) = tls {
+            stream = tls.authorities().connect(stream, authority, ANSWER_TIMEOUT).await?;
+        }
         let (sender, connection) = handshake(TokioIo::new(stream)).await?;
         // If the connection breaks, the requests on it fail and report that.
         tokio::spawn(async move { drop(connection.await) });
@@ -50,7 +54,17 @@ impl PeerConnection {
 
     /// Sends one frame and returns the whole answer. Fails if the peer takes too long.
     pub(super) async fn ask(&mut self, endpoint: &str, frame: Bytes) -> Result<(StatusCode, Bytes)> {
-        self.exchange(request_to(endpoint), frame).await
+        self.ask_within(endpoint, frame, ANSWER_TIMEOUT).await
+    }
+
+    /// Like [`ask`](Self::ask), for an answer that may take this long to begin.
+    pub(super) async fn ask_within(
+        &mut self,
+        endpoint: &str,
+        body: Bytes,
+        time_limit: Duration,
+    ) -> Result<(StatusCode, Bytes)> {
+        self.exchange(request_to(endpoint), body, time_limit).await
     }
 
     /// Reads a path of the API for clients. Fails if the peer takes too long.
@@ -63,18 +77,23 @@ impl PeerConnection {
             Some(token) => Request::get(path).header(header::AUTHORIZATION, token.authorization()),
             None => Request::get(path),
         };
-        match self.exchange(request(), Bytes::new()).await? {
+        match self.exchange(request(), Bytes::new(), ANSWER_TIMEOUT).await? {
             // The peer may list itself under another name than this node does. Every node accepts `localhost`.
             (StatusCode::FORBIDDEN, _) => {
-                self.exchange(request().header(header::HOST, "localhost"), Bytes::new()).await
+                self.exchange(request().header(header::HOST, "localhost"), Bytes::new(), ANSWER_TIMEOUT).await
             }
             answer => Ok(answer),
         }
     }
 
-    async fn exchange(&mut self, request: Builder, body: Bytes) -> Result<(StatusCode, Bytes)> {
+    async fn exchange(
+        &mut self,
+        request: Builder,
+        body: Bytes,
+        time_limit: Duration,
+    ) -> Result<(StatusCode, Bytes)> {
         let response = self.send(request, Full::new(body).boxed());
-        let response = timeout(ANSWER_TIMEOUT, response).await.context("no answer")??;
+        let response = timeout(time_limit, response).await.context("no answer")??;
         answer_in(response).await
     }
 
@@ -137,7 +156,7 @@ mod tests {
                 }
             }
         });
-        let mut connection = PeerConnection::open(&authority).await.expect("it listens");
+        let mut connection = PeerConnection::open(&authority, None).await.expect("it listens");
         let (status, _) = connection.get("/v1/status", None).await.expect("an answer");
         assert_eq!(status, StatusCode::OK);
     }

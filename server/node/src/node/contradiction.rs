@@ -40,7 +40,7 @@ impl Actor {
         self.disk.record_contradiction(contradiction);
     }
 
-    /// Stops taking part, and applies all committed entries, so that an operator can export them.
+    /// Stops taking part, and applies all committed entries, so that `stale` reads show them.
     pub(super) fn withdraw(&mut self, contradiction: Contradiction) {
         tracing::error!("{contradiction}");
         self.contradiction = Some(contradiction);

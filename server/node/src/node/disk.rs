@@ -11,7 +11,7 @@ use tokio::sync::oneshot;
 use tokio::time::Instant;
 
 use crate::platform::{self, JobQueue, Jobs, pause_thread, start_worker, work_of_disk};
-use crate::storage::{Contradiction, SnapshotDraft, Storage, WriteError};
+use crate::storage::{Contradiction, KnownAddresses, SnapshotDraft, Storage, WriteError};
 
 /// Idle time after which the storage notes how far the log reaches. A busy client's next write comes long before that,
 /// so no write has to wait for the note.
@@ -37,6 +37,8 @@ enum Job {
     Born { first_voters: Vec<NodeId>, certain: bool, answer: oneshot::Sender<()> },
     /// Record that a leader contradicted committed entries.
     Contradiction(Contradiction),
+    /// Record the addresses of the nodes, as soon as there is room.
+    Addresses(KnownAddresses),
     /// End the thread, after all earlier jobs.
     Close,
 }
@@ -140,6 +142,7 @@ impl DiskHandle {
                 gauge: gauge_too,
                 known_peers: peers_too,
                 unsettled_since: Some(Instant::now()),
+                unsaved_addresses: None,
                 done,
             };
             worker.run()
@@ -199,6 +202,16 @@ impl DiskHandle {
         self.send(Job::Contradiction(contradiction));
     }
 
+    /// The first disk known of a peer.
+    pub(super) fn first_disk_of(&self, peer: NodeId) -> Option<u64> {
+        known(&self.known_peers, peer)
+    }
+
+    /// Records the addresses of the nodes. A full disk only postpones that.
+    pub(super) fn save_addresses(&self, addresses: KnownAddresses) {
+        self.send(Job::Addresses(addresses));
+    }
+
     /// Ends the thread when everything is written that there is room for.
     pub(super) fn close(&self) {
         self.closed.store(true, Ordering::Release);
@@ -220,6 +233,8 @@ struct DiskWorker<F> {
     known_peers: KnownPeers,
     /// Since when there has been something that the storage has not noted yet: a write, or what was found at the start.
     unsettled_since: Option<Instant>,
+    /// The addresses for which there was no room yet.
+    unsaved_addresses: Option<KnownAddresses>,
     done: F,
 }
 
@@ -276,6 +291,10 @@ impl<F: Fn(WriteId) + Send> DiskWorker<F> {
                 Some(Job::Contradiction(contradiction)) => {
                     self.durably(|storage| storage.record_contradiction(contradiction)).await?;
                 }
+                Some(Job::Addresses(addresses)) => {
+                    self.unsaved_addresses = Some(addresses);
+                    self.save_addresses();
+                }
                 Some(Job::Close) => return Err(Closed),
             }
         }
@@ -298,6 +317,15 @@ impl<F: Fn(WriteId) + Send> DiskWorker<F> {
             }
             let settled = self.if_there_is_room(Storage::settle);
             self.unsettled_since = (!settled).then(Instant::now);
+            self.save_addresses();
+        }
+    }
+
+    fn save_addresses(&mut self) {
+        if let Some(addresses) = self.unsaved_addresses.take()
+            && !self.if_there_is_room(|storage| storage.save_addresses(&addresses))
+        {
+            self.unsaved_addresses = Some(addresses);
         }
     }
 

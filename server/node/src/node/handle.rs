@@ -17,12 +17,9 @@ use super::request::{
 };
 use super::status::ActorStatus;
 use crate::feed::{FeedView, FrameId};
+use crate::limits::Limits;
 use crate::store::{Compacted, RequestKey};
 
-/// Maximum number of peers' messages that wait for the actor. Further ones are dropped, as on a bad network.
-const PEER_BACKLOG_MAX: usize = 8192;
-/// Maximum number of waiting requests other than reads and writes.
-const QUESTIONS_MAX: usize = 256;
 /// Time limit for a client's request.
 const REQUEST_TIMEOUT: Duration = Duration::from_millis(4_800);
 /// Time limit for a snapshot, and for a membership change: a new server must catch up first.
@@ -112,17 +109,17 @@ impl LeadershipWatch {
 }
 
 impl NodeHandle {
-    pub(super) fn new(inbox: Inbox, waiting_max: usize) -> NodeHandle {
+    pub(super) fn new(inbox: Inbox, limits: &Limits) -> NodeHandle {
         NodeHandle {
             inbox,
             reading: ReadingGauge::default(),
             taking_part: Arc::default(),
-            waiting: Arc::new(Semaphore::new(waiting_max)),
-            questions: Arc::new(Semaphore::new(QUESTIONS_MAX)),
-            peer_backlog: Arc::new(Semaphore::new(PEER_BACKLOG_MAX)),
+            waiting: Arc::new(Semaphore::new(limits.proposals)),
+            questions: Arc::new(Semaphore::new(limits.questions)),
+            peer_backlog: Arc::new(Semaphore::new(limits.peer_backlog)),
             repeats: Repeats::default(),
             leadership: LeadershipWatch::default(),
-            changes: SharedChanges::beginning_at(1),
+            changes: SharedChanges::beginning_at(1, limits),
         }
     }
 
@@ -338,7 +335,7 @@ mod tests {
     #[tokio::test]
     async fn the_place_of_a_write_is_taken_until_the_actor_answers_it() {
         let (inbox, mut arrivals) = inbox();
-        let node = NodeHandle::new(inbox, 1);
+        let node = NodeHandle::new(inbox, &Limits { proposals: 1, ..Limits::DEFAULT });
         node.set_ready();
         let mut context = Context::from_waker(Waker::noop());
         assert!(pin!(node.write(vec![1])).poll(&mut context).is_pending(), "and its client goes away");
@@ -354,7 +351,7 @@ mod tests {
     #[tokio::test]
     async fn a_request_that_comes_again_joins_the_first_until_the_actor_answers_it() {
         let (inbox, mut arrivals) = inbox();
-        let node = NodeHandle::new(inbox, 1);
+        let node = NodeHandle::new(inbox, &Limits { proposals: 1, ..Limits::DEFAULT });
         node.set_ready();
         let request = |fingerprint| RequestKey { key: "k", fingerprint: Fingerprint([fingerprint; 16]) };
         let mut context = Context::from_waker(Waker::noop());
@@ -375,7 +372,7 @@ mod tests {
     #[tokio::test]
     async fn a_node_that_has_ended_is_not_taken_for_one_without_a_majority() {
         let (inbox, arrivals) = inbox();
-        let node = NodeHandle::new(inbox, 1);
+        let node = NodeHandle::new(inbox, &Limits { proposals: 1, ..Limits::DEFAULT });
         node.set_ready();
         drop(arrivals);
         assert_eq!(node.status().await.expect_err("it ended"), NodeFailure::Ended { maybe_done: false });

@@ -7,7 +7,7 @@ use tokio::sync::{OwnedSemaphorePermit, oneshot};
 use super::request::{ActorRequest, DiskStatus};
 use crate::feed::FrameId;
 use crate::storage::SnapshotDraft;
-use crate::store::Store;
+use crate::store::{SavedState, Store};
 
 /// An input of the actor.
 #[derive(Debug)]
@@ -19,7 +19,7 @@ pub(super) enum ActorInput {
     /// This write and those before it are durable.
     WriteDone(WriteId),
     /// The file of a snapshot is durable, but not in use yet. `None` if there was no room for it.
-    SnapshotDrafted(Option<SnapshotDraft>),
+    SnapshotDrafted(Option<(SnapshotDraft, SavedState)>),
     /// A thread has restored the store from the snapshot that ends at `index` and has this many bytes.
     Restored { index: Index, store: Box<Store>, bytes: u64 },
     /// A peer has started, with this term and last log entry. The answer has a reason to refuse the peer, if that is

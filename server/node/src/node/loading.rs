@@ -10,10 +10,15 @@ use serde::Serialize;
 use tokio::sync::oneshot;
 use tokio::time::Instant;
 
+use crate::limits::Limits;
 use crate::platform::spawn_thread;
 use crate::settings::NodeSettings;
-use crate::storage::{DirectoryOwner, Faults, Files, Recovered, Storage, StorageOptions, UnusableDirectory};
+use crate::storage::{
+    DirectoryOwner, Faults, Files, RealFiles, Recovered, Remembered, Storage, StorageOptions,
+    UnusableDirectory,
+};
 use crate::store::Store;
+use crate::wire::ClusterId;
 
 /// A node's progress with the log that it starts with.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
@@ -67,30 +72,32 @@ pub enum Directory {
     /// That of the operating system, with simulated faults if there are any.
     Real(Option<Arc<Faults>>),
     /// That of a simulated machine.
-    Simulated {
-        /// The files in the directory.
-        files: Box<dyn Files>,
-        /// Size of a segment of the log, in bytes.
-        segment_bytes: u64,
-    },
+    Simulated(Box<dyn Files>),
 }
 
 impl Directory {
+    /// What the data directory at this path says about its cluster.
+    pub(crate) fn remembered(&self, dir: &Path) -> Result<Remembered, UnusableDirectory> {
+        match self {
+            Directory::Real(_) => Remembered::read(&RealFiles::at(dir)),
+            Directory::Simulated(files) => Remembered::read(&**files),
+        }
+    }
+
     fn open(
         self,
         dir: &Path,
         identity: &DirectoryOwner,
         gauge: &ReadingGauge,
+        segment_bytes: u64,
     ) -> Result<(Storage, Recovered), UnusableDirectory> {
-        let options = StorageOptions { bytes_read: gauge.bytes_read.clone(), ..StorageOptions::default() };
+        let options = StorageOptions { segment_bytes, faults: None, bytes_read: gauge.bytes_read.clone() };
         match self {
             Directory::Real(faults) => {
                 gauge.bytes.store(bytes_in(dir), Ordering::Relaxed);
                 Storage::open(dir, identity, StorageOptions { faults, ..options })
             }
-            Directory::Simulated { files, segment_bytes } => {
-                Storage::open_in(files, identity, StorageOptions { segment_bytes, ..options })
-            }
+            Directory::Simulated(files) => Storage::open_in(files, identity, options),
         }
     }
 }
@@ -107,29 +114,36 @@ pub(super) struct Loaded {
 /// Ending the thread at any moment does no harm, just as a crash does none.
 pub(super) async fn load(
     settings: &NodeSettings,
+    cluster: &ClusterId,
     directory: Directory,
     gauge: &ReadingGauge,
 ) -> Result<Loaded> {
-    let (dir, gauge) = (settings.data.clone(), gauge.clone());
-    let identity = DirectoryOwner { cluster: settings.cluster.to_string(), node: settings.id };
+    let (dir, gauge, limits) = (settings.data.clone(), gauge.clone(), settings.limits);
+    let identity = DirectoryOwner { cluster: cluster.to_string(), node: settings.id };
     let (done, loaded) = oneshot::channel();
     let read = move || {
         // This fails if the node was told to stop meanwhile, and nothing waits for the result.
-        let _ = done.send(read(&dir, &identity, directory, &gauge));
+        let _ = done.send(read(&dir, &identity, directory, &gauge, &limits));
     };
     spawn_thread("loading", read).context("no thread to read the disk")?;
     loaded.await.context("the data directory was not read")?
 }
 
-fn read(dir: &Path, identity: &DirectoryOwner, directory: Directory, gauge: &ReadingGauge) -> Result<Loaded> {
+fn read(
+    dir: &Path,
+    identity: &DirectoryOwner,
+    directory: Directory,
+    gauge: &ReadingGauge,
+    limits: &Limits,
+) -> Result<Loaded> {
     let began = Instant::now();
-    let (storage, recovered) = directory.open(dir, identity, gauge)?;
+    let (storage, recovered) = directory.open(dir, identity, gauge, limits.segment_bytes)?;
     for note in &recovered.notes {
         tracing::warn!("{note}");
     }
     let snapshot = recovered.persistent.snapshot.as_ref();
     let store = snapshot.map_or(Ok(Store::default()), |snapshot| Store::restore(&snapshot.data));
-    let store = store.context("the newest snapshot cannot be read")?;
+    let store = store.context("the newest snapshot cannot be read")?.with_limits(limits);
     tracing::info!(
         snapshot_index = snapshot.map_or(0, |snapshot| snapshot.last_included.index.0),
         entries = recovered.persistent.entries.len(),

@@ -21,7 +21,10 @@
 //! | `duplicate_requests` | | joins a repeated request to the first one while that is in progress |
 //! | `priority_link` | one task per peer | sends a leader's questions past the entries that are on their way to a peer |
 //! | `batching` | | passes client requests to the core in groups |
+//! | `quota` | | refuses writes that may grow the store beyond its quota |
 //! | `transfers` | | hands leadership over |
+//! | `leaving` | | hands leadership over when the leader is removed |
+//! | `membership` | | keeps the addresses of the nodes, and lets this node join or move |
 //! | `shutdown` | | answers all requests and hands leadership over when the node is told to stop |
 //! | `bootstrap` | before the actor | decides whether a node with an empty disk founds a cluster, joins one, or has lost a disk |
 //! | `snapshots` | one thread per snapshot | encodes the store and writes it beside the log |
@@ -51,14 +54,18 @@ mod handle;
 mod inbox;
 mod late_timers;
 mod leadership_log;
+mod leaving;
 mod link_faults;
 mod loading;
 mod log_on_disk;
+mod membership;
 mod outbox;
+mod page_memory;
 mod peer_acks;
 mod peer_auth;
 mod peers;
 mod priority_link;
+mod quota;
 mod refusal_log;
 mod request;
 mod shutdown;
@@ -73,6 +80,9 @@ pub use disk::DiskGauge;
 pub use handle::{Missing, NodeFailure, NodeHandle};
 pub use link_faults::{Direction, InjectedLinkFault, LinkFaults};
 pub use loading::{Directory, Loading, LoadingPhase};
+pub use membership::Addresses;
+pub(crate) use membership::CallError;
+pub use page_memory::{PageMemory, PageReservation};
 pub use peer_auth::{FrameStream, PeerAuth, Received};
 pub use request::{CompletedRead, CompletedWrite, Consistency, Query, ReadResult, Rejection};
 pub(crate) use start::StartingNode;

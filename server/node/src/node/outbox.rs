@@ -8,9 +8,6 @@
 use mini_raft_protocol::{Body, Index, Message};
 use tokio::sync::mpsc::{Receiver, Sender, channel};
 
-/// Maximum number of messages in each queue. Further ones are dropped.
-const QUEUE_MAX: usize = 1024;
-
 /// A message, and the counter of the frame that will carry it.
 #[derive(Debug)]
 pub(super) struct Numbered {
@@ -32,9 +29,9 @@ pub(super) struct Messages {
     replication: Receiver<Numbered>,
 }
 
-/// Creates the queues, and returns both ends.
-pub(super) fn outbox() -> (Outbox, Messages) {
-    let ((to_urgent, urgent), (to_replication, replication)) = (channel(QUEUE_MAX), channel(QUEUE_MAX));
+/// Creates the queues, each for this many messages, and returns both ends.
+pub(super) fn outbox(messages_max: usize) -> (Outbox, Messages) {
+    let ((to_urgent, urgent), (to_replication, replication)) = (channel(messages_max), channel(messages_max));
     (Outbox { urgent: to_urgent, replication: to_replication }, Messages { urgent, replication })
 }
 
@@ -76,6 +73,8 @@ mod tests {
 
     use super::*;
 
+    const QUEUE_MAX: usize = 8;
+
     fn numbered(counter: u64, body: Body) -> Numbered {
         Numbered { message: Message { from: NodeId(0), to: NodeId(1), term: Term(3), body }, counter }
     }
@@ -98,7 +97,7 @@ mod tests {
     /// A queue full of entries neither delays nor drops a vote, and does not make a leader take its follower for dead.
     #[tokio::test]
     async fn votes_and_answers_go_before_the_log_which_keeps_its_order() {
-        let (outbox, mut messages) = outbox();
+        let (outbox, mut messages) = outbox(QUEUE_MAX);
         for counter in 1..=QUEUE_MAX as u64 + 1 {
             outbox.put(numbered(counter, append(9)), Index(8));
         }

@@ -17,16 +17,18 @@ use super::connection::PeerConnection;
 use super::disk::{DiskHandle, DiskThreadEnded};
 use super::handle::NodeHandle;
 use super::link_faults::LinkFaults;
+use super::membership::{Addresses, Caller};
 use super::peer_acks::PeerAcks;
 use super::refusal_log::{Refused, RejectionLog};
 use super::request::DiskStatus;
 use crate::feed::FrameId;
 use crate::platform::{self, spawn_blocking};
-use crate::settings::NodeSettings;
+use crate::settings::peers::PEERS_MAX;
+use crate::settings::{NodeSettings, NodeTls};
 use crate::storage::Recovered;
 use crate::wire::{
-    BootId, FrameContent, Hello, HelloAnswer, HelloReply, Nonce, PeerIdentity, Rejected, SignedFrame, Signer,
-    Verified, Verifier,
+    Applicant, BootId, ClusterId, FrameContent, Hello, HelloAnswer, HelloReply, Nonce, PeerIdentity,
+    Rejected, SignedFrame, Signer, Verified, Verifier,
 };
 
 /// Frames with more bytes than this are signed and verified on another thread: they would keep the main thread, which
@@ -40,9 +42,14 @@ pub struct PeerAuth(Arc<AuthState>);
 struct AuthState {
     boot: BootId,
     verifier: Verifier,
-    peers: BTreeMap<NodeId, PeerAddress>,
+    id: NodeId,
+    /// A signer for each id that a peer may have.
+    signers: BTreeMap<NodeId, Signer>,
+    addresses: Addresses,
+    caller: Caller,
     node: NodeHandle,
     links: LinkFaults,
+    tls: Option<NodeTls>,
     /// Empty while the data directory is being read.
     own_disk: OnceLock<OwnDisk>,
     refused: watch::Sender<Option<String>>,
@@ -67,12 +74,6 @@ struct OwnDisk {
     replacements: Mutex<BTreeSet<(NodeId, u64)>>,
     /// Peers that were turned away, each with its disk, so that the log reports each once.
     turned_away: Mutex<BTreeSet<(NodeId, u64)>>,
-}
-
-struct PeerAddress {
-    signer: Signer,
-    /// `host:port`.
-    authority: String,
 }
 
 /// The result of receiving a frame.
@@ -104,24 +105,31 @@ impl FrameStream {
 
 impl PeerAuth {
     /// Creates the authenticator, which answers hellos only after [`open`](Self::open).
-    pub(super) fn new(settings: &NodeSettings, node: NodeHandle, links: LinkFaults) -> Result<PeerAuth> {
+    pub(super) fn new(
+        settings: &NodeSettings,
+        cluster: ClusterId,
+        addresses: Addresses,
+        node: NodeHandle,
+        links: LinkFaults,
+    ) -> Result<PeerAuth> {
         let identity = PeerIdentity {
-            cluster: settings.cluster.clone(),
+            cluster: cluster.clone(),
             id: settings.id,
             boot: BootId(random()?.max(1)),
             secret: settings.secret.clone(),
         };
-        let mut peers = BTreeMap::new();
-        for peer in settings.others() {
-            let signer = Signer::new(identity.clone(), peer.id);
-            peers.insert(peer.id, PeerAddress { signer, authority: peer.url.authority() });
-        }
+        let others = (0..PEERS_MAX as u32).map(NodeId).filter(|id| *id != settings.id);
+        let signers = others.map(|id| (id, Signer::new(identity.clone(), id))).collect();
         Ok(PeerAuth(Arc::new(AuthState {
             boot: identity.boot,
             verifier: Verifier::new(identity),
-            peers,
+            id: settings.id,
+            signers,
+            addresses,
+            caller: Caller::new(settings, cluster),
             node,
             links,
+            tls: settings.tls.clone(),
             own_disk: OnceLock::new(),
             refused: watch::channel(None).0,
             rejections: RejectionLog::default(),
@@ -167,7 +175,42 @@ impl PeerAuth {
 
     /// The ids of all peers.
     pub(super) fn others(&self) -> impl Iterator<Item = NodeId> {
-        self.0.peers.keys().copied()
+        self.0.addresses.all().into_keys().filter(|id| *id != self.0.id)
+    }
+
+    /// The addresses of all nodes.
+    pub fn addresses(&self) -> &Addresses {
+        &self.0.addresses
+    }
+
+    /// Sends requests about members to other nodes.
+    pub(crate) fn caller(&self) -> &Caller {
+        &self.0.caller
+    }
+
+    /// The name of the cluster.
+    pub fn cluster(&self) -> &ClusterId {
+        &self.0.caller.codec.cluster
+    }
+
+    /// Who this node is; `None` while the data directory is being read.
+    pub(crate) fn describe_self(&self) -> Option<Applicant> {
+        let (id, disk) = (self.0.id, self.0.own_disk.get()?.disk_id);
+        Some(Applicant { id, authority: self.0.addresses.authority_of(id)?, disk, boot: self.0.boot })
+    }
+
+    /// Whether the address book says that this node, with this disk, is to become a voter.
+    pub(crate) fn is_joining(&self) -> bool {
+        let (book, disk) = (self.0.addresses.book(), self.0.own_disk.get().map(|own| own.disk_id));
+        book.nodes.get(&self.0.id).is_some_and(|address| address.joining && address.disk == disk)
+    }
+
+    /// The disks with which this node has seen a peer.
+    pub(crate) fn disks_of(&self, peer: NodeId) -> Vec<u64> {
+        let Some(own) = self.0.own_disk.get() else { return Vec::new() };
+        let replacements = lock(&own.replacements);
+        let later = replacements.iter().filter(|(id, _)| *id == peer).map(|(_, disk)| *disk);
+        own.disk.first_disk_of(peer).into_iter().chain(later).collect()
     }
 
     /// Puts this node on probation: it votes before it is certain that its disk is its first. The answers to its hellos
@@ -187,7 +230,7 @@ impl PeerAuth {
 
     /// Signs the messages to a peer; `None` if this id is not a peer's.
     pub(super) fn signer(&self, peer: NodeId) -> Option<&Signer> {
-        self.0.peers.get(&peer).map(|address| &address.signer)
+        self.0.signers.get(&peer)
     }
 
     /// Waits until a peer's answer shows that this node must not take part, and returns why.
@@ -267,6 +310,10 @@ impl PeerAuth {
         hello: &Hello,
     ) -> Result<SignedFrame, DiskThreadEnded> {
         let peer = opened.from;
+        if self.0.addresses.is_retired(hello.disk_id) {
+            let refusal = Some(format!("another node or disk has taken the place of this {peer}"));
+            return Ok(self.0.verifier.reply(opened, hello, HelloAnswer { known_disk: None, refusal }));
+        }
         let known_disk = own.disk.remember_peer(peer, hello.disk_id).await?;
         let has_another_disk = known_disk.is_some_and(|known| known != hello.disk_id);
         if hello.forgetful {
@@ -341,14 +388,24 @@ impl PeerAuth {
 
     /// Opens a connection to a peer. The current session goes on.
     pub(super) async fn open_connection(&self, peer: NodeId) -> Result<PeerConnection> {
-        let address = self.0.peers.get(&peer).context("no such peer")?;
-        PeerConnection::open(&address.authority).await
+        let authority = self.0.addresses.authority_of(peer).context("no such peer")?;
+        PeerConnection::open(&authority, self.0.tls.as_ref()).await
     }
 
     /// Handles a peer's answer that says which disk of this node it knows.
     fn handle_own_disk_report(&self, peer: NodeId, known_disk: Option<u64>) -> Result<()> {
         let Some(own) = self.0.own_disk.get() else { return Ok(()) };
         let knows_another = known_disk.is_some_and(|known| known != own.disk_id);
+        let began_as_first_disk =
+            own.fresh && self.0.node.is_ready() && !own.came_back.load(Ordering::Acquire);
+        if knows_another && began_as_first_disk && !self.0.addresses.is_listed(peer) {
+            let why = format!(
+                "{peer} knows another disk of this node, which was lost: --peers leaves {peer} out, so this node began \
+                 without asking it. Give --join URL in place of --peers"
+            );
+            self.0.refused.send_replace(Some(why.clone()));
+            bail!(why);
+        }
         match own.probation.handle(peer, knows_another) {
             HelloVerdict::GoOn => {}
             HelloVerdict::Passed(first_voters) => {
@@ -410,7 +467,7 @@ pub(super) fn random() -> Result<u64> {
     random_bytes().map(u64::from_le_bytes)
 }
 
-fn random_bytes<const N: usize>() -> Result<[u8; N]> {
+pub(super) fn random_bytes<const N: usize>() -> Result<[u8; N]> {
     let mut bytes = [0; N];
     platform::fill_random(&mut bytes).context("the system gives no random bytes")?;
     Ok(bytes)

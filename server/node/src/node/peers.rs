@@ -3,6 +3,9 @@
 //!
 //! A message that cannot be sent now is dropped, as a network drops messages: the core sends again what matters.
 //!
+//! A task connects to the current address of its peer, and passes each new address book to it (`membership`). It stops
+//! trying to reach a node that is no member, unless there is a message for it.
+//!
 //! Two rules here protect against old copies of a data directory (`peer_acks.rs`):
 //!
 //! - A leader adds a *disk report* to its messages: a hello with the end of the log on its disk. Every released version
@@ -10,7 +13,7 @@
 //! - A node that has started takes part in no election until each peer has answered its hello, or has failed to. So a
 //!   peer that knows better can refuse it before its vote counts.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, btree_map};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, AtomicUsize, Ordering};
 use std::time::Duration;
@@ -20,23 +23,26 @@ use bytes::{Bytes, BytesMut};
 use http_body_util::channel::Channel;
 use hyper::body::Incoming;
 use hyper::{Response, StatusCode};
-use mini_raft_protocol::{Body, Entry, Index, Message, NodeId};
+use mini_raft_protocol::{Body, Configuration, Entry, Index, Message, NodeId};
 use tokio::sync::mpsc::Sender;
 use tokio::sync::watch;
+use tokio::task::JoinSet;
 use tokio::time::{Instant, sleep, timeout};
 
 use super::connection::{SEND_TIMEOUT, answer_in};
 use super::link_faults::Delivery;
+use super::membership::{look_at_former_address, share_books};
 use super::outbox::{Messages, Numbered, Outbox, outbox};
 use super::peer_auth::{LARGE, PeerAuth};
 use super::priority_link::PriorityLink;
 use super::refusal_log::{RefusalLog, Refused};
 use super::request::DiskStatus;
 use crate::feed::FrameId;
+use crate::limits::Limits;
 use crate::platform::spawn_blocking;
+use crate::storage::KnownAddresses;
+use crate::store::AddressBook;
 
-/// Size from which no more messages are added to a piece.
-const BATCH_BYTES_MAX: usize = 256 << 10;
 /// Delays before a task connects again: the first one, and the upper limit.
 const PAUSE_MIN: Duration = Duration::from_millis(20);
 const PAUSE_MAX: Duration = Duration::from_millis(500);
@@ -56,6 +62,10 @@ pub(super) struct PeerQueues {
     disk_report: watch::Sender<Option<DiskStatus>>,
     /// Number of peers that have neither accepted this node's first hello nor failed to answer it.
     first_hellos_open: Arc<AtomicUsize>,
+    limits: Limits,
+    addresses: watch::Receiver<KnownAddresses>,
+    /// The configuration in use.
+    members: watch::Sender<Configuration>,
 }
 
 fn is_for_election(message: &Message) -> bool {
@@ -89,33 +99,54 @@ impl MessageTally {
 
 impl PeerQueues {
     /// Starts the tasks for all peers.
-    pub(super) fn start(peer_auth: &PeerAuth) -> PeerQueues {
-        let tally = Arc::<MessageTally>::default();
-        let disk_report = watch::Sender::new(None);
-        let first_hellos_open = Arc::new(AtomicUsize::new(peer_auth.others().count()));
-        let link = |peer| {
-            let (outbox, messages) = outbox();
+    pub(super) fn start(peer_auth: &PeerAuth, limits: &Limits) -> PeerQueues {
+        let mut peers = PeerQueues {
+            peer_auth: peer_auth.clone(),
+            queues: BTreeMap::new(),
+            priority_links: BTreeMap::new(),
+            tally: Arc::default(),
+            disk_report: watch::Sender::new(None),
+            first_hellos_open: Arc::new(AtomicUsize::new(peer_auth.others().count())),
+            limits: *limits,
+            addresses: peer_auth.addresses().subscribe(),
+            members: watch::Sender::default(),
+        };
+        peers.start_links(Some(peers.first_hellos_open.clone()));
+        peers
+    }
+
+    /// Starts the tasks for the peers that have none.
+    fn start_links(&mut self, first_hellos_open: Option<Arc<AtomicUsize>>) {
+        for peer in self.peer_auth.others() {
+            let btree_map::Entry::Vacant(queue) = self.queues.entry(peer) else { continue };
+            let (outbox, messages) = outbox(self.limits.outbox_messages);
             let link = PeerLink {
                 peer,
-                peer_auth: peer_auth.clone(),
+                peer_auth: self.peer_auth.clone(),
                 messages,
-                tally: tally.clone(),
+                batch_bytes_max: self.limits.frame_batch_bytes,
+                tally: self.tally.clone(),
                 refusals: RefusalLog::default(),
-                disk_report: disk_report.subscribe(),
+                disk_report: self.disk_report.subscribe(),
                 next_report_at: Instant::now(),
-                first_hellos_open: Some(first_hellos_open.clone()),
+                members: self.members.subscribe(),
+                first_hellos_open: first_hellos_open.clone(),
             };
             tokio::spawn(link.run());
-            (peer, outbox)
-        };
-        let priority_links = |peer| (peer, PriorityLink::start(peer, peer_auth.clone()));
-        PeerQueues {
-            peer_auth: peer_auth.clone(),
-            queues: peer_auth.others().map(link).collect(),
-            priority_links: peer_auth.others().map(priority_links).collect(),
-            tally,
-            disk_report,
-            first_hellos_open,
+            queue.insert(outbox);
+            self.priority_links.insert(peer, PriorityLink::start(peer, self.peer_auth.clone()));
+        }
+    }
+
+    /// Keeps the connections in line with the store's address book, and with the configuration in use.
+    pub(super) fn follow(&mut self, book: &AddressBook, configuration: &Configuration) {
+        self.peer_auth.addresses().adopt(book);
+        if self.addresses.has_changed().unwrap_or(false) {
+            self.addresses.mark_unchanged();
+            self.start_links(None);
+        }
+        if *self.members.borrow() != *configuration {
+            self.members.send_replace(configuration.clone());
         }
     }
 
@@ -166,10 +197,12 @@ struct PeerLink {
     peer: NodeId,
     peer_auth: PeerAuth,
     messages: Messages,
+    batch_bytes_max: usize,
     tally: Arc<MessageTally>,
     refusals: RefusalLog,
     disk_report: watch::Receiver<Option<DiskStatus>>,
     next_report_at: Instant,
+    members: watch::Receiver<Configuration>,
     /// The counter in [`PeerQueues`]; `None` once this link has lowered it.
     first_hellos_open: Option<Arc<AtomicUsize>>,
 }
@@ -194,6 +227,9 @@ impl PeerLink {
                     if let Some(refused) = error.downcast_ref() {
                         self.refusals.handle(Instant::now(), refused);
                     }
+                    if let Some(failed) = error.downcast_ref() {
+                        self.refusals.handle_handshake(Instant::now(), self.peer, failed);
+                    }
                     if lasted || !told {
                         tracing::info!(peer = %self.peer, "no connection: {error:#}");
                     }
@@ -206,11 +242,25 @@ impl PeerLink {
             while self.messages.ready().is_some() {
                 self.tally.lose(1);
             }
+            self.until_needed().await;
+            look_at_former_address(&self.peer_auth, self.peer).await;
+        }
+    }
+
+    /// Waits while the peer is no member, and there is no message for it.
+    async fn until_needed(&mut self) {
+        let peer = self.peer;
+        let may_belong = |it: &Configuration| it.voters().is_empty() || it.members().contains(&peer);
+        tokio::select! {
+            biased;
+            _ = self.members.wait_for(may_belong) => {}
+            message = self.messages.next() => self.tally.lose(message.is_some().into()),
         }
     }
 
     /// Connects, and sends messages until the connection breaks. Returns `Ok` only when the process ends.
     async fn connected(&mut self) -> Result<()> {
+        let authority = self.peer_auth.addresses().authority_of(self.peer);
         let connected = self.peer_auth.connect(self.peer).await;
         let is_refused = connected.as_ref().is_ok_and(|(_, reply)| reply.refusal.is_some());
         if let Some(open) = self.first_hellos_open.take_if(|_| !is_refused) {
@@ -222,12 +272,15 @@ impl PeerLink {
         let response = connection.stream(signature, frames);
         tokio::pin!(response);
         tracing::debug!(peer = %self.peer, "connected");
+        let mut sharing = JoinSet::new();
+        sharing.spawn(share_books(self.peer_auth.clone(), self.peer, authority));
         let lasted = sleep(STABLE_AFTER);
         tokio::pin!(lasted);
         loop {
             let message = tokio::select! {
                 biased;
                 response = &mut response => return Err(self.ended(response?).await),
+                _ = sharing.join_next() => bail!("its address has changed"),
                 () = &mut lasted, if self.refusals.has_begun() => {
                     self.refusals.end(self.peer);
                     continue;
@@ -288,7 +341,7 @@ impl PeerLink {
         let first = self.signed_frame(first).await?;
         let mut piece = BytesMut::from(first);
         let mut messages = 1;
-        while piece.len() < BATCH_BYTES_MAX
+        while piece.len() < self.batch_bytes_max
             && let Some(next) = self.messages.ready()
         {
             piece.extend_from_slice(&self.signed_frame(next).await?);
@@ -330,6 +383,7 @@ mod tests {
     use super::super::handle::NodeHandle;
     use super::super::inbox::inbox;
     use super::super::link_faults::LinkFaults;
+    use super::super::membership::Addresses;
     use super::*;
     use crate::settings::{NodeArgs, NodeSettings};
 
@@ -359,13 +413,22 @@ mod tests {
         };
         let settings = NodeSettings::load(&args).expect("settings");
         let (inbox, _events) = inbox();
-        PeerAuth::new(&settings, NodeHandle::new(inbox, 1), LinkFaults::default()).expect("an authenticator")
+        let (cluster, addresses) =
+            ("test".parse().expect("a name"), Addresses::new(&settings, KnownAddresses::default()));
+        PeerAuth::new(
+            &settings,
+            cluster,
+            addresses,
+            NodeHandle::new(inbox, &settings.limits),
+            LinkFaults::default(),
+        )
+        .expect("an authenticator")
     }
 
     #[tokio::test]
     async fn no_vote_leaves_a_node_before_its_first_hellos_have_ended() {
         let listener = TcpListener::bind("127.0.0.1:0").await.expect("a port");
-        let peers = PeerQueues::start(&door_to(&listener));
+        let peers = PeerQueues::start(&door_to(&listener), &Limits::DEFAULT);
         let is_queued = |body| {
             let before = peers.messages_and_lost().1;
             peers.send(
@@ -398,7 +461,7 @@ mod tests {
             round: 1,
         });
         let question = Message { from: NodeId(0), to: NodeId(1), term: Term(1), body };
-        PeerQueues::start(&peer_auth).ask(question, |_, _| {});
+        PeerQueues::start(&peer_auth, &Limits::DEFAULT).ask(question, |_, _| {});
         let asked = async {
             loop {
                 let (mut stream, _) = listener.accept().await.expect("a connection");

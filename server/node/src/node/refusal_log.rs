@@ -9,6 +9,7 @@ use mini_raft_protocol::NodeId;
 use serde::Deserialize;
 use tokio::time::Instant;
 
+use crate::platform::tls::HandshakeFailed;
 use crate::wire::Rejected;
 
 /// Shorter refusals are not logged, because nobody needs to act: a peer that has restarted accepts the next hello.
@@ -70,9 +71,10 @@ fn advice(code: &str) -> Option<&'static str> {
              machine has a secret of their own)"
         }
         "other_cluster" => {
-            "they belong to different clusters: start all nodes with the same --cluster, or without it with the same \
+            "they belong to different clusters: unless one has replaced the other by a recovery, start all nodes with the same --cluster, or without it with the same \
              --peers"
         }
+        "tls_required" => "start all nodes with --tls-cert-file, --tls-key-file and --tls-ca-file, or none",
         "other_version" | "malformed" => "run the same version of mini-raft on all nodes",
         "other_node" => "a URL in --peers leads to the wrong node: correct --peers",
         "stale_session" | "replayed" => {
@@ -95,12 +97,29 @@ impl RefusalLog {
     pub(super) fn handle(&mut self, now: Instant, refused: &Refused) {
         let Refused { peer, code, detail, .. } = refused;
         let Some(mend) = advice(code) else { return };
-        let since = *self.since.get_or_insert(now);
-        let is_told = self.told.as_ref().is_some_and(|(at, told)| told == code && now - *at < AGAIN_AFTER);
-        if !is_told && now - since >= LASTS_MIN {
+        if self.is_due(now, code) {
             tracing::warn!(%peer, code, "{peer} refuses this node ({detail:?}): {mend}");
-            self.told = Some((now, code.clone()));
         }
+    }
+
+    /// Notes that there is no TLS connection to the peer, and logs it if somebody must act and that is due.
+    pub(super) fn handle_handshake(&mut self, now: Instant, peer: NodeId, failed: &HandshakeFailed) {
+        if let HandshakeFailed::Mistake { what, .. } = failed
+            && self.is_due(now, what)
+        {
+            tracing::warn!(%peer, "this node cannot connect to {peer}: {failed}");
+        }
+    }
+
+    /// Notes a refusal for this cause. Returns whether to log it now.
+    fn is_due(&mut self, now: Instant, cause: &str) -> bool {
+        let since = *self.since.get_or_insert(now);
+        let is_told = self.told.as_ref().is_some_and(|(at, told)| told == cause && now - *at < AGAIN_AFTER);
+        let is_due = !is_told && now - since >= LASTS_MIN;
+        if is_due {
+            self.told = Some((now, cause.to_owned()));
+        }
+        is_due
     }
 
     /// Whether the peer has refused this node since it last accepted it.

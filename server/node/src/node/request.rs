@@ -6,9 +6,10 @@ use mini_raft_protocol::{EntryId, Index, MembershipChange, NodeId, Refusal, Term
 use tokio::sync::{OwnedSemaphorePermit, oneshot};
 
 use super::duplicate_requests::InProgressGuard;
+use super::page_memory::{PageMemory, PageReservation};
 use super::status::ActorStatus;
 use crate::feed::FeedView;
-use crate::store::{KeyRecord, RecordPage, WriteResult};
+use crate::store::{KeyRecord, RecordPage, Store, WriteResult};
 
 /// Answers one request and frees its slot. The slot stays taken after the client disconnects, because the request is
 /// still being processed.
@@ -119,7 +120,11 @@ pub enum Query {
         after: Option<String>,
         /// Maximum number of keys.
         limit: usize,
+        /// The memory that the page may take.
+        memory: PageMemory,
     },
+    /// The whole store, for a backup.
+    Store,
 }
 
 /// The result of a read.
@@ -138,8 +143,10 @@ pub struct CompletedRead {
 pub enum ReadResult {
     /// The value of a key.
     Key(Option<KeyRecord>),
-    /// A page of keys.
-    Page(RecordPage),
+    /// A page of keys, and its memory.
+    Page(RecordPage, PageReservation),
+    /// A clone of the store, which shares its keys and values.
+    Store(Box<Store>),
 }
 
 /// How fresh a read must be.
@@ -173,6 +180,15 @@ pub enum Rejection {
     Unknown,
     /// The disk is full, so the node accepts no writes.
     DiskFull,
+    /// The write may grow the store beyond its quota.
+    QuotaExceeded {
+        /// The size of the store, in bytes.
+        size: u64,
+        /// The quota, in bytes.
+        quota: u64,
+    },
+    /// The log has no more room in memory until the snapshot under way is written.
+    SnapshotOverdue,
     /// There is no room to remember one more idempotency key.
     TooManyRequests,
     /// Leases are not in use on this cluster.

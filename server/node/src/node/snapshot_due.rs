@@ -1,67 +1,135 @@
-//! Decides when a snapshot is due (§7): after a number of entries or bytes.
+//! Decides when a snapshot is due (§7).
 //!
-//! The limit in bytes is 64 MiB of writes, or more if the last snapshot was larger. A leader waits longer while a
-//! follower needs the log.
+//! By default, that is when the log takes half as much memory as the last snapshot (thesis 5.1.2). So the cost of
+//! snapshots for each write does not grow with the store. The thesis lets the log grow four times as large as the
+//! snapshot, but keeps it on disk. A snapshot is also due when it frees much, after deletes.
+//!
+//! With `--snapshot-every`, it is due after that many entries, or after 64 MiB of commands, or more if the last snapshot
+//! was larger.
+//!
+//! A leader waits longer while a follower needs the log.
 
-use mini_raft_protocol::NodeId;
+use mini_raft_protocol::{Entry, NodeId, Payload};
 
-/// Minimum bytes of commands for which the log is compacted because of its size. With large values, the log may grow by
-/// this much in memory and on disk.
-const BYTES_MIN: u64 = 64 << 20;
-/// Additional entries or bytes for which the log is kept while a follower needs it. Without the log the follower would
-/// need a snapshot, and then the next one if clients write faster than the snapshot is sent.
-const ENTRIES_NEEDED_MAX: u64 = 1_000_000;
-const BYTES_NEEDED_MAX: u64 = 512 << 20;
+use crate::limits::Limits;
+use crate::store::command::has_request;
+use crate::store::requests::REQUEST_BYTES;
+
+/// Memory that an entry takes besides its command, in bytes: in the log, and as a change in the store.
+const ENTRY_BYTES: u64 = 256;
+
+/// Number of entries after which a failed snapshot is tried again, without `--snapshot-every`.
+const RETRY_ENTRIES: u64 = 1000;
 
 /// Counts what was applied since the last snapshot.
 #[derive(Debug)]
 pub(super) struct SnapshotDue {
-    entries_max: u64,
-    /// Bytes of the commands that were applied since the last snapshot was begun.
-    bytes: u64,
-    /// Size of the last snapshot. The next one is worth its cost only after as many bytes of commands.
+    limits: Limits,
+    /// The value of `--snapshot-every`.
+    every: Option<u64>,
+    /// From 0 to 7. Nodes wait for different times, so that they do not all take their snapshots at the same entry.
+    turn: u64,
+    /// The log since the last snapshot was begun.
+    log: LogSize,
+    /// The memory of the log that the snapshot under way replaces, in bytes; `None` if none is under way.
+    replaced: Option<u64>,
+    /// Size of the last snapshot, in bytes.
     snapshot_bytes: u64,
+    /// The size of the store in the last snapshot that was begun, and in the one before it, which stays on disk.
+    store_sizes: [u64; 2],
     /// After a failed snapshot: the number of entries from which the next attempt is due.
     put_off_to: Option<u64>,
 }
 
+#[derive(Clone, Copy, Debug, Default)]
+struct LogSize {
+    command_bytes: u64,
+    memory_bytes: u64,
+}
+
 impl SnapshotDue {
-    /// A snapshot is due after `every` entries, or up to 50 % more, depending on the node's number, so that the nodes
-    /// do not all take their snapshots at the same entry. `snapshot_bytes` is the size of the snapshot that the node
-    /// starts with.
-    pub(super) fn new(node: NodeId, every: u64, snapshot_bytes: u64) -> SnapshotDue {
-        let more = every / 16 * u64::from(node.0 % 8);
-        SnapshotDue { entries_max: every.saturating_add(more), bytes: 0, snapshot_bytes, put_off_to: None }
+    /// Starts with a snapshot of this many bytes, which holds a store of this size.
+    pub(super) fn new(
+        node: NodeId,
+        every: Option<u64>,
+        snapshot_bytes: u64,
+        store_size: u64,
+        limits: &Limits,
+    ) -> SnapshotDue {
+        SnapshotDue {
+            limits: *limits,
+            every,
+            turn: u64::from(node.0 % 8),
+            log: LogSize::default(),
+            replaced: None,
+            snapshot_bytes,
+            store_sizes: [store_size, 0],
+            put_off_to: None,
+        }
     }
 
-    /// Counts an applied entry, whose command has this many bytes.
-    pub(super) fn applied(&mut self, bytes: u64) {
-        self.bytes += bytes;
+    /// Counts an applied entry.
+    pub(super) fn applied(&mut self, entry: &Entry) {
+        self.count(entry.command_bytes());
+        if matches!(&entry.payload, Payload::Command(command) if has_request(command)) {
+            self.log.memory_bytes += REQUEST_BYTES as u64;
+        }
+    }
+
+    /// Counts an entry whose command has this many bytes.
+    fn count(&mut self, bytes: u64) {
+        self.log.command_bytes += bytes;
+        self.log.memory_bytes += bytes + ENTRY_BYTES;
     }
 
     /// Starts to count anew: a snapshot of everything applied was begun, or has come from the leader.
-    pub(super) fn begun(&mut self) {
-        self.bytes = 0;
+    pub(super) fn begun(&mut self, store_size: u64) {
+        self.replaced = Some(std::mem::take(&mut self.log).memory_bytes);
+        self.store_sizes = [store_size, self.store_sizes[0]];
     }
 
     /// Notes the size of a finished snapshot.
     pub(super) fn taken(&mut self, bytes: u64) {
-        self.snapshot_bytes = bytes;
-        self.put_off_to = None;
+        (self.snapshot_bytes, self.replaced, self.put_off_to) = (bytes, None, None);
     }
 
     /// Postpones the next attempt after a failed snapshot. `entries` were applied since the last successful one.
     pub(super) fn postpone(&mut self, entries: u64) {
-        let a_while = self.entries_max / 16 + 1;
-        self.put_off_to = Some(entries.saturating_add(a_while).max(self.entries_max));
+        self.replaced = None;
+        let a_while = self.entries_max().map_or(RETRY_ENTRIES, |entries_max| entries_max / 16 + 1);
+        self.put_off_to = Some(entries.saturating_add(a_while));
     }
 
-    /// Whether the log should be compacted, when `entries` were applied since its last snapshot.
-    pub(super) fn is_due(&self, entries: u64, log_is_needed: bool) -> bool {
+    /// Whether the log should be compacted, when `entries` were applied since its last snapshot, and the store has this
+    /// size.
+    pub(super) fn is_due(&self, entries: u64, store_size: u64, log_is_needed: bool) -> bool {
+        let Limits { log_bytes, needed_log_entries, needed_log_bytes, .. } = self.limits;
         let (entries_more, bytes_more) =
-            if log_is_needed { (ENTRIES_NEEDED_MAX, BYTES_NEEDED_MAX) } else { (0, 0) };
-        entries >= self.put_off_to.unwrap_or(self.entries_max).saturating_add(entries_more)
-            || self.bytes >= self.snapshot_bytes.max(BYTES_MIN).saturating_add(bytes_more)
+            if log_is_needed { (needed_log_entries, needed_log_bytes) } else { (0, 0) };
+        if let Some(entries_max) = self.entries_max() {
+            return entries >= entries_max.max(self.put_off_to.unwrap_or(0)).saturating_add(entries_more)
+                || self.log.command_bytes >= self.snapshot_bytes.max(log_bytes).saturating_add(bytes_more);
+        }
+        let floor = log_bytes / 4;
+        let log_max = (self.snapshot_bytes / 2).max(floor);
+        let has_grown = self.log.memory_bytes >= log_max + log_max / 32 * self.turn + bytes_more;
+        let [last, previous] = self.store_sizes;
+        let frees_memory = last + self.log.command_bytes > 2 * store_size + floor;
+        let frees_disk = previous > 4 * store_size + floor;
+        let is_retried = self.put_off_to.is_some_and(|put_off_to| entries >= put_off_to);
+        entries > 0 && (has_grown || !log_is_needed && (frees_memory || frees_disk || is_retried))
+    }
+
+    /// Whether writes must wait for the snapshot under way, because the log takes more memory than a node with this
+    /// quota can spare.
+    pub(super) fn is_overdue(&self, quota: u64) -> bool {
+        let log_max = (quota.max(self.snapshot_bytes) / 2 * 3).max(2 * self.limits.log_bytes);
+        self.replaced.is_some_and(|replaced| replaced + self.log.memory_bytes >= log_max)
+    }
+
+    /// `--snapshot-every`, and up to 50 % more.
+    fn entries_max(&self) -> Option<u64> {
+        self.every.map(|every| every.saturating_add(every / 16 * self.turn))
     }
 }
 
@@ -69,58 +137,89 @@ impl SnapshotDue {
 mod tests {
     use super::*;
 
+    const MIB: u64 = 1 << 20;
+
+    fn node_0(every: Option<u64>, snapshot_bytes: u64) -> SnapshotDue {
+        SnapshotDue::new(NodeId(0), every, snapshot_bytes, snapshot_bytes, &Limits::DEFAULT)
+    }
+
+    /// Counts the entries of this size until a snapshot is due.
+    fn entries_until_due(mut due: SnapshotDue, bytes: u64, log_is_needed: bool) -> u64 {
+        let mut entries = 0;
+        while !due.is_due(entries, due.snapshot_bytes, log_is_needed) {
+            due.count(bytes);
+            entries += 1;
+        }
+        entries
+    }
+
     #[test]
-    fn many_entries_or_many_bytes_are_enough() {
-        let mut due = SnapshotDue::new(NodeId(0), 100, 0);
-        assert!(!due.is_due(99, false) && due.is_due(100, false));
-        due.applied(BYTES_MIN - 1);
-        assert!(!due.is_due(3, false));
-        due.applied(1);
-        assert!(due.is_due(3, false));
-        due.begun();
-        assert!(!due.is_due(3, false));
+    fn the_log_grows_in_proportion_to_the_last_snapshot() {
+        let entries = |snapshot, bytes| entries_until_due(node_0(None, snapshot), bytes, false);
+        assert_eq!([0, 200 * MIB, 800 * MIB].map(|snapshot| entries(snapshot, MIB)), [16, 100, 400]);
+        assert_eq!(entries(200 * MIB, 0), 100 * MIB / ENTRY_BYTES, "even empty entries take memory");
+    }
+
+    #[test]
+    fn with_the_flag_many_entries_or_many_bytes_are_enough() {
+        let entries = |snapshot, bytes| entries_until_due(node_0(Some(500), snapshot), bytes, false);
+        assert_eq!([entries(0, 1), entries(0, MIB), entries(200 * MIB, MIB)], [500, 64, 200]);
     }
 
     #[test]
     fn a_log_that_a_follower_needs_is_kept_longer_but_not_for_ever() {
-        let mut due = SnapshotDue::new(NodeId(0), 100, 0);
-        assert!(
-            !due.is_due(100 + ENTRIES_NEEDED_MAX - 1, true) && due.is_due(100 + ENTRIES_NEEDED_MAX, true)
-        );
-        due.applied(BYTES_MIN + BYTES_NEEDED_MAX - 1);
-        assert!(due.is_due(3, false) && !due.is_due(3, true));
-        due.applied(1);
-        assert!(due.is_due(3, true));
+        let entries = |every, bytes| entries_until_due(node_0(every, 0), bytes, true);
+        assert_eq!([entries(None, MIB), entries(Some(100), MIB)], [16 + 512, 64 + 512]);
+        assert_eq!(entries(Some(100), 1), 100 + Limits::DEFAULT.needed_log_entries);
     }
 
-    /// Otherwise a node with a large store would spend most of its time on writing it again for a few changes.
+    /// The first snapshot frees the memory. The second one replaces the large file that is kept as the previous one.
     #[test]
-    fn a_large_store_is_written_when_as_much_has_come_in() {
-        let mut due = SnapshotDue::new(NodeId(0), 1_000_000, 0);
-        due.taken(3 * BYTES_MIN);
-        due.applied(2 * BYTES_MIN);
-        assert!(!due.is_due(3, false));
-        due.applied(BYTES_MIN);
-        assert!(due.is_due(3, false));
+    fn deletes_bring_two_snapshots() {
+        let mut due = node_0(None, 300 * MIB);
+        assert!(!due.is_due(100, 200 * MIB, false));
+        for _ in 0..2 {
+            assert!(due.is_due(1, MIB, false) && !due.is_due(0, MIB, false));
+            due.begun(MIB);
+            due.taken(MIB);
+        }
+        assert!(!due.is_due(1, MIB, false));
     }
 
     #[test]
     fn what_found_no_room_is_not_tried_again_at_once() {
-        let mut due = SnapshotDue::new(NodeId(0), 1_600, 0);
-        due.begun();
+        let mut due = node_0(Some(1_600), 0);
+        due.begun(0);
         due.postpone(1_700);
-        assert!(!due.is_due(1_800, false) && due.is_due(1_801, false));
+        assert!(!due.is_due(1_800, 0, false) && due.is_due(1_801, 0, false));
         due.taken(10);
-        assert!(!due.is_due(1_599, false) && due.is_due(1_600, false));
+        assert!(!due.is_due(1_599, 0, false) && due.is_due(1_600, 0, false));
         due.postpone(3);
-        assert!(!due.is_due(1_599, false) && due.is_due(1_600, false));
+        assert!(!due.is_due(1_599, 0, false) && due.is_due(1_600, 0, false));
+        let mut due = node_0(None, 0);
+        due.begun(0);
+        due.postpone(320);
+        assert!(!due.is_due(1_319, 0, false) && due.is_due(1_320, 0, false));
+    }
+
+    #[test]
+    fn writes_wait_only_for_a_snapshot_that_is_far_behind() {
+        let mut due = node_0(None, 100 * MIB);
+        due.count(50 * MIB);
+        due.begun(100 * MIB);
+        due.count(100 * MIB);
+        assert!(due.is_overdue(100 * MIB) && !due.is_overdue(200 * MIB));
+        due.taken(100 * MIB);
+        assert!(!due.is_overdue(100 * MIB));
     }
 
     #[test]
     fn five_nodes_take_turns() {
-        let mut at: Vec<u64> =
-            (0..5).map(|node| SnapshotDue::new(NodeId(node), 10_000, 0).entries_max).collect();
-        at.dedup();
-        assert_eq!((at.len(), at[0], at[4]), (5, 10_000, 12_500));
+        let at = |every| {
+            let due = |node| SnapshotDue::new(NodeId(node), every, 0, 0, &Limits::DEFAULT);
+            [0, 1, 4].map(|node| entries_until_due(due(node), 1024 - ENTRY_BYTES, false))
+        };
+        assert_eq!(at(Some(10_000)), [10_000, 10_625, 12_500]);
+        assert_eq!(at(None), [16_384, 16_896, 18_432]);
     }
 }

@@ -2,7 +2,7 @@
 //!
 //! Neither the actor nor the disk thread waits for that, however large the store is. The core learns of a snapshot when
 //! its file is durable. The disk thread then puts the file to use, in order with the writes, and the snapshot replaces
-//! the log up to its last entry.
+//! the log up to its last entry. From then on the store reads its values from that snapshot.
 
 use std::sync::Arc;
 
@@ -11,8 +11,9 @@ use mini_raft_protocol::{EntryId, Index, Input, Snapshot};
 use super::actor::Actor;
 use super::inbox::ActorInput;
 use super::request::{Rejection, Responder};
-use crate::platform::spawn_thread;
+use crate::platform::{spawn_blocking, spawn_thread};
 use crate::storage::{SnapshotDraft, WriteError};
+use crate::store::SavedState;
 
 impl Actor {
     pub(super) fn snapshot_wanted(&mut self, answer: Responder<Result<EntryId, Rejection>>) {
@@ -32,7 +33,9 @@ impl Actor {
             return;
         }
         let (entries, log_is_needed) = (self.node.entries_to_compact(), self.node.log_is_needed());
-        if self.snapshot_due.is_due(entries, log_is_needed) || !self.waiting.snapshots.is_empty() {
+        if self.snapshot_due.is_due(entries, self.store.size(), log_is_needed)
+            || !self.waiting.snapshots.is_empty()
+        {
             self.take_snapshot();
         }
     }
@@ -40,17 +43,23 @@ impl Actor {
     /// Freezes the store, which is cheap, and lets another thread do the rest. Does nothing if another snapshot is in
     /// progress.
     fn take_snapshot(&mut self) {
+        // A node that joins knows no voters before it has applied a configuration, and a snapshot must name them.
+        if self.node.applied_configuration().voters().is_empty() {
+            return;
+        }
         let Some(permit) = self.drafter.try_acquire() else { return };
         let index = self.node.last_applied();
         let term =
             self.node.log().term_at(index).expect("the last entry applied is in the log, or its snapshot's");
         let configuration = self.node.applied_configuration().clone();
         let (state, inbox) = (self.store.freeze(), self.inbox.clone());
-        self.snapshot_due.begun();
+        self.snapshot_due.begun(self.store.size());
         let draft = move || {
-            let (last_included, data) = (EntryId { term, index }, state.encode().into());
+            let saved = state.save();
+            drop(state);
+            let (last_included, data) = (EntryId { term, index }, Arc::clone(saved.bytes()));
             let draft = match permit.write(Arc::new(Snapshot { last_included, configuration, data })) {
-                Ok(draft) => Some(draft),
+                Ok(draft) => Some((draft, saved)),
                 Err(error @ WriteError::Full { .. }) => {
                     tracing::warn!(%error, "no snapshot was taken, as there is no room for it");
                     None
@@ -66,8 +75,8 @@ impl Actor {
     }
 
     /// Handles a snapshot whose file is durable; `None` if there was no room for it.
-    pub(super) fn snapshot_drafted(&mut self, draft: Option<SnapshotDraft>) {
-        let Some(draft) = draft else { return self.no_snapshot(Rejection::DiskFull) };
+    pub(super) fn snapshot_drafted(&mut self, draft: Option<(SnapshotDraft, SavedState)>) {
+        let Some((draft, saved)) = draft else { return self.no_snapshot(Rejection::DiskFull) };
         let Snapshot { last_included, data, .. } = &**draft.snapshot();
         let (index, data) = (last_included.index, data.clone());
         self.snapshot_due.taken(data.len() as u64);
@@ -75,6 +84,8 @@ impl Actor {
         // The file is not used if a later snapshot has come from the leader meanwhile.
         if self.node.snapshot().is_some_and(|newest| Arc::ptr_eq(&newest.data, &data)) {
             self.disk.adopt(draft);
+            let replaced = self.store.rebase(saved);
+            spawn_blocking(move || drop(replaced));
         }
         let covered = self.node.log().snapshot_id();
         for responder in self.waiting.snapshots.drain(..) {

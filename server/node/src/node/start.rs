@@ -20,22 +20,16 @@ use super::leadership_log::LeaderContact;
 use super::link_faults::LinkFaults;
 use super::loading::{Directory, Loaded, load};
 use super::log_on_disk::LogOnDisk;
+use super::membership::{Addresses, Application, cluster_name};
 use super::peer_acks::PeerAcks;
 use super::peer_auth::{PeerAuth, random};
 use super::peers::PeerQueues;
+use super::quota::Quota;
 use super::snapshot_due::SnapshotDue;
 use crate::feed::{Feed, FeedRecorder};
+use crate::platform::{self, StoreStep};
 use crate::settings::NodeSettings;
-use crate::storage::{Presence, Recovered};
-
-/// Maximum number of entries in one message, so that the entries of one sync can go out together.
-const ENTRIES_PER_APPEND_MAX: u32 = 1024;
-
-/// Maximum bytes of commands in one message (a single larger command is allowed), and in all messages that are on their
-/// way to one follower. The next message to a follower waits behind those. So they must not take long, even on a slow
-/// link or when the follower waits for a processor.
-const BYTES_PER_APPEND_MAX: u64 = 256 << 10;
-const INFLIGHT_BYTES_MAX: u64 = 4 << 20;
+use crate::storage::{KnownAddresses, Presence, Recovered, Remembered};
 
 /// A node that has not read its disk yet. Its HTTP server gets these parts first, so that it can report the progress.
 pub(crate) struct StartingNode {
@@ -45,15 +39,31 @@ pub(crate) struct StartingNode {
     pub(crate) feed: Arc<Feed>,
     inbox: Inbox,
     arrivals: InboxReceiver,
+    /// The addresses in the data directory.
+    saved_addresses: KnownAddresses,
 }
 
 impl StartingNode {
-    pub(crate) fn new(settings: &NodeSettings) -> Result<StartingNode> {
+    /// Finds out to which cluster the node belongs. A new node that joins waits here until a member answers.
+    pub(crate) async fn new(settings: &NodeSettings, remembered: Remembered) -> Result<StartingNode> {
+        if let Some(damage) = &remembered.damage {
+            tracing::warn!("not needed for this start: {}", damage.finding());
+        }
+        let cluster = cluster_name(settings, remembered.cluster.as_deref()).await?;
+        let addresses = Addresses::new(settings, remembered.addresses.clone());
         let (inbox, arrivals) = inbox();
-        let handle = NodeHandle::new(inbox.clone(), settings.limits.proposals);
-        let peer_auth = PeerAuth::new(settings, handle.clone(), LinkFaults::default())?;
-        let feed = Feed::new(peer_auth.boot());
-        Ok(StartingNode { handle, peer_auth, gauge: Arc::default(), feed, inbox, arrivals })
+        let handle = NodeHandle::new(inbox.clone(), &settings.limits);
+        let peer_auth = PeerAuth::new(settings, cluster, addresses, handle.clone(), LinkFaults::default())?;
+        let feed = Feed::new(peer_auth.boot(), &settings.limits);
+        Ok(StartingNode {
+            handle,
+            peer_auth,
+            gauge: Arc::default(),
+            feed,
+            inbox,
+            arrivals,
+            saved_addresses: remembered.addresses,
+        })
     }
 
     /// Runs the node until `stop` completes. It awaits `stop_api` after the actor has answered its last request.
@@ -64,12 +74,12 @@ impl StartingNode {
         stop: impl Future<Output = ()>,
         stop_api: impl Future<Output = ()>,
     ) -> Result<()> {
-        let StartingNode { handle, peer_auth, gauge, feed, inbox, arrivals } = self;
+        let StartingNode { handle, peer_auth, gauge, feed, inbox, arrivals, saved_addresses } = self;
         tokio::pin!(stop);
         let is_real = matches!(directory, Directory::Real(_));
         let loaded = tokio::select! {
             biased;
-            loaded = load(settings, directory, handle.reading()) => loaded?,
+            loaded = load(settings, peer_auth.cluster(), directory, handle.reading()) => loaded?,
             () = &mut stop => {
                 tracing::info!("stopping before the data directory is read");
                 stop_api.await;
@@ -90,6 +100,9 @@ impl StartingNode {
         let (drafter, peer_acks) = (storage.drafter(), PeerAcks::of(storage.peer_acks()));
         let (disk, disk_thread) =
             DiskHandle::start(storage, gauge, done).context("no thread for the disk")?;
+        peer_auth.addresses().adopt(store.addresses());
+        tokio::spawn(save_addresses(peer_auth.addresses().clone(), saved_addresses, disk.clone()));
+        let application = Application::new(settings, &recovered, peer_auth.clone());
         peer_auth.open(&recovered, disk.clone(), peer_acks.clone());
         handle.reading().finish();
 
@@ -102,24 +115,35 @@ impl StartingNode {
                 return Ok(());
             }
         };
-        let peers = PeerQueues::start(&peer_auth);
+        let peers = PeerQueues::start(&peer_auth, &settings.limits);
         let config = config_of(settings, &recovered, bootstrap)?;
         let (mut out, epoch, found) = (Output::default(), Instant::now(), recovered.persistent.hard_state);
         let snapshot_bytes = recovered.persistent.snapshot.as_ref().map_or(0, |it| it.data.len() as u64);
         let node = Node::new(config, Paper, recovered.persistent, Micros::ZERO, &mut out);
+        warn_of_unlisted_voters(settings, peer_auth.addresses(), node.configuration());
         // The store was already restored from this snapshot.
         out.restore = None;
         let log_on_disk = LogOnDisk::ending_at(node.log().last());
         let changes = handle.changes();
         changes.reset_at(store.applied_index() + 1);
         let committed = Committed::after(node.last_applied(), node.log().last().index);
+        platform::report_store(StoreStep::Restored(node.last_applied()), || store.digest());
         let recorder = FeedRecorder::start(feed, epoch, found, &node, &out);
         let told = (node.role(), node.current_term(), node.leader());
         let leadership = handle.leadership_watch();
         leadership.tell(told.1, told.2);
+        let snapshot_due = SnapshotDue::new(
+            settings.id,
+            settings.snapshot_every,
+            snapshot_bytes,
+            store.size(),
+            &settings.limits,
+        );
         let actor = Actor {
             node,
+            limits: settings.limits,
             store,
+            quota: Quota::new(settings.quota_bytes),
             committed,
             disk,
             log_on_disk,
@@ -132,7 +156,7 @@ impl StartingNode {
             heard: LeaderContact::default(),
             asked_at: Micros::ZERO,
             drafter,
-            snapshot_due: SnapshotDue::new(settings.id, settings.snapshot_every, snapshot_bytes),
+            snapshot_due,
             out,
             waiting: UnansweredRequests::default(),
             gathered: PendingBatch::default(),
@@ -154,9 +178,10 @@ impl StartingNode {
             () = &mut stop => {}
             why = peer_auth.refused() => anyhow::bail!(
                 "{why}. Move the data directory aside, and restore no copy: the node then comes back as a learner. If a \
-                 majority of the nodes is refused, first export the keys of a node that still runs (docs/operations.md)"
+                 majority of the nodes is refused, run `mini-raft recover` on the directory of another node instead (docs/operations.md)"
             ),
             error = &mut removed => return Err(error),
+            Err(error) = application.run() => return Err(error),
         }
         tracing::info!("stopping");
         handle.stop();
@@ -166,6 +191,32 @@ impl StartingNode {
         disk_thread.ended().await;
         tracing::info!("stopped");
         Ok(())
+    }
+}
+
+/// Gives each change of the addresses to the disk, which has `saved` now.
+async fn save_addresses(addresses: Addresses, saved: KnownAddresses, disk: DiskHandle) {
+    let mut known = addresses.subscribe();
+    if *known.borrow() != saved {
+        known.mark_changed();
+    }
+    while known.changed().await.is_ok() {
+        disk.save_addresses(known.borrow_and_update().clone());
+    }
+}
+
+fn warn_of_unlisted_voters(settings: &NodeSettings, addresses: &Addresses, configuration: &Configuration) {
+    for voter in configuration.all_voters() {
+        if addresses.authority_of(voter).is_none() {
+            tracing::warn!(
+                "the address of {voter} is not known here: if this node finds no leader, list all nodes in --peers"
+            );
+        } else if !settings.peers.is_empty() && !settings.join && !addresses.is_listed(voter) {
+            tracing::warn!(
+                "--peers leaves out {voter}: remove the flag, because this node could found a second cluster with it if it \
+                 lost its disk"
+            );
+        }
     }
 }
 
@@ -190,6 +241,7 @@ async fn removed(presence: Option<Presence>, data: &Path) -> anyhow::Error {
 fn config_of(settings: &NodeSettings, recovered: &Recovered, bootstrap: Bootstrap) -> Result<Config> {
     let (first_voters, lost_disk) = match bootstrap {
         Bootstrap::FirstDisk { first_voters } => (first_voters, None),
+        Bootstrap::WithoutVote => (Vec::new(), Some(Incarnation(recovered.disk_id))),
         // The core has already written the loss to disk, or the node was admitted since. The core continues from there.
         Bootstrap::LostDisk if !recovered.fresh => (settings.first_voters(), None),
         Bootstrap::LostDisk => (settings.first_voters(), Some(Incarnation(recovered.disk_id))),
@@ -197,9 +249,6 @@ fn config_of(settings: &NodeSettings, recovered: &Recovered, bootstrap: Bootstra
     Ok(Config {
         configuration: Configuration::new(first_voters),
         lost_disk,
-        max_entries_per_append: ENTRIES_PER_APPEND_MAX,
-        max_bytes_per_append: BYTES_PER_APPEND_MAX,
-        max_inflight_bytes: INFLIGHT_BYTES_MAX,
         // The process log says why leadership was lost, whether or not anybody reads the feed.
         facts: true,
         ..settings.raft_config(random()?)

@@ -1,5 +1,7 @@
 //! The status of a node, as `/v1/status` reports it.
 
+use std::collections::BTreeSet;
+
 use mini_raft_protocol::{Index, NodeId, RoleName, Term};
 use serde::Serialize;
 
@@ -64,6 +66,15 @@ pub struct ActorStatus {
     pub messages_lost: u64,
     /// How many keys the store has.
     pub keys: u64,
+    /// The size of the store that counts towards the quota, in bytes.
+    #[serde(skip)]
+    pub store_bytes: u64,
+    /// This node's quota, in bytes.
+    #[serde(skip)]
+    pub quota_bytes: u64,
+    /// Number of writes that this node has refused because of its quota.
+    #[serde(skip)]
+    pub quota_refusals: u64,
     /// A hash of the store: equal on all nodes that have applied the same entries.
     pub digest: String,
     /// What a leader knows of the other servers; empty on other nodes.
@@ -84,6 +95,11 @@ pub struct PeerProgress {
 }
 
 impl ActorStatus {
+    /// All servers that get the log, by id.
+    pub(crate) fn members(&self) -> BTreeSet<NodeId> {
+        [&self.voters, &self.outgoing, &self.learners].into_iter().flatten().copied().collect()
+    }
+
     /// The status of a node that is still reading its data directory, and does not know its contents yet.
     pub fn while_loading(id: NodeId, loading: Loading) -> ActorStatus {
         ActorStatus {
@@ -111,6 +127,9 @@ impl ActorStatus {
             messages: 0,
             messages_lost: 0,
             keys: 0,
+            store_bytes: 0,
+            quota_bytes: 0,
+            quota_refusals: 0,
             digest: String::new(),
             progress: Vec::new(),
         }
@@ -172,6 +191,9 @@ impl Actor {
             messages,
             messages_lost,
             keys: self.store.len() as u64,
+            store_bytes: self.store.size(),
+            quota_bytes: self.quota.bytes,
+            quota_refusals: self.quota.refusals,
             digest: format!("{:016x}", self.store.digest()),
             progress: node
                 .progress()

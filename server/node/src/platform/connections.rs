@@ -1,15 +1,16 @@
-//! Connections: TCP, or those of a simulated network.
+//! Connections: TCP, or those of a simulated network, with or without TLS.
 
 use std::fmt;
 use std::io;
 use std::pin::Pin;
-use std::task::{Context, Poll};
+use std::task::{Context, Poll, ready};
 use std::time::Duration;
 
 use hyper_util::client::legacy::connect::{Connected, Connection};
-use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
+use tokio::io::{AsyncBufRead, AsyncRead, AsyncWrite, ReadBuf};
 use tokio::net::{TcpListener, TcpStream};
 use tokio::sync::mpsc::UnboundedReceiver;
+use tokio_rustls::TlsStream;
 
 use super::machine;
 
@@ -29,6 +30,8 @@ pub enum Socket {
     Tcp(TcpStream),
     /// A simulated one.
     Simulated(Box<dyn Pipe>),
+    /// One of those, after a TLS handshake.
+    Tls(Box<TlsStream<Socket>>),
 }
 
 /// Accepts connections.
@@ -81,11 +84,18 @@ impl Socket {
     ///
     /// # Errors
     /// When the connection is broken.
-    pub async fn peek(&self, bytes: &mut [u8]) -> io::Result<usize> {
+    pub async fn peek(&mut self, bytes: &mut [u8]) -> io::Result<usize> {
         match self {
             Socket::Tcp(stream) => stream.peek(bytes).await,
             Socket::Simulated(pipe) => {
                 std::future::poll_fn(|context| pipe.poll_peek(context, &mut ReadBuf::new(bytes))).await
+            }
+            Socket::Tls(stream) => {
+                std::future::poll_fn(|context| {
+                    let mut waiting = ready!(Pin::new(&mut **stream).poll_fill_buf(context))?;
+                    Poll::Ready(io::Read::read(&mut waiting, bytes))
+                })
+                .await
             }
         }
     }
@@ -100,6 +110,7 @@ impl AsyncRead for Socket {
         match self.get_mut() {
             Socket::Tcp(stream) => Pin::new(stream).poll_read(context, buffer),
             Socket::Simulated(pipe) => Pin::new(pipe).poll_read(context, buffer),
+            Socket::Tls(stream) => Pin::new(stream).poll_read(context, buffer),
         }
     }
 }
@@ -109,6 +120,7 @@ impl AsyncWrite for Socket {
         match self.get_mut() {
             Socket::Tcp(stream) => Pin::new(stream).poll_write(context, bytes),
             Socket::Simulated(pipe) => Pin::new(pipe).poll_write(context, bytes),
+            Socket::Tls(stream) => Pin::new(stream).poll_write(context, bytes),
         }
     }
 
@@ -120,6 +132,7 @@ impl AsyncWrite for Socket {
         match self.get_mut() {
             Socket::Tcp(stream) => Pin::new(stream).poll_write_vectored(context, parts),
             Socket::Simulated(pipe) => Pin::new(pipe).poll_write_vectored(context, parts),
+            Socket::Tls(stream) => Pin::new(stream).poll_write_vectored(context, parts),
         }
     }
 
@@ -127,6 +140,7 @@ impl AsyncWrite for Socket {
         match self {
             Socket::Tcp(stream) => stream.is_write_vectored(),
             Socket::Simulated(pipe) => pipe.is_write_vectored(),
+            Socket::Tls(stream) => stream.is_write_vectored(),
         }
     }
 
@@ -134,6 +148,7 @@ impl AsyncWrite for Socket {
         match self.get_mut() {
             Socket::Tcp(stream) => Pin::new(stream).poll_flush(context),
             Socket::Simulated(pipe) => Pin::new(pipe).poll_flush(context),
+            Socket::Tls(stream) => Pin::new(stream).poll_flush(context),
         }
     }
 
@@ -141,6 +156,7 @@ impl AsyncWrite for Socket {
         match self.get_mut() {
             Socket::Tcp(stream) => Pin::new(stream).poll_shutdown(context),
             Socket::Simulated(pipe) => Pin::new(pipe).poll_shutdown(context),
+            Socket::Tls(stream) => Pin::new(stream).poll_shutdown(context),
         }
     }
 }
@@ -150,6 +166,7 @@ impl Connection for Socket {
         match self {
             Socket::Tcp(stream) => stream.connected(),
             Socket::Simulated(_) => Connected::new(),
+            Socket::Tls(stream) => stream.get_ref().0.connected(),
         }
     }
 }

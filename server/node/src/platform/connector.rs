@@ -14,49 +14,66 @@ use tower_service::Service;
 
 use super::connections::Socket;
 use super::machine;
+use super::outgoing::{self, OutgoingSocket};
+use super::tls::{Authorities, HANDSHAKE_TIMEOUT};
 
 /// How long the system tries to reach a machine that acknowledges nothing: about what Linux does.
 const SILENCE_MAX: Duration = Duration::from_secs(900);
 
-/// Connects to the address in a URL.
+type Connecting<T> = Pin<Box<dyn Future<Output = Result<T, Box<dyn Error + Send + Sync>>> + Send>>;
+
+/// Connects to the address in a URL, with TLS if it begins with `https://`.
 #[derive(Clone, Debug)]
 pub struct Connector {
     system: HttpConnector,
     connect_max: Duration,
+    authorities: Authorities,
 }
 
 impl Connector {
     /// Connects with this connector of the operating system, or through a simulated network, where it waits for at most
     /// `connect_max`.
-    pub fn new(system: HttpConnector, connect_max: Duration) -> Connector {
-        Connector { system, connect_max }
+    pub fn new(mut system: HttpConnector, connect_max: Duration, authorities: Authorities) -> Connector {
+        system.enforce_http(false);
+        Connector { system, connect_max, authorities }
     }
 
-    /// Whether other URLs than those with `http://` are refused.
-    pub fn enforce_http(&mut self, is_enforced: bool) {
-        self.system.enforce_http(is_enforced);
+    fn connect(&mut self, url: Uri) -> Connecting<OutgoingSocket> {
+        let authority = url.authority().map_or("", |authority| authority.as_str());
+        if let Some(machine) = machine() {
+            let connecting = timeout(self.connect_max, machine.connect(authority, SILENCE_MAX));
+            return Box::pin(async move {
+                let pipe = connecting.await.map_err(|_| io::Error::from(io::ErrorKind::TimedOut))??;
+                Ok(OutgoingSocket { socket: Socket::Simulated(pipe), _permit: None })
+            });
+        }
+        let (permit, connecting) = (outgoing::permit(self.connect_max), self.system.call(url));
+        Box::pin(async move {
+            let _permit = permit.await?;
+            Ok(OutgoingSocket { socket: Socket::Tcp(connecting.await?.into_inner()), _permit })
+        })
     }
 }
 
 impl Service<Uri> for Connector {
-    type Response = TokioIo<Socket>;
+    type Response = TokioIo<OutgoingSocket>;
     type Error = Box<dyn Error + Send + Sync>;
-    type Future = Pin<Box<dyn Future<Output = Result<Self::Response, Self::Error>> + Send>>;
+    type Future = Connecting<Self::Response>;
 
     fn poll_ready(&mut self, context: &mut Context<'_>) -> Poll<Result<(), Self::Error>> {
         self.system.poll_ready(context).map_err(Into::into)
     }
 
     fn call(&mut self, url: Uri) -> Self::Future {
-        let authority = url.authority().map_or("", |authority| authority.as_str());
-        if let Some(machine) = machine() {
-            let connecting = timeout(self.connect_max, machine.connect(authority, SILENCE_MAX));
-            return Box::pin(async move {
-                let pipe = connecting.await.map_err(|_| io::Error::from(io::ErrorKind::TimedOut))??;
-                Ok(TokioIo::new(Socket::Simulated(pipe)))
-            });
-        }
-        let connecting = self.system.call(url);
-        Box::pin(async move { Ok(TokioIo::new(Socket::Tcp(connecting.await?.into_inner()))) })
+        let tls = url.authority().filter(|_| url.scheme_str() == Some("https"));
+        let tls = tls.map(|authority| (authority.clone(), self.authorities.clone()));
+        let connecting = self.connect(url);
+        Box::pin(async move {
+            let OutgoingSocket { mut socket, _permit } = connecting.await?;
+            if let Some((authority, authorities)) = tls {
+                socket = authorities.connect(socket, authority.as_str(), HANDSHAKE_TIMEOUT).await?;
+            }
+            Ok(TokioIo::new(OutgoingSocket { socket, _permit }))
+        })
     }
 }

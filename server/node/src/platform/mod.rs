@@ -7,17 +7,23 @@
 
 mod connections;
 mod connector;
+pub(crate) mod memory;
 pub mod os;
+mod outgoing;
 pub mod stderr;
 mod threads;
+pub(crate) mod tls;
 
 use std::cell::RefCell;
 use std::io;
 use std::rc::Rc;
 use std::time::Duration;
 
+use mini_raft_protocol::{Entry, Index};
+
 pub use connections::{Connecting, Listener, Pipe, Socket, connect};
 pub use connector::Connector;
+pub(crate) use outgoing::limit_outgoing_connections;
 pub use threads::{
     JobQueue, Jobs, Worker, pause_thread, spawn_blocking, spawn_thread, start_worker, work_of_disk,
 };
@@ -36,8 +42,19 @@ pub trait SimulatedMachine {
     fn interruption(&self) -> Option<Duration>;
     /// How long the disk takes for half of the next write: the data reaches the disk after the first half.
     fn disk_span(&self) -> Duration;
+    /// Notes that the store of the node has taken this step, and now has this digest.
+    fn note_store(&self, step: StoreStep<'_>, digest: u64);
     /// Ends the process at once. Nothing that it does from now on has an effect.
     fn abort(&self, why: &str) -> !;
+}
+
+/// How the store of a node has changed.
+#[derive(Clone, Copy, Debug)]
+pub enum StoreStep<'a> {
+    /// It has applied this entry.
+    Applied(&'a Entry),
+    /// It begins with the state after this entry: the node has started, or has received a snapshot.
+    Restored(Index),
 }
 
 thread_local! {
@@ -78,6 +95,13 @@ pub fn fill_random(bytes: &mut [u8]) -> io::Result<()> {
 /// The clock stands still there while a process works, so the caller has to wait for that time.
 pub fn simulated_interruption() -> Option<Duration> {
     machine()?.interruption()
+}
+
+/// Tells a simulated machine what the store has done, so that the simulation can judge the answers to its clients.
+pub(crate) fn report_store(step: StoreStep<'_>, digest: impl FnOnce() -> u64) {
+    if let Some(machine) = machine() {
+        machine.note_store(step, digest());
+    }
 }
 
 /// The time since the machine started, if it is a simulated one.

@@ -2,11 +2,13 @@
 
 use std::io::{self, Write};
 
+use mini_raft_protocol::NodeId;
 use mini_raft_sim::text::escaped_json;
 use serde_json::json;
 
 use super::gather::{Gathering, LINES_MAX, NodeLines};
 use super::merge::{MergedKind, Merger, Placed};
+use crate::settings::peers::PEERS_MAX;
 
 /// What a recording does not say, in words for its readers.
 pub(super) const UNKNOWN: &[&str] = &[
@@ -44,6 +46,7 @@ pub fn write(gathering: Gathering, out: impl Write) -> io::Result<RecordingSumma
     let nodes: Vec<serde_json::Value> = feeds
         .iter()
         .map(|feed| json!({ "id": feed.node.id, "url": feed.node.url, "lines": feed.heard.len() }))
+        .chain(unrecorded(&feeds).map(|id| json!({ "id": id, "url": "", "lines": 0 })))
         .collect();
     let recorded = json!({ "nodes": nodes, "span_us": span_us, "cut_short": lines as u64 > LINES_MAX, "unknown": UNKNOWN });
     let mut file = Lines { out, hash: 0xcbf2_9ce4_8422_2325, lines: 0 };
@@ -71,6 +74,17 @@ pub fn write(gathering: Gathering, out: impl Write) -> io::Result<RecordingSumma
     file.line(&end.to_string())?;
     file.out.flush()?;
     Ok(summary)
+}
+
+/// The nodes that the lines name, but that were not followed, for example because they joined later. Readers refuse a
+/// line about a node that the trace does not list.
+fn unrecorded(feeds: &[NodeLines]) -> impl Iterator<Item = String> {
+    let last = feeds.iter().filter_map(|feed| feed.node.id.parse().ok()).max();
+    let later = (0..PEERS_MAX as u32).map(NodeId).filter(move |id| Some(*id) > last);
+    later.map(|id| id.to_string()).filter(|id| {
+        let quoted = format!("\"{id}\"");
+        feeds.iter().flat_map(|feed| &feed.heard).any(|heard| heard.line.contains(&quoted))
+    })
 }
 
 /// The first line of a trace.
@@ -126,7 +140,19 @@ impl<W: Write> Lines<W> {
 
 #[cfg(test)]
 mod tests {
+    use super::super::gather::TimedLine;
     use super::*;
+    use crate::client::{NodeUrl, ReportedPeer};
+
+    #[test]
+    fn a_node_that_joins_during_a_recording_is_listed() {
+        let line = r#"{"t_us":1,"seq":1,"ev":"send","term":1,"from":"node-0","to":"node-3"}"#;
+        let brief = serde_json::from_str(line).expect("a line");
+        let heard = vec![TimedLine { at_us: 1, id: "1.1".to_owned(), brief, line: line.to_owned() }];
+        let node = ReportedPeer { id: "node-0".to_owned(), url: NodeUrl::local(8000) };
+        let feeds = [NodeLines { node, heard, is_gone: false, trouble: None }];
+        assert_eq!(unrecorded(&feeds).collect::<Vec<_>>(), ["node-3"]);
+    }
 
     #[test]
     fn a_recorded_value_cannot_steer_a_terminal() {

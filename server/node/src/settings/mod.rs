@@ -10,6 +10,7 @@
 //! - [`peers`]: the nodes of the cluster and their addresses.
 //! - [`public_names`]: further names under which clients reach a node.
 //! - [`secret_file`], [`client_token`]: read the secret of the cluster and the token of its clients from files.
+//! - [`tls_files`]: reads the certificate, the key and the authorities.
 //! - [`mistakes`]: describe what is wrong, where, and how to mend it.
 
 pub mod args;
@@ -19,9 +20,12 @@ pub mod peers;
 pub mod public_names;
 pub mod secret_file;
 pub mod sources;
+pub mod tls_files;
 pub mod values;
 
+mod addresses;
 pub mod file_text;
+mod quota;
 mod resolve;
 mod secret_text;
 
@@ -32,13 +36,16 @@ use std::time::Duration;
 use mini_raft_protocol::time::Micros;
 use mini_raft_protocol::{ClockDrift, Config, Configuration, NodeId};
 
+pub use crate::limits::Limits;
 use crate::wire::{ClusterId, Secret};
 pub use args::NodeArgs;
+pub(crate) use client_token::AcceptedToken;
 pub use client_token::ClientToken;
 pub use mistakes::{SettingOrigin, SettingsMistake, SettingsMistakes};
-pub use peers::{Peer, PeerUrl};
+pub use peers::{PEERS_MAX, Peer, PeerUrl};
 pub use public_names::PublicNames;
 use sources::Environment;
+pub use tls_files::NodeTls;
 pub use values::LogFormat;
 
 /// The default values.
@@ -50,14 +57,12 @@ pub mod defaults {
     pub const ELECTION_TIMEOUT_MAX_MS: u64 = 1000;
     /// Interval between the heartbeats of a leader, in milliseconds.
     pub const HEARTBEAT_MS: u64 = 100;
-    /// Minimum number of log entries between two snapshots. Nodes with higher numbers wait for up to 50 % more entries.
-    pub const SNAPSHOT_EVERY: u64 = 10_000;
     /// Maximum number of open connections.
-    pub const MAX_CONNECTIONS: usize = 1024;
+    pub const MAX_CONNECTIONS: usize = super::Limits::DEFAULT.connections;
     /// Maximum number of proposals that wait for their outcome.
-    pub const MAX_PROPOSALS: usize = 1024;
+    pub const MAX_PROPOSALS: usize = super::Limits::DEFAULT.proposals;
     /// Maximum number of clients that watch for changes.
-    pub const MAX_WATCHERS: usize = 256;
+    pub const MAX_WATCHERS: usize = super::Limits::DEFAULT.watchers;
     /// The filter for log lines.
     pub const LOG_FILTER: &str = "info";
 }
@@ -69,16 +74,20 @@ pub struct NodeSettings {
     pub id: NodeId,
     /// The address on which the node listens.
     pub listen: SocketAddr,
-    /// All nodes of the cluster, sorted by id, including this one.
+    /// The URL at which others reach the node, if `--advertise-url` gives it.
+    pub advertise_url: Option<PeerUrl>,
+    /// The nodes in `--peers`, sorted by id, including this one; none without that flag.
     pub peers: Vec<Peer>,
     /// The data directory of the node.
     pub data: PathBuf,
-    /// The name of the cluster.
-    pub cluster: ClusterId,
+    /// The name of the cluster, if `--cluster` gives it.
+    pub cluster: Option<ClusterId>,
     /// The secret that the nodes share.
     pub secret: Secret,
     /// The token that clients must send; `None` gives everybody access.
     pub client_token: Option<ClientToken>,
+    /// The certificate, key and authorities with which the node speaks TLS to clients and peers; `None` if it does not.
+    pub tls: Option<NodeTls>,
     /// Further names under which clients reach the node.
     pub public_names: PublicNames,
     /// Minimum election timeout.
@@ -87,9 +96,11 @@ pub struct NodeSettings {
     pub election_timeout_max: Duration,
     /// Interval between the heartbeats that the node sends when it leads.
     pub heartbeat: Duration,
-    /// Minimum number of log entries between two snapshots. Nodes with higher numbers wait for up to 50 % more entries.
-    pub snapshot_every: u64,
-    /// Limits for what the node does at the same time.
+    /// Number of log entries between two snapshots; `None` takes them in proportion to their size.
+    pub snapshot_every: Option<u64>,
+    /// The size up to which this node lets writes grow the store when it leads, in bytes.
+    pub quota_bytes: u64,
+    /// The limits of its connections, queues, batches and histories.
     pub limits: Limits,
     /// The clock drift for which the node answers lease reads; `None` if it answers none.
     pub lease_reads: Option<ClockDrift>,
@@ -99,6 +110,8 @@ pub struct NodeSettings {
     pub new_cluster: bool,
     /// Whether the node joins a running cluster. It does not vote before it is added.
     pub join: bool,
+    /// The members that a joining node asks to add it; none if it waits for an operator.
+    pub join_urls: Vec<PeerUrl>,
     /// The form of log lines.
     pub log_format: LogFormat,
     /// Which lines are logged, in the form of `tracing`: `info,mini_raft_node::node=debug`.
@@ -107,17 +120,6 @@ pub struct NodeSettings {
     pub inject_disk_faults: Option<PathBuf>,
     /// Messages to log at the start, about settings that are valid but perhaps not intended.
     pub warnings: Vec<String>,
-}
-
-/// Limits for what a node does at the same time. Beyond them, clients are told to try again later.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Limits {
-    /// Maximum number of open connections.
-    pub connections: usize,
-    /// Maximum number of proposals that wait for their outcome.
-    pub proposals: usize,
-    /// Maximum number of clients that watch for changes.
-    pub watchers: usize,
 }
 
 impl NodeSettings {
@@ -137,19 +139,15 @@ impl NodeSettings {
         resolve::client_token(args, environment)
     }
 
-    /// The other nodes of the cluster.
-    pub fn others(&self) -> impl Iterator<Item = &Peer> {
-        self.peers.iter().filter(|peer| peer.id != self.id)
-    }
-
     /// The voters of a cluster that begins with these settings; none if the node joins a running cluster.
     pub fn first_voters(&self) -> Vec<NodeId> {
         if self.join { Vec::new() } else { self.peers.iter().map(|peer| peer.id).collect() }
     }
 
-    /// The URL of a node of the cluster.
-    pub fn url_of(&self, id: NodeId) -> Option<&PeerUrl> {
-        self.peers.iter().find(|peer| peer.id == id).map(|peer| &peer.url)
+    /// The URL of this node, if its flags give it.
+    pub fn own_url(&self) -> Option<&PeerUrl> {
+        let listed = self.peers.iter().find(|peer| peer.id == self.id);
+        self.advertise_url.as_ref().or(listed.map(|peer| &peer.url))
     }
 
     /// The configuration of the Raft core. Each start of the node needs another seed.
@@ -162,6 +160,12 @@ impl NodeSettings {
             election_timeout_max: micros(self.election_timeout_max),
             heartbeat_interval: micros(self.heartbeat),
             lease_reads: self.lease_reads,
+            max_entries_per_append: self.limits.append_entries,
+            max_bytes_per_append: self.limits.append_bytes,
+            max_inflight: self.limits.inflight_appends,
+            max_inflight_bytes: self.limits.inflight_bytes,
+            max_uncommitted_bytes: self.limits.uncommitted_bytes,
+            snapshot_chunk_bytes: self.limits.snapshot_chunk_bytes,
             seed,
             ..Config::new(self.id, configuration)
         }

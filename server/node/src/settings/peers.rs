@@ -23,12 +23,13 @@ pub struct Peer {
     pub url: PeerUrl,
 }
 
-/// The URL of a node: `http://HOST:PORT`, without a path.
+/// The URL of a node: `http://HOST:PORT` or `https://HOST:PORT`, without a path.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct PeerUrl {
     /// A name or an IP address. An IPv6 address is in brackets.
     host: String,
     port: u16,
+    is_tls: bool,
 }
 
 /// The error for a text that is not the URL of a node.
@@ -46,7 +47,9 @@ impl FromStr for PeerUrl {
 
     fn from_str(text: &str) -> Result<PeerUrl, BadPeerUrl> {
         let bad = |why| move || BadPeerUrl { text: text.to_owned(), why };
-        let authority = text.strip_prefix("http://").ok_or_else(bad("it does not begin with http://"))?;
+        let is_tls = text.starts_with("https://");
+        let authority = text.strip_prefix(if is_tls { "https://" } else { "http://" });
+        let authority = authority.ok_or_else(bad("it does not begin with http:// or https://"))?;
         let authority = authority.strip_suffix('/').unwrap_or(authority);
         if authority.contains('/') {
             return Err(bad("it goes on after the host and the port")());
@@ -58,7 +61,7 @@ impl FromStr for PeerUrl {
         if !is_host(host) {
             return Err(bad("its host is no name and no IP address")());
         }
-        Ok(PeerUrl { host: host.to_ascii_lowercase(), port })
+        Ok(PeerUrl { host: host.to_ascii_lowercase(), port, is_tls })
     }
 }
 
@@ -82,7 +85,18 @@ impl PeerUrl {
         self.port
     }
 
-    /// What follows `http://`.
+    /// Whether it begins with `https://`.
+    pub fn is_tls(&self) -> bool {
+        self.is_tls
+    }
+
+    /// The same host and port, with `https://` or with `http://`.
+    #[must_use]
+    pub fn with_tls(self, is_tls: bool) -> PeerUrl {
+        PeerUrl { is_tls, ..self }
+    }
+
+    /// `HOST:PORT`.
     pub fn authority(&self) -> String {
         format!("{}:{}", self.host, self.port)
     }
@@ -101,7 +115,7 @@ impl PeerUrl {
 
 impl fmt::Display for PeerUrl {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "http://{}:{}", self.host, self.port)
+        write!(f, "{}://{}:{}", if self.is_tls { "https" } else { "http" }, self.host, self.port)
     }
 }
 
@@ -132,8 +146,7 @@ fn one(part: &str) -> Result<Peer, Vec<BadValue>> {
     }
 }
 
-/// Finds mistakes in the list as a whole, in the order of the ids. A missing id is reported only if nothing else is
-/// wrong, because another mistake may be the reason for it.
+/// Finds mistakes in the list as a whole, in the order of the ids.
 fn about_all(peers: &[Peer], wrong: &mut Vec<BadValue>) {
     if peers.len() > PEERS_MAX {
         let what = format!("there are {} nodes", peers.len());
@@ -149,19 +162,33 @@ fn about_all(peers: &[Peer], wrong: &mut Vec<BadValue>) {
             wrong.push(BadValue::new(what, "give each node an address of its own"));
         }
     }
-    let expected = (0..).map(NodeId).take(peers.len());
-    let gap = expected.zip(peers).find(|(expected, peer)| *expected < peer.id);
-    if let (true, Some((expected, _))) = (wrong.is_empty(), gap) {
-        let mend = format!("call the {} nodes node-0 to node-{}", peers.len(), peers.len() - 1);
-        wrong.push(BadValue::new(format!("{expected} is missing"), mend));
+    if wrong.is_empty() {
+        wrong.extend(peers.iter().filter_map(|peer| within_range(peer.id).err()));
     }
 }
 
+/// Makes sure that a node may have this id.
+pub(super) fn within_range(id: NodeId) -> Result<NodeId, BadValue> {
+    let mend = format!(
+        "a cluster has at most {PEERS_MAX} nodes: give one of node-0 to node-{}, also that of a removed node",
+        PEERS_MAX - 1
+    );
+    if (id.0 as usize) < PEERS_MAX { Ok(id) } else { Err(BadValue::new(format!("there is no {id}"), mend)) }
+}
+
 /// The default name of a cluster. It is derived from the nodes' addresses, so that two clusters have different names.
-pub(super) fn derived_name(peers: &[Peer]) -> ClusterId {
-    let listed: String = peers.iter().map(|peer| format!("{}={}\n", peer.id, peer.url)).collect();
+/// The scheme does not count: a cluster keeps its name when it begins to use TLS.
+pub(crate) fn derived_name(peers: &[Peer]) -> ClusterId {
+    let line = |peer: &Peer| format!("{}=http://{}\n", peer.id, peer.url.authority());
+    let listed: String = peers.iter().map(line).collect();
     let digest = HEXLOWER.encode(&Sha256::digest(listed)[..6]);
     format!("mini-raft-{digest}").parse().expect("letters, digits and dashes")
+}
+
+/// Whether a name has the form of a [derived](derived_name) one.
+pub(crate) fn is_derived(name: &str) -> bool {
+    name.strip_prefix("mini-raft-")
+        .is_some_and(|digest| digest.len() == 12 && HEXLOWER.decode(digest.as_bytes()).is_ok())
 }
 
 #[cfg(test)]
@@ -176,7 +203,7 @@ mod tests {
     #[test]
     fn an_address_is_http_with_a_host_and_a_port() {
         for good in
-            ["http://127.0.0.1:8000", "http://node-0:80", "http://[::1]:8000", "http://a.example:65535"]
+            ["http://127.0.0.1:8000", "https://node-0:80", "http://[::1]:8000", "http://a.example:65535"]
         {
             let url: PeerUrl = good.parse().expect(good);
             assert_eq!(url.to_string(), good);
@@ -184,7 +211,7 @@ mod tests {
         let url: PeerUrl = "http://Node-0.Example:80/".parse().expect("a slash is nothing");
         assert_eq!(url.to_string(), "http://node-0.example:80");
         for bad in [
-            "https://127.0.0.1:8000",
+            "https://127.0.0.1",
             "127.0.0.1:8000",
             "http://127.0.0.1",
             "http://127.0.0.1:0",
@@ -213,11 +240,11 @@ mod tests {
     }
 
     #[test]
-    fn a_list_is_sorted_and_whole() {
+    fn a_list_is_sorted_and_names_each_node_once() {
         let peers = list("node-1=http://a:2, node-0=http://a:1").expect("two nodes");
         assert_eq!(peers.iter().map(|peer| peer.id.0).collect::<Vec<_>>(), [0, 1]);
-        assert_eq!(complaints("node-0=http://a:1,node-2=http://a:3"), ["node-1 is missing"]);
-        assert_eq!(complaints("node-1=http://a:1"), ["node-0 is missing"]);
+        assert!(list("node-1=http://a:1,node-8=http://a:3").is_ok(), "gaps are allowed");
+        assert_eq!(complaints("node-9=http://a:1"), ["there is no node-9"]);
         assert_eq!(
             complaints("node-0=http://a:1,node-0=http://a:2,node-1=http://a:2"),
             ["node-0 is there twice", "node-0 and node-1 have one address, http://a:2"]
@@ -227,14 +254,14 @@ mod tests {
             [
                 "no node is called \"node-00\"",
                 "\"b\" is no node",
-                "\"ftp://a\" is no address of a node: it does not begin with http://"
+                "\"ftp://a\" is no address of a node: it does not begin with http:// or https://"
             ]
         );
         assert_eq!(
             complaints("x=nonsense,node-0=http://a:1,node-0=http://a:2"),
             [
                 "no node is called \"x\"",
-                "\"nonsense\" is no address of a node: it does not begin with http://",
+                "\"nonsense\" is no address of a node: it does not begin with http:// or https://",
                 "node-0 is there twice"
             ]
         );
@@ -249,6 +276,7 @@ mod tests {
             name("node-1=http://a:2,node-0=http://a:1"),
             name("node-0=http://A:1/, node-1=http://a:2")
         );
+        assert_eq!(name("node-0=http://a:1"), name("node-0=https://a:1"));
         assert_ne!(name("node-0=http://a:1"), name("node-0=http://a:2"));
     }
 }

@@ -2,18 +2,23 @@
 
 use std::collections::BTreeMap;
 use std::net::SocketAddr;
+use std::path::Path;
 use std::time::Duration;
 
 use mini_raft_protocol::NodeId;
 
 use super::args::NodeArgs;
-use super::mistakes::{BadValue, SettingOrigin, SettingsMistake, SettingsMistakes};
-use super::peers::{self, Peer};
+use super::mistakes::{BadValue, SettingOrigin, SettingsMistake, SettingsMistakes, flag};
+use super::peers::{self, Peer, PeerUrl};
 use super::sources::{Environment, Given, gather};
+use super::tls_files::{CA, CERT, KEY, NodeTls, TlsFiles};
 use super::values::{
     SPAN_MS, address, count, drift, log_filter, log_format, number, parsed, path, range_ms, truth,
 };
-use super::{ClientToken, Limits, NodeSettings, PublicNames, defaults, public_names, secret_file};
+use super::{
+    ClientToken, Limits, NodeSettings, PublicNames, addresses, defaults, public_names, quota, secret_file,
+};
+use crate::platform::memory;
 use crate::wire::Secret;
 
 pub(super) fn resolve(
@@ -46,10 +51,14 @@ pub(super) fn client_token(
 
 /// Returns `None` only if it has noted a mistake. Checks every value first, so that all mistakes are reported at once.
 fn settings(values: &mut Values, environment: Environment<'_>) -> Option<NodeSettings> {
-    let id =
-        values.required("id", "say which node this is, as in --id node-0", parsed("write it as in node-0"));
+    let node_id = |text: &str| parsed("write it as in node-0")(text).and_then(peers::within_range);
+    let id = values.required("id", "say which node this is, as in --id node-0", node_id);
     let peers = values.peers();
-    let own = values.own_peer(id, peers.as_deref());
+    let advertise_url =
+        values.optional("advertise_url", parsed::<PeerUrl>("as in --advertise-url http://10.0.0.4:8000"));
+    let (join, join_urls) = values.optional("join", addresses::join).unwrap_or_default();
+    let known = values.known_nodes(id, peers.as_deref(), advertise_url.as_ref(), &join_urls);
+    let own = values.own_peer(id, known.as_deref());
     let listen = values.listen(own.as_ref());
     let data = values.required("data", "name the node's data directory, as in --data data/node-0", path);
     let named = values.optional("cluster", parsed("as in --cluster my-cluster"));
@@ -59,40 +68,51 @@ fn settings(values: &mut Values, environment: Environment<'_>) -> Option<NodeSet
     let heartbeat = values.optional("heartbeat_ms", number(SPAN_MS)).unwrap_or(defaults::HEARTBEAT_MS);
     values.heartbeats_fit(heartbeat, min);
     let snapshot_every = values.optional("snapshot_every", number(1..=1_000_000_000));
+    let default_quota = quota::default_for(memory::allowance());
+    let quota_bytes = values.optional("quota", quota::size).unwrap_or(default_quota);
     let limits = Limits {
         connections: values.optional("max_connections", count).unwrap_or(defaults::MAX_CONNECTIONS),
         proposals: values.optional("max_proposals", count).unwrap_or(defaults::MAX_PROPOSALS),
         watchers: values.optional("max_watchers", count).unwrap_or(defaults::MAX_WATCHERS),
+        ..Limits::for_store_of(quota_bytes.max(default_quota))
     };
     let lease_reads = values.optional("lease_reads_drift_percent", drift).flatten();
     let enable_chaos = values.optional("enable_chaos", truth).unwrap_or(false);
     let new_cluster = values.optional("new_cluster", truth).unwrap_or(false);
-    let join = values.optional("join", truth).unwrap_or(false);
     let log_format = values.optional("log_format", log_format).unwrap_or_default();
     let log_filter = values.optional("log_filter", log_filter);
     let inject_disk_faults = values.optional("inject_disk_faults", path);
     let public_names = values.public_names();
     let client_token = values.client_token();
-    let secret = values.secret(listen, peers.as_deref(), environment);
+    let tls = values.tls(own.as_ref());
+    values.schemes_fit("peers", peers.iter().flatten().map(|peer| (peer.id.to_string(), &peer.url)));
+    values.schemes_fit("advertise_url", advertise_url.iter().map(|url| ("it".to_owned(), url)));
+    values.schemes_fit("join", join_urls.iter().map(|url| ("a member".to_owned(), url)));
+    let secret = values.secret(listen, known.as_deref(), environment);
     let (id, listen, peers, data, secret) = (id?, listen?, peers?, data?, secret?);
     Some(NodeSettings {
         id,
         listen,
-        cluster: named.unwrap_or_else(|| peers::derived_name(&peers)),
+        // The address book may name the node that had this id before.
+        advertise_url: advertise_url.or(own.filter(|_| !join_urls.is_empty()).map(|own| own.url)),
+        cluster: named,
         peers,
         data,
         secret,
         client_token,
+        tls,
         public_names,
         election_timeout_min: Duration::from_millis(min),
         election_timeout_max: Duration::from_millis(max),
         heartbeat: Duration::from_millis(heartbeat),
-        snapshot_every: snapshot_every.unwrap_or(defaults::SNAPSHOT_EVERY),
+        snapshot_every,
+        quota_bytes,
         limits,
         lease_reads,
         enable_chaos,
         new_cluster,
         join,
+        join_urls,
         log_format,
         log_filter: log_filter.unwrap_or_else(|| defaults::LOG_FILTER.to_owned()),
         inject_disk_faults,
@@ -141,12 +161,7 @@ impl Values {
     }
 
     fn peers(&mut self) -> Option<Vec<Peer>> {
-        let Some(Given { text, place }) = self.given.get("peers").cloned() else {
-            let mend =
-                "list all nodes, as in --peers node-0=http://127.0.0.1:8000,node-1=http://127.0.0.1:8001";
-            self.note(SettingOrigin::Missing("peers"), BadValue::new("not given", mend));
-            return None;
-        };
+        let Some(Given { text, place }) = self.given.get("peers").cloned() else { return Some(Vec::new()) };
         match peers::list(&text) {
             Ok(peers) => Some(peers),
             Err(all) => {
@@ -156,13 +171,52 @@ impl Values {
         }
     }
 
+    /// The nodes that are known before this one runs. Returns `None` if they are not known because of a mistake.
+    fn known_nodes(
+        &mut self,
+        id: Option<NodeId>,
+        listed: Option<&[Peer]>,
+        advertised: Option<&PeerUrl>,
+        join_urls: &[PeerUrl],
+    ) -> Option<Vec<Peer>> {
+        let mut known = listed?.to_vec();
+        if known.is_empty() {
+            let (data, is_tls) = (self.given.get("data"), self.asks_for_tls());
+            let remembered =
+                data.zip(id).and_then(|(data, id)| addresses::remembered(Path::new(&data.text), id, is_tls));
+            let has_own_url = self.given.contains_key("advertise_url")
+                || remembered.iter().flatten().any(|peer| Some(peer.id) == id);
+            if join_urls.is_empty() && (remembered.is_none() || !has_own_url) {
+                let mend = "list all nodes, as in --peers node-0=http://127.0.0.1:8000,node-1=http://127.0.0.1:8001, or join \
+                            a running cluster with --join URL";
+                self.note(SettingOrigin::Missing("peers"), BadValue::new("not given", mend));
+                return None;
+            }
+            if !has_own_url {
+                let mend =
+                    "say where the other nodes reach this one, as in --advertise-url http://10.0.0.4:8000";
+                self.note(SettingOrigin::Missing("advertise_url"), BadValue::new("not given", mend));
+                return None;
+            }
+            known = remembered.unwrap_or_default();
+        } else if !known.iter().any(|peer| Some(peer.id) == id) {
+            return Some(known);
+        }
+        if self.given.contains_key("advertise_url") {
+            known.retain(|peer| Some(peer.id) != id);
+            known.push(Peer { id: id?, url: advertised?.clone() });
+        }
+        Some(known)
+    }
+
     /// Returns this node's entry in the list of all nodes.
     fn own_peer(&mut self, id: Option<NodeId>, peers: Option<&[Peer]>) -> Option<Peer> {
         let (id, peers) = (id?, peers?);
         let own = peers.iter().find(|peer| peer.id == id).cloned();
         if own.is_none() {
+            let listed: Vec<String> = peers.iter().map(|peer| peer.id.to_string()).collect();
             let what = format!("{id} is not among the peers");
-            let mend = format!("give one of node-0 to node-{}, or add it to --peers", peers.len() - 1);
+            let mend = format!("give one of {}, or add it to --peers", listed.join(", "));
             self.note(self.place("id"), BadValue::new(what, mend));
         }
         own
@@ -221,6 +275,40 @@ impl Values {
                 None
             }
         }
+    }
+
+    /// Whether one of the three settings of TLS is given.
+    fn asks_for_tls(&self) -> bool {
+        [CERT, KEY, CA].iter().any(|key| self.given.contains_key(key))
+    }
+
+    /// Returns `None` without TLS, or if it has noted a mistake.
+    fn tls(&mut self, own: Option<&Peer>) -> Option<NodeTls> {
+        if !self.asks_for_tls() {
+            return None;
+        }
+        let mend = format!("TLS needs all of {}, {} and {}", flag(CERT), flag(KEY), flag(CA));
+        let [cert, key, ca] = [CERT, KEY, CA].map(|key| self.required(key, &mend, path));
+        let files = TlsFiles { cert: cert?, key: key?, ca: ca?, own_url: own.map(|own| own.url.clone()) };
+        let read = NodeTls::read(files);
+        let (tls, warnings) = read
+            .map_err(|all| all.into_iter().for_each(|(key, wrong)| self.note(self.place(key), wrong)))
+            .ok()?;
+        self.warnings.extend(warnings);
+        Some(tls)
+    }
+
+    /// Makes sure that the URLs of the nodes begin with `https://` if and only if this node speaks TLS.
+    fn schemes_fit<'a>(&mut self, key: &'static str, mut nodes: impl Iterator<Item = (String, &'a PeerUrl)>) {
+        let is_tls = self.asks_for_tls();
+        let Some((id, url)) = nodes.find(|(_, url)| url.is_tls() != is_tls) else { return };
+        let (why, mend) = if is_tls {
+            ("speaks only TLS", "begin all URLs with https://".to_owned())
+        } else {
+            let files = format!("{}, {} and {}", flag(CERT), flag(KEY), flag(CA));
+            ("has no certificate", format!("give it {files}, or begin all URLs with http://"))
+        };
+        self.note(self.place(key), BadValue::new(format!("{id} is at {url}, but this node {why}"), mend));
     }
 
     fn secret(

@@ -52,16 +52,21 @@ pub fn create(path: &Path) -> io::Result<()> {
 /// Reads the file that a setting names. Returns a warning too if all users may read it.
 pub(super) fn read(path: &Path) -> Result<(SecretFile, Option<String>), BadValue> {
     let read = open(path, "name a file that this user may read")?;
+    let warning = check_mode(path, read.mode)?;
+    Ok((read, warning))
+}
+
+/// Refuses a file with a secret that others may write. Returns a warning if all users may read it.
+pub(super) fn check_mode(path: &Path, mode: u32) -> Result<Option<String>, BadValue> {
     let restrict = format!("chmod 600 {}", shell_word(path));
     // Docker Desktop mounts secrets read-only, but with all permission bits set.
-    if read.mode & 0o022 != 0 && !os::is_mounted_read_only(path) {
+    if mode & 0o022 != 0 && !os::is_mounted_read_only(path) {
         let what = format!("others may write {}", path.display());
         return Err(BadValue::new(what, restrict));
     }
     // This is not an error, because containers mount secrets that all their users may read.
-    let warning = (read.mode & 0o004 != 0)
-        .then(|| format!("every user of this machine may read the secret in {}: {restrict}", path.display()));
-    Ok((read, warning))
+    Ok((mode & 0o004 != 0)
+        .then(|| format!("every user of this machine may read the secret in {}: {restrict}", path.display())))
 }
 
 /// How to replace a file without a usable secret.

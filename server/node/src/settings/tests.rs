@@ -81,8 +81,8 @@ fn node<'a>(more: &[&'a str]) -> Vec<&'a str> {
 fn the_line_of_the_contract_is_enough() {
     let settings = User::new().settings(&node(&["--listen", "127.0.0.1:8001"]));
     assert_eq!((settings.id, settings.listen.to_string()), (NodeId(1), "127.0.0.1:8001".to_owned()));
-    assert_eq!(settings.others().map(|peer| peer.id.0).collect::<Vec<_>>(), [0, 2]);
-    assert_eq!(settings.url_of(NodeId(2)).expect("a peer").to_string(), "http://127.0.0.1:8002");
+    assert_eq!(settings.peers.iter().map(|peer| peer.id.0).collect::<Vec<_>>(), [0, 1, 2]);
+    assert_eq!(settings.peers[2].url.to_string(), "http://127.0.0.1:8002");
     assert!(!settings.enable_chaos && !settings.new_cluster && settings.lease_reads.is_none());
     assert_eq!(settings.warnings, [""; 0]);
     let config = settings.raft_config(7);
@@ -103,7 +103,7 @@ fn flags_count_more_than_variables_and_variables_more_than_the_file() {
         .file("raft.toml", "snapshot_every = 10\nheartbeat_ms = 40\nmax_watchers = 30\nid = \"node-0\"\n");
     let settings = user.settings(&node(&["--config", text(&file), "--heartbeat-ms", "60"]));
     assert_eq!(settings.heartbeat, Duration::from_millis(60), "the flag");
-    assert_eq!(settings.snapshot_every, 20, "the variable");
+    assert_eq!(settings.snapshot_every, Some(20), "the variable");
     assert_eq!(settings.limits.watchers, 30, "the file");
     assert_eq!(settings.limits.connections, defaults::MAX_CONNECTIONS, "the default");
 }
@@ -119,19 +119,19 @@ fn a_file_says_everything_and_in_its_own_way() {
              peer_secret_file = '{}'\nelection_timeout_ms = [200, 400]\nheartbeat_ms = 40\nsnapshot_every = 5_000\n\
              max_connections = 10\nmax_proposals = 20\nmax_watchers = 30\nlease_reads_drift_percent = 5\n\
              enable_chaos = true\nnew_cluster = true\nlog_format = 'json'\nlog_filter = 'warn'\n\
-             inject_disk_faults = 'faults.json'\n\
+             inject_disk_faults = 'faults.json'\nquota = '2GiB'\n\
              [peers]\nnode-0 = 'http://a:1'\nnode-1 = 'http://b:1'\n",
             text(&secret)
         ),
     );
     let user = user.with("MINI_RAFT_CONFIG", text(&file));
     let settings = user.settings(&[]);
-    assert_eq!(settings.cluster.as_str(), "shop");
+    assert_eq!(settings.cluster, "shop".parse().ok());
     assert_eq!(settings.listen.to_string(), "0.0.0.0:9001");
     assert_eq!(settings.peers.len(), 2);
     assert_eq!(settings.election_timeout_max, Duration::from_millis(400));
-    assert_eq!(settings.snapshot_every, 5000);
-    assert_eq!(settings.limits, Limits { connections: 10, proposals: 20, watchers: 30 });
+    assert_eq!((settings.snapshot_every, settings.quota_bytes), (Some(5000), 2 << 30));
+    assert_eq!(settings.limits, Limits { connections: 10, proposals: 20, watchers: 30, ..Limits::DEFAULT });
     assert_eq!(settings.lease_reads, Some(ClockDrift { percent: 5 }));
     assert!(settings.enable_chaos && settings.new_cluster);
     assert_eq!((settings.log_format, settings.log_filter.as_str()), (LogFormat::Json, "warn"));
@@ -148,7 +148,7 @@ fn every_mistake_is_named_at_once_with_its_place() {
     let file = user.file(
         "raft.toml",
         "data = ''\n\nelection_timeout_ms = [400, 200]\nspeed = 9\nsnapshot_every = 1.5\nlog_filter = 'a=b=c'\n\
-         [peers]\nnode-0 = 'https://a:1'\nnode-2 = 'x'\n",
+         [peers]\nnode-0 = 'ftp://a:1'\nnode-2 = 'x'\n",
     );
     let found =
         user.mistakes(&["--config", text(&file), "--listen", "8000", "--lease-reads-drift-percent", "0"]);
@@ -156,9 +156,9 @@ fn every_mistake_is_named_at_once_with_its_place() {
         "~/raft.toml:4: speed: there is no such setting; remove it, or use one of id, listen,",
         "~/raft.toml:5: snapshot_every: a float is no value of a setting; give a text, a number,",
         "--id, MINI_RAFT_ID or id in the file: not given; say which node this is, as in --id node-0",
-        "~/raft.toml:7: peers: \"https://a:1\" is no address of a node: it does not begin with http://; write each node \
+        "~/raft.toml:7: peers: \"ftp://a:1\" is no address of a node: it does not begin with http:// or https://; write each node \
          as in node-0=http://127.0.0.1:8000",
-        "~/raft.toml:7: peers: \"x\" is no address of a node: it does not begin with http://; write each node",
+        "~/raft.toml:7: peers: \"x\" is no address of a node: it does not begin with http:// or https://; write each node",
         "--listen: \"8000\" is no address to listen on; give an IP address and a port, as in 127.0.0.1:8000",
         "~/raft.toml:1: data: it is empty; give a path",
         "~/raft.toml:3: election_timeout_ms: 400 is not below 200; give the least and the greatest",
@@ -184,7 +184,7 @@ fn mistakes_between_settings_are_named_too() {
     assert_eq!(
         found,
         [
-            "--id: node-7 is not among the peers; give one of node-0 to node-2, or add it to --peers",
+            "--id: node-7 is not among the peers; give one of node-0, node-1, node-2, or add it to --peers",
             "--heartbeat-ms: heartbeats every 300 ms are too rare for timeouts from 500 ms; \
              let two heartbeats fit into the least election timeout",
         ]
@@ -335,7 +335,8 @@ fn clients_have_a_token_where_a_file_with_one_is_named() {
     let settings = user.settings(&node(&["--config", text(&settings)]));
     let token = settings.client_token.expect("a token");
     assert_eq!(token.authorization(), "Bearer correct-horse-battery");
-    assert_eq!(Ok(token), ClientToken::of_file(&file), "a client reads the same");
+    let of_client = ClientToken::of_file(&file).expect("a token");
+    assert_eq!(token.authorization(), of_client.authorization(), "a client reads the same");
     assert!(settings.public_names.has_host("kv") && settings.public_names.has_origin("https://a"));
     assert!(User::new().settings(&node(&[])).client_token.is_none());
     let two_words = user.secret("two-words", 0o600);

@@ -7,7 +7,7 @@ use serde::de::DeserializeOwned;
 const NAME: &str = ",\n  \"checksum\": \"crc32c:";
 const END: &str = "\"\n}\n";
 /// Size of the checksum field: the checksum and the text around it. The checksum does not cover these bytes, but determines them.
-const CHECKSUM_BYTES: usize = NAME.len() + 8 + END.len();
+pub(super) const CHECKSUM_BYTES: usize = NAME.len() + 8 + END.len();
 
 /// A place in a file whose bytes are not as expected.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -56,7 +56,8 @@ pub(super) fn parse<T: DeserializeOwned>(bytes: &[u8]) -> Result<T, Corruption> 
     })
 }
 
-fn checksum_field(checksum: u32) -> String {
+/// The end of a file whose other bytes have this checksum.
+pub(super) fn checksum_field(checksum: u32) -> String {
     format!("{NAME}{checksum:08x}{END}")
 }
 

@@ -18,7 +18,7 @@ use std::time::Duration;
 
 use serde::Deserialize;
 
-use super::files::{FileHandle, Files};
+use super::files::{FileHandle, FileReader, Files};
 use crate::platform::os;
 
 /// A rule that delays certain disk operations or makes them fail.
@@ -201,6 +201,10 @@ impl Files for FaultyFiles {
 
     fn read(&self, name: &str) -> io::Result<Option<Vec<u8>>> {
         self.files.read(name)
+    }
+
+    fn reader(&self, name: &str) -> io::Result<Option<(u64, Box<dyn FileReader>)>> {
+        self.files.reader(name)
     }
 
     fn create(&self, name: &str) -> io::Result<Box<dyn FileHandle>> {

@@ -3,7 +3,7 @@
 //! File names are relative to the data directory and use `/` as the separator.
 
 use std::fs::{self, File, OpenOptions};
-use std::io::{self, ErrorKind};
+use std::io::{self, Cursor, ErrorKind, Read, Seek, SeekFrom};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
@@ -22,6 +22,10 @@ pub trait Files: Send + Sync {
     fn list(&self, dir: &str) -> io::Result<Option<Vec<String>>>;
     /// Returns the content of a file, or `None` if it does not exist.
     fn read(&self, name: &str) -> io::Result<Option<Vec<u8>>>;
+    /// Like [`read`](Files::read), for a large file: returns its size, and a reader of its content.
+    fn reader(&self, name: &str) -> io::Result<Option<(u64, Box<dyn FileReader>)>> {
+        Ok(self.read(name)?.map(|bytes| (bytes.len() as u64, Box::new(Cursor::new(bytes)) as _)))
+    }
     /// Opens a file for writing. Creates the file, or empties an existing one.
     fn create(&self, name: &str) -> io::Result<Box<dyn FileHandle>>;
     /// Opens an existing file for writing, and keeps its content.
@@ -35,6 +39,11 @@ pub trait Files: Send + Sync {
     /// Makes the names in a directory durable.
     fn sync_dir(&self, dir: &str) -> io::Result<()>;
 }
+
+/// A file that is open for reading.
+pub trait FileReader: Read + Seek {}
+
+impl<T: Read + Seek> FileReader for T {}
 
 /// A file that is open for writing.
 pub trait FileHandle: Send {
@@ -123,6 +132,11 @@ impl Files for RealFiles {
         Ok(bytes)
     }
 
+    fn reader(&self, name: &str) -> io::Result<Option<(u64, Box<dyn FileReader>)>> {
+        let Some(file) = if_there(File::open(self.path(name)))? else { return Ok(None) };
+        Ok(Some((file.metadata()?.len(), Box::new(CountingReader(file, self.bytes_read.clone())))))
+    }
+
     fn create(&self, name: &str) -> io::Result<Box<dyn FileHandle>> {
         let file = os::private_file().write(true).create(true).truncate(true).open(self.path(name))?;
         Ok(Box::new(RealFile(file)))
@@ -150,6 +164,22 @@ impl Files for RealFiles {
 
     fn sync_dir(&self, dir: &str) -> io::Result<()> {
         os::sync_dir(&self.path(dir))
+    }
+}
+
+struct CountingReader(File, Arc<AtomicU64>);
+
+impl Read for CountingReader {
+    fn read(&mut self, bytes: &mut [u8]) -> io::Result<usize> {
+        let count = self.0.read(bytes)?;
+        self.1.fetch_add(count as u64, Ordering::Relaxed);
+        Ok(count)
+    }
+}
+
+impl Seek for CountingReader {
+    fn seek(&mut self, to: SeekFrom) -> io::Result<u64> {
+        self.0.seek(to)
     }
 }
 

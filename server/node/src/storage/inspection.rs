@@ -12,6 +12,7 @@ use super::DirectoryOwner;
 use super::error::{StorageProblem, UnusableDirectory, place};
 use super::files::{Files, RealFiles};
 use super::read_directory::{LOCK, Reading, SPARE, SnapshotChoice, SnapshotFile, blank};
+use super::recovery::refuse_unfinished;
 use super::replay::SegmentView;
 use super::state::{Hex, STATE};
 
@@ -113,6 +114,7 @@ impl Inspection {
     }
 
     fn read(files: &dyn Files) -> Result<Inspection, UnusableDirectory> {
+        refuse_unfinished(files)?;
         let mut reading = Reading::of(files, None)?;
         if reading.is_blank {
             return Err(blank(files).into());
@@ -164,7 +166,7 @@ fn summary(file: &SnapshotFile, choice: SnapshotChoice) -> SnapshotSummary {
     SnapshotSummary {
         name: file.name.to_owned(),
         file_bytes: file.bytes,
-        content: content.map(|(_, snapshot)| (snapshot.last_included, snapshot.data.len() as u64)),
+        content: content.map(|(_, snapshot)| (snapshot.last_included, file.data_bytes)),
         is_used: choice == SnapshotChoice::Named(file.name)
             || choice == SnapshotChoice::Fallback(Some(file.name)),
     }

@@ -27,17 +27,7 @@ impl Lock {
         let mut file = options.open(&path).map_err(trouble("opening"))?;
         match file.try_lock() {
             Ok(()) => {}
-            Err(TryLockError::WouldBlock) => {
-                let mut holder = String::new();
-                // The id of the other process only makes the message more helpful.
-                let _ = file.read_to_string(&mut holder);
-                let found = match holder.trim() {
-                    "" => "another process that uses it".to_owned(),
-                    id => format!("process {id}, which uses it"),
-                };
-                let expected = "a directory that nobody uses";
-                return Err(StorageProblem::new(ProblemKind::InUse, dir.to_owned(), expected, found).into());
-            }
+            Err(TryLockError::WouldBlock) => return Err(in_use(dir, &file).into()),
             Err(TryLockError::Error(source)) => {
                 let advice = "Put the directory on a local disk: this file system cannot lock files";
                 return Err(StorageProblem { advice, ..trouble("locking")(source).into() }.into());
@@ -57,6 +47,43 @@ impl Drop for Lock {
         // Closing is not enough: a child process that is just starting has a copy of the file, and so of the lock.
         let _ = self.file.unlock();
     }
+}
+
+/// Keeps nodes from starting with a data directory while it is read. It writes nothing.
+#[derive(Debug)]
+pub(crate) struct ReadLock {
+    _file: Option<File>,
+}
+
+impl ReadLock {
+    /// Fails if a node uses the directory.
+    pub(crate) fn take(dir: &Path) -> Result<ReadLock, UnusableDirectory> {
+        let file = match File::open(dir.join(LOCK)) {
+            Ok(file) => file,
+            // A node ends when its lock file is gone.
+            Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(ReadLock { _file: None }),
+            Err(source) => {
+                return Err(FileError { file: dir.join(LOCK), operation: "opening", source }.into());
+            }
+        };
+        // Other errors do not matter: no node runs on a file system that cannot lock.
+        if let Err(TryLockError::WouldBlock) = file.try_lock_shared() {
+            return Err(StorageProblem { advice: "Stop that node first", ..in_use(dir, &file) }.into());
+        }
+        Ok(ReadLock { _file: Some(file) })
+    }
+}
+
+/// The problem with a directory whose lock file another process holds.
+fn in_use(dir: &Path, mut lock: &File) -> StorageProblem {
+    let mut holder = String::new();
+    // The id of the other process only makes the message more helpful.
+    let _ = lock.read_to_string(&mut holder);
+    let found = match holder.trim() {
+        "" => "another process that uses it".to_owned(),
+        id => format!("process {id}, which uses it"),
+    };
+    StorageProblem::new(ProblemKind::InUse, dir.to_owned(), "a directory that nobody uses", found)
 }
 
 /// Tells whether a data directory in use still exists. Its files keep working for the process that has them open, even

@@ -8,6 +8,8 @@
 //! | `snapshot.json`, `snapshot.previous.json` | the two newest snapshots (`snapshot.rs`) |
 //! | `snapshot.damaged.json` | a damaged snapshot that the node did not need, kept for examination |
 //! | `contradiction.json` | exists only if a leader contradicted committed entries (`contradiction.rs`) |
+//! | `addresses.json` | the addresses of the nodes (`addresses.rs`) |
+//! | `RECOVERING` | exists only until `mini-raft recover` has made the directory (`recovery.rs`) |
 //! | `LOCK` | the process that uses the directory (`lock.rs`) |
 //!
 //! # What makes a write durable
@@ -46,6 +48,7 @@
 //! Two more faults go unnoticed: a failed sync of a directory above this one while it is created, and one in four
 //! billion random changes, because the checksums have 32 bits.
 
+mod addresses;
 mod checksummed_json;
 mod contradiction;
 mod create;
@@ -57,9 +60,11 @@ mod lock;
 mod log_position;
 mod read_directory;
 mod record;
+mod recovery;
 mod replay;
 mod segment;
 mod snapshot;
+mod snapshot_data;
 mod snapshot_draft;
 mod state;
 mod wal;
@@ -72,15 +77,20 @@ use std::sync::{Arc, PoisonError};
 
 use mini_raft_protocol::{Index, NodeId, Persistent, Snapshot, Write};
 
+pub use addresses::{KnownAddresses, Remembered};
 pub use contradiction::Contradiction;
 pub use error::{ProblemKind, StorageProblem, UnusableDirectory, WriteError};
 pub use faults::{DiskFault, Faults, FileOperation, InjectedError};
-pub use files::{FileHandle, Files, RealFiles};
+pub use files::{FileHandle, FileReader, Files, RealFiles};
 pub use inspection::{Inspection, SegmentSummary, SnapshotSummary, has_lost_an_earlier_disk};
 pub use lock::Presence;
+pub(crate) use lock::ReadLock;
+pub use recovery::refuse_occupied;
+pub(crate) use recovery::{Remains, make_recovered, make_recovered_at, read_remains};
 pub use snapshot_draft::{DraftPermit, Drafter, SnapshotDraft};
 pub use state::{Acknowledged, AcknowledgedByPeer};
 
+use crate::limits::Limits;
 use faults::FaultyFiles;
 use lock::Lock;
 use log_position::{Position, SnapshotName};
@@ -109,7 +119,11 @@ pub struct StorageOptions {
 
 impl Default for StorageOptions {
     fn default() -> StorageOptions {
-        StorageOptions { segment_bytes: 4 << 20, faults: None, bytes_read: Arc::default() }
+        StorageOptions {
+            segment_bytes: Limits::DEFAULT.segment_bytes,
+            faults: None,
+            bytes_read: Arc::default(),
+        }
     }
 }
 
@@ -186,6 +200,7 @@ impl Storage {
         identity: &DirectoryOwner,
         options: StorageOptions,
     ) -> Result<(Storage, Recovered), UnusableDirectory> {
+        recovery::refuse_unfinished(&*files)?;
         create::open(files, identity, &options)
     }
 
@@ -248,8 +263,8 @@ impl Storage {
         if let Some(draft) = self.draft.as_ref().filter(|draft| draft.is_of(snapshot)) {
             return Ok((snapshot_draft::OWN_DRAFT, draft.checksum));
         }
-        let (bytes, checksum) = snapshot::encode(snapshot, &self.state.cluster);
-        state::write_draft(&*self.files, snapshot::SNAPSHOT_DRAFT, &bytes)?;
+        let checksum =
+            snapshot::write(&*self.files, snapshot::SNAPSHOT_DRAFT, snapshot, &self.state.cluster)?;
         Ok((snapshot::SNAPSHOT_DRAFT, checksum))
     }
 
@@ -341,6 +356,11 @@ impl Storage {
                 state.peer_disks.insert(peer, Hex(disk_id));
             })
         })
+    }
+
+    /// Records the addresses of the nodes, durably, for [`Remembered::read`].
+    pub fn save_addresses(&mut self, addresses: &KnownAddresses) -> Result<(), WriteError> {
+        self.unless_failed(|storage| addresses.write(&*storage.files))
     }
 
     /// Records, durably, that a leader contradicted committed entries. Every later start finds the record.

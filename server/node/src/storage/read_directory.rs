@@ -12,11 +12,14 @@ use super::contradiction::{CONTRADICTION, Contradiction};
 use super::error::{FileError, ProblemKind, StorageProblem, place};
 use super::files::Files;
 use super::log_position::SnapshotName;
+use super::recovery::RECOVERING;
 use super::replay::{Replay, entries_after, newer, replay};
 use super::segment::FORMAT;
 use super::snapshot::{PREVIOUS, SNAPSHOT, SNAPSHOT_DRAFT, decode};
+use super::snapshot_data::{self, DataUse};
 use super::snapshot_draft::OWN_DRAFT;
 use super::state::{STATE, STATE_DRAFT, StateFile};
+use crate::recovered_name;
 
 /// The directory of the log.
 pub(super) const LOG: &str = "log";
@@ -29,7 +32,7 @@ pub(super) const LOCK: &str = "LOCK";
 /// A snapshot that failed its checks, kept for an investigation.
 pub(super) const DAMAGED: &str = "snapshot.damaged.json";
 /// Names that may exist in a directory before it becomes a data directory.
-const ALLOWED_WHEN_NEW: [&str; 4] = [LOCK, LOG_DRAFT, STATE_DRAFT, "lost+found"];
+const ALLOWED_WHEN_NEW: [&str; 5] = [LOCK, LOG_DRAFT, STATE_DRAFT, RECOVERING, "lost+found"];
 
 const EXPECTED_DIRECTORY: &str = "a data directory of mini-raft";
 
@@ -65,6 +68,8 @@ pub(super) struct Reading {
 pub(super) struct SnapshotFile {
     pub(super) name: &'static str,
     pub(super) bytes: u64,
+    /// The size of the state machine's data. `content` lacks the data if no node would start from this file.
+    pub(super) data_bytes: u64,
     pub(super) content: Result<(SnapshotName, Arc<Snapshot>), StorageProblem>,
 }
 
@@ -197,18 +202,20 @@ impl Reading {
 
     fn read_snapshots(&mut self, files: &dyn Files) -> Result<(), FileError> {
         for name in [SNAPSHOT, PREVIOUS] {
-            let Some(bytes) = files.read(name).map_err(FileError::with(files, name, "reading"))? else {
-                continue;
-            };
-            let content = read_snapshot(files, name, &bytes, self.state.as_ref());
-            if let Err(problem) = &content {
+            // The previous snapshot is only checked, if the first one is that which the log names.
+            let is_named = |(found, _): &(SnapshotName, _)| Some(*found) == self.log.position.snapshot;
+            let is_spare = self.whole(SNAPSHOT).is_some_and(is_named);
+            let use_of_data = if is_spare { DataUse::Check } else { DataUse::Keep };
+            let read = SnapshotFile::read(files, name, use_of_data, self.state.as_ref());
+            let Some(file) = read.map_err(FileError::with(files, name, "reading"))? else { continue };
+            if let Err(problem) = &file.content {
                 let list = match problem.kind {
                     ProblemKind::Newer => &mut self.problems,
                     _ => &mut self.survivable,
                 };
                 list.push(problem.clone());
             }
-            self.snapshots.push(SnapshotFile { name, bytes: bytes.len() as u64, content });
+            self.snapshots.push(file);
         }
         Ok(())
     }
@@ -252,6 +259,30 @@ impl Reading {
     }
 }
 
+impl SnapshotFile {
+    /// Reads and checks the file with this name; `None` if there is none.
+    fn read(
+        files: &dyn Files,
+        name: &'static str,
+        use_of_data: DataUse,
+        state: Option<&StateFile>,
+    ) -> std::io::Result<Option<SnapshotFile>> {
+        let Some((bytes, mut reader)) = files.reader(name)? else { return Ok(None) };
+        if let Some(split) = snapshot_data::read(&mut *reader, bytes, use_of_data)?
+            && let Ok((found, outline)) = read_snapshot(files, name, &split.outline, state)
+        {
+            let snapshot = Arc::new(Snapshot { data: split.data, ..Arc::unwrap_or_clone(outline) });
+            let content = Ok((SnapshotName { checksum: split.checksum, ..found }, snapshot));
+            return Ok(Some(SnapshotFile { name, bytes, data_bytes: split.data_bytes, content }));
+        }
+        // Something is unusual. Only the whole file tells what and where.
+        let Some(whole) = files.read(name)? else { return Ok(None) };
+        let content = read_snapshot(files, name, &whole, state);
+        let data_bytes = content.as_ref().map_or(0, |(_, snapshot)| snapshot.data.len() as u64);
+        Ok(Some(SnapshotFile { name, bytes: whole.len() as u64, data_bytes, content }))
+    }
+}
+
 /// Returns a problem if the directory is neither empty nor a data directory of this program.
 pub(super) fn not_ours(files: &dyn Files, names: &[String]) -> Option<StorageProblem> {
     let is_in = |list: &[&str], name: &String| list.contains(&name.as_str());
@@ -284,7 +315,7 @@ pub(super) fn segment_name(dir: &str, number: u64) -> String {
     format!("{dir}/{number:016}.log")
 }
 
-fn read_sealed<T: DeserializeOwned>(
+pub(super) fn read_sealed<T: DeserializeOwned>(
     files: &dyn Files,
     name: &str,
 ) -> Result<Result<T, StorageProblem>, FileError> {
@@ -336,7 +367,11 @@ fn damage<'a>(files: &'a dyn Files, name: &'a str) -> impl FnOnce(Corruption) ->
 /// Advice if only the cluster's name differs. Without `--cluster`, the name is derived from the nodes of the cluster,
 /// so it changes when a node is added.
 const RENAMED: &str = "Give each cluster its own directories. If this is the same cluster with other nodes, keep its \
-     old name: start all nodes with that name as --cluster";
+     old name: leave out --peers, or start all nodes with that name as --cluster";
+
+/// Advice for the flags of an old cluster with the directory of a recovered one.
+const RECOVERED: &str = "`mini-raft recover` made this directory for a new cluster: start the node without the old \
+     --cluster and --peers";
 
 fn foreign(files: &dyn Files, state: &StateFile, identity: &DirectoryOwner) -> Option<StorageProblem> {
     let described = |cluster: &str, node| format!("the directory of {node} of cluster \"{cluster}\"");
@@ -344,7 +379,13 @@ fn foreign(files: &dyn Files, state: &StateFile, identity: &DirectoryOwner) -> O
         (described(&identity.cluster, identity.node), described(&state.cluster, state.node));
     let problem =
         || StorageProblem::new(ProblemKind::Foreign, place(files, STATE), expected.clone(), found.clone());
+    let is_recovered = |cluster: &str| recovered_name::digits_in(cluster).is_some();
+    let is_renamed = state.cluster != identity.cluster;
     (expected != found).then(|| match state.node == identity.node {
+        _ if is_renamed && is_recovered(&identity.cluster) => {
+            StorageProblem { advice: recovered_name::ADVICE, ..problem() }
+        }
+        _ if is_renamed && is_recovered(&state.cluster) => StorageProblem { advice: RECOVERED, ..problem() },
         true => StorageProblem { advice: RENAMED, ..problem() },
         false => problem(),
     })

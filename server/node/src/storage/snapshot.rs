@@ -15,6 +15,7 @@ use super::error::WriteError;
 use super::files::Files;
 use super::log_position::SnapshotName;
 use super::segment::FORMAT;
+use super::snapshot_data;
 use super::state::{Hex, StoredEntryId, rename, sync_dir};
 
 pub(super) const SNAPSHOT: &str = "snapshot.json";
@@ -32,17 +33,22 @@ struct Form {
     outgoing: Vec<NodeId>,
     learners: Vec<NodeId>,
     admitted: Vec<(NodeId, Hex)>,
-    /// The state machine's data in its own encoding, as base64.
+    /// The state machine's data in its own encoding, as base64. It must be the last member (`snapshot_data.rs`).
     data: String,
     #[serde(rename = "checksum", default, skip_serializing)]
     _checksum: IgnoredAny,
 }
 
-/// Returns the file that holds this snapshot, and its checksum.
-pub(super) fn encode(snapshot: &Snapshot, cluster: &str) -> (Vec<u8>, u32) {
+/// Writes and syncs the file that holds this snapshot under a temporary name, and returns its checksum.
+pub(super) fn write(
+    files: &dyn Files,
+    draft: &str,
+    snapshot: &Snapshot,
+    cluster: &str,
+) -> Result<u32, WriteError> {
     let configuration = &snapshot.configuration;
     let admitted = configuration.admitted().iter().map(|(id, incarnation)| (*id, Hex(incarnation.0)));
-    with_checksum(&Form {
+    let (outline, _) = with_checksum(&Form {
         format: FORMAT,
         cluster: cluster.to_owned(),
         last_included: snapshot.last_included.into(),
@@ -50,9 +56,10 @@ pub(super) fn encode(snapshot: &Snapshot, cluster: &str) -> (Vec<u8>, u32) {
         outgoing: configuration.outgoing().to_vec(),
         learners: configuration.learners().to_vec(),
         admitted: admitted.collect(),
-        data: BASE64.encode(&snapshot.data),
+        data: String::new(),
         _checksum: IgnoredAny,
-    })
+    });
+    snapshot_data::write(files, draft, &outline, &snapshot.data)
 }
 
 /// Decodes the snapshot in a file whose checksum was verified.

@@ -12,8 +12,7 @@ use mini_raft_protocol::Snapshot;
 
 use super::error::WriteError;
 use super::files::Files;
-use super::snapshot::encode;
-use super::state::write_draft;
+use super::snapshot::write;
 
 /// File name of the draft that a [`DraftPermit`] writes.
 pub(super) const OWN_DRAFT: &str = "snapshot.own.json.new";
@@ -62,12 +61,8 @@ impl DraftPermit {
     /// Writes the file of this snapshot and makes it durable. The time this takes grows with the size of the snapshot.
     pub fn write(self, snapshot: Arc<Snapshot>) -> Result<SnapshotDraft, WriteError> {
         let Drafter { files, cluster, failed, .. } = &self.drafter;
-        super::unless_failed(&**files, failed, || {
-            let (bytes, checksum) = encode(&snapshot, cluster);
-            write_draft(&**files, OWN_DRAFT, &bytes)?;
-            Ok(checksum)
-        })
-        .map(|checksum| SnapshotDraft { snapshot, checksum, _pen: self })
+        super::unless_failed(&**files, failed, || write(&**files, OWN_DRAFT, &snapshot, cluster))
+            .map(|checksum| SnapshotDraft { snapshot, checksum, _pen: self })
     }
 }
 

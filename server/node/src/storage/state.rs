@@ -110,15 +110,22 @@ impl StateFile {
     }
 }
 
-/// Number of bytes of a large file that are synced at a time. Other writes wait for one such sync at most.
-const SLICE_BYTES: usize = 4 << 20;
-
 /// Writes and syncs a file under its temporary name. Removes it again if that fails.
 pub(super) fn write_draft(files: &dyn Files, draft: &str, bytes: &[u8]) -> Result<(), WriteError> {
+    write_draft_in_slices(files, draft, [bytes])
+}
+
+/// Like [`write_draft`], with a sync after each slice.
+pub(super) fn write_draft_in_slices(
+    files: &dyn Files,
+    draft: &str,
+    slices: impl IntoIterator<Item = impl AsRef<[u8]>>,
+) -> Result<(), WriteError> {
     let written =
         files.create(draft).map_err(FileError::with(files, draft, "creating")).and_then(|mut file| {
             let mut offset = 0;
-            for slice in bytes.chunks(SLICE_BYTES) {
+            for slice in slices {
+                let slice = slice.as_ref();
                 write_all_at(&mut *file, slice, offset).map_err(FileError::with(files, draft, "writing"))?;
                 file.sync().map_err(FileError::with(files, draft, "syncing"))?;
                 offset += slice.len() as u64;

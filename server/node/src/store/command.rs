@@ -171,10 +171,17 @@ impl<'a> StoreCommand<'a> {
     }
 }
 
-/// Replaces the time in an encoded command. The leader does this last, when it proposes the command.
+/// Whether an encoded command has an `Idempotency-Key`.
+pub(crate) fn has_request(command: &[u8]) -> bool {
+    command.first() == Some(&VERSION) && command.get(TIME.end) == Some(&1)
+}
+
+/// Replaces the time in an encoded command. The leader does this last, when it proposes the command. An
+/// [address book](super::AddressBook) has no time.
 pub fn stamp(command: &mut [u8], at_ms: u64) {
-    assert_eq!(command.first(), Some(&VERSION), "these bytes are not an encoded command");
-    command[TIME].copy_from_slice(&at_ms.to_be_bytes());
+    if command.first() == Some(&VERSION) {
+        command[TIME].copy_from_slice(&at_ms.to_be_bytes());
+    }
 }
 
 fn encoded<T: Serialize>(value: &T, bytes: Vec<u8>) -> Vec<u8> {
@@ -182,6 +189,6 @@ fn encoded<T: Serialize>(value: &T, bytes: Vec<u8>) -> Vec<u8> {
 }
 
 /// Writes the bytes as one piece. By default, a slice of numbers is written number by number.
-pub(super) fn as_bytes<S: Serializer>(bytes: &[u8], serializer: S) -> Result<S::Ok, S::Error> {
+pub(crate) fn as_bytes<S: Serializer>(bytes: &[u8], serializer: S) -> Result<S::Ok, S::Error> {
     serializer.serialize_bytes(bytes)
 }

@@ -8,17 +8,7 @@ use std::sync::Arc;
 
 use bytes::Bytes;
 
-/// Maximum number of changes in the history.
-pub const CHANGES_MAX: usize = 16 << 10;
-
-/// Maximum size of the keys and values in the history, in bytes. The latest change stays even if it is larger.
-pub const CHANGES_BYTES_MAX: usize = 32 << 20;
-
-/// Maximum number of changes in one [`ChangeBatch`].
-pub const PART_CHANGES_MAX: usize = 64;
-
-/// Size in bytes after which a [`ChangeBatch`] gets no further change. Keys and values count.
-pub const PART_BYTES_MAX: usize = 256 << 10;
+use crate::limits::Limits;
 
 /// A change of one key.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -74,12 +64,18 @@ pub struct ChangeHistory {
     bytes: usize,
     /// The index from which on the history has all changes.
     oldest: u64,
+    limits: Limits,
 }
 
 impl ChangeHistory {
     /// Starts an empty history, which does not know the changes before `oldest`.
-    pub fn beginning_at(oldest: u64) -> ChangeHistory {
-        ChangeHistory { changes: VecDeque::new(), bytes: 0, oldest }
+    pub fn beginning_at(oldest: u64, limits: &Limits) -> ChangeHistory {
+        ChangeHistory { changes: VecDeque::new(), bytes: 0, oldest, limits: *limits }
+    }
+
+    /// Forgets all changes, and goes on as a history that does not know those before `oldest`.
+    pub fn reset_at(&mut self, oldest: u64) {
+        *self = ChangeHistory::beginning_at(oldest, &self.limits);
     }
 
     /// Adds a change, whose index must be greater than those before. Removes the oldest changes if the history is too
@@ -87,7 +83,8 @@ impl ChangeHistory {
     pub fn push(&mut self, change: Arc<KeyChange>) {
         self.bytes += change.weight();
         self.changes.push_back(change);
-        while self.changes.len() > CHANGES_MAX || (self.bytes > CHANGES_BYTES_MAX && self.changes.len() > 1) {
+        let Limits { history_changes, history_bytes, .. } = self.limits;
+        while self.changes.len() > history_changes || (self.bytes > history_bytes && self.changes.len() > 1) {
             let Some(forgotten) = self.changes.pop_front() else { break };
             self.bytes -= forgotten.weight();
             self.oldest = forgotten.index + 1;
@@ -111,7 +108,8 @@ impl ChangeHistory {
         let mut bytes = 0;
         let first = self.changes.partition_point(|change| change.index < from);
         for change in self.changes.range(first..) {
-            if part.changes.len() == PART_CHANGES_MAX || bytes > PART_BYTES_MAX {
+            if part.changes.len() == self.limits.watch_batch_changes || bytes > self.limits.watch_batch_bytes
+            {
                 break;
             }
             if change.key.starts_with(prefix) {
@@ -139,7 +137,7 @@ mod tests {
 
     #[test]
     fn changes_are_told_from_an_index_on() {
-        let mut history = ChangeHistory::beginning_at(5);
+        let mut history = ChangeHistory::beginning_at(5, &Limits::DEFAULT);
         assert_eq!(history.end(), 5);
         for (index, key) in [(5, "a/1"), (8, "b"), (9, "a/2"), (12, "b/3")] {
             history.push(change(index, key, 1));
@@ -158,22 +156,22 @@ mod tests {
 
     #[test]
     fn a_part_is_bounded_and_the_next_goes_on_behind_it() {
-        let mut history = ChangeHistory::beginning_at(0);
+        let mut history = ChangeHistory::beginning_at(0, &Limits::DEFAULT);
         for index in 0..100 {
             history.push(change(index, "k", 1));
         }
         let part = history.since(0, "").expect("known");
-        assert_eq!((part.changes.len(), part.next), (PART_CHANGES_MAX, 64));
+        assert_eq!((part.changes.len(), part.next), (Limits::DEFAULT.watch_batch_changes, 64));
         for index in 100..104 {
-            history.push(change(index, "k", PART_BYTES_MAX));
+            history.push(change(index, "k", Limits::DEFAULT.watch_batch_bytes));
         }
         assert_eq!(since(&history, 100, ""), [100]);
     }
 
     #[test]
     fn what_is_forgotten_is_known_to_be() {
-        let mut history = ChangeHistory::beginning_at(0);
-        for index in 1..=CHANGES_MAX as u64 + 3 {
+        let mut history = ChangeHistory::beginning_at(0, &Limits::DEFAULT);
+        for index in 1..=Limits::DEFAULT.history_changes as u64 + 3 {
             history.push(change(index, "k", 1));
         }
         assert_eq!(history.since(3, ""), Err(Compacted { oldest: 4 }));

@@ -3,17 +3,17 @@
 use std::sync::Arc;
 
 use bytes::Bytes;
-use mini_raft_map::SharedMap;
 use serde::{Deserialize, Serialize};
 
+use super::addresses::AddressBook;
 use super::command::{StoreCommand, StoreOp};
 use super::hash::StoreHasher;
 use super::history::{KeyChange, ValueChange};
-use super::requests::{REQUESTS_BYTES_MAX, REQUESTS_MAX, RememberedRequests};
+use super::records::{Record, Records, part_of};
+use super::requests::RememberedRequests;
+use super::saved::SavedState;
 use super::snapshot::{BadSnapshot, Frozen};
-
-/// Maximum size of the values on one page of a list, in bytes. A single larger value still gets a page.
-pub const PAGE_BYTES_MAX: usize = 4 << 20;
+use crate::limits::{Limits, RequestLimits};
 
 /// The result of a command.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -78,12 +78,6 @@ pub struct KeyRecord {
     pub mod_index: u64,
 }
 
-impl KeyRecord {
-    pub(super) fn digest(&self, key: &str) -> u64 {
-        StoreHasher::new(1).bytes(key.as_bytes()).number(self.mod_index).bytes(&self.value).finish()
-    }
-}
-
 /// One page of a list of keys.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct RecordPage {
@@ -93,45 +87,43 @@ pub struct RecordPage {
     pub next: Option<Arc<str>>,
 }
 
+impl RecordPage {
+    /// About how much memory the page holds, in bytes.
+    pub(crate) fn size(&self) -> usize {
+        self.items.iter().map(|(key, record)| item_size(key, &record.value)).sum()
+    }
+}
+
+fn item_size(key: &str, value: &[u8]) -> usize {
+    size_of::<(Arc<str>, KeyRecord)>() + key.len() + value.len()
+}
+
 /// The state that results from all commands up to some index. Clones share their data.
 #[derive(Clone, Debug, Default)]
 pub(super) struct StoreState {
-    pub(super) records: SharedMap<Arc<str>, KeyRecord>,
+    pub(super) records: Records,
     pub(super) requests: RememberedRequests,
     /// The index of the last command.
     pub(super) applied_index: u64,
     /// The latest time stamp of all commands.
     pub(super) time_ms: u64,
-    /// The sum of the hashes of all records.
-    pub(super) records_digest: u64,
+    pub(super) addresses: AddressBook,
 }
 
 impl StoreState {
     pub(super) fn digest(&self) -> u64 {
-        let hash = StoreHasher::new(3).number(self.records_digest).number(self.requests.digest());
+        let hash = StoreHasher::new(3).number(self.records.totals().digest).number(self.requests.digest());
+        let hash = if self.addresses.exists() { hash.bytes(&self.addresses.encode()) } else { hash };
         hash.number(self.applied_index).number(self.time_ms).finish()
-    }
-
-    pub(super) fn put(&mut self, key: Arc<str>, record: KeyRecord) -> Option<KeyRecord> {
-        self.records_digest = self.records_digest.wrapping_add(record.digest(&key));
-        let before = self.records.insert(Arc::clone(&key), record)?;
-        self.records_digest = self.records_digest.wrapping_sub(before.digest(&key));
-        Some(before)
-    }
-
-    fn delete(&mut self, key: &str) -> Option<KeyRecord> {
-        let before = self.records.remove(key)?;
-        self.records_digest = self.records_digest.wrapping_sub(before.digest(key));
-        Some(before)
     }
 }
 
 /// The state machine of a server.
 #[derive(Clone, Debug)]
 pub struct Store {
-    state: StoreState,
-    requests_max: usize,
-    requests_bytes_max: usize,
+    pub(super) state: StoreState,
+    request_limits: RequestLimits,
+    page_bytes: usize,
 }
 
 impl Default for Store {
@@ -147,12 +139,12 @@ impl Store {
     }
 
     pub(super) fn of(state: StoreState) -> Store {
-        Store { state, requests_max: REQUESTS_MAX, requests_bytes_max: REQUESTS_BYTES_MAX }
+        Store { state, request_limits: Limits::DEFAULT.requests, page_bytes: Limits::DEFAULT.page_bytes }
     }
 
-    #[cfg(test)]
-    pub(super) fn remembering(requests_max: usize, requests_bytes_max: usize) -> Store {
-        Store { requests_max, requests_bytes_max, ..Store::new() }
+    /// Returns this store with other limits than the default ones.
+    pub fn with_limits(self, limits: &Limits) -> Store {
+        Store { request_limits: limits.requests, page_bytes: limits.page_bytes, ..self }
     }
 
     /// Whether a leader must not propose this encoded command at this time of the cluster, because there is no room to
@@ -162,7 +154,7 @@ impl Store {
             let asked = StoreCommand::decode(command).ok().and_then(|command| command.request);
             asked.is_some_and(|asked| self.state.requests.get(asked.key).is_none())
         };
-        self.state.requests.are_full(now_ms, self.requests_bytes_max) && is_new()
+        self.state.requests.are_full(now_ms, &self.request_limits) && is_new()
     }
 
     /// Applies a committed command. The caller applies commands in the order of their indexes, and skips entries that
@@ -171,23 +163,45 @@ impl Store {
     /// # Panics
     /// If the index is not greater than that of the last command.
     pub fn apply(&mut self, index: u64, command: &[u8]) -> ApplyEffect {
+        self.apply_shared(index, &command.into())
+    }
+
+    /// Like [`apply`](Self::apply), but shares the command with the log instead of copying it.
+    pub(crate) fn apply_shared(&mut self, index: u64, bytes: &Arc<[u8]>) -> ApplyEffect {
         assert!(index > self.state.applied_index, "entry {index} is applied out of order");
         self.state.applied_index = index;
-        let Ok(command) = StoreCommand::decode(command) else {
-            return ApplyEffect { outcome: WriteResult::Malformed, repeated: false, change: None };
+        let Ok(command) = StoreCommand::decode(bytes) else {
+            return ApplyEffect { outcome: self.set_addresses(index, bytes), repeated: false, change: None };
         };
         // The cluster's time never goes back, even if a new leader's clock is behind.
         self.state.time_ms = self.state.time_ms.max(command.at_ms);
-        self.state.requests.forget(self.state.time_ms, self.requests_max);
-        let applied = self.once(index, &command);
-        self.state.requests.forget(self.state.time_ms, self.requests_max);
+        self.state.requests.forget(self.state.time_ms, &self.request_limits);
+        let applied = self.once(index, &command, bytes);
+        self.state.requests.forget(self.state.time_ms, &self.request_limits);
         applied
     }
 
-    /// Executes the command, unless its request was executed before.
-    fn once(&mut self, index: u64, command: &StoreCommand<'_>) -> ApplyEffect {
+    /// Executes a command that is not for a key.
+    fn set_addresses(&mut self, index: u64, command: &[u8]) -> WriteResult {
+        match AddressBook::decode(command) {
+            Some(book) if book.version > self.state.addresses.version => {
+                self.state.addresses = book;
+                WriteResult::Replaced { mod_index: index }
+            }
+            Some(_) => WriteResult::PreconditionFailed { current: None },
+            None => WriteResult::Malformed,
+        }
+    }
+
+    /// The address book of the cluster.
+    pub fn addresses(&self) -> &AddressBook {
+        &self.state.addresses
+    }
+
+    /// Executes the command, which was decoded from `bytes`, unless its request was executed before.
+    fn once(&mut self, index: u64, command: &StoreCommand<'_>, bytes: &Arc<[u8]>) -> ApplyEffect {
         let Some(asked) = command.request else {
-            return self.run(index, &command.op);
+            return self.run(index, &command.op, bytes);
         };
         let applied = match self.state.requests.get(asked.key) {
             Some(done) if done.fingerprint != asked.fingerprint => {
@@ -197,15 +211,15 @@ impl Store {
                     change: None,
                 };
             }
-            Some(done) => ApplyEffect { outcome: done.outcome.clone(), repeated: true, change: None },
-            None => self.run(index, &command.op),
+            Some(done) => ApplyEffect { outcome: done.outcome, repeated: true, change: None },
+            None => self.run(index, &command.op, bytes),
         };
         self.state.requests.remember(asked, applied.outcome.clone(), index, self.state.time_ms);
         applied
     }
 
-    fn run(&mut self, index: u64, op: &StoreOp<'_>) -> ApplyEffect {
-        let current = self.get(op.key()).map(|record| record.mod_index);
+    fn run(&mut self, index: u64, op: &StoreOp<'_>, bytes: &Arc<[u8]>) -> ApplyEffect {
+        let current = self.record(op.key()).map(|record| record.mod_index);
         if !op.condition().holds(current) {
             let outcome = WriteResult::PreconditionFailed { current };
             return ApplyEffect { outcome, repeated: false, change: None };
@@ -213,16 +227,14 @@ impl Store {
         let key: Arc<str> = op.key().into();
         let (outcome, value) = match op {
             StoreOp::Put { value, .. } => {
-                let value = Bytes::copy_from_slice(value);
-                let record = KeyRecord { value: value.clone(), mod_index: index };
-                let outcome = match self.state.put(Arc::clone(&key), record) {
-                    None => WriteResult::Created { mod_index: index },
-                    Some(_) => WriteResult::Replaced { mod_index: index },
+                let outcome = match self.state.records.put(&key, index, bytes, value) {
+                    false => WriteResult::Created { mod_index: index },
+                    true => WriteResult::Replaced { mod_index: index },
                 };
-                (outcome, Some(ValueChange::Put(value)))
+                (outcome, Some(ValueChange::Put(part_of(bytes, value))))
             }
             StoreOp::Delete { .. } => {
-                let existed = self.state.delete(&key).is_some();
+                let existed = self.state.records.delete(&key, index);
                 (WriteResult::Deleted { existed }, existed.then_some(ValueChange::Deleted))
             }
         };
@@ -231,41 +243,74 @@ impl Store {
     }
 
     /// Returns the value of a key.
-    pub fn get(&self, key: &str) -> Option<&KeyRecord> {
+    pub fn get(&self, key: &str) -> Option<KeyRecord> {
+        self.record(key).map(|record| self.share(record))
+    }
+
+    /// Like [`get`](Self::get), without a copy.
+    pub(super) fn record<'a>(&'a self, key: &'a str) -> Option<Record<'a>> {
         self.state.records.get(key)
+    }
+
+    fn share(&self, record: Record<'_>) -> KeyRecord {
+        KeyRecord { value: self.state.records.share(record), mod_index: record.mod_index }
     }
 
     /// Returns up to `limit` keys that have this prefix and come after `after`.
     pub fn list(&self, prefix: &str, after: Option<&str>, limit: usize) -> RecordPage {
+        self.list_within(prefix, after, limit, usize::MAX)
+    }
+
+    /// Like [`list`](Self::list), for a page of at most this [size](RecordPage::size), or of one key.
+    pub(crate) fn list_within(
+        &self,
+        prefix: &str,
+        after: Option<&str>,
+        limit: usize,
+        size_max: usize,
+    ) -> RecordPage {
         let start = after.filter(|after| *after > prefix).unwrap_or(prefix);
-        let mut matching = self
-            .state
-            .records
-            .from(start)
-            .skip_while(|(key, _)| after.is_some_and(|after| &***key <= after))
-            .take_while(|(key, _)| key.starts_with(prefix))
-            .peekable();
-        let (mut items, mut bytes) = (Vec::new(), 0);
-        while let Some((key, record)) = matching.peek() {
+        let records = self.state.records.with_prefix(prefix, start);
+        let matching = records.skip_while(|record| after.is_some_and(|after| record.key <= after));
+        let (mut items, mut bytes, mut size) = (Vec::new(), 0, 0);
+        for record in matching {
             bytes += record.value.len();
-            if items.len() == limit || (bytes > PAGE_BYTES_MAX && !items.is_empty()) {
+            size += item_size(record.key, record.value);
+            let is_full = bytes > self.page_bytes || size > size_max;
+            if items.len() == limit || (is_full && !items.is_empty()) {
                 let next = items.last().map(|(key, _): &(Arc<str>, KeyRecord)| Arc::clone(key));
                 return RecordPage { items, next };
             }
-            items.push((Arc::clone(key), (*record).clone()));
-            matching.next();
+            items.push((record.key.into(), self.share(record)));
         }
         RecordPage { items, next: None }
     }
 
     /// The number of keys.
     pub fn len(&self) -> usize {
-        self.state.records.len()
+        self.state.records.totals().count
     }
 
     /// Whether the store has no keys.
     pub fn is_empty(&self) -> bool {
-        self.state.records.is_empty()
+        self.len() == 0
+    }
+
+    /// The size that counts towards a quota, in bytes: keys, values, and the memory that each key takes besides.
+    pub fn size(&self) -> u64 {
+        self.state.records.totals().size
+    }
+
+    /// The cluster's time at the last use of this `Idempotency-Key`, if the store remembers it.
+    pub(super) fn last_use_ms(&self, request: &str) -> Option<u64> {
+        Some(self.state.requests.get(request)?.used_ms)
+    }
+
+    /// Whether a request that was used at `used_ms` is certainly remembered at `now_ms`, after `more` new ones.
+    pub(super) fn will_remember(&self, used_ms: u64, now_ms: u64, more: usize) -> bool {
+        let RequestLimits { kept_ms, remembered_ms, count, .. } = self.request_limits;
+        let span_ms = if self.requests_len() + more > count { kept_ms } else { remembered_ms };
+        now_ms < used_ms.saturating_add(span_ms)
     }
 
     /// The number of remembered requests.
@@ -293,8 +338,16 @@ impl Store {
         Frozen::of(self.state.clone())
     }
 
-    /// Restores a store from a snapshot.
-    pub fn restore(snapshot: &[u8]) -> Result<Store, BadSnapshot> {
+    /// Lets go of the older snapshot, and of the commands that this newer snapshot of the store replaces. Returns them,
+    /// because freeing them takes a while.
+    pub(crate) fn rebase(&mut self, saved: SavedState) -> impl Send + use<> {
+        let (saved, StoreState { records, requests, .. }) = (Arc::new(saved), &mut self.state);
+        let rebased = (records.based_on(&saved), requests.based_on(&saved));
+        (std::mem::replace(records, rebased.0), std::mem::replace(requests, rebased.1))
+    }
+
+    /// Restores a store from a snapshot, whose bytes it shares.
+    pub fn restore(snapshot: &Arc<[u8]>) -> Result<Store, BadSnapshot> {
         super::snapshot::decode(snapshot).map(Store::of)
     }
 }

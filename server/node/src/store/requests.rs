@@ -8,34 +8,30 @@
 //! No request is forgotten within a minute of its last use, however fast requests arrive, because a retry would then be
 //! executed twice. Instead, a leader proposes no new request while those of the last minute take all the memory that is
 //! allowed.
+//!
+//! Like records, requests are read from the last snapshot, unless they were used since.
 
 use std::sync::Arc;
 
 use mini_raft_map::SharedMap;
+use serde::{Deserialize, Serialize};
 
 use super::command::{Fingerprint, RequestKey};
 use super::hash::StoreHasher;
 use super::machine::WriteResult;
-
-/// How long a request is remembered after its last use, in milliseconds of the cluster's time.
-pub const REQUEST_REMEMBERED_MS: u64 = 10 * 60 * 1000;
+use super::saved::SavedState;
+use crate::limits::{Limits, RequestLimits};
 
 /// Minimum time for which a request is remembered after its last use, in milliseconds of the cluster's time. That time
 /// never runs faster than a client's clock, so clients can safely retry for this long.
-pub const REQUEST_KEPT_MS: u64 = 60 * 1000;
+pub const REQUEST_KEPT_MS: u64 = Limits::DEFAULT.requests.kept_ms;
 
-/// Maximum number of requests that are remembered for longer than [`REQUEST_KEPT_MS`].
-pub const REQUESTS_MAX: usize = 100_000;
+/// Approximate memory that a request takes besides its key, in bytes: its entries in two maps and its
+/// outcome, or its copies in two snapshots.
+pub(crate) const REQUEST_BYTES: usize = 200;
 
-/// Approximate memory limit for the requests of the last [`REQUEST_KEPT_MS`], in bytes. More than a million requests
-/// fit.
-pub const REQUESTS_BYTES_MAX: usize = 256 << 20;
-
-/// Approximate memory that a request takes besides its key, in bytes: its entries in two maps, and its outcome.
-const REQUEST_BYTES: usize = 200;
-
-/// What is remembered about a request.
-#[derive(Clone, Debug, PartialEq, Eq)]
+/// What is remembered about a request. In a snapshot, it follows the request's key.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) struct RememberedRequest {
     pub(super) fingerprint: Fingerprint,
     pub(super) outcome: WriteResult,
@@ -55,21 +51,49 @@ impl RememberedRequest {
 /// All remembered requests. Clones share their data.
 #[derive(Clone, Debug, Default)]
 pub(super) struct RememberedRequests {
+    saved: Arc<SavedState>,
+    /// How many of the oldest requests in that snapshot are forgotten, or were used since. The next one is neither.
+    passed: usize,
+    /// The requests that were used since that snapshot.
     by_key: SharedMap<Arc<str>, RememberedRequest>,
     by_use: SharedMap<u64, Arc<str>>,
+    /// Requests that were last used before this index are forgotten.
+    forgotten_before: u64,
+    len: usize,
     digest: u64,
     /// Approximate memory that the requests take, in bytes.
     bytes: usize,
 }
 
 impl RememberedRequests {
+    /// The requests of a snapshot.
+    pub(super) fn of(saved: &Arc<SavedState>) -> RememberedRequests {
+        let mut requests = RememberedRequests { saved: Arc::clone(saved), ..RememberedRequests::default() };
+        saved.requests_from(0).for_each(|(key, request)| requests.count_in(key, &request));
+        requests
+    }
+
+    /// The same requests, based on a newer snapshot of them.
+    pub(super) fn based_on(&self, saved: &Arc<SavedState>) -> RememberedRequests {
+        let (mut by_key, mut by_use) = (SharedMap::default(), SharedMap::default());
+        for (index, key) in self.by_use.from(&(saved.applied_index + 1)) {
+            by_use.insert(*index, Arc::clone(key));
+            by_key.insert(Arc::clone(key), self.by_key.get(key).expect("both maps have it").clone());
+        }
+        let (saved, passed) = (Arc::clone(saved), saved.requests_before(self.forgotten_before));
+        let mut requests = RememberedRequests { saved, passed, by_key, by_use, ..*self };
+        requests.pass_outdated();
+        requests
+    }
+
     /// Returns what is remembered about the request with this key.
-    pub(super) fn get(&self, key: &str) -> Option<&RememberedRequest> {
-        self.by_key.get(key)
+    pub(super) fn get(&self, key: &str) -> Option<RememberedRequest> {
+        let saved = || self.saved.request(key).filter(|request| request.used_index >= self.forgotten_before);
+        self.by_key.get(key).cloned().or_else(saved)
     }
 
     pub(super) fn len(&self) -> usize {
-        self.by_key.len()
+        self.len
     }
 
     /// The sum of the hashes of all requests.
@@ -77,9 +101,12 @@ impl RememberedRequests {
         self.digest
     }
 
-    /// Returns all requests, the least recently used first.
-    pub(super) fn by_use(&self) -> impl Iterator<Item = (&str, &RememberedRequest)> {
-        self.by_use.iter().filter_map(|(_, key)| Some((&**key, self.by_key.get(key)?)))
+    /// Returns the requests that were last used at this index or later, the least recently used first.
+    pub(super) fn used_from(&self, index: u64) -> impl Iterator<Item = (&str, RememberedRequest)> {
+        let saved = self.saved.requests_from(self.saved.requests_before(index).max(self.passed));
+        let since =
+            self.by_use.from(&index).filter_map(|(_, key)| Some((&**key, self.by_key.get(key)?.clone())));
+        saved.filter(|(key, _)| self.by_key.get(*key).is_none()).chain(since)
     }
 
     /// Remembers the result of a request, or that the request was repeated.
@@ -91,51 +118,70 @@ impl RememberedRequests {
         used_ms: u64,
     ) {
         let request = RememberedRequest { fingerprint: asked.fingerprint, outcome, used_index, used_ms };
-        self.put(asked.key.into(), request);
-    }
-
-    pub(super) fn put(&mut self, key: Arc<str>, request: RememberedRequest) {
-        self.digest = self.digest.wrapping_add(request.digest(&key));
-        self.by_use.insert(request.used_index, Arc::clone(&key));
-        self.bytes += REQUEST_BYTES + key.len();
-        if let Some(before) = self.by_key.insert(Arc::clone(&key), request) {
-            self.by_use.remove(&before.used_index);
-            self.bytes -= REQUEST_BYTES + key.len();
-            self.digest = self.digest.wrapping_sub(before.digest(&key));
+        if let Some(before) = self.get(asked.key) {
+            self.remove(asked.key, &before);
         }
+        self.count_in(asked.key, &request);
+        let key: Arc<str> = asked.key.into();
+        self.by_use.insert(used_index, Arc::clone(&key));
+        self.by_key.insert(key, request);
+        self.pass_outdated();
     }
 
-    /// Whether the requests take at least `bytes_max` of memory, and none of them may be forgotten yet.
-    pub(super) fn are_full(&self, now_ms: u64, bytes_max: usize) -> bool {
-        self.bytes >= bytes_max && self.oldest().is_some_and(|(_, used_ms)| is_kept(used_ms, now_ms))
+    /// Whether the requests take all their memory, and none of them may be forgotten yet.
+    pub(super) fn are_full(&self, now_ms: u64, limits: &RequestLimits) -> bool {
+        self.bytes >= limits.bytes
+            && self.oldest().is_some_and(|(_, oldest)| is_kept(oldest.used_ms, now_ms, limits))
     }
 
-    /// Forgets requests that were not used for a long time. If there are more than `most`, forgets the least recently
+    /// Forgets requests that were not used for a long time. If there are too many, forgets the least recently
     /// used ones.
-    pub(super) fn forget(&mut self, now_ms: u64, most: usize) {
-        while let Some(key) = self.first_to_forget(now_ms, most) {
-            if let Some(gone) = self.by_key.remove(&key) {
-                self.by_use.remove(&gone.used_index);
-                self.bytes -= REQUEST_BYTES + key.len();
-                self.digest = self.digest.wrapping_sub(gone.digest(&key));
-            }
+    pub(super) fn forget(&mut self, now_ms: u64, limits: &RequestLimits) {
+        while let Some((key, gone)) = self.first_to_forget(now_ms, limits) {
+            self.remove(&key, &gone);
+            self.forgotten_before = gone.used_index + 1;
+            self.pass_outdated();
         }
     }
 
-    fn first_to_forget(&self, now_ms: u64, most: usize) -> Option<Arc<str>> {
-        let (key, used_ms) = self.oldest()?;
-        let expired = used_ms.saturating_add(REQUEST_REMEMBERED_MS) <= now_ms;
-        let is_one_too_many = self.by_key.len() > most && !is_kept(used_ms, now_ms);
-        (expired || is_one_too_many).then(|| Arc::clone(key))
+    fn first_to_forget(&self, now_ms: u64, limits: &RequestLimits) -> Option<(String, RememberedRequest)> {
+        let (key, oldest) = self.oldest()?;
+        let used_ms = oldest.used_ms;
+        let expired = used_ms.saturating_add(limits.remembered_ms) <= now_ms;
+        let is_one_too_many = self.len > limits.count && !is_kept(used_ms, now_ms, limits);
+        (expired || is_one_too_many).then(|| (key.to_owned(), oldest))
     }
 
-    /// The least recently used request, and the time of its last use.
-    fn oldest(&self) -> Option<(&Arc<str>, u64)> {
-        let (_, key) = self.by_use.first()?;
-        Some((key, self.by_key.get(key)?.used_ms))
+    /// The least recently used request.
+    fn oldest(&self) -> Option<(&str, RememberedRequest)> {
+        self.saved.requests_from(self.passed).next().or_else(|| {
+            let (_, key) = self.by_use.first()?;
+            Some((&**key, self.by_key.get(key)?.clone()))
+        })
+    }
+
+    fn count_in(&mut self, key: &str, request: &RememberedRequest) {
+        self.len += 1;
+        self.bytes += REQUEST_BYTES + key.len();
+        self.digest = self.digest.wrapping_add(request.digest(key));
+    }
+
+    fn remove(&mut self, key: &str, request: &RememberedRequest) {
+        self.by_key.remove(key);
+        self.by_use.remove(&request.used_index);
+        self.len -= 1;
+        self.bytes -= REQUEST_BYTES + key.len();
+        self.digest = self.digest.wrapping_sub(request.digest(key));
+    }
+
+    fn pass_outdated(&mut self) {
+        let is_outdated = |(key, request): &(&str, RememberedRequest)| {
+            request.used_index < self.forgotten_before || self.by_key.get(*key).is_some()
+        };
+        self.passed += self.saved.requests_from(self.passed).take_while(is_outdated).count();
     }
 }
 
-fn is_kept(used_ms: u64, now_ms: u64) -> bool {
-    used_ms.saturating_add(REQUEST_KEPT_MS) > now_ms
+fn is_kept(used_ms: u64, now_ms: u64, limits: &RequestLimits) -> bool {
+    used_ms.saturating_add(limits.kept_ms) > now_ms
 }

@@ -4,20 +4,24 @@
 //! "MRKV" version | applied index, time, number of records, of requests | records … | requests … | digest
 //!    4      1    |                      postcard                       |  by key   |   by use   |   8
 //! ```
+//! In version 2, the address book follows the requests; a state without a book has version 1.
 //! Equal states give equal bytes: the order is fixed, and nothing is random. The digest of the state is big-endian.
 //! Bytes that decode to a state with another digest are refused.
 
 use std::sync::Arc;
 
-use bytes::Bytes;
+use postcard::ser_flavors::Size;
 use serde::{Deserialize, Serialize};
 
-use super::command::{Fingerprint, KEY_MAX, REQUEST_KEY_MAX, VALUE_MAX, as_bytes};
-use super::machine::{KeyRecord, StoreState, WriteResult};
-use super::requests::RememberedRequest;
+use super::command::{KEY_MAX, REQUEST_KEY_MAX, VALUE_MAX};
+use super::machine::StoreState;
+use super::records::{Record, Records, Totals};
+use super::requests::{RememberedRequest, RememberedRequests};
+use super::saved::{Offsets, SavedState};
 
 const MAGIC: &[u8; 4] = b"MRKV";
 const VERSION: u8 = 1;
+const VERSION_WITH_ADDRESSES: u8 = 2;
 const DIGEST_LENGTH: usize = 8;
 
 /// The state of a store at one moment.
@@ -28,7 +32,7 @@ pub struct Frozen(StoreState);
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum BadSnapshot {
     /// The snapshot has another version of the format.
-    #[error("snapshot version {found}, this binary reads {VERSION}")]
+    #[error("snapshot version {found}, this binary reads up to {VERSION_WITH_ADDRESSES}")]
     Version {
         /// The version found.
         found: u8,
@@ -59,23 +63,6 @@ struct SnapshotHead {
     requests: u64,
 }
 
-#[derive(Serialize, Deserialize)]
-struct RecordForm<'a> {
-    key: &'a str,
-    mod_index: u64,
-    #[serde(serialize_with = "as_bytes")]
-    value: &'a [u8],
-}
-
-#[derive(Serialize, Deserialize)]
-struct RequestForm<'a> {
-    key: &'a str,
-    fingerprint: Fingerprint,
-    outcome: WriteResult,
-    used_index: u64,
-    used_ms: u64,
-}
-
 impl Frozen {
     pub(super) fn of(state: StoreState) -> Frozen {
         Frozen(state)
@@ -87,68 +74,103 @@ impl Frozen {
     }
 
     /// Encodes the state. The time this takes grows with the size of the state.
-    pub fn encode(&self) -> Vec<u8> {
+    pub fn encode(&self) -> Arc<[u8]> {
+        self.encode_with_offsets().0
+    }
+
+    /// Like [`encode`](Self::encode), for [`Store::rebase`](super::Store::rebase).
+    pub(crate) fn save(&self) -> SavedState {
+        let (bytes, offsets) = self.encode_with_offsets();
+        SavedState::new(bytes, self.0.applied_index, offsets)
+    }
+
+    /// Measures the snapshot first, so that it allocates no more than that.
+    fn encode_with_offsets(&self) -> (Arc<[u8]>, Offsets) {
+        let mut measured = SnapshotWriter { bytes: None, at: 0 };
+        self.write(&mut measured);
+        let mut bytes = bytemuck::allocation::zeroed_arc_slice(measured.at);
+        let unshared = Arc::get_mut(&mut bytes).expect("it is new");
+        let offsets = self.write(&mut SnapshotWriter { bytes: Some(unshared), at: 0 });
+        (bytes, offsets)
+    }
+
+    fn write(&self, out: &mut SnapshotWriter<'_>) -> Offsets {
         let Frozen(state) = self;
         let head = SnapshotHead {
             applied_index: state.applied_index,
             time_ms: state.time_ms,
-            records: state.records.len() as u64,
+            records: state.records.totals().count as u64,
             requests: state.requests.len() as u64,
         };
-        let mut bytes = append([&MAGIC[..], &[VERSION]].concat(), &head);
-        for (key, KeyRecord { value, mod_index }) in state.records.iter() {
-            bytes = append(bytes, &RecordForm { key, mod_index: *mod_index, value });
+        let version = if state.addresses.exists() { VERSION_WITH_ADDRESSES } else { VERSION };
+        out.put(&(MAGIC, version, &head));
+        let mut offsets = Offsets::with_room_for(&head, usize::MAX);
+        offsets.records.extend(state.records.with_prefix("", "").map(|record| out.put(&record)));
+        offsets.requests.extend(state.requests.used_from(0).map(|request| out.put(&request)));
+        if state.addresses.exists() {
+            out.put(&state.addresses);
         }
-        for (key, request) in state.requests.by_use() {
-            let RememberedRequest { fingerprint, outcome, used_index, used_ms } = request.clone();
-            bytes = append(bytes, &RequestForm { key, fingerprint, outcome, used_index, used_ms });
-        }
-        bytes.extend_from_slice(&state.digest().to_be_bytes());
-        bytes
+        out.put(&state.digest().to_be_bytes());
+        offsets
     }
 }
 
 /// Decodes a state, and checks it.
-pub(super) fn decode(bytes: &[u8]) -> Result<StoreState, BadSnapshot> {
+pub(super) fn decode(bytes: &Arc<[u8]>) -> Result<StoreState, BadSnapshot> {
     let mut reader = SnapshotReader { whole: bytes, rest: bytes };
     if reader.array()? != *MAGIC {
         return Err(BadSnapshot::Form { what: "it does not begin as one".to_owned(), at: 0 });
     }
     let [version] = reader.array()?;
-    if version != VERSION {
+    if version != VERSION && version != VERSION_WITH_ADDRESSES {
         return Err(BadSnapshot::Version { found: version });
     }
     let head: SnapshotHead = reader.next()?;
     let mut state =
         StoreState { applied_index: head.applied_index, time_ms: head.time_ms, ..StoreState::default() };
     let mut key_before: Option<&str> = None;
+    let mut offsets = Offsets::with_room_for(&head, bytes.len());
+    let mut totals = Totals::default();
     for _ in 0..head.records {
-        let form: RecordForm<'_> = reader.next()?;
+        offsets.records.push(bytes.len() - reader.rest.len());
+        let form: Record<'_> = reader.next()?;
         reader.demand(key_before.is_none_or(|before| before < form.key), "keys are not in order")?;
         reader.demand(!form.key.is_empty() && form.key.len() <= KEY_MAX, "a key's length")?;
         reader.demand(form.value.len() <= VALUE_MAX, "a value's length")?;
         reader.demand(form.mod_index <= head.applied_index, "a change after the last command")?;
         key_before = Some(form.key);
-        let record = KeyRecord { value: Bytes::copy_from_slice(form.value), mod_index: form.mod_index };
-        state.put(Arc::from(form.key), record);
+        totals.add(form);
     }
     let mut used_before = None;
-    for count in 0..head.requests {
-        let form: RequestForm<'_> = reader.next()?;
+    for _ in 0..head.requests {
+        offsets.requests.push(bytes.len() - reader.rest.len());
+        let (key, form): (&str, RememberedRequest) = reader.next()?;
         reader.demand(used_before < Some(form.used_index), "requests are not in order")?;
-        reader.demand(!form.key.is_empty() && form.key.len() <= REQUEST_KEY_MAX, "a request key's length")?;
+        reader.demand(!key.is_empty() && key.len() <= REQUEST_KEY_MAX, "a request key's length")?;
         reader.demand(form.used_index <= head.applied_index, "a request after the last command")?;
         reader.demand(form.used_ms <= head.time_ms, "a request after the time of the last command")?;
         used_before = Some(form.used_index);
-        let RequestForm { key, fingerprint, outcome, used_index, used_ms } = form;
-        state.requests.put(Arc::from(key), RememberedRequest { fingerprint, outcome, used_index, used_ms });
-        reader.demand(state.requests.len() as u64 == count + 1, "a request stands there twice")?;
+    }
+    let saved = Arc::new(SavedState::new(Arc::clone(bytes), head.applied_index, offsets));
+    reader.demand(!saved.repeats_a_request(), "a request stands there twice")?;
+    (state.records, state.requests) = (Records::of(&saved, totals), RememberedRequests::of(&saved));
+    if version == VERSION_WITH_ADDRESSES {
+        state.addresses = reader.next()?;
+        reader.demand(state.addresses.exists(), "the address book has no version")?;
     }
     let expected = u64::from_be_bytes(reader.array::<DIGEST_LENGTH>()?);
     reader.demand(reader.rest.is_empty(), "bytes follow its end")?;
     match state.digest() {
         found if found == expected => Ok(state),
         found => Err(BadSnapshot::Digest { expected, found }),
+    }
+}
+
+impl Offsets {
+    /// Reserves room for what the head announces, as far as that fits into a snapshot of this size.
+    fn with_room_for(head: &SnapshotHead, snapshot_bytes: usize) -> Offsets {
+        let room = |count: u64| Vec::with_capacity(count.min(snapshot_bytes as u64 / 4) as usize);
+        Offsets { records: room(head.records), requests: room(head.requests) }
     }
 }
 
@@ -180,6 +202,20 @@ impl<'a> SnapshotReader<'a> {
     }
 }
 
-fn append<T: Serialize>(bytes: Vec<u8>, value: &T) -> Vec<u8> {
-    postcard::to_extend(value, bytes).expect("a state has nothing of unknown length")
+struct SnapshotWriter<'a> {
+    /// Where to write; `None` only counts.
+    bytes: Option<&'a mut [u8]>,
+    at: usize,
+}
+
+impl SnapshotWriter<'_> {
+    /// Returns the offset of the value.
+    fn put<T: Serialize>(&mut self, value: &T) -> usize {
+        let length = match &mut self.bytes {
+            Some(bytes) => postcard::to_slice(value, &mut bytes[self.at..]).map(|written| written.len()),
+            None => postcard::serialize_with_flavor(value, Size::default()),
+        };
+        let end = self.at + length.expect("a state has the size that was measured");
+        std::mem::replace(&mut self.at, end)
+    }
 }

@@ -1,12 +1,22 @@
 //! Tests of what the state machine guarantees for any log.
 
 use std::collections::BTreeMap;
+use std::sync::Arc;
 
 use proptest::prelude::*;
 
 use super::command::{BadCommand, KEY_MAX, REQUEST_KEY_MAX, TAGS_MAX, VALUE_MAX, stamp};
-use super::requests::{REQUEST_KEPT_MS, REQUEST_REMEMBERED_MS};
+use super::quota::{Forecast, cost};
+use super::requests::REQUEST_KEPT_MS;
 use super::*;
+use crate::limits::{Limits, RequestLimits};
+
+const REQUEST_REMEMBERED_MS: u64 = Limits::DEFAULT.requests.remembered_ms;
+
+fn remembering(count: usize, bytes: usize) -> Store {
+    let requests = RequestLimits { count, bytes, ..Limits::DEFAULT.requests };
+    Store::new().with_limits(&Limits { requests, ..Limits::DEFAULT })
+}
 
 fn put<'a>(key: &'a str, value: &'a [u8], condition: Condition) -> StoreOp<'a> {
     StoreOp::Put { key, value, condition }
@@ -50,12 +60,12 @@ fn a_condition_that_does_not_hold_changes_nothing_and_names_what_is() {
         (delete("a", Condition::IfMatch(vec![])), failed(Some(1))),
         (delete("b", Condition::IfMatchAny), failed(None)),
     ];
-    let before = store.get("a").cloned();
+    let before = store.get("a");
     for (index, (op, expected)) in (2..).zip(cases) {
         let applied = store.apply(index, &plain(op.clone()));
         assert_eq!((applied.outcome, applied.change), (expected, None), "{op:?}");
     }
-    assert_eq!((store.get("a").cloned(), store.len()), (before, 1));
+    assert_eq!((store.get("a"), store.len()), (before, 1));
     let applied = store.apply(10, &plain(put("a", b"2", Condition::IfMatch(vec![9, 1]))));
     assert_eq!(applied.outcome, WriteResult::Replaced { mod_index: 10 });
     let applied = store.apply(11, &plain(delete("a", Condition::IfMatchAny)));
@@ -122,7 +132,7 @@ fn a_request_is_forgotten_ten_minutes_after_its_last_use() {
 
 #[test]
 fn of_too_many_requests_the_least_recently_used_are_forgotten() {
-    let mut store = Store::remembering(3, usize::MAX);
+    let mut store = remembering(3, usize::MAX);
     let request = |at_ms, key| asked(at_ms, key, delete("a", Condition::None));
     for (index, key) in (1..).zip(["r1", "r2", "r3", "r1"]) {
         store.apply(index, &request(0, key));
@@ -136,7 +146,7 @@ fn of_too_many_requests_the_least_recently_used_are_forgotten() {
 /// A retry within this time is not executed again, however many requests came since.
 #[test]
 fn no_request_is_forgotten_within_a_minute() {
-    let mut store = Store::remembering(3, usize::MAX);
+    let mut store = remembering(3, usize::MAX);
     let request = |at_ms, number: u64| asked(at_ms, &format!("r{number}"), delete("a", Condition::None));
     for number in 1..=1000 {
         store.apply(number, &request(number, number));
@@ -148,7 +158,7 @@ fn no_request_is_forgotten_within_a_minute() {
 
 #[test]
 fn a_request_that_could_not_be_remembered_is_not_proposed() {
-    let mut store = Store::remembering(3, 1000);
+    let mut store = remembering(3, 1000);
     let request = |at_ms, key: &str| asked(at_ms, key, delete("a", Condition::None));
     let mut count = 0;
     while !store.lacks_room_for(&request(0, "new"), 0) {
@@ -166,6 +176,68 @@ fn a_request_that_could_not_be_remembered_is_not_proposed() {
     store.apply(count + 1, &request(REQUEST_KEPT_MS, "new"));
     assert_eq!(store.requests_len(), 3);
     assert!(!store.lacks_room_for(&request(REQUEST_KEPT_MS, "newer"), REQUEST_KEPT_MS));
+}
+
+/// A store at its quota refuses only what may grow it.
+#[test]
+fn a_full_store_admits_what_does_not_grow_it() {
+    let mut store = Store::new();
+    let done = asked(0, "done", put("gone", b"1", Condition::None));
+    store.apply(1, &done);
+    store.apply(2, &plain(delete("gone", Condition::None)));
+    store.apply(3, &plain(put("a", b"12", Condition::None)));
+    assert_eq!(store.size(), cost("a", 2));
+    let under_way = asked(0, "under way", put("b", b"1", Condition::None));
+    let cases = [
+        (plain(put("a", b"123", Condition::None)), false),
+        (plain(put("c", b"", Condition::None)), false),
+        (plain(put("b", b"12", Condition::IfMatchAny)), false),
+        (plain(put("a", b"xy", Condition::None)), true),
+        (plain(put("b", b"x", Condition::None)), true),
+        (plain(put("a", b"123", Condition::IfNoneMatchAny)), true),
+        (plain(delete("a", Condition::None)), true),
+        (done, true),
+        (under_way.clone(), true),
+    ];
+    for (command, fits) in &cases {
+        // The store may be larger than the quota, or reach it only with the command that is under way.
+        for quota in [1, cost("a", 2) + cost("b", 1)] {
+            let mut forecast = Forecast::of(&store, [&under_way[..]].into_iter());
+            assert_eq!(forecast.admit(command, quota), *fits, "{:?}", StoreCommand::decode(command));
+        }
+    }
+}
+
+/// A store forgets only when it applies a command. So after a quiet time it still has requests that the next command
+/// makes it forget.
+#[test]
+fn a_request_that_is_about_to_be_forgotten_needs_room_in_the_quota() {
+    for (count, forgotten_ms) in [(9, REQUEST_REMEMBERED_MS), (0, REQUEST_KEPT_MS)] {
+        let mut store = remembering(count, usize::MAX);
+        store.apply(1, &asked(0, "r", delete("a", Condition::None)));
+        let fits = |at_ms| {
+            let command = asked(at_ms, "r", put("a", b"too much", Condition::None));
+            Forecast::of(&store, std::iter::empty()).admit(&command, 1)
+        };
+        assert!(fits(forgotten_ms - 1) && !fits(forgotten_ms));
+    }
+}
+
+/// A value is in memory once: in its command, or in the last snapshot. Readers keep no snapshot alive.
+#[test]
+fn a_store_shares_its_values_and_lets_go_of_what_a_snapshot_replaces() {
+    let mut store = Store::new();
+    let command: Arc<[u8]> = plain(put("a", &[7; 100_000], Condition::None)).into();
+    store.apply_shared(1, &command);
+    assert!(command.as_ptr_range().contains(&store.get("a").expect("it is there").value.as_ptr()));
+    let saved = store.freeze().save();
+    let snapshot = Arc::clone(saved.bytes());
+    store.rebase(saved);
+    assert_eq!((Arc::strong_count(&command), Arc::strong_count(&snapshot)), (1, 2));
+    let [first, second] = ["a"; 2].map(|key| store.get(key).expect("it is there").value);
+    assert_eq!(first.as_ptr(), second.as_ptr(), "readers share a copy");
+    store.rebase(store.freeze().save());
+    assert_eq!((Arc::strong_count(&snapshot), &first[..]), (1, &[7; 100_000][..]));
 }
 
 #[test]
@@ -188,6 +260,34 @@ fn a_list_comes_in_pages() {
     assert_eq!(list("b/", Some("a"), 1), (names(&["b/1"]), Some("b/1".to_owned())));
     assert_eq!(list("b/", Some("c"), 9), (names(&[]), None));
     assert_eq!(list("b/", Some("b/1x"), 9), (names(&["b/2", "b/3"]), None), "the key itself may be gone");
+}
+
+#[test]
+fn a_list_joins_the_snapshot_with_the_changes_since() {
+    let (mut store, mut index) = (Store::new(), 0);
+    let mut apply = |store: &mut Store, op| {
+        index += 1;
+        store.apply(index, &plain(op));
+    };
+    for key in ["a", "b/1", "b/3", "b/5", "b/7", "c"] {
+        apply(&mut store, put(key, b"old", Condition::None));
+    }
+    store.rebase(store.freeze().save());
+    for key in ["b/2", "b/3", "b/4", "b0", "d"] {
+        apply(&mut store, put(key, b"new", Condition::None));
+    }
+    for key in ["b/1", "b/4", "b/7", "b0"] {
+        apply(&mut store, delete(key, Condition::None));
+    }
+    let list = |after, limit| {
+        let RecordPage { items, next } = store.list("b/", after, limit);
+        let items = items.iter().map(|(key, record)| format!("{key}={}", record.value.escape_ascii()));
+        (items.collect::<Vec<_>>().join(" "), next.is_some())
+    };
+    assert_eq!(list(None, 3), ("b/2=new b/3=new b/5=old".to_owned(), false));
+    assert_eq!(list(Some("b/1"), 2), ("b/2=new b/3=new".to_owned(), true));
+    assert_eq!(list(Some("b/4"), 1), ("b/5=old".to_owned(), false));
+    assert_eq!(list(Some("b/5"), 1), (String::new(), false));
 }
 
 #[test]
@@ -259,6 +359,7 @@ fn limits_are_kept_to_the_byte() {
 fn golden_bytes_of_a_command_and_of_a_snapshot() {
     let command = asked(258, "r1", put("a", b"xy", Condition::IfMatch(vec![3])));
     assert_eq!(hex(&command), GOLDEN_COMMAND);
+    assert!(command::has_request(&command) && !command::has_request(&plain(delete("a", Condition::None))));
     let mut store = Store::new();
     store.apply(3, &plain(put("a", b"1", Condition::None)));
     store.apply(4, &command);
@@ -378,6 +479,21 @@ proptest! {
         prop_assert_eq!(store.requests_len(), model.requests.len());
     }
 
+    /// However far the store lags behind the log, what was admitted never takes it beyond the quota.
+    #[test]
+    fn admitted_commands_keep_the_quota(steps in steps(120), lag in 0..12usize, quota in 0..400u64) {
+        let (mut store, mut unapplied) = (Store::new(), std::collections::VecDeque::<Vec<u8>>::new());
+        for (index, command) in (1..).zip(log(&steps)) {
+            if Forecast::of(&store, unapplied.iter().map(Vec::as_slice)).admit(&command, quota) {
+                unapplied.push_back(command);
+            }
+            if unapplied.len() > lag {
+                store.apply(index, &unapplied.pop_front().expect("it is not empty"));
+                prop_assert!(store.size() <= quota);
+            }
+        }
+    }
+
     /// A replica that starts from a snapshot reaches the same state, byte for byte, as one that applied all entries. A
     /// frozen state does not change.
     #[test]
@@ -400,6 +516,25 @@ proptest! {
         prop_assert_eq!(frozen.encode(), bytes);
     }
 
+    /// A store that moves to its snapshots, each some commands after it was begun, stays equal to one that never does.
+    #[test]
+    fn a_store_stays_the_same_when_it_moves_to_a_snapshot(steps in steps(120), every in 1..30u64) {
+        let (mut store, mut plain) = (remembering(5, usize::MAX), remembering(5, usize::MAX));
+        let mut frozen = store.freeze();
+        for (index, command) in (1..).zip(log(&steps)) {
+            prop_assert_eq!(store.apply(index, &command), plain.apply(index, &command));
+            if index % every == 0 {
+                store.rebase(frozen.save());
+                frozen = store.freeze();
+            }
+            prop_assert_eq!(store.freeze().encode(), plain.freeze().encode());
+            prop_assert_eq!(store.list("key/1", Some("key/12"), 4), plain.list("key/1", Some("key/12"), 4));
+        }
+        let restored = Store::restore(&store.freeze().encode()).expect("a snapshot");
+        prop_assert_eq!(restored.freeze().encode(), plain.freeze().encode());
+        prop_assert_eq!((restored.len(), restored.size()), (store.len(), store.size()));
+    }
+
     /// Any changed byte of a snapshot is detected, and so is a missing end.
     #[test]
     fn a_damaged_snapshot_is_refused(
@@ -413,11 +548,11 @@ proptest! {
         }
         let bytes = store.freeze().encode();
         let at = at.index(bytes.len());
-        let mut damaged = bytes.clone();
+        let mut damaged = bytes.to_vec();
         damaged[at] ^= flip;
-        prop_assert!(Store::restore(&damaged).is_err(), "byte {}", at);
-        prop_assert!(Store::restore(&bytes[..at]).is_err(), "cut at {}", at);
-        prop_assert!(Store::restore(&[bytes, vec![0]].concat()).is_err());
+        prop_assert!(Store::restore(&damaged.into()).is_err(), "byte {}", at);
+        prop_assert!(Store::restore(&bytes[..at].into()).is_err(), "cut at {}", at);
+        prop_assert!(Store::restore(&[&bytes[..], &[0]].concat().into()).is_err());
     }
 
     /// Any bytes are either a command or `Malformed`, and never cause a panic. A decoded command can be encoded again.

@@ -7,6 +7,7 @@
 //! - [`hello`]: the exchange that begins a session between two nodes.
 //! - [`deframer`]: splits the long body of an HTTP request into frames. Such a request begins with a *signature*, which is a
 //!   header with its MAC, so only members of the cluster can hold one open.
+//! - [`membership`]: the requests with which nodes join, move, and pass addresses on.
 //! - [`secret`]: the secret that the members of a cluster share.
 //!
 //! # Why a frame cannot be replayed
@@ -24,6 +25,7 @@ pub mod codec;
 pub mod deframer;
 pub mod frame;
 pub mod hello;
+pub mod membership;
 pub mod secret;
 pub mod sign;
 pub mod verify;
@@ -35,6 +37,7 @@ pub use codec::BadMessage;
 pub use deframer::{Deframer, FrameTooLong};
 pub use frame::{ClusterId, FrameKind, MAX_BODY, MAX_FRAME, WIRE_VERSION};
 pub use hello::{Hello, HelloReply, Nonce};
+pub use membership::{Applicant, MemberCodec, MemberRequest};
 pub use secret::Secret;
 pub use sign::{BootId, PeerIdentity, SignedFrame, SignedJson, Signer};
 pub use verify::{FrameContent, HelloAnswer, Rejected, Verified, Verifier};

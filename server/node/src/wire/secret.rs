@@ -48,6 +48,11 @@ impl Secret {
         self
     }
 
+    /// The number of keys.
+    pub(super) fn keys(&self) -> usize {
+        self.keys.len()
+    }
+
     /// Computes the code of the concatenated parts.
     pub(super) fn code(&self, key: KeyIndex, parts: &[&[u8]]) -> [u8; MAC_LENGTH] {
         mac(&self.keys[key % self.keys.len()], parts).finalize().into_bytes().into()

@@ -12,6 +12,7 @@ use super::hello::{Hello, HelloReply};
 use super::replay_window::Window;
 use super::secret::KeyIndex;
 use super::sign::{BootId, PeerIdentity, SignedFrame, sign_reply};
+use crate::recovered_name;
 
 /// Stands for no session: sessions are numbered from 1.
 const NO_SESSION: u64 = 0;
@@ -58,7 +59,7 @@ pub enum Rejected {
         found: u8,
     },
     /// It is meant for another cluster.
-    #[error("a frame of cluster {found:?}, this is {own:?}")]
+    #[error("a frame of cluster {found:?}, this is {own:?}{}", about_recovery(own))]
     OtherCluster {
         /// The cluster that it names.
         found: String,
@@ -89,6 +90,11 @@ pub enum Rejected {
     /// It is authentic, but carries no valid message.
     #[error("{0}")]
     Malformed(#[from] BadMessage),
+}
+
+/// Explains why a recovered cluster refuses a node. The refused node logs this, even if its version knows no recovery.
+fn about_recovery(own: &str) -> String {
+    recovered_name::digits_in(own).map_or(String::new(), |_| format!(". {}", recovered_name::ADVICE))
 }
 
 impl Rejected {

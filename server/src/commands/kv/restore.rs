@@ -1,4 +1,4 @@
-//! `mini-raft restore`: writes the keys of a backup.
+//! `mini-raft restore`: writes the keys that `mini-raft list` has printed.
 
 use std::fs;
 use std::io::{IsTerminal, Read, stdin};
@@ -9,6 +9,7 @@ use std::sync::Mutex;
 use anyhow::{Context, anyhow, ensure};
 use bytes::Bytes;
 use futures_util::future::try_join_all;
+use mini_raft_node::backup::is_backup;
 use mini_raft_node::client::kv::{KeyItem, KeyPage, WriteCondition};
 use mini_raft_node::client::{CallFailure, ClusterClient};
 use mini_raft_node::settings::file_text::{decode, from_json};
@@ -25,17 +26,18 @@ const WRITERS: usize = 16;
 
 /// Write the keys that `mini-raft list --format json` has printed.
 ///
-/// Existing keys get the values in the backup. Keys that are not in the backup stay as they are. The command writes
-/// nothing unless it can read the whole backup, and it is safe to run it twice.
+/// Existing keys get the values in the file. Keys that are not in the file stay as they are. The command writes
+/// nothing unless it can read the whole file, and it is safe to run it twice. To save a whole cluster and bring it
+/// back, use `mini-raft backup` and `mini-raft recover`.
 #[derive(Debug, clap::Args)]
 #[command(after_help = format!("\
 Examples:
-  mini-raft list --format json > backup.json
-  mini-raft restore backup.json
+  mini-raft list --format json > keys.json
+  mini-raft restore keys.json
 
 {}", exit::HELP))]
 pub(crate) struct Args {
-    /// The file with the backup. Without it, or with -, the backup is read from standard input.
+    /// The file with the keys. Without it, or with -, they are read from standard input.
     #[arg(value_name = "FILE", default_value = "-")]
     file: PathBuf,
 
@@ -52,12 +54,16 @@ pub(crate) fn run(args: &Args) -> anyhow::Result<ExitCode> {
     let mut bytes = Vec::new();
     if args.file.as_os_str() == "-" {
         if stdin().is_terminal() {
-            pipe::to_stderr("type the backup, or name its file; Ctrl-D ends it\n")?;
+            pipe::to_stderr("type the keys as JSON, or name their file; Ctrl-D ends them\n")?;
         }
         stdin().lock().read_to_end(&mut bytes).context("cannot read standard input")?;
     } else {
         bytes = fs::read(&args.file).with_context(|| format!("cannot read {name}"))?;
     }
+    ensure!(
+        !is_backup(&bytes),
+        "{name} is a file of `mini-raft backup`, nothing was written: `mini-raft recover` makes a new cluster from it"
+    );
     let text = decode(&bytes).map_err(|cause| anyhow!("cannot read {name}: {cause}"))?;
     let pairs = pairs_in(&text).with_context(|| {
         format!("{name} is no output of `mini-raft list --format json`, nothing was written")

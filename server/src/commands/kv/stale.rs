@@ -54,7 +54,7 @@ fn unapplied(applied: u64, status: &NodeStatus) -> String {
     let next = match status.leader.is_some() || status.loading.is_some() {
         true => "Try again when it has caught up",
         false => {
-            "It needs a leader for that. Keep its directory: `mini-raft inspect DIR --entries` shows them"
+            "It needs a leader for that. If a majority of the disks is lost, `mini-raft recover` saves all its entries"
         }
     };
     format!("it has not applied entries {} to {} of its log. {next}", applied + 1, status.last_index)

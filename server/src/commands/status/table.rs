@@ -102,7 +102,11 @@ fn row(node: &NodeAnswer, view: &ClusterView, target: &ClusterTarget) -> [String
         [status.term, status.commit_index, status.last_applied, status.last_index, status.snapshot_index];
     let [term, commit, applied, last, snapshot] = numbers.map(|number| number.to_string());
     let role = if status.loading.is_some() { "loading".to_owned() } else { harmless(&status.role) };
-    let member = if status.forgetful { format!("{member}, lost its disk") } else { member };
+    let member = match status {
+        _ if status.joining => format!("{member}, joining"),
+        _ if status.forgetful => format!("{member}, lost its disk"),
+        _ => member,
+    };
     [id, role, term, commit, applied, last, snapshot, pid, member, harmless(node.node.url.as_str())]
 }
 
@@ -151,7 +155,7 @@ fn commands(view: &ClusterView, target: &ClusterTarget) -> Vec<(String, String)>
     // Without a leader, no node can be admitted.
     if view.health() != ClusterHealth::Down {
         let lost: Vec<&str> =
-            view.answers().filter(|status| status.forgetful).map(|status| status.id.as_str()).collect();
+            view.answers().filter(|it| it.forgetful && !it.joining).map(|it| it.id.as_str()).collect();
         if !lost.is_empty() {
             let command =
                 format!("mini-raft members --add {}{}", harmless(&lost.join(",")), target.argument());

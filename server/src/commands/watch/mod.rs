@@ -120,7 +120,11 @@ struct ClusterPoll {
 impl ClusterPoll {
     async fn now(http: &Http, nodes: &[ReportedPeer], within: Duration) -> ClusterPoll {
         let (at, wall) = (Instant::now(), SystemTime::now());
-        ClusterPoll { view: ClusterView::of(http, nodes, within).await, at, wall }
+        ClusterPoll {
+            view: ClusterView::of(http, nodes, within).await.with_other_members(http, within).await,
+            at,
+            wall,
+        }
     }
 }
 

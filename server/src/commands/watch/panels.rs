@@ -169,7 +169,7 @@ fn cell(column: usize, text: String) -> Cell<'static> {
 
 /// Whether the node has lost its disk. Such a node does not vote until it is admitted anew.
 fn has_lost_disk(node: &NodeAnswer) -> bool {
-    node.status.as_ref().is_ok_and(|status| status.forgetful)
+    node.status.as_ref().is_ok_and(|status| status.forgetful && !status.joining)
 }
 
 /// The state of a node. A node without a vote is named by its membership, not by its role: a removed node, for example,
@@ -199,7 +199,7 @@ fn numbers(status: &NodeStatus, leader: Option<&NodeStatus>, width: usize) -> [S
         leader.progress.iter().find(|progress| progress.id == status.id).map(|it| it.match_index)
     };
     let replicated = if status.is_leader() { Some(status.last_index) } else { leader.and_then(of) };
-    let index = |index| brief(index, width);
+    let index = |index| short_index(index, width);
     [
         Some(status.term.to_string())
             .filter(|term| term.len() <= usize::from(TERM_WIDTH))
@@ -210,6 +210,17 @@ fn numbers(status: &NodeStatus, leader: Option<&NodeStatus>, width: usize) -> [S
         index(status.snapshot_index),
         replicated.map_or("-".to_owned(), index),
     ]
+}
+
+/// An index in at most `width` characters. Those of a recovered cluster are so large that their first digits never
+/// change, so they show their last ones.
+fn short_index(index: u64, width: usize) -> String {
+    const RECOVERED_MIN: u64 = 1 << 40;
+    let full = thousands(index);
+    if index < RECOVERED_MIN || full.len() <= width {
+        return brief(index, width);
+    }
+    format!("..{}", full[full.len() - width.saturating_sub(2)..].trim_start_matches(','))
 }
 
 pub(super) fn metrics(frame: &mut Frame<'_>, area: Rect, board: &ScreenState) {

@@ -183,3 +183,13 @@ fn what_is_older_than_a_minute_is_forgotten() {
     assert_eq!((metrics.span, metrics.committed), (Duration::from_secs(60), 600));
     assert!(metrics.operations_a_second.iter().all(|rate| *rate == 10.0));
 }
+
+#[test]
+fn the_indexes_of_a_recovered_cluster_show_the_digits_that_change() {
+    let mut board = board(true);
+    board.view = Some(ClusterView { nodes: vec![node(0, "leader", 2, 17_000_000_000_891)] });
+    for width in [44, 80, 200] {
+        let text = as_text(&board, width, 9);
+        assert!(text.lines().any(|line| line.contains("LEADER") && line.contains("891")), "{text}");
+    }
+}

@@ -96,6 +96,19 @@ fn window(first: Option<u64>, columns: u64, last: u64) -> Range<u64> {
     }
 }
 
+/// Returns the first column for logs that begin at these indexes. A log that begins far before the others does not count,
+/// such as that of a real node that was not heard yet: no browser can scroll that far.
+fn origin_of(firsts: impl Iterator<Item = u64> + Clone) -> u64 {
+    const DISTANCE_MAX: u64 = 100_000;
+    let latest = firsts.clone().max().unwrap_or(1);
+    firsts.filter(|first| latest - first <= DISTANCE_MAX).min().unwrap_or(1)
+}
+
+/// Returns the heading of a column. The indexes of a recovered cluster are too wide for it, so only their end shows.
+pub(super) fn heading(index: u64) -> String {
+    if index < 10_000_000_000 { index.to_string() } else { format!("…{:06}", index % 1_000_000) }
+}
+
 /// Builds the logs of a world. `window` gets the last index of any log, and returns the indexes to build. The marks show
 /// what the selected node knows of the other logs if it is a leader, or else what the current leader knows.
 fn logs_in(
@@ -110,7 +123,7 @@ fn logs_in(
         _ => (None, None),
     };
     let logs = || world.machines().iter().map(log_of);
-    let origin = logs().map(|log| log.snapshot_id().index.0 + 1).min().unwrap_or(1);
+    let origin = origin_of(logs().map(|log| log.snapshot_id().index.0 + 1));
     let last = logs().map(|log| log.last().index.0).max().unwrap_or(0).max(origin - 1);
     let Range { start: from, end: to } = window(last);
     let from = from.max(origin);
@@ -328,6 +341,13 @@ mod tests {
         assert_eq!(view.axis.start, AxisStart { origin: 3, has_snapshot: true, column_px: COLUMN_PX });
         assert_eq!(view.axis.last, 3);
         assert_eq!(view.rows.iter().map(|row| row.snapshot).collect::<Vec<_>>(), [2; 5]);
+    }
+
+    #[test]
+    fn the_strip_of_a_recovered_cluster_begins_at_its_entries_and_has_short_headings() {
+        assert_eq!(origin_of([3, 1, 20_000].into_iter()), 1);
+        assert_eq!(origin_of([1 << 44, 1, (1 << 44) + 9].into_iter()), 1 << 44);
+        assert_eq!([1_234_567, 11_772_118_009_167].map(heading), ["1234567", "…009167"]);
     }
 
     #[test]

@@ -8,8 +8,8 @@ use crate::simulation::fault::{CLIENTS, SimulatedFault};
 use crate::simulation::machine::Processor;
 use crate::simulation::network::{Disturbance, MachineId};
 
-/// How long a power failure waits for the operation of the disk at which it should strike.
-const POWER_LATEST_MS: u64 = 2000;
+/// How long a power failure or a crash waits for the moment at which it should strike.
+const MOMENT_LATEST_MS: u64 = 2000;
 
 impl SimulatedCluster {
     /// Begins a fault and schedules its end, unless the state of its node rules it out.
@@ -32,6 +32,7 @@ impl SimulatedCluster {
             | SimulatedFault::Overload { .. }
             | SimulatedFault::SlowDisk { .. } => true,
             SimulatedFault::Kill { node, .. }
+            | SimulatedFault::Crash { node, .. }
             | SimulatedFault::Restart { node, .. }
             | SimulatedFault::Pause { node, .. }
             | SimulatedFault::DiskError { node, .. }
@@ -49,12 +50,17 @@ impl SimulatedCluster {
         }
         self.event_log.tell(self.now_ms, 0, fault.name(), [0; 3], format_args!("fault: {fault}"));
         match fault {
-            SimulatedFault::Power { nodes, operations, loss, breaks_disk, for_ms } => {
+            SimulatedFault::Power { nodes, moment, loss, breaks_disk, for_ms } => {
                 let first = nodes[0];
                 let node = &mut self.nodes[first];
-                node.disk.fail_at(node.disk.operations() + operations, Failure::Death);
+                node.disk.die_at(moment);
                 node.fate = Some(ScheduledAction::Power { nodes, loss, breaks_disk, for_ms });
-                self.decide_instead_in(POWER_LATEST_MS, Later::CutPower(first));
+                self.decide_instead_in(MOMENT_LATEST_MS, Later::EndWaiting(first));
+            }
+            SimulatedFault::Crash { node, moment, power_moment, loss, for_ms } => {
+                self.nodes[node].disk.die_at(moment);
+                self.nodes[node].fate = Some(ScheduledAction::Crash { power_moment, loss, for_ms });
+                self.decide_instead_in(MOMENT_LATEST_MS, Later::EndWaiting(node));
             }
             SimulatedFault::Kill { node, for_ms } => {
                 self.end_process(node);

@@ -50,6 +50,8 @@ pub(super) enum Start {
     OnProbation { voters: Vec<NodeId>, witnesses: BTreeSet<NodeId> },
     /// Without voters, so that it stands for no election until a leader adds it.
     Join,
+    /// Like `Join`, but without a vote until it is added, because too few peers have ruled out an earlier disk.
+    WithoutVote,
     /// As a node that lost its disk.
     LostDisk,
 }
@@ -89,6 +91,14 @@ pub(super) fn decide(node: EmptyNode, answers: &Answers) -> Decision {
         }
     };
     decided.map_or_else(Decision::Wait, Decision::Start)
+}
+
+/// Whether the node `id` is no voter of an existing cluster, and a majority of the voters has answered. It then need not
+/// wait for the other listed nodes, which may have been removed long ago.
+pub(super) fn can_be_added(id: NodeId, answers: &Answers) -> bool {
+    let Ok(Some(voters)) = voters_of_existing_cluster(answers) else { return false };
+    let answered = voters.len() - silent_among(voters.iter().copied(), answers).len();
+    !voters.contains(&id) && answered >= witnesses_needed(voters.len())
 }
 
 /// The voters according to the longest log that names any; `None` if no peer has reported a log.

@@ -21,6 +21,9 @@
 //! A *majority of the other voters* is enough to rule that out. What the node acknowledged with an earlier disk counted only
 //! as part of a majority, all of whose members had heard its hello. Any majority of the others includes one of them.
 //!
+//! A node that joins need not rule it out. It can always begin as if it had lost a disk, because it has to be added
+//! anyway. With `--join URL` it does so at once.
+//!
 //! # `--new-cluster`
 //! With this flag, a voter begins as soon as it forms a *majority together with* the voters that have answered, if the
 //! other peers are down. It is then on `probation`. A node sends no message to a peer before that peer has answered its
@@ -61,6 +64,8 @@ pub(super) enum Bootstrap {
     },
     /// The disk replaces a lost one: the node no longer knows what it acknowledged before.
     LostDisk,
+    /// The node joins, and its id may have had another disk: it neither votes nor counts until it is added.
+    WithoutVote,
 }
 
 /// Finds out how this node takes part, and asks the peers if its disk is empty.
@@ -103,6 +108,13 @@ pub(super) async fn run(
             peer_auth.comes_back_without_its_disk();
             return Bootstrap::LostDisk;
         }
+        Start::WithoutVote => {
+            if !recorded.is_empty() {
+                disk.found(Vec::new()).await;
+            }
+            peer_auth.comes_back_without_its_disk();
+            return Bootstrap::WithoutVote;
+        }
         Start::OnProbation { voters, witnesses } => {
             disk.found(voters.clone()).await;
             peer_auth.begin_probation(settings.id, voters.clone(), witnesses);
@@ -126,12 +138,22 @@ pub(super) async fn run(
 
 /// Asks all peers again and again, and logs what the node waits for whenever that changes.
 async fn ask_until_decided(settings: &NodeSettings, disk_id: u64, peer_auth: &PeerAuth) -> Start {
-    let node = EmptyNode { id: settings.id, new_cluster: settings.new_cluster, join: settings.join };
+    // Only a node that has had `--peers` may found a cluster.
+    if !settings.join_urls.is_empty() || !peer_auth.addresses().is_listed(settings.id) {
+        return Start::WithoutVote;
+    }
     let (mut pause, mut logged) = (PAUSE_MIN, None);
     loop {
         let answers = probe::ask_all(peer_auth, disk_id, settings.client_token.as_ref()).await;
+        // An address book from a peer proves that the cluster is not new.
+        let new_cluster = settings.new_cluster && !peer_auth.addresses().book().exists();
+        let node = EmptyNode { id: settings.id, new_cluster, join: settings.join };
         match decision::decide(node, &answers) {
             Decision::Start(start) => return start,
+            Decision::Wait(_) if decision::can_be_added(settings.id, &answers) => {
+                tracing::info!("this node waits to be added with `mini-raft members --add {}`", settings.id);
+                return Start::WithoutVote;
+            }
             Decision::Wait(reason) if logged.as_ref() == Some(&reason) => {}
             Decision::Wait(reason) => {
                 // A peer that is down may just start later. One that runs and fails usually needs an operator.

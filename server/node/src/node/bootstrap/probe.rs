@@ -14,6 +14,7 @@ use super::decision::{Answer, Answers};
 use crate::node::connection::PeerConnection;
 use crate::node::peer_auth::PeerAuth;
 use crate::node::refusal_log::Refused;
+use crate::platform::tls::HandshakeFailed;
 use crate::settings::ClientToken;
 
 /// The part of a peer's status that describes its log.
@@ -31,7 +32,14 @@ pub(super) async fn ask_all(peer_auth: &PeerAuth, disk_id: u64, token: Option<&C
     for peer in peer_auth.others() {
         let (peer_auth, token) = (peer_auth.clone(), token.cloned());
         questions.spawn(async move {
-            let Ok(connection) = peer_auth.open_connection(peer).await else { return (peer, Answer::Down) };
+            let connection = match peer_auth.open_connection(peer).await {
+                Ok(connection) => connection,
+                // The peer has accepted the connection, so it runs, and may have a log.
+                Err(error) if error.is::<HandshakeFailed>() => {
+                    return (peer, Answer::Failed(error.to_string()));
+                }
+                Err(_) => return (peer, Answer::Down),
+            };
             let answer = ask(&peer_auth, peer, connection, disk_id, token.as_ref()).await;
             (peer, answer.unwrap_or_else(|error| Answer::Failed(format!("{error:#}"))))
         });

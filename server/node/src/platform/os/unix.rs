@@ -122,6 +122,27 @@ pub(crate) fn raise_open_files_limit(needed: u64) -> Option<u64> {
     if is_raised { Some(allowed) } else { current }
 }
 
+/// The limit of this process's data (`ulimit -d`), in bytes.
+pub(crate) fn data_limit() -> Option<u64> {
+    getrlimit(Resource::Data).current
+}
+
+/// The limit of this process's address space (`ulimit -v`), in bytes.
+pub(crate) fn address_limit() -> Option<u64> {
+    getrlimit(Resource::As).current
+}
+
+/// The memory of this machine, in bytes.
+pub(crate) fn physical_memory() -> Option<u64> {
+    if cfg!(target_os = "macos") {
+        let output = Command::new("/usr/sbin/sysctl").args(["-n", "hw.memsize"]).output().ok()?;
+        return String::from_utf8_lossy(&output.stdout).trim().parse().ok();
+    }
+    let text = std::fs::read_to_string("/proc/meminfo").ok()?;
+    let total = text.lines().find_map(|line| line.strip_prefix("MemTotal:"))?;
+    total.trim_end_matches("kB").trim().parse::<u64>().ok()?.checked_mul(1024)
+}
+
 /// Makes a connection break when the other end acknowledges nothing for this time.
 pub(crate) fn limit_silence(stream: &TcpStream, silence_max: Duration) -> io::Result<()> {
     set_user_timeout(stream, silence_max)
@@ -137,6 +158,19 @@ pub(crate) fn detect_dead_clients(
     sockopt::set_tcp_keepidle(listener, probe_interval)?;
     sockopt::set_tcp_keepintvl(listener, probe_interval)?;
     Ok(sockopt::set_socket_keepalive(listener, true)?)
+}
+
+/// Limits how many bytes wait to be sent on each connection of this listener. Those on their way do not count, so a
+/// distant client is as fast as without the limit.
+#[cfg(target_os = "linux")]
+pub(crate) fn limit_unsent_bytes(listener: &TcpListener, bytes_max: u32) -> io::Result<()> {
+    socket2::SockRef::from(listener).set_tcp_notsent_lowat(bytes_max)
+}
+
+/// Other systems keep their own limit.
+#[cfg(not(target_os = "linux"))]
+pub(crate) fn limit_unsent_bytes(_listener: &TcpListener, _bytes_max: u32) -> io::Result<()> {
+    Ok(())
 }
 
 #[cfg(target_os = "linux")]

@@ -69,7 +69,23 @@ pub(crate) fn raise_open_files_limit(_needed: u64) -> Option<u64> {
     None
 }
 
+pub(crate) fn data_limit() -> Option<u64> {
+    None
+}
+
+pub(crate) fn address_limit() -> Option<u64> {
+    None
+}
+
+pub(crate) fn physical_memory() -> Option<u64> {
+    None
+}
+
 pub(crate) fn limit_silence(_stream: &TcpStream, _silence_max: Duration) -> io::Result<()> {
+    Ok(())
+}
+
+pub(crate) fn limit_unsent_bytes(_listener: &TcpListener, _bytes_max: u32) -> io::Result<()> {
     Ok(())
 }
 

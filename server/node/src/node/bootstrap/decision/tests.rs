@@ -26,7 +26,7 @@ fn without_flags(answers: impl IntoIterator<Item = Answer>) -> Decision {
 fn voters_of(decision: &Decision) -> Option<&[NodeId]> {
     match decision {
         Decision::Start(Start::Voter { voters } | Start::OnProbation { voters, .. }) => Some(voters),
-        Decision::Start(Start::Join | Start::LostDisk) | Decision::Wait(_) => None,
+        Decision::Start(Start::Join | Start::WithoutVote | Start::LostDisk) | Decision::Wait(_) => None,
     }
 }
 
@@ -213,6 +213,16 @@ fn the_longest_log_that_names_voters_decides() {
         without_flags([Answer::Empty, log(9, &[])]),
         Decision::Wait(WaitReason::VotersUnknown(NodeId(2)))
     );
+}
+
+#[test]
+fn removed_nodes_do_not_keep_a_new_one_waiting() {
+    let answers = |last: Answer| -> Answers {
+        (1..).map(NodeId).zip([Answer::Down, Answer::Down, log(9, &[2, 3, 4]), last]).collect()
+    };
+    assert!(can_be_added(NodeId(0), &answers(log(9, &[2, 3, 4]))));
+    assert!(!can_be_added(NodeId(0), &answers(Answer::Down)), "one voter of three");
+    assert!(!can_be_added(NodeId(0), &answers(log(10, &[0, 3, 4]))), "it is a voter");
 }
 
 /// New nodes have never met a lost disk, so their answers say nothing about one.

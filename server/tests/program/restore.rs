@@ -1,4 +1,4 @@
-//! A backup with `mini-raft list`, and `mini-raft restore`.
+//! Copies keys with `mini-raft list` and `mini-raft restore`.
 
 use std::fs::{self, File};
 use std::process::{Command, Output};

@@ -1,0 +1,131 @@
+//! How the process of a node ends, and what happens then.
+
+use std::io::ErrorKind;
+use std::process::ExitCode;
+
+use mini_raft_protocol::rng::Rng;
+
+use super::{Later, ScheduledAction, SimulatedCluster};
+use crate::simulation::disk::Loss;
+use crate::simulation::fault::{CRASH, DISK_ERROR, POWER, SimulatedFault};
+use crate::simulation::machine::ProcessEnd;
+use crate::simulation::network::MachineId;
+
+/// How long an operator takes to start a node again that could not run.
+const RETRY_MS: u64 = 100;
+
+impl SimulatedCluster {
+    /// Ends a process at once. Its machine goes on, and closes its connections.
+    pub(super) fn end_process(&mut self, number: usize) {
+        self.end_fate(number);
+        let node = &mut self.nodes[number];
+        node.disk.freeze();
+        (node.process, node.stop, node.is_paused) = (None, None, false);
+        self.network.stop_listening(number as MachineId);
+    }
+
+    /// Forgets what was to end the process of this node. A fault that has not struck by now does not count.
+    pub(super) fn end_fate(&mut self, number: usize) {
+        let has_struck = self.nodes[number].has_had_disk_error();
+        let name = match self.nodes[number].fate.take() {
+            Some(ScheduledAction::Power { .. }) => POWER,
+            Some(ScheduledAction::Crash { .. }) => CRASH,
+            Some(ScheduledAction::DiskError(_)) if !has_struck => DISK_ERROR,
+            _ => return,
+        };
+        self.struck.entry(name).and_modify(|count| *count -= 1);
+        self.struck.retain(|_, count| *count > 0);
+    }
+
+    /// Carries out the power failure or the crash that waits for a moment of this node's disk, if there is one.
+    pub(super) fn end_waiting(&mut self, node: usize) {
+        match self.nodes[node].fate.take() {
+            Some(ScheduledAction::Power { nodes, loss, breaks_disk, for_ms }) => {
+                self.cut_power(nodes, loss, breaks_disk, for_ms);
+            }
+            Some(ScheduledAction::Crash { power_moment: moment, loss, for_ms }) => {
+                self.event_log.remark(self.now_ms, format_args!("node-{node} dies"));
+                self.end_process(node);
+                self.nodes[node].disk = self.nodes[node].disk.after_kill();
+                self.decide_in(for_ms, Later::Start(node));
+                if self.now_ms < self.plan.faulty_ms {
+                    self.strike(SimulatedFault::Power {
+                        nodes: vec![node],
+                        moment,
+                        loss,
+                        breaks_disk: false,
+                        for_ms,
+                    });
+                }
+            }
+            other => self.nodes[node].fate = other,
+        }
+    }
+
+    fn cut_power(&mut self, nodes: Vec<usize>, loss: Loss, breaks_disk: bool, for_ms: u64) {
+        for (number, node) in (0..).zip(nodes) {
+            self.event_log.remark(self.now_ms, format_args!("node-{node} loses its power"));
+            if self.nodes[node].process.is_none() {
+                // It has ended by itself, and starts when its time has come. Its disk loses what was not synced now.
+                self.nodes[node].disk = self.nodes[node].disk.after_power_failure(loss);
+                continue;
+            }
+            self.network.cut_power(node as MachineId);
+            self.end_process(node);
+            self.nodes[node].disk = self.nodes[node].disk.after_power_failure(loss);
+            if breaks_disk && number == 0 {
+                self.nodes[node].lose_disk();
+            }
+            // Machines do not start at the same moment.
+            let later_ms = Rng::stream(self.plan.seed ^ self.now_ms, node as u64).below(400) * number.min(1);
+            self.decide_in(for_ms + later_ms, Later::Start(node));
+        }
+    }
+
+    /// Handles the end of a process.
+    pub(super) fn after(&mut self, number: usize, end: ProcessEnd<anyhow::Result<ExitCode>>) {
+        let node = &mut self.nodes[number];
+        let is_waiting =
+            matches!(node.fate, Some(ScheduledAction::Power { .. } | ScheduledAction::Crash { .. }));
+        if is_waiting && node.disk.is_dead() {
+            return self.end_waiting(number);
+        }
+        let was_told_to = node.stop.is_none();
+        let mut away_ms = std::mem::take(&mut node.away_ms);
+        match end {
+            ProcessEnd::Panicked(message) => {
+                self.problems.push(format!("node-{number} panicked: {message}"));
+                return self.end_process(number);
+            }
+            ProcessEnd::Aborted(_) | ProcessEnd::Returned(Err(_)) if node.has_had_disk_error() => {}
+            ProcessEnd::Returned(Ok(_)) if was_told_to => {}
+            // There is no room for what a start has to write.
+            ProcessEnd::Returned(Err(why))
+                if format!("{why:#}").contains(&ErrorKind::StorageFull.to_string()) =>
+            {
+                away_ms += RETRY_MS;
+            }
+            ProcessEnd::Returned(Err(why))
+                if node.refusals.iter().any(|reason| why.to_string().contains(reason)) =>
+            {
+                // An operator reads the message, and follows it.
+                self.event_log.tell(
+                    self.now_ms,
+                    number as MachineId,
+                    "disk refused",
+                    [why.to_string().len() as u64, 0, 0],
+                    format_args!("the disk of node-{number} is refused: {why}"),
+                );
+                self.end_process(number);
+                self.nodes[number].lose_disk();
+                return self.decide_in(away_ms + RETRY_MS, Later::Start(number));
+            }
+            ProcessEnd::Aborted(why) => self.problems.push(format!("node-{number} gave up: {why}")),
+            ProcessEnd::Returned(Err(why)) => self.problems.push(format!("node-{number} ended: {why:#}")),
+            ProcessEnd::Returned(Ok(_)) => self.problems.push(format!("node-{number} ended by itself")),
+        }
+        self.end_process(number);
+        self.nodes[number].disk = self.nodes[number].disk.after_kill();
+        self.decide_in(away_ms, Later::Start(number));
+    }
+}

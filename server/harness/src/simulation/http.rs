@@ -1,0 +1,161 @@
+//! Plain HTTP, without the project's client: a new connection for each request, and bodies in pieces.
+
+use std::io;
+use std::time::Duration;
+
+use bytes::Bytes;
+use futures_util::{StreamExt, stream};
+use http_body_util::combinators::UnsyncBoxBody;
+use http_body_util::{BodyExt, Full, StreamBody};
+use hyper::body::{Frame, Incoming};
+use hyper::client::conn::http1::handshake;
+use hyper::{Method, Request, Response};
+use hyper_util::rt::TokioIo;
+use mini_raft_node::platform::connect;
+use serde_json::Value;
+use tokio::task::JoinSet;
+use tokio::time::{sleep, timeout};
+
+use super::addresses::authority_of;
+use super::network::MachineId;
+
+/// How long a connection may be silent.
+pub(super) const SILENCE_MAX: Duration = Duration::from_secs(2);
+
+/// A request.
+#[derive(Clone, Debug)]
+pub(super) struct HttpRequest {
+    pub(super) method: Method,
+    /// The path and the query.
+    pub(super) target: String,
+    pub(super) headers: Vec<(&'static str, String)>,
+    pub(super) body: Bytes,
+    pub(super) delivery: Delivery,
+}
+
+/// How the body of a request is sent.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Delivery {
+    /// At once, with its length.
+    Whole,
+    /// In up to this many chunks, with a pause after each.
+    Pieces { count: usize, pause_ms: u64 },
+    /// The client goes away instead of ending the body.
+    BrokenOff,
+    /// The client stays, but never ends the body.
+    Stalled,
+}
+
+/// Why a request got no answer.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum NoAnswer {
+    NotSent,
+    MaybeSent,
+}
+
+/// An answer whose body is still to come. Dropping it closes the connection.
+pub(super) struct OpenAnswer {
+    pub(super) response: Response<Incoming>,
+    _connection: JoinSet<hyper::Result<()>>,
+}
+
+impl HttpRequest {
+    /// A request without a body.
+    pub(super) fn new(method: Method, target: impl Into<String>) -> HttpRequest {
+        let (target, delivery) = (target.into(), Delivery::Whole);
+        HttpRequest { method, target, headers: Vec::new(), body: Bytes::new(), delivery }
+    }
+
+    pub(super) fn with_header(mut self, name: &'static str, value: impl Into<String>) -> HttpRequest {
+        self.headers.push((name, value.into()));
+        self
+    }
+
+    /// Adds a parameter to the query, if it has a value.
+    pub(super) fn with_option(mut self, name: &str, value: Option<impl ToString>) -> HttpRequest {
+        if let Some(value) = value {
+            let separator = if self.target.contains('?') { '&' } else { '?' };
+            self.target += &format!("{separator}{name}={}", percent_encoded(&value.to_string()));
+        }
+        self
+    }
+
+    /// Sends the request, and waits for the head of the answer.
+    pub(super) async fn open(&self, node: MachineId) -> Result<OpenAnswer, NoAnswer> {
+        let authority = authority_of(node);
+        let stream = connect(&authority, SILENCE_MAX).await.map_err(|_| NoAnswer::NotSent)?;
+        let (mut sender, connection) =
+            handshake(TokioIo::new(stream)).await.map_err(|_| NoAnswer::NotSent)?;
+        let mut task = JoinSet::new();
+        task.spawn(connection);
+        let head = Request::builder().method(&self.method).uri(&self.target).header("host", authority);
+        let head = self.headers.iter().fold(head, |head, (name, value)| head.header(*name, value));
+        let request = head.body(self.body()).expect("clients draw only what HTTP can carry");
+        let response = sender.send_request(request).await.map_err(|_| NoAnswer::MaybeSent)?;
+        Ok(OpenAnswer { response, _connection: task })
+    }
+
+    /// Sends the request, and waits this long for the whole answer.
+    pub(super) async fn exchange(
+        &self,
+        node: MachineId,
+        within: Duration,
+    ) -> Result<Response<Bytes>, NoAnswer> {
+        let answer = async { self.open(node).await?.whole().await };
+        timeout(within, answer).await.unwrap_or(Err(NoAnswer::MaybeSent))
+    }
+
+    fn body(&self) -> UnsyncBoxBody<Bytes, io::Error> {
+        let (count, pause_ms) = match self.delivery {
+            Delivery::Whole => {
+                return Full::new(self.body.clone()).map_err(|never| match never {}).boxed_unsync();
+            }
+            Delivery::Pieces { count, pause_ms } => (count, pause_ms),
+            Delivery::BrokenOff | Delivery::Stalled => (1, 5),
+        };
+        let pause = move || sleep(Duration::from_millis(pause_ms));
+        let pieces = self.body.chunks(self.body.len().div_ceil(count).max(1));
+        let pieces: Vec<Bytes> = pieces.map(|piece| self.body.slice_ref(piece)).collect();
+        let frames = stream::iter(pieces).then(move |piece| async move {
+            pause().await;
+            Ok(Frame::data(piece))
+        });
+        let end = match self.delivery {
+            Delivery::Whole | Delivery::Pieces { .. } => stream::empty().boxed(),
+            Delivery::Stalled => stream::pending().boxed(),
+            Delivery::BrokenOff => stream::once(async move {
+                pause().await;
+                Err(io::Error::other("the client goes away"))
+            })
+            .boxed(),
+        };
+        StreamBody::new(frames.chain(end)).boxed_unsync()
+    }
+}
+
+impl OpenAnswer {
+    /// Reads the body.
+    pub(super) async fn whole(self) -> Result<Response<Bytes>, NoAnswer> {
+        let (head, body) = self.response.into_parts();
+        Ok(Response::from_parts(head, body.collect().await.map_err(|_| NoAnswer::MaybeSent)?.to_bytes()))
+    }
+}
+
+/// The text of a header of this answer.
+pub(super) fn header<'a>(answer: &'a Response<Bytes>, name: &str) -> Option<&'a str> {
+    answer.headers().get(name)?.to_str().ok()
+}
+
+/// The body of this answer as JSON; null if it is none.
+pub(super) fn json_of(answer: &Response<Bytes>) -> Value {
+    serde_json::from_slice(answer.body()).unwrap_or_default()
+}
+
+/// Encodes all bytes but letters and digits.
+pub(super) fn percent_encoded(text: &str) -> String {
+    let encoded = |byte: u8| match byte.is_ascii_alphanumeric() {
+        true => char::from(byte).to_string(),
+        false => format!("%{byte:02X}"),
+    };
+    text.bytes().map(encoded).collect()
+}

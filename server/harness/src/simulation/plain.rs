@@ -1,0 +1,239 @@
+//! Clients that share no code with ours. They send every kind of request to any node, with every kind of condition,
+//! and repeat what has failed. The reference judges each answer.
+
+mod draw;
+mod judge;
+mod mistakes;
+mod request;
+
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::time::Duration;
+
+use mini_raft_node::platform::connect;
+use mini_raft_node::store::command::VALUE_MAX;
+use mini_raft_protocol::rng::Rng;
+use tokio::task::JoinSet;
+use tokio::time::sleep;
+
+pub(super) use self::draw::PREFIXES;
+use self::judge::{Exchange, Meaning};
+use self::mistakes::Mistake;
+use self::request::{Conditions, ListRequest, Request, WriteRequest};
+use super::addresses::authority_of;
+use super::http::{Delivery, HttpRequest, NoAnswer, SILENCE_MAX, json_of};
+use super::network::MachineId;
+use super::plan::{SimulationPlan, pick};
+use super::reference::{ANNOUNCED_PREFIX, SharedReference, cost, excerpt};
+
+/// How often a request is tried at most while faults strike.
+const TRIES_MAX: u64 = 6;
+/// How many redirects a client follows in one try.
+const REDIRECTS_MAX: usize = 2;
+/// How long a client waits whose body never ends: longer than a node does.
+const STALL: Duration = Duration::from_secs(12);
+
+/// What all plain clients of a run share.
+struct Shared {
+    plan: SimulationPlan,
+    reference: SharedReference,
+    mistakes: Vec<Mistake>,
+    /// All writes with an idempotency key so far.
+    keyed_writes: Mutex<Vec<WriteRequest>>,
+}
+
+impl Shared {
+    fn keyed_writes(&self) -> MutexGuard<'_, Vec<WriteRequest>> {
+        self.keyed_writes.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+}
+
+/// One of these clients.
+pub(super) struct PlainClient {
+    shared: Arc<Shared>,
+    rng: Rng,
+    /// The request for the next page of its last list.
+    next_page: Option<ListRequest>,
+}
+
+impl PlainClient {
+    pub(super) fn new(plan: SimulationPlan, reference: SharedReference, rng: Rng) -> PlainClient {
+        let shared = Shared { plan, reference, mistakes: mistakes::all(), keyed_writes: Mutex::default() };
+        PlainClient { shared: Arc::new(shared), rng, next_page: None }
+    }
+
+    /// Another client, which may repeat the requests of this one.
+    pub(super) fn another(&mut self) -> PlainClient {
+        PlainClient { shared: self.shared.clone(), rng: Rng::new(self.rng.next_u64()), next_page: None }
+    }
+
+    /// Sends one request after the other, until it is dropped.
+    pub(super) async fn run(mut self) {
+        loop {
+            self.send_one().await;
+            self.pause(self.shared.plan.pause_ms).await;
+        }
+    }
+
+    /// Lets many clients arrive at the same moment now and then, until it is dropped. They fill batches, queues and
+    /// connection slots. Some of them connect and never finish a request.
+    pub(super) async fn send_crowds(mut self) {
+        let mut crowd = JoinSet::new();
+        loop {
+            self.pause((1000, 6000)).await;
+            for _ in 0..self.rng.between(4, 24) {
+                let mut client = self.another();
+                match self.rng.chance(0.1) {
+                    true => crowd.spawn(async move { client.dawdle().await }),
+                    false => crowd.spawn(async move { client.send_one().await }),
+                };
+            }
+        }
+    }
+
+    /// Lists all keys, page by page. It tries until the cluster answers.
+    pub(super) async fn list_all(&mut self) {
+        self.next_page = Some(ListRequest { prefix: None, limit: None, cursor: None, consistency: None });
+        while let Some(page) = self.next_page.take() {
+            while !self.try_once(&Request::List(page.clone())).await {
+                self.pause((20, 100)).await;
+            }
+        }
+    }
+
+    /// Fills the store to the last byte of its quota, if one value can do that. It tries until the cluster answers. No
+    /// other client may write meanwhile.
+    pub(super) async fn fill_quota(&mut self) {
+        let key = format!("{ANNOUNCED_PREFIX}rest");
+        // The first write is one byte too long, so the reference objects if it is done.
+        for (excess, must_be_done) in [(1, false), (0, true)] {
+            loop {
+                let size = self.shared.reference.lock().store.size();
+                let room = self.shared.plan.quota_bytes.checked_sub(size + cost(&key, 0));
+                let Some(room) = room.filter(|room| *room < VALUE_MAX as u64) else { return };
+                let request = Request::Write(WriteRequest {
+                    key: key.clone(),
+                    value: Some(vec![b'.'; room as usize + excess].into()),
+                    conditions: Conditions::default(),
+                    idempotency_key: None,
+                    first_sent_after: 0,
+                });
+                if self.try_once(&request).await || !must_be_done {
+                    break;
+                }
+                self.pause((200, 1000)).await;
+            }
+        }
+    }
+
+    async fn send_one(&mut self) {
+        let request = self.draw_request();
+        let tries = if matches!(request, Request::Mistake(_)) { 1 } else { self.rng.between(1, TRIES_MAX) };
+        for _ in 1..tries {
+            if self.try_once(&request).await {
+                return;
+            }
+            self.pause((1, 300)).await;
+        }
+        self.try_once(&request).await;
+    }
+
+    /// Takes a connection slot, and sends no request, or one that never ends.
+    async fn dawdle(&mut self) {
+        let node = self.draw_node();
+        if self.rng.chance(0.5) {
+            let _connection = connect(&authority_of(node), SILENCE_MAX).await;
+            sleep(STALL).await;
+        } else {
+            let request = Request::Mistake(mistakes::stalled());
+            self.attempt(node, &request, &request.to_http(), STALL).await;
+        }
+    }
+
+    /// Sends a request to a random node, and follows redirects. Returns whether the request has its result.
+    async fn try_once(&mut self, request: &Request) -> bool {
+        let mut sent = request.to_http();
+        if request.needs_leader() {
+            sent = sent
+                .with_option("forward", *pick(&mut self.rng, &[None, Some(true), Some(true), Some(false)]));
+        }
+        if matches!(request, Request::Write(WriteRequest { value: Some(_), .. })) && self.rng.chance(0.5) {
+            let (count, pause_ms) = (self.rng.between(1, 3) as usize, self.rng.between(0, 20));
+            sent.delivery = Delivery::Pieces { count, pause_ms };
+        }
+        // A node that forwards a request waits for the leader for up to 5 s.
+        let within = Duration::from_millis(self.rng.between(500, 6000));
+        let mut node = self.draw_node();
+        for _ in 0..=REDIRECTS_MAX {
+            match self.attempt(node, request, &sent, within).await {
+                Meaning::Redirected(leader) => node = leader,
+                Meaning::Refused | Meaning::Unknown => return false,
+                Meaning::Answered => return true,
+                Meaning::MoreKeys(cursor) => {
+                    if let Request::List(list) = request {
+                        self.next_page = Some(ListRequest { cursor: Some(cursor), ..list.clone() });
+                    }
+                    return true;
+                }
+            }
+        }
+        false
+    }
+
+    /// Sends a request to this node, and judges the answer.
+    async fn attempt(
+        &self,
+        node: MachineId,
+        request: &Request,
+        sent: &HttpRequest,
+        within: Duration,
+    ) -> Meaning {
+        let Shared { plan, reference, .. } = &*self.shared;
+        let write = if let Request::Write(request) = request { Some(request.write()) } else { None };
+        write.iter().for_each(|write| reference.lock().begin_attempt(write));
+        let sent_after = reference.lock().last_index();
+        let answer = sent.exchange(node, within).await;
+        let mut reference = reference.lock();
+        let meaning = match &answer {
+            Err(NoAnswer::NotSent) => Meaning::Refused,
+            Err(NoAnswer::MaybeSent) => Meaning::Unknown,
+            Ok(answer) => {
+                let judged =
+                    Exchange { plan, reference: &reference, request, sent, sent_after, answer }.judge();
+                judged.unwrap_or_else(|why| {
+                    let asked = match &write {
+                        Some(write) => write.to_string(),
+                        None => format!(
+                            "{} {:.120} {:.120}",
+                            sent.method,
+                            sent.target,
+                            format!("{:?}", sent.headers)
+                        ),
+                    };
+                    let code = json_of(answer)["code"].as_str().map(str::to_owned);
+                    let (status, said) =
+                        (answer.status().as_u16(), code.unwrap_or_else(|| excerpt(answer.body())));
+                    reference
+                        .problems
+                        .push(format!("node-{node} answers {asked} with {status} {said}: {why}"));
+                    Meaning::Unknown
+                })
+            }
+        };
+        match meaning {
+            Meaning::Redirected(_) | Meaning::Refused => {
+                write.iter().for_each(|it| reference.end_attempt(it))
+            }
+            Meaning::Answered | Meaning::MoreKeys(_) => reference.judged += 1,
+            Meaning::Unknown => {}
+        }
+        meaning
+    }
+
+    fn draw_node(&mut self) -> MachineId {
+        self.rng.below(self.shared.plan.nodes as u64)
+    }
+
+    async fn pause(&mut self, (least_ms, most_ms): (u64, u64)) {
+        sleep(Duration::from_millis(self.rng.between(least_ms, most_ms))).await;
+    }
+}

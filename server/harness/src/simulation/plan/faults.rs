@@ -1,0 +1,280 @@
+//! Draws the faults of a run.
+
+use mini_raft_protocol::rng::Rng;
+
+use super::{ScheduledFault, pick};
+use crate::simulation::disk::{DiskMoment, Loss};
+use crate::simulation::fault::{CLIENTS, SimulatedFault};
+
+/// The kinds of faults from which a run chooses.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum SimulatedFaultKind {
+    Power,
+    Kill,
+    Restart,
+    RollingRestart,
+    Pause,
+    Cut,
+    Delay,
+    Reset,
+    DiskError,
+    FullDisk,
+    SlowDisk,
+    Overload,
+    Clock,
+    ClockJump,
+    Wipe,
+    Restore,
+}
+
+impl SimulatedFaultKind {
+    const ALL: [SimulatedFaultKind; 16] = [
+        Self::Power,
+        Self::Kill,
+        Self::Restart,
+        Self::RollingRestart,
+        Self::Pause,
+        Self::Cut,
+        Self::Delay,
+        Self::Reset,
+        Self::DiskError,
+        Self::FullDisk,
+        Self::SlowDisk,
+        Self::Overload,
+        Self::Clock,
+        Self::ClockJump,
+        Self::Wipe,
+        Self::Restore,
+    ];
+
+    /// An old copy of a disk is refused for certain only while all nodes that know more run and hear its node
+    /// (docs/operations.md, Old copies). These faults end no other process and disturb no link.
+    const BESIDE_RESTORE: [SimulatedFaultKind; 4] =
+        [Self::FullDisk, Self::SlowDisk, Self::Clock, Self::Restore];
+
+    /// Draws a few kinds, so that some combinations become frequent in a run.
+    fn draw_some(rng: &mut Rng) -> Vec<SimulatedFaultKind> {
+        let chance = |kind: &SimulatedFaultKind| match kind {
+            Self::Restore => 0.1,
+            // Only a power failure shows what is really on a disk.
+            Self::Power => 0.6,
+            _ => 0.3,
+        };
+        let mut kinds: Vec<_> = Self::ALL.into_iter().filter(|kind| rng.chance(chance(kind))).collect();
+        if kinds.contains(&Self::Restore) {
+            kinds.retain(|kind| Self::BESIDE_RESTORE.contains(kind));
+        }
+        kinds
+    }
+}
+
+/// Draws faults of a few kinds.
+pub(super) fn draw_mixed(faulty_ms: u64, nodes: usize, rng: &mut Rng) -> Vec<ScheduledFault> {
+    let mut strikes = Vec::new();
+    // A cluster needs a moment to begin. Some runs see a fault in that moment, too.
+    let mut at_ms = if rng.chance(0.2) { rng.between(0, 1500) } else { rng.between(1500, 4000) };
+    let mut may_lose_a_disk = true;
+    let kinds = SimulatedFaultKind::draw_some(rng);
+    let gap_max_ms = *pick(rng, &[1000, 3000]);
+    let mut node = rng.below(nodes as u64) as usize;
+    while at_ms < faulty_ms && !kinds.is_empty() {
+        let kind = *pick(rng, &kinds);
+        // Many faults show only when another one strikes the same node afterwards.
+        if rng.chance(0.6) {
+            node = rng.below(nodes as u64) as usize;
+        }
+        let fault = draw_fault(kind, node, nodes, rng);
+        let strike = ScheduledFault { at_ms, fault };
+        strikes.extend(draw_sequel(kind, &strike, nodes, rng));
+        // Data is safe only while a majority keeps its disks.
+        if !strike.fault.loses_a_disk() || std::mem::take(&mut may_lose_a_disk) {
+            strikes.push(strike);
+        }
+        at_ms += if rng.chance(0.3) { rng.between(0, 100) } else { rng.between(200, gap_max_ms) };
+    }
+    strikes
+}
+
+/// Draws short power failures and disk errors, several a second. A missing sync shows only if one of them hits the right
+/// operation, and other runs have too few for that.
+pub(super) fn draw_disk_storm(faulty_ms: u64, nodes: usize, rng: &mut Rng) -> Vec<ScheduledFault> {
+    let (mut strikes, mut at_ms, mut node) = (Vec::new(), 1500, 0);
+    while at_ms < faulty_ms {
+        // The others keep the cluster writing.
+        if rng.chance(0.15) {
+            node = rng.below(nodes as u64) as usize;
+        }
+        let (operations, for_ms) = (rng.below(40) as usize, rng.between(1, 30));
+        let fault = match rng.chance(0.3) {
+            true => SimulatedFault::DiskError { node, operations, for_ms },
+            false => SimulatedFault::Power {
+                nodes: vec![node],
+                moment: draw_moment(operations, rng),
+                loss: draw_loss(rng),
+                breaks_disk: false,
+                for_ms,
+            },
+        };
+        strikes.push(ScheduledFault { at_ms, fault });
+        at_ms += rng.between(20, 300);
+    }
+    strikes
+}
+
+/// Draws crashes of a node, one as soon as it has recovered from the last, each with a power failure during the next
+/// start. All strike while names of files are not durable, and the disk keeps some of the names.
+pub(super) fn draw_crash_storm(faulty_ms: u64, nodes: usize, rng: &mut Rng) -> Vec<ScheduledFault> {
+    let (mut strikes, mut at_ms) = (Vec::new(), 1500);
+    while at_ms < faulty_ms {
+        let fault = SimulatedFault::Crash {
+            node: rng.below(nodes as u64) as usize,
+            moment: DiskMoment::DirectorySync(rng.below(8) as usize),
+            power_moment: DiskMoment::DirectorySync(*pick(rng, &[0, 0, 1, 2])),
+            loss: Loss::Some(rng.next_u64()),
+            for_ms: rng.between(1, 30),
+        };
+        strikes.push(ScheduledFault { at_ms, fault });
+        at_ms += rng.between(50, 600);
+    }
+    strikes
+}
+
+/// Draws the faults that follow this one.
+fn draw_sequel(
+    kind: SimulatedFaultKind,
+    first: &ScheduledFault,
+    nodes: usize,
+    rng: &mut Rng,
+) -> Vec<ScheduledFault> {
+    let (node, later_ms) = match first.fault {
+        SimulatedFault::Restart { node, for_ms } if kind == SimulatedFaultKind::RollingRestart => {
+            let step_ms = for_ms + rng.between(100, 1500);
+            let restart = |turn| ScheduledFault {
+                at_ms: first.at_ms + turn as u64 * step_ms,
+                fault: SimulatedFault::Restart { node: (node + turn) % nodes, for_ms },
+            };
+            return (1..nodes).map(restart).collect();
+        }
+        // A store that is behind matters when its node gets a snapshot, or is elected. The pause causes one or the other.
+        SimulatedFault::Overload { node, entry_ms, for_ms } if rng.chance(0.7) => {
+            let (paused, others) = match rng.chance(0.3) {
+                true => (node, 0..0),
+                false => ((node + 1) % nodes, 2..nodes),
+            };
+            let others = others.map(|distance| (node + distance) % nodes);
+            let overload = |node| ScheduledFault {
+                at_ms: first.at_ms,
+                fault: SimulatedFault::Overload { node, entry_ms, for_ms },
+            };
+            let fault = SimulatedFault::Pause { node: paused, for_ms: rng.between(300, 3000) };
+            let pause = ScheduledFault { at_ms: first.at_ms + rng.between(0, for_ms / 2), fault };
+            return others.map(overload).chain([pause]).collect();
+        }
+        // What the failed operation left out shows only after a power failure.
+        SimulatedFault::DiskError { node, for_ms, .. } if rng.chance(0.6) => {
+            (node, for_ms + rng.between(20, 2000))
+        }
+        // A second power failure strikes while the node repairs what the first one left.
+        SimulatedFault::Power { ref nodes, for_ms, .. } if rng.chance(0.4) => {
+            (nodes[0], rng.between(0, for_ms + 500))
+        }
+        _ => return Vec::new(),
+    };
+    let (moment, loss) = (draw_moment(rng.below(24) as usize, rng), draw_loss(rng));
+    let fault = SimulatedFault::Power { nodes: vec![node], moment, loss, breaks_disk: false, for_ms: 200 };
+    vec![ScheduledFault { at_ms: first.at_ms + later_ms, fault }]
+}
+
+/// Draws a moment after this many operations of a disk, or one before a directory is synced.
+fn draw_moment(operations: usize, rng: &mut Rng) -> DiskMoment {
+    match rng.chance(0.25) {
+        true => DiskMoment::DirectorySync(operations % 4),
+        false => DiskMoment::Operations(operations),
+    }
+}
+
+fn draw_loss(rng: &mut Rng) -> Loss {
+    match rng.below(8) {
+        0 => Loss::Nothing,
+        1 => Loss::All,
+        2 => Loss::Names,
+        3 => Loss::Bytes,
+        4 | 5 => Loss::TailOfLastWrite(rng.below(16) as usize),
+        _ => Loss::Some(rng.next_u64()),
+    }
+}
+
+fn draw_fault(kind: SimulatedFaultKind, node: usize, nodes: usize, rng: &mut Rng) -> SimulatedFault {
+    let for_ms = if rng.chance(0.5) { rng.between(1, 300) } else { rng.between(300, 5000) };
+    let operations_max = if rng.chance(0.5) { 12 } else { 200 };
+    let operations = rng.below(operations_max) as usize;
+    match kind {
+        SimulatedFaultKind::Power => {
+            let mut others: Vec<usize> = (0..nodes).filter(|other| *other != node).collect();
+            let count = *pick(rng, &[0, 0, nodes / 2, nodes - 1, nodes - 1]);
+            while others.len() > count {
+                let place = rng.below(others.len() as u64) as usize;
+                others.remove(place);
+            }
+            let loss = draw_loss(rng);
+            // Disks that have run for years may not start again.
+            let breaks_disk = others.len() == nodes - 1 && rng.chance(0.3);
+            SimulatedFault::Power {
+                nodes: [vec![node], others].concat(),
+                moment: draw_moment(operations, rng),
+                loss,
+                breaks_disk,
+                for_ms,
+            }
+        }
+        SimulatedFaultKind::Kill => SimulatedFault::Kill { node, for_ms },
+        SimulatedFaultKind::Restart | SimulatedFaultKind::RollingRestart => {
+            SimulatedFault::Restart { node, for_ms }
+        }
+        SimulatedFaultKind::Pause => SimulatedFault::Pause { node, for_ms },
+        SimulatedFaultKind::Cut => SimulatedFault::Cut { links: draw_links(node, nodes, rng), for_ms },
+        SimulatedFaultKind::Delay => SimulatedFault::Delay { node, delay_ms: rng.between(5, 400), for_ms },
+        SimulatedFaultKind::DiskError => SimulatedFault::DiskError { node, operations, for_ms },
+        SimulatedFaultKind::FullDisk => SimulatedFault::FullDisk { node, for_ms },
+        SimulatedFaultKind::SlowDisk => {
+            SimulatedFault::SlowDisk { node, speed: (rng.between(20, 100), rng.between(100, 2500)), for_ms }
+        }
+        SimulatedFaultKind::Overload => {
+            SimulatedFault::Overload { node, entry_ms: rng.between(20, 120), for_ms: rng.between(1000, 8000) }
+        }
+        SimulatedFaultKind::Clock => {
+            SimulatedFault::Clock { node, rate: *pick(rng, &[500, 900, 990, 1010, 1100, 2000]), for_ms }
+        }
+        SimulatedFaultKind::ClockJump => SimulatedFault::ClockJump { node, by_ms: for_ms * 4 },
+        SimulatedFaultKind::Wipe => SimulatedFault::Wipe { node, for_ms },
+        SimulatedFaultKind::Restore => {
+            SimulatedFault::Restore { node, age_ms: rng.between(500, 6000), for_ms }
+        }
+        SimulatedFaultKind::Reset => {
+            SimulatedFault::Reset { node, is_half: rng.chance(0.4), pause_ms: rng.between(10, 500), for_ms }
+        }
+    }
+}
+
+/// Draws links to cut: those of one machine, those between two groups, or a single one, in both directions or in one.
+/// Half of these faults strike the clients' machine, too.
+fn draw_links(node: usize, nodes: usize, rng: &mut Rng) -> Vec<(usize, usize)> {
+    let places: Vec<usize> = (0..nodes).chain(rng.chance(0.5).then_some(CLIENTS)).collect();
+    let group: Vec<usize> = match rng.below(3) {
+        0 => vec![node],
+        1 => places.iter().copied().filter(|_| rng.chance(0.5)).collect(),
+        _ => {
+            let others: Vec<usize> = places.into_iter().filter(|other| *other != node).collect();
+            let other = *pick(rng, &others);
+            return vec![if rng.chance(0.5) { (node, other) } else { (other, node) }];
+        }
+    };
+    let (out, back) = *pick(rng, &[(true, true), (true, true), (true, false), (false, true)]);
+    let pairs = places.iter().flat_map(|from| places.iter().map(move |to| (*from, *to)));
+    pairs
+        .filter(|(from, to)| {
+            let (from_inside, to_inside) = (group.contains(from), group.contains(to));
+            (out && from_inside && !to_inside) || (back && !from_inside && to_inside)
+        })
+        .collect()
+}

@@ -1,0 +1,255 @@
+//! What the cluster has committed, and what follows from that. Every answer to a client is judged by it.
+//!
+//! Each node reports the entries that it applies. The first report of an index adds the entry to the committed log, and
+//! a model of the store applies it. All later reports of that index must be the same.
+
+mod store;
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+
+use bytes::Bytes;
+use mini_raft_node::limits::Limits;
+use mini_raft_node::platform::StoreStep;
+use mini_raft_node::store::{Condition, StoreCommand, StoreOp};
+use mini_raft_protocol::{Entry, Payload};
+
+use self::store::ReferenceStore;
+pub(super) use self::store::{Change, Precondition, Verdict, Write, cost, excerpt};
+use super::fault::SimulatedFault;
+use super::network::MachineId;
+use super::plan::SimulationPlan;
+
+/// The keys whose clients announce each attempt to write. All other clients never write a value twice.
+pub(super) const ANNOUNCED_PREFIX: &str = "sim/plain/";
+
+/// The reference of a run. Clones are the same one.
+#[derive(Clone, Debug)]
+pub(super) struct SharedReference(Arc<Mutex<Reference>>);
+
+/// The committed log, and the state of the store after each of its entries.
+#[derive(Debug)]
+pub(super) struct Reference {
+    pub(super) store: ReferenceStore,
+    /// What must not happen, but did.
+    pub(super) problems: Vec<String>,
+    /// The keys for which a request came again after the limits of this run let the cluster forget it.
+    pub(super) repeated_too_late: BTreeSet<String>,
+    /// How many answers were judged, not counting refusals.
+    pub(super) judged: u64,
+    log: BTreeMap<u64, Committed>,
+    /// For each announced write: how many of its attempts may still appear in the log.
+    attempts: BTreeMap<Write, u64>,
+    /// For each node: the last entry of the newest snapshot from which it has restored its store.
+    restored: BTreeMap<MachineId, u64>,
+    /// The greatest size that the store has had.
+    size_max: u64,
+    limits: Limits,
+    quota_bytes: u64,
+    clocks_keep_time: bool,
+}
+
+/// An entry of the committed log.
+#[derive(Debug)]
+pub(super) struct Committed {
+    pub(super) entry: Entry,
+    /// The digest of the store after this entry.
+    pub(super) digest: u64,
+    /// The write in this entry, and what its client must be told.
+    pub(super) write: Option<(Write, Verdict)>,
+}
+
+impl SharedReference {
+    /// The reference of a new cluster.
+    pub(super) fn new(plan: &SimulationPlan) -> SharedReference {
+        SharedReference(Arc::new(Mutex::new(Reference {
+            store: ReferenceStore::new(plan.limits.requests),
+            problems: Vec::new(),
+            repeated_too_late: BTreeSet::new(),
+            judged: 0,
+            log: BTreeMap::new(),
+            attempts: BTreeMap::new(),
+            restored: BTreeMap::new(),
+            size_max: 0,
+            limits: plan.limits,
+            quota_bytes: plan.quota_bytes,
+            clocks_keep_time: !plan.has_fault(SimulatedFault::upsets_a_clock),
+        })))
+    }
+
+    pub(super) fn lock(&self) -> MutexGuard<'_, Reference> {
+        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+}
+
+impl Reference {
+    /// The last entry that any node has applied.
+    pub(super) fn last_index(&self) -> u64 {
+        self.log.last_key_value().map_or(0, |(index, _)| *index)
+    }
+
+    /// The entry with this index, if a node has applied it.
+    pub(super) fn committed(&self, index: u64) -> Option<&Committed> {
+        self.log.get(&index)
+    }
+
+    /// Notes what the store of a node has done at this time of the run.
+    pub(super) fn note(&mut self, node: MachineId, now_ms: u64, step: StoreStep<'_>, digest: u64) {
+        let index = match step {
+            StoreStep::Applied(entry) => entry.index.0,
+            StoreStep::Restored(index) => {
+                let newest = self.restored.entry(node).or_default();
+                *newest = index.0.max(*newest);
+                index.0
+            }
+        };
+        let problem = match (step, self.log.get(&index)) {
+            (StoreStep::Applied(entry), None) if index == self.last_index() + 1 => {
+                return self.commit(entry, digest, now_ms);
+            }
+            (StoreStep::Restored(_), None) if index == 0 => return,
+            (_, None) => "although no node has applied all entries up to it",
+            (StoreStep::Applied(entry), Some(known)) if known.entry != *entry => {
+                "with another entry than others"
+            }
+            (_, Some(known)) if known.digest != digest => "with another store than others",
+            (_, Some(_)) => return,
+        };
+        self.problems.push(format!("node-{node} reaches index {index} {problem}"));
+    }
+
+    fn commit(&mut self, entry: &Entry, digest: u64, now_ms: u64) {
+        let index = entry.index.0;
+        let write = write_in(entry).map(|(write, at_ms)| {
+            if self.clocks_keep_time && at_ms > now_ms {
+                self.problems.push(format!("the cluster's clock shows {at_ms} ms after only {now_ms} ms"));
+            }
+            let verdict = self.apply(index, at_ms, &write);
+            (write, verdict)
+        });
+        self.log.insert(index, Committed { entry: entry.clone(), digest, write });
+    }
+
+    fn apply(&mut self, index: u64, at_ms: u64, write: &Write) -> Verdict {
+        let size_before = self.store.size();
+        let verdict = self.store.apply(index, at_ms, write);
+        let is_too_late = self.store.has_forgotten(write);
+        if is_too_late {
+            self.repeated_too_late.insert(write.key.clone());
+        }
+        if write.key.starts_with(ANNOUNCED_PREFIX) {
+            self.end_attempt(write);
+        } else if let [earlier @ .., last] = self.store.versions(&write.key)
+            && last.index == index
+            && last.value.is_some()
+            && !is_too_late
+            && earlier.iter().any(|version| version.value == last.value)
+        {
+            self.problems.push(format!("{write} is done again at index {index}"));
+        }
+        let size = self.store.size();
+        if size > size_before.max(self.quota_bytes) {
+            self.problems.push(format!("{write} grows the store to {size} bytes, beyond its quota"));
+        }
+        self.size_max = self.size_max.max(size);
+        verdict
+    }
+
+    /// Notes that a client sends this write once more.
+    pub(super) fn begin_attempt(&mut self, write: &Write) {
+        *self.attempts.entry(write.clone()).or_default() += 1;
+    }
+
+    /// Notes that an attempt is in the log now, or that it never will be.
+    pub(super) fn end_attempt(&mut self, write: &Write) {
+        match self.attempts.get_mut(write) {
+            Some(open) if *open > 0 => *open -= 1,
+            Some(_) => self.problems.push(format!("{write} was refused, but is in the log")),
+            None => self.problems.push(format!("{write} is in the log, but no client has sent all of it")),
+        }
+    }
+
+    /// Whether clients have sent another write with the idempotency key of this one.
+    pub(super) fn is_key_reused(&self, write: &Write) -> bool {
+        let has_its_key = |other: &Write| other.idempotency_key == write.idempotency_key;
+        write.idempotency_key.is_some()
+            && self.attempts.keys().any(|other| other != write && has_its_key(other))
+    }
+
+    /// Whether a leader may believe that this write grows the store beyond its quota. Its store may be behind, and it
+    /// counts the writes that wait, also those whose conditions will fail.
+    pub(super) fn may_exceed_quota(&self, write: &Write) -> bool {
+        /// More than the clients that announce nothing can have waiting, in bytes.
+        const UNANNOUNCED_BYTES: u64 = 4 << 10;
+        let mut largest = BTreeMap::<&str, u64>::new();
+        for Write { key, value, .. } in self.attempts.keys() {
+            let known = largest.entry(key).or_default();
+            *known = value.as_ref().map_or(0, |value| cost(key, value.len())).max(*known);
+        }
+        write.value.is_some()
+            && self.size_max + largest.values().sum::<u64>() + UNANNOUNCED_BYTES > self.quota_bytes
+    }
+
+    /// Whether this node may lack changes after this index: a snapshot has replaced them, or its history is too small.
+    pub(super) fn may_lack_changes_after(&self, node: MachineId, index: u64) -> bool {
+        let changes = self.store.changes_after(index);
+        let bytes = |change: &Change| change.key.len() + change.value.as_ref().map_or(0, Bytes::len);
+        self.restored.get(&node).is_some_and(|restored| index < *restored)
+            || changes.len() > self.limits.history_changes
+            || changes.len() > 1 && changes.iter().map(bytes).sum::<usize>() > self.limits.history_bytes
+    }
+}
+
+/// The write in this entry, and the time with which its leader has stamped it.
+fn write_in(entry: &Entry) -> Option<(Write, u64)> {
+    let Payload::Command(command) = &entry.payload else { return None };
+    let StoreCommand { at_ms, request, op } = StoreCommand::decode(command).ok()?;
+    let condition = match op.condition() {
+        Condition::None => Precondition::None,
+        Condition::IfMatchAny => Precondition::Exists,
+        Condition::IfNoneMatchAny => Precondition::Absent,
+        Condition::IfMatch(tags) => Precondition::OneOf(tags.clone()),
+    };
+    let value = match op {
+        StoreOp::Put { value, .. } => Some(Bytes::copy_from_slice(value)),
+        StoreOp::Delete { .. } => None,
+    };
+    let idempotency_key = request.map(|request| request.key.to_owned());
+    Some((Write { idempotency_key, key: op.key().to_owned(), condition, value }, at_ms))
+}
+
+#[cfg(test)]
+impl Reference {
+    /// Commits a write of this key at the next index, as node-0.
+    pub(super) fn commit_put(&mut self, key: &str, value: &str) {
+        let op = StoreOp::Put { key, value: value.as_bytes(), condition: Condition::None };
+        let payload = Payload::Command(StoreCommand { at_ms: 0, request: None, op }.encode().into());
+        let mini_raft_protocol::EntryId { term, index } =
+            mini_raft_protocol::EntryId::new(1, self.last_index() + 1);
+        self.note(0, 0, StoreStep::Applied(&Entry { term, index, payload }), 7);
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use mini_raft_protocol::Index;
+
+    use super::*;
+
+    #[test]
+    fn nodes_that_differ_and_writes_that_nobody_wanted_are_problems() {
+        let reference = SharedReference::new(&SimulationPlan::draw(0));
+        let mut reference = reference.lock();
+        reference.commit_put("k", "v");
+        let entry = reference.committed(1).expect("it is committed").entry.clone();
+        reference.note(1, 0, StoreStep::Applied(&entry), 7);
+        reference.note(2, 0, StoreStep::Restored(Index(1)), 7);
+        assert_eq!(reference.problems, [""; 0]);
+        reference.note(1, 0, StoreStep::Applied(&Entry { payload: Payload::Noop, ..entry }), 7);
+        reference.note(2, 0, StoreStep::Restored(Index(1)), 8);
+        reference.note(2, 0, StoreStep::Restored(Index(2)), 7);
+        reference.commit_put("k", "v");
+        reference.commit_put("sim/plain/k", "unannounced");
+        assert_eq!(reference.problems.len(), 5, "{:#?}", reference.problems);
+    }
+}

@@ -1,0 +1,95 @@
+//! Fetches a backup, and checks it as it comes.
+
+use std::io::{self, Write};
+use std::time::Duration;
+
+use http_body_util::{BodyExt, Limited};
+use hyper::StatusCode;
+use hyper::body::Incoming;
+use tokio::time::{Instant, sleep, timeout};
+
+use super::http::{Reply, innermost};
+use super::{ApiRequest, CallFailure, ClusterClient, NodeUrl, ReportedProblem};
+use crate::backup::{BackupHead, Decoder};
+
+/// Delay before a request that was refused for the moment is sent again.
+const PAUSE: Duration = Duration::from_millis(150);
+/// Maximum size of an answer that is an error, in bytes.
+const PROBLEM_BYTES_MAX: usize = 64 << 10;
+
+/// Why there is no complete backup.
+#[derive(Debug, thiserror::Error)]
+pub enum BackupFailure {
+    /// The cluster sent none, or not all of it.
+    #[error(transparent)]
+    Call(#[from] CallFailure),
+    /// The leader runs a version without backups.
+    #[error(
+        "the leader, asked at {0}, runs a version of mini-raft that cannot make backups: update it, or make an \
+         updated node the leader with `mini-raft transfer`. Until then, `mini-raft list --format json` prints the keys"
+    )]
+    OldLeader(NodeUrl),
+    /// The backup cannot be written.
+    #[error(transparent)]
+    Write(#[from] io::Error),
+}
+
+impl ClusterClient {
+    /// Writes a backup to `out`. It has every write that was acknowledged before this call. `progress` gets the number
+    /// of keys that have come, and that of all keys. The client's timeout limits each wait, not the whole backup.
+    ///
+    /// # Errors
+    /// What was written to `out` is then no backup.
+    pub async fn backup(
+        &mut self,
+        out: &mut impl Write,
+        mut progress: impl FnMut(u64, u64),
+    ) -> Result<BackupHead, BackupFailure> {
+        let (node, mut body) = self.begin_backup().await?;
+        let broken = |why: String| CallFailure::Unavailable(format!("the backup from {node} failed: {why}"));
+        let silent = |_| broken(format!("nothing came for {} ms", self.timeout.as_millis()));
+        let mut decoder = Decoder::default();
+        while let Some(frame) = timeout(self.timeout, body.frame()).await.map_err(silent)? {
+            let frame =
+                frame.map_err(|error| broken(format!("the connection broke: {}", innermost(&error))))?;
+            let Ok(bytes) = frame.into_data() else { continue };
+            decoder.push(&bytes, |_| true).map_err(|bad| broken(bad.to_string()))?;
+            out.write_all(&bytes)?;
+            if let Some((done, total)) = decoder.progress() {
+                progress(done, total);
+            }
+        }
+        Ok(decoder.finish().map_err(|bad| broken(bad.to_string()))?)
+    }
+
+    /// Asks until a node begins to send a backup.
+    async fn begin_backup(&mut self) -> Result<(NodeUrl, Incoming), BackupFailure> {
+        let (began, request) = (Instant::now(), ApiRequest::get("/v1/backup".to_owned()).forwarded());
+        loop {
+            // An ordinary read finds the leader, or says why there is none.
+            self.list("", 1, None).await?;
+            let node = self.nodes[self.at].clone();
+            let why = match timeout(self.timeout, self.http.send(&node, &request)).await {
+                Err(_) => format!("{node} did not answer within {} ms", self.timeout.as_millis()),
+                Ok(Err(silence)) => silence.why().to_owned(),
+                Ok(Ok(answer)) if answer.status() == StatusCode::OK => return Ok((node, answer.into_body())),
+                Ok(Ok(answer)) => {
+                    let (head, body) = answer.into_parts();
+                    let body = timeout(self.timeout, Limited::new(body, PROBLEM_BYTES_MAX).collect()).await;
+                    let body = body.ok().and_then(Result::ok).map(|it| it.to_bytes()).unwrap_or_default();
+                    let reply = Reply { status: head.status, headers: head.headers, body };
+                    let problem = ReportedProblem::of(&reply).at_address(&node);
+                    match problem.status {
+                        404 if !problem.code.is_empty() => return Err(BackupFailure::OldLeader(node)),
+                        307 | 429 | 500.. => problem.text(),
+                        _ => return Err(CallFailure::Refused(Box::new(problem)).into()),
+                    }
+                }
+            };
+            if began.elapsed() + PAUSE >= self.timeout {
+                return Err(CallFailure::Unavailable(why).into());
+            }
+            sleep(PAUSE).await;
+        }
+    }
+}

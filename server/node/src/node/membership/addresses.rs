@@ -1,0 +1,195 @@
+//! The addresses that this node uses: those of the cluster's book, of its flags, and of nodes that are moving.
+
+use std::collections::BTreeMap;
+
+use mini_raft_protocol::NodeId;
+use tokio::sync::watch;
+
+use crate::settings::{NodeSettings, PeerUrl};
+use crate::storage::KnownAddresses;
+use crate::store::AddressBook;
+
+/// The current addresses of all nodes. Clones share them.
+#[derive(Clone, Debug)]
+pub struct Addresses {
+    own: NodeId,
+    /// A node speaks TLS with all its peers or with none, so the addresses have no scheme.
+    is_tls: bool,
+    known: watch::Sender<KnownAddresses>,
+}
+
+impl Addresses {
+    /// The addresses of a node that starts with these flags, and knew `before` when it last ran.
+    pub(crate) fn new(settings: &NodeSettings, before: KnownAddresses) -> Addresses {
+        let listed = settings.peers.iter().map(|peer| (peer.id, peer.url.authority())).collect();
+        let advertised = settings.advertise_url.as_ref().map(PeerUrl::authority);
+        let known = with_flags(before, settings.id, listed, advertised);
+        Addresses::of(settings.id, settings.tls.is_some(), known)
+    }
+
+    pub(crate) fn of(own: NodeId, is_tls: bool, known: KnownAddresses) -> Addresses {
+        Addresses { own, is_tls, known: watch::Sender::new(known) }
+    }
+
+    /// The `HOST:PORT` of each node, including this one and removed ones.
+    pub(crate) fn all(&self) -> BTreeMap<NodeId, String> {
+        self.known.borrow().all(self.own).into_iter().map(|(id, it)| (id, it.to_owned())).collect()
+    }
+
+    /// The `HOST:PORT` of a node.
+    pub(crate) fn authority_of(&self, id: NodeId) -> Option<String> {
+        self.known.borrow().all(self.own).get(&id).map(|it| (*it).to_owned())
+    }
+
+    /// The URL of a `HOST:PORT`, without a slash at the end.
+    pub(crate) fn url(&self, authority: &str) -> String {
+        format!("{}://{authority}", if self.is_tls { "https" } else { "http" })
+    }
+
+    /// Whether the host of any node meets a condition.
+    pub(crate) fn has_host(&self, so: impl Fn(&str) -> bool) -> bool {
+        let known = self.known.borrow();
+        known.all(self.own).values().filter_map(|it| it.rsplit_once(':')).any(|(host, _)| so(host))
+    }
+
+    /// The latest committed book that this node has seen.
+    pub(crate) fn book(&self) -> AddressBook {
+        self.known.borrow().book.clone()
+    }
+
+    /// Whether another node has taken the id or the address of the node with this disk.
+    pub(crate) fn is_retired(&self, disk: u64) -> bool {
+        self.known.borrow().book.retired_disks.contains(&disk)
+    }
+
+    /// Whether the last `--peers` named this node.
+    pub(crate) fn is_listed(&self, id: NodeId) -> bool {
+        self.known.borrow().listed.contains_key(&id)
+    }
+
+    /// Whether the other nodes know this one under another address than its own.
+    pub(crate) fn has_moved(&self) -> bool {
+        has_moved(&self.known.borrow(), self.own)
+    }
+
+    /// Takes over a committed book, if it is later than the known one.
+    pub(crate) fn adopt(&self, book: &AddressBook) {
+        if book.version > self.known.borrow().book.version {
+            self.known.send_modify(|known| adopt(known, book));
+        }
+    }
+
+    /// Uses this address for a node until the book changes its address.
+    pub(crate) fn redirect(&self, id: NodeId, authority: String) {
+        self.known.send_modify(|known| drop(known.local.insert(id, authority)));
+    }
+
+    /// The address of a node in the book, or else in `--peers`, if this node uses another one.
+    pub(crate) fn replaced_authority_of(&self, id: NodeId) -> Option<String> {
+        let known = self.known.borrow();
+        let published =
+            known.book.nodes.get(&id).map(|address| &address.authority).or(known.listed.get(&id))?;
+        known.local.get(&id).is_some_and(|local| local != published).then(|| published.clone())
+    }
+
+    /// Follows the changes.
+    pub(crate) fn subscribe(&self) -> watch::Receiver<KnownAddresses> {
+        self.known.subscribe()
+    }
+}
+
+/// Without a book, `--peers` says where the nodes are. With one, only those of its addresses count that have changed
+/// since the last start: a flag that stays in a unit file must not undo a move.
+fn with_flags(
+    mut known: KnownAddresses,
+    own: NodeId,
+    listed: BTreeMap<NodeId, String>,
+    advertised: Option<String>,
+) -> KnownAddresses {
+    if !listed.is_empty() {
+        if known.book.exists() {
+            for (id, authority) in listed.iter().filter(|(id, it)| known.listed.get(id) != Some(it)) {
+                match *id == own {
+                    true => known.advertised = Some(authority.clone()),
+                    false => drop(known.local.insert(*id, authority.clone())),
+                }
+            }
+        } else {
+            (known.local, known.advertised) = (listed.clone(), None);
+        }
+        known.listed = listed;
+    }
+    if let Some(authority) = advertised {
+        if !known.book.exists() {
+            // A node without an earlier address does not move.
+            known.local.entry(own).or_insert_with(|| authority.clone());
+        }
+        known.advertised = Some(authority);
+    }
+    known
+}
+
+fn adopt(known: &mut KnownAddresses, book: &AddressBook) {
+    let since = |book: &AddressBook, id| book.nodes.get(&id).map(|address| address.since);
+    known.local.retain(|id, _| since(&known.book, *id) == since(book, *id));
+    known.book = book.clone();
+}
+
+fn has_moved(known: &KnownAddresses, own: NodeId) -> bool {
+    let published = known.book.nodes.get(&own).map(|address| &address.authority).or(known.local.get(&own));
+    published.zip(known.advertised.as_ref()).is_some_and(|(published, advertised)| published != advertised)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::store::Address;
+
+    const OWN: NodeId = NodeId(0);
+
+    fn started(before: KnownAddresses, peers: &[&str], advertised: Option<&str>) -> KnownAddresses {
+        let listed = (0..).map(NodeId).zip(peers.iter().map(|it| (*it).to_owned())).collect();
+        with_flags(before, OWN, listed, advertised.map(str::to_owned))
+    }
+
+    fn book(version: u64, nodes: &[(&str, u64)]) -> AddressBook {
+        let address = |(authority, since): &(&str, u64)| Address {
+            authority: (*authority).to_owned(),
+            since: *since,
+            disk: None,
+            joining: false,
+        };
+        let nodes = (0..).map(NodeId).zip(nodes.iter().map(address)).collect();
+        AddressBook { version, nodes, retired_disks: Vec::new() }
+    }
+
+    fn all(known: &KnownAddresses) -> Vec<&str> {
+        known.all(OWN).into_values().collect()
+    }
+
+    #[test]
+    fn without_a_book_the_last_list_of_peers_counts() {
+        let first = started(KnownAddresses::default(), &["a", "b", "c"], None);
+        assert_eq!(all(&started(first.clone(), &[], None)), ["a", "b", "c"]);
+        let changed = started(first.clone(), &["x", "b"], None);
+        assert_eq!((all(&changed), has_moved(&changed, OWN)), (vec!["x", "b"], false));
+        let moved = started(first, &[], Some("x"));
+        assert!(has_moved(&moved, OWN) && has_moved(&started(moved.clone(), &[], None), OWN));
+        assert!(!has_moved(&started(moved, &[], Some("a")), OWN), "it is back");
+    }
+
+    #[test]
+    fn with_a_book_only_what_was_changed_in_the_list_counts() {
+        let mut known = started(KnownAddresses::default(), &["a", "b"], None);
+        adopt(&mut known, &book(1, &[("a2", 1), ("b2", 1), ("c", 1)]));
+        let mut known = started(known, &["a", "b"], None);
+        assert_eq!((all(&known), has_moved(&known, OWN)), (vec!["a2", "b2", "c"], false));
+
+        known = started(known, &["a3", "b3"], None);
+        assert_eq!((all(&known), has_moved(&known, OWN)), (vec!["a3", "b3", "c"], true));
+        adopt(&mut known, &book(2, &[("a3", 2), ("b2", 1), ("c", 1)]));
+        assert_eq!((all(&known), has_moved(&known, OWN)), (vec!["a3", "b3", "c"], false));
+        adopt(&mut known, &book(3, &[("a3", 2), ("b4", 3), ("c", 1)]));
+        assert_eq!(all(&known), ["a3", "b4", "c"]);
+    }
+}

@@ -1,0 +1,173 @@
+//! The part of a node that joins or moves: it asks until the address book says that this is done.
+
+use std::collections::BTreeSet;
+use std::convert::Infallible;
+use std::time::Duration;
+
+use anyhow::{Context, Result, bail};
+use futures_util::future::join_all;
+use tokio::time::{Instant, sleep};
+
+use super::{CallError, Caller};
+use crate::node::peer_auth::PeerAuth;
+use crate::settings::{NodeSettings, PeerUrl};
+use crate::storage::Recovered;
+use crate::store::AddressBook;
+use crate::wire::{Applicant, MemberRequest};
+
+/// Delay between two rounds of requests.
+const PAUSE: Duration = Duration::from_millis(200);
+/// Interval at which the log repeats why a node still waits.
+const AGAIN_AFTER: Duration = Duration::from_secs(60);
+
+/// Makes this node a member, and keeps its address in the book.
+pub(in crate::node) struct Application {
+    peer_auth: PeerAuth,
+    /// The members that `--join` names, as `HOST:PORT`.
+    members: Vec<String>,
+    /// Whether this disk may ask to be added. One that has ever counted may not: an operator may have removed it.
+    is_new: bool,
+}
+
+impl Application {
+    pub(in crate::node) fn new(
+        settings: &NodeSettings,
+        recovered: &Recovered,
+        peer_auth: PeerAuth,
+    ) -> Application {
+        let members: Vec<String> = settings.join_urls.iter().map(PeerUrl::authority).collect();
+        let has_never_counted = recovered.fresh || recovered.persistent.hard_state.forgetful.is_some();
+        Application { peer_auth, is_new: has_never_counted && !members.is_empty(), members }
+    }
+
+    /// Runs until the cluster refuses this node.
+    pub(in crate::node) async fn run(mut self) -> Result<Infallible> {
+        let addresses = self.peer_auth.addresses().clone();
+        let mut changes = addresses.subscribe();
+        loop {
+            let own = self.peer_auth.describe_self().context("this node does not know its own address")?;
+            self.is_new &=
+                addresses.book().nodes.get(&own.id).is_none_or(|address| address.disk != Some(own.disk));
+            if !self.is_new && addresses.has_moved() {
+                self.announce(own).await?;
+            } else if self.is_new || self.peer_auth.is_joining() {
+                self.join(own).await?;
+                self.is_new = false;
+            } else {
+                changes.changed().await?;
+            }
+        }
+    }
+
+    async fn join(&self, own: Applicant) -> Result<()> {
+        tracing::info!("this node joins: it catches up as a learner, and then becomes a voter");
+        let (addresses, mut retries) = (self.peer_auth.addresses(), Retries::new("join"));
+        let request = MemberRequest::Join(own.clone());
+        loop {
+            let known = addresses.all().into_values().filter(|it| !self.members.contains(it));
+            let members: Vec<String> = self.members.iter().cloned().chain(known).collect();
+            for member in members {
+                match ask_leader(self.peer_auth.caller(), member, &request).await {
+                    Ok(book) => {
+                        addresses.adopt(&book);
+                        tracing::info!("the join is over: `mini-raft members` shows the voters");
+                        return Ok(());
+                    }
+                    // Only the leader's word is final here: anything may run at the address of a removed node.
+                    Err((asked, error @ CallError::Refused(_))) => {
+                        retries.note_unless_final(&asked, &error)?
+                    }
+                    Err((asked, error)) if self.members.contains(&asked) => {
+                        retries.note_unless_final(&asked, &error)?;
+                    }
+                    // This node is asked too, because it may lead by now.
+                    Err((asked, _)) if asked == own.authority => {}
+                    Err((asked, error)) => retries.note(&asked, &error),
+                }
+            }
+            retries.pause().await;
+        }
+    }
+
+    /// Tells all nodes the new address, including this one, which may lead.
+    async fn announce(&self, own: Applicant) -> Result<()> {
+        let (addresses, mut retries) = (self.peer_auth.addresses(), Retries::new("move"));
+        let url = addresses.url(&own.authority);
+        tracing::info!("this node moves to {url}");
+        let request = MemberRequest::Move(own);
+        while addresses.has_moved() {
+            let nodes = addresses.all();
+            let calls =
+                nodes.values().map(|node| self.peer_auth.caller().call::<AddressBook>(node, &request));
+            for (node, reply) in nodes.values().zip(join_all(calls).await) {
+                match reply {
+                    Ok(book) => addresses.adopt(&book),
+                    Err(CallError::NotLeader(_)) => {}
+                    Err(error @ CallError::Refused(_)) => retries.note_unless_final(node, &error)?,
+                    Err(error) => retries.note(node, &error),
+                }
+            }
+            retries.pause().await;
+        }
+        tracing::info!("the cluster knows this node at {url}");
+        Ok(())
+    }
+}
+
+/// Sends a request to a member, and on to the leader that it names. An error comes with the node that was asked last.
+pub(super) async fn ask_leader(
+    caller: &Caller,
+    member: String,
+    request: &MemberRequest,
+) -> Result<AddressBook, (String, CallError)> {
+    match caller.call(&member, request).await {
+        Err(CallError::NotLeader(leader)) => {
+            caller.call(&leader, request).await.map_err(|error| (leader, error))
+        }
+        reply => reply.map_err(|error| (member, error)),
+    }
+}
+
+/// Logs why a node has to ask again, each reason once a minute.
+pub(super) struct Retries {
+    /// What the node wants to do.
+    verb: &'static str,
+    logged: BTreeSet<String>,
+    since: Instant,
+}
+
+impl Retries {
+    pub(super) fn new(verb: &'static str) -> Retries {
+        Retries { verb, logged: BTreeSet::new(), since: Instant::now() }
+    }
+
+    pub(super) fn note(&mut self, node: &str, error: &CallError) {
+        let why = format!("{node} {error}");
+        if !self.logged.contains(&why) {
+            tracing::warn!("this node keeps trying to {}: {why}", self.verb);
+            self.logged.insert(why);
+        }
+    }
+
+    /// Like [`note`](Self::note), but fails if asking again is of no use.
+    pub(super) fn note_unless_final(&mut self, node: &str, error: &CallError) -> Result<()> {
+        let mend = match error {
+            CallError::OldVersion => ": update all members first",
+            CallError::OtherSecret => ": give this node the --peer-secret-file of the members",
+            CallError::OtherCluster(_) => ": check --join, --cluster and --data",
+            CallError::Refused(_) => "",
+            CallError::NoAnswer(_) | CallError::NotLeader(_) | CallError::NotNow(_) => {
+                self.note(node, error);
+                return Ok(());
+            }
+        };
+        bail!("this node cannot {}: {node} {error}{mend}", self.verb)
+    }
+
+    pub(super) async fn pause(&mut self) {
+        sleep(PAUSE).await;
+        if self.since.elapsed() > AGAIN_AFTER {
+            *self = Retries::new(self.verb);
+        }
+    }
+}

@@ -1,0 +1,106 @@
+//! Sends a request about members to another node, and reads its reply.
+
+use std::time::Duration;
+
+use hyper::StatusCode;
+use serde::Deserialize;
+use serde::de::DeserializeOwned;
+
+use crate::node::connection::{ANSWER_TIMEOUT, PeerConnection};
+use crate::node::peer_auth::random_bytes;
+use crate::settings::{NodeSettings, NodeTls, PeerUrl};
+use crate::wire::{ClusterId, MemberCodec, MemberRequest, Nonce};
+
+/// How long the leader may take for a change: a new node must catch up first.
+const CHANGE_TIMEOUT: Duration = Duration::from_secs(60);
+/// How long a node may take to call the members and the applicant back, and to commit a book.
+const CHECK_TIMEOUT: Duration = Duration::from_secs(10);
+/// Maximum number of characters from a refusal: it is not proven that a peer has sent it.
+const DETAIL_MAX: usize = 600;
+
+/// Why a request has no reply.
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+pub(crate) enum CallError {
+    /// Nothing answers, or no node of this cluster.
+    #[error("does not answer ({0})")]
+    NoAnswer(String),
+    /// The node runs a version without such requests.
+    #[error("runs an older version of mini-raft")]
+    OldVersion,
+    /// The node has another secret.
+    #[error("has another peer secret")]
+    OtherSecret,
+    /// The node belongs to another cluster.
+    #[error("belongs to another cluster ({0})")]
+    OtherCluster(String),
+    /// The leader is at this `HOST:PORT`.
+    #[error("does not lead")]
+    NotLeader(String),
+    /// The request cannot succeed until an operator changes something.
+    #[error("refuses: {0}")]
+    Refused(String),
+    /// The request may succeed later.
+    #[error("answers: {0}")]
+    NotNow(String),
+}
+
+/// The fields that are read from a problem document.
+#[derive(Debug, Deserialize)]
+struct Document {
+    code: String,
+    detail: String,
+    leader_url: Option<String>,
+}
+
+/// Calls nodes of one cluster.
+#[derive(Clone, Debug)]
+pub(crate) struct Caller {
+    pub(crate) codec: MemberCodec,
+    tls: Option<NodeTls>,
+}
+
+impl Caller {
+    pub(crate) fn new(settings: &NodeSettings, cluster: ClusterId) -> Caller {
+        Caller { codec: MemberCodec { cluster, secret: settings.secret.clone() }, tls: settings.tls.clone() }
+    }
+
+    /// Sends a request to the node at this `HOST:PORT`.
+    pub(crate) async fn call<T: DeserializeOwned>(
+        &self,
+        authority: &str,
+        request: &MemberRequest,
+    ) -> Result<T, CallError> {
+        let no_answer = |error: anyhow::Error| CallError::NoAnswer(format!("{error:#}"));
+        let time_limit = match request {
+            MemberRequest::Identify | MemberRequest::Share(_) => ANSWER_TIMEOUT,
+            MemberRequest::MayJoin(..) | MemberRequest::Move(_) => CHECK_TIMEOUT,
+            MemberRequest::Join(_) => CHANGE_TIMEOUT,
+        };
+        let nonce = Nonce(random_bytes().map_err(no_answer)?);
+        let mut connection = PeerConnection::open(authority, self.tls.as_ref()).await.map_err(no_answer)?;
+        let asked = connection.ask_within("members", self.codec.request(nonce, request).into(), time_limit);
+        match asked.await.map_err(no_answer)? {
+            (StatusCode::OK, body) => {
+                self.codec.open_reply(nonce, &body).map_err(|rejected| no_answer(rejected.into()))
+            }
+            (status, body) => Err(error_of(status, &body)),
+        }
+    }
+}
+
+/// Reads an answer that is no reply.
+pub(super) fn error_of(status: StatusCode, body: &[u8]) -> CallError {
+    let Ok(Document { code, detail, leader_url }) = serde_json::from_slice(body) else {
+        return CallError::NoAnswer(format!("status {status}, from a program that is no node"));
+    };
+    let detail = detail.chars().filter(|it| !it.is_control()).take(DETAIL_MAX).collect();
+    match (code.as_str(), leader_url.and_then(|url| url.parse::<PeerUrl>().ok())) {
+        // An older version takes the path for one of its page, and checks the `Host` first.
+        ("not_found" | "method_not_allowed" | "forbidden", _) => CallError::OldVersion,
+        ("not_authentic", _) => CallError::OtherSecret,
+        ("other_cluster", _) => CallError::OtherCluster(detail),
+        ("not_leader", Some(leader)) => CallError::NotLeader(leader.authority()),
+        ("bad_change", _) => CallError::Refused(detail),
+        _ => CallError::NotNow(detail),
+    }
+}

@@ -1,0 +1,35 @@
+//! How nodes join and move, and how all nodes learn where the others are.
+//!
+//! The addresses are an [`AddressBook`](crate::store::AddressBook) in the log. The leader's part of each change is in
+//! `api/applicants.rs`.
+//!
+//! # Joining
+//! 1. The new node learns the name of the cluster from a member, and asks whether it may join (`cluster_name`).
+//! 2. It starts as a node that has lost its disk, because its id may have been used before. So it neither votes nor
+//!    counts until the core admits it, and it cannot found a cluster.
+//! 3. The leader calls it back at its address, and commits a book in which it is `joining`.
+//! 4. The leader adds it as the core adds any voter: first as a learner, then by joint consensus.
+//! 5. The leader commits a book in which it is no longer `joining`.
+//!
+//! The node repeats its request until step 5 is done (`application`), and each step can be repeated by any leader. To
+//! remove a node, the leader takes step 5 first. So a disk that was removed is never added again by itself.
+//!
+//! # Moving
+//! A node whose address differs from the book's tells all nodes. Each calls it back, and uses the new address at once:
+//! the cluster may need this node to commit the book.
+//!
+//! # Nodes that were away
+//! A follower answers on a connection of its own, so it cannot get the log from a leader whose address it lacks.
+//! Therefore connected nodes also pass their committed books to each other, and keep the later one (`sharing`).
+
+mod addresses;
+mod application;
+mod calls;
+mod cluster_name;
+mod sharing;
+
+pub use addresses::Addresses;
+pub(super) use application::Application;
+pub(crate) use calls::{CallError, Caller};
+pub(super) use cluster_name::cluster_name;
+pub(super) use sharing::{look_at_former_address, share_books};

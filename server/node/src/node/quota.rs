@@ -1,0 +1,71 @@
+//! A leader refuses the writes that may grow the store beyond its quota, before they reach the log.
+
+use mini_raft_protocol::{Payload, Proposal, RoleName};
+
+use super::actor::Actor;
+use super::request::Rejection;
+use crate::store::quota::{Forecast, growth_max};
+
+/// Maximum number of entries that are not applied yet, and that a leader examines for one group of writes.
+const EXAMINED_MAX: u64 = 4096;
+
+/// The quota of a node's store.
+#[derive(Debug)]
+pub(super) struct Quota {
+    /// The size up to which writes may grow the store, in bytes.
+    pub(super) bytes: u64,
+    /// Number of writes that this node has refused.
+    pub(super) refusals: u64,
+    /// Whether the process log has said that the store is full, since it last had a tenth of the quota free.
+    is_reported: bool,
+}
+
+impl Quota {
+    pub(super) fn new(bytes: u64) -> Quota {
+        Quota { bytes, refusals: 0, is_reported: false }
+    }
+}
+
+impl Actor {
+    /// Takes the gathered writes that may be proposed, and refuses the others. They all stay gathered while the store
+    /// is too far behind the log to tell: their answers would wait for it anyway.
+    pub(super) fn take_admitted(&mut self) -> Vec<Proposal> {
+        if self.gathered.proposals.is_empty() || self.node.role() != RoleName::Leader {
+            return std::mem::take(&mut self.gathered.proposals);
+        }
+        let (log, applied) = (self.node.log(), self.committed.applied());
+        if applied < log.snapshot_id().index {
+            return Vec::new();
+        }
+        let unapplied = || {
+            log.iter_from(applied.next()).filter_map(|entry| match &entry.payload {
+                Payload::Command(command) => Some(&**command),
+                Payload::Noop | Payload::Configuration(_) => None,
+            })
+        };
+        let (size, quota) = (self.store.size(), self.quota.bytes);
+        self.quota.is_reported &= size > quota - quota / 10;
+        let gathered = || self.gathered.proposals.iter().map(|proposal| &*proposal.command);
+        if size + unapplied().chain(gathered()).map(growth_max).sum::<u64>() <= quota {
+            return std::mem::take(&mut self.gathered.proposals);
+        }
+        if log.last().index.0 - applied.0 > EXAMINED_MAX {
+            return Vec::new();
+        }
+        let mut forecast = Forecast::of(&self.store, unapplied());
+        let verdicts: Vec<bool> = gathered().map(|command| forecast.admit(command, quota)).collect();
+        let mut admitted = Vec::new();
+        for (proposal, fits) in std::mem::take(&mut self.gathered.proposals).into_iter().zip(verdicts) {
+            if fits {
+                admitted.push(proposal);
+                continue;
+            }
+            self.quota.refusals += 1;
+            if !std::mem::replace(&mut self.quota.is_reported, true) {
+                tracing::warn!(size, quota, "the store is full: delete keys, or raise --quota on all nodes");
+            }
+            self.decline(proposal.id, Rejection::QuotaExceeded { size, quota });
+        }
+        admitted
+    }
+}

@@ -1,0 +1,71 @@
+//! How much memory this process may use.
+
+use std::path::Path;
+
+use super::os;
+
+/// The memory that is assumed where the system tells nothing.
+const ASSUMED: u64 = 2 << 30;
+
+/// Address space that holds no data: the program, the stacks of the threads, and 64 MiB that glibc reserves for each.
+const ADDRESSES_WITHOUT_DATA: u64 = 512 << 20;
+
+/// The least of the limits of this process, in bytes: those of its control groups, `ulimit -d` and `ulimit -v`, and
+/// half of the machine's memory, which it shares with others.
+pub(crate) fn allowance() -> u64 {
+    let read = |path: &Path| std::fs::read_to_string(path).ok();
+    let limits = [
+        of_control_groups(read),
+        os::data_limit(),
+        os::address_limit().map(|bytes| bytes.saturating_sub(ADDRESSES_WITHOUT_DATA)),
+        os::physical_memory().map(|bytes| bytes / 2),
+    ];
+    limits.into_iter().flatten().min().unwrap_or(ASSUMED)
+}
+
+/// The least limit of this process's control group and of those above it (Linux, cgroup v1 and v2). A container may see
+/// its own group as the root, whatever path the process is told.
+fn of_control_groups(read: impl Fn(&Path) -> Option<String>) -> Option<u64> {
+    let mut limits = Vec::new();
+    for line in read(Path::new("/proc/self/cgroup"))?.lines() {
+        let [_, controllers, group] = line.splitn(3, ':').collect::<Vec<_>>()[..] else { continue };
+        let (root, files): (_, &[_]) = match controllers {
+            "" => ("/sys/fs/cgroup", &["memory.max", "memory.high"]),
+            _ if controllers.split(',').any(|name| name == "memory") => {
+                ("/sys/fs/cgroup/memory", &["memory.limit_in_bytes"])
+            }
+            _ => continue,
+        };
+        for group in Path::new(group.trim_start_matches('/')).ancestors() {
+            let texts = files.iter().filter_map(|file| read(&Path::new(root).join(group).join(file)));
+            // "max" is no number, and no limit.
+            limits.extend(texts.filter_map(|text| text.trim().parse::<u64>().ok()));
+        }
+    }
+    limits.into_iter().min()
+}
+
+#[cfg(all(test, unix))]
+mod tests {
+    use super::*;
+
+    fn limit(groups: &str, files: &[(&str, &str)]) -> Option<u64> {
+        of_control_groups(|path| match path.strip_prefix("/sys/fs/cgroup") {
+            Ok(path) => files.iter().find(|(name, _)| Path::new(name) == path).map(|it| it.1.to_owned()),
+            Err(_) => Some(groups.to_owned()),
+        })
+    }
+
+    #[test]
+    fn the_least_limit_of_a_group_and_of_those_above_it_counts() {
+        let service = "0::/system.slice/raft.service\n";
+        let own = ("system.slice/raft.service/memory.max", "max\n");
+        assert_eq!(limit(service, &[own]), None);
+        assert_eq!(limit(service, &[own, ("system.slice/memory.max", "900\n")]), Some(900));
+        let high = ("system.slice/raft.service/memory.high", "700\n");
+        assert_eq!(limit(service, &[high, ("system.slice/memory.max", "900\n")]), Some(700));
+        assert_eq!(limit("0::/\n", &[("memory.max", "500\n")]), Some(500), "a container");
+        let first_version = "5:cpu,cpuacct:/other\n4:memory:/docker/abc\n0::/\n";
+        assert_eq!(limit(first_version, &[("memory/memory.limit_in_bytes", "300\n")]), Some(300));
+    }
+}

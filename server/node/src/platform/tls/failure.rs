@@ -1,0 +1,137 @@
+//! Why a handshake fails or a certificate is refused, in words, and how to mend it.
+
+use std::io;
+
+use rustls::CertificateError;
+
+/// Who checks a certificate. The advice depends on it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Truster {
+    /// A command that asks nodes.
+    Client,
+    /// A node.
+    Node,
+}
+
+/// The other end has accepted the connection, but there is no TLS on it.
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+pub(crate) enum HandshakeFailed {
+    /// Another attempt will fail too, until somebody mends the cause.
+    #[error("{what}; {mend}")]
+    Mistake { what: String, mend: String },
+    /// The connection broke, or the other end was too slow.
+    #[error("the TLS handshake did not complete: {0}")]
+    Broken(String),
+}
+
+impl HandshakeFailed {
+    pub(super) fn of(error: &io::Error, truster: Truster) -> HandshakeFailed {
+        match error.get_ref().and_then(|inner| inner.downcast_ref()) {
+            Some(error) => {
+                let (what, mend) = explain(error, "its certificate", truster);
+                HandshakeFailed::Mistake { what, mend }
+            }
+            None => HandshakeFailed::Broken(error.to_string()),
+        }
+    }
+}
+
+/// Returns what is wrong, and how to mend it. `certificate` is the subject of the sentence, such as "its certificate".
+pub(crate) fn explain(error: &rustls::Error, certificate: &str, truster: Truster) -> (String, String) {
+    match (error, truster) {
+        (rustls::Error::InvalidCertificate(error), _) => {
+            let (what, mend) = explain_certificate(error, truster);
+            (format!("{certificate} {what}"), mend)
+        }
+        (rustls::Error::InvalidMessage(_), Truster::Client) => {
+            ("it does not speak TLS".to_owned(), "begin its URL with http://".to_owned())
+        }
+        (rustls::Error::InvalidMessage(_), Truster::Node) => (
+            "it does not speak TLS".to_owned(),
+            "start all nodes with --tls-cert-file, --tls-key-file and --tls-ca-file, or none".to_owned(),
+        ),
+        _ => {
+            (format!("TLS failed ({error})"), "check the address, and any proxy on the way to it".to_owned())
+        }
+    }
+}
+
+fn explain_certificate(error: &CertificateError, truster: Truster) -> (String, String) {
+    let flag = if truster == Truster::Client { "--ca-file" } else { "--tls-ca-file" };
+    match error {
+        CertificateError::UnknownIssuer => (
+            "comes from an authority that is not trusted here".to_owned(),
+            format!(
+                "name the file of that authority with {flag}, or add missing intermediate certificates to the file of \
+                 the certificate"
+            ),
+        ),
+        // Two self-signed certificates for the same name, such as localhost, look like one authority with two keys.
+        CertificateError::BadSignature => (
+            "is not signed by the trusted authority, but by another one with the same name".to_owned(),
+            format!(
+                "name the file of that authority with {flag}, or the certificate itself if it is self-signed"
+            ),
+        ),
+        CertificateError::ExpiredContext { time, not_after } => (
+            format!("expired {} ago", span_in_words(time.as_secs().saturating_sub(not_after.as_secs()))),
+            "renew it, or correct the clock of this machine".to_owned(),
+        ),
+        CertificateError::NotValidYetContext { time, not_before } => (
+            format!(
+                "is not valid yet, but only in {}",
+                span_in_words(not_before.as_secs().saturating_sub(time.as_secs()))
+            ),
+            "correct the clock of this machine, or of the one that made the certificate".to_owned(),
+        ),
+        CertificateError::NotValidForNameContext { expected, presented } => {
+            let (host, names) = (expected.to_str(), names_in_words(presented));
+            let kind = if host.parse::<std::net::IpAddr>().is_ok() { "IP" } else { "DNS" };
+            (
+                format!("is not for {host}, but for {names}"),
+                format!("use a name that it holds in the URL, or make one with subjectAltName={kind}:{host}"),
+            )
+        }
+        CertificateError::InvalidPurpose | CertificateError::InvalidPurposeContext { .. } => {
+            ("is not meant for servers".to_owned(), "make one with extendedKeyUsage=serverAuth".to_owned())
+        }
+        // `openssl req -x509` makes such a certificate without further options.
+        CertificateError::Other(why) if format!("{why:?}").contains("CaUsedAsEndEntity") => (
+            "is that of an authority".to_owned(),
+            "put the server's own certificate first in its file, or make one with the openssl option -addext \
+             basicConstraints=critical,CA:FALSE"
+                .to_owned(),
+        ),
+        other => (
+            format!("cannot be used ({other})"),
+            "make one of X.509 version 3 with a subjectAltName, as docs/operations.md says under \"Encrypt\""
+                .to_owned(),
+        ),
+    }
+}
+
+/// Lists the names of a certificate. The library writes them as in `DnsName("a")` and `IpAddress(::1)`.
+fn names_in_words(presented: &[String]) -> String {
+    const NAMES_MAX: usize = 10;
+    let bare = |name: &String| {
+        let inner = name.split_once('(').map_or(name.as_str(), |(_, inner)| inner);
+        // Anybody can have written them, and they go to a log or a terminal.
+        inner.trim_matches(['"', ')']).escape_debug().to_string()
+    };
+    let names: Vec<String> = presented.iter().take(NAMES_MAX).map(bare).collect();
+    match presented.len() {
+        0 => "no name at all (its CN does not count)".to_owned(),
+        1..=NAMES_MAX => names.join(", "),
+        _ => format!("{} and others", names.join(", ")),
+    }
+}
+
+/// A number of seconds, roughly. The words change rarely, so a log can tell a new failure from a repeated one.
+pub(crate) fn span_in_words(seconds: u64) -> String {
+    match seconds / 3600 {
+        0 => "less than an hour".to_owned(),
+        1 => "an hour".to_owned(),
+        hours @ 2..48 => format!("{hours} hours"),
+        hours => format!("{} days", hours / 24),
+    }
+}

@@ -1,0 +1,45 @@
+//! TLS on a [`Socket`]: the handshakes of both ends.
+//!
+//! Only the end that accepts a connection shows a certificate. The other end proves who it is inside the connection,
+//! with the peer secret or the client token.
+
+mod authorities;
+mod failure;
+
+use std::io;
+use std::sync::Arc;
+use std::time::Duration;
+
+use rustls::ServerConfig;
+use rustls::crypto::{CryptoProvider, ring};
+use rustls::server::Acceptor;
+use tokio::sync::Semaphore;
+use tokio_rustls::LazyConfigAcceptor;
+
+use super::{Socket, spawn_blocking};
+
+pub use authorities::Authorities;
+pub(crate) use failure::{HandshakeFailed, Truster, explain, span_in_words};
+
+/// How long a handshake may take.
+pub(crate) const HANDSHAKE_TIMEOUT: Duration = Duration::from_secs(3);
+
+/// The algorithms that TLS uses.
+#[expect(deprecated, reason = "the provider with post-quantum algorithms needs more tools to be built")]
+pub(crate) fn provider() -> Arc<CryptoProvider> {
+    Arc::new(ring::default_provider())
+}
+
+/// Answers the handshake of a client, however long the client takes.
+pub(crate) async fn accept(socket: Socket, config: Arc<ServerConfig>) -> io::Result<Socket> {
+    // A signature with an RSA key takes milliseconds. Other threads make it, and only a few at a time, so that a crowd
+    // of new clients delays no heartbeat.
+    static SIGNERS: Semaphore = Semaphore::const_new(2);
+    let hello = LazyConfigAcceptor::new(Acceptor::default(), socket).await?;
+    let signer = SIGNERS.acquire().await.map_err(io::Error::other)?;
+    let rest = spawn_blocking(move || {
+        let _signer = signer;
+        hello.into_stream(config)
+    });
+    Ok(Socket::Tls(Box::new(rest.await?.await?.into())))
+}

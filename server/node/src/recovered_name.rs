@@ -1,0 +1,18 @@
+//! The names that `mini-raft recover` gives to clusters: `recovered-`, and 16 random hexadecimal digits.
+
+const PREFIX: &str = "recovered-";
+
+/// What to do about a node of another cluster that meets a recovered one.
+pub(crate) const ADVICE: &str = "`mini-raft recover` made a new cluster, which no old node can enter: stop the old \
+     node, move its directory aside, and let it join with an empty one";
+
+/// The name for this random number.
+pub(crate) fn of(number: u64) -> String {
+    format!("{PREFIX}{number:016x}")
+}
+
+/// The random digits in the name of a recovered cluster; `None` for any other name.
+pub(crate) fn digits_in(cluster: &str) -> Option<&str> {
+    let is_hexadecimal = |digits: &str| digits.bytes().all(|byte| matches!(byte, b'0'..=b'9' | b'a'..=b'f'));
+    cluster.strip_prefix(PREFIX).filter(|digits| digits.len() == 16 && is_hexadecimal(digits))
+}

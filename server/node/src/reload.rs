@@ -1,0 +1,34 @@
+//! What a node does on SIGHUP: it reads the files of its client token and of TLS again.
+
+use crate::settings::NodeSettings;
+
+/// Reads the files, and logs the result. A wrong file of one kind does not keep the other kind from being read.
+pub(crate) fn reload(settings: &NodeSettings) {
+    if let Some(token) = &settings.client_token {
+        match token.reload() {
+            Ok((count, warning)) => {
+                warning.iter().for_each(|warning| tracing::warn!("{warning}"));
+                let tokens = if count == 1 { "one token" } else { "two tokens" };
+                tracing::info!("SIGHUP: read the client token again, and accepts {tokens} now");
+            }
+            Err(why) => tracing::error!("SIGHUP: the client token stays as it was: {why}"),
+        }
+    }
+    if let Some(tls) = &settings.tls {
+        match tls.reload() {
+            Ok(warnings) => {
+                warnings.iter().for_each(|warning| tracing::warn!("{warning}"));
+                tracing::info!("SIGHUP: read the certificate, the key and the authorities again");
+            }
+            Err(why) => tracing::error!(
+                "SIGHUP: the certificate, the key and the authorities stay as they were: {why}"
+            ),
+        }
+    }
+    if settings.client_token.is_none() && settings.tls.is_none() {
+        tracing::warn!(
+            "SIGHUP changes nothing, because this node has neither a client token nor a certificate to read again: \
+             restart it to change its settings, or stop it with SIGTERM"
+        );
+    }
+}

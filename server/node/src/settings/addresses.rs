@@ -1,0 +1,31 @@
+//! Where a node learns the addresses at its start: from `--peers`, from its data directory, or from a member.
+
+use std::path::Path;
+
+use super::mistakes::BadValue;
+use super::peers::{BadPeerUrl, Peer, PeerUrl};
+use crate::storage::{RealFiles, Remembered};
+use mini_raft_protocol::NodeId;
+
+/// The value of `--join`: whether the node joins, and the members that it asks to add it.
+pub(super) fn join(text: &str) -> Result<(bool, Vec<PeerUrl>), BadValue> {
+    if let Ok(joins) = text.parse() {
+        return Ok((joins, Vec::new()));
+    }
+    let urls = text.split(',').map(|url| url.trim().parse()).collect::<Result<_, BadPeerUrl>>();
+    let mend = "give the URL of a member, as in --join http://10.0.0.1:8000";
+    Ok((true, urls.map_err(|bad| BadValue::new(bad.to_string(), mend))?))
+}
+
+/// The nodes that a data directory knows, as the node `own` sees them. `None` if there is no data directory yet.
+pub(super) fn remembered(data: &Path, own: NodeId, is_tls: bool) -> Option<Vec<Peer>> {
+    // The node reports what is wrong with a directory that cannot be read.
+    let Ok(Remembered { cluster, addresses, .. }) = Remembered::read(&RealFiles::at(data)) else {
+        return Some(Vec::new());
+    };
+    let peer = |(id, authority)| {
+        let url = format!("http://{authority}").parse::<PeerUrl>().ok()?;
+        Some(Peer { id, url: url.with_tls(is_tls) })
+    };
+    cluster.map(|_| addresses.all(own).into_iter().filter_map(peer).collect())
+}

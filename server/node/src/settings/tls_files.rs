@@ -1,0 +1,232 @@
+//! The certificate, the key and the authorities of a node that speaks TLS, from their files.
+
+use std::fmt;
+use std::fs;
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+use std::time::Duration;
+
+use rustls::client::{verify_server_cert_signed_by_trust_anchor, verify_server_name};
+use rustls::pki_types::pem::PemObject;
+use rustls::pki_types::{CertificateDer, PrivateKeyDer, UnixTime};
+use rustls::server::ParsedCertificate;
+use rustls::{CertificateError, RootCertStore, ServerConfig};
+use tokio::sync::watch;
+
+use super::file_text::{decode, first_false_space};
+use super::mistakes::BadValue;
+use super::{PeerUrl, secret_file};
+use crate::platform::os;
+use crate::platform::tls::{Authorities, Truster, explain, provider, span_in_words};
+use crate::shell::shell_word;
+
+/// The keys of the three settings.
+pub(super) const CERT: &str = "tls_cert_file";
+pub(super) const KEY: &str = "tls_key_file";
+pub(super) const CA: &str = "tls_ca_file";
+
+/// Maximum size of a file, in bytes. A file with all public authorities is far smaller.
+const FILE_MAX: u64 = 4 << 20;
+/// A node warns of a certificate that expires within this time.
+const EXPIRY_WARNING: Duration = Duration::from_secs(14 * 24 * 3600);
+
+/// What a node needs to speak TLS. Clones share it, and see what [`reload`](NodeTls::reload) reads.
+#[derive(Clone)]
+pub struct NodeTls {
+    files: Arc<TlsFiles>,
+    server: watch::Sender<Arc<ServerConfig>>,
+    authorities: Authorities,
+}
+
+/// The files, and the URL for which the certificate must be valid.
+#[derive(Debug)]
+pub(super) struct TlsFiles {
+    pub(super) cert: PathBuf,
+    pub(super) key: PathBuf,
+    pub(super) ca: PathBuf,
+    pub(super) own_url: Option<PeerUrl>,
+}
+
+/// Mistakes, each with the key of the setting that names the wrong file.
+type Mistakes = Vec<(&'static str, BadValue)>;
+
+impl NodeTls {
+    /// Reads the files, and checks the certificate as a peer will. Returns warnings too.
+    pub(super) fn read(files: TlsFiles) -> Result<(NodeTls, Vec<String>), Mistakes> {
+        let (server, roots, warnings) = files.read()?;
+        let (server, authorities) = (watch::Sender::new(server), Authorities::of(roots, Truster::Node));
+        Ok((NodeTls { files: Arc::new(files), server, authorities }, warnings))
+    }
+
+    /// Reads the files again, for the connections that begin from now on. Returns warnings. If one file is wrong, this
+    /// changes nothing, and says why.
+    pub(crate) fn reload(&self) -> Result<Vec<String>, String> {
+        let (server, roots, warnings) = self.files.read().map_err(|mistakes| {
+            let words = mistakes.iter().map(|(_, BadValue { what, mend })| format!("{what}; {mend}"));
+            words.collect::<Vec<_>>().join(". ")
+        })?;
+        self.server.send_replace(server);
+        self.authorities.replace(roots);
+        Ok(warnings)
+    }
+
+    /// The current certificate and key.
+    pub(crate) fn server(&self) -> Arc<ServerConfig> {
+        self.server.borrow().clone()
+    }
+
+    /// The authorities that must have signed the certificates of the peers.
+    pub(crate) fn authorities(&self) -> &Authorities {
+        &self.authorities
+    }
+}
+
+impl fmt::Debug for NodeTls {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        self.files.fmt(f)
+    }
+}
+
+/// Reads the authorities that a client trusts from a PEM file.
+///
+/// # Errors
+/// Says what is wrong with the file, and how to mend it.
+pub fn authorities_in(file: &Path) -> anyhow::Result<Authorities> {
+    let roots = roots_in(file).map_err(|BadValue { what, mend }| anyhow::anyhow!("{what}; {mend}"))?;
+    Ok(Authorities::of(roots, Truster::Client))
+}
+
+impl TlsFiles {
+    fn read(&self) -> Result<(Arc<ServerConfig>, RootCertStore, Vec<String>), Mistakes> {
+        let (chain, (key, of_key), roots) =
+            match (certificates_in(&self.cert), key_in(&self.key), roots_in(&self.ca)) {
+                (Ok(chain), Ok(key), Ok(roots)) => (chain, key, roots),
+                (chain, key, roots) => {
+                    let all = [(CERT, chain.err()), (KEY, key.err()), (CA, roots.err())];
+                    return Err(all.into_iter().filter_map(|(key, wrong)| Some((key, wrong?))).collect());
+                }
+            };
+        let of_expiry = self.check(&chain, &roots).map_err(|wrong| vec![(CERT, wrong)])?;
+        let server = self.server(chain, key).map_err(|wrong| vec![(KEY, wrong)])?;
+        Ok((Arc::new(server), roots, of_key.into_iter().chain(of_expiry).collect()))
+    }
+
+    /// Checks the certificate as a peer will. Returns a warning if it expires soon.
+    fn check(&self, chain: &[CertificateDer<'_>], roots: &RootCertStore) -> Result<Option<String>, BadValue> {
+        let subject = format!("the certificate in {}", self.cert.display());
+        let bad = |error: rustls::Error| {
+            let (what, mend) = explain(&error, &subject, Truster::Node);
+            BadValue::new(what, mend)
+        };
+        let own = ParsedCertificate::try_from(&chain[0]).map_err(bad)?;
+        let algorithms = provider().signature_verification_algorithms.all;
+        let check_at =
+            |time| verify_server_cert_signed_by_trust_anchor(&own, roots, &chain[1..], time, algorithms);
+        let now = UnixTime::now();
+        check_at(now).map_err(bad)?;
+        if let Some(url) = &self.own_url {
+            let name = Authorities::name_in(url.host());
+            let name =
+                name.map_err(|error| BadValue::new(error.to_string(), "give this node another address"))?;
+            verify_server_name(&own, &name).map_err(bad)?;
+        }
+        Ok(match check_at(UnixTime::since_unix_epoch(Duration::from_secs(now.as_secs()) + EXPIRY_WARNING)) {
+            Err(rustls::Error::InvalidCertificate(CertificateError::ExpiredContext {
+                not_after, ..
+            })) => {
+                let left = span_in_words(not_after.as_secs().saturating_sub(now.as_secs()));
+                Some(format!("{subject} expires in {left}: renew it, and send this node SIGHUP"))
+            }
+            _ => None,
+        })
+    }
+
+    fn server(
+        &self,
+        chain: Vec<CertificateDer<'static>>,
+        key: PrivateKeyDer<'static>,
+    ) -> Result<ServerConfig, BadValue> {
+        let builder = ServerConfig::builder_with_provider(provider()).with_safe_default_protocol_versions();
+        let builder = builder.expect("ring knows the usual versions").with_no_client_auth();
+        let (key_file, cert_file) = (self.key.display(), self.cert.display());
+        let mut config = builder.with_single_cert(chain, key).map_err(|error| match error {
+            rustls::Error::InconsistentKeys(_) => BadValue::new(
+                format!("the key in {key_file} does not belong to the certificate in {cert_file}"),
+                "name the key for which that certificate was made",
+            ),
+            _ => BadValue::new(
+                format!("the key in {key_file} cannot be used"),
+                "use ECDSA with P-256 or P-384, Ed25519, or RSA with 2048 to 4096 bits",
+            ),
+        })?;
+        config.alpn_protocols = vec![b"http/1.1".to_vec(), b"http/1.0".to_vec()];
+        Ok(config)
+    }
+}
+
+fn roots_in(file: &Path) -> Result<RootCertStore, BadValue> {
+    let mut roots = RootCertStore::empty();
+    for certificate in certificates_in(file)? {
+        roots.add(certificate).map_err(|_| {
+            BadValue::new(format!("{} holds a damaged certificate", file.display()), "copy the file again")
+        })?;
+    }
+    Ok(roots)
+}
+
+/// Reads at least one certificate.
+fn certificates_in(file: &Path) -> Result<Vec<CertificateDer<'static>>, BadValue> {
+    let (text, _) = text_in(file)?;
+    let certificates: Result<Vec<_>, _> = CertificateDer::pem_slice_iter(text.as_bytes()).collect();
+    certificates.ok().filter(|all| !all.is_empty()).ok_or_else(|| {
+        let mend = "name a whole PEM file with a line -----BEGIN CERTIFICATE-----";
+        BadValue::new(format!("{} holds no valid certificate{}", file.display(), instead(&text)), mend)
+    })
+}
+
+/// Reads a key. Returns a warning too if all users may read it.
+fn key_in(file: &Path) -> Result<(PrivateKeyDer<'static>, Option<String>), BadValue> {
+    let (text, mode) = text_in(file)?;
+    if text.contains("BEGIN ENCRYPTED PRIVATE KEY") || text.contains("Proc-Type: 4,ENCRYPTED") {
+        let mend = format!("name a copy without one, from: openssl pkey -in {} -out COPY", shell_word(file));
+        return Err(BadValue::new(format!("the key in {} has a password", file.display()), mend));
+    }
+    let key = PrivateKeyDer::from_pem_slice(text.as_bytes()).map_err(|_| {
+        let mend = "name a whole PEM file with a line such as -----BEGIN PRIVATE KEY-----";
+        BadValue::new(format!("{} holds no valid private key{}", file.display(), instead(&text)), mend)
+    })?;
+    Ok((key, secret_file::check_mode(file, mode)?))
+}
+
+/// What a file holds instead of what it should, as the end of a sentence.
+fn instead(text: &str) -> String {
+    let label = text.lines().find_map(|line| line.trim().strip_prefix("-----BEGIN ")?.strip_suffix("-----"));
+    match (first_false_space(text), label) {
+        (_, None) if text.contains(char::REPLACEMENT_CHARACTER) => {
+            " (it is no text, but perhaps DER or PKCS #12)".to_owned()
+        }
+        (Some(cause), _) => format!(" ({cause})"),
+        (None, Some(label)) => format!(" (it begins with {:?})", label.to_lowercase()),
+        (None, None) => String::new(),
+    }
+}
+
+/// Returns the text of a file, and its permissions.
+fn text_in(file: &Path) -> Result<(String, u32), BadValue> {
+    let mend = "name a PEM file that this user may read";
+    let cannot = |error| BadValue::new(format!("{} cannot be read: {error}", file.display()), mend);
+    let metadata = fs::metadata(file).map_err(cannot)?;
+    if metadata.is_dir() || metadata.len() > FILE_MAX {
+        return Err(BadValue::new(
+            format!("{} is no file of at most {FILE_MAX} bytes", file.display()),
+            mend,
+        ));
+    }
+    let bytes = fs::read(file).map_err(cannot)?;
+    // Only the certificates must be ASCII. The comments between them may have any encoding.
+    let text = decode(&bytes).unwrap_or_else(|_| String::from_utf8_lossy(&bytes));
+    Ok((text.into_owned(), os::mode(&metadata)))
+}
+
+#[cfg(all(test, unix))]
+mod tests;

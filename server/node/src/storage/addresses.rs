@@ -1,0 +1,90 @@
+//! `addresses.json`: where the nodes are, so that a node can start without `--peers`.
+//!
+//! A node needs the addresses before it can learn which entries of its log are committed, so it keeps them here too.
+//! Nothing is lost with the file: `--peers`, the log and the other nodes can replace it. Released versions ignore it.
+
+use std::collections::BTreeMap;
+
+use mini_raft_protocol::NodeId;
+use serde::{Deserialize, Serialize};
+
+use super::checksummed_json::with_checksum;
+use super::error::{FileError, StorageProblem, UnusableDirectory, WriteError};
+use super::files::Files;
+use super::read_directory::read_sealed;
+use super::segment::FORMAT;
+use super::state::{STATE, STATE_DRAFT, StateFile, rename, sync_dir, write_draft};
+use crate::store::AddressBook;
+
+const ADDRESSES: &str = "addresses.json";
+
+/// What a node knows about the addresses in its cluster. Each is `HOST:PORT`.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(expecting = "an object")]
+pub struct KnownAddresses {
+    /// The latest committed book that the node has seen.
+    pub book: AddressBook,
+    /// Addresses that this node uses in place of the book's, until the book changes them.
+    pub local: BTreeMap<NodeId, String>,
+    /// The last `--peers`, which shows what an operator has changed since.
+    pub listed: BTreeMap<NodeId, String>,
+    /// The address that an operator has given this node, whatever the book says.
+    pub advertised: Option<String>,
+}
+
+impl KnownAddresses {
+    /// The address of each node, as the node `own` sees it.
+    pub fn all(&self, own: NodeId) -> BTreeMap<NodeId, &str> {
+        let in_book = self.book.nodes.iter().map(|(id, address)| (*id, address.authority.as_str()));
+        let local = self.local.iter().map(|(id, authority)| (*id, authority.as_str()));
+        in_book.chain(local).chain(self.advertised.as_deref().map(|it| (own, it))).collect()
+    }
+
+    /// Makes the file durable. It borrows the draft of `state.json`, which a start removes if a crash has left it.
+    pub(super) fn write(&self, files: &dyn Files) -> Result<(), WriteError> {
+        #[derive(Serialize)]
+        struct File<'a> {
+            format: u32,
+            #[serde(flatten)]
+            addresses: &'a KnownAddresses,
+        }
+        let (bytes, _) = with_checksum(&File { format: FORMAT, addresses: self });
+        write_draft(files, STATE_DRAFT, &bytes)?;
+        rename(files, STATE_DRAFT, ADDRESSES)?;
+        sync_dir(files, "")
+    }
+}
+
+/// What a data directory says about its cluster. A node needs this before it has read its log.
+#[derive(Clone, Debug, Default)]
+pub struct Remembered {
+    /// The name of the cluster; `None` if there is no data directory yet.
+    pub cluster: Option<String>,
+    /// The addresses; none in a directory of a released version.
+    pub addresses: KnownAddresses,
+    /// What is wrong with the file of the addresses, which is then left out.
+    pub damage: Option<StorageProblem>,
+}
+
+impl Remembered {
+    /// Reads two small files, without a lock.
+    ///
+    /// # Errors
+    /// When the directory does not show whose it is.
+    pub fn read(files: &dyn Files) -> Result<Remembered, UnusableDirectory> {
+        let names = files.list("").map_err(FileError::with(files, "", "listing"))?.unwrap_or_default();
+        let has = |name: &str| names.iter().any(|other| other == name);
+        let mut remembered = Remembered::default();
+        if !has(STATE) {
+            return Ok(remembered);
+        }
+        remembered.cluster = Some(read_sealed::<StateFile>(files, STATE)??.cluster);
+        if has(ADDRESSES) {
+            match read_sealed(files, ADDRESSES)? {
+                Ok(addresses) => remembered.addresses = addresses,
+                Err(problem) => remembered.damage = Some(problem),
+            }
+        }
+        Ok(remembered)
+    }
+}

@@ -1,0 +1,159 @@
+//! What `mini-raft recover` needs: reads a data directory without changing it, and makes one that begins with a
+//! snapshot.
+//!
+//! A directory has the file `RECOVERING` until it is complete. Without that, a crash could leave the directory of a
+//! working cluster that has no keys.
+
+use std::fs;
+use std::path::Path;
+use std::sync::Arc;
+
+use mini_raft_protocol::{HardState, Index, NodeId, Persistent, Snapshot, Write, WriteId};
+
+use super::error::{FileError, ProblemKind, StorageProblem, UnusableDirectory, place};
+use super::files::{Files, RealFiles};
+use super::lock::Lock;
+use super::read_directory::{LOCK, Reading, blank};
+use super::{DirectoryOwner, StorageOptions, create};
+
+/// The file that marks a directory whose recovery is not complete.
+pub(super) const RECOVERING: &str = "RECOVERING";
+/// The folder that a new file system has.
+const LOST_AND_FOUND: &str = "lost+found";
+
+/// What a data directory holds.
+#[derive(Debug)]
+pub(crate) struct Remains {
+    pub(crate) owner: DirectoryOwner,
+    pub(crate) persistent: Persistent,
+    /// The voters that count while the log and the snapshot name none.
+    pub(crate) first_voters: Vec<NodeId>,
+    /// The last entry that the node has noted as committed. Earlier versions noted none.
+    pub(crate) committed: Index,
+    /// What an operator should know, as sentences.
+    pub(crate) notes: Vec<String>,
+}
+
+/// Reads what a node would start with.
+pub(crate) fn read_remains(files: &dyn Files) -> Result<Remains, UnusableDirectory> {
+    const ANOTHER_SOURCE: &str = "Recover from the directory of another node, or from a backup";
+    refuse_unfinished(files)?;
+    let mut reading = Reading::of(files, None)?;
+    reading.problems.extend(reading.is_blank.then(|| blank(files)));
+    let Some(state) = reading.state.take().filter(|_| reading.problems.is_empty()) else {
+        let advised = |problem: StorageProblem| match problem.kind {
+            ProblemKind::Damaged | ProblemKind::Missing => {
+                StorageProblem { advice: ANOTHER_SOURCE, ..problem }
+            }
+            ProblemKind::NotOurs => {
+                StorageProblem { advice: "Name the data directory of one node, or a backup", ..problem }
+            }
+            _ => problem,
+        };
+        return Err(UnusableDirectory { problems: reading.problems.into_iter().map(advised).collect() });
+    };
+    let torn = reading.log.torn.as_ref().map(|torn| {
+        let file = place(files, &torn.name);
+        format!("{}: the last record is torn, and was left out: nobody had relied on it", file.display())
+    });
+    let contradicted = reading.contradiction.map(|it| {
+        format!(
+            "{} contradicted entry {}: this is the history of {}, not that of the other nodes",
+            it.leader, it.index, state.node
+        )
+    });
+    let damage = reading.survivable.iter().map(|problem| format!("not needed: {}", problem.finding()));
+    let notes = contradicted.into_iter().chain(torn).chain(damage).collect();
+    let noted = state.promises.get(&state.node).map(|own| own.index);
+    Ok(Remains {
+        committed: noted.max(reading.contradiction.map(|it| it.committed)).unwrap_or(Index::ZERO),
+        persistent: reading.persistent(),
+        owner: DirectoryOwner { cluster: state.cluster, node: state.node },
+        first_voters: state.first_voters,
+        notes,
+    })
+}
+
+/// Refuses a directory whose recovery was interrupted.
+pub(super) fn refuse_unfinished(files: &dyn Files) -> Result<(), UnusableDirectory> {
+    if !names_in(files)?.iter().any(|name| name == RECOVERING) {
+        return Ok(());
+    }
+    let found = "one that `mini-raft recover` has not finished";
+    let problem = StorageProblem::new(ProblemKind::NotOurs, place(files, ""), "a complete directory", found);
+    Err(StorageProblem { advice: "Empty it, and run `mini-raft recover` again", ..problem }.into())
+}
+
+/// Refuses a directory into which a recovery must not write, because it holds something.
+///
+/// # Errors
+/// Names a file in it.
+pub fn refuse_occupied(files: &dyn Files) -> Result<(), UnusableDirectory> {
+    refuse_unfinished(files)?;
+    let Some(name) = names_in(files)?.into_iter().find(|name| name != LOCK && name != LOST_AND_FOUND) else {
+        return Ok(());
+    };
+    let found = format!("{name:?} in it");
+    let problem =
+        StorageProblem::new(ProblemKind::NotOurs, place(files, ""), "a new or empty directory", found);
+    let advice = "A recovery overwrites nothing: move the directory aside, or name another one";
+    Err(StorageProblem { advice, ..problem }.into())
+}
+
+/// Makes the data directory of a node that begins with this snapshot, and asks no peer how to begin.
+pub(crate) fn make_recovered(
+    files: Box<dyn Files>,
+    owner: &DirectoryOwner,
+    snapshot: Snapshot,
+) -> Result<(), UnusableDirectory> {
+    refuse_occupied(&*files)?;
+    let marked = files.create(RECOVERING).and_then(|mut file| file.sync()).and_then(|()| files.sync_dir(""));
+    marked.map_err(FileError::with(&*files, RECOVERING, "creating"))?;
+    let (mut storage, _) = create::open(files, owner, &StorageOptions::default())?;
+    let files = storage.files.clone();
+    let hard_state = HardState { current_term: snapshot.last_included.term, ..HardState::default() };
+    let voters = snapshot.configuration.voters().to_vec();
+    let write = Write {
+        id: WriteId(1),
+        hard_state: Some(hard_state),
+        snapshot: Some(Arc::new(snapshot)),
+        truncate_from: None,
+        entries: Arc::new([]),
+    };
+    let written = storage.write(&[write]).and_then(|()| storage.born(&voters)).and_then(|()| storage.close());
+    written.map_err(FileError::from)?;
+    let unmarked = files.remove(RECOVERING).and_then(|()| files.sync_dir(""));
+    Ok(unmarked.map_err(FileError::with(&*files, RECOVERING, "removing"))?)
+}
+
+/// Like [`make_recovered`], on the real file system. If it fails, it removes what it has made.
+pub(crate) fn make_recovered_at(
+    dir: &Path,
+    owner: &DirectoryOwner,
+    snapshot: Snapshot,
+) -> Result<(), UnusableDirectory> {
+    let (files, is_new) = (RealFiles::at(dir), !dir.exists());
+    refuse_occupied(&files)?;
+    create::make_root(dir)?;
+    let _lock = Lock::take(dir)?;
+    // With the lock, no node can add a file any more. So all files that come from now on are this recovery's.
+    refuse_occupied(&files)?;
+    make_recovered(Box::new(RealFiles::at(dir)), owner, snapshot).inspect_err(|_| {
+        // The first error is the one to report. If this fails too, the mark stays, because it goes last.
+        let _ = empty(dir).and_then(|()| if is_new { fs::remove_dir(dir) } else { Ok(()) });
+    })
+}
+
+fn empty(dir: &Path) -> std::io::Result<()> {
+    let mut names = RealFiles::at(dir).list("")?.unwrap_or_default();
+    names.retain(|name| name != LOST_AND_FOUND);
+    names.sort_by_key(|name| name == RECOVERING);
+    let remove = |path: std::path::PathBuf| {
+        if path.is_dir() { fs::remove_dir_all(path) } else { fs::remove_file(path) }
+    };
+    names.iter().try_for_each(|name| remove(dir.join(name)))
+}
+
+fn names_in(files: &dyn Files) -> Result<Vec<String>, FileError> {
+    Ok(files.list("").map_err(FileError::with(files, "", "listing"))?.unwrap_or_default())
+}

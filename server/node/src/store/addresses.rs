@@ -1,0 +1,89 @@
+//! The address book: where the nodes are, as the log replicates it.
+//!
+//! A cluster has none until a node joins or moves. Until then its entries, snapshots and digests are those that
+//! released versions read.
+
+use std::collections::BTreeMap;
+
+use mini_raft_protocol::NodeId;
+use serde::{Deserialize, Serialize};
+
+/// The first byte of a command that holds an address book. Commands for keys begin with 1.
+const KIND: u8 = 2;
+
+/// The addresses of the members, and of removed nodes whose id and address nobody has taken since.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct AddressBook {
+    /// Counts the changes; 0 while the cluster has no book. A book replaces only one of a lower version, so of two
+    /// changes to the same book only the first counts.
+    pub version: u64,
+    /// The nodes.
+    pub nodes: BTreeMap<NodeId, Address>,
+    /// The disks of nodes whose id or address another node has taken, the latest last.
+    pub retired_disks: Vec<u64>,
+}
+
+/// What the address book says about one node.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Address {
+    /// The `HOST:PORT` at which peers and clients reach the node.
+    pub authority: String,
+    /// The version of the book in which the node got this address.
+    pub since: u64,
+    /// The disk with which the node joined; `None` if it came from `--peers`.
+    pub disk: Option<u64>,
+    /// Whether the node is to become a voter when it has caught up.
+    pub joining: bool,
+}
+
+impl AddressBook {
+    /// Encodes the command that makes this the cluster's book.
+    pub fn encode(&self) -> Vec<u8> {
+        postcard::to_extend(self, vec![KIND]).expect("a book has nothing of unknown length")
+    }
+
+    /// The book in a command; `None` for any other command.
+    pub fn decode(command: &[u8]) -> Option<AddressBook> {
+        match postcard::take_from_bytes(command.strip_prefix(&[KIND])?) {
+            Ok((book, [])) => Some(book),
+            _ => None,
+        }
+    }
+
+    /// Whether the cluster has a book.
+    pub fn exists(&self) -> bool {
+        self.version > 0
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::super::{Store, WriteResult};
+    use super::*;
+
+    fn book(version: u64, authority: &str) -> AddressBook {
+        let address =
+            Address { authority: authority.to_owned(), since: version, disk: Some(7), joining: false };
+        AddressBook { version, nodes: [(NodeId(3), address)].into(), retired_disks: vec![5] }
+    }
+
+    #[test]
+    fn of_two_changes_to_one_book_only_the_first_counts() {
+        let mut store = Store::new();
+        assert_eq!(store.apply(1, &book(1, "a").encode()).outcome, WriteResult::Replaced { mod_index: 1 });
+        let late = store.apply(2, &book(1, "b").encode()).outcome;
+        assert_eq!(late, WriteResult::PreconditionFailed { current: None });
+        assert_eq!(*store.addresses(), book(1, "a"));
+    }
+
+    #[test]
+    fn snapshot_and_digest_show_a_book_only_if_there_is_one() {
+        let (mut with, mut without) = (Store::new(), Store::new());
+        with.apply(1, &book(1, "a").encode());
+        without.apply(1, b"");
+        assert_ne!(with.digest(), without.digest());
+        let restored = Store::restore(&with.freeze().encode()).expect("a snapshot");
+        assert_eq!((restored.addresses(), restored.digest()), (&book(1, "a"), with.digest()));
+        assert!(without.freeze().encode().starts_with(b"MRKV\x01"));
+    }
+}

@@ -1,0 +1,83 @@
+//! Decides which commands a leader may propose without growing the store beyond its quota.
+//!
+//! The state machine itself knows no quota, so replicas with different quotas stay equal.
+
+use std::collections::BTreeMap;
+
+use super::command::{StoreCommand, StoreOp};
+use super::machine::Store;
+
+/// Memory that a key takes besides its own bytes and its value: its tag, two lengths, and its position in a snapshot.
+const KEY_OVERHEAD: u64 = 32;
+
+/// How much of the quota a key with a value of this length takes, in bytes.
+pub(super) fn cost(key: &str, value_bytes: usize) -> u64 {
+    (key.len() + value_bytes) as u64 + KEY_OVERHEAD
+}
+
+/// The most that this encoded command can add to the size of a store.
+pub(crate) fn growth_max(command: &[u8]) -> u64 {
+    command.len() as u64 + KEY_OVERHEAD
+}
+
+/// The size that a store may reach with the commands that it has not applied yet. A delete makes room only when it is
+/// applied, because its condition may fail.
+pub(crate) struct Forecast<'a> {
+    store: &'a Store,
+    /// The greatest size, in bytes.
+    size: u64,
+    /// The greatest cost of each key that the commands name.
+    costs: BTreeMap<&'a str, u64>,
+    /// The new `Idempotency-Key`s of the commands, each with the time of its first use.
+    requests: BTreeMap<&'a str, u64>,
+    /// The cluster's time after the commands, in milliseconds.
+    time_ms: u64,
+}
+
+impl<'a> Forecast<'a> {
+    /// Begins with the store, and the encoded commands that it will apply next.
+    pub(crate) fn of(store: &'a Store, commands: impl Iterator<Item = &'a [u8]>) -> Forecast<'a> {
+        let mut forecast = Forecast {
+            store,
+            size: store.size(),
+            costs: BTreeMap::new(),
+            requests: BTreeMap::new(),
+            time_ms: store.time_ms(),
+        };
+        for command in commands {
+            forecast.admit(command, u64::MAX);
+        }
+        forecast
+    }
+
+    /// Adds this encoded command, and returns `true`, unless it may grow the store beyond the quota.
+    pub(crate) fn admit(&mut self, command: &'a [u8], quota: u64) -> bool {
+        let Ok(StoreCommand { at_ms, request, op }) = StoreCommand::decode(command) else { return true };
+        let request = request.map(|request| request.key);
+        self.time_ms = self.time_ms.max(at_ms);
+        let used_ms =
+            request.and_then(|key| self.requests.get(key).copied().or_else(|| self.store.last_use_ms(key)));
+        // Its client must learn what became of the first attempt. But a request that is forgotten by then is a new one.
+        if used_ms.is_some_and(|used_ms| self.store.will_remember(used_ms, self.time_ms, self.requests.len()))
+        {
+            return true;
+        }
+        let (key, stored) = (op.key(), self.store.record(op.key()));
+        let pending = self.costs.get(key).copied();
+        let before = pending.or(stored.map(|record| cost(key, record.value.len()))).unwrap_or(0);
+        let will_fail = pending.is_none() && !op.condition().holds(stored.map(|record| record.mod_index));
+        let growth = match op {
+            StoreOp::Put { value, .. } if !will_fail => cost(key, value.len()).saturating_sub(before),
+            _ => 0,
+        };
+        if growth > 0 && self.size + growth > quota {
+            return false;
+        }
+        self.size += growth;
+        if !will_fail {
+            self.costs.insert(key, before + growth);
+        }
+        self.requests.extend(request.filter(|_| used_ms.is_none()).map(|key| (key, self.time_ms)));
+        true
+    }
+}

@@ -1,0 +1,117 @@
+//! `mini-raft backup`: saves the store of one moment in a file.
+
+use std::path::{Path, PathBuf};
+use std::process::ExitCode;
+use std::time::Duration;
+
+use anyhow::{Context, anyhow, ensure};
+use mini_raft_node::backup::BackupHead;
+use mini_raft_node::client::{BackupFailure, ClusterClient};
+use mini_raft_node::storage::{Files, RealFiles};
+use serde_json::json;
+use tempfile::NamedTempFile;
+
+use crate::interrupt::{Interrupted, interrupted};
+use crate::output::progress;
+use crate::output::text::{counted, harmless, json_text, thousands};
+use crate::target::{ClusterTarget, duration};
+use crate::{OutputFormat, exit, runtime};
+
+/// Save all keys of one moment in a file, while the cluster serves.
+///
+/// The backup has every write that was acknowledged before the command began. It replaces FILE only when it is
+/// complete, checked and on the disk. Only you can read it. `mini-raft recover` makes a new cluster from it.
+#[derive(Debug, clap::Args)]
+#[command(after_help = "\
+Examples:
+  mini-raft backup kv.backup
+  mini-raft backup kv.backup --url http://127.0.0.1:8000
+
+Exit status:
+  0  the backup is saved
+  2  the command line is wrong, the file cannot be written, or the leader is too old
+  3  the cluster sent no backup, or not all of it: try again
+  4  the backup is saved, but the result cannot be printed")]
+pub(crate) struct Args {
+    /// The file for the backup.
+    #[arg(value_name = "FILE")]
+    file: PathBuf,
+
+    #[command(flatten)]
+    target: ClusterTarget,
+
+    /// Give up if the cluster sends nothing for this time, for example 30 (seconds), 500ms or 2m.
+    #[arg(long, value_name = "TIME", default_value = "30", value_parser = duration)]
+    timeout: Duration,
+
+    /// How to print the result.
+    #[arg(long, value_enum, default_value_t = OutputFormat::Text)]
+    format: OutputFormat,
+}
+
+pub(crate) fn run(args: &Args) -> anyhow::Result<ExitCode> {
+    let name = args.file.display();
+    let file = place_of(&args.file)?;
+    let mut client = args.target.client(args.timeout)?;
+    let (head, bytes) = runtime::block_on(async {
+        let interrupted = interrupted()?;
+        tokio::select! {
+            saved = save(&mut client, &file) => saved,
+            () = interrupted => Err(Interrupted("no backup was saved, and an earlier one stays").into()),
+        }
+    })?;
+    let BackupHead { cluster, index, keys, .. } = head;
+    exit::print_done(&match args.format {
+        OutputFormat::Json => json_text(&json!({
+            "file": name.to_string(), "bytes": bytes, "cluster": cluster, "index": index, "keys": keys,
+        })),
+        OutputFormat::Text => format!(
+            "saved {} of cluster {}, as of entry {}, in {name} ({})\n",
+            counted(keys, "key", "keys"),
+            harmless(&cluster),
+            thousands(index),
+            counted(bytes, "byte", "bytes"),
+        ),
+    })?;
+    Ok(ExitCode::SUCCESS)
+}
+
+/// The file to replace. A link stays a link, and a device such as `/dev/null` must never be replaced.
+fn place_of(file: &Path) -> anyhow::Result<PathBuf> {
+    ensure!(file.as_os_str() != "-", "a backup cannot go to standard output: name a file");
+    let is_possible = !file.exists() || file.is_file();
+    ensure!(is_possible, "{} is no regular file: name a file for the backup", file.display());
+    // A link that leads nowhere may lead to a disk that is not mounted.
+    if file.is_symlink() {
+        return file.canonicalize().with_context(|| format!("cannot follow the link {}", file.display()));
+    }
+    Ok(file.to_owned())
+}
+
+/// Writes a draft beside the file, and renames it when it is complete. Dropping the draft removes it.
+async fn save(client: &mut ClusterClient, file: &Path) -> anyhow::Result<(BackupHead, u64)> {
+    let unchanged = || format!("{} was not written", file.display());
+    let dir = file.parent().filter(|dir| !dir.as_os_str().is_empty()).unwrap_or(Path::new("."));
+    let mut draft = NamedTempFile::with_prefix_in(".mini-raft-backup-", dir)
+        // The error's own text names the draft, which nobody knows.
+        .map_err(|error| anyhow!("cannot create a file in {}: {}", dir.display(), error.kind()))
+        .with_context(unchanged)?;
+    let bar = progress::of_keys(0);
+    let show = |done, total| {
+        bar.set_length(total);
+        bar.set_position(done);
+    };
+    let head = client.backup(draft.as_file_mut(), show).await.map_err(|failure| match failure {
+        // The exit status depends on this type.
+        BackupFailure::Call(failure) => anyhow::Error::from(failure),
+        other => other.into(),
+    });
+    bar.finish_and_clear();
+    let head = head.with_context(unchanged)?;
+    let synced = draft.as_file().sync_all().and_then(|()| draft.as_file().metadata());
+    let bytes = synced.with_context(unchanged)?.len();
+    draft.persist(file).map_err(|failure| failure.error).with_context(unchanged)?;
+    let not_durable = || format!("{} is written, but a power failure may undo that", file.display());
+    RealFiles::at(dir).sync_dir("").with_context(not_durable)?;
+    Ok((head, bytes))
+}

@@ -1,0 +1,216 @@
+//! "Add a node", "Remove a node", "Replace a machine", "Move a node" and "Replace a lost or damaged disk".
+
+use std::fs;
+use std::io::{Read, Write};
+use std::net::TcpListener;
+
+use mini_raft_core::replay::Reader;
+use mini_raft_node::storage::{RealFiles, Remembered};
+
+use super::site::MACHINES;
+use super::{Site, Writer, eventually, manual};
+use crate::script::stderr;
+
+const FOURTH: &str = "10.0.0.4";
+const FIFTH: &str = "10.0.0.5";
+
+/// The command of "Add a node" for this id and machine, which asks the node on `member`.
+fn join(id: &str, machine: &str, member: &str) -> String {
+    let [join] = manual::job("Add a node");
+    let join = join.replace("--join http://10.0.0.1:", &format!("--join http://{member}:"));
+    join.replace("node-3", id)
+        .replace("--advertise-url http://10.0.0.4:", &format!("--advertise-url http://{machine}:"))
+}
+
+/// The command of "Start a node again".
+fn restart(id: &str) -> String {
+    let [restart] = manual::job("Start a node again");
+    restart.replace("node-0", id)
+}
+
+/// Waits until the node on a machine is ready, and has these voters and no other members.
+fn until_voters(site: &mut Site, machine: &str, numbers: &[u32]) {
+    let voters: Vec<String> = numbers.iter().map(|number| format!("node-{number}")).collect();
+    site.until(machine, &format!("the voters {voters:?}"), |status| {
+        status.ready && status.voters == voters && status.outgoing.is_empty() && status.learners.is_empty()
+    });
+}
+
+/// The flags with which a command asks the node on this machine.
+fn via(machine: &str) -> String {
+    format!("--url http://{machine}:8000 --client-token-file client-token")
+}
+
+/// Runs a removal until it is done. An election may leave its outcome unknown.
+fn remove(site: &mut Site, command: &str, machine: &str) {
+    eventually(command, || {
+        let output = site.run(machine, &format!("{command} {}", via(machine)));
+        (output.status.success() || stderr(&output).contains("already as requested")).then_some(())
+    });
+}
+
+/// Starts a node that must end with an error which contains this text.
+fn assert_refused(site: &mut Site, machine: &str, command: &str, text: &str) {
+    site.start(machine, command);
+    assert!(!site.until_ended(machine).success(), "{command}");
+    assert!(site.log(machine).contains(text), "{command}: {}", site.log(machine));
+}
+
+#[test]
+fn a_cluster_grows_to_five_and_shrinks_without_restarts() {
+    // The new nodes need a snapshot, and some of them take their own while they catch up.
+    let mut site = Site::with_cluster("--snapshot-every 20");
+    let writer = Writer::start(site.client(&MACHINES));
+    site.start("operator", &format!("mini-raft record --for 3 -o run.jsonl {}", via(MACHINES[0])));
+    let (fourth, fifth) = (join("node-3", FOURTH, MACHINES[0]), join("node-4", FIFTH, MACHINES[1]));
+    site.start(FOURTH, &format!("{fourth} --snapshot-every 1"));
+    site.start(FIFTH, &fifth);
+    // A crash in the middle of the join.
+    site.until(MACHINES[0], "the address of node-4", |status| {
+        status.peers.iter().any(|it| it.id == "node-4")
+    });
+    site.kill(FIFTH);
+    site.start(FIFTH, &fifth);
+    for machine in [FOURTH, FIFTH] {
+        until_voters(&mut site, machine, &[0, 1, 2, 3, 4]);
+    }
+    assert!(site.until_ended("operator").success());
+    let mut reader = Reader::new();
+    for line in fs::read_to_string(site.path("operator", "run.jsonl")).expect("a recording").lines() {
+        reader.line(line).unwrap_or_else(|problem| panic!("{problem}: {line}"));
+    }
+    site.until_done(MACHINES[0], "mini-raft transfer node-3");
+    writer.until_more();
+
+    let [removal] = manual::job("Remove a node");
+    remove(&mut site, &removal, MACHINES[0]);
+    // Its command stays in its unit file.
+    site.kill(FOURTH);
+    site.start(FOURTH, &fourth);
+    site.until(FOURTH, "a node that has started", |status| status.loading.is_none());
+    remove(&mut site, &removal.replace("node-3", "node-0"), MACHINES[1]);
+    site.kill(FIFTH);
+    site.start(FIFTH, &restart("node-4"));
+    until_voters(&mut site, FIFTH, &[1, 2, 4]);
+    site.until(FIFTH, "a status without the removed nodes", |status| status.peers.len() == 3);
+    writer.finish(site.client(&[FIFTH]));
+}
+
+#[test]
+fn dead_machines_are_replaced_under_their_ids_and_cannot_come_back() {
+    let mut site = Site::with_cluster("");
+    let writer = Writer::start(site.client(&[MACHINES[2], FOURTH]));
+    let [removal, addition] = manual::job("Replace a machine");
+    site.kill(MACHINES[0]);
+    assert_refused(&mut site, FOURTH, &addition, "the id node-0 is in use");
+    remove(&mut site, &removal, MACHINES[1]);
+    site.start(FOURTH, &addition);
+    until_voters(&mut site, FOURTH, &[0, 1, 2]);
+    site.until_logged(FOURTH, "the join is over");
+
+    site.kill(MACHINES[1]);
+    site.start(FIFTH, &join("node-8", FIFTH, FOURTH));
+    until_voters(&mut site, FIFTH, &[0, 1, 2, 8]);
+    remove(&mut site, &removal.replace("node-0", "node-1"), FIFTH);
+    until_voters(&mut site, FIFTH, &[0, 2, 8]);
+
+    assert_refused(&mut site, MACHINES[0], &restart("node-0"), "has taken the place of this node-0");
+    writer.finish(site.client(&[FIFTH]));
+}
+
+#[test]
+fn a_node_moves_while_the_cluster_needs_it_and_one_that_was_off_finds_it() {
+    let mut site = Site::with_cluster("");
+    let writer = Writer::start(site.client(&MACHINES));
+    let [moved] = manual::job("Move a node");
+    site.kill(MACHINES[2]);
+    writer.until_more();
+    site.kill(MACHINES[1]);
+    let (old, new) = (site.path(MACHINES[1], "/var/lib/mini-raft"), site.path(FIFTH, "/var/lib/mini-raft"));
+    fs::rename(old, new).expect("the directory moves");
+    site.start(FIFTH, &moved);
+    site.until_logged(FIFTH, "the cluster knows this node at");
+    writer.until_more();
+
+    // Only the moved node can lead now, and the flags of the other one have its old address.
+    site.kill(MACHINES[0]);
+    site.start(MACHINES[2], &Site::first_start(2));
+    let url = site.url(FIFTH);
+    let status =
+        site.until(MACHINES[2], "the new address", |status| status.ready && status.peers[1].url == url);
+
+    // An address at which the node never arrives does not cut it off.
+    let data = RealFiles::at(&site.path(MACHINES[2], "/var/lib/mini-raft"));
+    eventually("the book on disk", || Remembered::read(&data).ok()?.addresses.book.exists().then_some(()));
+    site.kill(MACHINES[2]);
+    let wrong = Site::first_start(2).replace(MACHINES[1], FOURTH);
+    site.start(MACHINES[2], &format!("{wrong} --cluster {}", status.cluster));
+    site.until_logged(MACHINES[2], "uses that address again");
+    writer.finish(site.client(&[MACHINES[2]]));
+}
+
+#[test]
+fn a_lost_disk_is_replaced_with_one_command() {
+    let mut site = Site::with_cluster("");
+    let writer = Writer::start(site.client(&MACHINES));
+    let [replacement] = manual::job("Replace a lost or damaged disk");
+    site.kill(MACHINES[0]);
+    fs::remove_dir_all(site.path(MACHINES[0], "/var/lib/mini-raft")).expect("the disk is lost");
+    assert_refused(&mut site, MACHINES[0], &restart("node-0"), "--join URL");
+    site.start(MACHINES[0], &replacement);
+    site.until_logged(MACHINES[0], "the join is over");
+    until_voters(&mut site, MACHINES[0], &[0, 1, 2]);
+    // The cluster needs its vote now.
+    site.kill(MACHINES[1]);
+    writer.finish(site.client(&[MACHINES[0]]));
+}
+
+#[test]
+fn a_node_that_cannot_join_says_why_and_changes_nothing() {
+    let mut site = Site::with_cluster("");
+    let right = join("node-3", FOURTH, MACHINES[0]);
+    site.done(FOURTH, "mini-raft secret other");
+    for (command, why) in [
+        (
+            right.replace("--peer-secret-file peer-secret", "--peer-secret-file other"),
+            "has another peer secret",
+        ),
+        (
+            right.replace("--client-token-file client-token", "--client-token-file other"),
+            "another client token",
+        ),
+        (format!("{right} --cluster other"), "belongs to another cluster"),
+        (right.replace("node-3", "node-1"), "choose a free id, such as node-3"),
+        (right.replace("node-3", "node-9"), "at most 9 nodes"),
+        (join("node-3", MACHINES[1], MACHINES[0]), "is the address of node-1"),
+    ] {
+        assert_refused(&mut site, FOURTH, &command, why);
+        assert!(!site.path(FOURTH, "/var/lib/mini-raft").exists(), "{command}");
+    }
+    site.start(FOURTH, &join("node-3", FIFTH, MACHINES[0]));
+    site.until_logged(FOURTH, "check --advertise-url and --listen");
+    site.kill(FOURTH);
+
+    site.kill(MACHINES[2]);
+    answer_as_an_older_version(&site.url(MACHINES[2]).to_string());
+    assert_refused(&mut site, FOURTH, &right, "an older version of mini-raft runs on node-2");
+    let status = site.until(MACHINES[0], "a ready node", |status| status.ready);
+    assert_eq!((status.peers.len(), status.voters.len(), status.learners.len()), (3, 3, 0));
+}
+
+/// Answers each request at this URL as a released node answers one for a path that it does not have.
+fn answer_as_an_older_version(url: &str) {
+    let listener =
+        TcpListener::bind(url.trim_start_matches("http://").trim_end_matches('/')).expect("a free port");
+    std::thread::spawn(move || {
+        for mut stream in listener.incoming().flatten() {
+            let body = r#"{"code": "not_found", "detail": "there is nothing at this path"}"#;
+            let answer = format!("HTTP/1.1 404 Not Found\r\ncontent-length: {}\r\n\r\n{body}", body.len());
+            std::thread::spawn(move || {
+                // The caller may have gone away.
+                let _ = stream.read(&mut [0]).and_then(|_| stream.write_all(answer.as_bytes()));
+                let _ = stream.read_to_end(&mut Vec::new());
+            });
+        }
+    });
+}
