@@ -36,7 +36,7 @@ pub(super) fn make_authority(dir: &Path, cluster: &str) -> anyhow::Result<()> {
         .recursive(true)
         .create(&folder)
         .with_context(|| format!("cannot make {}", folder.display()))?;
-    let key = KeyPair::generate()?;
+    let key = new_key()?;
     write(&key_file, &key.serialize_pem())?;
     write(&file, &authority(cluster)?.self_signed(&key)?.pem())
 }
@@ -56,13 +56,18 @@ pub(super) fn issue(dir: &Path, cluster: &str, id: &str) -> anyhow::Result<[Stri
     params.key_usages = vec![KeyUsagePurpose::DigitalSignature];
     params.extended_key_usages = vec![ExtendedKeyUsagePurpose::ServerAuth];
     params.use_authority_key_identifier_extension = true;
-    let key = KeyPair::generate()?;
+    let key = new_key()?;
     let certificate = params.signed_by(&key, &Issuer::new(authority(cluster)?, ca_key))?;
     let [file, key_file] = ["pem", "key"].map(|kind| dir.join("tls").join(format!("{id}.{kind}")));
     write(&key_file, &key.serialize_pem())?;
     write(&file, &certificate.pem())?;
     let flags = [("cert", file), ("key", key_file), ("ca", ca_file(dir))];
     Ok(flags.map(|(kind, file)| format!("--tls-{kind}-file={}", file.display())))
+}
+
+/// Not the library's default, P-384, with which a handshake takes several times as long.
+fn new_key() -> anyhow::Result<KeyPair> {
+    Ok(KeyPair::generate_for(&rcgen::PKCS_ECDSA_P256_SHA256)?)
 }
 
 fn authority(cluster: &str) -> anyhow::Result<CertificateParams> {

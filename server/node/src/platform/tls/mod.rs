@@ -27,7 +27,10 @@ pub(crate) const HANDSHAKE_TIMEOUT: Duration = Duration::from_secs(3);
 /// The algorithms that TLS uses.
 #[expect(deprecated, reason = "the provider with post-quantum algorithms needs more tools to be built")]
 pub(crate) fn provider() -> Arc<CryptoProvider> {
-    Arc::new(ring::default_provider())
+    // The library prefers P-384, which takes milliseconds. And clients begin with X25519: if the node asks for another
+    // group, they send a second hello, for which `accept` signs on the main thread.
+    let kx_groups = vec![ring::kx_group::X25519, ring::kx_group::SECP256R1, ring::kx_group::SECP384R1];
+    Arc::new(CryptoProvider { kx_groups, ..ring::default_provider() })
 }
 
 /// Answers the handshake of a client, however long the client takes.
