@@ -16,7 +16,8 @@ use crate::{OutputFormat, exit, runtime};
 /// Show the members of a cluster, or change them.
 ///
 /// One command makes all its changes together, by joint consensus, so the old and the new members can never decide
-/// differently. A new node adds itself: see --join in `mini-raft node --help`. Use --add also for a voter that has lost its disk: it first receives the log, and then votes again.
+/// differently. A new node adds itself: see --join in `mini-raft node --help`. Use --add also for a voter that has lost
+/// its disk: it first receives the log, and then votes again.
 #[derive(Debug, clap::Args)]
 #[command(after_help = format!("\
 Examples:

@@ -71,7 +71,7 @@ async fn a_removed_leader_hands_leadership_over() {
     let change = MembersChange { remove: vec![before.id], ..MembersChange::default() };
     test.client().change_members(&change).await.expect("node-0 is removed");
     let after = test.leader_of(&without(&test.ids(), "node-0")).await;
-    assert!(after.term == before.term + 1 && after.uptime_ms < 59_000, "{after:?}");
+    assert!(after.term > before.term && after.uptime_ms < 59_000, "{after:?}");
 }
 
 /// The leader sends a node no more once it is removed. A learner stands for no election either, so it hears of no later

@@ -44,6 +44,7 @@ pub(super) async fn members(State(app): State<App>, request: Request) -> Result<
         let mend = "start it with --join and the URL of a member, and it adds itself";
         return Err(unknown_node(*stranger, mend));
     }
+    applicants::may_add(&app, &add.iter().chain(&learners).copied().collect()).await?;
     // A node that is taken out while it joins must not add itself again.
     let leaving = [&remove[..], &learners].concat();
     let _no_join_meanwhile = match app.addresses().book().exists() && !leaving.is_empty() {

@@ -2,6 +2,7 @@
 //!
 //! A request can be replayed. So before this node believes an applicant, it calls it back at its address.
 
+use std::collections::BTreeSet;
 use std::time::Duration;
 
 use axum::extract::{Request, State};
@@ -15,7 +16,7 @@ use super::{App, admin, peer};
 use crate::node::{ActorStatus, CallError, Consistency, NodeFailure, Query};
 use crate::settings::peers::PEERS_MAX;
 use crate::store::{Address, AddressBook, WriteResult};
-use crate::wire::{Applicant, MemberRequest};
+use crate::wire::{Applicant, MemberRequest, SeenDisks};
 
 /// Limits for a request, whose sender is not authenticated before all of it is here. The longest holds a book.
 const BODY_BYTES_MAX: usize = 16 << 10;
@@ -33,9 +34,10 @@ pub(super) async fn serve(State(app): State<App>, request: Request) -> Result<Ve
                 app.peer_auth.describe_self().ok_or_else(|| failed(&app, app.node.not_ready_reason()))?;
             return Ok(codec.reply(nonce, &own));
         }
+        MemberRequest::Disks => return Ok(codec.reply(nonce, &app.peer_auth.seen_disks())),
         MemberRequest::Share(book) => app.addresses().adopt(&book),
         MemberRequest::MayJoin(id, authority) => {
-            may_join(&app, &as_leader(&app).await?, id, &authority).await?
+            may_join(&app, &as_leader(&app).await?, id, &authority).await?;
         }
         MemberRequest::Join(applicant) => join(&app, &applicant).await?,
         MemberRequest::Move(applicant) => relocate(&app, &applicant).await?,
@@ -70,10 +72,10 @@ async fn join(app: &App, applicant: &Applicant) -> Result<(), Problem> {
 /// Commits a book with a new node, or with the new disk of a member.
 async fn register(app: &App, status: &ActorStatus, applicant: &Applicant) -> Result<(), Problem> {
     let Applicant { id, ref authority, disk, .. } = *applicant;
-    may_join(app, status, id, authority).await?;
+    let seen = may_join(app, status, id, authority).await?;
     call_back(app, applicant).await?;
-    let mut book = next_book(app, status, applicant);
-    retire(app, &mut book, id, applicant);
+    let mut book = next_book(app, status, applicant, &seen);
+    retire(&mut book, id, applicant, &seen);
     // A learner that has lost its disk stays a learner.
     let joining = !status.learners.contains(&id) || book.nodes.get(&id).is_some_and(|it| it.joining);
     let address = Address { authority: authority.clone(), since: book.version, disk: Some(disk), joining };
@@ -81,7 +83,13 @@ async fn register(app: &App, status: &ActorStatus, applicant: &Applicant) -> Res
     commit(app, &book).await
 }
 
-async fn may_join(app: &App, status: &ActorStatus, id: NodeId, authority: &str) -> Result<(), Problem> {
+/// Refuses a node that cannot join, or else returns the disks that the members have seen.
+async fn may_join(
+    app: &App,
+    status: &ActorStatus,
+    id: NodeId,
+    authority: &str,
+) -> Result<SeenDisks, Problem> {
     let (members, addresses) = (status.members(), app.addresses().all());
     let is_there = |member: &NodeId| addresses.get(member).is_some_and(|it| it == authority);
     // At the address of the member, it is that member with a new disk.
@@ -101,7 +109,7 @@ async fn may_join(app: &App, status: &ActorStatus, id: NodeId, authority: &str) 
              {other}`"
         )));
     }
-    all_are_updated(app, status).await
+    ask_members(app, status, id).await
 }
 
 async fn relocate(app: &App, applicant: &Applicant) -> Result<(), Problem> {
@@ -110,7 +118,7 @@ async fn relocate(app: &App, applicant: &Applicant) -> Result<(), Problem> {
         return Err(admin::unknown_node(id, "it must join first"));
     };
     if before != *authority {
-        all_are_updated(app, &app.node.status().await.map_err(|failure| failed(app, failure))?).await?;
+        ask_members(app, &app.node.status().await.map_err(|failure| failed(app, failure))?, id).await?;
         call_back(app, applicant).await?;
         if identify(app, &before).await.is_ok_and(|other| other.id == id && other.boot != applicant.boot) {
             return Err(refusal(format!("{id} still runs at {before}: stop it there first")));
@@ -121,9 +129,9 @@ async fn relocate(app: &App, applicant: &Applicant) -> Result<(), Problem> {
     if app.addresses().book().nodes.get(&id).is_some_and(|address| address.authority == *authority) {
         return Ok(());
     }
-    all_are_updated(app, &status).await?;
+    let seen = ask_members(app, &status, id).await?;
     call_back(app, applicant).await?;
-    let mut book = next_book(app, &status, applicant);
+    let mut book = next_book(app, &status, applicant, &seen);
     if let Some(address) = book.nodes.get_mut(&id) {
         (address.authority, address.since) = (authority.clone(), book.version);
     }
@@ -152,12 +160,12 @@ async fn end_joins(app: &App, ids: &[NodeId]) -> Result<(), Problem> {
 
 /// The next version of the book, with the nodes that only `--peers` has named so far, and without a removed node whose
 /// address the applicant has taken.
-fn next_book(app: &App, status: &ActorStatus, applicant: &Applicant) -> AddressBook {
+fn next_book(app: &App, status: &ActorStatus, applicant: &Applicant, seen: &SeenDisks) -> AddressBook {
     let mut book = app.addresses().book();
     book.version += 1;
     for (id, authority) in app.addresses().all() {
         if authority == applicant.authority && id != applicant.id && !status.members().contains(&id) {
-            retire(app, &mut book, id, applicant);
+            retire(&mut book, id, applicant, seen);
             book.nodes.remove(&id);
         } else {
             book.nodes.entry(id).or_insert(Address {
@@ -172,9 +180,9 @@ fn next_book(app: &App, status: &ActorStatus, applicant: &Applicant) -> AddressB
 }
 
 /// Notes the disks that a node has had, so that they cannot come back and speak in the name of its successor.
-fn retire(app: &App, book: &mut AddressBook, id: NodeId, applicant: &Applicant) {
+fn retire(book: &mut AddressBook, id: NodeId, applicant: &Applicant, seen: &SeenDisks) {
     let joined_with = book.nodes.get(&id).and_then(|address| address.disk);
-    for disk in app.peer_auth.disks_of(id).into_iter().chain(joined_with) {
+    for disk in seen.iter().filter(|(node, _)| *node == id).map(|(_, disk)| *disk).chain(joined_with) {
         if disk != applicant.disk && !book.retired_disks.contains(&disk) {
             book.retired_disks.push(disk);
         }
@@ -191,15 +199,39 @@ async fn commit(app: &App, book: &AddressBook) -> Result<(), Problem> {
     }
 }
 
-/// Refuses if a member runs a version that cannot read a book. A member that is down must not block its replacement.
-async fn all_are_updated(app: &App, status: &ActorStatus) -> Result<(), Problem> {
-    let mut members = app.addresses().all();
-    members.retain(|id, _| *id != app.id() && status.members().contains(id));
-    let replies = join_all(members.values().map(|authority| identify(app, authority))).await;
-    let old = members.keys().zip(replies).filter(|(_, reply)| *reply == Err(CallError::OldVersion));
-    let old: Vec<NodeId> = old.map(|(id, _)| *id).collect();
+/// Asks all members but the applicant.
+async fn ask_members(app: &App, status: &ActorStatus, applicant: NodeId) -> Result<SeenDisks, Problem> {
+    let mut members = status.members();
+    members.remove(&applicant);
+    ask(app, &members).await
+}
+
+/// Refuses to add nodes that could not read the cluster's book.
+pub(super) async fn may_add(app: &App, ids: &BTreeSet<NodeId>) -> Result<(), Problem> {
+    if app.addresses().book().exists() {
+        ask(app, ids).await?;
+    }
+    Ok(())
+}
+
+/// Returns the disks that this node and those nodes have seen: this one may have joined after a node died.
+///
+/// Refuses if one of them runs a version that cannot read a book. One that is down must not block its replacement.
+async fn ask(app: &App, ids: &BTreeSet<NodeId>) -> Result<SeenDisks, Problem> {
+    let mut nodes = app.addresses().all();
+    nodes.retain(|id, _| *id != app.id() && ids.contains(id));
+    let calls =
+        nodes.values().map(|node| app.peer_auth.caller().call::<SeenDisks>(node, &MemberRequest::Disks));
+    let (mut seen, mut old) = (app.peer_auth.seen_disks(), Vec::new());
+    for (id, reply) in nodes.keys().zip(join_all(calls).await) {
+        match reply {
+            Ok(disks) => seen.extend(disks),
+            Err(CallError::OldVersion) => old.push(*id),
+            Err(_) => {}
+        }
+    }
     if old.is_empty() {
-        return Ok(());
+        return Ok(seen);
     }
     Err(refusal(format!(
         "an older version of mini-raft runs on {}: update all members first",
@@ -209,6 +241,8 @@ async fn all_are_updated(app: &App, status: &ActorStatus) -> Result<(), Problem>
 
 /// Makes sure that the applicant runs now, and that this node reaches it at its address.
 async fn call_back(app: &App, applicant: &Applicant) -> Result<(), Problem> {
+    let found = identify(app, &applicant.authority).await;
+    // This comes after the wait, during which a successor may have joined.
     if app.addresses().is_retired(applicant.disk) {
         return Err(refusal(
             "another node has replaced this one: start it with an empty directory".to_owned(),
@@ -216,7 +250,7 @@ async fn call_back(app: &App, applicant: &Applicant) -> Result<(), Problem> {
     }
     let (own, url) = (app.id(), app.addresses().url(&applicant.authority));
     let mend = "check --advertise-url and --listen";
-    match identify(app, &applicant.authority).await {
+    match found {
         Ok(found) if found == *applicant => Ok(()),
         Ok(found) if found.id != applicant.id => {
             Err(refusal(format!("{own} finds {} at {url}: {mend}", found.id)))

@@ -202,9 +202,9 @@ impl DiskHandle {
         self.send(Job::Contradiction(contradiction));
     }
 
-    /// The first disk known of a peer.
-    pub(super) fn first_disk_of(&self, peer: NodeId) -> Option<u64> {
-        known(&self.known_peers, peer)
+    /// The first disk known of each peer.
+    pub(super) fn first_disks(&self) -> BTreeMap<NodeId, u64> {
+        self.known_peers.lock().expect("nobody panics with it").clone()
     }
 
     /// Records the addresses of the nodes. A full disk only postpones that.

@@ -28,7 +28,7 @@ use crate::settings::{NodeSettings, NodeTls};
 use crate::storage::Recovered;
 use crate::wire::{
     Applicant, BootId, ClusterId, FrameContent, Hello, HelloAnswer, HelloReply, Nonce, PeerIdentity,
-    Rejected, SignedFrame, Signer, Verified, Verifier,
+    Rejected, SeenDisks, SignedFrame, Signer, Verified, Verifier,
 };
 
 /// Frames with more bytes than this are signed and verified on another thread: they would keep the main thread, which
@@ -205,12 +205,10 @@ impl PeerAuth {
         book.nodes.get(&self.0.id).is_some_and(|address| address.joining && address.disk == disk)
     }
 
-    /// The disks with which this node has seen a peer.
-    pub(crate) fn disks_of(&self, peer: NodeId) -> Vec<u64> {
-        let Some(own) = self.0.own_disk.get() else { return Vec::new() };
-        let replacements = lock(&own.replacements);
-        let later = replacements.iter().filter(|(id, _)| *id == peer).map(|(_, disk)| *disk);
-        own.disk.first_disk_of(peer).into_iter().chain(later).collect()
+    /// The disks with which this node has seen its peers.
+    pub(crate) fn seen_disks(&self) -> SeenDisks {
+        let Some(own) = self.0.own_disk.get() else { return SeenDisks::new() };
+        own.disk.first_disks().into_iter().chain(lock(&own.replacements).clone()).collect()
     }
 
     /// Puts this node on probation: it votes before it is certain that its disk is its first. The answers to its hellos

@@ -101,6 +101,7 @@ impl StartingNode {
         let (disk, disk_thread) =
             DiskHandle::start(storage, gauge, done).context("no thread for the disk")?;
         peer_auth.addresses().adopt(store.addresses());
+        peer_auth.addresses().adopt_from_log(&recovered.persistent.entries);
         tokio::spawn(save_addresses(peer_auth.addresses().clone(), saved_addresses, disk.clone()));
         let application = Application::new(settings, &recovered, peer_auth.clone());
         peer_auth.open(&recovered, disk.clone(), peer_acks.clone());

@@ -7,6 +7,8 @@
 //! They belong to no session, because a node that is not a member yet must not begin one under the id that it asks for.
 //! So a request can be replayed, and must be harmless then. A reply cannot: it repeats the nonce of its request.
 
+use std::collections::BTreeSet;
+
 use mini_raft_protocol::NodeId;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
@@ -19,12 +21,17 @@ use crate::store::AddressBook;
 const REQUEST: &[u8] = b"members request\n";
 const REPLY: &[u8] = b"members reply\n";
 
-/// A request of a node that has the secret.
+/// Nodes, each with a disk that it has had.
+pub type SeenDisks = BTreeSet<(NodeId, u64)>;
+
+/// A request of a node that has the secret. The reply is an [`AddressBook`], unless the request names another.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum MemberRequest {
-    /// Asks who runs at this address. The reply is an [`Applicant`]; all others are an [`AddressBook`].
+    /// Asks who runs at this address. The reply is an [`Applicant`].
     Identify,
+    /// Asks a member with which disks it has seen its peers. The reply is [`SeenDisks`].
+    Disks,
     /// Passes on a committed book.
     Share(AddressBook),
     /// Asks the leader whether a new node could join with this id and this `HOST:PORT`. Changes nothing.

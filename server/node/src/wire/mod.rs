@@ -37,7 +37,7 @@ pub use codec::BadMessage;
 pub use deframer::{Deframer, FrameTooLong};
 pub use frame::{ClusterId, FrameKind, MAX_BODY, MAX_FRAME, WIRE_VERSION};
 pub use hello::{Hello, HelloReply, Nonce};
-pub use membership::{Applicant, MemberCodec, MemberRequest};
+pub use membership::{Applicant, MemberCodec, MemberRequest, SeenDisks};
 pub use secret::Secret;
 pub use sign::{BootId, PeerIdentity, SignedFrame, SignedJson, Signer};
 pub use verify::{FrameContent, HelloAnswer, Rejected, Verified, Verifier};

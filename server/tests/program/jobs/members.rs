@@ -13,6 +13,7 @@ use crate::script::stderr;
 
 const FOURTH: &str = "10.0.0.4";
 const FIFTH: &str = "10.0.0.5";
+const SIXTH: &str = "10.0.0.6";
 
 /// The command of "Add a node" for this id and machine, which asks the node on `member`.
 fn join(id: &str, machine: &str, member: &str) -> String {
@@ -103,16 +104,19 @@ fn dead_machines_are_replaced_under_their_ids_and_cannot_come_back() {
     let [removal, addition] = manual::job("Replace a machine");
     site.kill(MACHINES[0]);
     assert_refused(&mut site, FOURTH, &addition, "the id node-0 is in use");
+    // The leader that replaces node-0 has never seen its disk.
+    site.start(FIFTH, &join("node-8", FIFTH, MACHINES[1]));
+    site.until_logged(FIFTH, "the join is over");
+    site.until_done(FIFTH, &format!("mini-raft transfer node-8 {}", via(FIFTH)));
     remove(&mut site, &removal, MACHINES[1]);
     site.start(FOURTH, &addition);
-    until_voters(&mut site, FOURTH, &[0, 1, 2]);
+    until_voters(&mut site, FOURTH, &[0, 1, 2, 8]);
     site.until_logged(FOURTH, "the join is over");
 
     site.kill(MACHINES[1]);
-    site.start(FIFTH, &join("node-8", FIFTH, FOURTH));
-    until_voters(&mut site, FIFTH, &[0, 1, 2, 8]);
     remove(&mut site, &removal.replace("node-0", "node-1"), FIFTH);
-    until_voters(&mut site, FIFTH, &[0, 2, 8]);
+    site.start(SIXTH, &join("node-1", SIXTH, FOURTH));
+    until_voters(&mut site, SIXTH, &[0, 1, 2, 8]);
 
     assert_refused(&mut site, MACHINES[0], &restart("node-0"), "has taken the place of this node-0");
     writer.finish(site.client(&[FIFTH]));
@@ -196,6 +200,15 @@ fn a_node_that_cannot_join_says_why_and_changes_nothing() {
     assert_refused(&mut site, FOURTH, &right, "an older version of mini-raft runs on node-2");
     let status = site.until(MACHINES[0], "a ready node", |status| status.ready);
     assert_eq!((status.peers.len(), status.voters.len(), status.learners.len()), (3, 3, 0));
+
+    // Without that member, the node joins. The older version could not read the log any more.
+    remove(&mut site, "mini-raft members --remove node-2", MACHINES[0]);
+    site.start(FOURTH, &right);
+    site.until_logged(FOURTH, "the join is over");
+    eventually("the refusal of an older version", || {
+        let output = site.run(FOURTH, &format!("mini-raft members --add node-2 {}", via(FOURTH)));
+        stderr(&output).contains("an older version of mini-raft runs on node-2").then_some(())
+    });
 }
 
 /// Answers each request at this URL as a released node answers one for a path that it does not have.

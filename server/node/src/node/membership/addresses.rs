@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use mini_raft_protocol::NodeId;
+use mini_raft_protocol::{Entry, NodeId, Payload};
 use tokio::sync::watch;
 
 use crate::settings::{NodeSettings, PeerUrl};
@@ -79,6 +79,25 @@ impl Addresses {
         }
     }
 
+    /// Takes over the books that this log shows to be committed. A crash may have kept them out of `addresses.json`, and
+    /// this node would then ask a removed node for the vote of the one that has taken its id.
+    ///
+    /// A leader appends a configuration only when the one before is committed. So each voter's book is among these: the
+    /// voter was a learner first.
+    pub(crate) fn adopt_from_log(&self, entries: &[Entry]) {
+        let from_the_end = entries.iter().enumerate().rev();
+        let mut configurations =
+            from_the_end.filter(|(_, it)| matches!(it.payload, Payload::Configuration(_)));
+        let Some((committed, _)) = configurations.nth(1) else { return };
+        for entry in &entries[..committed] {
+            if let Payload::Command(command) = &entry.payload
+                && let Some(book) = AddressBook::decode(command)
+            {
+                self.adopt(&book);
+            }
+        }
+    }
+
     /// Uses this address for a node until the book changes its address.
     pub(crate) fn redirect(&self, id: NodeId, authority: String) {
         self.known.send_modify(|known| drop(known.local.insert(id, authority)));
@@ -142,6 +161,8 @@ fn has_moved(known: &KnownAddresses, own: NodeId) -> bool {
 
 #[cfg(test)]
 mod tests {
+    use mini_raft_protocol::{Configuration, Index, Term};
+
     use super::*;
     use crate::store::Address;
 
@@ -165,6 +186,22 @@ mod tests {
 
     fn all(known: &KnownAddresses) -> Vec<&str> {
         known.all(OWN).into_values().collect()
+    }
+
+    #[test]
+    fn a_log_gives_the_addresses_of_its_voters_and_none_that_may_be_undone() {
+        let command =
+            |version, at| Payload::Command(book(version, &[("a", 1), (at, version)]).encode().into());
+        let change = || Payload::Configuration(Configuration::new(vec![OWN]).into());
+        let log = [command(1, "new"), command(1, "late"), change(), command(2, "next"), change(), change()];
+        let entry = |(index, payload)| Entry { term: Term(1), index: Index(index), payload };
+        let entries: Vec<Entry> = (1..).zip(log).map(entry).collect();
+        for (length, expected) in [(0, "old"), (4, "old"), (5, "new"), (6, "next")] {
+            let addresses =
+                Addresses::of(OWN, false, started(KnownAddresses::default(), &["a", "old"], None));
+            addresses.adopt_from_log(&entries[..length]);
+            assert_eq!(addresses.all()[&NodeId(1)], expected, "{length} entries");
+        }
     }
 
     #[test]

@@ -103,7 +103,10 @@ impl Application {
                 match reply {
                     Ok(book) => addresses.adopt(&book),
                     Err(CallError::NotLeader(_)) => {}
-                    Err(error @ CallError::Refused(_)) => retries.note_unless_final(node, &error)?,
+                    Err(error @ CallError::Refused(_)) => bail!(
+                        "this node cannot move: {node} {error}. To give up the move, start this node with its \
+                         former URL as --advertise-url"
+                    ),
                     Err(error) => retries.note(node, &error),
                 }
             }

@@ -15,6 +15,8 @@ use crate::wire::{ClusterId, MemberCodec, MemberRequest, Nonce};
 const CHANGE_TIMEOUT: Duration = Duration::from_secs(60);
 /// How long a node may take to call the members and the applicant back, and to commit a book.
 const CHECK_TIMEOUT: Duration = Duration::from_secs(10);
+/// How long a member may take to show its version. It then counts as down, so a busy one must get enough time.
+const MEMBER_TIMEOUT: Duration = Duration::from_secs(4);
 /// Maximum number of characters from a refusal: it is not proven that a peer has sent it.
 const DETAIL_MAX: usize = 600;
 
@@ -73,6 +75,7 @@ impl Caller {
         let no_answer = |error: anyhow::Error| CallError::NoAnswer(format!("{error:#}"));
         let time_limit = match request {
             MemberRequest::Identify | MemberRequest::Share(_) => ANSWER_TIMEOUT,
+            MemberRequest::Disks => MEMBER_TIMEOUT,
             MemberRequest::MayJoin(..) | MemberRequest::Move(_) => CHECK_TIMEOUT,
             MemberRequest::Join(_) => CHANGE_TIMEOUT,
         };
