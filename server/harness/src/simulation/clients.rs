@@ -7,12 +7,13 @@ use anyhow::{Context, anyhow, ensure};
 use mini_raft_node::client::{ClusterClient, NodeUrl, ReportedPeer};
 use mini_raft_protocol::rng::Rng;
 use tokio::sync::watch::Receiver;
-use tokio::task::JoinSet;
+use tokio::task::{JoinHandle, JoinSet};
 use tokio::time::{Instant, sleep, timeout};
 
 use super::addresses::url_of;
+use super::cluster::Console;
 use super::feed_reader::read_feed;
-use super::operator::{admit_all, operate};
+use super::operator::{COMMAND_MAX, Operator, admit_all, operate};
 use super::plain::PlainClient;
 use super::plan::{SimulationPlan, pick};
 use super::reference::SharedReference;
@@ -25,8 +26,6 @@ use crate::chaos::workload::{Workload, WorkloadPace};
 const RECOVERY_MAX: Duration = Duration::from_secs(60);
 /// Clients in a group. They are few: the search is for rare orders of events, and not for a high load.
 const CLIENTS_MAX: u64 = 2;
-/// How long an operator waits for the result of a command.
-const OPERATOR_MAX: Duration = Duration::from_secs(5);
 const PREFIX: &str = "sim/";
 /// How many clients are not ours.
 const PLAIN_CLIENTS: u64 = 3;
@@ -48,7 +47,7 @@ pub(super) struct Seen {
     pub(super) served_after_ms: u64,
 }
 
-/// The names and addresses of all nodes.
+/// The names and addresses of the nodes with which the cluster begins.
 pub(super) fn peers_of(plan: &SimulationPlan) -> Vec<ReportedPeer> {
     let peer =
         |number| ReportedPeer { id: format!("node-{number}"), url: url_of(number).parse().expect("a URL") };
@@ -59,14 +58,22 @@ pub(super) fn peers_of(plan: &SimulationPlan) -> Vec<ReportedPeer> {
 pub(super) async fn use_cluster(
     plan: SimulationPlan,
     reference: SharedReference,
+    console: Console,
     mut healed: Receiver<bool>,
     result: Arc<Mutex<Seen>>,
 ) {
     let mut clients = Clients::start(&plan, reference);
     let operator = plan.is_operated.then(|| {
         let (http, urls) = (clients.client.http().with_new_connections(), clients.client.nodes().to_vec());
-        let client = ClusterClient::over(http, urls, OPERATOR_MAX);
+        let client = ClusterClient::over(http, urls, COMMAND_MAX);
         tokio::spawn(operate(client, clients.peers.clone(), Rng::stream(plan.seed, 200)))
+    });
+    let jobs = plan.has_jobs.then(|| {
+        let reference = clients.reference.clone();
+        let operator = Operator::new(plan, console, reference.clone(), healed.clone());
+        // A failure ends the run at once: the operator may have left the cluster without a majority.
+        let report = move |why| reference.lock().problems.push(format!("{why:#}"));
+        tokio::spawn(async move { operator.work().await.map_err(report).ok() })
     });
     // This ends only with the run.
     drop(healed.wait_for(|healed| *healed).await);
@@ -74,7 +81,7 @@ pub(super) async fn use_cluster(
         operator.abort();
     }
     let mut seen = Seen { recorder: clients.load.recorder.clone(), ..Seen::default() };
-    seen.problem = clients.check(&mut seen).await.err().map(|why| format!("{why:#}"));
+    seen.problem = clients.check(&mut seen, jobs).await.err().map(|why| format!("{why:#}"));
     let tally = &clients.load.tally;
     seen.answered = tally.writes() + tally.unmet() + tally.reads();
     *result.lock().unwrap_or_else(PoisonError::into_inner) = seen;
@@ -92,19 +99,22 @@ struct Clients {
     /// The plain clients, and the reader of a feed.
     others: JoinSet<()>,
     watchers: Vec<SharedPosition>,
+    watching: JoinSet<()>,
 }
 
 impl Clients {
     fn start(plan: &SimulationPlan, reference: SharedReference) -> Clients {
         let (seed, peers) = (plan.seed, peers_of(plan));
-        let urls: Vec<NodeUrl> = peers.iter().map(|peer| peer.url.clone()).collect();
+        let urls: Vec<NodeUrl> =
+            (0..plan.machines).map(|machine| url_of(machine).parse().expect("a URL")).collect();
         let client = ClusterClient::new(urls.clone(), RECOVERY_MAX);
         let pace = WorkloadPace { clients_max: CLIENTS_MAX, pause_ms: plan.pause_ms };
         let load = Workload::start(&client, PREFIX, seed, pace);
+        let mut watching = JoinSet::new();
         let watch = |number| {
             let (position, rng) = (SharedPosition::default(), Rng::stream(seed, 100 + number));
             let (plan, reference) = (plan.clone(), reference.clone());
-            tokio::spawn(Watcher { plan, reference, position: position.clone(), rng }.run());
+            watching.spawn(Watcher { plan, reference, position: position.clone(), rng }.run());
             position
         };
         let watchers = (0..WATCHERS).map(watch).collect();
@@ -119,17 +129,30 @@ impl Clients {
             let node = pick(&mut rng, &urls).clone();
             others.spawn(read_feed(client.http().with_new_connections(), node, reference.clone(), rng));
         }
-        Clients { peers, reference, client, plain, load, others, watchers }
+        Clients { peers, reference, client, plain, load, others, watchers, watching }
     }
 
-    /// Checks a cluster whose faults have ended.
-    async fn check(&mut self, seen: &mut Seen) -> anyhow::Result<()> {
+    /// Checks a cluster whose faults have ended, when its operator has done the `jobs`.
+    async fn check(
+        &mut self,
+        seen: &mut Seen,
+        jobs: Option<JoinHandle<Option<Operator>>>,
+    ) -> anyhow::Result<()> {
         let (began, writes) = (Instant::now(), self.load.tally.writes());
         let served = until(|| self.load.tally.writes() >= writes + 5);
         in_time(served, "no client is served").await?;
         seen.served_after_ms = began.elapsed().as_millis() as u64;
         self.others.shutdown().await;
         self.load.stop().await;
+        let operator = match jobs {
+            Some(jobs) => Some(jobs.await?.context("the operator has given up")?),
+            None => None,
+        };
+        if let Some(operator) = &operator {
+            self.peers = operator.peers();
+            let urls = self.peers.iter().map(|peer| peer.url.clone()).collect();
+            self.client = ClusterClient::new(urls, RECOVERY_MAX);
+        }
         admit_all(self.client.clone(), &self.peers, RECOVERY_MAX).await.map_err(|why| anyhow!(why))?;
         let are_equal = equal_in_the_end(self.client.http(), &self.peers).await;
         ensure!(are_equal, "the nodes do not hold the same data in the end");
@@ -143,7 +166,10 @@ impl Clients {
             let has_seen_all = until(|| watcher.is_at_end(&self.reference.lock()));
             in_time(has_seen_all, "a watcher does not see the last change").await?;
         }
-        in_time(self.plain.fill_quota(), "a write that fits into the quota is not done").await
+        in_time(self.plain.fill_quota(), "a write that fits into the quota is not done").await?;
+        let Some(operator) = operator else { return Ok(()) };
+        self.watching.shutdown().await;
+        operator.recover().await
     }
 }
 

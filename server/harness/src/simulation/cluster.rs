@@ -3,6 +3,7 @@
 //! Time goes on in slices of one millisecond. In each, every process runs on its own; then the network delivers what has
 //! arrived. Nothing arrives in the slice in which it was sent, so the order of the processes does not matter.
 
+mod console;
 mod ends;
 mod inject;
 
@@ -18,10 +19,13 @@ use mini_raft_protocol::rng::Rng;
 use mini_raft_protocol::{EntryId, NodeId};
 use tokio::sync::{mpsc, oneshot};
 
-use super::addresses::{place_of, settings_of};
+use self::console::Order;
+pub(super) use self::console::{Console, Shutdown};
+use super::addresses::place_of;
 use super::disk::{DiskMoment, Loss, MemoryDisk};
 use super::event_log::EventLog;
 use super::fault::{CLIENTS, OLD_DISK, SimulatedFault};
+use super::flags::Flags;
 use super::machine::{DiskSpeed, Hardware, Processor, SimulatedProcess};
 use super::network::{Disturbance, Listening, MachineId, MemoryNetwork, RECORDER};
 use super::plan::SimulationPlan;
@@ -29,8 +33,8 @@ use super::reference::SharedReference;
 
 /// Parts of the last words of a node whose disk the others refuse: an old copy, or an empty disk that took itself for
 /// the node's first.
-const OLD_COPY: &str = "its data directory is an old copy";
-const NOT_THE_FIRST: &str = "knows another disk of this node";
+pub(super) const OLD_COPY: &str = "its data directory is an old copy";
+pub(super) const NOT_THE_FIRST: &str = "knows another disk of this node";
 
 /// How long a leader takes at most to tell its followers of a write that its disk has completed.
 const DISK_REPORT_MS: u64 = 500;
@@ -46,6 +50,10 @@ pub(super) struct SimulatedCluster {
     event_log: EventLog,
     /// What the nodes have committed.
     pub(super) reference: SharedReference,
+    /// Gives the orders of an operator to `orders`.
+    pub(super) console: Console,
+    orders: mpsc::UnboundedReceiver<Order>,
+    /// One for each machine.
     nodes: Vec<SimulatedNode>,
     /// What happens later: by time, in the order in which it was decided.
     agenda: BTreeMap<(u64, u64), Later>,
@@ -57,6 +65,12 @@ pub(super) struct SimulatedCluster {
 }
 
 struct SimulatedNode {
+    /// `None` while the machine is switched off.
+    flags: Option<Flags>,
+    /// The causes for which its flags may be refused. The machine is then off.
+    allowed_causes: &'static [&'static str],
+    /// The reference of its cluster.
+    reference: SharedReference,
     disk: MemoryDisk,
     disk_speed: DiskSpeed,
     processor: Processor,
@@ -134,7 +148,11 @@ impl SimulatedCluster {
     /// Starts all nodes of a new cluster.
     pub(super) fn start(plan: SimulationPlan, event_log: EventLog) -> SimulatedCluster {
         let network = MemoryNetwork::new(plan.seed, plan.travel_ms, event_log.clone());
-        let node = || SimulatedNode {
+        let (reference, (console, orders)) = (SharedReference::new(&plan), mpsc::unbounded_channel());
+        let node = |machine| SimulatedNode {
+            flags: (machine < plan.nodes).then(|| Flags::of_founder(&plan, machine)),
+            allowed_causes: &[],
+            reference: reference.clone(),
             disk: new_disk(),
             disk_speed: plan.disk_speed,
             processor: plan.processor,
@@ -150,12 +168,14 @@ impl SimulatedCluster {
             refusals: &[],
             copy: None,
         };
-        let nodes = (0..plan.nodes).map(|_| node()).collect();
+        let nodes = (0..plan.machines).map(node).collect();
         let mut cluster = SimulatedCluster {
             now_ms: 0,
             network,
             event_log,
-            reference: SharedReference::new(&plan),
+            reference,
+            console: Console(console),
+            orders,
             nodes,
             agenda: BTreeMap::new(),
             decided: 0,
@@ -189,6 +209,9 @@ impl SimulatedCluster {
 
     /// Lets a millisecond pass.
     pub(super) fn advance(&mut self) {
+        while let Ok(order) = self.orders.try_recv() {
+            order(self);
+        }
         while let Some(entry) = self.agenda.first_entry()
             && entry.key().0 <= self.now_ms
         {
@@ -272,7 +295,7 @@ impl SimulatedCluster {
 
     /// Whether the log on the node's disk has grown since the copy was made.
     fn is_ahead_of_its_copy(&self, node: usize) -> bool {
-        let cluster = settings_of(&self.plan, node, 1).cluster.expect("it is given").to_string();
+        let cluster = Flags::of_founder(&self.plan, node).cluster.expect("runs with old copies name it");
         let owner = DirectoryOwner { cluster, node: NodeId(node as u32) };
         let options =
             StorageOptions { segment_bytes: self.plan.limits.segment_bytes, ..StorageOptions::default() };
@@ -308,17 +331,16 @@ impl SimulatedCluster {
     }
 
     fn start_node(&mut self, number: usize) {
-        if self.nodes[number].process.is_some() {
-            return;
-        }
+        let node = &mut self.nodes[number];
+        let (Some(flags), None) = (&mut node.flags, &node.process) else { return };
+        node.starts += 1;
+        let settings = flags.settings(&self.plan, &node.disk, node.starts);
+        flags.new_cluster &= self.plan.keeps_new_cluster;
         let place = number as MachineId;
         let (to, arriving) = mpsc::unbounded_channel();
         let muted = Arc::default();
         self.network.listen(place, Listening { to, muted: Arc::clone(&muted) });
-        let node = &mut self.nodes[number];
-        node.starts += 1;
         node.disk.set_full(node.is_full);
-        let settings = settings_of(&self.plan, number, node.starts);
         let (stop, stopped) = oneshot::channel::<()>();
         node.stop = Some(stop);
         let environment = Environment {
@@ -340,7 +362,7 @@ impl SimulatedCluster {
             processor: node.processor,
             seed: Rng::stream(self.plan.seed, (place + 1) << 32 | node.starts).next_u64(),
             event_log: self.event_log.clone(),
-            reference: self.reference.clone(),
+            reference: node.reference.clone(),
         };
         self.event_log.tell(
             self.now_ms,
@@ -349,7 +371,8 @@ impl SimulatedCluster {
             [node.starts, 0, 0],
             format_args!("node-{number} starts"),
         );
-        node.process = Some(SimulatedProcess::start(parts, muted, serve(settings, environment)));
+        let main = async move { serve(settings?, environment).await };
+        node.process = Some(SimulatedProcess::start(parts, muted, main));
     }
 
     /// Ends all faults. Nodes that are down start soon.
@@ -373,9 +396,9 @@ impl SimulatedCluster {
         }
     }
 
-    /// Whether all nodes run, and no fault is to come.
+    /// Whether all nodes run that are switched on, and no fault is to come.
     pub(super) fn is_whole(&self) -> bool {
-        self.agenda.is_empty() && self.nodes.iter().all(|node| node.process.is_some())
+        self.agenda.is_empty() && self.nodes.iter().all(|node| node.process.is_some() || node.flags.is_none())
     }
 
     /// The parts of a machine for all clients.

@@ -7,7 +7,8 @@
 //! | [`fault`] | the faults, and their descriptions |
 //! | [`mod@run`] | plays a run, and says what went wrong |
 //! | `cluster` | the nodes, their faults and the time |
-//! | `addresses` | the addresses and settings of the nodes |
+//! | `addresses` | the addresses of the machines |
+//! | `flags` | the flags of a node |
 //! | `machine` | a machine, and the process that runs on it |
 //! | `network` | connections between machines |
 //! | [`disk`] | a disk that forgets, fails and fills |
@@ -16,7 +17,7 @@
 //! | `clients` | starts all clients, and checks the cluster in the end |
 //! | `plain` | clients that send every kind of request, and judge each answer by the reference |
 //! | `http` | their connections |
-//! | `operator` | hands leadership over, takes snapshots, changes the members |
+//! | `operator` | changes the nodes, backs up, recovers, and makes mistakes |
 //! | `watchers` | clients that watch for changes, and what they must see |
 //! | `feed_reader` | a client that reads the feed of a node |
 //! | [`event_log`] | the hash of all events |
@@ -42,6 +43,7 @@ mod addresses;
 mod clients;
 mod cluster;
 mod feed_reader;
+mod flags;
 mod http;
 mod limits;
 mod machine;

@@ -1,59 +1,207 @@
-//! What an operator does to a simulated cluster while faults strike it, and afterwards.
+//! An operator who does the jobs of docs/operations.md while faults strike, one after the other, and checks each.
+//!
+//! | module | purpose |
+//! |---|---|
+//! | `members` | adds, removes, replaces and moves nodes |
+//! | `mistakes` | starts nodes with wrong flags |
+//! | `agreement` | waits until all members agree with the operator's list |
+//! | `backups` | takes backups and copies directories meanwhile, and checks what a recovery makes of them |
+//! | `recovery` | starts and grows a recovered cluster beside the old nodes |
+//! | `routine` | a simpler operator, for other runs |
 
+mod agreement;
+mod backups;
+mod members;
+mod mistakes;
+mod recovery;
+mod routine;
+
+use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
-use mini_raft_node::client::admin::MembersChange;
-use mini_raft_node::client::view::ClusterView;
-use mini_raft_node::client::{ClusterClient, ReportedPeer};
+use anyhow::{Context, Result, ensure};
+use mini_raft_node::client::{ClusterClient, Http, NodeUrl, ReportedPeer};
+use mini_raft_protocol::NodeId;
 use mini_raft_protocol::rng::Rng;
+use tokio::sync::watch::Receiver;
 use tokio::time::{Instant, sleep};
 
-/// How long a node may take to report its status.
-const ANSWER_TIMEOUT: Duration = Duration::from_secs(2);
+use self::agreement::Agreed;
+use self::backups::{Archivist, Source};
+pub(super) use self::routine::{admit_all, operate};
+use super::addresses::url_of;
+use super::cluster::{Console, Shutdown};
+use super::flags::Flags;
+use super::plan::{SimulationPlan, draw_loss, pick};
+use super::reference::SharedReference;
 
-/// Hands leadership over, takes snapshots, and removes and adds nodes, until it is dropped. What fails is left so.
-pub(super) async fn operate(mut client: ClusterClient, nodes: Vec<ReportedPeer>, mut rng: Rng) {
-    loop {
-        sleep(Duration::from_millis(rng.between(200, 4000))).await;
-        let node = &nodes[rng.below(nodes.len() as u64) as usize];
-        match rng.below(4) {
-            0 => drop(client.transfer(Some(&node.id)).await),
-            1 => drop(client.transfer(None).await),
-            2 => drop(client.snapshot(&node.url).await),
-            _ => {
-                let id = vec![node.id.clone()];
-                let removal = MembersChange { remove: id.clone(), ..MembersChange::default() };
-                drop(client.change_members(&removal).await);
-                sleep(Duration::from_millis(rng.between(0, 3000))).await;
-                drop(client.change_members(&MembersChange { add: id, ..MembersChange::default() }).await);
-            }
+/// How long an operator waits for the result of a command.
+pub(super) const COMMAND_MAX: Duration = Duration::from_secs(5);
+/// How long a job may take without faults. A joining node may wait a minute for a leader that has lost its power.
+const JOB_MAX: Duration = Duration::from_secs(120);
+/// The time between two looks at something that the operator waits for.
+const POLL_INTERVAL: Duration = Duration::from_millis(100);
+
+/// The operator of one cluster.
+pub(super) struct Operator {
+    plan: SimulationPlan,
+    console: Console,
+    reference: SharedReference,
+    /// Says whether the last fault has ended.
+    healed: Receiver<bool>,
+    http: Http,
+    rng: Rng,
+    /// The machines of the members, each with the right flags of its node.
+    members: BTreeMap<usize, Flags>,
+    /// The machines on which removed nodes may still run, with their ids.
+    removed: BTreeMap<usize, NodeId>,
+    /// The ids whose removal may still be on its way. It would strike a new node with that id.
+    doubtful_ids: BTreeSet<NodeId>,
+    agreed: Agreed,
+    /// When the current job must be done; `None` until it has met the end of the faults.
+    deadline: Option<Instant>,
+    /// What the cluster can be recovered from.
+    sources: Vec<Source>,
+}
+
+impl Operator {
+    /// The operator of the cluster with which a run begins.
+    pub(super) fn new(
+        plan: SimulationPlan,
+        console: Console,
+        reference: SharedReference,
+        healed: Receiver<bool>,
+    ) -> Operator {
+        let members = (0..plan.nodes).map(|machine| (machine, Flags::of_founder(&plan, machine))).collect();
+        Operator {
+            console,
+            reference,
+            healed,
+            http: Http::new(),
+            rng: Rng::stream(plan.seed, 200),
+            agreed: Agreed::after(0, (0..plan.nodes as u32).map(NodeId)),
+            members,
+            removed: BTreeMap::new(),
+            doubtful_ids: BTreeSet::new(),
+            deadline: None,
+            sources: Vec::new(),
+            plan,
         }
+    }
+
+    /// Works until the faults have ended and the last job is done. Then only the members run.
+    ///
+    /// # Errors
+    /// When a check fails.
+    pub(super) async fn work(mut self) -> Result<Operator> {
+        let archivist = Archivist::beside(&mut self);
+        let (sources, ()) = tokio::try_join!(biased; archivist.work(), self.do_jobs())?;
+        Ok(Operator { sources, ..self })
+    }
+
+    /// The names and addresses of the members.
+    pub(super) fn peers(&self) -> Vec<ReportedPeer> {
+        let peer =
+            |(id, machine): (NodeId, usize)| ReportedPeer { id: id.to_string(), url: node_url(machine) };
+        self.addresses().into_iter().map(peer).collect()
+    }
+
+    async fn do_jobs(&mut self) -> Result<()> {
+        self.until_all_agree().await.context("the cluster does not begin")?;
+        while !*self.healed.borrow() {
+            self.deadline = None;
+            let (voters, has_room) = (self.members.len(), self.members.len() < self.plan.machines);
+            // Two voters would lose their majority with one machine or disk.
+            let (job, done) = match self.rng.below(14) {
+                0..3 if has_room => ("add a node", self.grow().await),
+                3 if has_room => ("remove a joining node", self.cancel_join().await),
+                4..6 if voters > 2 => ("remove a node", self.shrink().await),
+                6 | 7 if voters > 2 => ("replace a machine", self.replace_machine().await),
+                8 if voters > 2 => ("replace a disk", self.replace_disk().await),
+                9 | 10 if has_room => ("move a node", self.relocate().await),
+                11 => ("drop a node's flags", self.drop_flags().await),
+                12 | 13 => ("mend a node's flags", self.restart_wrongly().await),
+                _ => continue,
+            };
+            done.with_context(|| format!("the operator cannot {job}"))?;
+            self.until_all_agree().await.with_context(|| format!("the operator has tried to {job}"))?;
+            sleep(Duration::from_millis(self.rng.between(0, 600))).await;
+        }
+        for machine in std::mem::take(&mut self.removed).into_keys() {
+            self.switch_off(machine, Shutdown::Kill).await?;
+        }
+        self.until_all_agree().await
+    }
+
+    /// Counts a job or a mistake for the report.
+    fn note(&self, name: &'static str) {
+        self.console.order(move |cluster| cluster.note_job(name));
+    }
+
+    /// Waits a moment, because this is still so. Fails if the job has taken too long.
+    async fn wait(&mut self, because: &str) -> Result<()> {
+        if *self.healed.borrow() {
+            let deadline = *self.deadline.get_or_insert_with(|| Instant::now() + JOB_MAX);
+            ensure!(Instant::now() < deadline, "{because}, {} s after the last fault", JOB_MAX.as_secs());
+        }
+        sleep(POLL_INTERVAL).await;
+        Ok(())
+    }
+
+    /// Starts a node that may end for these causes.
+    async fn switch_on(&self, machine: usize, flags: Flags, causes: &'static [&'static str]) {
+        self.console.ask(move |cluster| cluster.switch_on(machine, flags, causes)).await;
+    }
+
+    /// Starts a node that is a member, or becomes one.
+    async fn start_member(&mut self, machine: usize, flags: Flags) {
+        self.agreed.allowed.insert(flags.id);
+        self.members.insert(machine, flags.clone());
+        self.switch_on(machine, flags, &[]).await;
+    }
+
+    async fn switch_off(&mut self, machine: usize, how: Shutdown) -> Result<()> {
+        self.removed.remove(&machine);
+        self.console.order(move |cluster| cluster.switch_off(machine, how));
+        self.until_off(machine, "does not stop").await
+    }
+
+    /// Ends the node on this machine in any way.
+    async fn stop(&mut self, machine: usize) -> Result<()> {
+        let power = Shutdown::Power(draw_loss(&mut self.rng));
+        let how = *pick(&mut self.rng, &[Shutdown::Signal, Shutdown::Signal, Shutdown::Kill, power]);
+        self.switch_off(machine, how).await
+    }
+
+    async fn until_off(&mut self, machine: usize, otherwise: &str) -> Result<()> {
+        while !self.console.ask(move |cluster| cluster.is_off(machine)).await {
+            self.wait(&format!("node-{machine} {otherwise}")).await?;
+        }
+        Ok(())
+    }
+
+    async fn empty_disk(&self, machine: usize) {
+        self.console.ask(move |cluster| drop(cluster.swap_disk(machine, None))).await;
+    }
+
+    /// The id and the machine of each member.
+    fn addresses(&self) -> Vec<(NodeId, usize)> {
+        self.members.iter().map(|(machine, flags)| (flags.id, *machine)).collect()
+    }
+
+    /// A client that knows the members.
+    fn client(&self) -> ClusterClient {
+        let urls = self.members.keys().copied().map(node_url).collect();
+        ClusterClient::over(self.http.clone(), urls, COMMAND_MAX)
+    }
+
+    /// Draws the machine of a member, but not this one.
+    fn draw_member(&mut self, except: Option<usize>) -> usize {
+        let machines: Vec<usize> = self.members.keys().copied().filter(|it| Some(*it) != except).collect();
+        *pick(&mut self.rng, &machines)
     }
 }
 
-/// Makes all nodes voters: those that were removed, and those that have lost their disks.
-///
-/// # Errors
-/// When that takes too long; the text says why.
-pub(super) async fn admit_all(
-    mut client: ClusterClient,
-    nodes: &[ReportedPeer],
-    within: Duration,
-) -> Result<(), String> {
-    let deadline = Instant::now() + within;
-    loop {
-        let view = ClusterView::of(client.http(), nodes, ANSWER_TIMEOUT).await;
-        let voters = view.leader().map(|leader| leader.voters.clone()).unwrap_or_default();
-        let is_missing = |id: &String| {
-            !voters.contains(id) || view.answers().any(|status| status.id == *id && status.forgetful)
-        };
-        let missing: Vec<String> = nodes.iter().map(|node| node.id.clone()).filter(is_missing).collect();
-        let Some(first) = missing.first() else { return Ok(()) };
-        let change = MembersChange { add: vec![first.clone()], ..MembersChange::default() };
-        let result = client.change_members(&change).await;
-        if Instant::now() > deadline {
-            return Err(format!("{first} does not become a voter: {result:?}"));
-        }
-        sleep(Duration::from_millis(100)).await;
-    }
+fn node_url(machine: usize) -> NodeUrl {
+    url_of(machine).parse().expect("a URL")
 }

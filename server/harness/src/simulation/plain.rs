@@ -230,7 +230,7 @@ impl PlainClient {
     }
 
     fn draw_node(&mut self) -> MachineId {
-        self.rng.below(self.shared.plan.nodes as u64)
+        self.rng.below(self.shared.plan.machines as u64)
     }
 
     async fn pause(&mut self, (least_ms, most_ms): (u64, u64)) {

@@ -6,6 +6,7 @@ use mini_raft_node::limits::Limits;
 use mini_raft_node::store::command::VALUE_MAX;
 use mini_raft_protocol::rng::Rng;
 
+pub(super) use self::faults::draw_loss;
 use super::fault::SimulatedFault;
 use super::limits;
 use super::machine::{DiskSpeed, Processor};
@@ -15,8 +16,10 @@ use super::machine::{DiskSpeed, Processor};
 pub struct SimulationPlan {
     /// Determines everything else that is left to chance.
     pub seed: u64,
-    /// The number of nodes.
+    /// The number of nodes with which the cluster begins.
     pub nodes: usize,
+    /// The number of machines. Those without a node are off until an operator uses them.
+    pub machines: usize,
     /// The least and the greatest time that bytes travel, in milliseconds.
     pub travel_ms: (u64, u64),
     /// The speed of all disks.
@@ -35,10 +38,16 @@ pub struct SimulationPlan {
     pub pause_ms: (u64, u64),
     /// Whether nodes keep the flag `--new-cluster` after their first start. Many clusters keep it for ever.
     pub keeps_new_cluster: bool,
+    /// Whether the first nodes lack that flag even at their first start.
+    pub forgets_new_cluster: bool,
+    /// Whether the first nodes have the flag `--cluster`.
+    pub names_cluster: bool,
     /// Whether nodes start again with another number of entries between two snapshots.
     pub changes_flags: bool,
     /// Whether an operator hands leadership over, takes snapshots, and removes and adds nodes meanwhile.
     pub is_operated: bool,
+    /// Whether an operator instead changes the nodes, takes backups and makes mistakes, and recovers the cluster in the end.
+    pub has_jobs: bool,
     /// Whether a leader answers reads without asking the others while it has a lease.
     pub has_leases: bool,
     /// Whether clients read the feeds of the nodes. One of them records the run.
@@ -62,7 +71,9 @@ impl SimulationPlan {
     /// Draws a run.
     pub fn draw(seed: u64) -> SimulationPlan {
         let mut rng = Rng::stream(seed, 1);
-        let nodes = if rng.chance(0.7) { 3 } else { 5 };
+        let mut jobs = Rng::stream(seed, 4);
+        let (size, has_jobs) = (if rng.chance(0.7) { 3 } else { 5 }, jobs.chance(0.25));
+        let (nodes, machines) = if has_jobs { (3, 5) } else { (size, size) };
         let disk_speed = *pick(&mut rng, &[(0, 0), (0, 2), (2, 12)]);
         let faulty_ms = rng.between(8_000, 20_000);
         let value_bytes = match rng.below(100) {
@@ -74,10 +85,11 @@ impl SimulationPlan {
         let mut plan = SimulationPlan {
             seed,
             nodes,
+            machines,
             travel_ms: (0, *pick(&mut rng, &[0, 1, 5, 20])),
             disk_speed,
             processor: *pick(&mut rng, &[Processor::IDLE, Processor::BUSY]),
-            limits: limits::draw(nodes, value_bytes, &mut Rng::stream(seed, 3)),
+            limits: limits::draw(machines, value_bytes, &mut Rng::stream(seed, 3)),
             quota_bytes: if rng.chance(0.3) {
                 rng.between(4000, 30_000) + value_bytes as u64
             } else {
@@ -87,8 +99,11 @@ impl SimulationPlan {
             value_bytes,
             pause_ms: *pick(&mut rng, &[(10, 150), (10, 150), (1, 40)]),
             keeps_new_cluster: rng.chance(0.7),
+            forgets_new_cluster: has_jobs && jobs.chance(0.3),
+            names_cluster: !has_jobs || jobs.chance(0.5),
             changes_flags: rng.chance(0.3),
             is_operated: false,
+            has_jobs,
             has_leases: false,
             is_recorded: rng.chance(0.1),
             faulty_ms,
@@ -96,6 +111,10 @@ impl SimulationPlan {
         };
         if plan.is_recorded {
             limits::draw_for_recorded_run(&mut plan.limits, &mut rng);
+        }
+        if has_jobs {
+            // A recovery applies a log with the limits of real nodes.
+            plan.limits.requests = Limits::DEFAULT.requests;
         }
         let draw_faults = match rng.below(100) {
             0..70 => faults::draw_mixed,
@@ -106,11 +125,13 @@ impl SimulationPlan {
                 faults::draw_crash_storm
             }
         };
-        plan.strikes = draw_faults(faulty_ms, nodes, &mut Rng::stream(seed, 2));
+        plan.strikes = draw_faults(faulty_ms, machines, &mut Rng::stream(seed, 2));
         plan.strikes.retain(|strike| strike.at_ms < faulty_ms);
+        // The operator takes disks away, too, and a cluster bears only one such loss at a time.
+        plan.strikes.retain(|strike| !(has_jobs && strike.fault.loses_a_disk()));
         plan.strikes.sort_by_key(|strike| strike.at_ms);
         // While a node is removed, no other one may lose its disk: two of three could not be replaced.
-        plan.is_operated = !plan.has_fault(SimulatedFault::loses_a_disk) && rng.chance(0.4);
+        plan.is_operated = !plan.has_fault(SimulatedFault::loses_a_disk) && rng.chance(0.4) && !has_jobs;
         // A lease is safe only while all clocks keep time.
         plan.has_leases = !plan.has_fault(SimulatedFault::upsets_a_clock) && rng.chance(0.3);
         plan

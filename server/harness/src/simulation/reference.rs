@@ -12,7 +12,7 @@ use bytes::Bytes;
 use mini_raft_node::limits::Limits;
 use mini_raft_node::platform::StoreStep;
 use mini_raft_node::store::{Condition, StoreCommand, StoreOp};
-use mini_raft_protocol::{Entry, Payload};
+use mini_raft_protocol::{Entry, Index, Payload, Term};
 
 use self::store::ReferenceStore;
 pub(super) use self::store::{Change, Precondition, Verdict, Write, cost, excerpt};
@@ -77,6 +77,14 @@ impl SharedReference {
         })))
     }
 
+    /// The reference of a recovered cluster, whose log begins after this index. Its model lacks the recovered keys.
+    pub(super) fn recovered(plan: &SimulationPlan, index: u64, digest: u64) -> SharedReference {
+        let reference = SharedReference::new(plan);
+        let entry = Entry { term: Term(1), index: Index(index), payload: Payload::Noop };
+        reference.lock().log.insert(index, Committed { entry, digest, write: None });
+        reference
+    }
+
     pub(super) fn lock(&self) -> MutexGuard<'_, Reference> {
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
@@ -91,6 +99,18 @@ impl Reference {
     /// The entry with this index, if a node has applied it.
     pub(super) fn committed(&self, index: u64) -> Option<&Committed> {
         self.log.get(&index)
+    }
+
+    /// The keys after the committed log up to this index and then these entries, and all changes that lead there.
+    pub(super) fn keys_after(&self, index: u64, entries: &[Entry]) -> (BTreeMap<String, Bytes>, Vec<Change>) {
+        let mut store = ReferenceStore::new(self.limits.requests);
+        for entry in self.log.range(..=index).map(|(_, committed)| &committed.entry).chain(entries) {
+            if let Some((write, at_ms)) = write_in(entry) {
+                store.apply(entry.index.0, at_ms, &write);
+            }
+        }
+        let keys = store.all_at(u64::MAX).filter_map(|it| Some((it.key.clone(), it.value.clone()?)));
+        (keys.collect(), store.changes_after(0).to_vec())
     }
 
     /// Notes what the store of a node has done at this time of the run.
@@ -232,8 +252,6 @@ impl Reference {
 
 #[cfg(test)]
 mod tests {
-    use mini_raft_protocol::Index;
-
     use super::*;
 
     #[test]

@@ -93,7 +93,8 @@ fn play_before(
     let mut cluster = SimulatedCluster::start(plan.clone(), event_log.clone());
     let seen = Arc::new(Mutex::new(Seen::default()));
     let (heal, healed) = watch::channel(false);
-    let script = use_cluster(plan.clone(), cluster.reference.clone(), healed, seen.clone());
+    let script =
+        use_cluster(plan.clone(), cluster.reference.clone(), cluster.console.clone(), healed, seen.clone());
     let mut clients = SimulatedProcess::start(cluster.client_machine(), Arc::default(), script);
     if let Some(witness) = witness {
         witness.begin(&cluster, peers_of(plan));
@@ -155,8 +156,8 @@ fn play_before(
 /// single ones.
 pub fn smallest(plan: &SimulationPlan, fails: impl Fn(&SimulationPlan) -> bool) -> SimulationPlan {
     let mut smallest = plan.clone();
-    let alone = SimulationPlan { is_operated: false, ..plan.clone() };
-    if plan.is_operated && fails(&alone) {
+    let alone = SimulationPlan { is_operated: false, has_jobs: false, ..plan.clone() };
+    if (plan.is_operated || plan.has_jobs) && fails(&alone) {
         smallest = alone;
     }
     let mut size = smallest.strikes.len();
@@ -195,6 +196,10 @@ mod tests {
     fn with_faults(strikes: Vec<ScheduledFault>) -> SimulationPlan {
         SimulationPlan {
             nodes: 3,
+            machines: 3,
+            names_cluster: true,
+            forgets_new_cluster: false,
+            has_jobs: false,
             travel_ms: (0, 1),
             disk_speed: (0, 2),
             processor: Processor::IDLE,
@@ -214,6 +219,15 @@ mod tests {
         let report = play(&with_faults(Vec::new()), &EventLog::default());
         assert_eq!(report.problems, [""; 0]);
         assert!(report.acknowledged > 10, "{report:?}");
+    }
+
+    #[test]
+    fn an_operator_changes_the_nodes_and_recovers_the_cluster() {
+        let plan = SimulationPlan { machines: 5, has_jobs: true, ..with_faults(Vec::new()) };
+        let report = play(&plan, &EventLog::default());
+        assert_eq!(report.problems, [""; 0]);
+        let jobs = || report.struck.keys().filter(|name| name.starts_with("job: "));
+        assert!(jobs().count() > 2 && jobs().any(|name| name.contains("recover")), "{report:?}");
     }
 
     /// Plays a run in which this node gets back a copy that was made at this time. Returns whether the others refuse it.

@@ -69,7 +69,7 @@ impl Watcher {
                 *self.position.lock() = Position { prefix: "", after: oldest.checked_sub(1), oldest: None };
             } else {
                 sleep(Duration::from_millis(self.rng.between(1, 200))).await;
-                node = self.rng.below(self.plan.nodes as u64);
+                node = self.rng.below(self.plan.machines as u64);
                 if position.after.is_none() || self.rng.chance(0.3) {
                     *self.position.lock() = self.draw_position();
                 }

@@ -1,10 +1,8 @@
 //! Where a node learns the addresses at its start: from `--peers`, from its data directory, or from a member.
 
-use std::path::Path;
-
 use super::mistakes::BadValue;
 use super::peers::{BadPeerUrl, Peer, PeerUrl};
-use crate::storage::{RealFiles, Remembered};
+use crate::storage::{Files, Remembered};
 use mini_raft_protocol::NodeId;
 
 /// The value of `--join`: whether the node joins, and the members that it asks to add it.
@@ -18,9 +16,9 @@ pub(super) fn join(text: &str) -> Result<(bool, Vec<PeerUrl>), BadValue> {
 }
 
 /// The nodes that a data directory knows, as the node `own` sees them. `None` if there is no data directory yet.
-pub(super) fn remembered(data: &Path, own: NodeId, is_tls: bool) -> Option<Vec<Peer>> {
+pub(super) fn remembered(data: &dyn Files, own: NodeId, is_tls: bool) -> Option<Vec<Peer>> {
     // The node reports what is wrong with a directory that cannot be read.
-    let Ok(Remembered { cluster, addresses, .. }) = Remembered::read(&RealFiles::at(data)) else {
+    let Ok(Remembered { cluster, addresses, .. }) = Remembered::read(data) else {
         return Some(Vec::new());
     };
     let peer = |(id, authority)| {

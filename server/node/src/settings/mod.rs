@@ -37,6 +37,7 @@ use mini_raft_protocol::time::Micros;
 use mini_raft_protocol::{ClockDrift, Config, Configuration, NodeId};
 
 pub use crate::limits::Limits;
+use crate::storage::Files;
 use crate::wire::{ClusterId, Secret};
 pub use args::NodeArgs;
 pub(crate) use client_token::AcceptedToken;
@@ -126,6 +127,15 @@ impl NodeSettings {
     /// The settings from flags, from this process's environment, and from the file that either names.
     pub fn load(args: &NodeArgs) -> Result<NodeSettings, SettingsMistakes> {
         resolve::resolve(args, &|name| std::env::var_os(name))
+    }
+
+    /// The settings from flags alone, on a simulated machine that has this data directory and this peer secret.
+    pub fn simulated(
+        args: &NodeArgs,
+        data: Box<dyn Files>,
+        secret: Secret,
+    ) -> Result<NodeSettings, SettingsMistakes> {
+        resolve::simulated(args, resolve::SimulatedFiles { data, secret })
     }
 
     /// The token that a node with these flags and variables requires of its clients. Other settings are not checked.

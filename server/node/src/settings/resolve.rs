@@ -19,13 +19,27 @@ use super::{
     ClientToken, Limits, NodeSettings, PublicNames, addresses, defaults, public_names, quota, secret_file,
 };
 use crate::platform::memory;
+use crate::storage::{Files, RealFiles};
 use crate::wire::Secret;
+
+/// What a simulated machine has in place of the files that the flags name.
+pub(super) struct SimulatedFiles {
+    pub(super) data: Box<dyn Files>,
+    pub(super) secret: Secret,
+}
 
 pub(super) fn resolve(
     args: &NodeArgs,
     environment: Environment<'_>,
 ) -> Result<NodeSettings, SettingsMistakes> {
-    let mut values = Values::gather(args, environment);
+    checked(Values::gather(args, environment), environment)
+}
+
+pub(super) fn simulated(args: &NodeArgs, files: SimulatedFiles) -> Result<NodeSettings, SettingsMistakes> {
+    checked(Values { simulated: Some(files), ..Values::gather(args, &|_| None) }, &|_| None)
+}
+
+fn checked(mut values: Values, environment: Environment<'_>) -> Result<NodeSettings, SettingsMistakes> {
     let settings = settings(&mut values, environment);
     match settings {
         Some(settings) if values.mistakes.is_empty() => Ok(settings),
@@ -125,13 +139,14 @@ struct Values {
     mistakes: Vec<SettingsMistake>,
     /// Messages to log, about settings that are valid but perhaps not intended.
     warnings: Vec<String>,
+    simulated: Option<SimulatedFiles>,
 }
 
 impl Values {
     fn gather(args: &NodeArgs, environment: Environment<'_>) -> Values {
         let mut mistakes = Vec::new();
         let given = gather(args, environment, &mut mistakes);
-        Values { given, mistakes, warnings: Vec::new() }
+        Values { given, mistakes, warnings: Vec::new(), simulated: None }
     }
 
     fn note(&mut self, place: SettingOrigin, wrong: BadValue) {
@@ -182,8 +197,10 @@ impl Values {
         let mut known = listed?.to_vec();
         if known.is_empty() {
             let (data, is_tls) = (self.given.get("data"), self.asks_for_tls());
-            let remembered =
-                data.zip(id).and_then(|(data, id)| addresses::remembered(Path::new(&data.text), id, is_tls));
+            let remembered = data.zip(id).and_then(|(data, id)| match &self.simulated {
+                Some(files) => addresses::remembered(&*files.data, id, is_tls),
+                None => addresses::remembered(&RealFiles::at(Path::new(&data.text)), id, is_tls),
+            });
             let has_own_url = self.given.contains_key("advertise_url")
                 || remembered.iter().flatten().any(|peer| Some(peer.id) == id);
             if join_urls.is_empty() && (remembered.is_none() || !has_own_url) {
@@ -318,6 +335,9 @@ impl Values {
         environment: Environment<'_>,
     ) -> Option<Secret> {
         if self.given.contains_key("peer_secret_file") {
+            if let Some(files) = &self.simulated {
+                return Some(files.secret.clone());
+            }
             let file = self.optional("peer_secret_file", path)?;
             let read = secret_file::read(&file);
             let (read, warning) =

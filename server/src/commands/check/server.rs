@@ -202,7 +202,8 @@ fn replay(seed: u64) -> String {
 fn strikes(plan: &SimulationPlan) -> Vec<String> {
     let strikes = plan.strikes.iter().map(|strike| format!("{} ms: {}", strike.at_ms, strike.fault));
     let operator = plan.is_operated.then(|| "an operator changes the leader and the members".to_owned());
-    strikes.chain(operator).collect()
+    let jobs = plan.has_jobs.then(|| "an operator does the jobs that --events lists".to_owned());
+    strikes.chain(operator).chain(jobs).collect()
 }
 
 fn as_json(

@@ -106,6 +106,12 @@ impl SimulatedCluster {
                 away_ms += RETRY_MS;
             }
             ProcessEnd::Returned(Err(why))
+                if node.allowed_causes.iter().any(|cause| format!("{why:#}").contains(cause)) =>
+            {
+                node.flags = None;
+                self.event_log.remark(self.now_ms, format_args!("node-{number} is refused: {why:#}"));
+            }
+            ProcessEnd::Returned(Err(why))
                 if node.refusals.iter().any(|reason| why.to_string().contains(reason)) =>
             {
                 // An operator reads the message, and follows it.

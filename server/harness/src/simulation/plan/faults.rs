@@ -193,7 +193,8 @@ fn draw_moment(operations: usize, rng: &mut Rng) -> DiskMoment {
     }
 }
 
-fn draw_loss(rng: &mut Rng) -> Loss {
+/// Draws what a power failure takes away.
+pub(in crate::simulation) fn draw_loss(rng: &mut Rng) -> Loss {
     match rng.below(8) {
         0 => Loss::Nothing,
         1 => Loss::All,

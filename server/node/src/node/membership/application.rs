@@ -77,7 +77,8 @@ impl Application {
                     Err((asked, error @ CallError::Refused(_))) => {
                         retries.note_unless_final(&asked, &error)?
                     }
-                    Err((asked, error)) if self.members.contains(&asked) => {
+                    // A member outlasts a `--join` that stays in its flags, whatever runs at that URL by now.
+                    Err((asked, error)) if self.is_new && self.members.contains(&asked) => {
                         retries.note_unless_final(&asked, &error)?;
                     }
                     // This node is asked too, because it may lead by now.

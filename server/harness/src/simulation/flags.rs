@@ -1,0 +1,106 @@
+//! The flags with which a simulated node starts. The code of real nodes turns them into settings.
+
+use std::fmt;
+
+use mini_raft_node::settings::{NodeArgs, NodeSettings, SettingsMistakes};
+use mini_raft_node::wire::Secret;
+use mini_raft_protocol::NodeId;
+
+use super::addresses::{PORT, host_of, url_of};
+use super::disk::MemoryDisk;
+use super::plan::SimulationPlan;
+
+/// The flags in which nodes differ. A number stands for the URL of that machine.
+#[derive(Clone, Debug)]
+pub(super) struct Flags {
+    pub(super) id: NodeId,
+    pub(super) peers: Vec<(NodeId, usize)>,
+    pub(super) advertise_url: Option<usize>,
+    pub(super) join: Option<usize>,
+    pub(super) cluster: Option<String>,
+    pub(super) new_cluster: bool,
+    /// The name of the file with the peer secret. Each file has another secret.
+    pub(super) secret_file: &'static str,
+    /// Lets clients reach a node on this machine although it takes another address for its own.
+    pub(super) public_name: Option<usize>,
+}
+
+impl Flags {
+    /// The flags of a node whose directory knows everything else.
+    pub(super) fn only(id: NodeId) -> Flags {
+        Flags {
+            id,
+            peers: Vec::new(),
+            advertise_url: None,
+            join: None,
+            cluster: None,
+            new_cluster: false,
+            secret_file: "peer-secret",
+            public_name: None,
+        }
+    }
+
+    /// The flags of one of the nodes with which the cluster begins.
+    pub(super) fn of_founder(plan: &SimulationPlan, machine: usize) -> Flags {
+        Flags {
+            peers: (0..plan.nodes).map(|machine| (NodeId(machine as u32), machine)).collect(),
+            cluster: plan.names_cluster.then(|| "simulated".to_owned()),
+            new_cluster: !plan.forgets_new_cluster,
+            ..Flags::only(NodeId(machine as u32))
+        }
+    }
+
+    /// The settings of a node on a machine with this disk, at the first start there, the second one, and so on.
+    pub(super) fn settings(
+        &self,
+        plan: &SimulationPlan,
+        disk: &MemoryDisk,
+        start: u64,
+    ) -> Result<NodeSettings, SettingsMistakes> {
+        let snapshot_every = match start == 1 || !plan.changes_flags {
+            true => plan.snapshot_every,
+            false => Some(plan.snapshot_every.unwrap_or(0).saturating_mul(start) % 1000 + 10),
+        };
+        let args = NodeArgs {
+            listen: Some(format!("0.0.0.0:{PORT}")),
+            data: Some("/disk".to_owned()),
+            snapshot_every: snapshot_every.map(|entries| entries.to_string()),
+            lease_reads_drift_percent: plan.has_leases.then(|| "5".to_owned()),
+            ..self.args()
+        };
+        let secret = format!("the content of {}", self.secret_file);
+        let secret = Secret::new(secret.as_bytes()).expect("it is long enough");
+        let settings = NodeSettings::simulated(&args, disk.files(), secret)?;
+        // No flag may set them as low as a run does.
+        Ok(NodeSettings { quota_bytes: plan.quota_bytes, limits: plan.limits, ..settings })
+    }
+
+    fn args(&self) -> NodeArgs {
+        let peers: Vec<String> =
+            self.peers.iter().map(|(id, machine)| format!("{id}={}", url_of(*machine))).collect();
+        NodeArgs {
+            id: Some(self.id.to_string()),
+            peers: (!peers.is_empty()).then(|| peers.join(",")),
+            advertise_url: self.advertise_url.map(url_of),
+            join: self.join.map(url_of),
+            cluster: self.cluster.clone(),
+            new_cluster: self.new_cluster.then(|| true.to_string()),
+            peer_secret_file: Some(self.secret_file.to_owned()),
+            public_names: self.public_name.map(host_of),
+            ..NodeArgs::default()
+        }
+    }
+}
+
+impl fmt::Display for Flags {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let NodeArgs { peers, advertise_url, join, cluster, .. } = self.args();
+        write!(f, "--id {} --peer-secret-file {}", self.id, self.secret_file)?;
+        let values =
+            [("peers", peers), ("advertise-url", advertise_url), ("join", join), ("cluster", cluster)];
+        for (name, value) in values {
+            value.iter().try_for_each(|value| write!(f, " --{name} {value}"))?;
+        }
+        f.write_str(if self.new_cluster { " --new-cluster" } else { "" })
+    }
+}

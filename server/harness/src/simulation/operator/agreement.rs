@@ -1,0 +1,133 @@
+//! Checks that the committed log, and then each member, has the members and addresses that the operator wants.
+
+use std::collections::BTreeSet;
+use std::time::Duration;
+
+use anyhow::{Result, bail, ensure};
+use mini_raft_node::client::NodeStatus;
+use mini_raft_node::client::view::status_of;
+use mini_raft_node::store::AddressBook;
+use mini_raft_protocol::{Configuration, NodeId, Payload};
+
+use super::{Operator, node_url};
+use crate::simulation::addresses::authority_of;
+use crate::simulation::network::MachineId;
+
+/// How long a node may take to report its status.
+const ANSWER_TIMEOUT: Duration = Duration::from_secs(1);
+
+/// What the committed log says about the members.
+pub(super) struct Agreed {
+    pub(super) configuration: Configuration,
+    pub(super) book: AddressBook,
+    /// The ids that the next configurations may have: those that the operator has started, and not removed since.
+    pub(super) allowed: BTreeSet<NodeId>,
+    /// The last entry that was read.
+    index: u64,
+}
+
+impl Agreed {
+    /// For a log that begins after this index, with these voters.
+    pub(super) fn after(index: u64, voters: impl IntoIterator<Item = NodeId>) -> Agreed {
+        let allowed: BTreeSet<NodeId> = voters.into_iter().collect();
+        let configuration = Configuration::new(allowed.iter().copied());
+        Agreed { configuration, book: AddressBook::default(), allowed, index }
+    }
+}
+
+impl Operator {
+    /// Reads the entries that were committed meanwhile. Fails if a node has become a member by itself.
+    pub(super) fn read_log(&mut self) -> Result<&Agreed> {
+        let (reference, agreed) = (self.reference.lock(), &mut self.agreed);
+        while let Some(committed) = reference.committed(agreed.index + 1) {
+            agreed.index += 1;
+            match &committed.entry.payload {
+                Payload::Configuration(next) => {
+                    if let Some(id) = next.members().iter().find(|id| !agreed.allowed.contains(id)) {
+                        bail!("entry {} makes {id} a member, which nobody has asked for", agreed.index);
+                    }
+                    agreed.configuration = Configuration::clone(next);
+                }
+                Payload::Command(command) => {
+                    if let Some(book) =
+                        AddressBook::decode(command).filter(|it| it.version > agreed.book.version)
+                    {
+                        agreed.book = book;
+                    }
+                }
+                Payload::Noop => {}
+            }
+        }
+        Ok(agreed)
+    }
+
+    /// Waits until the log has the operator's members as its voters, and each of them has said so, and has that log on
+    /// its disk. Only then may the next job take one of them away.
+    pub(super) async fn until_all_agree(&mut self) -> Result<()> {
+        loop {
+            self.read_log()?;
+            let Err(why) = self.judge_log() else { break };
+            self.wait(&why.to_string()).await?;
+        }
+        let index = self.agreed.index;
+        for (id, machine) in self.addresses() {
+            while let Err(why) = self.judge_member(id, machine, index).await {
+                self.wait(&format!("{id} on the machine node-{machine} {why}")).await?;
+            }
+        }
+        Ok(())
+    }
+
+    /// The status of the node on this machine.
+    pub(super) async fn status_of(&self, machine: usize) -> Result<NodeStatus> {
+        let status = status_of(&self.http, &node_url(machine), ANSWER_TIMEOUT).await;
+        status.map_err(|why| anyhow::anyhow!("gets no status: {why}"))
+    }
+
+    fn voters(&self) -> BTreeSet<NodeId> {
+        self.members.values().map(|flags| flags.id).collect()
+    }
+
+    fn judge_log(&self) -> Result<()> {
+        let Agreed { configuration, book, index, .. } = &self.agreed;
+        ensure!(*index > 0, "no entry is committed");
+        ensure!(
+            configuration.voters().iter().eq(&self.voters())
+                && !configuration.is_joint()
+                && configuration.learners().is_empty(),
+            "the log has the members {configuration:?}"
+        );
+        for (id, machine) in self.addresses() {
+            let is_right = match book.nodes.get(&id) {
+                Some(address) => address.authority == authority_of(machine as MachineId) && !address.joining,
+                None => !book.exists() && id.0 as usize == machine,
+            };
+            ensure!(is_right || self.members.len() == 1, "the log has {:?} for {id}", book.nodes.get(&id));
+        }
+        Ok(())
+    }
+
+    /// Says what this member still lacks. It must have the log up to this index.
+    async fn judge_member(&self, id: NodeId, machine: usize, index: u64) -> Result<()> {
+        let status = self.status_of(machine).await?;
+        ensure!(status.id == id.to_string(), "calls itself {}", status.id);
+        ensure!(!status.forgetful && !status.joining, "has not joined");
+        ensure!(status.last_applied >= index, "has applied only {} of {index} entries", status.last_applied);
+        let voters: Vec<String> = self.voters().iter().map(NodeId::to_string).collect();
+        ensure!(status.voters == voters, "has the voters {:?}", status.voters);
+        for peer in self.peers() {
+            ensure!(status.peers.contains(&peer), "does not know that {} is at {}", peer.id, peer.url);
+        }
+        if status.is_leader() {
+            return Ok(());
+        }
+        let leader = self.addresses().into_iter().find(|(id, _)| status.leader == Some(id.to_string()));
+        let Some((_, leader)) = leader else { bail!("follows no member") };
+        let progress = self.status_of(leader).await?.progress;
+        ensure!(
+            progress.iter().any(|follower| follower.id == status.id && follower.match_index >= index),
+            "has not acknowledged entry {index}"
+        );
+        Ok(())
+    }
+}

@@ -1,0 +1,203 @@
+//! Takes backups and copies directories while the operator does other jobs, and checks what a recovery makes of them.
+
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+use anyhow::{Context, Result, bail, ensure};
+use bytes::Bytes;
+use mini_raft_node::backup::{Recovery, RecoveryError};
+use mini_raft_node::client::BackupFailure;
+use mini_raft_node::client::ClusterClient;
+use mini_raft_node::storage::{DirectoryOwner, Storage, StorageOptions};
+use mini_raft_node::store::Store;
+use mini_raft_protocol::rng::Rng;
+use mini_raft_protocol::{NodeId, Persistent};
+use tokio::sync::watch::Receiver;
+use tokio::time::sleep;
+
+use super::{COMMAND_MAX, Operator, node_url};
+use crate::simulation::cluster::Console;
+use crate::simulation::disk::{Loss, MemoryDisk};
+use crate::simulation::plan::draw_loss;
+use crate::simulation::reference::{Reference, SharedReference, excerpt};
+
+/// What a cluster can be recovered from.
+pub(super) enum Source {
+    /// A backup, and the last entry that any node had applied when it was asked for.
+    Backup { bytes: Vec<u8>, asked_after: u64 },
+    /// The disk of this machine, as if it alone had survived.
+    Directory { disk: MemoryDisk, machine: usize },
+}
+
+/// The directory of a new cluster.
+pub(super) struct RecoveredDirectory {
+    pub(super) disk: MemoryDisk,
+    /// The entry after which its log begins, and the digest of its store.
+    pub(super) index: u64,
+    pub(super) digest: u64,
+    /// What it holds.
+    pub(super) keys: BTreeMap<String, Bytes>,
+}
+
+/// Collects the sources. It also moves leadership and takes snapshots, which other jobs must bear at any moment.
+pub(super) struct Archivist {
+    console: Console,
+    reference: SharedReference,
+    healed: Receiver<bool>,
+    client: ClusterClient,
+    machines: u64,
+    rng: Rng,
+}
+
+impl Archivist {
+    pub(super) fn beside(operator: &mut Operator) -> Archivist {
+        let urls = (0..operator.plan.machines).map(node_url).collect();
+        Archivist {
+            console: operator.console.clone(),
+            reference: operator.reference.clone(),
+            healed: operator.healed.clone(),
+            client: ClusterClient::new(urls, COMMAND_MAX),
+            machines: operator.plan.machines as u64,
+            rng: Rng::new(operator.rng.next_u64()),
+        }
+    }
+
+    /// Works until the faults have ended.
+    pub(super) async fn work(mut self) -> Result<Vec<Source>> {
+        let mut sources = Vec::new();
+        loop {
+            sleep(Duration::from_millis(self.rng.between(200, 3000))).await;
+            if *self.healed.borrow() {
+                return Ok(sources);
+            }
+            let machine = self.rng.below(self.machines) as usize;
+            match self.rng.below(6) {
+                0 => drop(self.client.transfer(None).await),
+                1 => drop(self.client.snapshot(&node_url(machine)).await),
+                2 | 3 => sources.extend(self.back_up().await?),
+                _ => {
+                    let disk = self.console.ask(move |cluster| cluster.copy_disk(machine)).await;
+                    let loss = self.rng.chance(0.6).then(|| draw_loss(&mut self.rng));
+                    let disk = loss.map_or_else(|| disk.clone(), |loss| disk.after_power_failure(loss));
+                    sources.push(Source::Directory { disk, machine });
+                }
+            }
+        }
+    }
+
+    /// Asks for a backup, and sometimes breaks its connection.
+    async fn back_up(&mut self) -> Result<Option<Source>> {
+        let (mut bytes, asked_after) = (Vec::new(), self.reference.lock().last_index());
+        let mut breaker = self.rng.chance(0.3).then(|| self.console.clone());
+        let progress =
+            |_, _| breaker.take().into_iter().for_each(|it| it.order(|cluster| cluster.reset_clients()));
+        let answer = self.client.backup(&mut bytes, progress).await;
+        match answer {
+            Ok(_) => {}
+            // The connection may have broken after the checksum.
+            Err(BackupFailure::Call(_)) if Recovery::of_backup(&bytes[..]).is_ok() => {}
+            Err(BackupFailure::Call(_)) if bytes.is_empty() => return Ok(None),
+            Err(BackupFailure::Call(_)) => {
+                self.console.order(|cluster| cluster.note_job("broken backup"));
+                return Ok(None);
+            }
+            Err(why) => bail!("the operator gets no backup: {why}"),
+        }
+        self.console.order(|cluster| cluster.note_job("job: back up"));
+        let cut = self.rng.below(bytes.len() as u64) as usize;
+        ensure!(
+            Recovery::of_backup(&bytes[..cut]).is_err(),
+            "the first {cut} bytes of a backup pass for one"
+        );
+        Ok(Some(Source::Backup { bytes, asked_after }))
+    }
+}
+
+impl Source {
+    /// Makes a directory for this node, and checks that it holds what it should. Returns `None` if the source has no
+    /// entry. The reference must have all entries that the source can know to be committed.
+    pub(super) fn recover(&self, reference: &Reference, id: NodeId) -> Result<Option<RecoveredDirectory>> {
+        let (recovery, keys) = match self {
+            Source::Backup { bytes, asked_after } => {
+                let recovery = Recovery::of_backup(&bytes[..]).context("a backup cannot be read")?;
+                let index = recovery.source.index;
+                ensure!(
+                    (*asked_after..=reference.last_index()).contains(&index),
+                    "a backup has the index {index}, but was asked for after entry {asked_after}"
+                );
+                (recovery, reference.keys_after(index, &[]).0)
+            }
+            Source::Directory { disk, machine } => {
+                let found = of_directory(disk, reference);
+                let found = found.with_context(|| format!("the recovery from the disk of node-{machine}"))?;
+                let Some(found) = found else { return Ok(None) };
+                found
+            }
+        };
+        let (disk, index, from) = (MemoryDisk::new(), recovery.index(), recovery.source.index);
+        recovery.write(disk.files(), id)?;
+        let disk = disk.after_power_failure(Loss::All);
+        let snapshot = read(&disk)?.and_then(|found| found.snapshot).context("a recovery is not durable")?;
+        let store = Store::restore(&snapshot.data)?;
+        ensure!(
+            store.len() == keys.len(),
+            "a recovery of index {from} has {} of {} keys",
+            store.len(),
+            keys.len()
+        );
+        for (key, value) in &keys {
+            let record = store.get(key).filter(|record| record.value == *value);
+            let key = excerpt(key.as_bytes());
+            let record =
+                record.with_context(|| format!("a recovery of index {from} lacks the value of {key}"))?;
+            ensure!(record.mod_index > reference.last_index(), "an old ETag may fit {key} after a recovery");
+        }
+        Ok(Some(RecoveredDirectory { disk, index, digest: store.digest(), keys }))
+    }
+}
+
+/// Reads a survivor, and checks the report. Returns the recovery, and the keys that it must have.
+fn of_directory(
+    disk: &MemoryDisk,
+    reference: &Reference,
+) -> Result<Option<(Recovery, BTreeMap<String, Bytes>)>> {
+    let (operations, result) = (disk.operations(), Recovery::of_directory(disk));
+    ensure!(disk.operations() == operations, "it changes its source");
+    let log = read(disk)?.filter(|found| found.snapshot.is_some() || !found.entries.is_empty());
+    let Some(Persistent { snapshot, entries, .. }) = log else {
+        ensure!(
+            matches!(result, Err(RecoveryError::NoEntry | RecoveryError::Directory(_))),
+            "it does not refuse a directory without entries"
+        );
+        return Ok(None);
+    };
+    let (recovery, survivor) = result?;
+    let (covered, certain) = (snapshot.map_or(0, |it| it.last_included.index.0), survivor.certain_index);
+    ensure!(certain >= covered, "it doubts entries of the snapshot");
+    for entry in entries.iter().filter(|entry| entry.index.0 <= certain) {
+        let is_committed = reference.committed(entry.index.0).is_some_and(|it| it.entry == *entry);
+        ensure!(is_committed, "it calls entry {} certain, which was never committed", entry.index);
+    }
+    let (keys, mut changes) = reference.keys_after(covered, &entries);
+    changes.retain(|change| change.index > certain);
+    let listed = survivor.uncertain.iter().map(|write| (write.index, &*write.key, write.deleted));
+    ensure!(
+        listed.eq(changes.iter().map(|change| (change.index, &*change.key, change.value.is_none()))),
+        "its uncertain writes are not the changes after entry {certain}"
+    );
+    Ok(Some((recovery, keys)))
+}
+
+/// What a node would start with on a copy of this disk; `None` if it is no data directory yet.
+fn read(disk: &MemoryDisk) -> Result<Option<Persistent>> {
+    #[derive(serde::Deserialize)]
+    struct State {
+        cluster: String,
+        node: NodeId,
+    }
+    let Some(state) = disk.files().read("state.json")? else { return Ok(None) };
+    let State { cluster, node } = serde_json::from_slice(&state)?;
+    let options = StorageOptions { segment_bytes: 1024, ..StorageOptions::default() };
+    let (_, found) = Storage::open_in(disk.copy().files(), &DirectoryOwner { cluster, node }, options)?;
+    Ok(Some(found.persistent))
+}

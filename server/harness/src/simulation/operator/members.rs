@@ -1,0 +1,223 @@
+//! The jobs that change the nodes of a cluster.
+
+use anyhow::{Result, bail};
+use mini_raft_node::client::CallFailure;
+use mini_raft_node::client::admin::MembersChange;
+use mini_raft_node::settings::peers::PEERS_MAX;
+use mini_raft_node::storage::Remembered;
+use mini_raft_protocol::NodeId;
+
+use super::Operator;
+use crate::simulation::addresses::authority_of;
+use crate::simulation::cluster::{OLD_COPY, Shutdown, SimulatedCluster};
+use crate::simulation::disk::{Loss, MemoryDisk};
+use crate::simulation::flags::Flags;
+use crate::simulation::network::MachineId;
+use crate::simulation::plan::{draw_loss, pick};
+
+/// Parts of the last words of a node whose id another one has taken.
+const REPLACED: &[&str] = &["has taken the place of", "another node has replaced this one", OLD_COPY];
+/// The same for a removed node. If it has not heard that its join is over, it may still ask a node with wrong flags.
+const REMOVED: &[&str] = &["has taken the place of", "has another peer secret", "belongs to another cluster"];
+
+impl Operator {
+    /// Adds a node, perhaps after a mistake.
+    pub(super) async fn grow(&mut self) -> Result<()> {
+        let Some(id) = self.draw_free_id() else { return Ok(()) };
+        self.note("job: add");
+        let machine = self.clear_machine(None).await?;
+        self.join(id, machine).await
+    }
+
+    /// Removes a node as soon as its join has made it a learner.
+    pub(super) async fn cancel_join(&mut self) -> Result<()> {
+        let Some(id) = self.draw_free_id() else { return Ok(()) };
+        self.note("job: cancel a join");
+        let machine = self.clear_machine(None).await?;
+        self.join(id, machine).await?;
+        while !self.read_log()?.configuration.members().contains(&id) {
+            self.wait(&format!("{id} does not become a learner")).await?;
+        }
+        self.remove(machine).await?;
+        self.leave_behind(machine, id).await
+    }
+
+    /// Removes a node that runs, often the leader.
+    pub(super) async fn shrink(&mut self) -> Result<()> {
+        let mut machine = self.draw_member(None);
+        let leader = self.status_of(machine).await.ok().and_then(|status| status.leader);
+        let leader = self.addresses().into_iter().find(|(id, _)| leader == Some(id.to_string()));
+        if let Some((_, leader)) = leader.filter(|_| self.rng.chance(0.4)) {
+            machine = leader;
+        }
+        self.note(if leader.is_some_and(|it| it.1 == machine) {
+            "job: remove the leader"
+        } else {
+            "job: remove"
+        });
+        let id = self.members[&machine].id;
+        self.remove(machine).await?;
+        self.leave_behind(machine, id).await
+    }
+
+    /// Lets a machine die, removes its node, and starts a new one under that id. The dead machine may come back.
+    pub(super) async fn replace_machine(&mut self) -> Result<()> {
+        self.note("job: replace a machine");
+        let dead = self.draw_member(None);
+        let old = Flags { public_name: Some(dead), ..self.members[&dead].clone() };
+        let (id, loss) = (old.id, draw_loss(&mut self.rng));
+        self.switch_off(dead, Shutdown::Power(loss)).await?;
+        self.remove(dead).await?;
+        if self.doubtful_ids.contains(&id) {
+            return Ok(());
+        }
+        let comes_back = self.members.len() + 2 <= self.plan.machines && self.rng.chance(0.6);
+        let machine = self.clear_machine(comes_back.then_some(dead)).await?;
+        self.join(id, machine).await?;
+        if comes_back {
+            if self.rng.chance(0.7) {
+                self.until_all_agree().await?;
+            }
+            self.note("mistake: replaced node returns");
+            self.switch_on(dead, old, REPLACED).await;
+            self.until_off(dead, "is not refused, although another node has its id").await?;
+        }
+        Ok(())
+    }
+
+    /// Lets a member lose its disk, and join under its old id and URL.
+    pub(super) async fn replace_disk(&mut self) -> Result<()> {
+        self.note("job: replace a disk");
+        let machine = self.draw_member(None);
+        self.stop(machine).await?;
+        self.empty_disk(machine).await;
+        let old = self.members[&machine].clone();
+        if old.join.is_none() && self.rng.chance(0.5) {
+            self.start_without_disk(machine, old.clone()).await?;
+        }
+        let version = self.read_log()?.book.version;
+        let flags = self.flags_to_join(old.id, machine);
+        self.start_member(machine, flags).await;
+        while self.read_log()?.book.nodes.get(&old.id).is_none_or(|address| address.since <= version) {
+            self.wait(&format!("the cluster does not take the new disk of {}", old.id)).await?;
+        }
+        Ok(())
+    }
+
+    /// Moves a node and its directory to another machine. Its other flags stay.
+    pub(super) async fn relocate(&mut self) -> Result<()> {
+        self.note("job: move");
+        let (from, to) = (self.draw_member(None), self.clear_machine(None).await?);
+        self.until_addresses_are_saved(from).await?;
+        self.stop(from).await?;
+        let carry = move |cluster: &mut SimulatedCluster| {
+            let disk = cluster.swap_disk(from, None);
+            cluster.swap_disk(to, Some(disk));
+        };
+        self.console.ask(carry).await;
+        let flags = self.members.remove(&from).expect("it was drawn from them");
+        self.start_member(to, Flags { advertise_url: Some(to), ..flags }).await;
+        Ok(())
+    }
+
+    /// Starts a node again without `--peers`, `--join` and the like.
+    pub(super) async fn drop_flags(&mut self) -> Result<()> {
+        self.note("job: restart without flags");
+        let machine = self.draw_member(None);
+        self.until_addresses_are_saved(machine).await?;
+        self.stop(machine).await?;
+        self.start_member(machine, Flags::only(self.members[&machine].id)).await;
+        Ok(())
+    }
+
+    /// The flags of a node that asks any other member to add it.
+    pub(super) fn flags_to_join(&mut self, id: NodeId, machine: usize) -> Flags {
+        Flags {
+            advertise_url: Some(machine),
+            join: Some(self.draw_member(Some(machine))),
+            // A flag that was copied from the first nodes must not matter.
+            new_cluster: self.rng.chance(0.2),
+            ..Flags::only(id)
+        }
+    }
+
+    /// Starts a new node on a machine that is off and empty.
+    async fn join(&mut self, id: NodeId, machine: usize) -> Result<()> {
+        if let Some((&earlier, _)) = self.removed.iter().find(|(_, removed)| **removed == id) {
+            self.stop(earlier).await?;
+        }
+        let flags = self.flags_to_join(id, machine);
+        if self.rng.chance(0.5) {
+            self.join_wrongly(machine, flags.clone()).await?;
+        }
+        self.start_member(machine, flags).await;
+        Ok(())
+    }
+
+    /// Asks for the removal of the node on this machine until that is committed.
+    async fn remove(&mut self, machine: usize) -> Result<()> {
+        let (id, mut client) = (self.members[&machine].id, self.client());
+        let change = MembersChange { remove: vec![id.to_string()], ..MembersChange::default() };
+        loop {
+            let answer = client.change_members(&change).await;
+            if let Err(CallFailure::Unknown(_)) = answer {
+                self.doubtful_ids.insert(id);
+            }
+            if !self.read_log()?.configuration.members().contains(&id) {
+                break;
+            }
+            match answer {
+                Ok(members) => bail!("the cluster answers {members:?}, but its log still has {id}"),
+                Err(why) => self.wait(&format!("{id} is not removed: {why}")).await?,
+            }
+        }
+        self.members.remove(&machine);
+        self.agreed.allowed.remove(&id);
+        Ok(())
+    }
+
+    /// Stops a removed node, or forgets it. Faults may then start it again, with its old flags.
+    async fn leave_behind(&mut self, machine: usize, id: NodeId) -> Result<()> {
+        self.console.order(move |cluster| cluster.allow_refusal(machine, REMOVED));
+        self.removed.insert(machine, id);
+        if self.rng.chance(0.3) { self.stop(machine).await } else { Ok(()) }
+    }
+
+    /// Draws a machine without a member, but not this one. Stops what runs there, and empties its disk.
+    async fn clear_machine(&mut self, except: Option<usize>) -> Result<usize> {
+        let is_free = |machine: &usize| !self.members.contains_key(machine) && Some(*machine) != except;
+        let free: Vec<usize> = (0..self.plan.machines).filter(is_free).collect();
+        let machine = *pick(&mut self.rng, &free);
+        self.stop(machine).await?;
+        self.empty_disk(machine).await;
+        Ok(machine)
+    }
+
+    /// Draws one of the lowest ids that no member has, so that those of removed nodes are often used again.
+    fn draw_free_id(&mut self) -> Option<NodeId> {
+        let is_free = |id: &NodeId| !self.agreed.allowed.contains(id) && !self.doubtful_ids.contains(id);
+        let free: Vec<NodeId> = (0..PEERS_MAX as u32).map(NodeId).filter(is_free).take(2).collect();
+        (!free.is_empty()).then(|| *pick(&mut self.rng, &free))
+    }
+
+    /// Waits until the directory of this member has all addresses, with or without a power failure. A slow or full disk
+    /// delays that, and the node would then need `--peers` again.
+    async fn until_addresses_are_saved(&mut self, machine: usize) -> Result<()> {
+        let (own, members) = (self.members[&machine].id, self.addresses());
+        let has_all = |disk: &MemoryDisk| {
+            Remembered::read(disk).is_ok_and(|remembered| {
+                let saved = remembered.addresses.all(own);
+                members
+                    .iter()
+                    .all(|(id, at)| saved.get(id).is_some_and(|it| *it == authority_of(*at as MachineId)))
+            })
+        };
+        loop {
+            let disk = self.console.ask(move |cluster| cluster.copy_disk(machine)).await;
+            if has_all(&disk) && has_all(&disk.after_power_failure(Loss::All)) {
+                return Ok(());
+            }
+            self.wait(&format!("{own} does not save the addresses")).await?;
+        }
+    }
+}

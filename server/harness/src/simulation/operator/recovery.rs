@@ -1,0 +1,153 @@
+//! The last phase of a run: a recovered cluster takes the ids and addresses of old nodes, while the others still run
+//! with the same secret.
+
+use std::collections::BTreeMap;
+
+use anyhow::{Context, Result, ensure};
+use bytes::Bytes;
+use hyper::Method;
+use mini_raft_node::client::ClusterClient;
+use mini_raft_node::client::kv::WriteCondition;
+use mini_raft_protocol::NodeId;
+
+use super::agreement::Agreed;
+use super::backups::{RecoveredDirectory, Source};
+use super::{COMMAND_MAX, JOB_MAX, Operator, node_url};
+use crate::simulation::cluster::{Shutdown, SimulatedCluster};
+use crate::simulation::flags::Flags;
+use crate::simulation::http::HttpRequest;
+use crate::simulation::network::MachineId;
+use crate::simulation::plan::pick;
+use crate::simulation::reference::{ANNOUNCED_PREFIX, SharedReference};
+
+impl Operator {
+    /// Checks the recovery from each source, and starts a cluster from one of them. No client may run any more.
+    ///
+    /// # Errors
+    /// When a check fails.
+    pub(in crate::simulation) async fn recover(mut self) -> Result<()> {
+        // The log must be read to its end: a removed node may have come back since the last job.
+        self.deadline = None;
+        self.until_all_agree().await?;
+        let first = self.draw_member(None);
+        let directory = self.draw_directory(self.members[&first].id).await?;
+        let (old_reference, index) = (self.reference.clone(), directory.index);
+        self.reference = SharedReference::recovered(&self.plan, index, directory.digest);
+        let checked = self.run_beside_old_nodes(first, directory, &old_reference).await;
+        old_reference.lock().problems.append(&mut self.reference.lock().problems);
+        checked.context("in the recovered cluster")
+    }
+
+    async fn draw_directory(&mut self, id: NodeId) -> Result<RecoveredDirectory> {
+        if !self.sources.iter().any(|source| matches!(source, Source::Backup { .. })) {
+            let (mut bytes, asked_after) = (Vec::new(), self.reference.lock().last_index());
+            while let Err(why) = self.client().backup(&mut bytes, |_, _| {}).await {
+                bytes.clear();
+                self.wait(&format!("there is no backup: {why}")).await?;
+            }
+            self.note("job: back up");
+            self.sources.push(Source::Backup { bytes, asked_after });
+        }
+        let mut directories = Vec::new();
+        for source in std::mem::take(&mut self.sources) {
+            let name = match source {
+                Source::Backup { .. } => "job: recover from a backup",
+                Source::Directory { .. } => "job: recover from a directory",
+            };
+            directories
+                .extend(source.recover(&self.reference.lock(), id)?.map(|directory| (name, directory)));
+        }
+        let (name, directory) = directories.swap_remove(self.rng.below(directories.len() as u64) as usize);
+        self.note(name);
+        Ok(directory)
+    }
+
+    async fn run_beside_old_nodes(
+        &mut self,
+        first: usize,
+        directory: RecoveredDirectory,
+        old_reference: &SharedReference,
+    ) -> Result<()> {
+        let RecoveredDirectory { disk, index, mut keys, .. } = directory;
+        let mut old = std::mem::take(&mut self.members);
+        let id = old.remove(&first).expect("it was drawn from them").id;
+        self.agreed = Agreed::after(index, [id]);
+        self.take_over(first).await?;
+        self.console.ask(move |cluster| drop(cluster.swap_disk(first, Some(disk)))).await;
+        self.start_member(first, Flags { advertise_url: Some(first), ..Flags::only(id) }).await;
+
+        // One old node stays at least, and is even told to join.
+        let (stubborn, flags) = old.pop_first().expect("a cluster keeps two members");
+        self.stop(stubborn).await?;
+        self.switch_on(stubborn, Flags { join: Some(first), ..flags }, &[]).await;
+
+        for _ in 0..self.rng.between(1, 2) {
+            let is_free = |machine: &usize| *machine != stubborn && !self.members.contains_key(machine);
+            let free: Vec<usize> = (0..self.plan.machines).filter(is_free).collect();
+            let machine = *pick(&mut self.rng, &free);
+            let old_id = old.remove(&machine).map(|flags| flags.id);
+            let id = old_id.into_iter().chain((0..).map(NodeId)).find(|id| !self.agreed.allowed.contains(id));
+            self.take_over(machine).await?;
+            let flags = self.flags_to_join(id.expect("ids never end"), machine);
+            self.start_member(machine, flags).await;
+        }
+        self.until_all_agree().await?;
+
+        let mut client = ClusterClient::over(self.http.clone(), self.client().nodes().to_vec(), JOB_MAX);
+        self.try_old_positions(&mut client, &mut keys, old_reference).await?;
+        self.until_all_agree().await?;
+        ensure!(list(&mut client).await? == keys, "the keys are not those of its source");
+        Ok(())
+    }
+
+    /// Makes a machine ready for a node of the new cluster.
+    async fn take_over(&mut self, machine: usize) -> Result<()> {
+        self.switch_off(machine, Shutdown::Kill).await?;
+        let reference = self.reference.clone();
+        let clear = move |cluster: &mut SimulatedCluster| {
+            cluster.swap_disk(machine, None);
+            cluster.report_to(machine, reference);
+        };
+        self.console.ask(clear).await;
+        Ok(())
+    }
+
+    /// Watches from an old index, and deletes one of the keys: first with its old ETag, then without.
+    async fn try_old_positions(
+        &mut self,
+        client: &mut ClusterClient,
+        keys: &mut BTreeMap<String, Bytes>,
+        old_reference: &SharedReference,
+    ) -> Result<()> {
+        let from = self.rng.between(1, old_reference.lock().last_index() + 1);
+        let (watch, machine) = (HttpRequest::new(Method::GET, "/v1/watch"), self.draw_member(None));
+        let answer = watch.with_option("from", Some(from)).exchange(machine as MachineId, COMMAND_MAX).await;
+        let status = answer.map(|answer| answer.status().as_u16());
+        ensure!(status == Ok(410), "{} answers a watch from index {from} with {status:?}", node_url(machine));
+
+        let Some(key) = keys.keys().find(|key| !key.starts_with(ANNOUNCED_PREFIX)).cloned() else {
+            return Ok(());
+        };
+        let tag = old_reference.lock().store.versions(&key).last().map_or(from, |version| version.index);
+        let with_old_tag = client.delete(&key, &WriteCondition::Unchanged(format!("\"{tag}\""))).await?;
+        ensure!(with_old_tag.is_none(), "the old ETag {tag} of {key} fits");
+        ensure!(client.delete(&key, &WriteCondition::Always).await?.is_some(), "{key} cannot be deleted");
+        keys.remove(&key);
+        Ok(())
+    }
+}
+
+/// All keys of a cluster.
+async fn list(client: &mut ClusterClient) -> Result<BTreeMap<String, Bytes>> {
+    let (mut keys, mut cursor) = (BTreeMap::new(), None);
+    loop {
+        let page = client.list("", 1000, cursor.as_deref()).await?;
+        for item in page.items {
+            keys.insert(item.key.clone(), item.bytes().context("a key has no value")?.into());
+        }
+        cursor = page.next_cursor;
+        if cursor.is_none() {
+            return Ok(keys);
+        }
+    }
+}

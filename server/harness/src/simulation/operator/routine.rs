@@ -1,0 +1,63 @@
+//! The operator of runs without jobs: changes the leader and the members of the first nodes, whatever comes of it.
+
+use std::time::Duration;
+
+use mini_raft_node::client::admin::MembersChange;
+use mini_raft_node::client::view::ClusterView;
+use mini_raft_node::client::{ClusterClient, ReportedPeer};
+use mini_raft_protocol::rng::Rng;
+use tokio::time::{Instant, sleep};
+
+/// How long a node may take to report its status.
+const ANSWER_TIMEOUT: Duration = Duration::from_secs(2);
+
+/// Hands leadership over, takes snapshots, and removes and adds nodes, until it is dropped. What fails is left so.
+pub(in crate::simulation) async fn operate(
+    mut client: ClusterClient,
+    nodes: Vec<ReportedPeer>,
+    mut rng: Rng,
+) {
+    loop {
+        sleep(Duration::from_millis(rng.between(200, 4000))).await;
+        let node = &nodes[rng.below(nodes.len() as u64) as usize];
+        match rng.below(4) {
+            0 => drop(client.transfer(Some(&node.id)).await),
+            1 => drop(client.transfer(None).await),
+            2 => drop(client.snapshot(&node.url).await),
+            _ => {
+                let id = vec![node.id.clone()];
+                let removal = MembersChange { remove: id.clone(), ..MembersChange::default() };
+                drop(client.change_members(&removal).await);
+                sleep(Duration::from_millis(rng.between(0, 3000))).await;
+                drop(client.change_members(&MembersChange { add: id, ..MembersChange::default() }).await);
+            }
+        }
+    }
+}
+
+/// Makes all nodes voters: those that were removed, and those that have lost their disks.
+///
+/// # Errors
+/// When that takes too long; the text says why.
+pub(in crate::simulation) async fn admit_all(
+    mut client: ClusterClient,
+    nodes: &[ReportedPeer],
+    within: Duration,
+) -> Result<(), String> {
+    let deadline = Instant::now() + within;
+    loop {
+        let view = ClusterView::of(client.http(), nodes, ANSWER_TIMEOUT).await;
+        let voters = view.leader().map(|leader| leader.voters.clone()).unwrap_or_default();
+        let is_missing = |id: &String| {
+            !voters.contains(id) || view.answers().any(|status| status.id == *id && status.forgetful)
+        };
+        let missing: Vec<String> = nodes.iter().map(|node| node.id.clone()).filter(is_missing).collect();
+        let Some(first) = missing.first() else { return Ok(()) };
+        let change = MembersChange { add: vec![first.clone()], ..MembersChange::default() };
+        let result = client.change_members(&change).await;
+        if Instant::now() > deadline {
+            return Err(format!("{first} does not become a voter: {result:?}"));
+        }
+        sleep(Duration::from_millis(100)).await;
+    }
+}
