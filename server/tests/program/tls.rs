@@ -12,6 +12,7 @@ use mini_raft_node::client::{ApiRequest, ClusterClient, Http, NodeUrl};
 use mini_raft_node::settings::tls_files::authorities_in;
 use serde_json::Value;
 use tempfile::TempDir;
+use tokio::runtime::Runtime;
 
 use super::script::{mini_raft, stderr, stdout};
 
@@ -156,7 +157,7 @@ fn a_client_is_told_its_mistake() {
 }
 
 #[test]
-fn unfinished_handshakes_use_slots_for_a_while_and_keep_no_health_check_out() {
+fn handshakes_use_slots_for_a_while_and_clients_keep_no_health_check_out() {
     let scene = Scene::new();
     scene.done("start --tls --nodes 1 --base-port 0 -- --max-connections 8");
     let url = scene.urls().remove(0);
@@ -174,11 +175,20 @@ fn unfinished_handshakes_use_slots_for_a_while_and_keep_no_health_check_out() {
             })
             .collect();
     }
-    assert_eq!(scene.done(&format!("health --url {url}")), "ok\n");
     for mut stream in slow {
         stream.set_read_timeout(Some(TIMEOUT)).expect("a socket");
         let end = stream.read_to_end(&mut Vec::new()).map_err(|error| error.kind());
         assert!(matches!(end, Ok(_) | Err(std::io::ErrorKind::ConnectionReset)), "it stays open: {end:?}");
     }
     scene.done("set a 1");
+
+    // Watchers keep their slots, so only a reserved one is left.
+    let (runtime, http, mut watchers) = (Runtime::new().expect("a runtime"), scene.http(), Vec::new());
+    let began = Instant::now();
+    while watchers.len() < 4 {
+        assert!(began.elapsed() < TIMEOUT, "a slot is not free again");
+        watchers.extend(runtime.block_on(FeedSubscription::watch(&http, &url, "", None)));
+    }
+    assert_eq!(scene.run("get a --timeout 200ms").status.code(), Some(3));
+    assert_eq!(scene.done(&format!("health --url {url}")), "ok\n");
 }

@@ -2,8 +2,8 @@
 //!
 //! A cluster lives in a directory. `cluster.json` lists its nodes and their processes ([`manifest`]), `secret` is the
 //! secret by which its nodes recognize each other, and each node has a data directory and a log file. With TLS,
-//! `tls` has the certificates. Nothing of the cluster
-//! outlives the directory, and clusters in different directories do not know of each other.
+//! `tls` has the certificates. Nothing of the cluster outlives the directory, and clusters in different directories do
+//! not know of each other.
 //!
 //! A process is identified by its pid and its start time ([`process`]), so that another program which got the same pid
 //! later is never signalled. Only one command at a time works in a directory; the others fail with a message.

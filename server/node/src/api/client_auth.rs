@@ -74,14 +74,18 @@ pub(super) async fn session(State(app): State<App>, headers: HeaderMap) -> Respo
         // Browsers send the origin of the page with each POST. Behind a proxy, its scheme is not that of this node.
         let origin = headers.get(header::ORIGIN);
         let is_https = origin.map_or(app.tls.is_some(), |origin| origin.as_bytes().starts_with(b"https://"));
-        let (session, secure) = (token.session(), if is_https { "; Secure" } else { "" });
-        // A browser keeps one cookie of each name for all ports of a host, so each token needs a name of its own.
-        let name = format!("{COOKIE}-{}", &session[..8]);
-        let cookie = format!("{name}={session}; Path=/; HttpOnly; SameSite=Strict{secure}");
+        let cookie = cookie_of(&token.session(), is_https);
         let cookie = HeaderValue::try_from(cookie).expect("a session is hexadecimal");
         response.headers_mut().insert(header::SET_COOKIE, cookie);
     }
     response
+}
+
+/// The value of `Set-Cookie` for a session. A browser keeps one cookie of each name for all ports and schemes of a host,
+/// so each token needs a name of its own. So does each scheme: plain HTTP neither gets nor replaces a secure cookie.
+fn cookie_of(session: &str, is_https: bool) -> String {
+    let (scheme, secure) = if is_https { ("https", "; Secure") } else { ("http", "") };
+    format!("{COOKIE}-{scheme}-{}={session}; Path=/; HttpOnly; SameSite=Strict{secure}", &session[..8])
 }
 
 impl App {
@@ -113,5 +117,17 @@ impl App {
     fn token_for(&self, headers: &HeaderMap) -> Option<AcceptedToken> {
         let tokens = self.client_token.as_ref()?;
         Some(shown(tokens, headers).unwrap_or_else(|| tokens.first()))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn clusters_on_one_host_do_not_replace_each_others_cookie() {
+        let name = |session, is_https| cookie_of(session, is_https).split('=').next().map(str::to_owned);
+        assert_ne!(name("0123456789", false), name("abcdef0123", false));
+        assert_ne!(name("0123456789", false), name("0123456789", true));
     }
 }

@@ -5,6 +5,7 @@
 //!
 //! If clients need a token, every request is forwarded, because most clients do not send the token to another address.
 
+use std::error::Error;
 use std::time::Duration;
 
 use axum::body::{Body, HttpBody};
@@ -19,6 +20,8 @@ use http_body_util::Full;
 use super::problem::Problem;
 use super::request::read_body;
 use super::{App, cross_site};
+use crate::client::innermost;
+use crate::platform::tls::HandshakeFailed;
 use crate::store::command::VALUE_MAX;
 
 /// Marks a forwarded request, which is not forwarded again.
@@ -154,18 +157,28 @@ pub(super) async fn proxy_request(
             response.into_response()
         }
         // There was no connection, so the request was not sent.
-        Ok(Err(error)) if error.is_connect() => Problem::new(
-            StatusCode::SERVICE_UNAVAILABLE,
-            "no_leader",
-            format!("{target} cannot be reached from here"),
-        )
-        .retry_after_ms(300)
-        .into_response(),
+        Ok(Err(error)) if error.is_connect() => {
+            let detail = why_unreachable(target, innermost(&error));
+            Problem::new(StatusCode::SERVICE_UNAVAILABLE, "no_leader", detail)
+                .retry_after_ms(300)
+                .into_response()
+        }
         Ok(Err(_)) | Err(_) => {
             let problem =
                 Problem::new(StatusCode::GATEWAY_TIMEOUT, "timeout", format!("{target} did not answer"));
             if changes_nothing { problem.retry_after_ms(500) } else { problem.unknown() }.into_response()
         }
+    }
+}
+
+/// Names a mistake with TLS. The connections between peers stay open when a certificate expires, so nothing else may
+/// show it.
+fn why_unreachable(target: &str, cause: &(dyn Error + 'static)) -> String {
+    match cause.downcast_ref() {
+        Some(mistake @ HandshakeFailed::Mistake { .. }) => {
+            format!("{target} cannot be reached from here: {mistake}")
+        }
+        _ => format!("{target} cannot be reached from here"),
     }
 }
 
@@ -195,6 +208,13 @@ mod tests {
     use axum::http::HeaderValue;
 
     use super::*;
+
+    #[test]
+    fn a_client_learns_that_the_certificate_of_the_leader_is_refused() {
+        let expired = HandshakeFailed::Mistake { what: "it expired".to_owned(), mend: "renew it".to_owned() };
+        let why = why_unreachable("the leader", &expired);
+        assert_eq!(why, "the leader cannot be reached from here: it expired; renew it");
+    }
 
     #[test]
     fn hop_by_hop_headers_are_not_forwarded() {

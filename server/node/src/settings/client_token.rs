@@ -98,7 +98,9 @@ fn tokens_in(path: &Path) -> Result<(Vec<AcceptedToken>, Option<String>), BadVal
     let text = text.ok_or_else(|| {
         bad("a token is one line of visible ASCII, without spaces", secret_file::how_to_make(path))
     })?;
-    let tokens: Vec<AcceptedToken> = text.split('\n').map(|line| AcceptedToken(line.into())).collect();
+    let mut tokens: Vec<AcceptedToken> = text.split('\n').map(|line| AcceptedToken(line.into())).collect();
+    // An operator who appends the new token twice must not keep the node from starting.
+    tokens.dedup();
     if tokens.len() > 2 {
         let mend = "keep one, or the old one and the new one".to_owned();
         return Err(bad(&format!("it holds {} tokens", tokens.len()), mend));
@@ -181,6 +183,8 @@ mod tests {
             assert!(refused.contains(why) && !refused.contains("horse"), "{refused}");
             assert_eq!(accepted(), [true, true]);
         }
+        write(format!("{OLD}\n{NEW}\n{NEW}"));
+        assert_eq!(token.reload().expect("a repeated line is no further token").0, 2);
         write(NEW.to_owned());
         token.clone().reload().expect("one token");
         assert_eq!((token.authorization(), accepted()), (format!("Bearer {NEW}"), [false, true]));
