@@ -3,7 +3,7 @@
 use std::process::ExitCode;
 
 use anyhow::{Context, Result};
-use mini_raft_node::platform::{os, stderr};
+use mini_raft_node::platform::{memory, os, stderr};
 use mini_raft_node::settings::{NodeArgs, NodeSettings};
 
 use crate::output::logging;
@@ -31,6 +31,7 @@ pub(crate) struct Args {
 
 pub(crate) fn run(args: &Args) -> Result<ExitCode> {
     os::ensure_nodes_can_run()?;
+    memory::tune_allocator();
     let settings = NodeSettings::load(&args.node)?;
     logging::start(settings.log_format, &settings.log_filter).context("cannot start the log")?;
     let code = mini_raft_node::run(settings, crate::page::file).unwrap_or_else(|error| {

@@ -1,4 +1,4 @@
-//! A store that reaches its quota.
+//! A store that reaches its quota, and what it leaves behind when it is emptied.
 
 use bytes::Bytes;
 use futures_util::future::join_all;
@@ -53,4 +53,41 @@ async fn a_full_store_refuses_to_grow_and_can_be_emptied() {
         test.client().delete(key, &WriteCondition::Always).await.expect("a delete needs no room");
     }
     write(&test, "new".to_owned()).await.expect("there is room again");
+}
+
+#[cfg(target_os = "linux")]
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn the_default_quota_follows_the_memory_limit() {
+    let mut test = TestCluster::start(1, &[]).await;
+    test.cluster.kill("node-0").await.expect("it ends");
+    let (node, mut command) = (test.node_command("node-0"), std::process::Command::new("sh"));
+    command.args(["-c", &format!("ulimit -d {} && exec \"$@\"", (128 + 7 * 20) << 10), "sh"]);
+    command.arg(node.get_program()).args(node.get_args()).arg("--data").arg(test.data("node-0"));
+    test.spawn_command("node-0", command);
+    assert_eq!(metric(&test, "node-0", "raft_quota_bytes").await, 20 << 20);
+    let environment =
+        std::fs::read(format!("/proc/{}/environ", test.pid_by_hand("node-0"))).expect("it runs");
+    let is_tuned = String::from_utf8_lossy(&environment).contains("GLIBC_TUNABLES=");
+    assert!(is_tuned || !cfg!(target_env = "gnu"), "glibc would keep the memory of deleted values");
+}
+
+/// Nobody asks for these snapshots, and there are far too few entries to count them.
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_growing_log_brings_a_snapshot_and_deletes_free_the_disk() {
+    let test = TestCluster::start(1, &[]).await;
+    let bytes = |name: &str| test.data("node-0").join(name).metadata().map_or(0, |file| file.len());
+    let (value, keys) = ("v".repeat(1 << 20), (0..18).map(|number| format!("k{number}")));
+    for key in keys.clone() {
+        test.put(&key, &value).await;
+    }
+    eventually("a large snapshot", async || (bytes("snapshot.json") > 16 << 20).then_some(())).await;
+    assert_eq!(test.get("k0").await, Some(value));
+    for key in keys {
+        test.client().delete(&key, &WriteCondition::Always).await.expect("it is deleted");
+    }
+    eventually("small snapshots", async || {
+        test.put("more", "v").await;
+        (bytes("snapshot.json") + bytes("snapshot.previous.json") < 4 << 20).then_some(())
+    })
+    .await;
 }

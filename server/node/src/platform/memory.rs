@@ -1,4 +1,4 @@
-//! How much memory this process may use.
+//! How much memory this process may use, and how it gives memory back.
 
 use std::path::Path;
 
@@ -9,6 +9,34 @@ const ASSUMED: u64 = 2 << 30;
 
 /// Address space that holds no data: the program, the stacks of the threads, and 64 MiB that glibc reserves for each.
 const ADDRESSES_WITHOUT_DATA: u64 = 512 << 20;
+
+/// Makes glibc return large blocks to the system when they are freed. By default it soon takes them from its heap,
+/// which shrinks only at its end, so a node would keep the memory of deleted values.
+///
+/// Safe code can set this only in the environment, which glibc reads at the start. So this replaces the process with
+/// the same command: call it before anything else. It returns if that was done already, if it fails, or if the operator
+/// has set `GLIBC_TUNABLES`. Other allocators need none of this.
+pub fn tune_allocator() {
+    #[cfg(all(target_os = "linux", target_env = "gnu"))]
+    {
+        use std::env;
+        use std::os::unix::process::CommandExt;
+
+        const VARIABLE: &str = "GLIBC_TUNABLES";
+        const TUNABLES: &str = "glibc.malloc.mmap_threshold=131072:glibc.malloc.trim_threshold=16777216";
+        // glibc hides its own variable from a program with capabilities, which would then start again and again.
+        const DONE: &str = "_MINI_RAFT_ALLOCATOR_TUNED";
+        let mut args = env::args_os();
+        if [VARIABLE, DONE].iter().all(|name| env::var_os(name).is_none())
+            && let (Ok(program), Some(name)) = (env::current_exe(), args.next())
+            // Otherwise a loader or an emulator may run this program, and be what the system calls the program.
+            && program.file_name() == Path::new(&name).file_name()
+        {
+            let mut again = std::process::Command::new(program);
+            let _ = again.arg0(name).args(args).env(VARIABLE, TUNABLES).env(DONE, "1").exec();
+        }
+    }
+}
 
 /// The least of the limits of this process, in bytes: those of its control groups, `ulimit -d` and `ulimit -v`, and
 /// half of the machine's memory, which it shares with others.

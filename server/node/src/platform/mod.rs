@@ -7,7 +7,7 @@
 
 mod connections;
 mod connector;
-pub(crate) mod memory;
+pub mod memory;
 pub mod os;
 mod outgoing;
 pub mod stderr;

@@ -10,7 +10,7 @@ use super::records::Record;
 use super::requests::RememberedRequest;
 
 /// Size from which all readers of a value share one copy of it, in bytes.
-const SHARED_COPY_MIN: usize = 16 << 10;
+const SHARED_COPY_MIN: usize = 256;
 
 /// A valid snapshot, with its index.
 #[derive(Debug, Default)]
@@ -21,8 +21,7 @@ pub(crate) struct SavedState {
     offsets: Offsets,
     /// The offsets of the requests, in the order of their keys.
     requests_by_key: Vec<usize>,
-    /// The copies of large values that readers hold, by their offsets.
-    copies: Mutex<BTreeMap<usize, Weak<Vec<u8>>>>,
+    copies: Mutex<Copies>,
 }
 
 /// Where each record and each request begins in a snapshot. Both begin with their keys.
@@ -32,6 +31,14 @@ pub(super) struct Offsets {
     pub(super) records: Vec<usize>,
     /// In the order of their last use.
     pub(super) requests: Vec<usize>,
+}
+
+/// The copies of values that readers may still hold.
+#[derive(Debug, Default)]
+struct Copies {
+    by_offset: BTreeMap<usize, Weak<Vec<u8>>>,
+    /// How many were still held when the others were last removed.
+    held: usize,
 }
 
 struct SharedCopy(Arc<Vec<u8>>);
@@ -84,7 +91,11 @@ impl SavedState {
             return Bytes::copy_from_slice(value);
         }
         let mut copies = self.copies.lock().unwrap_or_else(PoisonError::into_inner);
-        let known = copies.entry(offset_in(&self.bytes, value)).or_default();
+        if copies.by_offset.len() > 2 * copies.held {
+            copies.by_offset.retain(|_, copy| copy.strong_count() > 0);
+            copies.held = copies.by_offset.len();
+        }
+        let known = copies.by_offset.entry(offset_in(&self.bytes, value)).or_default();
         let copy = known.upgrade().unwrap_or_else(|| Arc::new(value.to_vec()));
         *known = Arc::downgrade(&copy);
         Bytes::from_owner(SharedCopy(copy))
