@@ -13,7 +13,8 @@
 #
 #   docker compose exec node-0 /mini-raft status --url http://node-0:8000
 #
-# To add a node, copy node-4 and its volume, and give the copy these settings:
+# To add a node, write a service like node-4, with its own port, a new volume,
+# and these settings:
 # MINI_RAFT_ID: node-5, MINI_RAFT_ADVERTISE_URL: http://node-5:8000,
 # MINI_RAFT_JOIN: http://node-0:8000 and MINI_RAFT_PEERS: null.
 #

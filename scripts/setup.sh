@@ -38,7 +38,7 @@ main() {
     for part in "$@"; do
         case $part in
             rust) need_rust ;;
-            unit) need_rust; want_iproute2; want_go; want_python ;;
+            unit) need_rust; want_iproute2; want_go; want_python; want_http_tools ;;
             build) need_rust; need_node; need_wasm_opt ;;
             trunk) need_rust; need_wasm_bindgen; need_trunk ;;
             wasm-test) need_rust; need_wasm_bindgen ;;
@@ -225,6 +225,12 @@ want_go() {
 
 want_python() {
     has python3 || want_system_packages "Python, with which audit --run is tested" 20 python3
+}
+
+# The tests follow the manual, whose examples use these programs.
+want_http_tools() {
+    has curl && has openssl && return
+    want_system_packages "curl and OpenSSL, with which tests follow the manual" 10 curl openssl
 }
 
 # On Debian, servers are in a folder that is on the PATH of root only.

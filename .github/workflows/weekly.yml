@@ -14,8 +14,9 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        # Coverage, TLC, 100,000 hostile inputs for each parser, and trunk's release build. The runner has Java.
-        targets: [cov, tla, fuzz, build trunk]
+        # Coverage, TLC, 100,000 hostile inputs for each parser, an update from the last release, and trunk's release
+        # build. The runner has Java.
+        targets: [cov, tla, fuzz, update-test, build trunk]
     runs-on: ubuntu-24.04
     timeout-minutes: 180
     permissions:
@@ -24,6 +25,8 @@ jobs:
       - uses: actions/checkout@08c6903cd8c0fde910a37f88322edcfb5dd907a8 # v5.0.0
         with:
           persist-credentials: false
+          # The update builds an old commit.
+          fetch-depth: 0
       - uses: actions/setup-node@2028fbc5c25fe9cf00d9f06a71cc4710d4507903 # v6.0.0
         with:
           node-version: 22

@@ -62,9 +62,12 @@ async fn a_node_that_died_a_moment_ago_does_not_count_for_a_majority() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_removed_leader_hands_leadership_over() {
     let mut test = TestCluster::start(3, &[]).await;
+    // Only node-0 will stand for election, so its log must not be behind.
+    test.put("color", "green").await;
+    test.all_equal().await;
+    test.cluster.kill_together(&test.ids()).await.expect("they end");
     for id in test.ids() {
-        test.cluster.kill(&id).await.expect("it ends");
-        let timeout = if id == "node-0" { "1500,1600" } else { "59000,60000" };
+        let timeout = if id == "node-0" { "5000,5100" } else { "59000,60000" };
         test.spawn_by_hand(&id, &["--election-timeout-ms", timeout]);
     }
     let before = test.leader().await;

@@ -49,7 +49,11 @@ async fn a_full_store_refuses_to_grow_and_can_be_emptied() {
     test.put(&keys[0], &value.replace('v', "w")).await;
     assert_eq!(test.get(&keys[1]).await.as_ref(), Some(&value));
     for key in &keys[1..] {
-        assert!(write(&test, "new".to_owned()).await.is_err());
+        let refused = write(&test, "new".to_owned()).await;
+        assert!(
+            matches!(&refused, Err(CallFailure::Refused(it)) if it.code == "quota_exceeded"),
+            "{refused:?}"
+        );
         test.client().delete(key, &WriteCondition::Always).await.expect("a delete needs no room");
     }
     write(&test, "new".to_owned()).await.expect("there is room again");
@@ -58,7 +62,9 @@ async fn a_full_store_refuses_to_grow_and_can_be_emptied() {
 #[cfg(target_os = "linux")]
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn the_default_quota_follows_the_memory_limit() {
-    let mut test = TestCluster::start(1, &[]).await;
+    let mut test = TestCluster::start(2, &[]).await;
+    let shared = metric(&test, "node-0", "raft_quota_bytes").await;
+    assert_eq!(shared, mini_raft_node::settings::quota_for_one_of(2), "local nodes share the memory");
     test.cluster.kill("node-0").await.expect("it ends");
     let (node, mut command) = (test.node_command("node-0"), std::process::Command::new("sh"));
     command.args(["-c", &format!("ulimit -d {} && exec \"$@\"", (128 + 7 * 20) << 10), "sh"]);

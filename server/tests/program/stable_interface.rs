@@ -8,13 +8,14 @@ use super::script::{mini_raft, run, stderr, stdout};
 
 /// The flags of each command, as its help names them.
 const FLAGS: &[(&str, &str)] = &[
-    ("start", "--nodes --base-port --dir --timeout --format"),
+    ("start", "--nodes --base-port --dir --timeout --format --tls"),
     ("stop", "--dir --timeout --format"),
     (
         "node",
         "--config --id --listen --peers --data --cluster --peer-secret-file --election-timeout-ms --heartbeat-ms \
          --snapshot-every --max-connections --max-proposals --max-watchers --lease-reads-drift-percent --enable-chaos \
-         --new-cluster --join --log-format --log-filter",
+         --new-cluster --join --log-format --log-filter --advertise-url --quota --tls-cert-file --tls-key-file \
+         --tls-ca-file",
     ),
     ("status", "--dir --url --format"),
     ("health", "--url --ready --timeout --format"),
@@ -25,7 +26,7 @@ const FLAGS: &[(&str, &str)] = &[
     ("delete", "--dir --url --timeout --format"),
     ("cas", "--expect --expect-absent --dir --url --timeout --format"),
     ("list", "--limit --dir --url --timeout --format"),
-    ("backup", "--dir --url --timeout --format"),
+    ("backup", "--dir --url --ca-file --timeout --format"),
     ("recover", "--data --id --format"),
     ("members", "--add --remove --learner --dir --url --timeout --format"),
     ("transfer", "--dir --url --timeout --format"),
@@ -70,6 +71,8 @@ const ANSWERS: &[(&[&str], i32, &str)] = &[
         "clients seconds requests failures requests_per_second mean_ms p50_ms p90_ms p99_ms max_ms",
     ),
     (&["record", "--for", "300ms", "--output", "/dev/null"], 0, "lines nodes silent"),
+    (&["backup", "kv.backup"], 0, "file bytes cluster index keys"),
+    (&["recover", "kv.backup", "--data", "new"], 0, "data cluster node index keys source"),
     (&["start"], 0, "dir leader term started failed nodes:id nodes:url"),
     (&["stop"], 0, "stopped killed not_running"),
     (&["stop"], 0, "stopped killed not_running"),
@@ -105,7 +108,11 @@ fn every_answer_still_has_its_exit_code_and_its_fields() {
     let scene = Scene(tempfile::tempdir().expect("a directory"));
     let ask = |args: &[&str]| {
         let all = [args, &["--format", "json"]].concat();
-        mini_raft(&all).env("MINI_RAFT_DIR", scene.0.path()).output().expect("it can be run")
+        mini_raft(&all)
+            .current_dir(scene.0.path())
+            .env("MINI_RAFT_DIR", scene.0.path())
+            .output()
+            .expect("it can be run")
     };
     assert!(ask(&["start", "--nodes", "3", "--base-port", "0"]).status.success());
     for (args, code, fields) in ANSWERS {

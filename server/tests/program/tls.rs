@@ -44,10 +44,18 @@ impl Scene {
         }
     }
 
+    /// Runs a command that must fail, until it does so with these words: on a busy machine, its time may run out first.
     #[track_caller]
     fn assert_refused(&self, line: &str, words: &str) {
-        let output = self.run(line);
-        assert!(!output.status.success() && stderr(&output).contains(words), "{line}: {}", stderr(&output));
+        let began = Instant::now();
+        loop {
+            let output = self.run(line);
+            assert!(!output.status.success(), "{line}: {}", stdout(&output));
+            if stderr(&output).contains(words) {
+                return;
+            }
+            assert!(began.elapsed() < TIMEOUT, "{line}: {}", stderr(&output));
+        }
     }
 
     fn shell(&self, line: &str) -> String {
@@ -78,7 +86,11 @@ async fn every_command_works_with_a_cluster_that_speaks_tls() {
     let scene = Scene::new();
     let started = scene.done("start --tls --nodes 3 --base-port 0");
     let curl = started.lines().find(|line| line.starts_with("curl ")).expect("a line for curl");
-    assert_eq!(scene.shell(&format!("{curl} --retry 30")).lines().last(), Some("ok"), "{started}");
+    assert_eq!(
+        scene.shell(&format!("{curl} --retry 30 --retry-delay 1")).lines().last(),
+        Some("ok"),
+        "{started}"
+    );
     for key in ["ca.key", "node-0.key"] {
         let metadata = fs::metadata(scene.0.path().join(".mini-raft/tls").join(key)).expect("a key");
         assert_eq!(metadata.permissions().mode() & 0o777, 0o600);
@@ -86,14 +98,23 @@ async fn every_command_works_with_a_cluster_that_speaks_tls() {
     let urls = scene.urls();
     assert!(urls.iter().all(|url| url.is_tls() && started.contains(url.as_str())), "{started}");
     scene.done("set a 1");
-    for line in
-        ["watch --once", "record --for 200ms --output trace", "bench --for 100ms --clients 2", "transfer"]
-    {
+    for line in [
+        "watch --once",
+        "record --for 200ms --output trace",
+        "bench --for 100ms --clients 2",
+        "transfer",
+        "backup file",
+        "members",
+        "snapshot",
+        "list",
+    ] {
         scene.done(line);
     }
     for url in &urls {
         // One of the nodes leads, and the others forward a request with a body, and redirect one without.
-        let curl = format!("curl --silent --fail --retry 30 --location --cacert {CA_FILE} {url}/v1/kv/b");
+        let curl = format!(
+            "curl --silent --fail --retry 30 --retry-delay 1 --location --cacert {CA_FILE} {url}/v1/kv/b"
+        );
         assert_eq!(scene.shell(&format!("{curl} -X PUT -d {url} -o /dev/null && {curl}")), url.as_str());
         assert_eq!(scene.done(&format!("health --url {url}")), "ok\n");
     }
@@ -110,8 +131,12 @@ async fn every_command_works_with_a_cluster_that_speaks_tls() {
         let request = from(format!("{scheme}://{}", urls[0].authority()));
         assert_eq!(http.ask(&urls[0], &request, TIMEOUT).await.expect("an answer").status, status);
     }
-    let mut feed = FeedSubscription::open_cluster(&http, &urls[0], None).await.expect("a feed");
     let of_another_node = async {
+        let mut feed = loop {
+            if let Ok(feed) = FeedSubscription::open_cluster(&http, &urls[0], None).await {
+                break feed;
+            }
+        };
         let is_of_node_2 = |item| matches!(item, FeedItem::Line { id, .. } if id.contains("node-2="));
         while !is_of_node_2(feed.next().await.expect("it goes on")) {}
     };

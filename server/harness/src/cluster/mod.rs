@@ -31,13 +31,14 @@ use data_encoding::HEXLOWER;
 use manifest::{Manifest, ManifestNode};
 use mini_raft_node::client::{Authorities, ClusterClient, Http, NodeUrl, ReportedPeer};
 use mini_raft_node::platform::os;
-use mini_raft_node::settings::secret_file;
 use mini_raft_node::settings::tls_files::authorities_in;
+use mini_raft_node::settings::{quota_for_one_of, secret_file};
 use mini_raft_node::shell::shell_word;
 use process::{OsProcess, Signal};
 
 /// The variable that names the file with a client's token. A node without a flag for its token reads the variable, too.
 const TOKEN_VARIABLE: &str = "MINI_RAFT_CLIENT_TOKEN_FILE";
+const QUOTA_VARIABLE: &str = "MINI_RAFT_QUOTA";
 
 pub use certificates::ca_file;
 pub use flags::{TOKEN as TOKEN_FLAG, must_be_right as flags_must_be_right, token_flag, token_in};
@@ -288,6 +289,11 @@ impl LocalCluster {
         let mut command = Command::new(&self.program);
         // Ctrl-C at the terminal ends this command, but not the cluster.
         os::detach(&mut command);
+        // The nodes share this machine's memory. A flag overrides this variable, but a file of settings does not.
+        let flags = || self.manifest.flags.iter().chain(&self.flags);
+        if std::env::var_os(QUOTA_VARIABLE).is_none() && !flags().any(|flag| flag.starts_with("--config")) {
+            command.env(QUOTA_VARIABLE, quota_for_one_of(self.manifest.nodes.len()).to_string());
+        }
         let child = command
             .arg("node")
             .args(["--id", &member.id])
@@ -300,7 +306,7 @@ impl LocalCluster {
             .arg(self.dir.join("secret"))
             .args(if self.is_first_start { &["--new-cluster"][..] } else { &[] })
             .args(tls.iter().flatten())
-            .args(self.manifest.flags.iter().chain(&self.flags))
+            .args(flags())
             // The cluster's flags name the token of its nodes. This variable may name the token of another cluster.
             .env_remove(TOKEN_VARIABLE)
             .stdin(Stdio::null())

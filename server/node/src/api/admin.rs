@@ -45,27 +45,36 @@ pub(super) async fn members(State(app): State<App>, request: Request) -> Result<
         return Err(unknown_node(*stranger, mend));
     }
     applicants::may_add(&app, &add.iter().chain(&learners).copied().collect()).await?;
-    // A node that is taken out while it joins must not add itself again.
     let leaving = [&remove[..], &learners].concat();
-    let _no_join_meanwhile = match app.addresses().book().exists() && !leaving.is_empty() {
-        true => {
-            let lock = app.changing_members.lock().await;
-            applicants::cancel_joins(&app, &leaving, &uri).await?;
-            Some(lock)
+    let wanted = MembershipChange { add, remove, learners };
+    if !app.addresses().book().exists() || leaving.is_empty() {
+        return change(&app, wanted, &uri).await.map(Json);
+    }
+    // A node that is taken out while it joins must not add itself again.
+    let _no_join_meanwhile = app.changing_members.lock().await;
+    status_if_known(&app, &wanted.remove, &uri).await?;
+    let cancelled = applicants::cancel_joins(&app, &leaving, &uri).await?;
+    match change(&app, wanted, &uri).await {
+        Err(problem) if !cancelled.is_empty() => {
+            Err(problem.after(&format!("only the join of {} is cancelled", list(&cancelled))))
         }
-        false => None,
-    };
-    change(&app, MembershipChange { add, remove, learners }, &uri).await.map(Json)
+        result => result.map(Json),
+    }
+}
+
+/// The status of this node, if it knows all nodes that should be removed.
+async fn status_if_known(app: &App, remove: &[NodeId], uri: &Uri) -> Result<ActorStatus, Problem> {
+    let status = app.node.status().await.map_err(|failure| app.problem(failure, uri))?;
+    match remove.iter().find(|id| app.url_of(**id).is_none() && !status.members().contains(id)) {
+        Some(stranger) => Err(unknown_node(*stranger, "no member has this name, so it cannot be removed")),
+        None => Ok(status),
+    }
 }
 
 /// Changes the members. `uri` is that of the request.
 pub(super) async fn change(app: &App, change: MembershipChange, uri: &Uri) -> Result<MembersView, Problem> {
     let declined = |failure| app.problem(failure, uri);
-    let before = app.node.status().await.map_err(declined)?;
-    let is_known = |id: &NodeId| app.url_of(*id).is_some() || before.members().contains(id);
-    if let Some(stranger) = change.remove.iter().find(|id| !is_known(id)) {
-        return Err(unknown_node(*stranger, "no member has this name, so it cannot be removed"));
-    }
+    let before = status_if_known(app, &change.remove, uri).await?;
     if before.role == RoleName::Leader {
         // The core counts on each node that it has heard from within an election timeout. After this wait, a node that
         // died just before this request has been silent for longer.

@@ -50,7 +50,11 @@ async fn join(app: &App, applicant: &Applicant) -> Result<(), Problem> {
     let status = as_leader(app).await?;
     let steps = async {
         let (id, disk) = (applicant.id, Some(applicant.disk));
-        if app.addresses().book().nodes.get(&id).is_none_or(|address| address.disk != disk) {
+        // A node that has ended before it heard of its registration may be back at another address.
+        let is_registered = |address: &Address| {
+            address.disk == disk && (!address.joining || address.authority == applicant.authority)
+        };
+        if !app.addresses().book().nodes.get(&id).is_some_and(is_registered) {
             register(app, &status, applicant).await?;
         }
         if !app.addresses().book().nodes.get(&id).is_some_and(|address| address.joining) {
@@ -141,10 +145,13 @@ async fn relocate(app: &App, applicant: &Applicant) -> Result<(), Problem> {
 }
 
 /// Keeps these nodes from becoming voters by themselves, before an operator's change takes them out. The caller holds
-/// `changing_members`.
-pub(super) async fn cancel_joins(app: &App, ids: &[NodeId], uri: &Uri) -> Result<(), Problem> {
+/// `changing_members`. Returns those that were joining.
+pub(super) async fn cancel_joins(app: &App, ids: &[NodeId], uri: &Uri) -> Result<Vec<NodeId>, Problem> {
     confirm_leadership(app).await.map_err(|failure| app.problem(failure, uri))?;
-    end_joins(app, ids).await
+    let book = app.addresses().book();
+    let is_joining = |id: &NodeId| book.nodes.get(id).is_some_and(|address| address.joining);
+    end_joins(app, ids).await?;
+    Ok(ids.iter().copied().filter(is_joining).collect())
 }
 
 async fn end_joins(app: &App, ids: &[NodeId]) -> Result<(), Problem> {

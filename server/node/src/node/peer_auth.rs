@@ -64,6 +64,8 @@ struct OwnDisk {
     disk: DiskHandle,
     disk_id: u64,
     fresh: bool,
+    /// Whether an earlier start took this disk for the node's first.
+    born: bool,
     status_at_start: DiskStatus,
     /// Whether the node came back without its earlier disk, and was not admitted anew before this start. Its hellos
     /// then say `forgetful` until the next start, even if it is admitted meanwhile.
@@ -149,6 +151,7 @@ impl PeerAuth {
             disk,
             disk_id: recovered.disk_id,
             fresh: recovered.fresh,
+            born: recovered.born && !recovered.first_voters.is_empty(),
             status_at_start: DiskStatus {
                 term: persistent.hard_state.current_term,
                 last_log: last,
@@ -395,7 +398,7 @@ impl PeerAuth {
         let Some(own) = self.0.own_disk.get() else { return Ok(()) };
         let knows_another = known_disk.is_some_and(|known| known != own.disk_id);
         let began_as_first_disk =
-            own.fresh && self.0.node.is_ready() && !own.came_back.load(Ordering::Acquire);
+            (own.fresh || own.born) && self.0.node.is_ready() && !own.came_back.load(Ordering::Acquire);
         if knows_another && began_as_first_disk && !self.0.addresses.is_listed(peer) {
             let why = format!(
                 "{peer} knows another disk of this node, which was lost: --peers leaves {peer} out, so this node began \

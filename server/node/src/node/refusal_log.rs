@@ -71,12 +71,12 @@ fn advice(code: &str) -> Option<&'static str> {
              machine has a secret of their own)"
         }
         "other_cluster" => {
-            "they belong to different clusters: unless one has replaced the other by a recovery, start all nodes with the same --cluster, or without it with the same \
-             --peers"
+            "they belong to different clusters: unless one has replaced the other by a recovery, check --data, and \
+             start all nodes with the same --cluster, or without it with the same --peers"
         }
         "tls_required" => "start all nodes with --tls-cert-file, --tls-key-file and --tls-ca-file, or none",
         "other_version" | "malformed" => "run the same version of mini-raft on all nodes",
-        "other_node" => "a URL in --peers leads to the wrong node: correct --peers",
+        "other_node" => "a URL leads to the wrong node: correct --peers or --advertise-url",
         "stale_session" | "replayed" => {
             "another process uses the same id, or repeats old messages: run each node only once, and put no proxy that \
              repeats requests between the nodes"

@@ -122,6 +122,7 @@ impl StartingNode {
         let snapshot_bytes = recovered.persistent.snapshot.as_ref().map_or(0, |it| it.data.len() as u64);
         let node = Node::new(config, Paper, recovered.persistent, Micros::ZERO, &mut out);
         warn_of_unlisted_voters(settings, peer_auth.addresses(), node.configuration());
+        application.warn_if_not_joining(settings.id, node.configuration());
         // The store was already restored from this snapshot.
         out.restore = None;
         let log_on_disk = LogOnDisk::ending_at(node.log().last());

@@ -1,9 +1,10 @@
 //! Where a node learns the addresses at its start: from `--peers`, from its data directory, or from a member.
 
+use mini_raft_protocol::NodeId;
+
 use super::mistakes::BadValue;
 use super::peers::{BadPeerUrl, Peer, PeerUrl};
 use crate::storage::{Files, Remembered};
-use mini_raft_protocol::NodeId;
 
 /// The value of `--join`: whether the node joins, and the members that it asks to add it.
 pub(super) fn join(text: &str) -> Result<(bool, Vec<PeerUrl>), BadValue> {
@@ -21,9 +22,17 @@ pub(super) fn remembered(data: &dyn Files, own: NodeId, is_tls: bool) -> Option<
     let Ok(Remembered { cluster, addresses, .. }) = Remembered::read(data) else {
         return Some(Vec::new());
     };
-    let peer = |(id, authority)| {
-        let url = format!("http://{authority}").parse::<PeerUrl>().ok()?;
-        Some(Peer { id, url: url.with_tls(is_tls) })
-    };
+    let peer = |(id, authority)| Some(Peer { id, url: url_of(authority, is_tls)? });
     cluster.map(|_| addresses.all(own).into_iter().filter_map(peer).collect())
+}
+
+/// The URL to which a node has moved, if `--peers` still lists it as before.
+pub(super) fn after_move(data: &dyn Files, listed: &Peer) -> Option<PeerUrl> {
+    let known = Remembered::read(data).ok()?.addresses;
+    let is_outdated = known.book.exists() && known.listed.get(&listed.id) == Some(&listed.url.authority());
+    url_of(known.all(listed.id).get(&listed.id).filter(|_| is_outdated)?, listed.url.is_tls())
+}
+
+fn url_of(authority: &str, is_tls: bool) -> Option<PeerUrl> {
+    Some(format!("http://{authority}").parse::<PeerUrl>().ok()?.with_tls(is_tls))
 }

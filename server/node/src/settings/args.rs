@@ -64,7 +64,7 @@ pub struct NodeArgs {
     #[arg(long, value_name = "MS")]
     pub heartbeat_ms: Option<String>,
     /// Take a snapshot after this many log entries, or after 64 MiB [default: when the log has half the size of the
-    /// last snapshot]. Nodes with higher numbers wait for up to 50 % more, so that not all are busy at the same time.
+    /// last snapshot, and at least 16 MiB]. Nodes with higher numbers wait for up to 50 % more, so that not all are busy at the same time.
     #[arg(long, value_name = "ENTRIES")]
     pub snapshot_every: Option<String>,
     /// Refuse writes that grow the store beyond this size, as in 512MiB [default: about a seventh of the memory that

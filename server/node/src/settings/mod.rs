@@ -45,6 +45,7 @@ pub use client_token::ClientToken;
 pub use mistakes::{SettingOrigin, SettingsMistake, SettingsMistakes};
 pub use peers::{PEERS_MAX, Peer, PeerUrl};
 pub use public_names::PublicNames;
+pub use quota::quota_for_one_of;
 use sources::Environment;
 pub use tls_files::NodeTls;
 pub use values::LogFormat;

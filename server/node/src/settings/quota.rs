@@ -1,6 +1,7 @@
 //! The quota of the store: its default, and its value as people write it.
 
 use super::mistakes::BadValue;
+use crate::platform::memory;
 
 const MIB: u64 = 1 << 20;
 
@@ -17,8 +18,13 @@ const MEMORY_PER_BYTE: u64 = 7;
 const DEFAULT_MIN: u64 = 4 * MIB;
 
 /// The default quota of a process that may use this much memory. Both are in bytes.
-pub(super) fn default_for(memory: u64) -> u64 {
+fn default_for(memory: u64) -> u64 {
     (memory.saturating_sub(MEMORY_BESIDE_STORE) / MEMORY_PER_BYTE / MIB * MIB).max(DEFAULT_MIN)
+}
+
+/// The default quota for each of this many nodes that share the memory of this process, in bytes.
+pub fn quota_for_one_of(nodes: usize) -> u64 {
+    default_for(memory::allowance() / nodes.max(1) as u64)
 }
 
 /// A size above zero: `512MiB`, `2 GB`, or a number of bytes.

@@ -18,7 +18,6 @@ use super::values::{
 use super::{
     ClientToken, Limits, NodeSettings, PublicNames, addresses, defaults, public_names, quota, secret_file,
 };
-use crate::platform::memory;
 use crate::storage::{Files, RealFiles};
 use crate::wire::Secret;
 
@@ -82,7 +81,7 @@ fn settings(values: &mut Values, environment: Environment<'_>) -> Option<NodeSet
     let heartbeat = values.optional("heartbeat_ms", number(SPAN_MS)).unwrap_or(defaults::HEARTBEAT_MS);
     values.heartbeats_fit(heartbeat, min);
     let snapshot_every = values.optional("snapshot_every", number(1..=1_000_000_000));
-    let default_quota = quota::default_for(memory::allowance());
+    let default_quota = quota::quota_for_one_of(1);
     let quota_bytes = values.optional("quota", quota::size).unwrap_or(default_quota);
     let limits = Limits {
         connections: values.optional("max_connections", count).unwrap_or(defaults::MAX_CONNECTIONS),
@@ -196,11 +195,8 @@ impl Values {
     ) -> Option<Vec<Peer>> {
         let mut known = listed?.to_vec();
         if known.is_empty() {
-            let (data, is_tls) = (self.given.get("data"), self.asks_for_tls());
-            let remembered = data.zip(id).and_then(|(data, id)| match &self.simulated {
-                Some(files) => addresses::remembered(&*files.data, id, is_tls),
-                None => addresses::remembered(&RealFiles::at(Path::new(&data.text)), id, is_tls),
-            });
+            let is_tls = self.asks_for_tls();
+            let remembered = id.and_then(|id| self.read_data(|data| addresses::remembered(data, id, is_tls)));
             let has_own_url = self.given.contains_key("advertise_url")
                 || remembered.iter().flatten().any(|peer| Some(peer.id) == id);
             if join_urls.is_empty() && (remembered.is_none() || !has_own_url) {
@@ -216,14 +212,26 @@ impl Values {
                 return None;
             }
             known = remembered.unwrap_or_default();
-        } else if !known.iter().any(|peer| Some(peer.id) == id) {
-            return Some(known);
+        } else {
+            let Some(own) = known.iter_mut().find(|peer| Some(peer.id) == id) else { return Some(known) };
+            if let Some(url) = self.read_data(|data| addresses::after_move(data, own)) {
+                own.url = url;
+            }
         }
         if self.given.contains_key("advertise_url") {
             known.retain(|peer| Some(peer.id) != id);
             known.push(Peer { id: id?, url: advertised?.clone() });
         }
         Some(known)
+    }
+
+    /// Reads something from the data directory, if one is named.
+    fn read_data<T>(&self, read: impl FnOnce(&dyn Files) -> Option<T>) -> Option<T> {
+        let data = self.given.get("data")?;
+        match &self.simulated {
+            Some(files) => read(&*files.data),
+            None => read(&RealFiles::at(Path::new(&data.text))),
+        }
     }
 
     /// Returns this node's entry in the list of all nodes.

@@ -1,9 +1,11 @@
 //! "Encrypt" and "Renew certificates".
 
 use std::fs;
+use std::process::Command;
 
 use super::site::MACHINES;
 use super::{Site, Writer, manual};
+use crate::script::stdout;
 
 /// The machine of the node that "Add a node" adds.
 const NEW: &str = "10.0.0.4";
@@ -18,6 +20,16 @@ fn for_node(number: usize, command: &str) -> String {
         .replace("FIRST=", "node-0=")
 }
 
+/// Whether this machine has the OpenSSL of the manual. Otherwise, the test is skipped.
+fn has_openssl() -> bool {
+    let version = Command::new("openssl").arg("version").output().map(|output| stdout(&output));
+    let has_it = version.is_ok_and(|it| it.starts_with("OpenSSL ") && !it.starts_with("OpenSSL 1."));
+    if !has_it {
+        mini_raft_tests::skip("it needs OpenSSL 3");
+    }
+    has_it
+}
+
 /// The certificate that the node of a machine shows to a new connection.
 fn shown_certificate(site: &mut Site, machine: &str) -> String {
     site.done(machine, &format!("openssl s_client -connect {machine}:8000 | openssl x509"))
@@ -25,6 +37,9 @@ fn shown_certificate(site: &mut Site, machine: &str) -> String {
 
 #[test]
 fn a_cluster_gets_tls_and_new_certificates_and_loses_no_write() {
+    if !has_openssl() {
+        return;
+    }
     let mut site = Site::with_cluster("");
     let plain_writer = Writer::start(site.client(&MACHINES));
     let [authority, certificate, start] = manual::job("Encrypt");
@@ -39,6 +54,9 @@ fn a_cluster_gets_tls_and_new_certificates_and_loses_no_write() {
         }
     }
     site.trust("ca.pem");
+    for machine in MACHINES {
+        site.until(machine, "a ready node", |status| status.ready);
+    }
     let writer = Writer::start(site.client(&MACHINES));
     plain_writer.acknowledged().assert_kept(site.client(&MACHINES));
     drop(plain_writer);
@@ -78,6 +96,9 @@ fn a_cluster_gets_tls_and_new_certificates_and_loses_no_write() {
 /// A peer with which the handshake fails is not down: it may have a log.
 #[test]
 fn empty_nodes_found_no_cluster_beside_a_node_that_they_cannot_talk_to() {
+    if !has_openssl() {
+        return;
+    }
     let mut site = Site::new();
     let [authority, certificate, start] = manual::job("Encrypt");
     site.done(

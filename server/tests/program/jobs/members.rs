@@ -1,4 +1,4 @@
-//! "Add a node", "Remove a node", "Replace a machine", "Move a node" and "Replace a lost or damaged disk".
+//! The jobs of "Change the nodes", and "Replace a lost or damaged disk".
 
 use std::fs;
 use std::io::{Read, Write};
@@ -62,7 +62,13 @@ fn a_cluster_grows_to_five_and_shrinks_without_restarts() {
     // The new nodes need a snapshot, and some of them take their own while they catch up.
     let mut site = Site::with_cluster("--snapshot-every 20");
     let writer = Writer::start(site.client(&MACHINES));
-    site.start("operator", &format!("mini-raft record --for 3 -o run.jsonl {}", via(MACHINES[0])));
+    // The command waits only a second for the first status, which a busy machine may not send in time.
+    eventually("a recording", || {
+        if !site.runs("operator") {
+            site.start("operator", &format!("mini-raft record --for 3 -o run.jsonl {}", via(MACHINES[0])));
+        }
+        site.log("operator").contains("recording 3 nodes").then_some(())
+    });
     let (fourth, fifth) = (join("node-3", FOURTH, MACHINES[0]), join("node-4", FIFTH, MACHINES[1]));
     site.start(FOURTH, &format!("{fourth} --snapshot-every 1"));
     site.start(FIFTH, &fifth);
@@ -151,6 +157,102 @@ fn a_node_moves_while_the_cluster_needs_it_and_one_that_was_off_finds_it() {
     site.start(MACHINES[2], &format!("{wrong} --cluster {}", status.cluster));
     site.until_logged(MACHINES[2], "uses that address again");
     writer.finish(site.client(&[MACHINES[2]]));
+}
+
+/// Starts node-0 alone, and lets node-1 join it. Returns the command of node-0.
+fn founder_and_joiner(site: &mut Site) -> String {
+    site.done(MACHINES[0], "mini-raft secret peer-secret && mini-raft secret client-token");
+    let alone = format!("{} --peers node-0=http://10.0.0.1:8000", restart("node-0"));
+    site.start(MACHINES[0], &alone);
+    site.start(MACHINES[1], &join("node-1", MACHINES[1], MACHINES[0]));
+    site.until_logged(MACHINES[1], "the join is over");
+    for machine in &MACHINES[..2] {
+        until_saved(site, machine);
+    }
+    alone
+}
+
+/// Waits until the directory on this machine has the addresses that its node knows.
+fn until_saved(site: &mut Site, machine: &str) {
+    let data = RealFiles::at(&site.path(machine, "/var/lib/mini-raft"));
+    let status = site.until(machine, "a ready node", |status| status.ready);
+    eventually("the addresses on disk", || {
+        let book = Remembered::read(&data).ok()?.addresses.book;
+        let saved = book.nodes.values().map(|address| address.authority.as_str());
+        saved.eq(status.peers.iter().map(|peer| peer.url.authority())).then_some(())
+    });
+}
+
+#[test]
+fn all_nodes_move_at_once() {
+    let mut site = Site::new();
+    founder_and_joiner(&mut site);
+    let writer = Writer::start(site.client(&[MACHINES[0], "10.0.1.1"]));
+    for machine in &MACHINES[..2] {
+        site.kill(machine);
+    }
+    let [inspect, start] = manual::job("Move all nodes");
+    let inspection = site.done(MACHINES[0], &format!("{inspect} --format json"));
+    let inspection: serde_json::Value = serde_json::from_str(&inspection).expect("JSON");
+    let start = start.replace("NAME", inspection["cluster"].as_str().expect("a name"));
+    let start = start.replace(",node-2=http://10.0.1.3:8000", "");
+    for (number, new) in ["10.0.1.1", "10.0.1.2"].into_iter().enumerate() {
+        let [from, to] = [MACHINES[number], new].map(|machine| site.path(machine, "/var/lib/mini-raft"));
+        fs::rename(from, to).expect("the directory moves");
+        let own = start.replace("--id node-0", &format!("--id node-{number}"));
+        site.start(new, &own.replace("url http://10.0.1.1:", &format!("url http://{new}:")));
+    }
+    for new in ["10.0.1.1", "10.0.1.2"] {
+        site.until_logged(new, "the cluster knows this node at");
+    }
+    writer.finish(site.client(&["10.0.1.2"]));
+}
+
+/// On loopback, a node listens at its own URL unless it is told another address.
+#[test]
+fn old_flags_do_not_undo_a_move() {
+    let mut site = Site::new();
+    let alone = founder_and_joiner(&mut site).replace(" --listen 0.0.0.0:8000", "");
+    site.kill(MACHINES[0]);
+    site.start(MACHINES[0], &format!("{alone} --advertise-url http://{FIFTH}:8000"));
+    site.until_logged(MACHINES[0], "the cluster knows this node at");
+    let (data, moved) = (RealFiles::at(&site.path(MACHINES[0], "/var/lib/mini-raft")), site.url(FIFTH));
+    eventually("the address on disk", || {
+        (Remembered::read(&data).ok()?.addresses.advertised? == moved.authority()).then_some(())
+    });
+    site.kill(MACHINES[0]);
+    site.start(MACHINES[0], &alone);
+    site.until(FIFTH, "a ready node", |status| status.ready);
+}
+
+/// A service manager starts a refused node again and again.
+#[test]
+fn a_founder_that_has_lost_its_disk_is_refused_at_every_start() {
+    let mut site = Site::new();
+    let alone = founder_and_joiner(&mut site);
+    site.kill(MACHINES[0]);
+    fs::remove_dir_all(site.path(MACHINES[0], "/var/lib/mini-raft")).expect("the disk is lost");
+    // Nobody stops this start, so the node leads a second cluster.
+    site.kill(MACHINES[1]);
+    site.start(MACHINES[0], &alone);
+    site.until(MACHINES[0], "a cluster of its own", |status| status.is_leader() && status.commit_index > 0);
+    site.start(MACHINES[1], &restart("node-1"));
+    assert!(!site.until_ended(MACHINES[0]).success());
+    let before = site.log(MACHINES[0]).len();
+    site.start(MACHINES[0], &alone);
+    assert!(!site.until_ended(MACHINES[0]).success());
+    assert!(site.log(MACHINES[0])[before..].contains("knows another disk of this node"));
+}
+
+#[test]
+fn a_node_with_data_says_why_it_does_not_join() {
+    let mut site = Site::new();
+    founder_and_joiner(&mut site);
+    site.start(FOURTH, &format!("{} --peers node-3=http://{FOURTH}:8000", restart("node-3")));
+    site.until(FOURTH, "a cluster of its own", |status| status.is_leader() && status.commit_index > 0);
+    site.kill(FOURTH);
+    site.start(FOURTH, &join("node-3", FOURTH, MACHINES[0]));
+    site.until_logged(FOURTH, "--join has no effect");
 }
 
 #[test]

@@ -8,6 +8,7 @@ mod encrypt;
 mod manual;
 mod members;
 mod pods;
+mod quota;
 mod recover;
 mod site;
 mod start;

@@ -155,6 +155,12 @@ impl Site {
         self.nodes[machine].id()
     }
 
+    /// Whether the process of a machine runs.
+    pub(super) fn runs(&mut self, machine: &str) -> bool {
+        self.nodes.retain(|it, node| it != machine || node.try_wait().is_ok_and(|ended| ended.is_none()));
+        self.nodes.contains_key(machine)
+    }
+
     /// Waits until the node of a machine has ended.
     pub(super) fn until_ended(&mut self, machine: &str) -> std::process::ExitStatus {
         let node = self.nodes.get_mut(machine).expect("a node was started there");

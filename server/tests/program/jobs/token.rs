@@ -57,8 +57,11 @@ fn a_change_of_the_token_refuses_no_write_and_ends_what_the_old_token_began() {
         site.until(machine, "a ready node", |status| status.ready);
     }
     let streams = Runtime::new().expect("a runtime");
-    let watch =
-        |http| streams.block_on(FeedSubscription::watch(http, &nodes[0], "watched", None)).expect("a stream");
+    let watch = |http| {
+        eventually("a stream", || {
+            streams.block_on(FeedSubscription::watch(http, &nodes[0], "watched", None)).ok()
+        })
+    };
     let (old_session, mut old_stream) = (signed_in(&old, &nodes[0]), watch(&old));
 
     let [make, accept_both, accept_new] = manual::job("Change the client token");

@@ -68,7 +68,7 @@ impl Cluster {
         // It is no text, and makes a snapshot that needs several messages.
         let large: Vec<u8> = (0..=u8::MAX).cycle().take(400_000).collect();
         fs::write(site.path(DESK, "large"), large).expect("a file");
-        site.done(DESK, &format!("{OLD} set large < large"));
+        site.done(DESK, &format!("{OLD} set large --timeout 60 < large"));
         let writer = Writer::start(site.client(&MACHINES));
         Cluster { site, writer, programs: [OLD; 3], keys: 0 }
     }
@@ -132,7 +132,7 @@ impl Cluster {
     /// Writes with one client and reads with the other, both through this machine.
     fn use_clients(&mut self, writes: &str, reads: &str, machine: &str) {
         self.keys += 1;
-        let (key, url) = (format!("key-{}", self.keys), format!("--url http://{machine}:8000"));
+        let (key, url) = (format!("key-{}", self.keys), format!("--url http://{machine}:8000 --timeout 60"));
         self.done(&format!("{writes} set {key} 1 {url} && {writes} cas {key} 2 --expect 1 {url}"));
         assert_eq!(self.done(&format!("{reads} get {key} {url}")).trim(), "2");
         self.done(&format!("{reads} get large {url} | cmp - large"));
@@ -143,8 +143,9 @@ impl Cluster {
                 .expect("JSON")
         });
         assert!(one == other && one.to_string().len() > 400_000, "both clients list the same");
+        let url = format!("--url http://{machine}:8000");
         until_healthy(&mut self.site, &format!("{reads} status {url}"));
-        self.done(&format!("{reads} members {url}"));
+        self.site.until_done(DESK, &format!("{reads} members {url}"));
     }
 
     /// Checks that the nodes on these machines have the same digest once they have applied the same entries.

@@ -45,7 +45,18 @@ impl Writer {
                         tokio::time::sleep(PAUSE).await;
                     }
                     let (key, value) = (format!("{PREFIX}{number}"), Bytes::from(number.to_string()));
-                    match client.set(&key, value, &WriteCondition::Always).await {
+                    let stopped = async {
+                        while !shared.should_stop.load(Ordering::Relaxed) {
+                            tokio::time::sleep(PAUSE).await;
+                        }
+                    };
+                    // The client would repeat its last write, perhaps to a cluster that replaces this one.
+                    let written = tokio::select! {
+                        biased;
+                        () = stopped => break,
+                        written = client.set(&key, value, &WriteCondition::Always) => written,
+                    };
+                    match written {
                         Ok(_) => shared.acknowledged.lock().expect("no panic").push(number),
                         Err(CallFailure::Refused(why)) => {
                             shared.refusals.lock().expect("no panic").push(why.text())

@@ -6,6 +6,7 @@ use std::time::Duration;
 
 use anyhow::{Context, Result, bail};
 use futures_util::future::join_all;
+use mini_raft_protocol::{Configuration, NodeId};
 use tokio::time::{Instant, sleep};
 
 use super::{CallError, Caller};
@@ -38,6 +39,31 @@ impl Application {
         let members: Vec<String> = settings.join_urls.iter().map(PeerUrl::authority).collect();
         let has_never_counted = recovered.fresh || recovered.persistent.hard_state.forgetful.is_some();
         Application { peer_auth, is_new: has_never_counted && !members.is_empty(), members }
+    }
+
+    /// Says why `--join` has no effect, if the operator may expect one. `configuration` is the last one in the log.
+    pub(in crate::node) fn warn_if_not_joining(&self, id: NodeId, configuration: &Configuration) {
+        if self.is_new || self.members.is_empty() || self.peer_auth.is_joining() {
+            return;
+        }
+        if !configuration.members().contains(&id) {
+            tracing::warn!(
+                "this node was removed, and does not join again with its data: run `mini-raft members --add {id}`, or \
+                 give it an empty directory"
+            );
+        }
+        let (peer_auth, members) = (self.peer_auth.clone(), self.members.clone());
+        tokio::spawn(async move {
+            for member in members {
+                let reply = peer_auth.caller().call::<Applicant>(&member, &MemberRequest::Identify).await;
+                if let Err(error @ CallError::OtherCluster(_)) = reply {
+                    tracing::warn!(
+                        "--join has no effect, because this node has data, and {member} {error}. To join that one, give \
+                         this node an empty directory"
+                    );
+                }
+            }
+        });
     }
 
     /// Runs until the cluster refuses this node.
