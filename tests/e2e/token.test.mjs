@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { execFile } from "node:child_process";
-import { mkdtemp, rm, writeFile } from "node:fs/promises";
+import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, before } from "node:test";
@@ -116,7 +116,7 @@ pageTest("A second cluster, with TLS, has a sign-in of its own, which ends with 
     await holds(page, "city", "Bergen", ["node-0"]);
     assert.deepEqual((await context.cookies()).map((cookie) => cookie.secure).sort(), [false, true]);
 
-    const { pid } = (await second("status")).nodes[0];
+    const { pid } = JSON.parse(await readFile(join(dir, "second/cluster.json"))).nodes[0].process;
     await writeFile(file, "the-next-token-of-the-second");
     process.kill(pid, "SIGHUP");
     await signIn(page, "the-next-token-of-the-second");

@@ -3,9 +3,10 @@
 use std::collections::VecDeque;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
-use tokio::sync::{OwnedSemaphorePermit, Semaphore, watch};
+use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 
 use crate::limits::Limits;
+use crate::platform::watch;
 use crate::wire::BootId;
 
 /// Maximum number of readers at the same time.
@@ -81,7 +82,7 @@ impl Feed {
         }
         let last = ring.next() - 1;
         drop(ring);
-        self.last.send_replace(last);
+        self.last.send(last);
     }
 
     /// Forgets all lines, because nothing is recorded from now on until the line `next`. A reader that asks for an

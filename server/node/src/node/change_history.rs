@@ -3,9 +3,8 @@
 
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
-use tokio::sync::watch;
-
 use crate::limits::Limits;
+use crate::platform::watch;
 use crate::store::{ChangeHistory, Compacted, KeyChange};
 
 /// The latest changes, shared by the actor and all watchers. Clones share the same history.
@@ -46,7 +45,7 @@ impl SharedChanges {
 
     /// Wakes the watchers after new changes.
     pub(super) fn tell(&self) {
-        self.more.send_replace(());
+        self.more.send(());
     }
 
     /// Watches keys with this prefix, from index `from`, or from now on without one.
@@ -72,7 +71,7 @@ impl Watcher {
     /// If the watcher has missed changes that are no longer kept.
     pub async fn next(&mut self) -> Result<Vec<Arc<KeyChange>>, Compacted> {
         loop {
-            self.more.mark_unchanged();
+            self.more.take_change();
             let part = self.changes.history().since(self.next, &self.prefix)?;
             self.next = part.next;
             if !part.changes.is_empty() {

@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use mini_raft_protocol::{EntryId, MembershipChange, Message, NodeId, Term};
 use tokio::sync::oneshot::error::RecvError;
-use tokio::sync::{Semaphore, oneshot, watch};
+use tokio::sync::{Semaphore, oneshot};
 
 use super::change_history::{SharedChanges, Watcher};
 use super::duplicate_requests::Repeats;
@@ -18,6 +18,7 @@ use super::request::{
 use super::status::ActorStatus;
 use crate::feed::{FeedView, FrameId};
 use crate::limits::Limits;
+use crate::platform::watch;
 use crate::store::{Compacted, RequestKey};
 
 /// Time limit for a client's request.
@@ -100,7 +101,7 @@ pub(super) struct LeadershipWatch(watch::Sender<(Term, Option<NodeId>)>);
 
 impl LeadershipWatch {
     pub(super) fn tell(&self, term: Term, leader: Option<NodeId>) {
-        self.0.send_replace((term, leader));
+        self.0.send((term, leader));
     }
 
     fn told(&self) -> (Term, Option<NodeId>) {

@@ -39,7 +39,7 @@ use super::refusal_log::{RefusalLog, Refused};
 use super::request::DiskStatus;
 use crate::feed::FrameId;
 use crate::limits::Limits;
-use crate::platform::spawn_blocking;
+use crate::platform::{self, spawn_blocking};
 use crate::storage::KnownAddresses;
 use crate::store::AddressBook;
 
@@ -63,9 +63,9 @@ pub(super) struct PeerQueues {
     /// Number of peers that have neither accepted this node's first hello nor failed to answer it.
     first_hellos_open: Arc<AtomicUsize>,
     limits: Limits,
-    addresses: watch::Receiver<KnownAddresses>,
+    addresses: platform::watch::Receiver<KnownAddresses>,
     /// The configuration in use.
-    members: watch::Sender<Configuration>,
+    members: platform::watch::Sender<Configuration>,
 }
 
 fn is_for_election(message: &Message) -> bool {
@@ -109,7 +109,7 @@ impl PeerQueues {
             first_hellos_open: Arc::new(AtomicUsize::new(peer_auth.others().count())),
             limits: *limits,
             addresses: peer_auth.addresses().subscribe(),
-            members: watch::Sender::default(),
+            members: platform::watch::Sender::default(),
         };
         peers.start_links(Some(peers.first_hellos_open.clone()));
         peers
@@ -141,12 +141,11 @@ impl PeerQueues {
     /// Keeps the connections in line with the store's address book, and with the configuration in use.
     pub(super) fn follow(&mut self, book: &AddressBook, configuration: &Configuration) {
         self.peer_auth.addresses().adopt(book);
-        if self.addresses.has_changed().unwrap_or(false) {
-            self.addresses.mark_unchanged();
+        if self.addresses.take_change() {
             self.start_links(None);
         }
         if *self.members.borrow() != *configuration {
-            self.members.send_replace(configuration.clone());
+            self.members.send(configuration.clone());
         }
     }
 
@@ -202,7 +201,7 @@ struct PeerLink {
     refusals: RefusalLog,
     disk_report: watch::Receiver<Option<DiskStatus>>,
     next_report_at: Instant,
-    members: watch::Receiver<Configuration>,
+    members: platform::watch::Receiver<Configuration>,
     /// The counter in [`PeerQueues`]; `None` once this link has lowered it.
     first_hellos_open: Option<Arc<AtomicUsize>>,
 }

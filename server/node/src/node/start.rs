@@ -199,8 +199,9 @@ impl StartingNode {
 /// Gives each change of the addresses to the disk, which has `saved` now.
 async fn save_addresses(addresses: Addresses, saved: KnownAddresses, disk: DiskHandle) {
     let mut known = addresses.subscribe();
-    if *known.borrow() != saved {
-        known.mark_changed();
+    let first = known.borrow_and_update().clone();
+    if first != saved {
+        disk.save_addresses(first);
     }
     while known.changed().await.is_ok() {
         disk.save_addresses(known.borrow_and_update().clone());

@@ -13,6 +13,7 @@ mod outgoing;
 pub mod stderr;
 mod threads;
 pub(crate) mod tls;
+pub(crate) mod watch;
 
 use std::cell::RefCell;
 use std::io;

@@ -3,8 +3,8 @@
 use std::collections::BTreeMap;
 
 use mini_raft_protocol::{Entry, NodeId, Payload};
-use tokio::sync::watch;
 
+use crate::platform::watch;
 use crate::settings::{NodeSettings, PeerUrl};
 use crate::storage::KnownAddresses;
 use crate::store::AddressBook;

@@ -27,9 +27,9 @@ pub(crate) const HANDSHAKE_TIMEOUT: Duration = Duration::from_secs(3);
 /// The algorithms that TLS uses.
 #[expect(deprecated, reason = "the provider with post-quantum algorithms needs more tools to be built")]
 pub(crate) fn provider() -> Arc<CryptoProvider> {
-    // The library prefers P-384, which takes milliseconds. And clients begin with X25519: if the node asks for another
-    // group, they send a second hello, for which `accept` signs on the main thread.
-    let kx_groups = vec![ring::kx_group::X25519, ring::kx_group::SECP256R1, ring::kx_group::SECP384R1];
+    // Clients begin with X25519, but the library's server asks for P-384 if it has that group. They then send a second
+    // hello, which takes milliseconds of the main thread. All clients must know P-256 (RFC 8446, section 9.1).
+    let kx_groups = vec![ring::kx_group::X25519, ring::kx_group::SECP256R1];
     Arc::new(CryptoProvider { kx_groups, ..ring::default_provider() })
 }
 
