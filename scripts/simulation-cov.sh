@@ -7,11 +7,11 @@
 # It needs LLVM's tools (scripts/setup.sh cov). LLVM_TOOLS may name another folder that has them.
 set -euo pipefail
 
-# Cargo calls this script in place of the compiler. Only two crates get counters, so the runs stay fast: the node, and the
-# harness, because generic and async functions of the node are compiled there.
+# Cargo calls this script in place of the compiler. Only three crates get counters, so the runs stay fast: the node; the
+# harness, because generic and async functions of the node are compiled there; and the program, which writes the counts.
 if [ -n "${IS_COMPILER:-}" ]; then
     case ${CARGO_CRATE_NAME:-} in
-        mini_raft_node | mini_raft_harness) exec "$@" -C instrument-coverage ;;
+        mini_raft_node | mini_raft_harness | mini_raft) exec "$@" -C instrument-coverage ;;
         *) exec "$@" ;;
     esac
 fi

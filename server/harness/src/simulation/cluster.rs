@@ -186,7 +186,12 @@ impl SimulatedCluster {
         for number in 0..cluster.plan.strikes.len() {
             cluster.decide(cluster.plan.strikes[number].at_ms, Later::ScheduledFault(number));
         }
-        (0..cluster.nodes.len()).for_each(|node| cluster.start_node(node));
+        for node in 0..cluster.nodes.len() {
+            match cluster.plan.late_start {
+                Some((late, at_ms)) if late == node => cluster.decide(at_ms, Later::Start(node)),
+                _ => cluster.start_node(node),
+            }
+        }
         let SimulationPlan { quota_bytes, limits, .. } = &cluster.plan;
         cluster.event_log.remark(0, format_args!("they have a quota of {quota_bytes} bytes, and {limits:?}"));
         cluster

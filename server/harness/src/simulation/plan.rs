@@ -40,6 +40,8 @@ pub struct SimulationPlan {
     pub keeps_new_cluster: bool,
     /// Whether the first nodes lack that flag even at their first start.
     pub forgets_new_cluster: bool,
+    /// One of the first nodes that starts later than the others, and when, in milliseconds.
+    pub late_start: Option<(usize, u64)>,
     /// Whether the first nodes have the flag `--cluster`.
     pub names_cluster: bool,
     /// Whether nodes start again with another number of entries between two snapshots.
@@ -100,6 +102,7 @@ impl SimulationPlan {
             pause_ms: *pick(&mut rng, &[(10, 150), (10, 150), (1, 40)]),
             keeps_new_cluster: rng.chance(0.7),
             forgets_new_cluster: has_jobs && jobs.chance(0.3),
+            late_start: None,
             names_cluster: !has_jobs || jobs.chance(0.5),
             changes_flags: rng.chance(0.3),
             is_operated: false,
@@ -134,6 +137,10 @@ impl SimulationPlan {
         plan.is_operated = !plan.has_fault(SimulatedFault::loses_a_disk) && rng.chance(0.4) && !has_jobs;
         // A lease is safe only while all clocks keep time.
         plan.has_leases = !plan.has_fault(SimulatedFault::upsets_a_clock) && rng.chance(0.3);
+        // With a lost disk, the empty nodes could be a majority, and found a second cluster (docs/operations.md).
+        if !plan.has_fault(SimulatedFault::loses_a_disk) && rng.chance(0.25) {
+            plan.late_start = Some((rng.below(nodes as u64) as usize, rng.between(100, 5000)));
+        }
         plan
     }
 

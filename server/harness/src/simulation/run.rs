@@ -199,6 +199,7 @@ mod tests {
             machines: 3,
             names_cluster: true,
             forgets_new_cluster: false,
+            late_start: None,
             has_jobs: false,
             travel_ms: (0, 1),
             disk_speed: (0, 2),
@@ -312,8 +313,10 @@ mod tests {
         );
     }
 
+    /// An operator's jobs wake many tasks at the same moment.
     #[test]
     fn the_same_seed_gives_the_same_run() {
+        assert!(short(2).has_jobs);
         let [(one, first), (two, second)] = [(); 2].map(|()| {
             let event_log = EventLog::in_words();
             (play(&short(2), &event_log), event_log.take_lines())

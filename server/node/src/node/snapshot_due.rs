@@ -1,8 +1,9 @@
 //! Decides when a snapshot is due (§7).
 //!
-//! By default, that is when the log takes half as much memory as the last snapshot (thesis 5.1.2). So the cost of
-//! snapshots for each write does not grow with the store. The thesis lets the log grow four times as large as the
-//! snapshot, but keeps it on disk. A snapshot is also due when it frees much, after deletes.
+//! By default, that is when the commands in the log have half the size of the last snapshot (thesis 5.1.2), or when many
+//! small entries take as much memory as it does. So the cost of snapshots for each write does not grow with the store.
+//! The thesis lets the log grow four times as large as the snapshot, but keeps it on disk. A snapshot is also due when
+//! it frees much, after deletes.
 //!
 //! With `--snapshot-every`, it is due after that many entries, or after 64 MiB of commands, or more if the last snapshot
 //! was larger.
@@ -111,8 +112,10 @@ impl SnapshotDue {
                 || self.log.command_bytes >= self.snapshot_bytes.max(log_bytes).saturating_add(bytes_more);
         }
         let floor = log_bytes / 4;
-        let log_max = (self.snapshot_bytes / 2).max(floor);
-        let has_grown = self.log.memory_bytes >= log_max + log_max / 32 * self.turn + bytes_more;
+        let size = (self.log.memory_bytes / 2).max(self.log.command_bytes);
+        let has_reached = |size, limit: u64| size >= limit + limit / 32 * self.turn + bytes_more;
+        let has_grown =
+            has_reached(size, self.snapshot_bytes / 2) && has_reached(self.log.memory_bytes, floor);
         let [last, previous] = self.store_sizes;
         let frees_memory = last + self.log.command_bytes > 2 * store_size + floor;
         let frees_disk = previous > 4 * store_size + floor;
@@ -157,7 +160,7 @@ mod tests {
     fn the_log_grows_in_proportion_to_the_last_snapshot() {
         let entries = |snapshot, bytes| entries_until_due(node_0(None, snapshot), bytes, false);
         assert_eq!([0, 200 * MIB, 800 * MIB].map(|snapshot| entries(snapshot, MIB)), [16, 100, 400]);
-        assert_eq!(entries(200 * MIB, 0), 100 * MIB / ENTRY_BYTES, "even empty entries take memory");
+        assert_eq!(entries(200 * MIB, 0), 200 * MIB / ENTRY_BYTES, "even empty entries take memory");
     }
 
     #[test]

@@ -6,8 +6,8 @@ use std::collections::BTreeMap;
 use anyhow::{Context, Result, ensure};
 use bytes::Bytes;
 use hyper::Method;
-use mini_raft_node::client::ClusterClient;
 use mini_raft_node::client::kv::WriteCondition;
+use mini_raft_node::client::{CallFailure, ClusterClient};
 use mini_raft_protocol::NodeId;
 
 use super::agreement::Agreed;
@@ -19,6 +19,9 @@ use crate::simulation::http::HttpRequest;
 use crate::simulation::network::MachineId;
 use crate::simulation::plan::pick;
 use crate::simulation::reference::{ANNOUNCED_PREFIX, SharedReference};
+
+/// The cursor that a cluster which was never recovered gives after the key `sim`.
+const OLD_CURSOR: &str = "c2lt";
 
 impl Operator {
     /// Checks the recovery from each source, and starts a cluster from one of them. No client may run any more.
@@ -112,7 +115,7 @@ impl Operator {
         Ok(())
     }
 
-    /// Watches from an old index, and deletes one of the keys: first with its old ETag, then without.
+    /// Watches from an old index, lists from an old cursor, and deletes one of the keys: first with its old ETag, then without.
     async fn try_old_positions(
         &mut self,
         client: &mut ClusterClient,
@@ -124,6 +127,8 @@ impl Operator {
         let answer = watch.with_option("from", Some(from)).exchange(machine as MachineId, COMMAND_MAX).await;
         let status = answer.map(|answer| answer.status().as_u16());
         ensure!(status == Ok(410), "{} answers a watch from index {from} with {status:?}", node_url(machine));
+        let listed = client.list("", 1, Some(OLD_CURSOR)).await;
+        ensure!(matches!(&listed, Err(CallFailure::Refused(it)) if it.status == 410), "an old cursor fits");
 
         let Some(key) = keys.keys().find(|key| !key.starts_with(ANNOUNCED_PREFIX)).cloned() else {
             return Ok(());
