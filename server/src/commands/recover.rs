@@ -145,7 +145,8 @@ fn as_text(args: &Args, report: &Report) -> String {
             args.id,
             shell_word(&args.data)
         ),
-        "Further nodes start with empty directories, their own --advertise-url, and --join http://HOST:PORT."
+        "Recover on no other machine: further nodes start with empty directories, their own --advertise-url, and \
+         --join http://HOST:PORT."
             .to_owned(),
     ]);
     lines.join("\n") + "\n"

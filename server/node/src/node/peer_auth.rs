@@ -35,6 +35,9 @@ use crate::wire::{
 /// serves everything else, busy for milliseconds.
 pub(super) const LARGE: usize = 64 << 10;
 
+/// The beginning of the refusal of a disk that has a successor.
+pub(super) const REPLACED: &str = "another node or disk has taken the place of";
+
 /// Authenticates what this node and its peers send to each other. Clones share the same state.
 #[derive(Clone)]
 pub struct PeerAuth(Arc<AuthState>);
@@ -312,7 +315,7 @@ impl PeerAuth {
     ) -> Result<SignedFrame, DiskThreadEnded> {
         let peer = opened.from;
         if self.0.addresses.is_retired(hello.disk_id) {
-            let refusal = Some(format!("another node or disk has taken the place of this {peer}"));
+            let refusal = Some(format!("{REPLACED} this {peer}"));
             return Ok(self.0.verifier.reply(opened, hello, HelloAnswer { known_disk: None, refusal }));
         }
         let known_disk = own.disk.remember_peer(peer, hello.disk_id).await?;

@@ -22,7 +22,7 @@ use super::loading::{Directory, Loaded, load};
 use super::log_on_disk::LogOnDisk;
 use super::membership::{Addresses, Application, cluster_name};
 use super::peer_acks::PeerAcks;
-use super::peer_auth::{PeerAuth, random};
+use super::peer_auth::{PeerAuth, REPLACED, random};
 use super::peers::PeerQueues;
 use super::quota::Quota;
 use super::snapshot_due::SnapshotDue;
@@ -122,7 +122,7 @@ impl StartingNode {
         let snapshot_bytes = recovered.persistent.snapshot.as_ref().map_or(0, |it| it.data.len() as u64);
         let node = Node::new(config, Paper, recovered.persistent, Micros::ZERO, &mut out);
         warn_of_unlisted_voters(settings, peer_auth.addresses(), node.configuration());
-        application.warn_if_not_joining(settings.id, node.configuration());
+        let unused_join = application.check_unused_join(settings.id, node.configuration());
         // The store was already restored from this snapshot.
         out.restore = None;
         let log_on_disk = LogOnDisk::ending_at(node.log().last());
@@ -178,10 +178,8 @@ impl StartingNode {
         tokio::select! {
             biased;
             () = &mut stop => {}
-            why = peer_auth.refused() => anyhow::bail!(
-                "{why}. Move the data directory aside, and restore no copy: the node then comes back as a learner. If a \
-                 majority of the nodes is refused, run `mini-raft recover` on the directory of another node instead (docs/operations.md)"
-            ),
+            why = peer_auth.refused() => return Err(refusal(&why)),
+            Err(error) = unused_join => return Err(error),
             error = &mut removed => return Err(error),
             Err(error) = application.run() => return Err(error),
         }
@@ -194,6 +192,19 @@ impl StartingNode {
         tracing::info!("stopped");
         Ok(())
     }
+}
+
+/// The last words of a node whose disk a peer has refused for this reason.
+fn refusal(why: &str) -> anyhow::Error {
+    let mend = if why.contains(REPLACED) {
+        "If its successor runs on another machine, keep this node stopped, or let it join with an empty directory and a \
+         free id. If it runs on this one, correct --data"
+    } else {
+        "Move the data directory aside, and restore no copy: with --join URL, the node then catches up as a learner. If a \
+         majority of the nodes is refused, run `mini-raft recover` on the directory of another node instead \
+         (docs/operations.md)"
+    };
+    anyhow::anyhow!("{why}. {mend}")
 }
 
 /// Gives each change of the addresses to the disk, which has `saved` now.

@@ -4,6 +4,7 @@ use mini_raft_protocol::NodeId;
 
 use super::mistakes::BadValue;
 use super::peers::{BadPeerUrl, Peer, PeerUrl};
+use crate::recovered_name;
 use crate::storage::{Files, Remembered};
 
 /// The value of `--join`: whether the node joins, and the members that it asks to add it.
@@ -24,6 +25,11 @@ pub(super) fn remembered(data: &dyn Files, own: NodeId, is_tls: bool) -> Option<
     };
     let peer = |(id, authority)| Some(Peer { id, url: url_of(authority, is_tls)? });
     cluster.map(|_| addresses.all(own).into_iter().filter_map(peer).collect())
+}
+
+/// Whether `mini-raft recover` has made this data directory.
+pub(super) fn is_recovered(data: &dyn Files) -> Option<bool> {
+    Some(recovered_name::digits_in(&Remembered::read(data).ok()?.cluster?).is_some())
 }
 
 /// The URL to which a node has moved, if `--peers` still lists it as before.

@@ -199,7 +199,8 @@ impl Values {
             let remembered = id.and_then(|id| self.read_data(|data| addresses::remembered(data, id, is_tls)));
             let has_own_url = self.given.contains_key("advertise_url")
                 || remembered.iter().flatten().any(|peer| Some(peer.id) == id);
-            if join_urls.is_empty() && (remembered.is_none() || !has_own_url) {
+            let is_recovered = self.read_data(addresses::is_recovered) == Some(true);
+            if join_urls.is_empty() && !is_recovered && (remembered.is_none() || !has_own_url) {
                 let mend = "list all nodes, as in --peers node-0=http://127.0.0.1:8000,node-1=http://127.0.0.1:8001, or join \
                             a running cluster with --join URL";
                 self.note(SettingOrigin::Missing("peers"), BadValue::new("not given", mend));

@@ -71,7 +71,10 @@ pub(super) fn check_mode(path: &Path, mode: u32) -> Result<Option<String>, BadVa
 
 /// How to replace a file without a usable secret.
 pub(super) fn how_to_make(path: &Path) -> String {
-    format!("remove it, and make a new one with: mini-raft secret {}", shell_word(path))
+    format!(
+        "copy the file of a node that has it, or remove it, and make a new one with: mini-raft secret {}",
+        shell_word(path)
+    )
 }
 
 /// Returns the secret of this user for clusters on the loopback address, and creates it if there is none.

@@ -89,7 +89,7 @@ impl ProblemKind {
                  start the node with an empty one: it comes back as a learner, and its cluster sends it what it lost"
             }
             ProblemKind::Newer => "Start the version of mini-raft that wrote it, or a later one",
-            ProblemKind::Foreign => "Give each node its own data directory",
+            ProblemKind::Foreign => "Give each node its own data directory, or correct --id and --cluster",
             ProblemKind::InUse => "End that process first, or give this node a directory of its own",
             ProblemKind::Inaccessible => "Let the user of this process read and write it",
             ProblemKind::NotOurs => "Give an empty directory, or one that mini-raft made",

@@ -251,8 +251,16 @@ fn a_node_with_data_says_why_it_does_not_join() {
     site.start(FOURTH, &format!("{} --peers node-3=http://{FOURTH}:8000", restart("node-3")));
     site.until(FOURTH, "a cluster of its own", |status| status.is_leader() && status.commit_index > 0);
     site.kill(FOURTH);
-    site.start(FOURTH, &join("node-3", FOURTH, MACHINES[0]));
-    site.until_logged(FOURTH, "--join has no effect");
+    let joins = join("node-3", FOURTH, MACHINES[0]);
+    assert_refused(&mut site, FOURTH, &joins, "give this node an empty directory");
+
+    // A member outlasts a flag that now leads to another cluster.
+    site.start(FOURTH, &restart("node-3"));
+    site.until(FOURTH, "a ready node", |status| status.ready);
+    site.kill(MACHINES[1]);
+    site.start(MACHINES[1], &join("node-1", MACHINES[1], FOURTH));
+    site.until_logged(MACHINES[1], "--join has no effect");
+    site.until(MACHINES[1], "a ready node", |status| status.ready);
 }
 
 #[test]

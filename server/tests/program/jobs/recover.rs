@@ -68,6 +68,8 @@ fn a_cluster_comes_back_from_a_backup_and_nothing_of_the_old_one_fits_it() {
     let saved = writer.acknowledged();
     site.done(A, &backup);
     writer.finish(site.client(&MACHINES));
+    let without_url = "mini-raft recover kv.backup --data other && mini-raft node --id node-0 --data other";
+    assert!(stderr(&site.run(A, without_url)).contains("as in --advertise-url"));
     MACHINES.iter().for_each(|machine| site.kill(machine));
 
     let report = json(&mut site, &recover);

@@ -72,6 +72,11 @@ impl Addresses {
         has_moved(&self.known.borrow(), self.own)
     }
 
+    /// The `HOST:PORT` under which the other nodes know this one.
+    pub(crate) fn published(&self) -> Option<String> {
+        published(&self.known.borrow(), self.own).cloned()
+    }
+
     /// Takes over a committed book, if it is later than the known one.
     pub(crate) fn adopt(&self, book: &AddressBook) {
         if book.version > self.known.borrow().book.version {
@@ -154,9 +159,14 @@ fn adopt(known: &mut KnownAddresses, book: &AddressBook) {
     known.book = book.clone();
 }
 
+fn published(known: &KnownAddresses, own: NodeId) -> Option<&String> {
+    known.book.nodes.get(&own).map(|address| &address.authority).or(known.local.get(&own))
+}
+
 fn has_moved(known: &KnownAddresses, own: NodeId) -> bool {
-    let published = known.book.nodes.get(&own).map(|address| &address.authority).or(known.local.get(&own));
-    published.zip(known.advertised.as_ref()).is_some_and(|(published, advertised)| published != advertised)
+    published(known, own)
+        .zip(known.advertised.as_ref())
+        .is_some_and(|(published, advertised)| published != advertised)
 }
 
 #[cfg(test)]

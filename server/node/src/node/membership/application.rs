@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::convert::Infallible;
 use std::time::Duration;
 
-use anyhow::{Context, Result, bail};
+use anyhow::{Context, Result, bail, ensure};
 use futures_util::future::join_all;
 use mini_raft_protocol::{Configuration, NodeId};
 use tokio::time::{Instant, sleep};
@@ -18,6 +18,8 @@ use crate::wire::{Applicant, MemberRequest};
 
 /// Delay between two rounds of requests.
 const PAUSE: Duration = Duration::from_millis(200);
+/// How long a move may take before the log says why.
+const QUIET: Duration = Duration::from_secs(2);
 /// Interval at which the log repeats why a node still waits.
 const AGAIN_AFTER: Duration = Duration::from_secs(60);
 
@@ -42,28 +44,46 @@ impl Application {
     }
 
     /// Says why `--join` has no effect, if the operator may expect one. `configuration` is the last one in the log.
-    pub(in crate::node) fn warn_if_not_joining(&self, id: NodeId, configuration: &Configuration) {
-        if self.is_new || self.members.is_empty() || self.peer_auth.is_joining() {
-            return;
-        }
-        if !configuration.members().contains(&id) {
+    ///
+    /// # Errors
+    /// If this node is a cluster of its own, and `--join` names another one: clients would take both for one.
+    pub(in crate::node) fn check_unused_join(
+        &self,
+        id: NodeId,
+        configuration: &Configuration,
+    ) -> impl Future<Output = Result<()>> + use<> {
+        let is_unused = !self.is_new && !self.members.is_empty() && !self.peer_auth.is_joining();
+        if is_unused && !configuration.members().contains(&id) {
             tracing::warn!(
                 "this node was removed, and does not join again with its data: run `mini-raft members --add {id}`, or \
                  give it an empty directory"
             );
         }
-        let (peer_auth, members) = (self.peer_auth.clone(), self.members.clone());
-        tokio::spawn(async move {
-            for member in members {
-                let reply = peer_auth.caller().call::<Applicant>(&member, &MemberRequest::Identify).await;
-                if let Err(error @ CallError::OtherCluster(_)) = reply {
-                    tracing::warn!(
-                        "--join has no effect, because this node has data, and {member} {error}. To join that one, give \
-                         this node an empty directory"
-                    );
+        let is_alone = configuration.members().iter().all(|member| *member == id);
+        let (peer_auth, mut members) = (self.peer_auth.clone(), self.members.clone());
+        async move {
+            while is_unused && !members.is_empty() {
+                let member = members.remove(0);
+                // A node that has ever joined, or was joined, outlasts a `--join` that stays in its flags.
+                let must_know = is_alone && !peer_auth.addresses().book().exists();
+                match peer_auth.caller().call::<Applicant>(&member, &MemberRequest::Identify).await {
+                    Err(error @ CallError::OtherCluster(_)) => {
+                        let why = format!(
+                            "this node has data, and {member} {error}. To join that one, give this node an empty \
+                             directory; otherwise leave out --join"
+                        );
+                        ensure!(!must_know, "this node cannot join: {why}");
+                        tracing::warn!("--join has no effect: {why}");
+                    }
+                    Err(CallError::NoAnswer(_) | CallError::NotNow(_)) if must_know => {
+                        members.push(member);
+                        sleep(PAUSE).await;
+                    }
+                    _ => {}
                 }
             }
-        });
+            Ok(())
+        }
     }
 
     /// Runs until the cluster refuses this node.
@@ -120,8 +140,10 @@ impl Application {
     async fn announce(&self, own: Applicant) -> Result<()> {
         let (addresses, mut retries) = (self.peer_auth.addresses(), Retries::new("move"));
         let url = addresses.url(&own.authority);
-        tracing::info!("this node moves to {url}");
-        let request = MemberRequest::Move(own);
+        let former = addresses.url(&addresses.published().unwrap_or_default());
+        let way_back = format!("To give up the move, start this node with --advertise-url {former}");
+        tracing::info!("this node moves to {url}. {way_back}");
+        let (request, began) = (MemberRequest::Move(own), Instant::now());
         while addresses.has_moved() {
             let nodes = addresses.all();
             let calls =
@@ -130,10 +152,11 @@ impl Application {
                 match reply {
                     Ok(book) => addresses.adopt(&book),
                     Err(CallError::NotLeader(_)) => {}
-                    Err(error @ CallError::Refused(_)) => bail!(
-                        "this node cannot move: {node} {error}. To give up the move, start this node with its \
-                         former URL as --advertise-url"
-                    ),
+                    Err(error @ CallError::Refused(_)) => {
+                        bail!("this node cannot move: {node} {error}. {way_back}")
+                    }
+                    // A node that is down, or was removed, keeps no move from its end.
+                    Err(_) if began.elapsed() < QUIET || !addresses.has_moved() => {}
                     Err(error) => retries.note(node, &error),
                 }
             }

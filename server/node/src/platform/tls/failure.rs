@@ -88,7 +88,10 @@ fn explain_certificate(error: &CertificateError, truster: Truster) -> (String, S
             let (host, names) = (expected.to_str(), names_in_words(presented));
             let kind = if host.parse::<std::net::IpAddr>().is_ok() { "IP" } else { "DNS" };
             (
-                format!("is not for {host}, but for {names}"),
+                match names.split(", ").any(|name| name == host) {
+                    true => format!("has {host} as a DNS name, and not as an IP address"),
+                    false => format!("is not for {host}, but for {names}"),
+                },
                 format!("use a name that it holds in the URL, or make one with subjectAltName={kind}:{host}"),
             )
         }

@@ -127,6 +127,10 @@ fn a_certificate_that_peers_would_refuse_is_refused_at_the_start() {
         "is not for 127.0.0.1, but for a.example, 10.0.0.1; use a name that it holds in the URL, or make one with \
          subjectAltName=IP:127.0.0.1",
     );
+    let as_dns_name = |it: &mut CertificateParams| {
+        it.subject_alt_names = vec![rcgen::SanType::DnsName("127.0.0.1".try_into().expect("ASCII"))];
+    };
+    refused(as_dns_name, "has 127.0.0.1 as a DNS name, and not as an IP address");
     let soon = Duration::from_secs(UnixTime::now().as_secs()) + EXPIRY_WARNING / 4;
     folder.issue("node", &ca, |it| it.not_after = date_time_ymd(1970, 1, 1) + soon);
     let warnings = folder.load("https", FILES).expect("it is still valid").warnings;
