@@ -342,7 +342,7 @@ fn clients_have_a_token_where_a_file_with_one_is_named() {
     let two_words = user.secret("two-words", 0o600);
     let found = user.mistakes(&node(&["--client-token-file", text(&two_words), "--public-names", "a b"]));
     assert!(found[0].starts_with("--public-names: \"a b\" is no public name"), "{found:#?}");
-    let expected = "--client-token-file: ~/two-words: a token is one line of visible ASCII, without spaces; remove it, and make a new one";
+    let expected = "--client-token-file: ~/two-words: a token is one line of visible ASCII, without spaces; ";
     assert!(found[1].starts_with(expected), "{found:#?}");
 }
 

@@ -17,7 +17,7 @@ use super::file_text::{decode, first_false_space};
 use super::mistakes::BadValue;
 use super::{PeerUrl, secret_file};
 use crate::platform::os;
-use crate::platform::tls::{Authorities, Truster, explain, provider, span_in_words};
+use crate::platform::tls::{Authorities, Truster, explain, provider, server_provider, span_in_words};
 use crate::shell::shell_word;
 
 /// The keys of the three settings.
@@ -146,7 +146,8 @@ impl TlsFiles {
         chain: Vec<CertificateDer<'static>>,
         key: PrivateKeyDer<'static>,
     ) -> Result<ServerConfig, BadValue> {
-        let builder = ServerConfig::builder_with_provider(provider()).with_safe_default_protocol_versions();
+        let builder =
+            ServerConfig::builder_with_provider(server_provider()).with_safe_default_protocol_versions();
         let builder = builder.expect("ring knows the usual versions").with_no_client_auth();
         let (key_file, cert_file) = (self.key.display(), self.cert.display());
         let mut config = builder.with_single_cert(chain, key).map_err(|error| match error {

@@ -62,7 +62,7 @@ fn a_cluster_gets_tls_and_new_certificates_and_loses_no_write() {
     drop(plain_writer);
     site.until_done(MACHINES[0], "mini-raft status --url https://10.0.0.1:8000 --ca-file ca.pem");
 
-    let handshake = site.done(MACHINES[0], "openssl s_client -connect 10.0.0.1:8000");
+    let handshake = site.done(MACHINES[0], "openssl s_client -groups X25519:P-384 -connect 10.0.0.1:8000");
     assert!(handshake.contains("Temp Key: X25519"), "any other group costs a round trip: {handshake}");
 
     let [certificate, reload] = manual::job("Renew certificates");

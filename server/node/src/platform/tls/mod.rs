@@ -10,9 +10,9 @@ use std::io;
 use std::sync::Arc;
 use std::time::Duration;
 
-use rustls::ServerConfig;
 use rustls::crypto::{CryptoProvider, ring};
 use rustls::server::Acceptor;
+use rustls::{NamedGroup, ServerConfig};
 use tokio::sync::Semaphore;
 use tokio_rustls::LazyConfigAcceptor;
 
@@ -27,10 +27,18 @@ pub(crate) const HANDSHAKE_TIMEOUT: Duration = Duration::from_secs(3);
 /// The algorithms that TLS uses.
 #[expect(deprecated, reason = "the provider with post-quantum algorithms needs more tools to be built")]
 pub(crate) fn provider() -> Arc<CryptoProvider> {
-    // Clients begin with X25519, but the library's server asks for P-384 if it has that group. They then send a second
-    // hello, which takes milliseconds of the main thread. All clients must know P-256 (RFC 8446, section 9.1).
-    let kx_groups = vec![ring::kx_group::X25519, ring::kx_group::SECP256R1];
+    let kx_groups = vec![ring::kx_group::X25519, ring::kx_group::SECP256R1, ring::kx_group::SECP384R1];
     Arc::new(CryptoProvider { kx_groups, ..ring::default_provider() })
+}
+
+/// The algorithms with which a node accepts connections.
+///
+/// Most clients begin with X25519, but the library asks for P-384 if it has that group. They then send a second hello,
+/// which takes milliseconds of the main thread. All clients must know P-256 (RFC 8446, section 9.1).
+pub(crate) fn server_provider() -> Arc<CryptoProvider> {
+    let mut provider = Arc::unwrap_or_clone(provider());
+    provider.kx_groups.retain(|group| group.name() != NamedGroup::secp384r1);
+    Arc::new(provider)
 }
 
 /// Answers the handshake of a client, however long the client takes.
