@@ -40,6 +40,19 @@ async fn a_snapshot_that_hangs_holds_up_no_write_and_a_kill_in_its_middle_loses_
     .await;
 }
 
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_request_is_not_answered_by_an_older_snapshot_that_was_under_way() {
+    let (test, faults) = alone(&["--snapshot-every", "10"]).await;
+    inject(&faults, &HANGS.replace("600000", "1000"));
+    for number in 0..15 {
+        test.put(&format!("k{number}"), "v").await;
+    }
+    let applied = test.status("node-0").await.expect("a status").last_applied;
+    let taken =
+        eventually("a snapshot", async || test.client().snapshot(&test.url("node-0")).await.ok()).await;
+    assert!(taken.index >= applied, "it ends at {} of {applied} entries", taken.index);
+}
+
 /// A snapshot contains everything up to the entry that it names, even if it is requested in the middle of many writes.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn snapshots_asked_for_under_load_lack_nothing_that_they_cover() {

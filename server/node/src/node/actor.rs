@@ -82,7 +82,8 @@ pub(super) struct UnansweredRequests {
     pub(super) changes: BTreeMap<ProposalId, Responder<Result<EntryId, Rejection>>>,
     pub(super) reads: BTreeMap<ReadId, Vec<WaitingRead>>,
     pub(super) transfers: Transfers,
-    pub(super) snapshots: Vec<Responder<Result<EntryId, Rejection>>>,
+    /// Each with the last entry that its snapshot must cover.
+    pub(super) snapshots: Vec<(Index, Responder<Result<EntryId, Rejection>>)>,
 }
 
 impl UnansweredRequests {

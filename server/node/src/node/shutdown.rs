@@ -48,7 +48,7 @@ impl Actor {
         for (_, responder) in reads.into_values().flatten() {
             responder.tell(Err(Rejection::Stopping));
         }
-        for responder in snapshots {
+        for (_, responder) in snapshots {
             responder.tell(Err(Rejection::Stopping));
         }
         for (_, responder) in transfers {

@@ -23,7 +23,7 @@ impl Actor {
             answer.tell(Ok(self.node.log().snapshot_id()));
         } else {
             // The snapshot is taken when the store has applied everything that the core has handed out.
-            self.waiting.snapshots.push(answer);
+            self.waiting.snapshots.push((self.node.last_applied(), answer));
         }
     }
 
@@ -88,14 +88,15 @@ impl Actor {
             spawn_blocking(move || drop(replaced));
         }
         let covered = self.node.log().snapshot_id();
-        for responder in self.waiting.snapshots.drain(..) {
+        // Whoever asked while this snapshot was under way waits for the next one.
+        for (_, responder) in self.waiting.snapshots.extract_if(.., |(wanted, _)| *wanted <= covered.index) {
             responder.tell(Ok(covered));
         }
     }
 
     fn no_snapshot(&mut self, why: Rejection) {
         self.snapshot_due.postpone(self.entries_since_snapshot());
-        for responder in self.waiting.snapshots.drain(..) {
+        for (_, responder) in self.waiting.snapshots.drain(..) {
             responder.tell(Err(why.clone()));
         }
     }
