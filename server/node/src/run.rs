@@ -130,7 +130,7 @@ fn cannot_listen(address: SocketAddr, error: io::Error) -> anyhow::Error {
 fn shutdown_signal() -> Result<impl Future<Output = ()>> {
     let mut terminate = SignalListener::new(EndSignal::Terminate).context("SIGTERM cannot be waited for")?;
     let mut interrupt = SignalListener::new(EndSignal::Interrupt).context("SIGINT cannot be waited for")?;
-    os::survive_file_size_limit().context("SIGXFSZ cannot be handled")?;
+    os::survive_failed_writes().context("SIGXFSZ and SIGPIPE cannot be handled")?;
     Ok(async move {
         tokio::select! {
             _ = terminate.recv() => {}

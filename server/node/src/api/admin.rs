@@ -56,7 +56,7 @@ pub(super) async fn members(State(app): State<App>, request: Request) -> Result<
     let cancelled = applicants::cancel_joins(&app, &leaving, &uri).await?;
     match change(&app, wanted, &uri).await {
         Err(problem) if !cancelled.is_empty() => {
-            Err(problem.after(&format!("only the join of {} is cancelled", list(&cancelled))))
+            Err(problem.after(&format!("the join of {} is cancelled", list(&cancelled))))
         }
         result => result.map(Json),
     }

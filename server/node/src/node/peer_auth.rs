@@ -8,7 +8,7 @@ use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
 use anyhow::{Context, Result, bail};
 use bytes::Bytes;
 use hyper::StatusCode;
-use mini_raft_protocol::{NodeId, Payload, Persistent};
+use mini_raft_protocol::{Configuration, NodeId, Payload, Persistent};
 use tokio::sync::{oneshot, watch};
 use tokio::time::Instant;
 
@@ -67,8 +67,8 @@ struct OwnDisk {
     disk: DiskHandle,
     disk_id: u64,
     fresh: bool,
-    /// Whether an earlier start took this disk for the node's first.
-    born: bool,
+    /// Whether an earlier start has founded a cluster of this node alone, which has no other member.
+    has_founded_alone: bool,
     status_at_start: DiskStatus,
     /// Whether the node came back without its earlier disk, and was not admitted anew before this start. Its hellos
     /// then say `forgetful` until the next start, even if it is admitted meanwhile.
@@ -154,7 +154,8 @@ impl PeerAuth {
             disk,
             disk_id: recovered.disk_id,
             fresh: recovered.fresh,
-            born: recovered.born && !recovered.first_voters.is_empty(),
+            has_founded_alone: recovered.first_voters == [self.0.id]
+                && last_configuration(persistent).is_none_or(|it| it.members().iter().eq([&self.0.id])),
             status_at_start: DiskStatus {
                 term: persistent.hard_state.current_term,
                 last_log: last,
@@ -400,8 +401,9 @@ impl PeerAuth {
     fn handle_own_disk_report(&self, peer: NodeId, known_disk: Option<u64>) -> Result<()> {
         let Some(own) = self.0.own_disk.get() else { return Ok(()) };
         let knows_another = known_disk.is_some_and(|known| known != own.disk_id);
-        let began_as_first_disk =
-            (own.fresh || own.born) && self.0.node.is_ready() && !own.came_back.load(Ordering::Acquire);
+        let began_as_first_disk = (own.fresh || own.has_founded_alone)
+            && self.0.node.is_ready()
+            && !own.came_back.load(Ordering::Acquire);
         if knows_another && began_as_first_disk && !self.0.addresses.is_listed(peer) {
             let why = format!(
                 "{peer} knows another disk of this node, which was lost: --peers leaves {peer} out, so this node began \
@@ -458,13 +460,16 @@ fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
 /// The nodes that the cluster has admitted again after they lost a disk, each with its new disk, according to this
 /// node's log.
 fn admitted(persistent: &Persistent) -> BTreeSet<(NodeId, u64)> {
+    let admitted = last_configuration(persistent).map_or(&[][..], Configuration::admitted);
+    admitted.iter().map(|(peer, incarnation)| (*peer, incarnation.0)).collect()
+}
+
+fn last_configuration(persistent: &Persistent) -> Option<&Configuration> {
     let in_the_log = persistent.entries.iter().rev().find_map(|entry| match &entry.payload {
-        Payload::Configuration(configuration) => Some(configuration),
+        Payload::Configuration(configuration) => Some(&**configuration),
         Payload::Noop | Payload::Command(_) => None,
     });
-    let latest = in_the_log.or(persistent.snapshot.as_ref().map(|snapshot| &snapshot.configuration));
-    let admitted = latest.map_or(&[][..], |configuration| configuration.admitted());
-    admitted.iter().map(|(peer, incarnation)| (*peer, incarnation.0)).collect()
+    in_the_log.or(persistent.snapshot.as_ref().map(|snapshot| &*snapshot.configuration))
 }
 
 pub(super) fn random() -> Result<u64> {

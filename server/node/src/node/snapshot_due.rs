@@ -112,12 +112,13 @@ impl SnapshotDue {
                 || self.log.command_bytes >= self.snapshot_bytes.max(log_bytes).saturating_add(bytes_more);
         }
         let floor = log_bytes / 4;
-        let size = (self.log.memory_bytes / 2).max(self.log.command_bytes);
+        let LogSize { command_bytes, memory_bytes } = self.log;
         let has_reached = |size, limit: u64| size >= limit + limit / 32 * self.turn + bytes_more;
-        let has_grown =
-            has_reached(size, self.snapshot_bytes / 2) && has_reached(self.log.memory_bytes, floor);
+        let has_grown = has_reached(memory_bytes, floor)
+            && (has_reached(command_bytes, self.snapshot_bytes / 2)
+                || has_reached(memory_bytes, self.snapshot_bytes));
         let [last, previous] = self.store_sizes;
-        let frees_memory = last + self.log.command_bytes > 2 * store_size + floor;
+        let frees_memory = last + command_bytes > 2 * store_size + floor;
         let frees_disk = previous > 4 * store_size + floor;
         let is_retried = self.put_off_to.is_some_and(|put_off_to| entries >= put_off_to);
         entries > 0 && (has_grown || !log_is_needed && (frees_memory || frees_disk || is_retried))
@@ -173,6 +174,7 @@ mod tests {
     fn a_log_that_a_follower_needs_is_kept_longer_but_not_for_ever() {
         let entries = |every, bytes| entries_until_due(node_0(every, 0), bytes, true);
         assert_eq!([entries(None, MIB), entries(Some(100), MIB)], [16 + 512, 64 + 512]);
+        assert_eq!(entries(None, 0), (16 + 512) * MIB / ENTRY_BYTES);
         assert_eq!(entries(Some(100), 1), 100 + Limits::DEFAULT.needed_log_entries);
     }
 

@@ -14,8 +14,10 @@ const ADDRESSES_WITHOUT_DATA: u64 = 512 << 20;
 /// which shrinks only at its end, so a node would keep the memory of deleted values.
 ///
 /// Safe code can set this only in the environment, which glibc reads at the start. So this replaces the process with
-/// the same command: call it before anything else. It returns if that was done already, if it fails, or if the operator
-/// has set `GLIBC_TUNABLES`. Other allocators need none of this.
+/// the same command: call it before anything else. It returns if that was done already, if it fails, if the program
+/// was called by another name than its file's, or if the operator has set `GLIBC_TUNABLES`.
+///
+/// Other allocators need none of this.
 pub fn tune_allocator() {
     #[cfg(all(target_os = "linux", target_env = "gnu"))]
     {

@@ -62,6 +62,7 @@ impl Application {
         let is_alone = configuration.members().iter().all(|member| *member == id);
         let (peer_auth, mut members) = (self.peer_auth.clone(), self.members.clone());
         async move {
+            let began = Instant::now();
             while is_unused && !members.is_empty() {
                 let member = members.remove(0);
                 // A node that has ever joined, or was joined, outlasts a `--join` that stays in its flags.
@@ -75,7 +76,9 @@ impl Application {
                         ensure!(!must_know, "this node cannot join: {why}");
                         tracing::warn!("--join has no effect: {why}");
                     }
-                    Err(CallError::NoAnswer(_) | CallError::NotNow(_)) if must_know => {
+                    Err(CallError::NoAnswer(_) | CallError::NotNow(_))
+                        if must_know || began.elapsed() < AGAIN_AFTER =>
+                    {
                         members.push(member);
                         sleep(PAUSE).await;
                     }

@@ -198,9 +198,10 @@ pub fn detach(command: &mut Command) {
     command.process_group(0);
 }
 
-/// Makes a write beyond `ulimit -f` fail, instead of ending the process. Must be called on a runtime.
-pub(crate) fn survive_file_size_limit() -> io::Result<()> {
-    // The handler stays installed.
+/// Makes a write beyond `ulimit -f`, or to a closed pipe, fail instead of ending the process. Must be called on a runtime.
+pub(crate) fn survive_failed_writes() -> io::Result<()> {
+    // The handlers stay installed. Rust ignores SIGPIPE anyway, but not after an `exec` that has failed.
+    drop(signal(SignalKind::pipe())?);
     signal(SignalKind::from_raw(rustix::process::Signal::XFSZ.as_raw())).map(drop)
 }
 

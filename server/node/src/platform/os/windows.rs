@@ -105,7 +105,7 @@ pub(crate) fn uptime() -> Duration {
 /// Does nothing: only real nodes are detached.
 pub fn detach(_command: &mut Command) {}
 
-pub(crate) fn survive_file_size_limit() -> io::Result<()> {
+pub(crate) fn survive_failed_writes() -> io::Result<()> {
     Ok(())
 }
 
