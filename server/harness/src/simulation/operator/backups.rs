@@ -6,8 +6,7 @@ use std::time::Duration;
 use anyhow::{Context, Result, bail, ensure};
 use bytes::Bytes;
 use mini_raft_node::backup::{Recovery, RecoveryError};
-use mini_raft_node::client::BackupFailure;
-use mini_raft_node::client::ClusterClient;
+use mini_raft_node::client::{BackupFailure, ClusterClient};
 use mini_raft_node::storage::{DirectoryOwner, Storage, StorageOptions};
 use mini_raft_node::store::Store;
 use mini_raft_protocol::rng::Rng;
@@ -74,7 +73,7 @@ impl Archivist {
             match self.rng.below(6) {
                 0 => drop(self.client.transfer(None).await),
                 1 => drop(self.client.snapshot(&node_url(machine)).await),
-                2 | 3 => sources.extend(self.back_up().await?),
+                2 | 3 => sources.extend(self.back_up(machine).await?),
                 _ => {
                     let disk = self.console.ask(move |cluster| cluster.copy_disk(machine)).await;
                     let loss = self.rng.chance(0.6).then(|| draw_loss(&mut self.rng));
@@ -85,13 +84,15 @@ impl Archivist {
         }
     }
 
-    /// Asks for a backup, and sometimes breaks its connection.
-    async fn back_up(&mut self) -> Result<Option<Source>> {
+    /// Asks for a backup, first on this machine, and sometimes breaks the connection.
+    async fn back_up(&mut self, machine: usize) -> Result<Option<Source>> {
         let (mut bytes, asked_after) = (Vec::new(), self.reference.lock().last_index());
         let mut breaker = self.rng.chance(0.3).then(|| self.console.clone());
         let progress =
             |_, _| breaker.take().into_iter().for_each(|it| it.order(|cluster| cluster.reset_clients()));
-        let answer = self.client.backup(&mut bytes, progress).await;
+        let mut urls: Vec<_> = (0..self.machines as usize).map(node_url).collect();
+        urls.rotate_left(machine);
+        let answer = ClusterClient::new(urls, COMMAND_MAX).backup(&mut bytes, progress).await;
         match answer {
             Ok(_) => {}
             // The connection may have broken after the checksum.
