@@ -5,6 +5,7 @@ use std::time::Duration;
 
 use anyhow::{Context, Result, bail, ensure};
 use bytes::Bytes;
+use hyper::Method;
 use mini_raft_node::backup::{Recovery, RecoveryError};
 use mini_raft_node::client::{BackupFailure, ClusterClient};
 use mini_raft_node::storage::{DirectoryOwner, Storage, StorageOptions};
@@ -17,6 +18,8 @@ use tokio::time::sleep;
 use super::{COMMAND_MAX, Operator, node_url};
 use crate::simulation::cluster::Console;
 use crate::simulation::disk::{Loss, MemoryDisk};
+use crate::simulation::http::HttpRequest;
+use crate::simulation::network::MachineId;
 use crate::simulation::plan::draw_loss;
 use crate::simulation::reference::{Reference, SharedReference, excerpt};
 
@@ -73,7 +76,8 @@ impl Archivist {
             match self.rng.below(6) {
                 0 => drop(self.client.transfer(None).await),
                 1 => drop(self.client.snapshot(&node_url(machine)).await),
-                2 | 3 => sources.extend(self.back_up(machine).await?),
+                2 => sources.extend(self.back_up().await?),
+                3 => sources.extend(self.download_backup(machine).await),
                 _ => {
                     let disk = self.console.ask(move |cluster| cluster.copy_disk(machine)).await;
                     let loss = self.rng.chance(0.6).then(|| draw_loss(&mut self.rng));
@@ -84,15 +88,23 @@ impl Archivist {
         }
     }
 
-    /// Asks for a backup, first on this machine, and sometimes breaks the connection.
-    async fn back_up(&mut self, machine: usize) -> Result<Option<Source>> {
+    /// Asks the node on this machine for a backup, as curl does. The project's client first looks for the leader.
+    async fn download_backup(&self, machine: usize) -> Option<Source> {
+        let asked_after = self.reference.lock().last_index();
+        let request = HttpRequest::new(Method::GET, "/v1/backup").with_option("forward", Some(true));
+        let answer = request.exchange(machine as MachineId, COMMAND_MAX).await;
+        let bytes = answer.ok().filter(|answer| answer.status() == 200)?.body().to_vec();
+        self.console.order(|cluster| cluster.note_job("job: back up"));
+        Some(Source::Backup { bytes, asked_after })
+    }
+
+    /// Asks for a backup, and sometimes breaks its connection.
+    async fn back_up(&mut self) -> Result<Option<Source>> {
         let (mut bytes, asked_after) = (Vec::new(), self.reference.lock().last_index());
         let mut breaker = self.rng.chance(0.3).then(|| self.console.clone());
         let progress =
             |_, _| breaker.take().into_iter().for_each(|it| it.order(|cluster| cluster.reset_clients()));
-        let mut urls: Vec<_> = (0..self.machines as usize).map(node_url).collect();
-        urls.rotate_left(machine);
-        let answer = ClusterClient::new(urls, COMMAND_MAX).backup(&mut bytes, progress).await;
+        let answer = self.client.backup(&mut bytes, progress).await;
         match answer {
             Ok(_) => {}
             // The connection may have broken after the checksum.
