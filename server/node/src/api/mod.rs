@@ -1,6 +1,6 @@
 //! The HTTP server of a node, for clients, operators and peers.
 //!
-//! `router` lists all endpoints; each file has one group of them. [`serve`] accepts connections within limits, and
+//! `router` lists all endpoints; each file has one group of them. `serve` accepts connections within limits, and
 //! `fast_path` receives their requests. Every error is a `problem::Problem`.
 
 mod admin;

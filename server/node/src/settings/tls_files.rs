@@ -30,7 +30,7 @@ const FILE_MAX: u64 = 4 << 20;
 /// A node warns of a certificate that expires within this time.
 const EXPIRY_WARNING: Duration = Duration::from_secs(14 * 24 * 3600);
 
-/// What a node needs to speak TLS. Clones share it, and see what [`reload`](NodeTls::reload) reads.
+/// What a node needs to speak TLS. Clones share it, and see what `reload` reads.
 #[derive(Clone)]
 pub struct NodeTls {
     files: Arc<TlsFiles>,
