@@ -45,6 +45,8 @@ jobs:
         run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
       - name: Lint and test
         run: .ci/run
+      - name: Lint the code for macOS and Windows
+        run: make cross-check
 
   simulate:
     name: Simulated servers
