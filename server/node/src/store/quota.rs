@@ -26,8 +26,8 @@ pub(crate) struct Forecast<'a> {
     store: &'a Store,
     /// The greatest size, in bytes.
     size: u64,
-    /// The greatest cost of each key that the commands name.
-    costs: BTreeMap<&'a str, u64>,
+    /// The least and the greatest cost of each key that the commands name.
+    costs: BTreeMap<&'a str, (u64, u64)>,
     /// The new `Idempotency-Key`s of the commands, each with the time of its first use.
     requests: BTreeMap<&'a str, u64>,
     /// The cluster's time after the commands, in milliseconds.
@@ -64,18 +64,21 @@ impl<'a> Forecast<'a> {
         }
         let (key, stored) = (op.key(), self.store.record(op.key()));
         let pending = self.costs.get(key).copied();
-        let before = pending.or(stored.map(|record| cost(key, record.value.len()))).unwrap_or(0);
+        let stored_cost = stored.map_or(0, |record| cost(key, record.value.len()));
+        let (least, greatest) = pending.unwrap_or((stored_cost, stored_cost));
         let will_fail = pending.is_none() && !op.condition().holds(stored.map(|record| record.mod_index));
-        let growth = match op {
-            StoreOp::Put { value, .. } if !will_fail => cost(key, value.len()).saturating_sub(before),
+        let after = match op {
+            StoreOp::Put { value, .. } if !will_fail => cost(key, value.len()),
             _ => 0,
         };
-        if growth > 0 && self.size + growth > quota {
+        let growth = after.saturating_sub(greatest);
+        // An earlier leader may have given the room that a waiting command frees to another key.
+        if after > least && self.size + growth > quota {
             return false;
         }
         self.size += growth;
         if !will_fail {
-            self.costs.insert(key, before + growth);
+            self.costs.insert(key, (least.min(after), greatest.max(after)));
         }
         self.requests.extend(request.filter(|_| used_ms.is_none()).map(|key| (key, self.time_ms)));
         true

@@ -144,6 +144,16 @@ fn of_too_many_requests_the_least_recently_used_are_forgotten() {
 }
 
 /// A retry within this time is not executed again, however many requests came since.
+/// A new leader has not applied all that the one before had applied.
+#[test]
+fn the_room_of_a_deleted_key_is_not_given_away_twice() {
+    let (mut store, write) = (Store::new(), |key| plain(put(key, b"v", Condition::None)));
+    store.apply(1, &write("a"));
+    let waiting = [plain(delete("a", Condition::None)), write("b")];
+    let again = write("a");
+    assert!(!Forecast::of(&store, waiting.iter().map(Vec::as_slice)).admit(&again, store.size()));
+}
+
 #[test]
 fn no_request_is_forgotten_within_a_minute() {
     let mut store = remembering(3, usize::MAX);
@@ -193,7 +203,6 @@ fn a_full_store_admits_what_does_not_grow_it() {
         (plain(put("c", b"", Condition::None)), false),
         (plain(put("b", b"12", Condition::IfMatchAny)), false),
         (plain(put("a", b"xy", Condition::None)), true),
-        (plain(put("b", b"x", Condition::None)), true),
         (plain(put("a", b"123", Condition::IfNoneMatchAny)), true),
         (plain(delete("a", Condition::None)), true),
         (done, true),
@@ -206,6 +215,10 @@ fn a_full_store_admits_what_does_not_grow_it() {
             assert_eq!(forecast.admit(command, quota), *fits, "{:?}", StoreCommand::decode(command));
         }
     }
+    // A key that is under way keeps its room, if the quota has that room.
+    let again = plain(put("b", b"x", Condition::None));
+    let fits = |quota| Forecast::of(&store, [&under_way[..]].into_iter()).admit(&again, quota);
+    assert!(fits(cost("a", 2) + cost("b", 1)) && !fits(cost("a", 2)));
 }
 
 /// A store forgets only when it applies a command. So after a quiet time it still has requests that the next command
