@@ -100,29 +100,39 @@ impl PlainClient {
         }
     }
 
-    /// Fills the store to the last byte of its quota, if one value can do that. It tries until the cluster answers. No
-    /// other client may write meanwhile.
+    /// Fills the store to the last byte of its quota, if one value can do that, and overwrites that value. It tries
+    /// until the cluster answers. No other client may write meanwhile.
     pub(super) async fn fill_quota(&mut self) {
         let key = format!("{ANNOUNCED_PREFIX}rest");
-        // The first write is one byte too long, so the reference objects if it is done.
-        for (excess, must_be_done) in [(1, false), (0, true)] {
-            loop {
-                let size = self.shared.reference.lock().store.size();
-                let room = self.shared.plan.quota_bytes.checked_sub(size + cost(&key, 0));
-                let Some(room) = room.filter(|room| *room < VALUE_MAX as u64) else { return };
-                let request = Request::Write(WriteRequest {
-                    key: key.clone(),
-                    value: Some(vec![b'.'; room as usize + excess].into()),
-                    conditions: Conditions::default(),
-                    idempotency_key: None,
-                    first_sent_after: 0,
-                });
-                if self.try_once(&request).await || !must_be_done {
-                    break;
-                }
-                self.pause((200, 1000)).await;
+        let put = |byte, length| {
+            Request::Write(WriteRequest {
+                key: key.clone(),
+                value: Some(vec![byte; length].into()),
+                conditions: Conditions::default(),
+                idempotency_key: None,
+                first_sent_after: 0,
+            })
+        };
+        let Some(room) = self.room_for(&key) else { return };
+        // This write is one byte too long, so the reference objects if it is done.
+        self.try_once(&put(b'.', room + 1)).await;
+        let length = loop {
+            let Some(room) = self.room_for(&key) else { return };
+            if self.try_once(&put(b'.', room)).await {
+                break room;
             }
+            self.pause((200, 1000)).await;
+        };
+        while !self.try_once(&put(b',', length)).await {
+            self.pause((200, 1000)).await;
         }
+    }
+
+    /// The length of the value with which this new key fills the quota; `None` if no value can do that.
+    fn room_for(&self, key: &str) -> Option<usize> {
+        let size = self.shared.reference.lock().store.size();
+        let room = self.shared.plan.quota_bytes.checked_sub(size + cost(key, 0))?;
+        (room < VALUE_MAX as u64).then_some(room as usize)
     }
 
     async fn send_one(&mut self) {

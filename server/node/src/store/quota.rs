@@ -4,7 +4,7 @@
 
 use std::collections::BTreeMap;
 
-use super::command::{StoreCommand, StoreOp};
+use super::command::{Condition, StoreCommand, StoreOp};
 use super::machine::Store;
 
 /// Memory that a key takes besides its own bytes and its value: its tag, two lengths, and its position in a snapshot.
@@ -26,7 +26,7 @@ pub(crate) struct Forecast<'a> {
     store: &'a Store,
     /// The greatest size, in bytes.
     size: u64,
-    /// The least and the greatest cost of each key that the commands name.
+    /// For each key that the commands name: its least cost after them, and the greatest that it has had.
     costs: BTreeMap<&'a str, (u64, u64)>,
     /// The new `Idempotency-Key`s of the commands, each with the time of its first use.
     requests: BTreeMap<&'a str, u64>,
@@ -78,7 +78,9 @@ impl<'a> Forecast<'a> {
         }
         self.size += growth;
         if !will_fail {
-            self.costs.insert(key, (least.min(after), greatest.max(after)));
+            let will_run = used_ms.is_none() && (pending.is_none() || *op.condition() == Condition::None);
+            let least = if will_run { after } else { least.min(after) };
+            self.costs.insert(key, (least, greatest.max(after)));
         }
         self.requests.extend(request.filter(|_| used_ms.is_none()).map(|key| (key, self.time_ms)));
         true

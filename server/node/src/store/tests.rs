@@ -143,7 +143,6 @@ fn of_too_many_requests_the_least_recently_used_are_forgotten() {
     assert!(!store.apply(11, &request(REQUEST_KEPT_MS, "r2")).repeated);
 }
 
-/// A retry within this time is not executed again, however many requests came since.
 /// A new leader has not applied all that the one before had applied.
 #[test]
 fn the_room_of_a_deleted_key_is_not_given_away_twice() {
@@ -154,6 +153,7 @@ fn the_room_of_a_deleted_key_is_not_given_away_twice() {
     assert!(!Forecast::of(&store, waiting.iter().map(Vec::as_slice)).admit(&again, store.size()));
 }
 
+/// A retry within this time is not executed again, however many requests came since.
 #[test]
 fn no_request_is_forgotten_within_a_minute() {
     let mut store = remembering(3, usize::MAX);
@@ -203,6 +203,7 @@ fn a_full_store_admits_what_does_not_grow_it() {
         (plain(put("c", b"", Condition::None)), false),
         (plain(put("b", b"12", Condition::IfMatchAny)), false),
         (plain(put("a", b"xy", Condition::None)), true),
+        (plain(put("b", b"x", Condition::None)), true),
         (plain(put("a", b"123", Condition::IfNoneMatchAny)), true),
         (plain(delete("a", Condition::None)), true),
         (done, true),
@@ -215,10 +216,6 @@ fn a_full_store_admits_what_does_not_grow_it() {
             assert_eq!(forecast.admit(command, quota), *fits, "{:?}", StoreCommand::decode(command));
         }
     }
-    // A key that is under way keeps its room, if the quota has that room.
-    let again = plain(put("b", b"x", Condition::None));
-    let fits = |quota| Forecast::of(&store, [&under_way[..]].into_iter()).admit(&again, quota);
-    assert!(fits(cost("a", 2) + cost("b", 1)) && !fits(cost("a", 2)));
 }
 
 /// A store forgets only when it applies a command. So after a quiet time it still has requests that the next command
@@ -492,17 +489,29 @@ proptest! {
         prop_assert_eq!(store.requests_len(), model.requests.len());
     }
 
-    /// However far the store lags behind the log, what was admitted never takes it beyond the quota.
+    /// However far the store of a leader lags behind the log, and whatever quota earlier leaders had, it admits nothing
+    /// that grows the store beyond its quota. It refuses nothing else, unless conditions or repetitions hide the result.
     #[test]
-    fn admitted_commands_keep_the_quota(steps in steps(120), lag in 0..12usize, quota in 0..400u64) {
-        let (mut store, mut unapplied) = (Store::new(), std::collections::VecDeque::<Vec<u8>>::new());
-        for (index, command) in (1..).zip(log(&steps)) {
-            if Forecast::of(&store, unapplied.iter().map(Vec::as_slice)).admit(&command, quota) {
-                unapplied.push_back(command);
-            }
-            if unapplied.len() > lag {
-                store.apply(index, &unapplied.pop_front().expect("it is not empty"));
-                prop_assert!(store.size() <= quota);
+    fn admitted_commands_keep_the_quota(
+        steps in steps(120),
+        leaders in proptest::collection::vec((0..12usize, 0..400u64), 120),
+    ) {
+        let (mut stores, mut admitted) = (vec![Store::new()], Vec::<Vec<u8>>::new());
+        let is_plain = |command: &Vec<u8>| {
+            let command = StoreCommand::decode(command).expect("a command");
+            command.request.is_none() && *command.op.condition() == Condition::None
+        };
+        for (command, (lag, quota)) in log(&steps).into_iter().zip(leaders) {
+            let (applied, last) = (admitted.len().saturating_sub(lag), admitted.len());
+            let mut next = stores[last].clone();
+            next.apply(last as u64 + 1, &command);
+            let unapplied = &admitted[applied..];
+            if Forecast::of(&stores[applied], unapplied.iter().map(Vec::as_slice)).admit(&command, quota) {
+                prop_assert!(next.size() <= stores[last].size().max(quota));
+                stores.push(next);
+                admitted.push(command);
+            } else if unapplied.iter().chain([&command]).all(is_plain) {
+                prop_assert!(next.size() > stores[last].size());
             }
         }
     }
