@@ -22,6 +22,8 @@ use crate::simulation::reference::{ANNOUNCED_PREFIX, SharedReference};
 
 /// The cursor that a cluster which was never recovered gives after the key `sim`.
 const OLD_CURSOR: &str = "c2lt";
+/// A part of the last words of an old node whose `--join` leads to the recovered cluster.
+const CANNOT_JOIN: &[&str] = &["belongs to another cluster"];
 
 impl Operator {
     /// Checks the recovery from each source, and starts a cluster from one of them. No client may run any more.
@@ -75,14 +77,19 @@ impl Operator {
         let mut old = std::mem::take(&mut self.members);
         let id = old.remove(&first).expect("it was drawn from them").id;
         self.agreed = Agreed::after(index, [id]);
+        for &machine in old.keys() {
+            self.console.order(move |cluster| cluster.allow_refusal(machine, CANNOT_JOIN));
+        }
         self.take_over(first).await?;
         self.console.ask(move |cluster| drop(cluster.swap_disk(first, Some(disk)))).await;
         self.start_member(first, Flags { advertise_url: Some(first), ..Flags::only(id) }).await;
 
-        // One old node stays at least, and is even told to join.
+        // One old node keeps its directory at least, and may even be told to join.
         let (stubborn, flags) = old.pop_first().expect("a cluster keeps two members");
-        self.stop(stubborn).await?;
-        self.switch_on(stubborn, Flags { join: Some(first), ..flags }, &[]).await;
+        if self.rng.chance(0.4) {
+            self.stop(stubborn).await?;
+            self.switch_on(stubborn, Flags { join: Some(first), ..flags }, CANNOT_JOIN).await;
+        }
 
         for _ in 0..self.rng.between(1, 2) {
             let is_free = |machine: &usize| *machine != stubborn && !self.members.contains_key(machine);

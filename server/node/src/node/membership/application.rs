@@ -46,7 +46,8 @@ impl Application {
     /// Says why `--join` has no effect, if the operator may expect one. `configuration` is the last one in the log.
     ///
     /// # Errors
-    /// If this node is a cluster of its own, and `--join` names another one: clients would take both for one.
+    /// If `--join` names another cluster that clients would take for this one: a recovered cluster, or any other if
+    /// this node is a cluster of its own.
     pub(in crate::node) fn check_unused_join(
         &self,
         id: NodeId,
@@ -73,7 +74,10 @@ impl Application {
                             "this node has data, and {member} {error}. To join that one, give this node an empty \
                              directory; otherwise leave out --join"
                         );
-                        ensure!(!must_know, "this node cannot join: {why}");
+                        ensure!(
+                            !must_know && !error.is_of_recovered_cluster(),
+                            "this node cannot join: {why}"
+                        );
                         tracing::warn!("--join has no effect: {why}");
                     }
                     Err(CallError::NoAnswer(_) | CallError::NotNow(_))

@@ -8,6 +8,7 @@ use serde::de::DeserializeOwned;
 
 use crate::node::connection::{ANSWER_TIMEOUT, PeerConnection};
 use crate::node::peer_auth::random_bytes;
+use crate::recovered_name;
 use crate::settings::{NodeSettings, NodeTls, PeerUrl};
 use crate::wire::{ClusterId, MemberCodec, MemberRequest, Nonce};
 
@@ -44,6 +45,13 @@ pub(crate) enum CallError {
     /// The request may succeed later.
     #[error("answers: {0}")]
     NotNow(String),
+}
+
+impl CallError {
+    /// Whether the node belongs to another cluster, which `mini-raft recover` has made.
+    pub(super) fn is_of_recovered_cluster(&self) -> bool {
+        matches!(self, CallError::OtherCluster(detail) if detail.contains(recovered_name::ADVICE))
+    }
 }
 
 /// The fields that are read from a problem document.
