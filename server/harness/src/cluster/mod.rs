@@ -34,6 +34,7 @@ use mini_raft_node::platform::os;
 use mini_raft_node::settings::tls_files::authorities_in;
 use mini_raft_node::settings::{quota_for_one_of, secret_file};
 use mini_raft_node::shell::shell_word;
+use mini_raft_node::storage::{RealFiles, Remembered};
 use process::{OsProcess, Signal};
 
 /// The variable that names the file with a client's token. A node without a flag for its token reads the variable, too.
@@ -88,7 +89,12 @@ impl LocalCluster {
     pub fn open_or_create(dir: &Path, shape: &ClusterShape, program: &Path) -> anyhow::Result<LocalCluster> {
         let in_dir = || format!("cannot use the directory {}", dir.display());
         // Checks the ports before it creates anything, so that a cluster that cannot start leaves nothing behind.
-        let new_ports = if Manifest::exists(dir) { None } else { Some(shape.free_ports()?) };
+        let new_ports = if Manifest::exists(dir) {
+            None
+        } else {
+            must_hold_no_node(dir)?;
+            Some(shape.free_ports()?)
+        };
         // Only this user may use the directory, because the logs and the data contain what clients wrote.
         os::private_dir().recursive(true).create(dir).with_context(in_dir)?;
         let dir = &dir.canonicalize().with_context(in_dir)?;
@@ -429,4 +435,18 @@ fn end_of_file(path: &Path, from: u64, lines_max: usize) -> io::Result<String> {
     let text = String::from_utf8_lossy(&bytes);
     let lines: Vec<&str> = text.lines().collect();
     Ok(lines[lines.len().saturating_sub(lines_max)..].join("\n"))
+}
+
+/// Fails if a new cluster in this directory would ignore the data of a node, such as that which `recover` makes.
+fn must_hold_no_node(dir: &Path) -> anyhow::Result<()> {
+    for data in [dir.to_owned(), dir.join("node-0")] {
+        if Remembered::read(&RealFiles::at(&data)).is_ok_and(|found| found.cluster.is_some()) {
+            bail!(
+                "{} holds the data of a node, which a new cluster cannot use: run that node with `mini-raft node \
+                 --data`, or give another --dir",
+                data.display()
+            );
+        }
+    }
+    Ok(())
 }

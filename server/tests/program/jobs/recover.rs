@@ -70,6 +70,7 @@ fn a_cluster_comes_back_from_a_backup_and_nothing_of_the_old_one_fits_it() {
     writer.finish(site.client(&MACHINES));
     let without_url = "mini-raft recover kv.backup --data other && mini-raft node --id node-0 --data other";
     assert!(stderr(&site.run(A, without_url)).contains("as in --advertise-url"));
+    assert!(stderr(&site.run(A, "mini-raft start --dir other")).contains("mini-raft node --data"));
     MACHINES.iter().for_each(|machine| site.kill(machine));
 
     let report = json(&mut site, &recover);
@@ -85,6 +86,9 @@ fn a_cluster_comes_back_from_a_backup_and_nothing_of_the_old_one_fits_it() {
         eventually("the reason", || site.log(machine).contains("`mini-raft recover` made").then_some(()));
         site.kill(machine);
     }
+    // With their old directories, such nodes would be a majority of the old cluster, and take the writes of clients.
+    site.start(B, &join.replace("mini-raft-new", "mini-raft"));
+    assert!(!site.until_ended(B).success() && site.log(B).contains("this node cannot join"));
     let undisturbed = site.until(A, "a leader", |status| status.ready);
     assert!(undisturbed.voters == ["node-0"], "{undisturbed:?}");
 
