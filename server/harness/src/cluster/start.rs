@@ -100,7 +100,7 @@ impl StartDeadline {
 struct Attempt {
     started: Vec<String>,
     failed: Vec<Failed>,
-    /// Whether the nodes with their data are no majority. Then they keep running, so that their keys can be copied.
+    /// Whether the nodes with their data are no majority. Then they keep running, and serve stale reads.
     is_for_rescue: bool,
 }
 

@@ -1,5 +1,6 @@
 //! The state of the whole cluster: the status of all nodes, asked for at the same time.
 
+use std::collections::BTreeMap;
 use std::time::Duration;
 
 use futures_util::future::join_all;
@@ -30,9 +31,8 @@ pub struct NodeAnswer {
 
 /// Explains [`ClusterView::has_lost_its_majority`] to users, with what they can do.
 pub const LOST_MAJORITY: &str = "so many nodes have lost their disks that the others are no majority, and nobody can \
-     be elected any more. Do not stop the nodes that still run: copy their keys first, as docs/operations.md says \
-     under \"If a majority of the disks is lost\". Then restore the old data directories of the other nodes, or start \
-     a new cluster";
+     be elected any more. Empty no data directory. Stop all nodes, and let `mini-raft recover` make a new cluster from \
+     the directory of a survivor, as docs/operations.md says under \"If a majority of the disks is lost\"";
 
 /// The role of a node in the membership of its cluster.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -65,7 +65,7 @@ pub enum ClusterHealth {
     /// It has a leader that is ready. Every member answers, follows the leader, and has not lost its disk.
     Healthy,
     /// It has a leader that is ready. But some member does not answer, does not follow the leader, or has lost its disk
-    /// and does not count until the leader has admitted it anew.
+    /// and does not count until the leader has admitted it anew. Or a node of another cluster answers.
     Degraded,
     /// No leader that is ready has answered.
     Down,
@@ -145,10 +145,19 @@ impl ClusterView {
     pub fn health(&self) -> ClusterHealth {
         let all_count = self.answers().all(|status| !status.forgetful && status.contradiction.is_none());
         match self.leader() {
-            Some(leader) if leader.ready && self.all_follow() && all_count => ClusterHealth::Healthy,
+            Some(leader) if leader.ready && self.all_follow() && all_count && self.clusters().len() == 1 => {
+                ClusterHealth::Healthy
+            }
             Some(leader) if leader.ready => ClusterHealth::Degraded,
             _ => ClusterHealth::Down,
         }
+    }
+
+    /// The names of the clusters that have answered, each with its nodes. More than one means that addresses are mixed up.
+    pub fn clusters(&self) -> BTreeMap<&str, Vec<&str>> {
+        let mut clusters = BTreeMap::<_, Vec<_>>::new();
+        self.answers().for_each(|it| clusters.entry(it.cluster.as_str()).or_default().push(it.id.as_str()));
+        clusters
     }
 
     /// Whether there is no leader, and none can be elected, because too many voters have lost their disks. Such nodes

@@ -118,6 +118,15 @@ fn notes(view: &ClusterView, with_reasons: bool) -> Vec<String> {
     notes.extend(view.with_full_disks().map(|id| {
         format!("the disk of {} is full: the node stores no new entries until there is room", harmless(id))
     }));
+    let clusters = view.clusters();
+    if clusters.len() > 1 {
+        let each: Vec<String> =
+            clusters.iter().map(|(name, ids)| format!("{} to {name}", ids.join(", "))).collect();
+        notes.push(format!(
+            "these nodes belong to different clusters ({}): stop the wrong ones, or clients may write to them",
+            harmless(&each.join("; "))
+        ));
+    }
     let mut reasons: Vec<(&str, Vec<String>)> = Vec::new();
     for node in view.nodes.iter().filter(|_| with_reasons) {
         let Err(why) = &node.status else { continue };
@@ -251,11 +260,8 @@ mod tests {
         let nobody_leads = text(vec![silent(0), node(1, ""), node(2, lost)], 80);
         assert!(!nobody_leads.contains("members --add") && nobody_leads.contains(start), "{nobody_leads}");
         let majority_lost = text(vec![silent(0), node(1, lost), node(2, lost)], 80);
-        assert!(!majority_lost.contains("mini-raft "), "{majority_lost}");
-        // The remaining nodes may hold the only copy of the data.
         let words = majority_lost.split_whitespace().collect::<Vec<_>>().join(" ");
-        let (copy, anew) = (words.find("copy their keys"), words.find("new cluster"));
-        assert!(copy.is_some() && copy < anew, "{majority_lost}");
+        assert!(words.contains("mini-raft recover") && words.matches("mini-raft ").count() == 1, "{words}");
     }
 
     /// No node runs here, because a start that cannot succeed ends the nodes again.
@@ -276,6 +282,17 @@ mod tests {
         std::fs::copy(dir.path().join("node-1/state.json"), dir.path().join("node-2/state.json"))
             .expect("a copy");
         assert!(text().contains(LOST_MAJORITY) && !text().contains("mini-raft start"), "{}", text());
+    }
+
+    #[test]
+    fn nodes_of_different_clusters_are_named_and_are_not_healthy() {
+        let (new, old) = (r#","cluster":"new""#, r#","cluster":"old""#);
+        assert!(text(vec![node(0, new), node(1, new), node(2, new)], 500).contains("healthy"));
+        let mixed = text(vec![node(0, new), node(1, old), node(2, old)], 500);
+        assert!(
+            mixed.contains("degraded") && mixed.contains("node-0 to new; node-1, node-2 to old"),
+            "{mixed}"
+        );
     }
 
     #[test]
