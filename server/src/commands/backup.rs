@@ -1,11 +1,13 @@
 //! `mini-raft backup`: saves the store of one moment in a file.
 
+use std::fs::File;
+use std::io::{self, Read};
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 use std::time::Duration;
 
 use anyhow::{Context, anyhow, ensure};
-use mini_raft_node::backup::BackupHead;
+use mini_raft_node::backup::{BackupHead, is_backup};
 use mini_raft_node::client::{BackupFailure, ClusterClient};
 use mini_raft_node::storage::{Files, RealFiles};
 use serde_json::json;
@@ -19,8 +21,9 @@ use crate::{OutputFormat, exit, runtime};
 
 /// Save all keys of one moment in a file, while the cluster serves.
 ///
-/// The backup has every write that was acknowledged before the command began. It replaces FILE only when it is
-/// complete, checked and on the disk. Only you can read it. `mini-raft recover` makes a new cluster from it.
+/// The backup has every write that was acknowledged before the command began. It replaces an earlier backup in
+/// FILE only when it is complete, checked and on the disk. Only you can read it. `mini-raft recover` makes a new cluster
+/// from it.
 #[derive(Debug, clap::Args)]
 #[command(after_help = "\
 Examples:
@@ -76,16 +79,31 @@ pub(crate) fn run(args: &Args) -> anyhow::Result<ExitCode> {
     Ok(ExitCode::SUCCESS)
 }
 
-/// The file to replace. A link stays a link, and a device such as `/dev/null` must never be replaced.
+/// The file to replace. A link stays a link. Other data, or a device such as `/dev/null`, must never be replaced.
 fn place_of(file: &Path) -> anyhow::Result<PathBuf> {
     ensure!(file.as_os_str() != "-", "a backup cannot go to standard output: name a file");
     let is_possible = !file.exists() || file.is_file();
     ensure!(is_possible, "{} is no regular file: name a file for the backup", file.display());
+    if file.exists() {
+        let head = head_of(file).with_context(|| format!("cannot read {}", file.display()))?;
+        ensure!(
+            head.is_empty() || is_backup(&head),
+            "{} exists and is no backup: name another file, or delete this one",
+            file.display()
+        );
+    }
     // A link that leads nowhere may lead to a disk that is not mounted.
     if file.is_symlink() {
         return file.canonicalize().with_context(|| format!("cannot follow the link {}", file.display()));
     }
     Ok(file.to_owned())
+}
+
+/// Reads enough of a file to tell whether it is a backup.
+fn head_of(file: &Path) -> io::Result<Vec<u8>> {
+    let mut head = Vec::new();
+    File::open(file)?.take(64).read_to_end(&mut head)?;
+    Ok(head)
 }
 
 /// Writes a draft beside the file, and renames it when it is complete. Dropping the draft removes it.

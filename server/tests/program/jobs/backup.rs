@@ -27,6 +27,7 @@ fn a_backup_is_private_needs_the_token_and_replaces_the_old_one_only_when_whole(
         // To the command, this limit is like a full disk.
         (format!("trap '' XFSZ; ulimit -f 8; {backup}"), "kv.backup was not written"),
         ("mini-raft backup .".to_owned(), "no regular file"),
+        ("mini-raft backup peer-secret".to_owned(), "peer-secret exists and is no backup"),
         ("mini-raft backup nowhere/kv.backup".to_owned(), "cannot create a file in nowhere"),
         ("ln -s nowhere/kv.backup away && mini-raft backup away".to_owned(), "cannot follow the link away"),
         ("mini-raft restore kv.backup".to_owned(), "mini-raft recover"),
@@ -56,7 +57,7 @@ async fn failed_backup(answer: Act) -> Output {
     let (url, leader) = fake(vec![ok(r#"{"items":[]}"#), answer]).await;
     let dir = tempfile::tempdir().expect("a directory");
     let file = dir.path().join("kv.backup");
-    fs::write(&file, "earlier").expect("a file");
+    fs::write(&file, "mini-raft backup 1\nearlier").expect("a file");
     let mut command = mini_raft(&["backup", "--url", url.as_str()]);
     let child = command.arg(&file).stderr(Stdio::piped()).spawn().expect("the program can be run");
     if hangs {
@@ -64,7 +65,7 @@ async fn failed_backup(answer: Act) -> Output {
         OsProcess::of_pid(child.id()).expect("it runs").signal(Signal::Terminate).expect("it runs");
     }
     let output = child.wait_with_output().expect("it ends");
-    assert_eq!(fs::read_to_string(&file).expect("a file"), "earlier");
+    assert_eq!(fs::read_to_string(&file).expect("a file"), "mini-raft backup 1\nearlier");
     assert_eq!(fs::read_dir(dir.path()).expect("a directory").count(), 1, "no draft stays");
     output
 }
