@@ -57,6 +57,9 @@ pub(crate) fn run(args: &Args) -> anyhow::Result<ExitCode> {
     if !args.dir.exists() {
         bail!("there is no directory {}", args.dir.display());
     }
+    if !args.dir.is_dir() {
+        bail!("{} is a file: give the data directory of a node", args.dir.display());
+    }
     let inspection = Inspection::of(&args.dir)?;
     let asked = args.entries.map(|count| {
         let count = usize::try_from(count).unwrap_or(usize::MAX).min(inspection.entries.len());

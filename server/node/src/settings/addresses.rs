@@ -17,6 +17,30 @@ pub(super) fn join(text: &str) -> Result<(bool, Vec<PeerUrl>), BadValue> {
     Ok((true, urls.map_err(|bad| BadValue::new(bad.to_string(), mend))?))
 }
 
+/// The value of `--advertise-url`.
+pub(super) fn advertised(text: &str) -> Result<PeerUrl, BadValue> {
+    let mend = "say where the other nodes reach this one, as in --advertise-url http://10.0.0.4:8000";
+    let url: PeerUrl = text.parse().map_err(|bad: BadPeerUrl| BadValue::new(bad.to_string(), mend))?;
+    if url.ip().is_some_and(|ip| ip.is_unspecified()) {
+        return Err(BadValue::new(format!("{url} leads each machine to itself"), mend));
+    }
+    Ok(url)
+}
+
+/// The mistake of a node that knows no addresses. `is_used` says whether its data directory `dir` has any content.
+pub(super) fn missing(dir: Option<&str>, is_used: bool) -> BadValue {
+    let ways = "list all nodes, as in --peers node-0=http://127.0.0.1:8000,node-1=http://127.0.0.1:8001, or join a \
+                running cluster with --join URL and --advertise-url";
+    match dir {
+        None => BadValue::new("not given", ways),
+        Some(dir) if is_used => BadValue::new(format!("not given, and {dir} has no addresses"), ways),
+        Some(dir) => BadValue::new(
+            format!("not given, and {dir} has no data"),
+            format!("if this node has run before, check --data. Otherwise {ways}"),
+        ),
+    }
+}
+
 /// The nodes that a data directory knows, as the node `own` sees them. `None` if there is no data directory yet.
 pub(super) fn remembered(data: &dyn Files, own: NodeId, is_tls: bool) -> Option<Vec<Peer>> {
     // The node reports what is wrong with a directory that cannot be read.

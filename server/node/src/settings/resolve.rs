@@ -67,8 +67,7 @@ fn settings(values: &mut Values, environment: Environment<'_>) -> Option<NodeSet
     let node_id = |text: &str| parsed("write it as in node-0")(text).and_then(peers::within_range);
     let id = values.required("id", "say which node this is, as in --id node-0", node_id);
     let peers = values.peers();
-    let advertise_url =
-        values.optional("advertise_url", parsed::<PeerUrl>("as in --advertise-url http://10.0.0.4:8000"));
+    let advertise_url = values.optional("advertise_url", addresses::advertised);
     let (join, join_urls) = values.optional("join", addresses::join).unwrap_or_default();
     let known = values.known_nodes(id, peers.as_deref(), advertise_url.as_ref(), &join_urls);
     let own = values.own_peer(id, known.as_deref());
@@ -201,9 +200,8 @@ impl Values {
                 || remembered.iter().flatten().any(|peer| Some(peer.id) == id);
             let is_recovered = self.read_data(addresses::is_recovered) == Some(true);
             if join_urls.is_empty() && !is_recovered && (remembered.is_none() || !has_own_url) {
-                let mend = "list all nodes, as in --peers node-0=http://127.0.0.1:8000,node-1=http://127.0.0.1:8001, or join \
-                            a running cluster with --join URL";
-                self.note(SettingOrigin::Missing("peers"), BadValue::new("not given", mend));
+                let dir = self.given.get("data").filter(|_| id.is_some()).map(|data| data.text.as_str());
+                self.note(SettingOrigin::Missing("peers"), addresses::missing(dir, remembered.is_some()));
                 return None;
             }
             if !has_own_url {

@@ -97,6 +97,20 @@ fn a_node_on_loopback_listens_where_its_peers_look_for_it() {
 }
 
 #[test]
+fn a_node_cannot_advertise_every_address() {
+    for url in ["http://0.0.0.0:8000", "http://[::]:8000"] {
+        let found = User::new().mistakes(&node(&["--advertise-url", url]));
+        assert!(found[0].starts_with("--advertise-url") && found[0].contains("to itself"), "{found:?}");
+    }
+}
+
+#[test]
+fn a_restart_with_a_mistyped_directory_names_it() {
+    let found = User::new().mistakes(&["--id", "node-1", "--data", "mistyped"]);
+    assert!(found[0].contains("mistyped has no data") && found[0].contains("check --data"), "{found:?}");
+}
+
+#[test]
 fn flags_count_more_than_variables_and_variables_more_than_the_file() {
     let user = User::new().with("MINI_RAFT_SNAPSHOT_EVERY", "20").with("MINI_RAFT_HEARTBEAT_MS", "50");
     let file = user

@@ -43,9 +43,10 @@ pub(crate) fn explain(error: &rustls::Error, certificate: &str, truster: Truster
             let (what, mend) = explain_certificate(error, truster);
             (format!("{certificate} {what}"), mend)
         }
-        (rustls::Error::InvalidMessage(_), Truster::Client) => {
-            ("it does not speak TLS".to_owned(), "begin its URL with http://".to_owned())
-        }
+        (rustls::Error::InvalidMessage(_), Truster::Client) => (
+            "it does not speak TLS".to_owned(),
+            "begin its URL with http://, or start it with its --tls-* flags".to_owned(),
+        ),
         (rustls::Error::InvalidMessage(_), Truster::Node) => (
             "it does not speak TLS".to_owned(),
             "start all nodes with --tls-cert-file, --tls-key-file and --tls-ca-file, or none".to_owned(),
