@@ -267,6 +267,7 @@ pub fn payload_label(payload: &Payload) -> String {
     match payload {
         Payload::Noop => "no-op".to_owned(),
         Payload::Configuration(_) => "config".to_owned(),
+        Payload::Command(bytes) if are_addresses(bytes) => "addresses".to_owned(),
         Payload::Command(bytes) => KvCommand::decode(bytes)
             .map_or_else(|_| plural(bytes.len() as u64, "byte", "bytes"), |command| op_label(&command.op)),
     }
@@ -279,6 +280,7 @@ pub fn payload(payload: &Payload) -> String {
             format!("configuration: {} vote", names(configuration.voters()))
         }
         Payload::Noop => "no-op".to_owned(),
+        Payload::Command(bytes) if are_addresses(bytes) => "the addresses of the nodes".to_owned(),
         Payload::Command(bytes) => KvCommand::decode(bytes).map_or_else(
             |_| format!("a command of {}", plural(bytes.len() as u64, "byte", "bytes")),
             |command| op(&command.op),
@@ -286,9 +288,26 @@ pub fn payload(payload: &Payload) -> String {
     }
 }
 
+/// Whether a command has the addresses of a real cluster's nodes. A node reports that command without its content.
+fn are_addresses(command: &[u8]) -> bool {
+    command.is_empty()
+}
+
+/// Writes an index for a narrow place. The indexes of a recovered cluster are too wide for it, so only their end shows.
+pub fn short_index(index: u64) -> String {
+    if index < 10_000_000_000 { index.to_string() } else { format!("…{:04}", index % 10_000) }
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn the_log_of_a_recovered_cluster_is_readable() {
+        assert_eq!([9_999_999_999, 4_398_046_510_042].map(short_index), ["9999999999", "…0042"]);
+        assert_eq!(payload_label(&Payload::Command([].into())), "addresses");
+        assert_eq!(payload_label(&Payload::Command([255].into())), "1 byte");
+    }
 
     #[test]
     fn numbers_are_written_for_people() {

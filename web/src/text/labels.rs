@@ -58,6 +58,7 @@ pub fn entry_words(payload: &Payload) -> String {
         Payload::Noop => String::new(),
         Payload::Configuration(members) if members.is_joint() => "old + new members".to_owned(),
         Payload::Configuration(_) => "the members".to_owned(),
+        Payload::Command(bytes) if super::are_addresses(bytes) => "the addresses".to_owned(),
         Payload::Command(bytes) => {
             KvCommand::decode(bytes).map_or("a change".to_owned(), |command| op_words(&command.op))
         }

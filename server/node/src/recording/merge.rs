@@ -129,6 +129,10 @@ impl Merger {
 
     /// Returns the pause of a node that has sent no lines for long.
     fn silence(&mut self, until_us: u64) -> Option<Placed> {
+        // A single node sends no heartbeats, so it has no lines while it is idle.
+        if self.queues.len() == 1 {
+            return None;
+        }
         let is_silent = |queue: &LineQueue| {
             let says_something = !queue.waiting.is_empty() || queue.is_over || queue.clocks.is_empty();
             !says_something && !queue.is_paused && queue.last_us.max(self.began_us) + SILENCE_US <= until_us
@@ -324,8 +328,14 @@ mod tests {
     }
 
     #[test]
-    fn a_node_that_says_nothing_is_told_to_stand_still_until_it_does() {
+    fn an_idle_single_node_is_not_paused() {
         let mut merger = merger(&[&[(100, 100, COMMIT)]]);
+        assert_eq!(names(&placed(&mut merger, 9_000_000)), ["0 commit"]);
+    }
+
+    #[test]
+    fn a_node_that_says_nothing_is_told_to_stand_still_until_it_does() {
+        let mut merger = merger(&[&[(100, 100, COMMIT)], &[]]);
         assert_eq!(names(&placed(&mut merger, 1_000_000)), ["0 commit"]);
         assert_eq!(placed(&mut merger, 2_000_000), [(100 + SILENCE_US, "0 pause".to_owned())]);
         assert_eq!(placed(&mut merger, 3_000_000), []);

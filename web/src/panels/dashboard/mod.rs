@@ -10,6 +10,7 @@ use self::view::{MetricRow, MetricsTable, NodeRow, Overview, metrics, overview};
 use crate::model::hue;
 use crate::msg::Selection;
 use crate::state::{Refresh, use_inspect, use_run};
+use crate::text::short_index;
 use crate::ui::{For, Term, explained};
 
 /// The panel.
@@ -99,8 +100,8 @@ fn Node(row: Signal<NodeRow>) -> impl IntoView {
             </th>
             <td class="nodes-state">{move || row.read().state}</td>
             <td class="nodes-term">{move || row.read().term}</td>
-            <td>{move || row.read().commit}</td>
-            <td>{move || row.read().log}</td>
+            <td>{move || short_index(row.read().commit)}</td>
+            <td>{move || short_index(row.read().log)}</td>
         </tr>
     }
 }

@@ -187,7 +187,7 @@ fn Head(key: u64, columns: Columns) -> impl IntoView {
     let index = move || key.wrapping_add(columns.built.get().shift);
     let is_selected = move || columns.selected.get().is_some_and(|(_, chosen)| chosen == index());
     view! {
-        <span class="logs-index" role="columnheader" data-selected=move || is_selected().to_string()>{move || view::heading(index())}</span>
+        <span class="logs-index" role="columnheader" data-selected=move || is_selected().to_string()>{move || crate::text::short_index(index())}</span>
     }
 }
 

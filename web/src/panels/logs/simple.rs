@@ -105,7 +105,7 @@ pub fn SimpleLogs() -> impl IntoView {
                     <div class="replica-indexes" class:highlighted=move || shared.highlights(Part::Indexes) role="row">
                         <span class="replica-name" role="columnheader"><Term id="index"/></span>
                         <i role="presentation"></i>
-                        <For each=indexes key=|index| *index let:index><span role="columnheader">{super::view::heading(index)}</span></For>
+                        <For each=indexes key=|index| *index let:index><span role="columnheader">{crate::text::short_index(index)}</span></For>
                     </div>
                     <For each=nodes key=|node| *node let:node><Row view node selected/></For>
                 </div>

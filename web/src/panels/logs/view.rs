@@ -104,11 +104,6 @@ fn origin_of(firsts: impl Iterator<Item = u64> + Clone) -> u64 {
     firsts.filter(|first| latest - first <= DISTANCE_MAX).min().unwrap_or(1)
 }
 
-/// Returns the heading of a column. The indexes of a recovered cluster are too wide for it, so only their end shows.
-pub(super) fn heading(index: u64) -> String {
-    if index < 10_000_000_000 { index.to_string() } else { format!("…{:06}", index % 1_000_000) }
-}
-
 /// Builds the logs of a world. `window` gets the last index of any log, and returns the indexes to build. The marks show
 /// what the selected node knows of the other logs if it is a leader, or else what the current leader knows.
 fn logs_in(
@@ -344,10 +339,9 @@ mod tests {
     }
 
     #[test]
-    fn the_strip_of_a_recovered_cluster_begins_at_its_entries_and_has_short_headings() {
+    fn the_strip_of_a_recovered_cluster_begins_at_its_entries() {
         assert_eq!(origin_of([3, 1, 20_000].into_iter()), 1);
         assert_eq!(origin_of([1 << 44, 1, (1 << 44) + 9].into_iter()), 1 << 44);
-        assert_eq!([1_234_567, 11_772_118_009_167].map(heading), ["1234567", "…009167"]);
     }
 
     #[test]

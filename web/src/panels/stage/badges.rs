@@ -8,6 +8,7 @@ use crate::model::what_if::strings::chance;
 use crate::model::{NodeState, NodeView, StageView};
 use crate::msg::{ClusterMsg, SelectionMsg};
 use crate::state::{deduplicated, use_dispatcher, use_shared};
+use crate::text::short_index;
 use crate::ui::For;
 
 /// Below this scale, the numbers of a node would cover its neighbour.
@@ -103,8 +104,8 @@ fn numbers(view: &NodeView) -> Option<String> {
         _ if view.names.are_of_log() => {
             (view.commit_index > 0).then(|| format!("commit {}", view.commit_index))
         }
-        NodeState::Down => Some(format!("{} on disk", view.last_index)),
+        NodeState::Down => Some(format!("{} on disk", short_index(view.last_index))),
         NodeState::Unheard => None,
-        _ => Some(format!("{} of {}", view.commit_index, view.last_index)),
+        _ => Some(format!("{} of {}", short_index(view.commit_index), short_index(view.last_index))),
     }
 }

@@ -13,9 +13,9 @@ use leptos::prelude::*;
 use self::form::Form;
 pub use self::simple::{RequestForm, SimpleData};
 use self::view::{MachinesView, state_view};
-use crate::browser;
 use crate::state::{Refresh, use_run};
 use crate::ui::{For, Term, sentence};
+use crate::{browser, text};
 
 /// The panel.
 #[component]
@@ -86,7 +86,7 @@ fn Head(view: Signal<MachinesView>, node: u32) -> impl IntoView {
             data-down=move || (!column.get().up).to_string()
         >
             <abbr title=format!("node-{node}")>{node}</abbr>
-            <small>{move || column.get().up.then(|| column.get().applied)}</small>
+            <small>{move || column.get().up.then(|| text::short_index(column.get().applied))}</small>
         </th>
     }
 }
