@@ -62,7 +62,7 @@ async fn slow_readers_of_changes_lists_and_values_take_little_memory() {
 
 /// A page has its own copies of the short values in a snapshot. Full pages would take 160 MiB here.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn pages_get_shorter_while_slow_readers_hold_many() {
+async fn slow_readers_of_lists_take_little_memory_and_block_no_list() {
     const KEYS: usize = 130;
     let test = TestCluster::start(1, &[]).await;
     for number in 0..KEYS {

@@ -34,3 +34,26 @@ impl PageMemory {
         (page, reservation)
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::store::{Condition, Store, StoreCommand, StoreOp};
+
+    #[test]
+    fn pages_are_shorter_while_others_hold_the_memory() {
+        let (mut store, value) = (Store::new(), [0; PAGE_BYTES_MIN]);
+        for (index, key) in (1..).zip(["a", "b", "c"]) {
+            let op = StoreOp::Put { key, value: &value, condition: Condition::None };
+            store.apply(index, &StoreCommand { at_ms: 0, request: None, op }.encode());
+        }
+        let memory = PageMemory::new();
+        let list = || memory.fill(|size_max| store.list_within("", None, 10, size_max));
+        let held: Vec<_> = (0..PAGES_BYTES_MAX / (3 * value.len())).map(|_| list()).collect();
+        assert_eq!(held[0].0.items.len(), 3);
+        let (short, _) = list();
+        assert!(short.items.len() < 3 && short.next.is_some());
+        drop(held);
+        assert_eq!(list().0.items.len(), 3);
+    }
+}
