@@ -110,6 +110,8 @@ pub struct AppState {
     authorities: Authorities,
     /// This node's own URL, if it speaks TLS.
     tls_url: Option<HeaderValue>,
+    /// Whether this process was started with `--peers`.
+    has_peers_flag: bool,
     election_timeout: Duration,
     started: Instant,
     page: PageFiles,
@@ -188,6 +190,7 @@ impl App {
             tls: settings.tls.clone(),
             authorities,
             tls_url: tls_url.and_then(|url| HeaderValue::try_from(url).ok()),
+            has_peers_flag: !settings.peers.is_empty(),
             election_timeout: settings.election_timeout_min,
             started: Instant::now(),
             page,

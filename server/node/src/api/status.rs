@@ -40,11 +40,11 @@ struct PeerView {
 pub(super) async fn status(State(app): State<App>, uri: Uri) -> Result<Response, Problem> {
     let status = current_status(&app, &uri).await?;
     let (book, members) = (app.addresses().book(), status.members());
-    // The book keeps the addresses of removed nodes, which nobody can take out of it as out of `--peers`.
+    // The book and the data directory keep the addresses of removed nodes. Only those in `--peers` can be taken out.
     let is_removed = |id: NodeId| {
         let takes_part =
             members.is_empty() || members.contains(&id) || id == app.id() || Some(id) == status.leader;
-        !takes_part && book.nodes.get(&id).is_some_and(|address| !address.joining)
+        !takes_part && book.nodes.get(&id).map_or(!app.has_peers_flag, |address| !address.joining)
     };
     let peers =
         app.peers().filter(|(id, _)| !is_removed(*id)).map(|(id, url)| PeerView { id, url }).collect();

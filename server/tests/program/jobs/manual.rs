@@ -12,7 +12,7 @@ pub(super) fn job<const N: usize>(heading: &str) -> [String; N] {
 }
 
 /// The commands in the `sh` blocks between this heading and the next one, each on one line and without its comment.
-pub(super) fn commands(heading: &str) -> Vec<String> {
+fn commands(heading: &str) -> Vec<String> {
     let (mut is_in_section, mut block, mut script) = (false, None, String::new());
     for line in MANUAL.lines() {
         match (line.trim().strip_prefix("```"), block) {

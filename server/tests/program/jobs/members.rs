@@ -187,22 +187,28 @@ fn until_saved(site: &mut Site, machine: &str) {
 fn all_nodes_move_at_once() {
     let mut site = Site::new();
     founder_and_joiner(&mut site);
+    site.start(MACHINES[2], &join("node-2", MACHINES[2], MACHINES[0]));
+    site.until_logged(MACHINES[2], "the join is over");
+    for machine in MACHINES {
+        until_voters(&mut site, machine, &[0, 1, 2]);
+        until_saved(&mut site, machine);
+    }
     let writer = Writer::start(site.client(&[MACHINES[0], "10.0.1.1"]));
-    for machine in &MACHINES[..2] {
+    for machine in MACHINES {
         site.kill(machine);
     }
     let [inspect, start] = manual::job("Move all nodes");
     let inspection = site.done(MACHINES[0], &format!("{inspect} --format json"));
     let inspection: serde_json::Value = serde_json::from_str(&inspection).expect("JSON");
     let start = start.replace("NAME", inspection["cluster"].as_str().expect("a name"));
-    let start = start.replace(",node-2=http://10.0.1.3:8000", "");
-    for (number, new) in ["10.0.1.1", "10.0.1.2"].into_iter().enumerate() {
+    let new_machines = ["10.0.1.1", "10.0.1.2", "10.0.1.3"];
+    for (number, new) in new_machines.into_iter().enumerate() {
         let [from, to] = [MACHINES[number], new].map(|machine| site.path(machine, "/var/lib/mini-raft"));
         fs::rename(from, to).expect("the directory moves");
         let own = start.replace("--id node-0", &format!("--id node-{number}"));
         site.start(new, &own.replace("url http://10.0.1.1:", &format!("url http://{new}:")));
     }
-    for new in ["10.0.1.1", "10.0.1.2"] {
+    for new in new_machines {
         site.until_logged(new, "the cluster knows this node at");
     }
     writer.finish(site.client(&["10.0.1.2"]));
@@ -313,6 +319,9 @@ fn a_node_that_cannot_join_says_why_and_changes_nothing() {
 
     // Without that member, the node joins. The older version could not read the log any more.
     remove(&mut site, "mini-raft members --remove node-2", MACHINES[0]);
+    site.kill(MACHINES[1]);
+    site.start(MACHINES[1], &restart("node-1"));
+    site.until(MACHINES[1], "a status without the removed node", |it| it.ready && it.peers.len() == 2);
     site.start(FOURTH, &right);
     site.until_logged(FOURTH, "the join is over");
     eventually("the refusal of an older version", || {

@@ -59,25 +59,23 @@ impl Site {
     /// Follows "Start a cluster" on [`MACHINES`], with these further flags, and waits until all nodes are ready.
     pub(super) fn with_cluster(flags: &str) -> Site {
         let mut site = Site::new();
-        for command in manual::commands("Start a cluster") {
-            if command.starts_with("mini-raft node ") {
-                for (number, machine) in MACHINES.iter().enumerate() {
-                    site.start(machine, &format!("{} {flags}", Site::first_start(number)));
-                }
-                for machine in MACHINES {
-                    site.until(machine, "a ready node", |status| status.ready);
-                }
-            } else {
-                site.until_done(MACHINES[0], &command);
-            }
+        let [peer_secret, client_token, _] = manual::job("Start a cluster");
+        site.done(MACHINES[0], &format!("{peer_secret} && {client_token}"));
+        for (number, machine) in MACHINES.iter().enumerate() {
+            site.start(machine, &format!("{} {flags}", Site::first_start(number)));
+        }
+        for machine in MACHINES {
+            site.until(machine, "a ready node", |status| status.ready);
+        }
+        for command in manual::job::<2>("Reach the cluster") {
+            site.until_done(MACHINES[0], &command);
         }
         site
     }
 
     /// The command of "Start a cluster" for the node with this number.
     pub(super) fn first_start(number: usize) -> String {
-        let commands = manual::commands("Start a cluster");
-        let command = commands.iter().find(|it| it.starts_with("mini-raft node ")).expect("a node starts");
+        let [_, _, command] = manual::job("Start a cluster");
         command.replace("--id node-0", &format!("--id node-{number}"))
     }
 
