@@ -12,7 +12,8 @@
 #   kubectl exec node-0 -- /mini-raft members --remove node-5 --url http://node-0.mini-raft:8000
 #   kubectl scale statefulset node --replicas 5     # then delete the claim data-node-5
 #
-# A recovered cluster (docs/operations.md) has a new name, so remove MINI_RAFT_CLUSTER for it.
+# To recover (docs/operations.md), scale to 0. Let a pod of this image and user run `recover` into the empty data directory
+# on the claim data-node-0, and give the other pods empty claims. The cluster has a new name, so remove MINI_RAFT_CLUSTER.
 #
 # Pods in the same namespace with the label mini-raft-client: "true" reach the nodes at http://mini-raft-client:8000.
 # From your own machine, use http://localhost:8000 after
