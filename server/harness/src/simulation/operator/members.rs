@@ -1,6 +1,6 @@
 //! The jobs that change the nodes of a cluster.
 
-use anyhow::{Result, bail};
+use anyhow::{Result, bail, ensure};
 use mini_raft_node::client::CallFailure;
 use mini_raft_node::client::admin::MembersChange;
 use mini_raft_node::settings::peers::PEERS_MAX;
@@ -73,7 +73,11 @@ impl Operator {
         }
         let comes_back = self.members.len() + 2 <= self.plan.machines && self.rng.chance(0.6);
         let machine = self.clear_machine(comes_back.then_some(dead)).await?;
+        let old_disk = self.read_log()?.book.nodes.get(&id).and_then(|address| address.disk);
         self.join(id, machine).await?;
+        if let Some(disk) = old_disk {
+            self.until_retired(id, disk).await?;
+        }
         if comes_back {
             if self.rng.chance(0.7) {
                 self.until_all_agree().await?;
@@ -83,6 +87,19 @@ impl Operator {
             self.until_off(dead, "is not refused, although another node has its id").await?;
         }
         Ok(())
+    }
+
+    /// Waits until another disk has this id. The cluster must remember the former one then: the check for old copies
+    /// refuses it too, but only at the nodes that have heard from its successor.
+    async fn until_retired(&mut self, id: NodeId, disk: u64) -> Result<()> {
+        loop {
+            let book = &self.read_log()?.book;
+            if book.nodes.get(&id).is_some_and(|address| address.disk != Some(disk)) {
+                ensure!(book.retired_disks.contains(&disk), "the cluster forgets the replaced disk of {id}");
+                return Ok(());
+            }
+            self.wait(&format!("the cluster does not take the new disk of {id}")).await?;
+        }
     }
 
     /// Lets a member lose its disk, and join under its old id and URL.
