@@ -125,6 +125,11 @@ impl ClusterTarget {
         }
     }
 
+    /// The URLs in `--url`; none for a cluster in a directory.
+    pub(crate) fn given_urls(&self) -> &[NodeUrl] {
+        &self.url
+    }
+
     /// Creates a client of the cluster, whose calls take at most `timeout`.
     pub(crate) fn client(&self, timeout: Duration) -> anyhow::Result<ClusterClient> {
         // After this check, the client below has at least one node to ask.

@@ -295,7 +295,7 @@ fn are_addresses(command: &[u8]) -> bool {
 
 /// Writes an index for a narrow place. The indexes of a recovered cluster are too wide for it, so only their end shows.
 pub fn short_index(index: u64) -> String {
-    if index < 10_000_000_000 { index.to_string() } else { format!("…{:04}", index % 10_000) }
+    if index < 10_000_000_000 { index.to_string() } else { format!("…{:06}", index % 1_000_000) }
 }
 
 #[cfg(test)]
@@ -304,7 +304,7 @@ mod tests {
 
     #[test]
     fn the_log_of_a_recovered_cluster_is_readable() {
-        assert_eq!([9_999_999_999, 4_398_046_510_042].map(short_index), ["9999999999", "…0042"]);
+        assert_eq!([9_999_999_999, 4_398_046_510_042].map(short_index), ["9999999999", "…510042"]);
         assert_eq!(payload_label(&Payload::Command([].into())), "addresses");
         assert_eq!(payload_label(&Payload::Command([255].into())), "1 byte");
     }

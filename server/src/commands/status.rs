@@ -19,8 +19,8 @@ use crate::{FAILED, OutputFormat, runtime};
 /// Show the state of every node of a cluster.
 ///
 /// The command asks all nodes at the same time. A cluster is healthy if a leader is ready, and every member answers,
-/// follows the leader, and has not lost its disk. A cluster with a ready leader that is not healthy is degraded, and
-/// still serves clients. Without a ready leader, it is down.
+/// follows the leader, and has not lost its disk. No node of another cluster may answer, also at any --url. A cluster
+/// with a ready leader that is not healthy is degraded, and still serves clients. Without a ready leader, it is down.
 #[derive(Debug, clap::Args)]
 #[command(after_help = "\
 Examples:
@@ -77,7 +77,9 @@ pub(crate) fn run(args: &Args) -> anyhow::Result<ExitCode> {
     let view = runtime::block_on(async {
         let http = args.target.http()?;
         let nodes = args.target.nodes(&http).await?;
-        Ok(ClusterView::of(&http, &nodes, STATUS_MAX).await.with_other_members(&http, STATUS_MAX).await)
+        let view =
+            ClusterView::of(&http, &nodes, STATUS_MAX).await.with_other_members(&http, STATUS_MAX).await;
+        Ok(view.with_other_clusters(&http, args.target.given_urls(), STATUS_MAX).await)
     })?;
     pipe::to_stdout(&match args.format {
         OutputFormat::Json => json_text(&as_json(&view, &args.target)),

@@ -129,7 +129,7 @@ impl Merger {
 
     /// Returns the pause of a node that has sent no lines for long.
     fn silence(&mut self, until_us: u64) -> Option<Placed> {
-        // A single node sends no heartbeats, so it has no lines while it is idle.
+        // A single node sends no heartbeats, so an idle one cannot be told from a stopped one.
         if self.queues.len() == 1 {
             return None;
         }

@@ -22,7 +22,7 @@ pub(super) fn advertised(text: &str) -> Result<PeerUrl, BadValue> {
     let mend = "say where the other nodes reach this one, as in --advertise-url http://10.0.0.4:8000";
     let url: PeerUrl = text.parse().map_err(|bad: BadPeerUrl| BadValue::new(bad.to_string(), mend))?;
     if url.ip().is_some_and(|ip| ip.is_unspecified()) {
-        return Err(BadValue::new(format!("{url} leads each machine to itself"), mend));
+        return Err(BadValue::new(format!("other nodes cannot reach {}", url.host()), mend));
     }
     Ok(url)
 }
@@ -31,14 +31,12 @@ pub(super) fn advertised(text: &str) -> Result<PeerUrl, BadValue> {
 pub(super) fn missing(dir: Option<&str>, is_used: bool) -> BadValue {
     let ways = "list all nodes, as in --peers node-0=http://127.0.0.1:8000,node-1=http://127.0.0.1:8001, or join a \
                 running cluster with --join URL and --advertise-url";
-    match dir {
-        None => BadValue::new("not given", ways),
-        Some(dir) if is_used => BadValue::new(format!("not given, and {dir} has no addresses"), ways),
-        Some(dir) => BadValue::new(
-            format!("not given, and {dir} has no data"),
-            format!("if this node has run before, check --data. Otherwise {ways}"),
-        ),
-    }
+    let Some(dir) = dir else { return BadValue::new("not given", ways) };
+    let lacks = if is_used { "addresses" } else { "data" };
+    BadValue::new(
+        format!("not given, and {dir} has no {lacks}"),
+        format!("check --data. If it is right, {ways}"),
+    )
 }
 
 /// The nodes that a data directory knows, as the node `own` sees them. `None` if there is no data directory yet.

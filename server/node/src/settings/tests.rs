@@ -100,7 +100,7 @@ fn a_node_on_loopback_listens_where_its_peers_look_for_it() {
 fn a_node_cannot_advertise_every_address() {
     for url in ["http://0.0.0.0:8000", "http://[::]:8000"] {
         let found = User::new().mistakes(&node(&["--advertise-url", url]));
-        assert!(found[0].starts_with("--advertise-url") && found[0].contains("to itself"), "{found:?}");
+        assert!(found[0].starts_with("--advertise-url") && found[0].contains("cannot reach"), "{found:?}");
     }
 }
 

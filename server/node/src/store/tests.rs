@@ -490,7 +490,8 @@ proptest! {
     }
 
     /// However far the store of a leader lags behind the log, and whatever quota earlier leaders had, it admits nothing
-    /// that grows the store beyond its quota. It refuses nothing else, unless conditions or repetitions hide the result.
+    /// that grows the store beyond its quota. It admits what does not grow the store, unless conditions or repetitions
+    /// hide that.
     #[test]
     fn admitted_commands_keep_the_quota(
         steps in steps(120),

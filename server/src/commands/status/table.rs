@@ -121,7 +121,7 @@ fn notes(view: &ClusterView, with_reasons: bool) -> Vec<String> {
     let clusters = view.clusters();
     if clusters.len() > 1 {
         let each: Vec<String> =
-            clusters.iter().map(|(name, ids)| format!("{} to {name}", ids.join(", "))).collect();
+            clusters.iter().map(|(name, ids)| format!("{name}: {}", ids.join(", "))).collect();
         notes.push(format!(
             "these nodes belong to different clusters ({}): stop the wrong ones, or clients may write to them",
             harmless(&each.join("; "))
@@ -289,10 +289,7 @@ mod tests {
         let (new, old) = (r#","cluster":"new""#, r#","cluster":"old""#);
         assert!(text(vec![node(0, new), node(1, new), node(2, new)], 500).contains("healthy"));
         let mixed = text(vec![node(0, new), node(1, old), node(2, old)], 500);
-        assert!(
-            mixed.contains("degraded") && mixed.contains("node-0 to new; node-1, node-2 to old"),
-            "{mixed}"
-        );
+        assert!(mixed.contains("degraded") && mixed.contains("new: node-0; old: node-1, node-2"), "{mixed}");
     }
 
     #[test]

@@ -75,9 +75,6 @@ impl Operator {
         let machine = self.clear_machine(comes_back.then_some(dead)).await?;
         let old_disk = self.read_log()?.book.nodes.get(&id).and_then(|address| address.disk);
         self.join(id, machine).await?;
-        if let Some(disk) = old_disk {
-            self.until_retired(id, disk).await?;
-        }
         if comes_back {
             if self.rng.chance(0.7) {
                 self.until_all_agree().await?;
@@ -85,6 +82,9 @@ impl Operator {
             self.note("mistake: replaced node returns");
             self.switch_on(dead, old, REPLACED).await;
             self.until_off(dead, "is not refused, although another node has its id").await?;
+        }
+        if let Some(disk) = old_disk {
+            self.until_retired(id, disk).await?;
         }
         Ok(())
     }

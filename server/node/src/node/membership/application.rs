@@ -69,15 +69,15 @@ impl Application {
                 // A node that has ever joined, or was joined, outlasts a `--join` that stays in its flags.
                 let must_know = is_alone && !peer_auth.addresses().book().exists();
                 match peer_auth.caller().call::<Applicant>(&member, &MemberRequest::Identify).await {
+                    Err(error) if error.is_of_recovered_cluster() => {
+                        bail!("this node cannot join: {member} {error}")
+                    }
                     Err(error @ CallError::OtherCluster(_)) => {
                         let why = format!(
                             "this node has data, and {member} {error}. To join that one, give this node an empty \
                              directory; otherwise leave out --join"
                         );
-                        ensure!(
-                            !must_know && !error.is_of_recovered_cluster(),
-                            "this node cannot join: {why}"
-                        );
+                        ensure!(!must_know, "this node cannot join: {why}");
                         tracing::warn!("--join has no effect: {why}");
                     }
                     Err(CallError::NoAnswer(_) | CallError::NotNow(_))
