@@ -17,7 +17,7 @@ use tokio::time::{Instant, sleep, timeout};
 
 use super::App;
 use super::problem::Problem;
-use crate::client::innermost;
+use crate::client::{ReportedLoading, innermost};
 use crate::node::{ActorStatus, NodeFailure, Rejection};
 
 /// How long a new voter may take to answer.
@@ -32,9 +32,17 @@ const POLL_INTERVAL: Duration = Duration::from_millis(50);
 const STATUS_BYTES_MAX: usize = 1 << 20;
 
 /// The part of a node's status that matters here.
-#[derive(Clone, Copy, Debug, Deserialize)]
+#[derive(Debug, Deserialize)]
 struct NewcomerStatus {
     forgetful: bool,
+    loading: Option<ReportedLoading>,
+}
+
+impl NewcomerStatus {
+    /// Whether the node still reads its directory. It says that it is not forgetful then, but does not know.
+    fn is_reading(&self) -> bool {
+        self.loading.as_ref().is_some_and(|loading| loading.doing == "reading")
+    }
 }
 
 /// The added nodes that are voters already and have lost their disks, as far as the leader knows. Empty if this node
@@ -47,8 +55,9 @@ pub(super) async fn voters_without_disk(app: &App, added: &[NodeId]) -> Result<V
     let mut lost = Vec::new();
     for &id in added.iter().filter(|id| **id != app.id()) {
         let Some(status) = status_if_leading(app).await else { return Ok(Vec::new()) };
-        let portrait = fetch_status(app, id, deadline).await?;
-        if !portrait.forgetful || !is_voter(&status, id) {
+        let is_voter = is_voter(&status, id);
+        let portrait = fetch_status(app, id, deadline, |it| !is_voter || !it.is_reading()).await?;
+        if !portrait.forgetful || !is_voter {
             continue;
         }
         // The leader acts only on what the node said in an authenticated message.
@@ -106,17 +115,22 @@ async fn is_known_to_forget(app: &App, id: NodeId) -> bool {
     status.is_some_and(|status| status.progress.iter().any(|it| it.id == id && it.forgetful))
 }
 
-/// Asks the node for its status until it has started.
-async fn fetch_status(app: &App, id: NodeId, deadline: Instant) -> Result<NewcomerStatus, Problem> {
+/// Asks the node for its status until it has started, and the status tells enough.
+async fn fetch_status(
+    app: &App,
+    id: NodeId,
+    deadline: Instant,
+    tells_enough: impl Fn(&NewcomerStatus) -> bool,
+) -> Result<NewcomerStatus, Problem> {
     let url = app.url_of(id).unwrap_or_default();
     loop {
         let why = match timeout(ANSWER_TIMEOUT, ask(app, &url)).await {
-            Ok(Ok(Some(portrait))) => return Ok(portrait),
-            Ok(Ok(None)) if Instant::now() < deadline => {
+            Ok(Ok(Some(portrait))) if tells_enough(&portrait) => return Ok(portrait),
+            Ok(Ok(_)) if Instant::now() < deadline => {
                 sleep(POLL_INTERVAL).await;
                 continue;
             }
-            Ok(Ok(None)) => "does not get ready".to_owned(),
+            Ok(Ok(_)) => "does not get ready".to_owned(),
             Ok(Err(why)) => format!("does not answer ({why})"),
             Err(_) => format!("does not answer within {} s", ANSWER_TIMEOUT.as_secs()),
         };

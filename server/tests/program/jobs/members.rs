@@ -312,7 +312,9 @@ fn a_node_that_cannot_join_says_why_and_changes_nothing() {
     site.kill(FOURTH);
 
     site.kill(MACHINES[2]);
-    answer_as_an_older_version(&site.url(MACHINES[2]).to_string());
+    // A released node answers so for a path that it does not have.
+    let not_found = r#"{"code": "not_found", "detail": "there is nothing at this path"}"#;
+    answer_always(&site.url(MACHINES[2]).to_string(), "404 Not Found", not_found);
     assert_refused(&mut site, FOURTH, &right, "an older version of mini-raft runs on node-2");
     let status = site.until(MACHINES[0], "a ready node", |status| status.ready);
     assert_eq!((status.peers.len(), status.voters.len(), status.learners.len()), (3, 3, 0));
@@ -330,14 +332,31 @@ fn a_node_that_cannot_join_says_why_and_changes_nothing() {
     });
 }
 
-/// Answers each request at this URL as a released node answers one for a path that it does not have.
-fn answer_as_an_older_version(url: &str) {
+/// Such a node may have lost its disk. If the leader took it for a voter that needs nothing, it would end its join.
+#[test]
+fn the_leader_waits_for_a_voter_that_still_reads_its_directory() {
+    let mut site = Site::with_cluster("");
+    site.kill(MACHINES[2]);
+    let reading = r#"{"forgetful": false, "loading": {"doing": "reading", "done": 0, "total": 1}}"#;
+    answer_always(&site.url(MACHINES[2]).to_string(), "200 OK", reading);
+    eventually("a refusal", || {
+        let refusal =
+            stderr(&site.run(MACHINES[0], &format!("mini-raft members --add node-2 {}", via(MACHINES[0]))));
+        assert!(!refusal.contains("already as requested"), "{refusal}");
+        refusal.contains("does not get ready").then_some(())
+    });
+}
+
+/// Answers each request at this URL with this status and body.
+fn answer_always(url: &str, status: &'static str, body: &'static str) {
     let listener =
         TcpListener::bind(url.trim_start_matches("http://").trim_end_matches('/')).expect("a free port");
     std::thread::spawn(move || {
         for mut stream in listener.incoming().flatten() {
-            let body = r#"{"code": "not_found", "detail": "there is nothing at this path"}"#;
-            let answer = format!("HTTP/1.1 404 Not Found\r\ncontent-length: {}\r\n\r\n{body}", body.len());
+            let answer = format!(
+                "HTTP/1.1 {status}\r\nconnection: close\r\ncontent-length: {}\r\n\r\n{body}",
+                body.len()
+            );
             std::thread::spawn(move || {
                 // The caller may have gone away.
                 let _ = stream.read(&mut [0]).and_then(|_| stream.write_all(answer.as_bytes()));
