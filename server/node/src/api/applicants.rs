@@ -62,8 +62,8 @@ async fn join(app: &App, applicant: &Applicant) -> Result<(), Problem> {
         }
         let change = MembershipChange { add: vec![id], ..MembershipChange::default() };
         match admin::change(app, change, &Uri::default()).await {
-            // It is a voter already.
-            Err(problem) if problem.code() == "bad_change" => {}
+            // It seems to be a voter already. But a step that was under way may have made it a learner.
+            Err(problem) if problem.code() == "bad_change" => must_vote(app, id).await?,
             changed => drop(changed?),
         }
         tracing::info!(node = %id, "{id} has joined");
@@ -71,6 +71,17 @@ async fn join(app: &App, applicant: &Applicant) -> Result<(), Problem> {
     };
     // Under another leader, an operator may have removed the node.
     in_term(app, status.term, steps).await
+}
+
+/// Fails unless this node is a voter that counts. Nobody would give it its vote after the end of its join.
+async fn must_vote(app: &App, id: NodeId) -> Result<(), Problem> {
+    let status = as_leader(app).await?;
+    let is_forgetful = status.progress.iter().any(|it| it.id == id && it.forgetful);
+    if status.voters.contains(&id) && !is_forgetful {
+        Ok(())
+    } else {
+        Err(try_again("the node has no vote yet"))
+    }
 }
 
 /// Commits a book with a new node, or with the new disk of a member.

@@ -49,12 +49,15 @@ impl NewcomerStatus {
 /// does not lead, because then it cannot change anything.
 ///
 /// # Errors
-/// When an added node does not run.
+/// When an added node does not run, or this one is too busy to tell.
 pub(super) async fn voters_without_disk(app: &App, added: &[NodeId]) -> Result<Vec<NodeId>, Problem> {
     let deadline = Instant::now() + WAIT_TIMEOUT;
     let mut lost = Vec::new();
     for &id in added.iter().filter(|id| **id != app.id()) {
-        let Some(status) = status_if_leading(app).await else { return Ok(Vec::new()) };
+        let status = app.node.status().await.map_err(|failure| Problem::of(failure, app, ""))?;
+        if status.role != RoleName::Leader {
+            return Ok(Vec::new());
+        }
         let is_voter = is_voter(&status, id);
         let portrait = fetch_status(app, id, deadline, |it| !is_voter || !it.is_reading()).await?;
         if !portrait.forgetful || !is_voter {
@@ -100,10 +103,6 @@ pub(super) async fn change_after_another(
             result => return result,
         }
     }
-}
-
-async fn status_if_leading(app: &App) -> Option<ActorStatus> {
-    app.node.status().await.ok().filter(|status| status.role == RoleName::Leader)
 }
 
 fn is_voter(status: &ActorStatus, id: NodeId) -> bool {
