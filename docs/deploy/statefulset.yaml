@@ -13,9 +13,9 @@
 #   kubectl scale statefulset node --replicas 5     # then delete the claim data-node-5
 #
 # To recover (docs/operations.md), scale to 0, and replace the claims by empty ones. This image has no shell, so copy the
-# program and the backup into a pod of another image that runs as user 10001, and mounts data-node-0 as /data. Run
-# `mini-raft recover kv.backup --data /data` there. Remove MINI_RAFT_CLUSTER, because the cluster has a new name, and use
-# MINI_RAFT_JOIN instead of MINI_RAFT_PEERS. Then scale up again.
+# program and the backup into a pod of another image that has the securityContext below, and mounts data-node-0 as
+# /data. Run `mini-raft recover kv.backup --data /data` there. Remove MINI_RAFT_CLUSTER, because the cluster has a new
+# name, and use MINI_RAFT_JOIN instead of MINI_RAFT_PEERS. Then scale up again.
 #
 # Pods in the same namespace with the label mini-raft-client: "true" reach the nodes at http://mini-raft-client:8000.
 # From your own machine, use http://localhost:8000 after

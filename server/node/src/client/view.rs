@@ -109,27 +109,6 @@ impl ClusterView {
         self
     }
 
-    /// Also asks at those of these URLs that no node has, and adds the nodes of other clusters that answer there.
-    #[must_use]
-    pub async fn with_other_clusters(
-        mut self,
-        http: &Http,
-        urls: &[NodeUrl],
-        within: Duration,
-    ) -> ClusterView {
-        let unknown = urls.iter().filter(|url| self.nodes.iter().all(|it| it.node.url != **url));
-        let answers = join_all(
-            unknown.map(|url| async { Some((url.clone(), status_of(http, url, within).await.ok()?)) }),
-        );
-        let is_other = |(_, status): &(_, NodeStatus)| self.answers().all(|it| it.cluster != status.cluster);
-        let others: Vec<_> = answers.await.into_iter().flatten().filter(is_other).collect();
-        self.nodes.extend(others.into_iter().map(|(url, status)| NodeAnswer {
-            node: ReportedPeer { id: status.id.clone(), url },
-            status: Ok(status),
-        }));
-        self
-    }
-
     /// The leader. If several nodes consider themselves the leader, it is the one with the highest term. The others
     /// have been deposed, and do not know it yet (§5.2: at most one leader per term).
     pub fn leader(&self) -> Option<&NodeStatus> {

@@ -92,7 +92,7 @@ fn a_cluster_comes_back_from_a_backup_and_nothing_of_the_old_one_fits_it() {
     // Without --join, nothing stops an old node. But the status shows it.
     site.start(B, &Site::first_start(1));
     let both = format!("mini-raft status --url http://{A}:8000,http://{B}:8000");
-    eventually("a warning", || site.done(A, &both).contains("different clusters").then_some(()));
+    eventually("a warning", || stderr(&site.run(A, &both)).contains("another cluster").then_some(()));
     site.kill(B);
     let undisturbed = site.until(A, "a leader", |status| status.ready);
     assert!(undisturbed.voters == ["node-0"], "{undisturbed:?}");
