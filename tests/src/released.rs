@@ -1,6 +1,6 @@
 //! Files that released versions wrote, in `tests/data/released`. It has a folder for each version, named by its commit,
-//! with the disks of a cluster, their keys, a recording of the cluster, and links. Later versions also have a teacher's
-//! lesson, a progress file and a browser's storage.
+//! with the disks of a cluster, their keys, and links. Some also have a recording, a backup, a given state, a message
+//! log, a teacher's lesson, a progress file or a browser's storage.
 
 use std::fs;
 use std::io::Read;
