@@ -18,7 +18,7 @@ TARGET ?= $(shell rustc -vV | sed -n 's/^host: //p')
 BROWSERS ?= 3
 SCENARIO ?= scenarios/reelection_after_leader_failure.json
 RUN := scripts/with-tools.sh
-PAGE := cargo run --locked --manifest-path page/Cargo.toml --target-dir "$${CARGO_TARGET_DIR:-target}/tool" --
+PAGE := cargo run --locked --manifest-path web/builder/Cargo.toml --target-dir "$${CARGO_TARGET_DIR:-target}/tool" --
 WASM := --target wasm32-unknown-unknown
 CORE := -p mini-raft-protocol -p mini-raft-map -p mini-raft-sim -p mini-raft-course -p mini-raft-audit
 # RUSTFLAGS replaces the flag in .cargo/config.toml, so commands that compile the page get it back.
@@ -145,7 +145,7 @@ e2e: ## Test the built page (dist/) in headless Chromium, and its main parts in 
 lint: ## Check format, clippy (natively and for wasm), documentation, scripts, YAML and the Dockerfile
 	@scripts/setup.sh lint
 	cargo fmt --all --check
-	cargo fmt --manifest-path page/Cargo.toml --check
+	cargo fmt --manifest-path web/builder/Cargo.toml --check
 	cargo fmt --manifest-path tests/bench/Cargo.toml --check
 	cargo fmt --manifest-path tests/interface/Cargo.toml --check
 	@# The benchmark has a separate lock file, which must contain the core's dependencies.
@@ -167,7 +167,7 @@ cross-check: ## Check with clippy that the program and its tests compile for mac
 fmt: ## Format all Rust code
 	@scripts/setup.sh rust
 	cargo fmt --all
-	cargo fmt --manifest-path page/Cargo.toml
+	cargo fmt --manifest-path web/builder/Cargo.toml
 	cargo fmt --manifest-path tests/bench/Cargo.toml
 	cargo fmt --manifest-path tests/interface/Cargo.toml
 

@@ -48,15 +48,15 @@ fn is_debug_build() -> bool {
     env::var_os("PROFILE").is_some_and(|profile| profile == "debug")
 }
 
-/// Builds the page with the program in `page/`. This package does not depend on it, because then every developer would
-/// have to compile it.
+/// Builds the page with the program in `web/builder`. This package does not depend on it, because then every developer
+/// would have to compile it.
 fn build_page(root: &Path, out: &Path) -> PathBuf {
     let page = out.join("page");
     // The page gets a target folder of its own: in a shared one, Cargo would take a clone's page for this one. The
     // quick test of installing wants just that.
     let target = env::var_os("MINI_RAFT_PAGE_TARGET").map_or_else(|| out.join("target"), PathBuf::from);
     let mut cargo = Command::new(env::var_os("CARGO").expect("cargo says where it is"));
-    cargo.args(["run", "--locked", "--manifest-path", "page/Cargo.toml", "--target-dir"]);
+    cargo.args(["run", "--locked", "--manifest-path", "web/builder/Cargo.toml", "--target-dir"]);
     cargo.arg(target.join("tool")).args(["--", "build"]).arg(&page);
     // A debug installation should not have to wait until the page is optimised for size.
     cargo.args(is_debug_build().then_some("quick"));

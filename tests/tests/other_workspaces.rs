@@ -7,7 +7,7 @@ use mini_raft_tests::files::root;
 
 #[test]
 fn the_tool_that_builds_the_page_passes_its_tests() {
-    run_tests("page", "tool");
+    run_tests("web/builder", "tool");
 }
 
 #[test]

@@ -1,6 +1,6 @@
 // Downloads and starts the wasm program, shows the progress, and says why if the page cannot start or has crashed. The
 // script is separate from the wasm, because the wasm may be what fails. It uses only syntax that old browsers
-// understand. page/src/program.rs puts it into the head of the page.
+// understand. web/builder/src/program.rs puts it into the head of the page.
 
 (function () {
   var started = false;
@@ -102,19 +102,19 @@
   /** Shows the problem in place of the progress, or on top of the page that has stopped. */
   function showProblem() {
     if (!problem || document.readyState === "loading") return;
-    var place = document.getElementById("start-status") || document.getElementById("start");
-    if (!place) {
-      place = document.createElement("div");
-      place.id = "start";
-      place.className = "start stopped";
-      place.setAttribute("role", "alert");
-      document.body.appendChild(place);
+    var notice = document.getElementById("start-status") || document.getElementById("start");
+    if (!notice) {
+      notice = document.createElement("div");
+      notice.id = "start";
+      notice.className = "start stopped";
+      notice.setAttribute("role", "alert");
+      document.body.appendChild(notice);
     }
     var strong = document.createElement("strong");
     strong.textContent = problem[0];
-    place.textContent = "";
-    place.appendChild(strong);
-    place.appendChild(document.createTextNode(problem[1]));
+    notice.textContent = "";
+    notice.appendChild(strong);
+    notice.appendChild(document.createTextNode(problem[1]));
   }
 
   function failed(error) {

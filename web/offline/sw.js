@@ -3,7 +3,7 @@
 // It requests the page itself from the network first, so that a new version appears at once. The other files come from
 // the cache first: their names change with their contents, so a cached file is never out of date.
 
-/** The files to cache, relative to this file. page/src/finish.rs writes the list and its fingerprint. */
+/** The files to cache, relative to this file. web/builder/src/finish.rs writes the list and its fingerprint. */
 const FILES = [];
 const FINGERPRINT = "";
 

@@ -3,12 +3,13 @@
 use leptos::mount::mount_to_body;
 use leptos::prelude::*;
 use mini_raft_course::parts::Part;
+use mini_raft_presenter::model::{PageView, fragment};
+use mini_raft_presenter::msg::Msg;
+use mini_raft_presenter::session::PageSession;
 
 use crate::browser::{self, Connection, ServingNode, use_connection};
 use crate::frame_loop;
 use crate::keyboard;
-use crate::model::{PageView, fragment};
-use crate::msg::Msg;
 use crate::panels::author::Author;
 use crate::panels::caption::Caption;
 use crate::panels::compare::Compare;
@@ -34,7 +35,6 @@ use crate::panels::summary::Summary;
 use crate::panels::timeline::Timeline;
 use crate::panels::top_bar::TopBar;
 use crate::panels::typed_logs::TypedLogs;
-use crate::session::PageSession;
 use crate::state::{
     Dispatcher, Preferences, Refresh, RunHandle, SharedViews, keep_progress, set_root_attribute,
     use_dispatcher, use_preferences, use_run, use_shared,

@@ -6,13 +6,13 @@ use std::rc::Rc;
 
 use gloo_timers::callback::Timeout;
 use leptos::prelude::*;
+use mini_raft_presenter::session::{Download, PageSession, WorkerTask};
 use wasm_bindgen::JsCast;
 use wasm_bindgen::closure::Closure;
 
 use crate::browser::{self, Connection, WebWorker};
 use crate::navigation::Navigation;
 use crate::panels::stage::Animation;
-use crate::session::{Download, PageSession, WorkerTask};
 use crate::state::{Dispatcher, Preferences, Refresh, RunHandle, use_shared};
 
 /// Maximum time for the simulation in one frame, in milliseconds.

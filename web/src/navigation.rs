@@ -9,13 +9,13 @@ use std::rc::Rc;
 use std::time::Duration;
 
 use leptos::prelude::{set_timeout, window_event_listener_untyped};
+use mini_raft_presenter::model::fragment;
+use mini_raft_presenter::msg::Msg;
+use mini_raft_presenter::session::{Bookmark, PageSession, Subject, Tone};
+use mini_raft_presenter::text;
 
 use crate::browser::{self, Connection, Storage};
-use crate::model::fragment;
-use crate::msg::Msg;
-use crate::session::{Bookmark, PageSession, Subject, Tone};
 use crate::state::{Dispatcher, RunHandle};
-use crate::text;
 
 /// How long a change waits to be saved. Saving blocks the page, and a slider sends a message in every frame.
 const SAVE_DELAY: Duration = Duration::from_secs(1);

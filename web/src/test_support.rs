@@ -7,11 +7,11 @@ use gloo_timers::future::TimeoutFuture;
 use js_sys::{Array, Function, Object, Reflect, global};
 use leptos::mount::mount_to;
 use leptos::prelude::{IntoView, RwSignal, document, provide_context};
+use mini_raft_presenter::session::PageSession;
 use wasm_bindgen::{JsCast, JsValue};
 use web_sys::{Element, HtmlElement};
 
 use crate::browser::Connection;
-use crate::session::PageSession;
 use crate::state::{Dispatcher, Preferences, RunHandle, SharedViews};
 
 // This holds for all tests of the library.

@@ -2,8 +2,7 @@
 
 use js_sys::{Date, Math};
 use leptos::prelude::window;
-
-use crate::model::fragment::as_meant;
+use mini_raft_presenter::model::fragment::as_meant;
 
 /// How the links to the parts of the course begin.
 const LESSON_LINKS: [&str; 5] = ["#lesson=", "#questions=", "#practice=", "#decide=", "#own="];
@@ -91,9 +90,11 @@ fn with_layout(present: &str, link: &str) -> String {
 
 #[cfg(test)]
 mod tests {
+    use wasm_bindgen_test::wasm_bindgen_test;
+
     use super::with_link;
 
-    #[test]
+    #[wasm_bindgen_test]
     fn a_link_to_a_lesson_comes_and_goes_but_the_layout_stays() {
         for (present, link, expected) in [
             ("", "#lesson=2", Some("#lesson=2")),

@@ -5,12 +5,12 @@ use std::rc::Rc;
 use js_sys::{Array, Uint8Array};
 use leptos::prelude::{document, window};
 use leptos::task::spawn_local;
-use mini_raft_core::text::from_utf8;
+use mini_raft_presenter::model::message_log::is_message_log;
+use mini_raft_presenter::shared::from_utf8;
 use wasm_bindgen::{JsCast, JsValue};
 use web_sys::{Blob, BlobPropertyBag, DragEvent, File, HtmlAnchorElement, HtmlInputElement, Url};
 
 use super::{delay, listen};
-use crate::model::message_log::is_message_log;
 
 /// Maximum size of a file that is read. Scenarios and most recordings are smaller.
 const FILE_BYTES_MAX: u64 = 256 << 20;
@@ -109,9 +109,11 @@ pub(super) fn save(name: &str, content: &Blob) -> Result<(), JsValue> {
 
 #[cfg(test)]
 mod tests {
+    use wasm_bindgen_test::wasm_bindgen_test;
+
     use super::*;
 
-    #[test]
+    #[wasm_bindgen_test]
     fn a_file_is_refused_for_its_size_or_its_encoding_but_not_for_a_cut_character() {
         assert_eq!(check_size(FILE_BYTES_MAX), Ok(()));
         assert!(
@@ -121,7 +123,7 @@ mod tests {
         assert_eq!(text_of(b"\"Caf\xc3").as_deref(), Ok("\"Caf"));
     }
 
-    #[test]
+    #[wasm_bindgen_test]
     fn only_a_message_log_may_be_in_utf_16() {
         let utf16 = |text: &str| {
             format!("\u{feff}{text}").encode_utf16().flat_map(u16::to_le_bytes).collect::<Vec<_>>()

@@ -1,9 +1,9 @@
 //! Gets the message log that `mini-raft audit --open` serves beside the page.
 
 use leptos::task::spawn_local;
+use mini_raft_presenter::msg::MessageLogMsg;
 
 use super::http::{HttpAnswer, fetch, options};
-use crate::msg::MessageLogMsg;
 use crate::state::Dispatcher;
 
 /// Requests the log with this key from the server of the page. The result arrives as a `Msg`.

@@ -2,14 +2,14 @@
 //! wrong. `web/assets/worker.js` starts the program there.
 
 use js_sys::{Array, global};
+use mini_raft_presenter::msg::Msg;
+use mini_raft_presenter::session::counterexample::{SEARCH, search};
+use mini_raft_presenter::session::odds::simulate_futures;
 use wasm_bindgen::prelude::wasm_bindgen;
 use wasm_bindgen::{JsCast, JsValue};
 use web_sys::{DedicatedWorkerGlobalScope, Event, HtmlLinkElement, MessageEvent};
 
 use super::{find, listen};
-use crate::msg::Msg;
-use crate::session::counterexample::{SEARCH, search};
-use crate::session::odds::simulate_futures;
 use crate::state::Dispatcher;
 
 /// The answer in place of a worker's. As in its own answers, `!` marks an error.

@@ -1,20 +1,18 @@
 //! The keyboard shortcuts, which work wherever the focus is.
 
-mod keys;
-mod layout;
-#[cfg(all(test, target_arch = "wasm32"))]
+#[cfg(test)]
 mod tests;
 
 use leptos::prelude::*;
 use mini_raft_course::parts::Part;
+use mini_raft_presenter::keyboard::keys::{KeyAction, action_of_key, action_of_remote};
+use mini_raft_presenter::keyboard::layout::latin;
+use mini_raft_presenter::model::{PageView, speed_at, step_of};
+use mini_raft_presenter::msg::{BranchMsg, Msg, OddsMsg, PlaybackMsg, Selection, SelectionMsg};
 use wasm_bindgen::JsCast;
 use web_sys::KeyboardEvent;
 
-use self::keys::{KeyAction, action_of_key, action_of_remote};
-use self::layout::latin;
 use crate::browser;
-use crate::model::{PageView, speed_at, step_of};
-use crate::msg::{BranchMsg, Msg, OddsMsg, PlaybackMsg, Selection, SelectionMsg};
 use crate::state::{SharedViews, tab, use_dispatcher, use_preferences, use_shared};
 use crate::ui::{focus_by_digit, target_of};
 

@@ -4,9 +4,9 @@ use std::cell::Cell;
 use std::rc::Rc;
 
 use leptos::prelude::*;
+use mini_raft_presenter::msg::{Msg, PlaybackMsg, Selection, SelectionMsg};
 use wasm_bindgen_test::wasm_bindgen_test;
 
-use crate::msg::{Msg, PlaybackMsg, Selection, SelectionMsg};
 use crate::test_support::Mounted;
 
 /// This is one test, because the listener outlives it, and would take the keys of another one.

@@ -1,12 +1,13 @@
-//! What is on the page: a folder for each panel, with its component, the view model that it draws, and its strings.
+//! What is on the page: a folder for each panel, with its components.
 //!
 //! A panel names another one only if it holds it. A new panel has these parts; `network` is a small example, and
 //! `dashboard` has a table of nodes:
 //!
-//! - `view.rs` derives the view model from the session. Its tests run natively, on a `model::test_run::TestRun`.
-//! - `mod.rs` has the component. It gets the view model from [`RunHandle::view`](crate::state::RunHandle::view), makes
+//! - `web/presenter/src/panels/NAME/view.rs` derives the view model from the session. Its tests run natively, on a
+//!   `model::test_run::TestRun`.
+//! - `NAME/mod.rs` has the component. It gets the view model from [`RunHandle::view`](crate::state::RunHandle::view), makes
 //!   lists with `ui::For`, and sends `Msg`s. `use_dispatcher().select` keeps the tab, and `use_inspect` opens the inspector.
-//!   A file with a component may not name the core's `raft` or `sim`. `tests.rs` tests it in a browser.
+//!   `tests.rs` tests it in a browser.
 //! - An element with a name, a key, a value or code has `translate="no"`; `ui::sentence` marks those within a text.
 //! - `style/NAME.css` has its styles, and every build finds it. `parts.css` has those that panels share.
 //! - It is declared below, and a line in `PANELS` (`sidebar/mod.rs`) gives it a tab. More than five tabs scroll.

@@ -2,9 +2,9 @@
 
 use leptos::reactive::owner::{LocalStorage, StoredValue, expect_context};
 use leptos::reactive::traits::{Set, SetValue, UpdateValue, WithValue};
+use mini_raft_presenter::msg::{Msg, PlaybackMsg, Selection, SelectionMsg};
 
 use super::{tab, use_preferences};
-use crate::msg::{Msg, PlaybackMsg, Selection, SelectionMsg};
 
 /// The queue of `Msg`s. Copies are handles to the same queue.
 #[derive(Clone, Copy)]

@@ -12,6 +12,7 @@ mod shared_views;
 pub use deduplicated::deduplicated;
 pub(crate) use dispatcher::use_inspect;
 pub use dispatcher::{Dispatcher, use_dispatcher};
+pub use mini_raft_presenter::model::PageView;
 pub use preferences::{
     ColourTheme, Preferences, RequestFields, is_small_window, remember_view, set_root_attribute, tab,
     use_preferences,
@@ -19,5 +20,3 @@ pub use preferences::{
 pub use progress::keep_progress;
 pub use run_handle::{Refresh, RunHandle, use_run};
 pub use shared_views::{SharedViews, use_shared};
-
-pub use crate::model::PageView;

@@ -2,9 +2,9 @@
 
 use leptos::prelude::*;
 use mini_raft_course::authoring::LessonForm;
+use mini_raft_presenter::model::{Overlays, PageView, SPEED_DEFAULT, speed_at, step_of};
 
 use crate::browser::{self, Storage};
-use crate::model::{Overlays, PageView, SPEED_DEFAULT, speed_at, step_of};
 
 /// The text with which the dialog for typed logs first opens.
 const FIRST_LOGS: &str = "S1: 3\nS2: 3 3 4\nS3: 3 3 5\n";

@@ -1,8 +1,7 @@
 //! The data for components, which derive their views from the session.
 
 use leptos::prelude::*;
-
-use crate::session::PageSession;
+use mini_raft_presenter::session::PageSession;
 
 /// When a view is computed again.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -91,10 +90,12 @@ pub fn use_run() -> RunHandle {
 
 #[cfg(test)]
 mod tests {
-    use super::*;
-    use crate::msg::LibraryMsg;
+    use mini_raft_presenter::msg::LibraryMsg;
+    use wasm_bindgen_test::wasm_bindgen_test;
 
-    #[test]
+    use super::*;
+
+    #[wasm_bindgen_test]
     fn an_expensive_view_is_computed_again_when_its_key_changes() {
         let owner = Owner::new();
         owner.set();

@@ -2,12 +2,14 @@
 
 use leptos::prelude::*;
 use mini_raft_course::parts::{Part, Parts};
+use mini_raft_presenter::model::{
+    CausesView, Names, Overlays, StageView, WhatIfView, causes_view, what_if_view,
+};
+use mini_raft_presenter::msg::Selection;
+use mini_raft_presenter::session::{Highlight, PageSession};
+use mini_raft_presenter::text::scenario_name;
 
 use super::{PageView, Preferences, Refresh, RunHandle, deduplicated};
-use crate::model::{CausesView, Names, Overlays, StageView, WhatIfView, causes_view, what_if_view};
-use crate::msg::Selection;
-use crate::session::{Highlight, PageSession};
-use crate::text::scenario_name;
 
 /// The shared views.
 #[derive(Clone, Copy)]
@@ -150,10 +152,12 @@ fn scenario_view(session: &PageSession) -> ScenarioView {
 
 #[cfg(test)]
 mod tests {
-    use super::*;
-    use crate::msg::{CourseMsg, Unit};
+    use mini_raft_presenter::msg::{CourseMsg, Unit};
+    use wasm_bindgen_test::wasm_bindgen_test;
 
-    #[test]
+    use super::*;
+
+    #[wasm_bindgen_test]
     fn the_chosen_overlays_are_shown_only_beside_their_switches() {
         let (chosen, none) = (Overlays::of_letters("VF"), Overlays::default());
         let mut session = PageSession::new(1.0);

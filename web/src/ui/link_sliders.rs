@@ -1,9 +1,9 @@
 //! The sliders for the settings of links.
 
 use leptos::prelude::*;
+use mini_raft_presenter::msg::{ClusterMsg, NetworkUpdate};
 
 use super::{Slider, SliderScale};
-use crate::msg::{ClusterMsg, NetworkUpdate};
 use crate::state::use_dispatcher;
 
 /// The names and scales of the sliders, in their order on the page.

@@ -27,7 +27,7 @@ pub use icon::{Glyph, Icon};
 pub use link_sliders::LinkSliders;
 pub use list::For;
 pub use modal::{Modal, dialog_while, is_on_backdrop};
-pub use paths::{PathView, Paths};
+pub use paths::Paths;
 pub use pointer::{handler_of, position_in_handler};
 pub use save_reminder::SaveReminder;
 pub use scroll::scroll_into_view;

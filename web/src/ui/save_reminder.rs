@@ -1,8 +1,8 @@
 //! Reminds the student to save the progress as a file.
 
 use leptos::prelude::*;
+use mini_raft_presenter::msg::CourseMsg;
 
-use crate::msg::CourseMsg;
 use crate::state::{use_dispatcher, use_preferences};
 
 /// A line with a button, while the browser has not promised to keep the progress. Safari, for one, deletes a site's

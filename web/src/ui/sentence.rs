@@ -4,9 +4,9 @@ use std::ops::Range;
 
 use leptos::prelude::*;
 use mini_raft_course::glossary::{self, Definition};
+use mini_raft_presenter::text::literals;
 
 use super::term::term;
-use crate::text::literals;
 
 /// Shows a text, and marks its names, keys, values and code with `translate="no"`.
 pub fn sentence(text: impl AsRef<str>) -> AnyView {
@@ -78,6 +78,8 @@ fn marked(text: &str, marks: Vec<Mark>, literal: &dyn Fn(String) -> AnyView) -> 
 
 #[cfg(test)]
 mod tests {
+    use wasm_bindgen_test::wasm_bindgen_test;
+
     use super::literals_and_terms;
 
     fn found(text: &str) -> Vec<(&str, Option<&str>)> {
@@ -85,7 +87,7 @@ mod tests {
         marks.map(|(range, definition)| (&text[range], definition.map(|it| it.id))).collect()
     }
 
-    #[test]
+    #[wasm_bindgen_test]
     fn only_the_first_use_of_a_term_is_marked() {
         assert_eq!(
             found("Votes for node-1: a vote, its next_index"),
@@ -93,7 +95,7 @@ mod tests {
         );
     }
 
-    #[test]
+    #[wasm_bindgen_test]
     fn keys_and_values_are_no_terms() {
         assert_eq!(
             found("Set log to “a term”, leader = x, in the log"),

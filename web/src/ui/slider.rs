@@ -1,9 +1,9 @@
 //! A slider with its name and its value.
 
 use leptos::prelude::*;
+use mini_raft_presenter::text::percent;
 
 use super::explained;
-use crate::text::percent;
 
 /// The scale of a slider, whose positions go from 0 to 100.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -90,10 +90,12 @@ pub fn Slider(
 
 #[cfg(test)]
 mod tests {
+    use wasm_bindgen_test::wasm_bindgen_test;
+
     use super::*;
 
-    #[test]
-    fn a_place_is_found_again() {
+    #[wasm_bindgen_test]
+    fn a_position_is_found_again() {
         for scale in [SliderScale::LatencyMs, SliderScale::Share] {
             for position in [0.0, 1.0, 10.0, 17.0, 50.0, 99.0, 100.0] {
                 let found = scale.position_of(scale.value_at(position));
@@ -102,7 +104,7 @@ mod tests {
         }
     }
 
-    #[test]
+    #[wasm_bindgen_test]
     fn values_are_whole_and_within_bounds() {
         assert_eq!(SliderScale::LatencyMs.value_at(10.0), 5.0);
         assert_eq!(SliderScale::LatencyMs.value_at(1_000.0), 500.0);

@@ -47,9 +47,11 @@ fn turn_of((right, down): (f64, f64), is_pinch: bool) -> WheelTurn {
 
 #[cfg(test)]
 mod tests {
+    use wasm_bindgen_test::wasm_bindgen_test;
+
     use super::turn_of;
 
-    #[test]
+    #[wasm_bindgen_test]
     fn many_small_turns_zoom_as_much_as_a_large_one_and_back() {
         let zoom = |down| turn_of((0.0, down), false).zoom;
         let small: f64 = (0..50).map(|_| zoom(2.0)).product();
@@ -58,7 +60,7 @@ mod tests {
         assert!(zoom(1e9) < 1.5, "at once it is never much");
     }
 
-    #[test]
+    #[wasm_bindgen_test]
     fn a_turn_goes_one_way() {
         let to_the_side = turn_of((40.0, -3.0), false);
         assert_eq!((to_the_side.pan, to_the_side.zoom), ((40.0, 0.0), 1.0));

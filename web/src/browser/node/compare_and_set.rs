@@ -55,6 +55,8 @@ mod tests {
     use std::pin::pin;
     use std::task::{Context, Poll, Waker};
 
+    use wasm_bindgen_test::wasm_bindgen_test;
+
     use super::*;
 
     /// Returns the result and the steps if a node gives these answers, and then none. The ETag of an answer is the
@@ -76,7 +78,7 @@ mod tests {
         (answer.map(|answer| (answer.status, answer.text)), steps)
     }
 
-    #[test]
+    #[wasm_bindgen_test]
     fn it_fails_only_if_the_value_differs() {
         let refusal = r#"{"outcome":"not_applied"}"#;
         for (answers, status, text) in [
@@ -89,7 +91,7 @@ mod tests {
         }
     }
 
-    #[test]
+    #[wasm_bindgen_test]
     fn it_tries_again_with_the_new_etag_if_another_client_writes_the_same_value() {
         let (result, steps) = play("Oslo", &[(200, "Oslo"), (412, ""), (200, "Oslo"), (200, "")]);
         let replace = |etag: &str| CasStep::Replace { etag: etag.to_owned() };
@@ -97,19 +99,19 @@ mod tests {
         assert_eq!(steps, [CasStep::Read, replace("1"), CasStep::Read, replace("3")]);
     }
 
-    #[test]
+    #[wasm_bindgen_test]
     fn it_gives_up_if_no_etag_ever_matches() {
         let (result, steps) = play("Oslo", &[(200, "Oslo"), (412, "")].repeat(50));
         assert_eq!((result, steps.len()), (Some((412, String::new())), 20));
     }
 
-    #[test]
+    #[wasm_bindgen_test]
     fn a_write_without_an_answer_is_not_repeated() {
         let (result, steps) = play("Oslo", &[(200, "Oslo")]);
         assert_eq!((result, steps.len()), (None, 2));
     }
 
-    #[test]
+    #[wasm_bindgen_test]
     fn without_an_expected_value_the_key_must_not_exist() {
         assert_eq!(play("", &[(412, "")]), (Some((412, String::new())), vec![CasStep::Create]));
     }

@@ -40,6 +40,8 @@ fn sent_us(lines: &str) -> Option<i64> {
 
 #[cfg(test)]
 mod tests {
+    use wasm_bindgen_test::wasm_bindgen_test;
+
     use super::Lag;
 
     fn message(sent_ms: i64) -> String {
@@ -50,7 +52,7 @@ mod tests {
         format!("{{\"ev\":\"start\",\"recorded\":{{\"began_ms\":{began_ms},\"nodes\":[]}}}}\n{}", message(0))
     }
 
-    #[test]
+    #[wasm_bindgen_test]
     fn a_message_is_late_compared_with_the_fastest_one_whatever_the_clocks_say() {
         for ahead_ms in [-60_000, 0, 60_000] {
             let (mut lag, zero_ms) = (Lag::default(), 1_000_000 + ahead_ms);
@@ -62,14 +64,14 @@ mod tests {
         }
     }
 
-    #[test]
+    #[wasm_bindgen_test]
     fn a_new_stream_counts_from_its_own_beginning() {
         let mut lag = Lag::default();
         assert!(!lag.is_too_late(&first_message(1_000), 1_000));
         assert!(!lag.is_too_late(&first_message(50_000), 50_000));
     }
 
-    #[test]
+    #[wasm_bindgen_test]
     fn a_message_without_a_time_is_not_late() {
         let mut lag = Lag::default();
         assert!(!lag.is_too_late(&first_message(1_000), 1_000));

@@ -7,6 +7,8 @@ mod stream;
 
 use leptos::prelude::*;
 use leptos::task::spawn_local;
+use mini_raft_presenter::msg::{ClusterReply, LiveMsg, Msg};
+use mini_raft_presenter::session::ClusterRequest;
 use serde_json::Value;
 use web_sys::RequestRedirect;
 
@@ -15,8 +17,6 @@ pub use self::detect::{ServingNode, once_node_is_known};
 use self::stream::Stream;
 use super::http::{HttpAnswer, fetch, options};
 use super::now_ms;
-use crate::msg::{ClusterReply, LiveMsg, Msg};
-use crate::session::ClusterRequest;
 use crate::state::Dispatcher;
 
 /// The HTTP status with which a node asks for a token.

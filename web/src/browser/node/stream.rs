@@ -3,6 +3,7 @@
 use js_sys::{Date, encode_uri_component};
 use leptos::prelude::*;
 use leptos::task::spawn_local;
+use mini_raft_presenter::msg::LiveMsg;
 use wasm_bindgen::JsCast;
 use web_sys::{EventSource, MessageEvent};
 
@@ -10,7 +11,6 @@ use super::lag::Lag;
 use super::{Connection, UNAUTHORIZED};
 use crate::browser::http::{fetch, options};
 use crate::browser::{delay, listen};
-use crate::msg::LiveMsg;
 
 /// Delay before the page opens the stream again after an error, in milliseconds. The browser's own retries would end
 /// after a response that is not an event stream.

@@ -1,15 +1,15 @@
 //! The dialog in which a teacher makes a lesson of the run on the screen.
 
-#[cfg(all(test, target_arch = "wasm32"))]
+#[cfg(test)]
 mod tests;
 
 use leptos::prelude::*;
-use mini_raft_core::scenario::link::text_to_link;
 use mini_raft_course::authoring::{LessonForm, Suggestion, Suggestions, label};
+use mini_raft_presenter::msg::{Msg, PlaybackMsg};
+use mini_raft_presenter::session::{lesson_draft, lesson_suggestions};
+use mini_raft_presenter::shared::text_to_link;
 
 use crate::browser;
-use crate::msg::{Msg, PlaybackMsg};
-use crate::session::{lesson_draft, lesson_suggestions};
 use crate::state::{Refresh, use_dispatcher, use_preferences, use_run};
 use crate::ui::{CopyField, Modal, sentence};
 

@@ -4,21 +4,12 @@
 //! no live region, because screen readers already hear the same events from the session's announcer. They hear
 //! from the caption only that the cluster is stuck, which is no event.
 
-mod narrator;
-mod news;
-mod statement;
-mod states;
-mod strings;
-#[cfg(test)]
-mod truth_tests;
-mod view;
-
 use gloo_timers::callback::Timeout;
 use leptos::html;
 use leptos::prelude::*;
+use mini_raft_presenter::panels::caption::narrator::Narrator;
+use mini_raft_presenter::panels::caption::view::{CaptionView, caption_view};
 
-use self::narrator::Narrator;
-use self::view::{CaptionView, caption_view};
 use crate::browser;
 use crate::state::{Refresh, use_run};
 use crate::ui::explained_with;

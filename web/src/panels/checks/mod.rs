@@ -1,18 +1,17 @@
 //! The safety checks: a badge with a summary, and a list of all properties that it opens.
 
-#[cfg(all(test, target_arch = "wasm32"))]
+#[cfg(test)]
 mod tests;
-mod view;
 
 use leptos::html;
 use leptos::prelude::*;
-use mini_raft_core::check::Property;
 use mini_raft_course::parts::Part;
+use mini_raft_presenter::msg::{Selection, SelectionMsg};
+use mini_raft_presenter::panels::checks::view::{ChecksView, ViolationView, checks_view};
+use mini_raft_presenter::shared::Property;
+use mini_raft_presenter::text::{self, plural};
 
-use self::view::{ChecksView, ViolationView, checks_view};
-use crate::msg::{Selection, SelectionMsg};
 use crate::state::{Refresh, tab, use_dispatcher, use_inspect, use_preferences, use_run, use_shared};
-use crate::text::{self, plural};
 use crate::ui::{CloseButton, For, explained};
 
 /// The reason why a property is not checked on a watched cluster.

@@ -2,11 +2,11 @@
 
 use leptos::prelude::*;
 use mini_raft_core::check::Property;
+use mini_raft_presenter::msg::{Msg, Selection, SelectionMsg};
+use mini_raft_presenter::panels::checks::view::{ChecksView, ViolationView};
 use wasm_bindgen_test::wasm_bindgen_test;
 
 use super::BadgeAndList;
-use super::view::{ChecksView, ViolationView};
-use crate::msg::{Msg, Selection, SelectionMsg};
 use crate::test_support::{Mounted, attribute, settled};
 
 fn checks(violations: u64) -> ChecksView {

@@ -1,17 +1,18 @@
 //! A dialog that shows two branches side by side.
 
-mod view;
-
 use std::sync::Arc;
 
 use leptos::prelude::*;
+use mini_raft_presenter::model::hue;
+use mini_raft_presenter::msg::{BranchMsg, Comparison};
+use mini_raft_presenter::panels::compare::view::{
+    CompareView, Difference, KeyPair, NodePair, SideView, compare_view,
+};
+use mini_raft_presenter::panels::playback::view::clock_view;
 use web_sys::MouseEvent;
 
-use self::view::{CompareView, Difference, KeyPair, NodePair, SideView, compare_view};
 use crate::browser;
-use crate::model::hue;
-use crate::msg::{BranchMsg, Comparison};
-use crate::panels::playback::{Steps, clock_view};
+use crate::panels::playback::Steps;
 use crate::state::{Refresh, use_dispatcher, use_run};
 use crate::ui::{Term, dialog_while, explained, is_on_backdrop, sentence};
 

@@ -2,8 +2,8 @@
 //! uses them by mistake.
 
 use leptos::prelude::*;
+use mini_raft_presenter::msg::LibraryMsg;
 
-use crate::msg::LibraryMsg;
 use crate::state::{Refresh, use_dispatcher, use_run};
 use crate::ui::sentence;
 

@@ -1,17 +1,16 @@
 //! The card beside the ring that explains what goes wrong without a rule, and shows the search for another run.
 
-mod consequence;
-mod strings;
-mod view;
-
 use leptos::html;
 use leptos::prelude::*;
+use mini_raft_presenter::msg::{CounterexampleMsg, Msg};
+use mini_raft_presenter::panels::counterexample::strings;
+use mini_raft_presenter::panels::counterexample::view::{
+    CounterexampleView, ExplanationCardView, SearchView, counterexample_view,
+};
+use mini_raft_presenter::text::count;
 
-use self::view::{CounterexampleView, ExplanationCardView, SearchView, counterexample_view};
 use crate::browser;
-use crate::msg::{CounterexampleMsg, Msg};
 use crate::state::{Refresh, use_dispatcher, use_preferences, use_run};
-use crate::text::count;
 use crate::ui::{explained, sentence};
 
 /// Shows the counterexample, if there is one. The page's address is then the link to it.

@@ -1,14 +1,13 @@
 //! The dialog with all lessons and the student's progress.
 
 mod start;
-mod view;
 
 use leptos::prelude::*;
+use mini_raft_presenter::msg::{CourseMsg, Unit};
+use mini_raft_presenter::panels::course::view::{UnitView, course_view};
 
 pub use self::start::{CourseStart, LearnButton};
-use self::view::{UnitView, course_view};
 use crate::browser;
-use crate::msg::{CourseMsg, Unit};
 use crate::state::{Refresh, use_dispatcher, use_preferences, use_run};
 use crate::ui::{Modal, SaveReminder, TypeLogsButton};
 

@@ -1,9 +1,9 @@
 //! The ways into the course: the button in Play, and the card of Learn while no lesson is open.
 
 use leptos::prelude::*;
+use mini_raft_presenter::panels::course::view::course_view;
 
 use super::use_open_lesson;
-use super::view::course_view;
 use crate::state::{Refresh, use_preferences, use_run};
 use crate::ui::TypeLogsButton;
 
@@ -62,8 +62,9 @@ pub fn CourseStart() -> impl IntoView {
 #[cfg(test)]
 mod tests {
     use mini_raft_course::syllabus::{Syllabus, minutes};
+    use wasm_bindgen_test::wasm_bindgen_test;
 
-    #[test]
+    #[wasm_bindgen_test]
     fn the_first_lesson_takes_as_long_as_the_list_says() {
         let minutes = minutes(&Syllabus::default().lessons()[0].1);
         assert!(super::FIRST_LESSON.contains(&format!(" {minutes} ")), "{minutes}");

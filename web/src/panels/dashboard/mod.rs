@@ -1,16 +1,17 @@
 //! The dashboard: the state of the cluster and its nodes, and the metrics of the last minute.
 
-#[cfg(all(test, target_arch = "wasm32"))]
+#[cfg(test)]
 mod tests;
-mod view;
 
 use leptos::prelude::*;
+use mini_raft_presenter::model::hue;
+use mini_raft_presenter::msg::Selection;
+use mini_raft_presenter::panels::dashboard::view::{
+    MetricRow, MetricsTable, NodeRow, Overview, metrics, overview,
+};
+use mini_raft_presenter::text::short_index;
 
-use self::view::{MetricRow, MetricsTable, NodeRow, Overview, metrics, overview};
-use crate::model::hue;
-use crate::msg::Selection;
 use crate::state::{Refresh, use_inspect, use_run};
-use crate::text::short_index;
 use crate::ui::{For, Term, explained};
 
 /// The panel.

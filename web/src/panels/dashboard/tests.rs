@@ -1,11 +1,11 @@
 //! Tests of the dashboard in a real browser.
 
 use leptos::prelude::*;
+use mini_raft_presenter::msg::{Msg, Selection, SelectionMsg};
+use mini_raft_presenter::panels::dashboard::view::{HealthView, MetricRow, MetricsTable, NodeRow, Overview};
 use wasm_bindgen_test::wasm_bindgen_test;
 
-use super::view::{HealthView, MetricRow, MetricsTable, NodeRow, Overview};
 use super::{Cluster, LastMinute};
-use crate::msg::{Msg, Selection, SelectionMsg};
 use crate::test_support::{Mounted, attribute, settled};
 
 #[wasm_bindgen_test]

@@ -1,11 +1,9 @@
 //! *Be the server*: the logs of a case as a figure, and the controls with which the student decides.
 
-mod view;
-
 use leptos::prelude::*;
+use mini_raft_presenter::panels::decision::view::CaseView;
+use mini_raft_presenter::panels::decision::view::{CellView, ChoiceView, FollowerView, RowView};
 
-pub use self::view::CaseView;
-use self::view::{CellView, ChoiceView, FollowerView, RowView};
 use crate::ui::Term;
 
 /// How the student marks entries.

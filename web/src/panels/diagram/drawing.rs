@@ -2,21 +2,22 @@
 //! again.
 
 use leptos::prelude::*;
-use mini_raft_core::time::Micros;
+use mini_raft_presenter::model::PathView;
+use mini_raft_presenter::model::diagram_data::Lifeline;
+use mini_raft_presenter::model::geometry::line;
+use mini_raft_presenter::model::{Point, hue};
+use mini_raft_presenter::panels::diagram::bars::{bars, labels};
+use mini_raft_presenter::panels::diagram::hit_test::{Hit, selected};
+use mini_raft_presenter::panels::diagram::layout::DiagramLayout;
+use mini_raft_presenter::panels::diagram::paths::{paths, stretches, symbols};
+use mini_raft_presenter::panels::diagram::proof::numbers;
+use mini_raft_presenter::panels::diagram::strings;
+use mini_raft_presenter::panels::diagram::view::{Band, DiagramView};
+use mini_raft_presenter::shared::Micros;
+use mini_raft_presenter::text::moment;
 
 use super::DiagramState;
-use super::bars::{bars, labels};
-use super::hit_test::{Hit, selected};
-use super::layout::DiagramLayout;
-use super::paths::{paths, stretches, symbols};
-use super::proof::numbers;
-use super::strings;
-use super::view::{Band, DiagramView};
-use crate::model::diagram_data::Lifeline;
-use crate::model::geometry::line;
-use crate::model::{Point, hue};
-use crate::text::moment;
-use crate::ui::{For, PathView, Paths, watch_size};
+use crate::ui::{For, Paths, watch_size};
 
 /// Half the width of a band.
 const BAND_PX: f64 = 6.0;

@@ -1,14 +1,14 @@
 //! Handles the pointer, the wheel and the keys on the diagram.
 
 use leptos::prelude::*;
+use mini_raft_presenter::model::Point;
+use mini_raft_presenter::model::diagram_data::EventTime;
+use mini_raft_presenter::msg::{DiagramWindow, SelectionMsg, ViewMsg};
+use mini_raft_presenter::panels::diagram::hit_test::{Hit, hit, neighbour, selected};
 use web_sys::{KeyboardEvent, MouseEvent, PointerEvent, WheelEvent};
 
 use super::DiagramState;
-use super::hit_test::{Hit, hit, neighbour, selected};
 use super::pinch::{Pinch, on_screen};
-use crate::model::Point;
-use crate::model::diagram_data::EventTime;
-use crate::msg::{DiagramWindow, SelectionMsg, ViewMsg};
 use crate::ui::{handler_of, position_in_handler, wheel_turn};
 
 /// The shortest and the longest span in view, in microseconds.

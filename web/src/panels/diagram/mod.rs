@@ -1,25 +1,19 @@
 //! The space-time diagram: a line for each node, time downwards, an arrow for each message.
 
-mod bars;
 mod drawing;
-mod hit_test;
 mod input;
-mod layout;
-mod paths;
 mod pinch;
-mod proof;
-mod strings;
-#[cfg(all(test, target_arch = "wasm32"))]
+#[cfg(test)]
 mod tests;
-mod view;
 
 use leptos::prelude::*;
+use mini_raft_presenter::panels::diagram::hit_test::{Hit, selected};
+use mini_raft_presenter::panels::diagram::layout::DiagramLayout;
+use mini_raft_presenter::panels::diagram::strings;
+use mini_raft_presenter::panels::diagram::view::{DiagramView, diagram, on_paper, paper_windows};
 
 use self::drawing::Drawing;
-use self::hit_test::{Hit, selected};
 use self::input::PointerState;
-use self::layout::DiagramLayout;
-use self::view::{DiagramView, diagram, on_paper, paper_windows};
 use crate::state::{Dispatcher, Refresh, use_dispatcher, use_run, use_shared};
 use crate::ui::explained;
 

@@ -1,8 +1,7 @@
 //! Zooming with two fingers.
 
+use mini_raft_presenter::model::Point;
 use web_sys::{MouseEvent, PointerEvent};
-
-use crate::model::Point;
 
 /// The fingers on the diagram.
 #[derive(Clone, Debug, Default)]

@@ -1,13 +1,13 @@
 //! Tests of the diagram in a real browser.
 
 use leptos::prelude::*;
+use mini_raft_presenter::model::NodeState;
+use mini_raft_presenter::model::diagram_data::Lifeline;
+use mini_raft_presenter::msg::{DiagramWindow, Msg, ViewMsg};
+use mini_raft_presenter::panels::diagram::view::{Band, DiagramView};
 use wasm_bindgen_test::wasm_bindgen_test;
 
 use super::Panel;
-use super::view::{Band, DiagramView};
-use crate::model::NodeState;
-use crate::model::diagram_data::Lifeline;
-use crate::msg::{DiagramWindow, Msg, ViewMsg};
 use crate::test_support::{Mounted, attribute, settled};
 
 #[wasm_bindgen_test]

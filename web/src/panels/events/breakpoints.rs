@@ -1,11 +1,11 @@
 //! The list of break-points. Users can add break-points, switch each one off, or remove it.
 
 use leptos::prelude::*;
+use mini_raft_presenter::msg::{BreakCondition, Breakpoint, PlaybackMsg};
+use mini_raft_presenter::text::breakpoints::{WHEN, label};
 
 use super::NodeOptions;
-use crate::msg::{BreakCondition, Breakpoint, PlaybackMsg};
 use crate::state::use_dispatcher;
-use crate::text::breakpoints::{WHEN, label};
 use crate::ui::For;
 
 /// The list of break-points, which is closed at first.

@@ -2,20 +2,19 @@
 
 mod breakpoints;
 mod steps;
-#[cfg(all(test, target_arch = "wasm32"))]
+#[cfg(test)]
 mod tests;
-mod view;
 
 use leptos::prelude::*;
-use mini_raft_core::time::Micros;
+use mini_raft_presenter::model::hue;
+use mini_raft_presenter::msg::{EventFilter, EventsAbout, Selection, SelectionMsg, ViewMsg};
+use mini_raft_presenter::panels::events::view::{EventLine, latest};
+use mini_raft_presenter::shared::Micros;
+use mini_raft_presenter::text::moment;
 
 use self::breakpoints::Breakpoints;
 use self::steps::Steps;
-use self::view::{EventLine, latest};
-use crate::model::hue;
-use crate::msg::{EventFilter, EventsAbout, Selection, SelectionMsg, ViewMsg};
 use crate::state::{Refresh, use_dispatcher, use_inspect, use_run, use_shared};
-use crate::text::moment;
 use crate::ui::{For, explained, sentence};
 
 /// The panel.

@@ -1,17 +1,17 @@
 //! Tests of the events panel in a real browser.
 
 use leptos::prelude::*;
+use mini_raft_presenter::msg::{
+    BreakCondition, Breakpoint, EventFilter, EventsAbout, Msg, PlaybackMsg, Selection, SelectionMsg, ViewMsg,
+};
+use mini_raft_presenter::panels::events::view::EventLine;
+use mini_raft_presenter::session::Tone;
 use wasm_bindgen::JsCast;
 use wasm_bindgen_test::wasm_bindgen_test;
 use web_sys::{HtmlInputElement, HtmlSelectElement};
 
 use super::breakpoints::Breakpoints;
-use super::view::EventLine;
 use super::{Events, Latest};
-use crate::msg::{
-    BreakCondition, Breakpoint, EventFilter, EventsAbout, Msg, PlaybackMsg, Selection, SelectionMsg, ViewMsg,
-};
-use crate::session::Tone;
 use crate::state::{tab, use_preferences};
 use crate::test_support::{Mounted, attribute, send, settled};
 

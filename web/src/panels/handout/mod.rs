@@ -1,14 +1,12 @@
 //! The run on paper: its name and moment, the logs, and the diagram or the open question. It exists only
 //! while the browser prints.
 
-mod view;
-
 use leptos::prelude::*;
+use mini_raft_presenter::model::hue;
+use mini_raft_presenter::panels::handout::view::{BlockView, CellView, QuestionView, RowView, handout};
 
-use self::view::{BlockView, CellView, QuestionView, RowView, handout};
 use super::decision::Figure;
 use super::diagram::PrintedDiagram;
-use crate::model::hue;
 use crate::state::{Refresh, use_run, use_shared};
 
 /// The handout, which the browser prints in place of the page.

@@ -1,15 +1,14 @@
 //! The help: an introduction, the theme, things to try, a legend, and the keyboard shortcuts.
 
-mod strings;
-#[cfg(all(test, target_arch = "wasm32"))]
+#[cfg(test)]
 mod tests;
 
 use leptos::prelude::*;
 use mini_raft_course::parts::Part;
+use mini_raft_presenter::panels::help::strings::{ABOUT, BASIC_LEGEND, BASIC_TRY, KEYS, LEGEND, TRY};
+use mini_raft_presenter::text;
 
-use self::strings::{ABOUT, BASIC_LEGEND, BASIC_TRY, KEYS, LEGEND, TRY};
 use crate::state::{ColourTheme, use_preferences, use_shared};
-use crate::text;
 use crate::ui::{Modal, sentence};
 
 /// The dialog. It is open while `prefs.help_open` is true.

@@ -2,10 +2,10 @@
 
 use leptos::prelude::*;
 use mini_raft_course::glossary;
+use mini_raft_presenter::model::{fraction, hue};
+use mini_raft_presenter::msg::{FieldName, Follow, NodeField, SelectionMsg};
+use mini_raft_presenter::panels::inspector::view::{FieldView, InspectorView, PeerRow};
 
-use super::view::{FieldView, InspectorView, PeerRow};
-use crate::model::{fraction, hue};
-use crate::msg::{FieldName, Follow, NodeField, SelectionMsg};
 use crate::state::use_dispatcher;
 use crate::ui::{For, Term, explained, sentence};
 

@@ -1,18 +1,19 @@
 //! The inspector: the selected item with its fields, and the reasons for its state.
 
 mod fields;
-mod strings;
-#[cfg(all(test, target_arch = "wasm32"))]
+#[cfg(test)]
 mod tests;
-mod view;
 
 use leptos::prelude::*;
+use mini_raft_presenter::model::hue;
+use mini_raft_presenter::msg::{ClusterMsg, Selection, SelectionMsg};
+use mini_raft_presenter::panels::inspector::view;
+use mini_raft_presenter::panels::inspector::view::{
+    InspectorView, LEADER_STATE, LinkSettings, Why, inspector_view,
+};
+use mini_raft_presenter::session::PageSession;
 
 use self::fields::{Fields, Peers};
-use self::view::{InspectorView, LEADER_STATE, LinkSettings, Why, inspector_view};
-use crate::model::hue;
-use crate::msg::{ClusterMsg, Selection, SelectionMsg};
-use crate::session::PageSession;
 use crate::state::{Refresh, use_dispatcher, use_inspect, use_run, use_shared};
 use crate::ui::{For, LinkSliders, explained, meanings, scroll_into_view, sentence};
 
@@ -26,17 +27,6 @@ pub fn Inspector() -> impl IntoView {
 /// Returns the name of the item that the panel shows.
 pub fn title(session: &PageSession) -> String {
     view::title(session.world(), session.selection.current())
-}
-
-/// Returns all answers that the laboratory gives about an item.
-#[cfg(test)]
-pub(crate) fn answers(
-    world: &mini_raft_core::sim::World,
-    past: crate::model::past_events::Past,
-    selection: Selection,
-) -> Vec<String> {
-    let view = view::inspector_view_of(world, past, selection);
-    view.why.into_iter().chain(view.more).map(|why| why.answer).collect()
 }
 
 #[component]

@@ -2,17 +2,19 @@
 
 use leptos::prelude::*;
 use mini_raft_core::raft::Clause;
+use mini_raft_presenter::model::related_events::CAUSE;
+use mini_raft_presenter::msg::{
+    ClusterMsg, FieldName, Follow, Msg, NetworkUpdate, NodeField, Selection, SelectionMsg,
+};
+use mini_raft_presenter::panels::inspector::view::{
+    ChainView, FieldView, InspectorView, LEADER_STATE, LinkSettings, PeerRow, RelatedView, Section, Subject,
+    Why,
+};
 use wasm_bindgen::JsCast;
 use wasm_bindgen_test::wasm_bindgen_test;
 use web_sys::HtmlInputElement;
 
 use super::Selected;
-use super::view::{
-    ChainView, FieldView, InspectorView, LEADER_STATE, LinkSettings, PeerRow, RelatedView, Section, Subject,
-    Why,
-};
-use crate::model::related_events::CAUSE;
-use crate::msg::{ClusterMsg, FieldName, Follow, Msg, NetworkUpdate, NodeField, Selection, SelectionMsg};
 use crate::test_support::{Mounted, attribute, send, settled};
 
 fn node(id: u32, commit_index: u64) -> InspectorView {

@@ -1,11 +1,9 @@
 //! The line above the laboratory's stage, which describes the scenario.
 
-mod links;
-
 use leptos::prelude::*;
+use mini_raft_presenter::msg::PlaybackMsg;
+use mini_raft_presenter::panels::intro::links::{TextPart, parts};
 
-use self::links::{TextPart, parts};
-use crate::msg::PlaybackMsg;
 use crate::state::{Refresh, use_dispatcher, use_run, use_shared};
 use crate::ui::explained;
 

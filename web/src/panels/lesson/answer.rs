@@ -1,11 +1,11 @@
 //! The page that tells the answer of a question.
 
 use leptos::prelude::*;
+use mini_raft_presenter::msg::CourseMsg;
+use mini_raft_presenter::panels::lesson::view::{AnswerView, DecisionView, WrongView};
 
 use super::text::{marked, paragraphs};
 use super::use_send;
-use super::view::{AnswerView, DecisionView, WrongView};
-use crate::msg::CourseMsg;
 use crate::panels::decision::Figure;
 use crate::ui::{explained, sentence};
 

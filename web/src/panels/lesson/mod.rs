@@ -2,20 +2,20 @@
 
 mod answer;
 mod question;
-mod strings;
 mod text;
-mod view;
 
 use leptos::html;
 use leptos::prelude::*;
 use mini_raft_course::parts::Part;
+use mini_raft_presenter::msg::{CourseMsg, Direction, Msg};
+use mini_raft_presenter::panels::lesson::view::{
+    ButtonKind, JudgementView, LessonView, StepView, lesson_view,
+};
 use web_sys::MouseEvent;
 
 use self::answer::{Reasons, Verdict};
 use self::question::Question;
-use self::view::{ButtonKind, JudgementView, LessonView, StepView, lesson_view};
 use crate::browser;
-use crate::msg::{CourseMsg, Direction, Msg};
 use crate::state::{Refresh, tab, use_dispatcher, use_preferences, use_run, use_shared};
 use crate::ui::{Glyph, Icon, SaveReminder, explained, meanings, sentence};
 
@@ -63,7 +63,7 @@ fn Card(view: Memo<LessonView>) -> impl IntoView {
                     aria-haspopup="dialog"
                     on:click=move |_| course_open.set(true)
                 >
-                    {move || view.read().place.clone()}
+                    {move || view.read().step_label.clone()}
                 </button>
                 <h2 id="lesson-title">{move || view.read().title.clone()}</h2>
             </header>

@@ -1,14 +1,14 @@
 //! The question that the student answers before the run shows what happens.
 
 use leptos::prelude::*;
+use mini_raft_presenter::model::hue;
+use mini_raft_presenter::msg::CourseMsg;
+use mini_raft_presenter::panels::lesson::view::QuestionView;
 use web_sys::SubmitEvent;
 
 use super::text::paragraphs;
-use super::view::QuestionView;
 use super::{MAIN_BUTTON, use_send};
 use crate::browser;
-use crate::model::hue;
-use crate::msg::CourseMsg;
 use crate::panels::decision::Decide;
 use crate::ui::{meanings, sentence};
 

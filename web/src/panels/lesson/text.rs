@@ -1,8 +1,8 @@
 //! The text of a page: paragraphs, bold words, terms that explain themselves, and the names of servers.
 
 use leptos::prelude::*;
+use mini_raft_presenter::session::named_node;
 
-use crate::session::named_node;
 use crate::ui::explained_with;
 
 /// Shows a text in which an empty line begins a paragraph, and `**` stands around bold words.
@@ -40,9 +40,11 @@ fn pieces(mut text: &str) -> Vec<(&str, bool)> {
 
 #[cfg(test)]
 mod tests {
+    use wasm_bindgen_test::wasm_bindgen_test;
+
     use super::pieces;
 
-    #[test]
+    #[wasm_bindgen_test]
     fn only_words_between_two_pairs_of_stars_are_bold() {
         assert_eq!(pieces("A **log**, 2 ** 3"), [("A ", false), ("log", true), (", 2 ** 3", false)]);
     }

@@ -1,26 +1,23 @@
 //! The log strip, with one row for the log of each node. All rows scroll together, and only the columns in view exist.
 //! The strip follows the end of the logs until the user scrolls away from it.
 
-mod axis;
-mod cell;
 mod row;
 mod simple;
-#[cfg(all(test, target_arch = "wasm32"))]
+#[cfg(test)]
 mod tests;
-mod view;
 
 use leptos::html;
 use leptos::prelude::*;
 use leptos::task::spawn_local;
+use mini_raft_presenter::model::Overlay;
+use mini_raft_presenter::msg::{Selection, ViewMsg};
+use mini_raft_presenter::panels::logs::axis::{Axis, px};
+use mini_raft_presenter::panels::logs::cell::{BuiltColumns, cell_id};
+use mini_raft_presenter::panels::logs::view::{LogView, entry_of, log_view, next_entry};
 use web_sys::{Event, KeyboardEvent};
 
-use self::axis::{Axis, px};
-use self::cell::{BuiltColumns, cell_id};
 use self::row::{Columns, Row};
 pub use self::simple::{SimpleLogs, SimpleLogsKey};
-use self::view::{LogView, entry_of, log_view, next_entry};
-use crate::model::Overlay;
-use crate::msg::{Selection, ViewMsg};
 use crate::state::{Dispatcher, Refresh, use_dispatcher, use_inspect, use_preferences, use_run, use_shared};
 use crate::ui::{For, Term, TypeLogsButton, target_of, watch_size};
 
@@ -187,7 +184,7 @@ fn Head(key: u64, columns: Columns) -> impl IntoView {
     let index = move || key.wrapping_add(columns.built.get().shift);
     let is_selected = move || columns.selected.get().is_some_and(|(_, chosen)| chosen == index());
     view! {
-        <span class="logs-index" role="columnheader" data-selected=move || is_selected().to_string()>{move || crate::text::short_index(index())}</span>
+        <span class="logs-index" role="columnheader" data-selected=move || is_selected().to_string()>{move || mini_raft_presenter::text::short_index(index())}</span>
     }
 }
 

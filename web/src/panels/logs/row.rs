@@ -2,12 +2,12 @@
 
 use leptos::html;
 use leptos::prelude::*;
+use mini_raft_presenter::model::log::{LogProgress, LogRow};
+use mini_raft_presenter::model::stage::MemberKind;
+use mini_raft_presenter::panels::logs::axis::{AxisStart, GAP_PX, NAME_PX, START_PX, px};
+use mini_raft_presenter::panels::logs::cell::{BuiltColumns, CellAttributes, LogCellView, cell_views};
+use mini_raft_presenter::panels::logs::view::LogView;
 
-use super::axis::{AxisStart, GAP_PX, NAME_PX, START_PX, px};
-use super::cell::{BuiltColumns, CellAttributes, LogCellView, cell_views};
-use super::view::LogView;
-use crate::model::log::{LogProgress, LogRow};
-use crate::model::stage::MemberKind;
 use crate::state::use_shared;
 use crate::ui::For;
 

@@ -4,15 +4,15 @@
 
 use leptos::prelude::*;
 use mini_raft_course::parts::Part;
+use mini_raft_presenter::model::Overlay;
+use mini_raft_presenter::model::log::LogProgress;
+use mini_raft_presenter::msg::Selection;
+use mini_raft_presenter::panels::logs::cell::{cell_id, cell_views};
+use mini_raft_presenter::panels::logs::view::{LogView, next_entry, simple_log_view};
 use web_sys::{Element, Event, KeyboardEvent, MouseEvent, ScrollIntoViewOptions, ScrollLogicalPosition};
 
-use super::cell::{cell_id, cell_views};
 use super::clicked_entry;
 use super::row::{Cell, without_vote};
-use super::view::{LogView, next_entry, simple_log_view};
-use crate::model::Overlay;
-use crate::model::log::LogProgress;
-use crate::msg::Selection;
 use crate::state::{Refresh, use_inspect, use_run, use_shared};
 use crate::ui::{For, Term, watch_size};
 
@@ -105,7 +105,7 @@ pub fn SimpleLogs() -> impl IntoView {
                     <div class="replica-indexes" class:highlighted=move || shared.highlights(Part::Indexes) role="row">
                         <span class="replica-name" role="columnheader"><Term id="index"/></span>
                         <i role="presentation"></i>
-                        <For each=indexes key=|index| *index let:index><span role="columnheader">{crate::text::short_index(index)}</span></For>
+                        <For each=indexes key=|index| *index let:index><span role="columnheader">{mini_raft_presenter::text::short_index(index)}</span></For>
                     </div>
                     <For each=nodes key=|node| *node let:node><Row view node selected/></For>
                 </div>

@@ -1,13 +1,13 @@
 //! Tests of the log strip in a real browser: the attributes that tests and scripts rely on.
 
 use leptos::prelude::*;
+use mini_raft_presenter::model::log::{LogCell, LogIndexes, LogProgress, LogRow};
+use mini_raft_presenter::msg::{Msg, Selection, SelectionMsg};
+use mini_raft_presenter::panels::logs::axis::{Axis, AxisStart, COLUMN_PX};
+use mini_raft_presenter::panels::logs::view::LogView;
 use wasm_bindgen_test::wasm_bindgen_test;
 
 use super::LogStrip;
-use super::axis::{Axis, AxisStart, COLUMN_PX};
-use super::view::LogView;
-use crate::model::log::{LogCell, LogIndexes, LogProgress, LogRow};
-use crate::msg::{Msg, Selection, SelectionMsg};
 use crate::test_support::{Mounted, attribute, settled};
 
 fn cells(indexes: std::ops::RangeInclusive<u64>) -> Vec<LogCell> {

@@ -1,12 +1,12 @@
 //! The card with the findings of a message log, its hints, and what could not be checked.
 
 use leptos::prelude::*;
-use mini_raft_audit::{Finding, Hint};
+use mini_raft_presenter::msg::MessageLogMsg;
+use mini_raft_presenter::panels::message_log::view::{ReportView, report_view};
+use mini_raft_presenter::shared::{Finding, Hint};
+use mini_raft_presenter::text::{count, plural};
 
-use super::view::{ReportView, report_view};
-use crate::msg::MessageLogMsg;
 use crate::state::{Refresh, use_dispatcher, use_run};
-use crate::text::{count, plural};
 use crate::ui::{explained, sentence};
 
 /// Shows the card, if a message log is on the screen.
@@ -59,7 +59,7 @@ fn FindingItem(position: usize, finding: Finding) -> impl IntoView {
         finding;
     let dispatcher = use_dispatcher();
     let is_open = use_run().view(Refresh::Event, move |session| session.view_options.finding == position);
-    let step = |evidence: mini_raft_audit::Evidence| {
+    let step = |evidence: mini_raft_presenter::shared::Evidence| {
         view! { <li><LineButton line=evidence.line text=format!("{}.", evidence.text)/></li> }
     };
     let again = (times > 1).then(|| view! { <p class="note">{count(times)} " lines break this rule."</p> });

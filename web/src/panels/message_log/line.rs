@@ -1,10 +1,10 @@
 //! One line of the message log: what it says, its original JSON, and links to the other lines of its message.
 
 use leptos::prelude::*;
+use mini_raft_presenter::msg::MessageLogMsg;
+use mini_raft_presenter::panels::message_log::view::line_view;
 
-use super::view::line_view;
 use crate::browser;
-use crate::msg::MessageLogMsg;
 use crate::state::{Refresh, use_dispatcher, use_run};
 use crate::ui::sentence;
 

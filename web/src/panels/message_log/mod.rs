@@ -2,7 +2,6 @@
 
 mod findings;
 mod line;
-mod view;
 
 use leptos::prelude::*;
 

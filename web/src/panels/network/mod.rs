@@ -1,19 +1,18 @@
 //! The network panel: the settings of all links, a button for new nodes, and the settings for a new run.
 
-#[cfg(all(test, target_arch = "wasm32"))]
+#[cfg(test)]
 mod tests;
-mod view;
 
 use leptos::prelude::*;
+use mini_raft_presenter::model::RunSource;
+use mini_raft_presenter::msg::{ClusterMsg, MemberChange};
+use mini_raft_presenter::panels::network::view::{NODES_MAX, NetworkView, network_view};
+use mini_raft_presenter::session::PageSession;
+use mini_raft_presenter::text::plural;
 
-use self::view::{NODES_MAX, NetworkView, network_view};
 use super::settings::Settings;
 use crate::browser;
-use crate::model::RunSource;
-use crate::msg::{ClusterMsg, MemberChange};
-use crate::session::PageSession;
 use crate::state::{Refresh, use_dispatcher, use_run};
-use crate::text::plural;
 use crate::ui::{LinkSliders, Term, explained, sentence};
 
 /// The panel.

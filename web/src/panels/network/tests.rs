@@ -1,12 +1,12 @@
 //! Tests of the network panel in a real browser.
 
 use leptos::prelude::*;
+use mini_raft_presenter::msg::{ClusterMsg, MemberChange, Msg, NetworkUpdate};
 use wasm_bindgen::JsCast;
 use wasm_bindgen_test::wasm_bindgen_test;
 use web_sys::HtmlInputElement;
 
 use super::Network;
-use crate::msg::{ClusterMsg, MemberChange, Msg, NetworkUpdate};
 use crate::test_support::{Mounted, send, settled};
 
 #[wasm_bindgen_test]

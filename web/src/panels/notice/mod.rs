@@ -1,10 +1,10 @@
 //! The notice for single messages: which moment a link opened, how a scenario ended, why a file cannot be opened.
 
 use leptos::prelude::*;
+use mini_raft_presenter::msg::Msg;
+use mini_raft_presenter::session::{NoticeView, Offer, Tone};
 
 use crate::browser;
-use crate::msg::Msg;
-use crate::session::{NoticeView, Offer, Tone};
 use crate::state::{Refresh, use_dispatcher, use_run};
 use crate::ui::sentence;
 

@@ -1,18 +1,16 @@
 //! The odds: the results of a thousand possible futures of the current moment. The user can open each future as a
 //! branch.
 
-mod chart;
-mod strings;
-#[cfg(all(test, target_arch = "wasm32"))]
+#[cfg(test)]
 mod tests;
-mod view;
 
 use leptos::prelude::*;
+use mini_raft_presenter::msg::{Msg, OddsMsg};
+use mini_raft_presenter::panels::odds::chart::{BarView, ChartView, Pick};
+use mini_raft_presenter::panels::odds::strings;
+use mini_raft_presenter::panels::odds::view::{OddsView, odds};
+use mini_raft_presenter::session::odds::FUTURES;
 
-use self::chart::{BarView, ChartView, Pick};
-use self::view::{OddsView, odds};
-use crate::msg::{Msg, OddsMsg};
-use crate::session::odds::FUTURES;
 use crate::state::{Refresh, use_dispatcher, use_preferences, use_run};
 use crate::ui::{Modal, explained};
 

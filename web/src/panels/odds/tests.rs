@@ -1,12 +1,12 @@
 //! Tests of the odds in a real browser.
 
 use leptos::prelude::*;
+use mini_raft_presenter::msg::{Msg, OddsMsg};
+use mini_raft_presenter::panels::odds::chart::{BarView, ChartView, Pick};
+use mini_raft_presenter::panels::odds::view::OddsView;
 use wasm_bindgen_test::wasm_bindgen_test;
 
 use super::Futures;
-use super::chart::{BarView, ChartView, Pick};
-use super::view::OddsView;
-use crate::msg::{Msg, OddsMsg};
 use crate::test_support::{Mounted, attribute, settled};
 
 #[wasm_bindgen_test]

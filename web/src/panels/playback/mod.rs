@@ -1,23 +1,21 @@
 //! Playback: step, play, speed, and the clock.
 
-mod strings;
-#[cfg(all(test, target_arch = "wasm32"))]
+#[cfg(test)]
 mod tests;
-mod view;
 
 use leptos::html;
 use leptos::prelude::*;
-use mini_raft_core::time::Micros;
 use mini_raft_course::parts::Part;
+use mini_raft_presenter::model::{PageView, SLIDER_STEPS, fragment, speed_at, step_of};
+use mini_raft_presenter::msg::{LibraryMsg, PlaybackMsg};
+use mini_raft_presenter::panels::playback::strings::{TIME_RULE, speed_words};
+use mini_raft_presenter::panels::playback::view::{ClockView, clock_view};
+use mini_raft_presenter::shared::Micros;
+use mini_raft_presenter::text::{moment, moments};
 use web_sys::KeyboardEvent;
 
-use self::strings::{TIME_RULE, speed_words};
-pub use self::view::{ClockView, clock_view};
 use crate::browser;
-use crate::model::{PageView, SLIDER_STEPS, fragment, speed_at, step_of};
-use crate::msg::{LibraryMsg, PlaybackMsg};
 use crate::state::{Refresh, use_dispatcher, use_preferences, use_run, use_shared};
-use crate::text::{moment, moments};
 use crate::ui::{Glyph, Icon};
 
 /// The playback controls. Play and Learn have only a few.

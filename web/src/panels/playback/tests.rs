@@ -1,12 +1,12 @@
 //! The playback controls in a real browser.
 
 use leptos::prelude::*;
+use mini_raft_presenter::msg::{Msg, PlaybackMsg};
 use wasm_bindgen::JsCast;
 use wasm_bindgen_test::wasm_bindgen_test;
 use web_sys::HtmlInputElement;
 
 use super::{Clock, ClockView, Speed, Steps};
-use crate::msg::{Msg, PlaybackMsg};
 use crate::test_support::{Mounted, attribute, send, settled};
 
 #[wasm_bindgen_test]

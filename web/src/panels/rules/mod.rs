@@ -1,14 +1,11 @@
 //! The dialog with all rules that a run can leave out. The counterexample of the chosen one then stands beside the ring:
 //! see `panels::counterexample`.
 
-mod topics;
-mod view;
-
 use leptos::prelude::*;
+use mini_raft_presenter::msg::CounterexampleMsg;
+use mini_raft_presenter::panels::rules::view::{RuleGroupView, RuleView, groups};
 
-use self::view::{RuleGroupView, RuleView, groups};
 use crate::browser;
-use crate::msg::CounterexampleMsg;
 use crate::state::{use_dispatcher, use_preferences};
 use crate::ui::{Modal, explained};
 

@@ -1,12 +1,12 @@
 //! The menu of scenarios in the top bar, grouped by the questions that they answer.
 
 use leptos::prelude::*;
-use mini_raft_core::scenario::library;
+use mini_raft_presenter::msg::LibraryMsg;
+use mini_raft_presenter::panels::scenarios::topics::QUESTIONS;
+use mini_raft_presenter::panels::scenarios::view::OPENED;
+use mini_raft_presenter::shared::library;
 
-use super::topics::QUESTIONS;
-use super::view::OPENED;
 use crate::browser;
-use crate::msg::LibraryMsg;
 use crate::state::{use_dispatcher, use_shared};
 
 /// Scenarios that answer the same question: the question, and the place and name of each scenario.
@@ -60,9 +60,11 @@ fn groups(names: &[String]) -> Vec<MenuGroup> {
 
 #[cfg(test)]
 mod tests {
+    use wasm_bindgen_test::wasm_bindgen_test;
+
     use super::*;
 
-    #[test]
+    #[wasm_bindgen_test]
     fn each_scenario_is_in_the_menu_once_and_free_play_is_the_first() {
         let names: Vec<String> = (0..=library().len()).map(|position| position.to_string()).collect();
         let groups = groups(&names);

@@ -2,24 +2,21 @@
 //! the run. The menu of scenarios has the same groups.
 
 mod menu;
-#[cfg(all(test, target_arch = "wasm32"))]
+#[cfg(test)]
 mod tests;
-mod thumbnail;
-mod topics;
-mod view;
 
 use leptos::html;
 use leptos::prelude::*;
+use mini_raft_presenter::msg::{LibraryMsg, Msg, ShareMsg};
+use mini_raft_presenter::panels::scenarios::thumbnail::Thumbnail;
+use mini_raft_presenter::panels::scenarios::view::{ScenarioCardView, ScenarioGroupView, groups};
+use mini_raft_presenter::session::EXAMPLE_LOG;
+use mini_raft_presenter::text;
 use web_sys::KeyboardEvent;
 
 pub use self::menu::ScenarioMenu;
-use self::thumbnail::Thumbnail;
-use self::view::{ScenarioCardView, ScenarioGroupView, groups};
 use crate::browser;
-use crate::msg::{LibraryMsg, Msg, ShareMsg};
-use crate::session::EXAMPLE_LOG;
 use crate::state::{Refresh, use_dispatcher, use_preferences, use_run};
-use crate::text;
 use crate::ui::{Modal, TypeLogsButton, explained, sentence};
 
 /// The dialog, open while `prefs.scenarios_open` is true. It closes when a run begins.

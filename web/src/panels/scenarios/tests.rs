@@ -1,12 +1,12 @@
 //! The dialog in a real browser.
 
 use leptos::prelude::*;
+use mini_raft_presenter::msg::{LibraryMsg, Msg};
 use wasm_bindgen::JsCast;
 use wasm_bindgen_test::wasm_bindgen_test;
 use web_sys::{HtmlInputElement, HtmlTextAreaElement};
 
 use super::Scenarios;
-use crate::msg::{LibraryMsg, Msg};
 use crate::state::{Refresh, RunHandle, use_preferences, use_run};
 use crate::test_support::{Mounted, attribute, send, settled};
 

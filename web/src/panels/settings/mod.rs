@@ -1,17 +1,17 @@
 //! The settings for a new run: a form with the allowed values and the errors beside each field.
 
-#[cfg(all(test, target_arch = "wasm32"))]
+#[cfg(test)]
 mod tests;
 
 use leptos::prelude::*;
+use mini_raft_presenter::msg::Msg;
+use mini_raft_presenter::session::SettingsView;
+use mini_raft_presenter::text::settings::{SETTINGS, Setting};
+use mini_raft_presenter::text::{plural, rules};
 use web_sys::SubmitEvent;
 
 use crate::browser;
-use crate::msg::Msg;
-use crate::session::SettingsView;
 use crate::state::{Refresh, use_dispatcher, use_run};
-use crate::text::settings::{SETTINGS, Setting};
-use crate::text::{plural, rules};
 use crate::ui::{explained, scroll_into_view};
 
 /// The form.

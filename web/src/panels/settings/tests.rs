@@ -1,15 +1,15 @@
 //! Tests of the form in a real browser.
 
 use leptos::prelude::*;
+use mini_raft_presenter::msg::Msg;
+use mini_raft_presenter::session::{PageSession, SettingsView};
+use mini_raft_presenter::text::settings::SETTINGS;
 use wasm_bindgen::JsCast;
 use wasm_bindgen_test::wasm_bindgen_test;
 use web_sys::HtmlInputElement;
 
 use super::SettingsForm;
-use crate::msg::Msg;
-use crate::session::{PageSession, SettingsView};
 use crate::test_support::{Mounted, attribute, send, settled};
-use crate::text::settings::SETTINGS;
 
 #[wasm_bindgen_test]
 async fn what_is_typed_is_sent_and_stays_when_it_is_refused() {

@@ -1,17 +1,17 @@
 //! The dialog that shares a run: as a link, in another page, as a file or as a picture.
 
-#[cfg(all(test, target_arch = "wasm32"))]
+#[cfg(test)]
 mod tests;
 
 use leptos::prelude::*;
+use mini_raft_presenter::model::RunSource;
+use mini_raft_presenter::model::fragment::PANELS;
+use mini_raft_presenter::msg::{FileFormat, Msg, ShareMsg};
+use mini_raft_presenter::session::{PageSession, ShareView};
+use mini_raft_presenter::text;
 
 use crate::browser::{self, PictureFormat, use_connection};
-use crate::model::RunSource;
-use crate::model::fragment::PANELS;
-use crate::msg::{FileFormat, Msg, ShareMsg};
-use crate::session::{PageSession, ShareView};
 use crate::state::{PageView, Preferences, Refresh, use_dispatcher, use_preferences, use_run};
-use crate::text;
 use crate::ui::{CopyField, Modal};
 
 /// Chat programs refuse longer links.

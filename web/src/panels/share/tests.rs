@@ -1,13 +1,13 @@
 //! The dialog in a real browser.
 
 use leptos::prelude::*;
+use mini_raft_presenter::session::ShareView;
 use wasm_bindgen::JsCast;
 use wasm_bindgen_test::wasm_bindgen_test;
 use web_sys::{HtmlElement, HtmlTextAreaElement};
 
 use super::{Embed, Link};
 use crate::browser;
-use crate::session::ShareView;
 use crate::test_support::{Mounted, settled};
 
 #[wasm_bindgen_test]

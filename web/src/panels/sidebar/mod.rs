@@ -1,6 +1,6 @@
 //! The panels at the side (wide) or in the sheet (narrow), one open at a time, and the state machines below them.
 
-#[cfg(all(test, target_arch = "wasm32"))]
+#[cfg(test)]
 mod tests;
 
 use leptos::html;

@@ -1,16 +1,15 @@
 //! The source of what the page shows: a simulation, a recording or a real cluster. Includes the buttons for watching
 //! the cluster and for returning to the present.
 
-#[cfg(all(test, target_arch = "wasm32"))]
+#[cfg(test)]
 mod tests;
-mod view;
 
 use leptos::prelude::*;
+use mini_raft_presenter::model::RunSource;
+use mini_raft_presenter::msg::PlaybackMsg;
+use mini_raft_presenter::panels::source::view::source_view;
 
-use self::view::source_view;
 use crate::browser::{Connection, use_connection};
-use crate::model::RunSource;
-use crate::msg::PlaybackMsg;
 use crate::state::{Refresh, use_dispatcher, use_preferences, use_run};
 
 /// Shows the source in a word. Buttons start to watch a real cluster, or return to its present from an earlier moment.

@@ -1,11 +1,11 @@
 //! Tests of the source in a real browser.
 
 use leptos::prelude::*;
+use mini_raft_presenter::msg::{LiveMsg, Msg};
 use wasm_bindgen_test::wasm_bindgen_test;
 
 use super::Source;
 use crate::browser::{Connection, ServingNode};
-use crate::msg::{LiveMsg, Msg};
 use crate::state::use_dispatcher;
 use crate::test_support::{Mounted, attribute, settled};
 

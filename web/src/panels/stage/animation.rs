@@ -3,16 +3,16 @@
 
 use leptos::prelude::*;
 use mini_raft_course::parts::{Part, Parts};
+use mini_raft_presenter::model::{Geometry, MessageShape, MessageStyle, Motion, PlacedFlight, Point};
+use mini_raft_presenter::msg::Selection;
+use mini_raft_presenter::panels::stage::labels::{LABELS_MAX, Labels};
+use mini_raft_presenter::panels::stage::shapes::{PILL_HEIGHT, pill_width};
+use mini_raft_presenter::panels::stage::timers::timers;
+use mini_raft_presenter::session::PageSession;
 use web_sys::Element;
 
 use super::canvas::Canvas;
-use super::labels::{LABELS_MAX, Labels};
 use super::messages::{LAYER, MessageElement};
-use super::shapes::{PILL_HEIGHT, pill_width};
-use super::timers::timers;
-use crate::model::{Geometry, MessageShape, MessageStyle, Motion, PlacedFlight, Point};
-use crate::msg::Selection;
-use crate::session::PageSession;
 
 /// Number of frames between two moves of the elements of flying messages, while no pointer is over the stage. For the
 /// browser, moving them costs more than drawing them.
@@ -85,8 +85,8 @@ impl Animation {
         let mut labels = (with_words <= LABELS_MAX).then(|| Labels::new(geometry));
         let scale = message_scale(geometry);
         for flight in flights {
-            let Ok(place) = self.find(flight.id) else { continue };
-            let shown = &mut self.shown[place];
+            let Ok(slot) = self.find(flight.id) else { continue };
+            let shown = &mut self.shown[slot];
             let Some(style) = &shown.style else { continue };
             let label = labels.as_mut().and_then(|labels| label(labels, flight, style, self.parts, scale));
             let (has_label, hue) = (label.is_some(), style.hue);
@@ -121,20 +121,20 @@ impl Animation {
     ) {
         self.frame += 1;
         for flight in flights {
-            if let Ok(place) = self.find(flight.id) {
-                self.shown[place].frame = self.frame;
+            if let Ok(slot) = self.find(flight.id) {
+                self.shown[slot].frame = self.frame;
             }
         }
         self.free_all_but(self.frame);
         for flight in flights {
-            let Err(place) = self.find(flight.id) else { continue };
+            let Err(slot) = self.find(flight.id) else { continue };
             let is_shown =
                 |face: &MessageStyle| self.parts.has(Part::Heartbeats) || !face.shape.is_heartbeat();
             let Some(face) = face_of(flight.id).filter(is_shown) else { continue };
             let mut shown = self.free_for(&face.shape).unwrap_or_else(|| MessageElement::new(layer));
             shown.frame = self.frame;
             shown.show(flight.id, face);
-            self.shown.insert(place, shown);
+            self.shown.insert(slot, shown);
         }
     }
 
@@ -169,7 +169,7 @@ impl Animation {
     fn free_for(&mut self, shape: &MessageShape) -> Option<MessageElement> {
         let fitting = self.free.iter().position(|shown| shown.shape.as_ref() == Some(shape));
         match fitting {
-            Some(place) => Some(self.free.swap_remove(place)),
+            Some(slot) => Some(self.free.swap_remove(slot)),
             None => self.free.pop(),
         }
     }

@@ -2,13 +2,13 @@
 
 use leptos::prelude::*;
 use mini_raft_course::parts::Part;
+use mini_raft_presenter::model::what_if::strings::chance;
+use mini_raft_presenter::model::{NodeState, NodeView, StageView};
+use mini_raft_presenter::msg::{ClusterMsg, SelectionMsg};
+use mini_raft_presenter::text::short_index;
 
 use super::nodes::node_signal;
-use crate::model::what_if::strings::chance;
-use crate::model::{NodeState, NodeView, StageView};
-use crate::msg::{ClusterMsg, SelectionMsg};
 use crate::state::{deduplicated, use_dispatcher, use_shared};
-use crate::text::short_index;
 use crate::ui::For;
 
 /// Below this scale, the numbers of a node would cover its neighbour.

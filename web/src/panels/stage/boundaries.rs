@@ -1,8 +1,8 @@
 //! The lines around the groups of a partition.
 
 use leptos::prelude::*;
+use mini_raft_presenter::panels::stage::view::LinksView;
 
-use super::view::LinksView;
 use crate::ui::For;
 
 /// A line around each group of nodes, while the network is partitioned.

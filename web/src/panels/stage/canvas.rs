@@ -5,12 +5,12 @@ use std::f64::consts::{FRAC_PI_2, TAU};
 use std::rc::Rc;
 
 use leptos::prelude::*;
+use mini_raft_presenter::model::{Geometry, HUES, MessageShape, Point};
+use mini_raft_presenter::panels::stage::shapes::{PILL_HEIGHT, reach};
+use mini_raft_presenter::panels::stage::timers::TimerRing;
 use web_sys::{Element, HtmlCanvasElement};
 
-use super::shapes::{PILL_HEIGHT, reach};
 use super::sprite::{Surface, paint};
-use super::timers::TimerRing;
-use crate::model::{Geometry, HUES, MessageShape, Point};
 
 /// The id of the canvas element.
 pub(super) const CANVAS: &str = "animation";
@@ -97,8 +97,8 @@ impl Canvas {
 
     /// Draws a message. At whole pixels the browser merely copies the picture, which takes half the time.
     pub(super) fn draw(&self, sprite: &Sprite, at: Point) {
-        let place = |middle: f64, size: u32| (middle * self.density - f64::from(size) / 2.0).round();
-        let (x, y) = (place(at.x, sprite.width()), place(at.y, sprite.height()));
+        let corner = |middle: f64, size: u32| (middle * self.density - f64::from(size) / 2.0).round();
+        let (x, y) = (corner(at.x, sprite.width()), corner(at.y, sprite.height()));
         let _ = self.surface.context.draw_image_with_html_canvas_element(sprite, x, y);
     }
 

@@ -3,11 +3,11 @@
 use leptos::prelude::*;
 use mini_raft_course::glossary;
 use mini_raft_course::parts::Part;
+use mini_raft_presenter::model::geometry::{line, translate};
+use mini_raft_presenter::model::{RouteEnd, StageView};
+use mini_raft_presenter::text::YOU;
 
-use crate::model::geometry::{line, translate};
-use crate::model::{RouteEnd, StageView};
 use crate::state::use_shared;
-use crate::text::YOU;
 use crate::ui::For;
 
 /// All clients, with a line from each to the node whose answer it awaits.

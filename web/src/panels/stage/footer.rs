@@ -2,12 +2,12 @@
 
 use leptos::prelude::*;
 use mini_raft_course::parts::Part;
+use mini_raft_presenter::model::{MessageShape, StageView};
+use mini_raft_presenter::msg::ClusterMsg;
+use mini_raft_presenter::panels::stage::shapes::draw;
 
-use super::shapes::draw;
 use super::what_if::WhatIf;
 use crate::browser;
-use crate::model::{MessageShape, StageView};
-use crate::msg::ClusterMsg;
 use crate::state::{use_dispatcher, use_preferences, use_shared};
 use crate::ui::{CloseButton, explained, meanings};
 

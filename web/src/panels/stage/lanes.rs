@@ -3,13 +3,13 @@
 
 use leptos::prelude::*;
 use mini_raft_course::parts::Part;
+use mini_raft_presenter::model::geometry::translate;
+use mini_raft_presenter::model::{LaneView, RouteEnd};
+use mini_raft_presenter::msg::{ClusterMsg, Selection};
+use mini_raft_presenter::panels::stage::view::LinksView;
 use web_sys::{KeyboardEvent, MouseEvent};
 
-use super::view::LinksView;
 use crate::browser;
-use crate::model::geometry::translate;
-use crate::model::{LaneView, RouteEnd};
-use crate::msg::{ClusterMsg, Selection};
 use crate::state::{use_dispatcher, use_inspect, use_shared};
 use crate::ui::{For, Press, pressable, shows_focus};
 

@@ -1,10 +1,10 @@
 //! A line that the user draws across the stage, or around nodes, to partition the cluster.
 
 use leptos::prelude::*;
+use mini_raft_presenter::model::{Geometry, Point, StageView};
+use mini_raft_presenter::msg::ClusterMsg;
 use web_sys::PointerEvent;
 
-use crate::model::{Geometry, Point, StageView};
-use crate::msg::ClusterMsg;
 use crate::state::{Dispatcher, use_dispatcher};
 use crate::ui::{position_in_handler, target_of};
 
@@ -104,6 +104,8 @@ fn is_within(path: &[Point], at: Point) -> bool {
 
 #[cfg(test)]
 mod tests {
+    use wasm_bindgen_test::wasm_bindgen_test;
+
     use super::*;
 
     fn geometry() -> Geometry {
@@ -114,20 +116,20 @@ mod tests {
         [(-by, -by), (by, -by), (by, by), (-by, by)].map(|(x, y)| Point { x: at.x + x, y: at.y + y }).to_vec()
     }
 
-    #[test]
+    #[wasm_bindgen_test]
     fn a_loop_separates_the_nodes_in_it() {
         for node in 0..5 {
             assert_eq!(enclosed_nodes(&geometry(), &around(geometry().node(node), 60.0)), [node]);
         }
     }
 
-    #[test]
+    #[wasm_bindgen_test]
     fn a_line_parts_one_side_from_the_other() {
         let line = [Point { x: 560.0, y: 0.0 }, Point { x: 560.0, y: 500.0 }];
         assert_eq!(enclosed_nodes(&geometry(), &line), [0, 3, 4]);
     }
 
-    #[test]
+    #[wasm_bindgen_test]
     fn a_line_that_divides_no_nodes_makes_no_partition() {
         assert!(enclosed_nodes(&geometry(), &[]).is_empty());
         assert!(enclosed_nodes(&geometry(), &around(geometry().node(0), 5_000.0)).is_empty());

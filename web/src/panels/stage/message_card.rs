@@ -3,11 +3,11 @@
 use leptos::prelude::*;
 use leptos::task::spawn_local;
 use mini_raft_course::parts::Part;
+use mini_raft_presenter::model::{Geometry, MenuItem, PageView, Point, StageView};
+use mini_raft_presenter::msg::{Direction, Msg, Selection, SelectionMsg, ViewMsg};
+use mini_raft_presenter::panels::stage::view::MessageView;
 use web_sys::MouseEvent;
 
-use super::view::MessageView;
-use crate::model::{Geometry, MenuItem, PageView, Point, StageView};
-use crate::msg::{Direction, Msg, Selection, SelectionMsg, ViewMsg};
 use crate::state::{use_dispatcher, use_inspect, use_preferences, use_shared};
 use crate::ui::{For, catch_focus, explained};
 
@@ -151,10 +151,12 @@ fn beside(at: Point, geometry: &Geometry) -> Point {
 
 #[cfg(test)]
 mod tests {
+    use wasm_bindgen_test::wasm_bindgen_test;
+
     use super::*;
 
     /// For any position of a message, its card is completely on the stage, and does not cover the message.
-    #[test]
+    #[wasm_bindgen_test]
     fn a_card_is_on_the_stage_beside_its_message() {
         for (width, height) in [(1060.0, 500.0), (380.0, 360.0), (310.0, 300.0), (460.0, 262.0)] {
             let geometry = Geometry::new(width, height, 5);

@@ -3,12 +3,12 @@
 
 use leptos::prelude::*;
 use mini_raft_course::parts::Part;
+use mini_raft_presenter::model::{MessageShape, MessageStyle, Motion, Point};
+use mini_raft_presenter::msg::Selection;
+use mini_raft_presenter::panels::stage::shapes::draw;
 use web_sys::{Element, Event};
 
 use super::canvas::Sprite;
-use super::shapes::draw;
-use crate::model::{MessageShape, MessageStyle, Motion, Point};
-use crate::msg::Selection;
 use crate::state::{use_dispatcher, use_shared};
 use crate::ui::{is_press, target_of};
 

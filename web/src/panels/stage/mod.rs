@@ -6,24 +6,23 @@ mod boundaries;
 mod canvas;
 mod clients;
 mod footer;
-mod labels;
 mod lanes;
 mod lasso;
-mod menu_layout;
 mod message_card;
 mod messages;
 mod node_menu;
 mod nodes;
-mod shapes;
 mod sprite;
-#[cfg(all(test, target_arch = "wasm32"))]
+#[cfg(test)]
 mod tests;
-mod timers;
-mod view;
 mod what_if;
 
 use leptos::prelude::*;
 use mini_raft_course::parts::Part;
+use mini_raft_presenter::model::StageView;
+use mini_raft_presenter::msg::{ClusterMsg, Msg, Selection};
+use mini_raft_presenter::panels::stage::view::{links_view, message_view};
+use mini_raft_presenter::session::PageSession;
 use web_sys::Event;
 
 pub use self::animation::Animation;
@@ -38,10 +37,6 @@ use self::message_card::MessageCard;
 use self::messages::Messages;
 use self::node_menu::NodeMenu;
 use self::nodes::Nodes;
-use self::view::{links_view, message_view};
-use crate::model::StageView;
-use crate::msg::{ClusterMsg, Msg, Selection};
-use crate::session::PageSession;
 use crate::state::{Refresh, deduplicated, use_dispatcher, use_run, use_shared};
 use crate::ui::{is_press, target_of, watch_size};
 

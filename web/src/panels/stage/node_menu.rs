@@ -3,13 +3,13 @@
 use leptos::html;
 use leptos::prelude::*;
 use mini_raft_course::parts::{Part, Parts};
+use mini_raft_presenter::model::{MenuItem, MenuView, StageView};
+use mini_raft_presenter::msg::{Selection, SelectionMsg};
+use mini_raft_presenter::panels::stage::menu_layout::{EXPLAINED_ITEM_HEIGHT, ITEM_HEIGHT, menu_layout};
 use web_sys::KeyboardEvent;
 
-use super::menu_layout::{EXPLAINED_ITEM_HEIGHT, ITEM_HEIGHT, menu_layout};
 use super::nodes::{node_signal, state_word, term_words};
 use crate::browser;
-use crate::model::{MenuItem, MenuView, StageView};
-use crate::msg::{Selection, SelectionMsg};
 use crate::state::{deduplicated, use_dispatcher, use_shared};
 use crate::ui::{For, explained, focus_node};
 
@@ -53,14 +53,14 @@ fn Menu(
     let count = Memo::new(move |_| shown.read().len() + usize::from(has_more.get()));
     let geometry = deduplicated(move || stage.read().geometry);
     // Outside the laboratory, an item explains itself in a second line, unless only the lower menu fits on the stage.
-    let place = Memo::new(move |_| {
+    let placement = Memo::new(move |_| {
         let with = |item_height| menu_layout(&geometry.get(), node, count.get(), item_height);
         let is_simple = !shared.shows(Part::Laboratory);
         let explained = if is_simple { with(EXPLAINED_ITEM_HEIGHT) } else { None };
         let layout = explained.or_else(|| with(ITEM_HEIGHT));
         (layout, is_simple && layout == explained)
     });
-    let layout = Memo::new(move |_| place.get().0);
+    let layout = Memo::new(move |_| placement.get().0);
     let view = node_signal(stage, node);
     let state = Memo::new(move |_| {
         let (view, parts) = (view.read(), shared.parts.get());
@@ -105,7 +105,7 @@ fn Menu(
             role="group"
             aria-label=move || format!("What to do to {}", menu.read().title)
             hidden=move || count.get() == 0
-            data-explained=move || place.get().1.then_some("")
+            data-explained=move || placement.get().1.then_some("")
             data-docked=move || layout.read().is_none().to_string()
             style:left=move || layout.get().map(|it| format!("{:.0}px", it.area.centre.x - it.area.width / 2.0))
             style:top=move || layout.get().map(|it| format!("{:.0}px", it.area.centre.y - it.area.height / 2.0))

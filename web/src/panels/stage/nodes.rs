@@ -3,11 +3,11 @@
 use leptos::prelude::*;
 use mini_raft_course::glossary;
 use mini_raft_course::parts::{Part, Parts};
+use mini_raft_presenter::model::stage::MemberKind;
+use mini_raft_presenter::model::what_if::Chance;
+use mini_raft_presenter::model::{CountedVote, NodeState, NodeView, StageView, hue};
+use mini_raft_presenter::msg::Selection;
 
-use crate::model::stage::MemberKind;
-use crate::model::what_if::Chance;
-use crate::model::{CountedVote, NodeState, NodeView, StageView, hue};
-use crate::msg::Selection;
 use crate::state::{deduplicated, use_dispatcher, use_shared};
 use crate::ui::{For, Press, pressable};
 

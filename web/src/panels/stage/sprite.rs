@@ -1,11 +1,10 @@
 //! The sprite of a message: its shape is painted once in the colours of the style sheet, then copied in each frame.
 
 use leptos::prelude::*;
+use mini_raft_presenter::panels::stage::shapes::PILL_PADDING;
 use wasm_bindgen::{JsCast, JsValue};
 use web_sys::js_sys::{Array, parse_float};
 use web_sys::{CanvasRenderingContext2d, Element, HtmlCanvasElement, Path2d};
-
-use super::shapes::PILL_PADDING;
 
 /// Half the height of a picture, in units of the shapes.
 const HALF_HEIGHT: f64 = 18.0;

@@ -5,6 +5,12 @@ use std::cell::Cell;
 use std::rc::Rc;
 
 use leptos::prelude::*;
+use mini_raft_presenter::model::{
+    CountedVote, Geometry, LaneView, MenuItem, MessageShape, MessageStyle, MessageWords, Motion, NodeState,
+    NodeView, Overlays, PlacedFlight, Point, StageView, menu_view,
+};
+use mini_raft_presenter::msg::{ClusterMsg, Msg, Selection, SelectionMsg};
+use mini_raft_presenter::panels::stage::view::{MessageView, links_view};
 use wasm_bindgen_test::wasm_bindgen_test;
 
 use super::Animation;
@@ -14,13 +20,7 @@ use super::message_card::MessageCard;
 use super::messages::Messages;
 use super::node_menu::NodeMenu;
 use super::nodes::Nodes;
-use super::view::{MessageView, links_view};
 use super::what_if::WhatIf;
-use crate::model::{
-    CountedVote, Geometry, LaneView, MenuItem, MessageShape, MessageStyle, MessageWords, Motion, NodeState,
-    NodeView, Overlays, PlacedFlight, Point, StageView, menu_view,
-};
-use crate::msg::{ClusterMsg, Msg, Selection, SelectionMsg};
 use crate::state::{PageView, use_preferences};
 use crate::test_support::{Mounted, attribute, settled};
 

@@ -1,11 +1,11 @@
 //! The switches of the overlays of *What if …*.
 
 use leptos::prelude::*;
+use mini_raft_presenter::model::what_if::Overlay;
+use mini_raft_presenter::model::what_if::strings::{about, overlay as name};
+use mini_raft_presenter::text::lesson::ANSWER_FIRST;
 
-use crate::model::what_if::Overlay;
-use crate::model::what_if::strings::{about, overlay as name};
 use crate::state::{use_preferences, use_shared};
-use crate::text::lesson::ANSWER_FIRST;
 use crate::ui::{CloseButton, meanings};
 
 /// A button, and the list of switches that it opens.

@@ -3,13 +3,13 @@
 use std::sync::Arc;
 
 use leptos::prelude::*;
-use mini_raft_core::kv::Op;
 use mini_raft_course::parts::Part;
+use mini_raft_presenter::model::RunSource;
+use mini_raft_presenter::msg::ClusterMsg;
+use mini_raft_presenter::panels::state_machines::view::MachinesView;
+use mini_raft_presenter::shared::Op;
 use web_sys::SubmitEvent;
 
-use super::view::MachinesView;
-use crate::model::RunSource;
-use crate::msg::ClusterMsg;
 use crate::state::{RequestFields, use_dispatcher, use_preferences, use_shared};
 use crate::ui::For;
 

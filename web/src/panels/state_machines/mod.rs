@@ -2,20 +2,20 @@
 
 mod form;
 mod simple;
-#[cfg(all(test, target_arch = "wasm32"))]
+#[cfg(test)]
 mod tests;
-mod view;
 
 use std::sync::Arc;
 
 use leptos::prelude::*;
+use mini_raft_presenter::panels::state_machines::view::{MachinesView, state_view};
+use mini_raft_presenter::text;
 
 use self::form::Form;
 pub use self::simple::{RequestForm, SimpleData};
-use self::view::{MachinesView, state_view};
+use crate::browser;
 use crate::state::{Refresh, use_run};
 use crate::ui::{For, Term, sentence};
-use crate::{browser, text};
 
 /// The panel.
 #[component]

@@ -4,10 +4,10 @@ use std::sync::Arc;
 
 use leptos::prelude::*;
 use mini_raft_course::parts::Part;
+use mini_raft_presenter::panels::state_machines::view::{MachinesView, RequestState, state_view};
 
 use super::Value;
 use super::form::Form;
-use super::view::{MachinesView, RequestState, state_view};
 use crate::state::{Refresh, use_run, use_shared};
 use crate::ui::{For, sentence};
 

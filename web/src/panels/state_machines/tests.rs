@@ -2,13 +2,15 @@
 
 use leptos::prelude::*;
 use mini_raft_core::kv::Op;
+use mini_raft_presenter::msg::{ClusterMsg, Msg};
+use mini_raft_presenter::panels::state_machines::view::{
+    KeyRow, MachinesView, RequestState, RequestView, StateColumn, ValueView,
+};
 use wasm_bindgen::JsCast;
 use wasm_bindgen_test::wasm_bindgen_test;
 use web_sys::HtmlInputElement;
 
 use super::Machines;
-use super::view::{KeyRow, MachinesView, RequestState, RequestView, StateColumn, ValueView};
-use crate::msg::{ClusterMsg, Msg};
 use crate::test_support::{Mounted, attribute, send, settled};
 
 /// Mounts three nodes. The first has a key that the second lacks, and the third is down.

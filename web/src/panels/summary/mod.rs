@@ -2,6 +2,9 @@
 
 use leptos::prelude::*;
 use mini_raft_course::parts::Part;
+use mini_raft_presenter::model::PageView;
+use mini_raft_presenter::msg::LibraryMsg;
+use mini_raft_presenter::session::PageSession;
 
 use super::checks::Checks;
 use super::course::LearnButton;
@@ -10,9 +13,6 @@ use super::replicas::Replicas;
 use super::settings::TimerSettings;
 use super::state_machines::RequestForm;
 use crate::browser;
-use crate::model::PageView;
-use crate::msg::LibraryMsg;
-use crate::session::PageSession;
 use crate::state::{Refresh, use_dispatcher, use_preferences, use_run, use_shared};
 
 /// The parts that stand in the column.

@@ -1,13 +1,13 @@
 //! The branches: a button with their number, which opens a list.
 
 use leptos::prelude::*;
-use mini_raft_core::time::Micros;
+use mini_raft_presenter::msg::{BranchMsg, Comparison, Msg};
+use mini_raft_presenter::panels::timeline::view::{BranchView, TimelineView};
+use mini_raft_presenter::shared::Micros;
+use mini_raft_presenter::text::moment;
 
-use super::view::{BranchView, TimelineView};
 use crate::browser;
-use crate::msg::{BranchMsg, Comparison, Msg};
 use crate::state::use_dispatcher;
-use crate::text::moment;
 use crate::ui::{CloseButton, For, Glyph, Icon};
 
 /// The selector of the open list. The list gets the focus when the row that had it is rendered again.

@@ -2,21 +2,19 @@
 //! branches. In Play and Learn, it is one slim bar with the leaders.
 
 mod branches;
-mod draw;
-#[cfg(all(test, target_arch = "wasm32"))]
+#[cfg(test)]
 mod tests;
 mod tools;
 mod track;
-pub(crate) mod view;
 
 use leptos::prelude::*;
 use mini_raft_course::parts::Part;
+use mini_raft_presenter::msg::{BranchMsg, ViewMsg};
+use mini_raft_presenter::panels::timeline::draw::TimeAxis;
+use mini_raft_presenter::panels::timeline::view::{BranchView, TimelineView, timeline};
 
-use self::draw::TimeAxis;
 use self::tools::Tools;
 use self::track::Track;
-use self::view::{BranchView, TimelineView, timeline};
-use crate::msg::{BranchMsg, ViewMsg};
 use crate::state::{Dispatcher, Refresh, use_dispatcher, use_run, use_shared};
 use crate::ui::{For, sentence};
 

@@ -1,12 +1,12 @@
 //! Tests of the timeline in a real browser.
 
 use leptos::prelude::*;
+use mini_raft_presenter::msg::{BranchMsg, Msg, PlaybackMsg, ViewMsg};
+use mini_raft_presenter::panels::timeline::view::{BranchView, TimelineView};
 use wasm_bindgen_test::wasm_bindgen_test;
 
 use super::Timeline;
 use super::branches::Branches;
-use super::view::{BranchView, TimelineView};
-use crate::msg::{BranchMsg, Msg, PlaybackMsg, ViewMsg};
 use crate::test_support::{Mounted, attribute, settled};
 
 #[wasm_bindgen_test]

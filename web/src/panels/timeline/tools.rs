@@ -1,11 +1,11 @@
 //! The buttons beside the strip: undo and redo, the branches, ten seconds on, the previous and next event, and zoom.
 
 use leptos::prelude::*;
+use mini_raft_presenter::msg::{BranchMsg, Direction, Msg, PlaybackMsg, SelectionMsg};
 
 use super::branches::Branches;
 use super::{TimelineState, ZOOM};
 use crate::browser;
-use crate::msg::{BranchMsg, Direction, Msg, PlaybackMsg, SelectionMsg};
 use crate::state::{use_dispatcher, use_shared};
 use crate::ui::{Glyph, Icon};
 

@@ -2,13 +2,13 @@
 
 use leptos::prelude::*;
 use mini_raft_course::parts::Part;
+use mini_raft_presenter::msg::PlaybackMsg;
+use mini_raft_presenter::panels::timeline::draw::{Label, labels, leader_labels, paths};
+use mini_raft_presenter::text;
 use web_sys::{KeyboardEvent, MouseEvent, PointerEvent, WheelEvent};
 
-use super::draw::{Label, labels, leader_labels, paths};
 use super::{TimelineState, ZOOM};
-use crate::msg::PlaybackMsg;
 use crate::state::use_shared;
-use crate::text;
 use crate::ui::{For, Paths, handler_of, position_in_handler, watch_size, wheel_turn};
 
 /// Step of an arrow key, and of Page Up and Page Down, as a fraction of the span in view.

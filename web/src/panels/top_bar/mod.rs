@@ -1,20 +1,20 @@
 //! The top bar: the name, the views, share and help. The laboratory adds the scenario, its seed, the checks and the theme.
 
-#[cfg(all(test, target_arch = "wasm32"))]
+#[cfg(test)]
 mod tests;
 
 use leptos::html;
 use leptos::prelude::*;
 use mini_raft_course::parts::Part;
+use mini_raft_presenter::model::PageView;
+use mini_raft_presenter::msg::{LibraryMsg, Msg};
+use mini_raft_presenter::text;
 use web_sys::{MouseEvent, SubmitEvent};
 
 use super::checks::Checks;
 use super::scenarios::ScenarioMenu;
 use super::source::Source;
-use crate::model::PageView;
-use crate::msg::{LibraryMsg, Msg};
 use crate::state::{ColourTheme, remember_view, use_dispatcher, use_preferences, use_shared};
-use crate::text;
 use crate::ui::{Glyph, Icon};
 
 /// The error message for an invalid seed.

@@ -1,12 +1,12 @@
 //! Tests of the top bar in a real browser.
 
 use leptos::prelude::*;
+use mini_raft_presenter::msg::{LibraryMsg, Msg};
 use wasm_bindgen::JsCast;
 use wasm_bindgen_test::wasm_bindgen_test;
 use web_sys::HtmlInputElement;
 
 use super::Seed;
-use crate::msg::{LibraryMsg, Msg};
 use crate::test_support::{Mounted, attribute, settled};
 
 /// An invalid seed is refused with a message at the field, and the run continues.

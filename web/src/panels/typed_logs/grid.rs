@@ -2,13 +2,13 @@
 
 use leptos::prelude::*;
 use mini_raft_course::typed_logs::{ENTRIES_MAX, SERVERS_MAX};
+use mini_raft_presenter::model::hue;
+use mini_raft_presenter::panels::typed_logs::edit::{Change, Edit};
+use mini_raft_presenter::panels::typed_logs::view::{RowView, TypedView};
 use web_sys::KeyboardEvent;
 
 use super::Editor;
-use super::edit::{Change, Edit};
-use super::view::{RowView, TypedView};
 use crate::browser;
-use crate::model::hue;
 use crate::ui::{For, handler_of};
 
 /// The logs, and the buttons that add and remove servers.
@@ -69,7 +69,7 @@ fn Row(server: usize, view: Memo<TypedView>, editor: Editor) -> impl IntoView {
         <div class="typed-row" role="group" aria-label=move || row.read().name.clone() data-down=move || row.read().is_down.to_string() on:keydown=walk>
             <span class="typed-name" translate="no">{move || row.read().name.clone()}</span>
             <span class="lesson-log">
-                <For each=move || 0..length.get() key=|place| *place children=move |place| view! { <Cell server place row editor/> }/>
+                <For each=move || 0..length.get() key=|column| *column children=move |column| view! { <Cell server column row editor/> }/>
             </span>
             <span class="typed-tools">
                 <small>{move || row.read().term.clone()}</small>
@@ -88,8 +88,8 @@ fn Row(server: usize, view: Memo<TypedView>, editor: Editor) -> impl IntoView {
 }
 
 #[component]
-fn Cell(server: usize, place: usize, row: Memo<RowView>, editor: Editor) -> impl IntoView {
-    let cell = Memo::new(move |_| row.read().cells.get(place).cloned().unwrap_or_default());
+fn Cell(server: usize, column: usize, row: Memo<RowView>, editor: Editor) -> impl IntoView {
+    let cell = Memo::new(move |_| row.read().cells.get(column).cloned().unwrap_or_default());
     let change = move |change: Change| editor.apply(Edit::Server(server, change));
     let press = move |event: KeyboardEvent| {
         let term = cell.read_untracked().term;
@@ -100,11 +100,11 @@ fn Cell(server: usize, place: usize, row: Memo<RowView>, editor: Editor) -> impl
         };
         if let Some(term) = term {
             event.prevent_default();
-            change(Change::Set { place, term });
+            change(Change::Set { column, term });
         }
     };
     view! {
-        <button type="button" tabindex="-1" aria-label=move || cell.read().label.clone() on:click=move |_| change(Change::Raise { place }) on:keydown=press>
+        <button type="button" tabindex="-1" aria-label=move || cell.read().label.clone() on:click=move |_| change(Change::Raise { column }) on:keydown=press>
             <i data-hue=move || hue(cell.read().term) data-fate=move || cell.read().fate>
                 {move || Some(cell.read().term).filter(|term| *term > 0).map_or("·".to_owned(), |term| term.to_string())}
             </i>

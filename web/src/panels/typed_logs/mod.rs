@@ -2,18 +2,17 @@
 //!
 //! The text is the only state. A click changes the logs that were read from it, and writes them as a new text.
 
-mod edit;
 mod grid;
-mod strings;
-mod view;
 
 use leptos::prelude::*;
+use mini_raft_presenter::msg::{Msg, PlaybackMsg};
+use mini_raft_presenter::panels::typed_logs::edit::Edit;
+use mini_raft_presenter::panels::typed_logs::strings;
+use mini_raft_presenter::panels::typed_logs::view;
+use mini_raft_presenter::panels::typed_logs::view::{Start, TypedView, scenario, typed_view};
 
-use self::edit::Edit;
 use self::grid::Grid;
-use self::view::{Start, TypedView, scenario, typed_view};
 use crate::browser;
-use crate::msg::{Msg, PlaybackMsg};
 use crate::state::{is_small_window, use_dispatcher, use_preferences};
 use crate::ui::{CopyField, Modal};
 

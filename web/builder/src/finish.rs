@@ -1,0 +1,142 @@
+//! Prepares a page for publication: adds its scripts, its style sheet, a strict Content-Security-Policy, the worker
+//! that makes the page work offline, and compressed copies of all files.
+
+use std::fs;
+use std::path::Path;
+
+use anyhow::{Context, Result};
+use data_encoding::BASE64;
+use sha2::{Digest, Sha256};
+
+use crate::compress::compress_all;
+use crate::effort::Effort;
+use crate::files::{files_in, fingerprint, read, write, write_named};
+use crate::html::{tags, without_comments};
+use crate::program::add_program;
+use crate::style::add_style;
+
+/// The comment in `index.html` that marks the place of the policy. It comes early, so that the policy covers everything
+/// after it.
+const POLICY_MARKER: &str = "<!-- The Content-Security-Policy comes here";
+
+/// Finishes the page in `folder`, which trunk or [`crate::build`] has built.
+pub(crate) fn finish(root: &Path, folder: &Path, effort: Effort) -> Result<()> {
+    add_program(root, folder)?;
+    add_style(root, folder)?;
+    let page = folder.join("index.html");
+    let html = add_offline_script(&read(&page)?, root, folder)?;
+    let html = without_comments(&add_policy(&html)?);
+    write(&page, &html)?;
+    write_offline_worker(root, folder)?;
+    compress_all(folder, effort)
+}
+
+/// Whether this page has the script with which `trunk serve` reloads it.
+pub(crate) fn is_for_trunk_serve(html: &str) -> bool {
+    html.contains("__TRUNK_ADDRESS__")
+}
+
+/// Adds the script that starts the worker of [`write_offline_worker`].
+fn add_offline_script(html: &str, root: &Path, folder: &Path) -> Result<String> {
+    let name = write_named(folder, "offline", "js", &read(&root.join("web/offline/register.js"))?)?;
+    let script = format!("<script type=\"module\" src=\"./{name}\"></script>\n  </head>");
+    Ok(html.replacen("</head>", &script, 1))
+}
+
+/// Adds the policy. It allows inline scripts, such as the one that starts the wasm, by their hashes.
+fn add_policy(html: &str) -> Result<String> {
+    if is_for_trunk_serve(html) {
+        println!(
+            "no Content-Security-Policy: trunk changes its script for reloading while it serves the page"
+        );
+        return Ok(html.to_owned());
+    }
+    let inline = tags(html, "script").into_iter().filter(|script| script.attribute("src").is_none());
+    let hashes: String = inline
+        .filter_map(|script| html[script.span.end..].split_once("</script>"))
+        .map(|(text, _)| format!(" 'sha256-{}'", BASE64.encode(&Sha256::digest(text))))
+        .collect();
+    let policy = [
+        "default-src 'none'",
+        &format!("script-src 'self' 'wasm-unsafe-eval'{hashes}"),
+        "style-src 'self'",
+        // The page draws a picture of the stage from a blob.
+        "img-src 'self' blob:",
+        "font-src 'self'",
+        "connect-src 'self'",
+        "worker-src 'self'",
+        "manifest-src 'self'",
+        "base-uri 'none'",
+        "form-action 'none'",
+    ]
+    .join("; ");
+    let offset = html.find(POLICY_MARKER).context("index.html has lost the comment at the policy's place")?;
+    let meta = format!("<meta http-equiv=\"Content-Security-Policy\" content=\"{policy}\" />\n    ");
+    Ok(format!("{}{meta}{}", &html[..offset], &html[offset..]))
+}
+
+/// Writes `sw.js`, the worker that caches all files that are in the folder at this point.
+fn write_offline_worker(root: &Path, folder: &Path) -> Result<()> {
+    let mut files = files_in(folder)?;
+    files.sort();
+    let mut contents = Vec::new();
+    let mut names = Vec::new();
+    for file in &files {
+        contents.extend(fs::read(file)?);
+        let name = file.strip_prefix(folder)?.to_str().context("a file's name is not UTF-8")?;
+        // Browsers request the folder, not index.html by name.
+        names.push(format!("\"./{}\"", if name == "index.html" { "" } else { name }));
+    }
+    let worker = read(&root.join("web/offline/sw.js"))?
+        .replace("const FILES = []", &format!("const FILES = [{}]", names.join(",")))
+        .replace("const FINGERPRINT = \"\"", &format!("const FINGERPRINT = \"{}\"", fingerprint(&contents)));
+    write(&folder.join("sw.js"), &worker)
+}
+
+#[cfg(test)]
+mod tests {
+    use std::{env, fs, process};
+
+    use super::{Effort, finish, read};
+    use crate::root;
+
+    const BUILT: &str = "<html><head>\n<!-- The Content-Security-Policy comes here. -->\n\
+        <!-- The scripts that start the program come here. -->\n\
+        <!-- The style sheet comes here. -->\n\
+        <script type=\"module\">start()</script>\n</head></html>\n";
+
+    #[test]
+    fn a_finished_page_has_one_style_sheet_a_policy_and_a_worker_that_knows_every_file() {
+        let folder = env::temp_dir().join(format!("mini-raft-page-builder-{}", process::id()));
+        let folder = folder.as_path();
+        fs::create_dir(folder).unwrap();
+        fs::write(folder.join("index.html"), BUILT).unwrap();
+        fs::write(folder.join("program_bg.wasm"), [0; 1000]).unwrap();
+        finish(&root(), folder, Effort::Quick).unwrap();
+
+        let mut names: Vec<String> = fs::read_dir(folder)
+            .unwrap()
+            .map(|entry| entry.unwrap().file_name().into_string().unwrap())
+            .collect();
+        assert!(names.contains(&"program_bg.wasm.br".to_owned()), "{names:?}");
+        names.retain(|name| !name.ends_with(".br") && !name.ends_with(".gz"));
+        names.sort();
+        let [_, offline, wasm, style, worker] = &names[..] else { panic!("{names:?}") };
+        assert_eq!(worker, "sw.js");
+
+        let html = read(&folder.join("index.html")).unwrap();
+        assert!(html.contains(&format!("<link rel=\"stylesheet\" href=\"./{style}\" />")), "{html}");
+        // The hash of `start()`, by `openssl dgst -sha256 -binary | base64`.
+        assert!(html.contains("'sha256-DIm7WJS6ZKDYe5qFLPy+h4JFI9Bol5QmYC57mt3Fb00='"), "{html}");
+        assert!(html.contains("data-program=\"./program_bg.wasm\" data-bytes=\"1000\""), "{html}");
+        assert!(!html.contains("<!--"), "{html}");
+
+        let worker = read(&folder.join(worker)).unwrap();
+        assert!(
+            worker.contains(&format!("FILES = [\"./\",\"./{offline}\",\"./{wasm}\",\"./{style}\"]")),
+            "{worker}"
+        );
+        assert!(!worker.contains("FINGERPRINT = \"\""), "{worker}");
+        fs::remove_dir_all(folder).unwrap();
+    }
+}

@@ -1,0 +1,54 @@
+//! Builds the page without trunk, and finishes a page that trunk has built.
+//!
+//! ```text
+//! mini-raft-page-builder build FOLDER [quick]   builds the page into FOLDER (`quick`: in less time, but larger and slower)
+//! mini-raft-page-builder serve PORT             builds the page, and serves it on 127.0.0.1
+//! mini-raft-page-builder trunk-hook             completes the page that trunk has built
+//! ```
+
+#[cfg(feature = "build")]
+mod build;
+mod compress;
+mod effort;
+mod files;
+mod finish;
+mod html;
+mod program;
+mod rustflags;
+#[cfg(feature = "build")]
+mod serve;
+mod style;
+mod trunk;
+
+use std::path::PathBuf;
+
+use anyhow::{Result, bail};
+#[cfg(feature = "build")]
+use effort::Effort;
+
+fn main() -> Result<()> {
+    let arguments: Vec<String> = std::env::args().skip(1).collect();
+    let arguments: Vec<&str> = arguments.iter().map(String::as_str).collect();
+    match arguments[..] {
+        ["trunk-hook"] => trunk::post_build(&root()),
+        #[cfg(feature = "build")]
+        ["build", folder] => build::build(&root(), folder.as_ref(), Effort::Full),
+        #[cfg(feature = "build")]
+        ["build", folder, "quick"] => build::build(&root(), folder.as_ref(), Effort::Quick),
+        #[cfg(feature = "build")]
+        ["serve", port] => {
+            let Ok(port) = port.parse() else { bail!("{port} is no port") };
+            let server = serve::listen(port)?;
+            let folder = build::target_folder(&root())?.join("serve");
+            build::build(&root(), &folder, Effort::Quick)?;
+            serve::serve(&server, &folder)
+        }
+        _ => bail!("usage: mini-raft-page-builder build FOLDER [quick] | serve PORT | trunk-hook"),
+    }
+}
+
+/// The root folder of the workspace in which Cargo has started this program. It may have been compiled in another one.
+fn root() -> PathBuf {
+    let package = PathBuf::from(std::env::var_os("CARGO_MANIFEST_DIR").expect("Cargo starts this program"));
+    package.ancestors().nth(2).expect("the package is in the workspace").to_path_buf()
+}

@@ -1,0 +1,63 @@
+//! Joins all style sheets in `style/` into one, so that a new sheet needs no link in `index.html`.
+
+use std::path::Path;
+
+use anyhow::{Context, Result};
+
+use crate::files::{files_in, read, write, write_named};
+
+/// The comment in `index.html` that marks the place of the link.
+const MARKER: &str = "<!-- The style sheet comes here";
+/// The sheets on which those of the panels build, and those that override them. Between equally specific rules, the
+/// later one wins.
+const FIRST: [&str; 4] = ["tokens.css", "base.css", "layout.css", "parts.css"];
+const LAST: [&str; 3] = ["embed.css", "projector.css", "handout.css"];
+
+/// Writes the joined sheet into `folder`, and links it in the page there.
+pub(crate) fn add_style(root: &Path, folder: &Path) -> Result<()> {
+    let name = write_named(folder, "style", "css", &joined(&root.join("style"))?)?;
+    let page = folder.join("index.html");
+    let mut html = read(&page)?;
+    let offset = html.find(MARKER).context("index.html has lost the comment at the style sheet's place")?;
+    html.insert_str(offset, &format!("<link rel=\"stylesheet\" href=\"./{name}\" />\n    "));
+    write(&page, &html)
+}
+
+/// Returns the rules of all sheets in this folder. Those of the panels come in alphabetical order.
+fn joined(style: &Path) -> Result<String> {
+    let (first, last) = (FIRST.map(|name| style.join(name)), LAST.map(|name| style.join(name)));
+    let mut panels = files_in(style)?;
+    panels.retain(|file| file.extension() == Some("css".as_ref()));
+    panels.retain(|sheet| !first.contains(sheet) && !last.contains(sheet));
+    // As text, `stage.css` comes before `stage/menu.css`, which builds on it.
+    panels.sort_by(|one, other| one.as_os_str().cmp(other.as_os_str()));
+    first.iter().chain(&panels).chain(&last).map(|sheet| Ok(compact(&read(sheet)?))).collect()
+}
+
+/// Returns a style sheet without its comments, its indentation and its empty lines.
+fn compact(css: &str) -> String {
+    let mut parts = css.split("/*");
+    let first = parts.next().unwrap_or_default();
+    let rules: String =
+        [first].into_iter().chain(parts.filter_map(|part| Some(part.split_once("*/")?.1))).collect();
+    rules.lines().map(str::trim).filter(|line| !line.is_empty()).flat_map(|line| [line, "\n"]).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use std::{env, fs, process};
+
+    use super::{FIRST, LAST, joined};
+
+    #[test]
+    fn the_sheets_of_panels_come_between_the_shared_ones_and_lose_their_comments() {
+        let style = env::temp_dir().join(format!("mini-raft-style-{}", process::id()));
+        fs::create_dir_all(style.join("stage")).unwrap();
+        let names = [&FIRST[..], &["author.css", "stage.css", "stage/menu.css"], &LAST].concat();
+        for name in names.iter().chain(&[".stage.css.swp"]) {
+            fs::write(style.join(name), format!("/* Why. */\n\n  {name}\n")).unwrap();
+        }
+        assert_eq!(joined(&style).unwrap(), names.join("\n") + "\n");
+        fs::remove_dir_all(style).unwrap();
+    }
+}

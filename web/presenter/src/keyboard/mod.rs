@@ -1,0 +1,4 @@
+//! What the keyboard shortcuts mean.
+
+pub mod keys;
+pub mod layout;

@@ -1,0 +1,45 @@
+//! Everything that the page shows and does, as plain values: no Leptos and no browser, so its tests run natively.
+//!
+//! A [`msg::Msg`] changes the [`session::PageSession`]. The [`model`] and the [`panels`] derive view models from that,
+//! with the sentences of [`text`], and the components of `mini-raft-web` draw them. Only that crate uses this one, so
+//! nothing here is a stable interface.
+//!
+//! # What the page remembers of a run
+//! | Method of [`session::ActiveRun`] | Content | Also after the moment on the screen? |
+//! |---|---|---|
+//! | `world()` | the state at that moment | no |
+//! | `past()` | the latest 2,000 events, and a few hundred older ones that explain something | no |
+//! | `branch_milestones()` | the latest 4,000 role changes, votes, crashes and requests of the branch | yes |
+//! | `timeline_summary()` | a summary of the branch for the timeline: leaders, marks, commits | yes |
+//!
+//! - An hour has a million events, so after a long jump, the session replays the run to fill `past()`.
+//! - `RunHandle::view` makes a memo of a pure function of the session. The page computes it only while its panel is
+//!   visible: as time passes, at each event, or, for text, eight times a second. Logs, state machines and the timeline
+//!   are computed even while a style hides them, because scripts rely on their `data-` attributes.
+//! - A branch is a copy of the journal up to some moment, with other commands after it. Branches share checkpoints up to
+//!   the first difference. At most twelve are kept; a new one replaces the oldest without a name.
+//! - Each future of *What if …* adds one step to the journal, `chance` with a seed, so it can be opened as a branch. A
+//!   worker computes the futures from the run in the form of a share link.
+//! - The page of a node plays `/v1/cluster/events` with a delay of a tenth of a second. If it falls three seconds behind, it
+//!   skips the missed events, and the timeline shows a gap. If it does not read for a second, the node ends the stream.
+
+pub mod keyboard;
+pub mod model;
+pub mod msg;
+pub mod panels;
+#[cfg(test)]
+mod random_runs;
+pub mod session;
+pub mod text;
+
+/// The few items of the core that components may name. Their crate does not depend on the core, so they cannot build
+/// or match a node, a message or an event of Raft.
+pub mod shared {
+    pub use mini_raft_audit::{Evidence, Finding, Hint};
+    pub use mini_raft_core::check::Property;
+    pub use mini_raft_core::kv::Op;
+    pub use mini_raft_core::scenario::library;
+    pub use mini_raft_core::scenario::link::text_to_link;
+    pub use mini_raft_core::text::from_utf8;
+    pub use mini_raft_core::time::Micros;
+}

@@ -1,0 +1,232 @@
+//! Decides which statement the caption shows, and for how long.
+//!
+//! A statement stays until it has been read. If a state ends before that, its sentence turns into the past tense. Then
+//! the most important thing that has happened meanwhile follows, and the rest is skipped. Nobody reads the same lesson
+//! again and again, so once it has been read, only the fact before it takes time. That lets the caption keep up.
+
+use mini_raft_core::raft::{Fact, RoleName};
+use mini_raft_core::sim::{Event, EventKind};
+use mini_raft_core::time::Micros;
+use mini_raft_core::timeline::BranchId;
+
+use super::news::{news, recent_events};
+use super::statement::{Importance, News, State, Statement};
+use super::states::states;
+use super::strings::{Tense, announcement, fact_and_lesson};
+use crate::model::RunSource;
+use crate::model::election::slow_network;
+use crate::session::PageSession;
+
+/// The time to notice a new sentence, and to read each of its characters, in real milliseconds.
+const NOTICE_MS: f64 = 500.0;
+const CHARACTER_MS: f64 = 38.0;
+/// The time for a state that was read before, and has held since.
+const REPEAT_MS: f64 = 1_000.0;
+/// The greatest age of news while the run plays, in real milliseconds.
+const NEWS_AGE_MS_MAX: f64 = 7_000.0;
+/// The greatest age of news at a moment to which the user has jumped.
+const MOMENT: Micros = Micros::from_millis(20);
+
+/// What the caption shows.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Line {
+    pub(super) statement: Statement,
+    /// [`Tense::Past`] for a state that has ended.
+    pub(super) tense: Tense,
+}
+
+/// The memory of the caption.
+#[derive(Default)]
+pub struct Narrator {
+    line: Option<Line>,
+    /// The real time at which the line has been read.
+    read_at_ms: f64,
+    /// The lesson of the line, until it has been read.
+    unread_lesson: Option<String>,
+    /// The lessons that have been read.
+    lessons: Vec<String>,
+    /// Where the run was at the last update.
+    position: Option<Position>,
+    /// The number of the first event that may still be news.
+    news_from: u64,
+    /// The states that were shown, and have held since.
+    known: Vec<State>,
+    /// The state that stops the cluster.
+    obstacle: Option<State>,
+}
+
+/// A moment of a branch of a run.
+#[derive(Clone, Copy, PartialEq)]
+struct Position {
+    run: u64,
+    branch: BranchId,
+    now: Micros,
+    events: u64,
+    commands: usize,
+}
+
+impl Position {
+    fn of(session: &PageSession) -> Position {
+        let run = session.run();
+        Position {
+            run: run.id(),
+            branch: run.branches().current().id,
+            now: run.now(),
+            events: run.event_count(),
+            commands: run.present().journal().len(),
+        }
+    }
+
+    /// Whether playing can lead from that position to this one.
+    fn follows(self, earlier: Position) -> bool {
+        (self.run, self.branch) == (earlier.run, earlier.branch)
+            && self.now >= earlier.now
+            && self.events >= earlier.events
+    }
+}
+
+impl Narrator {
+    /// Returns the line to show at this real time. While it `is_held`, it changes only to stay true.
+    pub fn update(&mut self, session: &PageSession, now_ms: f64, is_held: bool) -> Line {
+        self.lessons.extend(self.unread_lesson.take_if(|_| now_ms >= self.read_at_ms));
+        let states = states(session.world(), session.past());
+        self.obstacle = match &states[0] {
+            state if state.is_deadlock() || matches!(state, State::TooSlow(_)) => Some(state.clone()),
+            // Leaders come and go while messages are too slow, and the obstacle is not new each time.
+            _ => self
+                .obstacle
+                .take()
+                .filter(|it| matches!(it, State::TooSlow(_)) && slow_network(session.world()).is_some()),
+        };
+        self.known.retain(|known| states.iter().any(|state| state.is_like(known)));
+        let (position, is_playing) = (Position::of(session), session.player.is_playing());
+        let before = self.position.replace(position);
+        let before =
+            before.filter(|before| if is_playing { position.follows(*before) } else { position == *before });
+        let (Some(before), Some(line)) = (before, self.line.take()) else {
+            self.known.clear();
+            return self.show(at_this_moment(session, &states), position.events, session, now_ms);
+        };
+        let line = kept_true(line, &states);
+        let has_acted = has_acted(session, before);
+        if has_acted {
+            (self.news_from, self.read_at_ms) = (before.events, now_ms);
+            self.unread_lesson = None;
+        }
+        // Nobody needs to finish reading that nothing happened, once something does.
+        let is_pointless = line.tense == Tense::Past
+            && matches!(&line.statement, Statement::State(state) if state.is_background());
+        if is_pointless || (now_ms >= self.read_at_ms && !is_held) {
+            let (next, news_from) = match is_playing {
+                true => self.next(session, &states),
+                false => (at_this_moment(session, &states), position.events),
+            };
+            if next != line.statement || line.tense == Tense::Past {
+                return self.show(next, news_from, session, now_ms);
+            }
+            self.news_from = news_from;
+        }
+        self.line.insert(line).clone()
+    }
+
+    /// Returns what stops the cluster, for screen readers. Empty if nothing does.
+    pub fn announcement(&self) -> &'static str {
+        self.obstacle.as_ref().map_or("", announcement)
+    }
+
+    /// Returns the real time until the line has been read, unless it has been.
+    pub fn unread_ms(&self, now_ms: f64) -> Option<f64> {
+        Some(self.read_at_ms - now_ms).filter(|left| *left > 0.0)
+    }
+
+    fn show(&mut self, statement: Statement, news_from: u64, session: &PageSession, now_ms: f64) -> Line {
+        let line = Line { statement, tense: Tense::Present };
+        let (fact, lesson) = fact_and_lesson(&line.statement, line.tense, session.world());
+        self.unread_lesson = Some(lesson).filter(|lesson| !self.lessons.contains(lesson));
+        let length = fact.chars().count() + self.unread_lesson.as_ref().map_or(0, String::len);
+        self.read_at_ms = now_ms + NOTICE_MS + CHARACTER_MS * length as f64;
+        match &line.statement {
+            Statement::State(state) if self.is_known(state) => {
+                (self.read_at_ms, self.unread_lesson) = (now_ms + REPEAT_MS, None);
+            }
+            Statement::State(state) => self.known.push(state.clone()),
+            Statement::News(_) => {}
+        }
+        self.news_from = news_from;
+        self.line.insert(line).clone()
+    }
+
+    fn is_known(&self, state: &State) -> bool {
+        self.known.iter().any(|known| known.is_like(state))
+    }
+
+    /// Returns the next statement while the run plays, and the number of the first event that is still news after it.
+    fn next(&self, session: &PageSession, states: &[State]) -> (Statement, u64) {
+        let (world, past) = (session.world(), session.past());
+        let age_max = Micros::from_millis_f64(NEWS_AGE_MS_MAX * session.player.playback.speed());
+        let events =
+            recent_events(past, &|event| event.seq >= self.news_from && event.at + age_max >= world.now());
+        let all = events.into_iter().rev().filter_map(|event| Some((news(event, world, past)?, event.seq)));
+        // Of equally important news, this takes the latest.
+        let best =
+            all.filter(|(news, _)| is_worth_telling(news, states)).max_by_key(|(news, _)| news.importance());
+        let unknown = states.iter().find(|state| !state.is_routine() && !self.is_known(state));
+        match (best, unknown) {
+            (Some((news, seq)), _) if unknown.is_none() || news.importance() > Importance::Routine => {
+                (Statement::News(news), seq + 1)
+            }
+            _ if states[0].is_deadlock() => (Statement::State(states[0].clone()), world.event_count()),
+            (_, unknown) => (Statement::State(unknown.unwrap_or(&states[0]).clone()), self.news_from),
+        }
+    }
+}
+
+/// Returns the statement about the present moment, for somebody who has not seen what led to it.
+fn at_this_moment(session: &PageSession, states: &[State]) -> Statement {
+    let (world, past) = (session.world(), session.past());
+    let events = recent_events(past, &|event| event.at + MOMENT >= world.now());
+    let latest = events
+        .into_iter()
+        .take_while(|event| !begins_election(event))
+        .find_map(|event| news(event, world, past));
+    match latest.filter(|news| is_worth_telling(news, states)) {
+        Some(news) => Statement::News(news),
+        None => Statement::State(states[0].clone()),
+    }
+}
+
+/// Returns the line with the present counts of its state, or in the past tense if the state has ended.
+fn kept_true(line: Line, states: &[State]) -> Line {
+    let (Statement::State(shown), Tense::Present) = (&line.statement, line.tense) else { return line };
+    match states.iter().find(|state| state.is_like(shown)) {
+        Some(state) => Line { statement: Statement::State(state.clone()), ..line },
+        None => Line { tense: Tense::Past, ..line },
+    }
+}
+
+/// Whether the user has done something to the cluster since this position.
+fn has_acted(session: &PageSession, since: Position) -> bool {
+    let run = session.run().present();
+    if matches!(session.source(), RunSource::Live { .. }) {
+        // A real cluster has no scenario, and reports what was done to it.
+        let (world, past) = (session.world(), session.past());
+        let events = recent_events(past, &|event| event.seq >= since.events);
+        return events
+            .iter()
+            .filter_map(|event| news(event, world, past))
+            .any(|it| it.importance() == Importance::Action);
+    }
+    run.journal().len() > since.commands && run.last_deed().is_some_and(|deed| deed.place >= since.commands)
+}
+
+/// In a deadlock, the deadlock is the answer to most actions, and the rest no longer matters.
+fn is_worth_telling(news: &News, states: &[State]) -> bool {
+    !states[0].is_deadlock() || matches!(news, News::Violation | News::Requested { .. } | News::Wiped { .. })
+}
+
+fn begins_election(event: &Event) -> bool {
+    matches!(
+        event.kind,
+        EventKind::Fact(Fact::RoleChanged { to: RoleName::Candidate | RoleName::PreCandidate, .. })
+    )
+}

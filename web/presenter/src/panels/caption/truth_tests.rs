@@ -1,0 +1,455 @@
+//! The caption is true at every moment of random runs with faults. A `Witness` that sees only the events judges it.
+
+use mini_raft_core::raft::{Configuration, Fact, NodeId, Payload, RoleName, RoleReason, Term};
+use mini_raft_core::sim::{Command, Event, EventKind, Status, Target};
+
+use super::narrator::{Line, Narrator};
+use super::statement::{News, Quorum, State, Statement};
+use super::states::{op_of, states};
+use super::strings::{Tense, wording};
+use crate::model::PageView;
+use crate::msg::{ClusterMsg, LibraryMsg, Msg, PlaybackMsg};
+use crate::random_runs::witness::{Server, Witness, is_majority};
+use crate::random_runs::{
+    FRAME_MS, FRAMES, PAPER, RandomRun, Verdicts, latency, playing, scenario, seeds, set,
+};
+use crate::session::PageSession;
+
+/// The number of characters that fit into the caption.
+const LENGTH_MAX: usize = 150;
+
+/// A page with its caption.
+struct Page {
+    session: PageSession,
+    narrator: Narrator,
+    now_ms: f64,
+    is_held: bool,
+}
+
+impl Page {
+    fn of(session: PageSession) -> Page {
+        Page { session, narrator: Narrator::default(), now_ms: 0.0, is_held: false }
+    }
+
+    /// Plays the Raft of the paper with five servers, at this speed.
+    fn new(speed: f64) -> Page {
+        Page::of(playing(&scenario(1, 5, PAPER), speed))
+    }
+
+    /// Plays the Raft of the paper until the caption says that a server leads.
+    fn led(speed: f64) -> (Page, NodeId) {
+        let mut page = Page::new(speed);
+        page.play_until(|statement| matches!(statement, Statement::State(State::Leading { .. })));
+        let leader = page.session.world().leader().expect("the caption says so");
+        (page, leader)
+    }
+
+    fn frame(&mut self) -> Line {
+        self.now_ms += FRAME_MS;
+        self.session.advance(FRAME_MS, || false);
+        self.narrator.update(&self.session, self.now_ms, self.is_held)
+    }
+
+    fn after(&mut self, msg: impl Into<Msg>) -> Statement {
+        self.session.update(msg);
+        self.frame().statement
+    }
+
+    fn play_until(&mut self, is_it: impl Fn(&Statement) -> bool) -> Line {
+        (0..3_000).map(|_| self.frame()).find(|line| is_it(&line.statement)).expect("the caption says it")
+    }
+
+    fn text(&self, line: &Line) -> String {
+        wording(&line.statement, line.tense, self.session.world())
+    }
+}
+
+impl Witness {
+    fn confirms_state(&self, state: &State) -> bool {
+        let count =
+            |ids: &[NodeId], holds: &dyn Fn(NodeId) -> bool| ids.iter().filter(|id| holds(**id)).count();
+        let nobody_leads = !self.ids().any(|id| self.leads(id));
+        let stands_in =
+            |id: &NodeId, term| self.is(*id, RoleName::Candidate) && self.server(*id).term == term;
+        let quorum_of = |id| {
+            let configuration = self.configuration(id);
+            let voters = configuration.voters().len();
+            (!configuration.is_joint()).then_some(Quorum { needed: voters / 2 + 1, voters })
+        };
+        // Servers may differ about the voters.
+        let of_some_voters = |holds: &dyn Fn(&[NodeId]) -> bool| {
+            self.ids().map(|id| self.configuration(id)).any(|it| holds(it.voters()) || holds(it.outgoing()))
+        };
+        let is_wiped = |id| self.server(id).is_wiped;
+        match *state {
+            State::TooFewRunning { running, voters, has_lost_disks, missing } => {
+                let could_return = |it: &Server| {
+                    !it.is_wiped && if missing == Status::Paused { it.is_paused } else { it.is_down }
+                };
+                let has_counts = |ids: &[NodeId]| {
+                    (running, has_lost_disks)
+                        == (count(ids, &|id| self.counts(id)), count(ids, &is_wiped) > 0)
+                        && (running == 0 || voters == ids.len())
+                };
+                nobody_leads
+                    && 2 * running <= voters
+                    && of_some_voters(&has_counts)
+                    && self.servers.iter().any(could_return)
+            }
+            State::DisksLost { lost, voters } => {
+                self.has_too_few_disks()
+                    && of_some_voters(&|ids| (lost, voters) == (count(ids, &is_wiped), ids.len()))
+            }
+            State::Disconnected => {
+                nobody_leads
+                    && self.links.keys().any(|(from, to)| !self.works(*from, *to))
+                    && of_some_voters(&|ids| 2 * count(ids, &|id| self.counts(id)) > ids.len())
+            }
+            State::TooSlow(slow) => nobody_leads && self.confirms_slow_network(slow),
+            State::Candidate { node, votes, quorum, has_timed_out } => {
+                let server = self.server(node);
+                let voters = self.configuration(node).all_voters();
+                self.is(node, RoleName::Candidate)
+                    && votes == count(&voters, &|id| id == node || server.granted.contains(&id))
+                    && quorum == quorum_of(node)
+                    && has_timed_out == server.has_timed_out
+            }
+            State::PreCandidate { node } => {
+                self.is(node, RoleName::PreCandidate) && self.server(node).has_timed_out
+            }
+            State::Rivals { ref nodes, term } => {
+                nodes.len() > 1 && nodes.iter().all(|id| stands_in(id, term))
+            }
+            State::SplitVote { ref nodes, term } => {
+                let has_won = |rival: NodeId| {
+                    let votes = |id| {
+                        self.runs(id)
+                            && (self.server(id).term, self.server(id).voted_for) == (term, Some(rival))
+                    };
+                    is_majority(&self.configuration(rival), votes)
+                };
+                nodes.len() > 1 && nodes.iter().all(|id| stands_in(id, term) && !has_won(*id))
+            }
+            State::Refused { node } => {
+                self.is(node, RoleName::Candidate)
+                    && !is_majority(&self.configuration(node), |id| !self.server(node).denied.contains(&id))
+            }
+            State::Copying { leader, ref op, quorum } => {
+                let server = self.server(leader);
+                let uncommitted = self.entries.range(..=server.last).rev().map(|(_, entry)| entry);
+                let mut own = uncommitted.take_while(|it| it.term == server.term && it.index > server.commit);
+                self.leads(leader)
+                    && Some(quorum) == quorum_of(leader)
+                    && own.any(|entry| op_of(entry).as_ref() == Some(op))
+            }
+            State::Joint { leader, old, new } => {
+                let configuration = self.configuration(leader);
+                self.leads(leader)
+                    && (old, new) == (configuration.outgoing().len(), configuration.voters().len())
+            }
+            State::Behind { node, leader } => {
+                self.leads(leader) && self.server(node).last.index < self.server(leader).commit
+            }
+            State::LeaderCutOff { leader } => self.is(leader, RoleName::Leader) && !self.has_majority(leader),
+            State::OldLeader { old, new } => {
+                self.leads(new)
+                    && self.confirms_state(&State::LeaderCutOff { leader: old })
+                    && self.server(old).term < self.server(new).term
+            }
+            State::CandidateCutOff { node, term } => stands_in(&node, term) && !self.has_majority(node),
+            State::FollowerCutOff { node, leader } => {
+                self.leads(leader) && self.cuts.contains(&(leader, node))
+            }
+            State::LeaderPaused { leader } => {
+                self.server(leader).is_paused && self.server(leader).role == Some(RoleName::Leader)
+            }
+            State::NoLeader => self.servers.iter().all(|it| it.role != Some(RoleName::Leader)),
+            State::Degraded { leader, running, voters } => {
+                let all = self.configuration(leader).all_voters();
+                self.leads(leader)
+                    && (running, voters) == (count(&all, &|id| self.runs(id)), all.len())
+                    && running < voters
+            }
+            State::Leading { leader } => {
+                self.leads(leader)
+                    && self.configuration(leader).all_voters().into_iter().all(|id| self.runs(id))
+            }
+        }
+    }
+
+    fn confirms_news(&self, news: &News) -> bool {
+        let on = |node, is_it: &dyn Fn(&Event) -> bool| {
+            self.events.iter().rev().any(|it| it.node == Some(node) && is_it(it))
+        };
+        let fact = |node, is_it: &dyn Fn(&Fact) -> bool| {
+            on(node, &|it| matches!(&it.kind, EventKind::Fact(fact) if is_it(fact)))
+        };
+        let any = |is_it: &dyn Fn(&EventKind) -> bool| self.events.iter().rev().any(|it| is_it(&it.kind));
+        let done =
+            |is_it: &dyn Fn(&Command) -> bool| any(&|kind| matches!(kind, EventKind::Fault(it) if is_it(it)));
+        let names = |command: &Command, from, to| command.targets() == [Target::Node(from), Target::Node(to)];
+        let stepped_down = |node, is_it: &dyn Fn(RoleReason) -> bool| {
+            fact(
+                node,
+                &|it| matches!(*it, Fact::RoleChanged { from: RoleName::Leader, why, .. } if is_it(why)),
+            )
+        };
+        match *news {
+            News::Violation => any(&|kind| matches!(kind, EventKind::Violation(_))),
+            News::Requested { ref op } => {
+                any(&|kind| matches!(kind, EventKind::Invoke { op: sent, .. } if sent == op))
+            }
+            News::Crashed { node, was_leader } => self.crashes.contains(&(node, was_leader)),
+            News::Restarted { node, is_empty } => on(
+                node,
+                &|it| matches!(it.kind, EventKind::Restart { hard_state, .. } if is_empty == (hard_state.current_term == Term::ZERO)),
+            ),
+            News::Wiped { node } => self.server(node).was_ever_wiped,
+            News::Paused { node } => on(node, &|it| it.kind == EventKind::Pause),
+            News::Resumed { node } => on(node, &|it| it.kind == EventKind::Resume),
+            News::Cut { from, to, .. } => {
+                done(&|it| matches!(it, Command::Cut { .. }) && names(it, from, to))
+            }
+            News::Partitioned => done(&|it| matches!(it, Command::Cut { .. } | Command::Partition { .. })),
+            News::Healed { link } => done(&|it| {
+                matches!(it, Command::Heal { .. }) && link.is_none_or(|(from, to)| names(it, from, to))
+            }),
+            News::Dropped => done(&|it| matches!(it, Command::Drop(_))),
+            News::Transfer { from, to } => fact(from, &|it| *it == Fact::TransferStarted { to }),
+            News::ChangeAsked { ref add, ref remove, ref learners } => {
+                let targets = |ids: &[NodeId]| ids.iter().copied().map(Target::Node).collect();
+                let asked = Command::Members {
+                    add: targets(add),
+                    remove: targets(remove),
+                    learners: targets(learners),
+                };
+                done(&|it| *it == asked)
+            }
+            News::ChangeRefused { leader, refusal } => {
+                fact(leader, &|it| *it == Fact::ChangeRefused { refusal })
+            }
+            News::MembersCommitted { leader, voters, learners } => {
+                let has_counts = |it: &Configuration| {
+                    !it.is_joint() && (it.voters().len(), it.learners().len()) == (voters, learners)
+                };
+                self.entries.values().any(|entry| {
+                    matches!(&entry.payload, Payload::Configuration(it) if has_counts(it))
+                        && self.is_committed(entry.id())
+                        && self.leaders.get(&entry.term) == Some(&leader)
+                })
+            }
+            News::Retired { node } => stepped_down(node, &|why| matches!(why, RoleReason::Removed { .. })),
+            News::Won { node, term, votes } => {
+                let voters = self.ids().filter(|id| self.votes.contains(&(*id, term, node))).count();
+                self.leaders.get(&term) == Some(&node) && voters >= votes as usize
+            }
+            News::Deposed { node, by, term } => stepped_down(
+                node,
+                &|why| matches!(why, RoleReason::HigherTerm { from, term: heard, .. } if (from, heard) == (by, term)),
+            ),
+            News::Resigned { node } => {
+                stepped_down(node, &|why| matches!(why, RoleReason::QuorumLost { .. }))
+            }
+            News::Replaced { node, count } => {
+                count > 0 && on(node, &|it| matches!(it.kind, EventKind::Truncate { .. }))
+            }
+            News::SnapshotInstalled { node } => {
+                fact(node, &|it| matches!(it, Fact::SnapshotInstalled { .. }))
+            }
+            News::Committed { leader, ref op, holders } => {
+                let applies = |it: &Event| matches!(&it.kind, EventKind::Apply { entry, .. } if op_of(entry).as_ref() == Some(op));
+                on(leader, &applies)
+                    && fact(
+                        leader,
+                        &|it| matches!(it, Fact::Committed { holders: ids, .. } if ids.len() == holders),
+                    )
+            }
+        }
+    }
+}
+
+/// Returns the name of a statement's variant.
+fn kind(statement: &Statement) -> String {
+    format!("{statement:?}").split(['(', ')', ' ']).nth(1).unwrap_or_default().to_owned()
+}
+
+#[test]
+fn every_statement_is_reached_and_is_true_and_fits() {
+    let mut verdicts = Verdicts::default();
+    for seed in seeds() {
+        let (mut run, mut narrator, mut last) = (RandomRun::new(seed), Narrator::default(), None::<Line>);
+        for frame in 0..FRAMES {
+            run.frame();
+            let line = narrator.update(&run.session, frame as f64 * FRAME_MS, false);
+            for state in states(run.session.world(), run.session.past()) {
+                verdicts.judge(&run, "State", &state, run.witness.confirms_state(&state));
+            }
+            if last.as_ref() == Some(&line) && matches!(line.statement, Statement::News(_)) {
+                continue;
+            }
+            let fits =
+                || wording(&line.statement, line.tense, run.session.world()).chars().count() <= LENGTH_MAX;
+            match (&line.statement, line.tense) {
+                (Statement::News(news), _) => {
+                    verdicts.judge(&run, "News", news, run.witness.confirms_news(news) && fits())
+                }
+                (Statement::State(state), Tense::Present) => {
+                    verdicts.judge(&run, "Shown", state, run.witness.confirms_state(state) && fits());
+                }
+                // It was shown in the present tense before, and judged then.
+                (Statement::State(state), Tense::Past) => {
+                    verdicts.judge(
+                        &run,
+                        "Ended",
+                        state,
+                        last.is_some_and(|it| it.statement == line.statement) && fits(),
+                    );
+                }
+            }
+            last = Some(line);
+        }
+    }
+    let states = "Behind Candidate CandidateCutOff Copying Degraded Disconnected DisksLost FollowerCutOff \
+                  LeaderCutOff LeaderPaused Leading NoLeader OldLeader PreCandidate Refused Rivals SplitVote \
+                  TooFewRunning TooSlow";
+    let news = "ChangeAsked Committed Crashed Cut Deposed Dropped Healed MembersCommitted Partitioned \
+                Paused Replaced Requested Resigned Restarted Resumed Retired SnapshotInstalled Transfer Wiped Won";
+    verdicts.assert_true_and_reached(&[("Shown", states), ("State", "Joint"), ("News", news)]);
+}
+
+/// The first request comes with lessons to read. Those after it are told while they happen.
+#[test]
+fn once_its_lessons_are_read_the_caption_keeps_up_with_play() {
+    let mut page = Page::of(PageSession::in_view(PageView::Play, 0.02));
+    page.session.update(PlaybackMsg::Play);
+    let lines: Vec<Line> = (0..1_230).map(|_| page.frame()).skip(330).collect();
+    let commits =
+        lines.chunk_by(|one, other| one == other).filter(|it| kind(&it[0].statement) == "Committed");
+    let late = lines.iter().filter(|line| line.tense == Tense::Past).count();
+    assert_eq!(commits.count(), 9, "each request is told");
+    assert!(late * 20 < lines.len(), "{late} of {} frames are about the past", lines.len());
+}
+
+#[test]
+fn without_a_rule_the_caption_promises_nothing_and_reports_the_violation() {
+    let mut page = Page::new(0.1);
+    let position = page.session.library.scenarios().iter().position(|it| !it.setup.without.is_empty());
+    page.session.update(LibraryMsg::Load(position.expect("the library has one")));
+    let has_violation = (0..3_000).any(|_| {
+        page.session.update(PlaybackMsg::Play);
+        let line = page.frame();
+        assert!(!page.text(&line).contains("undo") && !page.text(&line).contains("never"), "{line:?}");
+        line.statement == Statement::News(News::Violation)
+    });
+    assert!(has_violation);
+}
+
+#[test]
+fn an_action_is_answered_at_once_and_stays_to_be_read_even_at_high_speed() {
+    let (mut page, leader) = Page::led(1.0);
+    let crash = Statement::News(News::Crashed { node: leader, was_leader: true });
+    assert_eq!(page.after(ClusterMsg::Crash(leader.0)), crash);
+    assert!((0..30).all(|_| page.frame().statement == crash));
+    let next = page.play_until(|statement| *statement != crash);
+    assert!(matches!(next.statement, Statement::News(News::Won { .. })), "{next:?}");
+}
+
+#[test]
+fn a_state_that_ends_before_it_is_read_turns_into_the_past_tense() {
+    let mut page = Page::new(0.02);
+    let asking = page.play_until(|statement| matches!(statement, Statement::State(State::Candidate { .. })));
+    assert!(page.text(&asking).contains("asks for votes"));
+    while page.session.world().leader().is_none() {
+        page.frame();
+    }
+    let asked = page.frame();
+    assert!(page.text(&asked).contains("asked for votes"), "{asked:?}");
+}
+
+#[test]
+fn an_election_is_narrated_as_soon_as_it_begins() {
+    let mut page = Page::new(0.02);
+    // The run opens just before the first timer runs out.
+    assert_eq!(page.after(PlaybackMsg::Pause), Statement::State(State::NoLeader));
+    page.session.update(PlaybackMsg::Play);
+    let first = page.play_until(|statement| kind(statement) != "NoLeader");
+    assert!(matches!(&*kind(&first.statement), "Candidate" | "Rivals"), "{first:?}");
+}
+
+#[test]
+fn a_held_caption_changes_only_when_it_is_false() {
+    let (mut page, leader) = Page::led(0.1);
+    page.is_held = true;
+    let leading = page.after(set("city", "Oslo"));
+    assert_eq!(leading, Statement::State(State::Leading { leader }));
+    assert!((0..100).all(|_| page.frame().statement == leading));
+    assert_ne!(page.after(ClusterMsg::Crash(leader.0)), leading);
+}
+
+#[test]
+fn after_going_back_the_caption_is_about_that_moment() {
+    let (mut page, leader) = Page::led(0.1);
+    let at_us = page.session.world().now().0 - 1;
+    page.after(ClusterMsg::Crash(leader.0));
+    assert_eq!(page.after(PlaybackMsg::Seek { at_us }), Statement::State(State::Leading { leader }));
+    assert_eq!(page.after(PlaybackMsg::Seek { at_us: 0 }), Statement::State(State::NoLeader));
+}
+
+#[test]
+fn a_cluster_that_is_called_stuck_elects_nobody() {
+    let crashes = (0..3).map(ClusterMsg::Crash).collect();
+    let cuts = (0..3).map(ClusterMsg::Isolate).collect();
+    for (actions, expected) in
+        [(crashes, "TooFewRunning"), (cuts, "Disconnected"), (vec![latency(250.0, 250.0)], "TooSlow")]
+    {
+        let mut page = Page::new(0.5);
+        Vec::into_iter(actions).for_each(|action| page.session.update(action));
+        for _ in 0..100 {
+            assert_eq!(kind(&page.frame().statement), expected);
+            assert_eq!(page.session.world().leader(), None);
+        }
+    }
+}
+
+#[test]
+fn a_screen_reader_hears_once_that_the_cluster_is_stuck() {
+    let heard = |actions: Vec<ClusterMsg>| {
+        let (mut page, mut heard) = (Page::new(1.0), Vec::new());
+        for action in actions {
+            page.session.update(action);
+            for _ in 0..200 {
+                page.frame();
+                heard.push(page.narrator.announcement());
+            }
+        }
+        heard.dedup();
+        heard.iter().map(|sentence| !sentence.is_empty()).collect::<Vec<_>>()
+    };
+    let crashes = (0..4).map(ClusterMsg::Crash).chain((0..2).map(ClusterMsg::Restart));
+    assert_eq!(heard(crashes.collect()), [false, true, false]);
+    // At this latency, a server sometimes wins.
+    assert_eq!(heard(vec![latency(100.0, 150.0), latency(5.0, 15.0)]), [true, false]);
+}
+
+#[test]
+fn a_long_key_with_spaces_is_quoted_and_shortened() {
+    let (mut page, _) = Page::led(0.02);
+    let line = Line { statement: page.after(set("the leader of all", "a”b")), tense: Tense::Present };
+    assert!(page.text(&line).starts_with("You sent “the leader o… = a\"b”."), "{}", page.text(&line));
+}
+
+#[test]
+fn a_recording_is_narrated() {
+    let mut page = Page::new(0.02);
+    let text = include_str!("../../../../../tests/data/recorded.jsonl").to_owned();
+    page.session.update(Msg::OpenFile { name: "recorded.jsonl".to_owned(), text });
+    page.session.read_recording(|| false);
+    assert!(page.session.run().is_recording());
+    page.session.update(PlaybackMsg::SetSpeed(0.02));
+    page.session.update(PlaybackMsg::Play);
+    let line = page.play_until(|statement| matches!(statement, Statement::State(State::Leading { .. })));
+    assert_eq!(
+        Some(line.statement),
+        page.session.world().leader().map(|leader| Statement::State(State::Leading { leader }))
+    );
+}

@@ -1,0 +1,28 @@
+//! The view of the caption.
+
+use mini_raft_core::sim::{Machine, World};
+
+use super::narrator::Line;
+use super::strings::wording;
+use crate::model::hue;
+
+/// The text of the caption, and the colours of the servers that it names.
+#[derive(Clone, Debug, PartialEq)]
+pub struct CaptionView {
+    /// The sentences.
+    pub text: String,
+    /// The name of each server in the text, and the hue of its present term. A crashed server has none.
+    pub servers: Vec<(String, Option<u8>)>,
+    /// What stops the cluster, for screen readers. Empty if nothing does.
+    pub announcement: &'static str,
+}
+
+/// Returns the caption that shows this line.
+pub fn caption_view(line: &Line, announcement: &'static str, world: &World) -> CaptionView {
+    let text = wording(&line.statement, line.tense, world);
+    let server = |machine: &Machine| {
+        (machine.id().to_string(), machine.node().and_then(|node| hue(node.current_term().0)))
+    };
+    let servers = world.machines().iter().map(server).filter(|(name, _)| text.contains(name)).collect();
+    CaptionView { text, servers, announcement }
+}

@@ -1,0 +1,136 @@
+//! The view of the safety checks.
+
+use mini_raft_core::check::{Checks, Property};
+
+use crate::session::PageSession;
+use crate::text;
+
+/// Maximum number of violations with details. The others are only counted.
+const DETAILS_MAX: usize = 8;
+
+/// What it means in plain words that a property is broken.
+const VERDICTS: [(Property, &str); 6] = [
+    (Property::StateMachineSafety, "The servers disagree"),
+    (Property::LeaderCompleteness, "A final change is lost"),
+    (Property::ElectionSafety, "Two leaders in one term"),
+    (Property::ExactlyOnce, "A request was not done exactly once"),
+    (Property::Linearizability, "A client got a wrong answer"),
+    (Property::VoteOnce, "A server voted twice"),
+];
+
+/// The results of all safety checks.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct ChecksView {
+    /// The number of violations of all properties.
+    pub violations: u64,
+    /// All properties, each with whether it has held so far. That is `None` if it cannot be checked in this run.
+    pub properties: Vec<(Property, Option<bool>)>,
+    /// The number of times when the check could not decide whether a history is linearizable.
+    pub undecided: u64,
+    /// The details of the first violations.
+    pub details: Vec<ViolationView>,
+    /// Whether another part of the page explains the violation.
+    pub is_explained: bool,
+}
+
+/// The details of a violation.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub struct ViolationView {
+    /// The number of the event that violated the property.
+    pub event: u64,
+    /// The time of the event, in microseconds of simulated time. `None` if the page no longer has the event.
+    pub at_us: Option<u64>,
+    /// The readable name of the property.
+    pub property: String,
+    /// The description of the violation.
+    pub detail: String,
+}
+
+impl ChecksView {
+    /// Returns the result in plain words. It names the broken law that is easiest to see.
+    pub fn verdict(&self) -> &'static str {
+        let is_broken = |property| self.properties.contains(&(property, Some(false)));
+        match VERDICTS.into_iter().find(|(property, _)| is_broken(*property)) {
+            Some((_, verdict)) => verdict,
+            None if self.violations > 0 => "A law of Raft is broken",
+            None => "No conflict",
+        }
+    }
+
+    /// Returns the number of checks, or the number of violations if there are any.
+    pub fn summary(&self) -> String {
+        match self.violations {
+            0 => format!("{} checks", self.properties.iter().filter(|(_, holds)| holds.is_some()).count()),
+            some => text::plural(some, "violation", "violations"),
+        }
+    }
+}
+
+/// Returns the view of the session's checks.
+pub fn checks_view(session: &PageSession) -> ChecksView {
+    let mut view = checks_view_of(session.run().present().checks());
+    view.is_explained = session.counterexample().is_some() || session.shows_lesson();
+    for detail in &mut view.details {
+        detail.at_us = session.past().important.event(detail.event).map(|event| event.at.0);
+    }
+    view
+}
+
+/// Returns the view of these checks, without the times of the violations.
+fn checks_view_of(checks: &Checks) -> ChecksView {
+    let violations = |property: &Property| checks.status(*property).violations;
+    let holds = |property: &Property| checks.judges(*property).then(|| violations(property) == 0);
+    ChecksView {
+        violations: Property::ALL.iter().map(violations).sum(),
+        properties: Property::ALL.iter().map(|property| (*property, holds(property))).collect(),
+        undecided: checks.undecided(),
+        is_explained: false,
+        details: checks
+            .violations()
+            .iter()
+            .take(DETAILS_MAX)
+            .map(|(event, violation)| ViolationView {
+                event: *event,
+                at_us: None,
+                property: text::property(violation.property),
+                detail: text::finding(&violation.detail),
+            })
+            .collect(),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use mini_raft_core::raft::{Fact, NodeId, RoleName, RoleReason, Term};
+    use mini_raft_core::sim::{Event, EventKind, Setup};
+    use mini_raft_core::time::Micros;
+
+    use super::*;
+
+    fn elected(seq: u64, node: u32) -> Event {
+        let why = RoleReason::ElectionWon { votes: 3, needed: 3 };
+        let kind = EventKind::Fact(Fact::RoleChanged {
+            from: RoleName::Candidate,
+            to: RoleName::Leader,
+            term: Term(1),
+            why,
+        });
+        Event { seq, at: Micros(seq), cause: None, node: Some(NodeId(node)), term: Term(1), kind }
+    }
+
+    #[test]
+    fn two_leaders_of_a_term_are_a_violation_with_its_detail() {
+        let mut checks = Checks::new(&Setup::default());
+        checks.observe(&elected(0, 1));
+        let holds = checks_view_of(&checks);
+        assert_eq!(holds.violations, 0);
+        assert_eq!(holds.properties.len(), Property::ALL.len());
+        assert_eq!(holds.properties[0], (Property::ElectionSafety, Some(true)));
+        checks.observe(&elected(1, 2));
+        let broken = checks_view_of(&checks);
+        assert!(broken.violations >= 1);
+        assert_eq!([holds.verdict(), broken.verdict()], ["No conflict", "Two leaders in one term"]);
+        assert_eq!(broken.properties[0], (Property::ElectionSafety, Some(false)));
+        assert_eq!((broken.details[0].property.as_str(), broken.details[0].event), ("Election safety", 1));
+    }
+}

@@ -1,0 +1,3 @@
+//! A dialog that shows two branches side by side.
+
+pub mod view;

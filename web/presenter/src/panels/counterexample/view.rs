@@ -1,0 +1,208 @@
+//! What the card shows: why the run goes wrong, in three sentences.
+
+use mini_raft_core::counterexample::{Aim, Explanation};
+use mini_raft_core::raft::{Breaks, Rule};
+use mini_raft_core::sim::{Event, EventKind};
+
+use super::consequence::{behaviour, consequence, why_harmless};
+use super::strings;
+use crate::msg::{CounterexampleMsg, Msg, PlaybackMsg, SelectionMsg};
+use crate::session::{Case, PageSession};
+use crate::text;
+
+/// The card.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct CounterexampleView {
+    /// The question that the run answers.
+    pub title: String,
+    /// The rules that are left out.
+    pub rule: String,
+    /// The explanation. Empty during the first search.
+    pub cards: Vec<ExplanationCardView>,
+    /// The next thing to see, with the label of its button.
+    pub next: Option<(&'static str, Msg)>,
+    /// The URL fragment of the link to the run.
+    pub link: String,
+    /// Whether the rules only prevent delays, which a search does not find.
+    pub is_only_slow: bool,
+    /// The search for another run.
+    pub search: Option<SearchView>,
+}
+
+/// A part of the explanation.
+#[derive(Clone, Debug, PartialEq)]
+pub struct ExplanationCardView {
+    /// What it is about.
+    pub title: &'static str,
+    /// The moment.
+    pub at: String,
+    /// The sentences.
+    pub lines: Vec<String>,
+    /// The `Msg` that leads there.
+    pub show_msg: Msg,
+}
+
+/// The search for another run.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct SearchView {
+    /// How many runs were tried.
+    pub runs: u64,
+    /// What the page does, or why there is no result.
+    pub status: String,
+    /// Whether the search goes on.
+    pub is_running: bool,
+}
+
+/// Returns the card, or `None` if there is no counterexample. A lesson has the same place.
+pub fn counterexample_view(session: &PageSession) -> Option<CounterexampleView> {
+    if session.course.open().is_some() {
+        return None;
+    }
+    let (case, search) = (session.counterexample(), session.counterexamples.search());
+    let search = search.filter(|search| search.is_running || !search.error.is_empty());
+    let rules = case.map(|case| &case.rules).or(search.map(|search| &search.rules))?;
+    let search = search.map(|search| SearchView {
+        runs: search.runs,
+        status: if search.is_running {
+            strings::search(search.is_shrinking).to_owned()
+        } else {
+            search.error.clone()
+        },
+        is_running: search.is_running,
+    });
+    Some(CounterexampleView {
+        title: strings::title(rules),
+        rule: strings::rules(rules),
+        cards: case.map(|case| cards(&case.rules, &case.why)).unwrap_or_default(),
+        next: case.and_then(|case| next(case, session.counterexamples.is_broken(session.run()))),
+        link: case
+            .filter(|case| !case.link.is_empty())
+            .map(|case| format!("#break={}", case.link))
+            .unwrap_or_default(),
+        is_only_slow: rules.iter().all(|rule| rule.breaks() == Breaks::Pace),
+        search,
+    })
+}
+
+fn next(case: &Case, is_broken: bool) -> Option<(&'static str, Msg)> {
+    if !is_broken {
+        return Some((strings::BREAK, Msg::Playback(PlaybackMsg::StepForward)));
+    }
+    let rules: Vec<String> = case.rules.iter().map(|rule: &Rule| rule.name().to_owned()).collect();
+    let may_harm = case.aim == Aim::Law
+        && case.why.broken.is_some()
+        && !case.why.is_visible()
+        && of_the_rule(&case.rules, why_harmless).is_none();
+    let label = if case.is_harm_stored { strings::HARM } else { strings::SEARCH_FOR_HARM };
+    may_harm.then_some((label, Msg::Counterexample(CounterexampleMsg::Open { rules, harm: true })))
+}
+
+/// Returns the explanation: where the rule would have said no, the promise that was made because it did not, and the
+/// harm.
+fn cards(rules: &[Rule], why: &Explanation) -> Vec<ExplanationCardView> {
+    let parted_at = why.parted_at();
+    let node = text::or_none(why.without.as_ref().or(why.with.as_ref()).and_then(|event| event.node));
+    let [without, with] = of_the_rule(rules, |rule| Some(behaviour(rule))).unwrap_or_default();
+    let status = |event: &Option<Event>, conduct: &str| match event {
+        _ if !conduct.is_empty() => format!("{node} {conduct}."),
+        None => strings::NOTHING.to_owned(),
+        Some(event) if event.at == parted_at => strings::in_detail(event),
+        Some(event) => strings::later(event),
+    };
+    let show_msg =
+        |event: &Event| Msg::Selection(SelectionMsg::JumpToEvent { at_us: event.at.0, event: event.seq });
+    let [no, promise] = strings::TITLES;
+    let mut cards = vec![ExplanationCardView {
+        title: no,
+        at: text::moment(parted_at),
+        lines: vec![
+            format!("{} {}", strings::WITHOUT, status(&why.without, without)),
+            format!("{} {}", strings::WITH, status(&why.with, with)),
+        ],
+        show_msg: why
+            .without
+            .as_ref()
+            .map_or(Msg::Playback(PlaybackMsg::Seek { at_us: parted_at.0 }), show_msg),
+    }];
+    // What a rule for clients protects is an answer, not a vote or an acknowledgement.
+    let is_for_clients = rules.iter().all(|rule| rule.breaks() == Breaks::Client);
+    let made =
+        why.promise.as_ref().filter(|made| !is_for_clients || matches!(made.kind, EventKind::Return { .. }));
+    let consequences = rules.iter().map(|rule| consequence(*rule).to_owned());
+    cards.push(ExplanationCardView {
+        title: if made.is_some() { promise } else { strings::WHAT_FOLLOWS },
+        at: text::moment(made.map_or(parted_at, |made| made.at)),
+        lines: made.map(strings::promise).into_iter().chain(consequences).collect(),
+        show_msg: made.map_or(Msg::Playback(PlaybackMsg::Seek { at_us: parted_at.0 }), show_msg),
+    });
+    let mut harmed = match why.broken.as_ref().map(|event| &event.kind) {
+        Some(EventKind::Violation(violation)) => {
+            vec![
+                text::finding(&violation.detail),
+                format!("This breaks a law: {}.", text::property(violation.property)),
+            ]
+        }
+        _ => vec![strings::stuck(why.missing.as_ref())],
+    };
+    harmed.extend(of_the_rule(rules, why_harmless).map(str::to_owned));
+    cards.push(ExplanationCardView {
+        title: strings::harm(why.broken.is_some(), why.is_visible()),
+        at: text::moment(why.at),
+        lines: harmed,
+        show_msg: Msg::Counterexample(CounterexampleMsg::GoBefore),
+    });
+    cards
+}
+
+/// Returns what is known about the rule, if only one is left out.
+fn of_the_rule<T>(rules: &[Rule], known: impl Fn(Rule) -> Option<T>) -> Option<T> {
+    match rules {
+        [rule] => known(*rule),
+        _ => None,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use mini_raft_core::counterexample::{explain, stored};
+
+    use super::*;
+
+    #[test]
+    fn a_run_shows_harm_or_the_card_says_why_there_is_none() {
+        for &rule in Rule::ALL {
+            let shows_harm = |aim| stored(rule, aim).and_then(|run| explain(&run, Aim::Harm)).is_some();
+            assert_eq!(shows_harm(Aim::Law) || shows_harm(Aim::Harm), why_harmless(rule).is_none(), "{rule}");
+        }
+    }
+
+    /// Each stored counterexample is explained in the order of time, and the last sentence names the property and the nodes.
+    #[test]
+    fn every_rule_is_explained() {
+        for rule in Rule::ALL {
+            for aim in [Aim::Law, Aim::Harm] {
+                let Some(scenario) = stored(*rule, aim) else { continue };
+                let why = explain(&scenario, aim).unwrap_or_else(|| panic!("{rule} goes wrong"));
+                let cards = cards(&[*rule], &why);
+                assert_eq!(cards.len(), 3, "{rule}");
+                let [without, with] =
+                    [0, 1].map(|line| cards[0].lines[line].split_once(':').map(|parts| parts.1));
+                assert_ne!(without, with, "{rule}");
+                let first = cards[0].lines.join(" ");
+                assert!(!first.contains(strings::NOTHING) && !first.contains("checksum"), "{rule}: {first}");
+                let promised_at = why.promise.as_ref().map_or(why.at, |promise| promise.at);
+                assert!(why.parted_at() <= promised_at && promised_at <= why.at, "{rule}");
+                assert_eq!(cards.last().map(|card| &*card.at), Some(&*text::moment(why.at)), "{rule}");
+                let Some(EventKind::Violation(violation)) = why.broken.as_ref().map(|event| &event.kind)
+                else {
+                    assert!(matches!(rule.breaks(), Breaks::Liveness | Breaks::Pace), "{rule}");
+                    continue;
+                };
+                let harm = &cards[cards.len() - 1].lines[0];
+                let names_a_node = violation.nodes.iter().any(|node| harm.contains(&node.to_string()));
+                let names_a_client = harm.contains("'s request ");
+                assert!(names_a_node || names_a_client, "{rule}: {harm}");
+            }
+        }
+    }
+}

@@ -1,0 +1,156 @@
+//! What the list of lessons shows.
+
+use mini_raft_core::lesson::{Lesson, Sheet};
+use mini_raft_course::progress::{LessonProgress, Series};
+use mini_raft_course::syllabus::{Syllabus, minutes};
+
+use crate::msg::Unit;
+use crate::session::PageSession;
+
+/// The list.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct CourseView {
+    /// The lessons and the sheets of questions in their order.
+    pub items: Vec<UnitView>,
+    /// The lesson or the question to begin or to go on with.
+    pub next: Option<Unit>,
+    /// The name of the button that does so.
+    pub continue_label: String,
+    /// The number of the next random question.
+    pub practice: u64,
+    /// The number of the next case of *Be the server*.
+    pub decision: u64,
+    /// The progress, in words.
+    pub summary: String,
+}
+
+/// A lesson, or a sheet of questions.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct UnitView {
+    /// Where it begins or goes on.
+    pub unit: Unit,
+    /// Its title.
+    pub title: String,
+    /// Its question; after the lesson, what the student knows now.
+    pub line: String,
+    /// Its playing time, in words. Empty for a sheet.
+    pub time: String,
+    /// How far the student has come.
+    pub state: UnitState,
+    /// Whether it is open now.
+    pub is_open: bool,
+}
+
+/// How far a student has come in a lesson.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum UnitState {
+    /// Not begun.
+    New,
+    /// Begun.
+    Begun,
+    /// All tasks are solved.
+    Done,
+}
+
+impl UnitState {
+    /// Returns the value of `data-state`.
+    pub fn name(self) -> &'static str {
+        match self {
+            UnitState::New => "new",
+            UnitState::Begun => "begun",
+            UnitState::Done => "done",
+        }
+    }
+
+    /// Returns the state in words.
+    pub fn words(self) -> &'static str {
+        match self {
+            UnitState::New => "",
+            UnitState::Begun => "begun",
+            UnitState::Done => "✓ done",
+        }
+    }
+}
+
+/// Returns the list of lessons.
+pub fn course_view(session: &PageSession) -> CourseView {
+    let syllabus = &session.course.syllabus;
+    let open = session.course.open().map(|open| open.unit);
+    let mut items = Vec::new();
+    for (at, (name, lesson)) in syllabus.lessons().iter().enumerate() {
+        items.push(lesson_item(lesson, &syllabus.progress_in(name), Unit::Lesson(at), open));
+        let sheets = syllabus.sheets().iter().enumerate().filter(|(_, (_, sheet))| sheet.after == at);
+        items.extend(sheets.map(|(position, (_, sheet))| sheet_item(syllabus, position, sheet, open)));
+    }
+    // A student who has begun with a later lesson goes on from there.
+    let first_begun = items.iter().position(|item| item.state != UnitState::New).unwrap_or_default();
+    let is_next = |item: &&UnitView| item.state != UnitState::Done;
+    let unfinished = items[first_begun..].iter().chain(&items[..first_begun]).find(is_next);
+    let next = items.iter().find(|item| item.is_open).or(unfinished).or(items.first());
+    let lessons = || items.iter().filter(|item| matches!(item.unit, Unit::Lesson(_)));
+    let done = lessons().filter(|item| item.state == UnitState::Done).count();
+    CourseView {
+        continue_label: next.map(continue_label).unwrap_or_default(),
+        next: next.map(|item| item.unit),
+        practice: syllabus.next_practice(Series::Practice),
+        decision: syllabus.next_practice(Series::Decisions),
+        summary: format!("{done} of {} done", lessons().count()),
+        items,
+    }
+}
+
+fn lesson_item(lesson: &Lesson, progress: &LessonProgress, unit: Unit, open: Option<Unit>) -> UnitView {
+    let state = match progress.solved.len() {
+        solved if solved >= lesson.tasks.len() => UnitState::Done,
+        0 if *progress == LessonProgress::default() => UnitState::New,
+        _ => UnitState::Begun,
+    };
+    UnitView {
+        unit,
+        title: lesson.title.clone(),
+        // A lesson that is not done shows its question, because its idea would give the answer away.
+        line: if state == UnitState::Done { lesson.idea.clone() } else { lesson.prediction.ask.clone() },
+        time: format!("{} min", minutes(lesson)),
+        state,
+        is_open: open == Some(unit),
+    }
+}
+
+fn sheet_item(syllabus: &Syllabus, sheet: usize, of: &Sheet, open: Option<Unit>) -> UnitView {
+    let answers = syllabus.answers(sheet);
+    let is_answered = |progress: &&LessonProgress| progress.said.is_some();
+    let answered = answers.iter().filter(is_answered).count();
+    let right = answers.iter().filter(is_answered).filter(|progress| !progress.missed).count();
+    let state = match answered {
+        0 => UnitState::New,
+        answered if answered == answers.len() => UnitState::Done,
+        _ => UnitState::Begun,
+    };
+    let is_open = matches!(open, Some(Unit::Question { sheet: open, .. }) if open == sheet);
+    let first_open = answers.iter().position(|progress| progress.said.is_none()).unwrap_or_default();
+    let question = match open {
+        Some(Unit::Question { question, .. }) if is_open => question,
+        _ => first_open,
+    };
+    UnitView {
+        unit: Unit::Question { sheet, question },
+        title: of.title.clone(),
+        time: String::new(),
+        line: match state {
+            UnitState::New => {
+                format!("{} questions, without hints. What you miss comes back later.", answers.len())
+            }
+            _ => format!("{right} of {answered} answers right, {} questions in all", answers.len()),
+        },
+        state,
+        is_open,
+    }
+}
+
+fn continue_label(item: &UnitView) -> String {
+    let verb = if item.state == UnitState::New { "Begin" } else { "Go on with" };
+    match item.unit {
+        Unit::Lesson(number) => format!("{verb} lesson {number}"),
+        _ => format!("{verb} the {}", item.title.to_ascii_lowercase()),
+    }
+}

@@ -1,0 +1,358 @@
+//! The view of the dashboard.
+
+use mini_raft_core::metrics::{MetricsView, SecondView};
+use mini_raft_core::raft::{NodeId, RoleName};
+use mini_raft_core::sim::{Machine, World};
+use mini_raft_core::time::Micros;
+
+use crate::model::election::{SlowNetwork, can_elect, reaches, slow_network, voting_node};
+use crate::model::fraction;
+use crate::model::stage::{NodeState, node_view};
+use crate::session::PageSession;
+use crate::text;
+
+/// The state of a cluster and its nodes.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct Overview {
+    /// The verdict on the whole cluster.
+    pub health: HealthView,
+    /// Running leaders. There can be two while a deposed leader has not heard of the new term.
+    pub leaders: usize,
+    /// The number of followers.
+    pub followers: usize,
+    /// Running nodes without a vote: learners, nodes that are no members, and those that have lost their disks.
+    pub without_vote: usize,
+    /// Running candidates and pre-candidates.
+    pub candidates: usize,
+    /// Crashed and paused nodes.
+    pub unreachable: usize,
+    /// The highest term of any node.
+    pub term: u64,
+    /// A row for each node.
+    pub nodes: Vec<NodeRow>,
+}
+
+/// The metrics of the last minute.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct MetricsTable {
+    /// The length of the measured time in words. It is less than a minute at the start of a run.
+    pub window: String,
+    /// A row for each metric.
+    pub rows: Vec<MetricRow>,
+}
+
+/// The health of a cluster.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum HealthView {
+    /// The leader has working links to all voters.
+    Healthy,
+    /// The leader has working links to a majority, but not to all voters.
+    Degraded,
+    /// There is no leader with a majority, but a majority could elect one.
+    #[default]
+    NoLeader,
+    /// There is no leader with a majority, and votes take longer than the timers.
+    TooSlow(SlowNetwork),
+    /// No leader has a majority, and no node could be elected with one, so nothing can be committed.
+    NoMajority,
+}
+
+impl HealthView {
+    /// Returns the value of `data-health`, the name and the description.
+    pub fn words(self) -> (&'static str, &'static str, String) {
+        let (value, name, about) = match self {
+            HealthView::Healthy => ("healthy", "Healthy", "the leader reaches every voter"),
+            HealthView::Degraded => {
+                ("degraded", "Degraded", "the leader can count on a majority, not on every voter")
+            }
+            HealthView::NoLeader => ("no-leader", "No leader", "an election is under way, or about to begin"),
+            HealthView::TooSlow(slow) => {
+                return ("no-leader", "Messages too slow", text::slow_votes(slow.round_trip, slow.timeout));
+            }
+            HealthView::NoMajority => {
+                ("no-majority", "No majority", "nobody can be elected, and nothing committed")
+            }
+        };
+        (value, name, about.to_owned())
+    }
+}
+
+/// A row of the table of nodes.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct NodeRow {
+    /// The node.
+    pub node: u32,
+    /// The state: `leader`, `follower`, `learner`, `no member`, `no vote`, `candidate`, `pre-candidate`, `paused` or
+    /// `down`.
+    pub state: &'static str,
+    /// The node's `current_term`.
+    pub term: u64,
+    /// The node's `commit_index`, or 0 while the node is down.
+    pub commit: u64,
+    /// The last index of the node's log.
+    pub log: u64,
+}
+
+/// A metric of the last minute.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct MetricRow {
+    /// The name of the metric.
+    pub name: &'static str,
+    /// The value with its unit.
+    pub value: String,
+    /// A short note about the value.
+    pub note: String,
+    /// The length of the bar, from 0 to 1. `None` for a metric without a bar.
+    pub bar: Option<f64>,
+    /// The values of each second, as the points of a line in a box of 100 × 20. Empty if there is no line.
+    pub spark: String,
+}
+
+/// Returns the metrics of the last minute.
+pub fn metrics(session: &PageSession) -> MetricsTable {
+    let metrics = session.run().present().metrics().view(session.world().now());
+    MetricsTable {
+        window: format!("last {} s", metrics.window.0.div_ceil(1_000_000)),
+        rows: metric_rows(&metrics),
+    }
+}
+
+/// Returns the five metrics that the visual guide names.
+pub(super) fn metric_rows(metrics: &MetricsView) -> Vec<MetricRow> {
+    let seconds = &metrics.seconds;
+    // The last second is not over yet, so its low counts would look like a fall.
+    let line = |of: fn(&SecondView) -> f64| spark(seconds.iter().rev().skip(1).rev().map(of));
+    let busiest = seconds.iter().map(|second| second.operations).max().unwrap_or(0);
+    let ms = |span: Option<Micros>| span.map_or(0.0, Micros::as_millis_f64);
+    let latency = |span: Option<Micros>| span.map_or_else(|| "–".to_owned(), text::span);
+    vec![
+        MetricRow {
+            name: "Operations/sec",
+            value: format!("{:.1}", metrics.operations_per_second),
+            note: match metrics.failures {
+                0 => format!("{} in all", text::count(metrics.operations)),
+                failures => format!("{} failed", text::count(failures)),
+            },
+            bar: Some(fraction(metrics.operations_per_second, busiest as f64)),
+            spark: line(|second| second.operations as f64),
+        },
+        MetricRow {
+            name: "Avg latency",
+            value: latency(metrics.latency_average),
+            note: format!("99 % within {}", latency(metrics.latency_p99)),
+            bar: Some(fraction(ms(metrics.latency_average), ms(metrics.latency_p99))),
+            spark: line(|second| second.latency_average.map_or(0.0, Micros::as_millis_f64)),
+        },
+        MetricRow {
+            name: "Leader elections",
+            value: text::count(metrics.elections),
+            note: format!("{} since the start", text::count(metrics.elections_in_all)),
+            bar: None,
+            spark: line(|second| second.elections as f64),
+        },
+        MetricRow {
+            name: "Entries committed",
+            value: text::count(metrics.committed),
+            note: format!("{} since the start", text::count(metrics.committed_in_all)),
+            bar: None,
+            spark: line(|second| second.committed as f64),
+        },
+        MetricRow {
+            name: "RPC success rate",
+            value: metrics
+                .rpc_success
+                .map_or_else(|| "–".to_owned(), |share| format!("{:.1} %", share * 100.0)),
+            note: match metrics.dropped {
+                0 => "no message lost".to_owned(),
+                lost => format!("{} lost", text::count(lost)),
+            },
+            bar: metrics.rpc_success,
+            spark: line(|second| {
+                let sent = second.delivered + second.dropped;
+                if sent == 0 { 1.0 } else { second.delivered as f64 / sent as f64 }
+            }),
+        },
+    ]
+}
+
+/// Returns the points of a line through these values in a box of 100 × 20. The bottom is 0, and the top is the greatest
+/// value.
+fn spark(values: impl Iterator<Item = f64>) -> String {
+    let values: Vec<f64> = values.collect();
+    let greatest = values.iter().copied().fold(0.0, f64::max);
+    if values.len() < 2 || greatest <= 0.0 {
+        return String::new();
+    }
+    let step = 100.0 / (values.len() - 1) as f64;
+    let points = values.iter().enumerate().map(|(position, value)| {
+        format!("{:.1},{:.1}", position as f64 * step, 19.0 - 18.0 * value / greatest)
+    });
+    points.collect::<Vec<_>>().join(" ")
+}
+
+/// Returns the state of the world's cluster.
+pub fn overview(world: &World) -> Overview {
+    let nodes: Vec<NodeRow> = world.machines().iter().map(|machine| node_row(world, machine)).collect();
+    let in_state = |states: &[&str]| nodes.iter().filter(|row| states.contains(&row.state)).count();
+    Overview {
+        health: health(world),
+        leaders: in_state(&["leader"]),
+        followers: in_state(&["follower"]),
+        without_vote: in_state(&["learner", "no member", "no vote"]),
+        candidates: in_state(&["candidate", "pre-candidate"]),
+        unreachable: in_state(&["paused", "down"]),
+        term: nodes.iter().map(|row| row.term).max().unwrap_or(0),
+        nodes,
+    }
+}
+
+fn node_row(world: &World, machine: &Machine) -> NodeRow {
+    let view = node_view(world, machine, false);
+    let state = match view.state {
+        NodeState::Follower => view.member.follower(),
+        state => state.name(),
+    };
+    NodeRow { node: view.node, state, term: view.term, commit: view.commit_index, log: view.last_index }
+}
+
+fn health(world: &World) -> HealthView {
+    // Whether the leader has a majority, and whether it has all voters.
+    let support = |leader: &Machine| {
+        let node = voting_node(world, leader.id()).filter(|node| node.role() == RoleName::Leader)?;
+        let counts_on = |other: NodeId| reaches(world, node.id(), other);
+        let configuration = node.configuration();
+        let mut voters = configuration.voters().iter().chain(configuration.outgoing());
+        Some((configuration.decides(0, counts_on), voters.all(|voter| counts_on(*voter))))
+    };
+    match world.machines().iter().filter_map(support).max() {
+        Some((true, true)) => HealthView::Healthy,
+        Some((true, false)) => HealthView::Degraded,
+        _ if can_elect(world) => slow_network(world).map_or(HealthView::NoLeader, HealthView::TooSlow),
+        _ => HealthView::NoMajority,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use mini_raft_core::sim::{Command, Setup, Target};
+
+    use super::*;
+    use crate::model::test_run::TestRun;
+
+    #[test]
+    fn health_is_what_the_leader_reaches() {
+        let (mut sample, leader) = TestRun::with_leader();
+        let health = |sample: &TestRun| overview(sample.world()).health;
+        assert_eq!(health(&sample), HealthView::Healthy);
+        let others: Vec<NodeId> = (0..5).map(NodeId).filter(|id| *id != leader).collect();
+        sample.crash(others[0]);
+        assert_eq!(health(&sample), HealthView::Degraded);
+        sample.crash(leader);
+        assert_eq!(health(&sample), HealthView::NoLeader);
+        sample.command(Command::Pause { node: Target::Node(others[1]) });
+        assert_eq!(health(&sample), HealthView::NoMajority);
+    }
+
+    #[test]
+    fn a_leader_that_is_cut_off_does_not_make_a_cluster_healthy() {
+        let (mut sample, leader) = TestRun::with_leader();
+        for other in (0..5).map(NodeId).filter(|id| *id != leader) {
+            sample.command(Command::Cut { from: Target::Node(other), to: Target::Node(leader), both: false });
+        }
+        assert_eq!(overview(sample.world()).health, HealthView::NoLeader);
+    }
+
+    #[test]
+    fn an_election_is_not_under_way_while_votes_take_longer_than_the_timers() {
+        let health = |ms| {
+            let mut setup = Setup::default();
+            setup.network.latency = (Micros::from_millis(ms), Micros::from_millis(ms));
+            overview(TestRun::new(setup).world()).health.words().2
+        };
+        assert_eq!(health(50), "an election is under way, or about to begin");
+        assert_eq!(health(250), "votes take about 500 ms to arrive, but a timer runs out after about 225 ms");
+    }
+
+    /// A node without its disk looks like a follower, but does not count for a majority.
+    #[test]
+    fn a_node_that_lost_its_disk_does_not_count() {
+        let (mut sample, leader) = TestRun::with_leader();
+        let others: Vec<NodeId> = (0..5).map(NodeId).filter(|id| *id != leader).collect();
+        let lost = Target::Node(others[0]);
+        sample.command(Command::Crash { node: lost });
+        sample.command(Command::Wipe { node: lost });
+        sample.command(Command::Restart { node: lost });
+        sample.run_for(300);
+        let view = overview(sample.world());
+        assert_eq!(view.nodes[others[0].0 as usize].state, "no vote");
+        assert_eq!((view.nodes.len(), view.leaders, view.followers, view.without_vote), (5, 1, 3, 1));
+        assert_eq!(view.health, HealthView::Degraded);
+        sample.crash(others[1]);
+        assert_eq!(overview(sample.world()).health, HealthView::Degraded);
+        sample.crash(leader);
+        assert_eq!(overview(sample.world()).health, HealthView::NoMajority);
+    }
+
+    /// Two of three new voters are down, although three of the five old ones run.
+    #[test]
+    fn a_joint_configuration_needs_both_majorities() {
+        let (mut sample, leader) = TestRun::with_leader();
+        let others: Vec<Target> = (0..5).map(NodeId).filter(|id| *id != leader).map(Target::Node).collect();
+        let remove = others[2..].to_vec();
+        sample.command(Command::Members { add: vec![], remove, learners: vec![] });
+        assert_eq!(overview(sample.world()).health, HealthView::Healthy);
+        sample.command(Command::Crash { node: others[0] });
+        assert_eq!(overview(sample.world()).health, HealthView::Degraded);
+        sample.command(Command::Crash { node: others[1] });
+        assert_eq!(overview(sample.world()).health, HealthView::NoMajority);
+    }
+
+    #[test]
+    fn nodes_are_counted_by_what_they_are() {
+        let (mut sample, leader) = TestRun::with_leader();
+        sample.crash(NodeId((leader.0 + 1) % 5));
+        let view = overview(sample.world());
+        assert_eq!(
+            (view.nodes.len(), view.leaders, view.followers, view.candidates, view.unreachable),
+            (5, 1, 3, 0, 1)
+        );
+        assert_eq!(view.term, 1);
+        let leader_row = view.nodes[leader.0 as usize];
+        assert_eq!(
+            (leader_row.state, leader_row.term, leader_row.commit, leader_row.log),
+            ("leader", 1, 1, 1)
+        );
+    }
+
+    #[test]
+    fn the_last_minute_shows_five_metrics() {
+        let seconds = [0, 10, 5, 1].map(|operations| SecondView { operations, ..SecondView::default() });
+        let rows = metric_rows(&MetricsView {
+            window: Micros(3_000_000),
+            operations: 15,
+            operations_per_second: 5.0,
+            latency_average: Some(Micros(12_000)),
+            latency_p99: Some(Micros(24_000)),
+            elections: 2,
+            committed: 8_423,
+            rpc_success: Some(0.998),
+            dropped: 3,
+            seconds: seconds.to_vec(),
+            ..MetricsView::default()
+        });
+        let values: Vec<(&str, &str)> = rows.iter().map(|row| (row.name, row.value.as_str())).collect();
+        assert_eq!(
+            values,
+            [
+                ("Operations/sec", "5.0"),
+                ("Avg latency", "12.0 ms"),
+                ("Leader elections", "2"),
+                ("Entries committed", "8,423"),
+                ("RPC success rate", "99.8 %"),
+            ]
+        );
+        assert_eq!(rows[0].bar, Some(0.5));
+        assert_eq!(rows[0].spark, "0.0,19.0 50.0,1.0 100.0,10.0");
+        assert_eq!(rows[2].spark, "", "nothing to draw of nothing");
+    }
+}

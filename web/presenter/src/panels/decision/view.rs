@@ -1,0 +1,193 @@
+//! What the figure of a case shows, and which answers it offers.
+
+use mini_raft_core::raft::{EntryId, Index};
+use mini_raft_course::decision::{Case, Content, Decision};
+
+use crate::model::hue;
+use crate::text::{self, decision::answer};
+
+/// The logs of a case, index below index.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct CaseView {
+    /// The number of indexes.
+    pub columns: u64,
+    /// The student's log.
+    pub log: RowView,
+    /// What the message says of the sender's log. `None` for a reply.
+    pub message: Option<RowView>,
+    /// A leader's followers.
+    pub followers: Vec<FollowerView>,
+    /// The possible answers.
+    pub choices: Vec<ChoiceView>,
+}
+
+/// Some entries of a log.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct RowView {
+    /// Whose they are.
+    pub name: String,
+    /// The entries in words, for a screen reader.
+    pub label: String,
+    /// The entries of the log.
+    pub cells: Vec<CellView>,
+}
+
+/// An entry.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct CellView {
+    /// The index of the entry.
+    pub index: u64,
+    /// Its term, or a sign that the message does not tell it.
+    pub term: String,
+    /// The hue of its term.
+    pub hue: Option<u8>,
+    /// The value of `data-cell`: `stored`, `committed`, `removed`, `sent`, `previous` or `unknown`.
+    pub look: &'static str,
+}
+
+/// What a leader knows of a follower.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct FollowerView {
+    /// The name of the follower.
+    pub name: String,
+    /// The last index that the follower has confirmed.
+    pub match_index: u64,
+    /// Whether the message is from this follower.
+    pub is_sender: bool,
+}
+
+/// A possible answer.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct ChoiceView {
+    /// The words for the student.
+    pub label: String,
+    decision: Decision,
+}
+
+impl CaseView {
+    /// The case before the decision.
+    pub fn asked(case: &Case) -> CaseView {
+        CaseView::of(case, case.server.commit_index, &[])
+    }
+
+    /// The case with what the server has committed and removed.
+    pub fn decided(case: &Case) -> CaseView {
+        match &case.decision {
+            Decision::CommitIndex(index) => CaseView::of(case, *index, &[]),
+            Decision::AcceptEntries { removed } => CaseView::of(case, case.server.commit_index, removed),
+            _ => CaseView::asked(case),
+        }
+    }
+
+    /// The possible answers, for a handout.
+    pub fn printed_choices(&self) -> Vec<String> {
+        let printed = |choice: &ChoiceView| match choice.decision {
+            Decision::AcceptEntries { .. } => "accept, and cross out the entries you remove".to_owned(),
+            _ => answer(&choice.decision),
+        };
+        self.choices.iter().map(printed).collect()
+    }
+
+    /// The position of the choice for which the student marks entries, if there is one.
+    pub fn choice_with_marks(&self) -> Option<usize> {
+        self.choices.iter().position(|choice| matches!(choice.decision, Decision::AcceptEntries { .. }))
+    }
+
+    /// The student's answer in words: this choice, with the entries at these indexes marked.
+    pub fn answer(&self, choice: usize, marked: &[u64]) -> Option<String> {
+        Some(match &self.choices.get(choice)?.decision {
+            Decision::AcceptEntries { .. } => {
+                let removed = (1..=self.columns).filter(|index| marked.contains(index)).map(Index).collect();
+                answer(&Decision::AcceptEntries { removed })
+            }
+            decision => answer(decision),
+        })
+    }
+
+    fn of(case: &Case, commit_index: Index, removed: &[Index]) -> CaseView {
+        let server = &case.server;
+        let own = |entry: &EntryId| match entry.index {
+            index if removed.contains(&index) => cell(*entry, "removed"),
+            index if index <= commit_index => cell(*entry, "committed"),
+            _ => cell(*entry, "stored"),
+        };
+        let unknown = |index| CellView { index, term: "?".to_owned(), hue: None, look: "unknown" };
+        let sent: Option<Vec<CellView>> = match &case.content {
+            Content::Vote { last } => {
+                Some((1..last.index.0).map(unknown).chain([cell(*last, "sent")]).collect())
+            }
+            Content::Entries { previous, entries, .. } => {
+                let new = entries.iter().map(|entry| cell(*entry, "sent"));
+                Some([cell(*previous, "previous")].into_iter().chain(new).collect())
+            }
+            Content::Stored { .. } => None,
+        };
+        let follower = |(id, index): (_, Index)| FollowerView {
+            name: format!("{id}"),
+            match_index: index.0,
+            is_sender: id == case.from,
+        };
+        CaseView {
+            columns: server.last().index.max(case.content.last_index()).0.max(1),
+            log: row("your log".to_owned(), server.log.iter().map(own).collect()),
+            followers: if sent.is_none() {
+                case.matches().into_iter().map(follower).collect()
+            } else {
+                Vec::new()
+            },
+            message: sent.map(|cells| row(case.from.to_string(), cells)),
+            choices: choices(case),
+        }
+    }
+}
+
+fn cell(entry: EntryId, look: &'static str) -> CellView {
+    CellView { index: entry.index.0, term: entry.term.to_string(), hue: hue(entry.term.0), look }
+}
+
+fn row(name: String, mut cells: Vec<CellView>) -> RowView {
+    // A message about an empty log names index 0.
+    cells.retain(|cell| cell.index > 0);
+    let known = cells.iter().filter(|cell| cell.hue.is_some());
+    let entries: Vec<String> =
+        known.map(|cell| format!("entry {} of term {}", cell.index, cell.term)).collect();
+    RowView { label: format!("{name}: {}", text::lesson::answer(&entries)), name, cells }
+}
+
+fn choices(case: &Case) -> Vec<ChoiceView> {
+    let choice = |label: &str, decision| ChoiceView { label: label.to_owned(), decision };
+    match case.content {
+        Content::Vote { .. } => {
+            vec![choice("Grant", Decision::GrantVote), choice("Refuse", Decision::RefuseVote)]
+        }
+        Content::Entries { .. } => vec![
+            choice("Accept", Decision::AcceptEntries { removed: Vec::new() }),
+            choice("Refuse", Decision::RefuseEntries),
+        ],
+        Content::Stored { .. } => (case.server.commit_index.0..=case.server.last().index.0)
+            .map(|index| choice(&index.to_string(), Decision::CommitIndex(Index(index))))
+            .collect(),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use mini_raft_course::syllabus::{Syllabus, Unit};
+
+    use super::*;
+
+    #[test]
+    fn the_right_answer_can_be_given_and_the_question_does_not_show_it() {
+        for number in 1..=30 {
+            let case =
+                Syllabus::default().lesson(Unit::Decision(number)).and_then(|it| it.case()).expect("a case");
+            let (asked, decided) = (CaseView::asked(&case), CaseView::decided(&case));
+            let removed = decided.log.cells.iter().filter(|cell| cell.look == "removed");
+            let marked: Vec<u64> = removed.map(|cell| cell.index).rev().collect();
+            let is_right = |choice: &usize| asked.answer(*choice, &marked) == Some(answer(&case.decision));
+            assert_eq!((0..asked.choices.len()).filter(is_right).count(), 1, "{number}");
+            let other = Case { decision: Decision::RefuseVote, facts: Vec::new(), ..case };
+            assert_eq!(CaseView::asked(&other), asked, "{number}");
+        }
+    }
+}

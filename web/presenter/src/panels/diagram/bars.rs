@@ -1,0 +1,89 @@
+//! Draws the operations of clients as bars, from their start down to their end. Each bar with enough room has a label
+//! along it.
+
+use super::layout::DiagramLayout;
+use super::paths::add_to;
+use super::strings;
+use super::view::DiagramView;
+use crate::model::PathView;
+use crate::model::Point;
+use crate::model::client_calls::Call;
+use crate::model::diagram_data::Lifeline;
+
+/// Half the width of a bar.
+pub(super) const HALF_PX: f64 = 7.5;
+/// Minimum length of a bar. A shorter one would be invisible.
+const LENGTH_PX_MIN: f64 = 3.0;
+/// Width of a letter in a label.
+const LETTER_PX: f64 = 6.0;
+
+/// Returns all bars. Bars that look alike form one path.
+pub fn bars(view: &DiagramView, layout: &DiagramLayout) -> Vec<PathView> {
+    let mut paths = Vec::new();
+    for call in &view.calls {
+        let (from, to) = ends(call, view, layout);
+        let (left, right) = (from.x - HALF_PX, from.x + HALF_PX);
+        // The bar of an unfinished operation is open at the bottom.
+        let close = if call.end.is_some() { "Z" } else { "" };
+        let (top, bottom) = (from.y, to.y);
+        *add_to(&mut paths, call.look(), None) +=
+            &format!("M{left:.1} {bottom:.1}V{top:.1}H{right:.1}V{bottom:.1}{close}");
+    }
+    paths
+}
+
+/// Returns the labels along all bars with enough room, which run downwards, and those to the left of all operations
+/// that are not linearizable. Each has the look of its bar, its `transform` and its text.
+pub fn labels(view: &DiagramView, layout: &DiagramLayout) -> Vec<(&'static str, String, String)> {
+    let label = |call: &Call| {
+        let (from, to) = ends(call, view, layout);
+        let text = strings::call_label(call);
+        if call.look() == "broken" {
+            let transform =
+                format!("translate({:.1} {:.1})", from.x - HALF_PX - LETTER_PX, from.middle(to).y);
+            return (to.y > layout.top()).then_some(("broken", transform, text));
+        }
+        let is_long_enough = (text.chars().count() as f64 + 1.5) * LETTER_PX <= to.y - from.y;
+        let transform = || format!("translate({:.1} {:.1})rotate(90)", from.x, from.y + LETTER_PX);
+        is_long_enough.then(|| (call.look(), transform(), text))
+    };
+    view.calls.iter().filter_map(label).collect()
+}
+
+/// Returns both ends of the centre line of a bar.
+pub(super) fn ends(call: &Call, view: &DiagramView, layout: &DiagramLayout) -> (Point, Point) {
+    let line = Lifeline::Client(call.client);
+    let end_us = call.end.as_ref().map_or(view.now_us, |end| end.at.at_us);
+    let (from, to) = (layout.point(line, call.began.at_us), layout.point(line, end_us));
+    // Bars must not cover the names of the lines.
+    let from = Point { y: from.y.max(layout.top()), ..from };
+    (from, Point { y: to.y.max(from.y + LENGTH_PX_MIN), ..to })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::super::view::diagram_of;
+    use super::*;
+    use crate::model::test_run::TestRun;
+    use crate::msg::DiagramWindow;
+
+    #[test]
+    fn a_bar_is_open_below_until_its_operation_ends_and_has_words_where_there_is_room() {
+        let (mut sample, _) = TestRun::with_leader();
+        sample.set("city", "Oslo");
+        sample.run_for(200);
+        sample.set("city", "Rome");
+        sample.run_for(10);
+        let of = |span_us| {
+            let view = diagram_of(sample.world(), sample.past(), DiagramWindow { end_us: None, span_us });
+            let layout = DiagramLayout::new(&view, 400.0, 600.0);
+            (bars(&view, &layout), labels(&view, &layout))
+        };
+        let (paths, words) = of(300_000);
+        let looks: Vec<(&str, bool)> = paths.iter().map(|path| (path.look, path.d.ends_with('Z'))).collect();
+        assert_eq!(looks, [("write", true), ("open", false)]);
+        assert_eq!(words.iter().map(|(.., text)| text.as_str()).collect::<Vec<_>>(), ["city=Oslo"]);
+        let (_, words) = of(3_000_000);
+        assert!(words.is_empty(), "{words:?}");
+    }
+}

@@ -1,0 +1,139 @@
+//! Finds the item under the pointer, and the neighbours of the selected item.
+
+use super::layout::DiagramLayout;
+use super::paths::ends;
+use super::view::{Arrow, DiagramView};
+use super::{bars, strings};
+use crate::model::Point;
+use crate::model::client_calls::Call;
+use crate::model::diagram_data::{EventTime, Lifeline};
+
+/// Maximum distance between the pointer and the item that it points at.
+const REACH_PX: f64 = 9.0;
+
+/// An item on the diagram: a mark, a bar or an arrow.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Hit {
+    /// The moment to which a click on it leads.
+    pub moment: EventTime,
+    /// Its description, in a sentence.
+    pub text: String,
+    /// Its line, if it is an arrow or a bar.
+    pub line: Option<(Point, Point)>,
+    /// Its position.
+    pub at: Point,
+}
+
+/// Returns the item at this position: a mark, else the bar of an operation, else the nearest arrow.
+pub fn hit(view: &DiagramView, layout: &DiagramLayout, at: Point) -> Option<Hit> {
+    let marks = view.marks.iter().map(|mark| {
+        let position = layout.point(Lifeline::Node(mark.node), mark.at.at_us);
+        let text = strings::mark(mark, view.name(Lifeline::Node(mark.node)));
+        (distance(at, position, position), Hit { moment: mark.at, text, line: None, at: position })
+    });
+    if let Some(mark) = nearest(marks) {
+        return Some(mark);
+    }
+    let on_bar = |call: &&Call| {
+        let (from, to) = bars::ends(call, view, layout);
+        distance(at, from, to) <= bars::HALF_PX
+    };
+    if let Some(call) = view.calls.iter().rev().find(on_bar) {
+        return Some(of_call(call, view, layout));
+    }
+    let arrows = view.arrows.iter().map(|arrow| {
+        let (from, to) = ends(arrow, layout);
+        (distance(at, from, to), arrow)
+    });
+    nearest(arrows).map(|arrow| of_arrow(arrow, view, layout))
+}
+
+/// Returns the nearest item within reach. Each item comes with its distance.
+fn nearest<T>(all: impl Iterator<Item = (f64, T)>) -> Option<T> {
+    let near = all.filter(|(distance, _)| *distance <= REACH_PX);
+    near.min_by(|a, b| a.0.total_cmp(&b.0)).map(|(_, found)| found)
+}
+
+/// Returns the arrow or the bar of the selected event, if it is drawn.
+pub fn selected(view: &DiagramView, layout: &DiagramLayout) -> Option<Hit> {
+    let event = view.causes.event?;
+    let is_it = |arrow: &&Arrow| {
+        arrow.message.sent.event == event || arrow.message.end.is_some_and(|end| end.event == event)
+    };
+    let call = || view.calls.iter().find(|call| call.is_of(event)).map(|call| of_call(call, view, layout));
+    view.arrows.iter().find(is_it).map(|arrow| of_arrow(arrow, view, layout)).or_else(call)
+}
+
+/// Returns the moment of the next arrow or bar after the selected event, or of the previous one. Without a selected
+/// event, returns the last one in view.
+pub fn neighbour(view: &DiagramView, forward: bool) -> Option<EventTime> {
+    let moments = view.arrows.iter().map(Arrow::moment).chain(view.calls.iter().map(Call::moment));
+    let number = |moment: &EventTime| moment.event;
+    match view.causes.event {
+        Some(here) if forward => moments.filter(|moment| moment.event > here).min_by_key(number),
+        Some(here) => moments.filter(|moment| moment.event < here).max_by_key(number),
+        None => moments.max_by_key(number),
+    }
+}
+
+fn of_arrow(arrow: &Arrow, view: &DiagramView, layout: &DiagramLayout) -> Hit {
+    let (from, to) = ends(arrow, layout);
+    let message = &arrow.message;
+    let text = strings::message(message, view.name(message.from), view.name(message.to));
+    Hit { moment: arrow.moment(), text, line: Some((from, to)), at: to }
+}
+
+fn of_call(call: &Call, view: &DiagramView, layout: &DiagramLayout) -> Hit {
+    let (from, to) = bars::ends(call, view, layout);
+    let by_lease = view.by_lease.contains(&call.moment());
+    let text = strings::call(call, view.name(Lifeline::Client(call.client)), by_lease);
+    Hit { moment: call.moment(), text, line: Some((from, to)), at: to }
+}
+
+/// Returns the distance between a point and a line segment.
+fn distance(at: Point, from: Point, to: Point) -> f64 {
+    let (x, y) = (to.x - from.x, to.y - from.y);
+    let length = x * x + y * y;
+    let part = if length == 0.0 { 0.0 } else { ((at.x - from.x) * x + (at.y - from.y) * y) / length };
+    at.distance(from.towards(to, part.clamp(0.0, 1.0)))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::super::view::diagram_of;
+    use super::*;
+    use crate::model::test_run::TestRun;
+    use crate::msg::DiagramWindow;
+
+    fn view() -> (DiagramView, DiagramLayout) {
+        let (sample, _) = TestRun::with_leader();
+        let window = DiagramWindow { end_us: None, span_us: 150_000 };
+        let view = diagram_of(sample.world(), sample.past(), window);
+        let layout = DiagramLayout::new(&view, 360.0, 500.0);
+        (view, layout)
+    }
+
+    #[test]
+    fn the_middle_of_an_arrow_hits_it_and_the_edge_of_the_sheet_hits_nothing() {
+        let (view, layout) = view();
+        let arrow = view.arrows.last().expect("heartbeats");
+        let (from, to) = ends(arrow, &layout);
+        let found = hit(&view, &layout, from.middle(to)).expect("an arrow");
+        assert!(found.line.is_some() && found.text.contains("node-"), "{}", found.text);
+        assert_eq!(hit(&view, &layout, Point { x: 0.0, y: 0.0 }), None);
+    }
+
+    #[test]
+    fn one_goes_from_arrow_to_arrow_in_the_order_of_events() {
+        let (mut view, layout) = view();
+        let last = neighbour(&view, false).expect("the last one");
+        view.causes.event = Some(last.event);
+        assert!(selected(&view, &layout).is_some());
+        let before = neighbour(&view, false).expect("one before");
+        assert!(before.event < last.event);
+        view.causes.event = Some(before.event);
+        assert_eq!(neighbour(&view, true), Some(last));
+        view.causes.event = Some(last.event);
+        assert_eq!(neighbour(&view, true), None);
+    }
+}

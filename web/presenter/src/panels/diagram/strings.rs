@@ -1,0 +1,126 @@
+//! The texts of the space-time diagram.
+
+use mini_raft_core::kv::{Op, Outcome};
+use mini_raft_core::sim::event::ClientError;
+use mini_raft_core::time::Micros;
+
+use crate::model::client_calls::Call;
+use crate::model::diagram_data::{DiagramMark, MarkKind, SentMessage};
+use crate::text::{YOU, finding, moment, op, op_label, outcome, plural, span};
+
+/// Returns the short name of a line: for a node, its number.
+pub fn short_line(name: &str) -> &str {
+    name.strip_prefix("node-").unwrap_or(name)
+}
+
+/// Describes a message: its kind, its sender and receiver, and its times.
+pub fn message(message: &SentMessage, from: &str, to: &str) -> String {
+    let at = |us| moment(Micros(us));
+    let way = format!("{} from {from} to {to}, sent at {}", message.kind, at(message.sent.at_us));
+    match message.end {
+        Some(end) if message.lost => format!("{way}, lost at {}.", at(end.at_us)),
+        Some(end) => {
+            let took = span(Micros(end.at_us - message.sent.at_us));
+            format!("{way}, arrived at {}, {took} later.", at(end.at_us))
+        }
+        None => format!("{way}, under way."),
+    }
+}
+
+/// Describes an operation of a client: its request, its result, and why it is not linearizable, if that is so.
+pub(super) fn call(call: &Call, client: &str, by_lease: bool) -> String {
+    let Call { began, end, .. } = call;
+    let who = if client == YOU { "You want".to_owned() } else { format!("{client} wants") };
+    let asked = format!("{who} to {}, at {}", op(&call.op), moment(Micros(began.at_us)));
+    let Some(end) = end else { return format!("{asked}; not answered yet.") };
+    let by = end.served_by.map_or_else(String::new, |node| format!(" by {node}"));
+    let took = span(Micros(end.at.at_us - began.at_us));
+    let text = match &end.result {
+        Ok(came_to) => format!("{asked}; answered{by} {took} later: {}.", outcome(came_to)),
+        Err(ClientError::Rejected) => format!("{asked}; refused{by} {took} later: it was not done."),
+        Err(ClientError::Unknown) => {
+            format!("{asked}; given up {took} later: it may or may not have been done.")
+        }
+    };
+    let Some(broken) = &end.broken else { return text };
+    let lease = if by_lease { STALE_LEASE } else { "" };
+    format!("{text} That is not linearizable.{lease} {}", finding(&broken.why))
+}
+
+/// The reason why a read on a lease can be stale.
+const STALE_LEASE: &str =
+    " It was answered on a lease. A lease is safe only while no clock drifts more than the settings allow.";
+
+/// Returns the short label of an operation, with the value that was read and the one that should have been: `k=new`,
+/// `k: old, not new`.
+pub(super) fn call_label(call: &Call) -> String {
+    let Some(end) = &call.end else { return op_label(&call.op) };
+    let label = match (&call.op, &end.result) {
+        (Op::Get { key }, Ok(Outcome::Value(value))) => {
+            format!("{key}: {}", value.as_deref().unwrap_or("–"))
+        }
+        (op, _) => op_label(op),
+    };
+    match end.broken.as_ref().and_then(|broken| should_have_seen(&broken.why)) {
+        Some(wanted) => format!("{label}, not {wanted}"),
+        None => label,
+    }
+}
+
+/// Returns the expected values from the sentence of the linearizability check about a read.
+fn should_have_seen(why: &str) -> Option<String> {
+    let (_, wanted) = why.split_once(" should have seen ")?;
+    let end = [". The order", ", in whatever"].into_iter().filter_map(|next| wanted.find(next)).min();
+    Some(wanted[..end.unwrap_or(wanted.len() - 1)].replace('"', ""))
+}
+
+/// Describes a mark: what the node did, and when.
+pub(super) fn mark(mark: &DiagramMark, node: &str) -> String {
+    let did = match mark.what {
+        MarkKind::TimedOut => "has heard from no leader when its election timer runs out",
+        MarkKind::Committed => "commits, as the leader",
+        MarkKind::Crashed => "crashes",
+        MarkKind::Restarted => "starts again",
+        MarkKind::Snapshot => "has a new snapshot",
+        MarkKind::Broken => "breaks a law",
+    };
+    format!("{node} {did}, at {}.", moment(Micros(mark.at.at_us)))
+}
+
+/// The accessible name of the diagram, with its keys.
+pub const NAME: &str = "Space-time diagram. Up and down move through time, plus and minus zoom, left and right go from message to message, Home and End go to the start and to the present.";
+
+/// Explains how to read the diagram, and says how many messages are left out.
+pub fn how_to_read(left_out: usize) -> String {
+    let read = "Time runs downwards. An arrow is a message, a cross is a lost message, a bar is a client's request. \
+                A colour is a term, and a band in full colour is a leader. \
+                Drag or scroll to move. Zoom with Ctrl and the wheel, or with two fingers. Click anything to go there.";
+    if left_out == 0 {
+        return read.to_owned();
+    }
+    let left_out = plural(left_out as u64, "message", "messages");
+    format!("{left_out} not drawn, heartbeats first: zoom in to see all. {read}")
+}
+
+/// Returns the length of the span in view as text.
+pub fn span_in_view(us: u64) -> String {
+    format!("{} in view", span(Micros(us)))
+}
+
+#[cfg(test)]
+mod tests {
+    use mini_raft_core::play::play;
+    use mini_raft_core::scenario::builtin;
+
+    use super::*;
+    use crate::model::client_calls::Calls;
+
+    #[test]
+    fn a_stale_read_says_what_it_should_have_seen() {
+        let scenario = builtin("read_lease_beyond_drift_bound").expect("it is in the library").scenario();
+        let mut calls = Calls::default();
+        play(&scenario, |event| calls.observe(event));
+        let stale = calls.between(0, u64::MAX).nth(2).expect("it was looked at");
+        assert_eq!(call_label(stale), "k: old, not new");
+    }
+}

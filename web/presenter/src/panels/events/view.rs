@@ -1,0 +1,116 @@
+//! The view model of the list of events: the latest events that match the user's filter.
+
+use std::collections::VecDeque;
+
+use mini_raft_core::raft::Fact;
+use mini_raft_core::sim::{Event, EventKind};
+
+use crate::model::is_listed;
+use crate::msg::{EventFilter, EventsAbout};
+use crate::session::{PageSession, Tone};
+use crate::text;
+
+/// Maximum number of events in the list.
+const LINES_MAX: usize = 200;
+
+/// One event.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct EventLine {
+    /// Its number in the run.
+    pub event: u64,
+    /// When it happened, in microseconds of simulated time.
+    pub at_us: u64,
+    /// The term of the node where it happened, or `None` if it happened on no node.
+    pub term: Option<u64>,
+    /// Its importance.
+    pub tone: Tone,
+    /// What happened, in a sentence.
+    pub text: String,
+}
+
+/// Returns the latest events that match the user's filter, newest first.
+pub fn latest(session: &PageSession) -> Vec<EventLine> {
+    let (filter, past) = (session.view_options.event_filter, session.past());
+    match filter.about {
+        EventsAbout::Elections => lines(past.events, session.run().branch_milestones().iter(), filter),
+        _ => lines(past.events, past.important.milestones(), filter),
+    }
+}
+
+/// Returns the latest events that match the filter, newest first: those in `events`, then older ones in `remembered`,
+/// which go back further.
+fn lines<'a>(
+    events: &'a VecDeque<Event>,
+    remembered: impl DoubleEndedIterator<Item = &'a Event>,
+    filter: EventFilter,
+) -> Vec<EventLine> {
+    // Without any events, no event in `remembered` is older.
+    let first = events.front().map_or(0, |event| event.seq);
+    let older = remembered.rev().filter(|event| event.seq < first);
+    let is_wanted = |event: &&Event| is_listed(event, filter);
+    events.iter().rev().chain(older).filter(is_wanted).take(LINES_MAX).map(line).collect()
+}
+
+fn line(event: &Event) -> EventLine {
+    EventLine {
+        event: event.seq,
+        at_us: event.at.0,
+        term: event.node.map(|_| event.term.0),
+        tone: tone(&event.kind),
+        text: text::event(event),
+    }
+}
+
+fn tone(kind: &EventKind) -> Tone {
+    use mini_raft_core::raft::RoleName;
+    match kind {
+        EventKind::Fact(Fact::RoleChanged { to: RoleName::Leader, .. } | Fact::Committed { .. })
+        | EventKind::Return { result: Ok(_), .. }
+        | EventKind::Restart { .. }
+        | EventKind::Resume => Tone::Good,
+        EventKind::Crash { .. }
+        | EventKind::Wipe
+        | EventKind::Pause
+        | EventKind::Drop { .. }
+        | EventKind::Fault(_)
+        | EventKind::Return { result: Err(_), .. }
+        | EventKind::Skipped { .. }
+        | EventKind::Violation(_) => Tone::Bad,
+        _ => Tone::Plain,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::model::test_run::TestRun;
+
+    fn texts(sample: &TestRun, filter: EventFilter) -> Vec<String> {
+        lines(&sample.events, sample.important.milestones(), filter)
+            .into_iter()
+            .map(|line| line.text)
+            .collect()
+    }
+
+    #[test]
+    fn milestones_tell_the_story_and_leave_out_the_rest() {
+        let (sample, leader) = TestRun::with_entry();
+        let listed = texts(&sample, EventFilter::default());
+        let position = |part: &str| listed.iter().position(|text| text.contains(part));
+        let elected = position("becomes the leader of term 1").expect("the election");
+        let committed = position(&format!("{leader} commits entry 2")).expect("the commit");
+        assert!(committed < elected, "the newest first");
+        assert!(!listed.iter().any(|text| text.contains("heartbeat")));
+    }
+
+    #[test]
+    fn a_filter_by_node_and_kind_lists_only_those() {
+        let (mut sample, leader) = TestRun::with_leader();
+        sample.run_for(500);
+        let votes = texts(&sample, EventFilter { node: Some(leader.0), about: EventsAbout::Elections });
+        assert!(!votes.is_empty());
+        assert!(votes.iter().all(|text| text.starts_with(&leader.to_string())), "{votes:?}");
+        let all = texts(&sample, EventFilter { node: None, about: EventsAbout::All });
+        assert_eq!(all.len(), LINES_MAX);
+    }
+}

@@ -1,0 +1,3 @@
+//! The run on paper: its name and moment, the logs, and the diagram or the open question.
+
+pub mod view;

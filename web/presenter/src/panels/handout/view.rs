@@ -1,0 +1,188 @@
+//! What a handout says about a run.
+
+use mini_raft_core::lesson::Question;
+use mini_raft_course::attempt::Page;
+use mini_raft_course::parts::Part;
+
+use crate::model::hue;
+use crate::model::log::{LogRow, log_rows};
+use crate::panels::decision::view::CaseView;
+use crate::session::{PageSession, choices};
+use crate::text;
+
+/// The number of entries side by side, so that each is readable on a sheet in portrait.
+const COLUMNS: u64 = 8;
+/// Logs up to this length stay in one block, with narrower entries, so that they can be compared at a glance.
+const COLUMNS_MAX: u64 = 12;
+/// The number of such blocks, so that the logs fill at most a sheet or two.
+const BLOCKS_MAX: u64 = 8;
+
+/// A handout, without its diagram.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct HandoutView {
+    /// The name of the scenario.
+    pub title: String,
+    /// The moment, and the seed.
+    pub moment: String,
+    /// The question, if the page shows one.
+    pub question: Option<QuestionView>,
+    /// Whether the diagram follows. It does not if it could give an answer away, if the lesson does not show it, or if
+    /// nothing has happened yet.
+    pub has_diagram: bool,
+    /// Which entries are missing, if the logs are too long.
+    pub left_out: String,
+    /// The logs, a block of indexes at a time.
+    pub blocks: Vec<BlockView>,
+}
+
+/// A question, without its answer.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct QuestionView {
+    /// The question.
+    pub ask: String,
+    /// The possible answers; none if the answer is a number.
+    pub choices: Vec<String>,
+    /// Whether each choice is a log: the terms of its entries, separated by spaces.
+    pub are_logs: bool,
+    /// The log beside which they must be possible.
+    pub beside: Option<String>,
+    /// The case in words and as a figure, if the student is a server.
+    pub case: Option<(String, CaseView)>,
+}
+
+/// A range of indexes in all logs.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct BlockView {
+    /// The indexes.
+    pub indexes: Vec<u64>,
+    /// A row for each node.
+    pub rows: Vec<RowView>,
+}
+
+/// The entries of a node.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct RowView {
+    /// The name of the node.
+    pub name: String,
+    /// Its role and its term.
+    pub state: String,
+    /// Its entries. `None` where it has none.
+    pub cells: Vec<Option<CellView>>,
+}
+
+/// An entry.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct CellView {
+    /// Its term. Empty in a snapshot.
+    pub term: String,
+    /// The colour of the term.
+    pub hue: Option<u8>,
+    /// The value of `data-state`.
+    pub state: &'static str,
+    /// Its content.
+    pub label: String,
+}
+
+/// Returns the handout of the present moment.
+pub fn handout(session: &PageSession) -> HandoutView {
+    let rows = log_rows(session.world(), 1..u64::MAX, text::payload_label);
+    let last = rows.iter().map(|row| row.last).max().unwrap_or_default();
+    let first = (last.saturating_sub(COLUMNS * BLOCKS_MAX) / COLUMNS) * COLUMNS + 1;
+    let states: Vec<String> =
+        session.stage().nodes.iter().map(|node| format!("{}, term {}", node.word(), node.term)).collect();
+    let columns = if last <= COLUMNS_MAX { COLUMNS_MAX } else { COLUMNS };
+    let block = |first: u64| {
+        let indexes: Vec<u64> = (first..=last.min(first + columns - 1)).collect();
+        let row = |(row, state): (&LogRow, &String)| RowView {
+            name: format!("node-{}", row.node),
+            state: state.clone(),
+            cells: indexes.iter().map(|index| cell(row, *index)).collect(),
+        };
+        BlockView { rows: rows.iter().zip(&states).map(row).collect(), indexes }
+    };
+    let open = session.course.lesson_of(session.run());
+    let asking = open
+        .filter(|open| matches!(open.attempt.page(), Page::Question | Page::Answer))
+        .map(|open| &open.attempt.lesson);
+    let question = asking.map(|lesson| {
+        let logs = if let Question::Logs(logs) = &lesson.prediction.answer { Some(logs) } else { None };
+        let case = open.and_then(|open| open.case.as_ref()).map(|case| {
+            let words = format!("{}\n{}", text::decision::you(case), text::decision::message(case));
+            (words.replace("**", ""), CaseView::asked(case))
+        });
+        QuestionView {
+            ask: lesson.prediction.ask.replace("**", ""),
+            choices: match &case {
+                Some((_, case)) => case.printed_choices(),
+                None => choices(&lesson.prediction.answer, session.world()),
+            },
+            case,
+            are_logs: logs.is_some(),
+            beside: logs.and_then(|logs| logs.beside.as_deref()).map(text::lesson::log),
+        }
+    });
+    if let Some(lesson) =
+        asking.filter(|_| question.as_ref().is_some_and(|it| it.are_logs || it.case.is_some()))
+    {
+        // Such a question brings its own logs, and is about no run.
+        return HandoutView { title: lesson.title.clone(), question, ..HandoutView::default() };
+    }
+    let is_hidden = open.and(session.course.parts()).is_some_and(|parts| !parts.has(Part::Laboratory));
+    HandoutView {
+        has_diagram: question.is_none() && !is_hidden && session.world().event_count() > 0,
+        title: asking
+            .map_or_else(|| text::scenario_name(&session.run().scenario.name), |it| it.title.clone()),
+        question,
+        moment: format!(
+            "At {} of the run with seed {}",
+            text::moment(session.world().now()),
+            session.run().seed
+        ),
+        left_out: if first > 1 { format!("Without the first {} entries", first - 1) } else { String::new() },
+        blocks: (first..=last).step_by(columns as usize).map(block).collect(),
+    }
+}
+
+fn cell(row: &LogRow, index: u64) -> Option<CellView> {
+    if index <= row.snapshot {
+        let label = "in a snapshot".to_owned();
+        return Some(CellView { label, state: "applied", ..CellView::default() });
+    }
+    let cell = row.cells.iter().find(|cell| cell.index == index)?;
+    Some(CellView {
+        term: cell.term.to_string(),
+        hue: hue(cell.term),
+        state: row.reach.state_of(index).name(),
+        label: cell.label.to_string(),
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::msg::PlaybackMsg;
+
+    #[test]
+    fn given_logs_are_one_block_without_a_diagram() {
+        for link in ["#s=replicate_figure7_logs_converge&t=309000", "#lesson=6", "#lesson=6.2", "#lesson=7"] {
+            let mut session = PageSession::new(1.0);
+            session.update(crate::msg::Msg::OpenLink(link.to_owned()));
+            let view = handout(&session);
+            assert_eq!((view.blocks.len(), view.has_diagram), (1, false), "{link}");
+        }
+    }
+
+    #[test]
+    fn a_handout_has_every_entry_of_every_log() {
+        let mut session = PageSession::new(1.0);
+        session.update(PlaybackMsg::SkipAhead);
+        let view = handout(&session);
+        assert!(view.left_out.is_empty() && view.moment.contains(" s of the run"), "{view:?}");
+        for (position, row) in log_rows(session.world(), 1..u64::MAX, text::payload_label).iter().enumerate()
+        {
+            let cells = view.blocks.iter().flat_map(|block| &block.rows[position].cells);
+            assert!(row.last > 2 * COLUMNS);
+            assert_eq!(cells.flatten().count() as u64, row.last);
+        }
+    }
+}

@@ -1,0 +1,303 @@
+//! The view model of the inspector: the fields of the selected item, in groups like those of Figure 2, and the reasons
+//! for its state.
+
+mod campaign;
+mod entry;
+mod event;
+mod leaderless;
+mod link;
+mod message;
+mod message_fields;
+mod node;
+mod plain;
+mod what_if;
+
+use mini_raft_core::raft::{Clause, Index, NodeId, Term};
+use mini_raft_core::sim::{Event, World};
+use mini_raft_course::parts::{Part, Parts};
+
+use crate::model::claims::leaderless::outlook;
+use crate::model::past_events::Past;
+use crate::model::related_events::{CAUSE, related};
+use crate::msg::{FieldName, NodeField, Selection};
+use crate::session::PageSession;
+use crate::text;
+
+/// The title of the section that shows [`InspectorView::peers`].
+pub const LEADER_STATE: &str = "Leader state";
+
+/// The content of the inspector.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct InspectorView {
+    /// The subject. If it changes, all elements are rendered again.
+    pub subject: Subject,
+    /// A short description of the subject: `Leader of term 4`.
+    pub heading: String,
+    /// The term whose colour the inspector has.
+    pub term: Option<u64>,
+    /// The main question about the subject's state, with its answer.
+    pub why: Option<Why>,
+    /// Further questions, with their answers.
+    pub more: Vec<Why>,
+    /// Its fields, in groups.
+    pub sections: Vec<Section>,
+    /// The leader's knowledge of the other nodes.
+    pub peers: Vec<PeerRow>,
+    /// The settings of a link, unless the user can change none of them.
+    pub link: Option<LinkSettings>,
+    /// In a lesson, both directions of a link take the place of its settings.
+    pub directions: Vec<LinkSettings>,
+    /// Related events, such as causes and effects.
+    pub related: Vec<RelatedView>,
+    /// The chain of causes of an event.
+    pub chain: Option<ChainView>,
+    /// See [`Player::jump_count`].
+    pub jump_count: u64,
+}
+
+/// The subject of the inspector.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
+pub enum Subject {
+    /// Nothing.
+    #[default]
+    Nothing,
+    /// The selected item.
+    Selected(Selection),
+    /// The leader, which is shown if nothing is selected.
+    Leader(u32),
+    /// The selected item no longer exists or is forgotten: a message that has arrived, or an event long past.
+    Gone(Selection),
+}
+
+/// A question about the subject, with its answer.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Why {
+    /// The question.
+    pub question: String,
+    /// The answer, with the values behind it.
+    pub answer: String,
+    /// The rule behind it.
+    pub rule: Option<Clause>,
+    /// The number of the event behind the answer, if there is one and it is still remembered.
+    pub event: Option<u64>,
+}
+
+/// A group of fields.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Section {
+    /// The title: `Persistent state`.
+    pub title: &'static str,
+    /// A short note, for example where the fields are kept: `on disk`.
+    pub note: &'static str,
+    /// The fields.
+    pub fields: Vec<FieldView>,
+}
+
+/// A field with its name and value.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct FieldView {
+    /// The name, as in the paper.
+    pub name: String,
+    /// Whether the name is a key of the state machine instead.
+    pub is_key: bool,
+    /// The value.
+    pub value: String,
+    /// The term whose colour the value has.
+    pub term: Option<u64>,
+    /// The field to look up when the user clicks the name, to find the event of the last change.
+    pub last_change_of: Option<NodeField>,
+}
+
+/// A leader's knowledge of one other node.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct PeerRow {
+    /// The node.
+    pub node: u32,
+    /// `next_index` of Figure 2.
+    pub next_index: u64,
+    /// `match_index` of Figure 2.
+    pub match_index: u64,
+    /// How the leader sends: `replicate`, `probe`, `snapshot`.
+    pub mode: &'static str,
+    /// Number of messages with entries in flight to the node.
+    pub inflight: u64,
+    /// The leader's last index, for comparison.
+    pub last_index: u64,
+}
+
+/// The settings of one direction of a link.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub struct LinkSettings {
+    /// The sender.
+    pub from: u32,
+    /// The receiver.
+    pub to: u32,
+    /// Whether it drops everything.
+    pub cut: bool,
+    /// The values of its sliders: the minimum and maximum latency in milliseconds, and the probabilities that a message
+    /// is lost and that it arrives twice. `None` for a link between real nodes, whose settings are not known.
+    pub sliders: Option<[f64; 4]>,
+}
+
+/// A related event, which the user can select.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct RelatedView {
+    /// Its number.
+    pub event: u64,
+    /// How it is related: `Because`, `Led to`, `Cut by`.
+    pub how: &'static str,
+    /// What happened, in a sentence.
+    pub text: String,
+}
+
+/// The chain of causes of an event: the rules that fired, from the event back to its origin.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct ChainView {
+    /// The steps, the latest first, without the event itself.
+    pub steps: Vec<RelatedView>,
+    /// The number of steps before a gap, and the number of steps that are left out there.
+    pub left_out: Option<(usize, usize)>,
+    /// The origin of the chain, as text.
+    pub root: &'static str,
+    /// Set if earlier causes are no longer remembered: the moment to go back to, in microseconds, and its event.
+    pub continues_at: Option<(u64, u64)>,
+}
+
+impl InspectorView {
+    /// Returns the node that the inspector is about, if it is about one.
+    pub fn node(&self) -> Option<u32> {
+        match self.subject {
+            Subject::Leader(node) | Subject::Selected(Selection::Node(node)) => Some(node),
+            _ => None,
+        }
+    }
+
+    /// Keeps only the main explanation of what the student has selected, or the directions of a link.
+    fn for_lesson(self, world: &World, past: Past, parts: Parts) -> InspectorView {
+        let in_plain_words = match self.subject {
+            Subject::Nothing | Subject::Leader(_) => {
+                let heading = "Click a server to see why it has its role.".to_owned();
+                return InspectorView { heading, ..InspectorView::default() };
+            }
+            Subject::Selected(Selection::Link { from, to }) if parts.has(Part::Cuts) => {
+                let directions = link::directions(world, NodeId(from), NodeId(to));
+                return InspectorView { subject: self.subject, directions, ..InspectorView::default() };
+            }
+            Subject::Selected(Selection::Entry { node, index }) => {
+                plain::why_old_entry_waits(world, NodeId(node), Index(index))
+            }
+            Subject::Selected(Selection::Message(_)) => self.why.clone().map(|why| Why {
+                question: "What does this message say?".to_owned(),
+                answer: why.question,
+                ..why
+            }),
+            _ => self.node().and_then(|id| plain::why_in_role(world, past, NodeId(id))),
+        };
+        let why = in_plain_words.or(self.why).map(|why| Why { rule: None, event: None, ..why });
+        InspectorView {
+            subject: self.subject,
+            heading: if why.is_some() { String::new() } else { self.heading },
+            term: self.term,
+            why,
+            ..InspectorView::default()
+        }
+    }
+
+    /// Removes all explanations, while a lesson waits for the student's own.
+    fn without_reasons(self) -> InspectorView {
+        let answer = text::lesson::ANSWER_FIRST.to_owned();
+        let is_asked_for = matches!(self.subject, Subject::Selected(_)) && self.directions.is_empty();
+        let why = is_asked_for.then(|| Why { question: "Why?".to_owned(), answer, ..Why::default() });
+        InspectorView { why, more: Vec::new(), related: Vec::new(), chain: None, ..self }
+    }
+}
+
+impl Why {
+    fn new(question: impl Into<String>, answer: impl Into<String>, rule: Clause) -> Why {
+        Why { question: question.into(), answer: answer.into(), rule: Some(rule), event: None }
+    }
+}
+
+impl FieldView {
+    fn new(name: impl Into<String>, value: impl ToString) -> FieldView {
+        FieldView { name: name.into(), value: value.to_string(), ..FieldView::default() }
+    }
+
+    fn of_term(name: &str, term: Term) -> FieldView {
+        FieldView { term: Some(term.0), ..FieldView::new(name, term) }
+    }
+
+    /// Makes this field of a node clickable, to find the event of its last change.
+    fn of_node(self, node: NodeId, name: FieldName) -> FieldView {
+        FieldView { last_change_of: Some(NodeField { node: node.0, name }), ..self }
+    }
+}
+
+/// Returns the name of the shown item: `node-1`, `entry 14`.
+pub fn title(world: &World, selection: Selection) -> String {
+    match selection {
+        Selection::Nothing => {
+            world.leader().map_or_else(|| "No leader".to_owned(), |leader| leader.to_string())
+        }
+        Selection::Node(node) => NodeId(node).to_string(),
+        Selection::Message(id) => format!("message {id}"),
+        Selection::Link { from, to } => format!("{} → {}", NodeId(from), NodeId(to)),
+        Selection::Event(seq) => format!("event {seq}"),
+        Selection::Entry { index, .. } => format!("entry {index}"),
+    }
+}
+
+/// Builds the inspector of the session, for a page that shows these parts.
+pub fn inspector_view(session: &PageSession, parts: Parts) -> InspectorView {
+    let selection = session.selection.current();
+    if selection == Selection::Nothing && session.has_open_question() && !parts.has(Part::Laboratory) {
+        return InspectorView::default();
+    }
+    let view = session.selection.with_known_events(&session.player, |past| {
+        let view = inspector_view_of(session.world(), past, selection);
+        if parts.has(Part::Laboratory) { view } else { view.for_lesson(session.world(), past, parts) }
+    });
+    let link = view.link.and_then(|link| link::editable_settings(link, session.source()));
+    let view = InspectorView { link, jump_count: session.player.jump_count, ..view };
+    if session.has_open_question() { view.without_reasons() } else { view }
+}
+
+/// Builds the inspector of an item in a world. If nothing is selected, this is the leader.
+pub fn inspector_view_of(world: &World, past: Past, selection: Selection) -> InspectorView {
+    let view = match selection {
+        Selection::Nothing => {
+            let leader = world.leader().and_then(|leader| {
+                Some(InspectorView { subject: Subject::Leader(leader.0), ..node::view(world, past, leader)? })
+            });
+            return leader.unwrap_or_else(|| leaderless::view(&outlook(world, past)));
+        }
+        Selection::Node(id) => node::view(world, past, NodeId(id)),
+        Selection::Message(id) => message::view(world, past, id),
+        Selection::Link { from, to } => link::view(world, NodeId(from), NodeId(to)),
+        Selection::Event(seq) => event::view(past, seq),
+        Selection::Entry { node, index } => entry::view(world, NodeId(node), Index(index)),
+    };
+    let Some(view) = view else { return missing_view(selection) };
+    let to = |(how, event): (_, &Event)| RelatedView { event: event.seq, how, text: text::event(event) };
+    let related = related(world, past, selection).into_iter().map(to).collect();
+    InspectorView { subject: Subject::Selected(selection), related, ..view }
+}
+
+fn missing_view(selection: Selection) -> InspectorView {
+    let heading = match selection {
+        Selection::Message(_) => "It has arrived, or is lost",
+        Selection::Event(_) => "It is too long ago: no longer remembered",
+        Selection::Entry { .. } => "It is not in this log any more",
+        Selection::Node(_) | Selection::Link { .. } | Selection::Nothing => {
+            "There is no such thing in this world"
+        }
+    };
+    InspectorView {
+        subject: Subject::Gone(selection),
+        heading: heading.to_owned(),
+        ..InspectorView::default()
+    }
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,81 @@
+//! Finds the moments in the description of a scenario, which become links.
+
+use mini_raft_core::time::Micros;
+
+use crate::text::moments::typed;
+
+/// A part of a text.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum TextPart {
+    /// Text without moments.
+    Words(String),
+    /// The text of a moment, and its time.
+    Moment(String, Micros),
+}
+
+/// Splits a text at its moments, which become links. A moment is a time with three decimal places, as the page's clock
+/// shows it (`0.099 s`), or a time after "at" (`at 99 ms`). All other times are durations.
+pub fn parts(text: &str) -> Vec<TextPart> {
+    let (mut parts, mut words_from, mut at) = (Vec::new(), 0, 0);
+    while let Some(start) = text[at..].find(|sign: char| sign.is_ascii_digit()).map(|position| at + position)
+    {
+        let length = text[start..].find(|sign: char| !sign.is_ascii_digit() && sign != '.');
+        let number = &text[start..length.map_or(text.len(), |length| start + length)];
+        at = start + number.len();
+        let unit = [" ms", " s"].into_iter().find(|unit| {
+            let rest = text[at..].strip_prefix(unit);
+            rest.is_some_and(|rest| !rest.starts_with(|sign: char| sign.is_ascii_alphanumeric()))
+        });
+        let Some(unit) = unit else { continue };
+        let is_moment = match unit {
+            " s" => number.split_once('.').is_some_and(|(_, behind)| behind.len() == 3),
+            _ => text[..start].ends_with("at "),
+        };
+        let written = &text[start..at + unit.len()];
+        if let Some(moment) = typed(written).filter(|_| is_moment) {
+            parts.push(TextPart::Words(text[words_from..start].to_owned()));
+            parts.push(TextPart::Moment(written.to_owned(), moment));
+            at += unit.len();
+            words_from = at;
+        }
+    }
+    parts.push(TextPart::Words(text[words_from..].to_owned()));
+    parts.retain(|part| *part != TextPart::Words(String::new()));
+    parts
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn moments_are_found_in_a_text_and_spans_are_not() {
+        let found = |text: &str| -> Vec<(String, u64)> {
+            let moment = |part| match part {
+                TextPart::Moment(written, at) => Some((written, at.0)),
+                TextPart::Words(_) => None,
+            };
+            parts(text).into_iter().filter_map(moment).collect()
+        };
+        assert_eq!(found("Leave out the loss at 0.099 s: Events."), [("0.099 s".to_owned(), 99_000)]);
+        assert_eq!(found("At first, at 309 ms each has its log."), [("309 ms".to_owned(), 309_000)]);
+        for none in
+            ["", "within 50 ms", "at 5 seconds", "0.099", "after 1.5 s", "at 9999999.000 s", "1.2.345 s"]
+        {
+            assert_eq!(found(none), [], "{none}");
+        }
+    }
+
+    #[test]
+    fn the_parts_are_the_whole_text() {
+        for text in ["", "ä 0.099 s ö", "0.099 s", "at 1 ms, at 2 ms", "7", "… 12 ms at 3 ms"] {
+            let whole: String = parts(text)
+                .into_iter()
+                .map(|part| match part {
+                    TextPart::Words(words) | TextPart::Moment(words, _) => words,
+                })
+                .collect();
+            assert_eq!(whole, text);
+        }
+    }
+}

@@ -1,0 +1,3 @@
+//! The line above the laboratory's stage, which describes the scenario.
+
+pub mod links;

@@ -1,0 +1,71 @@
+//! The texts on the card of a lesson.
+
+use crate::msg::Unit;
+
+// Scripts find the playback's buttons by the names Play and Pause, so the main button has longer ones.
+pub(super) const PLAY: &str = "Play the run";
+pub(super) const PAUSE: &str = "Pause the run";
+pub(super) const PLAYING: &str = "Playing …";
+pub(super) const DEMONSTRATE: &str = "Play this step";
+pub(super) const SEE: &str = "See what happens";
+pub(super) const SHOW_WHY: &str = "Show why";
+pub(super) const PREDICTION: &str = "That is my prediction";
+pub(super) const ANSWER: &str = "That is my answer";
+pub(super) const TRY_AGAIN: &str = "Try again";
+pub(super) const TRY_YOURSELF: &str = "Try it yourself";
+pub(super) const NEXT: &str = "Next";
+pub(super) const NEXT_LESSON: &str = "Next lesson";
+pub(super) const ALL_LESSONS: &str = "All lessons";
+pub(super) const QUESTIONS: &str = "Some questions";
+pub(super) const NEXT_QUESTION: &str = "Next question";
+
+pub(super) const DONE: &str = "Done.";
+pub(super) const SOLVED: &str = "Solved.";
+pub(super) const SOLVED_BEFORE: &str = "You have solved this before.";
+pub(super) const SHOWING: &str = "Watch one way to do it.";
+pub(super) const SHOWN: &str = "That is one way to do it.";
+pub(super) const OPEN: &str = "Not yet.";
+pub(super) const FAILED: &str = "It cannot be done from here any more.";
+
+/// Returns where the student is: at this one of so many pages or questions.
+pub(super) fn step_label(unit: Unit, number: usize, count: usize) -> String {
+    match unit {
+        Unit::Lesson(lesson) => format!("Lesson {lesson} · step {number} of {count}"),
+        Unit::Question { .. } => format!("Question {number} of {count}"),
+        Unit::Practice(number) => format!("Practice {number}"),
+        Unit::Decision(number) => format!("Be the server {number}"),
+        Unit::Own => format!("A lesson from elsewhere · step {number} of {count}"),
+    }
+}
+
+/// Returns the hint after so many requests. After the last hint, the first one comes again.
+pub(super) fn hint(hints: &[String], requests: usize) -> String {
+    let position = requests.checked_sub(1).and_then(|given| given.checked_rem(hints.len()));
+    position.map(|at| format!("Hint {} of {}: {}", at + 1, hints.len(), hints[at])).unwrap_or_default()
+}
+
+/// Returns what a task does not allow. The page gives the reason when the student tries it.
+pub(super) fn rule(acts: &[&str]) -> String {
+    if acts.is_empty() { String::new() } else { format!("Not allowed here: {}.", acts.join(", ")) }
+}
+
+/// Returns the student's answer.
+pub(super) fn said(said: &str) -> String {
+    format!("You said: {}.", within_a_sentence(said))
+}
+
+/// Returns the right answer of a prediction, or of a question that stands alone.
+pub(super) fn right(is_right: bool, is_standalone: bool, right: &str) -> String {
+    let right = within_a_sentence(right);
+    match (is_right, is_standalone) {
+        (true, _) => format!("That is right: {right}."),
+        (false, true) => format!("The right answer is: {right}."),
+        // The student may have changed the run.
+        (false, false) => format!("In the lesson's run, the answer is: {right}."),
+    }
+}
+
+/// Removes the full stops from a list of choices.
+fn within_a_sentence(choices: &str) -> String {
+    choices.trim_end_matches('.').replace("., ", "; ")
+}

@@ -1,0 +1,4 @@
+//! Playback: step, play, speed, and the clock.
+
+pub mod strings;
+pub mod view;

@@ -1,0 +1,59 @@
+//! What the list of rules shows.
+
+use mini_raft_core::raft::Rule;
+
+use super::topics::TOPICS;
+use crate::text::rules::question;
+
+/// The rules about one subject.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct RuleGroupView {
+    /// The subject.
+    pub title: &'static str,
+    /// The rules.
+    pub items: Vec<RuleView>,
+}
+
+/// A rule.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct RuleView {
+    /// Its name in scenarios and links.
+    pub name: &'static str,
+    /// The question that its counterexample answers.
+    pub question: &'static str,
+    /// The rule itself.
+    pub about: &'static str,
+    /// Where the paper or the thesis states it.
+    pub section: &'static str,
+}
+
+/// Returns all rules.
+pub fn groups() -> Vec<RuleGroupView> {
+    let item = |rule: &Rule| RuleView {
+        name: rule.name(),
+        question: question(*rule),
+        about: rule.about(),
+        section: rule.section(),
+    };
+    TOPICS
+        .iter()
+        .map(|(title, rules)| RuleGroupView { title, items: rules.iter().map(item).collect() })
+        .collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn every_rule_is_in_the_list_once() {
+        let mut shown: Vec<Rule> = TOPICS.iter().flat_map(|(_, rules)| rules.iter().copied()).collect();
+        shown.sort_unstable();
+        let mut all = Rule::ALL.to_vec();
+        all.sort_unstable();
+        assert_eq!(shown, all);
+        for item in groups().into_iter().flat_map(|group| group.items) {
+            assert!(item.question.ends_with('?') && item.about.ends_with('.'), "{}", item.name);
+        }
+    }
+}

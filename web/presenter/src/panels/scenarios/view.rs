@@ -1,0 +1,109 @@
+//! What the library shows.
+
+use mini_raft_core::scenario::library;
+
+use super::thumbnail::{Thumbnail, thumbnail};
+use super::topics::{LEVELS, QUESTIONS};
+use crate::session::PageSession;
+use crate::text::scenario_name;
+
+/// The name of the group with the scenario that was opened from outside.
+pub const OPENED: &str = "What you have opened";
+
+/// Scenarios that answer the same question.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct ScenarioGroupView {
+    /// The question.
+    pub question: &'static str,
+    /// The previous knowledge that it requires, in words. Empty if that is unknown.
+    pub level: &'static str,
+    /// The scenarios.
+    pub cards: Vec<ScenarioCardView>,
+}
+
+/// A scenario of the library.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct ScenarioCardView {
+    /// Its place in the library.
+    pub position: usize,
+    /// What it is called.
+    pub name: String,
+    /// What one sees in it, in a sentence or two.
+    pub line: String,
+    /// What is done in it, as a picture.
+    pub thumbnail: Thumbnail,
+    /// Whether it is the one that runs.
+    pub is_chosen: bool,
+}
+
+/// All scenarios that can be chosen. One that was opened from outside comes first.
+pub fn groups(session: &PageSession) -> Vec<ScenarioGroupView> {
+    let (scenarios, current) = session.library.menu(session.run());
+    let library = library();
+    let card = |position: usize, line: &str| ScenarioCardView {
+        position,
+        name: scenario_name(&scenarios[position].name),
+        line: line.to_owned(),
+        thumbnail: thumbnail(scenarios[position]),
+        is_chosen: position == current,
+    };
+    let opened = (library.len()..scenarios.len()).map(|position| ScenarioGroupView {
+        question: OPENED,
+        level: "",
+        cards: vec![card(position, first_sentence(&scenarios[position].about))],
+    });
+    let by_topic = QUESTIONS.iter().map(|topic| {
+        let answers = topic.answers.iter().filter_map(|(stem, line)| {
+            let position = library.iter().position(|builtin| builtin.stem == *stem)?;
+            Some(card(position, line))
+        });
+        ScenarioGroupView { question: topic.question, level: LEVELS[topic.level], cards: answers.collect() }
+    });
+    opened.chain(by_topic).collect()
+}
+
+/// A text up to the first full stop that ends a sentence.
+fn first_sentence(text: &str) -> &str {
+    text.find(". ").map_or(text, |end| &text[..=end])
+}
+
+#[cfg(test)]
+mod tests {
+    use std::collections::BTreeSet;
+
+    use super::*;
+    use crate::msg::ShareMsg;
+
+    /// Few pictures are the same, because a picture helps the user to find a scenario again.
+    #[test]
+    fn every_scenario_of_the_library_answers_one_question() {
+        let groups = groups(&PageSession::new(1.0));
+        let cards: Vec<&ScenarioCardView> = groups.iter().flat_map(|group| &group.cards).collect();
+        let positions: BTreeSet<usize> = cards.iter().map(|card| card.position).collect();
+        assert!(positions.into_iter().eq(0..library().len()) && cards.len() == library().len());
+        for card in &cards {
+            assert!(card.line.ends_with('.') && (40..120).contains(&card.line.len()), "{card:?}");
+        }
+        let lines: BTreeSet<&str> = cards.iter().map(|card| card.line.as_str()).collect();
+        assert_eq!(lines.len(), cards.len());
+        let pictures =
+            cards.iter().map(|card| format!("{:?}", card.thumbnail)).collect::<BTreeSet<_>>().len();
+        assert!(pictures > cards.len() / 2, "{pictures} pictures");
+    }
+
+    #[test]
+    fn the_easy_questions_come_first() {
+        assert!(QUESTIONS.iter().map(|topic| topic.level).is_sorted());
+        assert!(QUESTIONS.iter().all(|topic| topic.answers.len() <= 5), "a question is an overview");
+    }
+
+    #[test]
+    fn what_was_opened_from_outside_is_there_while_it_runs() {
+        let mut session = PageSession::new(1.0);
+        session.update(ShareMsg::RunScript(
+            r#"{"version":1,"name":"mine","about":"First. Second.","nodes":3,"until_ms":9}"#.to_owned(),
+        ));
+        let first = &groups(&session)[0].cards[0];
+        assert_eq!((first.name.as_str(), first.line.as_str(), first.is_chosen), ("mine", "First.", true));
+    }
+}

@@ -1,0 +1,115 @@
+//! Finds room for the labels of messages. A message whose label has no room is shown as a small mark.
+
+use crate::model::geometry::NODE_RADIUS;
+use crate::model::{Geometry, PlacedFlight, Point, Rectangle};
+
+/// Maximum number of messages with words. If more are in flight, nobody could read them, and all are marks.
+pub const LABELS_MAX: usize = 20;
+/// The radius of the words in a node, in the units of its drawing. A label may cover a node's edge, but not this.
+const WORDS_RADIUS: f64 = 34.0;
+/// The length of a step by which a label moves away from a node, in CSS pixels.
+const STEP: f64 = 1.0;
+
+/// The badges that lie above the labels, in the units of a node's drawing, as in `style/stage/badges.css`: the power
+/// button, and the note below the node.
+const BADGES: [Rectangle; 2] = [
+    Rectangle { centre: Point { x: 42.0, y: -40.0 }, width: 28.0, height: 28.0 },
+    Rectangle { centre: Point { x: 0.0, y: 53.0 }, width: 58.0, height: 20.0 },
+];
+/// Maximum number of steps by which a label avoids a badge.
+const DETOUR_STEPS_MAX: u32 = 36;
+
+/// The labels of one frame.
+pub struct Labels {
+    nodes: Vec<Point>,
+    scale: f64,
+    taken: Vec<Rectangle>,
+}
+
+impl Labels {
+    /// Returns a stage without labels.
+    pub fn new(geometry: &Geometry) -> Labels {
+        let nodes = (0..geometry.nodes).map(|node| geometry.node(node)).collect();
+        Labels { nodes, scale: geometry.scale, taken: Vec::new() }
+    }
+
+    /// Returns the centre of this message's label, or `None` if it would cover an earlier label or a node's words. At
+    /// both ends of its way, a label waits at the edge of the node, beside its badges if it can.
+    pub fn place(&mut self, flight: &PlacedFlight, width: f64, height: f64) -> Option<Point> {
+        let mut label = Rectangle { centre: flight.at, width, height };
+        for step in [STEP, -STEP] {
+            while self.clearance(&label) < NODE_RADIUS {
+                let next = Rectangle { centre: label.centre.moved(flight.heading, step), ..label };
+                if self.clearance(&next) <= self.clearance(&label) {
+                    break;
+                }
+                label = next;
+            }
+        }
+        let clearance = self.clearance(&label).min(NODE_RADIUS);
+        let label = (0..=DETOUR_STEPS_MAX)
+            .flat_map(|steps| [STEP, -STEP].map(|step| step * f64::from(steps)))
+            .map(|way| Rectangle { centre: label.centre.moved(flight.heading, way), ..label })
+            .find(|moved| !self.is_under_badge(moved) && self.clearance(moved) >= clearance)
+            .unwrap_or(label);
+        if clearance < WORDS_RADIUS || self.taken.iter().any(|other| other.overlaps(&label)) {
+            return None;
+        }
+        self.taken.push(label);
+        Some(label.centre)
+    }
+
+    fn is_under_badge(&self, label: &Rectangle) -> bool {
+        let on = |node: &Point, badge: Rectangle| Rectangle {
+            centre: node.moved(badge.centre, self.scale),
+            width: badge.width * self.scale,
+            height: badge.height * self.scale,
+        };
+        self.nodes.iter().any(|node| BADGES.into_iter().any(|badge| on(node, badge).overlaps(label)))
+    }
+
+    /// Returns the distance from a label to the centre of the nearest node, in the units of a node's drawing.
+    fn clearance(&self, label: &Rectangle) -> f64 {
+        self.nodes.iter().map(|node| label.distance(*node)).fold(f64::INFINITY, f64::min) / self.scale
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::model::{Motion, RouteEnd};
+
+    fn flight(geometry: &Geometry, to: u32, part: f64) -> PlacedFlight {
+        let lane = geometry.lane(RouteEnd::Node(1), RouteEnd::Node(to));
+        PlacedFlight { id: 0, at: lane.at(part), heading: lane.heading(), motion: Motion::Flying }
+    }
+
+    #[test]
+    fn a_single_label_is_shown_all_the_way_and_covers_no_node() {
+        let geometry = Geometry::new(846.0, 540.0, 5);
+        for to in [0, 2, 3, 4] {
+            for step in 0..=20 {
+                let flight = flight(&geometry, to, f64::from(step) / 20.0);
+                let centre = Labels::new(&geometry).place(&flight, 110.0, 28.0).expect("it has room");
+                let label = Rectangle { centre, width: 110.0, height: 28.0 };
+                assert!((0..5).all(|node| label.distance(geometry.node(node)) > 50.0 * geometry.scale));
+            }
+        }
+    }
+
+    #[test]
+    fn a_label_waits_beside_the_power_button_of_its_receiver() {
+        let geometry = Geometry::new(830.0, 330.0, 5);
+        let mut labels = Labels::new(&geometry);
+        let centre = labels.place(&flight(&geometry, 2, 1.0), 60.0, 24.0).expect("it has room");
+        assert!(!labels.is_under_badge(&Rectangle { centre, width: 60.0, height: 24.0 }));
+    }
+
+    #[test]
+    fn a_label_gives_way_to_an_earlier_one() {
+        let geometry = Geometry::new(846.0, 540.0, 5);
+        let mut labels = Labels::new(&geometry);
+        let shown = [0.5, 0.55, 0.9].map(|part| labels.place(&flight(&geometry, 4, part), 110.0, 28.0));
+        assert_eq!(shown.map(|centre| centre.is_some()), [true, false, true]);
+    }
+}

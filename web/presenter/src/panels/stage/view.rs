@@ -1,0 +1,74 @@
+//! The view models of the selected message and of the links. Those of the nodes and their menus are in `model`, because
+//! the keys and other panels need them, too.
+
+use mini_raft_core::sim::World;
+
+use crate::model::messages_in_flight::{ends, hue_of};
+use crate::model::{Geometry, LaneView, MenuItem, NodeState, Point, StageView, message_items};
+use crate::text::labels::plain_words;
+use crate::text::message_name;
+
+/// A message in flight.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct MessageView {
+    /// Its id.
+    pub id: u64,
+    /// The name of its kind.
+    pub title: String,
+    /// What it says on the stage of a lesson.
+    pub words: String,
+    /// The hue of its term; none for a client's message.
+    pub hue: Option<u8>,
+    /// The sender's name.
+    pub from: String,
+    /// The receiver's name.
+    pub to: String,
+    /// Its position on the stage.
+    pub at: Point,
+    /// The delay that the user can add, in milliseconds.
+    pub delay_ms: u32,
+    /// The menu items.
+    pub items: Vec<MenuItem>,
+}
+
+/// Builds the view of a message in flight; `None` if it is not in flight.
+pub fn message_view(world: &World, geometry: &Geometry, id: u64, delay_ms: u32) -> Option<MessageView> {
+    let flight = world.flight(id)?;
+    let (from, to) = ends(world, &flight.from, &flight.to)?;
+    Some(MessageView {
+        id,
+        title: message_name(&flight.payload),
+        words: plain_words(&flight.payload),
+        hue: hue_of(&flight.payload),
+        from: flight.from.to_string(),
+        to: flight.to.to_string(),
+        at: geometry.lane(from, to).at(flight.progress(world.now())),
+        items: message_items(world, flight, delay_ms),
+        delay_ms,
+    })
+}
+
+/// The part of the stage that seldom changes.
+#[derive(Clone, Debug, PartialEq)]
+pub struct LinksView {
+    /// The positions of the nodes.
+    pub geometry: Geometry,
+    /// Each direction of each link.
+    pub lanes: Vec<LaneView>,
+    /// The outlines of the groups of a partition, as SVG paths.
+    pub boundaries: Vec<String>,
+    /// The nodes that have crashed.
+    pub down: Vec<u32>,
+}
+
+/// Returns the links of a stage.
+pub fn links_view(stage: &StageView) -> LinksView {
+    let down =
+        stage.nodes.iter().filter(|view| view.state == NodeState::Down).map(|view| view.node).collect();
+    LinksView {
+        geometry: stage.geometry,
+        lanes: stage.lanes.clone(),
+        boundaries: stage.boundaries.clone(),
+        down,
+    }
+}

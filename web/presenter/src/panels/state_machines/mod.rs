@@ -1,0 +1,3 @@
+//! The state machines of all nodes side by side, and the form for client requests.
+
+pub mod view;

@@ -1,0 +1,345 @@
+//! The view of the state machines and of the user's requests.
+
+use std::sync::Arc;
+
+use mini_raft_core::kv::{Op, Outcome};
+use mini_raft_core::sim::event::ClientError;
+use mini_raft_core::sim::{Client, Event, EventKind, Machine, World};
+use mini_raft_core::time::Micros;
+
+use crate::model::all_keys;
+use crate::session::PageSession;
+use crate::text::{self, is_you};
+
+/// Maximum number of visible keys. The others are counted.
+const KEYS_MAX: usize = 60;
+/// Maximum number of visible requests. The newest come first.
+const REQUESTS_MAX: usize = 4;
+
+/// The state machines side by side, and the user's requests.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct MachinesView {
+    /// The nodes, ordered by number.
+    pub nodes: Vec<StateColumn>,
+    /// The keys that any node has, in alphabetical order.
+    pub keys: Vec<KeyRow>,
+    /// The number of keys that are not shown.
+    pub more_keys: u64,
+    /// The user's requests, the newest first.
+    pub requests: Vec<RequestView>,
+}
+
+impl MachinesView {
+    /// Returns the latest answer in a sentence.
+    pub fn last_answer(&self) -> Option<String> {
+        let last = self.requests.iter().find(|request| request.state != RequestState::Waiting)?;
+        Some(format!("{}: {}", last.asked, last.outcome))
+    }
+}
+
+/// The state machine of one node.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct StateColumn {
+    /// The node.
+    pub node: u32,
+    /// Whether the node has a state machine. A crashed node has none.
+    pub up: bool,
+    /// The index up to which the node has applied its log.
+    pub applied: u64,
+    /// Whether it has applied less than another node.
+    pub behind: bool,
+}
+
+impl StateColumn {
+    /// Describes how much of its log the node has applied.
+    pub fn about(self) -> String {
+        let StateColumn { node, up, applied, behind } = self;
+        match (up, behind) {
+            (false, _) => format!("node-{node} is down: its state machine is gone"),
+            (true, false) => format!("node-{node} has applied its log up to {applied}"),
+            (true, true) => format!("node-{node} has applied its log up to {applied}, less than others"),
+        }
+    }
+}
+
+/// The values of one key on all nodes.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct KeyRow {
+    /// The key.
+    pub key: Arc<str>,
+    /// The value on each node, in the order of [`MachinesView::nodes`].
+    pub values: Vec<ValueView>,
+}
+
+/// The value of one key on one node.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct ValueView {
+    /// The value. `None` if the node does not have the key, or is down.
+    pub value: Option<Arc<str>>,
+    /// Whether the value differs from that on the node that has applied most.
+    pub differs: bool,
+}
+
+/// A request of the user, and its result.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct RequestView {
+    /// The number of the request.
+    pub request: u64,
+    /// The operation in words.
+    pub asked: String,
+    /// The result, or what the request waits for.
+    pub outcome: String,
+    /// The result without times and indexes. It is empty while the request waits.
+    pub answer: String,
+    /// The state of the request.
+    pub state: RequestState,
+}
+
+impl RequestView {
+    /// Returns the request and its result as a sentence for Play and Learn.
+    pub fn in_plain_words(&self) -> String {
+        let answer = if self.state == RequestState::Waiting { "no answer yet" } else { &self.answer };
+        text::capital(format!("{}: {answer}.", self.asked))
+    }
+}
+
+/// The states of a request.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum RequestState {
+    /// The request has no answer yet.
+    #[default]
+    Waiting,
+    /// The cluster has performed the request.
+    Done,
+    /// The request was refused, or its result is unknown.
+    Failed,
+}
+
+impl RequestState {
+    /// Returns the value of `data-state`.
+    pub fn name(self) -> &'static str {
+        match self {
+            RequestState::Waiting => "waiting",
+            RequestState::Done => "done",
+            RequestState::Failed => "failed",
+        }
+    }
+}
+
+/// Returns the view of the session.
+pub fn state_view(session: &PageSession) -> MachinesView {
+    let world = session.world();
+    let mut view = state_view_of(world);
+    let mut requests = requests(session.past().important.requests());
+    if let Some(client) = world.clients().find(|client| is_you(client.id())) {
+        describe_waiting(&mut requests, client, world.now());
+    }
+    view.requests = requests.into_iter().rev().take(REQUESTS_MAX).collect();
+    view
+}
+
+/// Returns the view of a world's state machines.
+fn state_view_of(world: &World) -> MachinesView {
+    let machines = world.machines();
+    let applied = |machine: &Machine| machine.node().map_or(0, |node| node.last_applied().0);
+    let ahead =
+        machines.iter().filter(|machine| machine.kv().is_some()).max_by_key(|machine| applied(machine));
+    let most = ahead.map_or(0, applied);
+
+    let keys = all_keys(&[world]);
+    let row = |key: &Arc<str>| {
+        let expected = ahead.and_then(Machine::kv).and_then(|kv| kv.get(key));
+        let value = |machine: &Machine| {
+            let value = machine.kv().and_then(|kv| kv.get(key));
+            ValueView { differs: machine.kv().is_some() && value != expected, value }
+        };
+        KeyRow { key: key.clone(), values: machines.iter().map(value).collect() }
+    };
+    MachinesView {
+        nodes: machines
+            .iter()
+            .map(|machine| StateColumn {
+                node: machine.id().0,
+                up: machine.kv().is_some(),
+                applied: applied(machine),
+                behind: machine.kv().is_some() && applied(machine) < most,
+            })
+            .collect(),
+        more_keys: keys.len().saturating_sub(KEYS_MAX) as u64,
+        keys: keys.into_iter().take(KEYS_MAX).map(row).collect(),
+        requests: Vec::new(),
+    }
+}
+
+/// Returns the user's requests and their results, the oldest first.
+fn requests<'a>(events: impl Iterator<Item = &'a Event>) -> Vec<RequestView> {
+    let mut asked_at: Vec<Micros> = Vec::new();
+    let mut requests: Vec<RequestView> = Vec::new();
+    for event in events {
+        match &event.kind {
+            EventKind::Invoke { client, request, op } if is_you(client) => {
+                asked_at.push(event.at);
+                requests.push(RequestView {
+                    request: *request,
+                    asked: text::op(op),
+                    outcome: "waits for an answer".to_owned(),
+                    ..RequestView::default()
+                });
+            }
+            EventKind::Return { client, request, op, result, served_by } if is_you(client) => {
+                let Some(position) = requests.iter().position(|view| view.request == *request) else {
+                    continue;
+                };
+                let (view, took) = (&mut requests[position], text::span(event.at - asked_at[position]));
+                let by = served_by
+                    .map_or_else(String::new, |(node, index)| format!(" by {node} at index {index}"));
+                view.outcome = match result {
+                    Ok(outcome) => format!("{}{by} in {took}", answered(op, outcome)),
+                    Err(ClientError::Rejected) => format!("refused{by} after {took}: it was not done"),
+                    Err(ClientError::Unknown) => {
+                        format!("no answer after {took}: it may or may not have been done")
+                    }
+                };
+                view.answer = match (result, served_by) {
+                    (Ok(outcome), Some((node, _))) => format!("{node} answers {}", plain_answer(outcome)),
+                    (Ok(outcome), None) => format!("the answer is {}", plain_answer(outcome)),
+                    (Err(ClientError::Rejected), _) => "refused, so it was not done".to_owned(),
+                    (Err(ClientError::Unknown), _) => {
+                        "no answer came, so it may or may not have been done".to_owned()
+                    }
+                };
+                view.state = if result.is_ok() { RequestState::Done } else { RequestState::Failed };
+            }
+            _ => {}
+        }
+    }
+    requests
+}
+
+/// Says where the client has sent its current request, and how long it has waited.
+fn describe_waiting(requests: &mut [RequestView], client: &Client, now: Micros) {
+    let Some(operation) = client.operation() else { return };
+    let Some(view) = requests.iter_mut().find(|view| view.request == operation.request) else { return };
+    let tries = match operation.attempts {
+        0 | 1 => String::new(),
+        attempts => format!(", try {attempts}"),
+    };
+    let waits = if operation.awaiting { "sent to" } else { "waits before the next try, last sent to" };
+    view.outcome =
+        format!("{waits} {}{tries}, {} so far", operation.to, text::span(now - operation.started_at));
+    if client.queued() > 0 {
+        view.outcome +=
+            &format!("; {} behind it", text::plural(client.queued() as u64, "request", "requests"));
+    }
+}
+
+fn plain_answer(outcome: &Outcome) -> String {
+    match outcome {
+        Outcome::Value(Some(value)) => format!("“{value}”"),
+        Outcome::Value(None) => "that there is no such key".to_owned(),
+        Outcome::Swapped(false) => "that the value was not as expected, and stays".to_owned(),
+        Outcome::Done | Outcome::Swapped(true) => "that it is done".to_owned(),
+        other => format!("that {}", text::outcome(other)),
+    }
+}
+
+fn answered(op: &Op, outcome: &Outcome) -> String {
+    match (op, outcome) {
+        (Op::Get { key }, Outcome::Value(Some(value))) => format!("{key} is “{value}”, read"),
+        (Op::Get { key }, Outcome::Value(None)) => format!("there is no {key}, read"),
+        (_, Outcome::Swapped(false)) => "the value was not as expected, and stays; decided".to_owned(),
+        (_, other) => text::outcome(other),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use mini_raft_core::raft::NodeId;
+    use mini_raft_core::sim::{Command, Target};
+
+    use super::*;
+    use crate::model::test_run::TestRun;
+
+    fn values(view: &MachinesView, key: &str) -> Vec<(Option<String>, bool)> {
+        let row = view.keys.iter().find(|row| &*row.key == key).expect("the key is shown");
+        row.values.iter().map(|value| (value.value.as_deref().map(str::to_owned), value.differs)).collect()
+    }
+
+    /// A key is marked on the nodes that have not applied it yet.
+    #[test]
+    fn differences_are_marked_until_they_are_gone() {
+        let (mut sample, leader) = TestRun::with_leader();
+        sample.set("city", "Oslo");
+        sample.run_until(|world| state_view_of(world).keys.len() == 1);
+        let first = values(&state_view_of(sample.world()), "city");
+        for (node, (value, differs)) in (0..).zip(first) {
+            let is_leader = node == leader.0;
+            assert_eq!((value.is_some(), differs), (is_leader, !is_leader), "node {node}");
+        }
+        sample.run_for(300);
+        let all = values(&state_view_of(sample.world()), "city");
+        assert_eq!(all, vec![(Some("Oslo".to_owned()), false); 5]);
+    }
+
+    #[test]
+    fn a_crashed_node_has_no_state_machine_and_no_mark() {
+        let (mut sample, leader) = TestRun::with_entry();
+        sample.command(Command::Crash { node: Target::Node(leader) });
+        let view = state_view_of(sample.world());
+        assert_eq!(values(&view, "city")[leader.0 as usize], (None, false));
+        assert!(!view.nodes[leader.0 as usize].up);
+        assert!(!view.nodes[leader.0 as usize].behind);
+    }
+
+    #[test]
+    fn a_request_says_who_answered_at_which_index_and_how_long_it_took() {
+        let (mut sample, leader) = TestRun::with_leader();
+        sample.set("city", "Oslo");
+        let waiting = requests(sample.important.requests());
+        assert_eq!(waiting[0].asked, "set city to “Oslo”");
+        assert_eq!(waiting[0].state, RequestState::Waiting);
+        sample.run_for(400);
+        sample.ask(Op::Get { key: "city".into() });
+        sample.run_for(400);
+        let [set, get] = &requests(sample.important.requests())[..] else { panic!("two requests") };
+        assert_eq!(set.state, RequestState::Done);
+        assert_eq!(
+            [&waiting[0], set, get].map(RequestView::in_plain_words),
+            [
+                "Set city to “Oslo”: no answer yet.".to_owned(),
+                format!("Set city to “Oslo”: {leader} answers that it is done."),
+                format!("Get city: {leader} answers “Oslo”."),
+            ]
+        );
+        assert!(set.outcome.starts_with(&format!("done by {leader} at index 2 in ")), "{}", set.outcome);
+        assert!(set.outcome.ends_with(" ms"), "{}", set.outcome);
+        assert!(
+            get.outcome.starts_with(&format!("city is “Oslo”, read by {leader} at index 2 in ")),
+            "{}",
+            get.outcome
+        );
+    }
+
+    #[test]
+    fn a_request_under_way_says_where_it_went() {
+        let (mut sample, leader) = TestRun::with_leader();
+        sample.set("city", "Oslo");
+        sample.run_for(5);
+        let mut shown = requests(sample.important.requests());
+        let client = sample.world().clients().find(|client| is_you(client.id())).expect("the form's client");
+        describe_waiting(&mut shown, client, sample.world().now());
+        assert_eq!(shown[0].outcome, format!("sent to {leader}, 5.0 ms so far"));
+    }
+
+    #[test]
+    fn a_node_that_has_applied_less_is_behind() {
+        let (mut sample, leader) = TestRun::with_leader();
+        let cut_off = NodeId((leader.0 + 1) % 5);
+        sample.command(Command::Cut { from: Target::Leader, to: Target::Node(cut_off), both: true });
+        sample.set("city", "Oslo");
+        sample.run_for(300);
+        let view = state_view_of(sample.world());
+        let behind: Vec<u32> = view.nodes.iter().filter(|node| node.behind).map(|node| node.node).collect();
+        assert_eq!(behind, [cut_off.0]);
+    }
+}

@@ -1,0 +1,254 @@
+//! The view model of the timeline: the whole run with its history, and the other branches.
+
+use mini_raft_core::time::Micros;
+use mini_raft_core::timeline::{BranchId, Branches, parting};
+
+use crate::model::Names;
+use crate::model::first_round;
+use crate::model::timeline_summary::{TimelineMark, TimelineSummary};
+use crate::session::PageSession;
+use crate::text;
+
+/// Number of equal intervals, over the whole width, for which commits are counted.
+const COLUMNS: usize = 240;
+/// Minimum span of the timeline, in microseconds.
+const SPAN_US_MIN: u64 = 20_000;
+/// Span of a run that has just begun, in microseconds. It is shorter if the steps of the scenario end earlier.
+const WHOLE_US_MIN: u64 = 2_000_000;
+/// Position of the present after the view has moved to show it, as a fraction of the span.
+const PRESENT_AT: f64 = 0.8;
+
+/// The content of the timeline.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct TimelineView {
+    /// The first moment in view, in microseconds of simulated time.
+    pub from_us: u64,
+    /// The last moment in view.
+    pub to_us: u64,
+    /// Whether the whole run is in view.
+    pub is_whole: bool,
+    /// The end of the known part of the present branch.
+    pub end_us: u64,
+    /// The leaderships in view.
+    pub(super) leaderships: Vec<LeadershipView>,
+    /// The periods of a real cluster that the page missed, from start to end in microseconds.
+    pub(super) gaps: Vec<(u64, u64)>,
+    /// The marks in view.
+    pub(super) marks: Vec<TimelineMark>,
+    /// Number of commits in each of [`COLUMNS`] equal intervals of the span in view.
+    pub(super) commits: Vec<u32>,
+    /// All branches, including the present one.
+    pub branches: Vec<BranchView>,
+    /// The names of the nodes.
+    pub names: Names,
+    /// Whether there is something to undo.
+    pub can_undo: bool,
+    /// Whether there is something to redo.
+    pub can_redo: bool,
+}
+
+/// The leadership of a node: the time in which it leads one term.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) struct LeadershipView {
+    /// The leader.
+    pub node: u32,
+    /// The term.
+    pub(super) term: u64,
+    /// The start of the leadership, in microseconds.
+    pub from_us: u64,
+    /// The end of the leadership.
+    pub to_us: u64,
+}
+
+/// A branch.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
+pub struct BranchView {
+    /// Its number.
+    pub branch: u32,
+    /// Its name, which is unique among the branches.
+    pub name: String,
+    /// The name that the user gave it, or an empty text.
+    pub custom_name: String,
+    /// Whether it is the present one.
+    pub is_present: bool,
+    /// The moment at which it diverges from the present branch, in microseconds.
+    pub from_us: u64,
+    /// The moment at which it ends.
+    pub to_us: u64,
+}
+
+impl TimelineView {
+    /// Returns the leader at this moment, with its term.
+    pub fn leader_at(&self, at_us: u64) -> Option<(u32, u64)> {
+        let leadership = self.leaderships.iter().rev().find(|leadership| leadership.from_us <= at_us)?;
+        // A leadership that reaches the end of the branch has not ended, so it includes its last moment.
+        (at_us < leadership.to_us || leadership.to_us == self.end_us)
+            .then_some((leadership.node, leadership.term))
+    }
+
+    /// Returns all branches except the present one.
+    pub fn others(&self) -> impl Iterator<Item = &BranchView> {
+        self.branches.iter().filter(|branch| !branch.is_present)
+    }
+}
+
+/// Builds the timeline of the session.
+pub fn timeline(session: &PageSession) -> TimelineView {
+    let branches = session.run().branches();
+    let present = branches.timeline();
+    let ends = branches.others().map(|(_, other)| other.end()).chain([present.end()]);
+    let whole_us = whole(ends.max().unwrap_or_default().0, least_us(session));
+    let now_us = session.world().now().0;
+    let (from_us, to_us) = span(session.view_options.timeline_window, whole_us, now_us);
+    TimelineView {
+        is_whole: (from_us, to_us) == (0, whole_us),
+        branches: branch_views(branches),
+        names: Names::of(session.world()),
+        can_undo: branches.can_undo() || session.player.previous_run_id().is_some(),
+        can_redo: branches.can_redo(),
+        gaps: session.live.gaps().iter().map(|(from, to)| (from.0, to.0)).collect(),
+        ..timeline_of(session.run().timeline_summary(), (from_us, to_us), present.end())
+    }
+}
+
+/// Returns the minimum span for a run that has just begun: one and a half times the time of its scenario's last step,
+/// but at most [`WHOLE_US_MIN`].
+fn least_us(session: &PageSession) -> u64 {
+    let last = session.run().scenario.steps.iter().map(|step| step.at.0).max();
+    last.map_or(WHOLE_US_MIN, |last| (last + last / 2).min(WHOLE_US_MIN))
+}
+
+/// Builds the part of the view that depends on the strip, for a span in microseconds. `end` is the end of the branch.
+pub(super) fn timeline_of(
+    summary: &TimelineSummary,
+    (from_us, to_us): (u64, u64),
+    end: Micros,
+) -> TimelineView {
+    let leaderships = summary.leaderships().iter().map(|leadership| LeadershipView {
+        node: leadership.node,
+        term: leadership.term,
+        from_us: leadership.from.0,
+        to_us: leadership.to.unwrap_or(end).0,
+    });
+    let mut commits = vec![0; COLUMNS];
+    let span = to_us - from_us;
+    for (at, count) in summary.commits() {
+        if (from_us..to_us).contains(&at.0) {
+            commits[((at.0 - from_us) * COLUMNS as u64 / span) as usize] += count;
+        }
+    }
+    let in_view = |at: u64| (from_us..=to_us).contains(&at);
+    TimelineView {
+        from_us,
+        to_us,
+        end_us: end.0,
+        leaderships: leaderships
+            .filter(|leadership| leadership.from_us <= to_us && leadership.to_us >= from_us)
+            .collect(),
+        marks: summary.marks().iter().filter(|mark| in_view(mark.at.0)).copied().collect(),
+        commits,
+        ..TimelineView::default()
+    }
+}
+
+/// Returns the span in view: the requested one, moved if necessary to contain the present, or the whole run.
+fn span(window: Option<(u64, u64)>, whole_us: u64, now_us: u64) -> (u64, u64) {
+    let Some((from_us, to_us)) = window else { return (0, whole_us) };
+    let span = to_us.saturating_sub(from_us).max(SPAN_US_MIN);
+    if span >= whole_us {
+        return (0, whole_us);
+    }
+    let from_us = if (from_us..=from_us + span).contains(&now_us) {
+        from_us
+    } else {
+        now_us.saturating_sub((span as f64 * PRESENT_AT) as u64)
+    };
+    (from_us, from_us + span)
+}
+
+/// Returns a round span that contains a run of this length, and stays the same for a while as the run grows.
+fn whole(end_us: u64, least_us: u64) -> u64 {
+    let end_us = (end_us + end_us / 50).max(least_us);
+    10_000 * first_round(&[10, 12, 15, 20, 25, 30, 40, 50, 60, 80], &|parts| parts * 10_000 >= end_us)
+}
+
+fn branch_views(branches: &Branches) -> Vec<BranchView> {
+    let present = branches.timeline();
+    let view = |(id, name): (BranchId, String)| {
+        let other = branches.others().find(|(branch, _)| branch.id == id);
+        let (branch, timeline) = other.unwrap_or((branches.current(), present));
+        let end = timeline.end();
+        let parted_at = other.and_then(|(_, other)| parting(present, other)).map(|parting| parting.at);
+        BranchView {
+            branch: id.0,
+            name,
+            custom_name: branch.name.clone().unwrap_or_default(),
+            is_present: other.is_none(),
+            from_us: parted_at.unwrap_or_default().min(end).0,
+            to_us: end.0,
+        }
+    };
+    text::branches::names(branches).into_iter().map(view).collect()
+}
+
+#[cfg(test)]
+mod tests {
+
+    use super::*;
+    use crate::model::test_run::TestRun;
+    use crate::model::timeline_summary::TimelineMarkKind;
+
+    fn summary(sample: &TestRun) -> TimelineSummary {
+        let mut summary = TimelineSummary::default();
+        sample.events.iter().for_each(|event| summary.observe(event));
+        summary
+    }
+
+    #[test]
+    fn a_run_has_room_to_grow_before_the_timeline_moves() {
+        assert_eq!(whole(0, WHOLE_US_MIN), WHOLE_US_MIN);
+        assert_eq!(whole(30_000, 300_000), 300_000);
+        let mut moved = 0;
+        let mut last = 0;
+        for second in 0..3_600 {
+            let now = whole(second * 1_000_000, WHOLE_US_MIN);
+            assert!(now >= second * 1_000_000);
+            moved += usize::from(now != last);
+            last = now;
+        }
+        assert!(moved < 40, "it moved {moved} times in an hour");
+        assert_eq!(whole(u64::MAX / 1_000, 0) % 100_000, 0);
+    }
+
+    #[test]
+    fn the_present_is_always_in_view() {
+        assert_eq!(span(None, 9_000_000, 5), (0, 9_000_000));
+        assert_eq!(span(Some((2_000_000, 3_000_000)), 9_000_000, 2_500_000), (2_000_000, 3_000_000));
+        assert_eq!(span(Some((2_000_000, 3_000_000)), 9_000_000, 4_000_000), (3_200_000, 4_200_000));
+        assert_eq!(span(Some((2_000_000, 3_000_000)), 9_000_000, 100_000), (0, 1_000_000));
+        assert_eq!(span(Some((0, 80_000_000)), 9_000_000, 1), (0, 9_000_000), "never more than the whole");
+        assert_eq!(span(Some((5, 5)), 9_000_000, 5), (5, 5 + SPAN_US_MIN));
+    }
+
+    #[test]
+    fn it_tells_who_led_when_and_where_nobody_did() {
+        let (mut sample, leader) = TestRun::with_leader();
+        let crashed_at = sample.world().now();
+        sample.crash(leader);
+        sample.run_until(|world| world.leader().is_some_and(|other| other != leader));
+        let elected_at = sample.world().now();
+        sample.run_for(100);
+        let end = sample.world().now();
+        let view = timeline_of(&summary(&sample), (0, 2 * end.0), end);
+        assert_eq!(view.leader_at(0), None);
+        assert_eq!(view.leader_at(crashed_at.0 - 1), Some((leader.0, 1)));
+        assert_eq!(view.leader_at(elected_at.0 - 1), None);
+        assert!(view.leader_at(end.0).is_some_and(|(node, term)| node != leader.0 && term > 1));
+        assert_eq!(view.commits.len(), COLUMNS);
+        assert!(view.commits[COLUMNS / 2 + 2..].iter().all(|count| *count == 0), "nothing after the end");
+        assert!(view.commits.iter().sum::<u32>() > 0);
+        let part = timeline_of(&summary(&sample), (elected_at.0, end.0), end);
+        assert_eq!(part.leaderships.len(), 1);
+        assert!(part.marks.iter().all(|mark| mark.kind != TimelineMarkKind::Crash));
+    }
+}

@@ -1,0 +1,115 @@
+//! What clicks and keys do to typed logs.
+
+use mini_raft_course::typed_logs::{ENTRIES_MAX, SERVERS_MAX, Server, TERM_MAX, TypedLogs};
+
+/// Clicks raise a term at least this far before it begins again.
+const CLICKED_TERM_MAX: u64 = 9;
+
+/// A change of the logs.
+#[derive(Clone, Copy, Debug)]
+pub enum Edit {
+    /// Adds empty servers or removes the last ones, until there are this many.
+    Servers(usize),
+    /// Changes the server at this position.
+    Server(usize, Change),
+}
+
+/// A change of one server. A place in its log counts from 0.
+#[derive(Clone, Copy, Debug)]
+pub enum Change {
+    /// Appends an entry with the term of the last one.
+    Append,
+    /// Removes the last entry.
+    RemoveLast,
+    /// Crashes or restarts the server.
+    ToggleDown,
+    /// Gives an entry the next term. After the highest, it gets that of the entry before it.
+    Raise {
+        /// The position of the entry, from 0.
+        column: usize,
+    },
+    /// Gives an entry this term.
+    Set {
+        /// The position of the entry, from 0.
+        column: usize,
+        /// The new term.
+        term: u64,
+    },
+}
+
+impl Edit {
+    /// Returns the text with this change. `None` if the text has a mistake, or nothing changes.
+    pub fn applied_to(self, text: &str) -> Option<String> {
+        let before = TypedLogs::read(text).ok()?.logs;
+        let mut logs = before.clone();
+        match self {
+            Edit::Servers(size) => {
+                logs.servers.truncate(size);
+                (logs.servers.len()..size.min(SERVERS_MAX)).for_each(|_| logs.add_server());
+            }
+            Edit::Server(position, change) => {
+                let others = before.servers.iter().enumerate().filter(|(other, _)| *other != position);
+                let highest = others.flat_map(|(_, server)| &server.log).max().map_or(0, |term| term + 1);
+                change.apply(logs.servers.get_mut(position)?, highest.clamp(CLICKED_TERM_MAX, TERM_MAX))?;
+            }
+        }
+        (logs != before).then(|| logs.to_string())
+    }
+}
+
+impl Change {
+    fn apply(self, server: &mut Server, highest: u64) -> Option<()> {
+        let log = &mut server.log;
+        match self {
+            Change::Append if log.len() == ENTRIES_MAX => {}
+            Change::Append => log.push(log.last().copied().unwrap_or(1)),
+            Change::RemoveLast => log.truncate(log.len().saturating_sub(1)),
+            Change::ToggleDown => server.is_down = !server.is_down,
+            Change::Raise { column } => {
+                let lowest = log.get(..column)?.last().map_or(1, |term| *term.max(&1));
+                let term = log.get_mut(column)?;
+                *term = if *term < highest { *term + 1 } else { lowest };
+            }
+            Change::Set { column, term } => *log.get_mut(column)? = term.clamp(1, TERM_MAX),
+        }
+        Some(())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn clicks_build_logs_from_nothing() {
+        let first = |change| Edit::Server(0, change);
+        let edits = [
+            Edit::Servers(2),
+            first(Change::Append),
+            first(Change::Append),
+            first(Change::Raise { column: 1 }),
+            first(Change::Append),
+            first(Change::Append),
+            first(Change::RemoveLast),
+            first(Change::Set { column: 2, term: 7 }),
+            Edit::Server(1, Change::ToggleDown),
+        ];
+        let text = edits.iter().try_fold(String::new(), |text, edit| edit.applied_to(&text));
+        assert_eq!(text.as_deref(), Some("S1: 1 2 7\nS2: empty (down)\n"));
+    }
+
+    #[test]
+    fn a_term_begins_again_after_the_highest() {
+        let raise = Edit::Server(0, Change::Raise { column: 1 });
+        assert_eq!(raise.applied_to("2 9").as_deref(), Some("S1: 2 2\n"));
+        assert_eq!(raise.applied_to("2 9/2 12").as_deref(), Some("S1: 2 10\nS2: 2 12\n"));
+    }
+
+    #[test]
+    fn no_click_passes_a_limit_or_overwrites_a_text_with_a_mistake() {
+        let append = Edit::Server(0, Change::Append);
+        assert_eq!(append.applied_to(&"1 ".repeat(ENTRIES_MAX)), None);
+        assert_eq!(append.applied_to("1 x 2"), None);
+        assert_eq!(Edit::Servers(SERVERS_MAX + 1).applied_to(&"1\n".repeat(SERVERS_MAX)), None);
+    }
+}

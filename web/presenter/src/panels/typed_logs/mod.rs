@@ -1,0 +1,5 @@
+//! The dialog in which the user types logs, or clicks them together, and reads what follows from them.
+
+pub mod edit;
+pub mod strings;
+pub mod view;

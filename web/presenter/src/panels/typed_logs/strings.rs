@@ -1,0 +1,236 @@
+//! The texts of the dialog for typed logs.
+
+use std::collections::BTreeMap;
+
+use mini_raft_core::raft::{EntryId, Index, NodeId, Term};
+use mini_raft_core::sim::InitialError;
+use mini_raft_course::typed_logs::{
+    BrokenRule, Election, Fate, LostElection, Outlook, STEPS_MAX, Threat, TypedLogs,
+};
+use mini_raft_course::what_if::ballot::{Ballot, Eligibility};
+
+use crate::text::{capital, count, entries, listed, plural};
+
+/// The label of the field.
+pub const HOW: &str = "Write a line for each server, with the term of each entry. Or paste a question.";
+
+/// The notice for a history that the simulator has not followed.
+pub const NOT_PLAYABLE: &str = "The simulator could not play this. That is a mistake in Mini-Raft.";
+
+/// The names and texts of the examples.
+pub const EXAMPLES: [(&str, &str); 3] = [
+    (
+        "Figure 7",
+        "leader: 1 1 1 4 4 5 5 6 6 6 (down)\n(a) 1 1 1 4 4 5 5 6 6\n(b) 1 1 1 4\n(c) 1 1 1 4 4 5 5 6 6 6 6\n\
+         (d) 1 1 1 4 4 5 5 6 6 6 7 7\n(e) 1 1 1 4 4 4 4\n(f) 1 1 1 2 2 2 3 3 3 3 3\n",
+    ),
+    ("Figure 8", "S1: 1 2 4\nS2: 1 2\nS3: 1 2\nS4: 1\nS5: 1 3\n"),
+    ("Impossible logs", "S1 has 1 2, S2 has 1 3, and S3 has 1 4.\n"),
+];
+
+pub(super) fn grid_note(first_index: Option<u64>) -> String {
+    match first_index.filter(|first| *first != 1) {
+        Some(first) => format!("Your index {first} is index 1 here. Click an entry to raise its term."),
+        None => "Click an entry to raise its term.".to_owned(),
+    }
+}
+
+pub(super) fn yes(elections: usize) -> String {
+    match elections {
+        0 => "Every cluster begins like this.".to_owned(),
+        _ => format!("They can come about with {}.", plural(elections as u64, "election", "elections")),
+    }
+}
+
+pub(super) fn undecided() -> String {
+    format!(
+        "The page looks for a history in which no entry is ever overwritten, and tries up to {} elections. It found \
+         none, but it cannot rule out every other history.",
+        count(u64::from(STEPS_MAX))
+    )
+}
+
+pub(super) const UNDECIDED_TERMS: &str = "The logs can exist, but the page found no history in which the servers stay \
+    within the current terms that you gave. Leave these out to see a history.";
+
+pub(super) fn larger_cluster(size: usize) -> String {
+    format!("If these are only some of the servers: in a cluster of {size}, they can have these logs.")
+}
+
+/// Explains the election among this many servers.
+pub fn election(servers: usize) -> String {
+    format!(
+        "A winner needs {} of {}. A server refuses if its own log ends in a later term, or in the same term and is \
+         longer.",
+        servers / 2 + 1,
+        plural(servers as u64, "vote", "votes")
+    )
+}
+
+/// Writes sentences with the names that the servers have in the text.
+#[derive(Clone, Copy)]
+pub(super) struct Names<'a>(pub(super) &'a TypedLogs);
+
+impl<'a> Names<'a> {
+    pub(super) fn of(self, node: NodeId) -> &'a str {
+        &self.0.servers[node.0 as usize].name
+    }
+
+    fn list(self, nodes: &[NodeId]) -> String {
+        listed(nodes.iter().map(|node| self.of(*node).to_owned()).collect())
+    }
+
+    /// Tells what happens in a term of a history.
+    pub(super) fn term(self, election: &Election) -> String {
+        let Election { term, leader, voters, appends, receivers, .. } = election;
+        let votes = match voters.len() {
+            0 => String::new(),
+            1 => format!(" with the vote of {}", self.list(voters)),
+            _ => format!(" with the votes of {}", self.list(voters)),
+        };
+        let appended =
+            if *appends == 0 { "nothing".to_owned() } else { plural(*appends as u64, "entry", "entries") };
+        let gets =
+            |node: &NodeId| format!("{} up to index {}", self.of(*node), election.lengths[node.0 as usize]);
+        let copies: Vec<String> = receivers.iter().map(gets).collect();
+        let copies = if copies.is_empty() {
+            String::new()
+        } else {
+            format!(" It copies its log to {}.", listed(copies))
+        };
+        format!("Term {term}: {} wins{votes}, and appends {appended}.{copies}", self.of(*leader))
+    }
+
+    /// Tells wrong logs from those that only do not fit another: a question may ask about each log alone.
+    pub(super) fn breakers(self, broken: &[BrokenRule]) -> String {
+        let mut by_other: BTreeMap<Option<NodeId>, Vec<NodeId>> = BTreeMap::new();
+        broken.iter().for_each(|rule| by_other.entry(rule.beside()).or_default().push(rule.node));
+        let sentence = |(other, nodes): (Option<NodeId>, Vec<NodeId>)| match other {
+            None => format!("{} cannot exist in any cluster.", self.list(&nodes)),
+            Some(other) => {
+                format!("{} could exist alone, but not beside {}.", self.list(&nodes), self.of(other))
+            }
+        };
+        by_other.into_iter().map(sentence).collect::<Vec<_>>().join(" ")
+    }
+
+    pub(super) fn possible_others(self, others: &[NodeId]) -> Option<String> {
+        let logs = if others.len() == 1 { "log" } else { "logs" };
+        (!others.is_empty())
+            .then(|| format!("The {logs} of {} can exist in this cluster.", self.list(others)))
+    }
+
+    pub(super) fn first_node(self) -> String {
+        format!("{} runs as node-0, and so on.", self.of(NodeId(0)))
+    }
+
+    pub(super) fn broken_rule(self, rule: &BrokenRule) -> String {
+        let name = self.of(rule.node);
+        match &rule.error {
+            InitialError::TermOutOfRange { index: Some(index), .. } => {
+                format!("{name} has no entry at index {index}. A log has no holes, and terms begin with 1.")
+            }
+            InitialError::TermDecreases { index, term, before, .. } => {
+                format!(
+                    "{name} has term {term} at index {index}, after term {before}. Terms never decrease in a log."
+                )
+            }
+            InitialError::TermBelowLog { term, last, .. } => format!(
+                "{name} is in term {term}, but has an entry of term {}. A server adopts the term of its leader.",
+                last.term
+            ),
+            InitialError::LogMatching { nodes, entry, differs_at } => format!(
+                "{} both have term {} at index {}, so they must agree on all before it (Log Matching). They differ at \
+                 index {differs_at}.",
+                self.list(nodes),
+                entry.term,
+                entry.index
+            ),
+            InitialError::TermBeginsTwice { nodes, term, indexes } => format!(
+                "Term {term} begins at index {} in {}, but at index {} in {}. One leader makes all entries of a term.",
+                indexes[0],
+                self.of(nodes[0]),
+                indexes[1],
+                self.of(nodes[1])
+            ),
+            other => other.to_string(),
+        }
+    }
+
+    pub(super) fn no_winner(self, election: &LostElection) -> String {
+        format!("Nobody could have won term {} among these {} servers.", election.term, self.0.servers.len())
+    }
+
+    pub(super) fn no_voters(self, term: Term, behind: &[NodeId]) -> String {
+        format!(
+            "An entry has term {term}, so a majority has voted in that term. But {} {} in an earlier one.",
+            self.list(behind),
+            if behind.len() == 1 { "is" } else { "are" }
+        )
+    }
+
+    pub(super) fn refusals(self, election: &LostElection) -> Vec<String> {
+        let LostElection { term, log, needed, refusals } = election;
+        let log = if log.is_empty() { "an empty log".to_owned() } else { format!("the log {}", terms(log)) };
+        let refusing: Vec<String> =
+            refusals.iter().map(|(node, log)| format!("{} with {}", self.of(*node), terms(log))).collect();
+        vec![
+            format!("The leader of term {term} had {log} when it was elected, and needed {needed} votes."),
+            format!(
+                "Too many servers must have had a more up-to-date log by then, such as {}.",
+                listed(refusing)
+            ),
+        ]
+    }
+
+    pub(super) fn votes(self, ballot: &Ballot) -> String {
+        match ballot.granted().len() {
+            _ if ballot.standing == Eligibility::Down => "it is down".to_owned(),
+            1 => "only its own vote".to_owned(),
+            votes => format!("{votes} votes: {}", self.list(&ballot.granted())),
+        }
+    }
+
+    pub(super) fn safety(self, outlook: &Outlook) -> String {
+        let count_safe =
+            |fates: &Vec<Fate>| fates.iter().take_while(|fate| **fate == Fate::Safe).count() as u64;
+        let safe = outlook.fates.iter().map(count_safe).max().unwrap_or(0);
+        let mut text = match safe {
+            0 => "No entry is safe, so no server may apply one yet.".to_owned(),
+            1 => "Entry 1 is safe: every future leader has it.".to_owned(),
+            _ => {
+                format!("{} are safe: every future leader has them.", capital(entries(Index(1), Index(safe))))
+            }
+        };
+        if safe > 0 && outlook.fates.iter().flatten().any(|fate| *fate != Fate::Safe) {
+            text += " No server may apply another entry yet.";
+        }
+        let servers = self.0.servers.len();
+        if safe > 0 && 2 * outlook.fates.iter().map(count_safe).filter(|own| *own == safe).count() <= servers
+        {
+            text +=
+                &format!(" Only half of the servers have entry {safe}, so no leader has committed it yet.");
+        }
+        if let Some(Threat { entry: EntryId { term, index }, holders, rival, could_win_now }) = outlook.threat
+        {
+            let once = match (could_win_now, self.0.servers[rival.0 as usize].is_down) {
+                (false, _) => " after another leader has cut back the newer logs",
+                (true, true) => " once it is back",
+                (true, false) => "",
+            };
+            text += &format!(
+                " Entry {index} of term {term} is on {holders} of {servers} servers, but {} could win without it{once}, and \
+                 replace it.",
+                self.of(rival)
+            );
+        }
+        if outlook.fates.iter().flatten().any(|fate| *fate == Fate::WithoutWinner) {
+            text += " No possible winner has the dashed entries, so the next leader cannot commit them.";
+        }
+        text
+    }
+}
+
+fn terms(log: &[u64]) -> String {
+    format!("[{}]", log.iter().map(u64::to_string).collect::<Vec<_>>().join(" "))
+}

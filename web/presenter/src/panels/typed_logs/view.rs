@@ -1,0 +1,236 @@
+//! What the dialog shows of a text.
+
+use mini_raft_core::scenario::Scenario;
+use mini_raft_course::typed_logs::{Existence, Fate, Outlook, Reading, TypedLogs};
+
+use super::strings::{self, Names};
+
+/// The logs of a text, and the answers.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct TypedView {
+    /// The mistake in the text. If there is one, all else belongs to an earlier text.
+    pub error: String,
+    /// What the user should know about the rows.
+    pub note: String,
+    /// A row for each server.
+    pub rows: Vec<RowView>,
+    /// Whether the logs can come about.
+    pub verdict: VerdictView,
+    /// Which server is node-0 in a run.
+    pub first_node: String,
+    /// How an election is decided.
+    pub election: String,
+    /// Empty if the logs break a plain rule.
+    pub candidates: Vec<CandidateView>,
+    /// Which entries are safe.
+    pub safety: String,
+    /// The value of `logs` in the link.
+    pub link: String,
+}
+
+/// A server.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct RowView {
+    /// The name of the server.
+    pub name: String,
+    /// The entries of its log.
+    pub cells: Vec<CellView>,
+    /// Its current term in words, if the text has it.
+    pub term: String,
+    /// Whether the server is down.
+    pub is_down: bool,
+}
+
+/// An entry.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct CellView {
+    /// 0 for a missing entry.
+    pub term: u64,
+    /// The value of `data-fate`.
+    pub fate: &'static str,
+    /// Its accessible name.
+    pub label: String,
+}
+
+/// Whether the logs can exist.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct VerdictView {
+    /// The value of `data-exists`.
+    pub name: &'static str,
+    /// The answer in a word.
+    pub answer: &'static str,
+    /// Why, in one sentence.
+    pub reason: String,
+    /// Further sentences.
+    pub details: Vec<String>,
+    /// A line for each term with a leader.
+    pub history: Vec<String>,
+    /// The size of a larger cluster in which they can exist.
+    pub possible_among: Option<usize>,
+}
+
+/// Whether a server could win.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct CandidateView {
+    /// The name of the candidate.
+    pub name: String,
+    /// Whether it could win an election.
+    pub could_win: bool,
+    /// The same in words.
+    pub answer: &'static str,
+    /// The votes that it would get, in words.
+    pub votes: String,
+}
+
+/// With what a run begins.
+#[derive(Clone, Copy, Debug)]
+pub enum Start {
+    /// With the typed logs.
+    Logs,
+    /// With empty logs, from which it leads to the typed ones.
+    Empty,
+}
+
+/// Returns the view of a text, or its mistake.
+pub fn typed_view(text: &str) -> Result<TypedView, String> {
+    let Reading { logs, first_index } = TypedLogs::read(text).map_err(|error| error.to_string())?;
+    let (existence, outlook, names) = (logs.existence(), logs.outlook(), Names(&logs));
+    let mut view = TypedView {
+        note: strings::grid_note(first_index),
+        rows: rows(&logs, &existence, outlook.as_ref()),
+        verdict: verdict(&existence, names),
+        link: logs.to_link(),
+        ..TypedView::default()
+    };
+    if let Some(outlook) = outlook {
+        view.election = strings::election(logs.servers.len());
+        view.first_node = names.first_node();
+        view.safety = names.safety(&outlook);
+        let candidates = outlook.ballots.iter().map(|ballot| CandidateView {
+            name: names.of(ballot.node).to_owned(),
+            could_win: ballot.could_win,
+            answer: if ballot.could_win { "✓ yes" } else { "✕ no" },
+            votes: names.votes(ballot),
+        });
+        view.candidates = candidates.collect();
+    }
+    Ok(view)
+}
+
+/// Returns the scenario for the logs of a text, if there is one.
+pub fn scenario(text: &str, start: Start) -> Option<Scenario> {
+    let logs = TypedLogs::read(text).ok()?.logs;
+    match (start, logs.existence()) {
+        (Start::Logs, _) => logs.scenario(),
+        (Start::Empty, Existence::Yes(history)) => history.scenario(),
+        (Start::Empty, _) => None,
+    }
+}
+
+fn rows(logs: &TypedLogs, existence: &Existence, outlook: Option<&Outlook>) -> Vec<RowView> {
+    let is_wrong = |server: usize, index: u64| match existence {
+        Existence::BreaksRules { broken, .. } => broken
+            .iter()
+            .any(|rule| rule.node.0 as usize == server && rule.index.is_some_and(|at| at.0 == index)),
+        _ => false,
+    };
+    let cell = |server: usize, column: usize, term: u64| {
+        let (fate, words) = match outlook.map(|outlook| outlook.fates[server][column]) {
+            Some(Fate::Safe) => ("safe", ", safe"),
+            Some(Fate::Open) => ("open", ", not safe yet"),
+            Some(Fate::WithoutWinner) => ("without-winner", ", no possible winner has it"),
+            None if is_wrong(server, column as u64 + 1) => ("wrong", ", breaks a rule"),
+            None => ("open", ""),
+        };
+        CellView { term, fate, label: format!("entry {}, term {term}{words}", column + 1) }
+    };
+    let rows = logs.servers.iter().enumerate().map(|(position, server)| RowView {
+        name: server.name.clone(),
+        cells: server.log.iter().enumerate().map(|(column, term)| cell(position, column, *term)).collect(),
+        term: server.term.map(|term| format!("in term {term}")).unwrap_or_default(),
+        is_down: server.is_down,
+    });
+    rows.collect()
+}
+
+fn verdict(existence: &Existence, names: Names<'_>) -> VerdictView {
+    let no = VerdictView { name: "no", answer: "No.", ..VerdictView::default() };
+    let undecided =
+        |reason| VerdictView { name: "undecided", answer: "Undecided.", reason, ..VerdictView::default() };
+    match existence {
+        Existence::Yes(history) => VerdictView {
+            name: "yes",
+            answer: "Yes.",
+            reason: strings::yes(history.elections.len()),
+            history: history.elections.iter().map(|election| names.term(election)).collect(),
+            ..no
+        },
+        Existence::BreaksRules { broken, possible_others: others } => VerdictView {
+            reason: names.breakers(broken),
+            details: (broken.iter().map(|rule| names.broken_rule(rule)))
+                .chain(names.possible_others(others))
+                .collect(),
+            ..no
+        },
+        Existence::NoWinner { election, possible_among } => VerdictView {
+            reason: names.no_winner(election),
+            details: names
+                .refusals(election)
+                .into_iter()
+                .chain(possible_among.map(strings::larger_cluster))
+                .collect(),
+            possible_among: *possible_among,
+            ..no
+        },
+        Existence::NoVoters { term, behind } => VerdictView { reason: names.no_voters(*term, behind), ..no },
+        Existence::UndecidedTerms => undecided(strings::UNDECIDED_TERMS.to_owned()),
+        Existence::Undecided => undecided(strings::undecided()),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn view(text: &str) -> TypedView {
+        typed_view(text).expect("the text has logs")
+    }
+
+    #[test]
+    fn the_answers_use_the_names_of_the_text() {
+        let view = view("ann: 1 2 4\nbob: 1 2\ncid: 1 2\ndan: 1\neve: 1 3 (down)");
+        let votes: Vec<&str> = view.candidates.iter().map(|candidate| candidate.votes.as_str()).collect();
+        assert_eq!((votes[1], votes[4]), ("3 votes: bob, cid and dan", "it is down"));
+        assert!(view.safety.starts_with("Entry 1 is safe") && view.safety.contains("eve"), "{}", view.safety);
+        assert!(view.verdict.history[2].starts_with("Term 3: eve wins"), "{:?}", view.verdict.history);
+    }
+
+    #[test]
+    fn each_broken_rule_is_named_and_marked() {
+        let view = view("a: 1 1 3\nb: 1 2 3\nc: 2 1\nd: 1 _ 1\ne: 1 3\nf: 1 1 3 (term 2)\ng: 1");
+        let wrong = |row: &RowView| row.cells.iter().position(|cell| cell.fate == "wrong");
+        let marks: Vec<_> = view.rows.iter().map(wrong).collect();
+        assert_eq!(marks, [None, Some(2), Some(1), Some(1), Some(1), None, None]);
+        for (line, name) in view.verdict.details.iter().zip(["(b)", "(c)", "(d)", "(e)", "(f)"]) {
+            assert!(line.contains(name) && !line.contains("node-"), "{line}");
+        }
+        assert!(view.verdict.details[5].contains("(a) and (g)") && view.candidates.is_empty());
+    }
+
+    #[test]
+    fn a_log_that_could_exist_alone_is_not_called_wrong() {
+        let reason = view("a: 1 3 2\nb: 1 2 3\nc: 1 3").verdict.reason;
+        assert_eq!(reason, "(a) cannot exist in any cluster. (c) could exist alone, but not beside (b).");
+    }
+
+    #[test]
+    fn a_safe_entry_without_a_majority_is_not_called_committed() {
+        let is_noted = |text| view(text).safety.contains("no leader has committed");
+        assert_eq!(["11/11/1/1", "11/11/11/1", "11/11/1"].map(is_noted), [true, false, false]);
+    }
+
+    #[test]
+    fn the_examples_show_a_yes_and_a_no() {
+        assert_eq!(strings::EXAMPLES.map(|(_, text)| view(text).verdict.name), ["yes", "yes", "no"]);
+    }
+}

@@ -1,0 +1,133 @@
+//! Switches, compares and changes branches, and undoes and redoes the user's commands.
+
+use mini_raft_core::timeline::{BranchId, Place};
+
+use super::player::{NoticeView, Player, Tone};
+use crate::msg::{BranchMsg, Comparison, PlaybackMsg};
+use crate::text::branches as strings;
+
+/// Maximum length of a branch's name, in characters.
+const NAME_LETTERS_MAX: usize = 40;
+
+/// What the page remembers about the branches. The branches themselves belong to the run.
+#[derive(Default)]
+pub(super) struct Branching {
+    /// The comparison that the user has asked for. Its other branch may have been deleted since.
+    pub(super) comparison: Option<Comparison>,
+    /// The branch in which the user was last told that the scenario's steps continue.
+    warned_of_later_steps: Option<BranchId>,
+}
+
+impl Branching {
+    pub(super) fn update(&mut self, msg: BranchMsg, player: &mut Player) {
+        match msg {
+            BranchMsg::Undo => undo(player),
+            BranchMsg::Redo => redo(player),
+            BranchMsg::Switch(id) => switch(BranchId(id), player),
+            BranchMsg::Rename { branch, name } => {
+                let name: String = name.trim().chars().take(NAME_LETTERS_MAX).collect();
+                let name = (!name.is_empty()).then_some(name);
+                player.run.edit(|branches, _| branches.rename(BranchId(branch), name));
+            }
+            BranchMsg::Delete(id) => player.run.delete_branch(BranchId(id)),
+            BranchMsg::LeaveOut(position) => leave_out(position, player),
+            BranchMsg::LeaveOutRest => leave_out_rest(player),
+            BranchMsg::Compare(comparison) => self.comparison = comparison,
+        }
+    }
+
+    /// Returns a notice if the user's commands have begun a branch in a paused run. Once in each branch, the notice also
+    /// says that the later steps of the scenario will follow, and offers to leave them out.
+    pub(super) fn notice_after_commands(
+        &mut self,
+        began_branch: bool,
+        player: &Player,
+    ) -> Option<NoticeView> {
+        let (run, tells_of_branch) = (&player.run, began_branch && !player.is_playing());
+        let title = if tells_of_branch { strings::BEGUN } else { strings::GOES_ON };
+        let later = &run.timeline().journal()[run.later_steps()];
+        let branch = run.branches().current().id;
+        match later.first() {
+            // The later steps of Play's example are only its client's requests.
+            Some(first)
+                if !super::example::is(&run.scenario)
+                    && self.warned_of_later_steps.replace(branch) != Some(branch) =>
+            {
+                let notice =
+                    NoticeView::new(Tone::Plain, title, vec![strings::steps_follow(later.len(), first)]);
+                let msgs = vec![BranchMsg::LeaveOutRest.into(), PlaybackMsg::Play.into()];
+                Some(notice.offering(strings::GO_ON_ALONE.to_owned(), msgs))
+            }
+            _ => tells_of_branch.then(|| NoticeView::short(Tone::Plain, title)),
+        }
+    }
+}
+
+/// Undoes the last commands, and moves to just before them.
+fn undo(player: &mut Player) {
+    player.notices.clear_refusal();
+    player.set_playing(false);
+    if player.run.edit(|branches, events| branches.undo(events)) {
+        player.enter_other_past(player.run.now());
+        player.announcer.say(strings::UNDONE.to_owned());
+        player.announce_moment();
+    } else if player.previous_run_id().is_some() {
+        // The last thing that the user did was to start this run.
+        player.return_to_previous();
+    } else {
+        player.notices.refuse(strings::NOTHING_TO_UNDO);
+    }
+}
+
+fn redo(player: &mut Player) {
+    player.notices.clear_refusal();
+    player.set_playing(false);
+    if player.run.edit(|branches, events| branches.redo(events)) {
+        player.enter_other_past(player.run.last_command_at());
+        player.announcer.say(strings::REDONE.to_owned());
+        player.announce_moment();
+    } else {
+        player.notices.refuse(strings::NOTHING_TO_REDO);
+    }
+}
+
+/// Switches to another branch, at the present moment, or at the end of that branch if it is earlier.
+fn switch(id: BranchId, player: &mut Player) {
+    player.set_playing(false);
+    if player.run.edit(|branches, events| branches.switch(id, Place::Now, events)) {
+        player.notices.dismiss_pause_notice();
+        player.enter_other_past(player.run.now());
+        player.announce_moment();
+    }
+}
+
+/// Leaves out all future steps.
+fn leave_out_rest(player: &mut Player) {
+    let later = player.run.later_steps();
+    if player.run.edit(|branches, _| branches.leave_out_later(later)) {
+        player.enter_branch(player.run.now());
+        if !player.is_playing() {
+            show_left_out(player);
+        }
+    }
+}
+
+/// Leaves out the step at this position of the journal. If it is in the past, moves to just before it.
+fn leave_out(position: usize, player: &mut Player) {
+    player.set_playing(false);
+    if player.run.later_steps().contains(&position) {
+        if player.run.edit(|branches, _| branches.leave_out_later(position..position + 1)) {
+            player.enter_branch(player.run.now());
+            show_left_out(player);
+        }
+    } else if player.run.edit(|branches, events| branches.leave_out(position, events)) {
+        player.enter_other_past(player.run.now());
+        show_left_out(player);
+    }
+}
+
+/// Shows that a branch has begun without some steps, and names them.
+fn show_left_out(player: &mut Player) {
+    let title = format!("The run {}. Press play.", strings::name(player.run.branches().current()));
+    player.notices.show_until_play(NoticeView::new(Tone::Plain, title, vec![strings::BEGUN.to_owned()]));
+}

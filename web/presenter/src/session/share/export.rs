@@ -1,0 +1,206 @@
+//! Exports a run as a trace, as a Rust test, or as a log for ShiViz.
+
+use std::collections::BTreeMap;
+
+use mini_raft_core::play::play;
+use mini_raft_core::raft::Fact;
+use mini_raft_core::scenario::Scenario;
+use mini_raft_core::sim::{Endpoint, Event, EventKind};
+use mini_raft_core::text::steers;
+use mini_raft_core::trace::TraceWriter;
+
+use crate::text;
+
+/// Returns the whole trace of a run.
+pub(super) fn trace(scenario: &Scenario) -> String {
+    let mut lines = String::new();
+    let mut writer = TraceWriter::start(scenario, &mut lines);
+    play(scenario, |event| writer.event(event, &mut lines));
+    writer.end(scenario.until, &mut lines);
+    lines
+}
+
+/// Turns a name into a part of a file or function name. `gap` replaces everything other than letters and digits.
+pub(super) fn slug(name: &str, gap: char) -> String {
+    let mut slug = String::new();
+    for char in name.chars() {
+        if char.is_ascii_alphanumeric() {
+            slug.push(char.to_ascii_lowercase());
+        } else if !slug.is_empty() && !slug.ends_with(gap) {
+            slug.push(gap);
+        }
+    }
+    slug.truncate(60);
+    slug.trim_end_matches(gap).to_owned()
+}
+
+/// Returns a file for `tests/` of a crate that depends on `mini-raft-core`. Its test plays the scenario and checks the
+/// expectations.
+pub(super) fn rust_test(scenario: &Scenario) -> String {
+    let json = scenario.to_file();
+    let mut fence = String::from("#");
+    while json.contains(&format!("\"{fence}")) {
+        fence.push('#');
+    }
+    let name = one_line(&scenario.name);
+    let function = slug(&scenario.name, '_');
+    format!(
+        r###"//! A run saved from the Mini-Raft laboratory: {name}.
+
+use mini_raft_core::play::play;
+use mini_raft_core::scenario::Scenario;
+
+/// What the scenario expects comes true, and no law of Raft is broken but as it says.
+#[test]
+fn saved_run_{function}() {{
+    let scenario = Scenario::from_json(SCENARIO).expect("the page saved it");
+    let report = play(&scenario, |_| {{}});
+    assert!(report.ok(), "{{}}", report.failures().join("\n"));
+}}
+
+const SCENARIO: &str = r{fence}"{json}"{fence};
+"###
+    )
+}
+
+/// Returns a log for [ShiViz](https://bestchai.bitbucket.io/shiviz/), with the events of each server and client, and
+/// vector clocks. ShiViz reads it with its default expression, `(?<host>\S*) (?<clock>{.*})\n(?<event>.*)`.
+pub(super) fn shiviz(scenario: &Scenario) -> String {
+    let mut log = ShiViz::default();
+    play(scenario, |event| log.add(event));
+    log.out
+}
+
+#[derive(Default)]
+struct ShiViz {
+    out: String,
+    /// Each host, with a name that no other has.
+    hosts: Vec<(Endpoint, String)>,
+    /// The vector clock of each host.
+    clocks: Vec<Vec<u64>>,
+    /// The sender's vector clock for each message, by its id.
+    sent: BTreeMap<u64, Vec<u64>>,
+}
+
+impl ShiViz {
+    fn add(&mut self, event: &Event) {
+        let host = match &event.kind {
+            EventKind::Send { from, .. } => from.clone(),
+            EventKind::Deliver { to, .. } => to.clone(),
+            EventKind::Invoke { client, .. } | EventKind::Return { client, .. } => {
+                Endpoint::Client(client.clone())
+            }
+            EventKind::Drop { .. } | EventKind::Violation(_) => return,
+            EventKind::Fact(fact) if !matches!(fact, Fact::RoleChanged { .. }) => return,
+            _ => match event.node {
+                Some(node) => Endpoint::Node(node),
+                None => return,
+            },
+        };
+        let position = self.position_of(host);
+        if let EventKind::Deliver { message, .. } = &event.kind
+            && let Some(known) = self.sent.get(message)
+        {
+            for (mine, theirs) in self.clocks[position].iter_mut().zip(known) {
+                *mine = (*mine).max(*theirs);
+            }
+        }
+        self.clocks[position][position] += 1;
+        if let EventKind::Send { message, .. } = &event.kind {
+            self.sent.insert(*message, self.clocks[position].clone());
+        }
+        self.write(position, event);
+    }
+
+    fn position_of(&mut self, host: Endpoint) -> usize {
+        if let Some(position) = self.hosts.iter().position(|(other, _)| *other == host) {
+            return position;
+        }
+        let mut name = host_name(&host);
+        while self.hosts.iter().any(|(_, other)| *other == name) {
+            name.push('_');
+        }
+        self.hosts.push((host, name));
+        let count = self.hosts.len();
+        self.clocks.push(Vec::new());
+        self.clocks.iter_mut().for_each(|clock| clock.resize(count, 0));
+        count - 1
+    }
+
+    fn write(&mut self, position: usize, event: &Event) {
+        let known = self.hosts.iter().zip(&self.clocks[position]).filter(|(_, count)| **count > 0);
+        let clock: Vec<String> = known.map(|((_, name), count)| format!("\"{name}\":{count}")).collect();
+        let sentence = one_line(&text::event(event));
+        let at = text::moment(event.at);
+        self.out.push_str(&format!("{} {{{}}}\n{at}: {sentence}\n", self.hosts[position].1, clock.join(",")));
+    }
+}
+
+/// Returns the name of a host without spaces, which ShiViz does not allow, and without quotes.
+fn host_name(host: &Endpoint) -> String {
+    let is_plain = |char: char| !char.is_whitespace() && !steers(char) && !matches!(char, '"' | '\\');
+    host.to_string().chars().map(|char| if is_plain(char) { char } else { '_' }).collect()
+}
+
+fn one_line(text: &str) -> String {
+    text.chars().map(|char| if steers(char) { ' ' } else { char }).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn scenario(text: &str) -> Scenario {
+        Scenario::from_json(text).expect("it is right")
+    }
+
+    /// The expected text is itself a test of this repository, so it compiles and passes.
+    #[test]
+    fn an_exported_test_is_the_one_in_tests() {
+        let run = scenario(concat!(
+            r###"{"version":1,"name":"A \"run\" with 2 crashes","about":"It holds \"# and \"## too.","nodes":3,"###,
+            r#""seed":7,"steps":[{"at_ms":900,"do":"crash","node":"leader"},{"at_ms":1500,"do":"set","client":"you","#,
+            r#""key":"x","value":"1","to":"leader"}],"until_ms":3000,"expect":[{"violations":[]},{"leader":true}]}"#,
+        ));
+        assert_eq!(rust_test(&run), include_str!("../../../../../tests/tests/exported_run.rs"));
+    }
+
+    #[test]
+    fn names_become_names_of_files() {
+        assert_eq!(slug("Five nodes, and a client!", '-'), "five-nodes-and-a-client");
+        assert_eq!(slug("  ÄÖ ", '-'), "");
+        assert_eq!(slug(&"ab ".repeat(40), '_').len(), 59);
+    }
+
+    /// Each host counts its own events without gaps, and knows only earlier events of the others.
+    #[test]
+    fn the_vector_clocks_are_vector_clocks() {
+        let run = scenario(concat!(
+            r#"{"version":1,"nodes":3,"network":{"duplicate":0.2,"loss":0.1},"#,
+            r#""clients":[{"id":"c \"1"},{"id":"c__1"}],"steps":[{"at_ms":900,"do":"crash","node":"leader"}],"until_ms":2000}"#,
+        ));
+        let log = shiviz(&run);
+        let lines: Vec<&str> = log.lines().collect();
+        let mut counts: BTreeMap<String, u64> = BTreeMap::new();
+        let mut merged = 0;
+        for pair in lines.chunks(2) {
+            let (host, clock) = pair[0].split_once(' ').expect("host and clock");
+            let clock: BTreeMap<String, u64> = clock[1..clock.len() - 1]
+                .split(',')
+                .map(|entry| {
+                    let (name, count) = entry.rsplit_once(':').expect("name and count");
+                    (name.trim_matches('"').to_owned(), count.parse().expect("a number"))
+                })
+                .collect();
+            let own = counts.entry(host.to_owned()).or_default();
+            *own += 1;
+            assert_eq!(clock[host], *own, "{}", pair[0]);
+            assert!(clock.iter().all(|(name, count)| counts.get(name).is_some_and(|seen| count <= seen)));
+            merged += usize::from(clock.len() == 5);
+            assert!(pair[1].contains(" s: "), "{}", pair[1]);
+        }
+        let clients = counts.keys().filter(|host| host.starts_with('c'));
+        assert_eq!(clients.collect::<Vec<_>>(), ["c__1", "c__1_"], "each client is a host of its own");
+        assert!(merged > 100, "{counts:?}");
+    }
+}

@@ -1,0 +1,121 @@
+//! The links, lessons and progress that released versions wrote open whole. `tests/e2e/released.test.mjs` opens a
+//! browser's storage.
+
+use mini_raft_core::judge::Standing;
+use mini_raft_core::lesson::{Lesson, RightAnswer};
+use mini_raft_core::raft::NodeId;
+use mini_raft_core::scenario::{Scenario, builtin};
+use mini_raft_core::time::Micros;
+use serde_json::Value;
+
+use super::*;
+use crate::msg::{CourseMsg, Msg, Unit};
+
+macro_rules! released {
+    ($path:literal) => {
+        include_str!(concat!("../../../../../tests/data/released/", $path))
+    };
+}
+
+const LINKS: &str = released!("09daaf4/links.txt");
+
+fn after(msg: Msg) -> PageSession {
+    let mut session = session();
+    session.update(msg);
+    assert_ne!(session.notice().tone, Tone::Bad, "{:?}", session.notice());
+    session
+}
+
+/// Opens the released link that begins like this.
+fn link(start: &str) -> PageSession {
+    after(Msg::OpenLink(LINKS.lines().find(|link| link.starts_with(start)).expect(start).to_owned()))
+}
+
+fn file(text: &str) -> PageSession {
+    after(Msg::OpenFile { name: "file.json".to_owned(), text: text.to_owned() })
+}
+
+fn lesson(session: &PageSession) -> &Lesson {
+    &session.course.open().expect("a lesson is open").attempt.lesson
+}
+
+/// Lets the page show the solution of the first task.
+fn solve(session: &mut PageSession) {
+    let pages = &session.course.open().expect("a lesson is open").attempt.pages;
+    let task = pages.iter().position(|page| *page == Page::Task(0)).expect("a task");
+    session.update(CourseMsg::GoTo(task));
+    session.update(CourseMsg::Show);
+    play_until(session, "the solution", |session| matches!(session.standing(), Some(Standing::Met(_))));
+}
+
+#[test]
+fn links_to_runs_open_their_scenario_at_their_moment() {
+    let packed = link("#s=1.");
+    let expected = Scenario::from_json(released!("09daaf4/links-scenarios.jsonl")).expect("a scenario");
+    assert_eq!((&packed.run().scenario, packed.now()), (&expected, Micros(50_341)));
+    let named = link("#s=commit_figure8");
+    let expected = builtin("commit_figure8_old_term_not_counted").expect("it is in the library").scenario();
+    assert_eq!((&named.run().scenario, named.now()), (&expected, Micros(109_000)));
+}
+
+/// These links count lessons and questions, so the order of the course is a part of their format.
+#[test]
+fn links_into_the_course_open_the_same_step_of_the_same_lesson() {
+    let opened = link("#lesson=");
+    let (_, expected) =
+        opened.course.syllabus.lessons().iter().find(|(name, _)| *name == "03_two_leaders").expect("it");
+    assert_eq!((&lesson(&opened).title, opened.progress().at), (&expected.title, 1));
+    let opened = link("#questions=");
+    assert_eq!(opened.course.open().map(|open| open.unit), Some(Unit::Question { sheet: 0, question: 2 }));
+    assert_eq!(opened.course.syllabus.questions(0)[2].0, "two-of-five");
+}
+
+#[test]
+fn a_link_that_leaves_out_rules_searches_without_all_of_them() {
+    let opened = link("#break=");
+    let mut rules: Vec<&str> =
+        opened.counterexamples.search().expect("a search").rules.iter().map(|rule| rule.name()).collect();
+    rules.sort_unstable();
+    assert_eq!(rules, ["commit-majority", "log-up-to-date"]);
+}
+
+#[test]
+fn a_link_to_a_teachers_lesson_opens_and_can_be_solved() {
+    let mut opened = link("#own=");
+    assert_eq!(lesson(&opened).title, "Let node-2 lead.");
+    solve(&mut opened);
+    assert_eq!(opened.world().leader(), Some(NodeId(2)));
+}
+
+#[test]
+fn the_file_of_a_teachers_lesson_opens_with_all_its_parts_and_can_be_solved() {
+    let mut opened = file(released!("09daaf4/teachers-lesson.json"));
+    let read = lesson(&opened);
+    assert_eq!((&*read.title, &*read.idea), ("领导者崩溃之后会发生什么", "A crash leads to an election."));
+    assert_eq!((read.start.at, read.until), (Micros::from_millis(999), Micros::from_millis(2_500)));
+    assert_eq!((read.cards.len(), read.steps.len(), read.tasks.len()), (2, 2, 1));
+    assert_eq!(
+        (&*read.prediction.ask, read.answer()),
+        ("Will another server lead?", Some(RightAnswer::Choice(0)))
+    );
+    assert_eq!(read.tasks[0].hints, ["Click node-3."]);
+    assert_eq!(opened.course.parts(), Some(mini_raft_course::parts::Parts::ALL));
+    // Its cards have no conditions, so the question plays the run that answers it.
+    opened.update(CourseMsg::GoTo(2));
+    opened.update(CourseMsg::Answer(vec!["Yes.".to_owned()]));
+    play_until(&mut opened, "the answer", |session| session.page() == Some(Page::Answer));
+    assert_eq!(opened.now(), Micros::from_millis(2_500));
+    solve(&mut opened);
+}
+
+#[test]
+fn the_progress_of_a_file_and_of_a_browser_is_kept() {
+    let storage: Value = serde_json::from_str(released!("09daaf4/local-storage.json")).expect("JSON");
+    let stored = storage["mini-raft.lessons"].as_str().expect("a text").to_owned();
+    let mut returning = PageSession::new(1.0);
+    assert_eq!(returning.course.sync(&stored), None, "the storage stays as it is");
+    for (opened, at) in [(file(released!("09daaf4/progress.json")), 5), (returning, 4)] {
+        let expected = LessonProgress { at, solved: vec![0], ..LessonProgress::default() };
+        assert_eq!(opened.course.syllabus.progress_in("01_first_leader"), expected);
+    }
+}

@@ -1,0 +1,59 @@
+//! Moments: times that the user types, and messages about them.
+
+use mini_raft_core::scenario::limits;
+use mini_raft_core::time::Micros;
+
+use crate::msg::Direction;
+
+/// The reason why the page did not reach a requested moment.
+pub const TOO_FAR: &str = "so much happens before that moment that the page stopped here";
+
+/// Notice when the user asks for the next key moment after the last one.
+pub const LAST: &str = "That was the last key moment.";
+
+/// Notice when no event changes the course of the run near the present moment.
+pub fn nothing_happens(direction: Direction) -> &'static str {
+    match direction {
+        Direction::Next => "In the next 20 seconds, no leader is elected and no server crashes.",
+        Direction::Previous => "The page remembers no election and no crash before this moment.",
+    }
+}
+
+/// Parses a moment that the user typed: `0.099`, `0.099 s` or `99 ms`. `None` if it is invalid or later than an hour.
+pub fn typed(text: &str) -> Option<Micros> {
+    let text = text.trim().trim_start_matches("t =").trim();
+    // A microsecond is the third decimal place of a millisecond, and the sixth of a second.
+    let (number, decimals) = match text.strip_suffix("ms") {
+        Some(number) => (number.trim(), 3),
+        None => (text.strip_suffix('s').unwrap_or(text).trim(), 6),
+    };
+    let (whole, fraction) = number.split_once(['.', ',']).unwrap_or((number, ""));
+    let digits = [whole, fraction].concat();
+    let is_number = !digits.is_empty() && digits.bytes().all(|sign| sign.is_ascii_digit());
+    let us = format!("{whole}{fraction:0<decimals$.decimals$}").parse().ok()?;
+    (is_number && us <= limits::SPAN.0).then_some(Micros(us))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_moment_is_typed_in_seconds_or_milliseconds() {
+        for (text, us) in [
+            ("0.099", 99_000),
+            (" 0,099 s ", 99_000),
+            ("99ms", 99_000),
+            (".5", 500_000),
+            ("1.2345678", 1_234_567),
+            ("0.25 ms", 250),
+            ("t = 3.482 s", 3_482_000),
+            ("3600", 3_600_000_000),
+        ] {
+            assert_eq!(typed(text), Some(Micros(us)), "{text}");
+        }
+        for text in ["", "s", "soon", "+", "-1", "3601", "1e99", "nan", "1:30"] {
+            assert_eq!(typed(text), None, "{text}");
+        }
+    }
+}
