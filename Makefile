@@ -29,6 +29,8 @@ TARGET_DIR := $(shell RUSTUP_AUTO_INSTALL=0 cargo metadata --no-deps --format-ve
 ifneq ($(or $(TARGET_DIR),$(CURDIR)/target),$(CURDIR)/target)
 export CARGO_TARGET_DIR := $(TARGET_DIR)
 endif
+# Removes the hash from the name of a file. Trunk drops its leading zeros.
+WITHOUT_HASH := s/-[0-9a-f]\{1,16\}\([._]\)/\1/
 # The files of core that only its tests use. `make cov` ignores them.
 TEST_CODE := /tests/|/tests\.rs$$|/check/history\.rs$$|/scenario/strategies\.rs$$
 
@@ -75,7 +77,7 @@ build: ## Build the page as a static site in dist/, which works under any path
 trunk: ## Build the page with trunk in target/trunk-release, and check that it has the same files as dist/
 	@scripts/setup.sh build trunk
 	$(WASM_ENV) $(RUN) trunk build --release --locked --dist target/trunk-release
-	diff <(ls dist | sed 's/-[0-9a-f]\{16\}//') <(ls target/trunk-release | sed 's/-[0-9a-f]\{16\}//')
+	diff <(ls dist | sed '$(WITHOUT_HASH)' | sort) <(ls target/trunk-release | sed '$(WITHOUT_HASH)' | sort)
 
 # --- Tests -----------------------------------------------------------------------------------------------
 
@@ -97,7 +99,8 @@ api-test: ## Test the HTTP API with requests generated from its description, cli
 .PHONY: trunk-test
 trunk-test: ## Test `trunk serve`: open its page in headless Chromium, and see it reload after a change
 	@scripts/setup.sh trunk browser e2e
-	$(WASM_ENV) $(RUN) node --test --test-timeout=1800000 tests/e2e/trunk-serve.mjs
+	@# Trunk itself refuses this value of NO_COLOR.
+	NO_COLOR=1 $(WASM_ENV) $(RUN) node --test --test-timeout=1800000 tests/e2e/trunk-serve.mjs
 
 .PHONY: setup-test
 setup-test: ## Test that set-up downloads tools, and compiles those that it cannot download

@@ -20,7 +20,7 @@ version=0.0.7
 sed "s/^TRUNK_VERSION=.*/TRUNK_VERSION=$version/" scripts/env.sh >"$folder/clone/scripts/env.sh"
 printf '#!/bin/sh\necho "trunk %s"\n' "$version" >"$folder/site/trunk"
 # shellcheck disable=SC2016
-printf '#!/bin/sh\nif [ "$1" = install ]; then echo "compiles: $*"; else exec "%s" "$@"; fi\n' "$(command -v cargo)" \
+printf '#!/bin/sh\nif [ "$1" = install ]; then echo "compiles: $* with ${CFLAGS:-}"; else exec "%s" "$@"; fi\n' "$(command -v cargo)" \
     >"$folder/bin/cargo"
 cat >"$folder/bin/micromamba" <<'END'
 #!/bin/sh
@@ -58,7 +58,7 @@ expect "$(set_up "$checksum" "$address/trunk.tar.gz")" "installed trunk $version
 [ -x "$folder/tools/bin/trunk" ]
 said=$(set_up "${checksum//[0-7]/8}" "$address/trunk.tar.gz")
 expect "$said" "is not the file that scripts/releases.txt lists"
-expect "$said" "compiles: install .* trunk"
+expect "$said" "compiles: install .* trunk with .*NOT_SUPPORT_VPCLMULQDQ"
 [ ! -e "$folder/tools/bin/trunk" ]
 expect "$(set_up "$checksum" "$address/missing.tar.gz")" "compiles: install .* trunk"
 expect "$(PACKAGE=$folder/site/trunk set_up "$checksum" "$address/missing.tar.gz")" "from conda-forge"

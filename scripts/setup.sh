@@ -119,7 +119,10 @@ need_trunk() {
     has_version trunk "$TRUNK_VERSION" && return
     download trunk "$TRUNK_VERSION" trunk && return
     conda_install trunk "$TRUNK_VERSION" && return
-    cargo_install trunk "$TRUNK_VERSION" "3 to 5 minutes" 0 --no-default-features --features rustls
+    # GCC 16 cannot compile the code that trunk's libdeflate has for these instructions.
+    local unsupported=-DLIBDEFLATE_ASSEMBLER_DOES_NOT_SUPPORT
+    CFLAGS="${CFLAGS:-} ${unsupported}_VPCLMULQDQ ${unsupported}_AVX512VNNI" \
+        cargo_install trunk "$TRUNK_VERSION" "3 to 5 minutes" 0 --no-default-features --features rustls
 }
 
 # Downloads the release of a tool that scripts/releases.txt lists for this system, and checks its checksum and that its
