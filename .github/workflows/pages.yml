@@ -1,4 +1,4 @@
-# Deploys the page to GitHub Pages, for each commit on main that passes CI.
+# Deploys the page to GitHub Pages, when the newest commit of main has passed CI.
 # Enable Pages first: in the repository's Settings, under Pages, choose the source "GitHub Actions".
 name: Pages
 
@@ -14,8 +14,10 @@ permissions: {}
 jobs:
   build:
     name: Build the page
-    # The branch of a pull request may be called main, too.
-    if: github.event.workflow_run.conclusion == 'success' && github.event.workflow_run.event != 'pull_request'
+    # The branch of a pull request may be called main, too. For this event, github.sha is the newest commit of main.
+    if: >-
+      github.event.workflow_run.conclusion == 'success' && github.event.workflow_run.event != 'pull_request' &&
+      github.event.workflow_run.head_sha == github.sha
     runs-on: ubuntu-24.04
     timeout-minutes: 30
     permissions:
@@ -46,11 +48,21 @@ jobs:
       group: pages
       cancel-in-progress: false
     permissions:
+      contents: read
       pages: write
       id-token: write
     environment:
       name: github-pages
       url: ${{ steps.deployment.outputs.page_url }}
     steps:
+      # A newer page may have been deployed during the build, or before somebody repeated this job.
+      - id: newest
+        name: Look up the newest commit of main
+        env:
+          GH_TOKEN: ${{ github.token }}
+        run: |
+          sha=$(gh api "repos/$GITHUB_REPOSITORY/git/ref/heads/main" --jq .object.sha)
+          echo "sha=$sha" >>"$GITHUB_OUTPUT"
       - id: deployment
+        if: steps.newest.outputs.sha == github.event.workflow_run.head_sha
         uses: actions/deploy-pages@cd2ce8fcbc39b97be8ca5fce6e763baed58fa128 # v5.0.0
