@@ -97,7 +97,7 @@
 //!   [`Scenario::from_json`](scenario::Scenario::from_json)).
 //! - Later versions can read the scenarios, links and traces of earlier ones. Lines and objects may get new fields, so
 //!   ignore fields that you do not know. This crate refuses a scenario with an unknown field, and names the field's
-//!   place.
+//!   path.
 //! - A version always produces the same trace for the same scenario, byte for byte. A later version may produce another
 //!   one after a bug was fixed.
 

@@ -58,8 +58,9 @@ pub fn verdict(history: &[Happening]) -> Verdict {
                 EventKind::Invoke { client: id(*client), request: seq, op: op.clone() }
             }
             Happening::Ends(client, result) => {
-                let place = under_way.iter().position(|(other, ..)| other == client).expect("it has begun");
-                let (_, request, op) = under_way.remove(place);
+                let position =
+                    under_way.iter().position(|(other, ..)| other == client).expect("it has begun");
+                let (_, request, op) = under_way.remove(position);
                 EventKind::Return {
                     client: id(*client),
                     request,
@@ -81,21 +82,21 @@ pub fn verdict(history: &[Happening]) -> Verdict {
 /// Returns the operations of a history, in the order of their beginnings.
 pub fn operations(history: &[Happening]) -> Vec<Whole> {
     let mut operations: Vec<Whole> = Vec::new();
-    for (place, happening) in history.iter().enumerate() {
+    for (position, happening) in history.iter().enumerate() {
         match happening {
             Happening::Begins(client, op) => {
-                operations.push(Whole { client: *client, op: op.clone(), begins: place, ends: None });
+                operations.push(Whole { client: *client, op: op.clone(), begins: position, ends: None });
             }
             Happening::Ends(client, result) => {
                 let operation = operations.iter_mut().rev().find(|it| it.client == *client);
-                operation.expect("it has begun").ends = Some((place, result.clone()));
+                operation.expect("it has begun").ends = Some((position, result.clone()));
             }
         }
     }
     operations
 }
 
-/// A place for one client at a time. When a client gives up, a new one takes its place.
+/// A slot for one client at a time. When a client gives up, a new one takes its place.
 struct Seat {
     client: u32,
     /// The client's operation, with its outcome once it has taken effect.
@@ -154,13 +155,13 @@ pub fn made_up(rng: &mut Rng) -> ClientHistory {
 /// Makes a mistake in a history, by changing a random result. Often, no order explains the history afterwards.
 pub fn spoil(history: &mut [Happening], rng: &mut Rng) {
     for _ in 0..100 {
-        let place = rng.below(history.len() as u64) as usize;
-        let value = history[rng.below(place as u64 + 1) as usize..].iter().find_map(|it| match it {
+        let position = rng.below(history.len() as u64) as usize;
+        let value = history[rng.below(position as u64 + 1) as usize..].iter().find_map(|it| match it {
             Happening::Begins(_, Op::Set { value, .. }) => Some(value.clone()),
             Happening::Ends(_, Ok(Outcome::Value(value))) => value.clone(),
             _ => None,
         });
-        match &mut history[place] {
+        match &mut history[position] {
             Happening::Ends(_, Ok(Outcome::Value(found))) if *found != value => {
                 *found = value;
                 return;

@@ -14,7 +14,7 @@ pub enum Damage {
     Cut(Index),
     /// Removes a piece.
     Remove(Index, Index),
-    /// Copies a piece to another place.
+    /// Copies a piece to another offset.
     Copy(Index, Index, Index),
     /// Inserts these bytes.
     Insert(Index, Vec<u8>),
@@ -46,18 +46,18 @@ const TRIPS: &[&[u8]] = &[
 impl Damage {
     /// Generates a few changes, to be applied one after another.
     pub fn some() -> impl Strategy<Value = Vec<Damage>> {
-        let place = any::<Index>;
+        let offset = any::<Index>;
         let inserted = prop_oneof![
             proptest::sample::select(TRIPS).prop_map(<[u8]>::to_vec),
             proptest::collection::vec(any::<u8>(), 1..12),
         ];
         let one = prop_oneof![
-            3 => (place(), any::<u8>()).prop_map(|(at, byte)| Damage::Change(at, byte)),
-            3 => (place(), 0u8..8).prop_map(|(at, bit)| Damage::Flip(at, bit)),
-            1 => place().prop_map(Damage::Cut),
-            2 => (place(), place()).prop_map(|(from, to)| Damage::Remove(from, to)),
-            2 => (place(), place(), place()).prop_map(|(from, to, at)| Damage::Copy(from, to, at)),
-            4 => (place(), inserted).prop_map(|(at, bytes)| Damage::Insert(at, bytes)),
+            3 => (offset(), any::<u8>()).prop_map(|(at, byte)| Damage::Change(at, byte)),
+            3 => (offset(), 0u8..8).prop_map(|(at, bit)| Damage::Flip(at, bit)),
+            1 => offset().prop_map(Damage::Cut),
+            2 => (offset(), offset()).prop_map(|(from, to)| Damage::Remove(from, to)),
+            2 => (offset(), offset(), offset()).prop_map(|(from, to, at)| Damage::Copy(from, to, at)),
+            4 => (offset(), inserted).prop_map(|(at, bytes)| Damage::Insert(at, bytes)),
         ];
         proptest::collection::vec(one, 1..4)
     }

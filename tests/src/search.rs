@@ -6,7 +6,10 @@ use std::thread;
 
 /// Calls `run` with every item, as [`for_each_seed`] does. Returns the results that are not `None`.
 pub fn filter_map<I: Sync, T: Send>(items: &[I], run: impl Fn(&I) -> Option<T> + Sync) -> Vec<T> {
-    for_each_seed(0..items.len() as u64, |place| run(&items[place as usize])).into_iter().flatten().collect()
+    for_each_seed(0..items.len() as u64, |position| run(&items[position as usize]))
+        .into_iter()
+        .flatten()
+        .collect()
 }
 
 /// Calls `run` with every seed, on as many threads as there are cores. Returns the results in the order of the seeds.

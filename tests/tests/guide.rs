@@ -128,8 +128,8 @@ fn test_log_matching() {
     for node in played.nodes() {
         let mut before = None;
         for entry in node.log().iter_from(Index(1)) {
-            let told = (before, entry.payload.clone());
-            assert_eq!(*known.entry(entry.id()).or_insert_with(|| told.clone()), told);
+            let seen = (before, entry.payload.clone());
+            assert_eq!(*known.entry(entry.id()).or_insert_with(|| seen.clone()), seen);
             before = Some(entry.id());
         }
     }

@@ -40,7 +40,7 @@ impl Model for OneKey {
 fn judgement(history: &[Happening]) -> Verdict {
     let operation = |it: Whole| {
         let (return_time, outcome) = match it.ends {
-            Some((place, Ok(outcome))) => (place as i64, Some(outcome)),
+            Some((position, Ok(outcome))) => (position as i64, Some(outcome)),
             Some((_, Err(ClientError::Rejected))) => return None,
             // The operation may take effect after all others, which is the same as never.
             Some((_, Err(ClientError::Unknown))) | None => (i64::MAX, None),
@@ -121,7 +121,7 @@ fn sources_of_the_judge() -> PathBuf {
     let metadata: serde_json::Value = serde_json::from_slice(&asked.stdout).expect("cargo answers in JSON");
     let packages = metadata["packages"].as_array().expect("packages");
     let judge = packages.iter().find(|package| package["name"] == "porcupine-rs").expect("the judge is used");
-    let manifest = Path::new(judge["manifest_path"].as_str().expect("the place of its manifest"));
+    let manifest = Path::new(judge["manifest_path"].as_str().expect("the path of its manifest"));
     manifest.parent().expect("a manifest lies in a folder").to_owned()
 }
 

@@ -138,8 +138,8 @@ fn made(wanted: &[u64]) -> Vec<u64> {
 #[test]
 fn possible_logs_exist() {
     let single = logs_in_question("single-logs");
-    for place in (0..single.logs.len()).filter(|place| single.can_exist(*place)) {
-        assert_eq!(made(&single.logs[place]), single.logs[place]);
+    for position in (0..single.logs.len()).filter(|position| single.can_exist(*position)) {
+        assert_eq!(made(&single.logs[position]), single.logs[position]);
     }
     let followers = logs_in_question("logs-beside-a-leader");
     let history = Scenario::from_json(&read("tests/scenarios/replicate_figure7_from_empty_disks.json"));
@@ -147,8 +147,8 @@ fn possible_logs_exist() {
     figure_7.go_to(Micros::from_millis(309));
     let found: Vec<Vec<u64>> = logs(&figure_7.run).map(terms).collect();
     assert_eq!(followers.beside.as_ref(), found.first());
-    for place in (0..followers.logs.len()).filter(|place| followers.can_exist(*place)) {
-        assert!(found.contains(&followers.logs[place]), "{:?}", followers.logs[place]);
+    for position in (0..followers.logs.len()).filter(|position| followers.can_exist(*position)) {
+        assert!(found.contains(&followers.logs[position]), "{:?}", followers.logs[position]);
     }
 }
 
@@ -162,7 +162,7 @@ fn impossible_logs_do_not_exist() {
             logs(&played.run).filter(|log| log.snapshot_id().index.0 == 0).map(terms).collect();
         for beside in &whole {
             let logs = Logs { logs: whole.clone(), beside: Some(beside.clone()) };
-            assert!((0..whole.len()).all(|place| logs.can_exist(place)), "seed {seed}: {whole:?}");
+            assert!((0..whole.len()).all(|position| logs.can_exist(position)), "seed {seed}: {whole:?}");
         }
     }
 }

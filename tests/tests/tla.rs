@@ -68,8 +68,8 @@ fn scenario_of(stem: &str) -> Scenario {
 
 fn assert_accepted(name: &str, scenario: &Scenario, actions: &[&str]) {
     let behaviour = Behaviour::of(scenario);
-    if let Verdict::Rejected(place) = judge(name, &behaviour) {
-        panic!("{name}, step {place}: {}", behaviour.steps[place].describe());
+    if let Verdict::Rejected(position) = judge(name, &behaviour) {
+        panic!("{name}, step {position}: {}", behaviour.steps[position].describe());
     }
     for action in actions {
         assert!(behaviour.steps.iter().any(|step| step.action == *action), "{name} has no {action}");
@@ -188,10 +188,10 @@ fn a_run_without_a_rule_is_rejected_where_it_leaves_the_rule_out() {
 /// Asserts that the checker rejects the run without this rule at a step with this action.
 fn assert_rejected(rule: Rule, scenario: &Scenario, action: &str) {
     let behaviour = Behaviour::of(scenario);
-    let Verdict::Rejected(place) = judge(rule.name(), &behaviour) else {
+    let Verdict::Rejected(position) = judge(rule.name(), &behaviour) else {
         panic!("a run is accepted without {rule}");
     };
-    let step = &behaviour.steps[place];
+    let step = &behaviour.steps[position];
     assert_eq!(step.action, action, "{rule}: {}", step.describe());
 }
 
@@ -234,7 +234,7 @@ fn rejected_action(rule: Rule, seed: u64) -> Option<&'static str> {
     let behaviour = Behaviour::of(&scenario);
     match judge(rule.name(), &behaviour) {
         Verdict::Accepted => None,
-        Verdict::Rejected(place) => Some(behaviour.steps[place].action),
+        Verdict::Rejected(position) => Some(behaviour.steps[position].action),
     }
 }
 
@@ -261,19 +261,20 @@ fn a_changed_trace_is_rejected_where_it_was_changed() {
         ("AcceptEntries", |step| step.seen.as_mut().expect("it was seen").memory.last.index = Index(3)),
         ("Timeout", |step| step.seen.as_mut().expect("it was seen").role = "Leader"),
     ];
-    let told = || Behaviour::of(&scenario_of("log_replication_to_followers"));
+    let recorded = || Behaviour::of(&scenario_of("log_replication_to_followers"));
     for (action, change) in changes {
-        let mut behaviour = told();
-        let place = behaviour.steps.iter().position(|step| step.action == action).expect("it is in the run");
-        change(&mut behaviour.steps[place]);
-        assert_eq!(judge("changed", &behaviour), Verdict::Rejected(place), "{action}");
+        let mut behaviour = recorded();
+        let position =
+            behaviour.steps.iter().position(|step| step.action == action).expect("it is in the run");
+        change(&mut behaviour.steps[position]);
+        assert_eq!(judge("changed", &behaviour), Verdict::Rejected(position), "{action}");
     }
     // If a step is missing, the checker rejects the next one that depends on it.
-    let mut behaviour = told();
-    let place =
+    let mut behaviour = recorded();
+    let position =
         behaviour.steps.iter().position(|step| step.action == "Timeout").expect("there is an election");
-    behaviour.steps.remove(place);
-    assert_eq!(judge("changed", &behaviour), Verdict::Rejected(place));
+    behaviour.steps.remove(position);
+    assert_eq!(judge("changed", &behaviour), Verdict::Rejected(position));
 }
 
 /// The checker judges the whole library, except scenarios that lose a disk or leave out a rule.

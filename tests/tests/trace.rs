@@ -23,17 +23,17 @@ fn lines() -> Vec<String> {
     trace_of(&builtin("client_progress_in_majority")).lines().map(str::to_owned).collect()
 }
 
-/// Replaces or removes the line at `place`, corrects the last line, and returns the problems that the independent
+/// Replaces or removes the line at `position`, corrects the last line, and returns the problems that the independent
 /// program finds.
-fn complaints_after(mut lines: Vec<String>, place: usize, replacement: Option<String>) -> String {
+fn complaints_after(mut lines: Vec<String>, position: usize, replacement: Option<String>) -> String {
     match replacement {
-        Some(line) => lines[place] = line,
-        None => drop(lines.remove(place)),
+        Some(line) => lines[position] = line,
+        None => drop(lines.remove(position)),
     }
     reference_checker::complaints(&reference_checker::with_right_end(&lines)).join("\n")
 }
 
-fn place_of(lines: &[String], parts: &[&str]) -> usize {
+fn position_of(lines: &[String], parts: &[&str]) -> usize {
     let has_all = |line: &&String| parts.iter().all(|part| line.contains(part));
     lines.iter().position(|line| has_all(&line)).unwrap_or_else(|| panic!("no line has {parts:?}"))
 }
@@ -148,10 +148,10 @@ fn a_changed_line_is_noticed() {
         (&[r#""ev":"send""#], r#""msg_term":"#, r#""msg_term":-"#, "wrong msg_term"),
     ];
     for (parts, from, to, expected) in cases {
-        let place = place_of(&lines, parts);
-        let changed = lines[place].replacen(from, to, 1);
-        assert_ne!(changed, lines[place], "{from} is in {}", lines[place]);
-        let complaints = complaints_after(lines.clone(), place, Some(changed));
+        let position = position_of(&lines, parts);
+        let changed = lines[position].replacen(from, to, 1);
+        assert_ne!(changed, lines[position], "{from} is in {}", lines[position]);
+        let complaints = complaints_after(lines.clone(), position, Some(changed));
         assert!(complaints.contains(expected), "{parts:?}: {complaints}");
     }
 }
@@ -168,7 +168,7 @@ fn a_missing_line_is_noticed() {
         (&[r#""ev":"start""#], "in a wrong place"),
     ];
     for (parts, expected) in cases {
-        let complaints = complaints_after(lines.clone(), place_of(&lines, parts), None);
+        let complaints = complaints_after(lines.clone(), position_of(&lines, parts), None);
         assert!(complaints.contains(expected), "{parts:?}: {complaints}");
     }
 }
@@ -186,7 +186,7 @@ fn a_run_from_given_disks_is_checked_and_repeated() {
     }
     let lines: Vec<String> =
         trace_of(&builtin("replicate_figure7_logs_converge")).lines().map(str::to_owned).collect();
-    let place = place_of(&lines, &[r#""ev":"append""#, r#""value":"6c""#]);
-    let forged = lines[place].replace(r#""value":"6c""#, r#""value":"other""#);
-    assert!(complaints_after(lines, place, Some(forged)).contains("entry 10 of term 6 differs"));
+    let position = position_of(&lines, &[r#""ev":"append""#, r#""value":"6c""#]);
+    let forged = lines[position].replace(r#""value":"6c""#, r#""value":"other""#);
+    assert!(complaints_after(lines, position, Some(forged)).contains("entry 10 of term 6 differs"));
 }

@@ -35,8 +35,8 @@ pub struct Audit {
     zero_us: Option<u64>,
     /// A judge of no servers until the header is read.
     judge: Judge,
-    /// The place of each server and client in the judge's names, and that of each id in its messages.
-    places: BTreeMap<String, usize>,
+    /// The position of each server and client in the judge's names, and that of each id in its messages.
+    positions: BTreeMap<String, usize>,
     ids: BTreeMap<i64, usize>,
     /// The first message between servers that is of no known kind, with its type.
     first_unknown: Option<(u64, String)>,
@@ -54,7 +54,7 @@ impl Audit {
             now: At::default(),
             zero_us: None,
             judge: Judge::new(0, false),
-            places: BTreeMap::new(),
+            positions: BTreeMap::new(),
             ids: BTreeMap::new(),
             first_unknown: None,
             history: None,
@@ -231,7 +231,7 @@ impl Audit {
         let header = Header::read(json)?;
         self.judge = Judge::new(header.nodes.len(), header.sessions);
         for name in header.nodes {
-            self.place(name);
+            self.position(name);
         }
         if header.membership_changes {
             self.judge.verdicts.gap(Gap::Membership, self.now.line, "membership_changes");
@@ -277,18 +277,22 @@ impl Audit {
         Ok(())
     }
 
-    /// Judges a message, and returns its place.
+    /// Judges a message, and returns its position.
     fn send(&mut self, send: &Send<'_>) -> Result<usize, ReadError> {
-        let (at, place) = (self.now, self.judge.messages.len());
+        let (at, position) = (self.now, self.judge.messages.len());
         let reply_to = send.reply_to.map(|id| self.message(id)).transpose()?;
-        if let Some(first) = self.ids.insert(send.id, place) {
+        if let Some(first) = self.ids.insert(send.id, position) {
             let first = self.judge.messages[first].at.line;
             let problem =
                 format!("line {first} has sent id {} already; give each message its own id", send.id);
             return Err(ReadError::at(at.line, problem));
         }
-        let route =
-            Route { src: self.place(send.src), dest: self.place(send.dest), reply_to, ghost: send.ghost };
+        let route = Route {
+            src: self.position(send.src),
+            dest: self.position(send.dest),
+            reply_to,
+            ghost: send.ghost,
+        };
         let decoded = self.decode(send, &route).map_err(|problem| ReadError {
             line: at.line,
             problem,
@@ -299,9 +303,9 @@ impl Audit {
         }
         self.judge.send(at, route, &decoded, send.body);
         if let Some(history) = &mut self.history {
-            history.add_message(&self.judge.messages[place], send.name, &decoded.entries);
+            history.add_message(&self.judge.messages[position], send.name, &decoded.entries);
         }
-        Ok(place)
+        Ok(position)
     }
 
     fn decode<'a>(&self, send: &Send<'a>, route: &Route) -> Result<Decoded<'a>, String> {
@@ -330,23 +334,25 @@ impl Audit {
         }
     }
 
-    /// Returns the place of a server or a client, and adds a new client.
-    fn place(&mut self, name: &str) -> usize {
-        self.places.get(name).copied().unwrap_or_else(|| {
+    /// Returns the position of a server or a client, and adds a new client.
+    fn position(&mut self, name: &str) -> usize {
+        self.positions.get(name).copied().unwrap_or_else(|| {
             let names = &mut self.judge.verdicts.names;
-            self.places.insert(name.to_owned(), names.len());
+            self.positions.insert(name.to_owned(), names.len());
             names.push(shown(name));
             names.len() - 1
         })
     }
 
     fn server(&self, name: &str) -> Result<usize, ReadError> {
-        self.places.get(name).copied().filter(|place| *place < self.judge.servers()).ok_or_else(|| {
-            ReadError::at(
-                self.now.line,
-                format!("\"{}\" is not among the \"nodes\" of the first line", shown(name)),
-            )
-        })
+        self.positions.get(name).copied().filter(|position| *position < self.judge.servers()).ok_or_else(
+            || {
+                ReadError::at(
+                    self.now.line,
+                    format!("\"{}\" is not among the \"nodes\" of the first line", shown(name)),
+                )
+            },
+        )
     }
 
     fn message(&self, id: i64) -> Result<usize, ReadError> {

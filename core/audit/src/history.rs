@@ -12,13 +12,13 @@ use crate::rules::{At, Envelope, Judge, LeaderLogs};
 /// A whole log.
 #[derive(Debug, Default)]
 pub struct History {
-    /// The names of the servers, and then those of the clients. All numbers of servers and clients are places here.
+    /// The names of the servers, and then those of the clients. All numbers of servers and clients are positions here.
     pub names: Vec<String>,
     /// The number of servers.
     pub servers: usize,
     /// All events, in the order of their lines.
     pub events: Vec<Event>,
-    /// All messages, in the order of their lines. All numbers of messages are places here.
+    /// All messages, in the order of their lines. All numbers of messages are positions here.
     pub messages: Vec<Sent>,
     /// For each server, the lines that changed what is known of it.
     changes: BTreeMap<usize, Vec<(u64, Shown)>>,

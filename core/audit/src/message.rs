@@ -4,7 +4,7 @@
 
 use std::fmt;
 
-/// The place of an entry. It also stands for the whole log up to that entry (Log Matching, §5.3).
+/// The position of an entry. It also stands for the whole log up to that entry (Log Matching, §5.3).
 ///
 /// The order is that of §5.4.1: the greater position is more up-to-date.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]

@@ -87,7 +87,7 @@ pub struct Evidence {
 }
 
 impl Evidence {
-    /// Returns the sentence with its place: `At 10.910 s (line 801), n2 confirmed entry 42 of term 1.`
+    /// Returns the sentence with its location: `At 10.910 s (line 801), n2 confirmed entry 42 of term 1.`
     pub fn sentence(&self) -> String {
         format!("At {} (line {}), {}.", seconds(self.t_us), self.line, self.text)
     }

@@ -121,9 +121,9 @@ impl MessageWriter {
         let of_same_term = || fitting().find(|(_, it)| term(&it.request) == term(answer));
         let is_success = matches!(answer, NetworkPayload::Peer(Message { body: Body::AppendEntriesReply(reply), .. })
             if matches!(reply.outcome, AppendOutcome::Success { .. }));
-        let (place, _) =
+        let (position, _) =
             at_once.or_else(|| of_same_term().filter(|_| is_success)).or_else(|| fitting().next())?;
-        Some(unanswered.remove(place).id)
+        Some(unanswered.remove(position).id)
     }
 
     fn body(&mut self, payload: &NetworkPayload) -> String {

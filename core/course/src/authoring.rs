@@ -64,8 +64,8 @@ pub mod label {
     pub const IDEA: &str = "What your students know afterwards";
 }
 
-/// The places in a lesson's file, each with the label of the field that fills it.
-const PLACES: [(&str, &str); 9] = [
+/// The paths in a lesson's file, each with the label of the field that fills it.
+const FIELD_LABELS: [(&str, &str); 9] = [
     ("title", label::TITLE),
     ("cards", label::CARDS),
     ("prediction.ask", label::ASK),
@@ -228,8 +228,10 @@ impl Outline {
         let checks: Vec<Check> = goals.iter().map(|(_, check)| check.clone()).collect();
         let solved = self.start.play(&self.solution, checks.clone(), self.until)?;
         let idle = self.start.play(&[], checks, self.until)?;
-        let is_met = |run: &Run, place: usize| run.judges()[place].met_at().is_some();
-        let fits = |(place, _): &(usize, (String, Check))| is_met(&solved, *place) && !is_met(&idle, *place);
+        let is_met = |run: &Run, position: usize| run.judges()[position].met_at().is_some();
+        let fits = |(position, _): &(usize, (String, Check))| {
+            is_met(&solved, *position) && !is_met(&idle, *position)
+        };
         let goals = goals.into_iter().enumerate().filter(fits);
         Some(goals.map(|(_, (name, check))| Suggestion { name, json: json(&check) }).collect())
     }
@@ -335,13 +337,13 @@ impl Outline {
 
 /// Words a mistake with the label of its field, and returns the position of that field too.
 fn by_label(mistake: &Mistake) -> (usize, String) {
-    let named = PLACES.iter().enumerate().find_map(|(position, (place, label))| {
-        let within = mistake.place.strip_prefix(place)?;
+    let named = FIELD_LABELS.iter().enumerate().find_map(|(position, (path, label))| {
+        let within = mistake.place.strip_prefix(path)?;
         let item = within.strip_prefix('[').and_then(|rest| rest.split_once(']')?.0.parse::<usize>().ok());
         let line = item.map(|item| format!(" (line {})", item + 1)).unwrap_or_default();
         Some((position, format!("{label}{line}: {}", mistake.problem.replace(" items, ", " lines, "))))
     });
-    named.unwrap_or_else(|| (PLACES.len(), format!("The run: {}", mistake.problem)))
+    named.unwrap_or_else(|| (FIELD_LABELS.len(), format!("The run: {}", mistake.problem)))
 }
 
 /// The answer to the question whether this will come true.

@@ -177,7 +177,7 @@ mod tests {
     }
 
     #[test]
-    fn a_damaged_file_is_told_from_another_kind_of_file() {
+    fn a_damaged_file_is_distinguished_from_another_kind_of_file() {
         assert_eq!(Progress::from_json(r#"{"version":1}"#), None);
         let damaged = Progress::from_json(r#"{"mini_raft_progress":1,"lessons":[]}"#);
         assert!(matches!(&damaged, Some(Err(cause)) if cause.contains("line 1")), "{damaged:?}");

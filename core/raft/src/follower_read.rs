@@ -56,16 +56,16 @@ impl<R: Rules> Node<R> {
     pub(crate) fn handle_read_index_reply(&mut self, reply: ReadIndexReply, out: &mut Output) {
         let last_applied = self.last_applied;
         let Role::Follower(follower) = &mut self.role else { return };
-        let Some(place) = follower.reads.0.iter().position(|it| it.asked == reply.read) else { return };
+        let Some(position) = follower.reads.0.iter().position(|it| it.asked == reply.read) else { return };
         match reply.read_index {
             Some(read_index) => {
-                follower.reads.0[place].read_index = Some(read_index);
+                follower.reads.0[position].read_index = Some(read_index);
                 if read_index > last_applied {
                     self.note(out, || Fact::ReadWaitsForApply { read_index, last_applied });
                 }
             }
             None => {
-                let refused = follower.reads.0.remove(place).read;
+                let refused = follower.reads.0.remove(position).read;
                 self.expire_read(refused, None, out);
             }
         }

@@ -104,7 +104,7 @@ impl Index {
         Index(self.0.saturating_sub(1))
     }
 
-    /// Returns the index `count` places after this one.
+    /// Returns the index `count` entries after this one.
     pub fn plus(self, count: u64) -> Index {
         Index(self.0.saturating_add(count))
     }

@@ -104,7 +104,7 @@ impl Log {
     fn runs_from(&self, from: Index) -> impl Iterator<Item = &[Entry]> {
         let located = self.locate(from.max(self.first_index()));
         let (chunk, offset) = located.unwrap_or((self.full.len(), self.newest.len()));
-        let later = (chunk + 1..=self.full.len()).map(|place| &self.chunk(place)[..]);
+        let later = (chunk + 1..=self.full.len()).map(|position| &self.chunk(position)[..]);
         std::iter::once(&self.chunk(chunk)[offset..]).chain(later)
     }
 
@@ -204,28 +204,28 @@ impl Log {
             self.snapshot.clone_from(&other.snapshot);
         }
         let same = |chunk: &Chunk| {
-            let (place, _) = other.locate(chunk.first()?.index)?;
-            Some(other.chunk(place)).filter(|there| *there == chunk)
+            let (position, _) = other.locate(chunk.first()?.index)?;
+            Some(other.chunk(position)).filter(|there| *there == chunk)
         };
         if let Some(same) = same(&self.newest) {
             self.newest = same.clone();
         }
-        let mut place = self.full.len();
-        while place > 0 {
-            place -= 1;
-            match same(&self.full[place]) {
+        let mut position = self.full.len();
+        while position > 0 {
+            position -= 1;
+            match same(&self.full[position]) {
                 // The chunks before a shared chunk were compared when it was shared. Only the first of them can have
                 // changed since, because a snapshot cuts it.
-                Some(same) if Arc::ptr_eq(same, &self.full[place]) => place = place.min(1),
-                Some(same) => Arc::make_mut(&mut self.full)[place] = same.clone(),
+                Some(same) if Arc::ptr_eq(same, &self.full[position]) => position = position.min(1),
+                Some(same) => Arc::make_mut(&mut self.full)[position] = same.clone(),
                 None => {}
             }
         }
     }
 
     /// Returns a chunk by its position. The last chunk follows the full ones.
-    fn chunk(&self, place: usize) -> &Chunk {
-        self.full.get(place).unwrap_or(&self.newest)
+    fn chunk(&self, position: usize) -> &Chunk {
+        self.full.get(position).unwrap_or(&self.newest)
     }
 
     /// Returns the position of the chunk with the entry at `index`, and the position of the entry in that chunk.
@@ -344,7 +344,7 @@ mod tests {
     }
 
     #[test]
-    fn truncation_at_every_place() {
+    fn truncation_at_every_index() {
         for from in 1..=130 {
             let mut log = log_of(&[1; 130]);
             log.truncate_from(Index(from));

@@ -1,4 +1,4 @@
-//! Nodes from recordings. Such a node is never driven with [`Node::step`]. Instead, the `replay` methods set its state to
+//! Nodes from recordings. Such a node is never driven with [`Node::step`]. Instead, the `told` methods set its state to
 //! what the recording says.
 //!
 //! It answers the same questions as any other node, as far as the recording goes. What is not recorded is unknown:
@@ -253,7 +253,8 @@ impl<R: Rules> Node<R> {
 
     fn replay_transfer(&mut self, to: Option<NodeId>) {
         if let Role::Leader(leader) = &mut self.role {
-            leader.transfer = to.map(|to| Transfer { to, give_up_at: Micros::MAX, told_at: None });
+            leader.transfer =
+                to.map(|to| Transfer { to, give_up_at: Micros::MAX, timeout_now_sent_at: None });
         }
     }
 

@@ -119,5 +119,5 @@ pub(crate) struct Transfer {
     pub(crate) to: NodeId,
     pub(crate) give_up_at: Micros,
     /// When the target was last told to take over.
-    pub(crate) told_at: Option<Micros>,
+    pub(crate) timeout_now_sent_at: Option<Micros>,
 }

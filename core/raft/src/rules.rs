@@ -207,7 +207,7 @@ mod tests {
 
     /// A reader who leaves out a rule learns what it says, which section states it, and what breaks without it.
     #[test]
-    fn every_rule_is_a_sentence_with_its_place() {
+    fn every_rule_is_a_sentence_with_its_section() {
         for rule in Rule::ALL {
             assert!(rule.about().ends_with('.') && !rule.section().is_empty(), "{rule}");
         }

@@ -34,8 +34,8 @@ impl Default for Servers {
 impl FromIterator<NodeId> for Servers {
     fn from_iter<I: IntoIterator<Item = NodeId>>(ids: I) -> Servers {
         let mut servers = Servers::default();
-        for (place, id) in servers.ids.iter_mut().zip(ids) {
-            *place = id;
+        for (slot, id) in servers.ids.iter_mut().zip(ids) {
+            *slot = id;
             servers.count += 1;
         }
         servers
@@ -51,8 +51,8 @@ impl fmt::Debug for Servers {
 impl fmt::Display for Servers {
     /// Writes the servers as `node-1, node-2`.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        for (place, id) in self.as_slice().iter().enumerate() {
-            write!(f, "{}{id}", if place == 0 { "" } else { ", " })?;
+        for (position, id) in self.as_slice().iter().enumerate() {
+            write!(f, "{}{id}", if position == 0 { "" } else { ", " })?;
         }
         Ok(())
     }

@@ -22,7 +22,7 @@ impl<R: Rules> Node<R> {
         if to == id || !may_lead {
             return self.note(out, || Fact::TransferAborted { to, why: TransferFailure::BadTarget });
         }
-        let before = leader.transfer.replace(Transfer { to, give_up_at, told_at: None });
+        let before = leader.transfer.replace(Transfer { to, give_up_at, timeout_now_sent_at: None });
         if let Some(before) = before {
             self.note(out, || Fact::TransferAborted { to: before.to, why: TransferFailure::Superseded });
         }
@@ -36,7 +36,7 @@ impl<R: Rules> Node<R> {
         let (now, last, heartbeat_interval) =
             (self.now, self.log.last().index, self.config.heartbeat_interval);
         let Some(leader) = self.leader_mut() else { return };
-        let Some(Transfer { to, give_up_at, told_at }) = leader.transfer else {
+        let Some(Transfer { to, give_up_at, timeout_now_sent_at }) = leader.transfer else {
             return;
         };
         if give_up_at <= now {
@@ -44,8 +44,8 @@ impl<R: Rules> Node<R> {
             return self.note(out, || Fact::TransferAborted { to, why: TransferFailure::TookTooLong });
         }
         let up_to_date = leader.progress.get(&to).is_some_and(|progress| progress.match_index == last);
-        if up_to_date && told_at.is_none_or(|at| at + heartbeat_interval <= now) {
-            leader.transfer = Some(Transfer { to, give_up_at, told_at: Some(now) });
+        if up_to_date && timeout_now_sent_at.is_none_or(|at| at + heartbeat_interval <= now) {
+            leader.transfer = Some(Transfer { to, give_up_at, timeout_now_sent_at: Some(now) });
             leader.timeout_now_sent = true;
             self.note(out, || Fact::TimeoutNowSent { to });
             self.send(to, Body::TimeoutNow, out);

@@ -90,7 +90,7 @@ impl<R: Rules> Node<R> {
     /// server that it told to take over.
     pub(crate) fn higher_term(&self, from: NodeId, term: Term) -> RoleReason {
         let handed_to = match &self.role {
-            Role::Leader(leader) => leader.transfer.filter(|transfer| transfer.told_at.is_some()),
+            Role::Leader(leader) => leader.transfer.filter(|transfer| transfer.timeout_now_sent_at.is_some()),
             _ => None,
         };
         RoleReason::HigherTerm { from, term, handed_to: handed_to.map(|transfer| transfer.to) }

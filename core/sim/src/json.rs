@@ -14,7 +14,7 @@ use serde_json::ser::{CharEscape, Formatter};
 pub type CommandForm = fn(&mut String, &[u8]);
 
 /// Converts a value to JSON. Byte arrays are commands, which `command` writes.
-pub(crate) fn told(value: &impl Serialize, command: CommandForm) -> String {
+pub(crate) fn with_commands(value: &impl Serialize, command: CommandForm) -> String {
     // The usual length of a line of a trace.
     let mut out = Vec::with_capacity(512);
     let mut serializer = serde_json::Serializer::with_formatter(&mut out, CanonicalFormatter { command });
@@ -24,7 +24,7 @@ pub(crate) fn told(value: &impl Serialize, command: CommandForm) -> String {
 
 /// Converts a value without commands to JSON.
 pub(crate) fn text(value: &impl Serialize) -> String {
-    told(value, |out, _| out.push_str("null"))
+    with_commands(value, |out, _| out.push_str("null"))
 }
 
 /// The exact form of numbers and strings. Traces are compared byte for byte, natively and in the browser, so an update
@@ -100,14 +100,14 @@ pub(crate) fn some_millis_range<S: Serializer>(
     millis_range(&range.unwrap_or_default(), serializer)
 }
 
-/// Formats a number whose last `places` digits are decimal places, without trailing zeros.
-pub(crate) fn fixed(number: u64, places: u32) -> String {
-    let unit = 10_u64.pow(places);
+/// Formats a number whose last `decimals` digits are decimal places, without trailing zeros.
+pub(crate) fn fixed(number: u64, decimals: u32) -> String {
+    let unit = 10_u64.pow(decimals);
     let (whole, rest) = (number / unit, number % unit);
     if rest == 0 {
         return whole.to_string();
     }
-    let text = format!("{whole}.{rest:0width$}", width = places as usize);
+    let text = format!("{whole}.{rest:0width$}", width = decimals as usize);
     text.trim_end_matches('0').to_owned()
 }
 

@@ -155,8 +155,8 @@ impl Metrics {
             .map(|number| SecondView { start: start_of(number), ..SecondView::default() })
             .collect();
         for second in &self.seconds {
-            let place = second.number.checked_sub(first).and_then(|place| usize::try_from(place).ok());
-            let Some(view) = place.and_then(|place| seconds.get_mut(place)) else {
+            let offset = second.number.checked_sub(first).and_then(|offset| usize::try_from(offset).ok());
+            let Some(view) = offset.and_then(|offset| seconds.get_mut(offset)) else {
                 continue;
             };
             *view = second.counts.view(view.start);

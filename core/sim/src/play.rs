@@ -27,7 +27,7 @@ pub struct Report {
     /// How many times a check could not decide whether a history is linearizable: see
     /// [`crate::check::Checks::undecided`].
     pub undecided: u64,
-    /// The steps that could not be carried out: their places in the scenario, and the reasons.
+    /// The steps that could not be carried out: their positions in the scenario, and the reasons.
     pub skipped: Vec<(usize, String)>,
     /// The running leader at the end.
     pub leader: Option<NodeId>,
@@ -40,7 +40,7 @@ pub struct Report {
 /// The result of one expectation.
 #[derive(Clone, Debug, Serialize)]
 pub struct Verdict {
-    /// The place of the expectation in the scenario: `expect[1].leader`.
+    /// The path of the expectation in the scenario: `expect[1].leader`.
     pub place: String,
     /// The time at which the expectation was checked.
     #[serde(rename = "at_ms", serialize_with = "json::millis")]
@@ -213,7 +213,7 @@ pub fn fingerprint(scenario: &Scenario) -> Summary {
 }
 
 /// Whether a scenario produces the trace with this summary. Stops as soon as the run has more events than that trace.
-pub fn comes_to(scenario: &Scenario, told: Summary) -> bool {
+pub fn comes_to(scenario: &Scenario, expected: Summary) -> bool {
     let (mut events, mut lines) = (Vec::new(), String::new());
     let mut writer = TraceWriter::start(scenario, &mut lines);
     let mut run = Run::new(scenario.setup.clone(), scenario.moments(), &mut events);
@@ -223,8 +223,8 @@ pub fn comes_to(scenario: &Scenario, told: Summary) -> bool {
             lines.clear();
             writer.event(&event, &mut lines);
         }
-        if run.now() >= scenario.until || writer.summary().events > told.events {
-            return writer.summary() == told;
+        if run.now() >= scenario.until || writer.summary().events > expected.events {
+            return writer.summary() == expected;
         }
     }
 }

@@ -40,7 +40,7 @@ pub struct Run {
 /// The origin of a step.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 pub(crate) enum StepOrigin {
-    /// The scenario, at this place.
+    /// The scenario, at this position.
     Scenario(usize),
     /// A person. The number is that of the deed, from 1.
     Person(u64),
@@ -49,7 +49,7 @@ pub(crate) enum StepOrigin {
 /// One or more commands that a person gave together.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Deed {
-    /// The place of the deed's first command in the journal.
+    /// The position of the deed's first command in the journal.
     pub place: usize,
     /// The time of the deed.
     pub at: Micros,
@@ -61,13 +61,13 @@ impl Run {
     /// Creates a run at time 0 with the steps of a scenario. Steps of the same moment keep their order.
     pub fn new(setup: Setup, steps: Vec<(Micros, Command)>, events: &mut Vec<Event>) -> Run {
         let mut in_order = BTreeMap::new();
-        for (place, (at, command)) in steps.into_iter().enumerate() {
-            in_order.insert((at, place), command);
+        for (position, (at, command)) in steps.into_iter().enumerate() {
+            in_order.insert((at, position), command);
         }
         let checks = Checks::new(&setup);
         let (origins, steps) = in_order
             .into_iter()
-            .map(|((at, place), command)| (StepOrigin::Scenario(place), (at, command)))
+            .map(|((at, position), command)| (StepOrigin::Scenario(position), (at, command)))
             .unzip();
         let first = events.len();
         let mut run = Run {
@@ -133,7 +133,7 @@ impl Run {
         &self.judges
     }
 
-    /// How the check of a judge stands; `None` if there is no judge at this place.
+    /// How the check of a judge stands; `None` if there is no judge at this position.
     pub fn standing(&self, judge: usize) -> Option<Standing> {
         Some(self.judges.get(judge)?.standing(&self.world, &self.checks.broken()))
     }
@@ -207,10 +207,10 @@ impl Run {
     pub fn last_deed(&self) -> Option<Deed> {
         let past = &self.origins[..self.done];
         let last = past.iter().rposition(|origin| matches!(origin, StepOrigin::Person(_)))?;
-        let place =
+        let position =
             past[..last].iter().rposition(|origin| *origin != past[last]).map_or(0, |before| before + 1);
-        let commands = self.steps[place..=last].iter().map(|(_, command)| command.clone()).collect();
-        Some(Deed { place, at: self.steps[place].0, commands })
+        let commands = self.steps[position..=last].iter().map(|(_, command)| command.clone()).collect();
+        Some(Deed { place: position, at: self.steps[position].0, commands })
     }
 
     /// Carries out commands of a person now, as one deed, and adds them to the journal.
@@ -298,10 +298,10 @@ impl Run {
     }
 
     /// Removes a step that is still to come.
-    pub(crate) fn leave_out(&mut self, place: usize) {
-        assert!(place >= self.done, "the step is done");
-        Arc::make_mut(&mut self.steps).remove(place);
-        Arc::make_mut(&mut self.origins).remove(place);
+    pub(crate) fn leave_out(&mut self, position: usize) {
+        assert!(position >= self.done, "the step is done");
+        Arc::make_mut(&mut self.steps).remove(position);
+        Arc::make_mut(&mut self.origins).remove(position);
     }
 
     /// Returns a clone to be kept for long, in which the servers' logs share memory.
@@ -317,17 +317,18 @@ impl Run {
 
     /// Removes a person's later actions. The scenario's steps stay.
     pub(crate) fn forget_later_actions(&mut self) {
-        let is_kept =
-            |place: usize| place < self.done || matches!(self.origins[place], StepOrigin::Scenario(_));
-        let kept: Vec<usize> = (0..self.steps.len()).filter(|place| is_kept(*place)).collect();
+        let is_kept = |position: usize| {
+            position < self.done || matches!(self.origins[position], StepOrigin::Scenario(_))
+        };
+        let kept: Vec<usize> = (0..self.steps.len()).filter(|position| is_kept(*position)).collect();
         if kept.len() < self.steps.len() {
-            let steps = kept.iter().map(|place| self.steps[*place].clone()).collect();
-            let origins = kept.iter().map(|place| self.origins[*place]).collect();
+            let steps = kept.iter().map(|position| self.steps[*position].clone()).collect();
+            let origins = kept.iter().map(|position| self.origins[*position]).collect();
             (self.steps, self.origins) = (Arc::new(steps), Arc::new(origins));
         }
     }
 
-    /// Carries out the next step. Returns its place in the scenario; for a person's action, its place in the journal.
+    /// Carries out the next step. Returns its position in the scenario; for a person's action, its position in the journal.
     fn do_step(&mut self, events: &mut Vec<Event>) -> Option<usize> {
         let steps = self.steps.clone();
         let (at, command) = &steps[self.done];
@@ -351,13 +352,13 @@ impl Run {
         if self.world.record().is_some_and(|record| record.names().is_some()) {
             return;
         }
-        for place in first..events.len() {
-            let cause = events[place].seq;
-            if let Some((step, why)) = self.pending.observe(&events[place], step) {
+        for position in first..events.len() {
+            let cause = events[position].seq;
+            if let Some((step, why)) = self.pending.observe(&events[position], step) {
                 self.world.add_event(Some(cause), EventKind::Skipped { step, why }, events);
             }
-            self.metrics.observe(&events[place]);
-            for violation in self.checks.observe(&events[place]) {
+            self.metrics.observe(&events[position]);
+            for violation in self.checks.observe(&events[position]) {
                 self.world.add_event(Some(cause), EventKind::Violation(violation), events);
             }
         }
@@ -433,17 +434,17 @@ mod tests {
             let mut replayed = Vec::new();
             let mut replay = Run::new(setup(), run.journal().to_vec(), &mut replayed);
             replay.run_until(end, &mut replayed);
-            let but_places = |events: &[Event]| {
+            let without_skipped = |events: &[Event]| {
                 let is_step = |event: &&Event| !matches!(event.kind, EventKind::Skipped { .. });
                 let kinds = events.iter().filter(is_step).map(|event| (event.at, event.kind.clone()));
                 kinds.collect::<Vec<_>>()
             };
-            assert!(but_places(&replayed) == but_places(&events), "seed {seed}");
+            assert!(without_skipped(&replayed) == without_skipped(&events), "seed {seed}");
             assert_eq!(replay.journal(), run.journal());
         }
     }
 
-    /// A step without a target is skipped, and reported with its original place in the scenario.
+    /// A step without a target is skipped, and reported with its original position in the scenario.
     #[test]
     fn a_step_without_a_target_is_skipped() {
         let crash = |node| Command::Crash { node };

@@ -246,11 +246,11 @@ impl Timeline {
     }
 
     /// Goes to just before a step of the journal. Everything before its time has happened, and of the steps with the
-    /// same time those before `place`.
-    fn seek_before(&mut self, place: usize, at: Micros, events: &mut Vec<Event>) {
-        let nearest = self.last_checkpoint(|run| run.done() <= place && run.now() < at);
+    /// same time those before `position`.
+    fn seek_before(&mut self, position: usize, at: Micros, events: &mut Vec<Event>) {
+        let nearest = self.last_checkpoint(|run| run.done() <= position && run.now() < at);
         self.present = Run::clone(nearest).with_steps_of(&self.present);
-        while self.present.done() < place || self.present.next_at().is_some_and(|next| next < at) {
+        while self.present.done() < position || self.present.next_at().is_some_and(|next| next < at) {
             self.step(events);
         }
         self.present.wait_until(at);
@@ -266,16 +266,16 @@ impl Timeline {
     }
 
     /// Goes to just before this step of the journal, and removes the step and everything that a person did later.
-    fn leave_out(&mut self, place: usize, at: Micros, events: &mut Vec<Event>) {
-        self.seek_before(place, at, events);
-        self.present.leave_out(place);
+    fn leave_out(&mut self, position: usize, at: Micros, events: &mut Vec<Event>) {
+        self.seek_before(position, at, events);
+        self.present.leave_out(position);
         self.give_up_future();
     }
 
-    /// Removes the steps at these places of the journal, which must be in the future. The present moment stays the
+    /// Removes the steps at these positions of the journal, which must be in the future. The present moment stays the
     /// same.
-    fn leave_out_later(&mut self, places: Range<usize>) {
-        places.rev().for_each(|place| self.present.leave_out(place));
+    fn leave_out_later(&mut self, positions: Range<usize>) {
+        positions.rev().for_each(|position| self.present.leave_out(position));
         self.give_up_future();
     }
 

@@ -12,11 +12,11 @@ pub const COMPACT_EVERY: u64 = 8_000;
 
 /// Five servers of either core.
 pub trait Cluster {
-    /// The place of the server that leads.
+    /// The position of the server that leads.
     fn leader(&self) -> usize;
 
     /// How many commands this server has applied.
-    fn applied(&self, place: usize) -> u64;
+    fn applied(&self, position: usize) -> u64;
 
     /// Proposes the commands of these numbers, and lets all messages that come of it arrive.
     fn propose(&mut self, numbers: Range<u64>);
@@ -28,7 +28,7 @@ pub trait Cluster {
 /// Does the work with a cluster that has done none; returns when all have applied everything.
 pub fn run(mut cluster: impl Cluster, load: Load) {
     let mut proposed = 0;
-    while (0..NODES).any(|place| cluster.applied(place) < load.entries) {
+    while (0..NODES).any(|position| cluster.applied(position) < load.entries) {
         let room = load.outstanding - (proposed - cluster.applied(cluster.leader()));
         let last = (proposed + room).min(load.entries);
         if last > proposed {

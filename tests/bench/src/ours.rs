@@ -95,28 +95,28 @@ impl<R: Rules> Cluster<R> {
     }
 
     /// Gives one server an input, and its disk and state machine what comes of it.
-    fn step(&mut self, place: usize, input: Input) {
-        self.servers[place].node.step(self.now, input, &mut self.out);
+    fn step(&mut self, position: usize, input: Input) {
+        self.servers[position].node.step(self.now, input, &mut self.out);
         // One report stands for all writes before it.
-        while let Some(written) = self.obey(place) {
-            self.servers[place].node.step(self.now, Input::WriteDone(written), &mut self.out);
+        while let Some(written) = self.obey(position) {
+            self.servers[position].node.step(self.now, Input::WriteDone(written), &mut self.out);
         }
     }
 
     fn compact(&mut self) {
-        for place in 0..NODES {
-            let server = &self.servers[place];
+        for position in 0..NODES {
+            let server = &self.servers[position];
             if server.node.entries_to_compact() >= load::COMPACT_EVERY {
                 let index = server.node.last_applied();
-                self.step(place, Input::SnapshotTaken { index, data: Arc::from([]) });
+                self.step(position, Input::SnapshotTaken { index, data: Arc::from([]) });
             }
         }
     }
 
     /// Does what a server wants done. Returns the last of its writes.
-    fn obey(&mut self, place: usize) -> Option<WriteId> {
+    fn obey(&mut self, position: usize) -> Option<WriteId> {
         let Output { writes, apply, answers, facts, .. } = &mut self.out;
-        let server = &mut self.servers[place];
+        let server = &mut self.servers[position];
         let written = writes.last().map(|write| write.id);
         // Most steps want one or two of these: looking is cheaper than draining what is empty.
         if !writes.is_empty() {
@@ -158,8 +158,8 @@ impl<R: Rules> load::Cluster for Cluster<R> {
         self.leader
     }
 
-    fn applied(&self, place: usize) -> u64 {
-        self.servers[place].applied.0
+    fn applied(&self, position: usize) -> u64 {
+        self.servers[position].applied.0
     }
 
     fn propose(&mut self, numbers: Range<u64>) {

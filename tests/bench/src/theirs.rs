@@ -61,18 +61,18 @@ impl Cluster {
     fn deliver_all(&mut self) {
         while !self.network.is_empty() {
             for message in std::mem::take(&mut self.network) {
-                let place = message.to as usize - 1;
-                self.servers[place].node.step(message).expect("peers are known");
+                let position = message.to as usize - 1;
+                self.servers[position].node.step(message).expect("peers are known");
             }
-            for place in 0..NODES {
-                self.settle(place);
+            for position in 0..NODES {
+                self.settle(position);
             }
         }
     }
 
     /// Does what a server wants done, as the crate's documentation has it.
-    fn settle(&mut self, place: usize) {
-        let Server { node, applied, .. } = &mut self.servers[place];
+    fn settle(&mut self, position: usize) {
+        let Server { node, applied, .. } = &mut self.servers[position];
         while node.has_ready() {
             let mut ready = node.ready();
             self.network.extend(ready.take_messages());
@@ -101,8 +101,8 @@ impl load::Cluster for Cluster {
         self.leader
     }
 
-    fn applied(&self, place: usize) -> u64 {
-        self.servers[place].applied.0
+    fn applied(&self, position: usize) -> u64 {
+        self.servers[position].applied.0
     }
 
     fn propose(&mut self, numbers: Range<u64>) {

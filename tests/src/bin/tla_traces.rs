@@ -24,9 +24,9 @@ fn main() -> ExitCode {
 fn write_all(folder: &std::path::Path) -> io::Result<()> {
     for (stem, scenario) in judged() {
         let behaviour = Behaviour::of(&scenario);
-        let place = folder.join(stem);
-        fs::create_dir_all(&place)?;
-        fs::write(place.join("TraceData.tla"), behaviour.module())?;
+        let run_folder = folder.join(stem);
+        fs::create_dir_all(&run_folder)?;
+        fs::write(run_folder.join("TraceData.tla"), behaviour.module())?;
         println!("{stem} {}", behaviour.steps.len());
     }
     Ok(())

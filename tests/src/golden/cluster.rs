@@ -52,7 +52,7 @@ pub(super) struct Bench {
     pub(super) cut: BTreeSet<(NodeId, NodeId)>,
     names: Vec<String>,
     properties: Properties,
-    told: String,
+    transcript: String,
 }
 
 impl Bench {
@@ -69,7 +69,7 @@ impl Bench {
             cut: BTreeSet::new(),
             names: Vec::new(),
             properties: Properties::default(),
-            told: String::new(),
+            transcript: String::new(),
         };
         for id in (0..count).map(NodeId) {
             let mut config = Config::new(id, Configuration::of_size(count));
@@ -123,10 +123,10 @@ impl Bench {
     }
 
     /// Returns what has happened since the last call. If a property of Raft was violated, returns an error instead.
-    pub(super) fn take_told(&mut self) -> Result<String, String> {
+    pub(super) fn take_transcript(&mut self) -> Result<String, String> {
         let broken = self.properties.take_broken();
         if broken.is_empty() || !self.keeps_all_rules {
-            Ok(std::mem::take(&mut self.told))
+            Ok(std::mem::take(&mut self.transcript))
         } else {
             Err(broken.join("\n"))
         }
@@ -264,9 +264,9 @@ impl Bench {
         if self.cut.contains(&(from, to)) || self.node(to).is_err() {
             return self.tell(&format!("lost: {text}"));
         }
-        let before = self.told.len();
+        let before = self.transcript.len();
         self.step(to, Input::Message(message));
-        if self.told.len() == before {
+        if self.transcript.len() == before {
             self.tell(&format!("in silence: {text}"));
         }
     }
@@ -302,7 +302,7 @@ impl Bench {
     }
 
     fn tell(&mut self, line: &str) {
-        let _ = writeln!(self.told, "{line}");
+        let _ = writeln!(self.transcript, "{line}");
     }
 
     fn take(&mut self, id: NodeId, commit_before: Index, out: Output) {

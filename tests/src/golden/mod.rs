@@ -88,7 +88,7 @@ impl goldenscript::Runner for Stage {
     fn run(&mut self, command: &Command, _context: &Context) -> Result<String, Box<dyn Error>> {
         let shown = self.execute(command)?;
         let bench = self.bench.as_mut().ok_or("a script begins with `cluster`")?;
-        Ok(bench.take_told()? + &shown)
+        Ok(bench.take_transcript()? + &shown)
     }
 }
 
@@ -103,22 +103,22 @@ mod tests {
     /// An expectation that is not met fails, even when the output is written again.
     #[test]
     fn an_expectation_that_is_not_met_fails() {
-        let told = complaint_about("cluster 3\n(elect n0)\nexpect n0 role=leader term=2\n---\n");
-        assert!(told.contains("n0: term is 1, not 2"), "{told}");
-        let told = complaint_about("cluster 3\n(timeout n0)\ncount 3 kind=PreVote\n---\n");
-        assert!(told.contains("2 such messages are under way, not 3"), "{told}");
-        let told = complaint_about("cluster 3\nlog n0 1 1\nconverged\n---\n");
-        assert!(told.contains("these differ"), "{told}");
+        let complaint = complaint_about("cluster 3\n(elect n0)\nexpect n0 role=leader term=2\n---\n");
+        assert!(complaint.contains("n0: term is 1, not 2"), "{complaint}");
+        let complaint = complaint_about("cluster 3\n(timeout n0)\ncount 3 kind=PreVote\n---\n");
+        assert!(complaint.contains("2 such messages are under way, not 3"), "{complaint}");
+        let complaint = complaint_about("cluster 3\nlog n0 1 1\nconverged\n---\n");
+        assert!(complaint.contains("these differ"), "{complaint}");
     }
 
     /// A violation fails. Here, the script itself creates an impossible entry.
     #[test]
     fn a_broken_law_fails() {
-        let told = complaint_about("cluster 3\n(elect n0)\nlog n1 1\n---\n");
-        assert!(told.contains("log matching: 1@1"), "{told}");
+        let complaint = complaint_about("cluster 3\n(elect n0)\nlog n1 1\n---\n");
+        assert!(complaint.contains("log matching: 1@1"), "{complaint}");
         let vote_twice = "(cluster 3 pre_vote=false)\n(timeout n0)\n(settle)\n(isolate n0)\n(log n1 term=0)\n(log n2 term=0)\n";
-        let told = complaint_about(&format!("{vote_twice}(timeout n1)\n(settle)\n---\n"));
-        assert!(told.contains("election safety: n0 and n1 lead in term 1"), "{told}");
+        let complaint = complaint_about(&format!("{vote_twice}(timeout n1)\n(settle)\n---\n"));
+        assert!(complaint.contains("election safety: n0 and n1 lead in term 1"), "{complaint}");
     }
 
     /// A script that leaves out a rule may violate properties.

@@ -41,8 +41,8 @@ impl Bench {
         let of = |tell: fn(&Progress) -> String| -> Result<String, String> {
             let id = parse_id(wanted.split(':').next().unwrap_or_default())?;
             let found = node.progress().find(|(other, _)| *other == id);
-            let told = found.map_or("unknown".to_owned(), |(_, progress)| tell(progress));
-            Ok(format!("{}:{told}", notation::node(id)))
+            let shown = found.map_or("unknown".to_owned(), |(_, progress)| tell(progress));
+            Ok(format!("{}:{shown}", notation::node(id)))
         };
         Ok(match what {
             "role" => node.role().to_string(),

@@ -15,7 +15,7 @@ pub fn complaints(trace: &str) -> Vec<String> {
     let mut form = format::Form::default();
     let mut run = properties::Run::default();
     let mut complaints = Vec::new();
-    for (place, text_of_line) in trace.lines().enumerate() {
+    for (position, text_of_line) in trace.lines().enumerate() {
         let mut found = Vec::new();
         match serde_json::from_str::<Value>(text_of_line) {
             Ok(line) => {
@@ -24,7 +24,7 @@ pub fn complaints(trace: &str) -> Vec<String> {
             }
             Err(error) => found.push(format!("not JSON: {error}")),
         }
-        complaints.extend(found.into_iter().map(|complaint| format!("line {}: {complaint}", place + 1)));
+        complaints.extend(found.into_iter().map(|complaint| format!("line {}: {complaint}", position + 1)));
     }
     if !form.has_ended() || !trace.ends_with('\n') {
         complaints.push("the trace ends too early".to_owned());

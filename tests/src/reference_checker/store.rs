@@ -27,16 +27,16 @@ impl Store {
     pub(super) fn view(&mut self, line: &Value) -> Option<String> {
         let (applied, all) = (number(line, "last_applied"), number(line, "keys_in_all"));
         let keys = line["keys"].as_array().into_iter().flatten();
-        let told: BTreeMap<String, (Value, u64)> = keys
+        let reported: BTreeMap<String, (Value, u64)> = keys
             .map(|key| (text(key, "key").to_owned(), (value_of(key), number(key, "mod_index"))))
             .collect();
-        let is_whole = all == told.len() as u64;
+        let is_whole = all == reported.len() as u64;
         if applied > self.at {
             let (at, incomplete) = (applied, !is_whole);
-            *self = Store { at, state: told, began_late: true, incomplete, ..std::mem::take(self) };
+            *self = Store { at, state: reported, began_late: true, incomplete, ..std::mem::take(self) };
             return None;
         }
-        let differs = applied == self.at && is_whole && !self.incomplete && told != self.state;
+        let differs = applied == self.at && is_whole && !self.incomplete && reported != self.state;
         differs.then(|| format!("{} holds other keys than were written up to {applied}", text(line, "node")))
     }
 
@@ -93,6 +93,6 @@ impl Store {
 }
 
 /// The reported value, which is text or base64.
-fn value_of(told: &Value) -> Value {
-    serde_json::json!([told["value"], told["value_base64"]])
+fn value_of(reported: &Value) -> Value {
+    serde_json::json!([reported["value"], reported["value_base64"]])
 }

@@ -94,10 +94,10 @@ impl Mirror {
     /// core can contain several writes of the specification.
     pub(super) fn assign(&mut self, before: &[WriteId], after: &[Write]) {
         let new: Vec<&Write> = after.iter().filter(|write| !before.contains(&write.id)).collect();
-        for (place, write) in new.iter().enumerate() {
+        for (position, write) in new.iter().enumerate() {
             let end = self.writes.last().map_or(self.disk, |(_, end)| *end).after(write);
             self.writes.push((write.id, end));
-            let is_last = place + 1 == new.len();
+            let is_last = position + 1 == new.len();
             let upto = if is_last {
                 self.waiting.len()
             } else {

@@ -104,7 +104,7 @@ impl Translation {
     fn observe(&mut self, id: NodeId, seen: Seen, begin: usize) {
         let promised = self.promised.remove(&id).unwrap_or_default();
         let is_new = self.seen.insert(id, seen) != Some(seen);
-        let last = (begin..self.steps.len()).rev().find(|place| self.steps[*place].server == Some(id));
+        let last = (begin..self.steps.len()).rev().find(|position| self.steps[*position].server == Some(id));
         let last = match last {
             Some(last) => last,
             None if is_new || !promised.is_empty() => {

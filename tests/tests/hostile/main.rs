@@ -10,18 +10,18 @@ use proptest::prelude::*;
 use proptest::strategy::ValueTree;
 use proptest::test_runner::TestRunner;
 
-use victim::{Told, Victim};
+use victim::{Stimulus, Victim};
 
 proptest! {
     /// After any inputs in any order, a node still works, and has kept all committed entries.
     #[test]
     fn a_node_lives_through_any_messages(
         seed: u64,
-        inputs in proptest::collection::vec(victim::told(), 1..150),
+        inputs in proptest::collection::vec(victim::stimulus(), 1..150),
     ) {
         let mut victim = Victim::new(seed);
-        for told in inputs {
-            victim.hears(told);
+        for stimulus in inputs {
+            victim.hears(stimulus);
         }
     }
 }
@@ -31,13 +31,14 @@ proptest! {
 #[test]
 fn what_is_tried_goes_deep() {
     let mut runner = TestRunner::deterministic();
-    let mut draw =
-        |strategy: &BoxedStrategy<Vec<Told>>| strategy.new_tree(&mut runner).expect("no filter").current();
-    let inputs = proptest::collection::vec(victim::told(), 1..150).boxed();
+    let mut draw = |strategy: &BoxedStrategy<Vec<Stimulus>>| {
+        strategy.new_tree(&mut runner).expect("no filter").current()
+    };
+    let inputs = proptest::collection::vec(victim::stimulus(), 1..150).boxed();
     let mut facts = Vec::new();
     for seed in 0..1_000 {
         let mut victim = Victim::new(seed);
-        draw(&inputs).into_iter().for_each(|told| victim.hears(told));
+        draw(&inputs).into_iter().for_each(|stimulus| victim.hears(stimulus));
         facts.append(&mut victim.facts);
     }
     let count = |wanted: fn(&Fact) -> bool| facts.iter().filter(|fact| wanted(fact)).count();

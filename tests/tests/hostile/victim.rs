@@ -8,7 +8,7 @@ use proptest::prelude::*;
 
 /// An input to the node, or an event of its environment.
 #[derive(Clone, Debug)]
-pub(crate) enum Told {
+pub(crate) enum Stimulus {
     /// An input, after this much time.
     Input(Micros, Box<Input>),
     /// A message after this much time, adapted to the node's term and log as far as possible.
@@ -41,19 +41,19 @@ impl Victim {
     }
 
     /// Passes an input to the node, and asserts that its term and its committed entries do not go back.
-    pub(crate) fn hears(&mut self, told: Told) {
-        match told {
-            Told::Input(span, input) => {
+    pub(crate) fn hears(&mut self, stimulus: Stimulus) {
+        match stimulus {
+            Stimulus::Input(span, input) => {
                 self.now = Micros(self.now.0.saturating_add(span.0));
                 self.step(*input);
             }
-            Told::Fitting(span, mut message) => {
+            Stimulus::Fitting(span, mut message) => {
                 self.now = Micros(self.now.0.saturating_add(span.0));
                 fit(&mut message, &self.node);
                 self.step(Input::Message(message));
             }
-            Told::AllWritten => self.all_written(),
-            Told::Elected => {
+            Stimulus::AllWritten => self.all_written(),
+            Stimulus::Elected => {
                 // First let the time pass for which the node may have promised a leader to refuse other candidates.
                 self.now = Micros(self.now.0.saturating_add(self.node.config().election_timeout_min.0));
                 self.step(Input::SetElectionDeadline(self.now));
@@ -61,15 +61,15 @@ impl Victim {
                 let granted = VoteReply { campaign_term: Term::ZERO, vote_granted: true };
                 for body in [Body::PreVoteReply(granted), Body::RequestVoteReply(granted)] {
                     let message = Message { from: NodeId(1), to: NodeId(0), term: Term::ZERO, body };
-                    self.hears(Told::Fitting(Micros::ZERO, message));
+                    self.hears(Stimulus::Fitting(Micros::ZERO, message));
                     self.all_written();
                 }
             }
-            Told::Snapshot => {
+            Stimulus::Snapshot => {
                 let index = self.node.last_applied();
                 self.step(Input::SnapshotTaken { index, data: Arc::from(*b"a snapshot") });
             }
-            Told::Restart => {
+            Stimulus::Restart => {
                 self.queue.clear();
                 self.seed = self.seed.wrapping_add(1);
                 self.node = started(self.seed, &self.disk, self.now);
@@ -124,9 +124,9 @@ fn fit(message: &mut Message, node: &Node<Paper>) {
         Body::AppendEntries(append) => {
             let index = in_the_log(append.prev_log.index);
             append.prev_log = EntryId { index, term: node.log().term_at(index).unwrap_or_default() };
-            let follow = |(place, entry): (u64, &Entry)| Entry {
+            let follow = |(offset, entry): (u64, &Entry)| Entry {
                 term: Term(entry.term.0 % (term.0.saturating_add(1)).max(1)).max(append.prev_log.term),
-                index: Index(index.0 + place),
+                index: Index(index.0 + offset),
                 payload: entry.payload.clone(),
             };
             append.entries = (1..).zip(append.entries.iter()).map(follow).collect();
@@ -145,15 +145,15 @@ fn fit(message: &mut Message, node: &Node<Paper>) {
     }
 }
 
-pub(crate) fn told() -> impl Strategy<Value = Told> {
+pub(crate) fn stimulus() -> impl Strategy<Value = Stimulus> {
     prop_oneof![
-        12 => (span(), message()).prop_map(|(span, it)| Told::Fitting(span, it)),
-        4 => (span(), message()).prop_map(|(span, it)| Told::Input(span, Box::new(Input::Message(it)))),
-        6 => (span(), of_the_driver()).prop_map(|(span, it)| Told::Input(span, Box::new(it))),
-        4 => Just(Told::AllWritten),
-        2 => Just(Told::Elected),
-        1 => Just(Told::Snapshot),
-        1 => Just(Told::Restart),
+        12 => (span(), message()).prop_map(|(span, it)| Stimulus::Fitting(span, it)),
+        4 => (span(), message()).prop_map(|(span, it)| Stimulus::Input(span, Box::new(Input::Message(it)))),
+        6 => (span(), of_the_driver()).prop_map(|(span, it)| Stimulus::Input(span, Box::new(it))),
+        4 => Just(Stimulus::AllWritten),
+        2 => Just(Stimulus::Elected),
+        1 => Just(Stimulus::Snapshot),
+        1 => Just(Stimulus::Restart),
     ]
 }
 
@@ -216,9 +216,9 @@ fn payload() -> impl Strategy<Value = Payload> {
 fn entries(prev_log: EntryId) -> impl Strategy<Value = Arc<[Entry]>> {
     let fitting = proptest::collection::vec((0u64..2, payload()), 0..4).prop_map(move |items| {
         let mut term = prev_log.term;
-        let entry = |(place, (more, payload)): (u64, (u64, Payload))| {
+        let entry = |(offset, (more, payload)): (u64, (u64, Payload))| {
             term = Term(term.0.saturating_add(more));
-            Entry { term, index: Index(prev_log.index.0.saturating_add(place)), payload }
+            Entry { term, index: Index(prev_log.index.0.saturating_add(offset)), payload }
         };
         (1u64..).zip(items).map(entry).collect()
     });

@@ -88,7 +88,7 @@ impl<'a> Json<'a> {
 impl fmt::Display for Json<'_> {
     /// Writes equal values alike: the fields of an object are sorted.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let comma = |place: usize| if place == 0 { "" } else { "," };
+        let comma = |position: usize| if position == 0 { "" } else { "," };
         match self {
             Json::Null => f.write_str("null"),
             Json::Bool(flag) => flag.fmt(f),
@@ -97,7 +97,10 @@ impl fmt::Display for Json<'_> {
             Json::Text(text) => f.write_str(&serde_json::to_string(text).map_err(|_| fmt::Error)?),
             Json::List(items) => {
                 f.write_char('[')?;
-                items.iter().enumerate().try_for_each(|(place, item)| write!(f, "{}{item}", comma(place)))?;
+                items
+                    .iter()
+                    .enumerate()
+                    .try_for_each(|(position, item)| write!(f, "{}{item}", comma(position)))?;
                 f.write_char(']')
             }
             Json::Object(fields) => {

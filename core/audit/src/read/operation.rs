@@ -40,20 +40,20 @@ impl Operation {
         let name = NAMES.into_iter().find(|name| body.get("type").and_then(Json::text) == Some(name))?;
         let key: Arc<str> = body.get("key")?.to_string().into();
         let value = |field| body.get(field).map(stored);
-        let (told, of) = (|field| in_words(body.get(field)), shown(&key));
+        let (describe, of) = (|field| in_words(body.get(field)), shown(&key));
         let (op, text) = match name {
             "read" => (Op::Get { key }, format!("read key {of}")),
             "write" => {
-                (Op::Set { key, value: value("value")? }, format!("write {} to key {of}", told("value")))
+                (Op::Set { key, value: value("value")? }, format!("write {} to key {of}", describe("value")))
             }
             "cas" if body.get("create_if_not_exists").is_none_or(Json::is_blank) => (
                 Op::Cas { key, value: value("to")?, expected: value("from") },
-                format!("change key {of} from {} to {}", told("from"), told("to")),
+                format!("change key {of} from {} to {}", describe("from"), describe("to")),
             ),
             "delete" => (Op::Delete { key }, format!("delete key {of}")),
             "append" => (
                 Op::Append { key, value: body.get("value")?.text()?.into() },
-                format!("append {} to key {of}", told("value")),
+                format!("append {} to key {of}", describe("value")),
             ),
             _ => return None,
         };

@@ -35,8 +35,10 @@ impl<'a> Header<'a> {
         };
         let nodes =
             nodes.ok_or_else(|| format!("\"nodes\" must list 1 to {SERVERS_MAX} names, as strings"))?;
-        if let Some(place) = (1..nodes.len()).find(|place| nodes[..*place].contains(&nodes[*place])) {
-            return Err(format!("\"nodes\" lists \"{}\" twice", shown(nodes[place])));
+        if let Some(position) =
+            (1..nodes.len()).find(|position| nodes[..*position].contains(&nodes[*position]))
+        {
+            return Err(format!("\"nodes\" lists \"{}\" twice", shown(nodes[position])));
         }
         let (membership_changes, began_earlier) =
             (is_set(line, "membership_changes"), is_set(line, "began_earlier"));

@@ -156,7 +156,7 @@ impl Clients {
         let Some((id, is_refused)) = self.attempts.get_mut(&attempt) else { return };
         let id = *id;
         let request = &mut self.requests[id];
-        let (result, told) = match (answer, &request.operation.op) {
+        let (result, description) = match (answer, &request.operation.op) {
             (Answer::Ok { name, .. }, _) if *name != request.operation.name => {
                 (None, format!("\"{name}_ok\""))
             }
@@ -198,7 +198,7 @@ impl Clients {
                 if is_mismatch { "" } else { "; no order of the requests for this key explains that" };
             let mut proof = vec![
                 (request.at, format!("{client} asked to {}", request.operation.text)),
-                (at, format!("{client} got the answer of {}: {told}{no_order}", names[server])),
+                (at, format!("{client} got the answer of {}: {description}{no_order}", names[server])),
             ];
             if let Some((change, at)) = request.after.filter(|_| !is_mismatch) {
                 let Request { client, operation, .. } = &self.requests[change];

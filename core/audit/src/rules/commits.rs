@@ -1,6 +1,6 @@
 //! The rules of committing (§5.3, §5.4.2).
 //!
-//! A leader may announce a commit index that it was told, or that it could have counted in any of its terms.
+//! A leader may announce a commit index that it has learnt, or that it could have counted in any of its terms.
 
 use std::collections::BTreeMap;
 
@@ -26,7 +26,7 @@ pub(super) struct Commits {
 #[derive(Clone, Debug)]
 struct Server {
     /// The highest commit index in any message that the server got.
-    told: i64,
+    learnt: i64,
     /// The highest index that it could have committed as a leader.
     counted: i64,
     terms: BTreeMap<i64, Tally>,
@@ -43,7 +43,7 @@ struct Tally {
 
 impl Commits {
     pub(super) fn new(servers: usize) -> Commits {
-        let server = Server { told: NOTHING, counted: NOTHING, terms: BTreeMap::new() };
+        let server = Server { learnt: NOTHING, counted: NOTHING, terms: BTreeMap::new() };
         Commits { servers: vec![server; servers], starts_at_zero: None, has_entry_zero: false }
     }
 
@@ -58,13 +58,13 @@ impl Commits {
     }
 
     pub(super) fn delivered(&mut self, message: &Envelope) {
-        let told = match message.message {
+        let learnt = match message.message {
             Message::AppendEntries(append) => append.leader_commit,
             Message::InstallSnapshot(snapshot) => snapshot.last_included.index,
             _ => NOTHING,
         };
         let server = &mut self.servers[message.dest];
-        server.told = server.told.max(told).max(message.details.commit.unwrap_or(NOTHING));
+        server.learnt = server.learnt.max(learnt).max(message.details.commit.unwrap_or(NOTHING));
     }
 
     pub(super) fn answer_delivered(
@@ -91,8 +91,8 @@ impl Commits {
         // An answer may tell more than its request asked, as an index or as a next index. That counts if it can be true.
         let is_true =
             |index: &i64| entry_at(*index).is_some_and(|entry| followers.may_hold(answer.src, entry, logs));
-        let told = answer.details.log_end.and_then(|end| [end, end - 1].into_iter().find(is_true));
-        let Some(index) = confirmed.max(told).filter(|_| answer.src != request.src) else { return };
+        let reported = answer.details.log_end.and_then(|end| [end, end - 1].into_iter().find(is_true));
+        let Some(index) = confirmed.max(reported).filter(|_| answer.src != request.src) else { return };
 
         let servers = self.servers.len();
         let server = &mut self.servers[request.src];
@@ -120,7 +120,7 @@ impl Commits {
         let index = leader_commit - i64::from(is_count || logs.commit_is_next());
         let (node, servers) = (request.src, self.servers.len());
         let server = &self.servers[node];
-        if index <= logs.origin().max(server.counted) || leader_commit <= server.told || servers == 1 {
+        if index <= logs.origin().max(server.counted) || leader_commit <= server.learnt || servers == 1 {
             return;
         }
         let tally = server.terms.get(&term);

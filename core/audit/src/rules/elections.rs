@@ -102,11 +102,14 @@ impl Elections {
         let rule = if crash.is_some() { VOTE_IS_DURABLE } else { ONE_VOTE_PER_TERM };
         out.broken(rule, vote.at, (Some(vote.voter), None), |names| {
             let name = &names[vote.voter];
-            let told = |Vote { voter, candidate, at }| match candidate == voter {
+            let evidence = |Vote { voter, candidate, at }| match candidate == voter {
                 true => (at, format!("{name} was a candidate in term {term}, and so voted for itself")),
                 false => (at, format!("{name} voted for {} in term {term}", names[candidate])),
             };
-            [told(earlier), told(vote)].into_iter().chain(crash.map(|crash| crashed(crash, name))).collect()
+            [evidence(earlier), evidence(vote)]
+                .into_iter()
+                .chain(crash.map(|crash| crashed(crash, name)))
+                .collect()
         });
     }
 

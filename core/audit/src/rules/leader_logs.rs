@@ -189,7 +189,7 @@ impl LeaderLogs {
                 let rule = if is_own { LEADER_APPEND_ONLY } else { LOG_MATCHING };
                 if !request.ghost {
                     out.broken(rule, source.at, (is_own.then_some(source.leader), None), |names| {
-                        let mut proof = vec![earlier.told(names, &was), source.told(names, &is)];
+                        let mut proof = vec![earlier.evidence(names, &was), source.evidence(names, &is)];
                         proof.dedup();
                         proof
                     });
@@ -292,7 +292,10 @@ impl LeaderLogs {
         {
             out.broken(LEADER_COMPLETENESS, source.at, (None, Some(committed.index)), |names| {
                 let lacks = format!("had a log that leads to {last} and lacks that entry");
-                vec![earlier.told(names, &format!("had committed {committed}")), source.told(names, &lacks)]
+                vec![
+                    earlier.evidence(names, &format!("had committed {committed}")),
+                    source.evidence(names, &lacks),
+                ]
             });
         }
         // Where logs begin at index 0, the commit index may be a count.
@@ -318,17 +321,17 @@ impl LeaderLogs {
             &*self.applied.entry(index).or_insert_with(|| (digest, node, at, text()));
         if *known != digest {
             out.broken(STATE_MACHINE_SAFETY, at, (None, Some(index)), |names| {
-                let told = |node: usize, command: &str| {
+                let evidence = |node: usize, command: &str| {
                     format!("{} applied {command} at index {index}", names[node])
                 };
-                vec![(*since, told(*first, was)), (at, told(node, &text()))]
+                vec![(*since, evidence(*first, was)), (at, evidence(node, &text()))]
             });
         }
     }
 }
 
 impl Source {
-    fn told(self, names: &[String], what: &str) -> (At, String) {
+    fn evidence(self, names: &[String], what: &str) -> (At, String) {
         (self.at, format!("{}, the leader of term {}, {what}", names[self.leader], self.term))
     }
 }

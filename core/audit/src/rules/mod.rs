@@ -57,7 +57,7 @@ pub(crate) struct At {
 /// A message that was sent. It is kept to the end, because a copy of it may arrive at any time.
 #[derive(Debug)]
 pub(crate) struct Envelope {
-    /// The place of the message among all messages.
+    /// The position of the message among all messages.
     id: usize,
     pub(crate) at: At,
     pub(crate) src: usize,

@@ -126,8 +126,8 @@ impl ServerLogs {
         if let (Message::AppendEntries(append), Message::AppendEntriesReply { success, .. }) =
             (request.message, answer.message)
         {
-            if let Some(place) = log.unanswered.iter().position(|(id, _)| *id == request.id) {
-                log.unanswered.remove(place);
+            if let Some(position) = log.unanswered.iter().position(|(id, _)| *id == request.id) {
+                log.unanswered.remove(position);
             }
             let is_heartbeat = append.entries() == 0;
             if is_heartbeat && success {
@@ -233,7 +233,7 @@ impl ServerLogs {
             out.broken(LOG_UP_TO_DATE, answer.at, (Some(answer.src), Some(entry.index)), |names| {
                 let (name, candidate) = (&names[answer.src], &names[request.src]);
                 let mut proof = vec![
-                    confirmed.told(name),
+                    confirmed.evidence(name),
                     (request.at, format!("{candidate} asked for votes with {}", ending(vote.last_log, logs))),
                     (
                         answer.at,
@@ -378,13 +378,13 @@ impl ServerLog {
             let name = &names[node];
             let deeds =
                 between.into_iter().chain([(at, deed)]).map(|(at, deed)| (at, format!("{name} {deed}")));
-            [confirmed.told(name)].into_iter().chain(deeds).collect()
+            [confirmed.evidence(name)].into_iter().chain(deeds).collect()
         });
     }
 }
 
 impl Confirmed {
-    fn told(&self, name: &str) -> (At, String) {
+    fn evidence(&self, name: &str) -> (At, String) {
         let deed = if self.is_own { "led, and had" } else { "confirmed" };
         (self.at, format!("{name} {deed} {}", self.entry))
     }

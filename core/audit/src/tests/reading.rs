@@ -200,12 +200,12 @@ proptest! {
         1 => select(vec![json!(null), json!(true), json!(1e300), json!("a"), json!("\u{1b}[2J"), json!([{}]), json!({})]),
     ]), 1..8)) {
         let mut lines = Value::from(sample().lines);
-        for (place, value) in changes {
+        for (choice, value) in changes {
             let mut all = Vec::new();
             paths(&lines, String::new(), &mut all);
             // Most changes outside a body only end the reading.
-            all.retain(|path| path.contains("/body/") || place.index(8) == 0 && !path.is_empty());
-            *lines.pointer_mut(&all[place.index(all.len())]).expect("a path") = value;
+            all.retain(|path| path.contains("/body/") || choice.index(8) == 0 && !path.is_empty());
+            *lines.pointer_mut(&all[choice.index(all.len())]).expect("a path") = value;
         }
         survives(Script { lines: lines.as_array().expect("lines").clone() }.text().as_bytes());
     }
@@ -213,8 +213,8 @@ proptest! {
     #[test]
     fn damaged_bytes_cause_no_panic(changes in prop::collection::vec(any::<(Index, u8)>(), 1..4), end: Index) {
         let mut log = sample().text().into_bytes();
-        for (place, byte) in changes {
-            *place.get_mut(&mut log) = byte;
+        for (choice, byte) in changes {
+            *choice.get_mut(&mut log) = byte;
         }
         survives(&log[..end.index(log.len())]);
     }

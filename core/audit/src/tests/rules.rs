@@ -11,7 +11,7 @@ use crate::rules::catalog::RULES;
 type Step = fn(&mut Script);
 
 #[test]
-fn every_rule_has_a_lesson_a_counterexample_and_a_place_in_the_manual() {
+fn every_rule_has_a_lesson_a_counterexample_and_an_entry_in_the_manual() {
     for rule in RULES {
         let switch = rule.counterexample.parse().expect("a switch");
         assert!(stored(switch, Aim::Law).is_some(), "{}", rule.name);

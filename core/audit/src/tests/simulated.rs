@@ -22,20 +22,20 @@ fn shuffled(log: &str, seed: u64) -> String {
     let reach = [3, 10, 100][rng.below(3) as usize];
     let mut lines: Vec<(&str, Option<&str>)> = log.lines().map(|line| (line, id(line))).collect();
     for _ in 0..lines.len() {
-        let mut place = rng.below(lines.len() as u64) as usize;
-        let (line, id) = lines[place];
+        let mut position = rng.below(lines.len() as u64) as usize;
+        let (line, id) = lines[position];
         let is_send = line.contains(r#""ev":"send""#);
         // A client sees its own events when they happen.
         let is_of_server = line.contains(if is_send { r#""src":"node-"# } else { r#""dest":"node-"# });
         for _ in 0..if is_of_server { rng.below(reach) } else { 0 } {
-            let next = if is_send { place + 1 } else { place - 1 };
+            let next = if is_send { position + 1 } else { position - 1 };
             match lines.get(next) {
                 Some((other, other_id))
                     if *other_id != id && (other_id.is_some() || other.contains("\"apply\"")) => {}
                 _ => break,
             }
-            lines.swap(place, next);
-            place = next;
+            lines.swap(position, next);
+            position = next;
         }
     }
     lines.iter().flat_map(|(line, _)| [line, "\n"]).collect()

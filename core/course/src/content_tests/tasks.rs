@@ -23,7 +23,7 @@ fn attempt(lesson: &Lesson, task: &Task, steps: &[Step], seed: Option<u64>) -> R
 }
 
 fn tasks(lesson: &Lesson) -> impl Iterator<Item = (usize, &Task)> {
-    lesson.tasks.iter().enumerate().map(|(place, task)| (place + 1, task))
+    lesson.tasks.iter().enumerate().map(|(position, task)| (position + 1, task))
 }
 
 #[test]
@@ -45,11 +45,11 @@ fn neither_waiting_nor_a_wrong_attempt_achieves_a_task() {
         for (number, task) in tasks(&lesson) {
             assert!(task.wrong.len() >= 2, "{stem}, task {number}");
             let nothing = Vec::new();
-            for (place, steps) in [&nothing].into_iter().chain(&task.wrong).enumerate() {
+            for (position, steps) in [&nothing].into_iter().chain(&task.wrong).enumerate() {
                 for seed in [None, Some(1), Some(2), Some(3)] {
                     let standing = attempt(&lesson, task, steps, seed).standing(0);
                     let is_met = matches!(standing, None | Some(Standing::Met(_)));
-                    assert!(!is_met, "{stem}, task {number}, attempt {place}, {seed:?}: {standing:?}");
+                    assert!(!is_met, "{stem}, task {number}, attempt {position}, {seed:?}: {standing:?}");
                 }
             }
         }

@@ -10,9 +10,9 @@ pub struct Logs {
 }
 
 impl Logs {
-    /// Whether a server can have the log at this place.
-    pub fn can_exist(&self, place: usize) -> bool {
-        let log = &self.logs[place];
+    /// Whether a server can have the log at this position.
+    pub fn can_exist(&self, position: usize) -> bool {
+        let log = &self.logs[position];
         // A leader appends at the end (§5.3), and its term is never lower than that of an entry before.
         let is_a_log = !log.contains(&0) && log.is_sorted();
         is_a_log && self.beside.as_ref().is_none_or(|other| satisfies_log_matching(log, other))
@@ -41,13 +41,13 @@ mod tests {
     fn terms_never_fall_and_no_entry_is_missing() {
         let logs = vec![vec![1, 1, 3], vec![1, 2, 1], vec![1, 0, 2], vec![]];
         let logs = Logs { logs, beside: None };
-        assert_eq!([0, 1, 2, 3].map(|place| logs.can_exist(place)), [true, false, false, true]);
+        assert_eq!([0, 1, 2, 3].map(|position| logs.can_exist(position)), [true, false, false, true]);
     }
 
     #[test]
     fn the_same_entry_has_the_same_past() {
         let logs = vec![vec![1, 1, 2], vec![1, 2, 3], vec![2, 2, 2, 2], vec![1, 1, 3, 3]];
         let logs = Logs { logs, beside: Some(vec![1, 1, 3]) };
-        assert_eq!([0, 1, 2, 3].map(|place| logs.can_exist(place)), [true, false, true, true]);
+        assert_eq!([0, 1, 2, 3].map(|position| logs.can_exist(position)), [true, false, true, true]);
     }
 }

@@ -1,6 +1,6 @@
 //! Lessons: a run, a few sentences about it, a prediction, and tasks that a judge decides.
 //!
-//! A lesson is a JSON file; [`Lesson::from_json`] names every mistake with its place, and [`library`] holds the lessons
+//! A lesson is a JSON file; [`Lesson::from_json`] names every mistake with its path, and [`library`] holds the lessons
 //! that come with the program. Nothing in a lesson is taken on trust: the answer of its prediction is computed from a
 //! run, and tests play its solutions and its wrong attempts.
 //!
@@ -186,7 +186,7 @@ impl Lesson {
     /// Reads a lesson.
     ///
     /// # Errors
-    /// Returns every mistake that could be found, each with its place.
+    /// Returns every mistake that could be found, each with its path.
     pub fn from_json(text: &str) -> Result<Lesson, Mistakes> {
         read::lesson(text)
     }
@@ -198,33 +198,33 @@ impl Lesson {
     }
 
     /// How a card stands, in a run that [`Lesson::begin`] began; `None` if only the student knows.
-    pub fn card(&self, place: usize, run: &Run) -> Option<Standing> {
-        run.standing(self.judge_of_card(place)?)
+    pub fn card(&self, position: usize, run: &Run) -> Option<Standing> {
+        run.standing(self.judge_of_card(position)?)
     }
 
-    /// The place of a card's judge in such a run.
-    pub fn judge_of_card(&self, place: usize) -> Option<usize> {
-        self.cards.get(place)?.when.as_ref()?;
-        Some(self.cards[..place].iter().filter(|card| card.when.is_some()).count())
+    /// The position of a card's judge in such a run.
+    pub fn judge_of_card(&self, position: usize) -> Option<usize> {
+        self.cards.get(position)?.when.as_ref()?;
+        Some(self.cards[..position].iter().filter(|card| card.when.is_some()).count())
     }
 
     /// How a task stands, in a run that [`Lesson::begin`] began, or [`Lesson::begin_task`] if the task has a start of its
     /// own.
-    pub fn task(&self, place: usize, run: &Run) -> Option<Standing> {
-        run.standing(self.judge_of_task(place)?)
+    pub fn task(&self, position: usize, run: &Run) -> Option<Standing> {
+        run.standing(self.judge_of_task(position)?)
     }
 
-    /// The place of a task's judge in such a run.
-    pub fn judge_of_task(&self, place: usize) -> Option<usize> {
-        Some(match self.tasks.get(place)?.start {
+    /// The position of a task's judge in such a run.
+    pub fn judge_of_task(&self, position: usize) -> Option<usize> {
+        Some(match self.tasks.get(position)?.start {
             Some(_) => 0,
-            None => self.cards.iter().filter(|card| card.when.is_some()).count() + place,
+            None => self.cards.iter().filter(|card| card.when.is_some()).count() + position,
         })
     }
 
     /// The run at the moment at which a task begins; see [`Lesson::task`].
-    pub fn begin_task(&self, place: usize, events: &mut Vec<Event>) -> Option<Timeline> {
-        let task = self.tasks.get(place)?;
+    pub fn begin_task(&self, position: usize, events: &mut Vec<Event>) -> Option<Timeline> {
+        let task = self.tasks.get(position)?;
         Some(match &task.start {
             Some(start) => start.begin(vec![task.when.clone()], events),
             None => self.begin(events),
@@ -242,7 +242,7 @@ impl Sheet {
     /// Reads a sheet.
     ///
     /// # Errors
-    /// Returns every mistake that could be found, each with its place.
+    /// Returns every mistake that could be found, each with its path.
     pub fn from_json(text: &str) -> Result<Sheet, Mistakes> {
         read::sheet(text)
     }

@@ -13,7 +13,7 @@ use super::{Choice, Decision, Lesson, Mark, Question};
 /// The answer to a [`Question`].
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum RightAnswer {
-    /// The place of the right choice.
+    /// The position of the right choice.
     Choice(usize),
     /// The number.
     Number(u64),
@@ -21,7 +21,7 @@ pub enum RightAnswer {
     Nodes(Vec<NodeId>),
     /// The entries to mark, all in the log of one node.
     Entries(NodeId, Vec<EntryId>),
-    /// The places of all right choices.
+    /// The positions of all right choices.
     Choices(Vec<usize>),
     /// The marks.
     Marks(Vec<Mark>),
@@ -41,7 +41,7 @@ impl Lesson {
             },
             Question::Several(choices) => Some(RightAnswer::Choices(self.right(choices))),
             Question::Logs(logs) => Some(RightAnswer::Choices(
-                (0..logs.logs.len()).filter(|place| logs.can_exist(*place)).collect(),
+                (0..logs.logs.len()).filter(|position| logs.can_exist(*position)).collect(),
             )),
             question @ Question::CouldBeLost(_) => Some(RightAnswer::Marks(self.could_be_lost(question))),
             question @ Question::Forgotten(node) => Some(RightAnswer::Marks(self.forgotten(question, *node))),
@@ -77,12 +77,12 @@ impl Lesson {
         Run::new(self.start.scenario.setup.clone(), self.start.moments(&self.steps), &mut Vec::new())
     }
 
-    /// The places of the choices that are true at the end of the run.
+    /// The positions of the choices that are true at the end of the run.
     fn right(&self, choices: &[Choice]) -> Vec<usize> {
         let mut run = self.run();
         run.watch_from(self.start.at, choices.iter().map(|choice| choice.when.clone()).collect());
         run.run_until(self.until, &mut Vec::new());
-        (0..choices.len()).filter(|place| run.judges()[*place].holds()).collect()
+        (0..choices.len()).filter(|position| run.judges()[*position].holds()).collect()
     }
 
     /// The events from the beginning of the lesson on.

@@ -71,11 +71,11 @@ impl Lesson {
             (Question::CouldBeLost(_), Mark::Entry(entry)) => {
                 let mut trials = self.other_leaders();
                 // If nobody can remove the entry, any other leader shows that it stays.
-                let place = trials.iter().position(|trial| trial.is_lost(entry)).unwrap_or_default();
+                let position = trials.iter().position(|trial| trial.is_lost(entry)).unwrap_or_default();
                 if trials.is_empty() {
                     return Vec::new();
                 }
-                trials.swap_remove(place)
+                trials.swap_remove(position)
             }
             (Question::Forgotten(node), _) => self.crash(*node),
             _ => return Vec::new(),

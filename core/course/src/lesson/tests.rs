@@ -1,4 +1,4 @@
-//! Tests of the form of lessons: what is wrong is named with its place.
+//! Tests of the form of lessons: what is wrong is named with its path.
 
 use super::*;
 
@@ -28,7 +28,7 @@ fn mistakes(from: &str, to: &str) -> String {
 }
 
 #[test]
-fn what_is_wrong_is_told_with_its_place() {
+fn what_is_wrong_is_reported_with_its_path() {
     for (from, to, expected) in [
         ("\"version\": 1", "\"version\": 2", "version: expected 1, the version that this program reads"),
         ("\"title\"", "\"titel\"", "missing field \"title\"\ntitel: unknown field"),
@@ -48,7 +48,7 @@ fn what_is_wrong_is_told_with_its_place() {
 
 /// All mistakes are found at once.
 #[test]
-fn two_mistakes_are_both_told() {
+fn two_mistakes_are_both_reported() {
     let text = RIGHT.replace("\"say\"", "\"tell\"");
     let mistakes = Lesson::from_json(&text).expect_err("nothing says anything").to_string();
     assert!(mistakes.contains("cards[0]: missing field \"say\""), "{mistakes}");
@@ -79,23 +79,23 @@ fn a_lesson_begins_with_its_judges() {
     timeline.command(Command::Timeout { node: NodeId(3).into() }, &mut events).expect("it runs");
     timeline.seek(Micros::from_millis(500), &mut events);
     let run = timeline.present();
-    assert!((0..3).all(|place| matches!(lesson.card(place, run), Some(Standing::Met(_)))));
+    assert!((0..3).all(|position| matches!(lesson.card(position, run), Some(Standing::Met(_)))));
     assert!(matches!(lesson.task(0, run), Some(Standing::Met(_))));
     assert_eq!((lesson.card(3, run), lesson.task(1, run)), (None, None));
 }
 
 #[test]
-fn mistakes_that_show_only_in_a_run_are_told_with_their_places() {
-    let places = |lesson: &Lesson| -> Vec<String> {
+fn mistakes_that_show_only_in_a_run_are_reported_with_their_paths() {
+    let paths = |lesson: &Lesson| -> Vec<String> {
         lesson.verify().err().into_iter().flat_map(|mistakes| mistakes.0).map(|it| it.place).collect()
     };
     let mut lesson = Lesson::from_json(RIGHT).expect("it is right");
-    assert_eq!(places(&lesson), [""; 0]);
+    assert_eq!(paths(&lesson), [""; 0]);
     let choice = Choice { say: "Yes.".to_owned(), when: Check::Leaders(1) };
     lesson.prediction.answer = Question::Choices(vec![choice.clone(), choice]);
     lesson.tasks[0].solution.clear();
-    assert_eq!(places(&lesson), ["prediction.answer.choices", "tasks[0].solution"]);
+    assert_eq!(paths(&lesson), ["prediction.answer.choices", "tasks[0].solution"]);
     lesson.until = Micros::from_millis(3_600_000);
     lesson.tasks[0].until = lesson.until;
-    assert_eq!(places(&lesson), ["until_ms", "tasks[0].until_ms"]);
+    assert_eq!(paths(&lesson), ["until_ms", "tasks[0].until_ms"]);
 }

@@ -176,7 +176,7 @@ fn common_prefix(one: &Log, other: &Log) -> Index {
     if !agree(low) {
         return Index::ZERO;
     }
-    // By Log Matching, what agrees in one place agrees in all before it.
+    // By Log Matching, what agrees at one index agrees at all before it.
     while low < high {
         let middle = Index(low.0 + (high.0 - low.0).div_ceil(2));
         if agree(middle) {

@@ -140,16 +140,16 @@ impl Cluster {
     }
 
     fn take(&mut self, id: u32, out: Output) {
-        let place = id as usize;
-        self.disks[place].queue.extend(out.writes);
+        let server = id as usize;
+        self.disks[server].queue.extend(out.writes);
         self.network.extend(out.messages);
         if let Some(snapshot) = out.restore {
-            self.restored[place] = Some(snapshot);
+            self.restored[server] = Some(snapshot);
         }
-        self.applied[place].extend(out.apply);
-        self.answers[place].extend(out.answers);
-        self.facts[place].extend(out.facts);
-        if !self.disks[place].slow {
+        self.applied[server].extend(out.apply);
+        self.answers[server].extend(out.answers);
+        self.facts[server].extend(out.facts);
+        if !self.disks[server].slow {
             self.sync(id);
         }
     }

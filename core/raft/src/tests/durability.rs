@@ -16,7 +16,7 @@ fn persist_term_and_vote() {
         cluster
     };
     let mut cluster = vote(None);
-    assert!(cluster.network.is_empty(), "the vote is told before it is durable");
+    assert!(cluster.network.is_empty(), "the vote is sent before it is durable");
     cluster.sync(0);
     assert_eq!(cluster.network.len(), 1);
     cluster.crash(0);
@@ -24,7 +24,7 @@ fn persist_term_and_vote() {
     assert_eq!((cluster.node(0).current_term(), cluster.node(0).voted_for()), (Term(1), Some(NodeId(1))));
 
     let mut broken = vote(Some(Rule::VoteIsDurable));
-    assert_eq!(broken.network.len(), 1, "without the rule the vote is told at once");
+    assert_eq!(broken.network.len(), 1, "without the rule the vote is sent at once");
     broken.crash(0);
     broken.start(0);
     assert_eq!(broken.node(0).voted_for(), None, "and forgotten by a crash");

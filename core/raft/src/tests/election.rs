@@ -218,11 +218,11 @@ fn prevote_asked_again_is_no_change() {
         cluster.time_out(0);
     }
     let changes = |cluster: &Cluster| {
-        let told = cluster.facts[0].iter().filter_map(|fact| match fact {
+        let reported = cluster.facts[0].iter().filter_map(|fact| match fact {
             Fact::RoleChanged { from, to, .. } => Some((*from, *to)),
             _ => None,
         });
-        told.collect::<Vec<_>>()
+        reported.collect::<Vec<_>>()
     };
     let (follower, asking, candidate) = (RoleName::Follower, RoleName::PreCandidate, RoleName::Candidate);
     assert_eq!(changes(&cluster), [(follower, asking)]);
@@ -291,7 +291,7 @@ fn prevote_lower_term_node_unsticks() {
         cluster.deliver_all();
         (learnt, cluster.node(2).role())
     };
-    assert_eq!(comes_to(None), (Term(5), RoleName::Leader), "the refusal told the term");
+    assert_eq!(comes_to(None), (Term(5), RoleName::Leader), "the refusal carried the term");
     let stuck = (Term(1), RoleName::PreCandidate);
     assert_eq!(comes_to(Some(Rule::StalePreVoteAnswered)), stuck, "nobody leads, for ever");
 }

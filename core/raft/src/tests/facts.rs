@@ -24,7 +24,7 @@ fn facts_are_recorded_only_for_who_listens() {
 
 /// Thesis 10.2.1: only the message that fills the window is reported.
 #[test]
-fn a_full_window_is_told_once() {
+fn a_full_window_is_reported_once() {
     let mut cluster = Cluster::with(2, |config| config.max_inflight = 2, []);
     cluster.elect(0);
     let full = |cluster: &Cluster| {
@@ -42,7 +42,7 @@ fn a_full_window_is_told_once() {
 
 /// Thesis 6.4: a follower's read waits only if the follower has not applied its index yet.
 #[test]
-fn a_read_that_waits_is_told() {
+fn a_read_that_waits_is_reported() {
     let mut cluster = Cluster::new(3);
     cluster.elect(0);
     let waits = |cluster: &Cluster| {
@@ -65,7 +65,7 @@ fn a_read_that_waits_is_told() {
 
 /// Thesis 4.2.1: the leader reports newcomers that have caught up. Without newcomers, it reports nothing.
 #[test]
-fn newcomers_that_have_caught_up_are_told() {
+fn newcomers_that_have_caught_up_are_reported() {
     let mut cluster = Cluster::new(3);
     cluster.add_stranger(3);
     cluster.elect(0);
@@ -85,7 +85,7 @@ fn newcomers_that_have_caught_up_are_told() {
 
 /// §8: a server that refuses a command reports why.
 #[test]
-fn a_refused_command_is_told() {
+fn a_refused_command_is_reported() {
     let mut cluster = Cluster::new(3);
     cluster.elect(0);
     cluster.propose(1, "x");
@@ -95,7 +95,7 @@ fn a_refused_command_is_told() {
 
 /// §8: a server that refuses a read reports why: it does not lead, or its leader has sent no index to read at.
 #[test]
-fn a_refused_read_is_told() {
+fn a_refused_read_is_reported() {
     let mut cluster = Cluster::new(3);
     cluster.step(1, Input::Read(ReadId(1)));
     assert!(cluster.has_fact(1, |fact| *fact == Fact::ReadRefused { leader: None }));
@@ -108,7 +108,7 @@ fn a_refused_read_is_told() {
 
 /// Thesis 6.4.1: a voter that ignores a candidate because of a lease reports this.
 #[test]
-fn a_vote_that_a_lease_withholds_is_told() {
+fn a_vote_that_a_lease_withholds_is_reported() {
     let mut cluster = Cluster::with(3, |config| config.lease_reads = Some(ClockDrift { percent: 10 }), []);
     cluster.elect(0);
     let until = cluster.now + cluster.node(1).config().election_timeout_min;
@@ -126,7 +126,7 @@ fn a_vote_that_a_lease_withholds_is_told() {
 
 /// Thesis 4.2.1: a server without a vote starts no election, even if a leader tells it to, and reports this.
 #[test]
-fn an_election_that_is_not_started_is_told() {
+fn an_election_that_is_not_started_is_reported() {
     let mut cluster = Cluster::new(3);
     cluster.add_stranger(3);
     cluster.time_out(3);
@@ -141,7 +141,7 @@ fn an_election_that_is_not_started_is_told() {
 
 /// §5.1: the first reply of a follower that lost its disk is reported as a loss, and not as an old reply.
 #[test]
-fn a_lost_disk_is_told() {
+fn a_lost_disk_is_reported() {
     let mut cluster = Cluster::new(3);
     cluster.elect(0);
     cluster.crash(1);
@@ -155,7 +155,7 @@ fn a_lost_disk_is_told() {
 
 /// §6: the leader ignores a reply of a server that has left the cluster, and reports this.
 #[test]
-fn an_answer_of_a_former_member_is_told() {
+fn an_answer_of_a_former_member_is_reported() {
     let mut cluster = Cluster::new(3);
     cluster.elect(0);
     ask(&mut cluster, 0, change(&[], &[2], &[]));

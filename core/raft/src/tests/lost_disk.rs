@@ -120,9 +120,9 @@ fn persist_lost_disk_tells_of_no_admission_that_a_crash_can_undo() {
     cluster.inject(0, 1, 1, append(EntryId::new(1, 99), Arc::from([])));
     assert!(cluster.take_messages_to(0).is_empty());
     cluster.sync(1);
-    let told =
+    let reports_admission =
         |message: &Message| matches!(&message.body, Body::AppendEntriesReply(it) if it.forgetful.is_none());
-    assert!(cluster.take_messages_to(0).iter().any(told));
+    assert!(cluster.take_messages_to(0).iter().any(reports_admission));
 }
 
 /// An admission from before the loss returns with the log, but has no effect. Otherwise, the server could vote for a
@@ -325,7 +325,7 @@ fn persist_lost_disk_keeps_no_leader() {
 /// A server that lost its disk may not know yet that the log admits it again. A new leader then hears of the loss once
 /// more. It sends the missing entries with the admission, and the server counts from then on.
 #[test]
-fn persist_lost_disk_is_told_of_its_admission_by_another_leader() {
+fn persist_lost_disk_learns_of_its_admission_from_another_leader() {
     let mut cluster = filled_again();
     ask(&mut cluster, 0, change(&[], &[1], &[]));
     settle(&mut cluster, 0);

@@ -98,7 +98,7 @@ fn a_higher_term_says_whether_leadership_was_handed_over() {
 /// Thesis 4.2.2 and Figure 2: after a removal, the reason names the configuration's entry; after a failed write, it
 /// says so.
 #[test]
-fn a_removal_and_a_failed_write_are_told() {
+fn a_removal_and_a_failed_write_are_reported() {
     let mut cluster = Cluster::new(3);
     cluster.elect(0);
     ask(&mut cluster, 0, change(&[], &[0], &[]));

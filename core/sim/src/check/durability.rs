@@ -267,7 +267,7 @@ mod tests {
 
     /// A vote that is sent before it is on disk violates durability.
     #[test]
-    fn a_vote_is_told_too_early() {
+    fn a_vote_is_sent_too_early() {
         let mut history = History::new();
         history.in_term(0, 2).votes(0, 2, 1).grants(0, 2, 1);
         // A slow network delays this vote until after the next one. The checks still remember it.
@@ -285,8 +285,8 @@ mod tests {
         assert_eq!(history.broken(), [""; 0]);
         history.acknowledges(0, 1, 2);
         assert_eq!(history.broken(), ["durability"]);
-        let told = "node-0 acknowledges entries up to 2; on its disk they are up to 1.";
-        assert_eq!(history.details(), [told]);
+        let expected = "node-0 acknowledges entries up to 2; on its disk they are up to 1.";
+        assert_eq!(history.details(), [expected]);
     }
 
     /// The entry on disk must be the one in the log, not just any entry at that index.
@@ -371,7 +371,7 @@ mod tests {
 
     /// A snapshot that replaces committed entries is no loss.
     #[test]
-    fn a_snapshot_takes_the_place_of_committed_entries() {
+    fn a_snapshot_replaces_committed_entries() {
         let mut history = History::new();
         history.leads(0, 1).stores(0, &[(1, 1), (1, 2)]).stores(1, &[(1, 1), (1, 2)]).commits(0, 2);
         history.stores(2, &[(1, 1)]).installs(2, (1, 2)).syncs(2, (1, 2)).acknowledges_snapshot(2, 0, 2);

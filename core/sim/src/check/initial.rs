@@ -79,13 +79,13 @@ pub(super) fn first_values(setup: &Setup) -> BTreeMap<Arc<str>, Vec<Option<Arc<s
     let safe = last_safe_entry(setup);
     let mut values: BTreeMap<Arc<str>, Vec<Option<Arc<str>>>> = BTreeMap::new();
     let holders = initial.disks.iter().filter(|(_, disk)| safe == EntryId::ZERO || disk.get(safe).is_some());
-    for (place, (node, _)) in holders.enumerate() {
+    for (position, (node, _)) in holders.enumerate() {
         for (id, (key, value)) in initial.writes(*node) {
             let possible = values.entry(key).or_insert_with(|| vec![None]);
             let value = Some(value);
             if id.index > safe.index && !possible.contains(&value) {
                 possible.push(value);
-            } else if id.index <= safe.index && place == 0 {
+            } else if id.index <= safe.index && position == 0 {
                 *possible = vec![value];
             }
         }

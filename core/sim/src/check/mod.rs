@@ -188,7 +188,7 @@ mod tests {
         assert_eq!(status, PropertyStatus { violations: 1, first: Some(2) });
         assert!(branch.violations().is_empty());
         let violation = history.checks().violations()[0].1.clone();
-        let told = Event {
+        let reported = Event {
             seq: 9,
             at: mini_raft_protocol::time::Micros::ZERO,
             cause: None,
@@ -196,7 +196,7 @@ mod tests {
             term: mini_raft_protocol::Term::ZERO,
             kind: EventKind::Violation(violation),
         };
-        assert!(branch.observe(&told).is_empty());
+        assert!(branch.observe(&reported).is_empty());
     }
 
     /// Memory stays bounded, even if one server is down for long.

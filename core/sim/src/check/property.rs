@@ -64,10 +64,10 @@ mod tests {
         assert_eq!(of_figure_3, 5);
         let rest = &Property::ALL[of_figure_3..];
         assert!(rest.iter().all(|property| !property.section().contains("Figure 3")));
-        for (place, property) in Property::ALL.iter().enumerate() {
+        for (position, property) in Property::ALL.iter().enumerate() {
             assert!(property.about().ends_with('.'), "{property}");
             let namesake = Property::ALL.iter().position(|other| other.to_string() == property.name());
-            assert_eq!(namesake, Some(place));
+            assert_eq!(namesake, Some(position));
         }
     }
 }

@@ -26,8 +26,8 @@ impl<T: Clone> Sequence<T> {
         self.first + (self.full.len() * CHUNK + self.newest.len()) as u64
     }
 
-    pub(super) fn get(&self, place: u64) -> Option<&T> {
-        let offset = usize::try_from(place.checked_sub(self.first)?).ok()?;
+    pub(super) fn get(&self, index: u64) -> Option<&T> {
+        let offset = usize::try_from(index.checked_sub(self.first)?).ok()?;
         match offset.checked_sub(self.full.len() * CHUNK) {
             Some(offset) => self.newest.get(offset),
             None => self.full[offset / CHUNK].get(offset % CHUNK),
@@ -42,8 +42,8 @@ impl<T: Clone> Sequence<T> {
     }
 
     /// Forgets the values before this position, except up to a chunk of them.
-    pub(super) fn forget_before(&mut self, place: u64) {
-        let chunks = (place.saturating_sub(self.first) / CHUNK as u64).min(self.full.len() as u64);
+    pub(super) fn forget_before(&mut self, index: u64) {
+        let chunks = (index.saturating_sub(self.first) / CHUNK as u64).min(self.full.len() as u64);
         if chunks > 0 {
             Arc::make_mut(&mut self.full).drain(..chunks as usize);
             self.first += chunks * CHUNK as u64;
@@ -56,7 +56,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn values_stay_at_their_places() {
+    fn values_keep_their_indexes() {
         let mut sequence = Sequence::starting_at(7);
         assert_eq!((sequence.end(), sequence.get(7)), (7, None));
         for value in 7..2_000u64 {
@@ -68,10 +68,10 @@ mod tests {
         sequence.forget_before(1_000);
         sequence.push(2_000);
         assert_eq!(sequence.end(), 2_001);
-        assert!((1_000..=2_000).all(|place| sequence.get(place) == Some(&place)));
+        assert!((1_000..=2_000).all(|index| sequence.get(index) == Some(&index)));
         assert_eq!(sequence.get(7), None);
         assert_eq!(sequence.get(2_001), None);
-        assert!((7..2_000).all(|place| whole.get(place) == Some(&place)));
+        assert!((7..2_000).all(|index| whole.get(index) == Some(&index)));
         assert_eq!(whole.get(2_000), None);
     }
 

@@ -171,15 +171,15 @@ impl States {
         node: NodeId,
         client: &ClientId,
         request: u64,
-        told: &Outcome,
+        answered: &Outcome,
         report: &mut EventViolations<'_>,
     ) {
-        if matches!(told, Outcome::Value(_) | Outcome::Expired(_)) {
+        if matches!(answered, Outcome::Value(_) | Outcome::Expired(_)) {
             return;
         }
         let wrong = match self.last.get(client) {
             Some((last, outcome)) if *last == request => {
-                (outcome != told).then(|| format!("the first time it came to \"{outcome}\""))
+                (outcome != answered).then(|| format!("the first time it came to \"{outcome}\""))
             }
             Some((last, _)) if *last > request => None,
             _ => Some("it was never applied".to_owned()),
@@ -187,7 +187,7 @@ impl States {
         if let Some(wrong) = wrong {
             report.broken(
                 Property::ExactlyOnce,
-                format!("{node} tells {client} that its request {request} came to \"{told}\"; {wrong}."),
+                format!("{node} tells {client} that its request {request} came to \"{answered}\"; {wrong}."),
                 [],
                 [node],
             );
@@ -361,7 +361,7 @@ mod tests {
     /// A server that tells a client another outcome than the first, or the outcome of a request that was never applied,
     /// violates exactly-once.
     #[test]
-    fn a_client_is_told_something_else() {
+    fn a_client_gets_another_outcome() {
         let mut history = History::new();
         history.applies(0, (1, 1), &swap(1, None, "a"));
         history.answers(0, "c1", 1, Outcome::Swapped(true)).answers(1, "c1", 1, Outcome::Swapped(true));

@@ -31,11 +31,11 @@ pub(crate) fn parse(text: &str) -> Result<Value, SyntaxError> {
     // The library counts bytes, and at the end of the text it reports the last one.
     let at = text.floor_char_boundary(line_start + error.column().saturating_sub(1));
     let (read, rest) = text.split_at(if error.is_eof() { text.len() } else { at });
-    let place = format!(" at line {} column {}", error.line(), error.column());
+    let location = format!(" at line {} column {}", error.line(), error.column());
     let problem = match common_mistake(read, rest).map(str::to_owned).or_else(|| false_space(rest)) {
         Some(problem) => problem,
         None if error.is_eof() => "the text ends before the value does".to_owned(),
-        None => error.to_string().replace(&place, ""),
+        None => error.to_string().replace(&location, ""),
     };
     let line = read.matches('\n').count() + 1;
     let column = read.rsplit('\n').next().unwrap_or_default().chars().count() + 1;
@@ -147,7 +147,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_no_json_is_told_with_its_place() {
+    fn what_is_no_json_is_reported_with_its_location() {
         for (text, expected) in [
             ("", "1:1 the text ends before the value does"),
             ("{\"a\":1", "1:7 the text ends before the value does"),

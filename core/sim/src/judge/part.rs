@@ -130,12 +130,12 @@ impl CheckPart {
 
     fn look_at_sequence(&mut self, list: &[Check], view: &Evidence<'_>) -> (Truth, Micros) {
         let (mut view, mut began) = (*view, self.began);
-        for (place, check) in list.iter().enumerate() {
-            if place == self.parts.len() {
+        for (position, check) in list.iter().enumerate() {
+            if position == self.parts.len() {
                 self.parts.push(CheckPart::new(began));
             }
-            let is_last_begun = place + 1 == self.parts.len();
-            let part = &mut self.parts[place];
+            let is_last_begun = position + 1 == self.parts.len();
+            let part = &mut self.parts[position];
             if is_last_begun {
                 part.update(check, &view);
                 if !part.holds() {

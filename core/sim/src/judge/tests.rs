@@ -118,7 +118,7 @@ fn what_cannot_come_true_any_more_has_failed() {
     assert_eq!(unmet.to_string(), "expected no event crash, found it at 600.000 ms");
 }
 
-/// What is missing is told with its moment.
+/// What is missing is reported with its moment.
 #[test]
 fn the_missing_part_is_named() {
     for (condition, expected) in [

@@ -38,9 +38,9 @@ fn what_is_expected_is_judged_at_its_moment() {
 #[test]
 fn a_scenario_comes_to_its_own_trace() {
     let (one, other) = (scenario(r#""seed":1"#), scenario(r#""seed":2"#));
-    let told = fingerprint(&one);
-    assert!(comes_to(&one, told) && !comes_to(&other, told));
-    assert!(!comes_to(&one, Summary { events: 3, ..told }));
+    let summary = fingerprint(&one);
+    assert!(comes_to(&one, summary) && !comes_to(&other, summary));
+    assert!(!comes_to(&one, Summary { events: 3, ..summary }));
 }
 
 /// A step is carried out before the expectations of the same moment are checked, even at time 0.
@@ -145,10 +145,10 @@ fn a_fingerprint_names_the_run() {
     assert_ne!(fingerprint(&scenario).hash, first.hash);
 }
 
-/// Every fact cites an existing place in the paper or the thesis.
+/// Every fact cites an existing section in the paper or the thesis.
 #[test]
-fn every_fact_of_the_library_cites_a_place_that_there_is() {
-    let places = [
+fn every_fact_of_the_library_cites_a_section_that_exists() {
+    let sections = [
         "§5.1",
         "§5.2",
         "§5.3",
@@ -181,9 +181,9 @@ fn every_fact_of_the_library_cites_a_place_that_there_is() {
         play(&scenario, |event| {
             let EventKind::Fact(fact) = &event.kind else { return };
             let clause = fact.clause();
-            for place in clause.section.split(", ") {
-                let is_part = parts.iter().any(|part| place.starts_with(part));
-                assert!(is_part || places.contains(&place), "{fact:?} cites {place:?}");
+            for section in clause.section.split(", ") {
+                let is_part = parts.iter().any(|part| section.starts_with(part));
+                assert!(is_part || sections.contains(&section), "{fact:?} cites {section:?}");
             }
             kinds.insert(clause.rule);
         });
@@ -228,14 +228,14 @@ fn a_run_is_judged_afterwards_as_when_it_is_played() {
         let mut events = Vec::new();
         let mut timeline = Timeline::new(scenario.setup.clone(), scenario.moments(), &mut events);
         timeline.seek(scenario.until + Micros::from_millis(500), &mut events);
-        let told = |verdicts: &[Verdict]| -> Vec<_> {
+        let results = |verdicts: &[Verdict]| -> Vec<_> {
             verdicts
                 .iter()
                 .map(|verdict| (verdict.place.clone(), verdict.at, verdict.result.clone()))
                 .collect()
         };
         let played = play(&scenario, |_| ());
-        assert_eq!(told(&judge(&scenario, &timeline)), told(&played.verdicts), "{}", builtin.stem);
+        assert_eq!(results(&judge(&scenario, &timeline)), results(&played.verdicts), "{}", builtin.stem);
         assert!(timeline.present().now() > scenario.until, "the run stays where it is");
     }
 }

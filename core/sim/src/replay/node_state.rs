@@ -97,15 +97,15 @@ fn impossible(sight: &Sight) -> Option<String> {
         .then(|| format!("its log ends with {last}, and it has more"))
 }
 
-fn progress(told: RecordedFollower) -> (NodeId, Progress) {
-    let state = match told.state.as_str() {
+fn progress(recorded: RecordedFollower) -> (NodeId, Progress) {
+    let state = match recorded.state.as_str() {
         "replicate" => ProgressState::Replicate { inflight: Vec::new() },
         // The line does not say which snapshot is under way.
         _ => ProgressState::Probe { sent: true },
     };
     let progress = Progress {
-        next_index: told.next_index,
-        match_index: told.match_index,
+        next_index: recorded.next_index,
+        match_index: recorded.match_index,
         state,
         heard_at: Micros::ZERO,
         answered: false,
@@ -114,5 +114,5 @@ fn progress(told: RecordedFollower) -> (NodeId, Progress) {
         forgetful: None,
         heartbeat_at: Micros::ZERO,
     };
-    (told.id, progress)
+    (recorded.id, progress)
 }

@@ -27,13 +27,13 @@ pub fn simulated(text: &str) -> Option<Result<Simulated, Mistakes>> {
     is_one.then(|| {
         let scenario = scenario(first)?;
         let last_at = rest.trim_end().rfind('\n').map_or(0, |end| end + 1);
-        let told = end(&rest[last_at..]);
-        let lines = if told.is_some() { &text[..first.len() + 1 + last_at] } else { text };
+        let stated = end(&rest[last_at..]);
+        let lines = if stated.is_some() { &text[..first.len() + 1 + last_at] } else { text };
         let events = lines.bytes().filter(|byte| *byte == b'\n').count() as u64;
         // No line of a trace contains a carriage return, so each one comes from a converted line end.
         let hash = lines.split('\r').fold(Fnv1a::new(), |hash, part| hash.bytes(part.as_bytes()));
         let found = Summary { events, hash: hash.finish() };
-        Ok(Simulated { scenario, told, found })
+        Ok(Simulated { scenario, told: stated, found })
     })
 }
 

@@ -5,7 +5,7 @@ mod recorder;
 use mini_raft_protocol::rng::Rng;
 use mini_raft_protocol::{Index, Log, Node, Switchable};
 
-use self::recorder::{Done, START, told, view};
+use self::recorder::{Done, START, line_of, view};
 use super::*;
 use crate::run::Run;
 use crate::sim::command::{LinkTargets, MessageFilter};
@@ -57,7 +57,8 @@ impl Watched {
     fn lines(&mut self, events: &mut Vec<Event>) -> Vec<String> {
         let mut all = Vec::new();
         for event in events.drain(..) {
-            let mut lines: Vec<String> = told(&event, self.run.world(), &mut self.done).into_iter().collect();
+            let mut lines: Vec<String> =
+                line_of(&event, self.run.world(), &mut self.done).into_iter().collect();
             let begins_anew = matches!(
                 event.kind,
                 EventKind::Restart { .. } | EventKind::Snapshot { origin: SnapshotOrigin::Installed, .. }
@@ -132,8 +133,9 @@ fn who_reads_what_a_cluster_tells_sees_its_nodes_as_they_are() {
                     _ => Command::Restart { node: Target::Node(NodeId(rng.below(3) as u32)) },
                 });
             }
-            for (told, real) in watched.reader.world.machines().iter().zip(watched.run.world().machines()) {
-                assert_eq!(shown(told), shown(real), "seed {seed}, round {round}, {}", real.id());
+            for (replayed, real) in watched.reader.world.machines().iter().zip(watched.run.world().machines())
+            {
+                assert_eq!(shown(replayed), shown(real), "seed {seed}, round {round}, {}", real.id());
             }
         }
         let mut run = Run::of_record(Arc::new(watched.reader.record().clone()));
@@ -384,16 +386,19 @@ fn hostile_records_are_survived() {
     }
     // `make fuzz` asks for 100,000 cases, and each of these reads hundreds of lines.
     let cases = u64::from(proptest::test_runner::Config::default().cases);
-    let (mut told, mut believed) = (0, 0);
+    let (mut offered, mut believed) = (0, 0);
     for seed in 0..30 + cases / 100 {
         let mut rng = Rng::new(seed);
         let mut reader = Reader::new();
-        told += lines.len();
-        for place in 0..lines.len() {
-            let at =
-                if place > 0 && rng.chance(0.02) { rng.below(lines.len() as u64) as usize } else { place };
+        offered += lines.len();
+        for position in 0..lines.len() {
+            let at = if position > 0 && rng.chance(0.02) {
+                rng.below(lines.len() as u64) as usize
+            } else {
+                position
+            };
             let mut line = lines[at].clone().into_bytes();
-            while place > 0 && rng.chance(0.1) {
+            while position > 0 && rng.chance(0.1) {
                 let digits: Vec<usize> = (0..line.len()).filter(|at| line[*at].is_ascii_digit()).collect();
                 let digit = digits[rng.below(digits.len() as u64) as usize];
                 match rng.below(3) {
@@ -402,7 +407,7 @@ fn hostile_records_are_survived() {
                     _ => drop(line.remove(rng.below(line.len() as u64) as usize)),
                 }
             }
-            if place == 0 || !rng.chance(0.02) {
+            if position == 0 || !rng.chance(0.02) {
                 believed += usize::from(reader.line(&String::from_utf8_lossy(&line)).is_ok());
             }
         }
@@ -410,5 +415,5 @@ fn hostile_records_are_survived() {
         timeline.seek(Micros::MAX, &mut Vec::new());
         while timeline.event_count() > reader.record().next() / 2 && timeline.step_back() {}
     }
-    assert!(believed > told / 3, "only {believed} of {told} lines were believed: this proves little");
+    assert!(believed > offered / 3, "only {believed} of {offered} lines were believed: this proves little");
 }

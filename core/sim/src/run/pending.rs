@@ -20,7 +20,7 @@ struct PendingStep {
     node: NodeId,
     /// The number of the event with which it began.
     seq: u64,
-    /// The place of the step.
+    /// The position of the step.
     step: usize,
 }
 
@@ -30,7 +30,7 @@ pub(super) struct PendingSteps(Vec<PendingStep>);
 
 impl PendingSteps {
     /// Handles the next event; `step` is the step that caused it, if one did. If the event shows that a request has
-    /// failed, returns the place of the request's step and the reason.
+    /// failed, returns the position of the request's step and the reason.
     pub(super) fn observe(&mut self, event: &Event, step: Option<usize>) -> Option<(usize, String)> {
         let node = event.node?;
         match &event.kind {
@@ -54,8 +54,8 @@ impl PendingSteps {
                     let caused = kind != StepKind::Election || event.cause == Some(open.seq);
                     open.node == node && open.kind == kind && caused
                 };
-                let place = self.0.iter().position(is_it)?;
-                return Some((self.0.remove(place).step, why));
+                let position = self.0.iter().position(is_it)?;
+                return Some((self.0.remove(position).step, why));
             }
             _ => {}
         }

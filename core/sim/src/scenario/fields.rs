@@ -69,7 +69,7 @@ pub fn parse(text: &str) -> Result<Value, Mistakes> {
 /// version can be checked.
 pub fn file<T>(value: &Value, version: u64, read: fn(&Object<'_>) -> Option<T>) -> Result<T, Mistakes> {
     let mistakes = RefCell::default();
-    let root = Field { place: String::new(), value, is_missing: false, mistakes: &mistakes };
+    let root = Field { path: String::new(), value, is_missing: false, mistakes: &mistakes };
     let whole = root.object().and_then(|object| {
         let found = object.required("version");
         if found.value.as_u64() != Some(version) {
@@ -84,7 +84,7 @@ pub fn file<T>(value: &Value, version: u64, read: fn(&Object<'_>) -> Option<T>) 
 /// A JSON value and its position, or a field that is missing. Reading a missing field gives `None`, and is no mistake.
 #[derive(Clone)]
 pub struct Field<'v> {
-    place: String,
+    path: String,
     /// Null if the field is missing.
     pub value: &'v Value,
     pub(crate) is_missing: bool,
@@ -122,7 +122,7 @@ impl<'v> Field<'v> {
         if items.len() > max {
             return self.wrong(format!("{} items, at most {max} are allowed", items.len()));
         }
-        let found = |(number, value)| Field { place: format!("{}[{number}]", self.place), value, ..*self };
+        let found = |(number, value)| Field { path: format!("{}[{number}]", self.path), value, ..*self };
         Some(items.iter().enumerate().map(found).collect())
     }
 
@@ -239,15 +239,16 @@ impl<'v> Field<'v> {
         Some(chosen)
     }
 
-    /// Reads a number, multiplies it by 10 to the power of `places`, and rounds it. The result must be in this range.
-    fn scaled(&self, (low, high): (u64, u64), places: u32) -> Option<u64> {
-        let unit = 10_u64.pow(places) as f64;
+    /// Reads a number, multiplies it by 10 to the power of `decimals`, and rounds it. The result must be in this range.
+    fn scaled(&self, (low, high): (u64, u64), decimals: u32) -> Option<u64> {
+        let unit = 10_u64.pow(decimals) as f64;
         if let Some(number) = self.value.as_f64().map(|number| (number * unit).round())
             && (low as f64..=high as f64).contains(&number)
         {
             return Some(number as u64);
         }
-        let expected = format!("a number from {} to {}", json::fixed(low, places), json::fixed(high, places));
+        let expected =
+            format!("a number from {} to {}", json::fixed(low, decimals), json::fixed(high, decimals));
         self.wrong_type(&expected)
     }
 
@@ -260,7 +261,7 @@ impl<'v> Field<'v> {
     pub fn refuse_part(&self, path: &str, problem: String) {
         if !self.is_missing {
             let dot = if path.is_empty() { "" } else { "." };
-            self.mistakes.borrow_mut().add(format!("{}{dot}{path}", self.place), problem);
+            self.mistakes.borrow_mut().add(format!("{}{dot}{path}", self.path), problem);
         }
     }
 
@@ -284,8 +285,8 @@ impl<'v> Object<'v> {
             known.push(name);
         }
         let value = self.fields.get(name);
-        let place = self.place_of(name);
-        Field { place, value: value.unwrap_or(&Value::Null), is_missing: value.is_none(), ..self.found }
+        let path = self.path_of(name);
+        Field { path, value: value.unwrap_or(&Value::Null), is_missing: value.is_none(), ..self.found }
     }
 
     /// Returns a field, and adds a mistake if it is missing.
@@ -313,16 +314,16 @@ impl<'v> Object<'v> {
         let known = self.known.borrow();
         for name in self.fields.keys().filter(|name| !known.contains(&name.as_str())) {
             let quoted = quote(name);
-            let place = self.place_of(&quoted[1..quoted.len() - 1]);
-            Field { place, ..self.found }
+            let path = self.path_of(&quoted[1..quoted.len() - 1]);
+            Field { path, ..self.found }
                 .refuse(format!("unknown field {quoted}, one of {}", known.join(", ")));
         }
     }
 
-    fn place_of(&self, name: &str) -> String {
-        match self.found.place.as_str() {
+    fn path_of(&self, name: &str) -> String {
+        match self.found.path.as_str() {
             "" => name.to_owned(),
-            place => format!("{place}.{name}"),
+            path => format!("{path}.{name}"),
         }
     }
 }

@@ -169,15 +169,15 @@ fn compress(text: &[u8]) -> Vec<u8> {
         let mut best = (0, 0);
         if at >= DICTIONARY.len() {
             // Positions are stored plus 1, so that 0 means none.
-            let mut place = last[hash(at)];
+            let mut candidate = last[hash(at)];
             for _ in 0..TRIES {
-                let Some(start) = place.checked_sub(1) else { break };
+                let Some(start) = candidate.checked_sub(1) else { break };
                 let length =
                     bytes[at..].iter().zip(&bytes[start..]).take_while(|(here, there)| here == there).count();
                 if length > best.0 {
                     best = (length, at - start);
                 }
-                place = before[start];
+                candidate = before[start];
             }
         }
         let (length, distance) = best;
@@ -235,8 +235,8 @@ fn expand(mut pieces: &[u8]) -> Result<Vec<u8>, LinkFault> {
             let start =
                 bytes.len().checked_sub(distance).filter(|_| distance > 0).ok_or(LinkFault::Damaged)?;
             // The repeated bytes may overlap the new ones.
-            for place in start..start + length + MATCH_BYTES_MIN {
-                bytes.push(bytes[place]);
+            for offset in start..start + length + MATCH_BYTES_MIN {
+                bytes.push(bytes[offset]);
             }
         }
     }
@@ -289,7 +289,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_too_long_for_a_link_is_told() {
+    fn what_is_too_long_for_a_link_is_reported() {
         let mut scenario = small();
         scenario.until = limits::SPAN;
         let digits = (0..limits::STEPS as u64)

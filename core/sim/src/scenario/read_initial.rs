@@ -23,7 +23,7 @@ pub(super) fn initial(field: &Field<'_>, nodes: u32) -> Option<Initial> {
     }
     object.refuse_others();
     for error in initial.errors(nodes) {
-        field.refuse_part(&place(error), error.to_string());
+        field.refuse_part(&path_of(error), error.to_string());
     }
     Some(initial)
 }
@@ -86,7 +86,7 @@ fn candidate(field: &Field<'_>) -> Option<Option<NodeId>> {
 }
 
 /// Returns the position of an error below `initial`. Of two logs, it names the second.
-fn place(error: InitialError) -> String {
+fn path_of(error: InitialError) -> String {
     let entry = |node: NodeId, index: Index| format!("{node}.log[{}]", index.prev());
     match error {
         InitialError::UnknownServer { node } => node.to_string(),
@@ -127,7 +127,7 @@ mod tests {
     }
 
     #[test]
-    fn each_mistake_is_named_once_with_its_place() {
+    fn each_mistake_is_named_once_with_its_path() {
         let long = format!(r#"{{"node-0":{{"log":{:?}}}}}"#, [1; 201]);
         let cases = [
             ("[]", "initial: expected an object, found a list"),
@@ -179,8 +179,8 @@ mod tests {
             ),
         ];
         for (initial, expected) in cases {
-            let told = read(initial).expect_err(initial).to_string();
-            assert!(told.starts_with(expected) && !told.contains('\n'), "{initial}: {told}");
+            let message = read(initial).expect_err(initial).to_string();
+            assert!(message.starts_with(expected) && !message.contains('\n'), "{initial}: {message}");
         }
     }
 }

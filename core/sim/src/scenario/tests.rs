@@ -87,7 +87,7 @@ fn what_is_no_scenario_at_all_is_refused() {
 }
 
 #[test]
-fn every_mistake_is_named_with_its_place() {
+fn every_mistake_is_named_with_its_path() {
     let cases = [
         (r#""sed":1"#, r#"sed: unknown field "sed", one of version, name, about, nodes,"#),
         (r#""seed":-1"#, "seed: expected a whole number from 0, found the number -1"),
@@ -306,10 +306,10 @@ fn every_action_is_read_as_what_it_says() {
 #[test]
 fn all_mistakes_are_named_at_once() {
     let text = r#"{"version":1,"nodes":0,"until_ms":-1,"seed":"x","steps":[{"at_ms":"a","do":"crash","node":"x"},{"do":"y"}],"expect":[{"role":{}}]}"#;
-    let places: Vec<String> =
+    let paths: Vec<String> =
         Scenario::from_json(text).unwrap_err().0.into_iter().map(|mistake| mistake.place).collect();
     assert_eq!(
-        places,
+        paths,
         [
             "nodes",
             "until_ms",
@@ -326,16 +326,16 @@ fn all_mistakes_are_named_at_once() {
 
 /// Each mistake takes one line, which quotes only the beginning of a long text.
 #[test]
-fn mistakes_are_told_in_few_words() {
+fn mistakes_are_reported_in_few_words() {
     let long = "x".repeat(1_000);
     let text = format!(r#"{{"version":1,"nodes":3,"until_ms":1,"seed":"{long}","{long}":1}}"#);
-    let told = Scenario::from_json(&text).expect_err("two mistakes").to_string();
-    let lines: Vec<&str> = told.lines().collect();
+    let message = Scenario::from_json(&text).expect_err("two mistakes").to_string();
+    let lines: Vec<&str> = message.lines().collect();
     let short = "x".repeat(40);
-    assert_eq!(lines.len(), 2, "{told}");
+    assert_eq!(lines.len(), 2, "{message}");
     let of_seed = format!(r#"seed: expected a whole number from 0, found the string "{short}…""#);
-    assert!(lines.contains(&of_seed.as_str()), "{told}");
-    assert!(told.contains(&format!(r#"unknown field "{short}…", one of version,"#)), "{told}");
+    assert!(lines.contains(&of_seed.as_str()), "{message}");
+    assert!(message.contains(&format!(r#"unknown field "{short}…", one of version,"#)), "{message}");
 }
 
 #[test]
@@ -481,11 +481,11 @@ proptest! {
 
     /// A scenario with a changed byte or a missing end is read or refused, but never causes a panic.
     #[test]
-    fn damaged_text_never_panics(place in 0..EXAMPLE.len(), byte in 0u8..128, cut in any::<bool>()) {
+    fn damaged_text_never_panics(offset in 0..EXAMPLE.len(), byte in 0u8..128, cut in any::<bool>()) {
         let mut text = EXAMPLE.as_bytes().to_vec();
-        text[place] = byte;
+        text[offset] = byte;
         if cut {
-            text.truncate(place);
+            text.truncate(offset);
         }
         let _ = Scenario::from_json(std::str::from_utf8(&text).expect("ASCII"));
     }

@@ -10,12 +10,12 @@ impl Scenario {
     /// Returns the values at these paths, such as `nodes` and `config.election_timeout_ms[1]`, as texts. The values
     /// must be numbers or booleans that [`Scenario::to_json`] always writes. If there is no value at a path, its
     /// text is empty.
-    pub fn values_at<'p>(&self, places: impl IntoIterator<Item = &'p str>) -> Vec<String> {
+    pub fn values_at<'p>(&self, paths: impl IntoIterator<Item = &'p str>) -> Vec<String> {
         // Expectations may be nested more deeply than JSON is read.
         let text = Scenario { expect: Vec::new(), ..self.clone() }.to_json();
         let tree: Value = serde_json::from_str(&text).unwrap_or_default();
-        let value = |place| tree.pointer(&pointer(&tree, place)?).map(json::text);
-        places.into_iter().map(|place| value(place).unwrap_or_default()).collect()
+        let value = |path| tree.pointer(&pointer(&tree, path)?).map(json::text);
+        paths.into_iter().map(|path| value(path).unwrap_or_default()).collect()
     }
 
     /// Returns the scenario with other values at some paths. The new values may be any texts that a user typed.
@@ -27,8 +27,8 @@ impl Scenario {
         values: impl IntoIterator<Item = (&'v str, &'v str)>,
     ) -> Result<Scenario, Mistakes> {
         let mut tree = fields::parse(&self.to_json())?;
-        for (place, typed) in values {
-            if let Some(value) = pointer(&tree, place).and_then(|pointer| tree.pointer_mut(&pointer)) {
+        for (path, typed) in values {
+            if let Some(value) = pointer(&tree, path).and_then(|pointer| tree.pointer_mut(&pointer)) {
                 *value = scalar(typed.trim());
             }
         }
@@ -37,8 +37,8 @@ impl Scenario {
 }
 
 /// Returns the JSON pointer of the value that a path names, if there is one.
-fn pointer(tree: &Value, place: &str) -> Option<String> {
-    let path: String = place.split(['.', '[']).flat_map(|part| ["/", part.trim_end_matches(']')]).collect();
+fn pointer(tree: &Value, path: &str) -> Option<String> {
+    let path: String = path.split(['.', '[']).flat_map(|part| ["/", part.trim_end_matches(']')]).collect();
     let objects = ["", "/config", "/network", "/disk", "/clients/0", "/clients/0/mix"];
     objects.iter().map(|object| format!("{object}{path}")).find(|pointer| tree.pointer(pointer).is_some())
 }
@@ -63,8 +63,8 @@ mod tests {
     }
 
     #[test]
-    fn values_are_found_by_their_place() {
-        let places = [
+    fn values_are_found_by_their_path() {
+        let paths = [
             "nodes",
             "config.heartbeat_ms",
             "config.election_timeout_ms[0]",
@@ -75,7 +75,7 @@ mod tests {
             "network.loss",
             "config.unknown",
         ];
-        assert_eq!(scenario().values_at(places), ["5", "50", "150", "300", "true", "0.5", "2", "0.0", ""]);
+        assert_eq!(scenario().values_at(paths), ["5", "50", "150", "300", "true", "0.5", "2", "0.0", ""]);
     }
 
     #[test]
@@ -86,7 +86,7 @@ mod tests {
     }
 
     #[test]
-    fn typed_values_take_the_place_of_the_old_ones() {
+    fn typed_values_replace_the_old_ones() {
         let typed =
             [("nodes", " 7 "), ("config.election_timeout_ms[1]", "400.5"), ("config.pre_vote", "false")];
         let changed = scenario().with_values(typed).expect("all are right");
@@ -99,8 +99,8 @@ mod tests {
 
     /// A typed text can change only one value, and no other part of the scenario.
     #[test]
-    fn what_is_wrong_is_told_with_its_place() {
-        for (place, typed, expected) in [
+    fn what_is_wrong_is_reported_with_its_path() {
+        for (path, typed, expected) in [
             ("nodes", "10", "nodes: expected a whole number from 1 to 9, found the number 10"),
             ("nodes", "", "nodes: expected a whole number from 1 to 9, found the string \"\""),
             ("nodes", "3,\"seed\":1", "nodes: expected a whole number from 1 to 9, found"),
@@ -113,7 +113,7 @@ mod tests {
             ),
             ("nodes", "3", "steps[0].node: "),
         ] {
-            let mistakes = scenario().with_values([(place, typed)]).expect_err(typed).to_string();
+            let mistakes = scenario().with_values([(path, typed)]).expect_err(typed).to_string();
             assert!(mistakes.starts_with(expected), "{typed}: {mistakes}");
         }
     }

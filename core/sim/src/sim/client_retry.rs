@@ -23,7 +23,7 @@ impl World {
     /// Adds a requested operation to a client's queue. The client sends it as soon as the operation before has ended.
     pub(super) fn request(&mut self, id: &ClientId, queued: QueuedOperation, events: &mut Vec<Event>) {
         let client = match self.client_index(id) {
-            Some(place) => place,
+            Some(index) => index,
             None => self.add_client(Client::by_hand(self.seed, id.clone())),
         };
         self.client_mut(client).queue.push(queued);
@@ -289,7 +289,7 @@ impl World {
         self.clients.iter().position(|client| client.id() == id).map(ClientIndex)
     }
 
-    fn client_mut(&mut self, place: ClientIndex) -> &mut Client {
-        &mut self.clients[place.0]
+    fn client_mut(&mut self, index: ClientIndex) -> &mut Client {
+        &mut self.clients[index.0]
     }
 }

@@ -43,7 +43,7 @@ impl Serialize for Target {
 /// One step of a scenario.
 ///
 /// Serialization writes the scenario format. The [`scenario`](crate::scenario) module reads it, so that it can report
-/// every mistake with its place.
+/// every mistake with its path.
 ///
 /// A new step also needs a keyword in `core/sim/src/scenario/action.rs`, a reader in `core/sim/src/scenario/read_step.rs`, its
 /// effect in `core/sim/src/sim/execute.rs`, and a row in `docs/formats.md`.

@@ -117,17 +117,17 @@ impl World {
     /// Tells a process which writes are durable now, and begins the next sync.
     pub(super) fn writes_are_done(&mut self, id: NodeId, synced: Synced, events: &mut Vec<Event>) {
         self.begin_sync(id);
-        let mut told_by = synced.cause;
+        let mut last_event = synced.cause;
         for (HardState { current_term, voted_for, .. }, cause) in synced.votes {
             if let Some(candidate) = voted_for {
                 let kind = EventKind::Vote { candidate, term: current_term };
-                told_by = Some(self.emit(self.on(id, cause), kind, events));
+                last_event = Some(self.emit(self.on(id, cause), kind, events));
             }
         }
         if let Some((last, cause)) = synced.log_end {
-            told_by = Some(self.emit(self.on(id, cause), EventKind::Sync { last }, events));
+            last_event = Some(self.emit(self.on(id, cause), EventKind::Sync { last }, events));
         }
-        self.drive(id, Input::WriteDone(synced.last), told_by, events);
+        self.drive(id, Input::WriteDone(synced.last), last_event, events);
     }
 
     /// Tells a process that a write has failed. The process ends, because the contents of its disk are unknown.

@@ -202,7 +202,7 @@ pub enum EventKind {
     /// A step of the scenario could not be carried out, or a server refused it later.
     #[serde(skip_deserializing)]
     Skipped {
-        /// The step's place in the scenario, from 0.
+        /// The step's position in the scenario, from 0.
         step: usize,
         /// The reason.
         why: String,

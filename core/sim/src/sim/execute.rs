@@ -156,7 +156,9 @@ impl World {
             snapshot_index: machine.disk.log().snapshot_id().index,
         };
         let restarted = self.emit(self.on(id, None), kind, events);
-        for HardState { current_term, voted_for, .. } in std::mem::take(&mut self.machine_mut(id).untold) {
+        for HardState { current_term, voted_for, .. } in
+            std::mem::take(&mut self.machine_mut(id).unreported_votes)
+        {
             if let Some(candidate) = voted_for {
                 let kind = EventKind::Vote { candidate, term: current_term };
                 self.emit(self.on(id, Some(restarted)), kind, events);
@@ -172,7 +174,7 @@ impl World {
             return Err(format!("{id} is not down: only a crashed node loses its disk"));
         }
         machine.disk.wipe();
-        machine.untold.clear();
+        machine.unreported_votes.clear();
         machine.wipes += 1;
         self.emit(self.on(id, None), EventKind::Wipe, events);
         Ok(())
@@ -262,11 +264,11 @@ impl World {
         let count = with_timer.len() as u64;
         let (shortest, longest) = self.setup.config.election_timeout;
         let first = self.timers.below(count);
-        for (place, id) in with_timer.into_iter().enumerate() {
+        for (position, id) in with_timer.into_iter().enumerate() {
             let machine = &self.machines[id.0 as usize];
             let deadline = match how {
                 TimerMove::Spread => {
-                    let step = (first + place as u64) % count;
+                    let step = (first + position as u64) % count;
                     let part = (longest - shortest).0 / (count - 1).max(1) * step;
                     machine.to_local(self.now) + shortest + Micros(part)
                 }

@@ -100,9 +100,9 @@ impl Initial {
     /// Returns the entries of a server, each with the key and the value that it sets.
     pub(crate) fn writes(&self, node: NodeId) -> impl Iterator<Item = (EntryId, (Arc<str>, Arc<str>))> {
         self.disks.get(&node).into_iter().flat_map(move |disk| {
-            disk.ids().enumerate().map(move |(place, id)| {
+            disk.ids().enumerate().map(move |(position, id)| {
                 let given = self.disks.values().find_map(|other| other.get(id)?.set.clone());
-                let earlier = || disk.log[..place].iter().filter(|entry| entry.term == id.term).count();
+                let earlier = || disk.log[..position].iter().filter(|entry| entry.term == id.term).count();
                 (id, given.unwrap_or_else(|| ("x".into(), default_value(id.term, earlier()).into())))
             })
         })
@@ -122,8 +122,8 @@ impl InitialDisk {
 
     /// The entry with this term and index, if the log has it.
     pub(crate) fn get(&self, id: EntryId) -> Option<&InitialEntry> {
-        let place = usize::try_from(id.index.0.checked_sub(1)?).ok()?;
-        self.log.get(place).filter(|entry| entry.term == id.term)
+        let position = usize::try_from(id.index.0.checked_sub(1)?).ok()?;
+        self.log.get(position).filter(|entry| entry.term == id.term)
     }
 }
 

@@ -49,7 +49,7 @@ pub struct Machine {
     /// How many times the disk was wiped.
     pub(super) wipes: u64,
     /// Durable votes for which the process ended before it could report them.
-    pub(super) untold: Vec<HardState>,
+    pub(super) unreported_votes: Vec<HardState>,
     /// How many times a process has started on this server.
     pub(super) boots: u64,
     /// The node's deadline on the event queue.
@@ -108,7 +108,7 @@ impl Machine {
             disk: Disk::new(setup.seed, id, &setup.disk),
             process: None,
             wipes: 0,
-            untold: Vec::new(),
+            unreported_votes: Vec::new(),
             boots: 0,
             timer: None,
             sync: None,
@@ -258,10 +258,10 @@ impl Machine {
         let (term, waiting) = (process.node.current_term(), process.waiting.unwrap_or_default());
         for waiting in &waiting {
             if let WaitingInput::Synced(synced) = waiting {
-                self.untold.extend(synced.votes.iter().map(|(vote, _)| *vote));
+                self.unreported_votes.extend(synced.votes.iter().map(|(vote, _)| *vote));
             }
         }
-        self.untold.extend(survivors);
+        self.unreported_votes.extend(survivors);
         Some(EndedProcess { lost, term, waiting })
     }
 }

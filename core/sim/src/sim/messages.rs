@@ -318,12 +318,12 @@ impl World {
     /// Takes what the oldest matching order does to this message.
     fn next_rule(&mut self, message: u64) -> Option<Handling> {
         let flight = self.flights.get(&message)?;
-        let place = self.message_rules.iter().position(|order| order.pattern.matches(flight))?;
-        let order = &mut self.message_rules[place];
+        let position = self.message_rules.iter().position(|order| order.pattern.matches(flight))?;
+        let order = &mut self.message_rules[position];
         let handling = order.handling;
         order.left -= 1;
         if order.left == 0 {
-            self.message_rules.remove(place);
+            self.message_rules.remove(position);
         }
         Some(handling)
     }

@@ -204,8 +204,8 @@ impl Network {
     pub(super) fn reseed(&mut self, seed: u64) {
         self.seed = seed;
         let nodes = self.nodes;
-        for (place, lane) in self.links.iter_mut().enumerate() {
-            let (from, to) = (NodeId(place as u32 / nodes), NodeId(place as u32 % nodes));
+        for (lane_index, lane) in self.links.iter_mut().enumerate() {
+            let (from, to) = (NodeId(lane_index as u32 / nodes), NodeId(lane_index as u32 % nodes));
             lane.streams = Streams::new(|purpose| random_streams::link(seed, purpose, from, to));
         }
         for (client, connection) in &mut self.clients {
@@ -215,7 +215,7 @@ impl Network {
 
     /// The link from one server to another; `None` if one of them does not exist.
     pub fn link(&self, from: NodeId, to: NodeId) -> Option<&Link> {
-        self.place(from, to).map(|place| &self.links[place].link)
+        self.lane_index(from, to).map(|lane_index| &self.links[lane_index].link)
     }
 
     /// Whether the link from one server to another is cut. `false` if there is none.
@@ -225,9 +225,9 @@ impl Network {
 
     /// All links with their sender and receiver, ordered by sender, then by receiver.
     pub fn links(&self) -> impl Iterator<Item = (NodeId, NodeId, &Link)> {
-        self.links.iter().enumerate().filter_map(|(place, lane)| {
-            let place = place as u32;
-            let (from, to) = (NodeId(place / self.nodes), NodeId(place % self.nodes));
+        self.links.iter().enumerate().filter_map(|(lane_index, lane)| {
+            let lane_index = lane_index as u32;
+            let (from, to) = (NodeId(lane_index / self.nodes), NodeId(lane_index % self.nodes));
             (from != to).then_some((from, to, &lane.link))
         })
     }
@@ -240,8 +240,8 @@ impl Network {
 
     /// Cuts or repairs one direction of a link.
     pub(super) fn set_cut(&mut self, from: NodeId, to: NodeId, cut: bool) {
-        if let Some(place) = self.place(from, to) {
-            self.links[place].link.cut = cut;
+        if let Some(lane_index) = self.lane_index(from, to) {
+            self.links[lane_index].link.cut = cut;
         }
     }
 
@@ -249,8 +249,8 @@ impl Network {
     /// settings for clients and for new servers.
     pub(super) fn change(&mut self, from: Option<NodeId>, to: Option<NodeId>, change: &NetworkChange) {
         let nodes = self.nodes;
-        for (place, lane) in self.links.iter_mut().enumerate() {
-            let ends = (NodeId(place as u32 / nodes), NodeId(place as u32 % nodes));
+        for (lane_index, lane) in self.links.iter_mut().enumerate() {
+            let ends = (NodeId(lane_index as u32 / nodes), NodeId(lane_index as u32 % nodes));
             if from.is_none_or(|from| from == ends.0) && to.is_none_or(|to| to == ends.1) {
                 let link = &mut lane.link;
                 link.latency = change.latency.unwrap_or(link.latency);
@@ -273,8 +273,8 @@ impl Network {
     pub(super) fn draw(&mut self, from: &Endpoint, to: &Endpoint) -> Delivery {
         match (from, to) {
             (Endpoint::Node(from), Endpoint::Node(to)) => {
-                let place = self.place(*from, *to).expect("a message between servers that exist");
-                let Lane { link, streams, .. } = &mut self.links[place];
+                let lane_index = self.lane_index(*from, *to).expect("a message between servers that exist");
+                let Lane { link, streams, .. } = &mut self.links[lane_index];
                 streams.draw(link)
             }
             (Endpoint::Client(client), _) | (_, Endpoint::Client(client)) => {
@@ -303,8 +303,8 @@ impl Network {
     fn load(&mut self, from: &Endpoint, to: &Endpoint) -> &mut NetworkLoad {
         match (from, to) {
             (Endpoint::Node(from), Endpoint::Node(to)) => {
-                let place = self.place(*from, *to).expect("a message between servers that exist");
-                &mut self.links[place].load
+                let lane_index = self.lane_index(*from, *to).expect("a message between servers that exist");
+                &mut self.links[lane_index].load
             }
             (Endpoint::Client(client), _) | (_, Endpoint::Client(client)) => {
                 &mut self.connection(client).load
@@ -320,7 +320,7 @@ impl Network {
         })
     }
 
-    fn place(&self, from: NodeId, to: NodeId) -> Option<usize> {
+    fn lane_index(&self, from: NodeId, to: NodeId) -> Option<usize> {
         (from.0 < self.nodes && to.0 < self.nodes).then_some((from.0 * self.nodes + to.0) as usize)
     }
 }

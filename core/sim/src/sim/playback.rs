@@ -87,9 +87,9 @@ impl World {
     /// Replays the next event of the record. Returns false if there is none.
     pub(super) fn play_back(&mut self, events: &mut Vec<Event>) -> bool {
         let Some(playback) = &mut self.playback else { return false };
-        let Some(told) = playback.record.event(playback.next) else { return false };
-        let cause = told.cause.map(|cause| playback.number(cause));
-        let event = Event { seq: self.next_event, cause, ..told.clone() };
+        let Some(recorded) = playback.record.event(playback.next) else { return false };
+        let cause = recorded.cause.map(|cause| playback.number(cause));
+        let event = Event { seq: self.next_event, cause, ..recorded.clone() };
         playback.next += 1;
         self.next_event += 1;
         self.now = event.at;
@@ -167,11 +167,11 @@ impl World {
     /// Returns the client of this name, and creates it if necessary.
     fn client_of(&mut self, id: &ClientId) -> &mut Client {
         let known = self.clients.iter().position(|client| client.id() == id);
-        let place = known.unwrap_or_else(|| {
+        let position = known.unwrap_or_else(|| {
             self.clients.push(Client::by_hand(self.setup.seed, id.clone()));
             self.clients.len() - 1
         });
-        &mut self.clients[place]
+        &mut self.clients[position]
     }
 
     /// Cuts or repairs a link. Real nodes report no other faults.

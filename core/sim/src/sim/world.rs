@@ -151,8 +151,8 @@ impl World {
     /// Shares memory between the equal parts of the servers' logs. This saves memory if a clone of the world is kept
     /// long.
     pub(crate) fn share_logs(&mut self) {
-        for place in 0..self.machines.len() {
-            let (before, rest) = self.machines.split_at_mut(place);
+        for position in 0..self.machines.len() {
+            let (before, rest) = self.machines.split_at_mut(position);
             let Machine { disk, process, .. } = &mut rest[0];
             if let Some(other) = before.iter().max_by_key(|machine| machine.disk.log().last().index) {
                 disk.share_log_with(&other.disk);
@@ -296,11 +296,11 @@ impl World {
     }
 
     pub(super) fn add_client(&mut self, client: Client) -> ClientIndex {
-        let place = ClientIndex(self.clients.len());
+        let index = ClientIndex(self.clients.len());
         if let Some(at) = client.next_own_at {
-            self.queue.add(at, Scheduled::NextOperation(place));
+            self.queue.add(at, Scheduled::NextOperation(index));
         }
         self.clients.push(client);
-        place
+        index
     }
 }

@@ -255,9 +255,9 @@ pub(super) fn draw(setup: &Setup, plan: &FaultPlan, end: Micros, rng: &mut Rng) 
     for _ in 0..lost {
         let node = any_node(setup, rng);
         let at = rng.span(Micros::from_millis(1_000), Micros(end.0 - 1));
-        let place = steps.partition_point(|(other, _)| *other <= at);
+        let position = steps.partition_point(|(other, _)| *other <= at);
         let loss = [Command::Crash { node }, Command::Wipe { node }, Command::Restart { node }];
-        steps.splice(place..place, loss.map(|command| (at, command)));
+        steps.splice(position..position, loss.map(|command| (at, command)));
         if plan.changes_members() {
             steps.extend(admission(node, at, rng).into_iter().filter(|(at, _)| *at < end));
             steps.sort_by_key(|(at, _)| *at);

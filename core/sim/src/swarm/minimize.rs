@@ -115,23 +115,24 @@ impl Minimizer {
     }
 
     fn leave_out_clients(&mut self) {
-        for place in (0..self.best.scenario.setup.clients.len()).rev() {
-            self.try_change(|scenario| drop(scenario.setup.clients.remove(place)));
+        for position in (0..self.best.scenario.setup.clients.len()).rev() {
+            self.try_change(|scenario| drop(scenario.setup.clients.remove(position)));
         }
-        for place in 0..self.best.scenario.setup.clients.len() {
-            self.try_change(|scenario| scenario.setup.clients[place].keys = 1);
+        for position in 0..self.best.scenario.setup.clients.len() {
+            self.try_change(|scenario| scenario.setup.clients[position].keys = 1);
             let plain = [
                 Mix { set: 1, get: 0, cas: 0, delete: 0, append: 0 },
                 Mix { set: 1, get: 1, cas: 0, delete: 0, append: 0 },
             ];
-            if !plain.contains(&self.best.scenario.setup.clients[place].mix) {
+            if !plain.contains(&self.best.scenario.setup.clients[position].mix) {
                 let mut mixes = plain.into_iter();
                 while let Some(mix) = mixes.next()
-                    && !self.try_change(|scenario| scenario.setup.clients[place].mix = mix)
-                {}
+                    && !self.try_change(|scenario| scenario.setup.clients[position].mix = mix)
+                {
+                }
             }
             self.try_change(|scenario| {
-                scenario.setup.clients[place].every = Micros::from_millis(100);
+                scenario.setup.clients[position].every = Micros::from_millis(100);
             });
         }
     }
@@ -190,18 +191,18 @@ impl Minimizer {
             self.try_change(|scenario| {
                 scenario.steps[..free].iter_mut().for_each(|step| step.at = round(step.at));
             });
-            for place in 0..self.free_steps() {
+            for position in 0..self.free_steps() {
                 self.try_change(|scenario| {
-                    if let Some(step) = scenario.steps.get_mut(place) {
+                    if let Some(step) = scenario.steps.get_mut(position) {
                         step.at = round(step.at);
                     }
                     scenario.steps.sort_by_key(|step| step.at);
                 });
             }
         }
-        for place in 0..self.free_steps() {
+        for position in 0..self.free_steps() {
             self.try_change(|scenario| {
-                if let Some(step) = scenario.steps.get_mut(place) {
+                if let Some(step) = scenario.steps.get_mut(position) {
                     simplify(&mut step.command);
                 }
             });

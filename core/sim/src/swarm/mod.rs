@@ -136,8 +136,8 @@ fn transfer_target(
         Command::Drop(filter) | Command::Hold(filter) => filter.kind == Some(MessageKind::TimeoutNow),
         _ => false,
     };
-    let is_told = !moments.iter().any(waits_for_it);
-    (plan.disks() == Disks::Kept && is_told && catch_up(setup, plan)).then_some(heir)
+    let gets_timeout_now = !moments.iter().any(waits_for_it);
+    (plan.disks() == Disks::Kept && gets_timeout_now && catch_up(setup, plan)).then_some(heir)
 }
 
 /// Whether all servers stay in the cluster and catch up in time. With a small window, a server that lost everything may

@@ -237,11 +237,11 @@ impl Branches {
     /// Begins a branch without one step of the journal, whether the scenario or a person took it, and goes to just
     /// before that step. The new branch has no later deeds of a person. The branch with the step stays. Returns false
     /// if there is no such step.
-    pub fn leave_out(&mut self, place: usize, events: &mut Vec<Event>) -> bool {
-        let Some((at, command)) = self.present.journal().get(place).cloned() else { return false };
+    pub fn leave_out(&mut self, position: usize, events: &mut Vec<Event>) -> bool {
+        let Some((at, command)) = self.present.journal().get(position).cloned() else { return false };
         let mut next = self.present.clone();
-        next.leave_out(place, at, events);
-        let deed = Deed { place, at, commands: vec![command] };
+        next.leave_out(position, at, events);
+        let deed = Deed { place: position, at, commands: vec![command] };
         self.begin(next, Origin::Undid { from: self.current.id, deed });
         self.left_out = Some(self.current.id);
         self.undone.clear();
@@ -251,10 +251,10 @@ impl Branches {
     /// Begins a branch without some future steps of the journal, and stays at the present moment. The branch with the
     /// steps stays. If the present branch has only just begun in this way, it loses these steps too, and no new branch
     /// begins. Returns false if there are no such steps.
-    pub fn leave_out_later(&mut self, places: Range<usize>) -> bool {
+    pub fn leave_out_later(&mut self, positions: Range<usize>) -> bool {
         let done = self.present.present().done();
-        let Some(steps) = self.present.journal().get(places.clone()) else { return false };
-        if places.start < done || steps.is_empty() {
+        let Some(steps) = self.present.journal().get(positions.clone()) else { return false };
+        if positions.start < done || steps.is_empty() {
             return false;
         }
         let left_out: Vec<Command> = steps.iter().map(|(_, command)| command.clone()).collect();
@@ -263,12 +263,12 @@ impl Branches {
             && is_continued
         {
             deed.commands.extend(left_out);
-            self.present.leave_out_later(places);
+            self.present.leave_out_later(positions);
             return true;
         }
         let mut next = self.present.clone();
-        next.leave_out_later(places);
-        // Later deeds in the new branch come after this place.
+        next.leave_out_later(positions);
+        // Later deeds in the new branch come after this position.
         let deed = Deed { place: done, at: self.present.present().now(), commands: left_out };
         self.begin(next, Origin::Undid { from: self.current.id, deed });
         self.left_out = Some(self.current.id);
@@ -277,14 +277,14 @@ impl Branches {
     }
 
     /// Goes to another branch. Returns false if no other branch has this number.
-    pub fn switch(&mut self, id: BranchId, place: Place, events: &mut Vec<Event>) -> bool {
+    pub fn switch(&mut self, id: BranchId, moment: Place, events: &mut Vec<Event>) -> bool {
         let now = self.present.present().now();
         if !self.exchange(id, false) {
             return false;
         }
         self.undone.clear();
         let end = self.present.end();
-        self.present.seek(if place == Place::Now { now.min(end) } else { end }, events);
+        self.present.seek(if moment == Place::Now { now.min(end) } else { end }, events);
         true
     }
 
@@ -344,8 +344,8 @@ impl Branches {
     /// Makes another branch the present one. The old one is dropped if `drops` is true, and otherwise stays. Returns
     /// false if no other branch has this number.
     fn exchange(&mut self, id: BranchId, drops: bool) -> bool {
-        let Some(place) = self.aside.iter().position(|(branch, _)| branch.id == id) else { return false };
-        let (branch, timeline) = self.aside.remove(place);
+        let Some(position) = self.aside.iter().position(|(branch, _)| branch.id == id) else { return false };
+        let (branch, timeline) = self.aside.remove(position);
         self.switch_to(timeline, branch);
         if drops {
             self.aside.pop();
@@ -373,8 +373,8 @@ pub struct Parting<'a> {
 /// Returns the first difference of `other` from `one`; `None` if their journals are equal.
 pub fn parting<'a>(one: &Timeline, other: &'a Timeline) -> Option<Parting<'a>> {
     let (ours, theirs) = (one.journal(), other.journal());
-    let place = ours.iter().zip(theirs).take_while(|(our, their)| our == their).count();
-    let (ours, theirs) = (ours.get(place), theirs.get(place));
+    let position = ours.iter().zip(theirs).take_while(|(our, their)| our == their).count();
+    let (ours, theirs) = (ours.get(position), theirs.get(position));
     let at = [ours, theirs].into_iter().flatten().map(|(at, _)| *at).min()?;
     Some(Parting { at, did: theirs.filter(|(their, _)| *their == at).map(|(_, command)| command) })
 }

@@ -53,16 +53,16 @@ fn any_moment_from_any_other() {
     let mut again = Vec::new();
     let mut jumping = timeline(&mut again);
     for _ in 0..100 {
-        let place = rng.below(20);
-        jumping.seek(ms(place * 500 + 123), &mut again);
+        let sample = rng.below(20);
+        jumping.seek(ms(sample * 500 + 123), &mut again);
         let elsewhere = ms(rng.below(20) * 500 + 123).min(jumping.end());
         let looked_at = jumping.at(elsewhere);
         assert_eq!(looked_at.now(), elsewhere);
-        assert_eq!(view(&jumping), views[place as usize]);
+        assert_eq!(view(&jumping), views[sample as usize]);
     }
-    for place in 0..20 {
-        let looked_at = jumping.at(ms(place * 500 + 123));
-        assert!(views[place as usize].starts_with(&format!(
+    for sample in 0..20 {
+        let looked_at = jumping.at(ms(sample * 500 + 123));
+        assert!(views[sample as usize].starts_with(&format!(
             "{} {} ",
             looked_at.now(),
             looked_at.world().event_count()
@@ -146,7 +146,7 @@ fn an_action_in_the_past_cuts_the_future() {
     timeline.command(Command::Snapshot { node: Target::Leader }, &mut events).expect("there is a leader");
     assert!(timeline.is_at_end());
     timeline.seek(ms(4_000), &mut events);
-    assert!(events.iter().enumerate().all(|(place, event)| event.seq == place as u64));
+    assert!(events.iter().enumerate().all(|(position, event)| event.seq == position as u64));
     let happened = |wanted: &dyn Fn(&EventKind) -> bool| events.iter().any(|event| wanted(&event.kind));
     assert!(!happened(&|kind| matches!(kind, EventKind::Pause)), "it never happened");
     assert!(happened(&|kind| matches!(kind, EventKind::Crash { .. })), "the scenario goes on");
@@ -195,12 +195,12 @@ fn what_was_forgotten_is_recalled() {
 /// After a long move with `revisit`, the caller gets the events just before the target, and then continues without a
 /// gap.
 #[test]
-fn who_revisits_a_moment_is_told_what_led_to_it() {
+fn revisiting_a_moment_replays_the_events_that_led_to_it() {
     let mut events = Vec::new();
     let mut timeline = timeline(&mut events);
     timeline.seek(ms(20_000), &mut events);
     let mut rng = Rng::new(11);
-    let mut told = 0;
+    let mut replayed = 0;
     for _ in 0..40 {
         let mut again = Vec::new();
         timeline.revisit(ms(rng.below(20_000)), &mut again);
@@ -208,9 +208,9 @@ fn who_revisits_a_moment_is_told_what_led_to_it() {
         let until = (timeline.event_count() as usize).min(events.len());
         let Some(first) = again.first().map(|event| event.seq as usize) else { continue };
         assert!(again[..until - first] == events[first..until]);
-        told += again.len();
+        replayed += again.len();
     }
-    assert!(told > 40 * 300, "{told} events");
+    assert!(replayed > 40 * 300, "{replayed} events");
 }
 
 /// Checkpoints share memory: data that several servers have is stored once in each of them.

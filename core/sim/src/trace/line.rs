@@ -30,13 +30,13 @@ enum FactLine<'a> {
 pub(super) fn event(event: &Event, out: &mut String) -> bool {
     let begin = out.len();
     write!(out, r#"{{"t_us":{}"#, event.at.0).expect("a String takes any text");
-    let is_told = add_event(out, event.node.map(|node| (node, event.term)), &event.kind, command);
-    if is_told {
+    let is_written = add_event(out, event.node.map(|node| (node, event.term)), &event.kind, command);
+    if is_written {
         out.push('}');
     } else {
         out.truncate(begin);
     }
-    is_told
+    is_written
 }
 
 /// Adds an event to a JSON object that already has fields: `ev`, the node and its term, and the event's own fields.
@@ -56,7 +56,7 @@ pub fn add_event(
         }
         // Sights are of records, which have lines already.
         EventKind::Fact(_) | EventKind::Sight { .. } => return false,
-        kind => json::told(kind, command),
+        kind => json::with_commands(kind, command),
     };
     // In a trace, `ev` comes first, then the node, then all other fields. Serde writes the tag `ev` first.
     let (ev, mut rest) = behind(&text[1..text.len() - 1], r#""ev":""#);

@@ -13,25 +13,25 @@ use crate::sim::event_json::message::{self, BodyForm};
 use mini_raft_protocol::{Configuration, Entry, Message};
 
 /// Adds a message to a JSON object that already has fields: `kind`, `msg_term` and the message's own fields.
-pub fn add_message(out: &mut String, told: &Message, command: CommandForm) {
+pub fn add_message(out: &mut String, message: &Message, command: CommandForm) {
     #[derive(Serialize)]
     struct BodyJson<'a>(#[serde(with = "BodyForm")] &'a mini_raft_protocol::Body);
-    let text = json::told(&BodyJson(&told.body), command);
+    let text = json::with_commands(&BodyJson(&message.body), command);
     let (kind, rest) = behind(&text, r#""kind":""#);
-    add_fields(out, &format!("{kind},\"msg_term\":{}{rest}", told.term));
+    add_fields(out, &format!("{kind},\"msg_term\":{}{rest}", message.term));
 }
 
 /// Adds a configuration to a JSON object that already has fields: `voters`, `learners`, `outgoing`, and `admitted` if
 /// it admits any server.
-pub fn add_configuration(out: &mut String, told: &Configuration) {
+pub fn add_configuration(out: &mut String, configuration: &Configuration) {
     #[derive(Serialize)]
     struct Parts<'a>(#[serde(with = "message::configuration")] &'a Configuration);
-    add_fields(out, &json::text(&Parts(told)));
+    add_fields(out, &json::text(&Parts(configuration)));
 }
 
 /// Appends an entry of a log, an object.
 pub fn entry(out: &mut String, entry: &Entry, command: CommandForm) {
-    out.push_str(&json::told(&message::entries::Borrowed(entry), command));
+    out.push_str(&json::with_commands(&message::entries::Borrowed(entry), command));
 }
 
 /// Adds the fields of another, non-empty object to a JSON object that already has fields.

@@ -12,9 +12,9 @@ impl Run {
         let term_of = |entry: &Value| entry.as_u64().unwrap_or_else(|| number(entry, "term"));
         for (name, disk) in disks() {
             let mut node = Node { term: number(disk, "term"), ..Node::default() };
-            for (place, entry) in disk["log"].as_array().into_iter().flatten().enumerate() {
-                let (index, term) = (place as u64 + 1, term_of(entry));
-                let mut same = disks().map(|(_, other)| &other["log"][place]);
+            for (position, entry) in disk["log"].as_array().into_iter().flatten().enumerate() {
+                let (index, term) = (position as u64 + 1, term_of(entry));
+                let mut same = disks().map(|(_, other)| &other["log"][position]);
                 let (key, value) = match same.find(|other| other.is_object() && term_of(other) == term) {
                     Some(given) => (given["key"].clone(), given["value"].clone()),
                     None => {

@@ -29,10 +29,10 @@ impl Run {
             if index != last_index + 1 {
                 wrong.push(format!("{name} has entry {index} after entry {last_index}"));
             }
-            let told = (last_term, entry.clone());
-            let known = self.entries.entry((index, term)).or_insert_with(|| told.clone());
-            if *known != told {
-                wrong.push(format!("entry {index} of term {term} differs: {known:?} and {told:?}"));
+            let reported = (last_term, entry.clone());
+            let known = self.entries.entry((index, term)).or_insert_with(|| reported.clone());
+            if *known != reported {
+                wrong.push(format!("entry {index} of term {term} differs: {known:?} and {reported:?}"));
             }
             seen.log.insert(index, term);
         }

@@ -80,7 +80,7 @@ impl TypedLogs {
 struct Draft<'t> {
     server: Server,
     /// Where the text first mentions it.
-    place: &'t Token,
+    mention: &'t Token,
     /// The entries of its log, once the text has given them.
     entries: Option<Vec<&'t Token>>,
     /// Whether it has a line of its own, such as `S1:`. Without entries, its log is then empty.
@@ -178,7 +178,7 @@ impl<'t> Reader<'t> {
         Ok(())
     }
 
-    fn apply(&mut self, subjects: &[usize], facts: &Facts<'t>, place: &Token) -> Result<(), ReadError> {
+    fn apply(&mut self, subjects: &[usize], facts: &Facts<'t>, mention: &Token) -> Result<(), ReadError> {
         let entries = match facts.same_as {
             Some(token @ Token { kind: Kind::Name(name), .. }) => {
                 let entries = self.find(name).and_then(|other| self.drafts[other].entries.clone());
@@ -193,9 +193,9 @@ impl<'t> Reader<'t> {
             let Draft { server, entries: known, .. } = &mut self.drafts[*subject];
             if entries.is_some() && std::mem::replace(known, entries.clone()).is_some() {
                 let name =
-                    if let (Kind::Name(name), [_]) = (&place.kind, subjects) { name } else { &server.name };
+                    if let (Kind::Name(name), [_]) = (&mention.kind, subjects) { name } else { &server.name };
                 return Err(
-                    place.error(format!("{name} has a log already. Give each server a name of its own"))
+                    mention.error(format!("{name} has a log already. Give each server a name of its own"))
                 );
             }
             server.term = facts.term.or(server.term);
@@ -208,12 +208,12 @@ impl<'t> Reader<'t> {
         self.drafts.iter().position(|draft| draft.server.name.eq_ignore_ascii_case(name))
     }
 
-    fn add(&mut self, name: &str, place: &'t Token) -> Result<usize, ReadError> {
+    fn add(&mut self, name: &str, mention: &'t Token) -> Result<usize, ReadError> {
         if self.drafts.len() == SERVERS_MAX {
-            return Err(too_many_servers(place));
+            return Err(too_many_servers(mention));
         }
         let server = Server { name: name.to_owned(), ..Server::default() };
-        self.drafts.push(Draft { server, place, entries: None, is_listed: false });
+        self.drafts.push(Draft { server, mention, entries: None, is_listed: false });
         Ok(self.drafts.len() - 1)
     }
 
@@ -223,16 +223,15 @@ impl<'t> Reader<'t> {
         let is_named = |name: &str| !name.is_empty() && !name.eq_ignore_ascii_case("leader");
         let has_names = self.drafts.iter().any(|draft| is_named(&draft.server.name));
         let mut logs = TypedLogs::default();
-        for Draft { server, place, entries, is_listed } in self.drafts {
+        for Draft { server, mention, entries, is_listed } in self.drafts {
             let name = &server.name;
             if entries.is_none() && !is_listed && !server.is_down {
-                return Err(
-                    place.error(format!("{name} has no log. Write it as in {name}: 1 1 2, or {name}: empty"))
-                );
+                return Err(mention
+                    .error(format!("{name} has no log. Write it as in {name}: 1 1 2, or {name}: empty")));
             }
             // These numbers may be the rest of the log before them.
-            if name.is_empty() && has_names && !place.kind.is_any(words::FOLLOWER) {
-                return Err(place.error(WHOSE_LOG));
+            if name.is_empty() && has_names && !mention.kind.is_any(words::FOLLOWER) {
+                return Err(mention.error(WHOSE_LOG));
             }
             logs.servers.push(Server { log: log_of(&entries.unwrap_or_default(), is_compact)?, ..server });
         }

@@ -16,7 +16,7 @@ pub(super) struct Token {
 }
 
 impl Token {
-    /// Returns an error at the place of this token.
+    /// Returns an error at the location of this token.
     pub(super) fn error(&self, cause: impl Into<String>) -> ReadError {
         ReadError { line: self.line, column: self.column, cause: cause.into() }
     }

@@ -1,4 +1,4 @@
-//! Each form that people write or paste is read as they mean it, or refused with its place.
+//! Each form that people write or paste is read as they mean it, or refused with its location.
 
 use super::*;
 
@@ -81,7 +81,7 @@ fn common_forms_are_read_as_meant() {
 }
 
 #[test]
-fn an_unclear_form_is_refused_with_its_place() {
+fn an_unclear_form_is_refused_with_its_location() {
     let shown = |text| TypedLogs::read(text).map_or_else(|error| error.to_string(), |it| it.logs.to_link());
     let results = REFUSED.iter().map(|(text, start)| (text, start, shown(text)));
     let wrong: Vec<_> = results.filter(|(_, start, shown)| !shown.starts_with(**start)).collect();

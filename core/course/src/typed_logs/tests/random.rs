@@ -148,9 +148,9 @@ fn exactly_the_entries_that_no_later_leader_can_lack_are_safe() {
         let winners: BTreeSet<&Vec<u64>> = later.iter().flat_map(|logs| winners(logs)).collect();
         let outlook = of_terms(&logs).outlook().expect("the logs follow the plain rules");
         for (log, fates) in logs.iter().zip(outlook.fates) {
-            for (place, fate) in fates.into_iter().enumerate() {
-                let stays = winners.iter().all(|winner| winner.starts_with(&log[..=place]));
-                assert_eq!(fate == Fate::Safe, stays, "entry {} of {log:?} in {logs:?}", place + 1);
+            for (position, fate) in fates.into_iter().enumerate() {
+                let stays = winners.iter().all(|winner| winner.starts_with(&log[..=position]));
+                assert_eq!(fate == Fate::Safe, stays, "entry {} of {log:?} in {logs:?}", position + 1);
             }
         }
     }

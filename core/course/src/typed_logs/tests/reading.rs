@@ -73,8 +73,8 @@ fn a_row_of_indexes_may_begin_anywhere() {
 }
 
 #[test]
-fn a_mistake_is_named_with_its_place() {
-    for (text, place, cause) in [
+fn a_mistake_is_named_with_its_location() {
+    for (text, location, cause) in [
         ("S1: 1\nS2: 1 x 2", (2, 7), "“x” is no term"),
         ("S1: 1.1 2.1", (1, 5), "“1.1” is no term"),
         ("ä: 1 2b", (1, 6), "“2b” is no term"),
@@ -88,7 +88,7 @@ fn a_mistake_is_named_with_its_place() {
         (&" ".repeat(20_000), (1, 1), "this text is too long"),
     ] {
         let error = TypedLogs::read(text).expect_err(text);
-        assert!((error.line, error.column) == place && error.cause.starts_with(cause), "{text}: {error}");
+        assert!((error.line, error.column) == location && error.cause.starts_with(cause), "{text}: {error}");
     }
 }
 

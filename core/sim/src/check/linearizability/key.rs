@@ -101,8 +101,8 @@ impl KeyHistory {
     }
 
     pub(super) fn begins(&mut self, operation: KeyOperation) -> Judgement {
-        let place = self.under_way.iter().position(Option::is_none).unwrap_or(self.under_way.len());
-        if self.blind || place == PENDING_MAX {
+        let slot = self.under_way.iter().position(Option::is_none).unwrap_or(self.under_way.len());
+        if self.blind || slot == PENDING_MAX {
             self.possible.clear();
             return if std::mem::replace(&mut self.blind, true) {
                 Judgement::Explained
@@ -110,25 +110,25 @@ impl KeyHistory {
                 Judgement::Undecided
             };
         }
-        if place == self.under_way.len() {
+        if slot == self.under_way.len() {
             self.under_way.push(None);
         }
         for possibility in &mut self.possible {
-            possibility.look(place, &operation.op);
+            possibility.look(slot, &operation.op);
         }
         let operation = Arc::new(operation);
-        self.under_way[place] =
+        self.under_way[slot] =
             Some(PendingOperation { operation, began_after: self.ended, never_answered: false });
         Judgement::Explained
     }
 
     /// Records that the client has given up waiting. Returns whether the operation may still change something.
     pub(super) fn never_answered(&mut self, client: &ClientId, request: u64) -> bool {
-        let Some(place) = self.place(client, request) else { return false };
+        let Some(slot) = self.slot(client, request) else { return false };
         for possibility in &mut self.possible {
-            possibility.seen.retain(|(of, _)| *of != place);
+            possibility.seen.retain(|(of, _)| *of != slot);
         }
-        match &mut self.under_way[place] {
+        match &mut self.under_way[slot] {
             Some(PendingOperation { operation, never_answered, .. })
                 if !matches!(operation.op, Op::Get { .. }) =>
             {
@@ -165,11 +165,11 @@ impl KeyHistory {
     }
 
     fn ends(&mut self, client: &ClientId, request: u64, end: OperationEnd<'_>) -> Judgement {
-        let Some(place) = self.place(client, request) else { return Judgement::Explained };
+        let Some(slot) = self.slot(client, request) else { return Judgement::Explained };
         let ended = self.ended;
         self.ended += 1;
         if self.possible.is_empty() {
-            if let Some(PendingOperation { began_after, .. }) = self.under_way[place].take()
+            if let Some(PendingOperation { began_after, .. }) = self.under_way[slot].take()
                 && let OperationEnd::Answered(Outcome::Value(value)) = end
                 && began_after == ended
                 && !self.blind
@@ -180,8 +180,8 @@ impl KeyHistory {
             }
             return Judgement::Explained;
         }
-        let judgement = self.search(place, end);
-        self.under_way[place] = None;
+        let judgement = self.search(slot, end);
+        self.under_way[slot] = None;
         if judgement != Judgement::Explained {
             self.possible.clear();
         }
@@ -189,24 +189,24 @@ impl KeyHistory {
     }
 
     /// Keeps only the possible states that explain how the operation at this position ended.
-    fn search(&mut self, place: usize, end: OperationEnd<'_>) -> Judgement {
+    fn search(&mut self, slot: usize, end: OperationEnd<'_>) -> Judgement {
         let mut to_try = std::mem::take(&mut self.possible);
         if let OperationEnd::Over = end {
             // If the operation never takes effect, no other operation need have taken effect before.
-            to_try.iter().filter(|it| it.done & 1 << place == 0).for_each(|it| self.add(it.clone()));
+            to_try.iter().filter(|it| it.done & 1 << slot == 0).for_each(|it| self.add(it.clone()));
         }
         let mut tried = 0;
         while let Some(possibility) = to_try.get(tried) {
             let before = possibility.clone();
             tried += 1;
-            let (explains, go_on) = self.explains(&before, place, end);
+            let (explains, go_on) = self.explains(&before, slot, end);
             if let Some(mut after) = explains {
-                after.done &= !(1 << place);
-                after.seen.retain(|(of, _)| *of != place);
+                after.done &= !(1 << slot);
+                after.seen.retain(|(of, _)| *of != slot);
                 self.add(after);
             }
             if go_on {
-                for other in (0..self.under_way.len()).filter(|other| *other != place) {
+                for other in (0..self.under_way.len()).filter(|other| *other != slot) {
                     if let Some(next) = self.change(&before, other)
                         && !to_try.iter().any(|known| self.dominates(known, &next))
                     {
@@ -219,7 +219,7 @@ impl KeyHistory {
             }
         }
         if self.possible.is_empty() {
-            return Judgement::Impossible(self.why(place, end, &to_try));
+            return Judgement::Impossible(self.why(slot, end, &to_try));
         }
         Judgement::Explained
     }
@@ -229,30 +229,30 @@ impl KeyHistory {
     fn explains(
         &self,
         before: &Linearization,
-        place: usize,
+        slot: usize,
         end: OperationEnd<'_>,
     ) -> (Option<Linearization>, bool) {
-        let is_done = before.done & 1 << place != 0;
+        let is_done = before.done & 1 << slot != 0;
         let saw =
-            |value: &Option<Arc<str>>| before.seen.iter().any(|(of, seen)| *of == place && seen == value);
+            |value: &Option<Arc<str>>| before.seen.iter().any(|(of, seen)| *of == slot && seen == value);
         let as_it_is = |explains: bool| explains.then(|| before.clone());
         match end {
             OperationEnd::Rejected => (as_it_is(!is_done), false),
             OperationEnd::Over if is_done => (as_it_is(true), false),
-            OperationEnd::Over => (self.change(before, place), true),
+            OperationEnd::Over => (self.change(before, slot), true),
             OperationEnd::Answered(Outcome::Value(value)) => (as_it_is(saw(value)), !saw(value)),
             OperationEnd::Answered(Outcome::Swapped(false)) => {
                 (as_it_is(!is_done && saw(&None)), !is_done && !saw(&None))
             }
             OperationEnd::Answered(_) if is_done => (as_it_is(true), false),
-            OperationEnd::Answered(_) => (self.change(before, place), true),
+            OperationEnd::Answered(_) => (self.change(before, slot), true),
         }
     }
 
     /// Returns the state after the change at this position takes effect; `None` if it already has or cannot.
-    fn change(&self, before: &Linearization, place: usize) -> Option<Linearization> {
-        let PendingOperation { operation, .. } = self.under_way[place].as_ref()?;
-        if before.done & 1 << place != 0 || self.is_too_late(before, operation) {
+    fn change(&self, before: &Linearization, slot: usize) -> Option<Linearization> {
+        let PendingOperation { operation, .. } = self.under_way[slot].as_ref()?;
+        if before.done & 1 << slot != 0 || self.is_too_late(before, operation) {
             return None;
         }
         let value = match &operation.op {
@@ -269,7 +269,7 @@ impl KeyHistory {
             Op::Append { value, .. } => Some(kv::appended(before.value.as_ref(), value)?),
         };
         let mut after = Linearization { value, ..before.clone() };
-        after.done |= 1 << place;
+        after.done |= 1 << slot;
         after.last.rotate_left(1);
         after.last[EVIDENCE_MAX - 1] = Some(operation.clone());
         for (other, under_way) in self.under_way.iter().enumerate() {
@@ -309,8 +309,8 @@ impl KeyHistory {
     /// more of the changes that need not take effect.
     fn dominates(&self, one: &Linearization, other: &Linearization) -> bool {
         let more = other.done & !one.done;
-        let need_not = |(place, it): (usize, &Option<PendingOperation>)| {
-            more & 1 << place == 0 || it.as_ref().is_some_and(|it| it.never_answered)
+        let need_not = |(slot, it): (usize, &Option<PendingOperation>)| {
+            more & 1 << slot == 0 || it.as_ref().is_some_and(|it| it.never_answered)
         };
         one.done & !other.done == 0
             && one.value == other.value
@@ -318,7 +318,7 @@ impl KeyHistory {
             && other.seen.iter().all(|seen| one.seen.contains(seen))
     }
 
-    fn place(&self, client: &ClientId, request: u64) -> Option<usize> {
+    fn slot(&self, client: &ClientId, request: u64) -> Option<usize> {
         self.under_way.iter().position(|it| {
             it.as_ref().is_some_and(|it| it.operation.client == *client && it.operation.request == request)
         })
@@ -326,11 +326,11 @@ impl KeyHistory {
 
     /// Returns the evidence: the outcome of the operation, the possible outcomes, and an order that explains all
     /// earlier operations.
-    fn why(&self, place: usize, end: OperationEnd<'_>, tried: &[Linearization]) -> String {
-        let Some(PendingOperation { operation, .. }) = &self.under_way[place] else { return String::new() };
+    fn why(&self, slot: usize, end: OperationEnd<'_>, tried: &[Linearization]) -> String {
+        let Some(PendingOperation { operation, .. }) = &self.under_way[slot] else { return String::new() };
         let mut values: Vec<String> = Vec::new();
         for possibility in tried {
-            let seen = possibility.seen.iter().filter(|(of, _)| *of == place).map(|(_, seen)| seen);
+            let seen = possibility.seen.iter().filter(|(of, _)| *of == slot).map(|(_, seen)| seen);
             let is_read = matches!(operation.op, Op::Get { .. });
             for value in seen.filter(|_| is_read).chain([&possibility.value]) {
                 let value = shown(value);
@@ -372,10 +372,10 @@ impl Linearization {
     }
 
     /// Records what a read or compare-and-set under way would see if it took effect now.
-    fn look(&mut self, place: usize, op: &Op) {
+    fn look(&mut self, slot: usize, op: &Op) {
         let seen = match op {
-            Op::Get { .. } => (place, self.value.clone()),
-            Op::Cas { expected, .. } if *expected != self.value => (place, None),
+            Op::Get { .. } => (slot, self.value.clone()),
+            Op::Cas { expected, .. } if *expected != self.value => (slot, None),
             _ => return,
         };
         if !self.seen.contains(&seen) {

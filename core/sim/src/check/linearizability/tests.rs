@@ -19,8 +19,8 @@ fn tell(text: &str) -> History {
             under_way.push((client.to_owned(), request, op));
         } else {
             let (client, result) = word.split_once('<').expect("> or <");
-            let place = under_way.iter().position(|(name, ..)| name == client).expect("it has begun");
-            let (client, request, op) = under_way.remove(place);
+            let position = under_way.iter().position(|(name, ..)| name == client).expect("it has begun");
+            let (client, request, op) = under_way.remove(position);
             history.ends(&client, request, &op, result_of(&op, result));
         }
     }
@@ -181,8 +181,9 @@ fn it_goes_on_after_a_violation() {
 #[test]
 fn too_much_is_possible() {
     let clients: Vec<char> = ('a'..='p').collect();
-    let told = |form: &dyn Fn(char) -> String| clients.iter().map(|it| form(*it)).collect::<String>();
-    let text = told(&|it| format!("{it}>app:{it} ")) + &told(&|it| format!("{it}<ok "));
+    let for_each_client =
+        |form: &dyn Fn(char) -> String| clients.iter().map(|it| form(*it)).collect::<String>();
+    let text = for_each_client(&|it| format!("{it}>app:{it} ")) + &for_each_client(&|it| format!("{it}<ok "));
     let history = tell(&format!("{text} z>get z<nonsense"));
     assert_eq!((history.broken().len(), history.checks().undecided()), (0, 1));
     let history = tell(&format!("{text} z>get z<nonsense z>get z<else"));

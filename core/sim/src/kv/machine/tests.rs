@@ -87,7 +87,7 @@ fn an_append_beyond_the_limit_changes_nothing() {
 
 /// A retried compare-and-set gets its first outcome again, even if it would now have another.
 #[test]
-fn a_retry_is_told_the_first_outcome() {
+fn a_retry_gets_the_first_outcome() {
     let mut machine = KvMachine::new();
     machine.apply(&set("c2", 1, "city", "Oslo"));
     let swap = cas(1, Some("Oslo"), "Rome");

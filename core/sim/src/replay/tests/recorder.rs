@@ -19,16 +19,16 @@ fn store_command(out: &mut String, bytes: &[u8]) {
         Op::Set { value, .. } | Op::Append { value, .. } => ("set", Some(value)),
         Op::Get { .. } => unreachable!("it is never in a log"),
     };
-    let mut told = json!({ "client": "http", "request": null, "op": name, "key": &**op.key(), "at_ms": 0 });
+    let mut fields = json!({ "client": "http", "request": null, "op": name, "key": &**op.key(), "at_ms": 0 });
     if let Some(value) = value {
-        told["value"] = (&**value).into();
+        fields["value"] = (&**value).into();
     }
     match &op {
-        Op::Cas { expected: None, .. } => told["if"] = json!({ "none_match": "*" }),
-        Op::Cas { .. } => told["if"] = json!({ "match": [7] }),
+        Op::Cas { expected: None, .. } => fields["if"] = json!({ "none_match": "*" }),
+        Op::Cas { .. } => fields["if"] = json!({ "match": [7] }),
         _ => {}
     }
-    out.push_str(&told.to_string());
+    out.push_str(&fields.to_string());
 }
 
 /// The entries that first carried out each request: a retry has no effect.
@@ -66,7 +66,7 @@ fn add_entries<'a>(out: &mut String, entries: impl Iterator<Item = &'a Entry>) {
     add(out, format_args!(r#","entries":[{}]"#, entries.join(",")));
 }
 
-pub(super) fn told(event: &Event, world: &World, done: &mut Done) -> Option<String> {
+pub(super) fn line_of(event: &Event, world: &World, done: &mut Done) -> Option<String> {
     let one = |ev: &str, text: std::fmt::Arguments<'_>| Some(line(event, ev, |out| add(out, text)));
     match &event.kind {
         EventKind::Fact(fact) => {

@@ -66,10 +66,10 @@ fn a_sync_ends_during_a_pause_and_is_reported_after_it() {
     assert_eq!(lab.machine(follower).disk().sync_done_at(), None, "it cannot ask for another sync");
     lab.forget();
     lab.run_ms(1_000);
-    let told = |lab: &Lab| lab.count(|kind| matches!(kind, EventKind::Sync { last } if *last == durable));
-    assert_eq!(told(&lab), 0);
+    let reported = |lab: &Lab| lab.count(|kind| matches!(kind, EventKind::Sync { last } if *last == durable));
+    assert_eq!(reported(&lab), 0);
     lab.execute(Command::Resume { node: follower.into() });
-    assert_eq!(told(&lab), 1);
+    assert_eq!(reported(&lab), 1);
     assert!(lab.node(follower).durable_index() >= lab.machine(follower).disk().log().last().index.prev());
 }
 
@@ -110,7 +110,7 @@ fn a_crash_of_a_paused_node_drops_what_waited() {
 
 /// A vote that became durable during a pause is reported at the next start, before the node tells any other server.
 #[test]
-fn a_vote_that_is_synced_during_a_pause_is_told_after_a_restart() {
+fn a_vote_that_is_synced_during_a_pause_is_reported_after_a_restart() {
     let mut lab = Lab::with(3, |setup| setup.disk.sync = (Micros(30_000), Micros(30_000)));
     let votes = |lab: &Lab| lab.machine(NodeId(1)).node().and_then(|node| node.voted_for()).is_some();
     lab.execute(Command::Timeout { node: Target::Node(NodeId(0)) });
@@ -118,14 +118,14 @@ fn a_vote_that_is_synced_during_a_pause_is_told_after_a_restart() {
     let vote = lab.node(NodeId(1)).voted_for();
     lab.execute(Command::Pause { node: Target::Node(NodeId(1)) });
     lab.run_ms(100);
-    let told = |lab: &Lab| {
+    let reported = |lab: &Lab| {
         let of_voter = lab.events.iter().filter(|event| event.node == Some(NodeId(1)));
         of_voter.filter(|event| matches!(event.kind, EventKind::Vote { .. })).count()
     };
     lab.execute(Command::Crash { node: Target::Node(NodeId(1)) });
-    assert_eq!(told(&lab), 0);
+    assert_eq!(reported(&lab), 0);
     lab.execute(Command::Restart { node: Target::Node(NodeId(1)) });
-    assert_eq!((lab.node(NodeId(1)).voted_for(), told(&lab)), (vote, 1));
+    assert_eq!((lab.node(NodeId(1)).voted_for(), reported(&lab)), (vote, 1));
 }
 
 /// Commands that a paused leader or a server without a timer cannot carry out are refused with a reason.

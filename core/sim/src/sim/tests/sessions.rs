@@ -70,7 +70,7 @@ fn sessions_expire_by_the_time_of_the_log() {
         lab.events.iter().filter_map(|event| outcome(&event.kind)).collect()
     };
     assert_eq!(outcomes(Vec::new()).len(), 1);
-    assert_eq!(outcomes(vec![Rule::SessionsExpireByLog]).len(), 3, "each server told another time");
+    assert_eq!(outcomes(vec![Rule::SessionsExpireByLog]).len(), 3, "each server reported another time");
 }
 
 /// A client that returns after its session expired cannot know whether its request was done. After that it has a new

@@ -44,8 +44,8 @@ fn a_clone_goes_on_the_same() {
 fn events_are_in_order_and_caused_by_earlier_ones() {
     let lab = eventful(5);
     let mut before = Micros::ZERO;
-    for (place, event) in lab.events.iter().enumerate() {
-        assert_eq!(event.seq, place as u64);
+    for (position, event) in lab.events.iter().enumerate() {
+        assert_eq!(event.seq, position as u64);
         assert!(event.at >= before);
         before = event.at;
         assert!(event.cause.is_none_or(|cause| cause < event.seq));

@@ -231,8 +231,8 @@ fn every_branch_is_what_its_journal_makes() {
                     let others: Vec<BranchId> = branches.others().map(|(branch, _)| branch.id).collect();
                     if !others.is_empty() {
                         let id = others[rng.below(others.len() as u64) as usize];
-                        let place = if rng.chance(0.5) { Place::Now } else { Place::End };
-                        branches.switch(id, place, &mut events);
+                        let moment = if rng.chance(0.5) { Place::Now } else { Place::End };
+                        branches.switch(id, moment, &mut events);
                     }
                 }
             }

@@ -108,14 +108,14 @@ fn a_configuration_names_its_servers_and_its_entry() {
 }
 
 #[test]
-fn what_happens_to_a_log_is_told_with_indexes_and_terms() {
+fn what_happens_to_a_log_is_reported_with_indexes_and_terms() {
     let entries = vec![
         entry(5, 7, Payload::Noop),
         entry(5, 8, Payload::Command(set(3).encode())),
         entry(5, 9, Payload::Command(vec![255].into())),
         entry(5, 10, Payload::Configuration(Arc::new(joint()))),
     ];
-    let told = [
+    let expected = [
         r#"{"index":7,"term":5,"kind":"noop"}"#.to_owned(),
         r#"{"index":8,"term":5,"kind":"command","command":{"client":"c1","request":3,"op":"set","key":"k","value":"v"}}"#
             .to_owned(),
@@ -124,7 +124,7 @@ fn what_happens_to_a_log_is_told_with_indexes_and_terms() {
     ];
     assert_eq!(
         on_node(EventKind::Append { entries: entries.into() }),
-        format!(r#"append,"entries":[{}]}}"#, told.join(","))
+        format!(r#"append,"entries":[{}]}}"#, expected.join(","))
     );
     let snapshot = |origin| on_node(EventKind::Snapshot { last_included: EntryId::new(4, 6), origin });
     check([
@@ -187,7 +187,7 @@ fn a_process_that_ends_and_starts_tells_what_its_disk_holds() {
 
 #[test]
 fn messages_between_servers_have_the_names_of_the_paper() {
-    let told = |body| {
+    let json_of = |body| {
         let message = Message { from: NodeId(0), to: NodeId(1), term: Term(4), body };
         let payload = Arc::new(NetworkPayload::Peer(message));
         let line =
@@ -205,7 +205,7 @@ fn messages_between_servers_have_the_names_of_the_paper() {
         round: 2,
     };
     let append_reply = |forgetful, outcome| {
-        told(Body::AppendEntriesReply(AppendEntriesReply { round: 2, forgetful, outcome }))
+        json_of(Body::AppendEntriesReply(AppendEntriesReply { round: 2, forgetful, outcome }))
     };
     let failure = |conflict_term| AppendOutcome::Failure {
         prev_log_index: Index(9),
@@ -225,23 +225,23 @@ fn messages_between_servers_have_the_names_of_the_paper() {
     let read = ReadId(3);
     check([
         (
-            told(Body::RequestVote(vote)),
+            json_of(Body::RequestVote(vote)),
             r#""request-vote","msg_term":4,"campaign_term":5,"last_log_index":9,"last_log_term":3,"leadership_transfer":true}"#,
         ),
         (
-            told(Body::PreVote(vote)),
+            json_of(Body::PreVote(vote)),
             r#""pre-vote","msg_term":4,"campaign_term":5,"last_log_index":9,"last_log_term":3,"leadership_transfer":true}"#,
         ),
         (
-            told(Body::RequestVoteReply(vote_reply)),
+            json_of(Body::RequestVoteReply(vote_reply)),
             r#""request-vote-reply","msg_term":4,"campaign_term":5,"vote_granted":true}"#,
         ),
         (
-            told(Body::PreVoteReply(vote_reply)),
+            json_of(Body::PreVoteReply(vote_reply)),
             r#""pre-vote-reply","msg_term":4,"campaign_term":5,"vote_granted":true}"#,
         ),
         (
-            told(Body::AppendEntries(append)),
+            json_of(Body::AppendEntries(append)),
             r#""append-entries","msg_term":4,"prev_log_index":9,"prev_log_term":3,"entries":[{"index":10,"term":4,"kind":"noop"}],"leader_commit":8,"round":2}"#,
         ),
         (
@@ -257,21 +257,21 @@ fn messages_between_servers_have_the_names_of_the_paper() {
             r#""append-entries-reply","msg_term":4,"success":false,"prev_log_index":9,"conflict_index":6,"conflict_term":null,"round":2,"forgetful":false}"#,
         ),
         (
-            told(Body::InstallSnapshot(install)),
+            json_of(Body::InstallSnapshot(install)),
             r#""install-snapshot","msg_term":4,"last_included_index":9,"last_included_term":3,"offset":100,"data_bytes":20,"done":true,"round":2}"#,
         ),
         (
-            told(Body::InstallSnapshotReply(install_reply)),
+            json_of(Body::InstallSnapshotReply(install_reply)),
             r#""install-snapshot-reply","msg_term":4,"match_index":9,"next_offset":120,"round":2,"forgetful":false}"#,
         ),
-        (told(Body::TimeoutNow), r#""timeout-now","msg_term":4}"#),
-        (told(Body::ReadIndex(ReadIndex { read })), r#""read-index","msg_term":4,"read":3}"#),
+        (json_of(Body::TimeoutNow), r#""timeout-now","msg_term":4}"#),
+        (json_of(Body::ReadIndex(ReadIndex { read })), r#""read-index","msg_term":4,"read":3}"#),
         (
-            told(Body::ReadIndexReply(ReadIndexReply { read, read_index: Some(Index(8)) })),
+            json_of(Body::ReadIndexReply(ReadIndexReply { read, read_index: Some(Index(8)) })),
             r#""read-index-reply","msg_term":4,"read":3,"read_index":8}"#,
         ),
         (
-            told(Body::ReadIndexReply(ReadIndexReply { read, read_index: None })),
+            json_of(Body::ReadIndexReply(ReadIndexReply { read, read_index: None })),
             r#""read-index-reply","msg_term":4,"read":3,"read_index":null}"#,
         ),
     ]);
