@@ -104,5 +104,6 @@
 pub use mini_raft_course::{counterexample, lesson, odds};
 pub use mini_raft_protocol::{self as raft, rng, time};
 pub use mini_raft_sim::{
-    check, judge, kv, metrics, play, replay, run, scenario, sim, swarm, text, timeline, trace,
+    check, checked_run as run, cluster as sim, judge, kv, metrics, scenario, scenario_runner as play, swarm,
+    text, timeline, trace, trace_reader as replay,
 };

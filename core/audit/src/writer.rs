@@ -9,11 +9,11 @@ use std::sync::Arc;
 
 use mini_raft_protocol::time::Micros;
 use mini_raft_protocol::{AppendOutcome, Body, Entry, Message, NodeId, Payload};
+use mini_raft_sim::cluster::event::{ClientAnswer, Endpoint, NetworkPayload};
+use mini_raft_sim::cluster::{Command, Event, EventKind, Target};
 use mini_raft_sim::kv::{ClientId, KvCommand, Op, Outcome};
-use mini_raft_sim::play::play;
 use mini_raft_sim::scenario::Scenario;
-use mini_raft_sim::sim::event::{ClientAnswer, Endpoint, NetworkPayload};
-use mini_raft_sim::sim::{Command, Event, EventKind, Target};
+use mini_raft_sim::scenario_runner::play;
 
 /// Writes the events of a simulated run as a message log.
 #[derive(Debug, Default)]

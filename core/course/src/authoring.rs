@@ -4,10 +4,10 @@ use std::collections::BTreeMap;
 
 use mini_raft_protocol::NodeId;
 use mini_raft_protocol::time::Micros;
+use mini_raft_sim::checked_run::Run;
+use mini_raft_sim::cluster::{Command, Target};
 use mini_raft_sim::kv::Op;
-use mini_raft_sim::run::Run;
 use mini_raft_sim::scenario::{Check, EntryIs, LeaderIs, Mistake, Scenario, Step};
-use mini_raft_sim::sim::{Command, Target};
 use mini_raft_sim::timeline::Timeline;
 use serde::{Deserialize, Serialize};
 

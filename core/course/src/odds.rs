@@ -5,8 +5,8 @@
 
 use mini_raft_protocol::time::Micros;
 use mini_raft_protocol::{Fact, Index, Term};
-use mini_raft_sim::run::Run;
-use mini_raft_sim::sim::{Command, Event, EventKind, Status, World};
+use mini_raft_sim::checked_run::Run;
+use mini_raft_sim::cluster::{Command, Event, EventKind, Status, World};
 
 /// A moment of a run, and what its futures are examined for.
 #[derive(Clone, Debug)]
@@ -146,8 +146,8 @@ fn may_change_leader(event: &Event) -> bool {
 mod tests {
     use super::*;
     use mini_raft_protocol::NodeId;
+    use mini_raft_sim::cluster::{Setup, Target};
     use mini_raft_sim::scenario::builtin;
-    use mini_raft_sim::sim::{Setup, Target};
     use mini_raft_sim::timeline::{Branches, Timeline};
 
     const SPAN: Micros = Micros::from_millis(3_000);

@@ -6,10 +6,10 @@
 
 use mini_raft_protocol::NodeId;
 use mini_raft_protocol::time::Micros;
+use mini_raft_sim::checked_run::Run;
+use mini_raft_sim::cluster::{ClientSetup, Command, Machine, Mix, Setup, Target, World};
 use mini_raft_sim::kv::ClientId;
-use mini_raft_sim::run::Run;
 use mini_raft_sim::scenario::{Scenario, Step};
-use mini_raft_sim::sim::{ClientSetup, Command, Machine, Mix, Setup, Target, World};
 use mini_raft_sim::swarm;
 
 use crate::lesson::guide::Guide;

@@ -8,12 +8,12 @@ use std::ops::ControlFlow;
 use mini_raft_protocol::rng::Rng;
 use mini_raft_protocol::time::Micros;
 use mini_raft_protocol::{Body, EntryId, Message, Node, NodeId, RoleName, Rule, Switchable};
+use mini_raft_sim::checked_run::Run;
+use mini_raft_sim::cluster::command::MessageFilter;
+use mini_raft_sim::cluster::event::MessageKind;
+use mini_raft_sim::cluster::{Command, Event, Machine, Setup, Target};
 use mini_raft_sim::kv::{ClientId, Op};
-use mini_raft_sim::run::Run;
 use mini_raft_sim::scenario::{Scenario, Step};
-use mini_raft_sim::sim::command::MessageFilter;
-use mini_raft_sim::sim::event::MessageKind;
-use mini_raft_sim::sim::{Command, Event, Machine, Setup, Target};
 
 use crate::decision::situation::Situation;
 use crate::decision::{Case, Consequence, Content};

@@ -2,11 +2,11 @@
 
 use mini_raft_protocol::time::Micros;
 use mini_raft_protocol::{EntryId, NodeId, RoleName};
-use mini_raft_sim::run::Run;
+use mini_raft_sim::checked_run::Run;
+use mini_raft_sim::cluster::command::MessageFilter;
+use mini_raft_sim::cluster::event::MessageKind;
+use mini_raft_sim::cluster::{Command, Event, Machine, NetworkPayload, Status, Target};
 use mini_raft_sim::scenario::Step;
-use mini_raft_sim::sim::command::MessageFilter;
-use mini_raft_sim::sim::event::MessageKind;
-use mini_raft_sim::sim::{Command, Event, Machine, NetworkPayload, Status, Target};
 
 use crate::what_if::logs::log_of;
 
@@ -121,7 +121,7 @@ impl Trial {
 
 #[cfg(test)]
 mod tests {
-    use mini_raft_sim::sim::Setup;
+    use mini_raft_sim::cluster::Setup;
 
     use super::*;
 

@@ -11,9 +11,9 @@ use mini_raft_course::syllabus::{Syllabus, Unit};
 use mini_raft_course::what_if::logs::log_of;
 use mini_raft_protocol::time::Micros;
 use mini_raft_protocol::{Entry, EntryId, Fact, Index, NodeId, RoleName, Rule, Term};
-use mini_raft_sim::run::Run;
+use mini_raft_sim::checked_run::Run;
+use mini_raft_sim::cluster::{Command, Event, EventKind, Machine};
 use mini_raft_sim::scenario::{Scenario, Step};
-use mini_raft_sim::sim::{Command, Event, EventKind, Machine};
 
 static CASES: LazyLock<Vec<(u64, Lesson, Case)>> = LazyLock::new(|| {
     #[allow(clippy::disallowed_methods, reason = "it changes how many cases are tested, and none of them")]

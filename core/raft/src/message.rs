@@ -1,7 +1,7 @@
 //! Messages between servers: the RPCs of the paper as one-way messages, requests and replies alike.
 //!
 //! The fields define the format of messages, as JSON and as compact bytes. So a change of a field needs a new version
-//! of that format. `core/sim/src/sim/event_json/message.rs` has the names of the fields in traces, and
+//! of that format. `core/sim/src/cluster/event_json/message.rs` has the names of the fields in traces, and
 //! `core/sim/src/scenario/event_like.rs` lists those that a check may name.
 
 use std::sync::Arc;

@@ -6,8 +6,8 @@ use std::sync::Arc;
 use mini_raft_protocol::time::Micros;
 use mini_raft_protocol::{Fact, Index, RoleName};
 
+use crate::cluster::event::{Event, EventKind, NetworkPayload};
 use crate::kv::ClientId;
-use crate::sim::event::{Event, EventKind, NetworkPayload};
 
 /// The length of the window in seconds, including the current one.
 pub const WINDOW_SECONDS: u64 = 60;
@@ -288,8 +288,8 @@ fn end_of(step: u32) -> u64 {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::cluster::event::{ClientError, DropReason, Endpoint};
     use crate::kv::{Op, Outcome};
-    use crate::sim::event::{ClientError, DropReason, Endpoint};
     use mini_raft_protocol::{Body, Message, NodeId, RoleReason, Term};
 
     #[derive(Default)]

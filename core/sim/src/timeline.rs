@@ -13,9 +13,9 @@ use std::sync::Arc;
 
 pub use self::branches::{Branch, BranchId, Branches, Origin, Parting, Place, parting};
 
-use crate::run::{Deed, Run};
+use crate::checked_run::{Deed, Run};
+use crate::cluster::{Command, Event, Record, Setup};
 use crate::scenario::Check;
-use crate::sim::{Command, Event, Record, Setup};
 use mini_raft_protocol::time::Micros;
 
 /// Number of events between two checkpoints. A move into the recent past replays at most as many, and a step back

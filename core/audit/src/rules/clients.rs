@@ -6,9 +6,9 @@ use std::sync::Arc;
 use mini_raft_protocol::Term;
 use mini_raft_protocol::time::Micros;
 use mini_raft_sim::check::{Checks, Property};
+use mini_raft_sim::cluster::Setup;
+use mini_raft_sim::cluster::event::{ClientError, Event, EventKind};
 use mini_raft_sim::kv::{ClientId, Op, Outcome};
-use mini_raft_sim::sim::Setup;
-use mini_raft_sim::sim::event::{ClientError, Event, EventKind};
 
 use super::catalog::{ANSWER_OF_ANOTHER_REQUEST, NOT_LINEARIZABLE};
 use super::gap::Gap;

@@ -5,8 +5,8 @@ use std::collections::BTreeMap;
 use mini_raft_course::counterexample::{Aim, stored};
 use mini_raft_protocol::Rule;
 use mini_raft_protocol::rng::Rng;
-use mini_raft_sim::play::play;
 use mini_raft_sim::scenario::{self, Scenario};
+use mini_raft_sim::scenario_runner::play;
 use mini_raft_sim::swarm::{draw, draw_without};
 
 use super::{MANUAL, audit};

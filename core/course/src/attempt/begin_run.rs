@@ -1,10 +1,10 @@
 //! Begins the run that the current page needs, as if the pages before it had been done.
 
 use mini_raft_protocol::time::Micros;
+use mini_raft_sim::checked_run::Run;
+use mini_raft_sim::cluster::{Event, Setup};
 use mini_raft_sim::judge::{Judge, Standing};
-use mini_raft_sim::run::Run;
 use mini_raft_sim::scenario::{Check, Scenario, Step, limits};
-use mini_raft_sim::sim::{Event, Setup};
 use mini_raft_sim::timeline::Timeline;
 use serde::{Deserialize, Serialize};
 

@@ -3,9 +3,9 @@
 use std::collections::VecDeque;
 
 use mini_raft_protocol::time::Micros;
-use mini_raft_sim::run::Run;
+use mini_raft_sim::checked_run::Run;
+use mini_raft_sim::cluster::Command;
 use mini_raft_sim::scenario::Step;
-use mini_raft_sim::sim::Command;
 
 use super::pace::Pace;
 use super::{Attempt, Page};

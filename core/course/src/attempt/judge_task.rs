@@ -1,9 +1,9 @@
 //! Judges whether the student has solved the task or done the card, and which commands a task forbids.
 
 use mini_raft_protocol::time::Micros;
+use mini_raft_sim::checked_run::Run;
+use mini_raft_sim::cluster::Command;
 use mini_raft_sim::judge::Standing;
-use mini_raft_sim::run::Run;
-use mini_raft_sim::sim::Command;
 
 use super::begin_run::{RunOf, judged_pages};
 use super::{Attempt, Page};

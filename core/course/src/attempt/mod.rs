@@ -9,8 +9,8 @@ mod pages;
 mod tests;
 
 use mini_raft_protocol::time::Micros;
+use mini_raft_sim::checked_run::Run;
 use mini_raft_sim::judge::Standing;
-use mini_raft_sim::run::Run;
 use serde::{Deserialize, Serialize};
 
 pub use self::begin_run::NewRun;

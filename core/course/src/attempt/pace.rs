@@ -2,9 +2,9 @@
 
 use mini_raft_protocol::Body;
 use mini_raft_protocol::time::Micros;
-use mini_raft_sim::run::Run;
+use mini_raft_sim::checked_run::Run;
+use mini_raft_sim::cluster::{NetworkPayload, World};
 use mini_raft_sim::scenario::Step;
-use mini_raft_sim::sim::{NetworkPayload, World};
 
 /// The speed at which a message takes about a second, in simulated seconds for each real second.
 const WATCHING_SPEED: f64 = 1.0 / 70.0;

@@ -1,7 +1,7 @@
 //! Goes through the lessons of the course as a student would.
 
 use mini_raft_protocol::NodeId;
-use mini_raft_sim::sim::Command;
+use mini_raft_sim::cluster::Command;
 use mini_raft_sim::timeline::Timeline;
 
 use super::*;

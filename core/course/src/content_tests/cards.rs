@@ -2,8 +2,8 @@
 
 use mini_raft_protocol::time::Micros;
 use mini_raft_protocol::{EntryId, Index, Node, NodeId, RoleName, Switchable};
+use mini_raft_sim::cluster::{Machine, World};
 use mini_raft_sim::judge::Standing;
-use mini_raft_sim::sim::{Machine, World};
 
 use super::{lesson, lessons, steps};
 use crate::lesson::RightAnswer;

@@ -2,10 +2,10 @@
 
 use std::collections::BTreeSet;
 
+use mini_raft_sim::cluster::{Command, Target};
 use mini_raft_sim::judge::Judge;
-use mini_raft_sim::reader::Action;
 use mini_raft_sim::scenario::Step;
-use mini_raft_sim::sim::{Command, Target};
+use mini_raft_sim::scenario_reader::Action;
 
 use super::lessons;
 use crate::attempt::{Page, pages};

@@ -1,9 +1,9 @@
 //! The solutions of a task achieve it, and other attempts do not.
 
+use mini_raft_sim::checked_run::Run;
+use mini_raft_sim::cluster::Command;
 use mini_raft_sim::judge::Standing;
-use mini_raft_sim::run::Run;
 use mini_raft_sim::scenario::Step;
-use mini_raft_sim::sim::Command;
 
 use super::{lesson, lessons, steps};
 use crate::lesson::{Lesson, Task};

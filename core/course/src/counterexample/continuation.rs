@@ -6,9 +6,9 @@
 use mini_raft_protocol::NodeId;
 use mini_raft_protocol::rng::Rng;
 use mini_raft_protocol::time::Micros;
+use mini_raft_sim::cluster::{Command, Target};
 use mini_raft_sim::kv::{ClientId, Op};
 use mini_raft_sim::scenario::{Scenario, Step};
-use mini_raft_sim::sim::{Command, Target};
 
 /// The greatest pauses between two moves, in microseconds: none, a sync, a round trip, an election.
 const PAUSES_US: [u64; 5] = [0, 1_000, 10_000, 50_000, 400_000];

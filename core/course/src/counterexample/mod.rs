@@ -14,10 +14,10 @@ pub use stored::{name, stored};
 use mini_raft_protocol::time::Micros;
 use mini_raft_protocol::{AppendOutcome, Body, Fact, RoleName, VoteRefusal};
 use mini_raft_sim::check::Property;
-use mini_raft_sim::run::Run;
+use mini_raft_sim::checked_run::Run;
+use mini_raft_sim::cluster::event::NetworkPayload;
+use mini_raft_sim::cluster::{Event, EventKind, Setup};
 use mini_raft_sim::scenario::{Check, Scenario};
-use mini_raft_sim::sim::event::NetworkPayload;
-use mini_raft_sim::sim::{Event, EventKind, Setup};
 use mini_raft_sim::swarm::{Exercise, Wrong, examine};
 
 /// The properties whose violation somebody sees: state machines differ, or a client was told something false.

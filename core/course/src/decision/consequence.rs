@@ -7,9 +7,9 @@ use std::collections::BTreeMap;
 
 use mini_raft_protocol::time::Micros;
 use mini_raft_protocol::{Entry, Fact, Index, Node, NodeId, Payload, RoleName, Rule, Switchable, Term};
-use mini_raft_sim::run::Run;
+use mini_raft_sim::checked_run::Run;
+use mini_raft_sim::cluster::{Command, Event, EventKind, Machine, Target, World};
 use mini_raft_sim::scenario::{Scenario, Step};
-use mini_raft_sim::sim::{Command, Event, EventKind, Machine, Target, World};
 
 use super::{Case, Content, Decision};
 use crate::trial::Trial;

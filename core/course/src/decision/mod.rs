@@ -11,8 +11,8 @@ use mini_raft_protocol::{
     AppendEntriesReply, AppendOutcome, Body, EntryId, Fact, Index, Input, Message, Node, NodeId, Output,
     Payload, RoleName, Switchable, Term, VoteRefusal,
 };
-use mini_raft_sim::run::Run;
-use mini_raft_sim::sim::{Event, EventKind, Flight, NetworkPayload, World};
+use mini_raft_sim::checked_run::Run;
+use mini_raft_sim::cluster::{Event, EventKind, Flight, NetworkPayload, World};
 
 pub use self::consequence::{Consequence, Harm};
 

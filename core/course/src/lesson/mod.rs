@@ -29,11 +29,11 @@ pub use crate::decision::Decision;
 
 use mini_raft_protocol::NodeId;
 use mini_raft_protocol::time::Micros;
+use mini_raft_sim::checked_run::Run;
+use mini_raft_sim::cluster::{Command, Event};
 use mini_raft_sim::judge::Standing;
-use mini_raft_sim::reader::Action;
-use mini_raft_sim::run::Run;
 use mini_raft_sim::scenario::{Check, EventLike, Mistakes, Scenario, Step};
-use mini_raft_sim::sim::{Command, Event};
+use mini_raft_sim::scenario_reader::Action;
 use mini_raft_sim::timeline::Timeline;
 
 /// A lesson.

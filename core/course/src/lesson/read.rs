@@ -2,8 +2,8 @@
 
 use mini_raft_protocol::NodeId;
 use mini_raft_protocol::time::Micros;
-use mini_raft_sim::reader::{self, Action, Bounds, Field, Object, condition, steps};
 use mini_raft_sim::scenario::{self, EventLike, Mistakes, limits};
+use mini_raft_sim::scenario_reader::{self, Action, Bounds, Field, Object, condition, steps};
 
 use super::guide::{CardPage, Guide, Introduced};
 use super::read_guide::{guide, hidden, introduced};
@@ -27,12 +27,12 @@ const LOG: usize = 12;
 
 /// See [`Lesson::from_json`].
 pub(super) fn lesson(text: &str) -> Result<Lesson, Mistakes> {
-    reader::file(&reader::parse(text)?, Lesson::VERSION, whole)
+    scenario_reader::file(&scenario_reader::parse(text)?, Lesson::VERSION, whole)
 }
 
 /// See [`Sheet::from_json`].
 pub(super) fn sheet(text: &str) -> Result<Sheet, Mistakes> {
-    reader::file(&reader::parse(text)?, Lesson::VERSION, read_sheet)
+    scenario_reader::file(&scenario_reader::parse(text)?, Lesson::VERSION, read_sheet)
 }
 
 fn read_sheet(object: &Object<'_>) -> Option<Sheet> {
@@ -88,7 +88,7 @@ pub(super) fn start(object: &Object<'_>) -> Option<StartingPoint> {
         let names = scenario::library().iter().map(|builtin| (builtin.stem, builtin));
         field.choice("scenario", names)?.scenario()
     } else {
-        match reader::of_value(field.value) {
+        match scenario_reader::of_value(field.value) {
             Ok(scenario) => scenario,
             Err(inner) => {
                 for mistake in inner.0 {

@@ -1,7 +1,7 @@
 //! From the JSON of the cards to their pages.
 
 use mini_raft_protocol::Index;
-use mini_raft_sim::reader::{Bounds, Field, Object, condition, steps};
+use mini_raft_sim::scenario_reader::{Bounds, Field, Object, condition, steps};
 
 use super::guide::{CardPage, Guide, Introduced, Scene, Select};
 use super::read::{bounds, node, sentence, start};

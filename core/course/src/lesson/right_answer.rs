@@ -3,9 +3,9 @@
 use std::collections::BTreeSet;
 
 use mini_raft_protocol::{EntryId, Log, NodeId};
+use mini_raft_sim::checked_run::Run;
+use mini_raft_sim::cluster::{Event, EventKind, Machine};
 use mini_raft_sim::judge::is_like;
-use mini_raft_sim::run::Run;
-use mini_raft_sim::sim::{Event, EventKind, Machine};
 
 use super::simulate_answer::could_win;
 use super::{Choice, Decision, Lesson, Mark, Question};

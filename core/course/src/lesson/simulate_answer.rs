@@ -2,9 +2,9 @@
 //! student why an answer is right or wrong.
 
 use mini_raft_protocol::{EntryId, Index, NodeId, Term};
-use mini_raft_sim::run::Run;
+use mini_raft_sim::checked_run::Run;
+use mini_raft_sim::cluster::{Command, Machine, Target, World};
 use mini_raft_sim::scenario::Step;
-use mini_raft_sim::sim::{Command, Machine, Target, World};
 
 use super::{Lesson, Question};
 use crate::trial::Trial;

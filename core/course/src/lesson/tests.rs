@@ -63,7 +63,7 @@ fn a_task_may_forbid_an_act() {
         1,
     );
     let task = &Lesson::from_json(&lesson).expect("it is right").tasks[0];
-    let node = mini_raft_sim::sim::Target::Leader;
+    let node = mini_raft_sim::cluster::Target::Leader;
     assert_eq!(task.forbids(&Command::Crash { node }), Some("Nobody may fall."));
     assert_eq!(task.forbids(&Command::Restart { node }), None);
 }

@@ -1,7 +1,7 @@
 //! Finds the mistakes of a lesson that show only when it is played.
 
 use mini_raft_protocol::time::Micros;
-use mini_raft_sim::run::Run;
+use mini_raft_sim::checked_run::Run;
 use mini_raft_sim::scenario::{Check, Mistakes, Step};
 
 use super::{Lesson, Question, StartingPoint};

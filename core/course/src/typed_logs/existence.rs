@@ -1,7 +1,7 @@
 //! Answers whether logs can exist: first by the plain rules, then by a search for their history.
 
 use mini_raft_protocol::{Index, NodeId, Term};
-use mini_raft_sim::sim::{Initial, InitialError};
+use mini_raft_sim::cluster::{Initial, InitialError};
 
 use super::search::{Failure, LostElection, Overwritten, search};
 use super::{History, SERVERS_MAX, TypedLogs, majority};

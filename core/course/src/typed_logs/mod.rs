@@ -19,8 +19,8 @@ use std::fmt;
 
 use mini_raft_protocol::time::Micros;
 use mini_raft_protocol::{EntryId, NodeId, Term};
+use mini_raft_sim::cluster::{Command, Initial, Setup};
 use mini_raft_sim::scenario::{Scenario, Step, limits};
-use mini_raft_sim::sim::{Command, Initial, Setup};
 
 pub use self::existence::{BrokenRule, Existence};
 pub use self::history::{Election, History};

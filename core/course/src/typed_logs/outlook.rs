@@ -2,7 +2,7 @@
 //! both for a world that begins with these logs.
 
 use mini_raft_protocol::{EntryId, NodeId};
-use mini_raft_sim::sim::World;
+use mini_raft_sim::cluster::World;
 
 use super::{TypedLogs, last, majority};
 use crate::what_if::ballot::{Ballot, ballot};

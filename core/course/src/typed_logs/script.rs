@@ -6,10 +6,10 @@
 
 use mini_raft_protocol::time::Micros;
 use mini_raft_protocol::{NodeId, RoleName};
+use mini_raft_sim::cluster::command::{LinkTargets, TimerMove};
+use mini_raft_sim::cluster::{Command, DiskSetup, Machine, NetworkSetup, NodeSetup, Setup, World};
 use mini_raft_sim::kv::{ClientId, Op};
 use mini_raft_sim::scenario::{KeyMoment, Scenario, Step, limits};
-use mini_raft_sim::sim::command::{LinkTargets, TimerMove};
-use mini_raft_sim::sim::{Command, DiskSetup, Machine, NetworkSetup, NodeSetup, Setup, World};
 
 use super::{Election, History, majority};
 use crate::what_if::logs::log_of;

@@ -9,7 +9,7 @@ use mini_raft_protocol::{
     Body, Fact, Input, Message, Node, NodeId, RequestVote, RoleName, Rule, Rules, Switchable, Term,
     VoteRefusal,
 };
-use mini_raft_sim::sim::{Machine, Status, World};
+use mini_raft_sim::cluster::{Machine, Status, World};
 
 /// The result of a node's candidacy, if it requested votes now and nothing else changed.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -1,7 +1,7 @@
 //! The logs of a world, and what is committed in them.
 
 use mini_raft_protocol::{EntryId, Index, Log, Node, Switchable};
-use mini_raft_sim::sim::{Machine, World};
+use mini_raft_sim::cluster::{Machine, World};
 
 /// Returns the log in memory, or the log on disk if the machine has crashed.
 pub fn log_of(machine: &Machine) -> &Log {

@@ -25,7 +25,7 @@
 use mini_raft_protocol::{
     Body, Configuration, EntryId, Index, Log, Message, Node, NodeId, RoleName, Switchable, Term,
 };
-use mini_raft_sim::sim::{Machine, NetworkPayload, World};
+use mini_raft_sim::cluster::{Machine, NetworkPayload, World};
 
 use super::logs::{committed_up_to, log_of, running};
 

@@ -9,7 +9,7 @@ use super::predecessors::Predecessors;
 use super::property::Property;
 use super::report::EventViolations;
 use super::server::{KnownServer, KnownServers};
-use crate::sim::event::{Event, EventKind, SnapshotOrigin};
+use crate::cluster::event::{Event, EventKind, SnapshotOrigin};
 
 /// The entries that leaders have committed.
 ///

@@ -10,7 +10,7 @@ use super::predecessors::Predecessors;
 use super::property::Property;
 use super::report::EventViolations;
 use super::server::{KnownServer, KnownServers};
-use crate::sim::event::{Endpoint, Event, EventKind, NetworkPayload};
+use crate::cluster::event::{Endpoint, Event, EventKind, NetworkPayload};
 
 /// The known state of each server's disk, besides the end of its log.
 #[derive(Clone, Debug, Default)]

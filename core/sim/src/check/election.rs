@@ -6,7 +6,7 @@ use mini_raft_protocol::{Body, Fact, HardState, NodeId, RoleName, Term};
 
 use super::property::Property;
 use super::report::EventViolations;
-use crate::sim::event::{Endpoint, Event, EventKind, NetworkPayload};
+use crate::cluster::event::{Endpoint, Event, EventKind, NetworkPayload};
 
 /// The leaders and votes of each term, and the term of each server.
 ///

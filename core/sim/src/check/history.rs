@@ -9,11 +9,11 @@ use mini_raft_protocol::{
 };
 
 use super::Checks;
-use crate::kv::{ClientId, KvCommand, KvMachine, Op, Outcome};
-use crate::sim::event::{
+use crate::cluster::event::{
     ClientAnswer, ClientError, Endpoint, Event, EventKind, NetworkPayload, SnapshotOrigin,
 };
-use crate::sim::{Initial, Setup};
+use crate::cluster::{Initial, Setup};
+use crate::kv::{ClientId, KvCommand, KvMachine, Op, Outcome};
 
 /// A run of three servers. Each method passes one event to the checks.
 ///

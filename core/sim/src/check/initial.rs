@@ -8,7 +8,7 @@ use mini_raft_protocol::{EntryId, Fact, NodeId, RoleName, Term};
 
 use super::property::Property;
 use super::report::EventViolations;
-use crate::sim::{Event, EventKind, Initial, InitialDisk, Setup};
+use crate::cluster::{Event, EventKind, Initial, InitialDisk, Setup};
 
 /// The elections that must have come before the given entries.
 #[derive(Clone, Debug, Default)]

@@ -6,7 +6,7 @@ use super::predecessors::{Mismatch, Predecessors};
 use super::property::Property;
 use super::report::EventViolations;
 use super::server::{KnownServer, KnownServers};
-use crate::sim::event::{Event, EventKind, SnapshotOrigin};
+use crate::cluster::event::{Event, EventKind, SnapshotOrigin};
 
 /// Checks a change of a log, and records new entries.
 pub(super) fn observe(

@@ -35,8 +35,8 @@ use std::collections::BTreeSet;
 pub use property::Property;
 pub use report::PropertyStatus;
 
-use crate::sim::event::{Event, EventKind, Violation};
-use crate::sim::setup::{LOG_ENTRIES_MAX, Setup};
+use crate::cluster::event::{Event, EventKind, Violation};
+use crate::cluster::setup::{LOG_ENTRIES_MAX, Setup};
 use mini_raft_protocol::{Configuration, Index};
 
 use commit::Commits;

@@ -3,7 +3,7 @@
 use mini_raft_protocol::{Index, NodeId};
 
 use super::property::Property;
-use crate::sim::event::Violation;
+use crate::cluster::event::Violation;
 
 /// The number of violations of a property, and the first one.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]

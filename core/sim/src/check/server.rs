@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use mini_raft_protocol::{Configuration, Entry, EntryId, Fact, Index, NodeId, RoleName, Term};
 
 use super::predecessors::Predecessors;
-use crate::sim::event::{Event, EventKind, SnapshotOrigin};
+use crate::cluster::event::{Event, EventKind, SnapshotOrigin};
 
 /// The known state of all servers.
 #[derive(Clone, Debug)]

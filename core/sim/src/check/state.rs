@@ -8,8 +8,8 @@ use super::predecessors::content;
 use super::property::Property;
 use super::report::EventViolations;
 use super::sequence::Sequence;
+use crate::cluster::event::{ClientAnswer, Event, EventKind, NetworkPayload};
 use crate::kv::{ClientId, KvCommand, KvMachine, Outcome};
-use crate::sim::event::{ClientAnswer, Event, EventKind, NetworkPayload};
 
 /// The first server to apply an index defines the expected entry and its outcome there. A separate state machine
 /// recognizes retried requests, and knows their first outcome.
@@ -256,8 +256,8 @@ fn compare(
 #[cfg(test)]
 mod tests {
     use super::super::history::{History, append};
+    use crate::cluster::EventKind;
     use crate::kv::{ClientId, KvCommand, Op, Outcome};
-    use crate::sim::EventKind;
     use mini_raft_protocol::{Configuration, Entry, Index, Payload, Term};
 
     fn swap(request: u64, expected: Option<&str>, value: &str) -> KvCommand {

@@ -1,8 +1,8 @@
 //! Decides whether a condition of a scenario or a lesson has become true in a run.
 //!
 //! A [`Judge`] watches a run from its start for one [`Check`]. Its state is small, and depends only on the run. So
-//! [`Run`](crate::run::Run) can keep its judges in its checkpoints, and they are right after every move in time and in
-//! every branch.
+//! [`Run`](crate::checked_run::Run) can keep its judges in its checkpoints, and they are right after every move in time
+//! and in every branch.
 //!
 //! Between two steps of a run, only the time changes. So a judge looks at the world before and after each step, and its
 //! verdict does not depend on how often a caller asks for it.
@@ -17,8 +17,8 @@ use std::sync::Arc;
 pub use part::is_like;
 use part::{CheckPart, Evidence};
 
+use crate::cluster::{Event, World};
 use crate::scenario::{Check, Unmet};
-use crate::sim::{Event, World};
 use mini_raft_protocol::time::Micros;
 
 /// Watches a run for one check.

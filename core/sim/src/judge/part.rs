@@ -3,8 +3,8 @@
 use mini_raft_protocol::Fact;
 use mini_raft_protocol::time::Micros;
 
+use crate::cluster::{Event, EventKind, World};
 use crate::scenario::{Check, EventLike, Unmet};
-use crate::sim::{Event, EventKind, World};
 use crate::trace;
 
 /// Everything that a judge can see at one moment of a run.

@@ -1,7 +1,7 @@
 //! Tests of the judge: each kind of check in small worlds, and that nothing but the run matters.
 
 use super::*;
-use crate::run::Run;
+use crate::checked_run::Run;
 use crate::scenario::Scenario;
 
 /// A run of three nodes with these steps, whose judge watches for the condition. node-0 leads from 10 ms on.

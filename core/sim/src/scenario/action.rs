@@ -1,7 +1,7 @@
 //! The actions of steps, with their names in the scenario format.
 
+use crate::cluster::Command;
 use crate::kv::Op;
-use crate::sim::Command;
 
 named_enum! {
 /// The action of a step: its field `do`.

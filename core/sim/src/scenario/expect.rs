@@ -5,9 +5,9 @@ use mini_raft_protocol::{Index, Log, Node, NodeId, Payload, RoleName, Switchable
 use serde::ser::{Serialize, SerializeMap, Serializer};
 
 use super::EventLike;
+use crate::cluster::{Machine, Status, Target, World};
 use crate::json::{Millis, some_millis};
 use crate::kv;
-use crate::sim::{Machine, Status, Target, World};
 use crate::text::Quoted;
 
 /// Conditions that must be true at one moment of a run.

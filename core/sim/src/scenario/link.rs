@@ -294,7 +294,7 @@ mod tests {
         scenario.until = limits::SPAN;
         let digits = (0..limits::STEPS as u64)
             .map(|number| number.wrapping_mul(0x9e37_79b9_7f4a_7c15) % 3_600_000_000);
-        let heal = || crate::sim::Command::Heal { link: None };
+        let heal = || crate::cluster::Command::Heal { link: None };
         scenario.steps =
             digits.map(|at| Step { at: mini_raft_protocol::time::Micros(at), command: heal() }).collect();
         let TooLong { letters } = to_link(&scenario).expect_err("it is too long");
@@ -307,7 +307,7 @@ mod tests {
         let mut scenario =
             Scenario::from_json(r#"{"version":1,"nodes":9,"until_ms":1000}"#).expect("it is right");
         let groups = (0..9).map(|id| vec![mini_raft_protocol::NodeId(id).into()]).collect::<Vec<_>>();
-        let part = || crate::sim::Command::Partition { groups: groups.clone() };
+        let part = || crate::cluster::Command::Partition { groups: groups.clone() };
         scenario.steps = (0..limits::STEPS)
             .map(|_| Step { at: mini_raft_protocol::time::Micros::ZERO, command: part() })
             .collect();

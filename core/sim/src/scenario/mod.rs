@@ -31,8 +31,8 @@ pub(crate) use read::of_value;
 use mini_raft_protocol::time::Micros;
 use serde::Serialize;
 
+use crate::cluster::{Command, Setup};
 use crate::json;
-use crate::sim::{Command, Setup};
 
 /// The description of a run: the initial world, the steps, and the expectations.
 ///
@@ -119,7 +119,7 @@ impl Scenario {
         (steps - self.steps.len(), expect - self.expect.len())
     }
 
-    /// Returns the steps as [`Run::new`](crate::run::Run::new) takes them.
+    /// Returns the steps as [`Run::new`](crate::checked_run::Run::new) takes them.
     pub fn moments(&self) -> Vec<(Micros, Command)> {
         self.steps.iter().map(|step| (step.at, step.command.clone())).collect()
     }

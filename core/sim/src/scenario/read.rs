@@ -7,8 +7,8 @@ use serde_json::Value;
 
 use super::fields::{self, Field, Mistakes, Object, quote};
 use super::{Action, KeyMoment, Scenario, limits, read_expect, read_initial, read_step};
+use crate::cluster::{ClientSetup, DiskSetup, Mix, NetworkSetup, NodeSetup, Setup};
 use crate::kv::ClientId;
-use crate::sim::{ClientSetup, DiskSetup, Mix, NetworkSetup, NodeSetup, Setup};
 
 /// The range of durations that may be 0.
 pub(crate) const ANY_SPAN: (Micros, Micros) = (Micros::ZERO, limits::SPAN);

@@ -7,7 +7,7 @@ use serde_json::Value;
 use super::fields::{Field, Object};
 use super::read::{ANY_SPAN, Bounds};
 use super::{Check, EntryIs, EventLike, Expect, LeaderIs, RunningAre, limits, read_step};
-use crate::sim::Target;
+use crate::cluster::Target;
 
 /// The properties that `violations` may list, with their names in traces.
 const PROPERTIES: [&str; 11] = [

@@ -4,7 +4,7 @@ use mini_raft_protocol::{Index, NodeId, Term};
 
 use super::fields::{Field, quote};
 use super::{Step, limits};
-use crate::sim::{Command, Initial, InitialDisk, InitialEntry, InitialError, Setup};
+use crate::cluster::{Command, Initial, InitialDisk, InitialEntry, InitialError, Setup};
 
 const NAMES: [&str; limits::NODES as usize] =
     ["node-0", "node-1", "node-2", "node-3", "node-4", "node-5", "node-6", "node-7", "node-8"];

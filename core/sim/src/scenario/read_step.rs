@@ -8,10 +8,10 @@ use mini_raft_protocol::time::Micros;
 use super::fields::{Field, Object, quote};
 use super::read::{ANY_SPAN, Bounds, PROBABILITY, client_id};
 use super::{Action, Step, limits};
+use crate::cluster::Target;
+use crate::cluster::command::{Command, LinkTargets, MessageFilter, NetworkChange, TimerMove};
+use crate::cluster::event::MessageKind;
 use crate::kv::Op;
-use crate::sim::Target;
-use crate::sim::command::{Command, LinkTargets, MessageFilter, NetworkChange, TimerMove};
-use crate::sim::event::MessageKind;
 
 /// The fields with settings of the network.
 const NETWORK_FIELDS: [&str; 3] = ["latency_ms", "loss", "duplicate"];

@@ -5,10 +5,10 @@ use mini_raft_protocol::{Index, NodeId, RoleName, Term};
 use proptest::prelude::*;
 
 use super::*;
+use crate::cluster::command::{LinkTargets, MessageFilter, NetworkChange, TimerMove};
+use crate::cluster::event::MessageKind;
+use crate::cluster::{ByteLimits, ClientSetup, DiskSetup, Mix, NetworkSetup, NodeSetup, Target};
 use crate::kv::{ClientId, Op};
-use crate::sim::command::{LinkTargets, MessageFilter, NetworkChange, TimerMove};
-use crate::sim::event::MessageKind;
-use crate::sim::{ByteLimits, ClientSetup, DiskSetup, Mix, NetworkSetup, NodeSetup, Target};
 
 fn target() -> impl Strategy<Value = Target> {
     prop_oneof![

@@ -4,8 +4,8 @@ use proptest::prelude::*;
 
 use super::strategies::{command, expectation, key_moments, setup, span, text};
 use super::*;
+use crate::cluster::{ClientSetup, Mix, Target};
 use crate::kv::ClientId;
-use crate::sim::{ClientSetup, Mix, Target};
 
 /// An example with most fields of the format.
 const EXAMPLE: &str = r#"{

@@ -4,11 +4,11 @@ use std::collections::BTreeMap;
 
 use mini_raft_protocol::{Fact, RoleName};
 
+use crate::cluster::command::NetworkChange;
+use crate::cluster::event::{ClientError, MessageKind, SnapshotOrigin};
+use crate::cluster::{Command, DropReason, Event, EventKind, Setup};
 use crate::kv::Outcome;
 use crate::scenario::Action;
-use crate::sim::command::NetworkChange;
-use crate::sim::event::{ClientError, MessageKind, SnapshotOrigin};
-use crate::sim::{Command, DropReason, Event, EventKind, Setup};
 
 /// Counts of events, by name.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]

@@ -6,9 +6,9 @@ use std::panic::{AssertUnwindSafe, catch_unwind};
 use mini_raft_protocol::time::Micros;
 
 use super::coverage::Exercise;
-use crate::run::Run;
+use crate::checked_run::Run;
+use crate::cluster::{Event, EventKind};
 use crate::scenario::{Check, LeaderIs, Scenario};
-use crate::sim::{Event, EventKind};
 
 /// Maximum number of steps and event queue items in a simulated second. A run with more is endless: servers answer each
 /// other for ever. Ordinary runs have a hundredth of it.

@@ -4,7 +4,7 @@ use mini_raft_protocol::rng::Rng;
 use mini_raft_protocol::time::Micros;
 
 use super::faults::SwarmFaultKind;
-use crate::sim::{Mix, Setup};
+use crate::cluster::{Mix, Setup};
 
 /// The main subject of a run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -7,12 +7,12 @@ use mini_raft_protocol::rng::Rng;
 use mini_raft_protocol::time::Micros;
 
 use super::fault_profile::{FaultProfile, pick};
+use crate::cluster::client::key_name;
+use crate::cluster::command::{LinkTargets, MessageFilter, NetworkChange, TimerMove};
+use crate::cluster::event::MessageKind;
+use crate::cluster::{Command, Setup, Target};
 use crate::kv::{ClientId, Op};
 use crate::scenario::limits;
-use crate::sim::client::key_name;
-use crate::sim::command::{LinkTargets, MessageFilter, NetworkChange, TimerMove};
-use crate::sim::event::MessageKind;
-use crate::sim::{Command, Setup, Target};
 
 /// A kind of fault, or of another command to the cluster.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -9,8 +9,8 @@ use mini_raft_protocol::time::Micros;
 use super::RECOVERY;
 use super::coverage::Exercise;
 use super::examine::{Finding, Wrong, examine};
+use crate::cluster::{ByteLimits, Command, DiskSetup, Initial, Mix, NetworkSetup, NodeSetup, Setup, Target};
 use crate::scenario::{Scenario, Step};
-use crate::sim::{ByteLimits, Command, DiskSetup, Initial, Mix, NetworkSetup, NodeSetup, Setup, Target};
 
 /// The result of minimizing a scenario.
 #[derive(Clone, Debug)]

@@ -31,11 +31,11 @@ use mini_raft_protocol::NodeId;
 use mini_raft_protocol::rng::Rng;
 use mini_raft_protocol::time::Micros;
 
+use crate::cluster::command::{MessageFilter, NetworkChange};
+use crate::cluster::event::MessageKind;
+use crate::cluster::{Command, NetworkSetup, Setup, Target};
 use crate::kv::{ClientId, Op};
 use crate::scenario::{Check, Expect, LeaderIs, Scenario, Step};
-use crate::sim::command::{MessageFilter, NetworkChange};
-use crate::sim::event::MessageKind;
-use crate::sim::{Command, NetworkSetup, Setup, Target};
 
 /// The random number stream from which scenarios are drawn.
 const STREAM: u64 = 0x5a7a;
@@ -119,7 +119,7 @@ fn probe(setup: &Setup, number: u32) -> Vec<Command> {
     let client = ClientId::new(&format!("probe-{number}"));
     let ask = |op| Command::Request { client: client.clone(), op, to: Target::Leader, once: false };
     let keys = setup.clients.iter().map(|client| client.keys).max().unwrap_or(0);
-    let reads = (0..keys).map(|key| ask(Op::Get { key: crate::sim::client::key_name(u64::from(key)) }));
+    let reads = (0..keys).map(|key| ask(Op::Get { key: crate::cluster::client::key_name(u64::from(key)) }));
     [ask(Op::Set { key: key.into(), value: value.into() })].into_iter().chain(reads).collect()
 }
 

@@ -3,8 +3,8 @@
 use mini_raft_protocol::rng::Rng;
 use mini_raft_protocol::time::Micros;
 
+use crate::cluster::{ByteLimits, ClientSetup, Mix, Setup};
 use crate::kv::ClientId;
-use crate::sim::{ByteLimits, ClientSetup, Mix, Setup};
 
 /// Sizes of clusters: mostly the usual odd ones, but also others.
 const SIZES: [u32; 10] = [1, 2, 3, 3, 3, 4, 5, 5, 5, 7];

@@ -13,8 +13,8 @@ use std::ops::Range;
 use mini_raft_protocol::time::Micros;
 
 use super::Timeline;
-use crate::run::Deed;
-use crate::sim::{Command, Event};
+use crate::checked_run::Deed;
+use crate::cluster::{Command, Event};
 
 /// Maximum number of branches, including the present one. Beyond it, the branch that was left longest ago is removed,
 /// preferably one without a name.

@@ -3,8 +3,8 @@
 use mini_raft_protocol::rng::Rng;
 
 use super::*;
+use crate::cluster::{ClientSetup, EventKind, Mix, Target};
 use crate::kv::ClientId;
-use crate::sim::{ClientSetup, EventKind, Mix, Target};
 
 fn timeline(events: &mut Vec<Event>) -> Timeline {
     busy_until_a_crash(2_000, events)

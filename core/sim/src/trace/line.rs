@@ -6,10 +6,10 @@ use mini_raft_protocol::{Configuration, Fact, Index, NodeId, RoleName, Term};
 use serde::Serialize;
 
 use super::parts::CommandForm;
+use crate::cluster::event_json::message;
+use crate::cluster::{Event, EventKind, NetworkPayload};
 use crate::json;
 use crate::kv;
-use crate::sim::event_json::message;
-use crate::sim::{Event, EventKind, NetworkPayload};
 
 /// The facts that have lines in a trace. All other facts are left out.
 #[derive(Serialize)]

@@ -22,10 +22,10 @@ mod line;
 
 use mini_raft_protocol::time::Micros;
 
+use crate::cluster::Event;
 use crate::hash::Fnv1a;
 use crate::json;
 use crate::scenario::Scenario;
-use crate::sim::Event;
 
 /// The version of the form that is written.
 pub const VERSION: u64 = 1;
@@ -110,7 +110,7 @@ impl Summary {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::sim::{Command, EventKind, Target};
+    use crate::cluster::{Command, EventKind, Target};
     use mini_raft_protocol::{NodeId, Term};
 
     fn line_of(node: Option<NodeId>, term: u64, kind: EventKind) -> String {

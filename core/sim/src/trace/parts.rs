@@ -7,9 +7,9 @@ use serde::Serialize;
 
 pub use super::line::add_event;
 use super::line::behind;
+use crate::cluster::event_json::message::{self, BodyForm};
 use crate::json;
 pub use crate::json::CommandForm;
-use crate::sim::event_json::message::{self, BodyForm};
 use mini_raft_protocol::{Configuration, Entry, Message};
 
 /// Adds a message to a JSON object that already has fields: `kind`, `msg_term` and the message's own fields.

@@ -7,8 +7,8 @@ use std::collections::BTreeMap;
 use std::sync::atomic::{AtomicU32, Ordering};
 use std::sync::{Arc, Mutex, PoisonError};
 
+use mini_raft_sim::cluster::event::ClientError;
 use mini_raft_sim::kv::{Op, Outcome};
-use mini_raft_sim::sim::event::ClientError;
 
 /// An operation begins or ends.
 #[derive(Clone, Debug)]

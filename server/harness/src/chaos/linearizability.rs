@@ -5,8 +5,8 @@
 use mini_raft_protocol::Term;
 use mini_raft_protocol::time::Micros;
 use mini_raft_sim::check::{Checks, Property};
+use mini_raft_sim::cluster::{Event, EventKind, Setup};
 use mini_raft_sim::kv::ClientId;
-use mini_raft_sim::sim::{Event, EventKind, Setup};
 
 use super::history::RecordedOperation;
 
@@ -58,8 +58,8 @@ fn events(operations: &[RecordedOperation]) -> Vec<Event> {
 mod tests {
     use std::sync::Arc;
 
+    use mini_raft_sim::cluster::event::ClientError;
     use mini_raft_sim::kv::{Op, Outcome};
-    use mini_raft_sim::sim::event::ClientError;
 
     use super::super::history::HistoryRecorder;
     use super::*;

@@ -12,8 +12,8 @@ use hyper::{Method, StatusCode};
 use mini_raft_node::client::kv::{RequestedConsistency, WriteCondition, path_of};
 use mini_raft_node::client::{ApiRequest, CallFailure, ClusterClient, NodeUrl, ReportedEffect};
 use mini_raft_protocol::rng::Rng;
+use mini_raft_sim::cluster::event::ClientError;
 use mini_raft_sim::kv::{Op, Outcome};
-use mini_raft_sim::sim::event::ClientError;
 use tokio::sync::watch;
 use tokio::task::JoinSet;
 

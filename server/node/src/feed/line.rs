@@ -3,7 +3,7 @@
 use std::fmt::Write;
 
 use mini_raft_protocol::{Configuration, Entry, Fact, Message, NodeId, Term};
-use mini_raft_sim::sim::EventKind;
+use mini_raft_sim::cluster::EventKind;
 use mini_raft_sim::trace::parts;
 use serde::Serialize;
 

@@ -8,8 +8,8 @@ use mini_raft_protocol::{
     Entry, EntryId, Fact, HardState, Index, Input, Message, Node, NodeId, Output, Paper, Payload, Term,
     Write, WriteId,
 };
-use mini_raft_sim::sim::EventKind;
-use mini_raft_sim::sim::event::SnapshotOrigin;
+use mini_raft_sim::cluster::EventKind;
+use mini_raft_sim::cluster::event::SnapshotOrigin;
 use tokio::time::Instant;
 
 use super::line::{LineBuilder, LineHead};

@@ -5,9 +5,9 @@ mod questions;
 mod random;
 mod reading;
 
-use mini_raft_sim::run::Run;
-use mini_raft_sim::sim::EventKind::{Skipped, Violation};
-use mini_raft_sim::sim::Machine;
+use mini_raft_sim::checked_run::Run;
+use mini_raft_sim::cluster::EventKind::{Skipped, Violation};
+use mini_raft_sim::cluster::Machine;
 
 use super::*;
 use crate::what_if::logs::log_of;

@@ -2,7 +2,7 @@
 //! paper and of the study are the published ones. Those for MIT's exams are our own, with the same point.
 
 use mini_raft_protocol::Index;
-use mini_raft_sim::sim::InitialError;
+use mini_raft_sim::cluster::InitialError;
 
 use super::*;
 

@@ -5,11 +5,11 @@ use std::collections::BTreeMap;
 use mini_raft_protocol::Fact;
 use mini_raft_protocol::rng::Rng;
 use mini_raft_protocol::time::Micros;
+use mini_raft_sim::checked_run::Run;
+use mini_raft_sim::cluster::command::MessageFilter;
+use mini_raft_sim::cluster::{Command, Event, EventKind, Setup, Target};
 use mini_raft_sim::kv::{ClientId, Op};
-use mini_raft_sim::run::Run;
 use mini_raft_sim::scenario::builtin;
-use mini_raft_sim::sim::command::MessageFilter;
-use mini_raft_sim::sim::{Command, Event, EventKind, Setup, Target};
 use mini_raft_sim::swarm;
 
 use super::*;

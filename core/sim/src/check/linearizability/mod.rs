@@ -17,8 +17,8 @@ use mini_raft_protocol::{Index, NodeId};
 
 use super::property::Property;
 use super::report::EventViolations;
+use crate::cluster::event::{ClientError, Event, EventKind};
 use crate::kv::{ClientId, Op, Outcome};
-use crate::sim::event::{ClientError, Event, EventKind};
 use crate::text::Quoted;
 
 /// The histories of all keys.

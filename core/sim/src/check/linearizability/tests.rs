@@ -5,8 +5,8 @@
 
 use crate::check::Property;
 use crate::check::history::History;
+use crate::cluster::event::ClientError;
 use crate::kv::{Op, Outcome};
-use crate::sim::event::ClientError;
 
 /// Passes a history of the key `k` to the checks, and returns it.
 fn tell(text: &str) -> History {

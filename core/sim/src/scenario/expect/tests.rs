@@ -1,8 +1,8 @@
 //! Tests of checks on a world.
 
 use super::*;
+use crate::cluster::{Command, Setup};
 use crate::kv::{ClientId, Op};
-use crate::sim::{Command, Setup};
 
 fn run(world: &mut World, millis: u64) {
     let (until, mut events) = (world.now() + Micros::from_millis(millis), Vec::new());

@@ -7,10 +7,10 @@ use mini_raft_protocol::time::Micros;
 use serde::{Deserialize, Serialize};
 
 use super::{Branch, BranchId, Branches, Origin};
+use crate::checked_run::{Deed, Run, StepOrigin};
+use crate::cluster::{Command, Event, Setup};
 use crate::json;
-use crate::run::{Deed, Run, StepOrigin};
 use crate::scenario::{Scenario, Step, limits};
-use crate::sim::{Command, Event, Setup};
 use crate::timeline::Timeline;
 
 #[derive(Serialize, Deserialize)]

@@ -4,8 +4,8 @@ use mini_raft_protocol::rng::Rng;
 
 use super::super::tests::{busy_until_a_crash, ms};
 use super::*;
-use crate::sim::command::TimerMove;
-use crate::sim::{Setup, Target};
+use crate::cluster::command::TimerMove;
+use crate::cluster::{Setup, Target};
 
 /// Returns the only branch of a busy run, at this moment.
 fn branches_at(millis: u64) -> (Branches, Vec<Event>) {

@@ -10,9 +10,9 @@ use mini_raft_protocol::{
 };
 
 use super::*;
+use crate::cluster::event::{ClientAnswer, ClientError, SnapshotOrigin, Violation};
+use crate::cluster::{Command, DropReason, Target};
 use crate::kv::{ClientId, Op, Outcome};
-use crate::sim::event::{ClientAnswer, ClientError, SnapshotOrigin, Violation};
-use crate::sim::{Command, DropReason, Target};
 
 /// Returns the line of an event on node-1 in term 5, without the beginning that all such lines share: `wipe}`.
 fn on_node(kind: EventKind) -> String {
@@ -287,7 +287,7 @@ fn messages_of_clients_have_no_term_and_a_lost_one_says_why() {
         since: None,
     };
     let dropped = |why| {
-        let (from, to) = (crate::sim::Endpoint::Client(client.clone()), NodeId(1).into());
+        let (from, to) = (crate::cluster::Endpoint::Client(client.clone()), NodeId(1).into());
         elsewhere(EventKind::Drop { message: 7, from, to, payload: Arc::new(request.clone()), why })
     };
     for (reason, why) in [
@@ -306,7 +306,7 @@ fn messages_of_clients_have_no_term_and_a_lost_one_says_why() {
     }
     let answered = |answer| {
         let payload = Arc::new(NetworkPayload::Reply { client: client.clone(), request: 3, answer });
-        let (from, to) = (NodeId(1).into(), crate::sim::Endpoint::Client(client.clone()));
+        let (from, to) = (NodeId(1).into(), crate::cluster::Endpoint::Client(client.clone()));
         let line = elsewhere(EventKind::Deliver { message: 7, from, to, payload });
         let start = r#"deliver,"id":7,"from":"node-1","to":"c1","kind":"client-reply","msg_term":0,"client":"c1","request":3,"#;
         line.strip_prefix(start).expect("every answer begins so").to_owned()

@@ -4,9 +4,9 @@ use mini_raft_protocol::Rule;
 use mini_raft_protocol::time::Micros;
 
 use super::harness::{Lab, kind};
+use crate::cluster::event::{ClientError, MessageKind};
+use crate::cluster::{Command, EventKind, Target};
 use crate::kv::{ClientId, Op, Outcome};
-use crate::sim::event::{ClientError, MessageKind};
-use crate::sim::{Command, EventKind, Target};
 
 const TIMEOUT_MS: u64 = 1_000;
 
@@ -37,7 +37,7 @@ fn append(lab: &mut Lab, client: &str, value: &str) {
 
 /// The values of a key, on all servers.
 fn values(lab: &Lab, key: &str) -> BTreeSet<Option<String>> {
-    let value = |machine: &crate::sim::Machine| machine.kv()?.get(key).map(|value| value.to_string());
+    let value = |machine: &crate::cluster::Machine| machine.kv()?.get(key).map(|value| value.to_string());
     lab.world.machines().iter().map(value).collect()
 }
 

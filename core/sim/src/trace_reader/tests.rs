@@ -7,10 +7,10 @@ use mini_raft_protocol::{Index, Log, Node, Switchable};
 
 use self::recorder::{Done, START, line_of, view};
 use super::*;
-use crate::run::Run;
-use crate::sim::command::{LinkTargets, MessageFilter};
-use crate::sim::event::SnapshotOrigin;
-use crate::sim::{ClientSetup, Command, Machine, Mix, Setup, Target};
+use crate::checked_run::Run;
+use crate::cluster::command::{LinkTargets, MessageFilter};
+use crate::cluster::event::SnapshotOrigin;
+use crate::cluster::{ClientSetup, Command, Machine, Mix, Setup, Target};
 use crate::timeline::Timeline;
 
 /// A run of three servers with clients, and the reader of its events.
@@ -77,7 +77,7 @@ impl Watched {
         self.tell(&mut events);
     }
 
-    fn act(&mut self, command: crate::sim::Command) {
+    fn act(&mut self, command: crate::cluster::Command) {
         let mut events = Vec::new();
         // Some commands have no target.
         let _ = self.run.command(command, &mut events);
@@ -346,7 +346,7 @@ fn the_trace_of_a_simulation_holds_its_scenario() {
     scenario.key_moments.clear();
     let mut trace = String::new();
     let mut writer = trace::TraceWriter::start(&scenario, &mut trace);
-    crate::play::play(&scenario, |event| writer.event(event, &mut trace));
+    crate::scenario_runner::play(&scenario, |event| writer.event(event, &mut trace));
     let summary = writer.end(scenario.until, &mut trace);
     let read = simulated(&trace).expect("it is one").expect("it is whole");
     assert_eq!(read, Simulated { scenario, told: Some(summary), found: summary });

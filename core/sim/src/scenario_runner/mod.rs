@@ -6,11 +6,11 @@ use mini_raft_protocol::time::Micros;
 use mini_raft_protocol::{Index, NodeId, Term};
 use serde::{Serialize, Serializer};
 
+use crate::checked_run::Run;
+use crate::cluster::event::Violation;
+use crate::cluster::{Event, EventKind};
 use crate::json;
-use crate::run::Run;
 use crate::scenario::{Check, Scenario, Unmet, expect};
-use crate::sim::event::Violation;
-use crate::sim::{Event, EventKind};
 use crate::timeline::Timeline;
 use crate::trace::{Summary, TraceWriter};
 

@@ -248,7 +248,7 @@ fn a_check_may_name_every_field_of_a_message_but_its_entries() {
         // The beginning of each run is enough, and takes less time.
         play(&builtin.scenario(), |event| {
             if event.seq < 2_000
-                && matches!(event.kind, crate::sim::EventKind::Send { .. })
+                && matches!(event.kind, crate::cluster::EventKind::Send { .. })
                 && let Some(serde_json::Value::Object(mut line)) = crate::trace::line_of(event)
             {
                 line.retain(|name, _| !["t_us", "node", "entries"].contains(&name.as_str()));

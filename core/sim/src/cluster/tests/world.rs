@@ -1,7 +1,7 @@
 use mini_raft_protocol::time::Micros;
 
 use super::harness::{Lab, busy_client};
-use crate::sim::{Command, Endpoint, Event, EventKind, Target};
+use crate::cluster::{Command, Endpoint, Event, EventKind, Target};
 
 fn eventful(seed: u64) -> Lab {
     let mut lab = Lab::with(5, |setup| {

@@ -20,9 +20,9 @@ mod driver;
 pub(crate) mod event_json;
 mod event_queue;
 mod execute;
+mod from_record;
 mod initial;
 mod messages;
-mod playback;
 mod random_streams;
 
 pub use client::{Client, Finished, Operation};

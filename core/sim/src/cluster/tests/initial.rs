@@ -2,8 +2,8 @@
 
 use mini_raft_protocol::{NodeId, Payload, RoleName, Term};
 
+use crate::cluster::{Initial, InitialError, Setup, World};
 use crate::kv::KvCommand;
-use crate::sim::{Initial, InitialError, Setup, World};
 
 /// Returns the commands in the log of a server, as `key = value`.
 fn commands(world: &World, node: u32) -> Vec<String> {

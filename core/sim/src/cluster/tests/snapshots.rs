@@ -2,9 +2,9 @@ use mini_raft_protocol::time::Micros;
 use mini_raft_protocol::{Index, Node, NodeId};
 
 use super::harness::{Lab, busy_client};
-use crate::sim::event::SnapshotOrigin;
-use crate::sim::setup::LOG_ENTRIES_MAX;
-use crate::sim::{Command, EventKind, Target};
+use crate::cluster::event::SnapshotOrigin;
+use crate::cluster::setup::LOG_ENTRIES_MAX;
+use crate::cluster::{Command, EventKind, Target};
 
 fn taken(kind: &EventKind) -> bool {
     matches!(kind, EventKind::Snapshot { origin: SnapshotOrigin::Taken, .. })

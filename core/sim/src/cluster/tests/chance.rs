@@ -1,9 +1,9 @@
 use mini_raft_protocol::{Node, NodeId};
 
 use super::harness::{Lab, busy_client};
+use crate::cluster::command::TimerMove;
+use crate::cluster::{Command, Endpoint, EventKind, Target};
 use crate::kv::Op;
-use crate::sim::command::TimerMove;
-use crate::sim::{Command, Endpoint, EventKind, Target};
 
 /// A busy world that continues with random numbers from this seed.
 fn lab_with(seed: u64) -> Lab {

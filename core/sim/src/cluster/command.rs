@@ -46,7 +46,7 @@ impl Serialize for Target {
 /// every mistake with its path.
 ///
 /// A new step also needs a keyword in `core/sim/src/scenario/action.rs`, a reader in `core/sim/src/scenario/read_step.rs`, its
-/// effect in `core/sim/src/sim/execute.rs`, and a row in `docs/formats.md`.
+/// effect in `core/sim/src/cluster/execute.rs`, and a row in `docs/formats.md`.
 ///
 /// No compiler error leads to these places:
 /// - `command` in `core/sim/src/scenario/strategies.rs`: random steps for tests

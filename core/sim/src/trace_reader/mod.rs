@@ -18,9 +18,9 @@ use serde::Deserialize;
 use self::line::{CommonFields, NodeAndTerm, Recorded, RecordedLine, StartLine};
 
 pub use self::simulated::{Simulated, simulated};
+use crate::cluster::event::DropReason;
+use crate::cluster::{Endpoint, Event, EventKind, Machine, NetworkPayload, Record, World};
 use crate::scenario::limits;
-use crate::sim::event::DropReason;
-use crate::sim::{Endpoint, Event, EventKind, Machine, NetworkPayload, Record, World};
 use crate::trace;
 use mini_raft_protocol::time::Micros;
 use mini_raft_protocol::{Entry, EntryId, Message, NodeId, Payload, Term};

@@ -8,8 +8,8 @@ use serde_json::Value;
 
 use super::Source;
 use super::node_state::RecordedState;
+use crate::cluster::EventKind;
 use crate::json::read::{SyntaxError, parse};
-use crate::sim::EventKind;
 
 /// The greatest number allowed in a line. No log is longer and no term is greater, and all readers of JSON agree on
 /// numbers up to this one.

@@ -8,9 +8,9 @@ use mini_raft_protocol::{
 };
 use serde::Deserialize;
 
+use crate::cluster::EventKind;
+use crate::cluster::event_json::{self, message, store};
 use crate::kv::{KvMachine, Op};
-use crate::sim::EventKind;
-use crate::sim::event_json::{self, message, store};
 
 /// The state that a real node reports, as far as the page shows it.
 #[derive(Deserialize)]

@@ -2,8 +2,8 @@ use mini_raft_protocol::time::Micros;
 use mini_raft_protocol::{Fact, NodeId, RoleName};
 
 use super::harness::Lab;
-use crate::sim::command::TimerMove;
-use crate::sim::{Command, EventKind, Target};
+use crate::cluster::command::TimerMove;
+use crate::cluster::{Command, EventKind, Target};
 
 /// A timer runs out in local time: a clock of double rate needs half the time.
 #[test]

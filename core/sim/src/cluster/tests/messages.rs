@@ -4,10 +4,10 @@ use mini_raft_protocol::time::Micros;
 use mini_raft_protocol::{NodeId, RoleName};
 
 use super::harness::{Lab, busy_client, kind};
-use crate::sim::command::{LinkTargets, MessageFilter, NetworkChange};
-use crate::sim::event::MessageKind;
-use crate::sim::network::{LINK_BYTES_MAX, LINK_MESSAGES_MAX, NetworkLoad};
-use crate::sim::{Command, DropReason, Endpoint, EventKind, Target};
+use crate::cluster::command::{LinkTargets, MessageFilter, NetworkChange};
+use crate::cluster::event::MessageKind;
+use crate::cluster::network::{LINK_BYTES_MAX, LINK_MESSAGES_MAX, NetworkLoad};
+use crate::cluster::{Command, DropReason, Endpoint, EventKind, Target};
 
 fn dropped(why: DropReason) -> impl Fn(&EventKind) -> bool {
     move |kind| matches!(kind, EventKind::Drop { why: it, .. } if *it == why)

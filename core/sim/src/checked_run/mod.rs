@@ -1,7 +1,7 @@
 //! A run: a world, the steps of its scenario, the actions of a person, and the checks that watch all events.
 //!
-//! This module is beside `sim`, as are `timeline` and `play`: they need checks, traces and scenarios, which `sim` must
-//! not know.
+//! This module is beside `cluster`, as are `timeline` and `scenario_runner`: they need checks, traces and scenarios,
+//! which `cluster` must not know.
 
 mod pending;
 
@@ -12,10 +12,10 @@ use mini_raft_protocol::time::Micros;
 use pending::PendingSteps;
 
 use crate::check::Checks;
+use crate::cluster::{Command, Event, EventKind, Record, Setup, World};
 use crate::judge::{Judge, Standing};
 use crate::metrics::Metrics;
 use crate::scenario::{Check, Unmet};
-use crate::sim::{Command, Event, EventKind, Record, Setup, World};
 
 /// The complete state of a run. A clone is a checkpoint.
 #[derive(Clone, Debug)]
@@ -328,7 +328,7 @@ impl Run {
         }
     }
 
-    /// Carries out the next step. Returns its position in the scenario; for a person's action, its position in the journal.
+    /// Carries out the next step. Returns its position in the scenario; for a person's action, that in the journal.
     fn do_step(&mut self, events: &mut Vec<Event>) -> Option<usize> {
         let steps = self.steps.clone();
         let (at, command) = &steps[self.done];
@@ -380,9 +380,9 @@ impl Run {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::cluster::command::{MessageFilter, TimerMove};
+    use crate::cluster::{ClientSetup, Mix, Target};
     use crate::kv::ClientId;
-    use crate::sim::command::{MessageFilter, TimerMove};
-    use crate::sim::{ClientSetup, Mix, Target};
     use mini_raft_protocol::rng::Rng;
 
     fn setup() -> Setup {

@@ -4,10 +4,10 @@ use mini_raft_protocol::time::Micros;
 use mini_raft_protocol::{NodeId, Rule};
 
 use super::harness::{Lab, busy_client, kind};
+use crate::cluster::command::NetworkChange;
+use crate::cluster::event::{ClientAnswer, ClientError, MessageKind};
+use crate::cluster::{ClientSetup, Command, EventKind, Mix, NetworkPayload, Target};
 use crate::kv::{ClientId, Op, Outcome};
-use crate::sim::command::NetworkChange;
-use crate::sim::event::{ClientAnswer, ClientError, MessageKind};
-use crate::sim::{ClientSetup, Command, EventKind, Mix, NetworkPayload, Target};
 
 fn results(lab: &Lab) -> Vec<Result<Outcome, ClientError>> {
     let result = |kind: &EventKind| match kind {

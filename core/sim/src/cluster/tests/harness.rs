@@ -3,10 +3,10 @@
 use mini_raft_protocol::time::Micros;
 use mini_raft_protocol::{Index, Node, NodeId, RoleName, Switchable};
 
+use crate::cluster::command::MessageFilter;
+use crate::cluster::event::MessageKind;
+use crate::cluster::{ClientSetup, Command, Event, EventKind, Machine, Mix, Setup, Target, World};
 use crate::kv::{ClientId, Op};
-use crate::sim::command::MessageFilter;
-use crate::sim::event::MessageKind;
-use crate::sim::{ClientSetup, Command, Event, EventKind, Machine, Mix, Setup, Target, World};
 
 pub(super) struct Lab {
     pub(super) world: World,

@@ -4,7 +4,7 @@ use mini_raft_protocol::time::Micros;
 use mini_raft_protocol::{EntryId, Index, NodeId};
 
 use super::harness::{Lab, busy_client, committed};
-use crate::sim::{Command, DropReason, EventKind, Status, Target};
+use crate::cluster::{Command, DropReason, EventKind, Status, Target};
 
 /// A crash loses every write that was not synced, and nothing else.
 #[test]

@@ -2,8 +2,8 @@ use mini_raft_protocol::time::Micros;
 use mini_raft_protocol::{Fact, NodeId, RoleName};
 
 use super::harness::{Lab, busy_client, committed};
-use crate::sim::command::TimerMove;
-use crate::sim::{Command, DropReason, EventKind, Status, Target};
+use crate::cluster::command::TimerMove;
+use crate::cluster::{Command, DropReason, EventKind, Status, Target};
 
 /// A paused node does nothing: it receives no message, and none of its timers runs out.
 #[test]

@@ -2,7 +2,7 @@
 
 use mini_raft_protocol::{Fact, NodeId, RoleName};
 
-use crate::sim::{Command, Event, EventKind, Target};
+use crate::cluster::{Command, Event, EventKind, Target};
 
 /// The kind of request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

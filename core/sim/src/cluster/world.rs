@@ -12,10 +12,10 @@ use super::client::{Client, ClientIndex};
 use super::command::Command;
 use super::event::{Event, EventKind};
 use super::event_queue::{EventQueue, Scheduled};
+use super::from_record::Playback;
 use super::machine::{Machine, Status};
 use super::messages::MessageRule;
 use super::network::{Flight, Network};
-use super::playback::Playback;
 use super::random_streams::{self, StreamPurpose};
 use super::setup::Setup;
 

@@ -6,8 +6,8 @@ use mini_raft_protocol::time::Micros;
 use mini_raft_protocol::{Entry, Index, NodeId, Payload, ProgressState};
 use serde_json::json;
 
+use crate::cluster::{Event, EventKind, Machine, NetworkPayload, World};
 use crate::kv::{KvCommand, Op, Outcome};
-use crate::sim::{Event, EventKind, Machine, NetworkPayload, World};
 use crate::trace::parts;
 
 /// Writes a command as a real node's store does.
