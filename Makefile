@@ -90,6 +90,7 @@ test: ## Run all tests, and print how long each part took: build, unit, api-test
 unit: ## Run all Rust tests that need no browser
 	@scripts/setup.sh unit
 	cargo test --locked --no-fail-fast
+	cargo test --locked --manifest-path page/Cargo.toml --target-dir "$${CARGO_TARGET_DIR:-target}/tool"
 
 .PHONY: api-test
 api-test: ## Test the HTTP API with requests generated from its description, clients in Python, nginx and HAProxy
@@ -126,7 +127,7 @@ update-test: ## Build the release 09daaf4, and update a cluster of it node by no
 .PHONY: golden
 golden: ## Update the output in tests/golden/; review the difference before you commit it
 	@scripts/setup.sh rust
-	UPDATE_GOLDENFILES=1 cargo test --locked -p mini-raft-tests --test golden
+	UPDATE_GOLDENFILES=1 cargo test --locked -p mini-raft-tests --test suite golden::
 
 .PHONY: wasm-test
 wasm-test: ## Test the page's parts as wasm in headless Chromium
@@ -145,7 +146,7 @@ e2e: ## Test the built page (dist/) in headless Chromium, and its main parts in 
 # --- Checks, runs and measurements -----------------------------------------------------------------------
 
 .PHONY: lint
-lint: ## Check format, clippy (natively and for wasm), documentation, scripts, YAML and the Dockerfile
+lint: ## Check format, clippy (natively and for wasm), documentation, the released interface, scripts, YAML and the Dockerfile
 	@scripts/setup.sh lint
 	cargo fmt --all --check
 	cargo fmt --manifest-path web/builder/Cargo.toml --check
@@ -159,6 +160,7 @@ lint: ## Check format, clippy (natively and for wasm), documentation, scripts, Y
 	@# As wasm, the page has all its code, the native tests too. So Leptos is checked only once.
 	$(WASM_ENV) cargo clippy -p mini-raft-web --all-targets $(WASM) --locked -- -D warnings
 	RUSTDOCFLAGS="-D warnings" $(WASM_ENV) cargo doc -p mini-raft-web $(WASM) --no-deps --locked
+	cargo test --locked --manifest-path tests/interface/Cargo.toml --target-dir "$${CARGO_TARGET_DIR:-target}/interface"
 	@$(RUN) scripts/lint-scripts.sh
 
 .PHONY: cross-check
@@ -218,7 +220,8 @@ planted: ## Plant faults in a copy of the server, one at a time, and check that 
 .PHONY: fuzz
 fuzz: ## Test the parsers with 100,000 hostile inputs each: messages, frames, links, scenarios, snapshots (CASES=N for another number; builds for minutes)
 	@scripts/setup.sh rust
-	PROPTEST_CASES=$(CASES) cargo test --release --locked -p mini-raft-tests --test hostile --test damaged
+	PROPTEST_CASES=$(CASES) cargo test --release --locked -p mini-raft-tests --test suite hostile::
+	PROPTEST_CASES=$(CASES) cargo test --release --locked -p mini-raft-tests --test damaged
 	PROPTEST_CASES=$(CASES) cargo test --release --locked -p mini-raft-server --test damaged
 	@# The parsers' unit tests: for scenarios, links and commands in core, for frames and messages in the server.
 	PROPTEST_CASES=$(CASES) cargo test --release --locked $(CORE) -p mini-raft-node --lib -- hostile damaged any_
@@ -242,7 +245,7 @@ tla: ## Check the model of Raft in docs/tla with TLC, then runs of the library (
 mutants: ## Switch off each rule of Raft in turn, find a seed that shows the effect, and write it to docs/protocol.md
 	@scripts/setup.sh rust
 	cargo run --release --locked -p mini-raft-server -- mutants --format json --output tests/data/mutants.json
-	UPDATE_GOLDENFILES=1 cargo test --locked -p mini-raft-tests --test protocol -- every_seed_is_that_of_the_search
+	UPDATE_GOLDENFILES=1 cargo test --locked -p mini-raft-tests --test suite every_seed_is_that_of_the_search
 
 .PHONY: screenshots
 screenshots: ## Take the pictures of docs/images from the built page (dist/)

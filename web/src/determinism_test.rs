@@ -1,5 +1,5 @@
 //! The same scenarios give the same runs in the browser as natively, byte for byte: the hashes of their traces are
-//! those of the committed file, with which `tests/tests/determinism.rs` compares native runs.
+//! those of the committed file, with which `tests/tests/suite/determinism.rs` compares native runs.
 
 use mini_raft_core::play::fingerprint;
 use mini_raft_core::scenario;

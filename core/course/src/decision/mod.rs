@@ -5,6 +5,8 @@
 
 mod consequence;
 pub(crate) mod situation;
+#[cfg(test)]
+mod tests;
 
 use mini_raft_protocol::time::Micros;
 use mini_raft_protocol::{

@@ -2,7 +2,7 @@
 //!
 //! A new one has the fields `name`, `about`, `expect`, and `moments` at which the page pauses. Its name goes into the
 //! list in this file, and below the question that it answers in `web/presenter/src/panels/scenarios/topics.rs`. Then
-//! `MINI_RAFT_UPDATE=1 cargo test -p mini-raft-tests --test determinism` writes its hash.
+//! `MINI_RAFT_UPDATE=1 cargo test -p mini-raft-tests --test suite determinism::` writes its hash.
 
 use super::Scenario;
 

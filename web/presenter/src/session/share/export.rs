@@ -162,7 +162,7 @@ mod tests {
             r#""seed":7,"steps":[{"at_ms":900,"do":"crash","node":"leader"},{"at_ms":1500,"do":"set","client":"you","#,
             r#""key":"x","value":"1","to":"leader"}],"until_ms":3000,"expect":[{"violations":[]},{"leader":true}]}"#,
         ));
-        assert_eq!(rust_test(&run), include_str!("../../../../../tests/tests/exported_run.rs"));
+        assert_eq!(rust_test(&run), include_str!("../../../../../tests/tests/suite/exported_run.rs"));
     }
 
     #[test]

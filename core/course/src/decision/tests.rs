@@ -5,15 +5,16 @@
 use std::collections::BTreeMap;
 use std::sync::LazyLock;
 
-use mini_raft_course::decision::{Case, Consequence, Content, Decision, Harm};
-use mini_raft_course::lesson::{Lesson, RightAnswer, sheets};
-use mini_raft_course::syllabus::{Syllabus, Unit};
-use mini_raft_course::what_if::logs::log_of;
 use mini_raft_protocol::time::Micros;
 use mini_raft_protocol::{Entry, EntryId, Fact, Index, NodeId, RoleName, Rule, Term};
 use mini_raft_sim::checked_run::Run;
 use mini_raft_sim::cluster::{Command, Event, EventKind, Machine};
 use mini_raft_sim::scenario::{Scenario, Step};
+
+use crate::decision::{Case, Consequence, Content, Decision, Harm};
+use crate::lesson::{Lesson, RightAnswer, sheets};
+use crate::syllabus::{Syllabus, Unit};
+use crate::what_if::logs::log_of;
 
 static CASES: LazyLock<Vec<(u64, Lesson, Case)>> = LazyLock::new(|| {
     #[allow(clippy::disallowed_methods, reason = "it changes how many cases are tested, and none of them")]

@@ -2,7 +2,7 @@
 //! as wasm (the page's crate compares the same file in a browser).
 //!
 //! `tests/data/trace_hashes.json` has the hash of every library scenario's trace. After an intended change of a run,
-//! `MINI_RAFT_UPDATE=1 cargo test -p mini-raft-tests --test determinism` writes the file again. Review the difference.
+//! `MINI_RAFT_UPDATE=1 cargo test -p mini-raft-tests --test suite determinism::` writes the file again. Review the difference.
 
 use std::collections::BTreeMap;
 
@@ -33,7 +33,7 @@ fn traces_are_those_of_the_committed_file() {
     assert!(
         changed.is_empty() && found.len() == committed.len(),
         "these runs are not what they were: {changed:?}\nif that is meant: \
-         MINI_RAFT_UPDATE=1 cargo test -p mini-raft-tests --test determinism"
+         MINI_RAFT_UPDATE=1 cargo test -p mini-raft-tests --test suite determinism::"
     );
 }
 

@@ -13,7 +13,7 @@ use mini_raft_tests::files::files_below;
 macro_rules! scenarios {
     ($list:ident, $folder:literal: $($name:ident,)*) => {
         const $list: &[(&str, &str)] = &[$(
-            (stringify!($name), include_str!(concat!("../../", $folder, "/", stringify!($name), ".json"))),
+            (stringify!($name), include_str!(concat!("../../../", $folder, "/", stringify!($name), ".json"))),
         )*];
 
         $(#[test]

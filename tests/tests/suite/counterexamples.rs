@@ -2,7 +2,7 @@
 //!
 //! Those with fixed latencies were written by hand. This searches for those that are missing, and writes the file again:
 //! ```sh
-//! MINI_RAFT_UPDATE=1 cargo test --release -p mini-raft-tests --test counterexamples
+//! MINI_RAFT_UPDATE=1 cargo test --release -p mini-raft-tests --test suite counterexamples::
 //! ```
 
 use std::env;
