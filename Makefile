@@ -90,7 +90,7 @@ test: ## Run all tests, and print how long each part took: build, unit, api-test
 unit: ## Run all Rust tests that need no browser
 	@scripts/setup.sh unit
 	cargo test --locked --no-fail-fast
-	cargo test --locked --manifest-path page/Cargo.toml --target-dir "$${CARGO_TARGET_DIR:-target}/tool"
+	cargo test --locked --manifest-path web/builder/Cargo.toml --target-dir "$${CARGO_TARGET_DIR:-target}/tool"
 
 .PHONY: api-test
 api-test: ## Test the HTTP API with requests generated from its description, clients in Python, nginx and HAProxy
@@ -127,7 +127,7 @@ update-test: ## Build the release 09daaf4, and update a cluster of it node by no
 .PHONY: golden
 golden: ## Update the output in tests/golden/; review the difference before you commit it
 	@scripts/setup.sh rust
-	UPDATE_GOLDENFILES=1 cargo test --locked -p mini-raft-tests --test suite golden::
+	UPDATE_GOLDENFILES=1 cargo test --locked -p mini-raft-golden
 
 .PHONY: wasm-test
 wasm-test: ## Test the page's parts as wasm in headless Chromium
@@ -229,7 +229,7 @@ fuzz: ## Test the parsers with 100,000 hostile inputs each: messages, frames, li
 .PHONY: cov
 cov: ## Measure how much of core its own tests cover, and fail below 95 % of the lines
 	@scripts/setup.sh cov
-	$(RUN) cargo llvm-cov $(CORE) --locked --ignore-filename-regex '$(TEST_CODE)' --fail-under-lines 95
+	$(RUN) cargo llvm-cov $(CORE) -p mini-raft-golden --locked --ignore-filename-regex '$(TEST_CODE)' --fail-under-lines 95
 
 .PHONY: mutation
 mutation: ## Change the code of Raft in 900 ways, one at a time, and check that its tests notice (half an hour)

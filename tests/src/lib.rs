@@ -4,7 +4,6 @@ pub mod client_history;
 pub mod damage;
 pub mod files;
 pub mod given_states;
-pub mod golden;
 pub mod memory;
 pub mod mutants;
 pub mod played;

@@ -7,7 +7,6 @@ mod determinism;
 mod exported_run;
 mod figures;
 mod given_states;
-mod golden;
 mod guide;
 mod hostile;
 mod invariants;

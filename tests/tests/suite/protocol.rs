@@ -7,7 +7,7 @@ use mini_raft_core::play::play;
 use mini_raft_core::raft::Rule;
 use mini_raft_core::scenario::Scenario;
 use mini_raft_tests::files::{read, root};
-use mini_raft_tests::{golden, mutants};
+use mini_raft_tests::mutants;
 
 const PAGE: &str = "docs/protocol.md";
 
@@ -70,7 +70,7 @@ fn every_script_and_scenario_beside_a_switch_notices_when_its_rule_is_left_out()
             scenario.setup.without.push(rule);
             !play(&scenario, |_| {}).ok()
         } else {
-            golden::notices_without(&text, rule)
+            mini_raft_golden::notices_without(&text, rule)
         };
         if !noticed {
             silent.push(format!("line {line}: {shown_by} does not notice that {rule} is left out"));

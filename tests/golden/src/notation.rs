@@ -2,7 +2,7 @@
 //!
 //! `n2@1` is node-2 in term 1, and `3@1` is the entry with index 3 and term 1.
 
-use mini_raft_core::raft::{
+use mini_raft_protocol::{
     AppendOutcome, Body, Configuration, Entry, Fact, Message, NodeId, Payload, Refusal, RoleReason,
     TransferFailure, VoteRefusal, VoteReply, Write,
 };

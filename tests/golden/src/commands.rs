@@ -5,11 +5,11 @@ use std::str::FromStr;
 use std::sync::Arc;
 
 use goldenscript::{ArgumentConsumer, Command};
-use mini_raft_core::raft::{
+use mini_raft_protocol::time::Micros;
+use mini_raft_protocol::{
     AppendEntries, Body, ClockDrift, Config, Configuration, Entry, EntryId, Index, Input, MembershipChange,
     Message, NodeId, Payload, ProposalId, ReadId, RequestVote, Rule, Term, VoteReply,
 };
-use mini_raft_core::time::Micros;
 
 use super::cluster::Bench;
 use super::{Stage, notation};

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use mini_raft_core::raft::{Entry, EntryId, Index, NodeId, Term};
+use mini_raft_protocol::{Entry, EntryId, Index, NodeId, Term};
 
 use super::notation;
 

@@ -1,9 +1,20 @@
 //! Runs every golden script of `tests/golden/`. Each file has a test, so that its name appears in the results.
 
 use std::collections::BTreeSet;
+use std::fs;
+use std::path::Path;
 
-use mini_raft_tests::files::{files_below, root};
-use mini_raft_tests::golden;
+use super::Stage;
+
+const FOLDER: &str = env!("CARGO_MANIFEST_DIR");
+
+/// Fails if the output of the script differs, if one of its expectations fails, or if nodes that follow all rules
+/// violate a property of Figure 3.
+fn play(name: &str) {
+    let path = Path::new(FOLDER).join(format!("{name}.txt"));
+    goldenscript::run(&mut Stage::default(), &path)
+        .unwrap_or_else(|error| panic!("{}: {error}", path.display()));
+}
 
 macro_rules! scripts {
     ($($name:ident,)*) => {
@@ -11,7 +22,7 @@ macro_rules! scripts {
 
         $(#[test]
         fn $name() {
-            golden::play(&root().join(concat!("tests/golden/", stringify!($name), ".txt")));
+            play(stringify!($name));
         })*
     };
 }
@@ -115,8 +126,10 @@ scripts! {
 /// Every file has a test.
 #[test]
 fn every_script_is_played() {
-    let files = files_below("tests/golden", &[""]);
-    let stem = |path: &str| path.trim_start_matches("tests/golden/").trim_end_matches(".txt").to_owned();
-    let stems: BTreeSet<String> = files.iter().map(|file| stem(&file.path)).collect();
+    let stems: BTreeSet<String> = fs::read_dir(FOLDER)
+        .expect("the folder can be read")
+        .map(|file| file.expect("an entry").file_name())
+        .filter_map(|name| Some(name.to_str()?.strip_suffix(".txt")?.to_owned()))
+        .collect();
     assert_eq!(stems, PLAYED.iter().map(|name| (*name).to_owned()).collect());
 }

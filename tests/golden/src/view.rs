@@ -1,6 +1,6 @@
 //! The state of nodes as golden scripts show it and check it.
 
-use mini_raft_core::raft::{Index, Node, NodeId, Progress, ProgressState, Switchable};
+use mini_raft_protocol::{Index, Node, NodeId, Progress, ProgressState, Switchable};
 
 use super::cluster::Bench;
 use super::commands::parse_id;

@@ -46,25 +46,16 @@ mod cluster;
 mod commands;
 mod notation;
 mod properties;
+#[cfg(test)]
+mod scripts;
 mod view;
 
 use std::error::Error;
-use std::path::Path;
 
 use goldenscript::{Command, Context};
-use mini_raft_core::raft::Rule;
+use mini_raft_protocol::Rule;
 
 use cluster::Bench;
-
-/// Plays the script at `path` and compares its output.
-///
-/// # Panics
-/// If the output differs, if an expectation of the script fails, or if nodes that follow all rules violate a property
-/// of Figure 3.
-pub fn play(path: &Path) {
-    goldenscript::run(&mut Stage::default(), path)
-        .unwrap_or_else(|error| panic!("{}: {error}", path.display()));
-}
 
 /// Whether an expectation of the script `text` fails if its nodes also leave out `rule`. A mere difference in the
 /// output does not count.

@@ -4,11 +4,11 @@ use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::fmt::Write as _;
 use std::sync::Arc;
 
-use mini_raft_core::raft::{
+use mini_raft_protocol::time::Micros;
+use mini_raft_protocol::{
     Answer, Bytes, Config, Configuration, Entry, EntryId, HardState, Index, Input, Message, Node, NodeId,
     Output, Payload, Persistent, Proposal, ProposalId, ReadId, RoleName, Rule, Switchable, Term, Write,
 };
-use mini_raft_core::time::Micros;
 
 use super::notation;
 use super::properties::Properties;
