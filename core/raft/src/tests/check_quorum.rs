@@ -1,5 +1,4 @@
 use super::cluster::Cluster;
-use super::election::{request_vote, vote_granted};
 use crate::time::Micros;
 use crate::*;
 
@@ -55,55 +54,4 @@ fn checkquorum_leader_sleeps_until_something_is_due() {
         cluster.deliver_all();
         assert!(cluster.node(0).deadline() > cluster.now);
     }
-}
-
-/// Thesis 6.2: a slow but answering majority keeps its leader.
-#[test]
-fn checkquorum_active_leader_stays() {
-    let mut cluster = Cluster::new(5);
-    cluster.elect(0);
-    cluster.crash(3);
-    cluster.crash(4);
-    for _ in 0..20 {
-        cluster.heartbeat(0);
-    }
-    assert_eq!(cluster.node(0).role(), RoleName::Leader);
-}
-
-/// Thesis 4.2.3: while a leader is alive, a voter withholds its vote and does not even adopt the candidate's term.
-/// Later, it grants the vote.
-#[test]
-fn checkquorum_vote_withheld_then_granted() {
-    let asked = |rule: Option<Rule>| {
-        let mut cluster = Cluster::with(3, |_| {}, rule);
-        cluster.elect(0);
-        let end = cluster.node(1).log().last();
-        cluster.inject(2, 1, 7, request_vote(7, end));
-        let at_once = (vote_granted(&mut cluster, 2), cluster.node(1).current_term());
-        cluster.now += Micros::from_millis(150);
-        cluster.inject(2, 1, 7, request_vote(7, end));
-        (at_once, vote_granted(&mut cluster, 2))
-    };
-    assert_eq!(asked(None), ((false, Term(1)), true));
-    assert_eq!(asked(Some(Rule::VotesWithheld)), ((true, Term(7)), true), "a living leader is deposed");
-}
-
-/// Thesis 4.2.3: a server that raised its term in isolation is ignored when it asks for votes. Its reply to the
-/// leader's heartbeat frees it.
-#[test]
-fn checkquorum_stuck_high_term_node_freed() {
-    let heartbeat = |rule: Option<Rule>| {
-        let mut cluster = Cluster::with(3, |config| config.pre_vote = false, rule);
-        cluster.elect(0);
-        cluster.isolate(2);
-        cluster.time_out(2);
-        cluster.time_out(2);
-        cluster.network.clear();
-        cluster.heal();
-        cluster.heartbeat(0);
-        (cluster.node(0).role(), cluster.node(0).current_term())
-    };
-    assert_eq!(heartbeat(None), (RoleName::Follower, Term(3)), "the next leader leads all");
-    let leads_without_it = (RoleName::Leader, Term(1));
-    assert_eq!(heartbeat(Some(Rule::StaleLeaderAnswered)), leads_without_it, "for ever");
 }

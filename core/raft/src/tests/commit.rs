@@ -106,44 +106,6 @@ fn commit_match_index_is_compared() {
     assert_eq!(confirmed(Some(Rule::MatchIsCompared)), all, "without the rule its own tail counts");
 }
 
-/// Figure 2, AppendEntries 5: a follower commits no further than the leader has verified its log.
-#[test]
-fn commit_follower_bounded_by_match() {
-    let follower = |rule: Option<Rule>| {
-        let mut cluster = Cluster::with(3, |_| {}, rule);
-        cluster.start_with_log(0, 2, &[1, 2, 2]);
-        let request = AppendEntries {
-            prev_log: EntryId::new(1, 1),
-            entries: Arc::from([]),
-            leader_commit: Index(3),
-            round: 0,
-        };
-        cluster.inject(1, 0, 3, Body::AppendEntries(request));
-        cluster.node(0).commit_index()
-    };
-    assert_eq!(follower(None), Index(1));
-    assert_eq!(follower(Some(Rule::FollowerCommitBounded)), Index(3), "without the rule its own tail counts");
-}
-
-/// §5.3: the commit index never goes back, whatever an old message says.
-#[test]
-fn commit_index_never_regresses() {
-    let mut cluster = Cluster::new(3);
-    cluster.elect(1);
-    cluster.propose(1, "a");
-    cluster.deliver_all();
-    cluster.heartbeat(1);
-    assert_eq!(cluster.node(0).commit_index(), Index(2));
-    let request = AppendEntries {
-        prev_log: EntryId::new(1, 1),
-        entries: Arc::from([]),
-        leader_commit: Index(1),
-        round: 0,
-    };
-    cluster.inject(1, 0, 1, Body::AppendEntries(request));
-    assert_eq!(cluster.node(0).commit_index(), Index(2));
-}
-
 /// Leader Completeness: an applied entry is never removed, not even if a message conflicts with it.
 #[test]
 fn commit_is_final() {

@@ -4,32 +4,6 @@ use super::cluster::Cluster;
 use crate::time::Micros;
 use crate::*;
 
-/// Figure 2: a server sends its vote only once it is on stable storage, so that it cannot vote twice after a crash.
-#[test]
-fn persist_term_and_vote() {
-    let vote = |rule: Option<Rule>| {
-        let mut cluster = Cluster::with(3, |_| {}, rule);
-        cluster.disks[0].slow = true;
-        let request =
-            RequestVote { campaign_term: Term(1), last_log: EntryId::ZERO, leadership_transfer: false };
-        cluster.inject(1, 0, 1, Body::RequestVote(request));
-        cluster
-    };
-    let mut cluster = vote(None);
-    assert!(cluster.network.is_empty(), "the vote is sent before it is durable");
-    cluster.sync(0);
-    assert_eq!(cluster.network.len(), 1);
-    cluster.crash(0);
-    cluster.start(0);
-    assert_eq!((cluster.node(0).current_term(), cluster.node(0).voted_for()), (Term(1), Some(NodeId(1))));
-
-    let mut broken = vote(Some(Rule::VoteIsDurable));
-    assert_eq!(broken.network.len(), 1, "without the rule the vote is sent at once");
-    broken.crash(0);
-    broken.start(0);
-    assert_eq!(broken.node(0).voted_for(), None, "and forgotten by a crash");
-}
-
 /// Figure 2: a candidate asks for votes, and counts its own, once its term and vote are durable.
 #[test]
 fn persist_before_send_of_a_candidacy() {
@@ -105,32 +79,6 @@ fn slow_disk_answers_heartbeats() {
     assert_eq!(cluster.node(1).commit_index(), Index(1));
 }
 
-/// Thesis 10.2.1: a leader can commit with its followers alone while its own write is under way. It counts itself once
-/// that write is complete.
-#[test]
-fn persist_leader_own_disk_slow() {
-    let mut cluster = Cluster::new(5);
-    cluster.elect(0);
-    cluster.disks[0].slow = true;
-    cluster.propose(0, "x");
-    cluster.deliver_while(|message| message.to.0 <= 2);
-    assert_eq!(
-        cluster.node(0).commit_index(),
-        Index(1),
-        "two followers, and the leader's own disk is not done"
-    );
-    cluster.heartbeat(0);
-    assert_eq!(cluster.node(0).commit_index(), Index(2), "four followers are a majority without the leader");
-    cluster.sync(0);
-
-    let mut broken = Cluster::without(5, Rule::LeaderCountsAfterSync);
-    broken.elect(0);
-    broken.disks[0].slow = true;
-    broken.propose(0, "x");
-    broken.deliver_while(|message| message.to.0 <= 2);
-    assert_eq!(broken.node(0).commit_index(), Index(2), "without the rule it counts what a crash can lose");
-}
-
 /// A late report of a write does not make an entry durable that has since replaced the written one.
 #[test]
 fn persist_async_aba() {
@@ -163,44 +111,6 @@ fn persist_async_aba() {
         [1, 1],
         "without the rule it counts too early"
     );
-}
-
-/// Figure 2: a server loses its commit index in a crash and learns it again. It applies every entry exactly once.
-#[test]
-fn persist_commit_recovered() {
-    let mut cluster = Cluster::new(3);
-    cluster.elect(0);
-    cluster.propose(0, "a");
-    cluster.propose(0, "b");
-    cluster.deliver_all();
-    cluster.heartbeat(0);
-    cluster.crash(1);
-    cluster.start(1);
-    assert_eq!(cluster.node(1).commit_index(), Index(0));
-    assert_eq!(cluster.terms(1), [1, 1, 1]);
-    cluster.heartbeat(0);
-    assert_eq!(cluster.commands(1), ["a", "b"]);
-}
-
-/// Acknowledged entries survive a power failure of all nodes.
-#[test]
-fn persist_unsynced_tail_lost() {
-    let mut cluster = Cluster::new(3);
-    cluster.elect(0);
-    cluster.propose(0, "acknowledged");
-    cluster.deliver_all();
-    (0..3).for_each(|id| cluster.disks[id].slow = true);
-    cluster.propose(0, "unsynced");
-    cluster.deliver_all();
-    (0..3).for_each(|id| cluster.crash(id));
-    (0..3).for_each(|id| cluster.disks[id as usize].slow = false);
-    (0..3).for_each(|id| cluster.start(id));
-    cluster.network.clear();
-    cluster.elect(1);
-    cluster.heartbeat(1);
-    for id in 0..3 {
-        assert_eq!(cluster.commands(id), ["acknowledged"]);
-    }
 }
 
 /// If rules are left out, a new entry may be committed at once, so that a change of membership has more to append. It

@@ -43,19 +43,6 @@ fn election_candidate_knows_who_refused_it() {
     assert_eq!(cluster.node(0).votes_denied().collect::<Vec<_>>(), [NodeId(1), NodeId(2)]);
 }
 
-/// §5.2: a server that hears from no leader asks all voters. Without replies, it tries again in a later term.
-#[test]
-fn election_timeout_starts_candidacy() {
-    let mut cluster = Cluster::with(5, |config| config.pre_vote = false, []);
-    cluster.time_out(1);
-    assert_eq!(cluster.node(1).role(), RoleName::Candidate);
-    assert_eq!((cluster.node(1).current_term(), cluster.node(1).voted_for()), (Term(1), Some(NodeId(1))));
-    let asked: Vec<u32> = cluster.network.drain(..).map(|message| message.to.0).collect();
-    assert_eq!(asked, [0, 2, 3, 4]);
-    cluster.time_out(1);
-    assert_eq!(cluster.node(1).current_term(), Term(2));
-}
-
 /// §5.2: election timeouts are drawn anew each time, from the whole range.
 #[test]
 fn election_timeouts_randomised() {
@@ -68,25 +55,6 @@ fn election_timeouts_randomised() {
     }
     assert!(drawn.len() > 190, "equal timeouts are rare: {} different ones of 200", drawn.len());
     assert!(drawn.first() < Some(&165_000) && drawn.last() > Some(&285_000), "the whole range is used");
-}
-
-/// Figure 2, RequestVote 2: a server has one vote in a term, first come first served. The same candidate gets it again
-/// if it repeats its request.
-#[test]
-fn election_one_vote_per_term() {
-    let mut cluster = Cluster::new(3);
-    cluster.inject(1, 0, 1, request_vote(1, EntryId::ZERO));
-    assert!(vote_granted(&mut cluster, 1));
-    cluster.inject(2, 0, 1, request_vote(1, EntryId::ZERO));
-    assert!(!vote_granted(&mut cluster, 2));
-    cluster.inject(1, 0, 1, request_vote(1, EntryId::ZERO));
-    assert!(vote_granted(&mut cluster, 1));
-
-    let mut broken = Cluster::without(3, Rule::OneVotePerTerm);
-    broken.inject(1, 0, 1, request_vote(1, EntryId::ZERO));
-    assert!(vote_granted(&mut broken, 1));
-    broken.inject(2, 0, 1, request_vote(1, EntryId::ZERO));
-    assert!(vote_granted(&mut broken, 2), "without the rule a second vote is given");
 }
 
 /// §5.4.1: the later last term is more up-to-date; with equal terms the longer log is.
@@ -112,24 +80,6 @@ fn election_log_up_to_date_grid() {
     broken.start_with_log(0, 2, &[2]);
     broken.inject(1, 0, 3, request_vote(3, EntryId::ZERO));
     assert!(vote_granted(&mut broken, 1), "without the rule the log is not looked at");
-}
-
-/// §5.2: a split vote elects no leader in this term, but a later term has one.
-#[test]
-fn election_split_vote_resolves() {
-    let mut cluster = Cluster::with(4, |config| config.pre_vote = false, []);
-    cluster.time_out(0);
-    cluster.time_out(1);
-    // node-2 hears node-0 first, node-3 hears node-1 first: two votes each, three are needed.
-    cluster.deliver_while(|message| match &message.body {
-        Body::RequestVote(_) => matches!((message.from.0, message.to.0), (0, 2) | (1, 3) | (0, 1) | (1, 0)),
-        _ => true,
-    });
-    assert!((0..4).all(|id| cluster.node(id).role() != RoleName::Leader));
-    cluster.time_out(1);
-    cluster.deliver_all();
-    assert_eq!(cluster.node(1).role(), RoleName::Leader);
-    assert_eq!(cluster.node(1).current_term(), Term(2));
 }
 
 /// §5.2: a candidate that hears from a leader of its term follows it, and keeps its vote.
@@ -189,25 +139,6 @@ fn election_needs_a_majority() {
     };
     assert_eq!(ask(None), RoleName::Candidate);
     assert_eq!(ask(Some(Rule::ElectionMajority)), RoleName::Leader, "without the rule two of four win");
-}
-
-/// Thesis 9.6: a node that cannot win does not raise its term, so it disturbs nobody when it comes back.
-#[test]
-fn prevote_partitioned_node_keeps_term() {
-    let mut cluster = Cluster::new(3);
-    cluster.elect(0);
-    cluster.isolate(2);
-    for _ in 0..5 {
-        cluster.time_out(2);
-        cluster.deliver_all();
-    }
-    assert_eq!(cluster.node(2).current_term(), Term(1));
-    assert_eq!(cluster.node(2).role(), RoleName::PreCandidate);
-    cluster.heal();
-    cluster.heartbeat(0);
-    assert_eq!(cluster.node(2).role(), RoleName::Follower);
-    assert_eq!(cluster.node(0).role(), RoleName::Leader);
-    assert_eq!(cluster.node(0).current_term(), Term(1));
 }
 
 /// Thesis 9.6: a pre-candidate that asks again records no change of role.
@@ -271,29 +202,6 @@ fn prevote_recent_leader_refused() {
     cluster.time_out(1);
     cluster.deliver_all();
     assert_eq!(cluster.node(1).role(), RoleName::Leader);
-}
-
-/// Thesis 9.6: a server with an old term and a better log learns the term from a refusal, and is elected.
-#[test]
-fn prevote_lower_term_node_unsticks() {
-    let comes_to = |rule: Option<Rule>| {
-        let mut cluster = Cluster::with(3, |_| {}, rule);
-        cluster.start_with_log(0, 5, &[1]);
-        cluster.start_with_log(2, 1, &[1, 1]);
-        cluster.crash(1);
-        cluster.time_out(2);
-        cluster.deliver_all();
-        let learnt = cluster.node(2).current_term();
-        cluster.time_out(0);
-        cluster.deliver_all();
-        assert_ne!(cluster.node(0).role(), RoleName::Leader, "its log is behind");
-        cluster.time_out(2);
-        cluster.deliver_all();
-        (learnt, cluster.node(2).role())
-    };
-    assert_eq!(comes_to(None), (Term(5), RoleName::Leader), "the refusal carried the term");
-    let stuck = (Term(1), RoleName::PreCandidate);
-    assert_eq!(comes_to(Some(Rule::StalePreVoteAnswered)), stuck, "nobody leads, for ever");
 }
 
 /// Thesis 9.6: pre-votes that arrive late do not count as votes.

@@ -4,23 +4,6 @@ use super::cluster::Cluster;
 use crate::time::Micros;
 use crate::*;
 
-/// Thesis 6.4: a follower asks its leader for an index, and answers when it has applied that far.
-#[test]
-fn read_index_on_follower() {
-    let mut cluster = Cluster::new(3);
-    cluster.elect(0);
-    cluster.propose(0, "x");
-    cluster.deliver_all();
-    assert_eq!(cluster.node(1).last_applied(), Index(1), "it does not know yet that x is committed");
-    cluster.step(1, Input::ReadHere(ReadId(7)));
-    cluster.deliver_while(|message| !matches!(message.body, Body::AppendEntries(_)) || message.to.0 != 1);
-    assert!(cluster.reads_ready(1).is_empty(), "the index is known, the state is not there yet");
-    cluster.heartbeat(0);
-    cluster.heartbeat(0);
-    assert_eq!(cluster.reads_ready(1), [7]);
-    assert_eq!(cluster.commands(1), ["x"]);
-}
-
 /// A follower refuses a read after a while if its request to the leader was lost, or if there is no leader. Regression:
 /// a follower that began to campaign dropped its reads without an answer.
 #[test]

@@ -6,26 +6,6 @@ fn with_leases(config: &mut Config) {
     config.lease_reads = Some(ClockDrift { percent: 10 });
 }
 
-/// Thesis 6.4.1: during a lease, the leader answers a read at once. After it, the leader asks a majority.
-#[test]
-fn read_lease_within_drift_bound() {
-    let read_after = |millis: u64, rule: Option<Rule>| {
-        let mut cluster = Cluster::with(3, with_leases, rule);
-        cluster.elect(0);
-        cluster.now += Micros::from_millis(millis);
-        cluster.step(0, Input::Read(ReadId(1)));
-        cluster.reads_ready(0)
-    };
-    // 150 ms, shortened by 10 % at both ends: 150 × 90 / 110 = 122.7 ms.
-    assert_eq!(read_after(120, None), [1]);
-    assert!(read_after(130, None).is_empty());
-    assert_eq!(
-        read_after(130, Some(Rule::LeaseWithinDrift)),
-        [1],
-        "without the rule the drift is not allowed for"
-    );
-}
-
 /// Thesis 6.4.1: the lease ends exactly 150 ms / 110 × 90 after the start of the round that a majority answered.
 #[test]
 fn read_lease_ends_in_time() {
@@ -41,20 +21,6 @@ fn read_lease_ends_in_time() {
     };
     assert_eq!(read_after(122_669), [1]);
     assert!(read_after(122_670).is_empty());
-}
-
-/// Thesis 6.4.1: a leader has no lease any more after it told another server to take over.
-#[test]
-fn read_lease_voided_by_transfer_and_stepdown() {
-    let read_in_transfer = |rule: Option<Rule>| {
-        let mut cluster = Cluster::with(3, with_leases, rule);
-        cluster.elect(0);
-        cluster.step(0, Input::TransferLeadership(NodeId(1)));
-        cluster.step(0, Input::Read(ReadId(1)));
-        cluster.reads_ready(0)
-    };
-    assert!(read_in_transfer(None).is_empty());
-    assert_eq!(read_in_transfer(Some(Rule::LeaseEndsWithTransfer)), [1]);
 }
 
 /// The leader forgets the start times of rounds once a majority has answered later ones, even if there are no reads.

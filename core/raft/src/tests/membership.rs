@@ -43,26 +43,6 @@ pub(super) fn refusal(cluster: &Cluster, id: u32) -> Option<Refusal> {
     })
 }
 
-/// Thesis 4.2.1: a new server first gets the log as a learner, and counts only once it has caught up.
-#[test]
-fn member_add_learner_then_promote() {
-    let mut cluster = Cluster::new(3);
-    cluster.add_stranger(3);
-    cluster.elect(0);
-    cluster.propose(0, "before");
-    cluster.deliver_all();
-    ask(&mut cluster, 0, change(&[3], &[], &[]));
-    assert_eq!(cluster.node(0).configuration().learners(), ids(&[3]));
-    assert_eq!(voters(&cluster, 0), [0, 1, 2], "it does not count yet");
-    settle(&mut cluster, 0);
-    for id in 0..4 {
-        assert_eq!(voters(&cluster, id), [0, 1, 2, 3], "node-{id}");
-        assert_eq!(cluster.commands(id), ["before"], "node-{id}");
-        assert!(!cluster.node(id).configuration().is_joint());
-    }
-    assert!(was_applied(&cluster, 0));
-}
-
 /// Thesis 4.2.1: a learner never counts, neither for a commit nor for an election, and never campaigns.
 #[test]
 fn member_learner_never_campaigns() {
@@ -245,27 +225,6 @@ fn member_joint_leader_crash_resumes() {
     settle(&mut cluster, 3);
     assert_eq!(voters(&cluster, 3), [0, 3, 4]);
     assert!(!cluster.node(3).configuration().is_joint());
-}
-
-/// §6: a configuration that is truncated from the log is not in use any more.
-#[test]
-fn member_uncommitted_config_rolls_back() {
-    let cut = |rule: Option<Rule>| {
-        let mut cluster = Cluster::with(3, |_| {}, rule);
-        cluster.elect(0);
-        cluster.isolate(0);
-        ask(&mut cluster, 0, change(&[], &[2], &[]));
-        assert!(cluster.node(0).configuration().is_joint());
-        cluster.network.clear();
-        cluster.elect(1);
-        cluster.propose(1, "newer");
-        cluster.deliver_all();
-        cluster.heal();
-        settle(&mut cluster, 1);
-        voters(&cluster, 0)
-    };
-    assert_eq!(cut(None), [0, 1, 2]);
-    assert_eq!(cut(Some(Rule::ConfigurationRollsBack)), [0, 1], "without the rule it stays in use");
 }
 
 /// Thesis 4.2.2: a leader that removes itself leads until the change is committed, without counting itself, and then

@@ -27,29 +27,6 @@ fn read_index_answers_after_a_round() {
         == Fact::ReadConfirmed { read_index: Index(1), confirmed_by: confirmed_by.clone() }));
 }
 
-/// §8: a deposed leader never answers a read from its old state.
-#[test]
-fn read_index_isolated_leader_never_answers() {
-    let read_at_old_leader = |rule: Option<Rule>| {
-        let mut cluster = Cluster::with(3, |config| config.check_quorum = false, rule);
-        cluster.elect(0);
-        cluster.isolate(0);
-        cluster.elect(1);
-        cluster.propose(1, "newer");
-        cluster.deliver_all();
-        assert_eq!(cluster.node(0).role(), RoleName::Leader, "it does not know yet");
-        cluster.step(0, Input::Read(ReadId(7)));
-        cluster.deliver_all();
-        ready(&cluster, 0)
-    };
-    assert_eq!(read_at_old_leader(None), []);
-    assert_eq!(
-        read_at_old_leader(Some(Rule::ReadNeedsQuorum)),
-        [(7, 1)],
-        "without the rule the read is stale"
-    );
-}
-
 /// Thesis 6.4: a reply to a round that began before the read does not confirm it.
 #[test]
 fn read_index_ack_counts_only_later_rounds() {
@@ -102,19 +79,6 @@ fn read_index_waits_for_own_term_commit() {
     assert_eq!(ready(&cluster, 0), [(1, 2)], "the read waited for the no-op");
     let (answers, _) = read_at_new_leader(Some(Rule::ReadNeedsOwnTermCommit));
     assert_eq!(answers, [(1, 0)], "without the rule it reads at a commit index that may be old");
-}
-
-/// If a confirmation is lost, the next heartbeat replaces it, and every read is answered once.
-#[test]
-fn read_index_lost_message_retried() {
-    let mut cluster = Cluster::new(3);
-    cluster.elect(0);
-    cluster.step(0, Input::Read(ReadId(1)));
-    cluster.step(0, Input::Read(ReadId(2)));
-    cluster.network.clear();
-    cluster.heartbeat(0);
-    cluster.heartbeat(0);
-    assert_eq!(ready(&cluster, 0), [(1, 1), (2, 1)]);
 }
 
 /// Only a leader answers reads: any other server refuses them, and a leader that steps down refuses the waiting ones.

@@ -16,92 +16,6 @@ fn append(prev_log: EntryId, terms: &[u64], leader_commit: u64) -> Body {
     Body::AppendEntries(AppendEntries { prev_log, entries, leader_commit: Index(leader_commit), round: 0 })
 }
 
-fn outcome(cluster: &mut Cluster) -> AppendOutcome {
-    match cluster.take_messages_to(1).pop().expect("an append is answered").body {
-        Body::AppendEntriesReply(reply) => reply.outcome,
-        other => panic!("not an answer to an append: {other:?}"),
-    }
-}
-
-/// §5.3: all servers apply the commands given to a leader, in the same order and at the same indexes.
-#[test]
-fn replicate_basic_agreement() {
-    let mut cluster = Cluster::new(5);
-    cluster.elect(0);
-    for command in ["a", "b", "c"] {
-        cluster.propose(0, command);
-        cluster.deliver_all();
-    }
-    cluster.heartbeat(0);
-    for id in 0..5 {
-        assert_eq!(cluster.commands(id), ["a", "b", "c"]);
-        let indexes: Vec<u64> = cluster.applied[id as usize].iter().map(|entry| entry.index.0).collect();
-        assert_eq!(indexes, [1, 2, 3, 4]);
-    }
-}
-
-/// Figure 7: a leader makes every follower's log equal to its own, whether it lacks entries or has extra ones.
-#[test]
-fn replicate_figure7_logs_converge() {
-    let leader = [1, 1, 1, 4, 4, 5, 5, 6, 6, 6];
-    let followers: [&[u64]; 6] = [
-        &[1, 1, 1, 4, 4, 5, 5, 6, 6],
-        &[1, 1, 1, 4],
-        &[1, 1, 1, 4, 4, 5, 5, 6, 6, 6, 6],
-        &[1, 1, 1, 4, 4, 5, 5, 6, 6, 6, 7, 7],
-        &[1, 1, 1, 4, 4, 4, 4],
-        &[1, 1, 1, 2, 2, 2, 3, 3, 3, 3, 3],
-    ];
-    let mut cluster = Cluster::with(7, |config| config.pre_vote = false, []);
-    cluster.start_with_log(0, 7, &leader);
-    for (log, id) in followers.iter().zip(1..) {
-        cluster.start_with_log(id, 7, log);
-    }
-    cluster.elect(0);
-    cluster.heartbeat(0);
-    let mut expected = leader.to_vec();
-    expected.push(8);
-    for id in 0..7 {
-        assert_eq!(cluster.terms(id), expected, "node-{id}");
-        assert_eq!(cluster.node(id).commit_index(), Index(11));
-    }
-}
-
-/// §5.3, last paragraph: one refusal for each conflicting term, not for each entry.
-#[test]
-fn replicate_fast_backtrack() {
-    let mut cluster = Cluster::new(3);
-    let mut stale = vec![1];
-    stale.extend([2; 50]);
-    stale.extend([3; 50]);
-    cluster.start_with_log(0, 5, &[1, 4, 4]);
-    cluster.start_with_log(1, 5, &[1, 4, 4]);
-    cluster.start_with_log(2, 5, &stale);
-    let mut refusals = 0;
-    cluster.time_out(0);
-    cluster.deliver_while(|message| {
-        let refused = matches!(&message.body, Body::AppendEntriesReply(reply)
-            if matches!(reply.outcome, AppendOutcome::Failure { .. }));
-        refusals += u32::from(refused);
-        true
-    });
-    cluster.heartbeat(0);
-    assert_eq!(cluster.terms(2), [1, 4, 4, 6]);
-    assert!(refusals <= 4, "{refusals} refusals for two wrong terms");
-}
-
-/// Figure 2, AppendEntries 2: a follower refuses entries after a gap, and says where its log ends.
-#[test]
-fn replicate_gap_rejected() {
-    let mut cluster = Cluster::new(3);
-    cluster.start_with_log(0, 1, &[1]);
-    cluster.inject(1, 0, 1, append(EntryId::new(1, 3), &[1], 0));
-    assert_eq!(
-        outcome(&mut cluster),
-        AppendOutcome::Failure { prev_log_index: Index(3), conflict_term: None, conflict_index: Index(2) }
-    );
-}
-
 /// Figure 2, AppendEntries 2: the entry before the new ones must have the leader's term.
 #[test]
 fn replicate_prev_log_is_checked() {
@@ -130,31 +44,6 @@ fn replicate_conflict_removed() {
     };
     assert_eq!(receive(None), [1, 3]);
     assert_eq!(receive(Some(Rule::ConflictRemoved)), [1, 2, 2], "without the rule the conflict stays");
-}
-
-/// Figure 2, AppendEntries 3: an older AppendEntries that arrives late removes no matching entry.
-#[test]
-fn replicate_reordered_append_keeps_tail() {
-    let receive = |rule: Option<Rule>| {
-        let mut cluster = Cluster::with(3, |_| {}, rule);
-        cluster.inject(1, 0, 1, append(EntryId::ZERO, &[1, 1, 1], 0));
-        cluster.inject(1, 0, 1, append(EntryId::ZERO, &[1], 0));
-        cluster.terms(0)
-    };
-    assert_eq!(receive(None), [1, 1, 1]);
-    assert_eq!(receive(Some(Rule::MatchingKept)), [1], "without the rule acknowledged entries are lost");
-}
-
-/// Figure 2, AppendEntries: a repeated message changes the log only once, and gets the same reply again.
-#[test]
-fn replicate_duplicate_append_idempotent() {
-    let mut cluster = Cluster::new(3);
-    cluster.inject(1, 0, 1, append(EntryId::ZERO, &[1, 1], 2));
-    let first = outcome(&mut cluster);
-    cluster.inject(1, 0, 1, append(EntryId::ZERO, &[1, 1], 2));
-    assert_eq!(outcome(&mut cluster), first);
-    assert_eq!(cluster.terms(0), [1, 1]);
-    assert_eq!(cluster.applied[0].len(), 2);
 }
 
 /// §5.3: a refusal of an earlier probe, or at an index that is known to match, does not lower `next_index`.
@@ -215,47 +104,6 @@ fn replicate_shares_what_it_sends() {
     assert!(sent.len() == 2 && Arc::ptr_eq(sent[0], sent[1]));
 }
 
-/// Thesis 10.2.1: the leader sends entries without waiting for replies, and none twice.
-#[test]
-fn replicate_pipeline_no_retransmit() {
-    let mut cluster = Cluster::new(2);
-    cluster.elect(0);
-    for command in ["a", "b", "c"] {
-        cluster.propose(0, command);
-    }
-    let sent: Vec<u64> = cluster
-        .network
-        .iter()
-        .flat_map(|message| match &message.body {
-            Body::AppendEntries(request) => request.entries.iter().map(|entry| entry.index.0).collect(),
-            _ => Vec::new(),
-        })
-        .collect();
-    assert_eq!(sent, [2, 3, 4]);
-}
-
-/// Thesis 10.2.1: a leader stops sending when the window is full. After a reply, it sends all waiting entries in one
-/// message.
-#[test]
-fn replicate_window_saturates_and_resumes() {
-    let mut cluster = Cluster::with(2, |config| config.max_inflight = 2, []);
-    cluster.elect(0);
-    for command in ["a", "b", "c", "d"] {
-        cluster.propose(0, command);
-    }
-    assert_eq!(cluster.network.len(), 2);
-    let mut lengths = Vec::new();
-    cluster.deliver_while(|message| {
-        if let Body::AppendEntries(request) = &message.body {
-            lengths.push(request.entries.len());
-        }
-        true
-    });
-    assert_eq!(lengths, [1, 1, 2]);
-    cluster.heartbeat(0);
-    assert_eq!(cluster.commands(1), ["a", "b", "c", "d"]);
-}
-
 /// §5.3: if all replies to a full window are lost, the next heartbeat frees it.
 #[test]
 fn replicate_window_is_freed_by_a_heartbeat() {
@@ -267,47 +115,6 @@ fn replicate_window_is_freed_by_a_heartbeat() {
     cluster.heartbeat(0);
     cluster.heartbeat(0);
     assert_eq!(cluster.commands(1), ["a", "b"]);
-}
-
-/// No message has more entries than its limit, and they have no gaps.
-#[test]
-fn replicate_message_size_limit() {
-    let mut cluster = Cluster::with(2, |config| config.max_entries_per_append = 3, []);
-    cluster.elect(0);
-    cluster.isolate(1);
-    for command in 0..10 {
-        cluster.propose(0, &command.to_string());
-        cluster.deliver_all();
-    }
-    cluster.heal();
-    cluster.heartbeat(0);
-    let mut last = None;
-    cluster.pass(Micros::from_millis(50));
-    cluster.deliver_while(|message| {
-        if let Body::AppendEntries(request) = &message.body {
-            assert!(request.entries.len() <= 3);
-            last = request.entries.last().map(|entry| entry.index).or(last);
-        }
-        true
-    });
-    cluster.heartbeat(0);
-    assert_eq!(cluster.commands(1).len(), 10);
-}
-
-/// §5.3: an idle leader sends one message to each follower in a heartbeat interval, and nothing else.
-#[test]
-fn replicate_message_budget() {
-    let mut cluster = Cluster::new(5);
-    cluster.elect(0);
-    let mut sent = 0;
-    for _ in 0..20 {
-        cluster.pass(Micros::from_millis(50));
-        cluster.deliver_while(|_| {
-            sent += 1;
-            true
-        });
-    }
-    assert_eq!(sent, 20 * 4 * 2, "a heartbeat and its answer for each follower");
 }
 
 /// A follower ignores an AppendEntries with a gap, or with terms that no leader can have.

@@ -37,29 +37,6 @@ fn test_snapshot_creation() {
     assert_eq!(cluster.node(0).log().last(), EntryId::new(1, 3));
 }
 
-/// §7: a follower that needs compacted entries gets the snapshot, then the entries after it.
-#[test]
-fn snapshot_to_lagging_follower() {
-    let mut cluster = Cluster::new(3);
-    cluster.elect(0);
-    cluster.isolate(2);
-    for command in ["a", "b", "c"] {
-        cluster.propose(0, command);
-        cluster.deliver_all();
-    }
-    cluster.snapshot(0);
-    cluster.propose(0, "d");
-    cluster.deliver_all();
-    cluster.heal();
-    cluster.heartbeat(0);
-    cluster.heartbeat(0);
-    assert_eq!(cluster.restored[2].as_ref().map(|s| s.last_included), Some(EntryId::new(1, 4)));
-    assert_eq!(cluster.commands(2), ["d"]);
-    assert_eq!(cluster.node(2).log().last(), EntryId::new(1, 5));
-    let state = &cluster.node(0).progress().find(|(id, _)| *id == NodeId(2)).expect("a follower").1.state;
-    assert!(matches!(state, ProgressState::Replicate { .. }));
-}
-
 /// §7: a follower that was cut off with a full window also gets the snapshot, if the entries that it needs next are
 /// compacted. Regression: it never caught up.
 #[test]

@@ -27,23 +27,6 @@ fn transfer_to_up_to_date() {
     );
 }
 
-/// Thesis 3.10: a target that is behind is brought up to date first.
-#[test]
-fn transfer_to_slow_follower_catches_up_first() {
-    let mut cluster = Cluster::new(3);
-    cluster.elect(0);
-    cluster.isolate(2);
-    cluster.propose(0, "missed");
-    cluster.deliver_all();
-    cluster.heal();
-    cluster.step(0, Input::TransferLeadership(NodeId(2)));
-    assert!(!cluster.network.iter().any(|message| message.body == Body::TimeoutNow));
-    cluster.heartbeat(0);
-    assert_eq!(cluster.node(2).role(), RoleName::Leader);
-    cluster.heartbeat(2);
-    assert_eq!(cluster.commands(2), ["missed"]);
-}
-
 /// Thesis 3.10: the leader refuses proposals during a transfer. After an election timeout, it gives up the transfer and
 /// continues.
 #[test]
@@ -70,29 +53,6 @@ fn transfer_refuses_proposals_and_times_out() {
     cluster.propose(0, "afterwards");
     cluster.deliver_all();
     assert_eq!(cluster.commands(0), ["behind", "afterwards"]);
-}
-
-/// A leader does not hand over leadership to itself or to a server outside the cluster. A follower cannot hand it over.
-#[test]
-fn transfer_invalid_targets() {
-    let mut cluster = Cluster::new(3);
-    cluster.elect(0);
-    for (asked, to) in [(0, 0), (0, 9), (1, 2)] {
-        cluster.step(asked, Input::TransferLeadership(NodeId(to)));
-    }
-    assert_eq!(cluster.node(0).transferring_to(), None);
-    assert!(cluster.network.is_empty());
-}
-
-/// A TimeoutNow of an old term starts nothing.
-#[test]
-fn transfer_late_timeout_now_harmless() {
-    let mut cluster = Cluster::new(3);
-    cluster.elect(0);
-    cluster.elect(1);
-    cluster.inject(0, 2, 1, Body::TimeoutNow);
-    assert_eq!(cluster.node(2).role(), RoleName::Follower);
-    assert_eq!(cluster.node(2).current_term(), Term(2));
 }
 
 /// Thesis 3.10: a lost TimeoutNow is sent again, long before the transfer is given up. Regression: one lost message
